@@ -60,7 +60,7 @@ Engine::~Engine() = default;
 void Engine::start(Plan plan, const std::optional<HandoverState> &inherited) {
   world_.log.info(messages::initializing_ipvs);
   plan_ = std::make_shared<const Plan>(std::move(plan));
-  orders_.keep_only(*plan_);
+  overrides_.keep_only(*plan_);
   if (inherited) restore_settings(*inherited);
   apply_settings(*plan_);
   files_.watch(plan_->files, !inherited);
@@ -140,7 +140,7 @@ void Engine::reload(Plan plan) {
   auto before = std::exchange(services_, {});
   marked_.clear();
   const auto old_plan = std::exchange(plan_, std::make_shared<const Plan>(std::move(plan)));
-  orders_.keep_only(*plan_);
+  overrides_.keep_only(*plan_);
   apply_settings(*plan_);
   files_.watch(plan_->files, false);
   const auto origins = predecessors(*old_plan, *plan_);

@@ -104,10 +104,10 @@ class Engine {
   void set_weight(std::size_t service, std::size_t server, std::int32_t weight);
 
   /// Restores the stored overrides. Call it before start().
-  void recall(RealServerOverrides orders) { orders_ = std::move(orders); }
-  const RealServerOverrides &orders() const { return orders_; }
+  void recall(RealServerOverrides overrides) { overrides_ = std::move(overrides); }
+  const RealServerOverrides &overrides() const { return overrides_; }
   /// Executes an operator's command for a real server. With `forced` it does so even if the quorum is lost.
-  base::Expected<OverrideResult, Refusal> obey(const RealServerOverride &order, bool forced);
+  base::Expected<OverrideResult, Refusal> execute(const RealServerOverride &requested, bool forced);
 
   /// Records the state of a BFD session. It may be called before start().
   void on_bfd_state(std::string_view session, bool up);
@@ -175,7 +175,7 @@ class Engine {
   netlink::Subscription host_changes_;
   std::optional<PingPermission> may_ping_;
   std::shared_ptr<const Plan> plan_;
-  RealServerOverrides orders_;
+  RealServerOverrides overrides_;
   /// Whether each BFD session is up.
   std::map<std::string, bool, std::less<>> sessions_;
   std::vector<std::unique_ptr<Service>> services_;

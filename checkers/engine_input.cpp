@@ -117,31 +117,32 @@ void Engine::apply_session(std::string_view session, bool up) {
 
 void Engine::restore_overrides(VirtualServer &virtual_server) const {
   const auto &plan = virtual_server.plan();
-  for (const auto &order : orders_.all())
-    for (std::size_t server = 0; order.service == plan.name && server < plan.servers.size(); ++server)
-      if (plan.servers[server].name() == order.server) virtual_server.restore_override(server, order.state);
+  for (const auto &entry : overrides_.all())
+    for (std::size_t server = 0; entry.service == plan.name && server < plan.servers.size(); ++server)
+      if (plan.servers[server].name() == entry.server) virtual_server.restore_override(server, entry.state);
 }
 
-base::Expected<Engine::OverrideResult, Engine::Refusal> Engine::obey(const RealServerOverride &order, bool forced) {
-  const auto place = find_server(*plan_, order.service, order.server);
+base::Expected<Engine::OverrideResult, Engine::Refusal> Engine::execute(const RealServerOverride &requested,
+                                                                        bool forced) {
+  const auto place = find_server(*plan_, requested.service, requested.server);
   if (!place) return base::unexpected(Refusal{true, place.error()});
   auto &service = *services_[place->service];
-  auto resolved = order;
+  auto resolved = requested;
   resolved.service = service.plan().name;
   resolved.server = service.plan().servers[place->server].name();
-  const bool takes_away = order.state != AdminState::ready;
+  const bool takes_away = requested.state != AdminState::ready;
   if (takes_away && !forced && service.virtual_server.depends_on(place->server))
     return base::unexpected(
         Refusal{false, fmt::format("{} would lose its quorum without {}; use --force to proceed anyway",
                                    resolved.service, resolved.server)});
-  const auto *before = orders_.find(resolved.service, resolved.server);
+  const auto *before = overrides_.find(resolved.service, resolved.server);
   // A repeated command keeps the author and time of the first.
-  if ((before == nullptr ? AdminState::ready : before->state) == order.state) return OverrideResult{*place, false};
+  if ((before == nullptr ? AdminState::ready : before->state) == requested.state) return OverrideResult{*place, false};
   Effects effects;
-  log(effects, "Service {} of VS {}: set to {} by {}", resolved.server, resolved.service, to_word(order.state),
-      order.by);
-  service.virtual_server.set_state(place->server, order.state, effects);
-  orders_.take(std::move(resolved));
+  log(effects, "Service {} of VS {}: set to {} by {}", resolved.server, resolved.service, to_word(requested.state),
+      requested.by);
+  service.virtual_server.set_state(place->server, requested.state, effects);
+  overrides_.take(std::move(resolved));
   mark(service);
   carry_out(effects);
   return OverrideResult{*place, true};

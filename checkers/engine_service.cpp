@@ -47,9 +47,9 @@ Status Engine::status() const {
   Status status{.plan = plan_, .services = {}};
   for (const auto &service : services_) {
     auto &added = status.services.emplace_back(service->status());
-    for (std::size_t server = 0; !orders_.all().empty() && server < added.servers.size(); ++server)
-      if (const auto *order = orders_.find(service->plan().name, service->plan().servers[server].name()))
-        added.servers[server].order = *order;
+    for (std::size_t server = 0; !overrides_.all().empty() && server < added.servers.size(); ++server)
+      if (const auto *entry = overrides_.find(service->plan().name, service->plan().servers[server].name()))
+        added.servers[server].admin_override = *entry;
   }
   return status;
 }

@@ -32,10 +32,10 @@ class RealServerOverrides {
 
   /// Returns nullptr if the server has no override.
   const RealServerOverride *find(std::string_view service, std::string_view server) const;
-  const std::vector<RealServerOverride> &all() const { return orders_; }
+  const std::vector<RealServerOverride> &all() const { return overrides_; }
 
   /// Replaces the override of that server; the state `ready` removes it.
-  void take(RealServerOverride order);
+  void take(RealServerOverride entry);
   /// Drops the overrides of servers that are no longer configured.
   void keep_only(const Plan &plan);
 
@@ -43,7 +43,7 @@ class RealServerOverrides {
   std::string text() const;
 
  private:
-  std::vector<RealServerOverride> orders_;
+  std::vector<RealServerOverride> overrides_;
 };
 
 }  // namespace sempervivum::checkers

@@ -25,7 +25,7 @@ struct ServerStatus {
   /// The reason of the first failing check: "TCP_CHECK: Connection refused".
   std::string why{};
   /// The operator's override, if any.
-  base::Rare<RealServerOverride> order{};
+  base::Rare<RealServerOverride> admin_override{};
 };
 
 struct ServiceStatus {

@@ -1,4 +1,4 @@
-/// The lines of a report (`keepalivedctl report`), each a JSON object. link_json.hpp and life_json.hpp have the
+/// The lines of a report (`keepalivedctl report`), each a JSON object. link_json.hpp and recording_json.hpp have the
 /// lines of kind `link` and `input`.
 #pragma once
 

@@ -23,7 +23,7 @@ class BfdProcess final : public Engine {
 
   int start(const Configuration &configuration, ParentCallbacks parent) override;
   base::Expected<void, std::string> reload(const Configuration &configuration) override;
-  void retire() override { engine_.switch_off(); }
+  void decommission() override { engine_.switch_off(); }
   /// keepalived, which may be the next daemon to start, exits if the BFD port is in use.
   void await_successor() override { engine_.release_ports(); }
   std::string hand_over() override;

@@ -12,7 +12,7 @@
 #include "checkers/plan/names.hpp"
 #include "checkers/plan/probe_name.hpp"
 #include "daemon/api/record.hpp"
-#include "daemon/children/server_orders.hpp"
+#include "daemon/children/server_commands.hpp"
 #include "daemon/dump/checkers_dump.hpp"
 #include "daemon/dump/global_dump.hpp"
 #include "daemon/host/heap.hpp"
@@ -79,8 +79,8 @@ int CheckersProcess::start(const Configuration &configuration, ParentCallbacks p
   }
   engine_ = std::move(*engine);
   apply_configuration(configuration);
-  orders_file_ = ServerOverridesFile{server_overrides_path(options_, configuration.config.process)};
-  engine_->recall(orders_file_.read());
+  overrides_file_ = ServerOverridesFile{server_overrides_path(options_, configuration.config.process)};
+  engine_->recall(overrides_file_.read());
   engine_->adopt_services(std::exchange(former_services_, {}));
   engine_->start(checkers_plan(configuration), inherited);
   log_configuration();
@@ -195,7 +195,7 @@ std::vector<Problem> CheckersProcess::problems() {
 
 /// Saves the overrides of real servers. Until that succeeds they apply only for as long as this process runs.
 void CheckersProcess::save_overrides() {
-  const auto kept = orders_file_.write(engine_->orders());
+  const auto kept = overrides_file_.write(engine_->overrides());
   if (kept) return save_retry_.reset();
   if (!save_retry_.is_failing())
     log_.warning("Overrides of real servers will be lost at a restart: cannot {}", kept.error().message());
@@ -203,10 +203,10 @@ void CheckersProcess::save_overrides() {
 }
 
 /// Replies once the kernel has applied the change.
-void CheckersProcess::obey(const ControlCommand &order, const ReplyCallback &answer) {
-  const auto request = server_request(order, base::seconds_since_1970());
+void CheckersProcess::execute(const ControlCommand &command, const ReplyCallback &answer) {
+  const auto request = server_request(command, base::seconds_since_1970());
   if (!request) return answer({400, request.error() + "\n"});
-  const auto result = engine_->obey(request->order, request->forced);
+  const auto result = engine_->execute(request->entry, request->forced);
   if (!result) return answer({result.error().unknown ? 404U : 409U, result.error().why + "\n"});
   save_overrides();
   engine_->when_settled([answer, reply = server_reply(engine_->status(), result->place, result->changed)] {

@@ -17,7 +17,7 @@
 #include "daemon/children/checkers_observer.hpp"
 #include "daemon/children/checkers_reporter.hpp"
 #include "daemon/children/child_process.hpp"
-#include "daemon/children/server_orders.hpp"
+#include "daemon/children/server_commands.hpp"
 #include "daemon/children/sync_daemon.hpp"
 #include "daemon/notify/messenger.hpp"
 #include "daemon/options/options.hpp"
@@ -44,7 +44,7 @@ class CheckersProcess final : public Engine {
   std::vector<Problem> problems() override;
   void dump(DumpKind kind) override;
   void report(const std::string &what, const ReportCallback &to) override;
-  void obey(const ControlCommand &order, const ReplyCallback &answer) override;
+  void execute(const ControlCommand &command, const ReplyCallback &answer) override;
 
  private:
   base::SystemResult<std::unique_ptr<checkers::Engine>> open(const parser::Config &config);
@@ -69,7 +69,7 @@ class CheckersProcess final : public Engine {
   CheckersReporter reporter_;
   SyncDaemon sync_{io_, log_, ChildKind::checkers, options_};
   DumpWriter dumps_{io_, log_};
-  ServerOverridesFile orders_file_;
+  ServerOverridesFile overrides_file_;
   base::Retry save_retry_{io_, [this] { save_overrides(); }};
   /// ChildProcess owns it, and keeps it for as long as it is the running configuration.
   const Configuration *configuration_ = nullptr;

@@ -16,17 +16,17 @@ namespace sempervivum::daemon {
 namespace {
 
 ServerState server_state(const checkers::ServerStatus &server) {
-  if (server.order && server.order->state == checkers::AdminState::off) return ServerState::off;
+  if (server.admin_override && server.admin_override->state == checkers::AdminState::off) return ServerState::off;
   if (!server.alive) return ServerState::down;
-  return server.order || server.weight == 0 ? ServerState::drain : ServerState::up;
+  return server.admin_override || server.weight == 0 ? ServerState::drain : ServerState::up;
 }
 
-void add_override(ServerReport &report, const checkers::RealServerOverride &order) {
-  const auto state = order.state == checkers::AdminState::off ? ServerState::off : ServerState::drain;
-  report.order = ServerOverride{state, order.by, base::rounded(order.at)};
+void add_override(ServerReport &report, const checkers::RealServerOverride &entry) {
+  const auto state = entry.state == checkers::AdminState::off ? ServerState::off : ServerState::drain;
+  report.order = ServerOverride{state, entry.by, base::rounded(entry.at)};
   report.weight = 0;
   report.since = report.order->at;
-  report.why = fmt::format("keepalivedctl, {}{}{}", order.by, report.why.empty() ? "" : "; ", report.why);
+  report.why = fmt::format("keepalivedctl, {}{}{}", entry.by, report.why.empty() ? "" : "; ", report.why);
 }
 
 ServerReport server_report(const checkers::ServicePlan &service, const checkers::ServerPlan &plan,
@@ -38,7 +38,7 @@ ServerReport server_report(const checkers::ServicePlan &service, const checkers:
                       .title = checkers::endpoint_text(plan.destination.key.address, plan.destination.key.port),
                       .why = status.why};
   if (status.since) report.since = base::rounded(base::wall_time(*status.since));
-  if (status.order) add_override(report, *status.order);
+  if (status.admin_override) add_override(report, *status.admin_override);
   if (figures == nullptr) return report;
   const auto counted = figures->of(service, plan.destination);
   report.active = counted.active;

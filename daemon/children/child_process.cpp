@@ -67,8 +67,8 @@ ParentCallbacks ChildProcess::parent_callbacks() {
             channel_.send_latest({Kind::status, line});
           },
       .report_session = [this](const SessionReport &report) { publish(report); },
-      .keep_orders =
-          [this](const std::string &orders) { channel_.send_latest({.kind = Kind::standing_orders, .body = orders}); },
+      .store_overrides =
+          [this](const std::string &overrides) { channel_.send_latest({.kind = Kind::overrides, .body = overrides}); },
       .send_events =
           [this](const std::string &bytes) {
             if (handover_server_) return true;
@@ -98,10 +98,10 @@ void ChildProcess::on_parent_gone() {
 
 void ChildProcess::on_message(ControlMessage message) {
   if (message.kind == ControlMessage::Kind::hand_over) return hand_over(std::move(message));
-  if (message.kind == ControlMessage::Kind::retire) return retire();
+  if (message.kind == ControlMessage::Kind::decommission) return decommission();
   if (message.kind == ControlMessage::Kind::names) return update_names(message.text);
   if (message.kind == ControlMessage::Kind::report_wanted) return report(message.text);
-  if (message.kind == ControlMessage::Kind::order) return obey(message);
+  if (message.kind == ControlMessage::Kind::command) return execute(message);
   if (message.kind == ControlMessage::Kind::ask) return channel_.send_latest({ControlMessage::Kind::alive});
   if (message.kind == ControlMessage::Kind::reload) reload(std::move(message));
 }
@@ -167,7 +167,7 @@ void ChildProcess::wait_for_reports() {
 }
 
 /// A damaged message gets no reply. Only the parent writes to this channel.
-void ChildProcess::obey(const ControlMessage &message) {
+void ChildProcess::execute(const ControlMessage &message) {
   const auto numbered = decode_command(message);
   if (!numbered) return;
   const ReplyCallback answer = lifeline_.guard([this, number = numbered->number](const CommandReply &reply) {
@@ -177,11 +177,11 @@ void ChildProcess::obey(const ControlMessage &message) {
   if (is_abandoned(*numbered, base::Clock::now()))
     return answer({503, "this process did not answer in time, so the command is cancelled\n"});
   channel_.send(to_message(NumberedReply{numbered->number, {command_begun, {}}}));
-  engine_.obey(numbered->order, answer);
+  engine_.execute(numbered->command, answer);
 }
 
-void ChildProcess::retire() {
-  if (!stopping_) engine_.retire();
+void ChildProcess::decommission() {
+  if (!stopping_) engine_.decommission();
   stop();
 }
 

@@ -25,10 +25,10 @@
 #include "daemon/dump/dump.hpp"
 #include "daemon/host/pid_file.hpp"
 #include "daemon/host/process_tuning.hpp"
+#include "daemon/ipc/command.hpp"
 #include "daemon/ipc/control_channel.hpp"
 #include "daemon/ipc/events.hpp"
 #include "daemon/ipc/handover.hpp"
-#include "daemon/ipc/order.hpp"
 #include "daemon/options/options.hpp"
 #include "daemon/scripts/script_runner.hpp"
 #include "event/message_queue.hpp"
@@ -45,8 +45,8 @@ struct ParentCallbacks {
   std::function<void(const std::string &line)> show_status;
   /// Sends a state change of a BFD session.
   std::function<void(const SessionReport &report)> report_session;
-  /// Sends the holds and the maintenance, which the parent stores (api/order_record.hpp).
-  std::function<void(const std::string &orders)> keep_orders;
+  /// Sends the holds and the maintenance, which the parent stores (api/override_files.hpp).
+  std::function<void(const std::string &overrides)> store_overrides;
   /// Sends events for the history.
   EventSender::Send send_events;
 };
@@ -86,12 +86,12 @@ class Engine {
   }
   /// Returns what the process has failed to do on the host, for `health`.
   virtual std::vector<Problem> problems() { return {}; }
-  /// Executes a command from the control socket (ipc/order.hpp).
-  virtual void obey(const ControlCommand &order, const ReplyCallback &answer) {
-    answer({404, "this process cannot do " + order.path + "\n"});
+  /// Executes a command from the control socket (ipc/command.hpp).
+  virtual void execute(const ControlCommand &command, const ReplyCallback &answer) {
+    answer({404, "this process cannot do " + command.path + "\n"});
   }
   /// Is called when a reload has left this process nothing to do, before the stop that follows.
-  virtual void retire() {}
+  virtual void decommission() {}
   /// Is called when the process begins to wait for a handover.
   virtual void await_successor() {}
   /// Handles a dump signal. An engine ignores the kinds that it does not support.
@@ -117,8 +117,8 @@ class ChildProcess {
   void update_names(const std::string &text);
   void report(const std::string &what);
   void wait_for_reports();
-  void obey(const ControlMessage &message);
-  void retire();
+  void execute(const ControlMessage &message);
+  void decommission();
   void hand_over(ControlMessage message);
   void on_unclaimed(const std::string &pid_path, base::Duration delay);
   void release_table(const std::string &pid_path);

@@ -123,10 +123,10 @@ ScriptTrials::ScriptTrials(boost::asio::io_context &io, ScriptRunner &runner) : 
 
 ScriptTrials::~ScriptTrials() = default;
 
-void ScriptTrials::begin(const ControlCommand &order, std::span<const vrrp::ScriptPlan> scripts,
+void ScriptTrials::begin(const ControlCommand &command, std::span<const vrrp::ScriptPlan> scripts,
                          vrrp::ScriptMonitor &monitor, const ReplyCallback &answer) {
-  const auto script = std::ranges::find(scripts, order.body, &vrrp::ScriptPlan::name);
-  if (script == scripts.end()) return answer({409, untracked_script_text(order.body)});
+  const auto script = std::ranges::find(scripts, command.body, &vrrp::ScriptPlan::name);
+  if (script == scripts.end()) return answer({409, untracked_script_text(command.body)});
   trials_.remove_if([](const Trial &trial) { return trial.is_over(); });
   if (std::cmp_greater_equal(std::ranges::count_if(trials_, &Trial::is_running), max_running))
     return answer({503, fmt::format("{} scripts are being tried already: wait until one has ended\n", max_running)});

@@ -12,7 +12,7 @@
 #include <list>
 #include <span>
 
-#include "daemon/ipc/order.hpp"
+#include "daemon/ipc/command.hpp"
 #include "daemon/scripts/script_runner.hpp"
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/track/script_monitor.hpp"
@@ -27,8 +27,8 @@ class ScriptTrials {
   ScriptTrials(boost::asio::io_context &io, ScriptRunner &runner);
   ~ScriptTrials();
 
-  /// The body of `order` is the script's name. `scripts` are those that `monitor` runs.
-  void begin(const ControlCommand &order, std::span<const vrrp::ScriptPlan> scripts, vrrp::ScriptMonitor &monitor,
+  /// The body of `command` is the script's name. `scripts` are those that `monitor` runs.
+  void begin(const ControlCommand &command, std::span<const vrrp::ScriptPlan> scripts, vrrp::ScriptMonitor &monitor,
              const ReplyCallback &answer);
   /// Replies for the scripts that still run, with their output so far.
   void stop();

@@ -13,13 +13,13 @@
 
 #include "base/shortage.hpp"
 #include "base/wall_time.hpp"
-#include "daemon/api/life_json.hpp"
-#include "daemon/api/order_record.hpp"
+#include "daemon/api/override_files.hpp"
 #include "daemon/api/preview.hpp"
+#include "daemon/api/recording_json.hpp"
 #include "daemon/api/report_names.hpp"
 #include "daemon/api/script_trial.hpp"
 #include "daemon/children/link_json.hpp"
-#include "daemon/children/vrrp_orders.hpp"
+#include "daemon/children/vrrp_commands.hpp"
 #include "daemon/dump/global_dump.hpp"
 #include "daemon/host/heap.hpp"
 #include "daemon/log/messages.hpp"
@@ -98,9 +98,9 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
        .inherit = [this] { return inherit(); },
        .applied = [this] { log_configuration(); },
        .follower = [this](std::string_view instance, vrrp::State state) { sync_.note(instance, state); },
-       .orders = known_orders(configuration),
-       .keep_orders =
-           [keep = std::move(parent.keep_orders)](const vrrp::InstanceOverrides &orders) { keep(to_json(orders)); }});
+       .overrides = known_overrides(configuration),
+       .store_overrides = [keep = std::move(parent.store_overrides)](
+                              const vrrp::InstanceOverrides &overrides) { keep(to_json(overrides)); }});
   if (!engine) {
     log_.error(messages::cannot_run, engine.error().message());
     return exit_status_for(engine.error().code);
@@ -204,21 +204,21 @@ void VrrpProcess::on_bfd_report(const SessionReport &report) {
   if (engine_) engine_->report_bfd(report.session, report.event);
 }
 
-vrrp::InstanceOverrides VrrpProcess::known_orders(const Configuration &configuration) {
-  vrrp::InstanceOverrides orders;
-  if (!configuration.orders.empty()) read_orders(configuration.orders, orders);
-  return orders;
+vrrp::InstanceOverrides VrrpProcess::known_overrides(const Configuration &configuration) {
+  vrrp::InstanceOverrides overrides;
+  if (!configuration.overrides.empty()) read_overrides(configuration.overrides, overrides);
+  return overrides;
 }
 
-void VrrpProcess::obey(const ControlCommand &order, const ReplyCallback &answer) {
-  if (order.path == running_results_path) return answer({200, record::to_json(engine_->running_results())});
-  if (order.path == script_trial_path)
-    return trials_.begin(order, engine_->tracked_scripts(), engine_->script_monitor(), answer);
-  const auto read = parse_vrrp_command(order);
+void VrrpProcess::execute(const ControlCommand &command, const ReplyCallback &answer) {
+  if (command.path == running_results_path) return answer({200, record::to_json(engine_->running_results())});
+  if (command.path == script_trial_path)
+    return trials_.begin(command, engine_->tracked_scripts(), engine_->script_monitor(), answer);
+  const auto read = parse_vrrp_command(command);
   if (!read) return answer({400, read.error() + "\n"});
   const auto unknown = engine_->unknown(*read);
   if (unknown) return answer({404, fmt::format("no such instance or sync group: {}\n", *unknown)});
-  engine_->obey(*read, [answer](const std::vector<vrrp::Outcome> &outcomes) { answer(to_reply(outcomes)); });
+  engine_->execute(*read, [answer](const std::vector<vrrp::Outcome> &outcomes) { answer(to_reply(outcomes)); });
 }
 
 void VrrpProcess::stop(std::function<void()> done) {
@@ -248,7 +248,7 @@ void VrrpProcess::report(const std::string &what, const ReportCallback &to) {
   const auto epoch = base::wall_epoch();
   const auto picture = std::make_shared<const netlink::Picture>(engine_->view(*indexed_config_).picture);
   reporter_.report_in_thread(
-      [picture, epoch, lives = engine_->recorded_runs()] { return to_lines(*picture) + to_lines(lives, epoch); }, to);
+      [picture, epoch, runs = engine_->recorded_runs()] { return to_lines(*picture) + to_lines(runs, epoch); }, to);
 }
 
 std::vector<Problem> VrrpProcess::problems() {

@@ -45,7 +45,7 @@ class VrrpProcess final : public Engine {
   void update_names(const Configuration &configuration) override;
   void on_bfd_report(const SessionReport &report) override;
   void stop(std::function<void()> done) override;
-  void obey(const ControlCommand &order, const ReplyCallback &answer) override;
+  void execute(const ControlCommand &command, const ReplyCallback &answer) override;
   void prepare_hand_over(const std::function<void()> &done) override;
   std::string hand_over() override;
   void report(const std::string &what, const ReportCallback &to) override;
@@ -63,7 +63,7 @@ class VrrpProcess final : public Engine {
   void trim_heap_later();
   void apply_known_sessions(const Configuration &configuration);
   std::optional<vrrp::HandoverState> inherit();
-  static vrrp::InstanceOverrides known_orders(const Configuration &configuration);
+  static vrrp::InstanceOverrides known_overrides(const Configuration &configuration);
   std::string dump_text(DumpKind kind) const;
   void log_configuration() const;
   void set_up_messenger(const Configuration &configuration);

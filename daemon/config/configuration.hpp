@@ -28,8 +28,8 @@ struct Configuration {
   ResolvedNames names;
   /// The known states of the BFD sessions. The parent fills them in when it starts a child.
   KnownSessions sessions{};
-  /// The holds and the maintenance of an earlier VRRP process (api/order_record.hpp), filled in like `sessions`.
-  std::string orders{};
+  /// The holds and the maintenance of an earlier VRRP process (api/override_files.hpp), filled in like `sessions`.
+  std::string overrides{};
   /// The preprocessed source, commands, names and files as bytes: the input of from_snapshot(). It contains secrets.
   std::string snapshot;
   /// One message per erroneous statement, independent of its position in the file. Only the parent has these.

@@ -155,13 +155,13 @@ int report_undelivered(const Reply &reply, const std::string &socket) {
   return fail_with(exit_no_answer, why_no_reply(reply, socket));
 }
 
-base::Expected<boost::json::object, int> send_command(const ControlRequest &order, const Invocation &invocation) {
+base::Expected<boost::json::object, int> send_command(const ControlRequest &command, const Invocation &invocation) {
   const auto socket = control_socket(invocation.socket);
   const auto reply = send_after_probe({.socket = socket,
-                                       .target = order.path,
+                                       .target = command.path,
                                        .method = "POST",
-                                       .limit = order.limit,
-                                       .body = boost::json::serialize(order.body)});
+                                       .limit = command.limit,
+                                       .body = boost::json::serialize(command.body)});
   if (reply.kind != Reply::Kind::answered) return base::unexpected(report_undelivered(reply, socket));
   if (reply.status != 200) return base::unexpected(report_rejection(reply));
   return as_object(read_json(reply.body));

@@ -82,6 +82,6 @@ struct ControlRequest {
 int report_undelivered(const Reply &reply, const std::string &socket);
 
 /// Sends a command and returns the reply. On failure it prints the reason and returns the exit status.
-base::Expected<boost::json::object, int> send_command(const ControlRequest &order, const Invocation &invocation);
+base::Expected<boost::json::object, int> send_command(const ControlRequest &command, const Invocation &invocation);
 
 }  // namespace sempervivum::ctl

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "daemon/api/page.hpp"
-#include "vrrp/protocol/standing_orders.hpp"
+#include "vrrp/protocol/instance_overrides.hpp"
 
 namespace sempervivum::ctl {
 

@@ -14,7 +14,7 @@
 
 #include "base/expected.hpp"
 #include "daemon/api/json.hpp"
-#include "daemon/api/life_json.hpp"
+#include "daemon/api/recording_json.hpp"
 #include "daemon/api/report_lines.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/event_lines.hpp"
@@ -30,7 +30,7 @@ double seconds(base::Instant at) { return base::in_seconds(at.time_since_epoch()
 /// Returns the replayed decisions of all routers, sorted by time.
 std::vector<EventRecord> replay_all(const Report &report) {
   std::vector<EventRecord> all;
-  for (const auto &recording : report.lives)
+  for (const auto &recording : report.runs)
     for (const auto &[at, decision] : vrrp::replay(recording))
       all.push_back({.at = seconds(at),
                      .name = recording.name,
@@ -48,8 +48,8 @@ constexpr double time_tolerance = 1e-3;
 bool is_covered(const Report &report, const EventRecord &decision) {
   using What = vrrp::RouterInput::What;
   const auto recording =
-      std::ranges::find(report.lives.rbegin(), report.lives.rend(), decision.name, &vrrp::RecordedRun::name);
-  if (recording == report.lives.rend()) return false;
+      std::ranges::find(report.runs.rbegin(), report.runs.rend(), decision.name, &vrrp::RecordedRun::name);
+  if (recording == report.runs.rend()) return false;
   // A router that resumes after a handover leaves INIT without an input, and a new recording begins after that.
   const auto is_start = [](const vrrp::RecordedInput &one) { return one.input.what == What::start; };
   if (!recording->before.started && std::ranges::none_of(recording->inputs, is_start)) return false;
@@ -117,18 +117,17 @@ base::Expected<Report, std::string> read_report(std::istream &input, std::size_t
                     header->report, daemon::report_version));
   Report report;
   report.node = header->node;
-  daemon::RecordingReader lives;
+  daemon::RecordingReader runs;
   auto budget = max_size;
   while (const auto line = read_line(input, budget)) {
     const auto value = read_json(*line);
     daemon::ReportLine read;
     const bool fits = record::read(value, read);
-    if (!value.is_object() || (read.kind == daemon::LineKind::input && !lives.add(value.get_object())))
-      ++report.damaged;
+    if (!value.is_object() || (read.kind == daemon::LineKind::input && !runs.add(value.get_object()))) ++report.damaged;
     if (fits && read.event && read.event->from && read.event->to) report.decisions.push_back(*read.event);
   }
   if (!input.eof()) return base::unexpected(fmt::format("a report has at most {} MiB", max_size >> 20U));
-  report.lives = lives.take();
+  report.runs = runs.take();
   return report;
 }
 
@@ -139,7 +138,7 @@ int replay(const Invocation &invocation, const std::string &file) {
     return fail_with(exit_usage, fmt::format("cannot read {}: {}", file, base::errno_text(errno)));
   if (!report) return fail_with(exit_usage, fmt::format("{}: {}", file, report.error()));
   if (report->damaged > 0) fail_with(0, fmt::format("{}: {} lines are damaged and left out", file, report->damaged));
-  if (report->lives.empty()) return fail_with(exit_usage, fmt::format("{}: the report has no recorded instance", file));
+  if (report->runs.empty()) return fail_with(exit_usage, fmt::format("{}: the report has no recorded instance", file));
   const auto all = replay_all(*report);
   print_all(invocation, all);
   const auto lost = unreproduced(*report, all);

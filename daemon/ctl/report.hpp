@@ -15,7 +15,7 @@ namespace sempervivum::ctl {
 
 struct Report {
   std::string node;
-  std::vector<vrrp::RecordedRun> lives;
+  std::vector<vrrp::RecordedRun> runs;
   /// The decisions that were still in the daemon's event history, the oldest first.
   std::vector<daemon::EventRecord> decisions;
   /// The number of unreadable lines; the last line may be truncated.

@@ -30,7 +30,7 @@ json::array masters(const ClusterPlan &plan, const Forecast &forecast) {
   return ways;
 }
 
-json::array course(const ClusterPlan &plan, const Forecast &forecast) {
+json::array timeline(const ClusterPlan &plan, const Forecast &forecast) {
   json::array nodes;
   const auto all = spans_of(plan, forecast.worst);
   for (std::size_t node = 0; node < all.size(); ++node) {
@@ -65,7 +65,7 @@ json::object event(const ClusterPlan &plan, const Forecast &forecast) {
           {"nobody_until_mended", forecast.may_end_with(0)},
           {"two", range(forecast.two)},
           {"two_until_mended", forecast.may_end_with(2)},
-          {"course", course(plan, forecast)},
+          {"course", timeline(plan, forecast)},
           {"before", std::move(before)},
           {"happens", words(plan, scenario.event)},
           {"lasts", scenario.end.empty() ? json::value(nullptr) : json::value(base::in_seconds(scenario.length))},

@@ -56,12 +56,12 @@ struct Span {
 };
 inline constexpr double lead = 1;
 /// Returns each node's spans for the first virtual router, until two seconds after the last relevant change.
-std::vector<std::vector<Span>> spans_of(const simulation::ClusterPlan &plan, const simulation::Timeline &course);
+std::vector<std::vector<Span>> spans_of(const simulation::ClusterPlan &plan, const simulation::Timeline &timeline);
 /// Returns the second since the event from which a check of the node fails, which is at least -`lead`.
-std::optional<double> fails_from(const simulation::Timeline &course, std::size_t node);
+std::optional<double> fails_from(const simulation::Timeline &timeline, std::size_t node);
 /// The state of a span in which a node has the VIPs while its check fails. JSON does not use it.
 inline constexpr std::string_view failing_master = "FAILING";
 /// Returns spans_of(), with the state `failing_master` where it applies.
-std::vector<std::vector<Span>> drawn_spans(const simulation::ClusterPlan &plan, const simulation::Timeline &course);
+std::vector<std::vector<Span>> drawn_spans(const simulation::ClusterPlan &plan, const simulation::Timeline &timeline);
 
 }  // namespace sempervivum::ctl

@@ -234,15 +234,16 @@ class Drawing {
     right_ = std::max({right_, margin + width_of(title_of(outlook), title_character),
                        margin + width_of(failover_order(outlook), text_character)});
     y_ += 18;
-    std::vector<Spans> courses;
+    std::vector<Spans> timelines;
     Scale shared{left_};
     for (const auto &forecast : outlook.forecasts) {
-      courses.push_back(drawn_spans(plan, forecast.worst));
-      if (const double end = end_of(courses.back()); end <= max_shared_seconds) shared.end = std::max(shared.end, end);
+      timelines.push_back(drawn_spans(plan, forecast.worst));
+      if (const double end = end_of(timelines.back()); end <= max_shared_seconds)
+        shared.end = std::max(shared.end, end);
     }
     body_ += axis(shared, y_);
     y_ += 14;
-    for (std::size_t at = 0; at < courses.size(); ++at) add(outlook, outlook.forecasts[at], courses[at], shared);
+    for (std::size_t at = 0; at < timelines.size(); ++at) add(outlook, outlook.forecasts[at], timelines[at], shared);
     y_ += 12;
   }
 
@@ -256,11 +257,11 @@ class Drawing {
   }
 
  private:
-  void add(const ClusterForecast &outlook, const Forecast &forecast, const Spans &course, const Scale &shared) {
+  void add(const ClusterForecast &outlook, const Forecast &forecast, const Spans &timeline, const Scale &shared) {
     const auto &plan = outlook.plan;
-    const bool is_long = end_of(course) > max_shared_seconds;
-    const Scale scale = is_long ? Scale{left_, end_of(course)} : shared;
-    const auto spans = extended_to(course, scale.end);
+    const bool is_long = end_of(timeline) > max_shared_seconds;
+    const Scale scale = is_long ? Scale{left_, end_of(timeline)} : shared;
+    const auto spans = extended_to(timeline, scale.end);
     if (is_long) {
       body_ += axis(scale, y_ + 8);
       y_ += 16;

@@ -54,10 +54,10 @@ std::string masters_of(const ClusterPlan &plan, const Forecast &forecast) {
   return names;
 }
 
-bool ends_in_fault(const simulation::Timeline &course, const simulation::InstanceRef &place) {
+bool ends_in_fault(const simulation::Timeline &timeline, const simulation::InstanceRef &place) {
   const auto last =
-      std::ranges::find(course.moments.rbegin(), course.moments.rend(), place, &simulation::StateSample::place);
-  return last != course.moments.rend() && last->state == vrrp::State::fault;
+      std::ranges::find(timeline.moments.rbegin(), timeline.moments.rend(), place, &simulation::StateSample::place);
+  return last != timeline.moments.rend() && last->state == vrrp::State::fault;
 }
 
 /// Explains why there is no failover: "lb1 has priority 200, lb2 100".

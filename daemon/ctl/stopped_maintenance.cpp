@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "base/clock.hpp"
-#include "daemon/api/order_record.hpp"
+#include "daemon/api/override_files.hpp"
 #include "daemon/config/file_check.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/config_file.hpp"
@@ -39,7 +39,7 @@ std::string unusable_config(const StoppedConfig &stopped) {
   return fmt::format("{0} cannot be used: see keepalivedctl check {0}", stopped.file);
 }
 
-daemon::OrderFiles files_of_stopped(const Invocation &invocation, const StoppedConfig &stopped) {
+daemon::OverrideFiles files_of_stopped(const Invocation &invocation, const StoppedConfig &stopped) {
   auto socket = daemon::system_sockets().control;
   if (!invocation.socket.empty()) {
     socket = control_socket(invocation.socket);
@@ -47,7 +47,7 @@ daemon::OrderFiles files_of_stopped(const Invocation &invocation, const StoppedC
     const auto &process = stopped.config->process;
     socket = daemon::default_sockets(process.net_namespace.value_or(""), process.instance).control;
   }
-  return daemon::migrated_order_files(socket);
+  return daemon::migrated_override_files(socket);
 }
 
 /// One empty name stands for the whole node. The error is the message for the user.
@@ -89,9 +89,9 @@ base::Expected<vrrp::InstanceOverrides, std::string> stored_maintenance(const In
   if (access(files.maintenance.c_str(), R_OK) != 0 && errno != ENOENT)
     return base::unexpected(
         fmt::format("{}, and {} cannot be read: {}", not_running, files.maintenance, base::errno_text(errno)));
-  auto orders = daemon::load_orders(files).orders;
-  orders.expire(base::seconds_since_1970());
-  return orders;
+  auto overrides = daemon::load_overrides(files).overrides;
+  overrides.expire(base::seconds_since_1970());
+  return overrides;
 }
 
 int store_maintenance(const Invocation &invocation, const MaintenanceChange &change) {
@@ -100,17 +100,17 @@ int store_maintenance(const Invocation &invocation, const MaintenanceChange &cha
   const auto instances = instances_to_store(stopped, change.names);
   if (!instances) return fail_with(exit_usage, instances.error());
   const auto files = files_of_stopped(invocation, stopped);
-  auto orders = daemon::load_orders(files).orders;
-  orders.expire(base::seconds_since_1970());
-  if (!change.on && !change.names.empty() && orders.maintains_node())
+  auto overrides = daemon::load_overrides(files).overrides;
+  overrides.expire(base::seconds_since_1970());
+  if (!change.on && !change.names.empty() && overrides.maintains_node())
     return fail_with(exit_no, "the whole node is in maintenance: use 'maintenance off' without a name");
   for (const auto &name : *instances) {
     if (change.on)
-      orders.maintain({.instance = name, .by = "root", .since = base::seconds_since_1970(), .until = change.until});
+      overrides.maintain({.instance = name, .by = "root", .since = base::seconds_since_1970(), .until = change.until});
     else
-      orders.end_maintenance(name);
+      overrides.end_maintenance(name);
   }
-  const auto saved = daemon::save_orders(files, orders);
+  const auto saved = daemon::save_overrides(files, overrides);
   if (!saved) return fail_with(exit_no, fmt::format("{}, and {}", not_running, saved.error().message()));
   const auto who = change.names.empty() ? std::string{"it"} : fmt::format("{}", fmt::join(*instances, ", "));
   print(fmt::format("{}: {} will be in {} when it starts\n", not_running, who, change.on ? "maintenance" : "service"));

@@ -5,17 +5,17 @@
 /// - `reload`: the body is the snapshot of the new configuration, and the text holds `DnsResults`.
 /// - `names`: `DnsResults` alone.
 /// - `ask`: a heartbeat request. The child replies with `alive`.
-/// - `retire`: stop, because a reload has left nothing to do. At a stop of the daemon the child gets SIGTERM.
+/// - `decommission`: stop, because a reload has left nothing to do. At a stop of the daemon the child gets SIGTERM.
 /// - `hand_over`: wait for a successor. The descriptor reaches end of file if none will come. The child replies with
 ///   `handed_over`.
-/// - `order`: a command from the control socket. The child replies with `command_reply` (ipc/order.hpp).
+/// - `command`: a command from the control socket. The child replies with `command_reply` (ipc/command.hpp).
 ///
 /// From a child to the parent:
 /// - `started`, and `status` with a line for the service manager.
 /// - `reloaded`: the text is empty once the configuration is applied, and otherwise says why it is refused.
 /// - `reload_postponed`: the text names a shortage. The parent sends the configuration again later.
 /// - `session`: a SessionReport of the BFD process.
-/// - `standing_orders`: the body has the VRRP process's holds and maintenance, whenever they change.
+/// - `overrides`: the body has the VRRP process's holds and maintenance, whenever they change.
 /// - `events`: see ipc/events.hpp.
 ///
 /// The BFD process also sends each `session` straight to the children that track it. A child that starts asks for all
@@ -63,15 +63,15 @@ struct ControlMessage {
     session,
     report_wanted,
     report,
-    order,
+    command,
     command_reply,
-    standing_orders,
+    overrides,
     events,
     /// A piece of the body of the next message of another kind.
     body_part,
     reload_postponed,
     problems,
-    retire
+    decommission
   };
   Kind kind = Kind::started;
   /// At most 4096 bytes.

@@ -106,7 +106,7 @@ void Children::attach(Child &child, base::UniqueFd control, pid_t pid) {
   child.pid = pid;
   child.spawned_at = base::Clock::now();
   child.started = false;
-  child.retired = false;
+  child.decommissioned = false;
   child.configuration = configurations_.upcoming();
   child.heartbeat.answered();
   child.reports_due.clear();
@@ -124,11 +124,11 @@ void Children::respawn(Child &child, pid_t died) {
   lifeline_.call_after(child.timer, delay, [this, &child] { spawn_if_missing(child); });
 }
 
-void Children::retire(Child &child) {
+void Children::decommission(Child &child) {
   child.died = false;
   child.timer.cancel();
-  if (!child.running() || std::exchange(child.retired, true)) return;
-  child.channel->send({ControlMessage::Kind::retire});
+  if (!child.running() || std::exchange(child.decommissioned, true)) return;
+  child.channel->send({ControlMessage::Kind::decommission});
   lifeline_.call_after(child.timer, stop_timeout(), [this, &child] { kill_if_running(child); });
 }
 
@@ -170,7 +170,7 @@ void Children::stop_others() {
 }
 
 void Children::hand_over(Child &child, std::string_view text, base::Fd service_socket) const {
-  if (!options_.handover || !child.running() || !child.started || child.retired) return;
+  if (!options_.handover || !child.running() || !child.started || child.decommissioned) return;
   base::UniqueFd copy{fcntl(service_socket.number(), F_DUPFD_CLOEXEC, 0)};
   child.stays = true;
   child.channel->send({ControlMessage::Kind::hand_over, std::string{text}, std::move(copy)});

@@ -55,7 +55,7 @@ struct Child {
   /// It has died, and no successor has completed its startup yet.
   bool died = false;
   /// The configuration no longer needs it, and it has been asked to exit.
-  bool retired = false;
+  bool decommissioned = false;
   /// It has been asked to wait for a successor.
   bool stays = false;
   /// The configuration that it was started with or has reloaded since.
@@ -68,7 +68,7 @@ struct Child {
   Heartbeat heartbeat;
   /// The status reports that have not arrived, with the time of their request.
   std::map<std::string, base::Instant> reports_due;
-  /// Restarts it if it is not running. Kills it if it does not exit when retired, or does not answer a reload.
+  /// Restarts it if it is not running. Kills it if it does not exit when decommissioned, or does not answer a reload.
   boost::asio::steady_timer timer;
   /// Starts it again while the host is short of resources. That does not count for `delay`.
   base::Retry start_retry;
@@ -100,7 +100,7 @@ class Children {
   /// Starts the child again after a delay. `died` is its previous pid.
   void respawn(Child &child, pid_t died);
   /// Stops a child that is no longer needed.
-  void retire(Child &child);
+  void decommission(Child &child);
   /// Asks the child whether it is alive, and kills it if it has not answered for `limit`.
   void check_heartbeat(Child &child, base::Duration limit);
 

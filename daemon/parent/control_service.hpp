@@ -16,7 +16,7 @@
 #include "base/log.hpp"
 #include "daemon/api/http_server.hpp"
 #include "daemon/config/configuration.hpp"
-#include "daemon/ipc/order.hpp"
+#include "daemon/ipc/command.hpp"
 #include "daemon/ipc/side_process.hpp"
 #include "daemon/options/child.hpp"
 #include "daemon/parent/socket_opener.hpp"
@@ -37,7 +37,7 @@ class ControlService {
   using Reload = std::function<void(ReloadRule, Reloaded)>;
 
   /// Forwards a command to the child that executes it.
-  using Execute = std::function<void(ChildKind kind, ControlCommand order, ReplyCallback answer)>;
+  using Execute = std::function<void(ChildKind kind, ControlCommand command, ReplyCallback answer)>;
 
   ControlService(boost::asio::io_context &io, base::Log log, Reload reload, Execute execute);
 

@@ -37,8 +37,8 @@ OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, Op
       children_{children},
       guard_{guard},
       preview_{std::move(preview)},
-      orders_{io},
-      order_store_{io, log, sockets_.control.path},
+      commands_{io},
+      override_store_{io, log, sockets_.control.path},
       files_{io, options, [this] { send_own_status(); }},
       report_writer_{io, configurations, events_},
       status_service_{io, log, [this](const std::string &what) { request_status(what); }},
@@ -47,8 +47,8 @@ OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, Op
                          waiting_for_next_.push_back(std::move(done));
                          reload(rule);
                        },
-                       [this](ChildKind kind, ControlCommand order, ReplyCallback answer) {
-                         execute(kind, std::move(order), std::move(answer));
+                       [this](ChildKind kind, ControlCommand command, ReplyCallback answer) {
+                         execute(kind, std::move(command), std::move(answer));
                        }} {
   control_service_.serve(
       "/v1/reload/dry-run", "",
@@ -78,10 +78,10 @@ void OperatorApi::on_message(Child &child, ControlMessage message) {
     case ControlMessage::Kind::problems:
       return status_service_.pass_on(fmt::format("{}{}", problems_name, child.facts().pid_file),
                                      std::move(message.body));
-    case ControlMessage::Kind::command_reply: return orders_.on_reply(message);
-    case ControlMessage::Kind::standing_orders:
+    case ControlMessage::Kind::command_reply: return commands_.on_reply(message);
+    case ControlMessage::Kind::overrides:
       // They arrive before the answer to the command that has changed them.
-      return order_store_.keep(std::move(message.body));
+      return override_store_.keep(std::move(message.body));
     default: return;
   }
 }
@@ -89,12 +89,12 @@ void OperatorApi::on_message(Child &child, ControlMessage message) {
 /// If the VRRP process does not answer, the results of its scripts and BFD sessions are unknown.
 void OperatorApi::preview(const HttpRequest &request, const HttpServer::Respond &respond) {
   const auto &child = children_[ChildKind::vrrp];
-  orders_.submit(ChildKind::vrrp, child.running() && child.started ? child.channel.get() : nullptr,
-                 {std::string{running_results_path}, {}, {}}, [this, request, respond](const CommandReply &reply) {
-                   if (children_.is_stopping()) return respond({503, "keepalived is shutting down\n"});
-                   const auto results = record::from_json<vrrp::RunningResults>(reply.body);
-                   begin_preview(request, results.value_or(vrrp::RunningResults{}), respond);
-                 });
+  commands_.submit(ChildKind::vrrp, child.running() && child.started ? child.channel.get() : nullptr,
+                   {std::string{running_results_path}, {}, {}}, [this, request, respond](const CommandReply &reply) {
+                     if (children_.is_stopping()) return respond({503, "keepalived is shutting down\n"});
+                     const auto results = record::from_json<vrrp::RunningResults>(reply.body);
+                     begin_preview(request, results.value_or(vrrp::RunningResults{}), respond);
+                   });
 }
 
 void OperatorApi::begin_preview(const HttpRequest &request, const vrrp::RunningResults &results,
@@ -181,7 +181,7 @@ void OperatorApi::send_own_status() {
 
 ControlChannel *OperatorApi::command_channel(ChildKind kind) const {
   const auto &child = children_[kind];
-  const bool runs = child.running() && child.started && !child.retired && !children_.is_stopping();
+  const bool runs = child.running() && child.started && !child.decommissioned && !children_.is_stopping();
   return runs ? child.channel.get() : nullptr;
 }
 
@@ -191,20 +191,20 @@ void OperatorApi::try_script(const HttpRequest &request, const HttpServer::Respo
   const auto answer = [respond](const CommandReply &reply) { respond(to_http(reply)); };
   if (const auto refusal = trial_refusal(configurations_.running(), name)) return answer(*refusal);
   if (!children_.is_needed(ChildKind::vrrp)) return answer({409, untracked_script_text(name)});
-  orders_.submit(ChildKind::vrrp, command_channel(ChildKind::vrrp), {request.target, name, {}, request.process},
-                 answer);
+  commands_.submit(ChildKind::vrrp, command_channel(ChildKind::vrrp), {request.target, name, {}, request.process},
+                   answer);
 }
 
-void OperatorApi::execute(ChildKind kind, ControlCommand order, ReplyCallback answer) {
-  orders_.submit(kind, command_channel(kind), std::move(order),
-                 [this, answer = std::move(answer)](const CommandReply &reply) {
-                   status_service_.pass_on(outdated_name, {});
-                   order_store_.when_written([answer, reply](bool written) {
-                     auto result = reply;
-                     if (!written && result.status == 200) result.status = status_not_saved;
-                     answer(result);
+void OperatorApi::execute(ChildKind kind, ControlCommand command, ReplyCallback answer) {
+  commands_.submit(kind, command_channel(kind), std::move(command),
+                   [this, answer = std::move(answer)](const CommandReply &reply) {
+                     status_service_.pass_on(outdated_name, {});
+                     override_store_.when_written([answer, reply](bool written) {
+                       auto result = reply;
+                       if (!written && result.status == 200) result.status = status_not_saved;
+                       answer(result);
+                     });
                    });
-                 });
 }
 
 void OperatorApi::on_reload_begin() {

@@ -12,13 +12,13 @@
 #include <vector>
 
 #include "daemon/api/preview.hpp"
+#include "daemon/ipc/command.hpp"
 #include "daemon/ipc/events.hpp"
-#include "daemon/ipc/order.hpp"
 #include "daemon/ipc/side_process.hpp"
 #include "daemon/parent/children.hpp"
 #include "daemon/parent/control_service.hpp"
 #include "daemon/parent/file_comparison.hpp"
-#include "daemon/parent/order_store.hpp"
+#include "daemon/parent/override_store.hpp"
 #include "daemon/parent/report_writer.hpp"
 #include "daemon/parent/status_service.hpp"
 #include "daemon/parent/vip_guard.hpp"
@@ -46,14 +46,14 @@ class OperatorApi {
 
   /// Handles a child's events, status reports and answers to commands, and ignores its other messages.
   void on_message(Child &child, ControlMessage message);
-  void on_death(const Child &child) { orders_.end(child.kind); }
+  void on_death(const Child &child) { commands_.end(child.kind); }
   void on_reload_begin();
   void on_reload_delayed(const std::string &cause) { reload_delayed_by_ = cause; }
   void on_reload_end(const ReloadResult &result, std::size_t skipped_errors);
   void add_event(EventKind kind, const std::string &name, const std::string &text);
 
   /// Returns the holds and the maintenance that a new VRRP process starts with.
-  const std::string &stored_orders() const { return order_store_.text(); }
+  const std::string &stored_overrides() const { return override_store_.text(); }
 
  private:
   /// Times are seconds since 1970.
@@ -73,7 +73,7 @@ class OperatorApi {
   void send_own_status();
   /// Returns null if the child cannot take a command.
   ControlChannel *command_channel(ChildKind kind) const;
-  void execute(ChildKind kind, ControlCommand order, ReplyCallback answer);
+  void execute(ChildKind kind, ControlCommand command, ReplyCallback answer);
   void try_script(const HttpRequest &request, const HttpServer::Respond &respond);
   void preview(const HttpRequest &request, const HttpServer::Respond &respond);
   void begin_preview(const HttpRequest &request, const vrrp::RunningResults &results,
@@ -97,8 +97,8 @@ class OperatorApi {
   std::vector<ControlService::Reloaded> waiting_;
   std::vector<ControlService::Reloaded> waiting_for_next_;
   base::Instant status_requested_at_{};
-  PendingCommands orders_;
-  OrderStore order_store_;
+  PendingCommands commands_;
+  OverrideStore override_store_;
   EventHistory events_;
   /// The status process waits for the events after this one.
   std::optional<EventHistory::Id> awaited_after_;

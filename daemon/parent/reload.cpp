@@ -94,7 +94,7 @@ void Reload::on_loaded(ConfigReading::Result loaded) {
 
 /// Has all children apply the candidate.
 void Reload::distribute() {
-  course_.begin();
+  progress_.begin();
   auto &configuration = *configurations_.candidate;
   configuration.names.merge(names_.known(configuration.config.global));
   children_.warn_if_idle();
@@ -108,11 +108,11 @@ void Reload::distribute() {
 }
 
 void Reload::update(Child &child) {
-  if (!children_.is_needed(child.kind)) return children_.retire(child);
+  if (!children_.is_needed(child.kind)) return children_.decommission(child);
   if (child.running() && child.configuration == configurations_.candidate) return;
-  course_.ask(child.kind);
+  progress_.ask(child.kind);
   // A child that is already exiting is started again when it has exited.
-  if (child.retired && child.running()) return;
+  if (child.decommissioned && child.running()) return;
   if (child.running()) return send_candidate(child);
   child.timer.cancel();
   children_.spawn(child);
@@ -127,7 +127,7 @@ void Reload::send_candidate(Child &child) {
 }
 
 void Reload::on_postponed(Child &child, const std::string &cause) {
-  if (!configurations_.candidate || children_.is_stopping() || child.retired) return;
+  if (!configurations_.candidate || children_.is_stopping() || child.decommissioned) return;
   report_delay(cause);
   lifeline_.call_after(child.timer, postponement, [this, &child] {
     if (child.running() && configurations_.candidate) send_candidate(child);
@@ -145,23 +145,23 @@ void Reload::expect_answer(Child &child, int rounds) {
 
 void Reload::on_answer(Child &child, const std::string &failure) {
   if (!configurations_.candidate) return;
-  if (!child.retired) child.timer.cancel();
+  if (!child.decommissioned) child.timer.cancel();
   if (failure.empty())
     child.configuration = configurations_.candidate;
   else
     log_.error(messages::reload_failed, failure);
-  course_.answer(child.kind, failure.empty());
+  progress_.answer(child.kind, failure.empty());
   conclude();
 }
 
 bool Reload::on_death(Child &child, pid_t died, bool permanent) {
   if (!configurations_.candidate) return false;
   if (rolling_back_) {
-    course_.answer(child.kind, false);
+    progress_.answer(child.kind, false);
     conclude();
     return false;
   }
-  if (course_.survives(child.kind, permanent)) {
+  if (progress_.survives(child.kind, permanent)) {
     log_.error(messages::child_respawning, child.facts().name, died);
     children_.spawn(child);
     return true;
@@ -173,8 +173,8 @@ bool Reload::on_death(Child &child, pid_t died, bool permanent) {
 }
 
 void Reload::conclude() {
-  if (children_.is_stopping() || course_.verdict() == ReloadProgress::Verdict::open) return;
-  if (course_.verdict() == ReloadProgress::Verdict::taken || rolling_back_) return accept_candidate();
+  if (children_.is_stopping() || progress_.verdict() == ReloadProgress::Verdict::open) return;
+  if (progress_.verdict() == ReloadProgress::Verdict::taken || rolling_back_) return accept_candidate();
   rolling_back_ = true;
   configurations_.candidate = configurations_.accepted;
   distribute();

@@ -77,7 +77,7 @@ class Reload {
   ReloadScheduler clock_;
   HostNameResolver names_;
   ConfigReading reading_;
-  ReloadProgress course_;
+  ReloadProgress progress_;
   bool rolling_back_ = false;
   bool is_delay_reported_ = false;
   ReloadRule rule_ = ReloadRule::tolerant;

@@ -130,7 +130,7 @@ Outcome Supervisor::run() {
     return status_;
   }
   role->configuration->sessions = sessions_;
-  role->configuration->orders = operators_.stored_orders();
+  role->configuration->overrides = operators_.stored_overrides();
   return std::move(*role);
 }
 
@@ -211,8 +211,7 @@ void Supervisor::reap() {
 void Supervisor::take_last_messages(Child &child) {
   using enum ControlMessage::Kind;
   for (auto &message : child.channel->take_arrived())
-    if (message.kind == session || message.kind == standing_orders || message.kind == command_reply ||
-        message.kind == events)
+    if (message.kind == session || message.kind == overrides || message.kind == command_reply || message.kind == events)
       on_message(child, std::move(message));
 }
 
@@ -231,7 +230,7 @@ void Supervisor::on_death(Child &child, int wait_status) {
   }
   if (!children_.is_needed(child.kind)) return;
   // One reload removed the need for this child, and a later one needs it again.
-  if (child.retired) return children_.spawn(child);
+  if (child.decommissioned) return children_.spawn(child);
   child.died = true;
   if (!death.text.empty()) log_.error("{}", death.text);
   operators_.add_event(EventKind::process, std::string{child.facts().pid_file},

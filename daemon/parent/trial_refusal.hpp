@@ -5,7 +5,7 @@
 #include <string>
 
 #include "daemon/config/configuration.hpp"
-#include "daemon/ipc/order.hpp"
+#include "daemon/ipc/command.hpp"
 
 namespace sempervivum::daemon {
 

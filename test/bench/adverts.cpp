@@ -87,7 +87,7 @@ struct Packet {
   std::array<iovec, 2> parts;
 };
 
-struct Order {
+struct Load {
   std::chrono::milliseconds interval;
   std::size_t count;
   bool together;
@@ -99,16 +99,16 @@ struct Order {
 
 class Sender {
  public:
-  explicit Sender(const Order &order) : order_{order}, packets_(order.count), headers_(order.count) {
-    for (const auto *interface : order.interfaces) sockets_.push_back(open_socket(interface));
+  explicit Sender(const Load &load) : load_{load}, packets_(load.count), headers_(load.count) {
+    for (const auto *interface : load.interfaces) sockets_.push_back(open_socket(interface));
     std::memcpy(&target_.sin_addr, group.bytes().data(), sizeof target_.sin_addr);
-    for (std::size_t at = 0; at < order.count; ++at) make(at);
+    for (std::size_t at = 0; at < load.count; ++at) make(at);
   }
 
   void run() {
     const auto begun = Clock::now();
-    const auto step = order_.together ? Clock::duration{order_.interval} : Clock::duration{1ms};
-    const auto end = order_.count * order_.rounds;
+    const auto step = load_.together ? Clock::duration{load_.interval} : Clock::duration{1ms};
+    const auto end = load_.count * load_.rounds;
     std::size_t sent = 0;
     for (auto turn = begun; end == 0 || sent < end; turn += step) {
       sleep_until(turn);
@@ -121,11 +121,11 @@ class Sender {
     auto &packet = packets_[at];
     const auto interface = at / routers_per_interface;
     const auto router = at % routers_per_interface + 1;
-    const auto source = address(200, interface, order_.host);
+    const auto source = address(200, interface, load_.host);
     const auto own = address(77, interface, router);
     const vrrp::Advert advert{.vrid = base::Vrid{static_cast<std::uint8_t>(router)},
-                              .priority = base::Priority{order_.priority},
-                              .interval = std::chrono::duration_cast<base::Centiseconds>(order_.interval),
+                              .priority = base::Priority{load_.priority},
+                              .interval = std::chrono::duration_cast<base::Centiseconds>(load_.interval),
                               .addresses = {base::Family::ipv4, own.bytes()}};
     vrrp::encode(advert, source, group, packet.message);
     packet.header = vrrp::build_ipv4_header(source, group, vrrp::required_ttl, 1, packet.message.size());
@@ -139,16 +139,16 @@ class Sender {
   }
 
   std::size_t due_at(Clock::duration since) const {
-    const auto count = static_cast<Clock::rep>(order_.count);
-    if (order_.together) return static_cast<std::size_t>((since / order_.interval + 1) * count);
-    return static_cast<std::size_t>(since * count / Clock::duration{order_.interval});
+    const auto count = static_cast<Clock::rep>(load_.count);
+    if (load_.together) return static_cast<std::size_t>((since / load_.interval + 1) * count);
+    return static_cast<std::size_t>(since * count / Clock::duration{load_.interval});
   }
 
   /// Sends the adverts of this round that go through one interface.
   std::size_t send_some(std::size_t from, std::size_t to) {
-    const auto at = from % order_.count;
+    const auto at = from % load_.count;
     const auto interface = at / routers_per_interface;
-    const auto limit = std::min((interface + 1) * routers_per_interface, order_.count);
+    const auto limit = std::min((interface + 1) * routers_per_interface, load_.count);
     const auto wanted = std::min({to - from, limit - at, packets_at_once});
     sendmmsg(sockets_[interface].number(), &headers_[at], static_cast<unsigned>(wanted), 0);
     return wanted;
@@ -161,7 +161,7 @@ class Sender {
     clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &time, nullptr);
   }
 
-  Order order_;
+  Load load_;
   std::vector<base::UniqueFd> sockets_;
   sockaddr_in target_{.sin_family = AF_INET, .sin_port = 0, .sin_addr = {}, .sin_zero = {}};
   std::vector<Packet> packets_;
@@ -169,14 +169,14 @@ class Sender {
 };
 
 void send(std::span<char *> words) {
-  const Order order{.interval = std::chrono::milliseconds{number(words[0])},
-                    .count = number(words[1]),
-                    .together = std::string_view{words[2]} == "together",
-                    .priority = static_cast<std::uint8_t>(number(words[3])),
-                    .host = number(words[4]),
-                    .rounds = number(words[5]),
-                    .interfaces = words.subspan(6)};
-  Sender sender{order};
+  const Load load{.interval = std::chrono::milliseconds{number(words[0])},
+                  .count = number(words[1]),
+                  .together = std::string_view{words[2]} == "together",
+                  .priority = static_cast<std::uint8_t>(number(words[3])),
+                  .host = number(words[4]),
+                  .rounds = number(words[5]),
+                  .interfaces = words.subspan(6)};
+  Sender sender{load};
   fmt::print("sending\n");
   std::fflush(stdout);
   sender.run();

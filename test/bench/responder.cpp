@@ -122,7 +122,7 @@ class Responder {
 
   void handle(int fd) {
     if (fd == listener_.number()) return accept_all();
-    if (fd == STDIN_FILENO) return obey();
+    if (fd == STDIN_FILENO) return execute_command();
     std::array<char, 2048> room{};
     if (read(fd, room.data(), room.size()) > 0 && write(fd, answer.data(), answer.size()) < 0) std::exit(1);
     close(fd);
@@ -140,7 +140,7 @@ class Responder {
     }
   }
 
-  void obey() {
+  void execute_command() {
     std::array<char, 64> room{};
     const auto size = read(STDIN_FILENO, room.data(), room.size());
     if (size <= 0) ended_ = true;

@@ -95,7 +95,7 @@ void Cluster::strike(const Disturbance &disturbance) {
     case Action::yield: node.yield(now); break;
     case Action::lose_master: node.lose_master(now); break;
     case Action::begin_switchover: node.begin_switchover({}, now); break;
-    case Action::make_room_by_force: node.begin_switchover({.forced = true}, now); break;
+    case Action::forced_switchover: node.begin_switchover({.forced = true}, now); break;
     case Action::fail_back: node.fail_back(now); break;
     case Action::maintain: node.maintain(now); break;
     case Action::end_maintenance: node.set_fault(FaultReason::maintenance, false, now); break;

@@ -1,4 +1,4 @@
-/// Generates random configuration files of a cluster, for `lives` and `orders`.
+/// Generates random configuration files of a cluster, for `clusters` and `commands`.
 #pragma once
 
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 # The cluster under a virtual clock: `sim --seed N --trace` replays one run.
 sim = executable('sim',
-  'cluster.cpp', 'main.cpp', 'network.cpp', 'node.cpp', 'referee.cpp', 'relived.cpp', 'scenario.cpp',
+  'cluster.cpp', 'main.cpp', 'network.cpp', 'node.cpp', 'referee.cpp', 'replay_check.cpp', 'scenario.cpp',
   implicit_include_directories: false,
   include_directories: include_directories('..'),
   dependencies: [simulation_dep])
@@ -36,19 +36,19 @@ foreach flaw : ['brazen', 'timid']
 endforeach
 
 # Random runs of clusters from configuration files, in the product's simulation library.
-lives = executable('lives', 'lives.cpp',
+clusters = executable('clusters', 'clusters.cpp',
   implicit_include_directories: false,
   include_directories: include_directories('..'),
   dependencies: [simulation_dep])
-test('lives from files', lives, args: [get_option('b_sanitize') == 'none' ? '2000' : '100'], suite: 'sim', timeout: 300)
+test('clusters from files', clusters, args: [get_option('b_sanitize') == 'none' ? '2000' : '100'], suite: 'sim', timeout: 300)
 foreach defect : ['apart', 'content', 'unheard', 'heedless']
-  test('notices ' + defect + ' lives', lives, args: ['200', '0', defect], suite: 'sim')
+  test('notices ' + defect + ' clusters', clusters, args: ['200', '0', defect], suite: 'sim')
 endforeach
 
 # The commands of an operator among failing checks.
-orders = executable('orders', 'orders.cpp',
+commands = executable('commands', 'commands.cpp',
   implicit_include_directories: false,
   include_directories: include_directories('..'),
   dependencies: [simulation_dep])
-test('lives with orders', orders, args: [get_option('b_sanitize') == 'none' ? '2000' : '100'], suite: 'sim', timeout: 300)
-test('notices stubborn holds', orders, args: ['500', '0', 'stubborn'], suite: 'sim', timeout: 300)
+test('commands among failing checks', commands, args: [get_option('b_sanitize') == 'none' ? '2000' : '100'], suite: 'sim', timeout: 300)
+test('notices stubborn holds', commands, args: ['500', '0', 'stubborn'], suite: 'sim', timeout: 300)

@@ -55,28 +55,28 @@ void Node::configure(const vrrp::RouterConfig &config) {
 // Injected events.
 
 void Node::restart(Instant now) {
-  if (life_) return;
-  life_ = std::make_unique<Life>();
+  if (process_) return;
+  process_ = std::make_unique<Process>();
   changed(now);
   knows_peer_ = false;
-  machine_->set_observer(&life_->relived);
+  machine_->set_observer(&process_->replay_check);
   machine_->start(now);
   machine_->set_script("script", script_succeeds_, now + config_.advert_interval / 4);
   settle(now, 0);
 }
 
 void Node::crash(Instant now) {
-  if (!life_) return;
+  if (!process_) return;
   changed(now);
   machine_->crash();
-  const auto life = std::exchange(life_, nullptr);
-  if (const auto difference = life->relived.difference(); !difference.empty()) violate(difference);
+  const auto process = std::exchange(process_, nullptr);
+  if (const auto difference = process->replay_check.difference(); !difference.empty()) violate(difference);
 }
 
 void Node::stop(Instant now) {
   if (!is_running()) return;
   disturb(now);
-  life_->moves = false;
+  process_->moves = false;
   tell({.what = What::stop, .event = vrrp::Event::stop, .at = now}, 1);
 }
 
@@ -85,8 +85,8 @@ void Node::stop_gracefully(Instant now) {
   disturb(now);
   // Its priority 0 advert may overtake an advert that is still in flight, and then has no effect.
   const bool last_is_heard = now - last_sent_ > scenario_->bounds.delay;
-  life_->moves = is_master() && !router().listens() && last_is_heard;
-  retired_at_ = now;
+  process_->moves = is_master() && !router().listens() && last_is_heard;
+  resigned_at_ = now;
   tell({.what = broken_ == Break::rash ? What::stop : What::stop_gracefully, .event = vrrp::Event::stop, .at = now}, 1);
 }
 
@@ -112,9 +112,9 @@ void Node::set_script(bool success, Instant now) {
 }
 
 void Node::reload(const vrrp::RouterConfig &config, Instant now) {
-  if (is_stalled() || (life_ && router().in_graceful_stop())) return;
+  if (is_stalled() || (process_ && router().in_graceful_stop())) return;
   configure(config);
-  if (!life_) return;
+  if (!process_) return;
   disturb(now);
   machine_->reload(now);
   settle(now, 1);
@@ -126,13 +126,13 @@ void Node::yield(Instant now) {
   tell({.what = What::yield, .why = vrrp::Why::yielded, .at = now}, 1);
 }
 
-void Node::begin_switchover(const vrrp::Switchover &room, Instant now) {
+void Node::begin_switchover(const vrrp::Switchover &switchover, Instant now) {
   if (!is_running() || in_graceful_stop()) return;
   disturb(now);
   const bool may = is_master() && !router().listens();
-  retired_at_ = now;
-  tell({.what = What::begin_switchover, .at = now, .room = room}, 1);
-  if (may && !life_->has_addresses) violate("gives up its addresses before another one has them");
+  resigned_at_ = now;
+  tell({.what = What::begin_switchover, .at = now, .switchover = switchover}, 1);
+  if (may && !process_->has_addresses) violate("gives up its addresses before another one has them");
 }
 
 void Node::fail_back(Instant now) {
@@ -144,13 +144,13 @@ void Node::fail_back(Instant now) {
 
 void Node::maintain(Instant now) {
   if (!is_running() || in_graceful_stop()) return;
-  life_->awaits_maintenance = true;
+  process_->awaits_maintenance = true;
   begin_switchover({.for_fault = true}, now);
 }
 
 /// A node that has handed over is in maintenance from now on; one that stayed master continues.
 void Node::settle_maintenance(Instant now) {
-  if (router().in_switchover() || !std::exchange(life_->awaits_maintenance, false)) return;
+  if (router().in_switchover() || !std::exchange(process_->awaits_maintenance, false)) return;
   if (router().state() != State::master) set_fault(FaultReason::maintenance, true, now);
 }
 
@@ -168,13 +168,13 @@ void Node::stall(Instant until, bool timers_first, Instant now) {
   const auto patience = config_.advert_interval * config_.down_timer_adverts +
                         skew(config_, base::Priority{254}, config_.advert_interval);
   const bool known = is_master() && changed_at_ <= last_sent_ && !router().listens();
-  life_->stall = Stall{until, timers_first, known ? std::optional{last_sent_ + patience} : std::nullopt};
+  process_->stall = Stall{until, timers_first, known ? std::optional{last_sent_ + patience} : std::nullopt};
   machine_->freeze();
   changed(now);
 }
 
 void Node::wake(Instant now) {
-  const auto stall = *std::exchange(life_->stall, std::nullopt);
+  const auto stall = *std::exchange(process_->stall, std::nullopt);
   machine_->wake(now);
   disturb(now);
   const bool stalled_as_master = stall.patience_ends && now >= *stall.patience_ends;
@@ -210,7 +210,7 @@ bool Node::has_word_of_master(const std::vector<Packet> &backlog) const {
 
 /// Records an event that is neither an advert nor a timer.
 void Node::disturb(Instant now) {
-  if (life_) changed(now);
+  if (process_) changed(now);
 }
 
 void Node::changed(Instant now) {
@@ -235,9 +235,9 @@ std::optional<vrrp::HeardAdvert> Node::read(const Packet &packet) const {
 }
 
 bool Node::receive(const Packet &packet, Instant now) {
-  if (!life_ || is_deaf_and_mute()) return false;
+  if (!process_ || is_deaf_and_mute()) return false;
   if (!is_stalled()) return look_at(packet, now);
-  life_->stall->backlog.push_back(packet);
+  process_->stall->backlog.push_back(packet);
   return false;
 }
 
@@ -284,14 +284,14 @@ void Node::hear(vrrp::HeardAdvert advert, Instant now) {
 }
 
 Instant Node::next_deadline() {
-  if (is_stalled()) return life_->stall->until;
+  if (is_stalled()) return process_->stall->until;
   return machine_->next();
 }
 
 void Node::fire(Instant now) {
-  if (!life_) return;
+  if (!process_) return;
   if (!is_stalled()) return fire_timers(now);
-  if (life_->stall->until <= now) wake(now);
+  if (process_->stall->until <= now) wake(now);
 }
 
 /// Adds the result of the script.
@@ -319,19 +319,19 @@ void Node::tell(const vrrp::RouterInput &input, unsigned expected_resignations) 
 
 /// Records the decisions for an input and checks the contract.
 void Node::settle(Instant now, unsigned expected_resignations) {
-  if (!life_) return;
+  if (!process_) return;
   const bool runs = machine_->is_running();
-  const auto from = std::exchange(life_->state, machine_->state(0));
+  const auto from = std::exchange(process_->state, machine_->state(0));
   const auto resignations = send(from, now);
-  life_->has_addresses = machine_->answers(0) || (broken_ == Break::clinging && life_->has_addresses);
-  const bool listened = std::exchange(life_->listened, runs && router().listens());
-  if (listened || life_->listened) last_listened_ = now;
-  if (life_->state != from) entered(from, now);
-  const bool retired = std::exchange(life_->retired, runs && goes());
-  if (retired && !life_->retired) changed_at_ = now;
-  check_contract(from, resignations, retired ? 0 : expected_resignations);
+  process_->has_addresses = machine_->answers(0) || (broken_ == Break::clinging && process_->has_addresses);
+  const bool listened = std::exchange(process_->listened, runs && router().listens());
+  if (listened || process_->listened) last_listened_ = now;
+  if (process_->state != from) entered(from, now);
+  const bool resigned = std::exchange(process_->resigned, runs && goes());
+  if (resigned && !process_->resigned) changed_at_ = now;
+  check_contract(from, resignations, resigned ? 0 : expected_resignations);
   if (runs) return settle_maintenance(now);
-  if (life_->moves) moved_at_ = now;
+  if (process_->moves) moved_at_ = now;
   crash(now);
 }
 
@@ -361,7 +361,7 @@ void Node::send(base::Priority priority, Instant now) {
 
 void Node::entered(State from, Instant now) {
   late_before_ = false;
-  if (life_->state != State::master) return;
+  if (process_->state != State::master) return;
   master_since_ = now;
   ++elections_;
   if (from == State::backup && claim_ && now != claim_->at + claim_->wait)
@@ -387,20 +387,20 @@ void Node::check_contract(State from, unsigned resignations, unsigned expected_r
     // In that case it first became backup without sending an advert.
     found_itself_stalled = found_itself_stalled || decision.why == vrrp::Why::stalled;
   }
-  const auto state = life_->state;
+  const auto state = process_->state;
   const bool left_master = from == State::master && state != State::master && !found_itself_stalled;
   if (transitions != (from != state ? 1U : 0U) && !found_itself_stalled)
     violate("does not explain a transition exactly once");
-  if (resignations != (left_master || life_->retired ? expected_resignations : 0U))
+  if (resignations != (left_master || process_->resigned ? expected_resignations : 0U))
     violate("resigns when it should not, or the other way");
-  if (life_->has_addresses != (state == State::master))
+  if (process_->has_addresses != (state == State::master))
     violate("holds addresses without being master, or the other way");
   if (machine_->is_running()) check_timers();
 }
 
 void Node::check_timers() const {
-  const bool master = life_->state == State::master;
-  const bool backup = life_->state == State::backup;
+  const bool master = process_->state == State::master;
+  const bool backup = process_->state == State::backup;
   for (std::size_t index = 0; index < vrrp::timer_count; ++index) {
     const auto timer = static_cast<Timer>(index);
     const bool armed = router().deadline(timer).has_value();

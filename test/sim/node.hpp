@@ -32,7 +32,7 @@
 #include <vector>
 
 #include "sim/network.hpp"
-#include "sim/relived.hpp"
+#include "sim/replay_check.hpp"
 #include "sim/scenario.hpp"
 #include "sim/trace.hpp"
 #include "vrrp/simulation/node.hpp"
@@ -75,7 +75,7 @@ class Node {
   void reload(const vrrp::RouterConfig &config, base::Instant now);
   void yield(base::Instant now);
   /// Executes an operator's command.
-  void begin_switchover(const vrrp::Switchover &room, base::Instant now);
+  void begin_switchover(const vrrp::Switchover &switchover, base::Instant now);
   void fail_back(base::Instant now);
   void maintain(base::Instant now);
   /// As if BFD did not reach the master any more.
@@ -102,7 +102,7 @@ class Node {
   base::Duration longest_silence() const {
     return router().in_graceful_stop() ? router().config().stop_hold : router().succession_time();
   }
-  base::Instant retired_at() const { return retired_at_; }
+  base::Instant resigned_at() const { return resigned_at_; }
   /// An event of its router is still due at this moment.
   bool has_due_timer(base::Instant now) const;
   /// When it released its VIPs voluntarily, if it was master when its graceful stop began.
@@ -141,13 +141,13 @@ class Node {
   };
 
   /// State that ends with the process.
-  struct Life {
-    Relived relived;
+  struct Process {
+    ReplayCheck replay_check;
     vrrp::State state = vrrp::State::init;
     bool has_addresses = false;
     std::optional<Stall> stall;
     /// As of the last input.
-    bool retired = false;
+    bool resigned = false;
     bool listened = false;
     /// It is waiting for a successor.
     bool moves = false;
@@ -162,8 +162,8 @@ class Node {
   vrrp::Arrival arrival(const Packet &packet) const;
   std::optional<vrrp::HeardAdvert> read(const Packet &packet) const;
   const vrrp::Router &router() const { return machine_->router(0); }
-  bool is_stalled() const { return life_ && life_->stall; }
-  bool is_running() const { return life_ && !life_->stall; }
+  bool is_stalled() const { return process_ && process_->stall; }
+  bool is_running() const { return process_ && !process_->stall; }
   /// It has resigned and still holds the VIPs.
   bool goes() const { return router().in_graceful_stop() || router().in_switchover(); }
   bool is_deaf_and_mute() const;
@@ -200,7 +200,7 @@ class Node {
   bool script_succeeds_ = true;
   /// The address that the daemon knows; without it, adverts have no source.
   bool has_name_ = true;
-  std::unique_ptr<Life> life_;
+  std::unique_ptr<Process> process_;
   std::vector<Packet> outbox_;
 
   // The recording, and the number of decisions in it.
@@ -208,7 +208,7 @@ class Node {
   base::Instant master_since_{};
   base::Instant last_sent_{};
   base::Instant moved_at_ = base::Instant::min();
-  base::Instant retired_at_{};
+  base::Instant resigned_at_{};
   base::Instant last_listened_{};
   /// Whether the last advert of another node had a priority above 0, and when the last such advert came.
   bool knows_peer_ = false;

@@ -48,9 +48,9 @@ void Referee::check_ability(const std::vector<Node> &nodes) const {
 void Referee::check_schedule(const std::vector<Node> &nodes, Instant now) const {
   for (std::size_t node = 0; node < nodes.size(); ++node) {
     // A reload may shorten a timeout that is already running.
-    if (nodes[node].in_graceful_stop() && now - nodes[node].retired_at() > nodes[node].longest_silence() &&
+    if (nodes[node].in_graceful_stop() && now - nodes[node].resigned_at() > nodes[node].longest_silence() &&
         !nodes[node].has_due_timer(now))
-      throw Violation{fmt::format("node {} retires for ever", node)};
+      throw Violation{fmt::format("node {} never ends its graceful stop", node)};
     if (!nodes[node].is_master()) continue;
     const auto since = std::max(nodes[node].last_sent(), nodes[node].changed_at());
     if (now - since > (nodes[node].listens() ? bounds_->down : nodes[node].config().advert_interval))
@@ -80,7 +80,7 @@ void Referee::check_moves(const std::vector<Node> &nodes, const Network &network
 /// This is a violation if another node could have taken over, unless that node had a failure or missed a packet
 /// meanwhile.
 bool Referee::leaves_nobody(const std::vector<Node> &nodes, const Network &network, std::size_t left) const {
-  const auto since = nodes[left].retired_at();
+  const auto since = nodes[left].resigned_at();
   if (std::max(lost_at_, reconnected_at_) >= since) return false;
   bool expected = false;
   for (std::size_t node = 0; node < nodes.size(); ++node) {

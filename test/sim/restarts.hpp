@@ -85,8 +85,8 @@ class Restarts {
 
   /// Only the first instance has notify scripts.
   void run_notify_scripts() {
-    while (seen_ < cluster_.course().size()) {
-      const auto sample = cluster_.course()[seen_++];
+    while (seen_ < cluster_.timeline().size()) {
+      const auto sample = cluster_.timeline()[seen_++];
       auto &node = nodes_[sample.place.node];
       if (sample.place.instance != 0 || sample.state == node.state) continue;
       node.state = sample.state;

@@ -35,7 +35,7 @@ enum class Action : std::uint8_t {
   yield,
   lose_master,
   begin_switchover,
-  make_room_by_force,
+  forced_switchover,
   fail_back,
   maintain,
   end_maintenance,

@@ -71,7 +71,7 @@ void GroupDriver::pass_to_core(std::size_t member, const RouterInput &input) {
     case What::stop: return core_.stop(input.event, now, effects_);
     case What::stop_gracefully: return core_.stop_gracefully(input.event, now, effects_);
     case What::reload: return core_.reconfigure(member, *input.config, now, effects_);
-    case What::begin_switchover: return core_.begin_switchover(input.room, now, effects_);
+    case What::begin_switchover: return core_.begin_switchover(input.switchover, now, effects_);
     case What::release_hold: return core_.fail_back(now, effects_);
     case What::refuse_successor: return core_.refuse_successor(member, input.advert, now, effects_);
     // The other inputs are those that the SyncGroup gives to its members, or that concern one Router only.
@@ -85,7 +85,7 @@ bool GroupDriver::follows(const GroupEffect &effect, std::size_t cause) const {
   if (decision == nullptr || decision->from == decision->to) return false;
   if (decision->from == State::init || decision->to == State::init) return false;
   // In a switchover each member leaves on its own input, so the last one represents the group.
-  const bool handed_over = decision->why == Why::relieved || decision->why == Why::unrelieved;
+  const bool handed_over = decision->why == Why::switched_over || decision->why == Why::released_by_force;
   return effect.member != cause || (handed_over && members_.size() > 1 && !core_.in_switchover());
 }
 

@@ -165,14 +165,14 @@ void InstanceDriver::lose(const base::IpAddress &neighbour, Instant now) {
   if (router_.master() && router_.master()->sender == neighbour) apply({.what = What::master_lost, .at = now});
 }
 
-void InstanceDriver::begin_switchover(const Switchover &room, Instant now) {
+void InstanceDriver::begin_switchover(const Switchover &switchover, Instant now) {
   if (router_.state() == State::master && !router_.in_switchover())
     for (auto *member : group_members_of(*this)) {
       member->refused_successor_.reset();
       member->on_resigning();
       if (member->router_.state() == State::master) member->reset_tracker_.note_switchover();
     }
-  apply({.what = What::begin_switchover, .at = now, .room = room});
+  apply({.what = What::begin_switchover, .at = now, .switchover = switchover});
 }
 
 void InstanceDriver::fail_back(Instant now) {

@@ -81,7 +81,7 @@ class InstanceDriver {
   void lose(const base::IpAddress &neighbour, base::Instant now);
 
   /// Begins a switchover (Router::begin_switchover), of the whole sync group if there is one.
-  void begin_switchover(const Switchover &room, base::Instant now);
+  void begin_switchover(const Switchover &switchover, base::Instant now);
   /// Ends the hold after a switchover, and takes over at once if the master has a lower priority.
   void fail_back(base::Instant now);
   /// Ends the hold of this instance because the checks of `master` fail. It then preempts as configured.

@@ -61,9 +61,9 @@ HeardStatus heard_status(const HeardRouter &router) {
   return status;
 }
 
-std::optional<OverrideStatus> override_status(const InstanceOverride *order) {
-  if (order == nullptr) return std::nullopt;
-  return OverrideStatus{order->by, shown_time(order->since), shown_time(order->until)};
+std::optional<OverrideStatus> override_status(const InstanceOverride *entry) {
+  if (entry == nullptr) return std::nullopt;
+  return OverrideStatus{entry->by, shown_time(entry->since), shown_time(entry->until)};
 }
 
 CounterStatus counter_status(const Counters &counters) {
@@ -133,8 +133,8 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
   status.garp_delay = std::lrint(base::in_seconds(plan.router.announce.delay));
   status.nopreempt = plan.router.nopreempt;
   status.preempt_delay = base::in_seconds(plan.router.preempt_delay);
-  status.held = override_status(view.orders.hold_of(plan.name));
-  status.maintenance = override_status(view.orders.maintenance_of(plan.name));
+  status.held = override_status(view.overrides.hold_of(plan.name));
+  status.maintenance = override_status(view.overrides.maintenance_of(plan.name));
   status.vip_traffic = plan.vip_use.traffic;
   status.without_vip = plan.vip_use.without_vip;
   if (!status.is_master()) status.stray_vip = masters_vip(plan, view.picture);

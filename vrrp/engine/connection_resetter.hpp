@@ -20,7 +20,7 @@
 #include "base/log.hpp"
 #include "base/retry.hpp"
 #include "event/timers.hpp"
-#include "vrrp/driver/order_executor.hpp"
+#include "vrrp/driver/command_executor.hpp"
 #include "vrrp/engine/instance.hpp"
 #include "vrrp/kernel/interface_settings.hpp"
 #include "vrrp/protocol/ssh_login.hpp"

@@ -11,7 +11,7 @@
 #include "vrrp/engine/group.hpp"
 #include "vrrp/engine/instance.hpp"
 #include "vrrp/kernel/interface_settings.hpp"
-#include "vrrp/protocol/standing_orders.hpp"
+#include "vrrp/protocol/instance_overrides.hpp"
 #include "vrrp/track/script_monitor.hpp"
 #include "vrrp/track/trackers.hpp"
 
@@ -37,7 +37,7 @@ struct DumpView {
   const Plan &plan;
   const parser::Config &config;
   const decltype(IndexedConfig::instances) &settings;
-  const InstanceOverrides &orders;
+  const InstanceOverrides &overrides;
   const InterfaceSettings &sysctls;
 };
 

@@ -95,7 +95,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
                [this](const std::string &script) { refresh_trackers(TrackKind::script, script); }},
       trackers_{io, timers_, log, [this](TrackKind kind, const std::string &name) { refresh_trackers(kind, name); },
                 options.process_events},
-      orders_{io, timers_, order_site()},
+      commands_{io, timers_, command_site()},
       groups_{Group::Dependencies{.log = log, .notifier = notifier_, .deferred_effects = deferred_effects_}},
       fault_poll_{timers_, [this](base::Instant) { poll_faults(); }},
       subscription_{monitor_.observe([this](const netlink::Change &change) { on_host_change(change); })} {
@@ -116,14 +116,14 @@ std::vector<InstanceDriver *> Engine::drivers() const {
   return all;
 }
 
-CommandExecutor::Site Engine::order_site() {
+CommandExecutor::Site Engine::command_site() {
   const auto refresh_all = [this](base::Instant now) {
     for (const auto &instance : instances_) refresh(*instance, now);
   };
   return {.instances = [this] { return drivers(); },
           .time_of_day = [](base::Instant) { return base::seconds_since_1970(); },
           .refresh = refresh_all,
-          .keep = options_.keep_orders};
+          .keep = options_.store_overrides};
 }
 
 void Engine::on_unknown_vrid(base::Vrid vrid, const Arrival &arrival) const {
@@ -155,7 +155,7 @@ Health Engine::health(Instance &instance) {
   const auto sends_from_anywhere = [this](base::Family family) { return nonlocal_bind_.is_allowed(family); };
   const Host host{monitor_.picture(), own_, sends_from_anywhere, instance.check_source()};
   auto health = judge(instance.plan(), host, trackers_.results(scripts_),
-                      {instance.socket_error(), orders_.standing().maintenance_of(instance.plan().name)});
+                      {instance.socket_error(), commands_.overrides().maintenance_of(instance.plan().name)});
   const bool must_poll = std::ranges::any_of(health.faults, needs_polling, &Fault::reason);
   if (must_poll && !fault_poll_.is_armed()) fault_poll_.arm(base::Clock::now() + fault_poll_interval);
   return health;
@@ -175,7 +175,7 @@ DumpView Engine::view(const IndexedConfig &config) const {
           .plan = plan_,
           .config = config.config,
           .settings = config.instances,
-          .orders = orders_.standing(),
+          .overrides = commands_.overrides(),
           .sysctls = host_setup_.settings()};
 }
 

@@ -36,6 +36,7 @@
 #include "vrrp/announce/announce.hpp"
 #include "vrrp/announce/announcement_listener.hpp"
 #include "vrrp/announce/link_prober.hpp"
+#include "vrrp/engine/command_runner.hpp"
 #include "vrrp/engine/connection_resetter.hpp"
 #include "vrrp/engine/deferred_effects.hpp"
 #include "vrrp/engine/dump_view.hpp"
@@ -43,7 +44,6 @@
 #include "vrrp/engine/fault_preview.hpp"
 #include "vrrp/engine/group.hpp"
 #include "vrrp/engine/instance.hpp"
-#include "vrrp/engine/orders.hpp"
 #include "vrrp/engine/split_brain_repair.hpp"
 #include "vrrp/engine/stop_sequence.hpp"
 #include "vrrp/guard/lease_holder.hpp"
@@ -96,8 +96,8 @@ class Engine final : private Instance::Listener {
     /// Called for every state change of an instance. It must not call back into the engine.
     StateCounter::Follower follower = {};
     /// The holds and the maintenance from a previous process, and the callback that stores their changes.
-    InstanceOverrides orders = {};
-    std::function<void(const InstanceOverrides &orders)> keep_orders = [](const InstanceOverrides &) {};
+    InstanceOverrides overrides = {};
+    std::function<void(const InstanceOverrides &overrides)> store_overrides = [](const InstanceOverrides &) {};
   };
 
   /// What the engine has failed to do, and keeps trying. The strings are sentences for an operator.
@@ -145,15 +145,16 @@ class Engine final : private Instance::Listener {
   const std::vector<ScriptPlan> &tracked_scripts() const { return plan_.scripts; }
   ScriptMonitor &script_monitor() { return scripts_; }
   /// Returns the recent inputs of the routers.
-  std::vector<RecordedRun> recorded_runs() const { return inputs_.lives(); }
+  std::vector<RecordedRun> recorded_runs() const { return inputs_.runs(); }
   void clear_counters();
   /// Announces an instance's addresses once more if it is master; an unknown one is ignored.
   void announce(std::string_view instance);
-  /// Operator commands (orders.hpp). unknown() returns a name that does not exist; such a command must not be executed.
-  std::optional<std::string> unknown(const OperatorCommand &order) const { return orders_.unknown(order); }
-  void obey(OperatorCommand order, CommandRunner::Done done) {
-    resetter_.exempt(order.logins);
-    orders_.obey(std::move(order), resetter_.with_resets(std::move(done)));
+  /// Operator commands (command_runner.hpp). unknown() returns a name that does not exist; such a command must not be
+  /// executed.
+  std::optional<std::string> unknown(const OperatorCommand &command) const { return commands_.unknown(command); }
+  void execute(OperatorCommand command, CommandRunner::Done done) {
+    resetter_.exempt(command.logins);
+    commands_.execute(std::move(command), resetter_.with_resets(std::move(done)));
   }
   /// Handles an event of a BFD session. It may be called before start().
   void report_bfd(const std::string &session, base::BfdEvent event);
@@ -203,11 +204,11 @@ class Engine final : private Instance::Listener {
   void resume_instances(const HandoverState &handover_state, base::Instant now);
   void check_host_setup();
   std::vector<InstanceDriver *> drivers() const;
-  CommandExecutor::Site order_site();
+  CommandExecutor::Site command_site();
   EarlyRunner::Services early_runner_dependencies();
 
   void on_master_stopped() override { stop_sequence_.on_master_stopped(); }
-  void on_decision() override { orders_.note_decision(); }
+  void on_decision() override { commands_.note_decision(); }
   void on_reset_changed(const Instance &instance) override { resetter_.on_change(instance); }
   void request_scripts(InstanceDriver &instance) override;
   void refresh(Instance &instance, base::Instant now) override;
@@ -257,7 +258,7 @@ class Engine final : private Instance::Listener {
   Instances instances_;
   /// Exists with --fast-failover, from the start until the stop.
   std::optional<EarlyRunner> early_runner_;
-  CommandRunner orders_;
+  CommandRunner commands_;
   Examiner examiner_{{io_, log_, instances_, plan_.links, monitor_.picture(), own_, pacer_}, options_.examines_masters};
   ConnectionResetter resetter_{{io_, instance_dependencies_, instances_, plan_.links, host_setup_.settings()}};
   unsigned instances_created_ = 0;

@@ -96,7 +96,7 @@ void Engine::start_instances(Plan plan) {
   distribute_plan(plan);
   own_.update();
   log_own_addresses(log_, plan, monitor_.picture(), own_);
-  orders_.recall(std::move(options_.orders));
+  commands_.recall(std::move(options_.overrides));
   for (auto &instance : plan.instances) instances_.push_back(make_instance(std::move(instance)));
   for (const auto &instance : instances_) apply_binding(*instance);
   // In a handover neither process sends adverts from here to the end of this function.
@@ -106,7 +106,7 @@ void Engine::start_instances(Plan plan) {
   if (handover_state) resume_instances(*handover_state, now);
   for (const auto &instance : instances_)
     if (!instance->router().started()) prober_.begin(*instance, startup_delay_ends_);
-  orders_.restore_holds();
+  commands_.restore_holds();
   groups_.arrange(std::move(plan.groups), instances_, now);
   for (const auto &instance : instances_) {
     if (instance->group() != nullptr) continue;
@@ -116,7 +116,7 @@ void Engine::start_instances(Plan plan) {
       instance->start(now);
   }
   scripts_.watch(plan.scripts, now);
-  orders_.retain();
+  commands_.retain();
   store_plan(std::move(plan));
 }
 
@@ -188,7 +188,7 @@ void Engine::change_instances(Plan plan) {
     instance->continue_burst();
   }
   host_setup_.settle();
-  orders_.retain();
+  commands_.retain();
   notify_scripts_.on_reload();
   if (plan.repeats_states_at_reload) repeat_states(difference);
   store_plan(std::move(plan));
@@ -206,7 +206,7 @@ void Engine::stop_removed(const Instances &before, const PlanDiff &difference, b
     groups_.remove_member(*before[at]);
     before[at]->stop(Event::deleted, now);
     prober_.forget(*before[at]);
-    orders_.forget(before[at]->plan().name);
+    commands_.forget(before[at]->plan().name);
   }
   deferred_effects_.finish();
 }
@@ -254,7 +254,7 @@ RunningResults Engine::running_results() const {
     results.sessions.emplace(session.name, trackers_.is_session_up(session.name));
   for (const auto &instance : instances_) {
     const auto &name = instance->plan().name;
-    if (!instance->socket_error().empty() || orders_.standing().maintenance_of(name) != nullptr)
+    if (!instance->socket_error().empty() || commands_.overrides().maintenance_of(name) != nullptr)
       results.kept_in_fault.push_back(name);
   }
   return results;
@@ -263,7 +263,7 @@ RunningResults Engine::running_results() const {
 // The handover to another process.
 
 HandoverState Engine::hand_over() {
-  orders_.cancel_switchovers(base::Clock::now());
+  commands_.cancel_switchovers(base::Clock::now());
   early_runner_.reset();
   examiner_.stop();
   const auto restart_peer_timers = [this] {

@@ -23,7 +23,7 @@ namespace sempervivum::vrrp {
 namespace {
 
 /// While a VIP has a local route, this host's own packets for it do not reach the new master.
-constexpr std::chrono::seconds longest_route_life{1};
+constexpr std::chrono::seconds max_route_lifetime{1};
 constexpr std::size_t connections_per_batch = 256;
 constexpr netlink::TcpStates connected_states = 1U << TCP_ESTABLISHED | 1U << TCP_SYN_SENT | 1U << TCP_SYN_RECV |
                                                 1U << TCP_FIN_WAIT1 | 1U << TCP_FIN_WAIT2 | 1U << TCP_CLOSE_WAIT |
@@ -174,7 +174,7 @@ base::SystemResult<void> ConnectionSweep::end_with_routes() {
   auto added = routing.execute(std::move(additions), EEXIST, "add a local route for a VIP");
   // Without its route a connection would end without a reset, so it is left for the next attempt.
   const auto destroyed = netlink::failed_transiently(added) ? added : without_exceptions([&] {
-    return destroy(remote, base::Clock::now() + longest_route_life);
+    return destroy(remote, base::Clock::now() + max_route_lifetime);
   });
   const auto removed = routing.execute(std::move(removals), ESRCH, "remove the local route of a VIP");
   may_have_routes_ = !removed;

@@ -48,7 +48,7 @@ bool needs_no_reason_line(Why why) {
 
 void log_decision(const Log &log, const std::string &name, const Explain &decision) {
   log_heard(log, name, decision);
-  if (decision.why == Why::retiring) log.detail(messages::sent_zero, name);
+  if (decision.why == Why::awaiting_successor) log.detail(messages::sent_zero, name);
   if (decision.why == Why::inherited) return log.info(messages::decision, name, to_words(decision));
   if (decision.from != decision.to && decision.to != State::init) log_state(log, name, decision);
   if (decision.from == State::master && decision.to != State::master) log_release(log, name, decision);

@@ -90,24 +90,24 @@ enum class Why : std::uint8_t {
   recovered,  // fault -> backup
   yielded,    // master -> backup: asked to step down
   stopped,
-  stalled,         // master -> backup: silent for so long that a peer may be master
-  woke_late,       // backup: waits once more, adverts may be unread
-  awaiting_group,  // backup is ready to take over, but its sync group is not
-  group_faulted,   // -> fault: another member is in fault
-  group_left,      // master -> backup: another member stepped down
-  group_lost,      // master -> backup: another member lost to a better master
-  inherited,       // -> the state in the previous process (handover)
-  nearly_silent,   // backup: it was one missed advert away from a takeover
-  stalled_alone,   // master: stalled, but knows no peer and keeps its VIPs
-  heard_nobody,    // master: no other master was heard, so it resumes its adverts
-  stalled_owner,   // master: stalled, but is the address owner
-  retiring,        // master: has resigned, and keeps its VIPs until a successor advertises
-  succeeded,       // master -> init: a successor has taken over
-  not_succeeded,   // master -> init: no successor appeared
-  master_lost,     // backup: BFD has lost the master, so it waits only its skew time
-  relieved,        // master -> backup or fault: switchover to this sender
-  unrelieved,      // master -> backup or fault: forced switchover without a successor
-  master_left,     // -> master: the skew time after a resignation has passed
+  stalled,             // master -> backup: silent for so long that a peer may be master
+  woke_late,           // backup: waits once more, adverts may be unread
+  awaiting_group,      // backup is ready to take over, but its sync group is not
+  group_faulted,       // -> fault: another member is in fault
+  group_left,          // master -> backup: another member stepped down
+  group_lost,          // master -> backup: another member lost to a better master
+  inherited,           // -> the state in the previous process (handover)
+  nearly_silent,       // backup: it was one missed advert away from a takeover
+  stalled_alone,       // master: stalled, but knows no peer and keeps its VIPs
+  heard_nobody,        // master: no other master was heard, so it resumes its adverts
+  stalled_owner,       // master: stalled, but is the address owner
+  awaiting_successor,  // master: has resigned, and keeps its VIPs until a successor advertises
+  succeeded,           // master -> init: a successor has taken over
+  not_succeeded,       // master -> init: no successor appeared
+  master_lost,         // backup: BFD has lost the master, so it waits only its skew time
+  switched_over,       // master -> backup or fault: switchover to this sender
+  released_by_force,   // master -> backup or fault: forced switchover without a successor
+  master_left,         // -> master: the skew time after a resignation has passed
   // The decisions of a backup with fast_failover.
   checks_first,         // its master has resigned or is lost: it runs its own scripts
   resigned_short_skew,  // its master has resigned: it waits the short skew time

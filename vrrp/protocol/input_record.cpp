@@ -7,11 +7,11 @@ namespace sempervivum::vrrp {
 
 void InputRecord::note(std::string_view name, Place &place, const Router &before, const RouterInput &input,
                        std::uint64_t adverts) {
-  if (newer_.inputs.size() >= max_inputs || newer_.lives.size() >= max_runs) {
+  if (newer_.inputs.size() >= max_inputs || newer_.runs.size() >= max_runs) {
     older_ = std::exchange(newer_, {});
     ++number_;
   }
-  Entry entry{life_of(name, place, before), {input}};
+  Entry entry{run_of(name, place, before), {input}};
   auto &[stored, skipped_adverts, last] = entry.recorded;
   // An input without a time gets that of the previous one; the next timed input counts the adverts.
   const bool timed = stored.at != base::Instant{};
@@ -27,25 +27,25 @@ void InputRecord::note(std::string_view name, Place &place, const Router &before
   newer_.inputs.push_back(std::move(entry));
 }
 
-std::uint32_t InputRecord::life_of(std::string_view name, Place &place, const Router &before) {
-  if (place.half_ == number_) return place.life_;
+std::uint32_t InputRecord::run_of(std::string_view name, Place &place, const Router &before) {
+  if (place.half_ == number_) return place.run_;
   const bool goes_on = place.half_ != 0 && place.half_ + 1 == number_;
-  const auto earlier = goes_on ? std::optional{place.life_} : std::nullopt;
-  newer_.lives.push_back({std::string{name}, before.snapshot(), earlier});
+  const auto earlier = goes_on ? std::optional{place.run_} : std::nullopt;
+  newer_.runs.push_back({std::string{name}, before.snapshot(), earlier});
   place.half_ = number_;
-  return place.life_ = static_cast<std::uint32_t>(newer_.lives.size() - 1);
+  return place.run_ = static_cast<std::uint32_t>(newer_.runs.size() - 1);
 }
 
-std::vector<RecordedRun> InputRecord::lives() const {
+std::vector<RecordedRun> InputRecord::runs() const {
   std::vector<RecordedRun> all;
-  for (const auto &life : older_.lives) all.push_back({life.name, life.before, {}});
+  for (const auto &run : older_.runs) all.push_back({run.name, run.before, {}});
   std::vector<std::size_t> places;
-  for (const auto &life : newer_.lives) {
-    places.push_back(life.earlier ? *life.earlier : all.size());
-    if (!life.earlier) all.push_back({life.name, life.before, {}});
+  for (const auto &run : newer_.runs) {
+    places.push_back(run.earlier ? *run.earlier : all.size());
+    if (!run.earlier) all.push_back({run.name, run.before, {}});
   }
-  for (const auto &[life, recorded] : older_.inputs) all[life].inputs.push_back(recorded);
-  for (const auto &[life, recorded] : newer_.inputs) all[places[life]].inputs.push_back(recorded);
+  for (const auto &[run, recorded] : older_.inputs) all[run].inputs.push_back(recorded);
+  for (const auto &[run, recorded] : newer_.inputs) all[places[run]].inputs.push_back(recorded);
   return all;
 }
 

@@ -40,7 +40,7 @@ class InputRecord {
   class Place {
     friend InputRecord;
     std::uint32_t half_ = 0;
-    std::uint32_t life_ = 0;
+    std::uint32_t run_ = 0;
     std::uint64_t adverts_ = 0;
     base::Instant last_{};
   };
@@ -52,7 +52,7 @@ class InputRecord {
   /// Records an input. `adverts` is the number of adverts that the router has received and sent so far.
   void note(std::string_view name, Place &place, const Router &before, const RouterInput &input, std::uint64_t adverts);
   /// Returns the runs of all routers in the order in which they began.
-  std::vector<RecordedRun> lives() const;
+  std::vector<RecordedRun> runs() const;
 
  private:
   struct Beginning {
@@ -62,14 +62,14 @@ class InputRecord {
     std::optional<std::uint32_t> earlier;
   };
   struct Entry {
-    std::uint32_t life;
+    std::uint32_t run;
     RecordedInput recorded;
   };
   struct Half {
-    std::vector<Beginning> lives;
+    std::vector<Beginning> runs;
     std::vector<Entry> inputs;
   };
-  std::uint32_t life_of(std::string_view name, Place &place, const Router &before);
+  std::uint32_t run_of(std::string_view name, Place &place, const Router &before);
 
   Half older_;
   Half newer_;

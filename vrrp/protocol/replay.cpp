@@ -27,11 +27,11 @@ void skip_routine_adverts(Router &router, base::Instant last) {
 
 }  // namespace
 
-std::vector<ReplayedDecision> replay(const RecordedRun &life) {
+std::vector<ReplayedDecision> replay(const RecordedRun &run) {
   std::vector<ReplayedDecision> all;
-  Router router{life.before};
+  Router router{run.before};
   Effects effects;
-  for (const auto &[input, adverts, last] : life.inputs) {
+  for (const auto &[input, adverts, last] : run.inputs) {
     if (adverts > 0) skip_routine_adverts(router, last);
     effects.clear();
     tell(router, input, effects);

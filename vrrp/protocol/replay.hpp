@@ -16,6 +16,6 @@ struct ReplayedDecision {
   Explain decision;
 };
 
-std::vector<ReplayedDecision> replay(const RecordedRun &life);
+std::vector<ReplayedDecision> replay(const RecordedRun &run);
 
 }  // namespace sempervivum::vrrp

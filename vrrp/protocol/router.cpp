@@ -38,7 +38,7 @@ const Router::Table Router::table{{
 }};
 
 const Router::PhaseTable Router::phase_table{{
-  // listening                    switching_over            retiring
+  // listening                    switching_over            stopping
   {nullptr,                       nullptr,               nullptr},                // start
   {nullptr,                       &Router::enter_fault,  &Router::stop_without_successor},  // fault
   {&Router::listen_for_successor, nullptr,               nullptr},                // hear_resignation
@@ -73,7 +73,7 @@ Duration Router::skew_of(Priority priority, Duration interval) const {
 
 Duration Router::skew_time() const {
   const auto skew = skew_of(vars_.priority, vars_.master_interval);
-  if (!vars_.reserve || vars_.config.unicast_peers == 1 || vars_.config.revision == 0) return skew;
+  if (!vars_.held || vars_.config.unicast_peers == 1 || vars_.config.revision == 0) return skew;
   // Longer than that of priority 1, and shorter than a resigning master waits (stop_hold, succession_time).
   return skew_of(Priority{0}, vars_.master_interval) + skew / 32;
 }
@@ -260,7 +260,7 @@ void Router::become_master(Step &step, Why why) {
   vars_.master_interval = vars_.config.advert_interval;
   vars_.wants_master = false;
   vars_.listened = false;
-  vars_.reserve = false;
+  vars_.held = false;
   vars_.awaits_other = false;
   if (vars_.conflict) vars_.priority = vars_.config.priority;
   vars_.conflict.reset();

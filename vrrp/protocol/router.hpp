@@ -24,7 +24,7 @@
 /// After a preemption or a resignation the previous master may still have the VIPs when we announce them. It then
 /// answers for them, with a VMAC even from our hardware address. So the announcements are repeated shortly afterwards.
 ///
-/// After a manual failover (router_reserve.cpp) the router is a held backup: it does not preempt until it has been
+/// After a manual failover (router_switchover.cpp) the router is a held backup: it does not preempt until it has been
 /// master again. Its skew time is longer than that of any ordinary backup, unless it has a single unicast peer.
 ///
 /// With `fast_failover` a master advertises a lower priority at once, and a backup waits less (router_fast.cpp).
@@ -126,13 +126,13 @@ class Router {
 
   /// Stops the protocol; a master resigns. `event` is stop or deleted.
   void stop(Event event, base::Instant now, Effects &effects);
-  /// Like stop(), but a master keeps its VIPs until a successor advertises (router_retire.cpp).
+  /// Like stop(), but a master keeps its VIPs until a successor advertises (router_stop.cpp).
   void stop_gracefully(Event event, base::Instant now, Effects &effects);
-  bool in_graceful_stop() const { return vars_.phase == MasterPhase::retiring; }
+  bool in_graceful_stop() const { return vars_.phase == MasterPhase::stopping; }
 
   /// Begins a switchover. Once another router is master, this one is a held backup, or in fault with `for_fault`. If
   /// none takes over, it stays master unless the switchover is forced.
-  void begin_switchover(const Switchover &room, base::Instant now, Effects &effects);
+  void begin_switchover(const Switchover &switchover, base::Instant now, Effects &effects);
   /// Returns whether a switchover is under way: the master has resigned, and keeps its VIPs until a successor
   /// advertises.
   bool in_switchover() const { return vars_.phase == MasterPhase::switching_over; }
@@ -143,7 +143,7 @@ class Router {
   void refuse_successor(const HeardAdvert &advert, base::Instant now, Effects &effects);
   /// Returns the maximum time that another router needs to take over.
   base::Duration succession_time() const;
-  bool is_held_backup() const { return vars_.reserve; }
+  bool is_held_backup() const { return vars_.held; }
   /// Returns whether, after a forced switchover, it must not take over until another router has been master.
   bool awaits_other() const { return vars_.awaits_other; }
   /// Restores the hold of a previous process. The router must not be master.
@@ -308,7 +308,7 @@ class Router {
   void cut_hold_short(Step &step);
   void give_up(Step &step, Why why);
 
-  void set_held(bool reserve, Step &step);
+  void set_held(bool held, Step &step);
   void stop_preempting(Step &step);
   void hand_over(Step &step);
   void on_switchover_timeout(Step &step);

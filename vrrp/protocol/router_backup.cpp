@@ -39,7 +39,7 @@ void Router::follow(Step &step) {
 }
 
 void Router::weigh_lower(Step &step) {
-  if (vars_.config.nopreempt || vars_.reserve) return accept(step);
+  if (vars_.config.nopreempt || vars_.held) return accept(step);
   if (vars_.config.preempt_delay.count() == 0 || vars_.may_preempt) {
     const bool has_fallen = has_master_fallen(*step.advert);
     vars_.preempting = *step.advert;

@@ -68,7 +68,7 @@ struct HeardAdvert {
   bool operator==(const HeardAdvert &) const = default;
 };
 
-/// The parameters of a manual failover, in which the master hands its VIPs to a peer (router_reserve.cpp).
+/// The parameters of a manual failover, in which the master hands its VIPs to a peer (router_switchover.cpp).
 struct Switchover {
   /// How long to wait for a successor. The router waits at least its succession_time().
   base::Duration patience{0};

@@ -58,7 +58,7 @@ void tell(Router &router, const RouterInput &input, Effects &effects) {
     case What::join_announcement: return router.join_announcement(now, effects);
     case What::stop: return router.stop(input.event, now, effects);
     case What::stop_gracefully: return router.stop_gracefully(input.event, now, effects);
-    case What::begin_switchover: return router.begin_switchover(input.room, now, effects);
+    case What::begin_switchover: return router.begin_switchover(input.switchover, now, effects);
     case What::release_hold: return router.release_hold(now, effects);
     case What::preempt: return router.preempt(now, effects);
     case What::link_passes: return router.set_link_passes(input.yes, now, effects);

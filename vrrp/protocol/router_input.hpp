@@ -62,7 +62,7 @@ struct RouterInput {
   /// For `reload`.
   std::shared_ptr<const RouterConfig> config{};
   /// For `begin_switchover`.
-  Switchover room{};
+  Switchover switchover{};
 };
 inline constexpr std::size_t router_input_count = static_cast<std::size_t>(RouterInput::What::refuse_successor) + 1;
 

@@ -24,7 +24,7 @@ void Router::reconfigure(const RouterConfig &config, Instant now, Effects &effec
   const auto old = std::exchange(vars_.config, config);
   vars_.conflict.reset();
   // An owner cannot be held.
-  if (config.priority == base::owner_priority) vars_.reserve = vars_.awaits_other = false;
+  if (config.priority == base::owner_priority) vars_.held = vars_.awaits_other = false;
   if (!has_learned_interval()) vars_.master_interval = vars_.config.advert_interval;
   const auto priority = std::exchange(vars_.priority, rebased(old.priority));
   shift(Timer::master_down, down_wait() - waited, step);

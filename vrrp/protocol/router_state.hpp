@@ -21,7 +21,7 @@ enum class MasterPhase : std::uint8_t {
   /// Has resigned for a switchover, and keeps the VIPs until it hears the new master.
   switching_over,
   /// Has resigned for a graceful stop, and keeps the VIPs until it hears the new master.
-  retiring,
+  stopping,
 };
 
 /// A conflict with another router of priority 255.
@@ -31,7 +31,7 @@ struct OwnerConflict {
   base::Instant last_heard;
 };
 
-/// A new member needs a key in daemon/api/life_json.cpp, which a unit test checks.
+/// A new member needs a key in daemon/api/recording_json.cpp, which a unit test checks.
 struct RouterState {
   RouterConfig config{};
   base::IpAddress own_address{};
@@ -44,7 +44,7 @@ struct RouterState {
   std::optional<HeardAdvert> master{};
   /// In a switchover or a graceful stop: the time of the resignation, and what follows it.
   base::Instant resigned_at{};
-  Switchover room{};
+  Switchover switchover{};
   Event ending = Event::stop;
   /// The deadline of each timer; `never` if it is not running.
   std::array<base::Instant, timer_count> deadlines{never, never, never, never, never, never};
@@ -74,7 +74,7 @@ struct RouterState {
   /// The lower priority master that is preempted when the master down timer expires.
   std::optional<HeardAdvert> preempting{};
   /// The router is a held backup after a manual failover.
-  bool reserve = false;
+  bool held = false;
   /// After a forced failover: it must not take over until another router has been master.
   bool awaits_other = false;
   /// With fast_failover: the first other router that was heard, and whether another one has been heard since.

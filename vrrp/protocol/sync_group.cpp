@@ -140,10 +140,10 @@ bool SyncGroup::in_switchover() const {
   return std::ranges::any_of(members_, [](const Member &member) { return member.router->in_switchover(); });
 }
 
-void SyncGroup::begin_switchover(const Switchover &room, Instant now, GroupEffects &effects) {
+void SyncGroup::begin_switchover(const Switchover &switchover, Instant now, GroupEffects &effects) {
   const auto before = state_;
   const auto mark = effects.size();
-  auto longest = room;
+  auto longest = switchover;
   for (const auto &member : members_) longest.patience = std::max(longest.patience, member.router->succession_time());
   pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.begin_switchover(longest, now, own); });
   if (!in_switchover()) tell(before, mark, effects);

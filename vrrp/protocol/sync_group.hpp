@@ -78,7 +78,7 @@ class SyncGroup {
   /// Each member stops when its VIPs have another master, and the group stops with the last member.
   void stop_gracefully(Event event, base::Instant now, GroupEffects &effects);
   // The inputs of Router, for all members.
-  void begin_switchover(const Switchover &room, base::Instant now, GroupEffects &effects);
+  void begin_switchover(const Switchover &switchover, base::Instant now, GroupEffects &effects);
   /// Ends the hold after a manual failover, and takes over at once if every member has a higher priority than its
   /// master.
   void fail_back(base::Instant now, GroupEffects &effects);

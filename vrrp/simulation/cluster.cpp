@@ -108,11 +108,11 @@ void Cluster::run_until(Instant end) {
 }
 
 void Cluster::run_to_change(Instant end) {
-  const auto changes = course_.size();
+  const auto changes = timeline_.size();
   for (auto due = next(); due <= end; due = next()) {
     now_ = std::max(now_, due);
     step();
-    if (course_.size() != changes) return;
+    if (timeline_.size() != changes) return;
   }
   now_ = std::max(now_, end);
 }
@@ -174,7 +174,7 @@ void Cluster::note(std::size_t node) {
                                     .is_there = machine.is_running() && !machine.is_frozen()};
     if (current_state.has_same_state(states_[node][at])) continue;
     states_[node][at] = current_state;
-    course_.push_back(current_state);
+    timeline_.push_back(current_state);
   }
 }
 

@@ -5,7 +5,7 @@
 ///     cluster.run_for(20s);
 ///     cluster.inject({NodeEvent::Kind::dies, 0});
 ///     cluster.run_for(20s);
-///     for (const auto &moment : cluster.course()) …
+///     for (const auto &moment : cluster.timeline()) …
 ///
 /// An advert takes 0.2 ms to arrive, and none is lost.
 #pragma once
@@ -87,7 +87,7 @@ class Cluster {
   void act(std::size_t node, const std::function<void(Node &node, base::Instant now)> &action);
   void run_for(base::Duration length) { run_until(now_ + length); }
   void run_until(base::Instant end);
-  /// Runs until course() has grown, but no further than `end`.
+  /// Runs until timeline() has grown, but no further than `end`.
   void run_to_change(base::Instant end);
   /// Runs until just after the next advert of this instance, but for no longer than `limit`.
   void run_to_advert(const InstanceRef &place, base::Duration limit);
@@ -96,7 +96,7 @@ class Cluster {
   const ClusterPlan &plan() const { return *plan_; }
   const Node &node(std::size_t node) const { return nodes_[node]; }
   /// Returns every change, in order.
-  const std::vector<StateSample> &course() const { return course_; }
+  const std::vector<StateSample> &timeline() const { return timeline_; }
   /// Returns the current state of an instance.
   const StateSample &current_state(const InstanceRef &place) const { return states_[place.node][place.instance]; }
 
@@ -138,7 +138,7 @@ class Cluster {
   /// The sessions to hosts outside the cluster that are down, by node and name.
   std::set<std::pair<std::size_t, std::string>> ended_sessions_;
   std::vector<std::vector<StateSample>> states_;
-  std::vector<StateSample> course_;
+  std::vector<StateSample> timeline_;
   /// The time of the last advert, by node and instance.
   std::vector<std::vector<base::Instant>> spoke_;
   base::Instant now_{};

@@ -109,44 +109,44 @@ std::vector<std::optional<Instant>> check_failures(const ClusterPlan &plan, cons
 
 Timeline run_scenario(const ClusterPlan &plan, const Scenario &scenario, const Phases &phases) {
   Cluster cluster{plan};
-  Timeline course;
+  Timeline timeline;
   prepare(cluster, scenario.before);
   cluster.favour(phases.favoured);
   await_phase(cluster, phases.advert);
-  course.event_at = cluster.now();
-  course.fails_from = check_failures(plan, scenario, course.event_at);
+  timeline.event_at = cluster.now();
+  timeline.fails_from = check_failures(plan, scenario, timeline.event_at);
   inject_events(cluster, scenario.event, phases);
   if (!scenario.end.empty()) {
     cluster.run_for(scenario.length);
     if (phases.end > 0) await_advert(cluster, plan.routers.front()[phases.end - 1]);
-    course.over_at = cluster.now();
+    timeline.over_at = cluster.now();
     inject_events(cluster, scenario.end, phases);
   }
   cluster.run_for(time_to_settle(plan));
-  course.end = cluster.now();
-  course.moments = cluster.course();
+  timeline.end = cluster.now();
+  timeline.moments = cluster.timeline();
   for (std::size_t node = 0; node < plan.nodes.size(); ++node) {
-    course.decisions.push_back(cluster.node(node).decisions());
-    course.priorities.push_back(cluster.node(node).priorities());
+    timeline.decisions.push_back(cluster.node(node).decisions());
+    timeline.priorities.push_back(cluster.node(node).priorities());
   }
-  return course;
+  return timeline;
 }
 
 /// Tracks which nodes have the VIPs of one virtual router.
 class Observer {
  public:
-  Observer(const VirtualRouter &router, const Timeline &course, bool is_partition)
-      : router_{router}, course_{course}, is_parting_{is_partition} {}
+  Observer(const VirtualRouter &router, const Timeline &timeline, bool is_partition)
+      : router_{router}, timeline_{timeline}, is_parting_{is_partition} {}
 
   Outcome watch() {
-    for (const auto &moment : course_.moments) {
+    for (const auto &moment : timeline_.moments) {
       if (std::ranges::find(router_, moment.place) == router_.end()) continue;
-      if (moment.at >= course_.event_at) begin();
+      if (moment.at >= timeline_.event_at) begin();
       account_until(moment.at);
       take(moment);
     }
     begin();
-    account_until(course_.end);
+    account_until(timeline_.end);
     outcome_.ends_in_outage = !is_served();
     drop_transients();
     return outcome_;
@@ -160,23 +160,23 @@ class Observer {
 
   /// Returns whether a node whose checks pass has the VIPs. It is valid from the event on.
   bool is_served() const {
-    return std::ranges::any_of(holders_, [this](std::size_t node) { return !course_.fails_from[node]; });
+    return std::ranges::any_of(holders_, [this](std::size_t node) { return !timeline_.fails_from[node]; });
   }
 
   /// Accounts for the time from the last change to `until`.
   void account_until(Instant until) {
-    const auto from = std::max(since_, course_.event_at);
+    const auto from = std::max(since_, timeline_.event_at);
     since_ = until;
-    if (until <= course_.event_at) return;
+    if (until <= timeline_.event_at) return;
     note_succession(from, until);
     if (holders_.empty()) outcome_.nobody += until - from;
     if (!is_served()) outcome_.outage += until - from;
-    const auto counted = is_parting_ ? std::max(from, *course_.over_at) : from;
+    const auto counted = is_parting_ ? std::max(from, *timeline_.over_at) : from;
     if (holders_.size() > 1 && until > counted) outcome_.two += until - counted;
   }
 
   void note_succession(Instant from, Instant until) {
-    const bool is_over = is_parting_ && from >= *course_.over_at;
+    const bool is_over = is_parting_ && from >= *timeline_.over_at;
     if (until == from || is_over) return;
     if (!outcome_.masters.empty() && outcome_.masters.back() == holders_) return;
     outcome_.masters.push_back(holders_);
@@ -188,7 +188,7 @@ class Observer {
     if (!moment.answers) return;
     holders_.insert(std::ranges::lower_bound(holders_, node), node);
     const bool is_new = std::ranges::find(before(), node) == before().end();
-    if (moment.at >= course_.event_at && is_new && !outcome_.after) outcome_.after = moment.at - course_.event_at;
+    if (moment.at >= timeline_.event_at && is_new && !outcome_.after) outcome_.after = moment.at - timeline_.event_at;
   }
 
   const Holders &before() const { return outcome_.before; }
@@ -206,7 +206,7 @@ class Observer {
   }
 
   const std::vector<InstanceRef> &router_;
-  const Timeline &course_;
+  const Timeline &timeline_;
   bool is_parting_;
   Holders holders_;
   Instant since_{};
@@ -312,14 +312,14 @@ Forecast forecast_scenario(const ClusterPlan &plan, const Scenario &scenario) {
   Forecast forecast{.scenario = scenario, .is_failure = std::ranges::none_of(scenario.event, is_start)};
   std::tuple<Duration, Duration> longest{-1, -1};
   bool first = true;
-  const auto take = [&](const Timeline &course) {
+  const auto take = [&](const Timeline &timeline) {
     for (const auto &router : plan.routers) {
-      const auto outcome = Observer{router, course, scenario.is_partition}.watch();
+      const auto outcome = Observer{router, timeline, scenario.is_partition}.watch();
       add(forecast, outcome, std::exchange(first, false));
       const std::tuple length{outcome.outage, outcome.after.value_or(Duration{0})};
       if (length <= longest) continue;
       longest = length;
-      forecast.worst = course;
+      forecast.worst = timeline;
     }
   };
   const auto fast = with_fast_sessions(plan);

@@ -55,7 +55,7 @@ void Node::handle(Instant now, Input input) {
   if (!running_ || frozen_) return;
   now_ = now;
   input();
-  if (orders_->is_watching()) orders_->poll(now);
+  if (commands_->is_watching()) commands_->poll(now);
   // The process exits when all routers have stopped.
   if (std::ranges::none_of(instances_, [](const RunningInstance &one) { return one.router().started(); })) kill();
 }
@@ -82,11 +82,11 @@ void Node::begin_checks(Instant now) {
 
 /// The arguments are the states of instances and sync groups after a handover, and empty otherwise.
 void Node::begin(const std::vector<vrrp::RouterState> &inherited, const std::vector<State> &groups) {
-  orders_.emplace(order_site());
+  commands_.emplace(command_site());
   waiter_.emplace(waiter_site());
   if (plan_->fast_failover) early_.emplace(*plan_->fast_failover, early_site());
   startup_delay_ends_ = now_ + plan_->startup_delay;
-  orders_->recall(stored_orders_, now_);
+  commands_->recall(stored_overrides_, now_);
   for (std::size_t at = 0; at < plan_->instances.size(); ++at) {
     auto &one = instances_.emplace_back(*this, at);
     one.router().set_own_address(sources_[at]);
@@ -96,7 +96,7 @@ void Node::begin(const std::vector<vrrp::RouterState> &inherited, const std::vec
     if (!inherited.empty() && inherited[at].state != State::init) one.resume(inherited[at], now_);
     if (!one.router().started()) await_link(one);
   }
-  orders_->restore_holds(now_);
+  commands_->restore_holds(now_);
   for (const auto &plan : plan_->groups) {
     std::vector<vrrp::InstanceDriver *> members;
     for (const auto at : plan.members) members.push_back(&instances_[at]);
@@ -110,7 +110,7 @@ void Node::begin(const std::vector<vrrp::RouterState> &inherited, const std::vec
     else
       one.start(now_);
   }
-  orders_->retain(now_);
+  commands_->retain(now_);
 }
 
 std::vector<vrrp::InstanceDriver *> Node::drivers() {
@@ -124,18 +124,18 @@ std::size_t Node::script_index(const std::string &script) const {
   return static_cast<std::size_t>(std::ranges::find(all, script, &vrrp::ScriptPlan::name) - all.begin());
 }
 
-vrrp::CommandExecutor::Site Node::order_site() {
+vrrp::CommandExecutor::Site Node::command_site() {
   return {.instances = [this] { return drivers(); },
           .time_of_day = [](Instant now) { return base::in_seconds(now.time_since_epoch()); },
           .refresh = [this](Instant) { refresh(); },
-          .keep = [this](const vrrp::InstanceOverrides &orders) { stored_orders_ = orders; }};
+          .keep = [this](const vrrp::InstanceOverrides &overrides) { stored_overrides_ = overrides; }};
 }
 
 void Node::kill() {
   running_ = false;
   stopping_ = false;
   frozen_ = false;
-  orders_.reset();
+  commands_.reset();
   waiter_.reset();
   early_.reset();
   groups_.clear();
@@ -149,7 +149,7 @@ void Node::kill() {
 
 void Node::crash() {
   kill();
-  for (const auto &instance : plan_->instances) stored_orders_.release(instance.name);
+  for (const auto &instance : plan_->instances) stored_overrides_.release(instance.name);
 }
 
 void Node::stop(Instant now) {
@@ -167,7 +167,7 @@ void Node::stop(Instant now) {
 void Node::hand_over(Instant now) {
   if (stopping_) return;
   handle(now, [&] {
-    orders_->cancel_switchovers(now);
+    commands_->cancel_switchovers(now);
     std::vector<vrrp::RouterState> inherited;
     for (std::size_t at = 0; at < instances_.size(); ++at) {
       if (state(at) == State::master) outbox_.push_back({at, priority(at)});
@@ -190,8 +190,8 @@ void Node::reload(Instant now) {
   });
 }
 
-void Node::execute(vrrp::OperatorCommand order, vrrp::CommandExecutor::Done done, Instant now) {
-  handle(now, [&] { orders_->execute(std::move(order), std::move(done), now); });
+void Node::execute(vrrp::OperatorCommand command, vrrp::CommandExecutor::Done done, Instant now) {
+  handle(now, [&] { commands_->execute(std::move(command), std::move(done), now); });
 }
 
 /// The adverts that arrived during the freeze are read before the timers fire.
@@ -280,8 +280,8 @@ vrrp::Health Node::judge(std::size_t instance) const {
       .bfd = [this](const std::string &name) { return verdict_of(!sessions_.contains(name) || sessions_.at(name)); }};
   const auto tracked = vrrp::tracks(plan, is_up, results);
   std::vector<vrrp::Fault> others{faults_.begin(), faults_.end()};
-  if (const auto *order = orders_->standing().maintenance_of(plan.name))
-    others.push_back({vrrp::FaultReason::maintenance, order->by});
+  if (const auto *entry = commands_->overrides().maintenance_of(plan.name))
+    others.push_back({vrrp::FaultReason::maintenance, entry->by});
   if (plan.fault_without_peer && !plan.unicast()) others.push_back({vrrp::FaultReason::no_unicast_peer, ""});
   if (plan.key_problem) others.push_back({vrrp::FaultReason::no_key, *plan.key_problem});
   return vrrp::evaluate({.base_priority = plan.router.priority,
@@ -304,7 +304,7 @@ void Node::refresh() {
 
 Instant Node::next() {
   if (!running_ || frozen_) return Instant::max();
-  auto earliest = std::min(timers_.next().value_or(Instant::max()), orders_->deadline().value_or(Instant::max()));
+  auto earliest = std::min(timers_.next().value_or(Instant::max()), commands_->deadline().value_or(Instant::max()));
   earliest = std::min({earliest, waiter_->deadline().value_or(earliest), early_deadline()});
   for (const auto &check : checks_) earliest = std::min(earliest, check.next);
   for (const auto *debounced : {&links_, &processes_})
@@ -319,7 +319,7 @@ void Node::run(Instant now) {
     const auto timer = static_cast<Timer>(*key % vrrp::timer_count);
     return handle(now, [&] { instances_[*key / vrrp::timer_count].expire(timer, now); });
   }
-  if (orders_->deadline().value_or(Instant::max()) <= now) return handle(now, [&] { orders_->expire(now); });
+  if (commands_->deadline().value_or(Instant::max()) <= now) return handle(now, [&] { commands_->expire(now); });
   for (auto *debounced : {&links_, &processes_})
     for (auto &[name, one] : *debounced)
       if (one.expire(now)) return look(now);

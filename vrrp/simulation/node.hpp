@@ -30,10 +30,10 @@
 
 #include "base/bfd_event.hpp"
 #include "event/deadline_queue.hpp"
+#include "vrrp/driver/command_executor.hpp"
 #include "vrrp/driver/early_checks.hpp"
 #include "vrrp/driver/group_driver.hpp"
 #include "vrrp/driver/link_waiter.hpp"
-#include "vrrp/driver/order_executor.hpp"
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/protocol/debounce.hpp"
 #include "vrrp/protocol/tracking.hpp"
@@ -77,7 +77,7 @@ class Node {
   void stop(base::Instant now);
   /// A command of keepalivedctl. The time of day is the virtual clock's. `done` is not called if the daemon
   /// does not run, or ends before it has answered.
-  void execute(vrrp::OperatorCommand order, vrrp::CommandExecutor::Done done, base::Instant now);
+  void execute(vrrp::OperatorCommand command, vrrp::CommandExecutor::Done done, base::Instant now);
   /// The machine is not scheduled until wake().
   void freeze() { frozen_ = running_; }
   void wake(base::Instant now);
@@ -161,7 +161,7 @@ class Node {
   void begin_checks(base::Instant now);
   std::vector<vrrp::InstanceDriver *> drivers();
   std::size_t script_index(const std::string &script) const;
-  vrrp::CommandExecutor::Site order_site();
+  vrrp::CommandExecutor::Site command_site();
   vrrp::EarlySite early_site();
   base::Instant early_deadline() const;
   void update_early_checks(base::Instant now);
@@ -187,7 +187,7 @@ class Node {
   std::set<std::string, std::less<>> dead_processes_;
   std::map<std::string, bool, std::less<>> sessions_;
   std::set<vrrp::Fault> faults_;
-  vrrp::InstanceOverrides stored_orders_;
+  vrrp::InstanceOverrides stored_overrides_;
   std::vector<bool> has_addresses_;
   bool gateway_answers_ = true;
   bool restarting_ = false;
@@ -201,7 +201,7 @@ class Node {
   base::Instant now_{};
   std::deque<RunningInstance> instances_;
   std::deque<vrrp::GroupDriver> groups_;
-  std::optional<vrrp::CommandExecutor> orders_;
+  std::optional<vrrp::CommandExecutor> commands_;
   std::optional<vrrp::LinkWaiter> waiter_;
   std::optional<vrrp::EarlyChecks> early_;
   /// The next poll of the ports that can find a change. The others are left out.

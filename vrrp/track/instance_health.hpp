@@ -10,7 +10,7 @@
 #include "netlink/picture.hpp"
 #include "vrrp/plan/own_addresses.hpp"
 #include "vrrp/plan/plan.hpp"
-#include "vrrp/protocol/standing_orders.hpp"
+#include "vrrp/protocol/instance_overrides.hpp"
 #include "vrrp/protocol/tracking.hpp"
 
 namespace sempervivum::vrrp {

@@ -11,7 +11,7 @@ unit_tests += {'checkers': {
     'real_server_weight_test.cpp',
     'reconcile_test.cpp',
     'reload_preview_test.cpp',
-    'server_orders_test.cpp',
+    'server_overrides_test.cpp',
     'verdicts_test.cpp',
     'virtual_server_reload_test.cpp',
     'virtual_server_test.cpp',

@@ -133,9 +133,9 @@ TEST_CASE("the JSON lists each event and its preconditions") {
 TEST_CASE("a timeline shows the states and the reasons") {
   const auto all = outlooks(instance("priority 100"), instance("priority 90"));
   const auto &dies = all[0].forecasts[0];
-  const auto course = ctl::simulated_timeline(all[0], dies);
-  CHECK(course.find("lb1  MMMMM") != std::string::npos);
-  CHECK(course.find(" s  lb2  master is silent: taking over with priority 90") != std::string::npos);
+  const auto timeline = ctl::simulated_timeline(all[0], dies);
+  CHECK(timeline.find("lb1  MMMMM") != std::string::npos);
+  CHECK(timeline.find(" s  lb2  master is silent: taking over with priority 90") != std::string::npos);
   const auto spans = ctl::spans_of(all[0].plan, dies.worst);
   CHECK(spans[0].back().state == "gone");
   CHECK(spans[1].back().state == "MASTER");

@@ -39,9 +39,9 @@ struct Pair {
     simulation::prepare(cluster, {});
   }
 
-  void execute(const vrrp::OperatorCommand &order, base::Duration wait = 10s) {
+  void execute(const vrrp::OperatorCommand &command, base::Duration wait = 10s) {
     const auto done = [this](const std::vector<vrrp::Outcome> &outcomes) { outcome = outcomes.at(0); };
-    cluster.act(0, [&](simulation::Node &it, base::Instant now) { it.execute(order, done, now); });
+    cluster.act(0, [&](simulation::Node &it, base::Instant now) { it.execute(command, done, now); });
     cluster.run_for(wait);
   }
 
@@ -66,9 +66,10 @@ TEST_CASE("a reset is due 20 ms after the successor's advert that ends a failove
   Pair pair{mode};
   pair.execute({.kind = GENERATE(Command::failover, Command::maintenance)});
   const auto &moved = pair.cluster.node(0).decisions();
-  const auto relieved = std::ranges::find(moved, Why::relieved, [](const auto &one) { return one.explanation.why; });
-  REQUIRE(relieved != moved.end());
-  CHECK(pair.due() == (mode == Mode::off ? std::nullopt : std::optional{relieved->at + 20ms}));
+  const auto switched_over =
+      std::ranges::find(moved, Why::switched_over, [](const auto &one) { return one.explanation.why; });
+  REQUIRE(switched_over != moved.end());
+  CHECK(pair.due() == (mode == Mode::off ? std::nullopt : std::optional{switched_over->at + 20ms}));
   CHECK(pair.outcome.ended == vrrp::EndedConnections{});
 }
 

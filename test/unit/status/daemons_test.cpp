@@ -2,7 +2,7 @@
 
 #include "catch.hpp"
 #include "daemon/ctl/stopped_maintenance.hpp"
-#include "daemon/ipc/order.hpp"
+#include "daemon/ipc/command.hpp"
 #include "daemon/options/runtime_paths.hpp"
 
 namespace daemons_test {
@@ -44,11 +44,11 @@ TEST_CASE("the name of a sync group or of one member means all members") {
 
 TEST_CASE("a child drops an expired command") {
   const auto now = base::Clock::now();
-  const auto order =
+  const auto command =
       daemon::decode_command(daemon::to_message(daemon::NumberedCommand{7, {"/v1/failover", "{}", "root"}, now}));
-  REQUIRE(order);
-  CHECK_FALSE(daemon::is_abandoned(*order, now));
-  CHECK(daemon::is_abandoned(*order, now + std::chrono::milliseconds{1}));
+  REQUIRE(command);
+  CHECK_FALSE(daemon::is_abandoned(*command, now));
+  CHECK(daemon::is_abandoned(*command, now + std::chrono::milliseconds{1}));
 }
 
 }  // namespace daemons_test

@@ -130,10 +130,10 @@ TEST_CASE("an override of a real server is a warning") {
 }
 
 TEST_CASE("maintenance is reported as one warning, whatever else is wrong") {
-  const std::string order =
+  const std::string maintenance =
       R"-("maintenance":{"by":"root (login anna)","since":1000000000},"faults":["interface down (eth0)"])-";
-  const auto page = status_with(R"("instances":[{"name":"A","state":"FAULT",)" + order +
-                                R"(},{"name":"B","state":"FAULT",)" + order + "}]");
+  const auto page = status_with(R"("instances":[{"name":"A","state":"FAULT",)" + maintenance +
+                                R"(},{"name":"B","state":"FAULT",)" + maintenance + "}]");
   const auto health = daemon::evaluate_health(page, test::now);
   CHECK((health.live && !health.ready));
   REQUIRE(health.problems.size() == 1);

@@ -9,7 +9,7 @@ unit_tests += {'status': {
     'health_test.cpp',
     'http_server_test.cpp',
     'metrics_test.cpp',
-    'order_record_test.cpp',
+    'override_files_test.cpp',
     'pinned_test.cpp',
     'preview_test.cpp',
     'record_test.cpp',

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "catch.hpp"
-#include "daemon/api/life_json.hpp"
+#include "daemon/api/recording_json.hpp"
 
 namespace recording_fields_test {
 

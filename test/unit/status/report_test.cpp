@@ -4,7 +4,7 @@
 #include <sstream>
 
 #include "catch.hpp"
-#include "daemon/api/life_json.hpp"
+#include "daemon/api/recording_json.hpp"
 #include "daemon/ctl/event_lines.hpp"
 #include "vrrp/protocol/replay.hpp"
 
@@ -33,7 +33,7 @@ struct Recorder final : vrrp::RouterObserver {
 };
 
 /// Every kind of input, in some order.
-std::vector<vrrp::RecordedRun> full_life() {
+std::vector<vrrp::RecordedRun> full_run() {
   Recorder recorder;
   vrrp::RouterConfig config;
   vrrp::Router router{config, own};
@@ -64,7 +64,7 @@ std::vector<vrrp::RecordedRun> full_life() {
   router.join_master(next(), effects);
   router.stop_gracefully(vrrp::Event::stop, next(), effects);
   router.stop(vrrp::Event::deleted, next(), effects);
-  return recorder.record.lives();
+  return recorder.record.runs();
 }
 
 std::string report_of(const std::string &lines, int version = 1) {
@@ -85,16 +85,16 @@ std::string words(const std::vector<vrrp::ReplayedDecision> &all, base::Instant 
 }  // namespace
 
 TEST_CASE("a recorded history is read back unchanged") {
-  const auto lives = full_life();
-  const auto report = read_report(report_of(daemon::to_lines(lives, epoch)));
+  const auto runs = full_run();
+  const auto report = read_report(report_of(daemon::to_lines(runs, epoch)));
   REQUIRE(report);
   CHECK(report->damaged == 0);
-  REQUIRE(report->lives.size() == 1);
-  const auto &read = report->lives.front();
-  REQUIRE(read.inputs.size() == lives.front().inputs.size());
+  REQUIRE(report->runs.size() == 1);
+  const auto &read = report->runs.front();
+  REQUIRE(read.inputs.size() == runs.front().inputs.size());
   for (std::size_t at = 0; at < read.inputs.size(); ++at)
-    CHECK(to_words(read.inputs[at].input.what) == to_words(lives.front().inputs[at].input.what));
-  const auto first = replay(lives.front());
+    CHECK(to_words(read.inputs[at].input.what) == to_words(runs.front().inputs[at].input.what));
+  const auto first = replay(runs.front());
   CHECK(first.size() > 10);
   CHECK(words(replay(read), base::Instant{}) == words(first, epoch));
 }
@@ -112,13 +112,13 @@ TEST_CASE("a forced failover without a successor is reproduced in a replay") {
   router.expire(vrrp::Timer::advert, router.deadline(vrrp::Timer::advert).value(), effects);
   REQUIRE(router.state() == vrrp::State::backup);
 
-  const auto lives = recorder.record.lives();
-  const auto report = read_report(report_of(daemon::to_lines(lives, epoch)));
+  const auto runs = recorder.record.runs();
+  const auto report = read_report(report_of(daemon::to_lines(runs, epoch)));
   REQUIRE(report);
-  const auto decisions = replay(report->lives.at(0));
+  const auto decisions = replay(report->runs.at(0));
   REQUIRE(!decisions.empty());
   CHECK(decisions.back().decision.to == vrrp::State::backup);
-  CHECK(words(decisions, base::Instant{}) == words(replay(lives.at(0)), epoch));
+  CHECK(words(decisions, base::Instant{}) == words(replay(runs.at(0)), epoch));
 }
 
 TEST_CASE("a takeover with --await-link and --fast-failover is reproduced from any point of the record") {
@@ -141,10 +141,10 @@ TEST_CASE("a takeover with --await-link and --fast-failover is reproduced from a
     if (at == first_recorded) router.set_observer(&recorder);
     tell(router, inputs[at], effects);
   }
-  const auto report = read_report(report_of(daemon::to_lines(recorder.record.lives(), epoch)));
+  const auto report = read_report(report_of(daemon::to_lines(recorder.record.runs(), epoch)));
   REQUIRE(report);
-  const auto text = words(replay(report->lives.at(0)), base::Instant{});
-  CHECK(text == words(replay(recorder.record.lives().at(0)), epoch));
+  const auto text = words(replay(report->runs.at(0)), base::Instant{});
+  CHECK(text == words(replay(recorder.record.runs().at(0)), epoch));
   CHECK_THAT(text, Catch::Contains("preempts 10.0.0.7 at once: its priority fell from 150 to 90, ours is 100"));
   CHECK_THAT(text, Catch::EndsWith("preempts 10.0.0.7: priority 90 < 100\n"));
 }
@@ -163,34 +163,34 @@ TEST_CASE("a report keeps both the preempt delay and the deadline of its timer")
   router.set_observer(&recorder);
   router.expire(vrrp::Timer::master_down, router.deadline(vrrp::Timer::master_down).value(), effects);
 
-  const auto runs = recorder.record.lives();
+  const auto runs = recorder.record.runs();
   const auto report = read_report(report_of(daemon::to_lines(runs, epoch)));
   REQUIRE(report);
   CHECK(report->damaged == 0);
-  CHECK(words(replay(report->lives.at(0)), base::Instant{}) == words(replay(runs.at(0)), epoch));
+  CHECK(words(replay(report->runs.at(0)), base::Instant{}) == words(replay(runs.at(0)), epoch));
 }
 
 TEST_CASE("a truncated or damaged report loses only the affected part") {
-  const auto lines = daemon::to_lines(full_life(), epoch);
+  const auto lines = daemon::to_lines(full_run(), epoch);
   const auto cut = read_report(report_of(lines.substr(0, lines.size() - 20)));
   REQUIRE(cut);
   CHECK(cut->damaged == 1);
-  CHECK(cut->lives.front().inputs.size() == full_life().front().inputs.size() - 1);
+  CHECK(cut->runs.front().inputs.size() == full_run().front().inputs.size() - 1);
   const auto strange = read_report(report_of("no JSON\n{\"kind\":\"unheard of\"}\n" + lines));
   REQUIRE(strange);
   CHECK(strange->damaged == 1);
-  CHECK(strange->lives.size() == 1);
+  CHECK(strange->runs.size() == 1);
 }
 
 TEST_CASE("a report with any byte changed is handled safely") {
-  const auto whole = report_of(daemon::to_lines(full_life(), epoch));
+  const auto whole = report_of(daemon::to_lines(full_run(), epoch));
   for (std::size_t at = 0; at < whole.size(); at += 7)
     for (const char other : {'9', '-', '"'}) {
       auto text = whole;
       text[at] = other;
       const auto report = read_report(text);
       if (report)
-        for (const auto &life : report->lives) replay(life);
+        for (const auto &run : report->runs) replay(run);
     }
   SUCCEED();
 }

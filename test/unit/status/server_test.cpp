@@ -1,5 +1,5 @@
 #include "catch.hpp"
-#include "daemon/children/server_orders.hpp"
+#include "daemon/children/server_commands.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/commands.hpp"
 #include "daemon/ctl/drain.hpp"
@@ -27,10 +27,10 @@ std::string mistake(const std::string &body) {
 }  // namespace
 
 TEST_CASE("a drain ends with the last connection or when it is interrupted") {
-  const std::string order = R"("order":{"state":"drain"})";
-  CHECK(drain(R"({"server":"A","active":17,)" + order + "}") == Drain{Drain::Kind::busy, 17});
-  CHECK(drain(R"({"server":"A","active":0,)" + order + "}") == Drain{Drain::Kind::empty, 0});
-  CHECK(drain(R"({"server":"A",)" + order + "}").kind == Drain::Kind::uncounted);
+  const std::string drain_override = R"("order":{"state":"drain"})";
+  CHECK(drain(R"({"server":"A","active":17,)" + drain_override + "}") == Drain{Drain::Kind::busy, 17});
+  CHECK(drain(R"({"server":"A","active":0,)" + drain_override + "}") == Drain{Drain::Kind::empty, 0});
+  CHECK(drain(R"({"server":"A",)" + drain_override + "}").kind == Drain::Kind::uncounted);
   CHECK(drain(R"({"server":"A","active":0})").kind == Drain::Kind::ready_again);
   CHECK(drain(R"({"server":"B","active":0})").kind == Drain::Kind::gone);
   CHECK(drain(R"({"server":"A","active":0})", R"("started":false)").kind == Drain::Kind::unknown);

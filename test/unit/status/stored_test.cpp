@@ -4,8 +4,8 @@
 
 #include "catch.hpp"
 #include "checkers/server_overrides.hpp"
-#include "daemon/api/life_json.hpp"
-#include "daemon/api/order_record.hpp"
+#include "daemon/api/override_files.hpp"
+#include "daemon/api/recording_json.hpp"
 #include "daemon/ctl/report.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/temporary_directory.hpp"
@@ -47,41 +47,42 @@ TEST_CASE("the snapshot in the handover dialogue has 32-bit numbers and counted 
 }
 
 TEST_CASE("the holds and the maintenance of 0b6755f are read, and written as they were") {
-  const auto record = daemon::load_orders({TEST_DATA "/stored/0b6755f.held", TEST_DATA "/stored/0b6755f.maintenance"});
+  const auto record =
+      daemon::load_overrides({TEST_DATA "/stored/0b6755f.held", TEST_DATA "/stored/0b6755f.maintenance"});
   CHECK(record.damaged.empty());
-  REQUIRE(record.orders.hold_of("HELD") != nullptr);
-  CHECK(record.orders.hold_of("HELD")->by == "root");
-  REQUIRE(record.orders.maintenance_of("AWAY") != nullptr);
-  CHECK(std::abs(record.orders.maintenance_of("AWAY")->until - 1798263801.3415) < 1e-3);
+  REQUIRE(record.overrides.hold_of("HELD") != nullptr);
+  CHECK(record.overrides.hold_of("HELD")->by == "root");
+  REQUIRE(record.overrides.maintenance_of("AWAY") != nullptr);
+  CHECK(std::abs(record.overrides.maintenance_of("AWAY")->until - 1798263801.3415) < 1e-3);
 
   const test::TemporaryDirectory folder;
-  const daemon::OrderFiles files{folder.path("held"), folder.path("maintenance")};
-  REQUIRE(daemon::save_orders(files, record.orders));
+  const daemon::OverrideFiles files{folder.path("held"), folder.path("maintenance")};
+  REQUIRE(daemon::save_overrides(files, record.overrides));
   CHECK(test::normalized(test::contents(files.held)) == test::normalized(data_file("stored/0b6755f.held")));
   CHECK(test::normalized(test::contents(files.maintenance)) ==
         test::normalized(data_file("stored/0b6755f.maintenance")));
 }
 
-TEST_CASE("the server orders of 0b6755f are read, and written as they were") {
+TEST_CASE("the server overrides of 0b6755f are read, and written as they were") {
   const auto text = data_file("stored/0b6755f.orders");
-  const checkers::RealServerOverrides orders{text};
-  const auto *order = orders.find("[192.0.2.1]:tcp:80", "[127.0.1.2]:tcp:8001");
-  REQUIRE(order != nullptr);
-  CHECK(order->state == checkers::AdminState::drain);
-  CHECK(orders.text() == text);
+  const checkers::RealServerOverrides overrides{text};
+  const auto *entry = overrides.find("[192.0.2.1]:tcp:80", "[127.0.1.2]:tcp:8001");
+  REQUIRE(entry != nullptr);
+  CHECK(entry->state == checkers::AdminState::drain);
+  CHECK(overrides.text() == text);
 }
 
 TEST_CASE("a report of 0b6755f is read whole, and its routers decide the same again") {
   std::istringstream input{data_file("stored/0b6755f.report")};
   const auto report = ctl::read_report(input).value();
   CHECK(report.damaged == 0);
-  REQUIRE(report.lives.size() == 6);
-  for (const auto &life : report.lives) {
+  REQUIRE(report.runs.size() == 6);
+  for (const auto &run : report.runs) {
     std::vector<std::string> recorded;
     for (const auto &event : report.decisions)
-      if (event.name == life.name) recorded.push_back(record::to_text(*event.from) + record::to_text(*event.to));
+      if (event.name == run.name) recorded.push_back(record::to_text(*event.from) + record::to_text(*event.to));
     std::vector<std::string> replayed;
-    for (const auto &[at, decision] : vrrp::replay(life))
+    for (const auto &[at, decision] : vrrp::replay(run))
       replayed.push_back(record::to_text(decision.from) + record::to_text(decision.to));
     CHECK(recorded.size() >= 2);
     CHECK(replayed == recorded);
@@ -104,7 +105,7 @@ bool includes(const boost::json::value &now, const boost::json::value &before) {
 TEST_CASE("the inputs of a report are written with the keys and values of 0b6755f") {
   const auto text = data_file("stored/0b6755f.report");
   std::istringstream input{text};
-  std::istringstream written{daemon::to_lines(ctl::read_report(input).value().lives, base::Instant{})};
+  std::istringstream written{daemon::to_lines(ctl::read_report(input).value().runs, base::Instant{})};
   std::istringstream sample{text};
   for (std::string before, now; std::getline(sample, before);) {
     if (!before.starts_with(R"({"kind":"input")")) continue;

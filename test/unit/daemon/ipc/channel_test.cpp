@@ -103,7 +103,7 @@ TEST_CASE("a destroyed channel runs no callbacks") {
 TEST_CASE("messages that the socket does not take arrive later, in order") {
   Wire wire;
   constexpr std::size_t count = 3000;
-  for (std::size_t number = 0; number < count; ++number) wire.left->send({Kind::order, std::to_string(number)});
+  for (std::size_t number = 0; number < count; ++number) wire.left->send({Kind::command, std::to_string(number)});
   CHECK_FALSE(wire.left->is_idle());
   REQUIRE(wire.run_until_heard(count));
   for (std::size_t number = 0; number < count; ++number) REQUIRE(wire.heard[number].text == std::to_string(number));
@@ -113,7 +113,7 @@ TEST_CASE("messages that the socket does not take arrive later, in order") {
 TEST_CASE("only the latest state of a subject waits, in the place of the first") {
   Wire wire;
   std::size_t filling = 0;
-  for (; wire.left->is_idle(); ++filling) wire.left->send({Kind::order});
+  for (; wire.left->is_idle(); ++filling) wire.left->send({Kind::command});
   for (int value = 1; value <= 1000; ++value) {
     wire.left->send_latest({Kind::session, "a" + std::to_string(value)}, "a");
     wire.left->send_latest({Kind::session, "b" + std::to_string(value)}, "b");
@@ -141,7 +141,7 @@ TEST_CASE("a body of any length arrives whole, and is not replaced once it is on
 TEST_CASE("the last messages of a process that has gone can be taken") {
   Wire wire;
   wire.right->send({Kind::ask});
-  wire.left->send({.kind = Kind::standing_orders, .body = "{}"});
+  wire.left->send({.kind = Kind::overrides, .body = "{}"});
   wire.left.reset();
   const auto last = wire.right->take_arrived();
   REQUIRE(last.size() == 1);

@@ -60,7 +60,7 @@ TEST_CASE("with --fast-failover a master advertises a lower priority at once and
   CHECK(bench.run("priority 40") == "priority_changed MASTER>MASTER; send 40");
   CHECK(bench.due(Timer::advert) == next);
   CHECK(bench.run("priority 100") == "priority_changed MASTER>MASTER");
-  CHECK(bench.run("room; priority 40") == "priority_changed MASTER>MASTER");
+  CHECK(bench.run("switchover; priority 40") == "priority_changed MASTER>MASTER");
   CHECK(Bench{}.run("start; expire master_down; priority 40") == "priority_changed MASTER>MASTER");
 }
 
@@ -89,7 +89,7 @@ TEST_CASE("a backup does not hurry for a master that was lower before, or that i
   const auto delay = [](RouterConfig &config) { config.preempt_delay = 5s; };
   CHECK(due_after(backup(false, nopreempt), "hear 10.0.0.8 90") == 500 + ordinary);
   CHECK(due_after(backup(false, delay), "hear 10.0.0.8 90") == 500 + ordinary);
-  CHECK(due_after(backup(false), "room; hear 10.0.0.8 90") > 500 + ordinary);
+  CHECK(due_after(backup(false), "switchover; hear 10.0.0.8 90") > 500 + ordinary);
 }
 
 TEST_CASE("a better advert or a new priority of its own ends a backup's short wait") {

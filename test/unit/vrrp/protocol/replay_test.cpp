@@ -41,12 +41,12 @@ struct Recorded final : RouterObserver {
   std::vector<ReplayedDecision> decisions;
 };
 
-void check_again(const Recorded &lived, const RecordedRun &life) {
-  const auto again = replay(life);
-  REQUIRE(again.size() == lived.decisions.size());
+void check_again(const Recorded &original, const RecordedRun &run) {
+  const auto again = replay(run);
+  REQUIRE(again.size() == original.decisions.size());
   for (std::size_t at = 0; at < again.size(); ++at) {
-    CHECK(again[at].at == lived.decisions[at].at);
-    CHECK(to_words(again[at].decision) == to_words(lived.decisions[at].decision));
+    CHECK(again[at].at == original.decisions[at].at);
+    CHECK(to_words(again[at].decision) == to_words(original.decisions[at].decision));
   }
 }
 
@@ -62,7 +62,7 @@ TEST_CASE("a wait for the link is replayed") {
   one.router.set_link_passes(true, beginning + 5s, one.effects);
   one.router.expire(Timer::master_down, beginning + 8700ms, one.effects);
   REQUIRE(one.router.state() == State::master);
-  check_again(one, record.lives().at(0));
+  check_again(one, record.runs().at(0));
 }
 
 TEST_CASE("adverts that change nothing are recorded as a count and a time") {
@@ -71,14 +71,14 @@ TEST_CASE("adverts that change nothing are recorded as a count and a time") {
   one.router.start(true, false, beginning, one.effects);
   for (int second = 1; second <= 1000; ++second) one.hear(200, std::chrono::seconds{second});
   one.router.expire(Timer::master_down, beginning + 1004s, one.effects);
-  const auto lives = record.lives();
-  REQUIRE(lives.size() == 1);
-  const auto &inputs = lives.front().inputs;
+  const auto runs = record.runs();
+  REQUIRE(runs.size() == 1);
+  const auto &inputs = runs.front().inputs;
   REQUIRE(inputs.size() == 3);
   CHECK(inputs.back().adverts == 999);
   CHECK(inputs.back().last_advert == beginning + 1000s);
   REQUIRE(one.decisions.back().decision.why == Why::master_silent);
-  check_again(one, lives.front());
+  check_again(one, runs.front());
 }
 
 TEST_CASE("a full recording keeps the latest entries of all routers") {
@@ -89,13 +89,13 @@ TEST_CASE("a full recording keeps the latest entries of all routers") {
   for (std::size_t second = 1; second <= 5 * InputRecord::max_inputs; ++second)
     busy.hear(second % 2 == 0 ? 200 : 201, std::chrono::seconds{second});
   calm.hear(200, 9000s);
-  const auto lives = record.lives();
-  REQUIRE(lives.size() == 2);
-  CHECK(lives[0].name == "busy");
-  CHECK(lives[0].inputs.size() > InputRecord::max_inputs);
-  CHECK(lives[0].inputs.size() <= 2 * InputRecord::max_inputs);
-  REQUIRE(lives[1].inputs.size() == 1);
-  CHECK(replay(lives[1]).front().at == calm.decisions.back().at);
+  const auto runs = record.runs();
+  REQUIRE(runs.size() == 2);
+  CHECK(runs[0].name == "busy");
+  CHECK(runs[0].inputs.size() > InputRecord::max_inputs);
+  CHECK(runs[0].inputs.size() <= 2 * InputRecord::max_inputs);
+  REQUIRE(runs[1].inputs.size() == 1);
+  CHECK(replay(runs[1]).front().at == calm.decisions.back().at);
 }
 
 TEST_CASE("every input has a unique text") {

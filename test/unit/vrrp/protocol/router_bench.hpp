@@ -7,8 +7,8 @@
 ///     wait MS                  only moves the clock
 ///     expire TIMER [LATE_MS]   moves the clock to the timer's deadline, or later;
 ///                              adverts that are due before that are sent in time
-///     priority N | yield | stop | retire | delete
-///     room | room forced | room faulted | back | preempt | lose | pass
+///     priority N | yield | stop | stop_gracefully | delete
+///     switchover | switchover forced | switchover faulted | back | preempt | lose | pass
 /// Effects read like
 ///     send 100; +addresses; announce 5; advert@1000; master_silent INIT>MASTER; notify master
 /// with deadlines in milliseconds since the bench was set up.

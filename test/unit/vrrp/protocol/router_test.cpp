@@ -389,31 +389,32 @@ const std::vector<Row> lonely_rows{
      "announce 5; announce_again@3028; stalled_owner MASTER>MASTER; send 255; advert@4000"},
 };
 
-constexpr auto retiring = "start; expire master_down; retire; wait 100";
+constexpr auto stopping = "start; expire master_down; stop_gracefully; wait 100";
 
-const std::vector<Row> retire_rows{
+const std::vector<Row> graceful_stop_rows{
     {"a graceful stop resigns once and keeps the VIPs",
      {},
      "start; expire master_down; wait 100",
-     "retire",
-     "send 0; -advert; -announce_again; advert@4759.38; retiring MASTER>MASTER"},
+     "stop_gracefully",
+     "send 0; -advert; -announce_again; advert@4759.38; awaiting_successor MASTER>MASTER"},
     {"until it hears who is master now, whatever its priority",
      {},
-     retiring,
+     stopping,
      "hear 10.0.0.1 1",
      "-addresses; -advert; succeeded MASTER>INIT; notify stop"},
-    {"not one that resigns as well", {}, retiring, "hear 10.0.0.8 0", ""},
+    {"not one that resigns as well", {}, stopping, "hear 10.0.0.8 0", ""},
     {"nor one that sent before it could know of the resignation",
      {},
-     "start; expire master_down; retire",
+     "start; expire master_down; stop_gracefully",
      "hear 10.0.0.8 90",
      ""},
-    {"or until the timeout", {}, retiring, "expire advert", "-addresses; not_succeeded MASTER>INIT; notify stop"},
+    {"or until the timeout", {}, stopping, "expire advert", "-addresses; not_succeeded MASTER>INIT; notify stop"},
     {"which takes longer with a long advert interval", [](RouterConfig &config) { config.stop_hold *= 2; },
-     "start; expire master_down", "retire", "send 0; -advert; -announce_again; advert@5709.38; retiring MASTER>MASTER"},
+     "start; expire master_down", "stop_gracefully",
+     "send 0; -advert; -announce_again; advert@5709.38; awaiting_successor MASTER>MASTER"},
     {"or until it can no longer receive",
      {},
-     retiring,
+     stopping,
      "fault",
      "-addresses; -advert; not_succeeded MASTER>INIT; notify stop"},
     {"an owner that ignores adverts hears this one",
@@ -421,14 +422,14 @@ const std::vector<Row> retire_rows{
        config.priority = base::owner_priority;
        config.owner_ignore_adverts = true;
      },
-     "start; wait 100; retire; wait 100", "hear 10.0.0.8 100",
+     "start; wait 100; stop_gracefully; wait 100", "hear 10.0.0.8 100",
      "-addresses; -advert; succeeded MASTER>INIT; notify stop"},
-    {"its priority does not matter any more", {}, retiring, "priority 50", ""},
-    {"a backup ends at once", {}, "start", "retire", "-master_down; stopped BACKUP>INIT; notify stop"},
+    {"its priority does not matter any more", {}, stopping, "priority 50", ""},
+    {"a backup ends at once", {}, "start", "stop_gracefully", "-master_down; stopped BACKUP>INIT; notify stop"},
     {"and so does a master that listens after a stall",
      {},
      awake_alone,
-     "retire",
+     "stop_gracefully",
      "-addresses; -advert; master_down@10226.8; stalled MASTER>BACKUP; notify backup; -master_down; "
      "stopped BACKUP>INIT; notify stop"},
 };
@@ -531,7 +532,7 @@ TEST_CASE("as master that announces its addresses") { check(GENERATE(from_range(
 TEST_CASE("woken after a stall") { check(GENERATE(from_range(stall_rows))); }
 TEST_CASE("woken after a stall, alone") { check(GENERATE(from_range(lonely_rows))); }
 TEST_CASE("preempting a running master") { check(GENERATE(from_range(moment_rows))); }
-TEST_CASE("as master during a graceful stop") { check(GENERATE(from_range(retire_rows))); }
+TEST_CASE("as master during a graceful stop") { check(GENERATE(from_range(graceful_stop_rows))); }
 TEST_CASE("as owner beside another owner") { check(GENERATE(from_range(owner_rows))); }
 
 TEST_CASE("an owner that has lowered its priority restores it on becoming master or on any other advert") {

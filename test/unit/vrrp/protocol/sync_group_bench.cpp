@@ -68,8 +68,8 @@ void GroupBench::input(const std::vector<std::string> &words) {
   const auto health = member < health_.size() ? health_[member] : MemberHealth{};
   if (verb == "start") return start(words);
   if (verb == "stop") return group_.stop(Event::stop, now_, effects_);
-  if (verb == "retire") return group_.stop_gracefully(Event::stop, now_, effects_);
-  if (verb == "room")
+  if (verb == "stop_gracefully") return group_.stop_gracefully(Event::stop, now_, effects_);
+  if (verb == "switchover")
     return group_.begin_switchover({.forced = words.back() == "forced", .for_fault = words.back() == "faulted"}, now_,
                                    effects_);
   if (verb == "back") return group_.fail_back(now_, effects_);

@@ -1,7 +1,8 @@
 /// A SyncGroup on a bench, like Bench for one Router. Members are a, b, c.
 ///
 /// Inputs, separated by "; ":
-///     start [NAME unready|faulted ...] | stop | retire | room | room forced | room faulted | back
+///     start [NAME unready|faulted ...] | stop | stop_gracefully
+///     switchover | switchover forced | switchover faulted | back
 ///     hear NAME ADDRESS PRIORITY
 ///     expire NAME TIMER [LATE_MS]     moves the clock to the deadline, or later;
 ///                                     adverts due before that are sent in time

@@ -20,12 +20,12 @@ std::string_view state_of(const StateSample &moment) {
 }
 
 /// Returns the seconds from the event to the last change that it caused.
-double last_change(const ClusterPlan &plan, const Timeline &course) {
-  auto last = course.over_at.value_or(course.event_at);
-  for (const auto &moment : course.moments)
+double last_change(const ClusterPlan &plan, const Timeline &timeline) {
+  auto last = timeline.over_at.value_or(timeline.event_at);
+  for (const auto &moment : timeline.moments)
     if (std::ranges::find(plan.routers.front(), moment.place) != plan.routers.front().end())
       last = std::max(last, moment.at);
-  return base::in_seconds(last - course.event_at);
+  return base::in_seconds(last - timeline.event_at);
 }
 
 char mark_of(std::string_view state) {
@@ -86,11 +86,11 @@ std::string with_names(std::string text, const ClusterPlan &plan) {
   return text;
 }
 
-std::vector<Line> lines_of(const ClusterPlan &plan, const Timeline &course) {
+std::vector<Line> lines_of(const ClusterPlan &plan, const Timeline &timeline) {
   std::vector<Line> lines;
   for (const auto &place : plan.routers.front())
-    for (const auto &decision : course.decisions[place.node])
-      if (decision.instance == place.instance && decision.at >= course.event_at)
+    for (const auto &decision : timeline.decisions[place.node])
+      if (decision.instance == place.instance && decision.at >= timeline.event_at)
         lines.push_back({decision.at, fmt::format("{}  {}", plan.nodes[place.node].name,
                                                   with_names(to_words(decision.explanation), plan))});
   std::ranges::stable_sort(lines, {}, &Line::at);
@@ -99,15 +99,15 @@ std::vector<Line> lines_of(const ClusterPlan &plan, const Timeline &course) {
 
 }  // namespace
 
-std::vector<std::vector<Span>> spans_of(const ClusterPlan &plan, const Timeline &course) {
-  const double end = last_change(plan, course) + 2;
+std::vector<std::vector<Span>> spans_of(const ClusterPlan &plan, const Timeline &timeline) {
+  const double end = last_change(plan, timeline) + 2;
   std::vector<std::vector<Span>> all(plan.nodes.size());
   for (const auto &place : plan.routers.front()) {
     auto &spans = all[place.node];
     spans.push_back({.state = "gone", .from = -lead, .to = end});
-    for (const auto &moment : course.moments) {
+    for (const auto &moment : timeline.moments) {
       if (moment.place != place) continue;
-      const double at = std::max(base::in_seconds(moment.at - course.event_at), -lead);
+      const double at = std::max(base::in_seconds(moment.at - timeline.event_at), -lead);
       if (at == spans.back().from) spans.pop_back();
       if (!spans.empty()) spans.back().to = at;
       if (!spans.empty() && spans.back().state == state_of(moment))
@@ -119,15 +119,15 @@ std::vector<std::vector<Span>> spans_of(const ClusterPlan &plan, const Timeline 
   return all;
 }
 
-std::optional<double> fails_from(const Timeline &course, std::size_t node) {
-  if (!course.fails_from[node]) return std::nullopt;
-  return std::max(base::in_seconds(*course.fails_from[node] - course.event_at), -lead);
+std::optional<double> fails_from(const Timeline &timeline, std::size_t node) {
+  if (!timeline.fails_from[node]) return std::nullopt;
+  return std::max(base::in_seconds(*timeline.fails_from[node] - timeline.event_at), -lead);
 }
 
-std::vector<std::vector<Span>> drawn_spans(const ClusterPlan &plan, const Timeline &course) {
-  auto all = spans_of(plan, course);
+std::vector<std::vector<Span>> drawn_spans(const ClusterPlan &plan, const Timeline &timeline) {
+  auto all = spans_of(plan, timeline);
   for (std::size_t node = 0; node < all.size(); ++node) {
-    const auto failure = fails_from(course, node);
+    const auto failure = fails_from(timeline, node);
     if (!failure) continue;
     for (const auto &span : std::exchange(all[node], {})) {
       const double healthy_to = span.state == "MASTER" ? std::clamp(*failure, span.from, span.to) : span.to;

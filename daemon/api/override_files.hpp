@@ -9,33 +9,33 @@
 #include <string_view>
 
 #include "base/expected.hpp"
-#include "vrrp/protocol/standing_orders.hpp"
+#include "vrrp/protocol/instance_overrides.hpp"
 
 namespace sempervivum::daemon {
 
-struct OrderFiles {
+struct OverrideFiles {
   std::string held;
   std::string maintenance;
 };
 /// Returns /run/keepalived/held and /var/lib/keepalived/maintenance. A daemon with its own sockets has NAME.held next
 /// to them, and NAME.maintenance at the same path below /var/lib/keepalived.
-OrderFiles order_files(const std::string &control_socket);
-/// Like order_files(), for a caller that is about to use the files. Earlier releases had other sockets and files for a
-/// daemon with `-p /run/keepalived.pid`; this function moves those files to the default paths.
-OrderFiles migrated_order_files(const std::string &control_socket);
+OverrideFiles override_files(const std::string &control_socket);
+/// Like override_files(), for a caller that is about to use the files. Earlier releases had other sockets and files for
+/// a daemon with `-p /run/keepalived.pid`; this function moves those files to the default paths.
+OverrideFiles migrated_override_files(const std::string &control_socket);
 
 /// Returns holds and maintenance in one text, as the processes exchange them.
-std::string to_json(const vrrp::InstanceOverrides &orders);
-/// Adds the entries of the text to `orders`. Returns false if it is not a JSON object.
-bool read_orders(std::string_view text, vrrp::InstanceOverrides &orders);
+std::string to_json(const vrrp::InstanceOverrides &overrides);
+/// Adds the entries of the text to `overrides`. Returns false if it is not a JSON object.
+bool read_overrides(std::string_view text, vrrp::InstanceOverrides &overrides);
 
-struct OrderRecord {
-  vrrp::InstanceOverrides orders;
+struct StoredOverrides {
+  vrrp::InstanceOverrides overrides;
   /// The path of a file that exists but cannot be parsed; otherwise empty.
   std::string damaged;
 };
-OrderRecord load_orders(const OrderFiles &files);
+StoredOverrides load_overrides(const OverrideFiles &files);
 /// Replaces each file atomically, or removes it if it would have no entries.
-base::SystemResult<void> save_orders(const OrderFiles &files, const vrrp::InstanceOverrides &orders);
+base::SystemResult<void> save_overrides(const OverrideFiles &files, const vrrp::InstanceOverrides &overrides);
 
 }  // namespace sempervivum::daemon

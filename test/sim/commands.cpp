@@ -8,7 +8,7 @@
 // held node cannot detect: the master has the higher configured priority and was only ever heard while its check
 // failed, or the weight is positive and too small to cause a failover.
 //
-//     orders [COUNT [FIRST [stubborn]]]
+//     commands [COUNT [FIRST [stubborn]]]
 //
 // `stubborn` injects a defect, a hold that no failing check ends. Then a run must detect it. With a COUNT
 // of 1 the timeline of a failed run is printed.
@@ -58,9 +58,9 @@ struct Facts {
   std::set<std::size_t> heard_healthy;
 };
 
-class Life {
+class Run {
  public:
-  Life(const simulation::ClusterPlan &plan, const sim::Habits &habits, bool stubborn, Totals &totals)
+  Run(const simulation::ClusterPlan &plan, const sim::Habits &habits, bool stubborn, Totals &totals)
       : cluster_{plan}, habits_{habits}, stubborn_{stubborn}, totals_{totals}, facts_(plan.nodes.size()) {
     simulation::prepare(cluster_, {});
   }
@@ -129,31 +129,32 @@ class Life {
   void command(Random &random, std::size_t node) {
     constexpr std::array kinds{Command::failover,    Command::failover,        Command::failover,       Command::back,
                                Command::maintenance, Command::end_maintenance, Command::end_maintenance};
-    vrrp::OperatorCommand order{.kind = random.pick<Command>(kinds), .forced = random.chance(100), .by = "root"};
-    if (random.chance(400)) order.names = {"VI_1"};
-    if (order.kind == Command::maintenance && random.chance(500))
-      order.until = time_of_day() + base::in_seconds(random.between(1s, longest_timed_maintenance));
-    if (order.kind == Command::failover && order.forced) facts_[node].forced = true;
+    vrrp::OperatorCommand command{.kind = random.pick<Command>(kinds), .forced = random.chance(100), .by = "root"};
+    if (random.chance(400)) command.names = {"VI_1"};
+    if (command.kind == Command::maintenance && random.chance(500))
+      command.until = time_of_day() + base::in_seconds(random.between(1s, longest_timed_maintenance));
+    if (command.kind == Command::failover && command.forced) facts_[node].forced = true;
     ++totals_.commands;
     constexpr std::array names{"failover", "back", "maintenance on", "maintenance off"};
-    log(node, fmt::format("{}, named {}, forced {}, until {}", names[static_cast<std::size_t>(order.kind)],
-                          !order.names.empty(), order.forced, order.until));
-    const auto done = [this, node, order](const std::vector<vrrp::Outcome> &outcomes) {
+    log(node, fmt::format("{}, named {}, forced {}, until {}", names[static_cast<std::size_t>(command.kind)],
+                          !command.names.empty(), command.forced, command.until));
+    const auto done = [this, node, command](const std::vector<vrrp::Outcome> &outcomes) {
       for (const auto &outcome : outcomes) log(node, outcome.text);
-      if (std::ranges::all_of(outcomes, &vrrp::Outcome::done)) confirm(order, facts_[node]);
+      if (std::ranges::all_of(outcomes, &vrrp::Outcome::done)) confirm(command, facts_[node]);
     };
     cluster_.act(node, [&](simulation::Node &it, base::Instant now) {
-      if (stubborn_ && order.kind == Command::failover)
+      if (stubborn_ && command.kind == Command::failover)
         it.tell(0, {.what = vrrp::RouterInput::What::begin_switchover, .at = now});
       else
-        it.execute(order, done, now);
+        it.execute(command, done, now);
     });
   }
 
-  static void confirm(const vrrp::OperatorCommand &order, Facts &facts) {
-    auto &until = order.names.empty() ? facts.node_until : facts.named_until;
-    if (order.kind == Command::maintenance) until = order.until > 0 ? order.until : std::numeric_limits<double>::max();
-    if (order.kind != Command::end_maintenance) return;
+  static void confirm(const vrrp::OperatorCommand &command, Facts &facts) {
+    auto &until = command.names.empty() ? facts.node_until : facts.named_until;
+    if (command.kind == Command::maintenance)
+      until = command.until > 0 ? command.until : std::numeric_limits<double>::max();
+    if (command.kind != Command::end_maintenance) return;
     until = 0;
     facts.named_until = 0;
   }
@@ -213,7 +214,7 @@ std::string live(std::uint64_t seed, bool stubborn, Totals &totals) {
   const auto habits = sim::choose_habits(random);
   const auto plans = sim::plans_of(habits, random.between(2U, 3U));
   if (plans.size() != 1) return fmt::format("{} clusters instead of one", plans.size());
-  return Life{plans.front(), habits, stubborn, totals}.run(random);
+  return Run{plans.front(), habits, stubborn, totals}.run(random);
 }
 
 }  // namespace
@@ -228,10 +229,10 @@ int main(int argc, char *argv[]) {
   for (auto seed = first; seed < first + count; ++seed) {
     const auto wrong = live(seed, stubborn, totals);
     if (wrong.empty()) continue;
-    fmt::print("{}\nreplay: orders 1 {} {}\n", count == 1 ? wrong : wrong.substr(0, wrong.find('\n')), seed, defect);
+    fmt::print("{}\nreplay: commands 1 {} {}\n", count == 1 ? wrong : wrong.substr(0, wrong.find('\n')), seed, defect);
     return stubborn && wrong.starts_with(ignored_check) ? EXIT_SUCCESS : EXIT_FAILURE;
   }
-  fmt::print("{} lives, {} commands, {} rests: no rule broken; exceptions: {} forced, {} undetectable\n", count,
+  fmt::print("{} runs, {} commands, {} rests: no rule broken; exceptions: {} forced, {} undetectable\n", count,
              totals.commands, totals.rests, totals.forced, totals.undetectable);
   return stubborn ? EXIT_FAILURE : EXIT_SUCCESS;
 }

@@ -1,4 +1,4 @@
-#include "vrrp/engine/orders.hpp"
+#include "vrrp/engine/command_runner.hpp"
 
 #include <utility>
 
@@ -9,13 +9,13 @@ CommandRunner::CommandRunner(boost::asio::io_context &io, event::Timers &timers,
       end_{timers, [this](base::Instant now) { expire(now); }},
       poll_soon_{io, [this] { poll(); }} {}
 
-void CommandRunner::recall(InstanceOverrides orders) {
-  executor_.recall(std::move(orders), base::Clock::now());
+void CommandRunner::recall(InstanceOverrides overrides) {
+  executor_.recall(std::move(overrides), base::Clock::now());
   arm();
 }
 
-void CommandRunner::obey(OperatorCommand order, Done done) {
-  executor_.execute(std::move(order), std::move(done), base::Clock::now());
+void CommandRunner::execute(OperatorCommand command, Done done) {
+  executor_.execute(std::move(command), std::move(done), base::Clock::now());
   arm();
 }
 

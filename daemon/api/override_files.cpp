@@ -1,4 +1,4 @@
-#include "daemon/api/order_record.hpp"
+#include "daemon/api/override_files.hpp"
 
 #include <unistd.h>
 
@@ -26,9 +26,9 @@ using vrrp::InstanceOverrides;
 constexpr const char *held_key = "held";
 constexpr const char *maintenance_key = "maintenance";
 
-json::array list_of(const InstanceOverrides::List &orders) {
+json::array list_of(const InstanceOverrides::List &overrides) {
   json::array list;
-  for (const auto &[instance, by, since, until, awaits_other, master, master_priority] : orders) {
+  for (const auto &[instance, by, since, until, awaits_other, master, master_priority] : overrides) {
     json::object one{
         {"instance", instance}, {"by", by}, {"since", since}, {"until", until}, {"awaits_other", awaits_other}};
     if (master) {
@@ -40,7 +40,7 @@ json::array list_of(const InstanceOverrides::List &orders) {
   return list;
 }
 
-InstanceOverride order_of(const json::object &entry) {
+InstanceOverride parse_override(const json::object &entry) {
   const auto priority = std::clamp(get_number(entry, "master_priority").value_or(0), 0.0, 255.0);
   return {.instance = std::string{get_string(entry, "instance")},
           .by = std::string{get_string(entry, "by")},
@@ -51,23 +51,23 @@ InstanceOverride order_of(const json::object &entry) {
           .master_priority = base::Priority{static_cast<std::uint8_t>(priority)}};
 }
 
-std::string state_file_text(const char *key, const InstanceOverrides::List &orders) {
-  return json::serialize(json::object{{"version", 1}, {key, list_of(orders)}}) + "\n";
+std::string state_file_text(const char *key, const InstanceOverrides::List &overrides) {
+  return json::serialize(json::object{{"version", 1}, {key, list_of(overrides)}}) + "\n";
 }
 
-base::SystemResult<void> save(const std::string &path, const char *key, const InstanceOverrides::List &orders) {
+base::SystemResult<void> save(const std::string &path, const char *key, const InstanceOverrides::List &overrides) {
   base::repair_directory_of(path);
   // On a read-only file system unlink fails even if there is no such file.
-  if (orders.empty() && access(path.c_str(), F_OK) != 0 && (errno == ENOENT || errno == ENOTDIR)) return {};
-  if (orders.empty() && (unlink(path.c_str()) == 0 || errno == ENOENT)) return {};
-  if (orders.empty()) return base::unexpected(base::SystemError{errno, "write " + path});
+  if (overrides.empty() && access(path.c_str(), F_OK) != 0 && (errno == ENOENT || errno == ENOTDIR)) return {};
+  if (overrides.empty() && (unlink(path.c_str()) == 0 || errno == ENOENT)) return {};
+  if (overrides.empty()) return base::unexpected(base::SystemError{errno, "write " + path});
   if (auto created = base::create_directory_of(path); !created) return created;
-  return base::replace_file(path, state_file_text(key, orders));
+  return base::replace_file(path, state_file_text(key, overrides));
 }
 
 }  // namespace
 
-OrderFiles order_files(const std::string &control_socket) {
+OverrideFiles override_files(const std::string &control_socket) {
   const std::string run = std::string{run_directory} + "/keepalived/";
   const std::string persistent = std::string{state_directory} + "/keepalived";
   if (control_socket == run + "control.sock") return {run + "held", persistent + "/maintenance"};
@@ -77,9 +77,10 @@ OrderFiles order_files(const std::string &control_socket) {
   return {base + ".held", persistent + (base.starts_with('/') ? "" : "/") + base + ".maintenance"};
 }
 
-OrderFiles migrated_order_files(const std::string &control_socket) {
+OverrideFiles migrated_override_files(const std::string &control_socket) {
   const auto former_socket = sockets_beside(system_pid_path()).control;
-  if (control_socket != system_sockets().control && control_socket != former_socket) return order_files(control_socket);
+  if (control_socket != system_sockets().control && control_socket != former_socket)
+    return override_files(control_socket);
   const auto adopt = [](const std::string &former, const std::string &usual) {
     std::error_code error;
     base::repair_directory_of(former);
@@ -89,42 +90,42 @@ OrderFiles migrated_order_files(const std::string &control_socket) {
     // On a read-only file system the former file stays in use.
     return error ? former : usual;
   };
-  const auto former = order_files(former_socket);
-  const auto usual = order_files(system_sockets().control);
+  const auto former = override_files(former_socket);
+  const auto usual = override_files(system_sockets().control);
   return {adopt(former.held, usual.held), adopt(former.maintenance, usual.maintenance)};
 }
 
-std::string to_json(const InstanceOverrides &orders) {
+std::string to_json(const InstanceOverrides &overrides) {
   return json::serialize(json::object{
-      {"version", 1}, {held_key, list_of(orders.held())}, {maintenance_key, list_of(orders.maintenance())}});
+      {"version", 1}, {held_key, list_of(overrides.held())}, {maintenance_key, list_of(overrides.maintenance())}});
 }
 
-bool read_orders(std::string_view text, InstanceOverrides &orders) {
+bool read_overrides(std::string_view text, InstanceOverrides &overrides) {
   const auto value = read_json(text);
   if (!value.is_object()) return false;
   const auto &root = value.get_object();
   for (const auto &one : get_array(root, held_key))
-    if (auto order = order_of(as_object(one)); !order.instance.empty()) orders.hold(std::move(order));
+    if (auto hold = parse_override(as_object(one)); !hold.instance.empty()) overrides.hold(std::move(hold));
   for (const auto &one : get_array(root, maintenance_key))
-    if (one.is_object()) orders.maintain(order_of(one.get_object()));
+    if (one.is_object()) overrides.maintain(parse_override(one.get_object()));
   return true;
 }
 
-OrderRecord load_orders(const OrderFiles &files) {
-  OrderRecord record;
+StoredOverrides load_overrides(const OverrideFiles &files) {
+  StoredOverrides record;
   for (const auto &path : {files.held, files.maintenance}) {
     base::repair_directory_of(path);
     std::ifstream file{path};
     if (!file) continue;
     const std::string text{std::istreambuf_iterator<char>{file}, {}};
-    if (!read_orders(text, record.orders)) record.damaged = path;
+    if (!read_overrides(text, record.overrides)) record.damaged = path;
   }
   return record;
 }
 
-base::SystemResult<void> save_orders(const OrderFiles &files, const InstanceOverrides &orders) {
-  auto held = save(files.held, held_key, orders.held());
-  auto maintenance = save(files.maintenance, maintenance_key, orders.maintenance());
+base::SystemResult<void> save_overrides(const OverrideFiles &files, const InstanceOverrides &overrides) {
+  auto held = save(files.held, held_key, overrides.held());
+  auto maintenance = save(files.maintenance, maintenance_key, overrides.maintenance());
   return maintenance ? std::move(held) : std::move(maintenance);
 }
 

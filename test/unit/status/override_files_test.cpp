@@ -1,31 +1,31 @@
-#include "daemon/api/order_record.hpp"
+#include "daemon/api/override_files.hpp"
 
 #include <filesystem>
 #include <fstream>
 
 #include "catch.hpp"
-#include "daemon/children/vrrp_orders.hpp"
+#include "daemon/children/vrrp_commands.hpp"
 #include "daemon/temporary_directory.hpp"
 
-namespace order_record_test {
+namespace override_files_test {
 
 using namespace sempervivum;
-using daemon::load_orders;
+using daemon::load_overrides;
 using vrrp::InstanceOverrides;
 using vrrp::OperatorCommand;
 
 namespace {
 
-InstanceOverrides some_orders() {
-  InstanceOverrides orders;
-  orders.hold({.instance = "VI 1",
-               .by = "root (login \"anna\")",
-               .since = 1797565331.25,
-               .awaits_other = true,
-               .master = base::IpAddress::parse("10.0.0.8"),
-               .master_priority = base::Priority{100}});
-  orders.maintain({.instance = "", .by = "root", .since = 1797565332, .until = 1797569999});
-  return orders;
+InstanceOverrides some_overrides() {
+  InstanceOverrides overrides;
+  overrides.hold({.instance = "VI 1",
+                  .by = "root (login \"anna\")",
+                  .since = 1797565331.25,
+                  .awaits_other = true,
+                  .master = base::IpAddress::parse("10.0.0.8"),
+                  .master_priority = base::Priority{100}});
+  overrides.maintain({.instance = "", .by = "root", .since = 1797565332, .until = 1797569999});
+  return overrides;
 }
 
 struct Bad {
@@ -38,50 +38,50 @@ struct Bad {
 
 TEST_CASE("stored commands are read back unchanged, and the file is removed when none is left") {
   const test::TemporaryDirectory folder;
-  const daemon::OrderFiles files{folder.path("run/held"), folder.path("var/lib/maintenance")};
-  CHECK(load_orders(files).orders == InstanceOverrides{});
-  REQUIRE(daemon::save_orders(files, some_orders()));
-  CHECK(load_orders(files).orders == some_orders());
-  CHECK(load_orders(files).damaged.empty());
-  REQUIRE(daemon::save_orders(files, {}));
+  const daemon::OverrideFiles files{folder.path("run/held"), folder.path("var/lib/maintenance")};
+  CHECK(load_overrides(files).overrides == InstanceOverrides{});
+  REQUIRE(daemon::save_overrides(files, some_overrides()));
+  CHECK(load_overrides(files).overrides == some_overrides());
+  CHECK(load_overrides(files).damaged.empty());
+  REQUIRE(daemon::save_overrides(files, {}));
   CHECK_FALSE(std::filesystem::exists(files.held));
   CHECK_FALSE(std::filesystem::exists(files.maintenance));
 }
 
 TEST_CASE("a damaged file loses only its own contents") {
   const test::TemporaryDirectory folder;
-  const daemon::OrderFiles files{folder.path("held"), folder.path("maintenance")};
-  REQUIRE(daemon::save_orders(files, some_orders()));
+  const daemon::OverrideFiles files{folder.path("held"), folder.path("maintenance")};
+  REQUIRE(daemon::save_overrides(files, some_overrides()));
   const auto *text = GENERATE("", "{", "[]", "\x01\x02");
   std::ofstream{files.maintenance} << text;
-  const auto record = load_orders(files);
+  const auto record = load_overrides(files);
   CHECK(record.damaged == files.maintenance);
-  CHECK(record.orders.held() == some_orders().held());
-  CHECK(record.orders.maintenance().empty());
+  CHECK(record.overrides.held() == some_overrides().held());
+  CHECK(record.overrides.maintenance().empty());
 }
 
 TEST_CASE("a file of another version is read as far as it is understood") {
-  InstanceOverrides orders;
-  CHECK(
-      daemon::read_orders(R"({"version":7,"new":[1],"held":[7,{"instance":"VI_1","by":9}],"maintenance":{}})", orders));
-  REQUIRE(orders.held().size() == 1);
-  CHECK(orders.hold_of("VI_1") != nullptr);
-  CHECK(orders.maintenance().empty());
+  InstanceOverrides overrides;
+  CHECK(daemon::read_overrides(R"({"version":7,"new":[1],"held":[7,{"instance":"VI_1","by":9}],"maintenance":{}})",
+                               overrides));
+  REQUIRE(overrides.held().size() == 1);
+  CHECK(overrides.hold_of("VI_1") != nullptr);
+  CHECK(overrides.maintenance().empty());
 }
 
-TEST_CASE("an order for an instance whose name is not UTF-8 is kept") {
-  InstanceOverrides orders;
-  orders.hold({.instance = "B\xfcro", .by = "root"});
+TEST_CASE("a hold of an instance whose name is not UTF-8 is kept") {
+  InstanceOverrides overrides;
+  overrides.hold({.instance = "B\xfcro", .by = "root"});
   InstanceOverrides read;
-  CHECK(daemon::read_orders(daemon::to_json(orders), read));
-  CHECK(read == orders);
+  CHECK(daemon::read_overrides(daemon::to_json(overrides), read));
+  CHECK(read == overrides);
 }
 
 TEST_CASE("each daemon has files of its own") {
-  const auto usual = daemon::order_files("/run/keepalived/control.sock");
+  const auto usual = daemon::override_files("/run/keepalived/control.sock");
   CHECK(usual.held == "/run/keepalived/held");
   CHECK(usual.maintenance == "/var/lib/keepalived/maintenance");
-  const auto other = daemon::order_files("/run/x/lb1.control.sock");
+  const auto other = daemon::override_files("/run/x/lb1.control.sock");
   CHECK(other.held == "/run/x/lb1.held");
   CHECK(other.maintenance == "/var/lib/keepalived/run/x/lb1.maintenance");
 }
@@ -113,4 +113,4 @@ TEST_CASE("an ambiguous command is rejected") {
   CHECK(read.error() == bad.why);
 }
 
-}  // namespace order_record_test
+}  // namespace override_files_test

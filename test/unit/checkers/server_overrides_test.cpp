@@ -1,9 +1,10 @@
+#include "checkers/server_overrides.hpp"
+
 #include "catch.hpp"
 #include "checkers/plan/server_choice.hpp"
-#include "checkers/server_overrides.hpp"
 #include "plans.hpp"
 
-namespace server_orders_test {
+namespace server_overrides_test {
 
 using namespace sempervivum::checkers;
 using namespace sempervivum::checkers::test;
@@ -60,25 +61,25 @@ TEST_CASE("an unknown or ambiguous server name is an error") {
 }
 
 TEST_CASE("overrides survive serialization, and damaged lines are ignored") {
-  RealServerOverrides orders;
-  orders.take({"[10.0.0.1]:tcp:80", "[10.0.1.1]:tcp:80", AdminState::drain, "root (login anna)", 12.5});
-  orders.take({"FWM 7", "[10.0.1.1]:none:0", AdminState::off, "root", 13});
-  const auto text = orders.text();
-  CHECK(RealServerOverrides{text}.all() == orders.all());
+  RealServerOverrides overrides;
+  overrides.take({"[10.0.0.1]:tcp:80", "[10.0.1.1]:tcp:80", AdminState::drain, "root (login anna)", 12.5});
+  overrides.take({"FWM 7", "[10.0.1.1]:none:0", AdminState::off, "root", 13});
+  const auto text = overrides.text();
+  CHECK(RealServerOverrides{text}.all() == overrides.all());
   CHECK(RealServerOverrides{"x\n\ndrain\ta\ndrain\ta\tb\tnow\tanna\n" + text.substr(0, text.find('\n'))}.all().size() ==
         1);
-  orders.take({"FWM 7", "[10.0.1.1]:none:0", AdminState::ready, "root", 14});
-  CHECK(orders.find("FWM 7", "[10.0.1.1]:none:0") == nullptr);
-  CHECK(orders.all().size() == 1);
+  overrides.take({"FWM 7", "[10.0.1.1]:none:0", AdminState::ready, "root", 14});
+  CHECK(overrides.find("FWM 7", "[10.0.1.1]:none:0") == nullptr);
+  CHECK(overrides.all().size() == 1);
 }
 
 TEST_CASE("a server that is no longer configured loses its override") {
-  RealServerOverrides orders;
-  orders.take({"[10.0.0.1]:tcp:80", "[10.0.1.1]:tcp:80", AdminState::drain, "root", 1});
-  orders.take({"[10.0.0.1]:tcp:80", "[10.0.1.9]:tcp:80", AdminState::drain, "root", 1});
-  orders.keep_only(several());
-  REQUIRE(orders.all().size() == 1);
-  CHECK(orders.all().front().server == "[10.0.1.1]:tcp:80");
+  RealServerOverrides overrides;
+  overrides.take({"[10.0.0.1]:tcp:80", "[10.0.1.1]:tcp:80", AdminState::drain, "root", 1});
+  overrides.take({"[10.0.0.1]:tcp:80", "[10.0.1.9]:tcp:80", AdminState::drain, "root", 1});
+  overrides.keep_only(several());
+  REQUIRE(overrides.all().size() == 1);
+  CHECK(overrides.all().front().server == "[10.0.1.1]:tcp:80");
 }
 
-}  // namespace server_orders_test
+}  // namespace server_overrides_test

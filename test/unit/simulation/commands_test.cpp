@@ -7,7 +7,7 @@
 #include "simulation/files.hpp"
 #include "vrrp/simulation/scenarios.hpp"
 
-namespace orders_test {
+namespace commands_test {
 
 using namespace sempervivum;
 using namespace std::chrono_literals;
@@ -30,10 +30,10 @@ struct Site {
   }
 
   /// Runs until the command is answered.
-  vrrp::Outcome execute(std::size_t node, const vrrp::OperatorCommand &order) {
+  vrrp::Outcome execute(std::size_t node, const vrrp::OperatorCommand &command) {
     std::optional<vrrp::Outcome> outcome;
     const auto done = [&](const std::vector<vrrp::Outcome> &outcomes) { outcome = outcomes.at(0); };
-    cluster.act(node, [&](simulation::Node &it, base::Instant now) { it.execute(order, done, now); });
+    cluster.act(node, [&](simulation::Node &it, base::Instant now) { it.execute(command, done, now); });
     for (int turn = 0; turn < 100 && !outcome; ++turn) cluster.run_for(100ms);
     REQUIRE(outcome);
     return *outcome;
@@ -164,10 +164,10 @@ TEST_CASE("failover returns the VIP to the held node of a pair") {
 
 TEST_CASE("a named maintenance outlasts a timed one of the whole node, in either order") {
   Site site{{plain(150), plain(100)}};
-  std::vector<vrrp::OperatorCommand> orders{{.kind = Command::maintenance, .names = {"VI_1"}},
-                                            {.kind = Command::maintenance, .until = site.time_of_day() + 5}};
-  if (GENERATE(false, true)) std::swap(orders[0], orders[1]);
-  for (const auto &order : orders) REQUIRE(site.execute(0, order).done);
+  std::vector<vrrp::OperatorCommand> commands{{.kind = Command::maintenance, .names = {"VI_1"}},
+                                              {.kind = Command::maintenance, .until = site.time_of_day() + 5}};
+  if (GENERATE(false, true)) std::swap(commands[0], commands[1]);
+  for (const auto &command : commands) REQUIRE(site.execute(0, command).done);
   CHECK(site.master_at_rest() == 1U);
   CHECK(site.execute(0, {.kind = Command::end_maintenance, .names = {"VI_1"}}).done);
   CHECK(site.master_at_rest() == 0U);
@@ -201,12 +201,12 @@ TEST_CASE("a timed maintenance ends even if its timer fires early") {
   REQUIRE(executor.deadline() == start + 2s);
   time_of_day = 1001.75;
   executor.expire(start + 2s);
-  CHECK(executor.standing().maintains_node());
+  CHECK(executor.overrides().maintains_node());
   REQUIRE(executor.deadline() == start + 2250ms);
   time_of_day = 1002;
   executor.expire(start + 2250ms);
-  CHECK_FALSE(executor.standing().maintains_node());
+  CHECK_FALSE(executor.overrides().maintains_node());
   CHECK_FALSE(executor.deadline());
 }
 
-}  // namespace orders_test
+}  // namespace commands_test

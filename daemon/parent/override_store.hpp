@@ -1,5 +1,5 @@
 /// Stores the holds and the maintenance that the VRRP process reports, in the parent's memory for the next VRRP process
-/// and on disk (api/order_record.hpp).
+/// and on disk (api/override_files.hpp).
 ///
 /// A side process writes the files, so that the parent never waits for a disk. A failure, such as a full disk, is
 /// logged and reported to the client that sent the command, and the write is repeated until it succeeds or times out.
@@ -15,17 +15,17 @@
 
 #include "base/log.hpp"
 #include "base/retry.hpp"
-#include "daemon/api/order_record.hpp"
+#include "daemon/api/override_files.hpp"
 #include "daemon/ipc/side_process.hpp"
 
 namespace sempervivum::daemon {
 
-class OrderStore {
+class OverrideStore {
  public:
   /// Loads the stored state. If `control_socket` is empty, no files are used.
-  OrderStore(boost::asio::io_context &io, base::Log log, const std::string &control_socket);
-  OrderStore(const OrderStore &) = delete;
-  OrderStore &operator=(const OrderStore &) = delete;
+  OverrideStore(boost::asio::io_context &io, base::Log log, const std::string &control_socket);
+  OverrideStore(const OverrideStore &) = delete;
+  OverrideStore &operator=(const OverrideStore &) = delete;
 
   /// Returns the state as JSON, for the next VRRP process.
   const std::string &text() const { return text_; }
@@ -39,7 +39,7 @@ class OrderStore {
 
   boost::asio::io_context &io_;
   base::Log log_;
-  OrderFiles files_;
+  OverrideFiles files_;
   std::string text_;
   /// The text of the last write, which is on disk unless `failed_` is set.
   std::string written_;

@@ -9,7 +9,7 @@
 
 namespace sempervivum::sim {
 
-class Relived final : public vrrp::RouterObserver {
+class ReplayCheck final : public vrrp::RouterObserver {
  public:
   void note_input(const vrrp::Router &router, const vrrp::RouterInput &input) override;
   void note_decision(const vrrp::Explain &decision, base::Instant at) override;

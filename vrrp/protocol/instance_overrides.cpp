@@ -1,4 +1,4 @@
-#include "vrrp/protocol/standing_orders.hpp"
+#include "vrrp/protocol/instance_overrides.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -17,15 +17,15 @@ bool remove(InstanceOverrides::List &list, std::string_view instance) {
 
 }  // namespace
 
-void InstanceOverrides::hold(InstanceOverride order) {
-  remove(held_, order.instance);
-  held_.push_back(std::move(order));
+void InstanceOverrides::hold(InstanceOverride entry) {
+  remove(held_, entry.instance);
+  held_.push_back(std::move(entry));
 }
 
-void InstanceOverrides::maintain(InstanceOverride order) {
-  remove(maintenance_, order.instance);
-  const auto position = order.instance.empty() ? maintenance_.begin() : maintenance_.end();
-  maintenance_.insert(position, std::move(order));
+void InstanceOverrides::maintain(InstanceOverride entry) {
+  remove(maintenance_, entry.instance);
+  const auto position = entry.instance.empty() ? maintenance_.begin() : maintenance_.end();
+  maintenance_.insert(position, std::move(entry));
 }
 
 const InstanceOverride *InstanceOverrides::hold_of(std::string_view instance) const { return find(held_, instance); }

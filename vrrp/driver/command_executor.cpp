@@ -1,4 +1,4 @@
-#include "vrrp/driver/order_executor.hpp"
+#include "vrrp/driver/command_executor.hpp"
 
 #include <fmt/format.h>
 
@@ -130,22 +130,22 @@ void Outcome::note_reset(const EndedConnections &connections) {
     text += fmt::format("; {} ended on this host only, because no reset could be sent", subject(connections.not_reset));
 }
 
-void CommandExecutor::recall(InstanceOverrides orders, Instant now) {
-  standing_ = std::move(orders);
+void CommandExecutor::recall(InstanceOverrides overrides, Instant now) {
+  overrides_ = std::move(overrides);
   expire(now);
 }
 
 void CommandExecutor::restore_holds(Instant now) {
   const InstancesByName all{site_.instances()};
-  for (const auto &order : standing_.held())
-    if (auto *instance = all.find(order.instance); instance != nullptr && !is_master(*instance))
-      instance->router().restore_hold(order.awaits_other);
+  for (const auto &hold : overrides_.held())
+    if (auto *instance = all.find(hold.instance); instance != nullptr && !is_master(*instance))
+      instance->router().restore_hold(hold.awaits_other);
   review_holds(now);
 }
 
-std::optional<std::string> CommandExecutor::unknown(const OperatorCommand &order) const {
+std::optional<std::string> CommandExecutor::unknown(const OperatorCommand &command) const {
   const auto all = site_.instances();
-  for (const auto &name : order.names) {
+  for (const auto &name : command.names) {
     const auto has_it = [&](const auto &one) { return one->plan().name == name || group_of(*one) == name; };
     // An empty name would match every instance that is in no sync group.
     if (name.empty() || std::ranges::none_of(all, has_it)) return name;
@@ -154,75 +154,75 @@ std::optional<std::string> CommandExecutor::unknown(const OperatorCommand &order
 }
 
 /// Sync groups are chosen as a whole.
-CommandExecutor::Instances CommandExecutor::chosen(const OperatorCommand &order) const {
+CommandExecutor::Instances CommandExecutor::chosen(const OperatorCommand &command) const {
   const auto is_named = [&](const InstanceDriver *instance) {
-    return order.names.empty() || std::ranges::find(order.names, instance->plan().name) != order.names.end() ||
-           std::ranges::find(order.names, group_of(*instance)) != order.names.end();
+    return command.names.empty() || std::ranges::find(command.names, instance->plan().name) != command.names.end() ||
+           std::ranges::find(command.names, group_of(*instance)) != command.names.end();
   };
   auto found = site_.instances();
   std::erase_if(found, [&](InstanceDriver *one) { return std::ranges::none_of(group_members_of(*one), is_named); });
   return found;
 }
 
-void CommandExecutor::execute(OperatorCommand order, Done done, Instant now) {
-  auto &pending = pending_.emplace_back(Pending{std::move(order), std::move(done), now, {}, {}});
-  if (pending.order.kind == OperatorCommand::Kind::end_maintenance)
+void CommandExecutor::execute(OperatorCommand command, Done done, Instant now) {
+  auto &pending = pending_.emplace_back(Pending{std::move(command), std::move(done), now, {}, {}});
+  if (pending.command.kind == OperatorCommand::Kind::end_maintenance)
     end_maintenance(pending, now);
-  else if (pending.order.kind == OperatorCommand::Kind::back)
-    for (auto *instance : chosen(pending.order)) fail_back(pending, *instance, now);
+  else if (pending.command.kind == OperatorCommand::Kind::back)
+    for (auto *instance : chosen(pending.command)) fail_back(pending, *instance, now);
   else
-    for (auto *instance : chosen(pending.order)) begin(pending, *instance, now);
+    for (auto *instance : chosen(pending.command)) begin(pending, *instance, now);
   publish(now);
   poll(now);
 }
 
 void CommandExecutor::begin(Pending &pending, InstanceDriver &instance, Instant now) {
   const auto &name = instance.plan().name;
-  if (pending.order.kind == OperatorCommand::Kind::failover && has_owner(instance))
+  if (pending.command.kind == OperatorCommand::Kind::failover && has_owner(instance))
     return pending.outcomes.push_back(
         {name, false, "the address owner (priority 255) cannot be held as backup; use maintenance instead"});
   switch_over(pending, pending.instances.emplace_back(Waiting{.instance = name}), instance, now);
 }
 
 void CommandExecutor::switch_over(const Pending &pending, Waiting &waiting, InstanceDriver &instance, Instant now) {
-  const auto &order = pending.order;
-  const bool for_maintenance = order.kind == OperatorCommand::Kind::maintenance;
-  if (for_maintenance && !order.forced && is_master_unconfirmed(instance, pending.begun))
+  const auto &command = pending.command;
+  const bool for_maintenance = command.kind == OperatorCommand::Kind::maintenance;
+  if (for_maintenance && !command.forced && is_master_unconfirmed(instance, pending.begun))
     return instance.watch_next_advert();
   waiting.begun = now;
   waiting.was_master = is_master(instance);
-  instance.begin_switchover({.forced = order.forced, .for_fault = for_maintenance}, now);
+  instance.begin_switchover({.forced = command.forced, .for_fault = for_maintenance}, now);
   if (for_maintenance) return;
   // A repeated command keeps what the hold knows of the master.
-  const auto *before = standing_.hold_of(waiting.instance);
+  const auto *before = overrides_.hold_of(waiting.instance);
   auto hold = before != nullptr ? *before : InstanceOverride{.instance = waiting.instance, .by = {}};
-  hold.by = order.by;
+  hold.by = command.by;
   hold.since = site_.time_of_day(now);
-  standing_.hold(std::move(hold));
+  overrides_.hold(std::move(hold));
 }
 
 /// A command without names applies only to held instances.
 void CommandExecutor::fail_back(Pending &pending, InstanceDriver &instance, Instant now) {
   const auto &name = instance.plan().name;
-  if (pending.order.names.empty() && standing_.hold_of(name) == nullptr) return;
+  if (pending.command.names.empty() && overrides_.hold_of(name) == nullptr) return;
   instance.fail_back(now);
-  standing_.release(name);
+  overrides_.release(name);
   pending.instances.push_back({.instance = name, .begun = now});
 }
 
 void CommandExecutor::end_maintenance(Pending &pending, Instant now) {
-  const bool whole = pending.order.names.empty();
-  for (auto *instance : chosen(pending.order)) {
+  const bool whole = pending.command.names.empty();
+  for (auto *instance : chosen(pending.command)) {
     const auto &name = instance->plan().name;
-    if (!whole && standing_.maintains_node()) {
+    if (!whole && overrides_.maintains_node()) {
       pending.outcomes.push_back(
           {name, false, "the whole node is in maintenance: use 'maintenance off' without a name"});
       continue;
     }
-    if (standing_.maintenance_of(name) != nullptr) pending.outcomes.push_back({name, true, "back in service"});
-    if (!whole) standing_.end_maintenance(name);
+    if (overrides_.maintenance_of(name) != nullptr) pending.outcomes.push_back({name, true, "back in service"});
+    if (!whole) overrides_.end_maintenance(name);
   }
-  if (whole) standing_.end_maintenance({});
+  if (whole) overrides_.end_maintenance({});
   publish(now);
 }
 
@@ -255,17 +255,17 @@ bool CommandExecutor::advance(Pending &pending, Instant now) {
                                    : conclude(pending, waiting, *instance, now));
   }
   if (!std::ranges::all_of(pending.instances, &Waiting::told)) return false;
-  const auto &order = pending.order;
+  const auto &command = pending.command;
   const bool all_done = std::ranges::all_of(pending.outcomes, &Outcome::done);
-  if (order.kind != OperatorCommand::Kind::maintenance || !order.names.empty() || !all_done) return true;
+  if (command.kind != OperatorCommand::Kind::maintenance || !command.names.empty() || !all_done) return true;
   // One entry for the whole node also covers the instances that a reload adds.
-  for (const auto &name : pending.provisional) standing_.end_maintenance(name);
-  standing_.maintain({.instance = {}, .by = order.by, .since = site_.time_of_day(now), .until = order.until});
+  for (const auto &name : pending.provisional) overrides_.end_maintenance(name);
+  overrides_.maintain({.instance = {}, .by = command.by, .since = site_.time_of_day(now), .until = command.until});
   return true;
 }
 
 Outcome CommandExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDriver &instance, Instant now) {
-  const auto kind = pending.order.kind;
+  const auto kind = pending.command.kind;
   const auto &name = waiting.instance;
   const auto &router = instance.router();
   const auto after = base::in_seconds(now - *waiting.begun);
@@ -300,14 +300,14 @@ void CommandExecutor::check_successor(Pending &pending, InstanceDriver &instance
   const auto members = group_members_of(instance);
   std::optional<HeardAdvert> rejected;
   for (auto *member : members) {
-    const auto *hold = standing_.hold_of(member->plan().name);
+    const auto *hold = overrides_.hold_of(member->plan().name);
     const auto master = current_master(*member);
     if (hold == nullptr || !master) continue;
-    if (pending.order.forced) {
+    if (pending.command.forced) {
       auto accepting = *hold;
       accepting.master = master->sender;
       accepting.master_priority = master->priority;
-      standing_.hold(std::move(accepting));
+      overrides_.hold(std::move(accepting));
     } else if (!rejected) {
       rejected = failing_master(*hold, *member);
     }
@@ -326,22 +326,23 @@ void CommandExecutor::check_successor(Pending &pending, InstanceDriver &instance
 }
 
 void CommandExecutor::record_maintenance(Pending &pending, const std::string &instance, Instant now) {
-  const auto &order = pending.order;
-  if (order.names.empty()) {
+  const auto &command = pending.command;
+  if (command.names.empty()) {
     // The instance's own entry stays as it is.
-    if (std::ranges::count(standing_.maintenance(), instance, &InstanceOverride::instance) > 0) return;
+    if (std::ranges::count(overrides_.maintenance(), instance, &InstanceOverride::instance) > 0) return;
     pending.provisional.push_back(instance);
   } else {
     for (auto &other : pending_) std::erase(other.provisional, instance);
   }
-  standing_.maintain({.instance = instance, .by = order.by, .since = site_.time_of_day(now), .until = order.until});
+  overrides_.maintain(
+      {.instance = instance, .by = command.by, .since = site_.time_of_day(now), .until = command.until});
 }
 
 /// Ends the holds whose master fails, drops those of routers that have become master, and updates the others.
 void CommandExecutor::review_holds(Instant now) {
-  if (standing_.held().empty()) return;
+  if (overrides_.held().empty()) return;
   const InstancesByName all{site_.instances()};
-  const auto held = standing_.held();
+  const auto held = overrides_.held();
   for (const auto &hold : held) {
     auto *instance = all.find(hold.instance);
     if (instance == nullptr || !instance->router().is_held_backup() || is_switching_over(*instance)) continue;
@@ -352,36 +353,36 @@ void CommandExecutor::review_holds(Instant now) {
     const auto *instance = all.find(hold.instance);
     if (instance == nullptr) continue;
     if (!instance->router().is_held_backup())
-      standing_.release(hold.instance);
+      overrides_.release(hold.instance);
     else if (auto fresh = updated(hold, *instance); fresh != hold)
-      standing_.hold(std::move(fresh));
+      overrides_.hold(std::move(fresh));
   }
 }
 
 void CommandExecutor::publish(Instant now) {
-  if (standing_ == kept_) return;
-  const auto before = std::exchange(kept_, standing_);
+  if (overrides_ == kept_) return;
+  const auto before = std::exchange(kept_, overrides_);
   schedule_next_end(now);
-  site_.keep(standing_);
-  if (before.maintenance() != standing_.maintenance()) site_.refresh(now);
+  site_.keep(overrides_);
+  if (before.maintenance() != overrides_.maintenance()) site_.refresh(now);
 }
 
 void CommandExecutor::schedule_next_end(Instant now) {
-  const auto end = standing_.next_end();
+  const auto end = overrides_.next_end();
   if (end <= 0) return deadline_.reset();
   deadline_ = now + std::chrono::ceil<base::Duration>(std::chrono::duration<double>{end - site_.time_of_day(now)});
 }
 
 // An end is a time of day, so the timer can fire before it if the clock was set back.
 void CommandExecutor::expire(Instant now) {
-  standing_.expire(site_.time_of_day(now));
+  overrides_.expire(site_.time_of_day(now));
   schedule_next_end(now);
   publish(now);
 }
 
 void CommandExecutor::retain(Instant now) {
   const InstancesByName all{site_.instances()};
-  standing_.retain([&all](std::string_view instance) { return all.find(instance) != nullptr; });
+  overrides_.retain([&all](std::string_view instance) { return all.find(instance) != nullptr; });
   publish(now);
 }
 

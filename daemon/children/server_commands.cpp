@@ -1,4 +1,4 @@
-#include "daemon/children/server_orders.hpp"
+#include "daemon/children/server_commands.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -14,8 +14,8 @@
 
 namespace sempervivum::daemon {
 
-base::Expected<ServerRequest, std::string> server_request(const ControlCommand &order, double now) {
-  const auto value = read_json(order.body);
+base::Expected<ServerRequest, std::string> server_request(const ControlCommand &command, double now) {
+  const auto value = read_json(command.body);
   const auto &body = as_object(value);
   const auto word = get_string(body, "state");
   const auto state = checkers::admin_state(word);
@@ -25,18 +25,19 @@ base::Expected<ServerRequest, std::string> server_request(const ControlCommand &
   if (service.empty() || server.empty()) return base::unexpected(std::string{"'service' and 'server' are required"});
   if (get_number(body, "until").value_or(now) < now)
     return base::unexpected(std::string{"the command expired before it was received"});
-  return ServerRequest{{std::string{service}, std::string{server}, *state, order.by, now},
+  return ServerRequest{{std::string{service}, std::string{server}, *state, command.by, now},
                        get_bool(body, "force").value_or(false)};
 }
 
 std::string server_reply(const checkers::Status &status, const checkers::ServerPlace &place, bool changed) {
   const auto &plan = status.plan->services[place.service];
   const auto &server = status.services[place.service].servers[place.server];
-  const auto state = server.order ? server.order->state : checkers::AdminState::ready;
+  const auto state = server.admin_override ? server.admin_override->state : checkers::AdminState::ready;
   parser::JsonWriter json;
   json.begin_object().member("service", plan.name).member("server", plan.servers[place.server].name());
   json.member("state", checkers::to_word(state)).key("changed").boolean(changed);
-  if (server.order) json.member("by", server.order->by).key("at").raw(fmt::format("{:.3f}", server.order->at));
+  if (server.admin_override)
+    json.member("by", server.admin_override->by).key("at").raw(fmt::format("{:.3f}", server.admin_override->at));
   json.end_object();
   return json.take() + "\n";
 }
@@ -48,8 +49,8 @@ checkers::RealServerOverrides ServerOverridesFile::read() {
 }
 
 // The file is replaced atomically, so a process that starts meanwhile reads either the old or the new one.
-base::SystemResult<void> ServerOverridesFile::write(const checkers::RealServerOverrides &orders) {
-  auto text = orders.text();
+base::SystemResult<void> ServerOverridesFile::write(const checkers::RealServerOverrides &overrides) {
+  auto text = overrides.text();
   if (text == text_) return {};
   if (text.empty() && unlink(path_.c_str()) != 0 && errno != ENOENT)
     return base::unexpected(base::SystemError{errno, "remove " + path_});

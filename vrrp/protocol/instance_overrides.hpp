@@ -42,8 +42,8 @@ class InstanceOverrides {
 
   /// Each function replaces the entry of the same instance. The maintenance of the whole node and that of an instance
   /// are separate entries, each with its own end.
-  void hold(InstanceOverride order);
-  void maintain(InstanceOverride order);
+  void hold(InstanceOverride entry);
+  void maintain(InstanceOverride entry);
   /// Returns null if the instance is not held.
   const InstanceOverride *hold_of(std::string_view instance) const;
   /// Returns the maintenance of the instance or of the whole node, whichever lasts longer; null if there is none.

@@ -6,7 +6,7 @@
 #include "router_bench.hpp"
 #include "sync_group_bench.hpp"
 
-namespace reserve_test {
+namespace switchover_test {
 
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
@@ -21,58 +21,60 @@ struct Row {
   std::string_view expected;
 };
 
-constexpr auto switching_over = "start; expire master_down; room; wait 100";
-constexpr auto forced = "start; expire master_down; room forced; wait 100";
-constexpr auto reserve = "start; expire master_down; room; wait 100; hear 10.0.0.8 90; wait 500";
-constexpr auto gone = "start; expire master_down; room forced; expire advert";
+constexpr auto switching_over = "start; expire master_down; switchover; wait 100";
+constexpr auto forced = "start; expire master_down; switchover forced; wait 100";
+constexpr auto held = "start; expire master_down; switchover; wait 100; hear 10.0.0.8 90; wait 500";
+constexpr auto gone = "start; expire master_down; switchover forced; expire advert";
 
 const std::vector<Row> router_rows{
     {"a master resigns once, and keeps its addresses for an interval and a second",
-     "start; expire master_down; wait 100", "room",
-     "send 0; -advert; -announce_again; advert@5709.38; retiring MASTER>MASTER"},
+     "start; expire master_down; wait 100", "switchover",
+     "send 0; -advert; -announce_again; advert@5709.38; awaiting_successor MASTER>MASTER"},
     {"until it receives the new master's advert and becomes a held backup", switching_over, "hear 10.0.0.8 90",
-     "-addresses; -advert; master_down@7728.42; relieved MASTER>BACKUP; notify backup"},
-    {"or enters FAULT for maintenance", "start; expire master_down; room faulted; wait 100", "hear 10.0.0.8 90",
-     "-addresses; -advert; relieved MASTER>FAULT; notify fault"},
+     "-addresses; -advert; master_down@7728.42; switched_over MASTER>BACKUP; notify backup"},
+    {"or enters FAULT for maintenance", "start; expire master_down; switchover faulted; wait 100", "hear 10.0.0.8 90",
+     "-addresses; -advert; switched_over MASTER>FAULT; notify fault"},
     {"without a successor it stays master and reports that", switching_over, "expire advert",
      "send 100; announce 5; advert@6609.38; announce_again@10609.4; heard_nobody MASTER>MASTER"},
     {"but after a late wake-up it listens first", switching_over, "expire advert 1500",
      "advert@10718.8; stalled_alone MASTER>MASTER"},
     {"a forced failover releases the VIPs anyway", forced, "expire advert",
-     "-addresses; master_down@9628.42; unrelieved MASTER>BACKUP; notify backup"},
+     "-addresses; master_down@9628.42; released_by_force MASTER>BACKUP; notify backup"},
     {"and does not take over because no master is heard", gone, "expire master_down", "master_down@13647.5"},
     {"but when another router has been master",
-     "start; expire master_down; room forced; expire advert; hear 10.0.0.8 90", "expire master_down",
+     "start; expire master_down; switchover forced; expire advert; hear 10.0.0.8 90", "expire master_down",
      "send 100; +addresses; announce 5; advert@10628.4; announce_again@14628.4; master_silent BACKUP>MASTER; notify "
      "master"},
     {"one that resigns as well is no successor", switching_over, "hear 10.0.0.8 0", ""},
-    {"repeating the command changes nothing", switching_over, "room", ""},
+    {"repeating the command changes nothing", switching_over, "switchover", ""},
     {"a fault ends it without another resignation", switching_over, "fault",
      "-addresses; -advert; faulted MASTER>FAULT; notify fault"},
     {"so does a stop", switching_over, "stop", "-addresses; -advert; stopped MASTER>INIT; notify stop"},
-    {"unless that waits for a successor too", switching_over, "retire",
-     "-advert; advert@4759.38; retiring MASTER>MASTER"},
+    {"unless that waits for a successor too", switching_over, "stop_gracefully",
+     "-advert; advert@4759.38; awaiting_successor MASTER>MASTER"},
     {"after a failback meanwhile it stays master", switching_over, "back",
      "send 100; announce 5; advert@4709.38; announce_again@8709.38; heard_nobody MASTER>MASTER"},
-    {"a held backup follows a master of lower priority", reserve, "hear 10.0.0.8 90", "master_down@8228.42"},
-    {"takes over from one that resigns, but later than any other backup", reserve, "hear 10.0.0.8 0",
+    {"a held backup follows a master of lower priority", held, "hear 10.0.0.8 90", "master_down@8228.42"},
+    {"takes over from one that resigns, but later than any other backup", held, "hear 10.0.0.8 0",
      "master_down@5228.42; master_resigned BACKUP>BACKUP"},
-    {"and preempts normally after a failback", "start; expire master_down; room; wait 100; hear 10.0.0.8 90; back",
-     "hear 10.0.0.8 90", "preempting BACKUP>BACKUP"},
-    {"or at once", "start; expire master_down; room; wait 100; hear 10.0.0.8 90; back", "preempt",
+    {"and preempts normally after a failback",
+     "start; expire master_down; switchover; wait 100; hear 10.0.0.8 90; back", "hear 10.0.0.8 90",
+     "preempting BACKUP>BACKUP"},
+    {"or at once", "start; expire master_down; switchover; wait 100; hear 10.0.0.8 90; back", "preempt",
      "send 100; +addresses; announce 5; -master_down; advert@4709.38; announce_again@3729.38; preempted BACKUP>MASTER; "
      "notify master"},
     {"but not from a higher priority", "start; hear 10.0.0.8 110; back", "preempt", ""},
-    {"a backup that was about to preempt does not", "start; hear 10.0.0.8 90; wait 500", "room",
+    {"a backup that was about to preempt does not", "start; hear 10.0.0.8 90; wait 500", "switchover",
      "master_down@4019.04; master_down@4519.04"},
     {"becoming master ends the hold",
-     "start; expire master_down; room; wait 100; hear 10.0.0.8 90; expire master_down; hear 10.0.0.8 110",
+     "start; expire master_down; switchover; wait 100; hear 10.0.0.8 90; expire master_down; hear 10.0.0.8 110",
      "hear 10.0.0.8 90", "preempting BACKUP>BACKUP"},
-    {"a fault does not end it", "start; expire master_down; room; wait 100; hear 10.0.0.8 90; fault; clear",
+    {"a fault does not end it", "start; expire master_down; switchover; wait 100; hear 10.0.0.8 90; fault; clear",
      "hear 10.0.0.8 90", "master_down@7728.42; following BACKUP>BACKUP"},
 };
 
-constexpr std::string_view masters_make_room = "start; expire a master_down; expire b master_down; room; wait 100";
+constexpr std::string_view masters_switch_over =
+    "start; expire a master_down; expire b master_down; switchover; wait 100";
 
 struct GroupRow {
   const char *what;
@@ -83,38 +85,40 @@ struct GroupRow {
 };
 
 const std::vector<GroupRow> group_rows{
-    {"all members resign and keep their addresses", "start; expire a master_down; expire b master_down", "room",
-     "a send 0; a retiring MASTER>MASTER; b send 0; b retiring MASTER>MASTER", "MASTER MASTER"},
-    {"each goes when it hears another master", masters_make_room, "hear a 10.0.0.8 90",
-     "a -addresses; a relieved MASTER>BACKUP; a notify backup", "BACKUP MASTER"},
+    {"all members resign and keep their addresses", "start; expire a master_down; expire b master_down", "switchover",
+     "a send 0; a awaiting_successor MASTER>MASTER; b send 0; b awaiting_successor MASTER>MASTER", "MASTER MASTER"},
+    {"each goes when it hears another master", masters_switch_over, "hear a 10.0.0.8 90",
+     "a -addresses; a switched_over MASTER>BACKUP; a notify backup", "BACKUP MASTER"},
     {"and the group with the last",
-     "start; expire a master_down; expire b master_down; room; wait 100; hear a 10.0.0.8 90", "hear b 10.0.0.8 90",
-     "b -addresses; b relieved MASTER>BACKUP; b notify backup; group notify backup", "BACKUP BACKUP"},
+     "start; expire a master_down; expire b master_down; switchover; wait 100; hear a 10.0.0.8 90",
+     "hear b 10.0.0.8 90", "b -addresses; b switched_over MASTER>BACKUP; b notify backup; group notify backup",
+     "BACKUP BACKUP"},
     {"if one member has no successor, all are master again",
-     "start; expire a master_down; expire b master_down; room; wait 100; hear a 10.0.0.8 90", "expire b advert",
+     "start; expire a master_down; expire b master_down; switchover; wait 100; hear a 10.0.0.8 90", "expire b advert",
      "b send 100; b heard_nobody MASTER>MASTER; a send 100; a +addresses; a master_silent BACKUP>MASTER; a notify "
      "master",
      "MASTER MASTER"},
     {"also if the other one was about to have a fault",
-     "start; expire a master_down; expire b master_down; room faulted; wait 100; hear a 10.0.0.8 90", "expire b advert",
+     "start; expire a master_down; expire b master_down; switchover faulted; wait 100; hear a 10.0.0.8 90",
+     "expire b advert",
      "b send 100; b heard_nobody MASTER>MASTER; a recovered FAULT>BACKUP; a notify backup; a send 100; a +addresses; "
      "a master_silent BACKUP>MASTER; a notify master",
      "MASTER MASTER"},
-    {"a fault of one is the fault of all, and is reported once", masters_make_room, "fault b",
+    {"a fault of one is the fault of all, and is reported once", masters_switch_over, "fault b",
      "b -addresses; b faulted MASTER>FAULT; b notify fault; a -addresses; a group_faulted MASTER>FAULT; a notify "
      "fault; "
      "group notify fault",
      "FAULT FAULT"},
     {"after a failback all preempt together",
-     "start; expire a master_down; expire b master_down; room; wait 100; hear a 10.0.0.8 90; hear b 10.0.0.8 90",
+     "start; expire a master_down; expire b master_down; switchover; wait 100; hear a 10.0.0.8 90; hear b 10.0.0.8 90",
      "back",
      "a send 100; a +addresses; a preempted BACKUP>MASTER; a notify master; b send 100; b +addresses; "
      "b preempted BACKUP>MASTER; b notify master; group notify master",
      "MASTER MASTER"},
     {"but only if all may",
-     "start; expire a master_down; expire b master_down; room; wait 100; hear a 10.0.0.8 90; hear b 10.0.0.8 110",
+     "start; expire a master_down; expire b master_down; switchover; wait 100; hear a 10.0.0.8 90; hear b 10.0.0.8 110",
      "back", "", "BACKUP BACKUP"},
-    {"a new group of the same members ends the move", masters_make_room, "start",
+    {"a new group of the same members ends the move", masters_switch_over, "start",
      "a send 100; a heard_nobody MASTER>MASTER; b send 100; b heard_nobody MASTER>MASTER", "MASTER MASTER"},
 };
 
@@ -141,7 +145,7 @@ TEST_CASE("a held backup waits as others do if it has one unicast peer, and in t
   const auto tweak = GENERATE(Tweak{[](RouterConfig &config) { config.unicast_peers = 1; }},
                               Tweak{[](RouterConfig &config) { config.revision = 0; }});
   Bench bench{tweak};
-  bench.run(reserve);
+  bench.run(held);
   CHECK(bench.run("hear 10.0.0.8 0") == "master_down@4818.75; master_resigned BACKUP>BACKUP");
 }
 
@@ -162,10 +166,10 @@ TEST_CASE("a router in fault forgets its master") {
 
 TEST_CASE("a router that becomes an owner is no longer held") {
   Bench bench;
-  bench.run(reserve);
+  bench.run(held);
   CHECK(bench.router().is_held_backup());
   bench.reconfigure([](RouterConfig &config) { config.priority = base::owner_priority; });
   CHECK(!bench.router().is_held_backup());
 }
 
-}  // namespace reserve_test
+}  // namespace switchover_test

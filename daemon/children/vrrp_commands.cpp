@@ -1,4 +1,4 @@
-#include "daemon/children/vrrp_orders.hpp"
+#include "daemon/children/vrrp_commands.hpp"
 
 #include <fmt/format.h>
 
@@ -53,22 +53,22 @@ std::string validate_body(const json::object &body, std::string_view path) {
 
 }  // namespace
 
-base::Expected<OperatorCommand, std::string> parse_vrrp_command(const ControlCommand &order) {
-  const auto value = order.body.empty() ? json::value(json::object{}) : read_json(order.body);
+base::Expected<OperatorCommand, std::string> parse_vrrp_command(const ControlCommand &command) {
+  const auto value = command.body.empty() ? json::value(json::object{}) : read_json(command.body);
   if (!value.is_object()) return base::unexpected(std::string{"the request body must be a JSON object"});
   const auto &body = value.get_object();
-  if (auto error = validate_body(body, order.path); !error.empty()) return base::unexpected(std::move(error));
+  if (auto error = validate_body(body, command.path); !error.empty()) return base::unexpected(std::move(error));
   using Kind = OperatorCommand::Kind;
   const bool on = get_bool(body, "on").value_or(false);
   const auto move = get_bool(body, "back").value_or(false) ? Kind::back : Kind::failover;
-  OperatorCommand read{.kind = order.path != maintenance_path ? move
-                               : on                           ? Kind::maintenance
-                                                              : Kind::end_maintenance,
+  OperatorCommand read{.kind = command.path != maintenance_path ? move
+                               : on                             ? Kind::maintenance
+                                                                : Kind::end_maintenance,
                        .names = {},
                        .forced = get_bool(body, "force").value_or(false),
-                       .by = order.by,
+                       .by = command.by,
                        .until = get_number(body, "until").value_or(0),
-                       .logins = vrrp::parse_ssh_logins(order.ssh_logins)};
+                       .logins = vrrp::parse_ssh_logins(command.ssh_logins)};
   for (const auto &name : get_array(body, "names")) read.names.emplace_back(name.get_string().c_str());
   return read;
 }

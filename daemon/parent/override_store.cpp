@@ -1,4 +1,4 @@
-#include "daemon/parent/order_store.hpp"
+#include "daemon/parent/override_store.hpp"
 
 #include <utility>
 
@@ -11,35 +11,35 @@ constexpr std::chrono::seconds max_store_retry_delay{5};
 
 }  // namespace
 
-OrderStore::OrderStore(boost::asio::io_context &io, base::Log log, const std::string &control_socket)
+OverrideStore::OverrideStore(boost::asio::io_context &io, base::Log log, const std::string &control_socket)
     : io_{io}, log_{log}, retry_{io, [this] { write(); }, max_store_retry_delay} {
   if (control_socket.empty()) return;
-  files_ = migrated_order_files(control_socket);
-  const auto record = load_orders(files_);
+  files_ = migrated_override_files(control_socket);
+  const auto record = load_overrides(files_);
   if (!record.damaged.empty()) log_.warning("Saved holds or maintenance are lost: {} is damaged", record.damaged);
-  text_ = written_ = to_json(record.orders);
+  text_ = written_ = to_json(record.overrides);
 }
 
-void OrderStore::keep(std::string text) {
+void OverrideStore::keep(std::string text) {
   text_ = std::move(text);
   write();
 }
 
-void OrderStore::when_written(std::function<void(bool written)> done) {
+void OverrideStore::when_written(std::function<void(bool written)> done) {
   if (!writing_) return done(!failed_);
   waiting_.push_back(std::move(done));
 }
 
-void OrderStore::write() {
+void OverrideStore::write() {
   if (writing_ || files_.held.empty() || (text_ == written_ && !failed_)) return;
   being_written_ = text_;
   write_began_ = base::Clock::now();
   auto begun = SideProcess::begin(
       io_,
       [this]() -> std::string {
-        vrrp::InstanceOverrides orders;
-        read_orders(being_written_, orders);
-        const auto saved = save_orders(files_, orders);
+        vrrp::InstanceOverrides overrides;
+        read_overrides(being_written_, overrides);
+        const auto saved = save_overrides(files_, overrides);
         return saved ? "" : saved.error().message();
       },
       store_write_timeout, [this](const std::optional<std::string> &error) { finish(error); });
@@ -49,7 +49,7 @@ void OrderStore::write() {
     finish(begun.error().message());
 }
 
-void OrderStore::finish(const std::optional<std::string> &error) {
+void OverrideStore::finish(const std::optional<std::string> &error) {
   writing_.reset();
   failed_ = !error || !error->empty();
   if (failed_ && (!retry_.is_failing() || being_written_ != written_))

@@ -16,10 +16,10 @@ void Router::stop_gracefully(Event event, Instant now, Effects &effects) {
   if (!in_switchover()) effects.push_back(SendAdvert{base::resign_priority});
   disarm_all(step);
   arm(Timer::advert, now + vars_.config.stop_hold, step);
-  vars_.phase = MasterPhase::retiring;
+  vars_.phase = MasterPhase::stopping;
   vars_.ending = event;
   vars_.resigned_at = now;
-  note(step, Why::retiring, vars_.state);
+  note(step, Why::awaiting_successor, vars_.state);
 }
 
 void Router::stop_for_successor(Step &step) {

@@ -11,17 +11,17 @@
 #include "checkers/plan/server_choice.hpp"
 #include "checkers/server_overrides.hpp"
 #include "checkers/status.hpp"
-#include "daemon/ipc/order.hpp"
+#include "daemon/ipc/command.hpp"
 
 namespace sempervivum::daemon {
 
 struct ServerRequest {
-  checkers::RealServerOverride order;
+  checkers::RealServerOverride entry;
   bool forced = false;
 };
 
 /// Parses the request, or returns an error message.
-base::Expected<ServerRequest, std::string> server_request(const ControlCommand &order, double now);
+base::Expected<ServerRequest, std::string> server_request(const ControlCommand &command, double now);
 
 /// Returns the reply, such as {"service":"[10.0.0.100]:tcp:443","server":"[10.0.1.13]:tcp:443","state":"drain",
 /// "changed":true,"by":"root (login anna)","at":1797042840}
@@ -37,7 +37,7 @@ class ServerOverridesFile {
 
   checkers::RealServerOverrides read();
   /// Writes the file only if the overrides have changed, and removes it if there are none.
-  base::SystemResult<void> write(const checkers::RealServerOverrides &orders);
+  base::SystemResult<void> write(const checkers::RealServerOverrides &overrides);
 
  private:
   std::string path_;

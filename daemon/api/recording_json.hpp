@@ -15,17 +15,17 @@ namespace sempervivum::daemon {
 
 /// Returns one object for each line, with "kind":"input": the initial state of a run, then its inputs. `epoch` is the
 /// start of 1970 on the monotonic clock.
-std::string to_lines(const std::vector<vrrp::RecordedRun> &lives, base::Instant epoch);
+std::string to_lines(const std::vector<vrrp::RecordedRun> &runs, base::Instant epoch);
 
 class RecordingReader {
  public:
   /// Adds one line and returns whether it is valid.
   bool add(const boost::json::object &line);
   /// The instants in the result count from 1970.
-  std::vector<vrrp::RecordedRun> take() { return std::move(lives_); }
+  std::vector<vrrp::RecordedRun> take() { return std::move(runs_); }
 
  private:
-  std::vector<vrrp::RecordedRun> lives_;
+  std::vector<vrrp::RecordedRun> runs_;
 };
 
 }  // namespace sempervivum::daemon

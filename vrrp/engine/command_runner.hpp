@@ -1,5 +1,5 @@
-/// Runs the CommandExecutor (driver/order_executor.hpp) on the event loop: supplies its clocks and its timer, and polls
-/// it after the routers' decisions.
+/// Runs the CommandExecutor (driver/command_executor.hpp) on the event loop: supplies its clocks and its timer, and
+/// polls it after the routers' decisions.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -13,7 +13,7 @@
 #include "base/clock.hpp"
 #include "event/once_per_turn.hpp"
 #include "event/timers.hpp"
-#include "vrrp/driver/order_executor.hpp"
+#include "vrrp/driver/command_executor.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -24,11 +24,11 @@ class CommandRunner {
   CommandRunner(boost::asio::io_context &io, event::Timers &timers, CommandExecutor::Site site);
 
   // See CommandExecutor.
-  const InstanceOverrides &standing() const { return executor_.standing(); }
-  std::optional<std::string> unknown(const OperatorCommand &order) const { return executor_.unknown(order); }
-  void recall(InstanceOverrides orders);
+  const InstanceOverrides &overrides() const { return executor_.overrides(); }
+  std::optional<std::string> unknown(const OperatorCommand &command) const { return executor_.unknown(command); }
+  void recall(InstanceOverrides overrides);
   void restore_holds() { executor_.restore_holds(base::Clock::now()); }
-  void obey(OperatorCommand order, Done done);
+  void execute(OperatorCommand command, Done done);
   void forget(std::string_view instance) { executor_.forget(instance); }
   void retain();
   void cancel_switchovers(base::Instant now);

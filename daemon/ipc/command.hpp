@@ -50,24 +50,24 @@ using ReplyCallback = std::function<void(const CommandReply &answer)>;
 /// A command and its reply carry the same number, by which the parent matches them.
 struct NumberedCommand {
   std::uint32_t number = 0;
-  ControlCommand order;
+  ControlCommand command;
   /// After this the parent no longer expects the child to begin.
   base::Instant begin_by{};
 };
-BOOST_DESCRIBE_STRUCT(NumberedCommand, (), (number, order, begin_by))
+BOOST_DESCRIBE_STRUCT(NumberedCommand, (), (number, command, begin_by))
 struct NumberedReply {
   std::uint32_t number = 0;
   CommandReply answer;
 };
 BOOST_DESCRIBE_STRUCT(NumberedReply, (), (number, answer))
 
-ControlMessage to_message(const NumberedCommand &order);
+ControlMessage to_message(const NumberedCommand &numbered);
 /// Returns nothing if the message is damaged.
 std::optional<NumberedCommand> decode_command(const ControlMessage &message);
 ControlMessage to_message(const NumberedReply &answer);
 
 /// Returns whether the command has expired or its client has exited. A child drops such a command.
-bool is_abandoned(const NumberedCommand &order, base::Instant now);
+bool is_abandoned(const NumberedCommand &numbered, base::Instant now);
 
 /// The commands for which the parent awaits a reply. A command that the child does not begin within two seconds is
 /// cancelled, and the client gets an error.
@@ -78,7 +78,7 @@ class PendingCommands {
   explicit PendingCommands(boost::asio::io_context &io) : io_{io} {}
 
   /// Sends a command. `channel` is null if the child is not running, in which case the client gets an error.
-  void submit(ChildKind kind, ControlChannel *channel, ControlCommand order, ReplyCallback answer);
+  void submit(ChildKind kind, ControlChannel *channel, ControlCommand command, ReplyCallback answer);
   void on_reply(const ControlMessage &message);
   /// Fails all pending commands of a child that has exited.
   void end(ChildKind kind);

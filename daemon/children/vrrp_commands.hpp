@@ -8,13 +8,13 @@
 #pragma once
 
 #include "base/expected.hpp"
-#include "daemon/ipc/order.hpp"
-#include "vrrp/engine/orders.hpp"
+#include "daemon/ipc/command.hpp"
+#include "vrrp/engine/command_runner.hpp"
 
 namespace sempervivum::daemon {
 
 /// Parses the command, or returns an error message.
-base::Expected<vrrp::OperatorCommand, std::string> parse_vrrp_command(const ControlCommand &order);
+base::Expected<vrrp::OperatorCommand, std::string> parse_vrrp_command(const ControlCommand &command);
 
 /// {"ok":true,"outcomes":[{"instance":"VI_1","done":true,"text":"...","reset":12}]}
 /// The keys "reset" and "no_successor" are present only where they apply.

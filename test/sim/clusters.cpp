@@ -2,14 +2,14 @@
 // (vrrp/simulation). After all failures are repaired, each virtual router must have exactly one master, the best node
 // unless it may not preempt, and the members of a sync group must have the same master.
 //
-// Half of the lives draw --fast-failover, and are lived again without it. Where the best node preempts, both end with
+// Half of the runs draw --fast-failover, and are repeated without it. Where the best node preempts, both end with
 // the same master. With nopreempt or a hold the master depends on the history, which the option changes: it sees short
-// failures that the interval misses, and among more than two nodes a worse backup may be first. Those lives are
+// failures that the interval misses, and among more than two nodes a worse backup may be first. Those runs are
 // counted.
 //
-// Half of the lives draw notify scripts that restart the service (restarts.hpp). They must come to rest.
+// Half of the runs draw notify scripts that restart the service (restarts.hpp). They must come to rest.
 //
-//     lives [COUNT [FIRST [DEFECT]]]
+//     clusters [COUNT [FIRST [DEFECT]]]
 //
 // With an injected DEFECT the test passes only if a run detects it.
 #include <fmt/format.h>
@@ -74,7 +74,7 @@ void put_in(std::string_view defect, simulation::ClusterPlan &plan) {
   if (defect == "unheard") plan.receivers.front().assign(plan.receivers.front().size(), {});
 }
 
-/// The options and the notify scripts of all daemons of a life.
+/// The options and the notify scripts of all daemons of a run.
 struct DaemonOptions {
   std::optional<base::Duration> fast_failover;
   vrrp::AwaitLink await_link = vrrp::AwaitLink::off;
@@ -153,37 +153,36 @@ Ending live(std::uint64_t seed, std::string_view defect, const DaemonOptions &op
           .takeovers = restarts.takeovers()};
 }
 
-/// Counts, by kind of life, those that end with another master than without --fast-failover.
+/// Counts, by kind of run, those that end with another master than without --fast-failover.
 class Comparison {
  public:
   void add(const Ending &with, const Ending &without) {
     const auto *rule = with.nopreempt ? "nopreempt" : with.held || without.held ? "a hold" : "preemption";
     auto &count = counts_[fmt::format("{}, {}", rule, with.nodes == 2 ? "2 nodes" : "3 or 4 nodes")];
-    ++count.lives;
+    ++count.runs;
     if (with.master != without.master) ++count.differ;
   }
 
   void add_restarts(const Ending &with, const Ending &without) {
-    ++restarts_.lives;
+    ++restarts_.runs;
     restarts_.with += with.takeovers;
     restarts_.without += without.takeovers;
   }
 
   void print() const {
-    fmt::print("{} lives with --fast-failover and restarts had {} takeovers, and {} without the option\n",
-               restarts_.lives, restarts_.with, restarts_.without);
+    fmt::print("{} runs with --fast-failover and restarts had {} takeovers, and {} without the option\n",
+               restarts_.runs, restarts_.with, restarts_.without);
     for (const auto &[kind, count] : counts_)
-      fmt::print("{}: {} of {} end with another master than without --fast-failover\n", kind, count.differ,
-                 count.lives);
+      fmt::print("{}: {} of {} end with another master than without --fast-failover\n", kind, count.differ, count.runs);
   }
 
  private:
   struct Count {
-    std::uint64_t lives = 0;
+    std::uint64_t runs = 0;
     std::uint64_t differ = 0;
   };
   struct Takeovers {
-    std::uint64_t lives = 0;
+    std::uint64_t runs = 0;
     std::uint64_t with = 0;
     std::uint64_t without = 0;
   };
@@ -214,10 +213,10 @@ int main(int argc, char *argv[]) {
   for (auto seed = first; seed < first + count; ++seed) {
     const auto wrong = live_and_compare(seed, defect, comparison);
     if (wrong.empty()) continue;
-    fmt::print("{}\nreplay: lives 1 {} {}\n", wrong, seed, defect);
+    fmt::print("{}\nreplay: clusters 1 {} {}\n", wrong, seed, defect);
     return defect.empty() ? EXIT_FAILURE : EXIT_SUCCESS;
   }
   comparison.print();
-  fmt::print("{} lives: all had one master in the end\n", count);
+  fmt::print("{} runs: all had one master in the end\n", count);
   return defect.empty() ? EXIT_SUCCESS : EXIT_FAILURE;
 }

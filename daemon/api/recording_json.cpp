@@ -1,4 +1,4 @@
-#include "daemon/api/life_json.hpp"
+#include "daemon/api/recording_json.hpp"
 
 #include <algorithm>
 #include <array>
@@ -16,10 +16,10 @@ BOOST_DESCRIBE_STRUCT(AnnouncePolicy, (),
                       (repeat, delay, refresh, refresh_repeat, lower_priority_delay, lower_priority_repeat))
 
 /// The key `room` of a master in MasterPhase::switching_over.
-struct MakingRoom : Switchover {
+struct RunningSwitchover : Switchover {
   base::Instant since{};
 };
-BOOST_DESCRIBE_STRUCT(MakingRoom, (Switchover), (since))
+BOOST_DESCRIBE_STRUCT(RunningSwitchover, (Switchover), (since))
 
 }  // namespace sempervivum::vrrp
 
@@ -149,7 +149,7 @@ void describe_router(Fields &fields, T &router) {
   fields("master_lost", router.master_lost);
   fields("preempting", router.preempting);
   fields("conflict", router.conflict);
-  fields("reserve", router.reserve);
+  fields("reserve", router.held);
   fields("awaits_other", router.awaits_other);
   fields("state", router.state);
   fields("master_interval", router.master_interval);
@@ -169,8 +169,8 @@ void write_router(parser::JsonWriter &json, const RouterState &router, base::Ins
   const Writer fields{json.key("router").begin_object(), epoch};
   describe_router(fields, router);
   fields("listening", router.phase == MasterPhase::listening);
-  const MakingRoom room{router.room, router.resigned_at};
-  fields("room", router.phase == MasterPhase::switching_over ? std::optional{room} : std::nullopt);
+  const RunningSwitchover switchover{router.switchover, router.resigned_at};
+  fields("room", router.phase == MasterPhase::switching_over ? std::optional{switchover} : std::nullopt);
   json.end_object();
 }
 
@@ -187,7 +187,7 @@ void write_input(parser::JsonWriter &json, const RecordedInput &recorded, base::
   if (what == What::start || what == What::fault || what == What::gate || what == What::restore_hold ||
       what == What::link_passes)
     fields("yes", input.yes);
-  if (what == What::begin_switchover) fields("room", input.room);
+  if (what == What::begin_switchover) fields("room", input.switchover);
   if (what == What::start) fields("faulted", input.faulted);
   if (what == What::timer) fields("timer", timer_names[static_cast<std::size_t>(input.timer)]);
   if (what == What::advert || what == What::priority || what == What::source || what == What::refuse_successor)
@@ -225,18 +225,18 @@ bool is_sound(const RouterConfig &config) {
 std::optional<RouterState> read_router(const json::object &object) {
   RouterState router;
   bool listening = false;
-  std::optional<MakingRoom> room;
+  std::optional<RunningSwitchover> switchover;
   Reader fields{object};
   describe_router(fields, router);
   fields("listening", listening);
-  fields("room", room);
+  fields("room", switchover);
   if (!fields.good() || !is_sound(router.config) || router.state > State::fault) return std::nullopt;
   if (router.state != State::master) return router;
   if (listening) router.phase = MasterPhase::listening;
-  if (!room) return router;
+  if (!switchover) return router;
   router.phase = MasterPhase::switching_over;
-  router.room = *room;
-  router.resigned_at = room->since;
+  router.switchover = *switchover;
+  router.resigned_at = switchover->since;
   return router;
 }
 
@@ -252,7 +252,7 @@ std::optional<RecordedInput> read_input(const json::object &line) {
   fields("yes", input.yes);
   fields("faulted", input.faulted);
   fields("advert", input.advert);
-  fields("room", input.room);
+  fields("room", input.switchover);
   read_timer_and_reason(line, input);
   if (*what != RouterInput::What::reload) return fields.good() ? std::optional{recorded} : std::nullopt;
   RouterConfig config;
@@ -264,17 +264,17 @@ std::optional<RecordedInput> read_input(const json::object &line) {
 
 }  // namespace
 
-std::string to_lines(const std::vector<RecordedRun> &lives, base::Instant epoch) {
+std::string to_lines(const std::vector<RecordedRun> &runs, base::Instant epoch) {
   std::string all;
-  for (const auto &life : lives) {
+  for (const auto &run : runs) {
     const auto add_line = [&](std::string_view what, auto write, const auto &value) {
       parser::JsonWriter json{parser::JsonWriter::Layout::one_line};
-      json.begin_object().member("kind", "input").member("name", life.name).member("what", what);
+      json.begin_object().member("kind", "input").member("name", run.name).member("what", what);
       write(json, value, epoch);
       all += json.end_object().take();
     };
-    add_line(begin_marker, write_router, life.before);
-    for (const auto &recorded : life.inputs) add_line(to_words(recorded.input.what), write_input, recorded);
+    add_line(begin_marker, write_router, run.before);
+    for (const auto &recorded : run.inputs) add_line(to_words(recorded.input.what), write_input, recorded);
   }
   return all;
 }
@@ -283,12 +283,12 @@ bool RecordingReader::add(const json::object &line) {
   const std::string name{get_string(line, "name")};
   if (get_string(line, "what") == begin_marker) {
     const auto router = read_router(get_object(line, "router"));
-    if (router) lives_.push_back({name, *router, {}});
+    if (router) runs_.push_back({name, *router, {}});
     return router.has_value();
   }
   auto input = read_input(line);
-  if (!input || lives_.empty() || lives_.back().name != name) return false;
-  lives_.back().inputs.push_back(std::move(*input));
+  if (!input || runs_.empty() || runs_.back().name != name) return false;
+  runs_.back().inputs.push_back(std::move(*input));
   return true;
 }
 

@@ -1,4 +1,4 @@
-#include "daemon/ipc/order.hpp"
+#include "daemon/ipc/command.hpp"
 
 #include <fmt/format.h>
 #include <signal.h>
@@ -23,8 +23,8 @@ CommandReply unavailable_reply(ChildKind kind, std::string_view how) {
 
 }  // namespace
 
-ControlMessage to_message(const NumberedCommand &order) {
-  return {.kind = ControlMessage::Kind::order, .body = to_bytes(order)};
+ControlMessage to_message(const NumberedCommand &numbered) {
+  return {.kind = ControlMessage::Kind::command, .body = to_bytes(numbered)};
 }
 
 std::optional<NumberedCommand> decode_command(const ControlMessage &message) {
@@ -35,13 +35,13 @@ ControlMessage to_message(const NumberedReply &answer) {
   return {.kind = ControlMessage::Kind::command_reply, .body = to_bytes(answer)};
 }
 
-bool is_abandoned(const NumberedCommand &order, base::Instant now) {
-  const auto client = order.order.client;
-  return now > order.begin_by || (client > 0 && kill(client, 0) != 0 && errno == ESRCH);
+bool is_abandoned(const NumberedCommand &numbered, base::Instant now) {
+  const auto client = numbered.command.client;
+  return now > numbered.begin_by || (client > 0 && kill(client, 0) != 0 && errno == ESRCH);
 }
 
-void PendingCommands::submit(ChildKind kind, ControlChannel *channel, ControlCommand order, ReplyCallback answer) {
-  const NumberedCommand numbered{++last_, std::move(order), base::Clock::now() + begin_timeout};
+void PendingCommands::submit(ChildKind kind, ControlChannel *channel, ControlCommand command, ReplyCallback answer) {
+  const NumberedCommand numbered{++last_, std::move(command), base::Clock::now() + begin_timeout};
   if (channel == nullptr) return answer(unavailable_reply(kind, "is not running"));
   channel->send(to_message(numbered));
   const auto number = numbered.number;

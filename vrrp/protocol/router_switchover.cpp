@@ -1,6 +1,6 @@
 // Manual failover (switchover): the master hands the VIPs to another router and becomes a held backup.
 //
-// As in a graceful stop (router_retire.cpp), the master resigns and keeps its VIPs until a successor advertises. If
+// As in a graceful stop (router_stop.cpp), the master resigns and keeps its VIPs until a successor advertises. If
 // none does in time, it stays master and clients notice nothing. With `forced` it releases the VIPs anyway, and does
 // not take over until another router has been master.
 #include <algorithm>
@@ -16,33 +16,33 @@ using base::Instant;
 /// The successor first waits its skew time, which is at most an interval (v3) or a second (v2).
 Duration Router::succession_time() const { return vars_.config.advert_interval + std::chrono::seconds{1}; }
 
-void Router::begin_switchover(const Switchover &room, Instant now, Effects &effects) {
-  report({.what = RouterInput::What::begin_switchover, .at = now, .room = room});
+void Router::begin_switchover(const Switchover &switchover, Instant now, Effects &effects) {
+  report({.what = RouterInput::What::begin_switchover, .at = now, .switchover = switchover});
   if (in_graceful_stop()) return;
   if (in_switchover()) {
-    vars_.room.forced = vars_.room.forced || room.forced;
-    vars_.room.for_fault = vars_.room.for_fault || room.for_fault;
+    vars_.switchover.forced = vars_.switchover.forced || switchover.forced;
+    vars_.switchover.for_fault = vars_.switchover.for_fault || switchover.for_fault;
     return;
   }
   Step step{.now = now, .effects = effects, .why = Why::yielded};
-  if (!room.for_fault) set_held(true, step);
+  if (!switchover.for_fault) set_held(true, step);
   if (vars_.state == State::backup) return stop_preempting(step);
   // A listening or stalled master cannot know whether a peer has the VIPs, so it does not keep them.
   if (!is_steady_master(now)) return take(Input::yield, step);
   routine_.reset();
   effects.push_back(SendAdvert{base::resign_priority});
   disarm_all(step);
-  arm(Timer::advert, now + std::max(room.patience, succession_time()), step);
+  arm(Timer::advert, now + std::max(switchover.patience, succession_time()), step);
   vars_.phase = MasterPhase::switching_over;
-  vars_.room = room;
+  vars_.switchover = switchover;
   vars_.resigned_at = now;
-  note(step, Why::retiring, vars_.state);
+  note(step, Why::awaiting_successor, vars_.state);
 }
 
-void Router::set_held(bool reserve, Step &step) {
+void Router::set_held(bool held, Step &step) {
   const auto waited = down_wait();
   routine_.reset();
-  vars_.reserve = reserve;
+  vars_.held = held;
   shift(Timer::master_down, down_wait() - waited, step);
 }
 
@@ -55,11 +55,11 @@ void Router::stop_preempting(Step &step) {
 void Router::hand_over(Step &step) {
   if (!is_successor(step)) return;
   learn(*step.advert);
-  finish_switchover(step, Why::relieved);
+  finish_switchover(step, Why::switched_over);
 }
 
 bool Router::may_refuse_successor(Instant now) const {
-  return in_switchover() && vars_.room.for_fault && !vars_.room.forced && now > vars_.resigned_at;
+  return in_switchover() && vars_.switchover.for_fault && !vars_.switchover.forced && now > vars_.resigned_at;
 }
 
 // The successor may announce the VIPs before it receives our advert, so our announcements are repeated in a moment.
@@ -69,7 +69,7 @@ void Router::refuse_successor(const HeardAdvert &advert, Instant now, Effects &e
   Step step{.now = now, .effects = effects};
   step.advert = &advert;
   vars_.knows_peer = true;
-  vars_.reserve = false;
+  vars_.held = false;
   vars_.phase = MasterPhase::normal;
   advertise(step);
   announce(vars_.config.announce.repeat, step);
@@ -79,8 +79,8 @@ void Router::refuse_successor(const HeardAdvert &advert, Instant now, Effects &e
 }
 
 void Router::on_switchover_timeout(Step &step) {
-  if (vars_.room.forced)
-    finish_switchover(step, Why::unrelieved);
+  if (vars_.switchover.forced)
+    finish_switchover(step, Why::released_by_force);
   else
     stay(step);
 }
@@ -91,11 +91,11 @@ void Router::cancel_switchover(Step &step) {
 }
 
 void Router::finish_switchover(Step &step, Why why) {
-  const bool for_fault = vars_.room.for_fault;
+  const bool for_fault = vars_.switchover.for_fault;
   vars_.phase = MasterPhase::normal;
   step.effects.push_back(RemoveAddresses{});
   disarm_all(step);
-  vars_.awaits_other = why == Why::unrelieved && !for_fault;
+  vars_.awaits_other = why == Why::released_by_force && !for_fault;
   if (!for_fault) return become_backup(step, why);
   vars_.faulted = true;
   forget_master();
@@ -107,7 +107,7 @@ void Router::finish_switchover(Step &step, Why why) {
 /// If the timer fired an interval late, a new master's advert may be unread: listen first.
 void Router::stay(Step &step) {
   const bool late = step.now - step.due >= vars_.config.advert_interval;
-  vars_.reserve = false;
+  vars_.held = false;
   if (late)
     listen_as_master(step);
   else
@@ -116,7 +116,7 @@ void Router::stay(Step &step) {
 
 void Router::restore_hold(bool awaits_other) {
   report({.what = RouterInput::What::restore_hold, .yes = awaits_other});
-  vars_.reserve = true;
+  vars_.held = true;
   vars_.awaits_other = awaits_other;
 }
 

@@ -1,7 +1,7 @@
 /// Executes the commands of `keepalivedctl failover` and `maintenance`, for the daemon and for the simulation alike.
 ///
-/// A master begins a switchover (protocol/router_reserve.cpp), a sync group as a whole. The command takes lasting
-/// effect (protocol/standing_orders.hpp) only when another router has taken over. It is answered when the outcome
+/// A master begins a switchover (protocol/router_switchover.cpp), a sync group as a whole. The command takes lasting
+/// effect (protocol/instance_overrides.hpp) only when another router has taken over. It is answered when the outcome
 /// is known for every instance.
 ///
 /// Maintenance on a backup begins when its master has been heard once more. If the master has died, the backup
@@ -25,8 +25,8 @@
 
 #include "base/clock.hpp"
 #include "vrrp/driver/instance_driver.hpp"
+#include "vrrp/protocol/instance_overrides.hpp"
 #include "vrrp/protocol/ssh_login.hpp"
-#include "vrrp/protocol/standing_orders.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -69,23 +69,23 @@ class CommandExecutor {
     /// Maintenance has begun or ended: the health of all instances has to be evaluated again.
     std::function<void(base::Instant now)> refresh;
     /// The holds or the maintenance have changed, and have to be stored.
-    std::function<void(const InstanceOverrides &orders)> keep;
+    std::function<void(const InstanceOverrides &overrides)> keep;
   };
   using Done = std::function<void(const std::vector<Outcome> &outcomes)>;
 
   explicit CommandExecutor(Site site) : site_{std::move(site)} {}
 
-  const InstanceOverrides &standing() const { return standing_; }
+  const InstanceOverrides &overrides() const { return overrides_; }
   /// Restores the holds and the maintenance that a previous process has stored. Call it before set_initial_health().
-  void recall(InstanceOverrides orders, base::Instant now);
+  void recall(InstanceOverrides overrides, base::Instant now);
   /// Applies the restored holds. Call it before the instances start, or after they have been resumed.
   void restore_holds(base::Instant now);
 
   /// Returns the first name in the command that is neither an instance nor a sync group.
-  std::optional<std::string> unknown(const OperatorCommand &order) const;
-  void execute(OperatorCommand order, Done done, base::Instant now);
+  std::optional<std::string> unknown(const OperatorCommand &command) const;
+  void execute(OperatorCommand command, Done done, base::Instant now);
   /// Whether poll() has to be called after the decisions of a router.
-  bool is_watching() const { return !pending_.empty() || !standing_.held().empty(); }
+  bool is_watching() const { return !pending_.empty() || !overrides_.held().empty(); }
   void poll(base::Instant now);
   /// When expire() has to be called; valid until the next call of any other function.
   std::optional<base::Instant> deadline() const { return deadline_; }
@@ -93,7 +93,7 @@ class CommandExecutor {
   void expire(base::Instant now);
 
   /// A reload has removed the instance.
-  void forget(std::string_view instance) { standing_.release(instance); }
+  void forget(std::string_view instance) { overrides_.release(instance); }
   /// Drops the entries of instances that do not exist, after a start or a reload.
   void retain(base::Instant now);
   /// Before a handover: cancels the switchovers that are under way.
@@ -110,7 +110,7 @@ class CommandExecutor {
     std::optional<HeardAdvert> rejected{};
   };
   struct Pending {
-    OperatorCommand order;
+    OperatorCommand command;
     Done done;
     base::Instant begun;
     std::vector<Waiting> instances;
@@ -119,7 +119,7 @@ class CommandExecutor {
     std::vector<std::string> provisional{};
   };
 
-  Instances chosen(const OperatorCommand &order) const;
+  Instances chosen(const OperatorCommand &command) const;
   void begin(Pending &pending, InstanceDriver &instance, base::Instant now);
   void switch_over(const Pending &pending, Waiting &waiting, InstanceDriver &instance, base::Instant now);
   void fail_back(Pending &pending, InstanceDriver &instance, base::Instant now);
@@ -133,7 +133,7 @@ class CommandExecutor {
   void schedule_next_end(base::Instant now);
 
   Site site_;
-  InstanceOverrides standing_;
+  InstanceOverrides overrides_;
   /// As last passed to Site::keep.
   InstanceOverrides kept_;
   std::vector<Pending> pending_;

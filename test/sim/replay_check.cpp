@@ -1,0 +1,42 @@
+#include "sim/replay_check.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/trace.hpp"
+
+namespace sempervivum::sim {
+namespace {
+
+std::string to_text(const vrrp::ReplayedDecision &one) {
+  return fmt::format("{:.6f} {} -> {}: {}", seconds(one.at), to_words(one.decision.from), to_words(one.decision.to),
+                     to_words(one.decision));
+}
+
+}  // namespace
+
+void ReplayCheck::note_input(const vrrp::Router &router, const vrrp::RouterInput &input) {
+  record_.note("node", place_, router, input, 0);
+}
+
+void ReplayCheck::note_decision(const vrrp::Explain &decision, base::Instant at) {
+  decisions_.push_back({at, decision});
+}
+
+/// The recording has only the end of a long run.
+std::string ReplayCheck::difference() const {
+  const auto runs = record_.runs();
+  if (runs.empty()) return {};
+  const auto again = replay(runs.front());
+  if (again.size() > decisions_.size()) return "makes more decisions in the replay";
+  const auto skipped = decisions_.size() - again.size();
+  const bool whole = !runs.front().before.started;
+  if (whole && skipped > 0) return fmt::format("makes {} decisions fewer in the replay", skipped);
+  for (std::size_t at = 0; at < again.size(); ++at) {
+    const auto &first = decisions_[skipped + at];
+    if (again[at].at != first.at || again[at].decision != first.decision)
+      return fmt::format("decides otherwise in the replay: '{}', not '{}'", to_text(again[at]), to_text(first));
+  }
+  return {};
+}
+
+}  // namespace sempervivum::sim
