@@ -12,7 +12,7 @@
 
 namespace sempervivum::daemon {
 
-/// The request is {"script":"chk"}.
+/// The request is a TrialRequest (control_records.hpp).
 inline constexpr std::string_view script_trial_path = "/v1/try";
 
 /// The daemon answers after this time even if the script still runs, because control.sock closes a connection after ten

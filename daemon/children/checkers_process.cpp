@@ -204,14 +204,13 @@ void CheckersProcess::save_overrides() {
 
 /// Replies once the kernel has applied the change.
 void CheckersProcess::execute(const ControlCommand &command, const ReplyCallback &answer) {
-  const auto request = server_request(command, base::seconds_since_1970());
-  if (!request) return answer({400, request.error() + "\n"});
-  const auto result = engine_->execute(request->entry, request->forced);
+  const auto parsed = parse_server_command(command, base::seconds_since_1970());
+  if (!parsed) return answer({400, parsed.error() + "\n"});
+  const auto result = engine_->execute(parsed->entry, parsed->forced);
   if (!result) return answer({result.error().unknown ? 404U : 409U, result.error().why + "\n"});
   save_overrides();
-  engine_->when_settled([answer, reply = server_reply(engine_->status(), result->place, result->changed)] {
-    answer({200, reply});
-  });
+  engine_->when_settled(
+      [answer, reply = server_reply(engine_->status(), result->place, result->changed)] { answer(reply); });
 }
 
 void CheckersProcess::apply_configuration(const Configuration &configuration) {

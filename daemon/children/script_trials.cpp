@@ -68,7 +68,7 @@ class ScriptTrials::Trial {
     result.output = std::move(output.start);
     result.omitted_bytes = output.omitted;
     result.output_end = std::move(output.end);
-    std::exchange(answer_, nullptr)({200, record::to_json(result)});
+    std::exchange(answer_, nullptr)(json_reply(record::to_json(result)));
   }
 
  private:

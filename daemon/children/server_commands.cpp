@@ -8,38 +8,36 @@
 #include <iterator>
 #include <utility>
 
+#include "base/wall_time.hpp"
 #include "base/whole_file.hpp"
-#include "daemon/api/json.hpp"
-#include "parser/output/json.hpp"
+#include "daemon/api/control_records.hpp"
 
 namespace sempervivum::daemon {
 
-base::Expected<ServerRequest, std::string> server_request(const ControlCommand &command, double now) {
-  const auto value = read_json(command.body);
-  const auto &body = as_object(value);
-  const auto word = get_string(body, "state");
-  const auto state = checkers::admin_state(word);
-  if (!state) return base::unexpected(fmt::format("a server can be ready, drain or off, not '{}'", word));
-  const auto service = get_string(body, "service");
-  const auto server = get_string(body, "server");
-  if (service.empty() || server.empty()) return base::unexpected(std::string{"'service' and 'server' are required"});
-  if (get_number(body, "until").value_or(now) < now)
+base::Expected<ServerCommand, std::string> parse_server_command(const ControlCommand &command, double now) {
+  const auto request = read_request<ServerRequest>(command.body);
+  const auto state = checkers::admin_state(request.state);
+  if (!state) return base::unexpected(fmt::format("a server can be ready, drain or off, not '{}'", request.state));
+  if (request.service.empty() || request.server.empty())
+    return base::unexpected(std::string{"'service' and 'server' are required"});
+  if (request.until.value_or(now) < now)
     return base::unexpected(std::string{"the command expired before it was received"});
-  return ServerRequest{{std::string{service}, std::string{server}, *state, command.by, now},
-                       get_bool(body, "force").value_or(false)};
+  return ServerCommand{{request.service, request.server, *state, command.by, now}, request.force};
 }
 
-std::string server_reply(const checkers::Status &status, const checkers::ServerPlace &place, bool changed) {
+CommandReply server_reply(const checkers::Status &status, const checkers::ServerPlace &place, bool changed) {
   const auto &plan = status.plan->services[place.service];
   const auto &server = status.services[place.service].servers[place.server];
   const auto state = server.admin_override ? server.admin_override->state : checkers::AdminState::ready;
-  parser::JsonWriter json;
-  json.begin_object().member("service", plan.name).member("server", plan.servers[place.server].name());
-  json.member("state", checkers::to_word(state)).key("changed").boolean(changed);
-  if (server.admin_override)
-    json.member("by", server.admin_override->by).key("at").raw(fmt::format("{:.3f}", server.admin_override->at));
-  json.end_object();
-  return json.take() + "\n";
+  ServerReply reply{.service = plan.name,
+                    .server = plan.servers[place.server].name(),
+                    .state = std::string{checkers::to_word(state)},
+                    .changed = changed};
+  if (server.admin_override) {
+    reply.by = server.admin_override->by;
+    reply.at = base::rounded(server.admin_override->at);
+  }
+  return json_reply(reply_body(reply));
 }
 
 checkers::RealServerOverrides ServerOverridesFile::read() {

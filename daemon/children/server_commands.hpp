@@ -1,8 +1,5 @@
-/// Overrides of real servers: the request POST /v1/server, its reply, and the file that stores them.
-///
-///     {"state":"drain","service":"10.0.0.100:443","server":"10.0.1.13:443","force":false,"until":1797042845}
-///
-/// `until` is the time at which the client stops waiting. A request that arrives later is refused.
+/// Overrides of real servers: the request POST /v1/server and its reply (api/control_records.hpp), and the file that
+/// stores them.
 #pragma once
 
 #include <string>
@@ -15,17 +12,15 @@
 
 namespace sempervivum::daemon {
 
-struct ServerRequest {
+struct ServerCommand {
   checkers::RealServerOverride entry;
   bool forced = false;
 };
 
 /// Parses the request, or returns an error message.
-base::Expected<ServerRequest, std::string> server_request(const ControlCommand &command, double now);
+base::Expected<ServerCommand, std::string> parse_server_command(const ControlCommand &command, double now);
 
-/// Returns the reply, such as {"service":"[10.0.0.100]:tcp:443","server":"[10.0.1.13]:tcp:443","state":"drain",
-/// "changed":true,"by":"root (login anna)","at":1797042840}
-std::string server_reply(const checkers::Status &status, const checkers::ServerPlace &place, bool changed);
+CommandReply server_reply(const checkers::Status &status, const checkers::ServerPlace &place, bool changed);
 
 /// Stores the overrides of real servers for the next checker process. The file is in /run, so a reboot clears it.
 ///

@@ -211,7 +211,7 @@ vrrp::InstanceOverrides VrrpProcess::known_overrides(const Configuration &config
 }
 
 void VrrpProcess::execute(const ControlCommand &command, const ReplyCallback &answer) {
-  if (command.path == running_results_path) return answer({200, record::to_json(engine_->running_results())});
+  if (command.path == running_results_path) return answer(json_reply(record::to_json(engine_->running_results())));
   if (command.path == script_trial_path)
     return trials_.begin(command, engine_->tracked_scripts(), engine_->script_monitor(), answer);
   const auto read = parse_vrrp_command(command);

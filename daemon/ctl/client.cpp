@@ -17,6 +17,7 @@
 
 #include "base/escape.hpp"
 #include "base/text.hpp"
+#include "daemon/api/control_records.hpp"
 #include "daemon/api/http_server.hpp"
 #include "daemon/api/json.hpp"
 #include "daemon/api/record.hpp"
@@ -60,7 +61,7 @@ void write_lines(std::FILE *stream, std::string_view text) {
 
 /// Reports a rejected command. A daemon that does not know the command also replies with 404.
 int report_rejection(const Reply &reply) {
-  if (reply.status == 404 && reply.body == "there is no such order\n")
+  if (reply.status == 404 && reply.body == daemon::unknown_path_reply)
     return fail_with(exit_no_answer, "the running keepalived is an older one without this command: restart it");
   if (reply.status == 400 || reply.status == 404) return fail_with(exit_usage, reply.body);
   return fail_with(reply.status == 503 ? exit_no_answer : exit_no, reply.body);
@@ -158,10 +159,10 @@ int report_undelivered(const Reply &reply, const std::string &socket) {
 base::Expected<boost::json::object, int> send_command(const ControlRequest &command, const Invocation &invocation) {
   const auto socket = control_socket(invocation.socket);
   const auto reply = send_after_probe({.socket = socket,
-                                       .target = command.path,
+                                       .target = std::string{command.path},
                                        .method = "POST",
                                        .limit = command.limit,
-                                       .body = boost::json::serialize(command.body)});
+                                       .body = command.body});
   if (reply.kind != Reply::Kind::answered) return base::unexpected(report_undelivered(reply, socket));
   if (reply.status != 200) return base::unexpected(report_rejection(reply));
   return as_object(read_json(reply.body));

@@ -73,8 +73,9 @@ std::optional<pid_t> service_pid();
 /// A command for control.sock.
 struct ControlRequest {
   /// "/v1/server"
-  std::string path;
-  boost::json::object body;
+  std::string_view path;
+  /// The result of daemon::request_body().
+  std::string body;
   base::Duration limit = std::chrono::seconds{5};
 };
 

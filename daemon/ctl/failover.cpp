@@ -3,11 +3,10 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <boost/json/serialize.hpp>
 #include <cstdio>
 
 #include "base/clock.hpp"
-#include "daemon/api/json.hpp"
+#include "daemon/api/control_records.hpp"
 #include "daemon/api/routes.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
@@ -18,38 +17,24 @@
 namespace sempervivum::ctl {
 namespace {
 
-namespace json = boost::json;
-
 /// A peer may need an advert interval to take over, and that interval can be long.
 constexpr std::chrono::minutes failover_timeout{10};
-constexpr unsigned http_insufficient_storage = 507;
 
-bool no_peer_took_over(const json::value &outcome) {
-  return get_bool(as_object(outcome), "no_successor").value_or(false);
-}
+bool no_peer_took_over(const daemon::InstanceResult &outcome) { return outcome.no_successor.value_or(false); }
 
-int print_outcomes(const Invocation &invocation, const Reply &reply, std::string_view if_none) {
-  const auto value = read_json(reply.body);
-  const auto &result = as_object(value);
-  const bool ok = get_bool(result, "ok").value_or(false);
-  if (invocation.format != Format::text) {
-    print(reply.body);
-    return ok ? exit_yes : exit_no;
-  }
-  const auto &outcomes = get_array(result, "outcomes");
-  if (outcomes.empty()) print(fmt::format("{}\n", if_none));
-  for (const auto &each : outcomes) {
-    const auto &outcome = as_object(each);
-    const auto line = fmt::format("{}: {}\n", get_string(outcome, "instance"), get_string(outcome, "text"));
-    if (get_bool(outcome, "done").value_or(false))
+void print_outcomes(const daemon::VrrpReply &result, unsigned status, std::string_view if_none) {
+  if (result.outcomes.empty()) print(fmt::format("{}\n", if_none));
+  for (const auto &outcome : result.outcomes) {
+    const auto line = fmt::format("{}: {}\n", outcome.instance, outcome.text);
+    if (outcome.done)
       print(line);
     else
       print_error(line);
   }
-  if (std::ranges::any_of(outcomes, no_peer_took_over)) print_error("'keepalivedctl doctor' looks for the cause\n");
-  if (reply.status == http_insufficient_storage)
+  if (std::ranges::any_of(result.outcomes, no_peer_took_over))
+    print_error("'keepalivedctl doctor' looks for the cause\n");
+  if (status == daemon::status_not_saved)
     print_error("this will be forgotten at a restart: keepalived cannot write its state file; see its log\n");
-  return ok ? exit_yes : exit_no;
 }
 
 /// Prints the result and returns the exit status. A reply that is not JSON is the reason why nothing was done.
@@ -62,17 +47,22 @@ int report_outcome(const Invocation &invocation, const std::string &socket, cons
     case Reply::Kind::answered: break;
     default: return report_undelivered(reply, socket);
   }
-  if (reply.body.starts_with('{')) return print_outcomes(invocation, reply, if_none);
-  const auto line = reply.body.substr(0, reply.body.find('\n'));
-  return fail_with(reply.status >= 500 ? exit_no_answer : exit_usage, line);
+  const auto result = record::from_json<daemon::VrrpReply>(reply.body);
+  if (!result)
+    return fail_with(reply.status >= 500 ? exit_no_answer : exit_usage, reply.body.substr(0, reply.body.find('\n')));
+  if (invocation.format == Format::text)
+    print_outcomes(*result, reply.status, if_none);
+  else
+    print(reply.body);
+  return result->ok ? exit_yes : exit_no;
 }
 
-Reply post_command(const std::string &socket, const char *target, const json::object &body) {
+Reply post_command(const std::string &socket, std::string_view path, const std::string &body) {
   return send_after_probe({.socket = socket,
-                           .target = target,
+                           .target = std::string{path},
                            .method = "POST",
                            .limit = failover_timeout,
-                           .body = json::serialize(body),
+                           .body = body,
                            .ssh_logins = own_ssh_logins()});
 }
 
@@ -87,11 +77,9 @@ std::string instance_name(const Invocation &invocation, const std::string &word)
   return word;
 }
 
-json::object body_of(const Invocation &invocation, const std::vector<std::string> &names) {
-  json::object body{{"force", invocation.force}};
-  auto &list = body["names"].emplace_array();
-  for (const auto &name : names) list.emplace_back(instance_name(invocation, name));
-  return body;
+std::vector<std::string> instance_names(const Invocation &invocation, std::vector<std::string> names) {
+  for (auto &name : names) name = instance_name(invocation, name);
+  return names;
 }
 
 /// An empty name, as from an unset shell variable, must not select all instances.
@@ -159,10 +147,10 @@ void print_maintenance_begun(const Invocation &invocation, const std::vector<std
 
 int failover(const Invocation &invocation) {
   if (has_empty_name(invocation)) return fail_with(exit_usage, "a NAME is empty");
-  auto body = body_of(invocation, invocation.arguments);
-  body["back"] = invocation.back;
+  const daemon::FailoverRequest request{
+      .force = invocation.force, .names = instance_names(invocation, invocation.arguments), .back = invocation.back};
   const auto socket = control_socket(invocation.socket);
-  return report_outcome(invocation, socket, post_command(socket, "/v1/failover", body),
+  return report_outcome(invocation, socket, post_command(socket, daemon::failover_path, daemon::request_body(request)),
                         invocation.back ? "no instance is held after a manual failover" : "there are no instances");
 }
 
@@ -175,11 +163,10 @@ int maintenance(const Invocation &invocation) {
   if (!on && invocation.duration > 0) return fail_with(exit_usage, "--for applies only to 'maintenance on'");
   const std::vector<std::string> names{invocation.arguments.begin() + 1, invocation.arguments.end()};
   const auto until = invocation.duration > 0 ? base::seconds_since_1970() + invocation.duration : 0;
-  auto body = body_of(invocation, names);
-  body["on"] = on;
-  if (on) body["until"] = until;
+  daemon::MaintenanceRequest request{.force = invocation.force, .names = instance_names(invocation, names), .on = on};
+  if (on) request.until = until;
   const auto socket = control_socket(invocation.socket);
-  const auto reply = post_command(socket, "/v1/maintenance", body);
+  const auto reply = post_command(socket, daemon::maintenance_path, daemon::request_body(request));
   if (reply.kind == Reply::Kind::no_listener) return maintain_stopped(invocation, socket, {names, on, until});
   const int status = report_outcome(
       invocation, socket, reply,

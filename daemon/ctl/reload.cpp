@@ -1,7 +1,6 @@
 #include <fmt/format.h>
 #include <signal.h>
 
-#include <boost/json/serialize.hpp>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
@@ -10,7 +9,7 @@
 
 #include "base/expected.hpp"
 #include "base/process_identity.hpp"
-#include "daemon/api/json.hpp"
+#include "daemon/api/control_records.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/reload_preview.hpp"
@@ -34,16 +33,14 @@ int signal_instead(pid_t process) {
 }
 
 int print_result(const Invocation &invocation, const Reply &reply) {
-  const auto value = read_json(reply.body);
-  const auto &result = as_object(value);
-  const bool accepted = get_bool(result, "ok").value_or(false);
-  if (result.empty()) return fail_with(exit_no, reply.body);
+  const auto result = record::from_json<daemon::ReloadReply>(reply.body);
+  if (!result) return fail_with(exit_no, reply.body);
+  const bool accepted = result->ok;
   if (invocation.format != Format::text) {
     print(reply.body);
     return accepted ? exit_yes : exit_no;
   }
-  for (const auto &problem : get_array(result, "problems"))
-    if (const auto *line = problem.if_string()) print_error(fmt::format("{}\n", line->c_str()));
+  for (const auto &problem : result->problems) print_error(problem + "\n");
   if (accepted)
     print("reloaded\n");
   else
@@ -69,10 +66,9 @@ daemon::StatusPage current_page(const Invocation &invocation) {
 
 /// `reload --dry-run [FILE]`.
 int dry_run(const Invocation &invocation) {
-  const auto reply = send_command({.path = "/v1/reload/dry-run",
-                                   .body = {{"file", absolute_file_argument(invocation)}, {"force", invocation.force}},
-                                   .limit = dry_run_timeout},
-                                  invocation);
+  const daemon::DryRunRequest request{.file = absolute_file_argument(invocation), .force = invocation.force};
+  const auto reply = send_command(
+      {.path = daemon::dry_run_path, .body = daemon::request_body(request), .limit = dry_run_timeout}, invocation);
   if (!reply) return reply.error();
   daemon::ReloadPreview preview;
   record::read(*reply, preview);
@@ -114,11 +110,11 @@ int reload(const Invocation &invocation) {
   if (const auto why = service ? std::nullopt : hanging_child(socket))
     return fail_with(exit_no_answer, "nothing was reloaded: " + *why);
   const DaemonRequest question{.socket = socket,
-                               .target = "/v1/reload",
+                               .target = std::string{daemon::reload_path},
                                .method = "POST",
                                .limit = reload_timeout,
                                .daemon = service.value_or(0),
-                               .body = boost::json::serialize(boost::json::object{{"force", invocation.force}})};
+                               .body = daemon::request_body(daemon::ReloadRequest{invocation.force})};
   const auto reply = service ? send_after_probe(question, service_probe_timeout) : send_after_probe(question);
   switch (reply.kind) {
     case Reply::Kind::answered: return print_result(invocation, reply);

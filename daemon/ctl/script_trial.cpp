@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/text.hpp"
+#include "daemon/api/control_records.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
 
@@ -52,8 +53,8 @@ std::string trial_text(const daemon::ScriptTrial &run) {
 }  // namespace
 
 int try_script(const Invocation &invocation) {
-  const auto reply = send_command({.path = std::string{daemon::script_trial_path},
-                                   .body = {{"script", invocation.arguments.front()}},
+  const auto reply = send_command({.path = daemon::script_trial_path,
+                                   .body = daemon::request_body(daemon::TrialRequest{invocation.arguments.front()}),
                                    .limit = daemon::script_trial_wait + std::chrono::seconds{30}},
                                   invocation);
   if (!reply) return reply.error();

@@ -2,19 +2,16 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/json/serialize.hpp>
 #include <cstdio>
 #include <thread>
 
-#include "daemon/api/json.hpp"
+#include "daemon/api/control_records.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/drain.hpp"
 
 namespace sempervivum::ctl {
 namespace {
-
-namespace json = boost::json;
 
 /// Long enough for an IPVS table with thousands of servers.
 constexpr std::chrono::seconds server_command_timeout{5};
@@ -26,40 +23,42 @@ constexpr std::chrono::seconds drain_silence_timeout{30};
 constexpr std::array<std::string_view, 3> states{"drain", "off", "ready"};
 
 /// The daemon's reply, or the exit status after a failure.
-using Answer = base::Expected<json::object, int>;
+using Answer = base::Expected<daemon::ServerReply, int>;
 
 Answer send_server_state(const Invocation &invocation, std::string_view state) {
   // The daemon must not execute the command after this client has timed out.
   const auto until = base::seconds_since_1970() + base::in_seconds(server_command_timeout);
-  return send_command({.path = "/v1/server",
-                       .body = {{"state", state},
-                                {"service", invocation.arguments[1]},
-                                {"server", invocation.arguments[2]},
-                                {"force", invocation.force},
-                                {"until", until}},
-                       .limit = server_command_timeout + std::chrono::seconds{1}},
-                      invocation);
+  const daemon::ServerRequest request{.state = std::string{state},
+                                      .service = invocation.arguments[1],
+                                      .server = invocation.arguments[2],
+                                      .force = invocation.force,
+                                      .until = until};
+  const auto limit = server_command_timeout + std::chrono::seconds{1};
+  const auto body =
+      send_command({.path = daemon::server_path, .body = daemon::request_body(request), .limit = limit}, invocation);
+  if (!body) return base::unexpected(body.error());
+  daemon::ServerReply reply;
+  record::read_object(*body, reply);
+  return reply;
 }
 
-void print_server_state(const Invocation &invocation, const json::object &answer) {
-  if (invocation.format != Format::text) return print_json(answer);
-  const auto by = get_string(answer, "by");
-  const bool changed = get_bool(answer, "changed").value_or(true);
-  print(fmt::format("{} of {}: {}{}{}\n", get_string(answer, "server"), get_string(answer, "service"),
-                    get_string(answer, "state"), changed ? "" : " already",
-                    changed || by.empty() ? "" : fmt::format(", by {}", by)));
+void print_server_state(const Invocation &invocation, const daemon::ServerReply &answer) {
+  if (invocation.format != Format::text) return print(record::to_json(answer));
+  const auto by = answer.changed || !answer.by ? std::string{} : ", by " + *answer.by;
+  print(fmt::format("{} of {}: {}{}{}\n", answer.server, answer.service, answer.state, answer.changed ? "" : " already",
+                    by));
   std::fflush(stdout);
 }
 
-Drain poll_drain(const Invocation &invocation, const json::object &answer) {
+Drain poll_drain(const Invocation &invocation, const daemon::ServerReply &answer) {
   const auto reply = send_request({.socket = status_socket(invocation.socket), .target = "/v1/status"});
   if (reply.kind != Reply::Kind::answered || reply.status != 200) return {};
   const auto page = record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
-  return drain_of(page, get_string(answer, "service"), get_string(answer, "server"));
+  return drain_of(page, answer.service, answer.server);
 }
 
 /// Polls until the drain has a result or a timeout expires.
-Drain wait_for_drain(const Invocation &invocation, const json::object &answer) {
+Drain wait_for_drain(const Invocation &invocation, const daemon::ServerReply &answer) {
   const auto begun = base::Clock::now();
   auto last_reply = begun;
   bool was_busy = false;

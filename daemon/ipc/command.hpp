@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "base/clock.hpp"
 #include "base/describe.hpp"
@@ -36,12 +37,14 @@ BOOST_DESCRIBE_STRUCT(ControlCommand, (), (path, body, by, client, ssh_logins))
 struct CommandReply {
   /// An HTTP status: 200 done, 400 malformed, 404 unknown name, 409 refused.
   unsigned status = 200;
-  /// JSON, or an error message in plain text.
+  /// An error message in plain text, unless `is_json` is set.
   std::string body;
+  bool is_json = false;
 };
-BOOST_DESCRIBE_STRUCT(CommandReply, (), (status, body))
-/// HTTP's Insufficient Storage: the command was executed but not saved, so a restart undoes it.
-inline constexpr unsigned status_not_saved = 507;
+BOOST_DESCRIBE_STRUCT(CommandReply, (), (status, body, is_json))
+
+inline CommandReply json_reply(std::string body, unsigned status = 200) { return {status, std::move(body), true}; }
+
 /// HTTP's Processing: the child has begun to execute the command, and its reply follows.
 inline constexpr unsigned command_begun = 102;
 /// Must be called once, at once or later.

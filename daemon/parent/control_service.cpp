@@ -7,9 +7,8 @@
 #include <fstream>
 #include <utility>
 
-#include "daemon/api/json.hpp"
+#include "daemon/api/control_records.hpp"
 #include "daemon/log/messages.hpp"
-#include "parser/output/json.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -19,32 +18,38 @@ constexpr HttpLimits limits{.connections = 8, .per_user = 8, .time = std::chrono
 
 /// After this a command goes on with uids in place of names.
 constexpr std::chrono::milliseconds user_lookup_timeout{500};
-constexpr std::string_view reload_path = "/v1/reload";
+
+std::string_view force_flag(bool force) { return force ? " --force" : ""; }
+
+std::string failover_log_name(std::string_view body) {
+  const auto request = read_request<FailoverRequest>(body);
+  return fmt::format("Failover{}{}", request.back ? " --back" : "", force_flag(request.force));
+}
+
+std::string maintenance_log_name(std::string_view body) {
+  const auto request = read_request<MaintenanceRequest>(body);
+  std::string name{"Maintenance"};
+  if (request.on) name += *request.on ? " on" : " off";
+  return fmt::format("{}{}", name, force_flag(request.force));
+}
+
+std::string server_log_name(std::string_view body) {
+  const auto request = read_request<ServerRequest>(body);
+  return fmt::format("Server{}{}{}", request.state.empty() ? "" : " ", request.state, force_flag(request.force));
+}
 
 /// A command that a child process executes.
 struct CommandRoute {
   std::string_view path;
-  /// The command's name in the log.
-  std::string_view name;
+  /// Returns the command as it was typed, so that the log tells opposite commands apart: "Maintenance off".
+  std::string (*log_name)(std::string_view body);
   ChildKind kind;
 };
 constexpr std::array command_routes{
-    CommandRoute{"/v1/failover", "Failover", ChildKind::vrrp},
-    CommandRoute{"/v1/maintenance", "Maintenance", ChildKind::vrrp},
-    CommandRoute{"/v1/server", "Server", ChildKind::checkers},
+    CommandRoute{failover_path, failover_log_name, ChildKind::vrrp},
+    CommandRoute{maintenance_path, maintenance_log_name, ChildKind::vrrp},
+    CommandRoute{server_path, server_log_name, ChildKind::checkers},
 };
-
-/// Returns the command as it was typed, so that the log tells opposite commands apart: "Maintenance off".
-std::string command_name(const CommandRoute &route, const HttpRequest &request) {
-  const auto value = read_json(request.body);
-  const auto &body = as_object(value);
-  std::string name{route.name};
-  if (const auto on = get_bool(body, "on")) name += *on ? " on" : " off";
-  if (const auto state = get_string(body, "state"); !state.empty()) name += fmt::format(" {}", state);
-  for (const auto *key : {"back", "force"})
-    if (get_bool(body, key).value_or(false)) name += fmt::format(" --{}", key);
-  return name;
-}
 
 /// Returns the login uid of a process, which sudo and su do not change, or "none".
 std::string login_of(pid_t process) {
@@ -75,21 +80,10 @@ std::string root_or_number(const std::string &user) { return user == "0" ? "root
 
 }  // namespace
 
-ReloadRule reload_rule(const HttpRequest &request) {
-  const auto body = read_json(request.body);
-  return get_bool(as_object(body), "force").value_or(false) ? ReloadRule::tolerant : ReloadRule::strict;
-}
+ReloadRule reload_rule(bool force) { return force ? ReloadRule::tolerant : ReloadRule::strict; }
 
 HttpAnswer to_http(const CommandReply &reply) {
-  return {reply.status, reply.body, reply.body.starts_with('{') ? "application/json" : "text/plain; charset=utf-8"};
-}
-
-std::string to_json(const ReloadResult &result) {
-  parser::JsonWriter json;
-  json.begin_object().key("ok").boolean(result.taken).key("problems").begin_array();
-  for (const auto &line : result.problems) json.string(line);
-  json.end_array().end_object();
-  return json.take() + "\n";
+  return {reply.status, reply.body, reply.is_json ? "application/json" : "text/plain; charset=utf-8"};
 }
 
 ControlService::ControlService(boost::asio::io_context &io, base::Log log, Reload reload, Execute execute)
@@ -133,17 +127,18 @@ void ControlService::take(const HttpRequest &request, HttpServer::Respond respon
   }
   const auto *route = std::ranges::find(command_routes, request.target, &CommandRoute::path);
   const bool reloads = request.target == reload_path;
-  if (!reloads && route == command_routes.end()) return respond({404, "there is no such order\n"});
+  if (!reloads && route == command_routes.end()) return respond({404, std::string{unknown_path_reply}});
   if (request.method != "POST") return respond(method_not_allowed("POST"));
-  log_.info(messages::command_received, reloads ? std::string{"Reload"} : command_name(*route, request), request.user,
+  log_.info(messages::command_received, reloads ? std::string{"Reload"} : route->log_name(request.body), request.user,
             login_of(request.process), request.process);
   if (!reloads)
     return name_client(request, [this, route, request, respond](std::string client) {
       execute_(route->kind, {request.target, request.body, std::move(client), request.process, request.ssh_logins},
                [respond](const CommandReply &answer) { respond(to_http(answer)); });
     });
-  reload_(reload_rule(request), [respond = std::move(respond)](const ReloadResult &result) {
-    respond({result.taken ? 200U : 409U, to_json(result), "application/json"});
+  const auto rule = reload_rule(read_request<ReloadRequest>(request.body).force);
+  reload_(rule, [respond = std::move(respond)](const ReloadResult &result) {
+    respond({result.taken ? 200U : 409U, reply_body(ReloadReply{result.taken, result.problems}), "application/json"});
   });
 }
 

@@ -69,12 +69,9 @@ class ControlService {
   std::optional<HttpServer> server_;
 };
 
-/// Returns the rule for a reload or dry run request, which is tolerant with {"force":true}.
-ReloadRule reload_rule(const HttpRequest &request);
+/// Returns the rule for a reload or dry run request, which is tolerant with `force`.
+ReloadRule reload_rule(bool force);
 
 HttpAnswer to_http(const CommandReply &reply);
-
-/// {"ok":true,"problems":[]}
-std::string to_json(const ReloadResult &result);
 
 }  // namespace sempervivum::daemon

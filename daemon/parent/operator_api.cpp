@@ -7,7 +7,7 @@
 
 #include "base/text.hpp"
 #include "base/wall_time.hpp"
-#include "daemon/api/json.hpp"
+#include "daemon/api/control_records.hpp"
 #include "daemon/api/page.hpp"
 #include "daemon/api/report_names.hpp"
 #include "daemon/api/script_trial.hpp"
@@ -51,7 +51,7 @@ OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, Op
                          execute(kind, std::move(command), std::move(answer));
                        }} {
   control_service_.serve(
-      "/v1/reload/dry-run", "",
+      std::string{dry_run_path}, "",
       [this](const HttpRequest &request, const HttpServer::Respond &respond) { this->preview(request, respond); });
   control_service_.serve(running_source_path, "", [this](const HttpRequest &, const HttpServer::Respond &respond) {
     respond({200, std::string{source_of(configurations_.running())}, "application/octet-stream"});
@@ -99,8 +99,7 @@ void OperatorApi::preview(const HttpRequest &request, const HttpServer::Respond 
 
 void OperatorApi::begin_preview(const HttpRequest &request, const vrrp::RunningResults &results,
                                 const HttpServer::Respond &respond) {
-  const auto body = read_json(request.body);
-  const std::string file{get_string(as_object(body), "file")};
+  const auto dry_run = read_request<DryRunRequest>(request.body);
   auto answer = [respond](std::optional<std::string> result) {
     if (!result) return respond({503, "the file could not be read in time\n"});
     respond({200, std::move(*result), "application/json"});
@@ -108,7 +107,7 @@ void OperatorApi::begin_preview(const HttpRequest &request, const vrrp::RunningR
   const auto number = ++last_preview_;
   auto begun = SideProcess::begin(
       io_,
-      [this, file, results, rule = reload_rule(request)] {
+      [this, file = dry_run.file, results, rule = reload_rule(dry_run.force)] {
         return preview_(configurations_.running(), file, rule, results);
       },
       preview_timeout,
@@ -186,8 +185,7 @@ ControlChannel *OperatorApi::command_channel(ChildKind kind) const {
 }
 
 void OperatorApi::try_script(const HttpRequest &request, const HttpServer::Respond &respond) {
-  const auto body = read_json(request.body);
-  const std::string name{get_string(as_object(body), "script")};
+  const auto name = read_request<TrialRequest>(request.body).script;
   const auto answer = [respond](const CommandReply &reply) { respond(to_http(reply)); };
   if (const auto refusal = trial_refusal(configurations_.running(), name)) return answer(*refusal);
   if (!children_.is_needed(ChildKind::vrrp)) return answer({409, untracked_script_text(name)});

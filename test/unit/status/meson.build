@@ -5,6 +5,7 @@ unit_tests += {'status': {
     'cluster_test.cpp',
     'collector_test.cpp',
     'commands_test.cpp',
+    'control_records_test.cpp',
     'daemons_test.cpp',
     'health_test.cpp',
     'http_server_test.cpp',

@@ -4,7 +4,6 @@
 #include <fstream>
 
 #include "catch.hpp"
-#include "daemon/children/vrrp_commands.hpp"
 #include "daemon/temporary_directory.hpp"
 
 namespace override_files_test {
@@ -12,7 +11,6 @@ namespace override_files_test {
 using namespace sempervivum;
 using daemon::load_overrides;
 using vrrp::InstanceOverrides;
-using vrrp::OperatorCommand;
 
 namespace {
 
@@ -27,12 +25,6 @@ InstanceOverrides some_overrides() {
   overrides.maintain({.instance = "", .by = "root", .since = 1797565332, .until = 1797569999});
   return overrides;
 }
-
-struct Bad {
-  const char *path;
-  const char *body;
-  const char *why;
-};
 
 }  // namespace
 
@@ -84,33 +76,6 @@ TEST_CASE("each daemon has files of its own") {
   const auto other = daemon::override_files("/run/x/lb1.control.sock");
   CHECK(other.held == "/run/x/lb1.held");
   CHECK(other.maintenance == "/var/lib/keepalived/run/x/lb1.maintenance");
-}
-
-TEST_CASE("a command is parsed to its fields") {
-  const auto all = daemon::parse_vrrp_command({"/v1/failover", "", "root"});
-  REQUIRE(all);
-  CHECK(all->kind == OperatorCommand::Kind::failover);
-  CHECK(all->names.empty());
-  const auto some = daemon::parse_vrrp_command(
-      {"/v1/maintenance", R"({"on":true,"names":["A","B"],"force":true,"until":7})", "anna"});
-  REQUIRE(some);
-  CHECK(some->kind == OperatorCommand::Kind::maintenance);
-  CHECK(some->names == std::vector<std::string>{"A", "B"});
-  CHECK(some->forced);
-  CHECK(some->until == 7);
-  CHECK(some->by == "anna");
-}
-
-TEST_CASE("an ambiguous command is rejected") {
-  const auto bad = GENERATE(Bad{"/v1/failover", "VI_1", "the request body must be a JSON object"},
-                            Bad{"/v1/failover", R"({"name":"VI_1"})", "/v1/failover does not accept the key 'name'"},
-                            Bad{"/v1/failover", R"({"names":"VI_1"})", "'names' cannot be \"VI_1\""},
-                            Bad{"/v1/failover", R"({"on":true})", "/v1/failover does not accept the key 'on'"},
-                            Bad{"/v1/maintenance", R"({"names":["VI_1"]})", "'on' is missing"},
-                            Bad{"/v1/maintenance", R"({"on":"yes"})", "'on' cannot be \"yes\""});
-  const auto read = daemon::parse_vrrp_command({bad.path, bad.body, "root"});
-  REQUIRE_FALSE(read);
-  CHECK(read.error() == bad.why);
 }
 
 }  // namespace override_files_test

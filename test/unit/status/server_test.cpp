@@ -20,7 +20,7 @@ Drain drain(const std::string &server, const std::string &process = R"("started"
 }
 
 std::string mistake(const std::string &body) {
-  const auto request = daemon::server_request({"/v1/server", body, "root"}, 100);
+  const auto request = daemon::parse_server_command({"/v1/server", body, "root"}, 100);
   return request ? "" : request.error();
 }
 
