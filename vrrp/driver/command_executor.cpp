@@ -369,8 +369,9 @@ void CommandExecutor::publish(Instant now) {
 
 void CommandExecutor::schedule_next_end(Instant now) {
   const auto end = overrides_.next_end();
-  if (end <= 0) return deadline_.reset();
-  deadline_ = now + std::chrono::ceil<base::Duration>(std::chrono::duration<double>{end - site_.time_of_day(now)});
+  if (end <= 0) return site_.set_deadline(std::nullopt);
+  const std::chrono::duration<double> remaining{end - site_.time_of_day(now)};
+  site_.set_deadline(now + std::chrono::ceil<base::Duration>(remaining));
 }
 
 // An end is a time of day, so the timer can fire before it if the clock was set back.

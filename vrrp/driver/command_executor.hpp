@@ -70,6 +70,8 @@ class CommandExecutor {
     std::function<void(base::Instant now)> refresh;
     /// The holds or the maintenance have changed, and have to be stored.
     std::function<void(const InstanceOverrides &overrides)> keep;
+    /// expire() has to be called at `deadline`, which replaces the previous one. It is empty if nothing expires.
+    std::function<void(std::optional<base::Instant> deadline)> set_deadline;
   };
   using Done = std::function<void(const std::vector<Outcome> &outcomes)>;
 
@@ -87,8 +89,6 @@ class CommandExecutor {
   /// Whether poll() has to be called after the decisions of a router.
   bool is_watching() const { return !pending_.empty() || !overrides_.held().empty(); }
   void poll(base::Instant now);
-  /// When expire() has to be called; valid until the next call of any other function.
-  std::optional<base::Instant> deadline() const { return deadline_; }
   /// Ends the timed maintenance that is due.
   void expire(base::Instant now);
 
@@ -137,7 +137,6 @@ class CommandExecutor {
   /// As last passed to Site::keep.
   InstanceOverrides kept_;
   std::vector<Pending> pending_;
-  std::optional<base::Instant> deadline_;
 };
 
 }  // namespace sempervivum::vrrp

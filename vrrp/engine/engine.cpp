@@ -95,7 +95,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
                [this](const std::string &script) { refresh_trackers(TrackKind::script, script); }},
       trackers_{io, timers_, log, [this](TrackKind kind, const std::string &name) { refresh_trackers(kind, name); },
                 options.process_events},
-      commands_{io, timers_, command_site()},
+      commands_{command_site()},
       groups_{Group::Dependencies{.log = log, .notifier = notifier_, .deferred_effects = deferred_effects_}},
       fault_poll_{timers_, [this](base::Instant) { poll_faults(); }},
       subscription_{monitor_.observe([this](const netlink::Change &change) { on_host_change(change); })} {
@@ -120,10 +120,17 @@ CommandExecutor::Site Engine::command_site() {
   const auto refresh_all = [this](base::Instant now) {
     for (const auto &instance : instances_) refresh(*instance, now);
   };
+  const auto set_deadline = [this](std::optional<base::Instant> deadline) {
+    if (deadline)
+      maintenance_end_.arm(*deadline);
+    else
+      maintenance_end_.cancel();
+  };
   return {.instances = [this] { return drivers(); },
           .time_of_day = [](base::Instant) { return base::seconds_since_1970(); },
           .refresh = refresh_all,
-          .keep = options_.store_overrides};
+          .keep = options_.store_overrides,
+          .set_deadline = set_deadline};
 }
 
 void Engine::on_unknown_vrid(base::Vrid vrid, const Arrival &arrival) const {

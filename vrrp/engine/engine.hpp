@@ -36,7 +36,7 @@
 #include "vrrp/announce/announce.hpp"
 #include "vrrp/announce/announcement_listener.hpp"
 #include "vrrp/announce/link_prober.hpp"
-#include "vrrp/engine/command_runner.hpp"
+#include "vrrp/driver/command_executor.hpp"
 #include "vrrp/engine/connection_resetter.hpp"
 #include "vrrp/engine/deferred_effects.hpp"
 #include "vrrp/engine/dump_view.hpp"
@@ -149,12 +149,12 @@ class Engine final : private Instance::Listener {
   void clear_counters();
   /// Announces an instance's addresses once more if it is master; an unknown one is ignored.
   void announce(std::string_view instance);
-  /// Operator commands (command_runner.hpp). unknown() returns a name that does not exist; such a command must not be
-  /// executed.
+  /// Operator commands (driver/command_executor.hpp). unknown() returns a name that does not exist; such a command must
+  /// not be executed.
   std::optional<std::string> unknown(const OperatorCommand &command) const { return commands_.unknown(command); }
-  void execute(OperatorCommand command, CommandRunner::Done done) {
+  void execute(OperatorCommand command, CommandExecutor::Done done) {
     resetter_.exempt(command.logins);
-    commands_.execute(std::move(command), resetter_.with_resets(std::move(done)));
+    commands_.execute(std::move(command), resetter_.with_resets(std::move(done)), base::Clock::now());
   }
   /// Handles an event of a BFD session. It may be called before start().
   void report_bfd(const std::string &session, base::BfdEvent event);
@@ -208,7 +208,9 @@ class Engine final : private Instance::Listener {
   EarlyRunner::Services early_runner_dependencies();
 
   void on_master_stopped() override { stop_sequence_.on_master_stopped(); }
-  void on_decision() override { commands_.note_decision(); }
+  void on_decision() override {
+    if (commands_.is_watching()) poll_commands_.ask();
+  }
   void on_reset_changed(const Instance &instance) override { resetter_.on_change(instance); }
   void request_scripts(InstanceDriver &instance) override;
   void refresh(Instance &instance, base::Instant now) override;
@@ -258,7 +260,10 @@ class Engine final : private Instance::Listener {
   Instances instances_;
   /// Exists with --fast-failover, from the start until the stop.
   std::optional<EarlyRunner> early_runner_;
-  CommandRunner commands_;
+  CommandExecutor commands_;
+  event::Alarm maintenance_end_{timers_, [this](base::Instant now) { commands_.expire(now); }};
+  /// The executor is polled after the turn of the loop in which routers have decided.
+  event::OncePerTurn poll_commands_{io_, [this] { commands_.poll(base::Clock::now()); }};
   Examiner examiner_{{io_, log_, instances_, plan_.links, monitor_.picture(), own_, pacer_}, options_.examines_masters};
   ConnectionResetter resetter_{{io_, instance_dependencies_, instances_, plan_.links, host_setup_.settings()}};
   unsigned instances_created_ = 0;

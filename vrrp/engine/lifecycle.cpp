@@ -96,7 +96,7 @@ void Engine::start_instances(Plan plan) {
   distribute_plan(plan);
   own_.update();
   log_own_addresses(log_, plan, monitor_.picture(), own_);
-  commands_.recall(std::move(options_.overrides));
+  commands_.recall(std::move(options_.overrides), base::Clock::now());
   for (auto &instance : plan.instances) instances_.push_back(make_instance(std::move(instance)));
   for (const auto &instance : instances_) apply_binding(*instance);
   // In a handover neither process sends adverts from here to the end of this function.
@@ -106,7 +106,7 @@ void Engine::start_instances(Plan plan) {
   if (handover_state) resume_instances(*handover_state, now);
   for (const auto &instance : instances_)
     if (!instance->router().started()) prober_.begin(*instance, startup_delay_ends_);
-  commands_.restore_holds();
+  commands_.restore_holds(base::Clock::now());
   groups_.arrange(std::move(plan.groups), instances_, now);
   for (const auto &instance : instances_) {
     if (instance->group() != nullptr) continue;
@@ -116,7 +116,7 @@ void Engine::start_instances(Plan plan) {
       instance->start(now);
   }
   scripts_.watch(plan.scripts, now);
-  commands_.retain();
+  commands_.retain(base::Clock::now());
   store_plan(std::move(plan));
 }
 
@@ -188,7 +188,7 @@ void Engine::change_instances(Plan plan) {
     instance->continue_burst();
   }
   host_setup_.settle();
-  commands_.retain();
+  commands_.retain(base::Clock::now());
   notify_scripts_.on_reload();
   if (plan.repeats_states_at_reload) repeat_states(difference);
   store_plan(std::move(plan));

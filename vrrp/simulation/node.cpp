@@ -128,7 +128,9 @@ vrrp::CommandExecutor::Site Node::command_site() {
   return {.instances = [this] { return drivers(); },
           .time_of_day = [](Instant now) { return base::in_seconds(now.time_since_epoch()); },
           .refresh = [this](Instant) { refresh(); },
-          .keep = [this](const vrrp::InstanceOverrides &overrides) { stored_overrides_ = overrides; }};
+          .keep = [this](const vrrp::InstanceOverrides &overrides) { stored_overrides_ = overrides; },
+          .set_deadline =
+              [this](std::optional<Instant> deadline) { maintenance_end_ = deadline.value_or(Instant::max()); }};
 }
 
 void Node::kill() {
@@ -304,7 +306,7 @@ void Node::refresh() {
 
 Instant Node::next() {
   if (!running_ || frozen_) return Instant::max();
-  auto earliest = std::min(timers_.next().value_or(Instant::max()), commands_->deadline().value_or(Instant::max()));
+  auto earliest = std::min(timers_.next().value_or(Instant::max()), maintenance_end_);
   earliest = std::min({earliest, waiter_->deadline().value_or(earliest), early_deadline()});
   for (const auto &check : checks_) earliest = std::min(earliest, check.next);
   for (const auto *debounced : {&links_, &processes_})
@@ -319,7 +321,7 @@ void Node::run(Instant now) {
     const auto timer = static_cast<Timer>(*key % vrrp::timer_count);
     return handle(now, [&] { instances_[*key / vrrp::timer_count].expire(timer, now); });
   }
-  if (commands_->deadline().value_or(Instant::max()) <= now) return handle(now, [&] { commands_->expire(now); });
+  if (maintenance_end_ <= now) return handle(now, [&] { commands_->expire(now); });
   for (auto *debounced : {&links_, &processes_})
     for (auto &[name, one] : *debounced)
       if (one.expire(now)) return look(now);

@@ -191,22 +191,24 @@ TEST_CASE("maintenance names the successor, and the node then forgets it") {
 
 TEST_CASE("a timed maintenance ends even if its timer fires early") {
   double time_of_day = 1000;
+  std::optional<base::Instant> deadline;
   vrrp::CommandExecutor executor{{.instances = [] { return vrrp::CommandExecutor::Instances{}; },
                                   .time_of_day = [&](base::Instant) { return time_of_day; },
                                   .refresh = [](base::Instant) {},
-                                  .keep = [](const vrrp::InstanceOverrides &) {}}};
+                                  .keep = [](const vrrp::InstanceOverrides &) {},
+                                  .set_deadline = [&](std::optional<base::Instant> at) { deadline = at; }}};
   const base::Instant start{1h};
   executor.execute(
       {.kind = Command::maintenance, .until = 1002}, [](const auto &) {}, start);
-  REQUIRE(executor.deadline() == start + 2s);
+  REQUIRE(deadline == start + 2s);
   time_of_day = 1001.75;
   executor.expire(start + 2s);
   CHECK(executor.overrides().maintains_node());
-  REQUIRE(executor.deadline() == start + 2250ms);
+  REQUIRE(deadline == start + 2250ms);
   time_of_day = 1002;
   executor.expire(start + 2250ms);
   CHECK_FALSE(executor.overrides().maintains_node());
-  CHECK_FALSE(executor.deadline());
+  CHECK_FALSE(deadline);
 }
 
 }  // namespace commands_test
