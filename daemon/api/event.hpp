@@ -7,6 +7,7 @@
 
 #include "daemon/api/record.hpp"
 #include "vrrp/dump/instance_status.hpp"
+#include "vrrp/protocol/effect.hpp"
 
 namespace sempervivum::daemon {
 
@@ -40,7 +41,18 @@ struct EventRecord {
   std::optional<vrrp::State> from{};
   std::optional<vrrp::State> to{};
   std::string text{};
+  /// The name of a decision's reason (vrrp::reason_name()). Earlier releases do not write it.
+  record::Omittable<std::string> reason{};
 };
-BOOST_DESCRIBE_STRUCT(EventRecord, (), (id, at, kind, name, from, to, text))
+BOOST_DESCRIBE_STRUCT(EventRecord, (), (id, at, kind, name, from, to, text, reason))
+
+inline EventRecord decision_event(double at, const std::string &instance, const vrrp::Explain &decision) {
+  return {.at = at,
+          .name = instance,
+          .from = decision.from,
+          .to = decision.to,
+          .text = to_words(decision),
+          .reason = std::string{reason_name(decision.why)}};
+}
 
 }  // namespace sempervivum::daemon

@@ -3,13 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cmath>
 #include <cstdio>
 #include <fstream>
+#include <map>
 #include <optional>
-#include <string_view>
 #include <utility>
 
 #include "base/expected.hpp"
@@ -18,6 +17,7 @@
 #include "daemon/api/report_lines.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/event_lines.hpp"
+#include "daemon/ctl/released_texts.hpp"
 #include "daemon/ctl/report.hpp"
 
 namespace sempervivum::ctl {
@@ -26,20 +26,6 @@ namespace {
 using daemon::EventRecord;
 
 double seconds(base::Instant at) { return base::in_seconds(at.time_since_epoch()); }
-
-/// Returns the replayed decisions of all routers, sorted by time.
-std::vector<EventRecord> replay_all(const Report &report) {
-  std::vector<EventRecord> all;
-  for (const auto &recording : report.runs)
-    for (const auto &[at, decision] : vrrp::replay(recording))
-      all.push_back({.at = seconds(at),
-                     .name = recording.name,
-                     .from = decision.from,
-                     .to = decision.to,
-                     .text = to_words(decision)});
-  std::ranges::stable_sort(all, {}, &EventRecord::at);
-  return all;
-}
 
 /// The tolerance in seconds. Recorded decisions have microseconds, but from another clock than the inputs.
 constexpr double time_tolerance = 1e-3;
@@ -60,32 +46,12 @@ bool is_covered(const Report &report, const EventRecord &decision) {
   return first != recording->inputs.end() && decision.at >= seconds(first->input.at) - time_tolerance;
 }
 
-/// How the texts of some decisions began in earlier releases, and how they begin now.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 4> former_wordings{{
-    {"cannot take part:", "cannot become master:"},
-    {"has heard nobody:", "has heard no other master:"},
-    {"made room:", "handed over:"},
-    {"made room although nobody has taken over:", "released the VIPs although no peer has taken over:"},
-}};
-
-std::string in_current_wording(std::string text) {
-  for (const auto &[former, current] : former_wordings)
-    if (text.starts_with(former)) text.replace(0, former.size(), current);
-  return text;
-}
-
-/// Returns the recorded decisions that the replay does not reproduce, except those older than the recorded inputs.
-std::vector<EventRecord> unreproduced(const Report &report, const std::vector<EventRecord> &replayed) {
-  std::vector<EventRecord> all;
-  for (const auto &recorded : report.decisions) {
-    const auto text = in_current_wording(recorded.text);
-    const bool found = std::ranges::any_of(replayed, [&](const EventRecord &one) {
-      return one.name == recorded.name && std::abs(one.at - recorded.at) < time_tolerance &&
-             one.from == recorded.from && one.to == recorded.to && one.text == text;
-    });
-    if (!found && is_covered(report, recorded)) all.push_back(recorded);
-  }
-  return all;
+/// Compares the reasons by name. A report of an earlier release has only their texts.
+bool reproduces(const vrrp::ReplayedDecision &replayed, const EventRecord &recorded) {
+  const auto &[at, decision] = replayed;
+  if (std::abs(seconds(at) - recorded.at) >= time_tolerance) return false;
+  if (decision.from != recorded.from || decision.to != recorded.to) return false;
+  return recorded.reason ? *recorded.reason == reason_name(decision.why) : is_released_text(recorded.text, decision);
 }
 
 void print_all(const Invocation &invocation, const std::vector<EventRecord> &all) {
@@ -131,6 +97,24 @@ base::Expected<Report, std::string> read_report(std::istream &input, std::size_t
   return report;
 }
 
+ReplayResult replay_report(const Report &report) {
+  ReplayResult result;
+  std::map<std::string, std::vector<vrrp::ReplayedDecision>> by_instance;
+  for (const auto &run : report.runs) {
+    for (const auto &replayed : vrrp::replay(run)) {
+      result.decisions.push_back(daemon::decision_event(seconds(replayed.at), run.name, replayed.decision));
+      by_instance[run.name].push_back(replayed);
+    }
+  }
+  std::ranges::stable_sort(result.decisions, {}, &EventRecord::at);
+  for (const auto &recorded : report.decisions) {
+    const auto is_same = [&](const vrrp::ReplayedDecision &replayed) { return reproduces(replayed, recorded); };
+    if (std::ranges::none_of(by_instance[recorded.name], is_same) && is_covered(report, recorded))
+      result.unreproduced.push_back(recorded);
+  }
+  return result;
+}
+
 int replay(const Invocation &invocation, const std::string &file) {
   std::ifstream stream{file, std::ios::binary};
   const auto report = read_report(stream);
@@ -139,13 +123,12 @@ int replay(const Invocation &invocation, const std::string &file) {
   if (!report) return fail_with(exit_usage, fmt::format("{}: {}", file, report.error()));
   if (report->damaged > 0) fail_with(0, fmt::format("{}: {} lines are damaged and left out", file, report->damaged));
   if (report->runs.empty()) return fail_with(exit_usage, fmt::format("{}: the report has no recorded instance", file));
-  const auto all = replay_all(*report);
-  print_all(invocation, all);
-  const auto lost = unreproduced(*report, all);
-  for (const auto &one : lost)
+  const auto result = replay_report(*report);
+  print_all(invocation, result.decisions);
+  for (const auto &one : result.unreproduced)
     fail_with(0, fmt::format("{}: the replay does not reproduce this decision: {} -> {}: {}", one.name,
                              to_words(*one.from), to_words(*one.to), one.text));
-  return lost.empty() ? exit_yes : exit_no;
+  return result.unreproduced.empty() ? exit_yes : exit_no;
 }
 
 }  // namespace sempervivum::ctl

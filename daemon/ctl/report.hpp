@@ -29,6 +29,14 @@ inline constexpr std::size_t max_report_size = 256U << 20U;
 /// The first line decides, so little is read of a file that is not a report.
 base::Expected<Report, std::string> read_report(std::istream &input, std::size_t max_size = max_report_size);
 
+struct ReplayResult {
+  /// The replayed decisions of all routers, sorted by time.
+  std::vector<daemon::EventRecord> decisions;
+  /// The recorded decisions that the replay does not reproduce, except those older than the recorded inputs.
+  std::vector<daemon::EventRecord> unreproduced;
+};
+ReplayResult replay_report(const Report &report);
+
 /// keepalivedctl simulate --replay: passes the recorded inputs to new routers.
 ///
 /// Prints each decision with its time and reason, and reports recorded decisions that are not reproduced. Returns the

@@ -24,12 +24,9 @@ constexpr std::size_t max_events_per_message = 20;
 constexpr std::size_t event_bytes_limit = 2500;
 
 EventRecord event_record(EventHistory::Id id, double at, const ChildEvent &event) {
-  EventRecord line{.id = id, .at = at, .kind = event.kind, .name = event.name, .text = event.text};
-  if (event.decision) {
-    line.from = event.decision->from;
-    line.to = event.decision->to;
-    line.text = to_words(*event.decision);
-  }
+  if (!event.decision) return {.id = id, .at = at, .kind = event.kind, .name = event.name, .text = event.text};
+  auto line = decision_event(at, event.name, *event.decision);
+  line.id = id;
   return line;
 }
 

@@ -88,7 +88,7 @@ def test_a_lost_session_with_the_master_shortens_the_take_over(lab, binaries):
     a.daemon.wait_state("BACKUP")
     lab.wait_adverts(2, "b")
     b.cut()
-    a.daemon.wait_logged("BFD does not reach master 10.9.0.2 any more")
+    a.daemon.wait_logged("BFD session to master 10.9.0.2 is down")
     a.wait_holds("10.9.0.100", within=1)
 
 

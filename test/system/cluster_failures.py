@@ -134,7 +134,7 @@ class Cluster:
 
     def manual_failover(self, name):
         """The command blocks until the failover is complete, so it runs in the background."""
-        with self.expect_log(name, "resigned: keeps its addresses"):
+        with self.expect_log(name, "resigned: keeping the VIPs"):
             self.nodes[name].namespace.launch("sh", "-c", f"{CTL} failover >/run/lab/said 2>&1 &")
 
     def end_service(self, name):

@@ -78,7 +78,7 @@ def test_a_backup_reports_a_near_failover(node, raw_sender):
         raw_sender.send(frame(advert3(adv=100)))
         node.lab.watch.observe(3.0)
     raw_sender.send(frame(advert3(adv=100)))
-    node.daemon.wait_logged("hears 10.9.0.3 again: one more missed advert")
+    node.daemon.wait_logged("near failover: one more missed advert from 10.9.0.3")
     node.lab.watch.until(lambda: counters(node)["Near failovers"] == 2, 5, "the second one is counted")
     assert sum("one more missed advert" in line for line in node.daemon.log) == 1, "one line a minute"
 

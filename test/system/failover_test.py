@@ -138,7 +138,7 @@ def test_a_client_that_dies_and_a_reload_disturb_nothing(node):
     node.start(config.pair(FAST, node.number, 200))
     node.wait_holds(ADDRESS)
     command = Command(node, "failover")
-    node.daemon.wait_logged("keeps its addresses until another")
+    node.daemon.wait_logged("keeping the VIPs until a peer takes over")
     command.kill()
     other = Command(node, "failover")
     node.reload(config.pair(FAST, node.number, 210))

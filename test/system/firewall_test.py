@@ -186,7 +186,7 @@ def test_the_filter_stays_through_a_handover(node):
     before = ruleset(node)
     old.signal(15)
     old.wait_parent_exit()
-    node.start(text, options=options).wait_logged("goes on as MASTER")
+    node.start(text, options=options).wait_logged("resumed as MASTER")
     assert old.wait_exit() == 0
     assert ruleset(node) == before != set()
 

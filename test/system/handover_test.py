@@ -52,7 +52,7 @@ def hand_over_many_times(lab, node, peer, count, slack):
     try:
         for _ in range(count):
             old, new = restart(node, whole(node, 200, protocol=FAST))
-            new.wait_logged(r"\(VI_1\) goes on as MASTER")
+            new.wait_logged(r"\(VI_1\) resumed as MASTER")
             old.wait_logged("Handed over to process")
             assert old.wait_exit() == 0
             lab.wait_adverts(5, node.name)
@@ -92,7 +92,7 @@ def test_a_backup_and_a_group_keep_their_states(lab, node, binaries):
     peer.daemon.wait_states(["BACKUP"])
     for one, state in ((node, "MASTER"), (peer, "BACKUP")):
         old, new = restart(one, whole(one, 200 if one is node else 100, OTHER, *((group,) if one is node else ())))
-        new.wait_logged(rf"\(VI_1\) goes on as {state}")
+        new.wait_logged(rf"\(VI_1\) resumed as {state}")
         assert old.wait_exit() == 0
     lab.wait_adverts(10)
     assert node.daemon.states() == peer.daemon.states() == []
@@ -105,7 +105,7 @@ def test_a_changed_configuration_is_applied_as_a_reload(node):
     node.wait_holds("10.9.0.101")
     node.wait_holds(ADDRESS)
     old, new = restart(node, whole(node, 150).replace(ADDRESS, "10.9.0.77"))
-    new.wait_logged(r"\(VI_1\) goes on as MASTER")
+    new.wait_logged(r"\(VI_1\) resumed as MASTER")
     old.wait_exit()
     node.wait_lacks("10.9.0.101")
     node.wait_lacks(ADDRESS)
@@ -157,7 +157,7 @@ def test_a_slow_successor_is_waited_for(lab, node):
     old.signal(signal.SIGTERM)
     old.wait_parent_exit()
     node.run("sh", "-c", "cp /usr/bin/flock /tmp/keepalived && echo $$ > /run/vrrp.pid && exec /tmp/keepalived /run/vrrp.pid sleep 3")
-    node.start(whole(node, 200), options=HANDOVER).wait_logged("goes on as MASTER")
+    node.start(whole(node, 200), options=HANDOVER).wait_logged("resumed as MASTER")
     assert not old.logged("No new process took over")
     node.daemon.stop_without_successor()
 
@@ -173,7 +173,7 @@ def test_a_handover_keeps_the_order_of_short_notify_scripts(lab, node):
     _, new = restart(node, text)
     new.wait_logged("Starting VRRP child process")
     node.namespace.path("/run/go").touch()
-    new.wait_logged("goes on as MASTER")
+    new.wait_logged("resumed as MASTER")
     told = node.namespace.path("/run/told")
     lab.watch.poll(lambda: told.exists() and len(told.read_text().split()) == 2, 10, "both scripts have ended", 0.05)
     assert told.read_text().split() == ["BACKUP", "MASTER"]
@@ -214,7 +214,7 @@ def test_kernel_settings_are_restored_by_the_last_daemon(node):
     node.wait_holds(ADDRESS)
     assert node.run("cat", setting).strip() == "1", before
     old, new = restart(node, text)
-    new.wait_logged("goes on as MASTER")
+    new.wait_logged("resumed as MASTER")
     old.wait_exit()
     assert node.run("cat", setting).strip() == "1"
     assert new.stop_without_successor() == 0

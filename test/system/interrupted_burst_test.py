@@ -33,7 +33,7 @@ def hand_over(node, content):
     old = node.daemon
     old.signal(signal.SIGTERM)
     old.wait_parent_exit()
-    node.start(content, options=HANDOVER).wait_logged(r"\(VI_1\) goes on as MASTER")
+    node.start(content, options=HANDOVER).wait_logged(r"\(VI_1\) resumed as MASTER")
     old.wait_exit()
 
 

@@ -181,6 +181,6 @@ def test_a_stalled_master_listens_before_it_advertises_again(stalled):
     finally:
         os.kill(child, signal.SIGCONT)
     stalled.high.wait_lacks(V3.virtual_address)
-    stalled.high.daemon.wait_logged("was not scheduled for so long that a peer may be master")
+    stalled.high.daemon.wait_logged("process stalled")
     stalled.settle(stalled.low, stalled.high)
     assert oracle.masters(stalled.adverts()) == ["high", "low"]

@@ -58,4 +58,4 @@ def test_a_stopped_master_releases_the_vip_when_its_successor_announces_it(lab, 
     drop_adverts(node, "input")
     assert node.daemon.stop() == 0
     node.daemon.wait_logged("another host has announced")
-    assert not node.daemon.logged("nobody has taken over")
+    assert not node.daemon.logged("no peer has taken over")

@@ -83,7 +83,7 @@ def test_the_daemon_stops_even_if_no_peer_takes_over(lab, node, slack):
     gone = [change.stamp for change in node.addresses.changes if change.address == FAST.virtual_address][-1]
     # The hold begins between the signal and the advert.
     assert asked + HOLD <= gone < resigned.stamp + HOLD + 0.3 * slack
-    node.daemon.wait_logged("nobody has taken over")
+    node.daemon.wait_logged("no peer has taken over")
 
 
 def test_a_stopping_master_that_loses_its_link_does_not_wait(lab, node):

@@ -52,7 +52,7 @@ def test_a_report_after_a_handover_replays(lab, binaries, node):
     old.wait_state("MASTER")
     old.signal(signal.SIGTERM)
     old.wait_parent_exit()
-    node.start(text, options=HANDOVER).wait_logged("goes on as MASTER")
+    node.start(text, options=HANDOVER).wait_logged("resumed as MASTER")
     lab.watch.until(lambda: "INIT -> MASTER" in ctl(node, "events")[1], 10, "the parent has the event")
     report(node)
     replayed = replay(binaries, node)

@@ -276,13 +276,13 @@ std::vector<std::string> Instance::refusals() const {
 }
 
 void Instance::record_decision(const Explain &decision) {
-  if (decision.why != Why::priority_changed && decision.why != Why::nearly_silent) last_decision_ = decision;
+  if (decision.why != Why::priority_changed && decision.why != Why::near_failover) last_decision_ = decision;
   if (decision.to == State::master && decision.from != State::master)
     mastered_by_ = decision.why == Why::master_left ? Why::master_resigned : decision.why;
 }
 
 void Instance::count(const Explain &decision) {
-  if (decision.why == Why::nearly_silent) {
+  if (decision.why == Why::near_failover) {
     ++counters_.near_failovers;
     incidents_.made().near_failover_at = base::Clock::now();
   }
@@ -345,7 +345,7 @@ void Instance::perform(const Explain &decision, base::Priority) {
   if (decision.why == Why::priority_changed)
     dependencies_.notifier.notify_priority(plan().name, decision.to, decision.own_priority, plan().notify);
   dependencies_.state_counter.move(plan().name, decision.from, decision.to);
-  if (decision.why != Why::nearly_silent || incidents_.made().near_lines.admit(base::Clock::now()))
+  if (decision.why != Why::near_failover || incidents_.made().near_lines.admit(base::Clock::now()))
     log_decision(dependencies_.log, plan().name, decision);
   if (decision.from == State::master && decision.to == State::init) dependencies_.listener.on_master_stopped();
   if (router().started() && !router().in_graceful_stop() && !router().in_switchover()) set_accept_local(true);

@@ -10,50 +10,58 @@ namespace {
 
 constexpr std::array<std::string_view, state_count> state_words{"INIT", "BACKUP", "MASTER", "FAULT"};
 
-/// One row per Why. Reports store these texts and a replay compares them, so they must not change.
-constexpr std::array<std::string_view, why_count> why_words{
-    "started with priority {own}",
-    "owns the addresses: priority 255",
-    "master is silent: taking over with priority {own}",
-    "preempts {sender}: priority {their} < {own}",
-    "master {sender} resigned: taking over after the skew time",
-    "lost to {sender}: priority {their} > {own}",
-    "lost to {sender}: equal priority {own}, higher address",
-    "stays master against {sender}: priority {their} < {own}",
-    "stays master against {sender}: equal priority {own}, lower address",
-    "stays master: {sender} resigned",
-    "will preempt {sender}: priority {their} < {own}",
-    "follows {sender}: priority {their}, own {own}",
-    "priority is now {own}",
-    "cannot become master: fault",
-    "fault is gone: waiting for a master with priority {own}",
-    "stepped down of its own accord with priority {own}",
-    "stopped",
-    "was not scheduled for so long that a peer may be master: listening with priority {own}",
-    "was not scheduled in time: waiting for adverts that may be unread",
-    "would take over with priority {own}, but not all of its sync group can",
-    "cannot become master: a fault in its sync group",
-    "stepped down with its sync group, with priority {own}",
-    "gave up mastership with its sync group, with priority {own}",
-    "goes on as {state} with priority {own}, as in the process before",
-    "hears {sender} again: one more missed advert and it would have taken over",
-    "was not scheduled for so long that a peer may be master, but knows of none: listening, with its addresses",
-    "has heard no other master: goes on as master with priority {own}",
-    "was not scheduled for so long that a peer may be master: goes on, for it owns the addresses",
-    "resigned: keeps its addresses until another router takes over",
-    "stopped: {sender} has taken over with priority {their}",
-    "stopped: nobody has taken over",
-    "BFD does not reach master {sender} any more: taking over after the skew time",
-    "handed over: {sender} is master now with priority {their}",
-    "released the VIPs although no peer has taken over: waits for another master",
-    "master resigned: taking over with priority {own}",
-    "master {sender} is gone: running the track scripts before taking over",
-    "master {sender} resigned: taking over after {wait} ms",
-    "BFD does not reach master {sender} any more: taking over after {wait} ms",
-    "preempts {sender} at once: its priority fell from {former} to {their}, ours is {own}",
-    "preempts {sender} after the skew time: its priority fell from {former} to {their}, ours is {own}",
-    "stays master: the checks of {sender} seem to fail (priority {their})",
+struct ReasonRow {
+  /// Events and reports store the name, and a replay compares it, so it must not change.
+  std::string_view name;
+  /// The text is only shown, and may be reworded.
+  std::string_view text;
 };
+
+/// One row per Why.
+constexpr std::array<ReasonRow, why_count> reason_rows{{
+    {"started", "started with priority {own}"},
+    {"owner", "address owner: becoming master with priority 255"},
+    {"master_silent", "master is silent: taking over with priority {own}"},
+    {"preempted", "preempts {sender}: priority {their} < {own}"},
+    {"master_resigned", "master {sender} resigned: taking over after the skew time"},
+    {"higher_priority", "lost to {sender}: priority {their} > {own}"},
+    {"higher_address", "lost to {sender}: equal priority {own}, higher address"},
+    {"kept_lower_priority", "stays master against {sender}: priority {their} < {own}"},
+    {"kept_lower_address", "stays master against {sender}: equal priority {own}, lower address"},
+    {"rival_resigned", "stays master: {sender} resigned"},
+    {"preempting", "will preempt {sender}: priority {their} < {own}"},
+    {"following", "follows {sender}: priority {their}, own {own}"},
+    {"priority_changed", "priority is now {own}"},
+    {"faulted", "cannot become master: fault"},
+    {"recovered", "fault cleared: now backup with priority {own}"},
+    {"yielded", "resigned as master: now backup with priority {own}"},
+    {"stopped", "stopped"},
+    {"stalled", "process stalled, so a peer may be master: now backup with priority {own}"},
+    {"woke_late", "process stalled: reading queued adverts before taking over"},
+    {"awaiting_group", "ready to take over with priority {own}: waiting for the rest of its sync group"},
+    {"group_faulted", "cannot become master: a fault in its sync group"},
+    {"group_left", "resigned with its sync group: now backup with priority {own}"},
+    {"group_lost", "another member of its sync group lost the election: now backup with priority {own}"},
+    {"inherited", "resumed as {state} with priority {own} after a handover"},
+    {"near_failover", "near failover: one more missed advert from {sender} would have caused a takeover"},
+    {"stalled_alone", "process stalled, and no peer is known: keeping the VIPs and listening for another master"},
+    {"no_other_master", "no advert from another master: staying master with priority {own}"},
+    {"stalled_owner", "process stalled: staying master as the address owner"},
+    {"awaiting_successor", "resigned: keeping the VIPs until a peer takes over"},
+    {"stopped_for_successor", "stopped: {sender} has taken over with priority {their}"},
+    {"stopped_without_successor", "stopped: no peer has taken over"},
+    {"master_lost", "BFD session to master {sender} is down: taking over after the skew time"},
+    {"switched_over", "{command}: {sender} is master now with priority {their}"},
+    {"released_by_force", "forced {command}: released the VIPs although no peer has taken over"},
+    {"master_left", "master resigned: taking over with priority {own}"},
+    {"checks_first", "master {sender} is gone: running the track scripts before taking over"},
+    {"resigned_short_skew", "master {sender} resigned: taking over after {wait} ms"},
+    {"lost_short_skew", "BFD session to master {sender} is down: taking over after {wait} ms"},
+    {"fell_short_skew", "preempts {sender} at once: its priority fell from {former} to {their}, ours is {own}"},
+    {"fell_whole_skew",
+     "preempts {sender} after the skew time: its priority fell from {former} to {their}, ours is {own}"},
+    {"successor_fails", "stays master: the checks of {sender} seem to fail (priority {their})"},
+}};
 
 }  // namespace
 
@@ -69,12 +77,18 @@ std::optional<Event> event_of(State state) {
   return std::nullopt;
 }
 
+std::string_view reason_name(Why why) { return reason_rows[static_cast<std::size_t>(why)].name; }
+
 std::string to_words(const Explain &decision) {
-  const auto text = why_words[static_cast<std::size_t>(decision.why)];
+  return format_decision(reason_rows[static_cast<std::size_t>(decision.why)].text, decision);
+}
+
+std::string format_decision(std::string_view text, const Explain &decision) {
+  const std::string_view command = decision.to == State::fault ? "maintenance on" : "manual failover";
   const auto sender = decision.sender ? decision.sender->to_string() : std::string{};
   return fmt::format(fmt::runtime(text), fmt::arg("state", to_words(decision.to)), fmt::arg("sender", sender),
                      fmt::arg("own", decision.own_priority.value()), fmt::arg("their", decision.their_priority.value()),
-                     fmt::arg("former", decision.former_priority.value()),
+                     fmt::arg("command", command), fmt::arg("former", decision.former_priority.value()),
                      fmt::arg("wait", std::chrono::round<std::chrono::milliseconds>(decision.wait).count()));
 }
 

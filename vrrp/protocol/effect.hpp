@@ -90,24 +90,24 @@ enum class Why : std::uint8_t {
   recovered,  // fault -> backup
   yielded,    // master -> backup: asked to step down
   stopped,
-  stalled,             // master -> backup: silent for so long that a peer may be master
-  woke_late,           // backup: waits once more, adverts may be unread
-  awaiting_group,      // backup is ready to take over, but its sync group is not
-  group_faulted,       // -> fault: another member is in fault
-  group_left,          // master -> backup: another member stepped down
-  group_lost,          // master -> backup: another member lost to a better master
-  inherited,           // -> the state in the previous process (handover)
-  nearly_silent,       // backup: it was one missed advert away from a takeover
-  stalled_alone,       // master: stalled, but knows no peer and keeps its VIPs
-  heard_nobody,        // master: no other master was heard, so it resumes its adverts
-  stalled_owner,       // master: stalled, but is the address owner
-  awaiting_successor,  // master: has resigned, and keeps its VIPs until a successor advertises
-  succeeded,           // master -> init: a successor has taken over
-  not_succeeded,       // master -> init: no successor appeared
-  master_lost,         // backup: BFD has lost the master, so it waits only its skew time
-  switched_over,       // master -> backup or fault: switchover to this sender
-  released_by_force,   // master -> backup or fault: forced switchover without a successor
-  master_left,         // -> master: the skew time after a resignation has passed
+  stalled,                    // master -> backup: silent for so long that a peer may be master
+  woke_late,                  // backup: waits once more, adverts may be unread
+  awaiting_group,             // backup is ready to take over, but its sync group is not
+  group_faulted,              // -> fault: another member is in fault
+  group_left,                 // master -> backup: another member stepped down
+  group_lost,                 // master -> backup: another member lost to a better master
+  inherited,                  // -> the state in the previous process (handover)
+  near_failover,              // backup: it was one missed advert away from a takeover
+  stalled_alone,              // master: stalled, but knows no peer and keeps its VIPs
+  no_other_master,            // master: no other master was heard, so it resumes its adverts
+  stalled_owner,              // master: stalled, but is the address owner
+  awaiting_successor,         // master: has resigned, and keeps its VIPs until a successor advertises
+  stopped_for_successor,      // master -> init: a successor has taken over
+  stopped_without_successor,  // master -> init: no successor appeared
+  master_lost,                // backup: BFD has lost the master, so it waits only its skew time
+  switched_over,              // master -> backup or fault: switchover to this sender
+  released_by_force,          // master -> backup or fault: forced switchover without a successor
+  master_left,                // -> master: the skew time after a resignation has passed
   // The decisions of a backup with fast_failover.
   checks_first,         // its master has resigned or is lost: it runs its own scripts
   resigned_short_skew,  // its master has resigned: it waits the short skew time
@@ -118,6 +118,8 @@ enum class Why : std::uint8_t {
   successor_fails,  // master: the checks of this sender seem to fail, so it resumes its adverts
 };
 inline constexpr std::size_t why_count = static_cast<std::size_t>(Why::successor_fails) + 1;
+/// Returns the name under which events and reports store the reason, such as "master_silent".
+std::string_view reason_name(Why why);
 
 /// One decision. `sender` and `their_priority` are set where an advert caused it.
 struct Explain {
@@ -148,5 +150,7 @@ using Effects = std::vector<Effect>;
 
 /// Returns a text such as "lost to 10.0.0.8: priority 102 > 101".
 std::string to_words(const Explain &decision);
+/// Fills in {state}, {sender}, {own}, {their}, {former}, {wait} and {command}, the command that began a switchover.
+std::string format_decision(std::string_view text, const Explain &decision);
 
 }  // namespace sempervivum::vrrp

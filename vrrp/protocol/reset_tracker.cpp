@@ -7,12 +7,13 @@ namespace sempervivum::vrrp {
 ResetTracker::Phase ResetTracker::phase_after(const Explain &decision, ResetConnections mode) const {
   const bool was_master = decision.from == State::master;
   if (decision.to == State::master) {
-    const bool switchover_failed =
-        decision.why == Why::heard_nobody || decision.why == Why::stalled_alone || decision.why == Why::successor_fails;
+    const bool switchover_failed = decision.why == Why::no_other_master || decision.why == Why::stalled_alone ||
+                                   decision.why == Why::successor_fails;
     return was_master && !switchover_failed ? phase_ : Phase::idle;
   }
   // A daemon that stops does not wait for a successor once it has released the VIPs.
-  if (decision.to == State::init && decision.why != Why::succeeded) return is_pending() ? phase_ : Phase::idle;
+  if (decision.to == State::init && decision.why != Why::stopped_for_successor)
+    return is_pending() ? phase_ : Phase::idle;
   if (!was_master) return phase_;
   const bool wanted =
       mode == ResetConnections::always || (mode == ResetConnections::automatic && phase_ == Phase::switching_over);

@@ -63,7 +63,7 @@ void Router::accept(Step &step) {
   arm(Timer::master_down, step.now + master_down_interval(), step);
   routine_ = {master_down_interval(), spare()};
   if (is_new) note(step, Why::following, vars_.state);
-  if (was_near) note(step, Why::nearly_silent, vars_.state);
+  if (was_near) note(step, Why::near_failover, vars_.state);
 }
 
 /// Returns the remaining time below which an advert was the last one before a takeover, with half an interval of
@@ -72,7 +72,7 @@ Duration Router::spare() const {
   return vars_.config.down_timer_adverts < 2 ? Duration::min() : skew_time() + vars_.master_interval / 2;
 }
 
-/// Returns whether the loss of this advert would have caused a takeover. That is reported (Why::nearly_silent) as a
+/// Returns whether the loss of this advert would have caused a takeover. That is reported (Why::near_failover) as a
 /// sign of an unreliable network or master.
 bool Router::nearly_took_over(const Step &step) const {
   const auto due = deadline(Timer::master_down);

@@ -176,7 +176,7 @@ void Router::resume_adverts(Step &step) {
   announce(vars_.config.announce.repeat, step);
   arm(Timer::advert, step.now + vars_.config.advert_interval, step);
   arm_announcements(step, false);
-  note(step, Why::heard_nobody, vars_.state);
+  note(step, Why::no_other_master, vars_.state);
 }
 
 /// Announces the VIPs of an owner after a stall, because a peer may have announced them meanwhile.

@@ -23,10 +23,10 @@ void Router::stop_gracefully(Event event, Instant now, Effects &effects) {
 }
 
 void Router::stop_for_successor(Step &step) {
-  if (is_successor(step)) give_up(step, Why::succeeded);
+  if (is_successor(step)) give_up(step, Why::stopped_for_successor);
 }
 
-void Router::stop_without_successor(Step &step) { give_up(step, Why::not_succeeded); }
+void Router::stop_without_successor(Step &step) { give_up(step, Why::stopped_without_successor); }
 
 void Router::cut_hold_short(Step &step) { give_up(step, Why::stopped); }
 

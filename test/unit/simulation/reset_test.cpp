@@ -123,10 +123,10 @@ TEST_CASE("the members of a sync group are reset together") {
 }
 
 TEST_CASE("at a stop a reset is due only if the successor was heard while the VIPs were held") {
-  const auto why = GENERATE(Why::succeeded, Why::not_succeeded, Why::stopped);
+  const auto why = GENERATE(Why::stopped_for_successor, Why::stopped_without_successor, Why::stopped);
   vrrp::ResetTracker tracker;
   tracker.note_decision(decision(why, State::master, State::init), Mode::always);
-  CHECK(tracker.note_master({}, {}) == (why == Why::succeeded));
+  CHECK(tracker.note_master({}, {}) == (why == Why::stopped_for_successor));
 }
 
 TEST_CASE("a reset runs once, and stops when the instance becomes master") {

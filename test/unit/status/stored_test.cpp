@@ -89,6 +89,31 @@ TEST_CASE("a report of 0b6755f is read whole, and its routers decide the same ag
   }
 }
 
+TEST_CASE("the report of each release replays, although its texts have been reworded") {
+  std::istringstream input{data_file(GENERATE("stored/0b6755f.report", "stored/55b95fae.report"))};
+  auto report = ctl::read_report(input).value();
+  CHECK(report.damaged == 0);
+  const auto result = ctl::replay_report(report);
+  CHECK(result.unreproduced.empty());
+  CHECK(result.decisions.size() >= report.decisions.size());
+
+  const auto is_switchover = [](const auto &event) { return event.text.starts_with("made room: "); };
+  const auto switchover = std::ranges::find_if(report.decisions, is_switchover);
+  REQUIRE(switchover != report.decisions.end());
+  switchover->text = "stepped down of its own accord with priority 130";
+  CHECK(ctl::replay_report(report).unreproduced.size() == 1);
+}
+
+TEST_CASE("a replay compares the name of a reason, and not its text") {
+  std::istringstream input{data_file("stored/0b6755f.report")};
+  auto report = ctl::read_report(input).value();
+  report.decisions = ctl::replay_report(report).decisions;
+  for (auto &event : report.decisions) event.text = "reworded";
+  CHECK(ctl::replay_report(report).unreproduced.empty());
+  report.decisions.back().reason = "owner";
+  CHECK(ctl::replay_report(report).unreproduced.size() == 1);
+}
+
 namespace {
 
 /// Whether `now` has every key of `before`, with the same value.

@@ -58,6 +58,7 @@ TEST_CASE("the event history keeps the last thousand events and reports new ones
   CHECK(event.from == vrrp::State::backup);
   CHECK(event.to == vrrp::State::master);
   CHECK(event.text == "master is silent: taking over with priority 90");
+  CHECK(event.reason.value() == "master_silent");
   CHECK(std::abs(event.at - base::seconds_since_1970()) < 10);
 }
 

@@ -19,47 +19,6 @@ constexpr std::array<std::string_view, timer_count> timer_names{"advert",       
                                                                 "announce_again", "announce_refresh", "announce_lower"};
 constexpr std::array<std::string_view, event_count> event_names{"master", "backup",  "fault",
                                                                 "stop",   "deleted", "rx_lower"};
-constexpr std::array<std::string_view, why_count> why_names{"started",
-                                                            "owner",
-                                                            "master_silent",
-                                                            "preempted",
-                                                            "master_resigned",
-                                                            "higher_priority",
-                                                            "higher_address",
-                                                            "kept_lower_priority",
-                                                            "kept_lower_address",
-                                                            "rival_resigned",
-                                                            "preempting",
-                                                            "following",
-                                                            "priority_changed",
-                                                            "faulted",
-                                                            "recovered",
-                                                            "yielded",
-                                                            "stopped",
-                                                            "stalled",
-                                                            "woke_late",
-                                                            "awaiting_group",
-                                                            "group_faulted",
-                                                            "group_left",
-                                                            "group_lost",
-                                                            "inherited",
-                                                            "nearly_silent",
-                                                            "stalled_alone",
-                                                            "heard_nobody",
-                                                            "stalled_owner",
-                                                            "awaiting_successor",
-                                                            "succeeded",
-                                                            "not_succeeded",
-                                                            "master_lost",
-                                                            "switched_over",
-                                                            "released_by_force",
-                                                            "master_left",
-                                                            "checks_first",
-                                                            "resigned_short_skew",
-                                                            "lost_short_skew",
-                                                            "fell_short_skew",
-                                                            "fell_whole_skew",
-                                                            "successor_fails"};
 
 template <class Names, class Enum>
 std::string_view name_of(const Names &names, Enum value) {
@@ -88,7 +47,7 @@ struct Text {
     return fmt::format("notify {}", name_of(event_names, effect.event));
   }
   std::string operator()(const Explain &effect) const {
-    return fmt::format("{} {}>{}", name_of(why_names, effect.why), to_words(effect.from), to_words(effect.to));
+    return fmt::format("{} {}>{}", reason_name(effect.why), to_words(effect.from), to_words(effect.to));
   }
 };
 

@@ -136,7 +136,7 @@ TEST_CASE("a backup reports an advert that arrives just before its takeover") {
   Bench bench;
   CHECK(bench.run("start; hear 10.0.0.8 102; wait 1000; hear 10.0.0.8 102") == "master_down@4609.38");
   CHECK(bench.run("wait 2000; hear 10.0.0.8 102") == "master_down@6609.38");
-  CHECK(bench.run("wait 3000; hear 10.0.0.8 102") == "master_down@9609.38; nearly_silent BACKUP>BACKUP");
+  CHECK(bench.run("wait 3000; hear 10.0.0.8 102") == "master_down@9609.38; near_failover BACKUP>BACKUP");
 }
 
 TEST_CASE("no near takeover is reported if one missed advert already causes a takeover") {

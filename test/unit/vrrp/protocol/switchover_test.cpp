@@ -35,7 +35,7 @@ const std::vector<Row> router_rows{
     {"or enters FAULT for maintenance", "start; expire master_down; switchover faulted; wait 100", "hear 10.0.0.8 90",
      "-addresses; -advert; switched_over MASTER>FAULT; notify fault"},
     {"without a successor it stays master and reports that", switching_over, "expire advert",
-     "send 100; announce 5; advert@6609.38; announce_again@10609.4; heard_nobody MASTER>MASTER"},
+     "send 100; announce 5; advert@6609.38; announce_again@10609.4; no_other_master MASTER>MASTER"},
     {"but after a late wake-up it listens first", switching_over, "expire advert 1500",
      "advert@10718.8; stalled_alone MASTER>MASTER"},
     {"a forced failover releases the VIPs anyway", forced, "expire advert",
@@ -53,7 +53,7 @@ const std::vector<Row> router_rows{
     {"unless that waits for a successor too", switching_over, "stop_gracefully",
      "-advert; advert@4759.38; awaiting_successor MASTER>MASTER"},
     {"after a failback meanwhile it stays master", switching_over, "back",
-     "send 100; announce 5; advert@4709.38; announce_again@8709.38; heard_nobody MASTER>MASTER"},
+     "send 100; announce 5; advert@4709.38; announce_again@8709.38; no_other_master MASTER>MASTER"},
     {"a held backup follows a master of lower priority", held, "hear 10.0.0.8 90", "master_down@8228.42"},
     {"takes over from one that resigns, but later than any other backup", held, "hear 10.0.0.8 0",
      "master_down@5228.42; master_resigned BACKUP>BACKUP"},
@@ -95,13 +95,14 @@ const std::vector<GroupRow> group_rows{
      "BACKUP BACKUP"},
     {"if one member has no successor, all are master again",
      "start; expire a master_down; expire b master_down; switchover; wait 100; hear a 10.0.0.8 90", "expire b advert",
-     "b send 100; b heard_nobody MASTER>MASTER; a send 100; a +addresses; a master_silent BACKUP>MASTER; a notify "
+     "b send 100; b no_other_master MASTER>MASTER; a send 100; a +addresses; a master_silent BACKUP>MASTER; a notify "
      "master",
      "MASTER MASTER"},
     {"also if the other one was about to have a fault",
      "start; expire a master_down; expire b master_down; switchover faulted; wait 100; hear a 10.0.0.8 90",
      "expire b advert",
-     "b send 100; b heard_nobody MASTER>MASTER; a recovered FAULT>BACKUP; a notify backup; a send 100; a +addresses; "
+     "b send 100; b no_other_master MASTER>MASTER; a recovered FAULT>BACKUP; a notify backup; a send 100; a "
+     "+addresses; "
      "a master_silent BACKUP>MASTER; a notify master",
      "MASTER MASTER"},
     {"a fault of one is the fault of all, and is reported once", masters_switch_over, "fault b",
@@ -119,7 +120,7 @@ const std::vector<GroupRow> group_rows{
      "start; expire a master_down; expire b master_down; switchover; wait 100; hear a 10.0.0.8 90; hear b 10.0.0.8 110",
      "back", "", "BACKUP BACKUP"},
     {"a new group of the same members ends the move", masters_switch_over, "start",
-     "a send 100; a heard_nobody MASTER>MASTER; b send 100; b heard_nobody MASTER>MASTER", "MASTER MASTER"},
+     "a send 100; a no_other_master MASTER>MASTER; b send 100; b no_other_master MASTER>MASTER", "MASTER MASTER"},
 };
 
 }  // namespace

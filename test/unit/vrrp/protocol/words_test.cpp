@@ -30,6 +30,25 @@ TEST_CASE("a decision is one readable line") {
   CHECK(to_words(because(Why::stopped)) == "stopped");
 }
 
+TEST_CASE("the end of a switchover names the command") {
+  auto decision = because(Why::switched_over);
+  CHECK(to_words(decision) == "manual failover: 10.0.0.8 is master now with priority 102");
+  decision.to = State::fault;
+  CHECK(to_words(decision) == "maintenance on: 10.0.0.8 is master now with priority 102");
+}
+
+TEST_CASE("the stored names of the reasons do not change") {
+  std::string names;
+  for (std::size_t why = 0; why < why_count; ++why) names += std::string{reason_name(static_cast<Why>(why))} + " ";
+  CHECK(names ==
+        "started owner master_silent preempted master_resigned higher_priority higher_address kept_lower_priority "
+        "kept_lower_address rival_resigned preempting following priority_changed faulted recovered yielded stopped "
+        "stalled woke_late awaiting_group group_faulted group_left group_lost inherited near_failover stalled_alone "
+        "no_other_master stalled_owner awaiting_successor stopped_for_successor stopped_without_successor master_lost "
+        "switched_over released_by_force master_left checks_first resigned_short_skew lost_short_skew fell_short_skew "
+        "fell_whole_skew successor_fails ");
+}
+
 TEST_CASE("every decision has a unique text with all placeholders filled in") {
   for (int one = 0; one < static_cast<int>(why_count); ++one) {
     const auto words = to_words(because(static_cast<Why>(one)));
