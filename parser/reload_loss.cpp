@@ -8,9 +8,8 @@
 #include <set>
 #include <vector>
 
+#include "parser/grammar/words.hpp"
 #include "parser/schema/schema.hpp"
-#include "parser/schema/tree.hpp"
-#include "parser/source/words.hpp"
 
 namespace sempervivum::parser {
 namespace {

@@ -6,10 +6,10 @@
 #include <string>
 
 #include "parser/check/checks.hpp"
+#include "parser/grammar/atoms.hpp"
+#include "parser/grammar/characters.hpp"
 #include "parser/model/commands.hpp"
-#include "parser/schema/atoms.hpp"
 #include "parser/schema/command_secrets.hpp"
-#include "parser/source/fragment.hpp"
 
 namespace sempervivum::parser {
 

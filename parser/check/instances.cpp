@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "parser/check/checks.hpp"
+#include "parser/grammar/atoms.hpp"
 #include "parser/model/defaults.hpp"
-#include "parser/schema/atoms.hpp"
 
 namespace sempervivum::parser {
 

@@ -6,8 +6,8 @@
 #include <set>
 
 #include "parser/check/checks.hpp"
+#include "parser/grammar/atoms.hpp"
 #include "parser/model/route_faults.hpp"
-#include "parser/schema/atoms.hpp"
 #include "parser/schema/suggest.hpp"
 
 namespace sempervivum::parser {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "parser/cluster/nodes.hpp"
-#include "parser/schema/atoms.hpp"
+#include "parser/grammar/atoms.hpp"
 
 namespace sempervivum::parser {
 

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "parser/cluster/nodes.hpp"
+#include "parser/grammar/atoms.hpp"
 #include "parser/model/defaults.hpp"
-#include "parser/schema/atoms.hpp"
 #include "parser/schema/command_secrets.hpp"
 
 namespace sempervivum::parser {

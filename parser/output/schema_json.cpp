@@ -2,8 +2,8 @@
 
 #include <string_view>
 
+#include "parser/grammar/atoms.hpp"
 #include "parser/output/json.hpp"
-#include "parser/schema/atoms.hpp"
 #include "parser/schema/schema.hpp"
 
 namespace sempervivum::parser {

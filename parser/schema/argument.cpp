@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "parser/schema/atoms.hpp"
+#include "parser/grammar/atoms.hpp"
 
 namespace sempervivum::parser {
 

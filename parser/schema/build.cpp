@@ -29,8 +29,8 @@ struct SeenOptions {
   const Keyword *last = nullptr;
 };
 
-bool repeats(const Directive &directive) {
-  const auto *keyword = directive.keyword;
+bool repeats(const BoundStatement &statement) {
+  const auto *keyword = statement.keyword;
   return keyword && keyword->shape == Shape::block && keyword->opens.repeats;
 }
 
@@ -42,21 +42,21 @@ class Builder {
   void block(void *object, std::uint32_t begin, std::uint32_t end) {
     std::set<const Keyword *> seen;
     for (auto at = begin; at < end; at = tree_[at].end) {
-      const auto &directive = tree_[at];
-      if (!directive.keyword) continue;  // reported when the tree was built
-      const auto &keyword = *directive.keyword;
+      const auto &statement = tree_[at];
+      if (!statement.keyword) continue;  // reported when the tree was built
+      const auto &keyword = *statement.keyword;
       const bool again = keyword.repeated != Repeated::last_wins && !seen.insert(&keyword).second;
-      if (again) repeated(keyword, span(directive));
-      if (!again || keyword.repeated == Repeated::last_reported) statement(object, directive, at);
+      if (again) repeated(keyword, span(statement));
+      if (!again || keyword.repeated == Repeated::last_reported) read_statement(object, statement, at);
     }
   }
 
  private:
   Diagnostics &diagnostics() { return reading_.diagnostics; }
-  std::string_view text(const Directive &directive) const { return source_.lines()[directive.line].text; }
+  std::string_view text(const BoundStatement &statement) const { return source_.lines()[statement.line].text; }
 
-  SourceSpan span(const Directive &directive) const {
-    return {directive.line, 0, static_cast<std::uint32_t>(text(directive).size())};
+  SourceSpan span(const BoundStatement &statement) const {
+    return {statement.line, 0, static_cast<std::uint32_t>(text(statement).size())};
   }
 
   void repeated(const Keyword &keyword, SourceSpan where) {
@@ -67,16 +67,16 @@ class Builder {
         "remove one of the two");
   }
 
-  void statement(void *object, const Directive &directive, std::uint32_t at) {
-    const auto &keyword = *directive.keyword;
-    report_obsolete(keyword, {directive.line, 0, static_cast<std::uint32_t>(keyword.name.size())});
-    if (keyword.fallback) return item(object, directive, keyword);
+  void read_statement(void *object, const BoundStatement &statement, std::uint32_t at) {
+    const auto &keyword = *statement.keyword;
+    report_obsolete(keyword, {statement.line, 0, static_cast<std::uint32_t>(keyword.name.size())});
+    if (keyword.fallback) return item(object, statement, keyword);
     switch (keyword.shape) {
-      case Shape::value: return value(object, directive);
-      case Shape::options: return options(object, directive);
-      case Shape::block: return nested(object, directive, at);
-      case Shape::items: return items(object, directive, at);
-      case Shape::words: return words(object, directive, at);
+      case Shape::value: return value(object, statement);
+      case Shape::options: return options(object, statement);
+      case Shape::block: return nested(object, statement, at);
+      case Shape::items: return items(object, statement, at);
+      case Shape::words: return words(object, statement, at);
     }
   }
 
@@ -89,36 +89,36 @@ class Builder {
                         fmt::format("`{}` has no effect: {}", keyword.name, keyword.needless), "remove it");
   }
 
-  static bool has_command_quoting(const Directive &directive) {
-    const auto kind = directive.keyword ? directive.keyword->takes.kind : Argument::Kind::none;
+  static bool has_command_quoting(const BoundStatement &statement) {
+    const auto kind = statement.keyword ? statement.keyword->takes.kind : Argument::Kind::none;
     return kind == Argument::Kind::command || kind == Argument::Kind::pattern;
   }
 
   /// Splits the statement into words, which stay valid until the next call. The first word is the keyword.
-  Arguments arguments_of(const Directive &directive, bool skip_keyword) {
-    split_words(text(directive), directive.line, words_);
-    if (words_.unterminated && !has_command_quoting(directive))
-      diagnostics().add(FindingId::unterminated_quote, {directive.line, *words_.unterminated, 1},
+  Arguments arguments_of(const BoundStatement &statement, bool skip_keyword) {
+    split_words(text(statement), statement.line, words_);
+    if (words_.unterminated && !has_command_quoting(statement))
+      diagnostics().add(FindingId::unterminated_quote, {statement.line, *words_.unterminated, 1},
                         "this quote is never closed; the rest of the line is ignored", "close it on the same line");
-    Arguments arguments{words_.words, text(directive), directive.line};
+    Arguments arguments{words_.words, text(statement), statement.line};
     if (skip_keyword) arguments.take();
     return arguments;
   }
 
-  void value(void *object, const Directive &directive) {
+  void value(void *object, const BoundStatement &statement) {
     reading_.missing_not_fatal = false;
-    auto arguments = arguments_of(directive, true);
-    reading_.keyword = directive.keyword;
+    auto arguments = arguments_of(statement, true);
+    reading_.keyword = statement.keyword;
     reading_.lenient = true;
-    const bool good = directive.keyword->fills.read(object, arguments, reading_);
+    const bool good = statement.keyword->fills.read(object, arguments, reading_);
     reading_.lenient = false;
     if (!good) return;
-    report_extra_words(arguments, directive);
-    if (words_.unterminated && has_command_quoting(directive))
-      reading_.report_finding(FindingId::odd_quotes, {directive.line, *words_.unterminated, 1},
+    report_extra_words(arguments, statement);
+    if (words_.unterminated && has_command_quoting(statement))
+      reading_.report_finding(FindingId::odd_quotes, {statement.line, *words_.unterminated, 1},
                               "keepalived 2.2.7 complains about this quote: the line has an odd number of quotes",
                               "write a quote that is meant as a character as `\\\\x22`");
-    if (directive.keyword->takes.kind == Argument::Kind::word) check_free_text(arguments.last_span());
+    if (statement.keyword->takes.kind == Argument::Kind::word) check_free_text(arguments.last_span());
   }
 
   /// Warns about typographic quotes and comment characters in a free-text value, which no other check rejects.
@@ -134,14 +134,14 @@ class Builder {
                       "put the value in double quotes if the rest belongs to it");
   }
 
-  void report_extra_words(Arguments &arguments, const Directive &directive) {
+  void report_extra_words(Arguments &arguments, const BoundStatement &statement) {
     const auto *word = arguments.peek();
     if (!word) return;
-    const auto &keyword = *directive.keyword;
+    const auto &keyword = *statement.keyword;
     if (keyword.no_extra_words || keyword.shape == Shape::items)
       diagnostics().add(FindingId::tolerated, word->span, fmt::format("`{}` takes no more words", keyword.name),
                         "remove them: keepalived complains about this line");
-    else if (const auto *swallowed = sibling(directive, word->text))
+    else if (const auto *swallowed = sibling(statement, word->text))
       diagnostics().add(
           FindingId::swallowed_keyword, word->span,
           fmt::format("`{}` is on the same line as `{}` and has no effect", swallowed->name, keyword.name),
@@ -152,20 +152,20 @@ class Builder {
                         begins_foreign_comment(word->text) ? line_advice(word->text) : "remove it");
   }
 
-  /// Looks up `name` among the keywords of the directive's own block.
-  const Keyword *sibling(const Directive &directive, std::string_view name) const {
+  /// Looks up `name` among the keywords of the statement's own block.
+  const Keyword *sibling(const BoundStatement &statement, std::string_view name) const {
     for (const auto *table : all_keyword_tables()) {
       const auto &rows = table->rows;
-      if (directive.keyword >= rows.data() && directive.keyword < rows.data() + rows.size())
+      if (statement.keyword >= rows.data() && statement.keyword < rows.data() + rows.size())
         return find_keyword(*table, name);
     }
     return nullptr;
   }
 
-  void options(void *parent, const Directive &directive) {
-    auto arguments = arguments_of(directive, true);
-    const auto &keyword = *directive.keyword;
-    void *object = keyword.opens.open(parent, span(directive));
+  void options(void *parent, const BoundStatement &statement) {
+    auto arguments = arguments_of(statement, true);
+    const auto &keyword = *statement.keyword;
+    void *object = keyword.opens.open(parent, span(statement));
     if (!line(*keyword.inside, object, arguments, keyword) || incomplete(keyword, object, arguments))
       keyword.opens.discard(parent);
   }
@@ -178,16 +178,16 @@ class Builder {
     return true;
   }
 
-  void nested(void *parent, const Directive &directive, std::uint32_t at) {
-    auto arguments = arguments_of(directive, true);
-    const auto &keyword = *directive.keyword;
-    void *object = keyword.opens.open(parent, span(directive));
-    if (!header(*keyword.inside, object, arguments, keyword) || is_duplicate_name(directive) ||
-        has_extra_name(arguments, directive))
+  void nested(void *parent, const BoundStatement &statement, std::uint32_t at) {
+    auto arguments = arguments_of(statement, true);
+    const auto &keyword = *statement.keyword;
+    void *object = keyword.opens.open(parent, span(statement));
+    if (!header(*keyword.inside, object, arguments, keyword) || is_duplicate_name(statement) ||
+        has_extra_name(arguments, statement))
       return keyword.opens.discard(parent);
-    report_extra_words(arguments, directive);
-    reserve_nested(object, at + 1, directive.end);
-    block(object, at + 1, directive.end);
+    report_extra_words(arguments, statement);
+    reserve_nested(object, at + 1, statement.end);
+    block(object, at + 1, statement.end);
   }
 
   /// Reserves memory for the nested blocks, to avoid moving hundreds of them repeatedly. It covers only the first
@@ -203,47 +203,47 @@ class Builder {
   }
 
   /// Reports a block whose NAME is already used. Returns true if the block must be dropped.
-  bool is_duplicate_name(const Directive &directive) {
-    const auto &rows = directive.keyword->inside->rows;
+  bool is_duplicate_name(const BoundStatement &statement) {
+    const auto &rows = statement.keyword->inside->rows;
     if (rows.empty() || !rows.front().positional || rows.front().name != "NAME" || words_.words.size() < 2)
       return false;
     const auto &name = words_.words[1];
-    if (names_.emplace(directive.keyword->inside, name.text).second) return false;
-    const bool unique = directive.keyword->unique;
+    if (names_.emplace(statement.keyword->inside, name.text).second) return false;
+    const bool unique = statement.keyword->unique;
     diagnostics().add(unique ? FindingId::duplicate : FindingId::repeated_name, name.span,
-                      fmt::format("{} `{}` is already defined{}", directive.keyword->name, name.text,
+                      fmt::format("{} `{}` is already defined{}", statement.keyword->name, name.text,
                                   unique ? "; this one is ignored" : ""));
     return unique;
   }
 
   /// Reports a unique block with more than one name. It is dropped, as in keepalived.
-  bool has_extra_name(Arguments &arguments, const Directive &directive) {
-    if (!directive.keyword->unique || arguments.empty()) return false;
+  bool has_extra_name(Arguments &arguments, const BoundStatement &statement) {
+    if (!statement.keyword->unique || arguments.empty()) return false;
     diagnostics().add(FindingId::bad_value, arguments.peek()->span,
-                      fmt::format("`{}` takes one name; the block is ignored", directive.keyword->name),
+                      fmt::format("`{}` takes one name; the block is ignored", statement.keyword->name),
                       "put a name with blanks in double quotes");
     return true;
   }
 
-  void items(void *parent, const Directive &directive, std::uint32_t at) {
-    if (auto arguments = arguments_of(directive, true); directive.has_block) report_extra_words(arguments, directive);
-    for (auto child = at + 1; child < directive.end; child = tree_[child].end)
-      item(parent, tree_[child], *directive.keyword);
-    if (directive.keyword->wants_items && !directive.keyword->opens.at(parent, 0)) empty(directive);
+  void items(void *parent, const BoundStatement &statement, std::uint32_t at) {
+    if (auto arguments = arguments_of(statement, true); statement.has_block) report_extra_words(arguments, statement);
+    for (auto child = at + 1; child < statement.end; child = tree_[child].end)
+      item(parent, tree_[child], *statement.keyword);
+    if (statement.keyword->wants_items && !statement.keyword->opens.at(parent, 0)) empty(statement);
   }
 
-  void empty(const Directive &directive) {
-    const bool implied = diagnostics().explained(directive.keyword->name, directive.line, tree_line(directive.end));
+  void empty(const BoundStatement &statement) {
+    const bool implied = diagnostics().explained(statement.keyword->name, statement.line, tree_line(statement.end));
     diagnostics()
-        .add(FindingId::empty_list, span(directive), fmt::format("`{}` is empty", directive.keyword->name))
+        .add(FindingId::empty_list, span(statement), fmt::format("`{}` is empty", statement.keyword->name))
         .implied = implied;
   }
 
-  /// Returns the line of the directive at that index, or UINT32_MAX past the end.
+  /// Returns the line of the statement at that index, or UINT32_MAX past the end.
   std::uint32_t tree_line(std::uint32_t at) const { return at < tree_.size() ? tree_[at].line : UINT32_MAX; }
 
   /// Reads one line of a list, using the table `keyword.inside`.
-  void item(void *parent, const Directive &child, const Keyword &keyword) {
+  void item(void *parent, const BoundStatement &child, const Keyword &keyword) {
     auto arguments = arguments_of(child, false);
     if (arguments.empty()) return;
     void *object = keyword.opens.open(parent, span(child));
@@ -252,13 +252,13 @@ class Builder {
     diagnostics().set_last_keyword(keyword.name);
   }
 
-  void words(void *object, const Directive &directive, std::uint32_t at) {
-    for (auto child = at + 1; child < directive.end; child = tree_[child].end) {
+  void words(void *object, const BoundStatement &statement, std::uint32_t at) {
+    for (auto child = at + 1; child < statement.end; child = tree_[child].end) {
       auto arguments = arguments_of(tree_[child], false);
-      reading_.keyword = directive.keyword;
-      while (!arguments.empty()) directive.keyword->fills.read(object, arguments, reading_);
+      reading_.keyword = statement.keyword;
+      while (!arguments.empty()) statement.keyword->fills.read(object, arguments, reading_);
     }
-    if (directive.keyword->wants_items && at + 1 == directive.end) empty(directive);
+    if (statement.keyword->wants_items && at + 1 == statement.end) empty(statement);
   }
 
   /// Reads the positional values of a table, in order.

@@ -1,4 +1,4 @@
-/// Step 4: builds the typed model from the tree, using the rows of the schema.
+/// Builds the typed model from the tree, using the rows of the schema.
 #pragma once
 
 #include "parser/findings/diagnostics.hpp"

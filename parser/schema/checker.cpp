@@ -3,6 +3,7 @@
 
 #include <array>
 
+#include "parser/grammar/quoting.hpp"
 #include "parser/schema/tables.hpp"
 #include "parser/schema/values_checker.hpp"
 

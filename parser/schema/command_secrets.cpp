@@ -7,7 +7,7 @@
 
 #include "base/address.hpp"
 #include "parser/findings/invisible.hpp"
-#include "parser/source/fragment.hpp"
+#include "parser/grammar/characters.hpp"
 
 namespace sempervivum::parser {
 

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "parser/grammar/quoting.hpp"
 #include "parser/schema/schema.hpp"
 #include "parser/schema/values.hpp"
 

@@ -6,7 +6,7 @@
 #include <array>
 #include <cctype>
 
-#include "parser/schema/atoms.hpp"
+#include "parser/grammar/atoms.hpp"
 #include "parser/schema/suggest.hpp"
 #include "parser/schema/tables.hpp"
 

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <array>
 
-#include "parser/schema/atoms.hpp"
+#include "parser/grammar/atoms.hpp"
 #include "parser/schema/fields.hpp"
 #include "parser/schema/tables.hpp"
 

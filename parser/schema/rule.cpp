@@ -1,5 +1,5 @@
 // virtual_rules and static_rules: the tokens of a line.
-#include "parser/schema/atoms.hpp"
+#include "parser/grammar/atoms.hpp"
 #include "parser/schema/route.hpp"
 
 namespace sempervivum::parser {

@@ -1,4 +1,4 @@
-/// Step 3: the keywords, one row each.
+/// The keywords, one row each.
 ///
 /// A `KeywordTable` is a table of rows: the keywords of a block, or the options of a line. A row defines the keyword's
 /// argument, the member of the model that it sets, and its description in the manual. Parsing, checking, suggestions,
@@ -151,6 +151,11 @@ const Keyword *find_keyword(const KeywordTable &table, std::string_view name);
 
 /// Returns the row that receives the words that no other row matches, or null.
 const Keyword *find_fallback(const KeywordTable &table);
+
+/// Whether braces follow the keyword.
+constexpr bool takes_block(const Keyword &keyword) {
+  return keyword.shape == Shape::block || keyword.shape == Shape::items || keyword.shape == Shape::words;
+}
 
 /// Returns the names of all rows except the positional ones.
 std::vector<std::string_view> names_of(const KeywordTable &table);

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <vector>
 
+#include "parser/grammar/characters.hpp"
+#include "parser/grammar/words.hpp"
 #include "parser/schema/secrets.hpp"
-#include "parser/schema/tree.hpp"
-#include "parser/source/fragment.hpp"
 
 namespace sempervivum::parser {
 

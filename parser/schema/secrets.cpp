@@ -8,10 +8,11 @@
 #include <set>
 #include <utility>
 
+#include "parser/grammar/characters.hpp"
+#include "parser/grammar/lines.hpp"
+#include "parser/grammar/quoting.hpp"
+#include "parser/grammar/words.hpp"
 #include "parser/schema/command_secrets.hpp"
-#include "parser/source/braces.hpp"
-#include "parser/source/fragment.hpp"
-#include "parser/source/words.hpp"
 
 namespace sempervivum::parser {
 
@@ -204,7 +205,7 @@ class LineMasker {
       const char c = line_[at];
       quoted ^= c == '"' && line_[at - 1] != '\\';
       if (quoted || !is_blank(line_[at - 1])) continue;
-      if (const auto size = placeholder_size(line_.substr(at)); size > 0) {
+      if (const auto size = grammar::placeholder_size(line_.substr(at)); size > 0) {
         at += size - 1;
         continue;
       }

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <array>
 
-#include "parser/schema/atoms.hpp"
+#include "parser/grammar/atoms.hpp"
 #include "parser/schema/tables.hpp"
 #include "parser/schema/values_checker.hpp"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <span>
 
-#include "parser/schema/tree.hpp"
-#include "parser/source/fragment.hpp"
+#include "parser/grammar/characters.hpp"
+#include "parser/grammar/words.hpp"
 
 namespace sempervivum::parser {
 

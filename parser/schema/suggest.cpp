@@ -13,9 +13,9 @@
 
 #include "base/address.hpp"
 #include "parser/findings/invisible.hpp"
-#include "parser/schema/atoms.hpp"
-#include "parser/schema/tree.hpp"
-#include "parser/source/fragment.hpp"
+#include "parser/grammar/atoms.hpp"
+#include "parser/grammar/characters.hpp"
+#include "parser/grammar/words.hpp"
 
 namespace sempervivum::parser {
 

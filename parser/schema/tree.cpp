@@ -1,367 +1,103 @@
 #include "parser/schema/tree.hpp"
 
-#include <fmt/format.h>
+#include <span>
+#include <utility>
 
-#include <algorithm>
-#include <optional>
-#include <string>
-
-#include "parser/schema/suggest.hpp"
-#include "parser/source/fragment.hpp"
+#include "parser/grammar/blocks.hpp"
+#include "parser/grammar/words.hpp"
+#include "parser/schema/brace_repair.hpp"
+#include "parser/schema/unknown_keyword.hpp"
 
 namespace sempervivum::parser {
 
 namespace {
 
-bool is_open(std::string_view text) { return text == "{"; }
-bool is_close(std::string_view text) { return text == "}"; }
-
-constexpr std::uint32_t no_directive = 0xffffffff;
-/// Limits how many unclosed blocks a finding lists.
-constexpr std::size_t max_related_blocks = 8;
-
-/// A block being read.
-struct Frame {
-  /// Null while an unknown block is skipped.
+struct UnknownStatement {
   const KeywordTable *table = nullptr;
-  Shape shape = Shape::block;
-  std::uint32_t directive = no_directive;
-  std::uint32_t opened_at = 0;  // line of the statement
+  std::uint32_t line = 0;
 };
 
-class TreeBuilder {
- public:
-  TreeBuilder(const Source &source, const KeywordTable &root, Diagnostics &diagnostics)
-      : lines_{source.lines()}, diagnostics_{diagnostics} {
-    frames_.push_back({&root, Shape::block, no_directive, 0});
-    balance();
-  }
+struct BoundFile {
+  Tree tree;
+  std::vector<UnknownStatement> unknown;
+  /// False if a block is missing after a keyword that takes one, or follows a statement that takes none.
+  bool blocks_fit = true;
+};
 
-  Tree build() {
-    tree_.reserve(lines_.size());
-    for (at_ = 0; at_ < lines_.size(); ++at_) {
-      if (lines_[at_].hidden) continue;
-      const auto text = lines_[at_].text;
-      if (is_open(text))
-        stray_open();
-      else if (is_close(text))
-        close();
-      else
-        statement(text);
-    }
-    report_unclosed();
-    return std::move(tree_);
+class Binder {
+ public:
+  explicit Binder(const Source &source) : lines_{source.lines()} { bound_.tree.reserve(lines_.size()); }
+
+  BoundFile bind(const grammar::SyntaxTree &file, const KeywordTable &root) && {
+    bind_statements(file, root);
+    return std::move(bound_);
   }
 
  private:
-  Frame &frame() { return frames_.back(); }
-  bool at_root() const { return frames_.size() == 1; }
-
-  /// Counts the missing (positive) or extra (negative) `}` in the whole text.
-  void balance() {
-    for (const auto &line : lines_) {
-      if (line.hidden) continue;
-      missing_closes_ += is_open(line.text);
-      missing_closes_ -= is_close(line.text);
+  void bind_statements(std::span<const grammar::Statement> statements, const KeywordTable &table) {
+    for (const auto &statement : statements) {
+      const auto *keyword = find_keyword(table, first_word(lines_[statement.line].text));
+      if (keyword && takes_block(*keyword))
+        bind_block(statement, *keyword);
+      else if (const auto *row = keyword ? keyword : find_fallback(table))
+        bind_line(statement, row);
+      else
+        bound_.unknown.push_back({&table, statement.line});
     }
   }
 
-  SourceSpan span_of(std::uint32_t line) const {
-    return {line, 0, static_cast<std::uint32_t>(lines_[line].text.size())};
-  }
-  SourceSpan word_span(std::uint32_t line) const {
-    return {line, 0, static_cast<std::uint32_t>(first_word(lines_[line].text).size())};
-  }
-
-  bool brace_follows() const {
-    for (auto next = at_ + 1; next < lines_.size(); ++next)
-      if (!lines_[next].hidden) return is_open(lines_[next].text);
-    return false;
-  }
-
-  /// Advances to the `{` that brace_follows() found.
-  void take_brace() {
-    do ++at_;
-    while (lines_[at_].hidden);
+  void bind_block(const grammar::Statement &statement, const Keyword &keyword) {
+    const auto index = add(statement, &keyword);
+    if (!statement.block) {
+      bound_.blocks_fit = false;
+      return;
+    }
+    if (keyword.shape == Shape::block)
+      bind_statements(statement.block->statements, *keyword.inside);
+    else
+      for (const auto &item : statement.block->statements) bind_line(item, nullptr);
+    bound_.tree[index].has_block = true;
+    bound_.tree[index].end = size();
   }
 
-  void push(const KeywordTable *table, Shape shape, std::uint32_t directive, std::uint32_t line) {
-    frames_.push_back({table, shape, directive, line});
+  void bind_line(const grammar::Statement &statement, const Keyword *keyword) {
+    add(statement, keyword);
+    if (statement.block) bound_.blocks_fit = false;
   }
 
-  void pop() {
-    if (frame().directive != no_directive) tree_[frame().directive].end = static_cast<std::uint32_t>(tree_.size());
-    frames_.pop_back();
-  }
-
-  std::uint32_t add(const Keyword *keyword) {
-    const auto index = static_cast<std::uint32_t>(tree_.size());
-    tree_.push_back({at_, index + 1, keyword, false});
+  std::uint32_t add(const grammar::Statement &statement, const Keyword *keyword) {
+    const auto index = size();
+    bound_.tree.push_back({statement.line, index + 1, keyword, false});
     return index;
   }
 
-  // Braces.
-
-  void stray_open() {
-    --missing_closes_;
-    ++ignored_opens_;
-    if (frame().table)
-      diagnostics_.add(FindingId::extra_open_brace, span_of(at_), "this `{` opens nothing",
-                       missing_closes_ >= 0 ? "remove it" : "remove it and its `}`");
-  }
-
-  void close() {
-    if (!at_root()) {
-      last_closed_ = frame();
-      last_closed_at_ = at_;
-      pop();
-      return;
-    }
-    ignoring_ = false;
-    if (ignored_opens_ > 0) {
-      --ignored_opens_;
-      return;
-    }
-    ++missing_closes_;
-    if (explained_closes_ > 0) {
-      --explained_closes_;
-      return;
-    }
-    diagnostics_.add(FindingId::extra_close_brace, span_of(at_), "this `}` closes nothing",
-                     "remove it, or look above for a block closed too early");
-  }
-
-  void report_unclosed() {
-    if (!at_root()) {
-      const auto &outermost = frames_[1];
-      const auto count = frames_.size() - 1;
-      auto &finding = diagnostics_.add(
-          FindingId::missing_close_brace, word_span(outermost.opened_at),
-          count == 1 ? fmt::format("the block of `{}` is never closed", first_word(lines_[outermost.opened_at].text))
-                     : fmt::format("{} blocks are never closed", count),
-          "add the missing `}`");
-      for (std::size_t i = 2; i < std::min(frames_.size(), max_related_blocks); ++i)
-        finding.related.push_back({word_span(frames_[i].opened_at), "and the one opened here"});
-    }
-    while (!at_root()) pop();
-  }
-
-  // Statements.
-
-  void statement(std::string_view text) {
-    if (frame().shape == Shape::items || frame().shape == Shape::words) return item(text);
-    const auto word = first_word(text);
-    if (!frame().table) return skipped(word);
-    if (const auto *keyword = find_keyword(*frame().table, word)) {
-      ignoring_ = ignoring_ && !at_root();
-      return known(*keyword);
-    }
-    if (ignoring_) return ignore(word);
-    if (belongs_outside(word, 1)) return statement(text);
-    if (const auto *fallback = find_fallback(*frame().table)) {
-      add(fallback);
-      return;
-    }
-    unknown(word);
-  }
-
-  void known(const Keyword &keyword) {
-    const auto index = add(&keyword);
-    const auto line = at_;
-    const bool takes_block =
-        keyword.shape == Shape::block || keyword.shape == Shape::items || keyword.shape == Shape::words;
-    const bool brace = brace_follows();
-    if (!takes_block && brace) return superfluous_block(keyword);
-    if (!takes_block || (!brace && list_without_braces(keyword))) return;
-    if (brace)
-      take_brace();
-    else
-      missing_open(keyword);
-    tree_[index].has_block = true;
-    push(keyword.inside, keyword.shape, index, line);
-  }
-
-  /// Reports a list without braces, such as `virtual_ipaddress 192.0.2.10/24`. If the file has no extra `}`, the list
-  /// is taken to end with this line.
-  bool list_without_braces(const Keyword &keyword) {
-    const auto text = lines_[at_].text;
-    if (keyword.shape == Shape::block || keyword.name.size() >= text.size() || missing_closes_ < 0) return false;
-    const auto items = without_outer_blanks(text.substr(keyword.name.size()));
-    diagnostics_
-        .add(FindingId::missing_open_brace, span_of(at_), fmt::format("`{}` takes a block", keyword.name),
-             fmt::format("write `{} {{ {} }}`", keyword.name, items))
-        .about = keyword.name;
-    return true;
-  }
-
-  void missing_open(const Keyword &keyword) {
-    ++missing_closes_;
-    diagnostics_.add(FindingId::missing_open_brace, span_of(at_),
-                     fmt::format("`{}` begins a block, but no `{{` follows", keyword.name), "add `{` at its end");
-  }
-
-  /// Handles a `{` after a keyword that takes no block. The block is skipped, unless the next line shows that the brace
-  /// is merely stray.
-  void superfluous_block(const Keyword &keyword) {
-    take_brace();
-    diagnostics_.add(FindingId::extra_open_brace, span_of(at_), fmt::format("`{}` takes no block", keyword.name),
-                     missing_closes_ > 0 ? "remove the `{`" : "remove the `{` and its `}`");
-    const auto next = at_ + 1 < lines_.size() ? lines_[at_ + 1].text : std::string_view{};
-    if (find_keyword(*frame().table, first_word(next))) {
-      --missing_closes_;
-      ++ignored_opens_;
-      return;
-    }
-    push(nullptr, Shape::block, no_directive, at_ - 1);
-  }
-
-  /// In a skipped block only braces matter, and keywords that reveal that the block was never closed.
-  void skipped(std::string_view word) {
-    if (!brace_follows()) return;
-    if (belongs_outside(word, frames_.size() - 1)) return statement(lines_[at_].text);
-    skip_block();
-  }
-
-  void skip_block() {
-    const auto line = at_;
-    if (!brace_follows()) return;
-    take_brace();
-    push(nullptr, Shape::block, no_directive, line);
-  }
-
-  void item(std::string_view text) {
-    const auto word = first_word(text);
-    const bool brace = brace_follows();
-    const bool expects_address = frame().table && frame().table->addresses;
-    if ((brace || expects_address) && belongs_outside(word, 1)) return statement(text);
-    if (brace) return block_in_list(word);
-    if (frame().table || frame().shape == Shape::words) add(nullptr);
-  }
-
-  /// Returns the keyword of the blocks that a list refers to, or an empty string.
-  static std::string_view defining_keyword(std::string_view list) {
-    if (list == "track_script") return "vrrp_script";
-    if (list == "track_process") return "vrrp_track_process";
-    if (list == "track_bfd") return "bfd_instance";
-    return list == "track_file" ? list : std::string_view{};
-  }
-
-  /// A list cannot contain blocks. The block is skipped together with the item that opens it.
-  void block_in_list(std::string_view word) {
-    const auto list = first_word(lines_[frame().opened_at].text);
-    const auto home = defining_keyword(list);
-    diagnostics_.add(FindingId::extra_open_brace, word_span(at_), fmt::format("`{}` takes no blocks, only names", list),
-                     !home.empty()
-                         ? fmt::format("put the block into `{} {} {{ }}` above, and only its name here", home, word)
-                         : fmt::format("remove the braces, and write the options on the line of `{}`", word));
-    skip_block();
-  }
-
-  /// If a `}` is missing and the keyword belongs to a block at least `levels` further out, closes the blocks in between
-  /// and returns true.
-  bool belongs_outside(std::string_view word, std::size_t levels) {
-    if (missing_closes_ <= 0) return false;
-    // Within an unknown block every other one is unknown too.
-    const auto known = std::ranges::partition_point(frames_, [](const Frame &f) { return f.table != nullptr; });
-    for (auto outer = std::min(frames_.size() - 1, static_cast<std::size_t>(known - frames_.begin())); outer-- > 0;) {
-      if (frames_.size() - 1 - outer < levels || !frames_[outer].table) continue;
-      const auto *keyword = find_keyword(*frames_[outer].table, word);
-      if (!keyword) continue;
-      close_early(outer, word);
-      return true;
-    }
-    return false;
-  }
-
-  void close_early(std::size_t outer, std::string_view word) {
-    const auto &inner = frames_[outer + 1];
-    auto &finding = diagnostics_.add(FindingId::missing_close_brace, word_span(at_),
-                                     fmt::format("`{}` is still open here: a `}}` is missing before `{}`",
-                                                 first_word(lines_[inner.opened_at].text), word),
-                                     "add `}` above this line");
-    finding.related.push_back({word_span(inner.opened_at), "the block was opened here"});
-    while (frames_.size() > outer + 1) {
-      --missing_closes_;
-      pop();
-    }
-  }
-
-  /// Skips a statement after a block that was closed too early. The finding is implied, because the brace was already
-  /// reported; it keeps later checks from reporting the keyword as missing.
-  void ignore(std::string_view word) {
-    auto &finding = diagnostics_.add(FindingId::extra_close_brace, word_span(at_),
-                                     fmt::format("`{}` is outside any block and is ignored", word));
-    finding.implied = true;
-    finding.about = word;
-    skip_block();
-  }
-
-  void unknown(std::string_view word) {
-    if (!closed_too_early(word)) report_unknown(word);
-    skip_block();
-  }
-
-  /// Detects an extra `}`: a top-level statement has a keyword of the block that was closed last.
-  bool closed_too_early(std::string_view word) {
-    if (!at_root() || missing_closes_ >= 0 || !last_closed_.table) return false;
-    if (!find_keyword(*last_closed_.table, word)) return false;
-    const auto block = first_word(lines_[last_closed_.opened_at].text);
-    auto &finding = diagnostics_.add(FindingId::extra_close_brace, span_of(last_closed_at_),
-                                     fmt::format("this `}}` closes `{}` before `{}`", block, word), "remove it");
-    finding.related.push_back({word_span(at_), "what follows from here is outside any block and ignored"});
-    finding.about = word;
-    ++explained_closes_;
-    ignoring_ = true;
-    return true;
-  }
-
-  void report_unknown(std::string_view word) {
-    if (diagnostics_.full(Severity::error)) {
-      diagnostics_.add(FindingId::unknown_keyword, word_span(at_), {});
-      return;
-    }
-    const auto &table = *frame().table;
-    if (auto instead = obsolete_keyword_advice(table, lines_[at_].text)) {
-      diagnostics_.add(FindingId::former_keyword, word_span(at_),
-                       fmt::format("`{}` has had no effect in {} for years", word, table.title), std::move(*instead));
-      return;
-    }
-    const auto advice = diagnostics_.has_many_findings() ? KeywordAdvice{} : advise_on_keyword(table, lines_[at_].text);
-    const auto where = table.title.empty() ? std::string{"here"} : fmt::format("in {}", table.title);
-    auto &finding =
-        diagnostics_.add(advice.misplaced ? FindingId::misplaced_keyword : FindingId::unknown_keyword, word_span(at_),
-                         advice.misplaced ? fmt::format("`{}` has no meaning {}", word, where)
-                                          : fmt::format("unknown keyword `{}` {}", word, where),
-                         advice.help);
-    finding.meant = advice.meant;
-  }
+  std::uint32_t size() const { return static_cast<std::uint32_t>(bound_.tree.size()); }
 
   std::span<const Source::Line> lines_;
-  Diagnostics &diagnostics_;
-  Tree tree_;
-  std::vector<Frame> frames_;
-  std::uint32_t at_ = 0;
-  long missing_closes_ = 0;
-  unsigned ignored_opens_ = 0;
-  unsigned explained_closes_ = 0;
-  Frame last_closed_;
-  std::uint32_t last_closed_at_ = 0;
-  /// Set after a block was closed too early: statements are skipped up to the next top-level keyword.
-  bool ignoring_ = false;
+  BoundFile bound_;
 };
+
+std::vector<grammar::Token> tokens_of(const Source &source) {
+  const auto lines = source.lines();
+  std::vector<grammar::Token> tokens;
+  tokens.reserve(lines.size());
+  for (std::uint32_t line = 0; line < lines.size(); ++line)
+    if (!lines[line].hidden) tokens.push_back({grammar::token_kind(lines[line].text), line});
+  return tokens;
+}
 
 }  // namespace
 
 Tree build_tree(const Source &source, const KeywordTable &root, Diagnostics &diagnostics) {
-  return TreeBuilder{source, root, diagnostics}.build();
-}
-
-std::string_view first_word(std::string_view statement) {
-  const auto quoted = statement.starts_with('"');
-  if (quoted) statement.remove_prefix(1);
-  std::size_t size = 0;
-  while (size < statement.size() && statement[size] != '"' && (quoted || !is_blank(statement[size]))) ++size;
-  return statement.substr(0, size);
+  if (const auto file = grammar::parse_blocks(tokens_of(source))) {
+    if (auto bound = Binder{source}.bind(*file, root); bound.blocks_fit) {
+      for (const auto &[table, line] : bound.unknown)
+        report_unknown_keyword(*table, source.lines()[line].text, line, diagnostics);
+      return std::move(bound.tree);
+    }
+  }
+  const auto repaired = grammar::parse_blocks(repair_braces(source, root, diagnostics));
+  return Binder{source}.bind(repaired.value(), root).tree;
 }
 
 }  // namespace sempervivum::parser

@@ -6,8 +6,9 @@
 #include <algorithm>
 #include <chrono>
 
+#include "parser/grammar/atoms.hpp"
+#include "parser/grammar/quoting.hpp"
 #include "parser/model/defaults.hpp"
-#include "parser/schema/atoms.hpp"
 #include "parser/schema/suggest.hpp"
 
 namespace sempervivum::parser {

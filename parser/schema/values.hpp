@@ -12,9 +12,9 @@
 
 #include "base/strong.hpp"
 #include "parser/findings/diagnostics.hpp"
+#include "parser/grammar/words.hpp"
 #include "parser/model/common.hpp"
 #include "parser/schema/schema.hpp"
-#include "parser/source/words.hpp"
 
 namespace sempervivum::parser {
 

@@ -7,7 +7,7 @@
 #include <cctype>
 #include <span>
 
-#include "parser/schema/atoms.hpp"
+#include "parser/grammar/atoms.hpp"
 #include "parser/schema/values.hpp"
 
 namespace sempervivum::parser {

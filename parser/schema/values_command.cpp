@@ -1,6 +1,7 @@
 // Reads and writes commands, and the user and group that they run as.
 #include <fmt/format.h>
 
+#include "parser/grammar/quoting.hpp"
 #include "parser/schema/secrets.hpp"
 #include "parser/schema/suggest.hpp"
 #include "parser/schema/values.hpp"

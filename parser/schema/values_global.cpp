@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <array>
 
+#include "parser/grammar/atoms.hpp"
 #include "parser/model/global.hpp"
 #include "parser/schema/argument.hpp"
-#include "parser/schema/atoms.hpp"
 #include "parser/schema/suggest.hpp"
 #include "parser/schema/values.hpp"
 

@@ -3,7 +3,7 @@
 
 #include <array>
 
-#include "parser/schema/atoms.hpp"
+#include "parser/grammar/atoms.hpp"
 #include "parser/schema/tables.hpp"
 
 namespace sempervivum::parser {

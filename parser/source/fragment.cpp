@@ -2,53 +2,26 @@
 
 #include <algorithm>
 
+#include "parser/grammar/characters.hpp"
+#include "parser/grammar/lines.hpp"
+
 namespace sempervivum::parser {
-
-namespace {
-
-constexpr bool is_special(char c) { return c == '!' || c == '#' || c == '"' || c == '\\'; }
-
-/// Finds the next byte that matters to the scan for comments.
-std::size_t next_special(std::string_view text, std::size_t from) { return find_where(is_special, text, from); }
-
-struct CommentScan {
-  std::size_t end = std::string_view::npos;  // where the comment begins
-  std::vector<std::size_t> escapes;          // backslashes to remove
-};
-
-CommentScan scan_comment(std::string_view text) {
-  CommentScan scan;
-  bool quoted = false;
-  for (auto at = next_special(text, 0); at != std::string_view::npos; at = next_special(text, at + 1)) {
-    const char c = text[at];
-    if (c == '"') {
-      quoted = !quoted;
-    } else if (c == '\\' && at + 1 < text.size()) {
-      if (!quoted && (text[at + 1] == '#' || text[at + 1] == '!')) scan.escapes.push_back(at);
-      ++at;
-    } else if (c != '\\' && !quoted) {
-      scan.end = at;
-      break;
-    }
-  }
-  return scan;
-}
-
-}  // namespace
 
 Fragment Fragment::sub(std::size_t begin, std::size_t count) const {
   begin = std::min(begin, text.size());
   const auto skip = static_cast<std::uint32_t>(begin);
   auto next = std::ranges::upper_bound(more, skip, {}, &Piece::offset);
-  Fragment part{text.substr(begin, count), next == more.begin() ? first : *(next - 1), {}};
-  part.first.position.column += skip - part.first.offset;
-  part.first.offset = 0;
-  for (const auto end = begin + part.text.size(); next != more.end() && next->offset < end; ++next) {
-    part.more.push_back(*next);
-    part.more.back().offset -= skip;
+  Fragment result{text.substr(begin, count), next == more.begin() ? first : *(next - 1), {}};
+  result.first.position.column += skip - result.first.offset;
+  result.first.offset = 0;
+  for (const auto end = begin + result.text.size(); next != more.end() && next->offset < end; ++next) {
+    result.more.push_back(*next);
+    result.more.back().offset -= skip;
   }
-  return part;
+  return result;
 }
+
+Fragment Fragment::part(std::string_view view) const { return sub(offset_in(text, view), view.size()); }
 
 void FragmentBuilder::append(const Fragment &part) {
   const auto shift = static_cast<std::uint32_t>(text_.size());
@@ -71,30 +44,14 @@ Fragment FragmentBuilder::finish(Source &source) && {
   return whole;
 }
 
-std::string_view without_outer_blanks(std::string_view text) {
-  while (!text.empty() && is_blank(text.front())) text.remove_prefix(1);
-  while (!text.empty() && is_blank(text.back())) text.remove_suffix(1);
-  return text;
-}
-
-Fragment trimmed(const Fragment &fragment) {
-  const auto inner = without_outer_blanks(fragment.text);
-  if (inner.size() == fragment.text.size()) return fragment;
-  return fragment.sub(static_cast<std::size_t>(inner.data() - fragment.text.data()), inner.size());
-}
+Fragment trimmed(const Fragment &fragment) { return fragment.part(without_outer_blanks(fragment.text)); }
 
 Fragment without_comment(const Fragment &fragment, Source &source) {
-  const auto scan = scan_comment(fragment.text);
-  if (scan.end == std::string_view::npos && scan.escapes.empty()) return trimmed(fragment);
-  const auto code = fragment.sub(0, scan.end);
-  if (scan.escapes.empty()) return trimmed(code);
+  const auto code = grammar::parse_code(fragment.text);
+  if (code.after_escapes.empty()) return fragment.part(without_outer_blanks(code.text));
   FragmentBuilder kept;
-  std::size_t begin = 0;
-  for (const auto escape : scan.escapes) {
-    kept.append(code.sub(begin, escape - begin));
-    begin = escape + 1;
-  }
-  kept.append(code.sub(begin));
+  kept.append(fragment.part(code.text));
+  for (const auto text : code.after_escapes) kept.append(fragment.part(text));
   return trimmed(std::move(kept).finish(source));
 }
 

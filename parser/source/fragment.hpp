@@ -1,4 +1,4 @@
-/// Text with the source position of each of its parts. Step 1 works on these fragments.
+/// Text with the source position of each of its parts. Expansion works on these fragments.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +17,8 @@ struct Fragment {
   std::vector<Piece> more;  // ascending offsets above 0
 
   Fragment sub(std::size_t begin, std::size_t count = std::string_view::npos) const;
+  /// Returns the fragment of `view`, which is a part of `text`.
+  Fragment part(std::string_view view) const;
   Position position() const { return first.position; }
   std::uint32_t expansion() const { return first.expansion; }
 };
@@ -33,23 +35,9 @@ class FragmentBuilder {
   std::vector<Piece> pieces_;
 };
 
-/// Whether `c` separates words.
-constexpr bool is_blank(char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f' || c == '\v'; }
-
-/// Returns the index of the first byte at or after `from` that satisfies `is_wanted`, or npos. Every byte of a
-/// configuration passes through here, and std::string_view::find_first_of() would make a function call for each.
-template <class Wanted>
-std::size_t find_where(Wanted is_wanted, std::string_view text, std::size_t from = 0) {
-  for (; from < text.size(); ++from)
-    if (is_wanted(text[from])) return from;
-  return std::string_view::npos;
-}
-
-std::string_view without_outer_blanks(std::string_view text);
 Fragment trimmed(const Fragment &fragment);
 
-/// Strips the comment and the outer blanks. Outside double quotes, `!` and `#` begin a comment unless a backslash
-/// precedes them; that backslash is removed.
+/// Strips the comment, the backslashes of `\#` and `\!`, and the outer blanks.
 Fragment without_comment(const Fragment &fragment, Source &source);
 
 }  // namespace sempervivum::parser

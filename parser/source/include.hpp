@@ -2,11 +2,11 @@
 #pragma once
 
 #include <cstddef>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "parser/grammar/directives.hpp"
 #include "parser/source/file_reader.hpp"
 #include "parser/source/parameters.hpp"
 
@@ -16,29 +16,10 @@ namespace sempervivum::parser {
 inline constexpr std::size_t max_pattern_alternatives = 1000;
 inline constexpr std::size_t max_wildcard_levels = 5;
 
-/// Which problems of an include are errors rather than warnings.
-struct IncludeChecks {
-  bool read = false;
-  bool match = false;
-  bool wildcard_match = false;
-  bool brace_match = false;
+using grammar::IncludeChecks;
 
-  static constexpr IncludeChecks all() { return {true, true, true, true}; }
-  IncludeChecks operator|(const IncludeChecks &other) const;
-};
-
-struct Include {
-  IncludeChecks checks;
-  std::string pattern;
-  /// The pattern was in quotes, which keepalived treats as part of it.
-  bool quoted = false;
-};
-
-/// Parses `include PATTERN` and its variants. Returns nullopt for any other statement.
-std::optional<Include> read_include(const Fragment &line);
-
-/// The checks in force after an `include_check` statement.
-IncludeChecks include_checks(std::string_view statement, IncludeChecks before);
+/// Returns the checks in force after an `include_check` statement.
+IncludeChecks apply_include_check(const grammar::IncludeCheckList &list, IncludeChecks before);
 
 /// Resolves one include statement's files and reports what is wrong with them.
 class IncludeProblems {
@@ -47,7 +28,7 @@ class IncludeProblems {
       : checks_{checks}, line_{line}, reports_{reports} {}
 
   /// Returns the paths to read. A relative pattern is resolved against `directory`.
-  std::vector<std::string> matches(const Include &include, const std::string &directory, FileReader &files);
+  std::vector<std::string> matches(std::string_view written, const std::string &directory, FileReader &files);
   void quoted();
   void unreadable(const std::string &path, const FileFailure &failure);
   void loop(const std::string &path);

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "parser/findings/diagnostics.hpp"
+#include "parser/grammar/directives.hpp"
 #include "parser/source/fragment.hpp"
 
 namespace sempervivum::parser {
@@ -41,19 +42,10 @@ class Parameters {
  public:
   /// The maximum length of a line after substitution.
   static constexpr std::size_t max_line = 1UL << 20U;
-  /// The closing brace of `${NAME ARGUMENT}` or of a placeholder must be within this many bytes.
-  static constexpr std::size_t max_use = 1023;
   /// A parameter that needs more substitution passes than this is treated as recursive.
   static constexpr unsigned max_passes = 64;
 
   Parameters(BuiltIns built_ins, const TextReports &reports);
-
-  /// The two parts of a `$NAME=TEXT` line.
-  struct Definition {
-    std::string_view name;
-    Fragment text;
-  };
-  static std::optional<Definition> definition(const Fragment &line);
 
   void define(std::string_view name, std::vector<Fragment> lines);
   /// Sets the value of `${_PWD}`.
@@ -63,10 +55,8 @@ class Parameters {
   std::optional<Substituted> substitute(const Fragment &line);
 
  private:
-  struct Use;
-  std::optional<Use> use_at(std::string_view text, std::size_t dollar) const;
   std::optional<std::string> built_in(std::string_view name, std::string_view argument);
-  bool replace(const Fragment &line, std::size_t begin, const Use &use, FragmentBuilder &out,
+  bool replace(const Fragment &line, const grammar::ParameterUse &use, FragmentBuilder &out,
                std::vector<Fragment> &rest);
   std::optional<Substituted> one_pass(const Fragment &line);
   Fragment placed(const Fragment &part, std::uint32_t expansion) const;

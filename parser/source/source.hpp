@@ -1,4 +1,4 @@
-/// The result of step 1: the configuration as logical lines with their source positions.
+/// The expanded configuration as logical lines with their source positions.
 ///
 /// A logical line is one statement or one brace, without comments and outer blanks, after includes, conditionals,
 /// parameters and repetitions are resolved. Its text consists of pieces. Each piece is contiguous in one file and may

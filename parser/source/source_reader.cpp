@@ -7,10 +7,13 @@
 #include <utility>
 #include <vector>
 
-#include "parser/source/braces.hpp"
+#include "parser/grammar/characters.hpp"
+#include "parser/grammar/directives.hpp"
+#include "parser/grammar/lines.hpp"
 #include "parser/source/file_reader.hpp"
 #include "parser/source/include.hpp"
 #include "parser/source/repetition.hpp"
+#include "parser/source/unfilled_text.hpp"
 
 namespace sempervivum::parser {
 
@@ -22,18 +25,6 @@ constexpr std::size_t max_reserved_lines = 1'000'000;
 std::string directory_of(const std::string &path, const std::string &otherwise) {
   const auto slash = path.rfind('/');
   return slash == std::string::npos ? otherwise : path.substr(0, slash == 0 ? 1 : slash);
-}
-
-/// Whether the statement may be a conditional, a definition, a repetition or an include.
-bool may_be_directive(std::string_view statement) {
-  return statement.starts_with('@') || statement.starts_with('$') || statement.starts_with('~') ||
-         statement.starts_with("include");
-}
-
-/// Cuts a placeholder before its filters and arguments, as in `{{ pass | default('sesame') }}`, which may be secret.
-std::string without_default(std::string_view placeholder) {
-  const auto end = placeholder.find_first_of("|('\":=");
-  return end == placeholder.npos ? std::string{placeholder} : fmt::format("{}...", placeholder.substr(0, end));
 }
 
 class SourceReader {
@@ -106,59 +97,55 @@ class SourceReader {
   void physical_lines(std::uint32_t file, std::string_view bytes, unsigned depth) {
     std::uint32_t number = 0;
     while (!bytes.empty() && !stopped_) {
-      const auto end = std::min(bytes.find('\n'), bytes.size());
+      const auto parsed = grammar::parse_physical_line(bytes);
       Fragment line;
-      line.text = bytes.substr(0, end);
+      line.text = parsed.text;
       line.first.position = {file, ++number, 1};
-      if (end > 0 || open_definition_) physical_line(line, depth);
-      bytes.remove_prefix(std::min(end + 1, bytes.size()));
+      // Trailing NUL bytes are not reported: a crash leaves them at the end of a file.
+      if (parsed.has_text_after_nul)
+        reports_.add(FindingId::nul_byte, line.sub(line.text.size()), "the line ends here, at a NUL byte").help =
+            "remove the NUL byte";
+      if (!line.text.empty() || open_definition_) physical_line(line, depth);
+      bytes = parsed.rest;
     }
   }
 
-  void physical_line(const Fragment &whole, unsigned depth) {
-    const auto line = whole.sub(0, whole.text.find('\0'));
-    // Trailing NUL bytes are not reported: a crash leaves them at the end of a file.
-    if (whole.text.find_first_not_of('\0', line.text.size()) != std::string_view::npos)
-      reports_.add(FindingId::nul_byte, whole.sub(line.text.size(), 0), "the line ends here, at a NUL byte").help =
-          "remove the NUL byte";
+  void physical_line(const Fragment &line, unsigned depth) {
     if (line.text.size() > keepalived_max_line)
       reports_.add(FindingId::long_line, line.sub(0, 1),
                    fmt::format("keepalived splits or ignores lines longer than {} characters", keepalived_max_line));
     const auto code = without_comment(line, source_);
-    // A backslash at the end of a comment also continues a definition.
-    continues_ = without_outer_blanks(line.text).ends_with('\\') || code.text.ends_with('\\');
+    const auto continued = grammar::parse_continued_line(code.text);
+    current_line_ = line.text;
+    code_continues_ = continued.has_value();
     if (open_definition_) return continue_definition(code);
-    statement(begins_definition(code) ? code : with_backslash_joined(code), depth);
-  }
-
-  /// Whether the line may be a definition, possibly after a conditional.
-  static bool begins_definition(const Fragment &code) {
-    return code.text.starts_with('$') || code.text.starts_with('@');
+    statement(continued && !continued->may_be_definition ? with_backslash_joined(code, *continued) : code, depth);
   }
 
   /// Outside a definition a trailing backslash does not continue the line. It is joined to the preceding word.
-  Fragment with_backslash_joined(const Fragment &code) {
-    if (!code.text.ends_with('\\')) return code;
-    const auto word = trimmed(code.sub(0, code.text.size() - 1));
-    if (word.text.size() + 1 == code.text.size()) return code;
+  Fragment with_backslash_joined(const Fragment &code, const grammar::ContinuedLine &continued) {
+    const auto word = trimmed(code.part(continued.text));
+    if (word.text.size() == continued.text.size()) return code;
     FragmentBuilder joined;
     joined.append(word);
-    joined.append(code.sub(code.text.size() - 1));
+    joined.append(code.part(continued.backslash));
     return std::move(joined).finish(source_);
   }
 
   // `$NAME=TEXT \` continues up to the first line without a trailing backslash.
 
-  void begin_definition(const Parameters::Definition &definition) {
-    definition_name_ = definition.name;
+  void begin_definition(std::string_view name, const Fragment &value) {
+    definition_name_ = name;
     definition_lines_.clear();
     open_definition_ = true;
-    continue_definition(definition.text);
+    continue_definition(value);
   }
 
   void continue_definition(const Fragment &line) {
-    open_definition_ = continues_;
-    const auto kept = line.text.ends_with('\\') ? trimmed(line.sub(0, line.text.size() - 1)) : line;
+    // A backslash at the end of a comment also continues a definition.
+    open_definition_ = code_continues_ || grammar::parse_continued_line(current_line_);
+    const auto continued = grammar::parse_continued_line(line.text);
+    const auto kept = continued ? trimmed(line.part(continued->text)) : line;
     if (!kept.text.empty() || definition_lines_.empty()) definition_lines_.push_back(kept);
     if (open_definition_) return;
     // The value of `$X= \` begins on the next line.
@@ -169,26 +156,33 @@ class SourceReader {
   }
 
   /// Processes one line and its expansions. `depth` counts the enclosing includes, repetitions and parameters.
-  void statement(Fragment line, unsigned depth) {
+  void statement(const Fragment &line, unsigned depth) {
     if (exceeds_limits(line, depth)) return;
     // The rest of the line is searched only once, however many statements it contains.
     bool substituted = false;
     bool may_repeat = true;
-    while (!line.text.empty() && !stopped_) {
-      if (line.text.front() == '@') {
-        line = conditional(line);
+    for (auto rest = line.text; !rest.empty() && !stopped_;) {
+      if (const auto conditional = grammar::parse_conditional(rest)) {
+        if (conditional->is_placeholder) report_placeholder(line.part(rest), reports_);
+        if ((conditional->config_id == options_.built_ins.config_id) == conditional->negated) return;
+        rest = conditional->rest;
         continue;
       }
-      if (const auto definition = Parameters::definition(line)) return begin_definition(*definition);
-      if (line.text.front() == '~' && std::exchange(may_repeat, false) && repetition_size(line.text))
-        return repeat(line, depth);
-      if (!std::exchange(substituted, true) && line.text.find('$') != std::string_view::npos) {
-        auto next = parameters_.substitute(line);
+      if (const auto definition = grammar::parse_definition(rest))
+        return begin_definition(definition->name, line.part(definition->value));
+      if (const auto repetition = may_repeat ? grammar::parse_repetition(rest) : std::nullopt) {
+        if (!repetition->is_unclosed) return repeat(*repetition, line.part(rest), depth);
+        may_repeat = false;
+      }
+      if (!std::exchange(substituted, true)) {
+        const auto next = parameters_.substitute(line.part(rest));
         if (!next) return;
         if (next->changed) return expanded(*next, depth);
       }
-      if (const auto include = read_include(line)) return include_files(*include, line, depth);
-      line = emit_up_to_directive(line);
+      if (const auto include = grammar::parse_include(rest)) return include_files(*include, line.part(rest), depth);
+      const auto part = grammar::parse_statement_or_brace(rest);
+      emit(line.part(without_outer_blanks(part.text)));
+      rest = part.rest;
     }
   }
 
@@ -225,34 +219,21 @@ class SourceReader {
     for (const auto &line : result.rest) generated(without_comment(line, source_), depth);
   }
 
-  /// Returns REST of `@ID REST`, or an empty fragment if the condition does not match this node's config id.
-  Fragment conditional(const Fragment &line) {
-    const bool negated = line.text.starts_with("@^");
-    const auto id_at = std::size_t{negated ? 2U : 1U};
-    const auto blank = std::ranges::find_if(line.text.substr(id_at), is_blank) - line.text.substr(id_at).begin();
-    const auto id = line.text.substr(id_at, static_cast<std::size_t>(blank));
-    if (id.ends_with('@') && id_at + id.size() == line.text.size())
-      reports_.add(FindingId::unfilled_placeholder, line,
-                   fmt::format("the placeholder `{}` was not filled in", line.text));
-    const bool wanted = (id == options_.built_ins.config_id) != negated;
-    return wanted ? trimmed(line.sub(id_at + id.size())) : Fragment{};
-  }
-
-  void repeat(const Fragment &line, unsigned depth) {
-    const auto size = *repetition_size(line.text);
-    const auto arguments = parameters_.substitute(line.sub(0, size));
-    if (!arguments) return;
-    const auto repetition = read_repetition(arguments->line.text);
-    if (!repetition) {
-      reports_.add(FindingId::bad_repetition, line.sub(0, size), repetition.error());
+  void repeat(const grammar::Repetition &repetition, const Fragment &line, unsigned depth) {
+    const auto header = line.part(repetition.header);
+    const auto substituted = parameters_.substitute(header);
+    if (!substituted) return;
+    const auto values = evaluate_repetition(grammar::parse_repetition_header(substituted->line.text));
+    if (!values) {
+      reports_.add(FindingId::bad_repetition, header, values.error());
       return;
     }
-    const auto body = trimmed(line.sub(size));
-    rounds_ += repetition->rounds.size();
+    const auto body = line.part(repetition.body);
+    rounds_ += values->rounds.size();
     if (exceeds_limits(line, depth)) return;
-    for (const auto &round : repetition->rounds) {
+    for (const auto &round : values->rounds) {
       if (stopped_) return;
-      for (std::size_t i = 0; i < round.size(); ++i) define_variable(repetition->variables[i], round[i], line);
+      for (std::size_t i = 0; i < round.size(); ++i) define_variable(values->variables[i], round[i], line);
       generated(body, depth);
     }
   }
@@ -263,11 +244,11 @@ class SourceReader {
     parameters_.define(name, {text});
   }
 
-  void include_files(const Include &include, const Fragment &line, unsigned depth) {
+  void include_files(const grammar::Include &include, const Fragment &line, unsigned depth) {
     const auto checks = checks_;
     IncludeProblems problems{include.checks | checks, line, reports_};
     if (include.quoted) problems.quoted();
-    for (const auto &path : problems.matches(include, directory_, files_)) {
+    for (const auto &path : problems.matches(include.pattern, directory_, files_)) {
       if (stopped_) return;
       include_file(path, problems, line, depth);
       checks_ = checks;
@@ -289,68 +270,13 @@ class SourceReader {
     open_files_.pop_back();
   }
 
-  /// Adds statements and braces; returns the rest of the line from the next directive on.
-  Fragment emit_up_to_directive(const Fragment &line) {
-    auto rest = line.text;
-    const auto offset = [&] { return static_cast<std::size_t>(rest.data() - line.text.data()); };
-    do {
-      const auto brace = find_brace(rest);
-      const auto size = brace == 0 ? 1 : std::min(brace, rest.size());
-      emit(size == line.text.size() ? line : trimmed(line.sub(offset(), size)));
-      rest = without_outer_blanks(rest.substr(size));
-    } while (!rest.empty() && !stopped_ && !may_be_directive(rest));
-    return rest.empty() ? Fragment{} : line.sub(offset(), rest.size());
-  }
-
   void emit(const Fragment &part) {
     pieces_.assign(1, part.first);
     if (!part.more.empty()) pieces_.insert(pieces_.end(), part.more.begin(), part.more.end());
     source_.add_line(part.text, pieces_);
-    report_unknown_parameter(part.text);
-    report_placeholders(part.text);
-    constexpr std::string_view include_check = "include_check";
-    if (part.text.starts_with(include_check)) checks_ = include_checks(part.text, checks_);
+    report_unfilled_text(part.text, static_cast<std::uint32_t>(source_.lines().size() - 1), diagnostics_);
+    if (const auto list = grammar::parse_include_check(part.text)) checks_ = apply_include_check(*list, checks_);
     if (source_.lines().size() >= options_.limits.lines) exceeds_limits(part, 0);
-  }
-
-  /// Reports a `${NAME}` that remains after substitution, which means that it is undefined.
-  void report_unknown_parameter(std::string_view text) {
-    const auto begin = text.find("${");
-    const auto end = begin == std::string_view::npos ? begin : text.find('}', begin);
-    if (end == std::string_view::npos) return;
-    const auto size = static_cast<std::uint32_t>(end + 1 - begin);
-    const auto line = static_cast<std::uint32_t>(source_.lines().size() - 1);
-    const auto use = text.substr(begin, size);
-    const SourceSpan span{line, static_cast<std::uint32_t>(begin), size};
-    // What follows the name may be a secret, as the default in ${PASSWORD:-sesame} is.
-    const auto name = use.substr(2, use.find_first_of(" \t:-=?+/%#,^}", 2) - 2);
-    const char next = use[2 + name.size()];
-    if (next == '}' || is_blank(next))
-      diagnostics_.add(FindingId::unknown_parameter, span, fmt::format("there is no parameter ${{{}}}", name),
-                       fmt::format("define it above, in a line of its own: `${}=VALUE`", name));
-    else
-      diagnostics_.add(FindingId::unknown_parameter, span,
-                       fmt::format("${{{}...}} is shell syntax that was not filled in", name),
-                       "this file is a template; give keepalived the rendered file");
-  }
-
-  /// Reports unfilled template placeholders. Quoted ones are skipped: they may be meant for a called program.
-  void report_placeholders(std::string_view text) {
-    bool quoted = false;
-    for (auto at = find_where(is_brace_or_quote, text); at != std::string_view::npos;
-         at = find_where(is_brace_or_quote, text, at + 1)) {
-      quoted ^= text[at] == '"' && (at == 0 || text[at - 1] != '\\');
-      const auto size = quoted ? 0 : placeholder_size(text.substr(at));
-      if (size == 0) continue;
-      const SourceSpan span{static_cast<std::uint32_t>(source_.lines().size() - 1), static_cast<std::uint32_t>(at),
-                            static_cast<std::uint32_t>(size)};
-      auto &finding = diagnostics_.add(
-          FindingId::unfilled_placeholder, span,
-          fmt::format("the placeholder `{}` was not filled in", without_default(text.substr(at, size))),
-          "this file is a template; give keepalived the rendered file");
-      finding.about = text.substr(0, std::min(find_where(is_blank, text), text.size()));
-      at += size - 1;
-    }
   }
 
   const SourceOptions &options_;
@@ -368,7 +294,9 @@ class SourceReader {
   std::size_t repeated_bytes_ = 0;
   std::size_t file_bytes_ = 0;
   bool open_definition_ = false;
-  bool continues_ = false;
+  /// The line of the file that was read last, and whether it has a backslash before its comment or its end.
+  std::string_view current_line_;
+  bool code_continues_ = false;
   std::string definition_name_;
   std::vector<Fragment> definition_lines_;
   std::vector<Piece> pieces_;

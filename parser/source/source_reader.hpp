@@ -1,8 +1,8 @@
-/// Step 1: reads files into logical lines.
+/// Reads files into logical lines.
 ///
-/// The reader removes comments, resolves includes, conditionals `@id`, parameters `$X` and repetitions `~SEQ`, and
-/// splits lines at braces. Nesting depth, line length and total expanded text are limited, so that no input can hang
-/// the parser or exhaust memory.
+/// The grammar recognises comments, directives, statements and braces. The reader evaluates the directives: includes,
+/// conditionals `@id`, parameters `$X` and repetitions `~SEQ`. Nesting depth, line length and total expanded text are
+/// limited, so that no input can hang the parser or exhaust memory.
 #pragma once
 
 #include <cstddef>

@@ -26,7 +26,7 @@ MAY_INCLUDE = {
 LAYERS = {
     "vrrp": ("protocol", "auth", "plan", "driver", "announce", "kernel", "notify", "track", "adverts", "guard",
              "doctor", "engine", "dump", "simulation"),
-    "parser": ("findings", "source", "model", "schema", "check", "", "cluster", "output"),
+    "parser": ("findings", "grammar", "source", "model", "schema", "check", "", "cluster", "output"),
     "checkers": ("plan", "probes", ""),
     "daemon": ("options", "log", "host", "api", "ipc", "dbus", "snmp", "scripts", "config", "notify", "dump", "status", "ctl",
                "children", "tools", "parent", ""),

@@ -1,9 +1,9 @@
 #include "catch.hpp"
 #include "parse.hpp"
-#include "parser/schema/atoms.hpp"
+#include "parser/grammar/atoms.hpp"
+#include "parser/grammar/quoting.hpp"
+#include "parser/grammar/words.hpp"
 #include "parser/schema/suggest.hpp"
-#include "parser/schema/tree.hpp"
-#include "parser/source/words.hpp"
 
 namespace grammar_test {
 

@@ -4,9 +4,9 @@
 
 #include "catch.hpp"
 #include "parse.hpp"
+#include "parser/grammar/atoms.hpp"
 #include "parser/output/dump.hpp"
 #include "parser/schema/argument.hpp"
-#include "parser/schema/atoms.hpp"
 #include "parser/schema/schema.hpp"
 
 namespace keywords_test {

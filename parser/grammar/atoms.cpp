@@ -1,4 +1,4 @@
-#include "parser/schema/atoms.hpp"
+#include "parser/grammar/atoms.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-/// Step 2 for one line: splits statements into words, and quoted commands into argument vectors.
+/// Splits statements into words, and quoted commands into argument vectors, by the rules of word_rules.hpp.
 #pragma once
 
 #include <cstdint>
@@ -27,6 +27,9 @@ struct Words {
 /// word. `words` is overwritten, so that its memory is reused.
 void split_words(std::string_view statement, std::uint32_t line, Words &words);
 
+/// A statement's first word, without its quotes.
+std::string_view first_word(std::string_view statement);
+
 /// A word whose quotes and escapes are resolved.
 struct EscapedWord {
   std::string text;
@@ -48,13 +51,5 @@ EscapedWords split_escaped(std::string_view statement);
 /// Splits a command line, which is one word from split_escaped(), a second time by the same rules. So `"sh -c \"a b\""`
 /// has the arguments sh, -c and `a b`. Returns nullopt if a quote is never closed.
 std::optional<std::vector<std::string>> split_command(std::string_view command);
-
-/// The inverse of split_escaped() followed by split_command(): returns the command in double quotes.
-std::string quote_command(const std::vector<std::string> &argv);
-/// The inverse of split_escaped(): returns one word in double quotes.
-std::string quote_text(std::string_view text);
-
-/// Returns a word for an ordinary keyword, in double quotes if it needs them.
-std::string quote_word(std::string_view word);
 
 }  // namespace sempervivum::parser

@@ -1,4 +1,4 @@
-/// Step 2 for one word: typed X3 grammars for single values.
+/// Parses single values: numbers, booleans and addresses.
 ///
 /// Each function reads a whole word. A number is decimal and has no suffix. Trailing text is distinguished from "not a
 /// number", because keepalived accepts it except with `-t`.
@@ -6,10 +6,10 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "base/address.hpp"
-#include "parser/model/common.hpp"
 
 namespace sempervivum::parser {
 

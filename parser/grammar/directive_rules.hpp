@@ -1,0 +1,147 @@
+/// The grammar of directives: conditionals, parameters, repetitions and includes.
+///
+/// A directive stands where a statement could begin: at the beginning of a line, after a brace, or after a conditional
+/// or repetition. It takes the rest of the line, braces included. The text that it yields is parsed like a line of the
+/// file, so it may hold further directives.
+#pragma once
+
+#include <cstdint>
+
+#include "parser/grammar/combinators.hpp"
+#include "parser/grammar/directives.hpp"
+
+// clang-format off
+namespace sempervivum::parser::grammar::rules {
+
+// A conditional keeps the rest of its line only on the node with that config id, or with `^` on all other nodes. A line
+// that is just `@NAME@` is the placeholder of a template.
+//
+//     @lb1   priority 150
+//     @^lb1  priority 100
+
+const auto last_at_sign = '@' >> eoi;
+
+const auto conditional =
+    '@' >> -field<&Conditional::is_placeholder>[&(*(non_blank - last_at_sign) >> last_at_sign)]
+    >> -field<&Conditional::negated>['^'] >> field<&Conditional::config_id>[*non_blank]
+    >> *blank >> field<&Conditional::rest>[remainder];
+
+// A definition gives a parameter a value. No blank may precede the `=`. Parameters in the value are substituted where
+// it is used.
+//
+//     $IF=eth0
+
+const auto name = char_("a-zA-Z_") >> *char_("a-zA-Z0-9_");
+
+const auto definition =
+    '$' >> field<&Definition::name>[name] >> '=' >> *blank >> field<&Definition::value>[remainder];
+
+// A parameter may be used anywhere in a line, also in quotes, except in the id of a conditional. One with several lines
+// can only be used at the end of a line. Any other `$` is an ordinary character.
+//
+//     interface $IF
+//     label ${IF}:1
+
+const auto bare_use = field<&ParameterUse::name>[name] >> &(blank | ',' | ')' | eoi);
+
+const auto braced_use =
+    &enclosed("{", "}") >> '{' >> field<&ParameterUse::name>[name]
+    >> -(+blank >> field<&ParameterUse::argument>[*~char_('}')]) >> '}';
+
+const auto next_use =
+    x3::seek[field<&ParameterUse::text>['$' >> (bare_use | braced_use)]] >> field<&ParameterUse::rest>[remainder];
+
+// The built-in parameters are _INSTANCE (the config id), _PWD (the directory of the file), _HASH (`#`), _BANG (`!`),
+// and these two, which take an argument:
+//
+//     ${_ENV NAME}
+//     ${_RANDOM [MIN [MAX]]}
+
+const auto environment_name = name >> eoi;
+
+const auto random_range =
+    (field<&RandomRange::min>[x3::uint32] | *char_("0-9")) >> *blank >> -field<&RandomRange::max>[x3::uint32];
+
+// A `${...}` that remains after substitution is an undefined parameter, or is meant for a shell: `${PASSWORD:-sesame}`.
+
+const auto unresolved_use =
+    "${" >> field<&UnresolvedUse::name>[*~char_(" \t:=?+/%#,^}-")]
+    >> -field<&UnresolvedUse::is_shell_syntax>[~char_(" \t}")] >> *~char_('}') >> '}';
+
+const auto first_unresolved_use =
+    *(~char_('$') | ('$' >> !lit('{'))) >> field<&UnresolvedUse::text>[unresolved_use];
+
+// A repetition yields the rest of its line once for each value. Its variables are parameters.
+//
+//     ~SEQ(VARIABLE, [START, [STEP,]] END) TEXT       START and STEP default to 1; ~SEQx yields hexadecimal values
+//     ~LST(VARIABLE, VALUE, ...) TEXT
+//     ~LST({VARIABLE, ...}, {VALUE, ...}, ...) TEXT
+
+const x3::symbols<RepetitionKind> repetition_keyword{
+    {"~SEQ", RepetitionKind::sequence},
+    {"~SEQx", RepetitionKind::hexadecimal_sequence},
+    {"~LST", RepetitionKind::list}};
+
+const x3::rule<struct InParentheses> in_parentheses = "parentheses";
+const auto in_parentheses_def = '(' >> nested[*(in_parentheses | ~char_("()"))] >> ')';
+BOOST_SPIRIT_DEFINE(in_parentheses)
+
+const auto repetition =
+    field<&Repetition::header>[repetition_keyword >> (in_parentheses | field<&Repetition::is_unclosed>['('])]
+    >> *blank >> field<&Repetition::body>[remainder];
+
+// The arguments are parsed after their parameters are substituted. A comma in braces does not separate them.
+
+const auto in_arguments = char_ - (')' >> eoi);
+
+const x3::rule<struct InBraces> in_braces = "braces";
+const auto in_braces_def = '{' >> nested[*(in_braces | (in_arguments - '}'))] >> -lit('}');
+BOOST_SPIRIT_DEFINE(in_braces)
+
+const auto repetition_header =
+    field<&RepetitionHeader::kind>[repetition_keyword]
+    >> '(' >> field<&RepetitionHeader::arguments>[*(in_braces | (in_arguments - ','))] % ',' >> ')';
+
+const auto tuple = '{' >> field<&Tuple::elements>[*(in_braces | ~char_(",}"))] % ',' >> '}' >> eoi;
+
+/// A number of ~SEQ is written as in C: 0x1f is hexadecimal, and 017 is octal.
+const auto sequence_number =
+    -(field<&SequenceNumber::negative>['-'] | '+')
+    >> (('0' >> char_("xX") >> field<&SequenceNumber::magnitude>[x3::uint_parser<std::int64_t, 16>{}])
+        | (&lit('0') >> field<&SequenceNumber::magnitude>[x3::uint_parser<std::int64_t, 8>{}])
+        | field<&SequenceNumber::magnitude>[x3::uint_parser<std::int64_t, 10>{}])
+    >> eoi;
+
+// An include yields the lines of all files that match a shell pattern. The pattern extends to the end of the line. The
+// last letter of the keyword selects which problems are errors rather than warnings.
+//
+//     include /etc/keepalived/conf.d/*.conf
+
+const x3::symbols<IncludeChecks> include_keyword{
+    {"include", {}},
+    {"includer", {.read = true}},
+    {"includem", {.read = true, .match = true}},
+    {"includew", {.read = true, .match = true, .wildcard_match = true}},
+    {"includeb", {.read = true, .brace_match = true}},
+    {"includea", IncludeChecks::all()}};
+
+const auto last_quote = '"' >> eoi;
+const auto quoted_pattern = '"' >> field<&Include::pattern>[*(char_ - last_quote)] >> last_quote;
+
+const auto include =
+    field<&Include::checks>[include_keyword] >> +blank
+    >> (field<&Include::quoted>[quoted_pattern] | field<&Include::pattern>[remainder]);
+
+// The statement `include_check` selects these checks for the includes after it. A name with a sign is added or removed;
+// a first name without a sign replaces the checks. No name means all of them.
+//
+//     include_check [[+|-]read] [[+|-]match] [[+|-]wildcard_match] [[+|-]brace_match]
+
+const auto include_check = "include_check" >> *(*blank >> field<&IncludeCheckList::changes>[+non_blank]);
+
+const auto include_check_change =
+    -(field<&IncludeCheckChange::adds>['+'] | field<&IncludeCheckChange::removes>['-'])
+    >> field<&IncludeCheckChange::name>[remainder];
+
+}  // namespace sempervivum::parser::grammar::rules
+// clang-format on

@@ -1,0 +1,18 @@
+/// Writes words and commands so that the grammar reads them back unchanged.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace sempervivum::parser {
+
+/// The inverse of split_escaped() followed by split_command(): returns the command in double quotes.
+std::string quote_command(const std::vector<std::string> &argv);
+/// The inverse of split_escaped(): returns one word in double quotes.
+std::string quote_text(std::string_view text);
+
+/// Returns a word for an ordinary keyword, in double quotes if it needs them.
+std::string quote_word(std::string_view word);
+
+}  // namespace sempervivum::parser
