@@ -8,7 +8,7 @@ import pytest
 
 from lab import config
 from lab.daemon import BINARY, CONFIG
-from script_test import HEALTHY, set_health, tracking
+from script_setups import HEALTHY, set_health, tracking
 
 
 def findings(node, text):

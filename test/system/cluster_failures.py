@@ -7,8 +7,8 @@ import signal
 import time
 
 from cluster_setups import NUMBER, PRIORITIES, SERVICE, TROUBLE, gate
+from keepalivedctl import CTL
 
-CTL = "/run/lab/keepalivedctl"
 SERVICE_PID = "/run/lab/service.pid"
 # The upper limit for a failover in any of the clusters.
 TIMEOUT = 20

@@ -84,3 +84,18 @@ def raw_sender(lab, node):
 def subject(request, lab, binaries):
     """One node with each daemon in turn, so that every expectation is also checked against keepalived."""
     return lab.node("a", binaries[request.param])
+
+
+@pytest.fixture
+def host(node):
+    """A node with another link (lan1), one without carrier (off1), and unicast peers that need no resolution."""
+    node.run("sh", "-ec", """
+ip link add lan1 type veth peer name lan2
+ip link add off1 type veth peer name off2
+for link in lan1 lan2 off1; do ip link set $link up; done
+ip address add 10.8.0.1/24 dev lan1
+for peer in 8 9; do ip neighbour add 10.9.0.$peer lladdr 02:00:00:00:00:0$peer dev eth0 nud permanent; done
+echo 5 > /run/lab/number
+""")
+    node.lab.watch.until(lambda: "tentative" not in node.run("ip", "address"), 5, "usable addresses")
+    return node

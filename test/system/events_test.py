@@ -10,8 +10,9 @@ import subprocess
 
 import pytest
 
+from keepalivedctl import CTL, SOCKET, ctl, ctl_beside
 from lab import config
-from status_test import CHECK, CTL, SECRET, SOCKET, ctl, ctl_beside, started
+from status_setups import CHECK, SECRET, started
 
 MASTER = config.pair(config.V3, 1, 200)
 

@@ -7,10 +7,10 @@ import socket
 import struct
 
 import pytest
-from doctor_test import MODES, V4, V6, Site, case, ctl, doctor, drop_adverts, node  # noqa: F401
 
+from doctor_setups import MODES, V4, V6, Site, case, ctl, doctor, drop_adverts, with_ctl
 from lab import config
-from lab.capture import ETH_P_ALL, PACKET_IGNORE_OUTGOING, SO_TIMESTAMPNS, SOL_PACKET
+from lab.capture import ETH_P_ALL, PACKET_IGNORE_OUTGOING, SOL_PACKET, SO_TIMESTAMPNS
 from lab.daemon import OPTIONS
 
 ARP, IPV6 = b"\x08\x06", b"\x86\xdd"
@@ -61,6 +61,11 @@ class Port:
         return True
 
 
+@pytest.fixture
+def node(lab, binaries):
+    return with_ctl(lab, binaries, "a")
+
+
 def decode_request(frame, stamp):
     if frame[12:14] == ARP and frame[21] == 1:
         return Request(stamp, frame, str(ipaddress.ip_address(frame[38:42])), frame[28:32] == bytes(4))
@@ -89,7 +94,7 @@ def reflect(lab, name):
     lab.network.namespace.run("ip", "link", "set", f"p-{name}", "type", "bridge_slave", "hairpin", "on")
 
 
-def findings(node):  # noqa: F811
+def findings(node):
     return [(one["name"], one["level"]) for one in json.loads(ctl(node, "--json")[1])["instances"][0]["findings"]]
 
 
@@ -109,7 +114,7 @@ ANSWERS = {
 
 
 @pytest.mark.parametrize("name", [case(name, quick=name in ("arp", "proxy-na"), name=name) for name in ANSWERS])
-def test_a_network_that_answers_for_the_vip_is_only_a_warning(lab, node, name):  # noqa: F811
+def test_a_network_that_answers_for_the_vip_is_only_a_warning(lab, node, name):
     protocol, answer = ANSWERS[name]
     Port(lab, "a", [protocol.virtual_address], answer)
     node.start(config.pair(protocol, 1, 200)).wait_logged("02:00:00:00:00:fe answers for")
@@ -118,14 +123,14 @@ def test_a_network_that_answers_for_the_vip_is_only_a_warning(lab, node, name): 
     assert (ctl(node, "health")[0], ctl(node, "health", "ready")[0]) == (1, 0)
 
 
-def test_a_network_that_reflects_and_answers_with_the_vmac_is_only_a_warning(lab, node):  # noqa: F811
+def test_a_network_that_reflects_and_answers_with_the_vmac_is_only_a_warning(lab, node):
     reflect(lab, "a")
     Port(lab, "a", [V4.virtual_address], lambda request: arp_reply(request, bytes.fromhex("00005e000133")))
     node.start(config.pair(V4, 1, 200, "use_vmac")).wait_logged("00:00:5e:00:01:33 answers for")
     assert findings(node) == [("address-in-use", "warning")]
 
 
-def test_a_host_that_announces_the_vip_with_an_arp_reply_is_a_second_master(lab, node):  # noqa: F811
+def test_a_host_that_announces_the_vip_with_an_arp_reply_is_a_second_master(lab, node):
     """The finding is a warning at first, and its next examination would be 10 s later."""
     port = Port(lab, "a", [V4.virtual_address], arp_reply)
     node.start(config.pair(V4, 1, 200, "garp_master_delay 0")).wait_logged("answers for")
@@ -197,7 +202,7 @@ def paced(addresses, interval, *lines):
 
 
 @pytest.mark.parametrize("network, lines", (("10.9.0.", ()), ("fd00:9::", ()), ("10.9.0.", ("use_vmac",))), ids=("ipv4", "ipv6", "vmac"))
-def test_probes_follow_the_garps_at_their_interval(lab, node, network, lines):  # noqa: F811
+def test_probes_follow_the_garps_at_their_interval(lab, node, network, lines):
     addresses = [f"{network}{100 + at}" for at in range(16)]
     port = Port(lab, "a", addresses)
     node.start(paced(addresses, 0.1, "garp_master_repeat 1", *lines))
@@ -208,7 +213,7 @@ def test_probes_follow_the_garps_at_their_interval(lab, node, network, lines):  
     assert all(later - earlier > 0.39 for earlier, later in zip(stamps, stamps[5:])), stamps
 
 
-def test_a_garp_does_not_wait_for_a_probe(lab, node):  # noqa: F811
+def test_a_garp_does_not_wait_for_a_probe(lab, node):
     port = Port(lab, "a", ["10.9.0.100", "10.9.0.101"])
     node.start(paced(["10.9.0.100"], 3, "garp_master_repeat 1"))
     lab.watch.until(port.probes, 10, "the first probe")
@@ -219,7 +224,7 @@ def test_a_garp_does_not_wait_for_a_probe(lab, node):  # noqa: F811
     assert garp.address == "10.9.0.101" and garp.stamp - probe.stamp < 2.5
 
 
-def test_probes_that_find_no_turn_are_sent_by_a_later_examination(lab, node):  # noqa: F811
+def test_probes_that_find_no_turn_are_sent_by_a_later_examination(lab, node):
     """The GARPs take 4 s, and so outlast the first examination."""
     lab.node("b").run("ip", "address", "add", "10.9.0.100/32", "dev", "eth0")
     port = Port(lab, "a", ["10.9.0.100"])
@@ -228,7 +233,7 @@ def test_probes_that_find_no_turn_are_sent_by_a_later_examination(lab, node):  #
 
 
 @pytest.mark.long
-def test_a_finding_stays_while_its_probes_find_no_turn(lab, node):  # noqa: F811
+def test_a_finding_stays_while_its_probes_find_no_turn(lab, node):
     """The first GARPs of the new instance take 25 s."""
     lab.node("b").run("ip", "address", "add", "10.9.0.100/32", "dev", "eth0")
     node.start(paced(["10.9.0.100"], 0.1, "garp_master_repeat 1")).wait_logged("answers for 10.9.0.100 as well")
@@ -239,7 +244,7 @@ def test_a_finding_stays_while_its_probes_find_no_turn(lab, node):  # noqa: F811
     assert findings(node) == [("address-in-use", "warning")]
 
 
-def test_probes_are_sent_although_refreshes_take_every_turn(lab, node):  # noqa: F811
+def test_probes_are_sent_although_refreshes_take_every_turn(lab, node):
     addresses = [f"10.9.0.{100 + at}" for at in range(8)]
     lab.node("b").run("ip", "address", "add", "10.9.0.100/32", "dev", "eth0")
     port = Port(lab, "a", addresses)
@@ -256,7 +261,7 @@ def test_a_packet_filter_is_found_while_garps_take_every_turn(lab, binaries):
     wait_critical(lab, site.a)
 
 
-def test_the_option_switches_the_examination_off(lab, node):  # noqa: F811
+def test_the_option_switches_the_examination_off(lab, node):
     port = Port(lab, "a", [V4.virtual_address], arp_reply)
     node.start(config.pair(V4, 1, 200), (*OPTIONS, "--no-examination")).wait_state("MASTER")
     lab.watch.until(lambda: port.requests, 5, "the first GARP")

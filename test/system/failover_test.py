@@ -3,18 +3,15 @@
 import dataclasses
 import json
 import os
-import pathlib
 import re
 import signal
-import subprocess
 
 import pytest
 
+from keepalivedctl import CTL, Command, ctl_beside
 from lab import config
 from lab.echo_client import EchoClient, outage
-from lab.namespace import children
 
-CTL = "/run/lab/keepalivedctl"
 PLAIN = dataclasses.replace(config.PROTOCOLS[0], authentication="")
 FAST = config.V3
 ADDRESS = PLAIN.virtual_address
@@ -28,41 +25,12 @@ FEW_CAPABILITIES = ("setpriv", "--bounding-set=-all,+net_admin,+net_raw")
 
 @pytest.fixture
 def node(lab, binaries):
-    built = pathlib.Path(binaries["ours"]).resolve().parent
-    return lab.node("a", binaries["ours"], binds={CTL: built / "ctl/keepalivedctl"}, layers=("/var/lib",))
+    return lab.node("a", binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])}, layers=("/var/lib",))
 
 
 @pytest.fixture(params=("ours", "keepalived"))
 def successor(request, lab, node, binaries):
     return lab.node("b", binaries[request.param])
-
-
-class Command:
-    """A keepalivedctl that runs in the background while the laboratory keeps watching."""
-
-    def __init__(self, node, *words):
-        self._watch, self._output = node.lab.watch, b""
-        self._process = subprocess.Popen(node.namespace.command(CTL, *words), stdin=subprocess.DEVNULL,
-                                         stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-        self._watch.add(self._process.stdout, self._read)
-
-    def result(self):
-        """Returns the exit status and all output."""
-        self._watch.until(lambda: self._process.stdout.closed, 20, "keepalivedctl ends")
-        return self._process.wait(timeout=10), self._output.decode()
-
-    def kill(self):
-        for process in (*children(self._process.pid), self._process.pid):
-            os.kill(process, signal.SIGKILL)
-        self.result()
-
-    def _read(self):
-        part = os.read(self._process.stdout.fileno(), 65536)
-        self._output += part
-        if not part:
-            self._watch.remove(self._process.stdout)
-            self._process.stdout.close()
-        return True
 
 
 def ctl(node, *words):

@@ -1,25 +1,22 @@
 """`keepalivedctl health` names what the daemon has failed to do, for as long as that lasts."""
 
 import contextlib
-import pathlib
 import re
-import subprocess
 
 import pytest
 
+import strace
 from balancer import ONE, Balancer, service
+from keepalivedctl import CTL, ctl_beside
 from lab import config
 from lab.daemon import CONFIG
-from status_test import ctl_beside
 
 ADDRESS = config.V3.virtual_address
-CTL = "/run/lab/keepalivedctl"
 
 
 @pytest.fixture
 def node(lab, binaries):
-    ctl = pathlib.Path(binaries["ours"]).parent / "ctl/keepalivedctl"
-    return lab.node("a", binaries["ours"], binds={CTL: str(ctl)})
+    return lab.node("a", binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])})
 
 
 def wait_health(node, text, lacking=False):
@@ -51,17 +48,11 @@ def test_a_vip_that_cannot_be_removed_is_critical_until_it_is_gone(lab, node, pe
     node.wait_holds(ADDRESS)
     vrrp = node.daemon.child()
     # Netlink requests use sendto; adverts and the messages to the parent do not.
-    command = ["strace", "-o", "/dev/null", "-e", "trace=sendto", "-e", "inject=sendto:error=ENOBUFS", "-p", str(vrrp)]
-    with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as tracer:
-        try:
-            if "attached" not in (first_line := tracer.stderr.readline()):
-                pytest.skip(f"ptrace is impossible here: {first_line.strip()}")
-            peer.start(config.pair(config.V3, 2, 200))
-            peer.wait_holds(ADDRESS)
-            wait_health(node, f"CRITICAL, VI_1 cannot remove address {ADDRESS} on eth0")
-            assert node.holds(ADDRESS)
-        finally:
-            tracer.terminate()
+    with strace.attached(vrrp, "-o", "/dev/null", "-e", "trace=sendto", "-e", "inject=sendto:error=ENOBUFS"):
+        peer.start(config.pair(config.V3, 2, 200))
+        peer.wait_holds(ADDRESS)
+        wait_health(node, f"CRITICAL, VI_1 cannot remove address {ADDRESS} on eth0")
+        assert node.holds(ADDRESS)
     node.wait_lacks(ADDRESS)
     wait_health(node, "CRITICAL", lacking=True)
 

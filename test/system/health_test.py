@@ -6,13 +6,13 @@ A daemon that hangs or is not there: status_test.py; a check with a weight that 
 import socket
 
 import pytest
-from balance_test import Balancer, service, tcp
-from frames import advert3, frame
 
+from balancer import Balancer, service, tcp
+from frames import advert3, frame
 from lab import config
 from lab.daemon import CONFIG
-from lab.operator_view import Operator
 from lab.health import assert_health_agrees
+from lab.operator_view import Operator
 
 OK, WARNING, CRITICAL = range(3)
 YES, NO = 0, 1

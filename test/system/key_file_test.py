@@ -1,12 +1,12 @@
 """The key files of auth_hmac: the process that reads the configuration reads them, and nothing runs without its key."""
 
 import os
-import pathlib
 import signal
 import subprocess
 
 import pytest
 
+from keepalivedctl import ctl_beside
 from lab import config
 from lab.daemon import BINARY, CONFIG, OPTIONS
 
@@ -17,8 +17,7 @@ KEY = "sesame-" * 5
 
 @pytest.fixture
 def node(lab, binaries):
-    built = pathlib.Path(binaries["ours"]).resolve().parent
-    return lab.node("a", binaries["ours"], binds={CTL: built / "ctl/keepalivedctl"})
+    return lab.node("a", binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])})
 
 
 @pytest.fixture

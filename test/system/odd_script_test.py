@@ -8,7 +8,7 @@ import pytest
 from balancer import BOTH, ONE, TWO, Balancer, service
 from lab import config
 from lab.operator_view import Operator
-from script_test import ADDRESS, HEALTHY, set_health, tracking, wait_priority
+from script_setups import ADDRESS, HEALTHY, set_health, tracking, wait_priority
 
 CHECK, RUNS = "/run/lab/check", "/run/lab/runs"
 VERDICT = f"echo >> {RUNS}\ntest -e {HEALTHY}\n"

@@ -2,11 +2,11 @@
 
 import dataclasses
 import os
-import pathlib
 import signal
 import socket
 from collections.abc import Callable
 
+from keepalivedctl import ctl_beside
 from lab import config
 
 CTL, CHECK, NOTIFY = "/run/lab/bin/keepalivedctl", "/run/lab/bin/check", "/run/lab/bin/notify"
@@ -43,7 +43,7 @@ class Pair:
 
     def __init__(self, lab, daemon):
         self.lab = lab
-        binds = {CTL: pathlib.Path(daemon).resolve().parent / "ctl/keepalivedctl"}
+        binds = {CTL: ctl_beside(daemon)}
         self.a, self.b = self.nodes = [lab.node(name, daemon, binds=binds, layers=("/var/lib",)) for name in "ab"]
         self.client = lab.node("client")
         self.files = {self.a: FILE.replace("PRIORITY", "150"), self.b: FILE.replace("PRIORITY", "100")}

@@ -9,8 +9,9 @@ import subprocess
 import pytest
 
 from balancer import BOTH, ONE, THREE, TWO, Balancer, service, tcp
+from keepalivedctl import CTL, ctl, ctl_beside
 from lab import config
-from status_test import CTL, MASTER, ctl, ctl_beside, started
+from status_setups import MASTER, started
 
 ADDRESS = config.V3.virtual_address
 OTHER = "/run/lab/other.conf"

@@ -1,13 +1,13 @@
 """No message between the daemon's processes is lost, and none waits for a process that is stalled."""
 
 import os
-import pathlib
 import re
 import signal
 import subprocess
 
 import pytest
 
+from keepalivedctl import ctl_beside
 from lab import config
 from lab.config import bfd_session as session
 from lab.daemon import BINARY, CONFIG
@@ -129,7 +129,7 @@ def fill(pipe):
 
 
 def test_a_stalled_status_process_is_replaced(lab, binaries):
-    ctl = pathlib.Path(binaries["ours"]).parent / "ctl/keepalivedctl"
+    ctl = ctl_beside(binaries["ours"])
     node = lab.node("a", binaries["ours"], binds={"/run/lab/keepalivedctl": str(ctl)})
 
     def is_live():

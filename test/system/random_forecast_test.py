@@ -2,14 +2,14 @@
 
 import dataclasses
 import json
-import pathlib
 import random
 import subprocess
 
 import pytest
+
 from cluster_failures import TIMEOUT, Cluster
 from cluster_setups import ADDRESS, TROUBLE, Setup
-
+from keepalivedctl import ctl_beside
 from lab import config
 
 PROTOCOL = dataclasses.replace(config.V3, interval=0.2)
@@ -111,7 +111,7 @@ def test_the_master_after_each_event_is_one_that_was_forecast(lab, binaries, see
     paths = [tmp_path / f"{name}.conf" for name in "abc"[:len(drawn.files)]]
     for path, text in zip(paths, drawn.files):
         path.write_text(text)
-    program = pathlib.Path(binaries["ours"]).resolve().parent / "ctl/keepalivedctl"
+    program = ctl_beside(binaries["ours"])
     (forecast,) = json.loads(subprocess.run([program, "simulate", "--json", *paths], check=True, capture_output=True).stdout)["clusters"]
     (first,) = forecast["masters"]
     cluster = RandomCluster(lab, binaries["ours"], program, drawn, slack)

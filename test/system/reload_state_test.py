@@ -4,29 +4,14 @@ import dataclasses
 import re
 
 import pytest
-from reload_walks import WALKS
 
 from lab import kernel
 from lab.daemon import ENTERING
+from reload_walks import WALKS
 
 HEAD = re.compile(r"vrrp_instance (\S+) {\n.*\n +interface (\S+)\n +virtual_router_id (\d+)")
 PEER = re.compile(r"(?m)^ +10\.9\.0\.\d+$")
 SETTLED = {"MASTER", "FAULT"}
-
-
-@pytest.fixture
-def host(node):
-    """A node with another link (lan1), one without carrier (off1), and unicast peers that need no resolution."""
-    node.run("sh", "-ec", """
-ip link add lan1 type veth peer name lan2
-ip link add off1 type veth peer name off2
-for link in lan1 lan2 off1; do ip link set $link up; done
-ip address add 10.8.0.1/24 dev lan1
-for peer in 8 9; do ip neighbour add 10.9.0.$peer lladdr 02:00:00:00:00:0$peer dev eth0 nud permanent; done
-echo 5 > /run/lab/number
-""")
-    node.lab.watch.until(lambda: "tentative" not in node.run("ip", "address"), 5, "usable addresses")
-    return node
 
 
 def reload(node, text):

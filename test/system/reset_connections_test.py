@@ -15,11 +15,11 @@ import time
 
 import pytest
 
+from keepalivedctl import CTL, ctl_beside
 from lab import config, old_kernel
 from lab.capture import ETH_P_ALL, attach_filter
 from lab.daemon import OPTIONS
 
-CTL = "/run/lab/keepalivedctl"
 IPV4, IPV6 = config.PROTOCOLS[1:3]
 VIP, PORT = IPV4.virtual_address, 80
 ALWAYS = (*OPTIONS, "--reset-connections=always")
@@ -41,9 +41,8 @@ class Site:
     """A master with a service on a dual-stack socket, its backup, and a client."""
 
     def __init__(self, lab, binaries, sockets):
-        built = pathlib.Path(binaries["ours"]).resolve().parent
         self.lab, self._sockets = lab, sockets
-        self.master = lab.node("a", binaries["ours"], binds={CTL: built / "ctl/keepalivedctl"}, layers=("/var/lib",))
+        self.master = lab.node("a", binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])}, layers=("/var/lib",))
         self.backup = lab.node("b", binaries["ours"])
         self.client = lab.node("client")
         with self.master.namespace.network():

@@ -2,16 +2,15 @@
 
 import json
 import os
-import pathlib
 import signal
 import subprocess
 
 import pytest
 
+from keepalivedctl import CTL, ctl_beside
 from lab import config
 from lab.daemon import OPTIONS, Daemon
 
-CTL = "/run/lab/keepalivedctl"
 CONF = "/run/lab/keepalived.conf"
 ADDRESS = config.V3.virtual_address
 MASTER = config.pair(config.V3, 1, 200)
@@ -20,8 +19,7 @@ OTHER = ("-p", "/run/lab/other.pid", "-r", "/run/lab/other_vrrp.pid")
 
 @pytest.fixture
 def node(lab, binaries):
-    built = pathlib.Path(binaries["ours"]).resolve().parent
-    return lab.node("a", binaries["ours"], binds={CTL: built / "ctl/keepalivedctl"}, layers=("/var/lib",))
+    return lab.node("a", binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])}, layers=("/var/lib",))
 
 
 def ctl(node, *words, before=()):

@@ -2,11 +2,12 @@
 
 import contextlib
 import resource
-import subprocess
+import signal
 import time
 
 import pytest
 
+import strace
 from lab import config
 
 ADDRESS = config.V3.virtual_address
@@ -90,13 +91,7 @@ def test_a_process_that_has_never_run_does_not_block_the_next_run_of_its_script(
     ours.wait_holds(ADDRESS)
     trace = ours.namespace.path("/run/lab/trace")
     # setpgid is the first system call of a script's process.
-    command = ["strace", "-f", "-o", trace, "-e", "trace=setpgid", "-e", "inject=setpgid:delay_enter=60s",
-               "-p", str(ours.daemon.child())]
-    with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as tracer:
-        try:
-            if "attached" not in (first_line := tracer.stderr.readline()):
-                pytest.skip(f"ptrace is impossible here: {first_line.strip()}")
-            ours.lab.watch.poll(lambda: trace.read_text().count("setpgid(") > 1, 15, "the next run", 0.1)
-        finally:
-            tracer.kill()
+    with strace.attached(ours.daemon.child(), "-f", "-o", trace, "-e", "trace=setpgid", "-e", "inject=setpgid:delay_enter=60s",
+                         stop_signal=signal.SIGKILL):
+        ours.lab.watch.poll(lambda: trace.read_text().count("setpgid(") > 1, 15, "the next run", 0.1)
     ours.daemon.wait_states(["BACKUP", "MASTER", "FAULT", "BACKUP", "MASTER"], 15)

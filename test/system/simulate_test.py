@@ -9,18 +9,15 @@ import tempfile
 import time
 
 import pytest
+
 from cluster_failures import Cluster
 from cluster_setups import SETUPS
 from conftest import ROOT
-
+from keepalivedctl import ctl_beside
 from lab import config
 
 # Allowance for delays that a forecast omits: scheduling, adding an address, reading the clock.
 ROOM = 0.1
-
-
-def program(daemon):
-    return pathlib.Path(daemon).resolve().parent / "ctl/keepalivedctl"
 
 
 @functools.cache
@@ -31,7 +28,7 @@ def forecasts_by_event(daemon, name):
         files = [pathlib.Path(folder) / f"{node}.conf" for node in setup.nodes]
         for number, file in enumerate(files, 1):
             file.write_text(setup.file(number))
-        forecast = json.loads(subprocess.run([program(daemon), "simulate", "--json", *files], check=True, capture_output=True).stdout)
+        forecast = json.loads(subprocess.run([ctl_beside(daemon), "simulate", "--json", *files], check=True, capture_output=True).stdout)
     (cluster,) = forecast["clusters"]
     assert cluster["succession"] == list(setup.nodes)
     return {event["event"]: event for event in cluster["events"]}
@@ -88,7 +85,7 @@ def test_the_forecast_has_every_expected_event(binaries, name):
 def test_real_nodes_behave_as_forecast(lab, binaries, name, event, kind, part, slack):
     forecasts = forecasts_by_event(binaries["ours"], name)
     forecast = adjusted_forecast(kind, name, event, forecasts[event])
-    cluster = Cluster(lab, kind, binaries[kind], program(binaries["ours"]), SETUPS[name], slack)
+    cluster = Cluster(lab, kind, binaries[kind], ctl_beside(binaries["ours"]), SETUPS[name], slack)
     cluster.begin()
     for seen in cluster.run_and_measure(event, {**forecasts, event: forecast}, part):
         print(name, kind, event, "foreseen", *(forecast[key] for key in ("masters", "after", "nobody", "two")), seen, sep="; ")
@@ -105,7 +102,7 @@ def test_forty_routers_on_three_nodes_are_simulated_quickly(binaries, slack, tmp
                                    config.block("virtual_ipaddress", f"10.9.{vrid}.100/24"), name=f"VI_{vrid}", vrid=vrid)
                    for vrid in range(1, 41)]
         file.write_text(config.whole(check, *routers, version=2, globals_=("script_user root", "enable_script_security")))
-    for limit, command in ((0.3, (binaries["ours"], "--check")), (3, (program(binaries["ours"]), "simulate"))):
+    for limit, command in ((0.3, (binaries["ours"], "--check")), (3, (ctl_beside(binaries["ours"]), "simulate"))):
         begun = time.monotonic()
         forecast = subprocess.run([*command, *files], check=True, capture_output=True, text=True).stdout
         assert time.monotonic() - begun < limit * slack
@@ -115,6 +112,6 @@ def test_forty_routers_on_three_nodes_are_simulated_quickly(binaries, slack, tmp
 def test_the_picture_in_the_documents_is_up_to_date(binaries, tmp_path):
     """If not: build/daemon/ctl/keepalivedctl simulate --svg=contrib/docs/simulate.svg contrib/docs/simulate/*.conf"""
     documents = ROOT / "contrib/docs"
-    subprocess.run([program(binaries["ours"]), "simulate", f"--svg={tmp_path / 'drawn.svg'}",
+    subprocess.run([ctl_beside(binaries["ours"]), "simulate", f"--svg={tmp_path / 'drawn.svg'}",
                     *sorted(documents.glob("simulate/*.conf"))], check=True)
     assert (tmp_path / "drawn.svg").read_text() == (documents / "simulate.svg").read_text()

@@ -11,33 +11,19 @@ import subprocess
 
 import pytest
 
+from keepalivedctl import CTL, SOCKET, ctl, ctl_beside
 from lab import config
 from lab.daemon import BINARY, OPTIONS
 from lab.namespace import children, status_of
+from status_setups import CHECK, MASTER, SECRET, started
 
-CTL = "/run/lab/keepalivedctl"
-SOCKET = "/run/keepalived/status.sock"
 CONTROL = "/run/keepalived/control.sock"
 ADDRESS = config.V3.virtual_address
-SECRET = "sesame"
-MASTER = config.pair(config.V3, 1, 200)
-CHECK = config.block("vrrp_script chk", f'script "/bin/sh -c \'exit 1\' {SECRET}"', "interval 1", "weight -20")
-
-
-def ctl_beside(daemon):
-    return pathlib.Path(daemon).resolve().parent / "ctl/keepalivedctl"
 
 
 @pytest.fixture
 def node(lab, binaries):
     return lab.node("a", binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])})
-
-
-def ctl(node, *words, user=0):
-    """Exit status, standard output and error of keepalivedctl, by default as root."""
-    become = ("setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups") if user else ()
-    done = subprocess.run(node.namespace.command(*become, CTL, *words), capture_output=True, text=True, timeout=60)
-    return done.returncode, done.stdout, done.stderr
 
 
 def parent_of(process):
@@ -46,12 +32,6 @@ def parent_of(process):
 
 def page(node):
     return json.loads(ctl(node, "--json")[1])
-
-
-def started(node, text=MASTER, **how):
-    daemon = node.start(text, **how)
-    daemon.wait_logged("Startup complete")
-    return daemon
 
 
 def ask(node, request, path=SOCKET):

@@ -6,7 +6,7 @@ import socket
 import pytest
 
 from balancer import Balancer, service
-from status_test import CTL, ctl, ctl_beside
+from keepalivedctl import CTL, ctl, ctl_beside
 
 SERVICE, SERVER = "192.0.2.1:80", "127.0.1.1:8001"
 FILE = "/run/lab/try.conf"

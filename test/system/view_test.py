@@ -6,7 +6,7 @@ import signal
 
 import pytest
 
-from balance_test import Balancer, service, tcp
+from balancer import Balancer, service, tcp
 from lab import config
 from lab.daemon import OPTIONS
 from lab.operator_view import Operator, masked

@@ -1,11 +1,11 @@
 """The parent removes the VIPs of a VRRP process that is dead or stalled, and only then."""
 
 import os
-import pathlib
 import signal
 
 import pytest
 
+from keepalivedctl import ctl_beside
 from lab import config
 from lab.daemon import OPTIONS
 from pairs import Pair
@@ -117,7 +117,7 @@ def test_a_stalled_master_keeps_its_vip_beside_another_cluster_with_its_vrid(lab
 
 
 def test_the_vip_of_a_dead_process_is_removed_if_its_restart_is_delayed(lab, binaries):
-    ctl = pathlib.Path(binaries["ours"]).parent / "ctl/keepalivedctl"
+    ctl = ctl_beside(binaries["ours"])
     node = lab.node("a", binaries["ours"], binds={"/run/lab/keepalivedctl": str(ctl)})
     node.start(ALONE)
     kill_until_delayed(node, 4)

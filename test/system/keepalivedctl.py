@@ -1,0 +1,51 @@
+"""Runs keepalivedctl inside a node that has the program bound at CTL."""
+
+import os
+import pathlib
+import signal
+import subprocess
+
+from lab.namespace import children
+
+CTL = "/run/lab/keepalivedctl"
+SOCKET = "/run/keepalived/status.sock"
+
+
+def ctl_beside(daemon):
+    """Returns the path of the keepalivedctl that was built with this daemon."""
+    return pathlib.Path(daemon).resolve().parent / "ctl/keepalivedctl"
+
+
+def ctl(node, *words, user=0):
+    """Exit status, standard output and error of keepalivedctl, by default as root."""
+    become = ("setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups") if user else ()
+    done = subprocess.run(node.namespace.command(*become, CTL, *words), capture_output=True, text=True, timeout=60)
+    return done.returncode, done.stdout, done.stderr
+
+
+class Command:
+    """A keepalivedctl that runs in the background while the laboratory keeps watching."""
+
+    def __init__(self, node, *words):
+        self._watch, self._output = node.lab.watch, b""
+        self._process = subprocess.Popen(node.namespace.command(CTL, *words), stdin=subprocess.DEVNULL,
+                                         stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self._watch.add(self._process.stdout, self._read)
+
+    def result(self):
+        """Returns the exit status and all output."""
+        self._watch.until(lambda: self._process.stdout.closed, 20, "keepalivedctl ends")
+        return self._process.wait(timeout=10), self._output.decode()
+
+    def kill(self):
+        for process in (*children(self._process.pid), self._process.pid):
+            os.kill(process, signal.SIGKILL)
+        self.result()
+
+    def _read(self):
+        part = os.read(self._process.stdout.fileno(), 65536)
+        self._output += part
+        if not part:
+            self._watch.remove(self._process.stdout)
+            self._process.stdout.close()
+        return True

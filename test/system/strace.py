@@ -1,0 +1,19 @@
+"""Attaches strace to a running process, to make its system calls fail or hang."""
+
+import contextlib
+import signal
+import subprocess
+
+import pytest
+
+
+@contextlib.contextmanager
+def attached(pid, *options, stop_signal=signal.SIGTERM):
+    """Traces the process within the context. Skips the test where ptrace is not permitted."""
+    with subprocess.Popen(["strace", *options, "-p", str(pid)], stderr=subprocess.PIPE, text=True) as tracer:
+        try:
+            if "attached" not in (first_line := tracer.stderr.readline()):
+                pytest.skip(f"ptrace is impossible here: {first_line.strip()}")
+            yield
+        finally:
+            tracer.send_signal(stop_signal)
