@@ -30,6 +30,8 @@ class Stand:
         self.node.run("ip", "link", "add", "eth0.7", "type", "veth", "peer", "other")
         for link in ("other", "eth0.7"):
             self.node.run("ip", "link", "set", link, "up")
+        # The kernel adds the link-local address asynchronously. Without it the IPv6 instance would start in FAULT.
+        lab.watch.poll(lambda: "fe80::" in self.node.run("ip", "address", "show", "eth0.7"), 10, "eth0.7 has an address")
         self.bus = Bus(self.node, POLICY)
 
     def start(self, configuration=None):
@@ -73,6 +75,15 @@ def live(stand):
     return seen
 
 
+def without_startup_race(signals):
+    """keepalived's D-Bus thread signals each instance's state once it has connected. If it connects before the instance
+    has signalled BACKUP, clients get an extra signal, either INIT or a second BACKUP. Removes that one signal."""
+    init, backup = ("VrrpStatusChange", [0]), ("VrrpStatusChange", [1])
+    if signals[:2] in ([init, backup], [backup, init], [backup, backup]):
+        return [backup, *signals[2:]]
+    return signals
+
+
 def test_clients_see_the_same_as_with_keepalived(binaries):
     """Names, types, values and signals on the same configuration."""
     seen = {}
@@ -88,6 +99,7 @@ def test_clients_see_the_same_as_with_keepalived(binaries):
         # 2.2.7 declares the property as "s" and sends "(s)"; later versions and ours declare what they send.
         assert seen["keepalived"]["members"][path].pop(name) == ("(s)" if keepalived.is_2_3(binaries) else "s", "read")
         assert seen["ours"]["members"][path].pop(name) == ("(s)", "read")
+        seen["keepalived"][f"signals of {path}"] = without_startup_race(seen["keepalived"][f"signals of {path}"])
     assert seen["ours"] == seen["keepalived"]
 
 
