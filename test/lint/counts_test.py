@@ -41,17 +41,17 @@ def test_is_wrong(): assert next(wrong) == "MASTER"
 """
 
 
-def test_the_last_line_names_skipped_tests_only_if_there_are_any():
+def test_the_summary_mentions_skipped_tests_only_if_there_are_any():
     assert str(Count(3, 1)) == "3 passed, 1 failed"
     assert str(Count(3, 1) + Count(1, 0, ("no qemu", "no qemu"))) == "4 passed, 1 failed, 2 skipped"
 
 
-def test_repetitions_are_added_up_and_end_the_last_line():
+def test_the_summary_ends_with_the_total_of_repeated_tests():
     total = counts.of_summary("2 passed, 0 failed, 1 skipped, 2 repeated\n") + counts.of_summary("1 passed, 0 failed, 1 repeated\n")
     assert str(total) == "3 passed, 0 failed, 1 skipped, 3 repeated"
 
 
-def test_a_timed_test_is_repeated_only_if_stolen_time_explains_its_lateness(tmp_path):
+def test_a_timed_test_is_repeated_only_if_cpu_steal_explains_its_lateness(tmp_path):
     (tmp_path / "conftest.py").write_text(THIEF)
     (tmp_path / "test_some.py").write_text(TIMED)
     paths = f"{tree.ROOT}/test:{tree.ROOT}/test/system"
@@ -60,7 +60,7 @@ def test_a_timed_test_is_repeated_only_if_stolen_time_explains_its_lateness(tmp_
     assert counts.of_pytest(tmp_path / "results.xml") == Count(1, 2, repeated=1)
 
 
-def test_a_program_s_summary_is_read_with_its_reasons():
+def test_the_summary_line_of_a_test_program_is_parsed_with_its_skip_reasons():
     count = Count(5, 1, ("no netlink", "no netlink", "no ptrace"))
     assert counts.of_summary("\n".join(["noise", *count.reasons(), str(count)]) + "\n") == count
     assert counts.of_summary("2 passed, 0 failed, 1 skipped\n") == Count(2, 0, (counts.NO_REASON,))
@@ -74,11 +74,11 @@ def test_a_program_s_summary_is_read_with_its_reasons():
     ("FAIL", CATCH, Count(1, 1, ("no <vrf>",))),
     ("FAIL", '<OverallResultsCases successes="2" failures="0"/>', Count(2, 1)),
 ], ids=["passed", "timed out", "skipped", "cases", "crashed at its end"])
-def test_a_test_of_meson_is_counted_by_its_cases(result, output, count):
+def test_a_meson_test_is_counted_by_its_cases(result, output, count):
     assert counts.of_meson({"result": result, "stdout": output}) == count
 
 
-def test_pytest_s_skips_are_skipped_and_its_expected_failures_failed(tmp_path):
+def test_pytest_skips_count_as_skipped_and_xfails_as_failed(tmp_path):
     (tmp_path / "test_some.py").write_text(PYTEST)
     subprocess.run([sys.executable, "-m", "pytest", "--junitxml=results.xml"], cwd=tmp_path, capture_output=True, check=False)
     assert counts.of_pytest(tmp_path / "results.xml") == Count(1, 2, ("no qemu",))

@@ -26,7 +26,7 @@ def stands(path, name):
     return wanted in (tree.ROOT / path).read_text()
 
 
-def test_every_difference_has_a_reason():
+def test_every_documented_difference_from_keepalived_has_a_reason():
     assert [row[0] for row in rows() if len(row) != 4 or not row[3].strip(" |")] == []
 
 
@@ -34,5 +34,5 @@ def test_the_list_of_tests_covers_exactly_the_documented_differences():
     assert {row[0] for row in rows()} == {difference for difference, _, _ in named()}
 
 
-def test_every_listed_test_exists():
+def test_every_test_listed_for_a_difference_exists():
     assert [(path, name) for _, path, name in named() if not stands(path, name)] == []

@@ -33,17 +33,17 @@ def too_long(measured):
 
 
 @pytest.mark.parametrize("folder", tree.FOLDERS)
-def test_no_function_is_long(folder):
+def test_no_cpp_function_exceeds_the_line_limit(folder):
     long = too_long(cpp_functions(folder))
     assert not long, "\n".join(long)
 
 
-def test_no_function_of_the_laboratory_is_long():
+def test_no_python_function_exceeds_the_line_limit():
     scripts = tree.files(".py", under=("test", "contrib"))
     measured = functions("Python", ["--kinds-Python=fm"], scripts)
     assert not too_long(measured)
 
 
-def test_no_exception_is_out_of_date():
+def test_every_exemption_from_the_line_limit_is_still_needed():
     known = {f"{path}:{name}" for folder in tree.FOLDERS for path, name, _ in cpp_functions(folder)}
     assert set(TABLES) <= known

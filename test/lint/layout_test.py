@@ -57,7 +57,7 @@ def test_the_top_level_has_only_the_expected_entries():
 
 
 @pytest.mark.parametrize("folder", MAY_INCLUDE)
-def test_includes_go_one_way(folder):
+def test_a_library_includes_only_its_permitted_dependencies(folder):
     own = [path for path in tree.files(*tree.CPP, under=tree.FOLDERS) if folder_of(path) == folder]
     wrong = [f"{place}: {header}" for path in own for place, header in includes(path)
              if header.split("/")[0] not in MAY_INCLUDE[folder]]
@@ -65,7 +65,7 @@ def test_includes_go_one_way(folder):
 
 
 @pytest.mark.parametrize("folder", LAYERS)
-def test_a_layer_includes_only_what_is_below(folder):
+def test_a_layer_includes_only_lower_layers(folder):
     layers = LAYERS[folder]
     own = [path for path in tree.files(*tree.CPP, under=(folder,)) if folder_of(path) == folder]
     assert {layer_of(path) for path in own} == set(layers)
@@ -75,7 +75,7 @@ def test_a_layer_includes_only_what_is_below(folder):
     assert not wrong, "\n".join(wrong)
 
 
-def test_no_include_climbs_out_of_its_folder():
+def test_no_include_path_leads_to_a_parent_directory():
     wrong = [f"{place}: {header}" for path in tree.files(*tree.CPP)
              for place, header in includes(path) if ".." in header]
     assert not wrong, "\n".join(wrong)
@@ -87,7 +87,7 @@ def test_every_source_directory_has_a_meson_build():
     assert not without
 
 
-def test_each_ignored_result_has_a_reason():
+def test_each_std_ignore_has_a_comment():
     """The comment may cover several such lines in a row."""
     wrong = []
     for path in tree.files(*tree.CPP, under=tree.FOLDERS):
@@ -100,7 +100,7 @@ def test_each_ignored_result_has_a_reason():
     assert not wrong, "\n".join(wrong)
 
 
-def test_files_are_short():
+def test_no_file_exceeds_the_line_limit():
     kept = tree.files(*tree.CPP, ".py", ".build", ".sh")
     long = [f"{path}: {count} lines" for path in kept if (count := len(tree.lines(path))) > MAX_LINES]
     assert not long, "\n".join(long)
@@ -118,7 +118,7 @@ def test_files_are_named_in_lower_snake():
     assert not wrong
 
 
-def test_the_core_writes_to_no_stream_and_matches_no_regex():
+def test_the_core_uses_neither_iostreams_nor_std_regex():
     barred = re.compile(r"#\s*include\s+<(iostream|regex)>")
     wrong = [f"{path}:{number}" for path in tree.files(*tree.CPP, under=tree.FOLDERS)
              for number, line in enumerate(tree.lines(path), 1) if barred.search(line)]

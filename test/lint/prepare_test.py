@@ -42,20 +42,20 @@ def prepare(folder, offered, installed=None, apt=True):
     (DEBIAN_12, {"libboost1.81-dev", "catch2", "clang-format-16"}),
     (DEBIAN_13, {"libboost-dev", "libcatch2-dev", "promtool"}),
 ], ids=["Debian 12", "Debian 13"])
-def test_the_alternative_that_is_available_and_new_enough_is_installed(tmp_path, offered, chosen):
+def test_prepare_installs_the_package_alternative_that_is_available_and_new_enough(tmp_path, offered, chosen):
     done, words = prepare(tmp_path, offered, installed={"libboost-dev": "1.74.0.3"})
     assert done.returncode == 0, done.stderr
     assert words & {"catch2", "libboost1.81-dev", *DEBIAN_12, *DEBIAN_13} == chosen
     assert not (tmp_path / "policy").exists()
 
 
-def test_apt_is_left_alone_if_only_an_optional_package_is_missing_that_it_does_not_offer(tmp_path):
+def test_prepare_installs_nothing_if_only_an_unavailable_optional_package_is_missing(tmp_path):
     done, words = prepare(tmp_path, DEBIAN_13, installed={"clang-format-16": "", "*": "9:9"})
     assert (done.returncode, done.stdout, words) == (0, "", set())
 
 
 @pytest.mark.parametrize("apt", [True, False], ids=["too old", "without apt"])
-def test_where_nothing_can_be_installed_it_lists_what_is_needed_and_points_to_the_release(tmp_path, apt):
+def test_prepare_lists_the_requirements_and_points_to_the_release_if_it_cannot_install(tmp_path, apt):
     done, words = prepare(tmp_path, UBUNTU_22, apt=apt)
     assert done.returncode == 1 and "install" not in words
     for line in ("g++ (12 or later)", "meson (1.0 or later)", "libboost-dev (1.81 or later) or libboost1.81-dev"):

@@ -43,7 +43,7 @@ def refused(line):
     return any(code.search(plain) for code in CODES)
 
 
-def test_nothing_refers_to_codes_of_external_lists():
+def test_no_text_cites_an_item_number_of_a_list_outside_the_repository():
     wrong = [f"{path}: {line.strip()}" for path in own(".md", *SOURCES) for line in prose(path) if refused(line)]
     assert not wrong, "\n".join(wrong)
 

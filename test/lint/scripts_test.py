@@ -18,7 +18,7 @@ def complaints(*command, **environment):
                           stderr=subprocess.STDOUT, text=True, check=False).stdout
 
 
-def test_python_is_clean():
+def test_python_passes_flake8():
     assert PYTHON and complaints("/usr/bin/python3", "-m", "flake8", "--isolated", "--max-line-length=140",
                                  f"--extend-ignore={TASTE}", *PYTHON) == ""
 
@@ -31,6 +31,6 @@ def test_python_outside_the_tests_passes_mypy():
     assert output.startswith("Success"), output
 
 
-def test_shell_scripts_are_clean():
+def test_shell_scripts_pass_shellcheck():
     shell = tree.scripts(".sh", "sh|bash|dash")
     assert shell and complaints("shellcheck", f"--exclude={MEANT}", *shell) == ""

@@ -61,12 +61,12 @@ def compare(lab, binaries, addresses, excluded=()):
 
 
 @pytest.mark.parametrize("addresses", CASES.values(), ids=CASES)
-def test_ipv4_addresses_are_those_of_keepalived(lab, binaries, addresses):
+def test_ipv4_vips_are_configured_as_keepalived_configures_them(lab, binaries, addresses):
     compare(lab, binaries, addresses)
 
 
 @pytest.mark.parametrize("addresses", IPV6_CASES.values(), ids=IPV6_CASES)
-def test_ipv6_addresses_are_those_of_keepalived(lab, binaries, addresses):
+def test_ipv6_vips_are_configured_as_keepalived_configures_them(lab, binaries, addresses):
     compare(lab, binaries, addresses)
 
 
@@ -75,7 +75,7 @@ def test_excluded_addresses_are_set_but_not_advertised(lab, binaries):
     assert {advert.addresses for advert in lab.capture.adverts()} == {("10.9.0.100",)}
 
 
-def test_a_peer_address_is_added_and_removed(node):
+def test_a_vip_with_a_point_to_point_peer_is_added_and_removed(node):
     """keepalived 2.2.7 sets it likewise but leaves it behind."""
     own, found = installed(node, with_addresses(("10.9.0.101 peer 10.9.1.2",), 51))
     assert [(entry["local"], entry["address"], entry["prefixlen"]) for entry in found] == [
@@ -84,7 +84,7 @@ def test_a_peer_address_is_added_and_removed(node):
     assert virtual(node, own) == []
 
 
-def test_each_address_is_announced(subject):
+def test_each_vip_is_announced(subject):
     subject.start(with_addresses(("10.9.0.100/24", "10.9.0.101/24"), 51, ("10.9.0.102/24", "fd00:9::102/64")))
     wanted = {"10.9.0.100", "10.9.0.101", "10.9.0.102", "fd00:9::102"}
     seen = lambda: {one.address for one in subject.lab.capture.announcements(node="a")}

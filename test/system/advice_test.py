@@ -17,7 +17,7 @@ def findings(node, text):
 
 
 @pytest.mark.parametrize("syntax", ("&>/dev/null", ">/dev/null 2>&1", "&& exit 0 || exit 1"))
-def test_a_proposed_command_succeeds_only_while_the_service_is_up(node, syntax):
+def test_a_suggested_check_command_succeeds_only_while_the_service_is_up(node, syntax):
     proposed = re.search(r'help: write "(.*)"', findings(node, tracking(command=f'"test -e {HEALTHY} {syntax}"')))[1]
     assert "shell-syntax" not in findings(node, tracking(command=f'"{proposed}"'))
     for up in (True, False):
@@ -59,7 +59,7 @@ def running(command, role="script"):
     return config.whole(config.pair_instance(config.V3, 1, 100, f"notify {command}"), globals_=secure)
 
 
-def test_advice_on_the_file_of_a_script_makes_it_run(node):
+def test_the_suggested_fix_for_a_script_file_makes_the_script_run(node):
     # Each row has the finding, the script's role, a command that causes it, the advice, and a command that follows it.
     for kind, role, spoil, words, fix in (
         ("script-not-executable", "script", "chmod 644", "chmod +x", "chmod +x"),
@@ -79,7 +79,7 @@ def test_advice_on_the_file_of_a_script_makes_it_run(node):
         node.run(SCRIPT)
 
 
-def test_advice_on_the_name_of_a_script_finds_it(node):
+def test_the_suggested_fix_for_a_script_name_makes_the_daemon_find_it(node):
     node.namespace.write(SCRIPT, SOUND_SCRIPT, 0o755)
     for kind, role, written, words, advised in (
         ("script-not-found", "script", "advised.sh", "use the full path", SCRIPT),
@@ -93,13 +93,13 @@ def test_advice_on_the_name_of_a_script_finds_it(node):
         assert_sound(node, running(advised, role))
 
 
-def test_the_proposed_command_protects_a_key_file(node):
+def test_the_suggested_command_protects_a_key_file(node):
     node.namespace.write(KEY_FILE, "k" * 32, 0o644)
     node.run(*shlex.split(advice(findings(node, WITH_KEY_FILE), "hmac-key-exposed")))
     assert_sound(node, WITH_KEY_FILE)
 
 
-def test_root_checks_what_another_user_is_advised_to_leave_to_root(node):
+def test_check_advises_running_as_root_for_a_key_file_or_namespace_that_it_cannot_read(node):
     node.namespace.write(KEY_FILE, "k" * 32, 0o600)
     node.run("ip", "netns", "add", "inner")
     for kind, text in (("hmac-key-unread", WITH_KEY_FILE), ("hidden-namespace", "net_namespace inner\n")):

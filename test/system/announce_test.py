@@ -31,7 +31,7 @@ def bursts(node, address=ADDRESS, apart=0.2):
     (("garp_master_delay 0", "garp_master_repeat 1", "garp_master_refresh 1", "garp_master_refresh_repeat 2"),
      ((0, 1), (1, 2), (2, 2))),
 ), ids=("two bursts", "shorter", "one burst", "refreshed"))
-def test_bursts_follow_the_garp_settings(subject, lines, expected):
+def test_garp_bursts_follow_the_garp_settings(subject, lines, expected):
     start(subject, *lines)
     subject.lab.watch.observe(2.5)
     found = bursts(subject)
@@ -57,7 +57,7 @@ def spaced(node, addresses, *lines, globals_=()):
     return [one.stamp for one in node.lab.capture.announcements()]
 
 
-def test_announcements_are_spaced(node):
+def test_garps_are_spaced_by_the_configured_interval(node):
     """Five rounds of two addresses, and no address twice before the other once."""
     stamps = spaced(node, ("10.9.0.100/24", "10.9.0.101/24"), globals_=("vrrp_garp_interval 0.05",))
     assert all(later - earlier > 0.045 for earlier, later in zip(stamps, stamps[1:])), stamps
@@ -66,7 +66,7 @@ def test_announcements_are_spaced(node):
 
 
 @pytest.mark.parametrize("instances", (1, 12), ids=("one instance", "an instance for each VIP"))
-def test_a_later_burst_does_not_postpone_the_vips_that_still_wait(node, instances):
+def test_a_later_garp_burst_does_not_postpone_vips_that_are_still_queued(node, instances):
     """A round takes 2.4 s, so the second burst and the refreshes are due before it has ended."""
     vips = [f"10.9.0.{100 + number}" for number in range(12)]
     blocks = [config.instance("priority 100", "advert_int 0.1", "garp_master_delay 1", "garp_master_refresh 1",
@@ -80,7 +80,7 @@ def test_a_later_burst_does_not_postpone_the_vips_that_still_wait(node, instance
     assert set(order[:13]) == set(order[13:33]) == set(vips), order
 
 
-def test_a_group_of_interfaces_shares_its_spacing(node):
+def test_the_interfaces_of_a_garp_group_share_one_interval(node):
     node.run("ip", "link", "add", "d0", "type", "veth", "peer", "name", "d1")
     for link in ("d0", "d1"):
         node.run("ip", "link", "set", link, "up")
@@ -121,7 +121,7 @@ def test_min_garp_announces_once(subject):
     assert [count for _, count in bursts(subject)] == [1]
 
 
-def test_the_advert_leaves_before_the_first_announcement(subject):
+def test_the_first_advert_is_sent_before_the_first_garp(subject):
     start(subject)
     subject.lab.watch.until(lambda: subject.lab.capture.announcements(ADDRESS), 2, "an announcement")
     assert subject.lab.capture.adverts()[0].stamp < subject.lab.capture.announcements(ADDRESS)[0].stamp
@@ -138,7 +138,7 @@ def test_adverts_keep_to_their_schedule_and_do_not_drift(node, slack):
     assert abs(drift) < 0.00005 * slack
 
 
-def test_many_routers_on_one_interface_do_not_disturb_each_other(subject):
+def test_many_instances_on_one_interface_do_not_disturb_each_other(subject):
     blocks = [config.instance("priority 100", "advert_int 0.2", config.block("virtual_ipaddress", f"10.9.4.{vrid}/24"),
                               name=f"VI_{vrid}", vrid=vrid) for vrid in range(1, 51)]
     subject.start(config.whole(*blocks))
@@ -178,7 +178,7 @@ def test_logging_the_announcements_of_many_vips_delays_no_advert(node, slack):
     assert oracle.worst_lateness(node.lab.capture.adverts()[7:], config.V3.interval) < 0.01 * slack
 
 
-def test_an_owner_repeats_its_first_announcements_twice(node):
+def test_an_address_owner_repeats_its_first_garps_twice(node):
     node.start(config.pair(config.PROTOCOLS[0], 1, config.OWNER, "garp_master_delay 0"))
     node.lab.wait_adverts(2)
     assert len(node.lab.capture.announcements(ADDRESS)) == 15

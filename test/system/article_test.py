@@ -29,14 +29,14 @@ def pid_of_keepalived(balancer):
     return balancer.namespace.path("/run/keepalived.pid").read_text()
 
 
-def test_the_address_is_secondary_and_requests_are_balanced_one_to_two(article):
+def test_the_vip_is_a_secondary_address_and_nginx_balances_requests_by_weight(article):
     (entry,) = [one for one in article.a.node.addresses.details(INTERFACE) if one["local"] == VIRTUAL_ADDRESS]
     assert (entry["prefixlen"], entry["scope"], entry["secondary"]) == (24, "global", True)
     pages = [article.request() for _ in range(12)]
     assert (pages.count("192.168.11.13"), pages.count("192.168.11.14")) == (4, 8)
 
 
-def test_a_stopped_nginx_moves_the_address_and_the_restart_from_within_completes(lab, article):
+def test_a_stopped_nginx_moves_the_vip_and_the_check_script_restarts_the_daemon(lab, article):
     before = pid_of_keepalived(article.a)
     article.a.stop_nginx()
     lab.wait_master("B", 15)
@@ -51,7 +51,7 @@ def test_a_stopped_nginx_moves_the_address_and_the_restart_from_within_completes
     assert words == ["nginx error,start nginx", "restart keepalived"]
 
 
-def test_when_nginx_cannot_start_the_service_is_restarted_all_the_same(lab, article):
+def test_the_check_script_restarts_the_daemon_even_if_nginx_cannot_start(lab, article):
     article.a.namespace.write("/usr/local/nginx/conf/nginx.conf", "broken\n")
     article.a.namespace.run("pkill", "nginx")
     article.a.syslog.wait_logged(r"^Starting Keepalived", 15, count=2)
@@ -59,7 +59,7 @@ def test_when_nginx_cannot_start_the_service_is_restarted_all_the_same(lab, arti
     assert "start nginx failed, kill keepalived" in article.a.monitor_log()
 
 
-def test_a_manual_restart_gives_the_address_to_the_other_node(lab, article):
+def test_a_manual_restart_moves_the_vip_to_the_other_node(lab, article):
     article.a.service("restart")
     lab.wait_master("B", 15)
     article.b.node.wait_holds(VIRTUAL_ADDRESS)

@@ -25,7 +25,7 @@ def text(protocol, node, priority, *lines):
 
 
 @pytest.mark.parametrize("protocol, lines", ((IPV4, ()), (IPV6, ()), (IPV4, ("use_vmac",))), ids=("IPv4", "IPv6", "VMAC"))
-def test_a_node_behind_a_late_port_leaves_the_vip_with_the_master(lab, node, peer, protocol, lines):
+def test_a_node_whose_switch_port_forwards_late_does_not_take_the_vip(lab, node, peer, protocol, lines):
     route_via(node, lab.node("gateway"), protocol)
     peer.start(text(protocol, peer, 100, *lines))
     peer.wait_holds(protocol.virtual_address)
@@ -52,7 +52,7 @@ def test_a_lone_node_becomes_master_when_its_gateway_answers(lab, node, binaries
     assert "does not answer" in operator.ask(node, "events")[1]
 
 
-def test_a_node_waits_again_when_its_carrier_returns(lab, node):
+def test_await_link_waits_again_when_the_carrier_returns(lab, node):
     route_via(node, lab.node("gateway"), IPV4)
     node.start(text(IPV4, node, 200), options=AWAIT)
     node.wait_holds(IPV4.virtual_address)
@@ -66,7 +66,7 @@ def test_a_node_waits_again_when_its_carrier_returns(lab, node):
     assert not node.holds(IPV4.virtual_address)
 
 
-def test_a_client_ends_the_wait_for_a_dead_gateway(lab, node):
+def test_traffic_from_a_client_ends_await_link_if_the_gateway_is_dead(lab, node):
     client = lab.node("client")
     node.run("ip", "route", "add", "default", "via", "10.9.0.99")
     node.start(text(IPV4, node, 200), options=AWAIT).wait_logged("10.9.0.99 does not answer")
@@ -74,7 +74,7 @@ def test_a_client_ends_the_wait_for_a_dead_gateway(lab, node):
     node.wait_holds(IPV4.virtual_address)
 
 
-def test_a_guest_on_a_bridge_does_not_end_the_wait(lab, node):
+def test_traffic_from_a_local_guest_on_the_bridge_does_not_end_await_link(lab, node):
     gateway = lab.node("gateway")
     for words in ("address flush dev eth0", "link add br0 up type bridge", "link add tap0 up type veth peer name guest",
                   "link set eth0 master br0", "link set tap0 master br0", "link set guest up",
@@ -90,7 +90,7 @@ def test_a_guest_on_a_bridge_does_not_end_the_wait(lab, node):
     node.daemon.wait_state("MASTER")
 
 
-def test_a_neighbour_is_solicited_once_a_second(lab, node):
+def test_await_link_solicits_a_neighbour_once_a_second(lab, node):
     def solicitations():
         return int(re.search(r"Icmp6InNeighborSolicits\s+(\d+)", gateway.run("cat", "/proc/net/snmp6"))[1])
     gateway = lab.node("gateway")
@@ -100,7 +100,7 @@ def test_a_neighbour_is_solicited_once_a_second(lab, node):
     assert 3 <= solicitations() - before <= time.monotonic() - began + 1
 
 
-def test_without_the_option_a_premature_master_suggests_it(lab, node, peer):
+def test_a_node_that_became_master_too_early_suggests_await_link(lab, node, peer):
     peer.start(text(IPV4, peer, 100))
     lab.network.partition(node)
     node.start(text(IPV4, node, 50))

@@ -26,7 +26,7 @@ def servers(balancer):
     return [balancer.serve(f"127.0.1.{number}") for number in (1, 2, 3)]
 
 
-def test_a_reload_that_edits_a_check_or_a_group_leaves_healthy_servers(balancer, servers):
+def test_a_reload_that_edits_a_check_or_a_group_keeps_healthy_servers_in_ipvs(balancer, servers):
     def text(timeout, *addresses):
         entries = "".join(f" {address} 80\n" for address in addresses)
         return f"virtual_server_group G {{\n{entries}}}\n" + service("group G", tcp(timeout), ONE, TWO, more=" alpha")
@@ -49,7 +49,7 @@ def test_checks_go_on_when_a_reload_no_longer_suspends_them(balancer, servers):
     balancer.wait(BOTH)
 
 
-def test_healthy_servers_outlive_the_checkers_process(balancer, servers):
+def test_healthy_servers_stay_in_ipvs_when_the_checkers_process_dies(balancer, servers):
     balancer.start(service("192.0.2.1 80", tcp(), ONE, TWO, more=" alpha"))
     balancer.wait(BOTH)
     os.kill(balancer.node.daemon.child("Healthcheck"), signal.SIGKILL)
@@ -73,7 +73,7 @@ def test_a_reload_removes_a_service_although_the_checkers_process_dies(balancer,
     assert balancer.kernel.servers("tcp 192.0.2.1:80") == BOTH
 
 
-def test_healthy_servers_outlive_a_restart_that_keeps_the_table(balancer, servers):
+def test_healthy_servers_stay_in_ipvs_during_a_restart_that_keeps_the_table(balancer, servers):
     text = service("192.0.2.1 80", tcp(), ONE, TWO, more=" alpha")
     daemon = balancer.start(text, (*CHECKERS, "--dont-release-ipvs"))
     balancer.wait(BOTH)
@@ -82,7 +82,7 @@ def test_healthy_servers_outlive_a_restart_that_keeps_the_table(balancer, server
     balancer.stays(BOTH, 3)
 
 
-def test_a_reload_makes_the_table_what_is_configured(balancer, servers):
+def test_a_reload_makes_the_ipvs_table_match_the_configuration(balancer, servers):
     text = service("192.0.2.1 80", tcp(), ONE, TWO)
     balancer.start(text)
     balancer.wait(BOTH)
@@ -104,7 +104,7 @@ def test_an_externally_deleted_service_is_restored_with_its_next_server(balancer
     balancer.wait(BOTH)
 
 
-def test_groups_that_overlap_in_a_chain_keep_each_other_s_servers(balancer, servers):
+def test_overlapping_virtual_server_groups_keep_each_others_real_servers(balancer, servers):
     groups = {"A": (1,), "B": (1, 2), "C": (2, 3)}
     text = "".join(f"virtual_server_group {name} {{\n" + "".join(f" 192.0.2.{one} 80\n" for one in addresses) + "}\n" +
                    service(f"group {name}", tcp(), server)
@@ -136,7 +136,7 @@ def secretly(folder):
     return answer
 
 
-def test_a_page_that_ends_with_a_reset_passes_unless_tls_compliance_is_required(balancer, tmp_path):
+def test_ssl_get_accepts_a_response_that_ends_with_a_tcp_reset_unless_tls_compliant_is_set(balancer, tmp_path):
     balancer.node.run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "/tmp/key", "-out", "/tmp/cert",
                       "-subj", "/CN=a.example", "-days", "2")
     for name in ("key", "cert"):
@@ -187,7 +187,7 @@ def test_a_tracked_file_is_watched_after_its_directory_is_recreated(balancer):
     balancer.wait({ONE: 8})
 
 
-def test_an_out_of_range_number_leaves_the_weight(balancer):
+def test_an_out_of_range_value_in_a_tracked_file_does_not_change_the_weight(balancer):
     balancer.node.namespace.write(NUMBER, "4")
     balancer.start(tracking())
     balancer.wait({ONE: 5})
@@ -212,7 +212,7 @@ def test_a_tracked_file_is_initialised_at_start(balancer):
     assert balancer.node.namespace.path(NUMBER).read_text() == "7\n"
 
 
-def test_timeouts_that_a_reload_removes_return_to_what_they_were(balancer, servers):
+def test_a_reload_that_removes_lvs_timeouts_restores_the_previous_values(balancer, servers):
     def has_timeouts(*seconds):
         balancer.watch.until(lambda: tuple(balancer.kernel.timeouts.values()) == seconds, 10, f"timeouts {seconds}")
     plain = service("192.0.2.1 80", tcp(), ONE)
@@ -223,7 +223,7 @@ def test_timeouts_that_a_reload_removes_return_to_what_they_were(balancer, serve
 
 
 @pytest.mark.parametrize("options", ((), ("--dont-release-ipvs",)), ids=("plain", "table kept"))
-def test_a_stop_restores_the_timeouts(balancer, servers, options):
+def test_a_stop_restores_the_ipvs_timeouts(balancer, servers, options):
     before = dict(balancer.kernel.timeouts)
     text = "global_defs {\n lvs_timeouts tcp 60 udp 10\n}\n" + service("192.0.2.1 80", tcp(), ONE)
     daemon = balancer.start(text, (*CHECKERS, *options))
@@ -244,7 +244,7 @@ def test_a_stop_that_keeps_the_table_runs_no_omega_script(balancer, servers):
     assert not balancer.node.namespace.path("/run/lab/down").exists()
 
 
-def test_a_server_that_its_file_marks_down_never_counts_at_the_start(balancer):
+def test_a_server_whose_file_check_fails_at_startup_is_not_added_and_gives_no_quorum(balancer):
     balancer.node.namespace.write("/run/lab/number", "1\n")
     check = "FILE_CHECK {\n track_file number\n weight 0\n }"
     daemon = balancer.start("track_file number {\n file /run/lab/number\n}\n" + service("192.0.2.1 80", check, ONE))

@@ -30,7 +30,7 @@ def child(node, kind):
 @pytest.mark.parametrize("other", ("ours", "keepalived"))
 @pytest.mark.parametrize("addresses, lines", ((("10.9.0.1", "10.9.0.2"), ()), (("fd00:9::1", "fd00:9::2"), ())),
                          ids=("IPv4", "IPv6"))
-def test_a_session_is_up_until_the_neighbour_is_gone(lab, binaries, other, addresses, lines):
+def test_a_bfd_session_is_up_until_the_neighbour_is_gone(lab, binaries, other, addresses, lines):
     a, b = pair(lab, binaries, other)
     a.start(config.whole(session(addresses[1], f"source_ip {addresses[0]}", *lines)))
     b.start(config.whole(session(addresses[0], f"source_ip {addresses[1]}", *lines)))
@@ -43,7 +43,7 @@ def test_a_session_is_up_until_the_neighbour_is_gone(lab, binaries, other, addre
 
 @pytest.mark.parametrize("track, before, after", (("b1 weight 20", 100, 120), ("b1 weight -20", 80, 100),
                                                   ("b1 weight 20 reverse", 100, 80), ("b1 weight -20 reverse", 120, 100)))
-def test_a_weight_follows_the_session(lab, binaries, track, before, after):
+def test_a_weighted_track_bfd_changes_the_priority_with_the_session_state(lab, binaries, track, before, after):
     a, b = pair(lab, binaries)
     a.start(config.whole(session("10.9.0.2"), follower(track)))
     last = lambda: lab.capture.adverts()[-1:]
@@ -52,7 +52,7 @@ def test_a_weight_follows_the_session(lab, binaries, track, before, after):
     lab.watch.until(lambda: [advert.priority for advert in last()] == [after], 10, "the other priority")
 
 
-def test_without_a_weight_its_loss_is_a_fault(lab, binaries):
+def test_losing_an_unweighted_bfd_session_is_a_fault(lab, binaries):
     a, b = pair(lab, binaries)
     a.start(config.whole(session("10.9.0.2"), follower("b1")))
     a.daemon.wait_state("FAULT")
@@ -64,7 +64,7 @@ def test_without_a_weight_its_loss_is_a_fault(lab, binaries):
 
 
 @pytest.mark.parametrize("kind", ("vrrp", "bfd"))
-def test_a_process_that_dies_is_no_failure_of_the_neighbour(lab, binaries, kind):
+def test_a_crash_of_a_child_process_is_not_treated_as_a_lost_bfd_session(lab, binaries, kind):
     a, b = pair(lab, binaries, "ours")
     a.start(config.whole(session("10.9.0.2"), follower("b1")))
     b.start(config.whole(session("10.9.0.1")))
@@ -77,7 +77,7 @@ def test_a_process_that_dies_is_no_failure_of_the_neighbour(lab, binaries, kind)
     assert not [line for line in a.daemon.log[known:] if "FAULT" in line or "is DOWN" in line]
 
 
-def test_a_lost_session_with_the_master_shortens_the_take_over(lab, binaries):
+def test_losing_the_bfd_session_to_the_master_speeds_up_the_takeover(lab, binaries):
     a, b = pair(lab, binaries)
     instance = lambda priority, *lines: config.instance(f"priority {priority}", "advert_int 1", *lines,
                                                         config.block("virtual_ipaddress", "10.9.0.100/24"))
@@ -92,7 +92,7 @@ def test_a_lost_session_with_the_master_shortens_the_take_over(lab, binaries):
     a.wait_holds("10.9.0.100", within=1)
 
 
-def test_a_port_in_use_is_not_fatal(lab, binaries):
+def test_a_bfd_port_in_use_is_not_fatal(lab, binaries):
     a, _ = pair(lab, binaries)
     holder = a.run("sh", "-c", "python3 -c 'import signal,socket; s=socket.socket(socket.AF_INET, socket.SOCK_DGRAM); "
                    "s.bind((\"\", 3784)); print(1, flush=True); signal.pause()' >/dev/null 2>&1 & echo $!")
@@ -103,14 +103,14 @@ def test_a_port_in_use_is_not_fatal(lab, binaries):
     a.run("kill", holder.strip())
 
 
-def test_without_bfd_sessions_count_as_up(lab, binaries):
+def test_tracked_sessions_count_as_up_when_bfd_is_disabled(lab, binaries):
     a, _ = pair(lab, binaries)
     a.start(config.whole(session("10.9.0.2"), follower("b1")), options=(*OPTIONS, "--no_bfd"))
     a.daemon.wait_logged("BFD is switched off")
     a.wait_holds("10.9.0.100")
 
 
-def test_sessions_are_in_the_dumps(lab, binaries):
+def test_bfd_sessions_appear_in_the_dumps(lab, binaries):
     a, b = pair(lab, binaries)
     a.start(config.whole(session("10.9.0.2"), follower("b1 weight 20")))
     b.start(config.whole(session("10.9.0.1")))
@@ -139,7 +139,7 @@ def times_up(node):
 
 
 @pytest.mark.parametrize("remaining", (session("10.9.0.77"), ""), ids=("changed", "the last one removed"))
-def test_a_session_that_a_reload_ends_is_no_failure(lab, binaries, remaining):
+def test_a_bfd_session_removed_by_a_reload_causes_no_fault_on_the_neighbour(lab, binaries, remaining):
     a, b, states = tracking_pair(lab, binaries)
     b.reload(config.whole(remaining))
     a.daemon.wait_logged(r"\(b1\) Entering Down state .*Administratively Down")
@@ -151,7 +151,7 @@ def test_a_session_that_a_reload_ends_is_no_failure(lab, binaries, remaining):
 
 @pytest.mark.parametrize("tracker", ("ours", "keepalived"))
 @pytest.mark.parametrize("options", ((), ("--handover=1",)), ids=("plain", "no successor"))
-def test_a_daemon_that_stops_is_a_failure_for_its_neighbour(lab, binaries, tracker, options):
+def test_the_bfd_neighbour_treats_a_stopped_daemon_as_a_failure(lab, binaries, tracker, options):
     a, b = lab.node("a", binaries[tracker]), lab.node("b", binaries["ours"])
     a.start(config.whole(session("10.9.0.2"), follower("b1")))
     b.start(config.whole(session("10.9.0.1")), options=(*OPTIONS, *options))
@@ -168,7 +168,7 @@ def leave_for_a_successor(node):
 
 
 @pytest.mark.parametrize("routers", ("", follower("b1", priority=50)), ids=("BFD alone", "with VRRP"))
-def test_a_handover_is_no_failure_for_either_end(lab, binaries, routers):
+def test_neither_bfd_end_treats_a_handover_as_a_failure(lab, binaries, routers):
     a, b = pair(lab, binaries, "ours")
     text = config.whole(session("10.9.0.1", interval=200), routers)
     a.start(config.whole(session("10.9.0.2", interval=200), follower("b1")))
@@ -240,7 +240,7 @@ def test_more_sessions_than_the_soft_limit_of_open_files_come_up(lab, binaries):
     up(a)
 
 
-def test_a_lost_master_of_one_member_shortens_the_take_over_of_its_sync_group(lab, binaries):
+def test_losing_the_bfd_session_of_one_member_speeds_up_the_takeover_of_its_sync_group(lab, binaries):
     a, b = pair(lab, binaries)
     a.run("ip", "address", "add", "10.9.1.1/24", "dev", "eth0")
     b.run("ip", "address", "add", "10.9.1.2/24", "dev", "eth0")
@@ -272,7 +272,7 @@ def test_the_neighbour_does_not_notice_a_restart_of_the_bfd_process(lab, binarie
     assert not a.daemon.logged("Entering Down")
 
 
-def test_the_death_of_the_parent_is_a_failure_for_the_neighbour(lab, binaries):
+def test_the_bfd_neighbour_treats_a_killed_parent_process_as_a_failure(lab, binaries):
     a, b, _ = tracking_pair(lab, binaries)
     up(b)
     b.run("kill", "-KILL", child(b, "keepalived"))

@@ -23,7 +23,7 @@ def ours(binaries):
     return run
 
 
-def test_the_articles_file_is_good(ours):
+def test_check_accepts_the_configuration_of_the_nginx_article(ours):
     done = ours("--check", "-f", ARTICLE)
     assert done.returncode == 0 and "error" not in done.stdout
 
@@ -41,7 +41,7 @@ def test_a_misspelt_keyword_is_located_and_the_right_one_suggested(ours, tmp_pat
     assert re.search(r"\bvirtual_router_id\b(?!d)", done.stdout)
 
 
-def test_every_error_is_listed(ours, tmp_path):
+def test_check_lists_every_error(ours, tmp_path):
     wrong = tmp_path / "keepalived.conf"
     wrong.write_text("vrrp_instance A {\n  statte BACKUP\n  priority 999\n  interfacee lo\n}\n")
     done = ours("--check", "-f", wrong)
@@ -49,7 +49,7 @@ def test_every_error_is_listed(ours, tmp_path):
     assert {int(number) for number in re.findall(r":(\d+):\d+: error:", done.stdout)} >= {2, 3, 4}
 
 
-def test_it_needs_no_root_and_touches_nothing(node):
+def test_check_needs_no_root_and_changes_nothing(node):
     node.namespace.write("/tmp/keepalived.conf", ARTICLE.read_text())
     seen = "find /tmp /run -newer /tmp/keepalived.conf"
     before = node.run("sh", "-c", seen)
@@ -119,7 +119,7 @@ def test_signal_numbers_are_those_of_keepalived(binaries):
         assert len(shown) == 1, shown
 
 
-def test_strict_fails_on_warnings_only_then(ours, tmp_path):
+def test_warnings_fail_the_check_only_in_strict_mode_and_notes_never_do(ours, tmp_path):
     conf = tmp_path / "keepalived.conf"
     conf.write_text("vrrp_script s {\n  script /bin/true\n}\n")
     assert ours("--check", "-f", conf).returncode == 0
@@ -129,12 +129,12 @@ def test_strict_fails_on_warnings_only_then(ours, tmp_path):
     assert done.returncode == 0 and "note:" in done.stdout
 
 
-def test_a_wrong_option_is_wrong_usage(ours):
+def test_an_invalid_option_is_a_usage_error(ours):
     assert ours("--check=nonsense").returncode == 2
     assert ours("--check", "--color=sometimes").returncode == 2
 
 
-def test_findings_are_json_and_sarif(ours, tmp_path):
+def test_findings_can_be_printed_as_json_and_sarif(ours, tmp_path):
     (tmp_path / "more.conf").write_text("\n  $X BACKUP\n")
     conf = tmp_path / "with blank.conf"
     conf.write_text("$X=statte\nvrrp_instance ä {\n  include more.conf\n}\n")
@@ -220,7 +220,7 @@ def once(pairs):
     return made
 
 
-def test_every_dump_is_json_and_reads_back(ours, tmp_path):
+def test_every_configuration_dump_is_valid_json_and_can_be_read_back(ours, tmp_path):
     def dumped(style, conf):
         return subprocess.run([ours.binary, style, "-f", conf], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
                               timeout=60, check=False).stdout
@@ -239,7 +239,7 @@ def test_the_schema_is_json_and_describes_each_keyword(ours):
     assert all(row["help"] for row in keywords.values())
 
 
-def test_an_owner_and_a_peer_are_known_by_this_machines_addresses(node):
+def test_check_recognizes_an_owner_and_a_peer_by_the_local_addresses(node):
     conf = ("vrrp_instance A {\n interface eth0\n virtual_router_id 5\n priority 255\n unicast_peer {\n  198.51.100.7\n"
             " }\n virtual_ipaddress {\n  198.51.100.9/24\n }\n}\n")
     node.namespace.write("/tmp/own.conf", conf)
@@ -293,7 +293,7 @@ def test_hostile_includes_are_reported_and_skipped(ours, tmp_path):
 
 
 @pytest.mark.known_problem("strict")
-def test_a_vip_that_will_not_answer_is_reported_beforehand(ours, tmp_path):
+def test_check_reports_a_vip_that_would_not_answer(ours, tmp_path):
     strict = tmp_path / "keepalived.conf"
     strict.write_text(ARTICLE.read_text().replace("global_defs {", "global_defs {\n vrrp_strict", 1))
     done = ours("--check", "-f", strict)

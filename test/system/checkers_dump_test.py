@@ -44,7 +44,7 @@ def settled_dump(binary, folder):
         return first
 
 
-def test_the_dump_has_keepaliveds_bytes(binaries, tmp_path):
+def test_the_checkers_dump_matches_keepalived_byte_for_byte(binaries, tmp_path):
     if keepalived.is_2_3(binaries):
         pytest.skip("the dump has the form of keepalived 2.2.7")
     ours, theirs = (settled_dump(binaries[kind], tmp_path / kind) for kind in ("ours", "keepalived"))

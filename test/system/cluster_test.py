@@ -56,7 +56,7 @@ PASSWORD = config.block("authentication", "auth_type PASS", "auth_pass 1234")
     ("interval-differs", (text(200), text(100, "advert_int 2"))),
     ("peers-differ", (text(200, unicast(1, 9)), text(100, unicast(2, 1)))),
 ), ids=("vrid", "version", "unicast", "group", "password", "interval", "peers"))
-def test_both_are_master(nodes, errors, slack, name, texts):
+def test_a_mismatch_for_which_check_predicts_two_masters_does_cause_them(nodes, errors, slack, name, texts):
     found, _ = errors(*texts)
     assert list(found) == [name] and "master" in found[name]
     for node, one in zip(nodes, texts):
@@ -86,7 +86,7 @@ def test_a_node_with_the_other_ones_source_address_never_takes_over(lab, binarie
     assert not second.holds(ADDRESS)
 
 
-def test_an_address_of_one_node_only_is_gone_after_a_take_over(nodes, errors, slack):
+def test_a_vip_configured_on_only_one_node_is_lost_in_a_takeover(nodes, errors, slack):
     texts = text(200, addresses=(ADDRESS, SECOND)), text(100)
     assert list(errors(*texts)[0]) == ["addresses-differ"]
     first, second = nodes
@@ -99,7 +99,7 @@ def test_an_address_of_one_node_only_is_gone_after_a_take_over(nodes, errors, sl
     assert not second.holds(SECOND)
 
 
-def test_an_address_that_only_one_advertises_makes_two_masters_with_keepalived(lab, binaries, errors, slack):
+def test_a_vip_that_only_one_node_advertises_causes_two_masters_with_keepalived(lab, binaries, errors, slack):
     excluded = config.block("virtual_ipaddress_excluded", f"{SECOND}/24")
     texts = text(200, excluded), text(100, addresses=(ADDRESS, SECOND))
     found, _ = errors(*texts)

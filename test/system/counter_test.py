@@ -84,7 +84,7 @@ def test_a_backup_reports_a_near_failover(node, raw_sender):
 
 
 @pytest.mark.known_problem("stall")
-def test_the_worst_lag_is_kept(node):
+def test_the_worst_lag_counter_records_a_stall_of_the_vrrp_process(node):
     start(node, interval=0.5)
     node.wait_holds(ADDRESS)
     child = node.daemon.child()

@@ -62,7 +62,7 @@ def reload(node, text):
 
 
 @pytest.mark.parametrize("texts", RELOADS.values(), ids=RELOADS)
-def test_crash_pattern_of_reloads(node, texts):
+def test_reloads_that_crashed_keepalived_keep_the_processes_and_the_vip(node, texts):
     node.namespace.write("/run/lab/number", "3")
     node.start(texts[0])
     node.wait_holds(ADDRESS)
@@ -79,7 +79,7 @@ def add_lan(node):
                           "ip link set lan1 up; ip link set lan2 up")
 
 
-def test_crash_pattern_2350_reload_shortly_after_an_interface_came_back(node):
+def test_a_reload_shortly_after_an_interface_returns_does_not_crash(node):
     """Each reload meets the interface at another moment of its coming and going."""
     text = config.whole(instance(), LAN, globals_=("dynamic_interfaces",))
     add_lan(node)
@@ -98,7 +98,7 @@ def test_crash_pattern_2350_reload_shortly_after_an_interface_came_back(node):
     assert node.daemon.stop() == 0
 
 
-def test_crash_pattern_1902_start_while_the_interface_is_down(subject):
+def test_a_start_while_the_interface_is_down_does_not_crash(subject):
     subject.cut()
     subject.start(whole(instance("use_vmac"), instance(addresses=("10.9.0.102/24",), name="VI_2", vrid=52)))
     subject.daemon.wait_logged(r"\(VI_2\) [Ee]ntering FAULT")
@@ -108,7 +108,7 @@ def test_crash_pattern_1902_start_while_the_interface_is_down(subject):
     assert subject.daemon.stop() == 0
 
 
-def test_crash_pattern_1803_an_interface_that_comes_during_the_startup_delay(node):
+def test_an_interface_that_appears_during_the_startup_delay_causes_no_crash(node):
     node.start(config.whole(instance(), LAN, globals_=("dynamic_interfaces", "vrrp_startup_delay 1")))
     node.daemon.wait_logged(r"\(VI_2\) Entering FAULT")
     add_lan(node)
@@ -122,7 +122,7 @@ def test_crash_pattern_1803_an_interface_that_comes_during_the_startup_delay(nod
     ("vrrp_instance VI_1 {\n}\n", 2),
     ("}\n}\n", None),
 ), ids=("2e2961de without interface", "1239 1240 invalid instance", "empty", "braces too many"))
-def test_crash_pattern_of_starts_with_half_an_instance(node, body, exit_code):
+def test_a_start_with_an_incomplete_instance_does_not_crash(node, body, exit_code):
     """D-Bus was on in some of them; each is refused with its reason, or leaves nothing to run."""
     daemon = node.start(config.whole(body, globals_=("enable_dbus",)))
     if exit_code is not None:
@@ -132,7 +132,7 @@ def test_crash_pattern_of_starts_with_half_an_instance(node, body, exit_code):
     assert daemon.stop() == 0
 
 
-def test_crash_pattern_e15990e1_children_that_die_together(node):
+def test_children_that_die_together_do_not_crash_the_parent(node):
     """Both restarts are one child each, and no process is counted twice."""
     node.start(PLAIN)
     node.wait_holds(ADDRESS)
@@ -145,7 +145,7 @@ def test_crash_pattern_e15990e1_children_that_die_together(node):
     assert node.daemon.stop() == 0
 
 
-def test_crash_pattern_of_a_file_with_nul_bytes(node):
+def test_a_configuration_with_nul_bytes_causes_no_crash(node):
     node.start(PLAIN)
     node.wait_holds(ADDRESS)
     before = node.daemon.processes()
@@ -156,7 +156,7 @@ def test_crash_pattern_of_a_file_with_nul_bytes(node):
     assert node.daemon.processes() == before and node.daemon.states() == ["BACKUP", "MASTER"]
 
 
-def test_crash_pattern_f17ab24b_an_interface_with_another_kind_of_hardware_address(node):
+def test_an_interface_with_a_non_ethernet_address_causes_no_crash(node):
     """An interface without an Ethernet address gets no GARP, and nothing is read beyond its hardware address."""
     node.run("sh", "-ec", "mkdir -p /dev/net; mknod /dev/net/tun c 10 200; ip tuntap add tun4 mode tun; "
                           "ip link set tun4 up")
@@ -168,7 +168,7 @@ def test_crash_pattern_f17ab24b_an_interface_with_another_kind_of_hardware_addre
     assert node.daemon.stop() == 0
 
 
-def test_crash_pattern_1621_a_loop_of_crashes_leaves_nothing_behind(node):
+def test_a_crash_loop_leaves_nothing_behind(node):
     """A killed process leaves its kernel state behind; the next one takes it over and removes it at the stop."""
     clean = kernel.state(node)
     node.start(whole(instance("use_vmac", "no_accept")))

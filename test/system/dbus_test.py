@@ -84,7 +84,7 @@ def without_startup_race(signals):
     return signals
 
 
-def test_clients_see_the_same_as_with_keepalived(binaries):
+def test_dbus_objects_properties_and_signals_match_keepalived(binaries):
     """Names, types, values and signals on the same configuration."""
     seen = {}
     for kind in ("keepalived", "ours"):
@@ -103,7 +103,7 @@ def test_clients_see_the_same_as_with_keepalived(binaries):
     assert seen["ours"] == seen["keepalived"]
 
 
-def test_a_garp_can_be_requested(stand):
+def test_a_garp_can_be_requested_over_dbus(stand):
     stand.start()
     before = len(stand.node.lab.capture.announcements("10.9.0.100"))
     stand.bus.call(FIRST, INSTANCE, "SendGarp")
@@ -127,7 +127,7 @@ def test_a_backup_sends_no_garp_on_request(stand, binaries):
 
 
 @pytest.mark.parametrize("method, file", (("PrintData", "data"), ("PrintStats", "stats"), ("PrintStatsClear", "stats")))
-def test_dumps_can_be_requested(stand, method, file):
+def test_dumps_can_be_requested_over_dbus(stand, method, file):
     stand.start()
     stand.bus.call(GENERAL, OURS, method)
     path = stand.node.namespace.path(f"/tmp/keepalived.{file}")
@@ -157,7 +157,7 @@ def test_a_late_or_lost_bus_does_not_disturb_the_daemon(stand):
                                "the second outage is logged too")
 
 
-def test_names_are_where_the_configuration_puts_them(lab, binaries):
+def test_the_dbus_service_name_and_object_paths_follow_the_configuration(lab, binaries):
     stand = Stand(lab, binaries["ours"])
     stand.bus.close()
     stand.bus = Bus(stand.node, POLICY.replace("org.keepalived.Vrrp1", "org.example.Router"))

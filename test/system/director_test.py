@@ -88,7 +88,7 @@ def test_the_successors_configuration_is_applied_as_a_reload(balancer):
     balancer.stays({ONE: 1, TWO: 0}, 0.5)
 
 
-def test_the_table_is_emptied_after_vrrp_has_ended_if_no_successor_comes(balancer):
+def test_the_ipvs_table_is_flushed_after_vrrp_stops_if_a_handover_has_no_successor(balancer):
     balancer.start(director(SYNC_ALONE), (*WHOLE, "--handover=1"))
     balancer.node.wait_holds(config.V3.virtual_address)
     old = leave(balancer)
@@ -98,7 +98,7 @@ def test_the_table_is_emptied_after_vrrp_has_ended_if_no_successor_comes(balance
     wait_daemons(balancer, {})
 
 
-def test_the_table_stays_for_a_successor_that_knows_no_handover(balancer, binaries):
+def test_the_ipvs_table_stays_for_a_successor_without_handover_support(balancer, binaries):
     text = service("192.0.2.1 80", tcp(), ONE, TWO)
     balancer.start(text, (*CHECKERS, "--handover=20"))
     balancer.wait(BOTH)
@@ -141,7 +141,7 @@ def test_the_sync_daemons_of_the_legacy_keyword_have_id_0(balancer):
     balancer.node.daemon.stop()
 
 
-def test_timeouts_stay_over_a_handover_and_are_restored_at_the_stop(balancer):
+def test_ipvs_timeouts_survive_a_handover_and_are_restored_at_the_stop(balancer):
     before = dict(balancer.kernel.timeouts)
     balancer.start(director("lvs_timeouts udp 45"), HANDOVER)
     balancer.wait(BOTH)

@@ -24,7 +24,7 @@ QUICK = {("filtered-here", "ipv4"), ("address-in-use", "ipv6"), ("not-heard-ther
 # IPv6 has no rp_filter, and a daemon with a virtual MAC turns it off.
 @pytest.mark.parametrize("cause, mode", [case(cause, mode, quick=(cause, mode) in QUICK, name=f"{cause}-{mode}")
                                          for cause in CAUSES for mode in MODES if cause != "rp-filter" or mode in ("ipv4", "unicast")])
-def test_each_cause_is_named(lab, binaries, cause, mode):
+def test_doctor_names_each_network_fault(lab, binaries, cause, mode):
     asked = getattr(Site(lab, binaries, *MODES[mode]), cause.replace("-", "_"))()
     status, names, report = doctor(asked)
     if cause == "vrid-in-use" and MODES[mode][0].unicast:
@@ -52,7 +52,7 @@ def test_rp_filter_is_named_on_the_vmac_of_a_vip_with_another_interface(node):
     assert doctor(node)[1] == ["rp-filter"]
 
 
-def test_a_vip_in_two_instances_is_the_first_cause_of_two_holders(lab, binaries):
+def test_doctor_first_blames_a_vip_in_two_instances_when_two_nodes_hold_it(lab, binaries):
     site = Site(lab, binaries, V4, ())
     for node, priorities in ((site.a, (200, 100)), (site.b, (100, 200))):
         first, second = (config.pair_instance(V4, node.number, priority) for priority in priorities)
@@ -92,7 +92,7 @@ VARIANTS = {"plain": (), "vmac": ("use_vmac",), "xmit_base": ("use_vmac", "vmac_
     case(protocol, lines, kinds, quick=(protocol, variant, kinds[0]) == (V6, "vmac", "keepalived"),
          name=f"{protocol.name}-{variant}-{kinds[0]}")
     for protocol in config.PROTOCOLS for variant, lines in VARIANTS.items() for kinds in (("ours", "keepalived"), ("keepalived", "ours"))])
-def test_a_healthy_pair_has_no_finding(lab, binaries, protocol, lines, kinds):
+def test_doctor_finds_nothing_on_a_healthy_pair(lab, binaries, protocol, lines, kinds):
     site = Site(lab, binaries, protocol, lines, kinds)
     site.start(b_is="BACKUP")
     site.a.wait_holds(protocol.virtual_address)
@@ -108,7 +108,7 @@ def test_a_healthy_pair_has_no_finding(lab, binaries, protocol, lines, kinds):
 
 @pytest.mark.long
 @pytest.mark.parametrize("texts", [*WALKS.values(), [config.whole(*blocks) for blocks in CASES.values()]], ids=[*WALKS, "virtual MACs"])
-def test_a_lone_node_has_no_finding_whatever_it_runs(host, texts):
+def test_doctor_reports_no_false_finding_on_a_single_node_with_any_configuration(host, texts):
     for text in texts:
         daemon = host.start(text)
         daemon.wait_logged("Entering (MASTER|FAULT) STATE")
@@ -118,7 +118,7 @@ def test_a_lone_node_has_no_finding_whatever_it_runs(host, texts):
         assert daemon.stop() == 0 and not daemon.logged("split brain|as well"), text
 
 
-def test_the_text_lists_the_routers_without_a_daemon(lab, binaries):
+def test_doctor_lists_the_vrrp_routers_on_the_link_without_a_local_daemon(lab, binaries):
     site = Site(lab, binaries, V4, ())
     site.start(b_is=None)
     status, text = ctl(site.b, "doctor", CONFIG)
@@ -132,7 +132,7 @@ def test_a_vip_that_is_the_hosts_own_address_does_not_make_it_a_silent_master(no
     assert doctor(node)[:2] == (0, [])
 
 
-def test_it_reports_when_it_cannot_examine_the_host(node):
+def test_doctor_reports_when_it_cannot_examine_the_host(node):
     node.namespace.write(CONFIG, config.pair(V4, 1, 200))
     status, text = ctl(node, "doctor", CONFIG, before=("setpriv", "--reuid=1000"))
     assert status == 3 and "CAP_NET_RAW" in text
@@ -142,7 +142,7 @@ def test_it_reports_when_it_cannot_examine_the_host(node):
     assert status == 3 and "VI_1: note: not examined: eth0 is down or missing" in text and "nothing wrong" not in text
 
 
-def test_it_finds_the_file_of_keepalived_on_its_command_line(lab, binaries):
+def test_doctor_finds_the_configuration_on_keepaliveds_command_line(lab, binaries):
     node = with_ctl(lab, binaries, "a", "keepalived")
     node.start(config.pair(V4, 1, 200))
     node.wait_holds(V4.virtual_address)

@@ -64,7 +64,7 @@ def dumps_of(binary, case):
 
 
 @pytest.mark.parametrize("case", CASES.values(), ids=CASES)
-def test_the_dumps_are_keepalived_s_byte_for_byte(binaries, case):
+def test_the_dumps_match_keepalived_byte_for_byte(binaries, case):
     if keepalived.is_2_3(binaries):
         pytest.skip(OTHER_FORM)
     theirs, ours = dumps_of(binaries["keepalived"], case), dumps_of(binaries["ours"], case)
@@ -131,14 +131,14 @@ def test_dump_conf_logs_the_virtual_servers(lab, binaries, tmp_path):
         balancer.kernel.close()
 
 
-def test_the_reasons_of_a_fault_follow_keepalived_s_part_of_the_dump(node):
+def test_the_dump_lists_fault_reasons_after_the_lines_that_keepalived_writes(node):
     node.start(config.pair(config.V3, 1, 100, "unicast_fault_no_peer"))
     node.daemon.wait_state("FAULT")
     (data,) = dumped(node, [dumps.DATA])
     assert data.split(dumps.COUNTERS)[1].startswith(" VRRP Instance VI_1\n   Fault reasons = ")
 
 
-def test_the_version_precedes_the_last_space(subject):
+def test_the_version_line_can_be_parsed_as_the_ansible_role_parses_it(subject):
     """The Ansible role for keepalived reads it so."""
     line = subject.run("sh", "-c", "/run/lab/keepalived -v 2>&1").splitlines()[0]
     assert re.fullmatch(r"\d+\.\d+\.\d+", re.sub(r"^Keepalived v(.*) .*$", r"\1", line))
@@ -178,7 +178,7 @@ def test_statistics_count_and_can_be_cleared(subject):
     assert re.search(r"Became master: 0\n", wait_file(subject, FILES[2]))
 
 
-def test_dumps_are_for_root_only_and_follow_no_link(node):
+def test_dumps_are_readable_only_by_root_and_follow_no_symlink(node):
     node.namespace.write("/run/lab/precious", "precious")
     for path in FILES:
         node.run("ln", "-s", "/run/lab/precious", path)
@@ -203,7 +203,7 @@ def test_dumps_are_written_to_the_configured_paths(node):
         wait_file(node, path)
 
 
-def test_the_second_version_of_json_shows_processes(node):
+def test_json_version_2_includes_tracked_processes(node):
     text = EVERYTHING.replace("router_id lab", "router_id lab\n    json_version 2")
     node.start(text)
     node.wait_holds(ADDRESS)

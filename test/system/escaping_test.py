@@ -31,7 +31,7 @@ def output(*command):
 
 
 @pytest.mark.parametrize("seed", range(4))
-def test_every_output_is_valid_for_its_destination(lab, binaries, tmp_path, seed):
+def test_special_characters_are_escaped_in_every_output_format(lab, binaries, tmp_path, seed):
     chance = random.Random(seed)
     check = "HTTP_GET {\n url {\n path /URL\n status_code 200\n }\n retry 0\n warmup 0\n }"
     text = config.whole(config.instance("advert_int 0.1", "no_such_keyword # COMMENT", config.block("virtual_ipaddress", "10.9.0.100"),

@@ -72,7 +72,7 @@ def test_takeover_and_failback_are_reported_with_their_reasons(lab, node, peer):
     assert all(earlier["id"] < later["id"] for earlier, later in zip(moved, moved[1:]))
 
 
-def test_followers_receive_events_of_checks_reloads_and_a_new_child(lab, node):
+def test_event_subscribers_receive_checks_reloads_and_child_restarts(lab, node):
     text = config.whole(CHECK, config.pair_instance(config.V3, 1, 200, config.block("track_script", "chk")))
     daemon = started(node, text)
     follower = Follower(lab, node)
@@ -91,7 +91,7 @@ def test_followers_receive_events_of_checks_reloads_and_a_new_child(lab, node):
         follower.end()
 
 
-def test_a_follower_outlives_the_daemon(lab, node):
+def test_an_event_subscriber_continues_after_a_daemon_restart(lab, node):
     daemon = started(node)
     daemon.wait_state("MASTER")
     follower = Follower(lab, node, "--json")
@@ -106,7 +106,7 @@ def test_a_follower_outlives_the_daemon(lab, node):
         follower.end()
 
 
-def test_a_thousand_followers_that_never_read_do_not_disturb_the_daemon(lab, node):
+def test_a_thousand_event_subscribers_that_never_read_do_not_disturb_the_daemon(lab, node):
     daemon = started(node)
     daemon.wait_state("MASTER")
     assert ctl(node)[0] == 0
@@ -135,7 +135,7 @@ def test_a_thousand_followers_that_never_read_do_not_disturb_the_daemon(lab, nod
     ([(200, ""), (503, "keepalived does not answer\n")], 1, "keepalived does not answer"),
     ([(200, ""), (500, "")], 1, "keepalived replied with HTTP status 500"),
     ([(503, "keepalived does not answer\n")], 3, "keepalived does not answer")))
-def test_a_refusal_is_reported_with_the_reason_of_the_daemon(node, replies, status, reason):
+def test_a_refused_subscription_is_reported_with_the_daemons_reason(node, replies, status, reason):
     path = "/run/lab/status.sock"
     with socket.socket(socket.AF_UNIX) as listener, concurrent.futures.ThreadPoolExecutor() as pool:
         listener.bind(str(node.namespace.path(path)))

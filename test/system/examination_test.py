@@ -140,7 +140,7 @@ def test_a_host_that_announces_the_vip_with_an_arp_reply_is_a_second_master(lab,
 
 
 @pytest.mark.parametrize("mode", [case(mode, quick=mode.startswith("vmac"), name=mode) for mode in MODES])
-def test_a_reflecting_port_makes_no_second_master(lab, binaries, mode):
+def test_a_hairpin_switch_port_is_not_reported_as_a_second_master(lab, binaries, mode):
     protocol, lines = MODES[mode]
     site = Site(lab, binaries, protocol, (*lines, "garp_master_refresh 1"))
     reflect(lab, "a")
@@ -176,7 +176,7 @@ def listing_both(site, host):
 
 
 @pytest.mark.parametrize("mode", ("unicast", "unicast6"))
-def test_the_own_address_among_the_peers_hides_no_split_brain(lab, binaries, mode):
+def test_a_split_brain_is_found_although_unicast_peer_lists_the_local_address(lab, binaries, mode):
     site = Site(lab, binaries, MODES[mode][0], ("garp_master_refresh 2",))
     drop_adverts(lab.network.namespace, "forward", "bridge")
     for host in (site.a, site.b):
@@ -186,7 +186,7 @@ def test_the_own_address_among_the_peers_hides_no_split_brain(lab, binaries, mod
 
 
 @pytest.mark.parametrize("mode", ("unicast", "unicast6"))
-def test_the_own_address_among_the_peers_is_no_finding_while_the_peer_is_down(lab, binaries, mode):
+def test_the_local_address_in_unicast_peer_causes_no_finding_while_the_peer_is_down(lab, binaries, mode):
     site = Site(lab, binaries, MODES[mode][0], ())
     site.b.cut()
     site.a.start(listing_both(site, site.a))
@@ -202,7 +202,7 @@ def paced(addresses, interval, *lines):
 
 
 @pytest.mark.parametrize("network, lines", (("10.9.0.", ()), ("fd00:9::", ()), ("10.9.0.", ("use_vmac",))), ids=("ipv4", "ipv6", "vmac"))
-def test_probes_follow_the_garps_at_their_interval(lab, node, network, lines):
+def test_duplicate_address_probes_follow_the_garps_at_the_garp_interval(lab, node, network, lines):
     addresses = [f"{network}{100 + at}" for at in range(16)]
     port = Port(lab, "a", addresses)
     node.start(paced(addresses, 0.1, "garp_master_repeat 1", *lines))
@@ -213,7 +213,7 @@ def test_probes_follow_the_garps_at_their_interval(lab, node, network, lines):
     assert all(later - earlier > 0.39 for earlier, later in zip(stamps, stamps[5:])), stamps
 
 
-def test_a_garp_does_not_wait_for_a_probe(lab, node):
+def test_a_duplicate_address_probe_does_not_delay_a_garp(lab, node):
     port = Port(lab, "a", ["10.9.0.100", "10.9.0.101"])
     node.start(paced(["10.9.0.100"], 3, "garp_master_repeat 1"))
     lab.watch.until(port.probes, 10, "the first probe")
@@ -224,7 +224,7 @@ def test_a_garp_does_not_wait_for_a_probe(lab, node):
     assert garp.address == "10.9.0.101" and garp.stamp - probe.stamp < 2.5
 
 
-def test_probes_that_find_no_turn_are_sent_by_a_later_examination(lab, node):
+def test_duplicate_address_probes_blocked_by_queued_garps_are_sent_later(lab, node):
     """The GARPs take 4 s, and so outlast the first examination."""
     lab.node("b").run("ip", "address", "add", "10.9.0.100/32", "dev", "eth0")
     port = Port(lab, "a", ["10.9.0.100"])
@@ -233,7 +233,7 @@ def test_probes_that_find_no_turn_are_sent_by_a_later_examination(lab, node):
 
 
 @pytest.mark.long
-def test_a_finding_stays_while_its_probes_find_no_turn(lab, node):
+def test_a_duplicate_address_warning_stays_while_queued_garps_block_its_probes(lab, node):
     """The first GARPs of the new instance take 25 s."""
     lab.node("b").run("ip", "address", "add", "10.9.0.100/32", "dev", "eth0")
     node.start(paced(["10.9.0.100"], 0.1, "garp_master_repeat 1")).wait_logged("answers for 10.9.0.100 as well")
@@ -244,7 +244,7 @@ def test_a_finding_stays_while_its_probes_find_no_turn(lab, node):
     assert findings(node) == [("address-in-use", "warning")]
 
 
-def test_probes_are_sent_although_refreshes_take_every_turn(lab, node):
+def test_duplicate_address_probes_are_sent_although_garp_refreshes_fill_the_queue(lab, node):
     addresses = [f"10.9.0.{100 + at}" for at in range(8)]
     lab.node("b").run("ip", "address", "add", "10.9.0.100/32", "dev", "eth0")
     port = Port(lab, "a", addresses)
@@ -253,7 +253,7 @@ def test_probes_are_sent_although_refreshes_take_every_turn(lab, node):
     assert all(later - earlier > 0.95 for earlier, later in zip(stamps, stamps[5:])), stamps
 
 
-def test_a_packet_filter_is_found_while_garps_take_every_turn(lab, binaries):
+def test_a_packet_filter_is_found_while_garps_fill_the_queue(lab, binaries):
     site = Site(lab, binaries, V4, ("garp_master_repeat 250",))
     drop_adverts(site.a, "input")
     site.a.start(site.text(site.a).replace("router_id lab", "router_id lab\n vrrp_garp_interval 0.2"))
@@ -261,7 +261,7 @@ def test_a_packet_filter_is_found_while_garps_take_every_turn(lab, binaries):
     wait_critical(lab, site.a)
 
 
-def test_the_option_switches_the_examination_off(lab, node):
+def test_the_network_examination_can_be_disabled(lab, node):
     port = Port(lab, "a", [V4.virtual_address], arp_reply)
     node.start(config.pair(V4, 1, 200), (*OPTIONS, "--no-examination")).wait_state("MASTER")
     lab.watch.until(lambda: port.requests, 5, "the first GARP")

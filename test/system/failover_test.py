@@ -78,7 +78,7 @@ def test_a_manual_failover_causes_no_outage_and_failback_works(lab, node, succes
     successor.wait_lacks(ADDRESS)
 
 
-def test_a_vmac_moves_without_an_outage(lab, node, peer, slack):
+def test_a_manual_failover_moves_a_vmac_without_an_outage(lab, node, peer, slack):
     begin(lab, node, peer, PLAIN, "use_vmac")
     assert move_under_probes(lab, node, peer, "maintenance", "on")[0] < MOMENT * slack
 
@@ -94,7 +94,7 @@ def test_the_master_keeps_the_vip_if_no_peer_takes_over(lab, node, peer, slack):
     assert len(node.addresses.changes) == before
 
 
-def test_two_concurrent_commands_get_the_same_result(lab, node, successor):
+def test_two_concurrent_failover_commands_get_the_same_result(lab, node, successor):
     begin(lab, node, successor)
     both = [Command(node, "failover") for _ in range(2)]
     assert all(status == 0 and "10.9.0.2 is master" in text for status, text in (one.result() for one in both))
@@ -102,7 +102,7 @@ def test_two_concurrent_commands_get_the_same_result(lab, node, successor):
     assert successor.daemon.states().count("MASTER") == 1
 
 
-def test_a_client_that_dies_and_a_reload_disturb_nothing(node):
+def test_a_killed_client_and_a_reload_do_not_disturb_a_master_that_waits_to_fail_over(node):
     node.start(config.pair(FAST, node.number, 200))
     node.wait_holds(ADDRESS)
     command = Command(node, "failover")
@@ -115,7 +115,7 @@ def test_a_client_that_dies_and_a_reload_disturb_nothing(node):
     assert node.holds(ADDRESS) and node.daemon.states() == ["BACKUP", "MASTER"]
 
 
-def test_a_hold_survives_a_crash_and_ends_when_a_reload_removes_the_instance(lab, node, peer):
+def test_a_manual_failover_persists_across_a_crash_until_a_reload_removes_the_instance(lab, node, peer):
     begin(lab, node, peer)
     assert ctl(node, "failover")[0] == 0
     os.kill(node.daemon.child(), signal.SIGKILL)
@@ -128,7 +128,7 @@ def test_a_hold_survives_a_crash_and_ends_when_a_reload_removes_the_instance(lab
     assert not node.namespace.path(HELD).exists()
 
 
-def test_force_releases_the_vip_without_a_successor(lab, node):
+def test_a_forced_failover_releases_the_vip_although_no_peer_takes_over(lab, node):
     node.start(config.pair(FAST, node.number, 200))
     node.wait_holds(ADDRESS)
     assert ctl(node, "failover", "--force") == (
@@ -153,7 +153,7 @@ def test_invalid_commands_are_refused_and_change_nothing(node):
     assert node.holds(ADDRESS)
 
 
-def test_maintenance_begins_before_the_daemon_and_outlives_it(lab, node):
+def test_maintenance_can_be_set_while_the_daemon_is_stopped_and_survives_a_restart(lab, node):
     assert ctl(node, "maintenance", "on") == (0, "keepalived is not running: it will be in maintenance when it starts\n")
     for _ in range(2):
         node.start(config.pair(FAST, node.number, 200)).wait_state("FAULT")
@@ -172,7 +172,7 @@ def test_maintenance_begins_before_the_daemon_and_outlives_it(lab, node):
     assert not node.namespace.path(MAINTENANCE).exists()
 
 
-def test_maintenance_moves_the_address_first_and_ends_by_itself(lab, node, successor):
+def test_timed_maintenance_moves_the_vip_first_and_expires(lab, node, successor):
     begin(lab, node, successor)
     status, text = ctl(node, "maintenance", "on", "--for=5s")
     assert status == 0 and "10.9.0.2 is master now (100)" in text
@@ -248,7 +248,7 @@ def test_maintenance_of_a_stopped_daemon_is_stored_without_cap_dac_override(node
     assert not node.namespace.path(MAINTENANCE).exists()
 
 
-def test_a_damaged_file_and_a_full_disk_are_reported(node):
+def test_a_damaged_maintenance_file_and_a_full_disk_are_reported(node):
     node.namespace.write(MAINTENANCE, "{")
     node.start(config.pair(FAST, node.number, 200)).wait_state("MASTER")
     assert node.daemon.logged(f"{MAINTENANCE} is damaged")

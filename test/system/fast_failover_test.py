@@ -64,7 +64,7 @@ def test_a_closed_port_moves_the_vip_long_before_the_next_check(lab, node, backu
     assert status["instances"][0]["tracked"][0]["early_runs"] == 1
 
 
-def test_a_service_that_is_dead_on_both_nodes_moves_nothing(lab, node, backup):
+def test_a_service_that_is_dead_on_both_nodes_causes_no_failover(lab, node, backup):
     with listen(node):
         start(node, backup, -60)
         for one in (node, backup):
@@ -74,7 +74,7 @@ def test_a_service_that_is_dead_on_both_nodes_moves_nothing(lab, node, backup):
     assert backup.daemon.states() == ["BACKUP"]
 
 
-def test_a_notify_script_that_restarts_the_service_moves_nothing(lab, node):
+def test_a_notify_script_that_restarts_the_service_causes_no_failover(lab, node):
     node.namespace.write("/run/lab/restart", "#!/bin/sh\nread line < /run/lab/restarted\n", mode=0o755)
     node.run("mkfifo", "/run/lab/restarted")
     with listen(node):
@@ -102,7 +102,7 @@ def test_a_lone_node_is_master_again_as_soon_as_its_service_is_back(lab, node, g
         node.wait_holds(VIP)
 
 
-def test_a_reload_that_replaces_a_weighted_script_moves_nothing(lab, node, backup):
+def test_a_reload_that_replaces_a_weighted_script_causes_no_failover(lab, node, backup):
     start(node, backup, 60)
     node.reload(text(node, 150, 60, name="slow", command="/usr/bin/sleep 0.5"))
     node.daemon.wait_logged(r"VRRP_Script\(slow\) succeeded")
@@ -124,7 +124,7 @@ def test_without_sock_diag_the_scripts_run_at_their_interval(node, backup):
     assert "cannot watch the ports" in line and "Protocol not supported" in line
 
 
-def test_thousands_of_listeners_are_polled_less_often(node):
+def test_listening_sockets_are_polled_less_often_if_there_are_thousands(node):
     limits = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (max(limits[0], 8192), max(limits[1], 8192)))
     with node.namespace.network():

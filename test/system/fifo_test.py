@@ -38,7 +38,7 @@ def instance(*states, priority=100):
     return [f'INSTANCE "VI_1" {state} {priority}' for state in states]
 
 
-def test_every_state_is_a_line(subject):
+def test_every_state_change_writes_a_line_to_the_fifo(subject):
     subject.start(telling(f"notify_fifo {FIFO}", f"vrrp_notify_fifo {OWN_FIFO}"))
     readers = [read_from(subject, path) for path in (FIFO, OWN_FIFO)]
     readers[0].wait_lines(2)
@@ -121,7 +121,7 @@ def test_a_script_reads_the_fifo(subject):
     assert READER not in alive
 
 
-def test_a_reload_starts_the_script_anew_and_leaves_other_readers_alone(node):
+def test_a_reload_restarts_the_fifo_script_and_does_not_disturb_other_readers(node):
     """keepalived closes and reopens its FIFOs as well."""
     node.namespace.write(READER, READING, mode=0o755)
     text = telling(f"notify_fifo {FIFO}", f"vrrp_notify_fifo {OWN_FIFO}", f'vrrp_notify_fifo_script "{READER}"')

@@ -60,7 +60,7 @@ def without_additions_of_2_3(rules):
 
 
 @pytest.mark.parametrize("case", CASES.values(), ids=CASES)
-def test_the_rules_are_those_of_keepalived(lab, binaries, case):
+def test_the_nftables_rules_match_keepalived(lab, binaries, case):
     blocks, globals_ = case
     found = {}
     for kind in ("ours", "keepalived"):
@@ -90,7 +90,7 @@ def test_a_master_without_accept_answers_for_its_own_address_only(lab, binaries)
     lab.watch.until(lambda: not answers(client, "10.9.0.100"), 3, "silence")
 
 
-def test_a_reload_replaces_the_rules(node):
+def test_a_reload_replaces_the_nftables_rules(node):
     node.start(config.whole(instance("no_accept")))
     node.wait_holds("10.9.0.100")
     node.reload(config.whole(instance("no_accept", addresses=("10.9.0.100/24", "10.9.0.101/24"))))
@@ -109,7 +109,7 @@ def test_rules_left_by_a_killed_daemon_are_replaced(node):
     assert "10.9.0.100" not in str(ruleset(node))
 
 
-def test_iptables_options_have_the_same_effect(node):
+def test_the_iptables_keywords_install_nftables_rules(node):
     node.start(config.whole(instance("no_accept"), globals_=("vrrp_iptables INPUT OUTPUT", "vrrp_ipsets")))
     node.wait_holds("10.9.0.100")
     node.lab.watch.until(lambda: "10.9.0.100" in str(ruleset(node)), 3, "the rules")
@@ -137,14 +137,14 @@ def wait_rule(node, text):
 
 
 @pytest.mark.parametrize("name", ["1lb", "ha:vrrp", "drop", "k; add table ip stray"])
-def test_any_table_name_is_accepted(node, name):
+def test_any_nftables_table_name_is_accepted(node, name):
     node.start(config.whole(instance("no_accept"), globals_=(f'nftables "{name}"',)))
     node.wait_holds("10.9.0.100")
     assert tables(node) == [name]
     assert "10.9.0.100" in str(ruleset(node))
 
 
-def test_a_reload_renames_the_table(node):
+def test_a_reload_renames_the_nftables_table(node):
     node.start(config.whole(instance("no_accept"), globals_=("nftables one",)))
     node.wait_holds("10.9.0.100")
     node.reload(config.whole(instance("no_accept"), globals_=("nftables two",)))
@@ -198,7 +198,7 @@ def test_a_recreated_vmac_is_filtered_again(node):
     wait_rule(node, '"vrrp.51" : "eth0"')
 
 
-def test_a_transaction_may_be_longer_than_the_default_socket_buffer(node):
+def test_an_nftables_transaction_may_exceed_the_default_socket_buffer(node):
     addresses = [f"fd00:7::{number:x}" for number in range(1, 10001)]
     excluded = config.block("virtual_ipaddress_excluded", *addresses)
     # Without carrier the instance stays in FAULT, which saves the time to add the addresses.
@@ -228,14 +228,14 @@ def test_a_kernel_without_oifkind_gets_equivalent_rules(lab, binaries, tmp_path)
     assert not node.daemon.logged("nf_tables")
 
 
-def test_a_kernel_without_dup_still_filters_the_vips(lab, binaries, tmp_path):
+def test_a_kernel_without_nft_dup_still_filters_the_vips(lab, binaries, tmp_path):
     node = start_with_old_nftables(lab, binaries["ours"], tmp_path, "oifkind dup")
     assert "igmp" not in str(ruleset(node))
     assert "ip daddr @vips drop" in str(ruleset(node))
     assert sum("VMACs send their own IGMP and MLD reports" in line for line in node.daemon.log) == 1
 
 
-def test_a_kernel_without_sets_is_named_as_the_cause(lab, binaries, tmp_path):
+def test_missing_kernel_support_for_nftables_sets_is_logged_as_the_cause(lab, binaries, tmp_path):
     node = start_with_old_nftables(lab, binaries["ours"], tmp_path, "lookup")
     assert tables(node) == []
     assert node.daemon.logged("Cannot set the nftables rules.*the kernel lacks nf_tables or a part of it")

@@ -44,7 +44,7 @@ def wait_own_first(node):
 
 # Virtual links.
 
-def test_the_name_of_a_foreign_interface_is_not_used(node):
+def test_a_vmac_does_not_take_the_name_of_an_existing_interface(node):
     node.run("ip", "link", "add", "link", "eth0", "name", "vrrp0", "type", "macvlan", "mode", "bridge")
     node.run("ip", "link", "set", "vrrp0", "up")
     before = virtual_links(node)
@@ -61,7 +61,7 @@ def test_the_name_of_a_foreign_interface_is_not_used(node):
     assert virtual_links(node) == before
 
 
-def test_two_instances_that_ask_for_one_name_get_a_link_each(node):
+def test_two_instances_with_the_same_vmac_name_get_separate_interfaces(node):
     add_network(node)
     node.start(config.whole(instance("use_vmac vrrp"),
                             instance("use_vmac vrrp", address="10.8.0.100/24", interface="lan1", name="VI_2", vrid=52)))
@@ -71,7 +71,7 @@ def test_two_instances_that_ask_for_one_name_get_a_link_each(node):
     node.daemon.wait_logged(r"\(VI_2\) interface vrrp already exists: naming the virtual interface vrrp.52 instead")
 
 
-def test_a_virtual_mac_over_a_macvlan_outlives_a_reload(node):
+def test_a_vmac_on_a_macvlan_survives_a_reload(node):
     node.run("ip", "link", "add", "link", "eth0", "name", "mv0", "type", "macvlan", "mode", "bridge")
     node.run("ip", "address", "add", "10.8.0.1/24", "dev", "mv0")
     node.run("ip", "link", "set", "mv0", "up")
@@ -128,7 +128,7 @@ def test_a_start_that_is_refused_removes_what_a_killed_daemon_left(node, edit):
 
 # The host's own addresses.
 
-def test_the_own_address_survives_a_left_over_one_before_it(node):
+def test_removing_a_stale_primary_vip_keeps_the_hosts_secondary_address(node):
     node.run("sysctl", "-q", "-w", "net.ipv4.conf.all.promote_secondaries=0", "net.ipv4.conf.eth0.promote_secondaries=0")
     node.run("ip", "address", "flush", "dev", "eth0", "scope", "global")
     for address in ("10.9.0.100/24", "10.9.0.1/24"):
@@ -151,7 +151,7 @@ def test_a_vip_in_a_shared_network_sets_promote_secondaries_until_the_stop(node)
     assert node.run("sysctl", "-n", setting) == "0\n"
 
 
-def test_the_own_address_is_first_again_after_it_was_renewed(node):
+def test_the_hosts_address_becomes_primary_again_after_it_is_deleted_and_added(node):
     node.run("sysctl", "-q", "-w", "net.ipv4.conf.all.promote_secondaries=0", "net.ipv4.conf.eth0.promote_secondaries=0")
     node.start(config.whole(instance("dont_track_primary")))
     node.wait_holds("10.9.0.100")
@@ -172,7 +172,7 @@ def test_the_owner_always_keeps_its_address(node):
 
 
 @pytest.mark.parametrize("after", [(), (instance(address="10.9.0.101/24", priority=255),)], ids=["router", "address"])
-def test_a_reload_without_the_owner_leaves_the_host_its_address(node, after):
+def test_a_reload_that_removes_the_owner_instance_keeps_the_hosts_address(node, after):
     node.start(config.whole(instance(address="10.9.0.1/24", priority=255), instance(vrid=52, name="VI_2")))
     node.daemon.wait_states(["MASTER"])
     node.reload(config.whole(*after, instance(vrid=52, name="VI_2")))
@@ -182,7 +182,7 @@ def test_a_reload_without_the_owner_leaves_the_host_its_address(node, after):
     assert not [change for change in node.addresses.changes if change.address == "10.9.0.1" and not change.added]
 
 
-def test_an_owner_whose_address_was_removed_has_it_again_and_is_master(node):
+def test_an_owner_restores_its_removed_address_and_becomes_master_again(node):
     node.start(config.whole(instance(address="10.9.0.1/24", priority=255)))
     node.daemon.wait_state("MASTER")
     node.run("ip", "address", "del", "10.9.0.1/24", "dev", "eth0")
@@ -215,7 +215,7 @@ def arp(node):
     return node.run("sysctl", "-n", *ARP).split()
 
 
-def test_settings_are_restored_after_the_process_was_killed(node):
+def test_sysctls_are_restored_after_the_process_was_killed(node):
     assert arp(node) == ["0", "0"]
     node.start(config.whole(instance("use_vmac")))
     node.wait_holds("10.9.0.100")
@@ -227,7 +227,7 @@ def test_settings_are_restored_after_the_process_was_killed(node):
     assert arp(node) == ["0", "0"]
 
 
-def test_settings_stay_while_a_foreign_vmac_needs_them(node):
+def test_sysctls_stay_while_a_foreign_vmac_needs_them(node):
     node.start(config.whole(instance("use_vmac")))
     node.wait_holds("10.9.0.100")
     node.run("ip", "link", "add", "other", "link", "eth0", "address", "00:00:5e:00:01:07", "type", "macvlan", "mode", "private")

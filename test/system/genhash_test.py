@@ -47,7 +47,7 @@ def ask(node, binary, question):
 
 
 @pytest.mark.parametrize("question", QUESTIONS)
-def test_digests_are_keepalived_s(server, binaries, question):
+def test_genhash_digests_match_keepalived(server, binaries, question):
     theirs = ask(server, binaries["keepalived"], question)
     assert ask(server, BINARY, question) == theirs
     assert len(theirs[0]) == 32

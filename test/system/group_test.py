@@ -92,7 +92,7 @@ def pair(request, lab, binaries, slack):
     return GroupPair(lab, binaries, request.param, slack)
 
 
-def test_a_fault_of_one_member_moves_all_and_back(pair):
+def test_a_fault_of_one_member_fails_the_sync_group_over_and_back(pair):
     pair.converge()
     pair.high.run("ip", "link", "set", "d1", "down")
     pair.settle(pair.low, pair.high)
@@ -101,7 +101,7 @@ def test_a_fault_of_one_member_moves_all_and_back(pair):
     assert pair.masters() == [["high", "low", "high"]] * 2
 
 
-def test_a_stopped_group_hands_over_and_takes_back(pair):
+def test_a_sync_group_fails_over_at_a_stop_and_back_at_the_next_start(pair):
     pair.converge()
     pair.high.daemon.stop()
     pair.settle(pair.low, pair.high)
@@ -110,7 +110,7 @@ def test_a_stopped_group_hands_over_and_takes_back(pair):
     assert pair.masters() == [["high", "low", "high"]] * 2
 
 
-def test_a_higher_priority_router_for_one_member_moves_all(pair):
+def test_a_higher_priority_peer_of_one_member_moves_the_whole_sync_group(pair):
     """A third router takes over one of the two; the master of the other gives way with it."""
     pair.converge()
     pair.low.daemon.stop()
@@ -141,7 +141,7 @@ def test_notifications_come_in_keepaliveds_order(subject, slack):
         assert notified(subject, f"INSTANCE {name}") == [f"INSTANCE {name} {state} 100" for state in states]
 
 
-def test_the_log_names_the_members_that_follow(subject, slack):
+def test_the_log_names_the_members_that_follow_a_sync_group_transition(subject, slack):
     prepare(subject)
     subject.start(text(100))
     subject.daemon.wait_logged(r"VRRP_Group\(G\) Syncing instances to MASTER state", 10 * slack)

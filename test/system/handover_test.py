@@ -83,7 +83,7 @@ def test_a_hundred_restarts_under_fast_adverts_are_invisible_to_peers(lab, node,
     hand_over_many_times(lab, node, peer, 100, slack)
 
 
-def test_a_backup_and_a_group_keep_their_states(lab, node, binaries):
+def test_a_backup_and_a_sync_group_keep_their_states_across_a_handover(lab, node, binaries):
     peer = lab.node("b", binaries["ours"])
     group = config.block("vrrp_sync_group G", config.block("group", "VI_1", "VI_2"))
     node.start(whole(node, 200, OTHER, group), options=HANDOVER)
@@ -100,7 +100,7 @@ def test_a_backup_and_a_group_keep_their_states(lab, node, binaries):
     assert min(later - earlier for earlier, later in zip(stamps, stamps[1:])) < 0.95, "one out of turn"
 
 
-def test_a_changed_configuration_is_applied_as_a_reload(node):
+def test_a_handover_applies_a_changed_configuration_like_a_reload(node):
     node.start(whole(node, 200, OTHER), options=HANDOVER)
     node.wait_holds("10.9.0.101")
     node.wait_holds(ADDRESS)
@@ -150,7 +150,7 @@ def test_a_successor_that_comes_too_late_waits_for_the_stop_of_the_old_process(n
     new.stop_without_successor()
 
 
-def test_a_slow_successor_is_waited_for(lab, node):
+def test_a_handover_waits_for_a_slow_successor(lab, node):
     """A process that has locked the pid file stands for a successor that has yet to connect."""
     old = node.start(whole(node, 200), options=(*OPTIONS, "--handover=60"))
     node.wait_holds(ADDRESS)
@@ -180,7 +180,7 @@ def test_a_handover_keeps_the_order_of_short_notify_scripts(lab, node):
     new.stop_without_successor()
 
 
-def test_the_end_of_the_service_ends_the_wait(lab, node):
+def test_stopping_the_systemd_service_ends_the_wait_for_a_successor(lab, node):
     """systemd keeps our socket across a restart and closes it at a stop."""
     manager = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
     manager.bind(str(node.namespace.path("/run/lab/notify")))

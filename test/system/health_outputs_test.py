@@ -100,7 +100,7 @@ def pair(lab, binaries, operator):
 
 
 @pytest.mark.parametrize("kind", FAULTS)
-def test_every_output_reports_the_fault(pair, operator, kind, tmp_path):
+def test_every_health_output_reports_the_fault(pair, operator, kind, tmp_path):
     node = FAULTS[kind](*pair) or pair[1]
     problem = assert_health_agrees(operator, node, kind, tmp_path)
     level, text = operator.ask_all(pair, "health")
@@ -112,7 +112,7 @@ def test_every_output_reports_the_fault(pair, operator, kind, tmp_path):
         assert not table.splitlines()[1].endswith("OK")
 
 
-def test_a_healthy_pair_fires_nothing_even_if_a_file_is_touched(pair, operator, tmp_path):
+def test_a_healthy_pair_raises_no_alert_after_a_cosmetic_edit_of_the_configuration(pair, operator, tmp_path):
     pair[1].namespace.write(INCLUDED, "# A comment.\n" + instance(100).replace("priority ", "priority   "))
     pair[1].lab.watch.observe(1.2)  # The result of comparing the files is kept for a second.
     assert operator.ask_all(pair, "health") == (0, "OK, 1 address has one master\n")

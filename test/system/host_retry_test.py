@@ -44,7 +44,7 @@ def balancer(lab, binaries, tmp_path):
 
 
 @pytest.mark.parametrize("commands", [CHANGES, CHANGES | READS], ids=["changes", "reads too"])
-def test_a_reload_takes_effect_after_a_shortage(balancer, commands):
+def test_a_reload_retries_ipvs_changes_after_a_resource_shortage(balancer, commands):
     shortage, kernel = Shortage(balancer), balancer.kernel
     daemon = balancer.start(service("192.0.2.1 80", tcp(), ONE, TWO))
     balancer.wait(BOTH)
@@ -57,7 +57,7 @@ def test_a_reload_takes_effect_after_a_shortage(balancer, commands):
 
 
 @pytest.mark.parametrize("settings", ["", "global_defs {\n lvs_flush_on_stop\n}\n"], ids=["own services", "flush"])
-def test_a_stop_waits_until_the_services_are_gone(balancer, settings):
+def test_a_stop_retries_removing_ipvs_services_during_a_resource_shortage(balancer, settings):
     shortage = Shortage(balancer)
     daemon = balancer.start(settings + service("192.0.2.1 80", tcp(), ONE, TWO))
     balancer.wait(BOTH)

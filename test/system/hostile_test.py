@@ -55,14 +55,14 @@ def test_bad_v2_packets_change_nothing(node, raw_sender):
     shows_no_effect(node, V2)
 
 
-def test_a_flood_of_noise_changes_nothing(node, raw_sender):
+def test_a_flood_of_random_packets_changes_nothing(node, raw_sender):
     master_of(node, V3)
     for packet in noise(3000):
         raw_sender.send(packet)
     shows_no_effect(node, V3)
 
 
-def test_a_flood_of_noise_over_ipv6_changes_nothing(node, raw_sender):
+def test_a_flood_of_random_ipv6_packets_changes_nothing(node, raw_sender):
     master_of(node, V3_IPV6)
     for packet in noise6(1500):
         raw_sender.send(packet)
@@ -87,7 +87,7 @@ def test_a_different_address_list_causes_no_split_brain(node, raw_sender):
     assert node.daemon.states()[:2] == ["BACKUP", "MASTER"]
 
 
-def test_a_spoofed_resignation_moves_nothing_from_a_master(node, raw_sender):
+def test_a_spoofed_priority_0_advert_does_not_displace_the_master(node, raw_sender):
     master_of(node, V3)
     for _ in range(20):
         raw_sender.send(frame(advert3(priority=0)))

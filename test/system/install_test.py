@@ -103,7 +103,7 @@ def test_the_service_starts_and_reloads_with_the_first_files_that_exist(machine,
     machine.run("/etc/init.d/keepalived", "stop")
 
 
-def test_a_hidden_configuration_is_named_unless_it_is_the_same_file_or_f_decides(machine, installed):
+def test_a_shadowed_configuration_is_reported_unless_it_is_the_same_file_or_option_f_is_given(machine, installed):
     daemon = f"{installed.prefix}/sbin/keepalived"
     first, second = ORDER[installed.prefix]
     assert ETC + CONFIG in machine.run(daemon, "--check", check=False)
@@ -115,7 +115,7 @@ def test_a_hidden_configuration_is_named_unless_it_is_the_same_file_or_f_decides
     assert machine.run(daemon, "-t") == ""
 
 
-def test_the_unit_starts_with_either_configuration_and_lets_the_first_options_win(machine, installed):
+def test_the_systemd_unit_accepts_either_configuration_path_and_prefers_the_first_sysconfig_file(machine, installed):
     conditions = [f"ConditionFileNotEmpty={value}" for value in installed.values("keepalived", "ConditionFileNotEmpty")]
     assert "Conditions failed" in machine.run("systemd-analyze", "condition", *conditions, check=False)
     for etc in (ETC, LOCAL):
@@ -127,7 +127,7 @@ def test_the_unit_starts_with_either_configuration_and_lets_the_first_options_wi
 
 
 @pytest.mark.parametrize("unit", ["keepalived", "keepalived-metrics"])
-def test_systemd_219_and_this_machine_s_know_every_setting(machine, installed, unit):
+def test_systemd_219_and_the_installed_systemd_know_every_unit_setting(machine, installed, unit):
     settings = installed.settings(unit)
     assert {section for section, _, _ in settings} == set(SYSTEMD_219)
     # systemd 219 ignores OOMPolicy, and does what it asks for.
@@ -171,7 +171,7 @@ def test_a_second_installation_keeps_what_was_edited_and_restores_what_is_missin
     assert script.read_text().startswith("#!/bin/sh") and script.stat().st_mode & 0o777 == 0o755
 
 
-def test_the_policy_is_in_a_directory_that_the_system_bus_reads(installed):
+def test_the_dbus_policy_is_installed_where_the_system_bus_reads_it(installed):
     bus = pathlib.Path("/usr/share/dbus-1/system.conf")
     folders = {bus.parent / element.text for element in xml.etree.ElementTree.parse(bus).iter("includedir")}
     (policy,) = installed.root.rglob("org.keepalived.Vrrp1.conf")

@@ -44,14 +44,14 @@ def assert_announced_once(node, vips):
 
 
 @LAYOUTS
-def test_a_handover_continues_a_spaced_burst(node, instances):
+def test_a_handover_continues_a_paced_garp_burst(node, instances):
     node.start(text(0.2, instances), options=HANDOVER)
     wait_announced(node, 3)
     hand_over(node, text(0.2, instances))
     assert_announced_once(node, VIPS)
 
 
-def test_a_handover_keeps_the_order_and_the_rounds_of_a_burst(node):
+def test_a_handover_keeps_the_order_and_the_repeats_of_a_garp_burst(node):
     node.start(text(0.1, rounds=2), options=HANDOVER)
     wait_announced(node, 3)
     hand_over(node, text(0.1, rounds=2))
@@ -61,14 +61,14 @@ def test_a_handover_keeps_the_order_and_the_rounds_of_a_burst(node):
 
 @LAYOUTS
 @pytest.mark.parametrize("interval", (0.1, None), ids=("changed", "removed"))
-def test_a_reload_of_the_interval_continues_a_spaced_burst(node, instances, interval):
+def test_a_reload_that_changes_the_garp_interval_continues_the_burst(node, instances, interval):
     node.start(text(0.3, instances))
     wait_announced(node, 3)
     node.reload(text(interval, instances))
     assert_announced_once(node, VIPS)
 
 
-def test_the_rest_of_a_burst_leaves_out_a_vip_that_the_reload_removes(node):
+def test_the_rest_of_a_garp_burst_omits_a_vip_that_a_reload_removes(node):
     node.start(text(0.3))
     wait_announced(node, 3)
     node.reload(text(0.05, vips=VIPS[:-1]))

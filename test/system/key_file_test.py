@@ -63,7 +63,7 @@ def test_a_key_file_is_read_as_keepalived_reads_it(node, peer, content, mode, in
     (KEY, 0o700, 0, 0), (KEY, 0o640, 6, 0), (None, 0, 5, 1), (KEY[:7], 0o600, 5, 1), (KEY[:7], 0o644, 6, 1),
     (KEY + "\n" * 104, 0o600, 5, 1),
 ), ids=("good", "shared", "missing", "short", "short and shared", "too large"))
-def test_the_checks_read_the_key_file(node, content, mode, of_test, of_check):
+def test_the_configuration_checks_read_the_key_file(node, content, mode, of_test, of_check):
     if content:
         node.namespace.write(KEY_FILE, content, mode)
     node.namespace.write(CONFIG, text(1, 200, "file:key"))
@@ -154,7 +154,7 @@ def test_a_key_file_that_is_busy_delays_only_the_reload(node, peer):
     node.daemon.wait_logged("Reload complete")
 
 
-def test_a_file_of_iproute2_that_hangs_delays_only_the_reload(lab, node):
+def test_a_blocking_iproute2_file_delays_only_the_reload(lab, node):
     node.start(config.pair(config.V3, 1, 200))
     node.wait_holds(ADDRESS)
     node.run("sh", "-c", "mkdir /run/lab/names && mkfifo /run/lab/names/rt_tables")
@@ -168,7 +168,7 @@ def test_a_file_of_iproute2_that_hangs_delays_only_the_reload(lab, node):
     assert "ipproto tcp lookup 77" in node.run("ip", "rule")
 
 
-def test_no_output_has_the_key(node):
+def test_no_output_reveals_the_key(node):
     node.namespace.write(KEY_FILE, KEY, 0o644)
     node.start(text(1, 200).replace("router_id", "config_save_dir /run/lab/saved\n router_id", 1), options=(*OPTIONS, "--dump-conf"))
     node.wait_holds(ADDRESS)

@@ -37,7 +37,7 @@ def test_garps_are_repeated_after_those_of_a_second_master(node, raw_sender):
 
 @pytest.mark.parametrize("tracked", (True, False))
 @pytest.mark.known_problem("rival")
-def test_a_source_address_that_comes_after_the_start(node, tracked):
+def test_a_source_address_added_after_the_start_is_used_for_adverts(node, tracked):
     """Without track_src_ip adverts are sent from the missing address; with it the instance cannot be master."""
     lines = ("mcast_src_ip 10.9.0.77", *(("track_src_ip",) if tracked else ()))
     node.start(config.pair(config.V3, 1, 100, *lines))
@@ -103,7 +103,7 @@ def test_the_log_explains_why_another_node_is_master(node, raw_sender, priority,
 
 @pytest.mark.parametrize("lines", (("use_vmac",), ("use_vmac", "vmac_xmit_base")), ids=" ".join)
 @pytest.mark.known_problem("ipv6")
-def test_nothing_leaves_a_backup_s_ipv6_vmac(lab, binaries, lines):
+def test_a_backup_sends_nothing_from_its_ipv6_vmac(lab, binaries, lines):
     """A switch that saw its virtual MAC at a backup's port would send the traffic there."""
     v6 = config.PROTOCOLS[2]
     high, low = (lab.node(name, binaries["ours"]) for name in ("high", "low"))
@@ -130,7 +130,7 @@ def test_one_link_local_address_may_be_on_two_interfaces(node):
 
 
 @pytest.mark.known_problem("flood")
-def test_a_flood_of_bad_adverts_is_one_line_and_a_count(node, raw_sender):
+def test_a_flood_of_bad_adverts_is_logged_once(node, raw_sender):
     master(node)
     for _ in range(500):
         raw_sender.send(frame(advert3(), ttl=7))

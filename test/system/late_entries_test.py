@@ -103,7 +103,7 @@ def test_a_reload_restores_untracked_entries_that_were_removed(node):
     node.lab.watch.until(lambda: "514" in node.run("ip", "rule"), 5, "the rule")
 
 
-def test_a_reload_of_the_same_file_asks_the_kernel_for_nothing(node):
+def test_a_reload_of_the_same_file_changes_no_address_or_route(node):
     started(node, config.block("virtual_routes", "10.20.0.0/16 via 10.9.0.3", "10.21.0.0/16 via 10.9.0.3 no_track"))
     node.lab.wait_adverts(2)
     before = len(node.addresses.changes), node.run("ip", "route")

@@ -10,7 +10,7 @@ CONFIG = config.pair(config.V3, 1, 100)
 PID_FILES = ("/run/keepalived.pid", "/run/vrrp.pid")
 
 
-def test_sigterm_resigns_once_removes_everything_and_exits_with_0(subject):
+def test_sigterm_sends_one_priority_0_advert_removes_everything_and_exits_with_0(subject):
     before = subject.addresses.details()
     subject.start(CONFIG)
     subject.wait_holds(ADDRESS)
@@ -45,13 +45,13 @@ def test_a_stale_pid_file_does_not_prevent_the_start(subject):
     subject.wait_holds(ADDRESS)
 
 
-def test_a_missing_interface_is_named_and_ends_with_2(subject):
+def test_a_missing_interface_is_logged_and_the_exit_code_is_2(subject):
     daemon = subject.start(CONFIG.replace("eth0", "eth9"))
     assert daemon.wait_exit() == 2
     assert daemon.logged("interface eth9 (for|of) vrrp_instance VI_1 does(n't| not) exist")
 
 
-def test_a_configuration_with_errors_is_refused_with_2(node):
+def test_a_configuration_with_errors_is_refused_with_exit_code_2(node):
     daemon = node.start(CONFIG.replace("virtual_router_id 51", "virtual_router_idd 51"))
     assert daemon.wait_exit() == 2
     assert daemon.logged("virtual_router_idd")
@@ -81,7 +81,7 @@ def test_a_missing_configuration_is_reported(node):
     assert daemon.logged("/run/lab/none.conf")
 
 
-def test_lacking_capabilities_are_named_and_end_with_4(node):
+def test_missing_capabilities_are_logged_and_the_exit_code_is_4(node):
     for lacking in ("-net_admin", "-net_raw"):
         daemon = node.start(CONFIG, prefix=("setpriv", "--bounding-set", lacking))
         assert daemon.wait_exit() == 4
@@ -121,7 +121,7 @@ def test_it_daemonizes_and_the_starting_process_exits_with_0(subject):
     subject.lab.watch.until(lambda: not subject.namespace.path("/run/keepalived.pid").exists(), 5, "the end")
 
 
-def test_without_ipvs_there_is_no_synchronisation_and_vrrp_runs(node):
+def test_without_ipvs_vrrp_runs_without_the_sync_daemon(node):
     """The log line is expected only on a kernel without IPVS."""
     text = config.whole(config.pair_instance(config.V3, 1, 100), globals_=("lvs_sync_daemon eth0 VI_1",))
     node.start(text)

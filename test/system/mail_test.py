@@ -71,7 +71,7 @@ def test_the_most_specific_setting_decides_whether_mail_is_sent(subject, server,
     assert len(post.mails) == count
 
 
-def test_faults_are_silent_under_no_email_faults(subject, server):
+def test_no_email_faults_suppresses_mails_about_faults(subject, server):
     post = server(subject)
     subject.start(writing("smtp_alert", globals_=("no_email_faults",)))
     post.wait_mails(2)
@@ -103,7 +103,7 @@ def test_mails_arrive_in_the_order_of_events(node, server):
 
 
 @pytest.mark.alone
-def test_a_server_that_hangs_delays_no_advert(node, server, slack):
+def test_a_mail_server_that_hangs_delays_no_advert(node, server, slack):
     post = server(node, mute=True)
     node.start(writing("smtp_alert", globals_=("smtp_connect_timeout 1",), priority=150))
     node.wait_holds(ADDRESS)
@@ -112,7 +112,7 @@ def test_a_server_that_hangs_delays_no_advert(node, server, slack):
     node.daemon.wait_logged(r"Cannot send mail through \[127.0.0.1\]:2525: timeout \(smtp_connect_timeout\)")
 
 
-def test_a_stop_opens_no_connection(node, server):
+def test_a_stop_opens_no_smtp_connection(node, server):
     post = server(node)
     node.start(writing("smtp_alert"))
     post.wait_mails(2)
@@ -121,7 +121,7 @@ def test_a_stop_opens_no_connection(node, server):
     assert post.connections == 2
 
 
-def test_an_unreachable_server_is_reported(node):
+def test_an_unreachable_mail_server_is_reported(node):
     wire_up(node)
     node.start(writing("smtp_alert"))
     node.daemon.wait_logged(r"Cannot send mail through \[127.0.0.1\]:2525: Connection refused")

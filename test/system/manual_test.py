@@ -32,7 +32,7 @@ def test_the_manual_and_the_completions_have_every_option(build, program, manual
     subprocess.run(["bash", "-n", completions / name], check=True)
 
 
-def test_no_placeholder_is_left(build):
+def test_the_manuals_contain_no_unexpanded_placeholder(build):
     for name in ("genhash.1", "keepalived.8", "keepalived.conf.5", "keepalivedctl.1"):
         assert re.findall(r"@[A-Z_]+@", page(build, name)) == []
     assert ".B CAP_NET_ADMIN" in page(build, "keepalived.8")

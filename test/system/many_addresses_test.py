@@ -31,7 +31,7 @@ def wait_held(lab, node, count):
 @pytest.mark.ours
 @pytest.mark.parametrize("other", ["keepalived", "ours"])
 @pytest.mark.parametrize("pattern, count, mtu", FAMILIES.values(), ids=FAMILIES)
-def test_a_peer_follows_a_master_of_many_addresses(lab, binaries, other, pattern, count, mtu):
+def test_a_peer_stays_backup_when_the_master_has_more_vips_than_fit_in_an_advert(lab, binaries, other, pattern, count, mtu):
     master, backup = lab.node("a", binaries["ours"]), lab.node("b", binaries[other])
     for node in (master, backup):
         node.run("ip", "link", "set", "eth0", "mtu", str(mtu))
@@ -46,7 +46,7 @@ def test_a_peer_follows_a_master_of_many_addresses(lab, binaries, other, pattern
 
 
 @pytest.mark.ours
-def test_a_reload_that_adds_too_many_keeps_the_master(lab, node):
+def test_a_master_stays_master_when_a_reload_adds_more_vips_than_fit_in_an_advert(lab, node):
     node.start(text(1, 200, addresses("fd08::{}:{}/128", 80)))
     wait_held(lab, node, 80)
     node.reload(text(1, 200, addresses("fd08::{}:{}/128", 300)))

@@ -40,7 +40,7 @@ def wait_notified(node, count, within=5):
     node.lab.watch.until(lambda: len(notified(node)) >= count, within, f"{count} notifications, not {notified(node)}")
 
 
-def test_every_state_has_its_script_and_the_general_one_gets_four_arguments(subject):
+def test_each_state_runs_its_notify_script_and_the_generic_script_gets_four_arguments(subject):
     """Within one transition both scripts run at once, so only their set is compared."""
     subject.namespace.write(SCRIPT, RECORD, mode=0o755)
     subject.start(notifying(*EACH_STATE, GENERAL))
@@ -66,7 +66,7 @@ def test_scripts_receive_the_effective_priority(subject):
 
 
 @pytest.mark.known_problem("order")
-def test_a_later_script_waits_for_an_earlier_one(node):
+def test_a_notify_script_waits_for_the_previous_one(node):
     node.run("mkfifo", "/run/lab/never")
     node.namespace.write(SCRIPT, SLOW, mode=0o755)
     node.start(notifying(*EACH_STATE, GENERAL))
@@ -81,7 +81,7 @@ def test_a_later_script_waits_for_an_earlier_one(node):
         {f"{edge} {call}" for call in event for edge in ("begin", "end")} for event in calls]
 
 
-def test_the_script_of_a_state_that_has_ended_while_it_waited_is_skipped(node):
+def test_a_queued_notify_script_is_skipped_if_its_state_has_ended(node):
     """notify_master often takes something over, such as a cloud's address, which the peer has by then."""
     node.run("mkfifo", "/run/lab/gate")
     node.namespace.write(SCRIPT, RECORD, mode=0o755)
@@ -96,7 +96,7 @@ def test_the_script_of_a_state_that_has_ended_while_it_waited_is_skipped(node):
     assert notified(node) == ["fault"] and node.daemon.logged("is skipped: its state has ended")
 
 
-def test_a_script_with_several_names_sees_the_configured_one(node):
+def test_a_symlinked_notify_script_gets_the_configured_name_as_argv0(node):
     node.namespace.write(SCRIPT, f'#!/bin/sh\nbasename "$0" >> {LOG}\n', mode=0o755)
     node.run("ln", "-s", "notify.sh", "/run/lab/master.sh")
     node.start(notifying("notify_master /run/lab/master.sh"))
@@ -135,27 +135,27 @@ def runs(node, command):
     return any(line.endswith(command) for line in node.run("ps", "-e", "-o", "args").splitlines())
 
 
-def test_a_lasting_script_does_not_hold_back_the_general_one(subject):
+def test_a_long_running_notify_script_does_not_block_the_generic_one(subject):
     start_lasting(subject, GENERAL)
     wait_for(subject, "INSTANCE VI_1 MASTER 100")
 
 
 @pytest.mark.parametrize("end", ("stop", "kill"))
-def test_a_lasting_script_gets_sigterm_at_the_end_and_its_service_does_not(subject, end):
+def test_a_long_running_notify_script_gets_sigterm_at_exit_but_its_children_do_not(subject, end):
     start_lasting(subject)
     getattr(subject.daemon, end)()
     wait_for(subject, "terminated")
     assert runs(subject, "sleep 777")
 
 
-def test_the_stop_script_runs_before_a_lasting_script_is_signalled(subject):
+def test_notify_stop_runs_before_a_long_running_script_is_signalled(subject):
     start_lasting(subject, f'notify_stop "{SCRIPT} stop"')
     subject.daemon.stop()
     wait_for(subject, "terminated")
     assert notified(subject) == ["started", "stop", "terminated"]
 
 
-def test_a_script_that_had_to_wait_until_the_stop_finishes_before_the_stop_script(node):
+def test_a_notify_script_still_queued_at_the_stop_finishes_before_notify_stop(node):
     node.namespace.write("/run/lab/demote", f"#!/bin/sh\nsleep 1.2\necho demoted >> {LOG}\n", mode=0o755)
     start_lasting(node, "notify_fault /run/lab/demote", f'notify_stop "{SCRIPT} stop"')
     node.cut()
@@ -165,7 +165,7 @@ def test_a_script_that_had_to_wait_until_the_stop_finishes_before_the_stop_scrip
     assert notified(node) == ["started", "demoted", "stop", "terminated"]
 
 
-def test_a_stop_does_not_replay_a_flap_that_waits_behind_a_lasting_script(node):
+def test_a_stop_skips_the_scripts_of_a_flap_queued_behind_a_long_running_script(node):
     """With --dont-release-vrrp the node keeps its VIP, and the script of FAULT would stop its service."""
     start_lasting(node, f'notify_fault "{SCRIPT} fault"', options=(*OPTIONS, "--dont-release-vrrp"))
     node.cut()
@@ -188,7 +188,7 @@ def test_a_stop_script_may_outlive_the_daemon(node):
     wait_for(node, "finished")
 
 
-def test_a_lasting_script_survives_a_handover(node):
+def test_a_long_running_notify_script_survives_a_handover(node):
     options = (*OPTIONS, "--handover=10")
     start_lasting(node, options=options)
     old = node.daemon
@@ -201,7 +201,7 @@ def test_a_lasting_script_survives_a_handover(node):
     assert notified(node) == ["started"] and runs(node, "/run/lab/lasting")
 
 
-def test_a_lasting_script_is_signalled_if_no_successor_comes(node):
+def test_a_long_running_notify_script_is_signalled_if_a_handover_has_no_successor(node):
     start_lasting(node, options=(*OPTIONS, "--handover=1"))
     node.daemon.stop_without_successor()
     wait_for(node, "terminated")

@@ -90,7 +90,7 @@ def health(node, binaries, tmp_path):
 
 
 @pytest.mark.parametrize("name", ODD)
-def test_the_result_of_an_odd_script_counts(subject, name):
+def test_the_exit_status_of_a_misbehaving_script_counts(subject, name):
     set_health(subject, True)
     subject.namespace.write("/run/lab/interpreter", '#!/bin/sh\nexec /bin/sh "$1"\n', mode=0o755)
     start(subject, ODD[name] + VERDICT, "weight -20")

@@ -17,7 +17,7 @@ def start(node, kind, text):
 
 
 @pytest.mark.parametrize("kind", ("3.10", "runtime"))
-def test_scripts_and_reloads_work(node, kind):
+def test_scripts_and_reloads_work_on_an_old_kernel(node, kind):
     address = config.V3.virtual_address
     node.run("touch", "/run/lab/good")
     start(node, kind, config.whole(SCRIPT, config.pair_instance(config.V3, 1, 100, TRACKED)))
@@ -35,7 +35,7 @@ def test_the_log_names_the_cause_when_threads_cannot_start(node):
     node.daemon.wait_logged("Cannot start a thread .*seccomp.*clone3.*Operation not permitted")
 
 
-def test_an_ipv6_instance_becomes_master(lab, node):
+def test_an_ipv6_instance_becomes_master_on_an_old_kernel(lab, node):
     protocol = config.PROTOCOLS[2]
     start(node, "3.10", config.pair(protocol, 1, 100))
     node.wait_holds(protocol.virtual_address)
@@ -43,7 +43,7 @@ def test_an_ipv6_instance_becomes_master(lab, node):
     assert not node.daemon.logged("cannot")
 
 
-def test_scripts_inherit_no_descriptors(node):
+def test_scripts_inherit_no_descriptors_on_an_old_kernel(node):
     node.namespace.write("/run/lab/list", "#!/bin/sh\nexec ls /proc/self/fd >/run/lab/open\n")
     node.run("chmod", "755", "/run/lab/list")
     start(node, "3.10", config.whole(config.pair_instance(config.V3, 1, 100, "notify_master /run/lab/list")))

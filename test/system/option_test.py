@@ -37,7 +37,7 @@ def stalled(request, lab, binaries, slack):
     return Pair(lab, binaries, V3, ("ours", request.param), slack)
 
 
-def test_adverts_with_a_trailer_are_accepted_from_a_peer_with_the_key(pair):
+def test_adverts_with_an_hmac_trailer_are_accepted_from_a_peer_with_the_key(pair):
     pair.converge(hmac(KEYS[0]))
     pair.high.daemon.stop()
     pair.settle(pair.low, pair.high)
@@ -52,7 +52,7 @@ def test_adverts_with_a_trailer_are_accepted_from_a_peer_with_the_key(pair):
      "authentication trailer with an unknown key"),
     ("", "no authentication trailer"),
 ), ids=("another key", "another number", "none"))
-def test_an_advert_without_the_right_trailer_is_dropped(pair, theirs, words):
+def test_an_advert_without_a_valid_hmac_is_dropped(pair, theirs, words):
     pair.start(pair.low, hmac(KEYS[0]))
     pair.lab.wait_master("low", pair.timeout())
     pair.start(pair.high, *filter(None, (theirs,)))
@@ -61,14 +61,14 @@ def test_an_advert_without_the_right_trailer_is_dropped(pair, theirs, words):
     assert pair.low.holds(V3.virtual_address)
 
 
-def test_a_permissive_router_accepts_adverts_without_trailer(pair):
+def test_permissive_hmac_mode_accepts_adverts_without_an_hmac(pair):
     pair.start(pair.low, hmac(KEYS[0], "mode permissive"))
     pair.lab.wait_master("low", pair.timeout())
     pair.start(pair.high)
     pair.settle(pair.high, pair.low)
 
 
-def test_a_unicast_advert_beyond_its_peers_limits_is_dropped(unicast):
+def test_a_unicast_advert_outside_the_peers_ttl_limits_is_dropped(unicast):
     limited = config.pair(UNICAST, 2, LOW).replace("10.9.0.1\n", "10.9.0.1 min_ttl 255\n")
     unicast.low.start(limited)
     unicast.lab.watch.until(lambda: unicast.low.holds(V3.virtual_address), 10 * unicast.slack, "low is master")
@@ -87,7 +87,7 @@ def test_no_instance_is_master_during_the_startup_delay(subject, slack):
     subject.lab.wait_master(subject.name, (delay + 2) * slack)
 
 
-def test_local_groups_are_not_reported_while_the_daemon_runs(subject):
+def test_igmp_reports_for_link_local_groups_are_disabled_while_the_daemon_runs(subject):
     setting = "net.ipv4.igmp_link_local_mcast_reports"
     before = subject.run("sysctl", "-n", setting)
     subject.start(config.whole(config.pair_instance(config.V3, 1, LOW), globals_=("disable_local_igmp",)))
@@ -97,7 +97,7 @@ def test_local_groups_are_not_reported_while_the_daemon_runs(subject):
     assert subject.run("sysctl", "-n", setting) == before
 
 
-def test_a_reload_changes_whether_local_groups_are_reported(node):
+def test_a_reload_switches_igmp_reports_for_link_local_groups(node):
     setting = "net.ipv4.igmp_link_local_mcast_reports"
     before = node.run("sysctl", "-n", setting)
     plain, silent = (config.whole(config.pair_instance(config.V3, 1, LOW), globals_=globals_)

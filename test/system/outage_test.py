@@ -57,11 +57,11 @@ def test_health_and_doctor_explain_the_outage(pair, name):
     assert pair.is_split() if way.splits else not pair.answers()
 
 
-def test_the_table_has_thirty_ways_that_health_knows():
+def test_health_is_expected_to_detect_at_least_thirty_of_the_outage_scenarios():
     assert sum(way.is_known for way in WAYS.values()) >= 30
 
 
-def test_the_same_pair_without_a_fault_is_well(pair):
+def test_health_and_doctor_find_nothing_on_the_pair_without_a_fault(pair):
     pair.start()
     pair.lab.watch.poll(lambda: pair.answers() and ctl(pair.b, "health", "ready")[0] == 0, 15, "the pair serves")
     assert [ctl(node, "health")[0] for node in pair.nodes] == [0, 0]

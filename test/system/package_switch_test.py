@@ -120,11 +120,11 @@ BOTH = "systemd=yes sysv=yes"
     ("ours; debians; ours; look again; dpkg --purge keepalived; look tidied; ours; look upgraded",
      ["again", "tidied", "upgraded"]),
 ])
-def test_the_service_stays_enabled_in_every_order(packages, tmp_path, steps, looks):
+def test_the_service_stays_enabled_through_every_sequence_of_package_switches(packages, tmp_path, steps, looks):
     assert after(packages, tmp_path, steps) == [f"{name} {BOTH}" for name in looks]
 
 
-def test_what_was_disabled_stays_so_and_a_purge_leaves_nothing(packages, tmp_path):
+def test_a_disabled_service_stays_disabled_and_a_purge_leaves_nothing(packages, tmp_path):
     wants = "/etc/systemd/system/multi-user.target.wants/keepalived.service"
     steps = f"""ours; rm {wants}; update-rc.d keepalived disable; dpkg --purge keepalived; look tidied; ours; look upgraded
     dpkg --purge sempervivum; look gone; ls /var/lib/systemd/deb-systemd-helper-enabled | grep keepalived && look left || true"""
@@ -132,7 +132,7 @@ def test_what_was_disabled_stays_so_and_a_purge_leaves_nothing(packages, tmp_pat
     assert after(packages, tmp_path, steps) == [f"tidied {none}", f"upgraded {none}", f"gone {none}"]
 
 
-def test_a_changed_file_of_defaults_is_kept_without_a_question(packages, tmp_path):
+def test_an_edited_etc_default_file_is_kept_without_a_dpkg_prompt(packages, tmp_path):
     steps = """sed -i 's/ARGS=""/ARGS="-D"/' /etc/default/keepalived
     ours; grep -q '^DAEMON_ARGS="-D"' /etc/default/keepalived && look kept"""
     assert after(packages, tmp_path, steps) == [f"kept {BOTH}"]

@@ -30,7 +30,7 @@ def test_the_higher_priority_becomes_the_only_master(pair):
 
 
 @every_pair()
-def test_a_stopped_master_hands_over_and_takes_back(pair):
+def test_a_master_fails_over_when_stopped_and_preempts_when_restarted(pair):
     pair.converge()
     pair.high.daemon.stop()
     pair.settle(pair.low, pair.high)
@@ -86,7 +86,7 @@ def assert_nothing_stale(pair):
 
 @every_pair()
 @pytest.mark.known_problem("why")
-def test_with_nopreempt_the_higher_priority_does_not_take_back(pair):
+def test_with_nopreempt_the_higher_priority_node_stays_backup(pair):
     pair.converge("nopreempt")
     pair.high.daemon.stop()
     pair.settle(pair.low, pair.high)
@@ -97,7 +97,7 @@ def test_with_nopreempt_the_higher_priority_does_not_take_back(pair):
 
 
 @every_pair()
-def test_preempt_delay_defers_taking_back(pair):
+def test_preempt_delay_defers_preemption(pair):
     delay = 2
     pair.converge(f"preempt_delay {delay}")
     pair.high.daemon.stop()

@@ -70,7 +70,7 @@ def test_a_child_that_dies_in_a_reload_comes_back_with_the_new_configuration(nod
         node.wait_holds(f"10.9.0.{last}")
 
 
-def test_the_last_file_runs_when_a_child_dies_during_repeated_reloads(node):
+def test_the_latest_configuration_applies_when_children_die_during_repeated_reloads(node):
     daemon = node.start(with_address(101))
     node.wait_holds("10.9.0.101")
     for last in range(102, 112):
@@ -82,7 +82,7 @@ def test_the_last_file_runs_when_a_child_dies_during_repeated_reloads(node):
     assert not node.holds("10.9.0.111")
 
 
-def test_a_child_that_is_needed_again_before_it_has_ended_comes_back(node):
+def test_a_child_that_is_needed_again_while_it_is_stopping_is_restarted(node):
     daemon = node.start(CONFIG)
     node.wait_holds(ADDRESS)
     child = node.daemon.child()
@@ -95,7 +95,7 @@ def test_a_child_that_is_needed_again_before_it_has_ended_comes_back(node):
     node.wait_holds(ADDRESS)
 
 
-def test_an_error_that_the_running_file_has_too_does_not_block_a_reload(node):
+def test_an_error_already_in_the_running_configuration_does_not_block_a_reload(node):
     mistake = "virtual_router_ip 7"
     daemon = node.start(with_address(101, mistake))
     node.wait_holds("10.9.0.101")
@@ -113,7 +113,7 @@ def test_the_namespace_of_ipvs_is_not_changed_by_a_reload(node):
     daemon.wait_logged("Reload refused: net_namespace_ipvs can only be changed by a restart")
 
 
-def test_a_process_that_hangs_when_its_parent_was_killed_is_replaced(node):
+def test_a_new_daemon_kills_the_hung_child_of_a_killed_parent(node):
     daemon = node.start(CONFIG)
     node.wait_holds(ADDRESS)
     child = node.daemon.child()
@@ -124,7 +124,7 @@ def test_a_process_that_hangs_when_its_parent_was_killed_is_replaced(node):
     assert not os.path.exists(f"/proc/{child}")
 
 
-def test_a_full_disk_ends_no_process(node):
+def test_a_crashed_child_is_restarted_although_the_disk_is_full(node):
     daemon = node.start(CONFIG)
     node.wait_holds(ADDRESS)
     node.run("sh", "-c", FILL_DISK)
@@ -158,7 +158,7 @@ def test_a_signal_ends_a_delayed_start(node, number):
     assert daemon.wait_exit() == 0
 
 
-def test_a_start_command_does_not_wait_for_ever(node):
+def test_a_daemonizing_start_gives_up_if_it_cannot_create_its_pid_file(node):
     daemon = start_after(node, USE_UP_INODES, "--log-console")
     assert daemon.wait_exit(60) == 1
     assert daemon.logged("Cannot open /run/keepalived.pid pidfile.*No space left on device")
@@ -180,7 +180,7 @@ def test_a_temporarily_missing_interface_blocks_nothing_else(node):
 
 
 @pytest.mark.parametrize("name", ("eth0:1", "uplink"))
-def test_an_indirect_name_is_not_accepted_as_an_interface(node, name):
+def test_an_alias_or_altname_is_not_accepted_as_an_interface(node, name):
     node.run("ip", "link", "property", "add", "dev", "eth0", "altname", "uplink")
     daemon = node.start(CONFIG.replace("interface eth0", f"interface {name}"))
     assert daemon.wait_exit() == 2
@@ -266,7 +266,7 @@ def test_router_id_defaults_to_the_full_host_name(office):
     office.lab.watch.poll(dumps_full_name, 10, "the full name in the dump")
 
 
-def test_clients_that_cache_properties_are_notified_of_changes(node):
+def test_dbus_clients_that_cache_properties_are_notified_of_changes(node):
     address = "unix:path=/run/lab/bus"
     node.namespace.write("/run/lab/bus.conf", f"""<busconfig><type>session</type><listen>{address}</listen>
 <auth>EXTERNAL</auth><policy context="default"><allow send_destination="*"/><allow own="*"/>

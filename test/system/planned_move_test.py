@@ -56,19 +56,19 @@ def test_a_stop_moves_the_vip_without_an_outage(lab, node, successor, protocol, 
     assert stop_under_probes(lab, node, successor, protocol) < MOMENT * slack < protocol.skew(100)
 
 
-def test_a_vmac_moves_without_an_outage(lab, node, successor, slack):
+def test_a_stop_moves_a_vmac_without_an_outage(lab, node, successor, slack):
     begin(lab, node, successor, PLAIN, VMAC)
     assert stop_under_probes(lab, node, successor, PLAIN) < MOMENT * slack
 
 
-def test_a_stop_script_keeps_its_head_start(lab, node, peer):
+def test_with_notify_stop_the_vip_is_released_before_the_peer_takes_over(lab, node, peer):
     begin(lab, node, peer, PLAIN, STOP)
     node.daemon.signal(15)
     node.wait_lacks(PLAIN.virtual_address)
     assert not peer.holds(PLAIN.virtual_address)
 
 
-def test_hold_addresses_always_overrides_the_stop_script(lab, node, peer, slack):
+def test_hold_addresses_always_holds_the_vip_in_spite_of_notify_stop(lab, node, peer, slack):
     begin(lab, node, peer, PLAIN, STOP, options=(*OPTIONS, "--hold-addresses=always"))
     assert stop_under_probes(lab, node, peer, PLAIN) < MOMENT * slack
 
@@ -95,7 +95,7 @@ def test_a_stopping_master_that_loses_its_link_does_not_wait(lab, node):
     node.wait_lacks(FAST.virtual_address, 0.8)
 
 
-def test_a_failing_service_is_given_up_at_once(lab, node, peer):
+def test_a_stopping_master_with_a_failing_check_releases_the_vip_at_once(lab, node, peer):
     script = config.block("vrrp_script chk", 'script "/usr/bin/false"', "interval 1", "weight -10")
     tracked = config.pair_instance(PLAIN, node.number, 200, config.block("track_script", "chk"))
     node.start(config.whole(script, tracked, version=2))

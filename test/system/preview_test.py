@@ -27,14 +27,14 @@ def preview(node, text, *words):
     return ctl(node, "reload", "--dry-run", OTHER, *words)
 
 
-def test_an_unchanged_configuration_shows_no_changes(node):
+def test_a_dry_run_of_an_unchanged_configuration_shows_no_changes(node):
     started(node).wait_state("MASTER")
     assert ctl(node, "reload", "--dry-run")[:2] == (0, "nothing changes\n")
     status, output, _ = preview(node, MASTER.replace("\n", "\n\n"), "--json")
     assert status == 0 and json.loads(output)["changes"] == 0
 
 
-def test_a_failover_is_predicted_but_not_performed(node):
+def test_a_dry_run_predicts_a_failover_without_causing_it(node):
     script = 'notify "/bin/true secret"\n interface'
     started(node, MASTER.replace("interface", script)).wait_state("MASTER")
     status, output, _ = preview(node, MASTER.replace("priority 200", "priority 210\n debug 1").replace(
@@ -49,7 +49,7 @@ def test_a_failover_is_predicted_but_not_performed(node):
     assert node.daemon.states() == ["BACKUP", "MASTER"] and node.daemon.logged("Reloading") is None
 
 
-def test_a_takeover_by_a_backup_is_predicted(lab, node, peer):
+def test_a_dry_run_predicts_a_takeover_by_a_backup(lab, node, peer):
     peer.start(config.pair(config.V3, 2, 150))
     lab.wait_master("b")
     text = config.pair(config.V3, 1, 100)
@@ -63,13 +63,13 @@ def test_a_takeover_by_a_backup_is_predicted(lab, node, peer):
     (("priority 200", "priority much"), "the new configuration has 1 error"),
     (("interface eth0", "interface eth9"), "interface eth9 of vrrp_instance VI_1 does not exist"),
     (("vrrp_instance", "net_namespace x\nvrrp_instance"), "net_namespace can only be changed by a restart")))
-def test_what_a_reload_would_refuse_is_refused(node, change, why):
+def test_a_dry_run_refuses_what_a_reload_would_refuse(node, change, why):
     started(node)
     status, output, error = preview(node, MASTER.replace(*change, 1))
     assert (status, output) == (1, "") and why in error
 
 
-def test_each_known_cause_of_a_fault_is_predicted(node):
+def test_a_dry_run_predicts_each_known_cause_of_a_fault(node):
     objects = (config.block("vrrp_script bad", "script /bin/false", "weight -5"), config.block("track_file one", "file /run/lab/one"),
                config.block("vrrp_track_process gone", "process no-such-name"))
     group = config.block("vrrp_sync_group G", config.block("group", "VI_1", "VI_2"))
@@ -107,14 +107,14 @@ def test_each_known_cause_of_a_fault_is_predicted(node):
     assert "VI_1  leaves FAULT" in preview(node, text())[1]
 
 
-def test_a_missing_file_is_named(node):
+def test_a_dry_run_names_a_missing_file(node):
     started(node)
     status, _, error = ctl(node, "reload", "--dry-run", "/run/lab/none.conf")
     assert status == 1 and "/run/lab/none.conf" in error
     assert ctl(node, "reload", OTHER)[0] == 2
 
 
-def test_removed_servers_are_listed_with_their_connections(lab, binaries, tmp_path):
+def test_a_dry_run_lists_removed_servers_with_their_connections(lab, binaries, tmp_path):
     balancer = Balancer(lab, binaries["ours"], tmp_path, binds={CTL: ctl_beside(binaries["ours"])})
     for number in (1, 2, 3):
         balancer.serve(f"127.0.1.{number}")
@@ -130,7 +130,7 @@ def test_removed_servers_are_listed_with_their_connections(lab, binaries, tmp_pa
     balancer.kernel.close()
 
 
-def test_two_previews_and_a_reload_at_once(node):
+def test_two_dry_runs_and_a_reload_succeed_concurrently(node):
     started(node)
     text = MASTER.replace("priority 200", "priority 210")
     node.namespace.write("/run/lab/keepalived.conf", text)

@@ -39,7 +39,7 @@ def seen_by_script(node, options=OPTIONS, prefix=()):
     return path.read_text()
 
 
-def test_each_process_has_what_it_needs_and_no_more(node):
+def test_each_process_keeps_only_the_capabilities_that_it_needs(node):
     daemon = node.start(config.whole(config.pair_instance(config.V3, 1, 100)))
     node.wait_holds(ADDRESS)
     vrrp = daemon.child()
@@ -60,7 +60,7 @@ def test_scripts_gain_no_privileges_if_so_configured(node):
     assert effective(seen) <= VRRP
 
 
-def test_two_capabilities_are_enough(node):
+def test_the_daemon_runs_with_only_net_admin_and_net_raw(node):
     seen = seen_by_script(node, prefix=BARE)
     node.wait_holds(ADDRESS)
     assert effective(seen) == {NET_ADMIN, NET_RAW}
@@ -68,7 +68,7 @@ def test_two_capabilities_are_enough(node):
     node.wait_lacks(ADDRESS)
 
 
-def test_it_runs_as_the_first_process_of_a_container(node):
+def test_the_daemon_runs_as_pid_1_of_a_container(node):
     alone = ("unshare", "--pid", "--fork", "--mount-proc", "--kill-child=TERM", *BARE)
     seen_by_script(node, prefix=alone, options=("--dont-fork", "--log-console", "--log-detail", "--no-syslog"))
     node.wait_holds(ADDRESS)

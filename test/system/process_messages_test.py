@@ -71,7 +71,7 @@ class ManySessions:
 
 
 @pytest.mark.parametrize("count", (500, pytest.param(2000, marks=pytest.mark.long)))
-def test_every_verdict_of_many_bfd_sessions_arrives(lab, binaries, slack, count):
+def test_every_state_change_of_many_bfd_sessions_is_delivered(lab, binaries, slack, count):
     many = ManySessions(lab, binaries, count)
     a, timeout = many.a, 60 * slack
     many.wait_held(count, timeout)
@@ -91,7 +91,7 @@ def test_every_verdict_of_many_bfd_sessions_arrives(lab, binaries, slack, count)
     many.wait_held(count, timeout)
 
 
-def test_a_bfd_verdict_does_not_wait_for_the_parent(lab, node, peer):
+def test_a_bfd_state_change_is_delivered_while_the_parent_is_stalled(lab, node, peer):
     node.start(config.whole(session("10.9.0.2"), config.pair_instance(config.V3, 1, 150, config.block("track_bfd", "b1"))))
     peer.start(config.whole(session("10.9.0.1")))
     node.wait_holds(ADDRESS)
@@ -156,7 +156,7 @@ def test_a_reload_is_complete_only_when_it_is_applied(node):
     assert " 10.9.0.1" not in node.run("ip", "-o", "address").replace(" 10.9.0.1/24", "")
 
 
-def test_a_signal_of_a_file_lease_ends_no_process(node):
+def test_sigio_from_a_file_lease_kills_no_process(node):
     node.start(ALONE)
     node.wait_holds(ADDRESS)
     processes = node.daemon.processes()

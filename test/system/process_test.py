@@ -14,7 +14,7 @@ REPORT = """#!/bin/sh
 """
 
 
-def test_the_vrrp_process_is_treated_as_configured(subject):
+def test_the_vrrp_process_gets_the_configured_scheduling_affinity_and_memory_lock(subject):
     subject.start(config.whole(config.pair_instance(config.V3, 1, 100), globals_=TUNED))
     subject.wait_holds(ADDRESS)
     pid = subject.daemon.child()
@@ -98,13 +98,13 @@ def test_the_shutdown_script_is_that_of_the_last_reload(node):
     assert [mark for mark in ("first", "second") if node.namespace.path(f"/run/lab/{mark}").exists()] == ["second"]
 
 
-def test_a_startup_script_that_hangs_is_ended(subject):
+def test_a_startup_script_that_hangs_is_killed(subject):
     globals_ = ("script_user root", 'startup_script "/usr/bin/sleep 1000"', "startup_script_timeout 1")
     subject.start(config.whole(config.pair_instance(config.V3, 1, config.OWNER), globals_=globals_))
     subject.wait_holds(ADDRESS, 15)
 
 
-def test_a_realtime_process_may_work_as_long_as_it_takes(node):
+def test_a_realtime_process_has_no_rttime_limit(node):
     """keepalived's is killed after 10 ms."""
     node.start(config.whole(config.pair_instance(config.V3, 1, 100), globals_=("vrrp_rt_priority 20",)))
     node.wait_holds(ADDRESS)

@@ -28,7 +28,7 @@ CHECK = config.block("vrrp_script chk", "script /bin/true", "interval 1")
 FILTER = "add table ip t; add chain ip t c {{ type filter hook input priority 0; }}; {rule}"
 
 
-def test_every_alert_by_itself():
+def test_the_alert_rules_pass_their_promtool_tests():
     done = subprocess.run(["promtool", "test", "rules", project_root() / "test/data/prometheus/rules.yml"],
                           capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
@@ -62,7 +62,7 @@ def site(lab, binaries, tmp_path):
         yield nodes, prometheus
 
 
-def test_dashboards_and_alerts(lab, site):
+def test_dashboard_queries_return_data_and_alerts_fire_on_a_real_pair(lab, site):
     (one, other), prometheus = site
 
     def wait(look, what):

@@ -106,7 +106,7 @@ class RandomCluster(Cluster):
 
 
 @pytest.mark.parametrize("seed", [pytest.param(seed, marks=[pytest.mark.long] * (seed >= QUICK_SEEDS)) for seed in range(SEEDS)])
-def test_the_master_after_each_event_is_one_that_was_forecast(lab, binaries, seed, slack, tmp_path):
+def test_simulate_predicts_the_master_after_each_random_event(lab, binaries, seed, slack, tmp_path):
     drawn = draw(seed)
     paths = [tmp_path / f"{name}.conf" for name in "abc"[:len(drawn.files)]]
     for path, text in zip(paths, drawn.files):

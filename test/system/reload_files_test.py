@@ -19,7 +19,7 @@ def meant(node, path):
     return node.run(BINARY, "--dump-config", "-f", path)
 
 
-def test_a_copy_is_saved_and_the_reload_file_removed(node):
+def test_a_reload_saves_a_copy_of_the_configuration_and_removes_the_reload_file(node):
     node.run("touch", "/tmp/reloading")
     node.start(conf(100))
     node.daemon.wait_logged("Startup complete")

@@ -83,7 +83,7 @@ def arrive(node, text, wanted):
 
 @pytest.mark.parametrize("subject", WALKS)
 @pytest.mark.known_problem("reload")
-def test_a_reload_ends_where_a_start_would(host, subject):
+def test_a_reload_produces_the_same_kernel_state_as_a_fresh_start(host, subject):
     """Reloads from the first configuration to each other one, on to the next, and back to the first."""
     texts = WALKS[subject]
     clean = kernel.state(host)

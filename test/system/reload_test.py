@@ -60,7 +60,7 @@ def test_reload_of_an_unchanged_file_changes_and_sends_nothing(master, slack):
     assert master.daemon.states() == ["BACKUP", "MASTER"]
 
 
-def test_an_added_address_alone_is_set_and_announced(master):
+def test_a_reload_sets_and_announces_an_added_vip_and_leaves_the_others(master):
     reload(master, config.whole(instance(addresses=(f"{ADDRESS}/24", f"{MORE}/24"))))
     master.lab.wait_adverts(2)
     assert changes(master) == [(MORE, True)]
@@ -68,7 +68,7 @@ def test_an_added_address_alone_is_set_and_announced(master):
     assert advertised(master) == (ADDRESS, MORE)
 
 
-def test_a_removed_address_alone_is_deleted(master):
+def test_a_reload_deletes_only_the_removed_vip(master):
     reload(master, config.whole(instance(addresses=(f"{ADDRESS}/24", f"{MORE}/24"))))
     master.wait_holds(MORE)
     master.addresses.changes.clear()
@@ -78,14 +78,14 @@ def test_a_removed_address_alone_is_deleted(master):
     assert advertised(master) == (ADDRESS,)
 
 
-def test_a_changed_priority_acts_without_a_transition(master):
+def test_a_reload_applies_a_new_priority_without_a_state_change(master):
     reload(master, config.whole(instance(priority=120)))
     master.lab.wait_adverts(2)
     assert master.lab.capture.adverts()[-1].priority == 120
     assert changes(master) == [] and master.daemon.states() == ["BACKUP", "MASTER"]
 
 
-def test_a_changed_interval_is_kept_from_then_on(master):
+def test_a_reload_applies_a_new_advert_interval(master):
     reload(master, config.whole(instance().replace("advert_int 0.1", "advert_int 0.3")))
     master.lab.wait_adverts(4)
     last = master.lab.capture.adverts()[-3:]
@@ -94,7 +94,7 @@ def test_a_changed_interval_is_kept_from_then_on(master):
     assert master.daemon.states() == ["BACKUP", "MASTER"]
 
 
-def test_an_instance_can_be_added_and_removed(master):
+def test_a_reload_adds_and_removes_an_instance(master):
     second = instance(name="VI_2", vrid=52, addresses=(f"{MORE}/24",))
     reload(master, config.whole(instance(), second))
     master.wait_holds(MORE)
@@ -105,7 +105,7 @@ def test_an_instance_can_be_added_and_removed(master):
     assert (ADDRESS, False) not in changes(master)
 
 
-def test_a_renamed_instance_is_the_same_instance(master):
+def test_an_instance_renamed_by_a_reload_keeps_its_state(master):
     reload(master, config.whole(instance(name="OTHER")))
     master.lab.wait_adverts(3)
     assert changes(master) == [] and 0 not in {advert.priority for advert in master.lab.capture.adverts()}

@@ -102,7 +102,7 @@ def test_a_report_has_everything_but_secrets_and_is_private(lab, node):
     assert found["status"][0]["status"]["instances"][0]["name"] == "VI_1"
 
 
-def test_a_secret_that_stands_in_place_of_a_program_is_shown_nowhere(node):
+def test_a_secret_written_in_place_of_a_script_path_is_masked_everywhere(node):
     commands = (f'"TOKEN={SECRET} true"', f'"TOKEN=a/{SECRET} true"', f"\"'/bin/true -p {SECRET}'\"", f'"TOKEN={SECRET} true" nemo')
     keywords = ("notify_master", "notify_backup", "notify_fault", "notify_stop")
     daemon = started(node, config.pair(config.V3, 1, 200, *map(" ".join, zip(keywords, commands))))
@@ -153,7 +153,7 @@ def test_a_damaged_report_is_rejected(binaries, node):
     assert "1 lines are damaged and left out" in done.stderr and "INIT -> BACKUP" in done.stdout
 
 
-def test_without_our_daemon_there_is_no_report(lab, binaries):
+def test_report_fails_if_our_daemon_is_not_running(lab, binaries):
     node = lab.node("a", binaries["keepalived"], binds={CTL: ctl_beside(binaries["ours"])})
     assert ctl(node, "report")[::2] == (3, "keepalivedctl: keepalived is not running\n")
     node.start(config.pair(config.V3, 1, 200)).wait_state("MASTER")

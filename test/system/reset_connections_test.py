@@ -147,7 +147,7 @@ def test_maintenance_resets_excluded_vips_but_not_an_address_that_the_host_still
 
 
 @pytest.mark.parametrize("protocol, words", ((IPV4, "maintenance on"), (IPV6, "failover")), ids=("ipv4", "ipv6"))
-def test_the_login_that_gives_the_command_is_not_reset(site, protocol, words):
+def test_the_ssh_session_that_runs_the_command_is_not_reset(site, protocol, words):
     site.start(protocol)
     vip = protocol.virtual_address
     login, other = site.connect(vip, 2)
@@ -173,14 +173,14 @@ def test_a_client_without_a_route_is_not_reported_as_reset(site, protocol, vip, 
     assert re.search(r"^keepalived_connections_reset_total.* 1$", site.ctl("metrics"), re.MULTILINE)
 
 
-def test_always_resets_connections_at_a_stop(site):
+def test_reset_connections_always_also_resets_at_a_stop(site):
     site.start(options=ALWAYS)
     idle = site.connect()
     assert site.master.daemon.stop() == 0
     assert ended(idle) == 1 and site.is_restored()
 
 
-def test_a_kernel_without_sock_destroy_gets_one_line_and_the_vip_moves(site):
+def test_a_kernel_without_sock_destroy_is_logged_once_and_the_vip_moves(site):
     site.start(kernel="no-sock-destroy")
     idle = site.connect()
     for _ in range(2):

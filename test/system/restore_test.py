@@ -39,7 +39,7 @@ def test_a_removed_address_comes_back_at_once_without_an_election(master):
     assert master.daemon.states() == ["BACKUP", "MASTER"]
 
 
-def test_an_address_removed_three_times_in_ten_seconds_makes_us_step_down(master):
+def test_a_master_steps_down_if_its_vip_is_removed_three_times_in_ten_seconds(master):
     remove(master)
     wait_restored(master, 1)
     remove(master)
@@ -51,7 +51,7 @@ def test_an_address_removed_three_times_in_ten_seconds_makes_us_step_down(master
     master.lab.watch.until(lambda: master.daemon.states()[2:] == ["BACKUP", "MASTER"], 5, "another election")
 
 
-def test_an_untracked_address_is_left_alone(node):
+def test_a_removed_no_track_vip_is_not_restored(node):
     node.start(config.whole(config.instance("priority 100", "advert_int 0.1", config.block(
         "virtual_ipaddress", f"{ADDRESS}/24 no_track"))))
     node.wait_holds(ADDRESS)

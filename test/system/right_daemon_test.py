@@ -40,7 +40,7 @@ def start_second(node):
     ("instance blue\n", (), "/run/keepalived/keepalived_blue.pid"),
     ("use_pid_dir\n", (), "/run/keepalived/keepalived.pid"),
     ("", OTHER, OTHER[1])), ids=("instance", "use_pid_dir", "pid"))
-def test_the_only_daemon_is_found(node, line, options, pid_file):
+def test_keepalivedctl_finds_the_only_running_daemon(node, line, options, pid_file):
     node.start(line + MASTER, options=(*OPTIONS, *options)).wait_state("MASTER")
     assert ctl(node, "master", "VI_1") == (0, "MASTER\n")
     status, text = ctl(node, "maintenance", "on")
@@ -52,7 +52,7 @@ def test_the_only_daemon_is_found(node, line, options, pid_file):
     assert status == 1 and "refused" in text
 
 
-def test_several_daemons_are_listed(node):
+def test_keepalivedctl_lists_the_daemons_if_several_run(node):
     node.start("instance blue\n" + MASTER).wait_state("MASTER")
     second = start_second(node)
     try:
@@ -69,7 +69,7 @@ def test_several_daemons_are_listed(node):
         second.close()
 
 
-def test_the_default_pid_file_by_name_keeps_former_sockets_and_maintenance(node):
+def test_passing_the_default_pid_file_keeps_the_legacy_socket_and_maintenance_paths(node):
     node.run("mkdir", "-p", "/var/lib/keepalived/run")
     node.namespace.write("/var/lib/keepalived/run/keepalived.maintenance", json.dumps(
         {"version": 1, "maintenance": [{"instance": "", "by": "root", "since": 1.8e9, "until": 0, "awaits_other": False}]}))
@@ -105,7 +105,7 @@ def test_a_hung_daemon_is_reported_and_does_not_execute_the_command_later(node, 
     assert ctl(node, "maintenance", "off") == (0, "nothing is in maintenance\n")
 
 
-def test_an_answer_after_a_command_is_never_older_than_the_command(node):
+def test_a_query_after_a_command_returns_no_stale_status(node):
     node.start(MASTER).wait_state("MASTER")
     node.run("sh", "-ec", f"{CTL} master VI_1; {CTL} maintenance on --force; test $({CTL} master VI_1) = FAULT")
 

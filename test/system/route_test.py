@@ -91,14 +91,14 @@ def compare(lab, binaries, block, lines, untidy=()):
 
 
 @pytest.mark.parametrize("lines", ROUTES.values(), ids=ROUTES)
-def test_routes_are_those_of_keepalived(lab, binaries, lines):
+def test_virtual_routes_match_keepalived(lab, binaries, lines):
     # keepalived 2.3.3 does not remove all of these routes when it stops.
     stay = lines in (ROUTES["untracked"], ROUTES["IPv6"]) and keepalived.is_2_3(binaries)
     compare(lab, binaries, "virtual_routes", lines, untidy=("keepalived",) if stay else ())
 
 
 @pytest.mark.parametrize("lines", RULES.values(), ids=RULES)
-def test_rules_are_those_of_keepalived(lab, binaries, lines):
+def test_virtual_rules_match_keepalived(lab, binaries, lines):
     compare(lab, binaries, "virtual_rules", lines)
 
 
@@ -160,7 +160,7 @@ def test_what_a_killed_daemon_left_behind_is_removed_at_start(node):
     node.lab.watch.until(lambda: present(node) == before, 3, "the routes of the last life are gone")
 
 
-def test_promote_secondaries_holds_while_the_daemon_runs(subject):
+def test_promote_secondaries_is_set_while_the_daemon_runs(subject):
     setting = "net.ipv4.conf.eth0.promote_secondaries"
     subject.run("sysctl", "-w", f"{setting}=0")
     master(subject, "promote_secondaries")

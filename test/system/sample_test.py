@@ -25,7 +25,7 @@ def prepared(node):
 
 
 @pytest.mark.parametrize("sample", sorted(path.name for path in SAMPLES.iterdir()))
-def test_a_sample_is_valid_and_runs(node, sample):
+def test_each_sample_configuration_is_valid_and_runs(node, sample):
     prepared(node)
     path = SAMPLES / sample
     node.namespace.write("/run/lab/keepalived.conf", path.read_text())

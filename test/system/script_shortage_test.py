@@ -51,7 +51,7 @@ def no_descriptors(node):
     resource.prlimit(vrrp, resource.RLIMIT_NOFILE, limits)
 
 
-def test_a_shortage_is_no_verdict_and_the_notify_script_runs_after_it(ours):
+def test_running_out_of_descriptors_fails_no_track_script_and_only_delays_notify_scripts(ours):
     ours.start(tracking("local"))
     wait_notified(ours, "BACKUP", "MASTER")
     with no_descriptors(ours):
@@ -86,7 +86,7 @@ def test_a_script_runs_again_when_its_exec_no_longer_hangs(ours):
     ours.wait_holds(ADDRESS)
 
 
-def test_a_process_that_has_never_run_does_not_block_the_next_run_of_its_script(ours):
+def test_a_script_process_stuck_before_its_exec_does_not_block_the_next_run(ours):
     ours.start(tracking("local").replace(f"notify {NOTIFY}", ""))
     ours.wait_holds(ADDRESS)
     trace = ours.namespace.path("/run/lab/trace")

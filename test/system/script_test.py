@@ -34,7 +34,7 @@ def test_an_owner_keeps_its_priority_whatever_its_scripts_return(subject):
     assert {advert.priority for advert in subject.lab.capture.adverts()} == {255}
 
 
-def test_without_a_weight_failure_is_a_fault_and_success_clears_it(subject):
+def test_an_unweighted_script_causes_a_fault_until_it_succeeds(subject):
     set_health(subject, True)
     subject.start(tracking())
     subject.wait_holds(ADDRESS)
@@ -46,7 +46,7 @@ def test_without_a_weight_failure_is_a_fault_and_success_clears_it(subject):
     subject.daemon.wait_states(["BACKUP", "MASTER", "FAULT", "BACKUP", "MASTER"])
 
 
-def test_a_fault_resigns_exactly_once(node):
+def test_entering_fault_sends_exactly_one_priority_0_advert(node):
     set_health(node, True)
     node.start(tracking())
     node.wait_holds(ADDRESS)
@@ -67,7 +67,7 @@ def runs_since(node, moment):
     return [stamp for stamp in stamps if stamp >= moment]
 
 
-def test_rise_and_fall_count_runs(subject):
+def test_rise_and_fall_set_how_many_script_runs_change_the_state(subject):
     set_health(subject, True)
     subject.start(tracking("weight -20", "fall 3", "rise 2", command=recording(f"test -e {HEALTHY}")))
     wait_priority(subject, 100)
@@ -80,7 +80,7 @@ def test_rise_and_fall_count_runs(subject):
         assert sum(stamp <= changed + 0.1 for stamp in runs_since(subject, 0)[before:]) == count
 
 
-def test_init_fail_keeps_an_instance_out_until_its_script_succeeds(subject):
+def test_init_fail_keeps_an_instance_from_becoming_master_until_its_script_succeeds(subject):
     subject.start(tracking("init_fail"))
     subject.lab.watch.observe(2)
     assert not subject.lab.capture.adverts()
@@ -99,7 +99,7 @@ def processes(node):
     return node.run("ps", "-e", "-o", "args").splitlines()
 
 
-def test_a_hanging_script_is_ended_with_its_group_and_counts_as_failed(subject):
+def test_a_hanging_script_is_killed_with_its_process_group_and_counts_as_failed(subject):
     hanging = f'"{config.SHELL} -c \'sleep 1234 & sleep 4321\'"'
     set_health(subject, True)
     subject.start(tracking("timeout 1", "weight -20", command=hanging))

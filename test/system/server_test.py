@@ -51,7 +51,7 @@ def shown(balancer, server=ONE):
     return one
 
 
-def test_a_drained_server_stays_so_until_it_is_ready(balancing):
+def test_a_real_server_stays_drained_until_the_ready_command(balancing):
     assert say(balancing, "drain", SERVICE, ONE) == (0, f"[127.0.1.1]:tcp:8001 of {NAME}: drain\n", "")
     assert balancing.kernel.servers("tcp 192.0.2.1:80") == DRAINED
     assert re.search(r" drain +0 .*keepalivedctl, root", shown(balancing))
@@ -68,7 +68,7 @@ def test_a_drained_server_stays_so_until_it_is_ready(balancing):
     assert balancing.kernel.servers("tcp 192.0.2.1:80") == BOTH
 
 
-def test_a_server_that_is_off_is_not_in_the_table_and_still_checked(balancing):
+def test_a_real_server_set_to_off_leaves_ipvs_but_is_still_checked(balancing):
     assert say(balancing, "off", SERVICE, "127.0.1.1")[0] == 0
     assert balancing.kernel.servers("tcp 192.0.2.1:80") == {TWO: 1}
     assert " off " in shown(balancing)
@@ -86,7 +86,7 @@ def test_a_reload_that_removes_a_server_drops_its_override(balancing):
     balancing.wait(BOTH)
 
 
-def test_two_people_cannot_take_both_servers_away(balancing):
+def test_concurrent_commands_cannot_drain_the_last_real_server_without_force(balancing):
     orders = [subprocess.Popen(balancing.node.namespace.command(CTL, "server", "drain", SERVICE, one),
                                stderr=subprocess.PIPE, text=True) for one in (ONE, TWO)]
     output = [order.communicate(timeout=30)[1] for order in orders]
@@ -137,7 +137,7 @@ def test_a_command_that_expires_in_a_hung_process_is_not_executed(balancing):
     assert balancing.kernel.servers("tcp 192.0.2.1:80") == BOTH
 
 
-def test_the_wait_ends_when_no_connection_is_active(balancing):
+def test_drain_with_wait_returns_when_no_connection_is_active(balancing):
     balancing.kernel.active[ONE] = 2
     status, _, error = say(balancing, "drain", SERVICE, ONE, "--wait=1s")
     assert (status, error) == (1, "keepalivedctl: 2 connections are still active\n")
@@ -149,7 +149,7 @@ def test_the_wait_ends_when_no_connection_is_active(balancing):
     assert process.returncode == 0
 
 
-def test_off_lets_connections_end_first_if_it_may_wait(balancing):
+def test_off_with_wait_drains_the_connections_first(balancing):
     balancing.kernel.active[ONE] = 1
     process = waiting(balancing, "off", SERVICE, ONE, "--wait=5m")
     assert balancing.kernel.servers("tcp 192.0.2.1:80") == DRAINED

@@ -77,12 +77,12 @@ def compare(seen, forecast, slack):
 
 
 @pytest.mark.parametrize("name", SETUPS)
-def test_the_forecast_has_every_expected_event(binaries, name):
+def test_simulate_covers_every_expected_event(binaries, name):
     assert list(forecasts_by_event(binaries["ours"], name)) == list(SETUPS[name].events)
 
 
 @pytest.mark.parametrize("name, event, kind, part", cases())
-def test_real_nodes_behave_as_forecast(lab, binaries, name, event, kind, part, slack):
+def test_real_nodes_behave_as_simulate_predicts(lab, binaries, name, event, kind, part, slack):
     forecasts = forecasts_by_event(binaries["ours"], name)
     forecast = adjusted_forecast(kind, name, event, forecasts[event])
     cluster = Cluster(lab, kind, binaries[kind], ctl_beside(binaries["ours"]), SETUPS[name], slack)
@@ -109,7 +109,7 @@ def test_forty_routers_on_three_nodes_are_simulated_quickly(binaries, slack, tmp
     assert forecast.count("NEW MASTER") == 40
 
 
-def test_the_picture_in_the_documents_is_up_to_date(binaries, tmp_path):
+def test_the_svg_timeline_in_the_documents_is_up_to_date(binaries, tmp_path):
     """If not: build/daemon/ctl/keepalivedctl simulate --svg=contrib/docs/simulate.svg contrib/docs/simulate/*.conf"""
     documents = ROOT / "contrib/docs"
     subprocess.run([ctl_beside(binaries["ours"]), "simulate", f"--svg={tmp_path / 'drawn.svg'}",

@@ -68,7 +68,7 @@ def live(lab, binary, text, addresses):
 
 @pytest.mark.parametrize("text, addresses", ((WHOLE, ("10.9.0.100", "10.9.0.110", "10.9.0.124")),
                                              (ROUTES, ("10.9.0.110",))), ids=("everything", "routes"))
-def test_values_and_traps_match_keepalived(binaries, text, addresses):
+def test_snmp_values_and_traps_match_keepalived(binaries, text, addresses):
     """Names, types and values on the same configuration, and all traps."""
     seen = {}
     for kind in ("keepalived", "ours"):
@@ -129,7 +129,7 @@ def test_a_reload_can_disable_snmp_but_not_change_it(node):
         snmp.close()
 
 
-def test_managers_have_read_only_access(node):
+def test_snmp_access_is_read_only(node):
     snmp = Snmp(node)
     try:
         node.start(config.whole(config.pair_instance(config.V3, 1, 100), globals_=("enable_snmp_vrrp", f"snmp_socket {SOCKET}")))

@@ -79,7 +79,7 @@ def test_a_pair_runs_with_sources_that_are_local_by_a_route(node, peer, way):
 
 @ROUTED
 @pytest.mark.parametrize("lines", ((), ("track_src_ip",)), ids=("plain", "tracked"))
-def test_the_fault_follows_the_local_route(node, way, lines):
+def test_an_instance_is_in_fault_while_its_source_has_no_local_route(node, way, lines):
     node.start(text(node, way, *lines)).wait_state("FAULT")
     way.change(node, "add")
     node.daemon.wait_states(["FAULT", "BACKUP", "MASTER"], within=10)
@@ -132,7 +132,7 @@ def test_a_backup_that_stays_without_its_source_does_not_take_over(node, peer, w
     assert (node.daemon.states(), peer.daemon.states()) == (["BACKUP", "MASTER"], ["BACKUP", "FAULT"])
 
 
-def test_track_src_ip_makes_a_short_loss_a_fault(node):
+def test_track_src_ip_makes_a_short_loss_of_the_source_a_fault(node):
     ADDRESS.change(node, "add")
     node.start(text(node, ADDRESS, "track_src_ip")).wait_state("MASTER")
     ADDRESS.change(node, "delete")

@@ -73,7 +73,7 @@ def test_the_source_is_announced_at_the_end_of_the_startup_delay(node):
     assert 0 < node.lab.capture.announcements(VIP)[0].stamp - announcement.stamp < 1.5
 
 
-def test_instances_with_one_source_leave_the_pacer_to_the_vips(node):
+def test_instances_that_share_a_source_address_do_not_each_queue_a_garp_for_it(node):
     """An announcement for each instance would keep the VIPs waiting for 20 seconds."""
     instances = (config.instance("advert_int 0.1", config.block("unicast_peer", "10.9.0.2"),
                                  config.block("virtual_ipaddress", f"10.9.4.{vrid}/24"), name=f"VI_{vrid}", vrid=vrid)
@@ -84,7 +84,7 @@ def test_instances_with_one_source_leave_the_pacer_to_the_vips(node):
     assert 1 <= len(announced(node)) <= 2
 
 
-def test_the_source_does_not_take_the_turn_of_the_first_vip(node):
+def test_the_garp_for_the_source_address_does_not_delay_the_first_vip(node):
     instance = config.instance("advert_int 0.1", config.block("unicast_peer", "10.9.0.2"),
                                config.block("virtual_ipaddress", f"{VIP}/24"))
     node.start(config.whole(instance, globals_=("vrrp_garp_interval 60",)))

@@ -79,12 +79,12 @@ def test_a_backup_shows_its_master_and_its_failing_checks(lab, node, peer):
     assert ctl(node, "health", "ready")[0] == 0
 
 
-def test_a_command_given_to_the_daemon_starts_nothing(node):
+def test_a_keepalivedctl_command_passed_to_keepalived_is_refused_with_a_hint(node):
     done = subprocess.run(node.namespace.command("/run/lab/keepalived", "show"), capture_output=True, text=True, timeout=60)
     assert done.returncode == 1 and "keepalivedctl show" in done.stderr
 
 
-def test_no_secret_is_shown(node):
+def test_the_status_shows_no_secret(node):
     text = config.whole(CHECK, config.pair_instance(config.V3, 1, 200, config.block("track_script", "chk"),
                                                     f'notify_master "/bin/true {SECRET}"'))
     started(node, text.replace("priority", f"authentication {{\n auth_type PASS\n auth_pass {SECRET}\n }}\n priority"))
@@ -94,7 +94,7 @@ def test_no_secret_is_shown(node):
         assert SECRET not in answer
 
 
-def test_the_json_of_the_dump_signal_is_there_without_a_signal(node):
+def test_keepalivedctl_prints_keepaliveds_json_dump_without_a_signal(node):
     started(node).wait_state("MASTER")
     status, output, _ = ctl(node, "--json=keepalived")
     assert status == 0
@@ -213,7 +213,7 @@ def test_a_reload_refuses_any_new_error_unless_it_is_forced(lab, node):
     lab.watch.until(lambda: page(node)["health"] == "ok", 5, "the warning ends")
 
 
-def test_a_report_and_a_picture_overwrite_only_their_own_kind(node):
+def test_report_and_svg_output_overwrite_only_files_of_their_own_format(node):
     started(node)
     conf = "/run/lab/keepalived.conf"
     node.namespace.write("/run/lab/peer.conf", config.pair(config.V3, 2, 100))
@@ -260,7 +260,7 @@ def test_a_path_too_long_for_a_socket_is_logged_and_the_daemon_runs(node):
     daemon.wait_state("MASTER")
 
 
-def test_metrics_outlive_the_daemon(lab, node):
+def test_the_metrics_server_keeps_answering_after_the_daemon_stops(lab, node):
     daemon = started(node)
     server = subprocess.Popen(node.namespace.command(CTL, "metrics", "--listen=127.0.0.1:9165"))
     scrape = ("/usr/bin/python3", "-c",
@@ -275,7 +275,7 @@ def test_metrics_outlive_the_daemon(lab, node):
         server.wait(timeout=10)
 
 
-def test_a_file_as_the_only_argument_starts_nothing(node):
+def test_a_configuration_path_without_option_f_is_refused_with_a_hint(node):
     node.namespace.write("/run/lab/other.conf", MASTER)
     done = subprocess.run(node.namespace.command(BINARY, "/run/lab/other.conf"), capture_output=True, text=True, timeout=20)
     assert done.returncode == 1 and "keepalived -f /run/lab/other.conf" in done.stderr

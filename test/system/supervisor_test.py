@@ -103,7 +103,7 @@ def test_sigint_stops_unless_it_is_to_be_ignored(node):
     assert ready.wait_exit() == 0
 
 
-def test_processes_are_named_when_asked(subject):
+def test_process_names_renames_the_vrrp_process(subject):
     subject.start(config.whole(INSTANCE, globals_=("process_names",)))
     subject.wait_holds(ADDRESS)
     number = subject.namespace.path("/run/vrrp.pid").read_text().strip()

@@ -4,7 +4,7 @@ from lab import traces
 from lab.laboratory import Laboratory
 
 
-def test_a_laboratory_changes_nothing_outside(binaries):
+def test_the_test_laboratory_leaves_no_trace_on_the_host(binaries):
     before = traces.snapshot()
     with Laboratory() as lab:
         node = lab.node("a", binaries["ours"])

@@ -37,7 +37,7 @@ def wait_priority(node, priority, within=8):
     (("weight 1",), "tf", "no number", 100),
     ((), "tf", "4", 104),
 ))
-def test_a_number_times_its_weight_is_added(subject, lines, track, text, priority):
+def test_a_tracked_files_value_times_its_weight_is_added_to_the_priority(subject, lines, track, text, priority):
     subject.start(tracking_file(*lines, track=track))
     wait_priority(subject, 100)
     write(subject, text)
@@ -46,7 +46,7 @@ def test_a_number_times_its_weight_is_added(subject, lines, track, text, priorit
     assert subject.lab.capture.adverts()[-1].priority == priority
 
 
-def test_a_file_may_be_renamed_into_place_and_away(subject):
+def test_a_tracked_file_may_be_replaced_or_removed_by_a_rename(subject):
     subject.start(tracking_file("weight 1"))
     wait_priority(subject, 100)
     subject.namespace.write(NUMBER, "6")
@@ -59,7 +59,7 @@ def test_a_file_may_be_renamed_into_place_and_away(subject):
     wait_priority(subject, 100)
 
 
-def test_an_out_of_range_number_changes_nothing(subject):
+def test_an_out_of_range_value_in_a_tracked_file_changes_nothing(subject):
     subject.start(tracking_file("weight 1"))
     write(subject, "4")
     wait_priority(subject, 104)
@@ -74,7 +74,7 @@ def test_an_out_of_range_number_changes_nothing(subject):
     (("weight 0",), "tf weight 0 reverse", "0", "1"),
     (("weight 1",), "tf", "-254", "0"),
 ))
-def test_some_numbers_are_a_fault(subject, lines, track, bad, good):
+def test_a_tracked_file_with_a_fault_value_causes_a_fault_until_it_changes(subject, lines, track, bad, good):
     write(subject, good)
     subject.start(tracking_file(*lines, track=track))
     subject.wait_holds(ADDRESS)
@@ -91,7 +91,7 @@ def test_some_numbers_are_a_fault(subject, lines, track, bad, good):
     ("3", "init_file 7", "3"),
     ("3", "init_file 7 overwrite", "7"),
 ))
-def test_a_file_is_initialised_at_start(subject, before, init, after):
+def test_a_tracked_file_is_initialised_at_start(subject, before, init, after):
     if before is not None:
         write(subject, before)
     subject.start(tracking_file("weight 1", init))
@@ -152,7 +152,7 @@ def test_processes_are_counted_without_process_events(node):
     wait_priority(node, 100)
 
 
-def test_a_process_that_must_run_is_a_fault_when_it_does_not(node):
+def test_a_missing_tracked_process_is_a_fault(node):
     pid = sleeper(node, 4711)
     node.start(tracking_process("process sleep", "full_command"))
     node.wait_holds(ADDRESS)
@@ -161,7 +161,7 @@ def test_a_process_that_must_run_is_a_fault_when_it_does_not(node):
     assert node.daemon.logged(r"fault: tracked process \(tp\)")
 
 
-def test_too_few_processes_count_after_their_delay(node):
+def test_a_terminated_tracked_process_counts_only_after_terminate_delay(node):
     pid = sleeper(node, 4711)
     node.start(tracking_process("process sleep 4711", "weight 10", "terminate_delay 2"))
     wait_priority(node, 110)
@@ -188,7 +188,7 @@ def flapping(node):
 TRACK = config.block("track_interface", "track0 weight -30")
 
 
-def test_a_virtual_mac_has_the_delays_of_its_base(subject):
+def test_a_vmac_uses_the_up_down_delays_of_its_base_interface(subject):
     subject.start(delayed("eth0 2 0", "use_vmac"))
     subject.wait_holds(ADDRESS)
     subject.daemon.wait_state("MASTER")
@@ -213,7 +213,7 @@ def test_a_unicast_node_that_leaves_fault_announces_its_own_address(subject):
     subject.lab.watch.until(lambda: subject.lab.capture.announcements("10.9.0.1"), 5, "the own address is announced")
 
 
-def test_a_short_outage_of_a_delayed_link_does_not_count(subject):
+def test_a_link_outage_shorter_than_the_down_delay_is_ignored(subject):
     flapping(subject)
     subject.start(delayed("track0 2 0.5", TRACK))
     subject.wait_holds(ADDRESS)

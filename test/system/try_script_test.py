@@ -29,7 +29,7 @@ def wait_for_file(node, name):
     node.lab.watch.poll(node.namespace.path(name).exists, 5, name)
 
 
-def test_a_try_runs_like_an_ordinary_run_and_does_not_count(node):
+def test_try_runs_a_script_in_its_usual_context_without_changing_its_state(node):
     """/proc/self/fd/2 is the target of /dev/stderr."""
     start(node, f"context=$({CONTEXT})\n"
                 '[ -p /proc/self/fd/1 ] || { echo "$context" >/tmp/ordinary; exit 0; }\n'
@@ -44,7 +44,7 @@ def test_a_try_runs_like_an_ordinary_run_and_does_not_count(node):
     assert ctl(node, "try", "chk", user=65534) == (1, "", "keepalivedctl: permission denied: this command requires root\n")
 
 
-def test_long_output_is_cut_and_escaped(node):
+def test_try_truncates_and_escapes_long_output(node):
     start(node, ONLY_IN_A_TRY + r"printf '\033[2Jfirst\n'; yes | head -c 20000000; echo last")
     status, text, _ = ctl(node, "try", "chk")
     assert status == 0 and len(text) < 300_000
@@ -58,7 +58,7 @@ def test_a_script_times_out_in_spite_of_endless_output(node):
 
 
 @pytest.mark.parametrize("ending, status", (("&", 0), ("", 3)), ids=("a service", "the script"))
-def test_a_writer_outlives_the_daemon(node, ending, status):
+def test_a_script_started_by_try_can_still_write_after_the_daemon_stops(node, ending, status):
     writer = "touch /tmp/began; until [ -e /tmp/go ]; do sleep 0.02; done; head -c 5000000 /dev/zero && touch /tmp/written"
     start(node, ONLY_IN_A_TRY + f"({writer}) {ending}\n")
     command = Command(node, "try", "chk")
@@ -71,7 +71,7 @@ def test_a_writer_outlives_the_daemon(node, ending, status):
     wait_for_file(node, "/tmp/written")
 
 
-def test_a_try_survives_a_reload_and_refuses_a_second_one(node):
+def test_a_running_try_command_survives_a_reload_and_a_second_one_is_refused(node):
     start(node, ONLY_IN_A_TRY + "touch /tmp/began; until [ -e /tmp/go ]; do sleep 0.02; done")
     command = Command(node, "try", "chk")
     wait_for_file(node, "/tmp/began")
@@ -82,7 +82,7 @@ def test_a_try_survives_a_reload_and_refuses_a_second_one(node):
     assert command.result()[0] == 0
 
 
-def test_a_try_never_overlaps_an_ordinary_run(node):
+def test_try_never_overlaps_a_scheduled_run_of_the_script(node):
     start(node, "mkdir /tmp/lock || exit 1; [ -p /proc/self/fd/1 ] || echo >>/tmp/runs; sleep 0.2; rmdir /tmp/lock",
           "interval 0.25", "timeout 10")
     assert [ctl(node, "try", "chk")[0] for _ in range(4)] == [0] * 4
@@ -92,7 +92,7 @@ def test_a_try_never_overlaps_an_ordinary_run(node):
     assert "FAULT" not in node.daemon.states()
 
 
-def test_a_search_of_command_lines_does_not_find_the_try(node):
+def test_a_script_that_searches_the_process_list_does_not_match_the_try_command(node):
     start(node, "! cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' ' ' | grep 'ctl try [c]hk'")
     status, text, _ = ctl(node, "try", "chk")
     assert status == 0, text
@@ -111,7 +111,7 @@ def test_try_says_why_a_script_does_not_run(node):
     assert "PASSWORD=..." in page and "sesame" not in page
 
 
-def test_show_and_the_log_point_to_try(node):
+def test_show_and_the_log_suggest_the_try_command(node):
     start(node, "no-such-command", "weight -10")
     node.daemon.wait_logged("exit status 127 .*'keepalivedctl try chk'")
     assert "'keepalivedctl try chk'" in ctl(node, "show")[1]

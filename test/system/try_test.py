@@ -32,7 +32,7 @@ def mail_server(connection):
         connection.sendall(b"250 well\r\n" if asked.startswith(b"HELO") else b"221 bye\r\n")
 
 
-def test_a_page_is_shown_with_its_request_and_without_secrets(balancer):
+def test_try_shows_the_http_request_and_response_without_secrets(balancer):
     balancer.serve("127.0.1.1", PAGE)
     status, output, _ = attempt(balancer, "HTTP_GET {\n url {\n path /health?token=sesame\n status_code 200\n }\n retry 2\n }")
     assert status == 1
@@ -41,7 +41,7 @@ def test_a_page_is_shown_with_its_request_and_without_secrets(balancer):
     assert output.endswith("[127.0.1.1]:tcp:8001 of [192.0.2.1]:tcp:80: down\n") and "sesame" not in output
 
 
-def test_a_mail_server_s_dialogue_is_shown(balancer):
+def test_try_shows_the_smtp_dialogue(balancer):
     balancer.serve("127.0.1.1", mail_server)
     status, output, _ = attempt(balancer, "SMTP_CHECK {\n helo_name me.example\n }")
     assert status == 0
@@ -49,7 +49,7 @@ def test_a_mail_server_s_dialogue_is_shown(balancer):
     assert "succeeds after" in output
 
 
-def test_a_connection_is_tried(balancer):
+def test_try_reports_the_result_of_a_tcp_check(balancer):
     status, output, _ = attempt(balancer, "TCP_CHECK {\n connect_timeout 2\n }")
     assert status == 1 and "connects to 127.0.1.1:8001, 2 s for each step\n" in output and "Connection refused" in output
     balancer.serve("127.0.1.1")
@@ -58,7 +58,7 @@ def test_a_connection_is_tried(balancer):
     assert status == 0 and told["up"] and [check["ok"] for check in told["checks"]] == [True]
 
 
-def test_datagrams_are_counted_and_not_shown(balancer):
+def test_try_shows_the_size_of_datagrams_but_not_their_content(balancer):
     with balancer.node.namespace.network():
         server = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
     server.bind(("127.0.1.1", 8001))
@@ -78,14 +78,14 @@ def test_datagrams_are_counted_and_not_shown(balancer):
      ("reads /etc/hostname\n",)),
     ("BFD_CHECK {\n name b\n }", "bfd_instance b {\n neighbor_ip 192.0.2.9\n source_ip 192.0.2.8\n}\n", 3,
      ("follows the BFD session b\n", "cannot be tried: only the daemon runs the BFD session", "nothing could be tried\n"))))
-def test_every_other_kind_of_check_reports_its_result(balancer, check, before, status, words):
+def test_try_reports_the_result_of_every_other_check_type(balancer, check, before, status, words):
     done = attempt(balancer, check, before=before)
     assert done[0] == status and all(word in done[1] for word in words) and "sesame" not in done[1]
 
 
 @pytest.mark.parametrize("path, weight, status", (("/run/lab/absent", "0", 0), ("/run/lab/absent", "0 reverse", 1),
                                                   ("/dev/zero", "0", 0), ("/run/lab/fifo", "0", 0)))
-def test_a_file_without_a_number_counts_as_0(balancer, path, weight, status):
+def test_try_reads_a_tracked_file_without_a_number_as_0(balancer, path, weight, status):
     balancer.node.run("mkfifo", "/run/lab/fifo")
     before = f"track_file f {{\n file {path}\n weight {weight}\n}}\n"
     assert attempt(balancer, "FILE_CHECK {\n track_file f\n }", before=before)[0] == status
@@ -97,11 +97,11 @@ def test_a_servers_control_characters_do_not_reach_the_terminal(balancer):
     assert "  < red" in output and "31m\n" in output and "\x9b" not in output
 
 
-def test_a_server_without_a_check_is_always_up(balancer):
+def test_try_reports_a_server_without_a_check_as_up(balancer):
     assert "has no check: it is always up" in attempt(balancer, "weight 2")[1]
 
 
-def test_an_unknown_server_is_named(balancer):
+def test_try_reports_an_unknown_server(balancer):
     status, _, error = attempt(balancer, "TCP_CHECK {\n }", wanted="192.0.2.1:81")
     assert (status, error) == (2, "keepalivedctl: no virtual server matches 192.0.2.1:81: did you mean 192.0.2.1:80?\n")
     assert ctl(balancer.node, "try", "/none.conf", SERVICE, SERVER)[0] == 1

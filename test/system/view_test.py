@@ -39,7 +39,7 @@ def wait_shown(lab, look, text):
         raise AssertionError(f"shown:\n{seen[0]}\nexpected:\n{text}") from None
 
 
-def test_a_pair(lab, binaries, operator):
+def test_the_status_shows_the_master_and_the_backup_of_a_pair(lab, binaries, operator):
     one, other = (lab.node(name, binaries["ours"]) for name in ("lb1", "lb2"))
     one.start(config.whole(instance(51, 100, FAST))).wait_state("MASTER")
     other.start(config.whole(CHECK, instance(51, 90, FAST, config.block("track_script", "chk_haproxy"))))
@@ -74,7 +74,7 @@ VI_1  eth0  51  MASTER  100  T  this node  10.9.0.100/24  10.9.0.1  -
 """)
 
 
-def test_a_router_with_forty_instances(lab, binaries, operator):
+def test_the_status_of_forty_instances_summarizes_the_healthy_masters(lab, binaries, operator):
     gateway, other = (lab.node(name, binaries["ours"]) for name in ("gw1", "gw2"))
     gateway.run("ip", "link", "add", "eth1", "type", "veth", "peer", "name", "far")
     texts = [instance(number, 150, FAST, name=f"vlan{number}", address=f"10.1.{number}.1/24") for number in range(1, 39)]
@@ -94,7 +94,7 @@ vlan203  eth0  203  BACKUP  150  T  10.9.0.2 (200)  10.1.203.1/24
     assert len(operator.ask(gateway, "-a")[1].splitlines()) == 44
 
 
-def test_a_director(lab, binaries, operator, tmp_path):
+def test_the_status_shows_virtual_and_real_servers(lab, binaries, operator, tmp_path):
     director = Balancer(lab, binaries["ours"], tmp_path)
     try:
         director.serve("127.0.1.1")
@@ -138,7 +138,7 @@ def test_the_keepalived_json_format_matches_the_signal_dump(lab, binaries, opera
     assert (status, json.loads(output)) == (0, written())
 
 
-def test_several_nodes_in_one_view(lab, binaries, operator):
+def test_the_status_of_several_nodes_is_merged_into_one_view(lab, binaries, operator):
     ours = [lab.node(name, binaries["ours"], binds={"/run/lab/bin/keepalivedctl": operator.program}) for name in ("lb1", "lb2")]
     old = lab.node("old", binaries["keepalived"])
 

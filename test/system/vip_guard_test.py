@@ -61,7 +61,7 @@ def test_an_untracked_vip_returns_after_a_stall(lab, node, peer):
     peer.wait_lacks(ADDRESS)
 
 
-def test_a_stalled_master_keeps_what_nobody_took_over_and_is_replaced_at_last(lab, node, peer):
+def test_a_stalled_master_keeps_vips_that_no_peer_took_over_until_it_is_killed_and_restarted(lab, node, peer):
     def text(priority, *more):
         return config.whole(config.instance(f"priority {priority}", "advert_int 0.1",
                                             config.block("virtual_ipaddress", f"{ADDRESS}/24", *more),
@@ -128,7 +128,7 @@ def test_the_vip_of_a_dead_process_is_removed_if_its_restart_is_delayed(lab, bin
     node.wait_holds(ADDRESS, 20)
 
 
-def test_a_stop_before_the_restart_leaves_nothing(node):
+def test_a_stop_before_a_crashed_child_is_restarted_leaves_nothing_behind(node):
     node.start(config.pair(config.V3, 1, 150, "use_vmac", "advert_int 0.5"))
     kill_until_delayed(node, 1)
     assert node.daemon.stop() == 0

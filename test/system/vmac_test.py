@@ -56,7 +56,7 @@ def masters(node, count):
 
 
 @pytest.mark.parametrize("blocks", CASES.values(), ids=CASES)
-def test_links_and_addresses_are_those_of_keepalived(lab, binaries, blocks):
+def test_vmac_interfaces_and_addresses_match_keepalived(lab, binaries, blocks):
     found = {}
     for kind in ("ours", "keepalived"):
         node = lab.node(kind, binaries[kind])
@@ -84,7 +84,7 @@ PROTOCOLS = (config.PROTOCOLS[0], config.PROTOCOLS[1], config.PROTOCOLS[2], conf
 
 @pytest.mark.parametrize("high,low", [("ours", "keepalived"), ("keepalived", "ours")])
 @pytest.mark.parametrize("protocol", PROTOCOLS, ids=lambda protocol: protocol.name)
-def test_one_master_beside_keepalived(lab, binaries, protocol, high, low, slack):
+def test_a_vmac_pair_with_keepalived_elects_one_master_and_fails_over(lab, binaries, protocol, high, low, slack):
     nodes = [lab.node(name, binaries[kind]) for name, kind in (("high", high), ("low", low))]
     for node, priority in zip(nodes, (200, 100)):
         node.start(config.pair(protocol, node.number, priority, "use_vmac"))
@@ -99,7 +99,7 @@ def test_one_master_beside_keepalived(lab, binaries, protocol, high, low, slack)
 
 
 @pytest.mark.alone
-def test_switches_find_a_master_that_preempts_a_slow_one(lab, binaries):
+def test_switches_learn_the_vmac_of_a_master_that_preempts_a_slow_one(lab, binaries):
     """The old master is stalled, and its kernel answers the new master's announcements from the shared address."""
     low, high, client = (lab.node(name, binaries["ours"]) for name in ("low", "high", "client"))
     protocol = config.PROTOCOLS[0]
@@ -217,7 +217,7 @@ def test_a_reload_creates_and_removes_vmacs(running):
     assert has_vmac(running) and running.daemon.states() == ["BACKUP", "MASTER"]
 
 
-def test_a_base_without_ipv6_leaves_an_ipv6_vmac_its_source(node):
+def test_an_ipv6_vmac_stays_master_when_ipv6_is_disabled_on_its_base_interface(node):
     node.start(config.whole(instance("use_vmac", addresses=("fe80::100/64",))))
     node.wait_holds("fe80::100")
     node.run("sysctl", "-q", "-w", "net.ipv6.conf.eth0.disable_ipv6=1")
@@ -226,7 +226,7 @@ def test_a_base_without_ipv6_leaves_an_ipv6_vmac_its_source(node):
     assert node.daemon.states() == ["BACKUP", "MASTER"] and node.holds("fe80::100")
 
 
-def test_a_reload_with_vmac_xmit_base_takes_the_copied_source_away(node):
+def test_a_reload_that_adds_vmac_xmit_base_removes_the_source_address_from_the_vmac(node):
     def on_the_link():
         return [entry["local"] for entry in node.addresses.details("vrrp.51")]
     text = instance("use_vmac", addresses=("fe80::100/64",))
@@ -245,7 +245,7 @@ def test_a_reload_does_not_wait_for_a_vmac_that_was_set_down(running):
     running.daemon.wait_logged(r"\(VI_2\) Entering BACKUP STATE", within=0.7)
 
 
-def test_link_down_and_up_of_the_base_is_followed(subject):
+def test_a_vmac_follows_the_link_state_of_its_base_interface(subject):
     subject.start(config.whole(instance("use_vmac")))
     subject.wait_holds("10.9.0.100")
     subject.cut()
@@ -255,7 +255,7 @@ def test_link_down_and_up_of_the_base_is_followed(subject):
     subject.wait_holds("10.9.0.100")
 
 
-def test_a_base_that_disappears_and_comes_back_has_its_vmac_again(node):
+def test_a_vmac_is_recreated_when_its_base_interface_returns(node):
     def add():
         node.run("ip", "link", "add", "lan1", "type", "veth", "peer", "name", "lan2")
         node.run("ip", "addr", "add", "10.8.0.1/24", "dev", "lan1")
@@ -290,7 +290,7 @@ def test_an_ipv6_vmac_ignores_router_advertisements(node):
     assert node.run("sysctl", "-n", f"net.ipv6.conf.{vmac.replace('.', '/')}.accept_ra") == "0\n"
 
 
-def test_a_vmac_follows_the_group_of_its_base(lab, node):
+def test_a_vmac_follows_the_interface_group_of_its_base(lab, node):
     has_group = lambda group: [link["group"] for link in links(node) if link["link"] == "eth0"] == [group]
     node.start(config.whole(instance("use_vmac")))
     node.wait_holds("10.9.0.100")
