@@ -25,7 +25,7 @@ const x3::rule<struct Choice, std::size_t> choice = "choice";
 const x3::rule<struct Alternative, std::size_t> alternative = "alternative";
 const x3::rule<struct Pattern, std::size_t> pattern = "pattern";
 
-const auto choice_def = '{' >> nested[alternative[add] % ','] >> -lit('}');
+const auto choice_def = '{' >> nested[alternative[add] % ','] >> ('}' | eoi);
 const auto alternative_def = x3::eps[start_at_one] >> *(choice[multiply] | ~char_("{,}"));
 const auto pattern_def = x3::eps[start_at_one] >> *(choice[multiply] | ~char_('{')) >> eoi;
 BOOST_SPIRIT_DEFINE(choice, alternative, pattern)
