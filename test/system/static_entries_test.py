@@ -77,7 +77,10 @@ def test_externally_removed_entries_are_restored(running):
 
 
 def test_untracked_entries_are_not_restored(running):
+    # A route that disappears together with an address of its interface counts as lost with it, and is restored. So the
+    # daemon sees the two removals apart.
     running.run("ip", "route", "delete", "10.23.0.0/16")
+    running.lab.wait_adverts(5)
     running.run("ip", "address", "delete", "10.34.0.1/24", "dev", "eth0")
     running.lab.wait_adverts(5)
     assert not running.holds("10.34.0.1")
