@@ -1,12 +1,19 @@
 # Parses text into the typed configuration. Of this project's libraries it depends only on base.
 
+# Spirit's rules are many times slower without inlining, so a debug build optimises them too.
+grammar_lib = static_library('grammar',
+  'grammar/atoms.cpp',
+  'grammar/grammar.cpp',
+  'grammar/quoting.cpp',
+  override_options: ['optimization=2'],
+  include_directories: include_roots['parser'],
+  implicit_include_directories: false,
+  dependencies: [base_dep, boost, fmt])
+
 parser_lib = static_library('parser',
   'findings/diagnostics.cpp',
   'findings/finding_kinds.cpp',
   'findings/invisible.cpp',
-  'grammar/atoms.cpp',
-  'grammar/grammar.cpp',
-  'grammar/quoting.cpp',
   'source/file_reader.cpp',
   'source/fragment.cpp',
   'source/include.cpp',
@@ -79,6 +86,7 @@ parser_lib = static_library('parser',
   'output/render.cpp',
   'output/render_machine.cpp',
   'output/schema_json.cpp',
+  link_with: grammar_lib,
   include_directories: include_roots['parser'],
   implicit_include_directories: false,
   dependencies: [base_dep, boost, fmt])
