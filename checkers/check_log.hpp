@@ -18,6 +18,6 @@ struct CheckLocation {
 
 /// Logs the first result, every change of state, and the first of consecutive probes that could not run. Other failures
 /// are logged only with log_all_failures, and those for lack of resources never.
-void log_probe_report(const ProbeReport &report, const CheckLocation &place, Effects &effects);
+void log_probe_report(const ProbeReport &report, const CheckLocation &location, Effects &effects);
 
 }  // namespace sempervivum::checkers

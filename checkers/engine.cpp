@@ -37,28 +37,30 @@ bool pings(const Plan &plan) {
 
 }  // namespace
 
-base::SystemResult<std::unique_ptr<Engine>> Engine::open(const World &world, const Options &options) {
-  auto table = netlink::IpvsTable::open(world.loop);
+base::SystemResult<std::unique_ptr<Engine>> Engine::open(const Dependencies &dependencies, const Options &options) {
+  auto table = netlink::IpvsTable::open(dependencies.loop);
   if (!table) return base::unexpected(table.error());
-  auto picture = table->read();
-  if (!picture) return base::unexpected(picture.error());
-  return std::unique_ptr<Engine>{new Engine{world, options, std::move(*table), std::move(*picture)}};
+  auto ipvs_table = table->read();
+  if (!ipvs_table) return base::unexpected(ipvs_table.error());
+  return std::unique_ptr<Engine>{new Engine{dependencies, options, std::move(*table), std::move(*ipvs_table)}};
 }
 
-Engine::Engine(const World &world, const Options &options, netlink::IpvsTable table, netlink::IpvsTableState picture)
-    : world_{world},
+Engine::Engine(const Dependencies &dependencies, const Options &options, netlink::IpvsTable table,
+               netlink::IpvsTableState ipvs_table)
+    : dependencies_{dependencies},
       options_{options},
-      tools_{world.loop, world.runner, tls_},
-      table_{world.loop, std::move(table), std::move(picture), world.log},
-      scripts_{world.loop, world.runner, timers_of(world.loop), world.log, {.max_waiting = 16}, notify_callbacks()},
-      files_{world.loop, world.log, [this](const std::string &name) { on_file_changed(name); }},
-      drained_{world.loop},
+      tools_{dependencies.loop, dependencies.runner, tls_},
+      table_{dependencies.loop, std::move(table), std::move(ipvs_table), dependencies.log},
+      scripts_{dependencies.loop, dependencies.runner, timers_of(dependencies.loop),
+               dependencies.log,  {.max_waiting = 16}, notify_callbacks()},
+      files_{dependencies.loop, dependencies.log, [this](const std::string &name) { on_file_changed(name); }},
+      drained_{dependencies.loop},
       random_{std::random_device{}()} {}
 
 Engine::~Engine() = default;
 
 void Engine::start(Plan plan, const std::optional<HandoverState> &inherited) {
-  world_.log.info(messages::initializing_ipvs);
+  dependencies_.log.info(messages::initializing_ipvs);
   plan_ = std::make_shared<const Plan>(std::move(plan));
   overrides_.keep_only(*plan_);
   if (inherited) restore_settings(*inherited);
@@ -74,7 +76,7 @@ void Engine::start(Plan plan, const std::optional<HandoverState> &inherited) {
     begin(services_[index]->virtual_server, effects);
   }
   table_.update_and_prune(desired_table());
-  carry_out(effects);
+  apply_effects(effects);
   arm_drain_timer();
   // The checks start afterwards, because thousands of them would slow down filling the table.
   table_.drain(lifeline_.guard([this] {
@@ -83,7 +85,7 @@ void Engine::start(Plan plan, const std::optional<HandoverState> &inherited) {
 }
 
 void Engine::begin(VirtualServer &virtual_server, Effects &effects) {
-  virtual_server.adopt(table_.picture());
+  virtual_server.init_from_table(table_.cached_table());
   preset_verdicts(virtual_server);
   virtual_server.start(effects);
 }
@@ -130,13 +132,13 @@ void Engine::share_entries() {
 }
 
 netlink::IpvsTableState Engine::desired_table() const {
-  netlink::IpvsTableState picture;
-  for (const auto &service : services_) service->virtual_server.fill(picture);
-  return picture;
+  netlink::IpvsTableState ipvs_table;
+  for (const auto &service : services_) service->virtual_server.fill(ipvs_table);
+  return ipvs_table;
 }
 
 void Engine::reload(Plan plan) {
-  world_.log.info(messages::reinitializing_ipvs);
+  dependencies_.log.info(messages::reinitializing_ipvs);
   auto before = std::exchange(services_, {});
   marked_.clear();
   const auto old_plan = std::exchange(plan_, std::make_shared<const Plan>(std::move(plan)));
@@ -161,7 +163,7 @@ void Engine::reload(Plan plan) {
   }
   share_entries();
   renew_table();
-  carry_out(effects);
+  apply_effects(effects);
   scripts_.on_reload();
   start_checks(old_services);
   arm_drain_timer();
@@ -198,7 +200,7 @@ void Engine::remove_drained() {
     service->virtual_server.forget(now, effects);
     mark(*service);
   }
-  carry_out(effects);
+  apply_effects(effects);
   arm_drain_timer();
 }
 
@@ -217,7 +219,7 @@ void Engine::start_checks(Service &service, Service *before) {
       const bool same = old != VirtualServer::npos && origins[check].same;
       start_check(
           service, {server, check},
-          same ? std::move(before->checks[before->virtual_server.number({old, origins[check].place})]) : nullptr);
+          same ? std::move(before->checks[before->virtual_server.number({old, origins[check].index})]) : nullptr);
     }
   }
   service.checks.shrink_to_fit();
@@ -226,18 +228,18 @@ void Engine::start_checks(Service &service, Service *before) {
 void Engine::start_check(Service &service, CheckId id, std::unique_ptr<Checker> before) {
   const auto &server = service.plan().servers[id.server];
   auto plan = check_plan(plan_, service.plan(), id);
-  auto &place = service.checks.emplace_back(std::move(before));
+  auto &location = service.checks.emplace_back(std::move(before));
   const auto &assumed = service.virtual_server.assumption(id);
-  const bool is_new = !place;
+  const bool is_new = !location;
   if (is_new)
-    place = std::make_unique<Checker>(tools_, plan, assumed, service, id);
+    location = std::make_unique<Checker>(tools_, plan, assumed, service, id);
   else
-    place->reconfigure(plan, random_delay(plan->warmup), service, id);
+    location->reconfigure(plan, random_delay(plan->warmup), service, id);
   // An existing checker may have been suspended by an ha_suspend that the reload has removed.
-  if (!place->running() && !service.suspended) place->start(first_delay(*plan, assumed));
+  if (!location->running() && !service.suspended) location->start(first_delay(*plan, assumed));
   if (!is_new) return;
   const auto name = server.name();
-  world_.log.info(messages::activating, name, service.plan().name);
+  dependencies_.log.info(messages::activating, name, service.plan().name);
 }
 
 /// A server that is down only because it was down before is checked soon.
@@ -255,13 +257,13 @@ void Engine::on_result(Service &service, CheckId id, const ProbeReport &report) 
   const auto &server = service.plan().servers[id.server];
   const auto name = server.name();
   Effects lines;
-  const CheckLocation place{server.checks[id.check], name, service.plan().name};
-  log_probe_report(report, place, lines);
-  if (report.changed && world_.on_check_changed) world_.on_check_changed(place, report);
+  const CheckLocation location{server.checks[id.check], name, service.plan().name};
+  log_probe_report(report, location, lines);
+  if (report.changed && dependencies_.on_check_changed) dependencies_.on_check_changed(location, report);
   const bool is_unconfirmed =
       report.outcome.kind != Outcome::Kind::untried && !service.virtual_server.assumption(id).proven;
   if (is_unconfirmed && report.first && !report.changed && !report.up) service.virtual_server.confirm(id, lines);
-  carry_out(lines);
+  apply_effects(lines);
   change(service, id, report.up);
   if (report.outcome.contribution) set_contribution(service, id, *report.outcome.contribution);
 }
@@ -271,7 +273,7 @@ void Engine::set_contribution(Service &service, CheckId id, const Contribution &
   Effects effects;
   service.virtual_server.set_contribution(id, contribution, effects);
   mark(service);
-  carry_out(effects);
+  apply_effects(effects);
 }
 
 void Engine::set_weight(std::size_t service, std::size_t server, std::int32_t weight) {
@@ -279,7 +281,7 @@ void Engine::set_weight(std::size_t service, std::size_t server, std::int32_t we
   Effects effects;
   chosen.virtual_server.set_weight(server, weight, effects);
   mark(chosen);
-  carry_out(effects);
+  apply_effects(effects);
 }
 
 void Engine::change(Service &service, CheckId id, bool up) {
@@ -289,29 +291,29 @@ void Engine::change(Service &service, CheckId id, bool up) {
   service.virtual_server.set_check_state(id, up, effects);
   if (service.virtual_server.alive(id.server) != was) service.changed_at[id.server] = base::Clock::now();
   mark(service);
-  carry_out(effects);
+  apply_effects(effects);
 }
 
 namespace {
 
 /// Passes each effect to the component that executes it.
 struct EffectExecutor {
-  const Engine::World &world;
+  const Engine::Dependencies &dependencies;
   event::NotifyScripts &scripts;
 
-  void operator()(const WriteLog &effect) const { world.log.write(effect.severity, "{}", effect.line); }
+  void operator()(const WriteLog &effect) const { dependencies.log.write(effect.severity, "{}", effect.line); }
   void operator()(const RunScript &effect) const { scripts.submit(effect.subject, {effect.command}); }
-  void operator()(const WriteLine &effect) const { world.messenger.write_line(effect.line); }
-  void operator()(const SendMail &effect) const { world.messenger.send(effect.mail); }
+  void operator()(const WriteLine &effect) const { dependencies.messenger.write_line(effect.line); }
+  void operator()(const SendMail &effect) const { dependencies.messenger.send(effect.mail); }
   void operator()(const ReportStateChange &effect) const {
-    if (world.report_state_change) world.report_state_change(effect);
+    if (dependencies.report_state_change) dependencies.report_state_change(effect);
   }
 };
 
 }  // namespace
 
-void Engine::carry_out(const Effects &effects) {
-  for (const auto &effect : effects) std::visit(EffectExecutor{world_, scripts_}, effect);
+void Engine::apply_effects(const Effects &effects) {
+  for (const auto &effect : effects) std::visit(EffectExecutor{dependencies_, scripts_}, effect);
 }
 
 event::NotifyFailures::Callbacks Engine::notify_callbacks() {
@@ -321,7 +323,7 @@ event::NotifyFailures::Callbacks Engine::notify_callbacks() {
     });
   };
   const auto on_failure = [this](const std::string &subject, const std::string &text) {
-    if (world_.on_script_failed) world_.on_script_failed(subject, text);
+    if (dependencies_.on_script_failed) dependencies_.on_script_failed(subject, text);
   };
   return {is_configured, on_failure};
 }
@@ -337,13 +339,13 @@ void Engine::mark(Service &service) {
     if (marked_.emplace(next.plan().given, &next).second)
       more.insert(more.end(), next.sharing.begin(), next.sharing.end());
   }
-  if (first) boost::asio::post(world_.loop, lifeline_.guard([this] { update_marked(); }));
+  if (first) boost::asio::post(dependencies_.loop, lifeline_.guard([this] { update_marked(); }));
 }
 
 void Engine::update_marked() {
-  netlink::IpvsTableState picture;
-  for (const auto &[place, service] : std::exchange(marked_, {})) service->virtual_server.fill(picture);
-  table_.update(std::move(picture));
+  netlink::IpvsTableState ipvs_table;
+  for (const auto &[location, service] : std::exchange(marked_, {})) service->virtual_server.fill(ipvs_table);
+  table_.update(std::move(ipvs_table));
 }
 
 void Engine::halt() {
@@ -362,7 +364,7 @@ void Engine::stop(std::function<void()> done) {
   Effects effects;
   for (const auto &service : services_) service->virtual_server.stop(options_.keep_table_at_stop, effects);
   scripts_.close();
-  carry_out(effects);
+  apply_effects(effects);
   if (!options_.keep_table_at_stop && plan_) {
     if (plan_->flush_on_stop == parser::FlushOnStop::everything)
       table_.flush();
@@ -394,7 +396,7 @@ void Engine::update_ping_permission() {
 }
 
 void Engine::report_setup_failure(const std::string &text, bool is_shortage) {
-  if (setup_errors_.insert(text).second) world_.log.error("{}", text);
+  if (setup_errors_.insert(text).second) dependencies_.log.error("{}", text);
   if (is_shortage) setup_retry_.schedule();
 }
 
@@ -457,7 +459,7 @@ void Engine::restore_settings(const HandoverState &state) {
 }
 
 bool Engine::restore(Service &service, const SavedService &state) {
-  if (!service.virtual_server.restore(state, table_.picture())) return false;
+  if (!service.virtual_server.restore(state, table_.cached_table())) return false;
   for (const auto &server : state.servers) service.changed_at.emplace_back(std::chrono::nanoseconds{server.since});
   return true;
 }

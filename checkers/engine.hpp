@@ -46,7 +46,7 @@ class Engine {
     /// Option -I: leave the table unchanged at stop.
     bool keep_table_at_stop = false;
   };
-  struct World {
+  struct Dependencies {
     boost::asio::io_context &loop;
     base::Log log;
     base::ScriptRunner &runner;
@@ -60,7 +60,7 @@ class Engine {
   };
 
   struct OverrideResult {
-    ServerPlace place;
+    ServerIndex location;
     /// False if the server was already in that state.
     bool changed = false;
   };
@@ -72,13 +72,13 @@ class Engine {
   };
 
   /// Fails with ENOENT if the kernel has no ip_vs.
-  static base::SystemResult<std::unique_ptr<Engine>> open(const World &world, const Options &options);
+  static base::SystemResult<std::unique_ptr<Engine>> open(const Dependencies &dependencies, const Options &options);
   Engine(const Engine &) = delete;
   Engine &operator=(const Engine &) = delete;
   ~Engine();
 
   /// Makes start() remove those of the services that its plan lacks.
-  void adopt_services(std::set<netlink::IpvsServiceKey> keys) { table_.adopt(std::move(keys)); }
+  void inherit_services(std::set<netlink::IpvsServiceKey> keys) { table_.mark_as_ours(std::move(keys)); }
   /// `inherited` is the state of a predecessor with the same plan. With it, nothing is flushed and no script runs.
   void start(Plan plan, const std::optional<HandoverState> &inherited);
   void reload(Plan plan);
@@ -104,7 +104,7 @@ class Engine {
   void set_weight(std::size_t service, std::size_t server, std::int32_t weight);
 
   /// Restores the stored overrides. Call it before start().
-  void recall(RealServerOverrides overrides) { overrides_ = std::move(overrides); }
+  void set_stored_overrides(RealServerOverrides overrides) { overrides_ = std::move(overrides); }
   const RealServerOverrides &overrides() const { return overrides_; }
   /// Executes an operator's command for a real server. With `forced` it does so even if the quorum is lost.
   base::Expected<OverrideResult, Refusal> execute(const RealServerOverride &requested, bool forced);
@@ -115,7 +115,8 @@ class Engine {
  private:
   struct Service;
 
-  Engine(const World &world, const Options &options, netlink::IpvsTable table, netlink::IpvsTableState picture);
+  Engine(const Dependencies &dependencies, const Options &options, netlink::IpvsTable table,
+         netlink::IpvsTableState ipvs_table);
 
   std::unique_ptr<Service> make_service(const std::shared_ptr<const Plan> &plan, std::size_t index);
   /// `before` has the predecessor of each service after a reload, or nullptr.
@@ -137,7 +138,7 @@ class Engine {
   void on_result(Service &service, CheckId id, const ProbeReport &report);
   void set_contribution(Service &service, CheckId id, const Contribution &contribution);
   void change(Service &service, CheckId id, bool up);
-  void carry_out(const Effects &effects);
+  void apply_effects(const Effects &effects);
   event::NotifyFailures::Callbacks notify_callbacks();
   void mark(Service &service);
   void update_marked();
@@ -162,7 +163,7 @@ class Engine {
   /// The checks start once the table is filled.
   enum class Stage : std::uint8_t { filling, checking, stopped };
 
-  World world_;
+  Dependencies dependencies_;
   Options options_;
   Stage stage_ = Stage::filling;
   TlsContext tls_;
@@ -183,7 +184,7 @@ class Engine {
   std::map<std::size_t, Service *> marked_;
   boost::asio::steady_timer drained_;
   /// Repeats what a shortage has kept from being set up: TLS, the ping permission and `host_`.
-  base::Retry setup_retry_{world_.loop, [this] { repeat_setup(); }};
+  base::Retry setup_retry_{dependencies_.loop, [this] { repeat_setup(); }};
   /// The failures of that setup that were logged since the last reload.
   std::set<std::string> setup_errors_;
   std::minstd_rand random_;

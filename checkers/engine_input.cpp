@@ -10,7 +10,7 @@
 namespace sempervivum::checkers {
 namespace {
 
-bool is_local_address(const base::IpAddress &address, const netlink::Picture &host) {
+bool is_local_address(const base::IpAddress &address, const netlink::LinkCache &host) {
   bool found = false;
   host.for_each_link([&](const netlink::Link &link) {
     host.for_each_address(link.index, [&](const netlink::Address &own) { found = found || own.address == address; });
@@ -38,7 +38,7 @@ void Engine::preset_verdicts(VirtualServer &virtual_server) const {
       } else if (const auto *file = std::get_if<FileProbe>(&probe)) {
         const auto effect = effect_of(*file);
         if (effect.up) continue;
-        world_.log.info(messages::file_down, servers[server].name(), file->name);
+        dependencies_.log.info(messages::file_down, servers[server].name(), file->name);
         virtual_server.preset({server, check}, false, {effect.contribution});
       }
     }
@@ -57,8 +57,8 @@ void Engine::on_file_changed(const std::string &name) {
       if (probe == nullptr || probe->name != name) continue;
       const auto effect = effect_of(*probe);
       if (service->virtual_server.check_up(check->id()) != effect.up)
-        world_.log.info(fmt::runtime(effect.up ? messages::file_up : messages::file_down),
-                        service->server_of(*check).name(), name);
+        dependencies_.log.info(fmt::runtime(effect.up ? messages::file_up : messages::file_down),
+                               service->server_of(*check).name(), name);
       change(*service, check->id(), effect.up);
       set_contribution(*service, check->id(), {effect.contribution});
     }
@@ -68,7 +68,7 @@ void Engine::follow_addresses() {
   const bool wanted = std::ranges::any_of(services_, [](const auto &service) { return service->plan().ha_suspend; });
   if (!wanted) return host_.reset();
   if (!host_) {
-    auto opened = netlink::Monitor::open(world_.loop);
+    auto opened = netlink::Monitor::open(dependencies_.loop);
     if (!opened)
       return report_setup_failure("ha_suspend: cannot monitor addresses: " + opened.error().message(),
                                   base::is_shortage(opened.error().code));
@@ -87,14 +87,14 @@ void Engine::review_local_addresses() {
 
 void Engine::review_local_addresses(Service &service) {
   const bool here = std::ranges::any_of(service.plan().entries, [this](const auto &entry) {
-    return entry.key.fwmark == 0 && is_local_address(entry.key.address, host_->picture());
+    return entry.key.fwmark == 0 && is_local_address(entry.key.address, host_->link_cache());
   });
   if (here != service.suspended) return;
   service.suspended = !here;
   for (const auto &check : service.checks) {
     const auto name = service.server_of(*check).name();
-    if (here) world_.log.info(messages::activating, name, service.plan().name);
-    if (!here) world_.log.info(messages::suspending, name, service.plan().name);
+    if (here) dependencies_.log.info(messages::activating, name, service.plan().name);
+    if (!here) dependencies_.log.info(messages::suspending, name, service.plan().name);
     if (here) check->start(random_delay(check->plan().warmup));
     if (!here) check->suspend();
   }
@@ -110,7 +110,7 @@ void Engine::apply_session(std::string_view session, bool up) {
     for (const auto &check : service->checks) {
       const auto *probe = std::get_if<BfdProbe>(&check->plan().probe);
       if (probe == nullptr || probe->name != session || service->virtual_server.check_up(check->id()) == up) continue;
-      world_.log.info(messages::bfd_check, session, service->server_of(*check).name(), up ? "UP" : "DOWN");
+      dependencies_.log.info(messages::bfd_check, session, service->server_of(*check).name(), up ? "UP" : "DOWN");
       change(*service, check->id(), up);
     }
 }
@@ -124,28 +124,29 @@ void Engine::restore_overrides(VirtualServer &virtual_server) const {
 
 base::Expected<Engine::OverrideResult, Engine::Refusal> Engine::execute(const RealServerOverride &requested,
                                                                         bool forced) {
-  const auto place = find_server(*plan_, requested.service, requested.server);
-  if (!place) return base::unexpected(Refusal{true, place.error()});
-  auto &service = *services_[place->service];
+  const auto location = find_server(*plan_, requested.service, requested.server);
+  if (!location) return base::unexpected(Refusal{true, location.error()});
+  auto &service = *services_[location->service];
   auto resolved = requested;
   resolved.service = service.plan().name;
-  resolved.server = service.plan().servers[place->server].name();
+  resolved.server = service.plan().servers[location->server].name();
   const bool takes_away = requested.state != AdminState::ready;
-  if (takes_away && !forced && service.virtual_server.depends_on(place->server))
+  if (takes_away && !forced && service.virtual_server.depends_on(location->server))
     return base::unexpected(
         Refusal{false, fmt::format("{} would lose its quorum without {}; use --force to proceed anyway",
                                    resolved.service, resolved.server)});
   const auto *before = overrides_.find(resolved.service, resolved.server);
   // A repeated command keeps the author and time of the first.
-  if ((before == nullptr ? AdminState::ready : before->state) == requested.state) return OverrideResult{*place, false};
+  if ((before == nullptr ? AdminState::ready : before->state) == requested.state)
+    return OverrideResult{*location, false};
   Effects effects;
-  log(effects, "Service {} of VS {}: set to {} by {}", resolved.server, resolved.service, to_word(requested.state),
+  log(effects, "Service {} of VS {}: set to {} by {}", resolved.server, resolved.service, to_string(requested.state),
       requested.by);
-  service.virtual_server.set_state(place->server, requested.state, effects);
+  service.virtual_server.set_state(location->server, requested.state, effects);
   overrides_.take(std::move(resolved));
   mark(service);
-  carry_out(effects);
-  return OverrideResult{*place, true};
+  apply_effects(effects);
+  return OverrideResult{*location, true};
 }
 
 }  // namespace sempervivum::checkers

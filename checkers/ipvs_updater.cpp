@@ -59,9 +59,9 @@ std::optional<Kind> fallback_change(const IpvsChange &change, int error) {
 
 }  // namespace
 
-IpvsUpdater::IpvsUpdater(boost::asio::io_context &io, netlink::IpvsTable table, netlink::IpvsTableState picture,
+IpvsUpdater::IpvsUpdater(boost::asio::io_context &io, netlink::IpvsTable table, netlink::IpvsTableState ipvs_table,
                          base::Log log)
-    : table_{std::move(table)}, actual_{std::move(picture)}, log_{log}, retry_{io, [this] { repeat(); }} {
+    : table_{std::move(table)}, actual_{std::move(ipvs_table)}, log_{log}, retry_{io, [this] { repeat(); }} {
   table_.on_stall([log](const base::SystemError &error) {
     log.error(messages::ipvs_failed, error.action, base::errno_text(error.code));
   });
@@ -90,9 +90,9 @@ void IpvsUpdater::record_desired(netlink::IpvsTableState &&desired) {
 }
 
 void IpvsUpdater::reread_table() {
-  if (auto picture = table_.read())
-    actual_ = std::move(*picture);
-  else if (must_repeat("read the table", picture.error().code, picture.error().message()))
+  if (auto ipvs_table = table_.read())
+    actual_ = std::move(*ipvs_table);
+  else if (must_repeat("read the table", ipvs_table.error().code, ipvs_table.error().message()))
     doubts_ours_ = true;
 }
 

@@ -24,8 +24,8 @@ namespace sempervivum::checkers {
 
 class IpvsUpdater {
  public:
-  /// `picture` is the current table.
-  IpvsUpdater(boost::asio::io_context &io, netlink::IpvsTable table, netlink::IpvsTableState picture, base::Log log);
+  /// `ipvs_table` is the current table.
+  IpvsUpdater(boost::asio::io_context &io, netlink::IpvsTable table, netlink::IpvsTableState ipvs_table, base::Log log);
 
   /// Adds or updates the services in `desired`, and leaves all others unchanged.
   void update(netlink::IpvsTableState desired);
@@ -33,12 +33,12 @@ class IpvsUpdater {
   void update_and_prune(netlink::IpvsTableState desired);
 
   /// Counts the services as ours, although this object has not added them.
-  void adopt(std::set<netlink::IpvsServiceKey> keys) { ours_.merge(keys); }
+  void mark_as_ours(std::set<netlink::IpvsServiceKey> keys) { ours_.merge(keys); }
 
   /// Reads the table again, because other programs may have changed it.
   void reread_table();
   /// The cached table.
-  const netlink::IpvsTableState &picture() const { return actual_; }
+  const netlink::IpvsTableState &cached_table() const { return actual_; }
 
   void flush();
   /// A timeout of 0 that an earlier call had set returns to the kernel's original value.

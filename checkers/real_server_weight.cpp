@@ -7,16 +7,16 @@
 namespace sempervivum::checkers {
 namespace {
 
-constexpr std::array<std::string_view, 3> state_words{"ready", "drain", "off"};
+constexpr std::array<std::string_view, 3> state_names{"ready", "drain", "off"};
 
 }  // namespace
 
-std::string_view to_word(AdminState state) { return state_words[static_cast<std::size_t>(state)]; }
+std::string_view to_string(AdminState state) { return state_names[static_cast<std::size_t>(state)]; }
 
 std::optional<AdminState> admin_state(std::string_view word) {
-  const auto *found = std::ranges::find(state_words, word);
-  if (found == state_words.end()) return std::nullopt;
-  return static_cast<AdminState>(found - state_words.begin());
+  const auto *found = std::ranges::find(state_names, word);
+  if (found == state_names.end()) return std::nullopt;
+  return static_cast<AdminState>(found - state_names.begin());
 }
 
 FileEffect file_effect(std::int64_t number, const parser::Weight &weight) {

@@ -23,7 +23,7 @@ enum class AdminState : std::uint8_t {
 };
 
 /// "ready", "drain", "off"
-std::string_view to_word(AdminState state);
+std::string_view to_string(AdminState state);
 std::optional<AdminState> admin_state(std::string_view word);
 
 /// What a check adds to the configured weight.

@@ -126,14 +126,14 @@ bool is_alike(ServicePlan before, const ServicePlan &after) {
 std::vector<ServiceChange> preview_reload(const Plan &before, const Plan &after) {
   const auto origins = predecessors(before, after);
   std::vector<ServiceChange> changes;
-  for (std::size_t place = 0; place < before.services.size(); ++place)
-    if (std::ranges::find(origins, place) == origins.end()) changes.push_back(removed(before.services[place]));
-  for (std::size_t place = 0; place < after.services.size(); ++place) {
-    const auto &service = after.services[place];
-    if (origins[place] == Predecessor::none)
+  for (std::size_t index = 0; index < before.services.size(); ++index)
+    if (std::ranges::find(origins, index) == origins.end()) changes.push_back(removed(before.services[index]));
+  for (std::size_t index = 0; index < after.services.size(); ++index) {
+    const auto &service = after.services[index];
+    if (origins[index] == Predecessor::none)
       changes.push_back(added(service));
-    else if (!is_alike(before.services[origins[place]], service))
-      changes.push_back(changed(before.services[origins[place]], service));
+    else if (!is_alike(before.services[origins[index]], service))
+      changes.push_back(changed(before.services[origins[index]], service));
   }
   return changes;
 }

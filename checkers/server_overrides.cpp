@@ -59,8 +59,8 @@ void RealServerOverrides::keep_only(const Plan &plan) {
 std::string RealServerOverrides::text() const {
   std::string text;
   for (const auto &entry : overrides_)
-    text +=
-        fmt::format("{}\t{}\t{}\t{:.3f}\t{}\n", to_word(entry.state), entry.service, entry.server, entry.at, entry.by);
+    text += fmt::format("{}\t{}\t{}\t{:.3f}\t{}\n", to_string(entry.state), entry.service, entry.server, entry.at,
+                        entry.by);
   return text;
 }
 

@@ -24,11 +24,11 @@ class Recorder final : public ProbeTrace {
  public:
   explicit Recorder(Trial &trial) : trial_{trial} {}
 
-  void on_sent(std::string_view bytes) override { note(true, bytes); }
-  void on_received(std::string_view bytes) override { note(false, bytes); }
+  void on_sent(std::string_view bytes) override { record(true, bytes); }
+  void on_received(std::string_view bytes) override { record(false, bytes); }
 
  private:
-  void note(bool ours, std::string_view bytes) {
+  void record(bool ours, std::string_view bytes) {
     auto &lines = trial_.dialogue;
     if (lines.empty() || lines.back().ours != ours) lines.push_back({ours, {}});
     auto &recorded = lines.back().bytes;

@@ -25,7 +25,7 @@ void run(Effects &effects, const std::string &subject, const base::Rare<base::Co
   if (command) effects.emplace_back(RunScript{subject, *command});
 }
 
-constexpr std::string_view up_word(bool up) { return up ? "UP" : "DOWN"; }
+constexpr std::string_view up_or_down(bool up) { return up ? "UP" : "DOWN"; }
 
 std::string script_subject(const ServicePlan &service, const std::string &server) {
   return service.name + ' ' + server;
@@ -171,7 +171,7 @@ std::int32_t VirtualServer::weight(std::size_t server) const {
 }
 
 bool VirtualServer::depends_on(std::size_t server) const {
-  return quorum_ && alive(server) && is_too_little(live_weight() - weight(server));
+  return quorum_ && alive(server) && is_below_quorum(live_weight() - weight(server));
 }
 
 std::int64_t VirtualServer::live_weight() const {
@@ -183,7 +183,7 @@ std::int64_t VirtualServer::live_weight() const {
 
 void VirtualServer::update_quorum(Effects &effects) {
   if (!quorum_ && enough()) return gain_quorum(Occasion::change, effects);
-  if (quorum_ && is_too_little(live_weight())) lose_quorum(effects);
+  if (quorum_ && is_below_quorum(live_weight())) lose_quorum(effects);
 }
 
 void VirtualServer::gain_quorum(Occasion occasion, Effects &effects) {
@@ -207,9 +207,9 @@ bool VirtualServer::stays_in_table(std::size_t server) const {
   return alive(server) || (servers_[server].failed_in_drain && std::ranges::none_of(plan_->entries, binds_clients));
 }
 
-void VirtualServer::fill(netlink::IpvsTableState &picture) const {
+void VirtualServer::fill(netlink::IpvsTableState &ipvs_table) const {
   for (const auto &entry : plan_->entries) {
-    const auto [target, fresh] = picture.try_emplace(entry.key);
+    const auto [target, fresh] = ipvs_table.try_emplace(entry.key);
     if (fresh) target->second.service = entry;
     fill(entry, target->second);
   }
@@ -280,7 +280,7 @@ void VirtualServer::notify_server(const ServerPlan &server, bool up, Effects &ef
 void VirtualServer::announce_server(const ServerPlan &server, bool up, Effects &effects) const {
   const auto name = server.name();
   run(effects, script_subject(*plan_, name), up ? server.notify_up : server.notify_down);
-  effects.emplace_back(WriteLine{fmt::format("RS {} {} {}", name, plan_->name, up_word(up))});
+  effects.emplace_back(WriteLine{fmt::format("RS {} {} {}", name, plan_->name, up_or_down(up))});
 }
 
 void VirtualServer::mail_check_change(CheckId id, bool up, Effects &effects) const {
@@ -289,7 +289,7 @@ void VirtualServer::mail_check_change(CheckId id, bool up, Effects &effects) con
   if (!server.smtp_alert || (settings_.no_checker_mails && !last)) return;
   const auto name = probe_name(server.checks[id.check].probe).mail;
   effects.emplace_back(
-      SendMail{{fmt::format(messages::server_subject, server.name(), plan_->name, up_word(up)),
+      SendMail{{fmt::format(messages::server_subject, server.name(), plan_->name, up_or_down(up)),
                 fmt::format(fmt::runtime(up ? messages::check_body_up : messages::check_body_down), name)}});
 }
 
@@ -319,10 +319,10 @@ void VirtualServer::notify_quorum(bool up, Occasion occasion, Effects &effects) 
 
 void VirtualServer::announce_quorum(bool up, Occasion occasion, Effects &effects) const {
   run(effects, plan_->name, up ? plan_->quorum_up : plan_->quorum_down);
-  effects.emplace_back(WriteLine{fmt::format("VS {} {}", plan_->name, up_word(up))});
+  effects.emplace_back(WriteLine{fmt::format("VS {} {}", plan_->name, up_or_down(up))});
   if (!plan_->smtp_alert) return;
   effects.emplace_back(
-      SendMail{{fmt::format(messages::quorum_subject, plan_->name, up_word(up)), quorum_mail_body(up, occasion)}});
+      SendMail{{fmt::format(messages::quorum_subject, plan_->name, up_or_down(up)), quorum_mail_body(up, occasion)}});
 }
 
 // keepalived writes "+" and "<=" whichever way the quorum went, and the level that it compared the weight with.
@@ -388,14 +388,14 @@ bool VirtualServer::is_known_to(const netlink::IpvsTableState &table) const {
                              [&](const auto &server) { return weight_in(table, server.destination).has_value(); });
 }
 
-void VirtualServer::adopt(const netlink::IpvsTableState &table) {
+void VirtualServer::init_from_table(const netlink::IpvsTableState &table) {
   if (!is_known_to(table)) return;
-  for (std::size_t server = 0; server < servers_.size(); ++server) adopt(server, table);
+  for (std::size_t server = 0; server < servers_.size(); ++server) init_from_table(server, table);
 }
 
 // With inhibit_on_failure, weight 0 means a failed server, unless 0 is the configured weight. The table also has the
 // weight that a misc_dynamic script has set.
-void VirtualServer::adopt(std::size_t server, const netlink::IpvsTableState &table) {
+void VirtualServer::init_from_table(std::size_t server, const netlink::IpvsTableState &table) {
   const auto &plan = plan_->servers[server];
   const auto state = servers_[server].state;
   const auto weight = weight_in(table, plan.destination);
@@ -421,10 +421,10 @@ void VirtualServer::inherit(std::size_t server, const VirtualServer &before, std
   servers_[server].failed_in_drain = before.servers_[old].failed_in_drain;
   for (std::size_t check = 0; check < origins.size(); ++check) {
     const CheckId id{server, check};
-    const auto [place, same] = origins[check];
-    if (place != Predecessor::none) checks_[number(id)] = before.checks_[before.number({old, place})];
-    if (place != Predecessor::none && !same) assume(id, {check_up(id), true});
-    if (place == Predecessor::none && is_probed(plan.checks[check].probe)) assume(id, {before.alive(old), true});
+    const auto [index, same] = origins[check];
+    if (index != Predecessor::none) checks_[number(id)] = before.checks_[before.number({old, index})];
+    if (index != Predecessor::none && !same) assume(id, {check_up(id), true});
+    if (index == Predecessor::none && is_probed(plan.checks[check].probe)) assume(id, {before.alive(old), true});
   }
   update_alive(server);
 }
@@ -444,7 +444,7 @@ void VirtualServer::succeed(const VirtualServer &before, base::Instant now, Effe
     kept[old] = true;
     inherit(index, before, old);
   }
-  take_draining(before);
+  inherit_draining(before);
   for (std::size_t index = 0; index < kept.size(); ++index) {
     if (kept[index]) continue;
     const auto &gone = before.plan_->servers[index];
@@ -467,7 +467,7 @@ bool VirtualServer::configures(const netlink::IpvsDestinationKey &key) const {
   return std::ranges::any_of(plan_->servers, [&](const auto &server) { return server.destination.key == key; });
 }
 
-void VirtualServer::take_draining(const VirtualServer &before) {
+void VirtualServer::inherit_draining(const VirtualServer &before) {
   if (plan_->drain == base::Duration::zero()) return;
   std::ranges::copy_if(before.draining_, std::back_inserter(draining_),
                        [this](const Draining &server) { return !configures(server.destination.key); });

@@ -45,13 +45,13 @@ class VirtualServer {
 
   /// Before start(): assumes that the servers in `table` are up and the missing ones down. It has no effect if the
   /// table has no server of this service.
-  void adopt(const netlink::IpvsTableState &table);
-  /// After adopt() and before start(): sets the already known state of a BFD or file check.
+  void init_from_table(const netlink::IpvsTableState &table);
+  /// After init_from_table() and before start(): sets the already known state of a BFD or file check.
   void preset(CheckId id, bool up, const Contribution &contribution);
   /// Starts a new service.
   void start(Effects &effects);
-  /// Replaces adopt() and start() after a handover: restores the state of the previous process, without effects.
-  /// Returns false and changes nothing if `state` has other servers or checks.
+  /// Replaces init_from_table() and start() after a handover: restores the state of the previous process, without
+  /// effects. Returns false and changes nothing if `state` has other servers or checks.
   bool restore(const SavedService &state, const netlink::IpvsTableState &table);
   SavedService state() const;
   /// After a reload: takes over the state of the same virtual server in the previous plan.
@@ -70,7 +70,7 @@ class VirtualServer {
   void set_weight(std::size_t server, std::int32_t weight, Effects &effects);
   /// Sets or clears the override of a server.
   void set_state(std::size_t server, AdminState state, Effects &effects);
-  /// Restores a stored override. Call it before adopt(), start() or succeed().
+  /// Restores a stored override. Call it before init_from_table(), start() or succeed().
   void restore_override(std::size_t server, AdminState state) { servers_[server].state = state; }
   /// Whether the quorum would be lost without this server's weight.
   bool depends_on(std::size_t server) const;
@@ -82,7 +82,7 @@ class VirtualServer {
 
   /// Adds the IPVS entries of this service. If another service has already added an entry or a destination, its
   /// settings are kept.
-  void fill(netlink::IpvsTableState &picture) const;
+  void fill(netlink::IpvsTableState &ipvs_table) const;
 
   const ServicePlan &plan() const { return *plan_; }
   bool has_quorum() const { return quorum_; }
@@ -141,14 +141,14 @@ class VirtualServer {
   std::optional<std::uint32_t> weight_in(const netlink::IpvsTableState &table,
                                          const netlink::IpvsDestination &destination) const;
   bool is_known_to(const netlink::IpvsTableState &table) const;
-  void adopt(std::size_t server, const netlink::IpvsTableState &table);
+  void init_from_table(std::size_t server, const netlink::IpvsTableState &table);
   void update_alive(std::size_t server);
   /// Whether the server stays in the table, with weight 0, while it gets no connections.
   bool stays_in_table(std::size_t server) const;
   void set_alive(Server &server, bool alive);
   void on_weight_changed(std::size_t server, std::int32_t before, Effects &effects);
   void report_state_change(std::optional<std::size_t> server, bool up, bool stopping, Effects &effects) const;
-  void take_draining(const VirtualServer &before);
+  void inherit_draining(const VirtualServer &before);
   bool configures(const netlink::IpvsDestinationKey &key) const;
   void report_server_change(std::size_t index, Effects &effects) const;
   void notify_server(const ServerPlan &server, bool up, Effects &effects) const;
@@ -167,7 +167,7 @@ class VirtualServer {
   void log_sorry_added(Effects &effects) const;
   void log_sorry_removed(Effects &effects) const;
   bool enough() const { return live_weight() >= gain_level(); }
-  bool is_too_little(std::int64_t weight) const { return weight == 0 || weight < loss_level(); }
+  bool is_below_quorum(std::int64_t weight) const { return weight == 0 || weight < loss_level(); }
   std::int64_t gain_level() const { return std::int64_t{plan_->quorum} + plan_->hysteresis; }
   std::int64_t loss_level() const { return std::int64_t{plan_->quorum} - plan_->hysteresis; }
   bool sorry_is_active() const { return plan_->sorry && !quorum_; }

@@ -79,7 +79,7 @@ bool refuses_arguments(const ParsedOptions &parsed, std::span<char *const> argv)
   namespace fs = std::filesystem;
   const auto &word = parsed.unexpected.front();
   std::error_code ignored;
-  const auto verdict = judge_stray_argument(
+  const auto verdict = evaluate_stray_argument(
       {.word = word,
        .is_command = options.action == Action::run && sempervivum::ctl::is_command(word),
        .is_other_file = fs::is_regular_file(word, ignored) && !fs::equivalent(word, options.config_file, ignored),

@@ -34,9 +34,9 @@ base::SystemResult<IpvsTable> IpvsTable::open(boost::asio::io_context &loop) {
 base::SystemResult<IpvsTableState> IpvsTable::read() {
   const auto services = reader_.services();
   if (!services) return base::unexpected(services.error());
-  IpvsTableState picture;
+  IpvsTableState ipvs_table;
   for (const auto &[service, statistics] : *services) {
-    auto &entry = picture[service.key];
+    auto &entry = ipvs_table[service.key];
     entry.service = service;
     const auto reports = reader_.destinations(service.key);
     if (!reports) return base::unexpected(reports.error());
@@ -45,7 +45,7 @@ base::SystemResult<IpvsTableState> IpvsTable::read() {
     for (const auto &report : *reports) found.push_back(report.destination);
     entry.put(std::move(found));
   }
-  return picture;
+  return ipvs_table;
 }
 
 void IpvsTable::apply(std::span<const IpvsChange> changes, Socket::Done done) {

@@ -56,12 +56,12 @@ class Monitor::Impl : public std::enable_shared_from_this<Impl> {
       : channel_{std::move(channel)},
         waiter_{loop, channel_.fd()},
         timer_{loop},
-        dump_again_{loop,
+        dump_retry_{loop,
                     [this] {
                       if (phase_ == Phase::idle) refresh();
                     },
                     max_monitor_delay},
-        receive_again_{loop, [this] { shared_from_this()->on_readable(); }, max_monitor_delay} {}
+        receive_retry_{loop, [this] { shared_from_this()->on_readable(); }, max_monitor_delay} {}
   Impl(const Impl &) = delete;
   Impl &operator=(const Impl &) = delete;
 
@@ -72,7 +72,7 @@ class Monitor::Impl : public std::enable_shared_from_this<Impl> {
   base::SystemResult<void> follow_routes();
   bool knows_routes() const { return routes_read_; }
 
-  Picture picture;
+  LinkCache link_cache;
   RouteCache routes{keepalived_protocol};
   Counters counters;
   Observers<Change> observers;
@@ -102,8 +102,8 @@ class Monitor::Impl : public std::enable_shared_from_this<Impl> {
   Channel channel_;
   base::Descriptor waiter_;
   boost::asio::steady_timer timer_;
-  base::Retry dump_again_;
-  base::Retry receive_again_;
+  base::Retry dump_retry_;
+  base::Retry receive_retry_;
   ReceiveBuffer buffer_ = ReceiveBuffer(notification_buffer_size);
   Changes changes_;
   RouteChanges route_changes_;
@@ -141,18 +141,18 @@ void Monitor::Impl::refresh() {
 
 void Monitor::Impl::begin_full_dump() {
   dumps_routes_ = follows_routes_;
-  picture.begin_dump();
+  link_cache.begin_dump();
   if (dumps_routes_) routes.begin_dump();
 }
 
 void Monitor::Impl::end_full_dump() {
   ++counters.dumps;
   error_ = 0;
-  dump_again_.reset();
+  dump_retry_.reset();
   const auto first_change = changes_.size();
-  picture.end_dump(changes_);
+  link_cache.end_dump(changes_);
   if (!dumps_routes_) return;
-  for (auto i = first_change; i < changes_.size(); ++i) routes.infer_removals(changes_[i], picture, route_changes_);
+  for (auto i = first_change; i < changes_.size(); ++i) routes.infer_removals(changes_[i], link_cache, route_changes_);
   routes.end_dump(route_changes_);
   routes_read_ = true;
 }
@@ -172,8 +172,8 @@ void Monitor::Impl::stop_notifications() {
   channel_.leave({RTNLGRP_LINK, RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR, RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE,
                   RTNLGRP_IPV4_RULE, RTNLGRP_IPV6_RULE});
   timer_.cancel();
-  dump_again_.reset();
-  receive_again_.reset();
+  dump_retry_.reset();
+  receive_retry_.reset();
   waiter_.cancel();
 }
 
@@ -196,7 +196,7 @@ void Monitor::Impl::fail(int code) {
   error_ = code;
   phase_ = Phase::idle;
   timer_.cancel();
-  dump_again_.schedule();
+  dump_retry_.schedule();
 }
 
 void Monitor::Impl::limit_phase() {
@@ -244,9 +244,9 @@ void Monitor::Impl::handle(const Message &message) {
 
 void Monitor::Impl::update_caches(const Message &message) {
   const auto first_change = changes_.size();
-  picture.apply(message, changes_);
+  link_cache.apply(message, changes_);
   if (!follows_routes_) return;
-  for (auto i = first_change; i < changes_.size(); ++i) routes.infer_removals(changes_[i], picture, route_changes_);
+  for (auto i = first_change; i < changes_.size(); ++i) routes.infer_removals(changes_[i], link_cache, route_changes_);
   routes.apply(message, route_changes_);
 }
 
@@ -266,7 +266,7 @@ void Monitor::Impl::on_lost_messages() {
 /// Returns whether more datagrams may be waiting.
 bool Monitor::Impl::receive_one() {
   const auto received = channel_.receive(buffer_);
-  if (received.arrival != Channel::Arrival::failed) receive_again_.reset();
+  if (received.arrival != Channel::Arrival::failed) receive_retry_.reset();
   switch (received.arrival) {
     case Channel::Arrival::nothing: return false;
     case Channel::Arrival::datagram: handle(received.datagram); return true;
@@ -276,7 +276,7 @@ bool Monitor::Impl::receive_one() {
     case Channel::Arrival::failed:
       error_ = received.error;
       dump_due_ = true;
-      receive_again_.schedule();
+      receive_retry_.schedule();
       return false;
   }
   return false;
@@ -286,7 +286,7 @@ bool Monitor::Impl::receive_one() {
 void Monitor::Impl::receive_some() {
   for (int i = 0; i < datagrams_per_turn; ++i) {
     if (receive_one()) continue;
-    if (dump_due_ && phase_ == Phase::idle && !receive_again_.is_failing()) refresh();
+    if (dump_due_ && phase_ == Phase::idle && !receive_retry_.is_failing()) refresh();
     return;
   }
 }
@@ -302,7 +302,7 @@ void Monitor::Impl::notify_observers() {
 void Monitor::Impl::on_readable() {
   receive_some();
   notify_observers();
-  if (!receive_again_.is_pending()) wait();
+  if (!receive_retry_.is_pending()) wait();
 }
 
 void Monitor::Impl::wait() {
@@ -325,7 +325,7 @@ base::SystemResult<Monitor> Monitor::open(boost::asio::io_context &loop, const O
   return Monitor{std::move(impl)};
 }
 
-const Picture &Monitor::picture() const { return impl_->picture; }
+const LinkCache &Monitor::link_cache() const { return impl_->link_cache; }
 
 Subscription Monitor::observe(Observer observer) { return impl_->observers.add(std::move(observer)); }
 

@@ -24,7 +24,7 @@
 
 #include "base/clock.hpp"
 #include "base/expected.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "netlink/route_cache.hpp"
 
 namespace sempervivum::netlink {
@@ -80,9 +80,9 @@ class Monitor {
   Monitor &operator=(const Monitor &) = delete;
   ~Monitor();
 
-  const Picture &picture() const;
-  const Link *link(base::InterfaceIndex index) const { return picture().link(index); }
-  const Link *link(std::string_view name) const { return picture().link(name); }
+  const LinkCache &link_cache() const;
+  const Link *link(base::InterfaceIndex index) const { return link_cache().link(index); }
+  const Link *link(std::string_view name) const { return link_cache().link(name); }
 
   /// The observer is called until the Subscription is destroyed.
   [[nodiscard]] Subscription observe(Observer observer);

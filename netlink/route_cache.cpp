@@ -26,30 +26,30 @@ bool has_hop(const Route &route, const NextHop &hop) {
                              [&hop](const NextHop &own) { return own.gateway == hop.gateway && own.link == hop.link; });
 }
 
-bool is_up(const Picture &picture, base::InterfaceIndex index) {
-  const auto *link = picture.link(index);
+bool is_up(const LinkCache &link_cache, base::InterfaceIndex index) {
+  const auto *link = link_cache.link(index);
   return link != nullptr && link->has(LinkFlag::up);
 }
 
-bool has_ipv4(const Picture &picture, base::InterfaceIndex link) {
+bool has_ipv4(const LinkCache &link_cache, base::InterfaceIndex link) {
   bool found = false;
-  picture.for_each_address(
+  link_cache.for_each_address(
       link, [&found](const Address &address) { found |= address.address.family() == base::Family::ipv4; });
   return found;
 }
 
 // The kernel removes an IPv4 route when all its hops are dead, or when the link of any hop is deleted.
-bool is_lost(const Route &route, base::InterfaceIndex link, const Picture &picture) {
+bool is_lost(const Route &route, base::InterfaceIndex link, const LinkCache &link_cache) {
   if (!is_ipv4(route) || !uses_link(route, link)) return false;
-  if (picture.link(link) == nullptr) return true;
+  if (link_cache.link(link) == nullptr) return true;
   return std::ranges::all_of(
-      route.hops, [&](const NextHop &hop) { return !is_up(picture, hop.link) || !has_ipv4(picture, hop.link); });
+      route.hops, [&](const NextHop &hop) { return !is_up(link_cache, hop.link) || !has_ipv4(link_cache, hop.link); });
 }
 
-bool is_local(const base::IpAddress &wanted, const Picture &picture) {
+bool is_local(const base::IpAddress &wanted, const LinkCache &link_cache) {
   bool found = false;
-  picture.for_each_link([&](const Link &link) {
-    picture.for_each_address(link.index, [&](const Address &address) { found |= address.address == wanted; });
+  link_cache.for_each_link([&](const Link &link) {
+    link_cache.for_each_address(link.index, [&](const Address &address) { found |= address.address == wanted; });
   });
   return found;
 }
@@ -162,26 +162,26 @@ void RouteCache::remove_others(const Route &route, RouteChanges &changes) {
   });
 }
 
-void RouteCache::lose_routes_over(base::InterfaceIndex link, const Picture &picture, RouteChanges &changes) {
-  remove_if(changes, [&](const Known &known) { return is_lost(known.route, link, picture); });
+void RouteCache::remove_routes_over(base::InterfaceIndex link, const LinkCache &link_cache, RouteChanges &changes) {
+  remove_if(changes, [&](const Known &known) { return is_lost(known.route, link, link_cache); });
 }
 
-void RouteCache::lose_address(const Address &address, const Picture &picture, RouteChanges &changes) {
+void RouteCache::on_address_removed(const Address &address, const LinkCache &link_cache, RouteChanges &changes) {
   if (address.address.family() != base::Family::ipv4) return;
-  if (!has_ipv4(picture, address.link)) lose_routes_over(address.link, picture, changes);
-  if (is_local(address.address, picture)) return;
+  if (!has_ipv4(link_cache, address.link)) remove_routes_over(address.link, link_cache, changes);
+  if (is_local(address.address, link_cache)) return;
   remove_if(changes, [&](const Known &known) { return known.route.preferred_source == address.address; });
 }
 
-void RouteCache::infer_removals(const Change &change, const Picture &picture, RouteChanges &changes) {
+void RouteCache::infer_removals(const Change &change, const LinkCache &link_cache, RouteChanges &changes) {
   if (routes_.empty()) return;
   if (const auto *removed = std::get_if<LinkRemoved>(&change))
-    return lose_routes_over(removed->link.index, picture, changes);
+    return remove_routes_over(removed->link.index, link_cache, changes);
   if (const auto *removed = std::get_if<AddressRemoved>(&change))
-    return lose_address(removed->address, picture, changes);
+    return on_address_removed(removed->address, link_cache, changes);
   const auto *changed = std::get_if<LinkChanged>(&change);
   if (changed != nullptr && changed->before.has(LinkFlag::up) && !changed->after.has(LinkFlag::up))
-    lose_routes_over(changed->after.index, picture, changes);
+    remove_routes_over(changed->after.index, link_cache, changes);
 }
 
 void RouteCache::end_dump(RouteChanges &changes) {

@@ -1,6 +1,6 @@
 /// A cache of the routes and rules of one protocol that reports changes. Pure.
 ///
-/// It takes messages as `Picture` does. A routing daemon may have a million routes in a table; each costs one
+/// It takes messages as `LinkCache` does. A routing daemon may have a million routes in a table; each costs one
 /// comparison, because only the few of `protocol` are parsed.
 ///
 /// The kernel removes IPv4 routes without a notification when a link is set down or deleted, when an interface loses
@@ -15,7 +15,7 @@
 #include <variant>
 #include <vector>
 
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "netlink/route.hpp"
 #include "netlink/rule.hpp"
 
@@ -50,10 +50,10 @@ class RouteCache {
   /// Applies `message` and appends the resulting changes. Messages about neither routes nor rules are ignored.
   void apply(const Message &message, RouteChanges &changes);
 
-  /// Removes and reports the routes that were lost with a link or address. `picture` must already have the change.
-  void infer_removals(const Change &change, const Picture &picture, RouteChanges &changes);
+  /// Removes and reports the routes that were lost with a link or address. `link_cache` must already have the change.
+  void infer_removals(const Change &change, const LinkCache &link_cache, RouteChanges &changes);
 
-  /// See the functions of the same name in `Picture`.
+  /// See the functions of the same name in `LinkCache`.
   void begin_dump() { ++dump_; }
   void end_dump(RouteChanges &changes);
 
@@ -83,8 +83,8 @@ class RouteCache {
   void remove_others(const Route &route, RouteChanges &changes);
   template <class Condition>
   void remove_if(RouteChanges &changes, Condition &&condition);
-  void lose_routes_over(base::InterfaceIndex link, const Picture &picture, RouteChanges &changes);
-  void lose_address(const Address &address, const Picture &picture, RouteChanges &changes);
+  void remove_routes_over(base::InterfaceIndex link, const LinkCache &link_cache, RouteChanges &changes);
+  void on_address_removed(const Address &address, const LinkCache &link_cache, RouteChanges &changes);
 
   std::uint8_t protocol_;
   Routes routes_;

@@ -54,7 +54,7 @@ class Socket::Impl : public std::enable_shared_from_this<Impl> {
         waiter_{loop, channel_.fd()},
         timer_{loop},
         resend_{loop, [this] { send_pending(); }, max_resend_delay},
-        receive_again_{loop, [this] { on_readable(); }, max_resend_delay} {}
+        receive_retry_{loop, [this] { on_readable(); }, max_resend_delay} {}
   Impl(const Impl &) = delete;
   Impl &operator=(const Impl &) = delete;
 
@@ -90,7 +90,7 @@ class Socket::Impl : public std::enable_shared_from_this<Impl> {
   boost::asio::steady_timer timer_;
   ReceiveBuffer buffer_ = ReceiveBuffer(initial_buffer_size);
   base::Retry resend_;
-  base::Retry receive_again_;
+  base::Retry receive_retry_;
   /// Why one of the two retries is failing.
   base::SystemError stall_error_;
   std::deque<Job> jobs_;
@@ -160,7 +160,7 @@ void Socket::Impl::begin_stall(base::Retry &retry, base::SystemError error) {
 }
 
 std::optional<base::SystemError> Socket::Impl::stall() const {
-  if (!resend_.is_failing() && !receive_again_.is_failing()) return std::nullopt;
+  if (!resend_.is_failing() && !receive_retry_.is_failing()) return std::nullopt;
   return stall_error_;
 }
 
@@ -186,19 +186,19 @@ void Socket::Impl::post_turn() {
 // Stops at the reply that ends the slice, because reading until EAGAIN would cost another system call per batch. The
 // reactor reports any unexpected message.
 void Socket::Impl::receive_replies() {
-  if (receive_again_.is_pending()) return;
+  if (receive_retry_.is_pending()) return;
   const bool awaited = in_flight_ != 0;
   while (!awaited || in_flight_ != 0) {
     const auto received = channel_.receive(buffer_);
     if (received.arrival == Channel::Arrival::failed)
-      return begin_stall(receive_again_, {received.error, "receive netlink replies"});
+      return begin_stall(receive_retry_, {received.error, "receive netlink replies"});
     if (received.arrival == Channel::Arrival::nothing) break;
     if (received.arrival == Channel::Arrival::datagram)
       handle(received.datagram);
     else
       overrun_ = overrun_ || received.arrival != Channel::Arrival::foreign;
   }
-  receive_again_.reset();
+  receive_retry_.reset();
   if (std::exchange(overrun_, false)) fail_in_flight(ENOBUFS);
 }
 
@@ -285,7 +285,7 @@ void Socket::Impl::wait() {
 void Socket::Impl::on_readable() {
   receive_replies();
   if (!turn_posted_) send_pending();
-  if (!receive_again_.is_pending()) wait();
+  if (!receive_retry_.is_pending()) wait();
 }
 
 Socket::Socket(std::shared_ptr<Impl> impl) : impl_{std::move(impl)} {}

@@ -143,7 +143,7 @@ class ServicePlanner {
     plan_.name = service_name(server_.service, protocol_);
     plan_.entries = entries();
     plan_.servers.reserve(server_.real_server.size());
-    for (std::size_t place = 0; place < server_.real_server.size(); ++place) add(server_.real_server[place], place);
+    for (std::size_t index = 0; index < server_.real_server.size(); ++index) add(server_.real_server[index], index);
     if (plan_.entries.empty() || plan_.servers.empty()) return std::nullopt;
     settings();
     quorum();
@@ -222,9 +222,9 @@ class ServicePlanner {
     return own == 0 || forwarding != netlink::IpvsForwarding::nat ? shared : own;
   }
 
-  void add(const parser::RealServer &real, std::size_t place) {
+  void add(const parser::RealServer &real, std::size_t index) {
     ServerPlan plan;
-    plan.given = static_cast<std::uint32_t>(place);
+    plan.given = static_cast<std::uint32_t>(index);
     plan.protocol = protocol_;
     set_forwarding(plan.destination, method(real.lvs_method));
     if (!fits(real.service.address, plan.destination.forwarding)) return;
@@ -298,10 +298,10 @@ std::vector<event::TrackedFile> checked_files(const parser::Config &config, cons
 Plan make_plan(const parser::Config &config, const ResolveCommand &resolve) {
   Plan plan;
   plan.services.reserve(config.virtual_servers.size());
-  for (std::size_t place = 0; place < config.virtual_servers.size(); ++place) {
-    auto service = ServicePlanner{config, config.virtual_servers[place], resolve}.run();
+  for (std::size_t index = 0; index < config.virtual_servers.size(); ++index) {
+    auto service = ServicePlanner{config, config.virtual_servers[index], resolve}.run();
     if (!service) continue;
-    service->given = place;
+    service->given = index;
     plan.services.push_back(std::move(*service));
   }
   plan.files = checked_files(config, plan.services);

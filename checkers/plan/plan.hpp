@@ -63,8 +63,8 @@ struct UdpProbe {
   base::Rare<std::string> payload;
   /// The reply must begin with this pattern, compared in the bits of its mask.
   base::Rare<parser::BytePattern> reply;
-  std::uint16_t shortest = 0;
-  std::uint16_t longest = 255;
+  std::uint16_t min_reply_length = 0;
+  std::uint16_t max_reply_length = 255;
   bool require_reply = false;
 
   bool operator==(const UdpProbe &) const = default;

@@ -148,8 +148,8 @@ class Planner {
     if (check.payload && !check.payload->bytes.empty()) probe.payload = check.payload->bytes;
     probe.require_reply = check.require_reply;
     if (check.reply) probe.reply = *check.reply;
-    probe.shortest = check.min_reply_length.value_or(0);
-    probe.longest = check.max_reply_length.value_or(default_max_reply_length);
+    probe.min_reply_length = check.min_reply_length.value_or(0);
+    probe.max_reply_length = check.max_reply_length.value_or(default_max_reply_length);
     add(check, std::move(probe));
   }
 

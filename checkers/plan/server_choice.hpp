@@ -14,15 +14,15 @@
 namespace sempervivum::checkers {
 
 /// Indices in the plan.
-struct ServerPlace {
+struct ServerIndex {
   std::size_t service = 0;
   std::size_t server = 0;
 
-  bool operator==(const ServerPlace &) const = default;
+  bool operator==(const ServerIndex &) const = default;
 };
 
 /// The error is a message for the operator that suggests similar names.
-base::Expected<ServerPlace, std::string> find_server(const Plan &plan, std::string_view service,
+base::Expected<ServerIndex, std::string> find_server(const Plan &plan, std::string_view service,
                                                      std::string_view server);
 
 /// Returns "10.0.0.100:443", or only the address if the port is 0.

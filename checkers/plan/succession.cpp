@@ -11,12 +11,12 @@ namespace {
 template <class Fit>
 void pair(const ServerPlan &before, const ServerPlan &now, std::vector<bool> &taken, std::vector<Predecessor> &found,
           bool same, Fit fit) {
-  for (std::size_t place = 0; place < now.checks.size(); ++place) {
-    if (found[place].place != Predecessor::none) continue;
+  for (std::size_t index = 0; index < now.checks.size(); ++index) {
+    if (found[index].index != Predecessor::none) continue;
     for (std::size_t old = 0; old < before.checks.size(); ++old) {
-      if (taken[old] || !fit(before.checks[old].probe, now.checks[place].probe)) continue;
+      if (taken[old] || !fit(before.checks[old].probe, now.checks[index].probe)) continue;
       taken[old] = true;
-      found[place] = {old, same};
+      found[index] = {old, same};
       break;
     }
   }
@@ -43,8 +43,8 @@ std::vector<Predecessor> predecessors(const ServerPlan &before, const ServerPlan
 
 std::vector<std::size_t> predecessors(const Plan &before, const Plan &now) {
   std::multimap<Identity, std::size_t> known;
-  for (std::size_t place = 0; place < before.services.size(); ++place)
-    known.emplace(identity(before.services[place]), place);
+  for (std::size_t index = 0; index < before.services.size(); ++index)
+    known.emplace(identity(before.services[index]), index);
   std::vector<std::size_t> found;
   found.reserve(now.services.size());
   for (const auto &service : now.services) {

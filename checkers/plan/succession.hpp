@@ -12,7 +12,7 @@ namespace sempervivum::checkers {
 struct Predecessor {
   static constexpr std::size_t none = static_cast<std::size_t>(-1);
   /// Its index in the server's previous plan, or `none` if no unpaired check of its kind was left.
-  std::size_t place = none;
+  std::size_t index = none;
   /// Whether the check is unchanged apart from its timing.
   bool same = false;
 

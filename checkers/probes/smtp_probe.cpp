@@ -83,7 +83,7 @@ SmtpReply::State SmtpReply::feed(std::string_view bytes) {
     const auto end = bytes.find('\n');
     line_ += bytes.substr(0, end);
     size_ += std::min(end, bytes.size());
-    if (size_ > longest) return State::wrong;
+    if (size_ > max_size) return State::wrong;
     if (end == std::string_view::npos) return State::incomplete;
     if (!is_continuation(line_)) return State::complete;
     line_.clear();

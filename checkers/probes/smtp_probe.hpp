@@ -10,10 +10,10 @@
 namespace sempervivum::checkers {
 
 /// Collects one reply (RFC 5321 section 4.2): continuation lines ("220-…", which mail filters send before the greeting)
-/// and the last line. A reply longer than `longest` is an error.
+/// and the last line. A reply longer than `max_size` is an error.
 class SmtpReply {
  public:
-  static constexpr std::size_t longest = std::size_t{64} * 1024;
+  static constexpr std::size_t max_size = std::size_t{64} * 1024;
 
   enum class State : unsigned char { incomplete, complete, wrong };
   /// Consumes received bytes. Data after the last line is dropped.

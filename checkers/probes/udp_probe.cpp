@@ -18,7 +18,8 @@ std::span<const std::byte> payload_of(const UdpProbe &plan) {
 Outcome evaluate_udp_reply(const UdpProbe &plan, std::span<const std::byte> reply) {
   // As in keepalived, the length is checked only if there is a pattern.
   if (!plan.reply) return good();
-  if (reply.size() < plan.shortest || reply.size() > plan.longest) return bad("reply of the wrong length");
+  if (reply.size() < plan.min_reply_length || reply.size() > plan.max_reply_length)
+    return bad("reply of the wrong length");
   const auto &bytes = plan.reply->bytes;
   const auto &mask = plan.reply->mask;
   if (reply.size() < bytes.size()) return bad("reply data mismatch");
@@ -31,7 +32,7 @@ Outcome evaluate_udp_reply(const UdpProbe &plan, std::span<const std::byte> repl
 }
 
 Probing probe(const UdpProbe &plan, ProbeTools tools, base::Instant end) {
-  Datagrams socket{tools, plan.target, end, std::size_t{plan.longest} + 1};
+  Datagrams socket{tools, plan.target, end, std::size_t{plan.max_reply_length} + 1};
   if (auto failed = socket.send(payload_of(plan))) co_return *failed;
   const auto reply = co_await socket.receive();
   if (reply.timed_out) co_return plan.require_reply ? bad("no reply") : good();

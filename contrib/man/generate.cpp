@@ -79,7 +79,7 @@ std::string runtime_file_paragraphs() {
 std::string finding_paragraphs() {
   std::string text;
   for (const auto &kind : parser::all_finding_kinds())
-    text += paragraph(fmt::format(".BR {} \" ({})\"", troff(kind.name), to_words(kind.severity)), kind.meaning);
+    text += paragraph(fmt::format(".BR {} \" ({})\"", troff(kind.name), to_string(kind.severity)), kind.meaning);
   return text;
 }
 

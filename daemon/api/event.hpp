@@ -51,7 +51,7 @@ inline EventRecord decision_event(double at, const std::string &instance, const 
           .name = instance,
           .from = decision.from,
           .to = decision.to,
-          .text = to_words(decision),
+          .text = to_string(decision),
           .reason = std::string{reason_name(decision.why)}};
 }
 

@@ -220,7 +220,7 @@ Health HealthCheck::result() {
 
 }  // namespace
 
-std::string_view to_words(HealthLevel level) { return level_names[static_cast<std::size_t>(level)]; }
+std::string_view to_string(HealthLevel level) { return level_names[static_cast<std::size_t>(level)]; }
 
 std::string dropped_tracker_text(const StatusPage &page, const std::string &name) {
   for (const auto &script : page.reload.unused_scripts)

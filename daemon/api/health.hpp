@@ -12,7 +12,7 @@
 namespace sempervivum::daemon {
 
 /// "WARNING"
-std::string_view to_words(HealthLevel level);
+std::string_view to_string(HealthLevel level);
 
 struct Health {
   /// False only if a process hangs, which is the only problem that a restart fixes.

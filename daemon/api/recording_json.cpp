@@ -137,7 +137,7 @@ void describe_router(Fields &fields, T &router) {
   describe_config(fields, router.config, "configured_preempt_delay");
   fields("source", router.own_address);
   fields("priority", router.priority);
-  fields("place", router.place);
+  fields("place", router.stagger_index);
   fields("held_back_until", router.startup_delay_ends);
   fields("link_blocked_at", router.link_blocked_at);
   fields("started", router.started);
@@ -155,7 +155,7 @@ void describe_router(Fields &fields, T &router) {
   fields("master_interval", router.master_interval);
   fields("master", router.master);
   for (std::size_t timer = 0; timer < timer_count; ++timer) fields(timer_names[timer], router.deadlines[timer]);
-  fields("patience_ends", router.patience_ends);
+  fields("patience_ends", router.stall_deadline);
   fields("resigned", router.resigned);
   fields("may_preempt", router.may_preempt);
   fields("knows_peer", router.knows_peer);
@@ -204,7 +204,7 @@ void write_input(parser::JsonWriter &json, const RecordedInput &recorded, base::
 
 std::optional<RouterInput::What> input_kind_named(std::string_view word) {
   for (std::size_t at = 0; at < router_input_count; ++at)
-    if (to_words(static_cast<RouterInput::What>(at)) == word) return static_cast<RouterInput::What>(at);
+    if (to_string(static_cast<RouterInput::What>(at)) == word) return static_cast<RouterInput::What>(at);
   return std::nullopt;
 }
 
@@ -274,7 +274,7 @@ std::string to_lines(const std::vector<RecordedRun> &runs, base::Instant epoch) 
       all += json.end_object().take();
     };
     add_line(begin_marker, write_router, run.before);
-    for (const auto &recorded : run.inputs) add_line(to_words(recorded.input.what), write_input, recorded);
+    for (const auto &recorded : run.inputs) add_line(to_string(recorded.input.what), write_input, recorded);
   }
   return all;
 }

@@ -27,7 +27,7 @@ HttpAnswer master(const StatusPage &page, std::string_view name) {
   const auto state = state_of(page, name);
   if (!page.live) return {unavailable, headline(page) + "\n"};
   if (!state) return {404, fmt::format("no such instance, sync group or address: {}\n", base::for_terminal(name))};
-  return {state == vrrp::State::master ? 200U : unavailable, fmt::format("{}\n", to_words(*state))};
+  return {state == vrrp::State::master ? 200U : unavailable, fmt::format("{}\n", to_string(*state))};
 }
 
 HttpAnswer metrics(const StatusPage &page, std::string_view) { return {200, metrics_text(page), metrics_type}; }
@@ -82,7 +82,7 @@ HttpAnswer answer(const StatusPage &page, std::string_view target) {
 }
 
 std::string headline(const StatusPage &page) {
-  std::string level{to_words(page.health)};
+  std::string level{to_string(page.health)};
   if (!page.problems.empty()) {
     const auto more = page.problems.size() > 1 ? fmt::format(", and {} more", page.problems.size() - 1) : "";
     return fmt::format("{}, {}{}", level, page.problems.front().text, more);

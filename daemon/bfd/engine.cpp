@@ -27,15 +27,15 @@ auto in_microseconds(Duration duration) {
 }  // namespace
 
 struct Engine::Running {
-  Running(SessionPlan its_plan, std::uint32_t discriminator, Outcome its_outcome, Engine &engine)
+  Running(SessionPlan its_plan, std::uint32_t discriminator, EventFilter its_outcome, Engine &engine)
       : plan{std::move(its_plan)},
         session{plan.timing, discriminator},
-        outcome{its_outcome},
+        event_filter{its_outcome},
         alarm{engine.timers_, [this, &engine](base::Instant due) { engine.pass(*this, due); }} {}
 
   SessionPlan plan;
   Session session;
-  Outcome outcome;
+  EventFilter event_filter;
   std::optional<Sender> sender{};
   /// The errno of the last send, or 0. Only a change is logged.
   int send_error = 0;
@@ -74,10 +74,10 @@ void Engine::start(std::vector<SessionPlan> plans, const ReportedEvents &reporte
   const auto now = base::Clock::now();
   for (auto &plan : plans) {
     const auto before = reported.find(plan.name);
-    Outcome outcome{before == reported.end() ? std::nullopt : std::optional{before->second}, now};
-    if (has_predecessor) outcome.start_grace_period(now);
-    add(std::move(plan), outcome);
-    sessions_.back()->resumes = outcome.reported() == base::BfdEvent::up;
+    EventFilter event_filter{before == reported.end() ? std::nullopt : std::optional{before->second}, now};
+    if (has_predecessor) event_filter.start_grace_period(now);
+    add(std::move(plan), event_filter);
+    sessions_.back()->resumes = event_filter.reported() == base::BfdEvent::up;
   }
   start_added();
 }
@@ -87,16 +87,16 @@ void Engine::reload(std::vector<SessionPlan> plans) {
   for (auto &plan : plans) {
     const auto at = std::ranges::find_if(before, [&](const auto &one) { return one && one->plan.name == plan.name; });
     if (at == before.end()) {
-      add(std::move(plan), Outcome{std::nullopt, base::Clock::now()});
+      add(std::move(plan), EventFilter{std::nullopt, base::Clock::now()});
       continue;
     }
     // Report the state again, because the reload may have added a tracker that does not know it.
-    if (const auto &reported = (*at)->outcome.reported()) report_(plan, *reported);
+    if (const auto &reported = (*at)->event_filter.reported()) report_(plan, *reported);
     if (!(*at)->plan.is_same(plan)) {
-      auto outcome = (*at)->outcome;
-      outcome.watch(true, base::Clock::now());
-      outcome.start_grace_period(base::Clock::now());
-      add(std::move(plan), outcome);
+      auto event_filter = (*at)->event_filter;
+      event_filter.watch(true, base::Clock::now());
+      event_filter.start_grace_period(base::Clock::now());
+      add(std::move(plan), event_filter);
       continue;
     }
     auto &one = *sessions_.emplace_back(std::move(*at));
@@ -144,9 +144,9 @@ void Engine::start_added() {
       });
 }
 
-void Engine::add(SessionPlan plan, const Outcome &outcome) {
+void Engine::add(SessionPlan plan, const EventFilter &event_filter) {
   const auto discriminator = choose_discriminator();
-  auto &one = *sessions_.emplace_back(std::make_unique<Running>(std::move(plan), discriminator, outcome, *this));
+  auto &one = *sessions_.emplace_back(std::make_unique<Running>(std::move(plan), discriminator, event_filter, *this));
   by_discriminator_.emplace(discriminator, &one);
 }
 
@@ -198,8 +198,8 @@ void Engine::open_listener(ListenPort &local, base::Instant now) {
   }
   for (const auto &one : sessions_) {
     if (!local.serves(one->plan)) continue;
-    one->outcome.watch(local.listener != nullptr, now);
-    if (base::is_shortage(before)) one->outcome.start_grace_period(now);
+    one->event_filter.watch(local.listener != nullptr, now);
+    if (base::is_shortage(before)) one->event_filter.start_grace_period(now);
     report_and_rearm(*one, now);
   }
 }
@@ -250,7 +250,7 @@ Engine::Running *Engine::find(std::uint16_t port, const Packet &packet, const Ar
 
 void Engine::refuse(const Reject &reject, const Arrival &arrival) {
   if (!reject_limits_[static_cast<std::size_t>(reject.reason)].admit(base::Clock::now())) return;
-  const auto words = to_words(reject);
+  const auto words = to_string(reject);
   const auto source = arrival.source.to_string();
   const bool unfit = reject.reason == RejectReason::no_session || reject.reason == RejectReason::authenticated;
   if (unfit) return log_.detail(messages::unfit, source, arrival.source_port, words);
@@ -276,11 +276,12 @@ void Engine::pass(Running &one, base::Instant now) {
 }
 
 void Engine::report_and_rearm(Running &one, base::Instant now) {
-  if (one.session.state() != State::up && (one.is_silenced || cannot_receive(one))) one.outcome.start_grace_period(now);
+  if (one.session.state() != State::up && (one.is_silenced || cannot_receive(one)))
+    one.event_filter.start_grace_period(now);
   // A passive session stops sending, and would never learn that the shortage has ended.
   if (one.session.next() == base::Instant::max()) one.is_silenced = false;
-  if (const auto event = one.outcome.next_event(one.session, now)) report_(one.plan, *event);
-  const auto next = std::min(one.session.next(), one.outcome.next());
+  if (const auto event = one.event_filter.next_event(one.session, now)) report_(one.plan, *event);
+  const auto next = std::min(one.session.next(), one.event_filter.next());
   if (next == base::Instant::max())
     one.alarm.cancel();
   else
@@ -313,7 +314,7 @@ void Engine::apply(Running &one, const SendPacket &effect) {
   }
   if (one.sender) send_error = one.sender->send(encode(effect.packet));
   if (send_error != 0 && one.sender && one.sender->is_outdated(one.plan)) one.sender.reset();
-  note_send_result(one, send_error);
+  on_send_result(one, send_error);
   const auto before = std::exchange(one.send_error, send_error);
   if (send_error == before) return;
   if (send_error == 0) return log_.info("({}) sending packets works again", one.plan.name);
@@ -321,11 +322,11 @@ void Engine::apply(Running &one, const SendPacket &effect) {
 }
 
 // EAGAIN is a full socket buffer, which a dead link causes too.
-void Engine::note_send_result(Running &one, int error) {
+void Engine::on_send_result(Running &one, int error) {
   const auto now = base::Clock::now();
   if (error == 0) one.sent_at = now;
   if (error == EAGAIN || !base::is_shortage(error)) {
-    if (std::exchange(one.is_silenced, false)) one.outcome.start_grace_period(now);
+    if (std::exchange(one.is_silenced, false)) one.event_filter.start_grace_period(now);
     return;
   }
   const auto interval = one.session.interval();
@@ -336,9 +337,9 @@ void Engine::apply(Running &one, const StateChanged &effect) {
   const auto &name = one.plan.name;
   const bool matters = effect.to == State::up || effect.from == State::up;
   if (effect.to == State::down && (matters || log_.detailed()))
-    return log_.info(messages::entering_down, name, to_words(one.session.diagnostic()),
-                     to_words(one.session.neighbor().diagnostic));
-  if (matters || log_.detailed()) log_.info(messages::entering, name, to_words(effect.to));
+    return log_.info(messages::entering_down, name, to_string(one.session.diagnostic()),
+                     to_string(one.session.neighbor().diagnostic));
+  if (matters || log_.detailed()) log_.info(messages::entering, name, to_string(effect.to));
 }
 
 void Engine::apply(Running &one, const Expired &effect) {
@@ -351,6 +352,6 @@ void Engine::apply(Running &one, const DetectionTimeChanged &effect) {
 
 void Engine::apply(Running &one, const PollStarted &) { log_.detail(messages::polling, one.plan.name); }
 
-void Engine::apply(Running &one, const SendDelayed &) { one.outcome.start_grace_period(base::Clock::now()); }
+void Engine::apply(Running &one, const SendDelayed &) { one.event_filter.start_grace_period(base::Clock::now()); }
 
 }  // namespace sempervivum::bfd

@@ -5,7 +5,7 @@
 /// sessions are not monitored: they are reported to their trackers as up, and an error is logged.
 ///
 /// A shortage on this host is not a failure of the neighbour. While one keeps a session from sending or receiving, and
-/// for the grace period afterwards (outcome.hpp), no failure is reported.
+/// for the grace period afterwards (event_filter.hpp), no failure is reported.
 ///
 /// Runs on the thread of the io_context.
 #pragma once
@@ -23,8 +23,8 @@
 #include "base/line_limit.hpp"
 #include "base/log.hpp"
 #include "base/retry.hpp"
+#include "bfd/event_filter.hpp"
 #include "bfd/listener.hpp"
-#include "bfd/outcome.hpp"
 #include "bfd/plan.hpp"
 #include "bfd/sender.hpp"
 #include "bfd/session.hpp"
@@ -72,14 +72,14 @@ class Engine {
   struct Running;
   struct ListenPort;
 
-  void add(SessionPlan plan, const Outcome &outcome);
+  void add(SessionPlan plan, const EventFilter &event_filter);
   void shut_down(Running &one);
   void open_ports();
   void start_added();
   void open_listeners();
   void open_listener(ListenPort &local, base::Instant now);
   bool cannot_receive(const Running &one) const;
-  void note_send_result(Running &one, int error);
+  void on_send_result(Running &one, int error);
   void receive(std::uint16_t port, const Arrival &arrival);
   Running *find(std::uint16_t port, const Packet &packet, const Arrival &arrival) const;
   void refuse(const Reject &reject, const Arrival &arrival);

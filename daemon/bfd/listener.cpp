@@ -155,11 +155,11 @@ std::size_t Listener::receive() {
   const int count = recvmmsg(socket_.number(), headers.data(), headers.size(), MSG_DONTWAIT, nullptr);
   lacks_resources_ = count < 0 && errno != EAGAIN && base::is_shortage(errno);
   for (int at = 0; at < count; ++at) {
-    const auto place = static_cast<std::size_t>(at);
+    const auto index = static_cast<std::size_t>(at);
     Arrival arrival{.source = {}, .destination = base::IpAddress::any(family_)};
-    read_sender(slots[place].sender, arrival);
-    read_control_messages(headers[place].msg_hdr, arrival);
-    arrival.datagram = std::span{slots[place].bytes}.first(headers[place].msg_len);
+    read_sender(slots[index].sender, arrival);
+    read_control_messages(headers[index].msg_hdr, arrival);
+    arrival.datagram = std::span{slots[index].bytes}.first(headers[index].msg_len);
     receiver_(arrival);
   }
   return static_cast<std::size_t>(std::max(count, 0));

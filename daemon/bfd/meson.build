@@ -1,6 +1,6 @@
 # Bidirectional forwarding detection (RFC 5880 to 5883): a pure session and thin sockets around it.
 bfd_core_lib = static_library('bfd_core',
-  'outcome.cpp',
+  'event_filter.cpp',
   'packet.cpp',
   'session.cpp',
   include_directories: include_roots['bfd'],

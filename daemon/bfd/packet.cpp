@@ -9,9 +9,9 @@ namespace {
 
 constexpr unsigned version = 1;
 
-constexpr std::array<std::string_view, 4> state_words{"AdminDown", "Down", "Init", "Up"};
+constexpr std::array<std::string_view, 4> state_names{"AdminDown", "Down", "Init", "Up"};
 
-constexpr std::array<std::string_view, 9> diagnostic_words{"No Diagnostic",
+constexpr std::array<std::string_view, 9> diagnostic_names{"No Diagnostic",
                                                            "Control Detection Time Expired",
                                                            "Echo Function Failed",
                                                            "Neighbor Signaled Session Down",
@@ -22,7 +22,7 @@ constexpr std::array<std::string_view, 9> diagnostic_words{"No Diagnostic",
                                                            "Reverse Concatenated Path Down"};
 
 /// One row per RejectReason.
-constexpr std::array<std::string_view, reject_reason_count> reject_words{
+constexpr std::array<std::string_view, reject_reason_count> reject_texts{
     "Packet is too small: {} bytes",
     "Packet size mismatch: length field: {} bytes, buffer size: {} bytes",
     "Packet is of unsupported version: {}",
@@ -75,19 +75,19 @@ std::optional<Reject> find_fault(Bytes bytes) {
     return Reject{RejectReason::no_your_discriminator};
   if ((flags & poll_flag) != 0 && (flags & final_flag) != 0) return Reject{RejectReason::poll_and_final};
   const auto diagnostic = byte_at(bytes, 0) & 0x1fU;
-  if (diagnostic >= diagnostic_words.size()) return Reject{RejectReason::wrong_diagnostic, diagnostic};
+  if (diagnostic >= diagnostic_names.size()) return Reject{RejectReason::wrong_diagnostic, diagnostic};
   if ((flags & authentication_flag) != 0) return Reject{RejectReason::authenticated};
   return std::nullopt;
 }
 
 }  // namespace
 
-std::string_view to_words(State state) { return state_words[static_cast<std::size_t>(state)]; }
+std::string_view to_string(State state) { return state_names[static_cast<std::size_t>(state)]; }
 
-std::string_view to_words(Diagnostic diagnostic) { return diagnostic_words[static_cast<std::size_t>(diagnostic)]; }
+std::string_view to_string(Diagnostic diagnostic) { return diagnostic_names[static_cast<std::size_t>(diagnostic)]; }
 
-std::string to_words(const Reject &reject) {
-  return fmt::format(fmt::runtime(reject_words[static_cast<std::size_t>(reject.reason)]), reject.found,
+std::string to_string(const Reject &reject) {
+  return fmt::format(fmt::runtime(reject_texts[static_cast<std::size_t>(reject.reason)]), reject.found,
                      reject.expected);
 }
 

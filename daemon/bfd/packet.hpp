@@ -15,7 +15,7 @@ namespace sempervivum::bfd {
 
 enum class State : std::uint8_t { admin_down, down, init, up };
 /// Returns the name used in the log and the dump, such as "AdminDown".
-std::string_view to_words(State state);
+std::string_view to_string(State state);
 
 /// The reason why a session last went down.
 enum class Diagnostic : std::uint8_t {
@@ -29,7 +29,7 @@ enum class Diagnostic : std::uint8_t {
   administratively_down,
   reverse_concatenated_path_down,
 };
-std::string_view to_words(Diagnostic diagnostic);
+std::string_view to_string(Diagnostic diagnostic);
 
 struct Packet {
   Diagnostic diagnostic = Diagnostic::none;
@@ -76,7 +76,7 @@ struct Reject {
   bool operator==(const Reject &) const = default;
 };
 /// Returns keepalived's message, such as "Packet is of unsupported version: 3".
-std::string to_words(const Reject &reject);
+std::string to_string(const Reject &reject);
 
 /// `datagram` is the whole UDP payload.
 base::Expected<Packet, Reject> decode(std::span<const std::byte> datagram);

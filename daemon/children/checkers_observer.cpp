@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "daemon/children/snmp_site.hpp"
+#include "daemon/children/snmp_data.hpp"
 #include "daemon/host/ipvs_access.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/snmp/checker_traps.hpp"
@@ -26,9 +26,9 @@ SnmpSettings settings_of(const Configuration &configuration, const Options &opti
   return settings;
 }
 
-CheckerSnmpData site_of(const Configuration &configuration, const Options &options) {
+CheckerSnmpData snmp_data_of(const Configuration &configuration, const Options &options) {
   const auto &snmp = configuration.config.global.snmp;
-  return {process_site(configuration, options), snmp.vs_stats_update_interval.value_or(default_stats_interval),
+  return {process_snmp_data(configuration, options), snmp.vs_stats_update_interval.value_or(default_stats_interval),
           snmp.rs_stats_update_interval.value_or(base::Duration::zero())};
 }
 
@@ -36,42 +36,42 @@ CheckerSnmpData site_of(const Configuration &configuration, const Options &optio
 
 void CheckersObserver::configure(const Configuration &configuration) {
   configuration_ = &configuration;
-  site_.reset();
+  snmp_data_.reset();
   if (!configuration.config.global.snmp.checker && !options_.snmp) return snmp_.reset();
   auto settings = settings_of(configuration, options_);
   if (!snmp_ || snmp_->settings() != settings) begin(std::move(settings));
-  if (snmp_) site_ = std::make_shared<const CheckerSnmpData>(site_of(configuration, options_));
+  if (snmp_) snmp_data_ = std::make_shared<const CheckerSnmpData>(snmp_data_of(configuration, options_));
 }
 
 void CheckersObserver::update_names() {
-  if (!site_) return;
-  auto site = std::make_shared<CheckerSnmpData>(*site_);
-  update_site_names(*site, *configuration_);
-  site_ = std::move(site);
+  if (!snmp_data_) return;
+  auto snmp_data = std::make_shared<CheckerSnmpData>(*snmp_data_);
+  update_snmp_names(*snmp_data, *configuration_);
+  snmp_data_ = std::move(snmp_data);
 }
 
 void CheckersObserver::begin(SnmpSettings settings) {
   // net-snmp cannot be initialised twice in one process.
   if (std::exchange(begun_, true)) return log_.warning(messages::snmp_needs_restart);
   auto reader = open_for_ipvs(configuration_->config, netlink::IpvsReader::open);
-  if (reader) figures_ = std::make_shared<IpvsStatisticsCache>(std::move(*reader));
+  if (reader) statistics_cache_ = std::make_shared<IpvsStatisticsCache>(std::move(*reader));
   snmp_.emplace(io_, log_, std::move(settings),
-                SnmpAgent::Handlers{[this] { return take_page(); },
-                                    [this](const Oid &name, std::int32_t value) { set(name, value); }});
+                SnmpAgent::Callbacks{[this] { return take_page(); },
+                                     [this](const Oid &name, std::int32_t value) { set(name, value); }});
 }
 
 SnmpSnapshot CheckersObserver::take_page() const {
-  if (!site_) return {};
-  auto view = std::make_shared<const CheckerView>(CheckerView{site_, handlers_.status(), figures_});
+  if (!snmp_data_) return {};
+  auto view = std::make_shared<const CheckerView>(CheckerView{snmp_data_, callbacks_.status(), statistics_cache_});
   return [view](std::size_t table, SnmpRows &rows) { tables()[table].fill(*view, tables()[table].root, rows); };
 }
 
 void CheckersObserver::set(const Oid &name, std::int32_t value) {
-  const auto place = server_of_weight_oid(name, handlers_.status());
-  if (place) handlers_.set_weight(place->service, place->server, value);
+  const auto location = server_of_weight_oid(name, callbacks_.status());
+  if (location) callbacks_.set_weight(location->service, location->server, value);
 }
 
-void CheckersObserver::note(const checkers::ReportStateChange &change) {
+void CheckersObserver::on_state_change(const checkers::ReportStateChange &change) {
   if (!snmp_ || !configuration_->config.global.snmp.traps) return;
   snmp_->send([change, id = router_id(*configuration_)] { return traps_of(change, id); });
 }

@@ -23,21 +23,21 @@ namespace sempervivum::daemon {
 class CheckersObserver {
  public:
   /// Callbacks into the engine. They are called only from the event loop.
-  struct Handlers {
+  struct Callbacks {
     std::function<checkers::Status()> status;
     /// `service` and `server` are indexes into the plan.
     std::function<void(std::size_t service, std::size_t server, std::int32_t weight)> set_weight;
   };
 
-  CheckersObserver(boost::asio::io_context &io, base::Log log, const Options &options, Handlers handlers)
-      : io_{io}, log_{log}, options_{options}, handlers_{std::move(handlers)} {}
+  CheckersObserver(boost::asio::io_context &io, base::Log log, const Options &options, Callbacks callbacks)
+      : io_{io}, log_{log}, options_{options}, callbacks_{std::move(callbacks)} {}
 
   /// Is called at startup and at each reload, before the engine is configured. `configuration` must stay valid until
   /// the next call.
   void configure(const Configuration &configuration);
   /// Picks up host names that have been resolved since configure().
   void update_names();
-  void note(const checkers::ReportStateChange &change);
+  void on_state_change(const checkers::ReportStateChange &change);
 
  private:
   void begin(SnmpSettings settings);
@@ -47,12 +47,12 @@ class CheckersObserver {
   boost::asio::io_context &io_;
   base::Log log_;
   const Options &options_;
-  Handlers handlers_;
+  Callbacks callbacks_;
   const Configuration *configuration_ = nullptr;
   /// The data that changes only at a reload. It is null unless SNMP is enabled.
-  std::shared_ptr<const CheckerSnmpData> site_;
+  std::shared_ptr<const CheckerSnmpData> snmp_data_;
   /// Only the SNMP thread uses this. It is null until SNMP is enabled, and if IPVS cannot be read.
-  std::shared_ptr<IpvsStatisticsCache> figures_;
+  std::shared_ptr<IpvsStatisticsCache> statistics_cache_;
   /// SNMP has been started at some time in this process.
   bool begun_ = false;
   std::optional<SnmpAgent> snmp_;

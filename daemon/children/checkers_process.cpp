@@ -57,10 +57,10 @@ CheckersProcess::CheckersProcess(boost::asio::io_context &io, base::Log log, bas
       former_services_{services_of(crashed_with)},
       trim_timer_{io},
       observer_{io, log, options,
-                CheckersObserver::Handlers{[this] { return engine_->status(); },
-                                           [this](std::size_t service, std::size_t server, std::int32_t weight) {
-                                             engine_->set_weight(service, server, weight);
-                                           }}} {}
+                CheckersObserver::Callbacks{[this] { return engine_->status(); },
+                                            [this](std::size_t service, std::size_t server, std::int32_t weight) {
+                                              engine_->set_weight(service, server, weight);
+                                            }}} {}
 
 int CheckersProcess::start(const Configuration &configuration, ParentCallbacks parent) {
   events_.send_with(std::move(parent.send_events));
@@ -80,8 +80,8 @@ int CheckersProcess::start(const Configuration &configuration, ParentCallbacks p
   engine_ = std::move(*engine);
   apply_configuration(configuration);
   overrides_file_ = ServerOverridesFile{server_overrides_path(options_, configuration.config.process)};
-  engine_->recall(overrides_file_.read());
-  engine_->adopt_services(std::exchange(former_services_, {}));
+  engine_->set_stored_overrides(overrides_file_.read());
+  engine_->inherit_services(std::exchange(former_services_, {}));
   engine_->start(checkers_plan(configuration), inherited);
   log_configuration();
   save_overrides();
@@ -113,35 +113,37 @@ std::string CheckersProcess::hand_over() {
 }
 
 base::SystemResult<std::unique_ptr<checkers::Engine>> CheckersProcess::open(const parser::Config &config) {
-  const checkers::Engine::World world{
+  const checkers::Engine::Dependencies dependencies{
       io_,
       log_,
       runner_,
       messenger_,
-      [this](const checkers::ReportStateChange &change) { note(change); },
-      [this](const checkers::CheckLocation &place, const checkers::ProbeReport &report) { note(place, report); },
+      [this](const checkers::ReportStateChange &change) { on_state_change(change); },
+      [this](const checkers::CheckLocation &location, const checkers::ProbeReport &report) {
+        on_check_changed(location, report);
+      },
       [this](const std::string &subject, const std::string &text) {
-        events_.note({.at = base::Clock::now(), .kind = EventKind::notify, .name = subject, .text = text});
+        events_.add({.at = base::Clock::now(), .kind = EventKind::notify, .name = subject, .text = text});
       }};
   const checkers::Engine::Options options{.keep_table_at_stop = !options_.release_ipvs};
-  return open_for_ipvs(config, [&] { return checkers::Engine::open(world, options); });
+  return open_for_ipvs(config, [&] { return checkers::Engine::open(dependencies, options); });
 }
 
-void CheckersProcess::note(const checkers::ReportStateChange &change) {
-  observer_.note(change);
+void CheckersProcess::on_state_change(const checkers::ReportStateChange &change) {
+  observer_.on_state_change(change);
   if (change.stopping) return;
   const auto &service = *change.service;
   const auto name = change.server ? service.servers[*change.server].name() : service.name;
   const auto text = change.server ? fmt::format("{} in {}", change.up ? "up" : "down", service.name)
                                   : fmt::format("quorum {}", change.up ? "reached" : "lost");
-  events_.note({.at = base::Clock::now(), .kind = EventKind::server, .name = name, .text = text});
+  events_.add({.at = base::Clock::now(), .kind = EventKind::server, .name = name, .text = text});
 }
 
-void CheckersProcess::note(const checkers::CheckLocation &place, const checkers::ProbeReport &report) {
-  const auto name = checkers::probe_name(place.check.probe).log;
+void CheckersProcess::on_check_changed(const checkers::CheckLocation &location, const checkers::ProbeReport &report) {
+  const auto name = checkers::probe_name(location.check.probe).log;
   const auto text =
       report.up ? fmt::format("{} succeeds", name) : fmt::format("{} fails: {}", name, report.outcome.why);
-  events_.note({.at = base::Clock::now(), .kind = EventKind::check, .name = std::string{place.server}, .text = text});
+  events_.add({.at = base::Clock::now(), .kind = EventKind::check, .name = std::string{location.server}, .text = text});
 }
 
 base::Expected<void, std::string> CheckersProcess::reload(const Configuration &configuration) {
@@ -210,7 +212,7 @@ void CheckersProcess::execute(const ControlCommand &command, const ReplyCallback
   if (!result) return answer({result.error().unknown ? 404U : 409U, result.error().why + "\n"});
   save_overrides();
   engine_->when_settled(
-      [answer, reply = server_reply(engine_->status(), result->place, result->changed)] { answer(reply); });
+      [answer, reply = server_reply(engine_->status(), result->location, result->changed)] { answer(reply); });
 }
 
 void CheckersProcess::apply_configuration(const Configuration &configuration) {

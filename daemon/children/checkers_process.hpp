@@ -50,8 +50,8 @@ class CheckersProcess final : public Engine {
   base::SystemResult<std::unique_ptr<checkers::Engine>> open(const parser::Config &config);
   std::optional<checkers::HandoverState> take_over(HandoverClient &client, const Configuration &configuration);
   void apply_configuration(const Configuration &configuration);
-  void note(const checkers::ReportStateChange &change);
-  void note(const checkers::CheckLocation &place, const checkers::ProbeReport &report);
+  void on_state_change(const checkers::ReportStateChange &change);
+  void on_check_changed(const checkers::CheckLocation &location, const checkers::ProbeReport &report);
   std::string dump_text() const;
   void log_configuration() const;
   void trim_heap_later();

@@ -30,7 +30,7 @@ void add_override(ServerReport &report, const checkers::RealServerOverride &entr
 }
 
 ServerReport server_report(const checkers::ServicePlan &service, const checkers::ServerPlan &plan,
-                           const checkers::ServerStatus &status, const IpvsStatisticsCache *figures) {
+                           const checkers::ServerStatus &status, const IpvsStatisticsCache *statistics_cache) {
   ServerReport report{.server = plan.name(),
                       .state = server_state(status),
                       .weight = status.weight,
@@ -39,8 +39,8 @@ ServerReport server_report(const checkers::ServicePlan &service, const checkers:
                       .why = status.why};
   if (status.since) report.since = base::rounded(base::wall_time(*status.since));
   if (status.admin_override) add_override(report, *status.admin_override);
-  if (figures == nullptr) return report;
-  const auto counted = figures->of(service, plan.destination);
+  if (statistics_cache == nullptr) return report;
+  const auto counted = statistics_cache->of(service, plan.destination);
   report.active = counted.active;
   report.inactive = counted.inactive;
   report.persistent = counted.persistent;
@@ -61,34 +61,34 @@ std::string title(const checkers::ServicePlan &plan) {
 }
 
 ServiceReport service_report(const checkers::ServicePlan &plan, const checkers::ServiceStatus &status,
-                             const IpvsStatisticsCache *figures) {
+                             const IpvsStatisticsCache *statistics_cache) {
   ServiceReport report{.service = plan.name, .quorum = status.quorum, .title = title(plan), .needs = plan.quorum};
   for (std::size_t at = 0; at < status.servers.size() && at < plan.servers.size(); ++at)
-    report.servers.push_back(server_report(plan, plan.servers[at], status.servers[at], figures));
+    report.servers.push_back(server_report(plan, plan.servers[at], status.servers[at], statistics_cache));
   if (plan.entries.empty()) return report;
   report.scheduler.emplace(plan.entries.front().scheduler);
   if (!plan.servers.empty()) report.protocol.emplace(checkers::protocol_name(plan.servers.front().protocol));
   return report;
 }
 
-std::string services_json(const checkers::Status &status, IpvsStatisticsCache *figures) {
-  if (figures != nullptr) figures->refresh(base::Clock::now(), base::Duration::zero(), base::Duration::zero());
+std::string services_json(const checkers::Status &status, IpvsStatisticsCache *statistics_cache) {
+  if (statistics_cache != nullptr)
+    statistics_cache->refresh(base::Clock::now(), base::Duration::zero(), base::Duration::zero());
   std::vector<ServiceReport> all;
   for (std::size_t at = 0; at < status.services.size(); ++at)
-    all.push_back(service_report(status.plan->services[at], status.services[at], figures));
+    all.push_back(service_report(status.plan->services[at], status.services[at], statistics_cache));
   return record::to_json(all);
 }
 
 }  // namespace
 
 void CheckersReporter::report(const parser::Config &config, checkers::Status status, const ReportCallback &to) {
-  if (!figures_) {
+  if (!statistics_cache_) {
     auto reader = open_for_ipvs(config, netlink::IpvsReader::open);
-    if (reader) figures_ = std::make_shared<IpvsStatisticsCache>(std::move(*reader));
+    if (reader) statistics_cache_ = std::make_shared<IpvsStatisticsCache>(std::move(*reader));
   }
-  const auto write = [status = std::make_shared<const checkers::Status>(std::move(status)), figures = figures_, to] {
-    to(services_json(*status, figures.get()));
-  };
+  const auto write = [status = std::make_shared<const checkers::Status>(std::move(status)),
+                      statistics_cache = statistics_cache_, to] { to(services_json(*status, statistics_cache.get())); };
   writer_ = std::make_unique<event::SideThread>();
   if (writer_->begin(write, "status")) return;
   // Without a thread the loop writes the report, because an empty one would pass for a healthy director.

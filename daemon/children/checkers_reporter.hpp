@@ -22,7 +22,7 @@ class CheckersReporter {
 
  private:
   /// Null if IPVS cannot be read.
-  std::shared_ptr<IpvsStatisticsCache> figures_;
+  std::shared_ptr<IpvsStatisticsCache> statistics_cache_;
   std::unique_ptr<event::SideThread> writer_;
 };
 

@@ -37,8 +37,8 @@ ChildProcess::ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole
       options_{options},
       signals_{io_, watched_signals(), [this](const signalfd_siginfo &info) { on_signal(info); }},
       channel_{io_, std::move(role.control),
-               ControlChannel::Handlers{[this](ControlMessage message) { on_message(std::move(message)); },
-                                        [this] { on_parent_gone(); }}} {
+               ControlChannel::Callbacks{[this](ControlMessage message) { on_message(std::move(message)); },
+                                         [this] { on_parent_gone(); }}} {
   if (kind_ == ChildKind::bfd) {
     to_vrrp_.emplace(io_, std::move(role.vrrp_feed));
     to_checkers_.emplace(io_, std::move(role.checkers_feed));
@@ -191,24 +191,24 @@ void ChildProcess::hand_over(ControlMessage message) {
   const auto limit = options_.handover.value_or(std::chrono::seconds{0});
   const auto delay =
       message.text == stops_after_vrrp ? vrrp::time_to_release(configuration_->config) : base::Duration{};
-  HandoverServer::Handlers handlers{[this](std::string snapshot, std::function<void(const std::string &)> done) {
-                                      reload(std::move(snapshot), {}, std::move(done));
-                                    },
-                                    [this](std::function<void()> ready) {
-                                      engine_.prepare_hand_over([this, ready = std::move(ready)] {
-                                        if (!stopping_) ready();
-                                      });
-                                    },
-                                    [this] { return engine_.hand_over(); },
-                                    [this](pid_t successor) {
-                                      log_.info("Handed over to process {}", successor);
-                                      runner_.untie();
-                                      io_.stop();
-                                    },
-                                    [this, path = pid_file_.path(), delay] { on_unclaimed(path, delay); }};
+  HandoverServer::Callbacks callbacks{[this](std::string snapshot, std::function<void(const std::string &)> done) {
+                                        reload(std::move(snapshot), {}, std::move(done));
+                                      },
+                                      [this](std::function<void()> ready) {
+                                        engine_.prepare_hand_over([this, ready = std::move(ready)] {
+                                          if (!stopping_) ready();
+                                        });
+                                      },
+                                      [this] { return engine_.hand_over(); },
+                                      [this](pid_t successor) {
+                                        log_.info("Handed over to process {}", successor);
+                                        runner_.untie();
+                                        io_.stop();
+                                      },
+                                      [this, path = pid_file_.path(), delay] { on_unclaimed(path, delay); }};
   // A stopping VRRP process would remove the filter rules and sysctls of a successor that ran beside it.
-  handlers.is_exclusive = kind_ == ChildKind::vrrp;
-  auto opened = HandoverServer::open(io_, pid_file_.path(), limit, std::move(message.file), std::move(handlers));
+  callbacks.is_exclusive = kind_ == ChildKind::vrrp;
+  auto opened = HandoverServer::open(io_, pid_file_.path(), limit, std::move(message.file), std::move(callbacks));
   if (!opened) {
     log_.error("Cannot wait for a handover: {}", opened.error().message());
     return stop();

@@ -9,8 +9,8 @@
 namespace sempervivum::daemon {
 namespace {
 
-std::optional<std::string> link_name(const netlink::Picture &picture, base::InterfaceIndex index) {
-  const auto *link = picture.link(index);
+std::optional<std::string> link_name(const netlink::LinkCache &link_cache, base::InterfaceIndex index) {
+  const auto *link = link_cache.link(index);
   return link == nullptr ? std::nullopt : std::optional{link->name};
 }
 
@@ -30,9 +30,9 @@ struct LinkLine {
 BOOST_DESCRIBE_STRUCT(LinkLine, (),
                       (kind, name, index, type, up, flags, mtu, hardware_address, master, lower, addresses))
 
-std::string to_lines(const netlink::Picture &picture) {
+std::string to_lines(const netlink::LinkCache &link_cache) {
   std::string all;
-  picture.for_each_link([&](const netlink::Link &link) {
+  link_cache.for_each_link([&](const netlink::Link &link) {
     LinkLine line{LineKind::link,
                   link.name,
                   link.index,
@@ -41,9 +41,9 @@ std::string to_lines(const netlink::Picture &picture) {
                   link.flags,
                   link.mtu,
                   link.address.to_string(),
-                  link_name(picture, link.master),
-                  link_name(picture, link.lower)};
-    picture.for_each_address(link.index, [&](const auto &one) {
+                  link_name(link_cache, link.master),
+                  link_name(link_cache, link.lower)};
+    link_cache.for_each_address(link.index, [&](const auto &one) {
       line.addresses.push_back({one.address, one.prefix_length});
     });
     all += record::to_json(line);

@@ -3,10 +3,10 @@
 
 #include <string>
 
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 
 namespace sempervivum::daemon {
 
-std::string to_lines(const netlink::Picture &picture);
+std::string to_lines(const netlink::LinkCache &link_cache);
 
 }  // namespace sempervivum::daemon

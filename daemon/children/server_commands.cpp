@@ -25,13 +25,13 @@ base::Expected<ServerCommand, std::string> parse_server_command(const ControlCom
   return ServerCommand{{request.service, request.server, *state, command.by, now}, request.force};
 }
 
-CommandReply server_reply(const checkers::Status &status, const checkers::ServerPlace &place, bool changed) {
-  const auto &plan = status.plan->services[place.service];
-  const auto &server = status.services[place.service].servers[place.server];
+CommandReply server_reply(const checkers::Status &status, const checkers::ServerIndex &location, bool changed) {
+  const auto &plan = status.plan->services[location.service];
+  const auto &server = status.services[location.service].servers[location.server];
   const auto state = server.admin_override ? server.admin_override->state : checkers::AdminState::ready;
   ServerReply reply{.service = plan.name,
-                    .server = plan.servers[place.server].name(),
-                    .state = std::string{checkers::to_word(state)},
+                    .server = plan.servers[location.server].name(),
+                    .state = std::string{checkers::to_string(state)},
                     .changed = changed};
   if (server.admin_override) {
     reply.by = server.admin_override->by;

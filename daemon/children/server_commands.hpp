@@ -20,7 +20,7 @@ struct ServerCommand {
 /// Parses the request, or returns an error message.
 base::Expected<ServerCommand, std::string> parse_server_command(const ControlCommand &command, double now);
 
-CommandReply server_reply(const checkers::Status &status, const checkers::ServerPlace &place, bool changed);
+CommandReply server_reply(const checkers::Status &status, const checkers::ServerIndex &location, bool changed);
 
 /// Stores the overrides of real servers for the next checker process. The file is in /run, so a reboot clears it.
 ///

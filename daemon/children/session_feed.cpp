@@ -9,10 +9,10 @@ namespace sempervivum::daemon {
 
 SessionPublisher::SessionPublisher(boost::asio::io_context &io, base::UniqueFd socket)
     : channel_{io, std::move(socket),
-               ControlChannel::Handlers{[this](const ControlMessage &) {
-                                          for (const auto &[session, report] : latest_) send(report);
-                                        },
-                                        [] {}}} {}
+               ControlChannel::Callbacks{[this](const ControlMessage &) {
+                                           for (const auto &[session, report] : latest_) send(report);
+                                         },
+                                         [] {}}} {}
 
 void SessionPublisher::publish(const SessionReport &report) {
   latest_.insert_or_assign(report.session, report);
@@ -26,7 +26,7 @@ void SessionPublisher::send(const SessionReport &report) {
 SessionSubscriber::SessionSubscriber(boost::asio::io_context &io, base::UniqueFd socket, Callback callback)
     : callback_{std::move(callback)},
       channel_{io, std::move(socket),
-               ControlChannel::Handlers{[this](const ControlMessage &message) { on_message(message); }, [] {}}} {
+               ControlChannel::Callbacks{[this](const ControlMessage &message) { on_message(message); }, [] {}}} {
   // These may be older than the states that this process has got from the parent.
   std::ignore = channel_.take_arrived();
   channel_.send({ControlMessage::Kind::report_wanted});

@@ -66,8 +66,8 @@ void SyncDaemon::configure(const parser::Config &config, const StateOf &state_of
     if (kernel_) change();
   }
   plan_ = std::move(plan);
-  if (plan_->instance.empty()) return want({both_sync_roles.begin(), both_sync_roles.end()});
-  note(plan_->instance, state_of(plan_->instance).value_or(vrrp::State::init));
+  if (plan_->instance.empty()) return set_wanted({both_sync_roles.begin(), both_sync_roles.end()});
+  on_instance_state(plan_->instance, state_of(plan_->instance).value_or(vrrp::State::init));
 }
 
 /// If a reload moves the daemons to another process, that process stops them. Doing so here could stop its new ones.
@@ -98,12 +98,12 @@ bool SyncDaemon::open() {
   return true;
 }
 
-void SyncDaemon::note(std::string_view instance, vrrp::State state) {
+void SyncDaemon::on_instance_state(std::string_view instance, vrrp::State state) {
   if (!plan_ || instance != plan_->instance || state == vrrp::State::init) return;
-  want({role_of(state)});
+  set_wanted({role_of(state)});
 }
 
-void SyncDaemon::want(const std::vector<Role> &roles) {
+void SyncDaemon::set_wanted(const std::vector<Role> &roles) {
   wanted_.clear();
   for (const auto role : roles) wanted_.emplace_back(plan_->daemon).role = role;
   change_later_.ask();

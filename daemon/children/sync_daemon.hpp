@@ -63,14 +63,14 @@ class SyncDaemon {
   /// shortage it is opened again.
   void configure(const parser::Config &config, const StateOf &state_of);
   /// Handles a state change of an instance. When the instance stops, the daemons keep running until stop().
-  void note(std::string_view instance, vrrp::State state);
+  void on_instance_state(std::string_view instance, vrrp::State state);
   /// Stops the daemons. `done` is called once the kernel has confirmed that, or at once if none runs.
   void stop(std::function<void()> done = {});
   /// Describes the change that is being retried, if there is one.
   std::vector<std::string> retries() const;
 
  private:
-  void want(const std::vector<netlink::IpvsSyncRole> &roles);
+  void set_wanted(const std::vector<netlink::IpvsSyncRole> &roles);
   void release(bool to_other_process);
   void change();
   [[nodiscard]] bool open();

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "daemon/children/snmp_site.hpp"
+#include "daemon/children/snmp_data.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/runtime_paths.hpp"
 #include "vrrp/engine/instance.hpp"
@@ -17,16 +17,16 @@ BusSettings bus_settings(const parser::Config &config, const Options &options) {
   BusSettings settings;
   const auto &dbus = config.global.dbus;
   if (dbus.service_name) settings.service = *dbus.service_name;
-  if (dbus.no_interface_name) settings.place.no_interface = *dbus.no_interface_name;
-  settings.place.net_namespace = network_namespace(options, config.process);
-  settings.place.instance = config.process.instance.value_or("");
+  if (dbus.no_interface_name) settings.paths.no_interface = *dbus.no_interface_name;
+  settings.paths.net_namespace = network_namespace(options, config.process);
+  settings.paths.instance = config.process.instance.value_or("");
   return settings;
 }
 
-std::vector<BusInstance> bus_instances(const vrrp::Plan &plan, const BusPathSettings &place) {
+std::vector<BusInstance> bus_instances(const vrrp::Plan &plan, const BusPathSettings &paths) {
   std::vector<BusInstance> all;
   for (const auto &one : plan.instances)
-    all.push_back({one.name, instance_path(place, one.interface.text(), one.router.vrid, one.family)});
+    all.push_back({one.name, instance_path(paths, one.interface.text(), one.router.vrid, one.family)});
   return all;
 }
 
@@ -52,7 +52,9 @@ VrrpMibs mibs_of(const parser::SnmpSettings &snmp, const Options &options) {
 
 /// KEEPALIVED-MIB: global.
 std::vector<VrrpTable> global_tables() {
-  const auto fill = [](const VrrpView &view, const Oid &root, SnmpRows &rows) { fill_process(*view.site, root, rows); };
+  const auto fill = [](const VrrpView &view, const Oid &root, SnmpRows &rows) {
+    fill_process(*view.snmp_data, root, rows);
+  };
   return {{oid(snmp_roots::global), fill}};
 }
 
@@ -123,7 +125,7 @@ void VrrpObserver::configure_bus() {
   if (!config.global.dbus.enable) return bus_.reset();
   const auto settings = bus_settings(config, options_);
   if (bus_ && bus_->settings() != settings) bus_.reset();
-  if (!bus_) bus_.emplace(io_, log_, settings, handlers_.bus);
+  if (!bus_) bus_.emplace(io_, log_, settings, callbacks_.bus);
 }
 
 void VrrpObserver::configure_snmp() {
@@ -131,8 +133,9 @@ void VrrpObserver::configure_snmp() {
   for (const auto &instance : configuration_->config.instances)
     if (instance.state == parser::InitialState::master) initial_masters_.insert(instance.name);
   const auto mibs = mibs_of(configuration_->config.global.snmp, options_);
-  next_site_ =
-      mibs.any() ? std::make_unique<VrrpSnmpData>(VrrpSnmpData{process_site(*configuration_, options_), {}}) : nullptr;
+  next_snmp_data_ = mibs.any()
+                        ? std::make_unique<VrrpSnmpData>(VrrpSnmpData{process_snmp_data(*configuration_, options_), {}})
+                        : nullptr;
   if (!mibs.any()) return snmp_.reset();
   const auto tables = tables_of(mibs);
   const auto settings = snmp_settings(*configuration_, options_, mibs, tables);
@@ -141,47 +144,47 @@ void VrrpObserver::configure_snmp() {
   if (tables_) return log_.warning(messages::snmp_needs_restart);
   mibs_ = mibs;
   tables_ = std::make_shared<const std::vector<VrrpTable>>(tables);
-  snmp_.emplace(io_, log_, settings, SnmpAgent::Handlers{[this] { return take_page(); }, {}});
+  snmp_.emplace(io_, log_, settings, SnmpAgent::Callbacks{[this] { return take_page(); }, {}});
 }
 
 void VrrpObserver::update_names() {
-  if (!site_) return;
-  auto site = std::make_shared<VrrpSnmpData>(*site_);
-  update_site_names(*site, *configuration_);
-  site_ = std::move(site);
+  if (!snmp_data_) return;
+  auto snmp_data = std::make_shared<VrrpSnmpData>(*snmp_data_);
+  update_snmp_names(*snmp_data, *configuration_);
+  snmp_data_ = std::move(snmp_data);
 }
 
-void VrrpObserver::meet(const vrrp::Plan &plan) {
+void VrrpObserver::set_plan(const vrrp::Plan &plan) {
   const bool reloaded = std::exchange(running_, true);
   if (!reloaded) since_ = base::Clock::now();
-  if (!snmp_) next_site_.reset();
-  if (next_site_) next_site_->plan = plan;
-  site_ = std::move(next_site_);
+  if (!snmp_) next_snmp_data_.reset();
+  if (next_snmp_data_) next_snmp_data_->plan = plan;
+  snmp_data_ = std::move(next_snmp_data_);
   if (!bus_) return;
-  bus_->show(bus_instances(plan, bus_->settings().place));
+  bus_->show(bus_instances(plan, bus_->settings().paths));
   if (reloaded) bus_->announce_reload();
 }
 
-void VrrpObserver::note(const vrrp::Notice &notice, const vrrp::Instance *instance) {
+void VrrpObserver::on_notice(const vrrp::Notice &notice, const vrrp::Instance *instance) {
   const auto status = status_of(notice.event);
-  if (bus_ && status && instance != nullptr) bus_->note(notice.subject.name, *status);
+  if (bus_ && status && instance != nullptr) bus_->publish_state(notice.subject.name, *status);
   if (snmp_ && configuration_->config.global.snmp.traps) send_traps(notice, instance);
 }
 
-void VrrpObserver::note(const std::string &instance, const vrrp::Explain &decision, base::Instant at) {
-  handlers_.note_event({.at = at, .name = instance, .decision = decision});
+void VrrpObserver::on_decision(const std::string &instance, const vrrp::Explain &decision, base::Instant at) {
+  callbacks_.record_event({.at = at, .name = instance, .decision = decision});
 }
 
-void VrrpObserver::note(vrrp::Remark remark) {
-  handlers_.note_event({.at = base::Clock::now(),
-                        .kind = kind_of(remark.kind),
-                        .name = std::move(remark.name),
-                        .text = std::move(remark.text)});
+void VrrpObserver::on_remark(vrrp::Remark remark) {
+  callbacks_.record_event({.at = base::Clock::now(),
+                           .kind = kind_of(remark.kind),
+                           .name = std::move(remark.name),
+                           .text = std::move(remark.text)});
 }
 
 SnmpSnapshot VrrpObserver::take_page() const {
-  if (!site_) return {};
-  auto view = std::make_shared<const VrrpView>(VrrpView{site_, handlers_.status(), base::Clock::now(), since_});
+  if (!snmp_data_) return {};
+  auto view = std::make_shared<const VrrpView>(VrrpView{snmp_data_, callbacks_.status(), base::Clock::now(), since_});
   return [view, tables = tables_](std::size_t table, SnmpRows &rows) {
     (*tables)[table].fill(*view, (*tables)[table].root, rows);
   };

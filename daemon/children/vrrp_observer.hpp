@@ -32,26 +32,26 @@ namespace sempervivum::daemon {
 class VrrpObserver final : public vrrp::Observer {
  public:
   /// Callbacks into the engine.
-  struct Handlers {
-    Bus::Handlers bus;
-    /// The result is indexed like the plan that was last passed to meet().
+  struct Callbacks {
+    Bus::Callbacks bus;
+    /// The result is indexed like the plan that was last passed to set_plan().
     std::function<vrrp::Status()> status;
     /// Queues an event for the history, and does nothing else.
-    std::function<void(ChildEvent)> note_event;
+    std::function<void(ChildEvent)> record_event;
   };
 
-  VrrpObserver(boost::asio::io_context &io, base::Log log, const Options &options, Handlers handlers)
-      : io_{io}, log_{log}, options_{options}, handlers_{std::move(handlers)} {}
+  VrrpObserver(boost::asio::io_context &io, base::Log log, const Options &options, Callbacks callbacks)
+      : io_{io}, log_{log}, options_{options}, callbacks_{std::move(callbacks)} {}
 
   /// Is called at startup and at each reload, before the engine is configured. `configuration` must stay valid until
   /// the next call.
   void configure(const Configuration &configuration);
   /// Picks up host names that have been resolved since configure().
   void update_names();
-  void meet(const vrrp::Plan &plan) override;
-  void note(const vrrp::Notice &notice, const vrrp::Instance *instance) override;
-  void note(const std::string &instance, const vrrp::Explain &decision, base::Instant at) override;
-  void note(vrrp::Remark remark) override;
+  void set_plan(const vrrp::Plan &plan) override;
+  void on_notice(const vrrp::Notice &notice, const vrrp::Instance *instance) override;
+  void on_decision(const std::string &instance, const vrrp::Explain &decision, base::Instant at) override;
+  void on_remark(vrrp::Remark remark) override;
 
  private:
   void configure_bus();
@@ -62,13 +62,13 @@ class VrrpObserver final : public vrrp::Observer {
   boost::asio::io_context &io_;
   base::Log log_;
   const Options &options_;
-  Handlers handlers_;
+  Callbacks callbacks_;
   const Configuration *configuration_ = nullptr;
   VrrpMibs mibs_;
   /// The data that changes only at a reload. It is null unless SNMP is enabled.
-  std::shared_ptr<const VrrpSnmpData> site_;
-  /// The next value of `site_`, between configure() and meet().
-  std::unique_ptr<VrrpSnmpData> next_site_;
+  std::shared_ptr<const VrrpSnmpData> snmp_data_;
+  /// The next value of `snmp_data_`, between configure() and set_plan().
+  std::unique_ptr<VrrpSnmpData> next_snmp_data_;
   /// The instances that are configured with `state MASTER`.
   std::set<std::string, std::less<>> initial_masters_;
   /// In the order of the tree's tables.

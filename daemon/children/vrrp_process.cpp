@@ -86,10 +86,10 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
       {.keep_addresses_at_stop = !options_.release_vrrp,
        .log_addresses = options_.log_addresses,
        .examines_masters = options_.examine_masters,
-       .late = [this](base::Duration lag) { auto_priority_->note(lag); },
+       .late = [this](base::Duration lag) { auto_priority_->on_timer_lag(lag); },
        .command_buffer = buffers.cmd.value_or(0),
        .monitor_buffer = buffers.monitor.value_or(0),
-       .settings_memory = saved_settings_path(options_, configuration.config.process),
+       .saved_settings_file = saved_settings_path(options_, configuration.config.process),
        .process_events = descriptors_.process_events,
        .lease = descriptors_.lease,
        .messenger = messenger_,
@@ -97,7 +97,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
        .report = std::move(parent.show_status),
        .inherit = [this] { return inherit(); },
        .applied = [this] { log_configuration(); },
-       .follower = [this](std::string_view instance, vrrp::State state) { sync_.note(instance, state); },
+       .follower = [this](std::string_view instance, vrrp::State state) { sync_.on_instance_state(instance, state); },
        .overrides = known_overrides(configuration),
        .store_overrides = [keep = std::move(parent.store_overrides)](
                               const vrrp::InstanceOverrides &overrides) { keep(to_json(overrides)); }});
@@ -246,9 +246,10 @@ void VrrpProcess::log_configuration() const {
 void VrrpProcess::report(const std::string &what, const ReportCallback &to) {
   if (what != record_name) return reporter_.report(what, to);
   const auto epoch = base::wall_epoch();
-  const auto picture = std::make_shared<const netlink::Picture>(engine_->view(*indexed_config_).picture);
+  const auto link_cache = std::make_shared<const netlink::LinkCache>(engine_->view(*indexed_config_).link_cache);
   reporter_.report_in_thread(
-      [picture, epoch, runs = engine_->recorded_runs()] { return to_lines(*picture) + to_lines(runs, epoch); }, to);
+      [link_cache, epoch, runs = engine_->recorded_runs()] { return to_lines(*link_cache) + to_lines(runs, epoch); },
+      to);
 }
 
 std::vector<Problem> VrrpProcess::problems() {
@@ -268,11 +269,11 @@ std::vector<Problem> VrrpProcess::problems() {
   return all;
 }
 
-VrrpObserver::Handlers VrrpProcess::observer_handlers() {
+VrrpObserver::Callbacks VrrpProcess::observer_callbacks() {
   return {.bus = {.request = [this](BusRequest request) { answer(request); },
                   .announce = [this](const std::string &instance) { engine_->announce(instance); }},
           .status = [this] { return vrrp::take_status(engine_->view(*indexed_config_)); },
-          .note_event = [this](ChildEvent event) { events_.note(std::move(event)); }};
+          .record_event = [this](ChildEvent event) { events_.add(std::move(event)); }};
 }
 
 void VrrpProcess::answer(BusRequest request) {

@@ -56,7 +56,7 @@ class VrrpProcess final : public Engine {
   static vrrp::Plan plan(const Configuration &configuration);
 
  private:
-  VrrpObserver::Handlers observer_handlers();
+  VrrpObserver::Callbacks observer_callbacks();
   void answer(BusRequest request);
   base::SystemResult<void> find_predecessor(const Configuration &configuration);
   void await_scripts(base::Instant deadline, const std::function<void()> &done);
@@ -80,7 +80,7 @@ class VrrpProcess final : public Engine {
   const Options &options_;
   VrrpDescriptors descriptors_;
   EventSender events_{io_};
-  VrrpObserver observer_{io_, log_, options_, observer_handlers()};
+  VrrpObserver observer_{io_, log_, options_, observer_callbacks()};
   std::optional<AutoPriority> auto_priority_;
   /// The connection to the predecessor, until the engine has started.
   std::optional<HandoverClient> handover_client_;

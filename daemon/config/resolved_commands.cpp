@@ -107,7 +107,7 @@ class CommandResolver {
   ScriptProblem resolve(const parser::Command &command, const std::optional<parser::Identity> &user,
                         const std::string &tracker = {}) {
     auto checked = security_.check(command, user);
-    if (!checked.command) note_unused(command, checked, tracker);
+    if (!checked.command) record_unused(command, checked, tracker);
     for (auto &line : checked.lines) result_.lines.push_back(std::move(line));
     runs_ = runs_ || checked.command;
     insecure_ = insecure_ || checked.problem == ScriptProblem::insecure;
@@ -115,7 +115,7 @@ class CommandResolver {
     return checked.interpreter.obstacle.empty() ? checked.problem : ScriptProblem::not_found;
   }
 
-  void note_unused(const parser::Command &command, const CheckedScript &checked, const std::string &tracker) {
+  void record_unused(const parser::Command &command, const CheckedScript &checked, const std::string &tracker) {
     const auto &obstacle = checked.interpreter.obstacle;
     UnusedScript script{shown_name(command, checked.problem), obstacle.empty() ? checked.reason : obstacle, tracker};
     if (std::ranges::find(result_.unused, script) == result_.unused.end()) result_.unused.push_back(std::move(script));

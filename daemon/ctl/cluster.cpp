@@ -248,11 +248,11 @@ SharedAddress to_shared_address(const Address &address) {
 
 std::string role_text(const NodeAnswer &node, const std::optional<SharedAddress::Role> &role) {
   if (!node.page || (!role && hangs(*node.page))) return "?";
-  return role ? fmt::format("{} {}", to_words(role->state), role->priority.value()) : "-";
+  return role ? fmt::format("{} {}", to_string(role->state), role->priority.value()) : "-";
 }
 
 std::string verdict_text(const SharedAddress &address) {
-  const auto level = daemon::to_words(address.level);
+  const auto level = daemon::to_string(address.level);
   return address.verdict.empty() ? std::string{level} : fmt::format("{}: {}", level, address.verdict);
 }
 

@@ -38,13 +38,13 @@ base::Expected<void, std::string> examine_host(const parser::Config &config, Evi
     const auto *address = netlink::changed_address(change);
     if (address != nullptr && !std::holds_alternative<netlink::AddressChanged>(change)) moved.insert(address->address);
   });
-  vrrp::OwnAddresses own{monitor->picture()};
-  own.adopt(plan);
+  vrrp::OwnAddresses own{monitor->link_cache()};
+  own.set_plan(plan);
   auto &instances = evidence.instances;
   for (const auto &one : plan.instances)
-    instances.push_back(vrrp::examined_instance(one, plan.links, monitor->picture(), own));
+    instances.push_back(vrrp::examined_instance(one, plan.links, monitor->link_cache(), own));
   vrrp::find_shared_vips(instances);
-  auto seen = vrrp::examine(instances, vrrp::host_addresses(monitor->picture(), own));
+  auto seen = vrrp::examine(instances, vrrp::host_addresses(monitor->link_cache(), own));
   if (!seen)
     return base::unexpected(seen.error().message() +
                             (seen.error().code == EPERM ? " (doctor needs root, or CAP_NET_RAW)" : ""));

@@ -132,7 +132,7 @@ std::optional<Cause> moving_vip(const vrrp::ExaminedInstance &instance, const In
   return Cause{"vip-moves",
                FindingLevel::warning,
                status.name,
-               fmt::format("the VIP came or went {}; now {}: {}", what, to_words(status.state), status.why),
+               fmt::format("the VIP came or went {}; now {}: {}", what, to_string(status.state), status.why),
                help + "keepalivedctl events shows each change and its cause",
                CauseSource::health,
                Rank::symptom};
@@ -152,7 +152,7 @@ class CauseList {
     const auto &name = instance.plan.name;
     for (const auto &finding : diagnosis.findings) {
       if (finding.kind == FindingKind::adverts_do_not_leave && daemon_hangs()) continue;
-      add({std::string{to_words(finding.kind)}, finding.is_error ? FindingLevel::error : FindingLevel::warning, name,
+      add({std::string{to_string(finding.kind)}, finding.is_error ? FindingLevel::error : FindingLevel::warning, name,
            finding.text, finding.help, CauseSource::network, rank_of(finding)});
       if (is_about_adverts(finding.kind)) symptoms_.two_masters.insert(name);
       if (!instance.vrids_with_same_vip.empty() &&
@@ -232,7 +232,7 @@ class CauseList {
   }
 
   void add_health(const InstanceStatus &status, const vrrp::Diagnosis &diagnosis) {
-    note_symptoms(status);
+    record_symptoms(status);
     add_failing_checks(status);
     for (const auto &problem : daemon::instance_health(*evidence_.daemon.page, status).problems) {
       if (problem.kind == ProblemKind::split_brain) symptoms_.two_masters.insert(status.name);
@@ -246,7 +246,7 @@ class CauseList {
     }
   }
 
-  void note_symptoms(const InstanceStatus &status) {
+  void record_symptoms(const InstanceStatus &status) {
     if (status.state == vrrp::State::fault && !status.maintenance) symptoms_.in_fault.insert(status.name);
     if (!status.dropped_trackers.empty()) symptoms_.lacks_tracker.insert(status.name);
     symptoms_.broken_scripts.insert(status.dropped_trackers.begin(), status.dropped_trackers.end());

@@ -16,7 +16,7 @@
 namespace sempervivum::ctl {
 namespace {
 
-ExaminedDaemon look_at_daemon(pid_t pid, const std::string &socket) {
+ExaminedDaemon examine_daemon(pid_t pid, const std::string &socket) {
   ExaminedDaemon found{.pid = pid, .status_socket = socket};
   refresh(found);
   auto config = config_of_daemon(found.view.page ? found.view.page->daemon : daemon::DaemonReport{}, pid);
@@ -28,11 +28,11 @@ ExaminedDaemon look_at_daemon(pid_t pid, const std::string &socket) {
 std::vector<ExaminedDaemon> candidates(const std::string &given_socket) {
   const auto socket = status_socket(given_socket);
   std::vector<ExaminedDaemon> all;
-  auto usual = look_at_daemon(daemon_pid_for(socket), socket);
-  if (usual.view.presence != Presence::absent) all.push_back(std::move(usual));
+  auto default_daemon = examine_daemon(daemon_pid_for(socket), socket);
+  if (default_daemon.view.presence != Presence::absent) all.push_back(std::move(default_daemon));
   if (!given_socket.empty()) return all;
   for (const auto &[pid, sockets] : all_daemons())
-    if (sockets.status != socket) all.push_back(look_at_daemon(pid, sockets.status));
+    if (sockets.status != socket) all.push_back(examine_daemon(pid, sockets.status));
   return all;
 }
 

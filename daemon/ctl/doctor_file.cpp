@@ -113,18 +113,18 @@ std::optional<Rank> rank_among(const Symptoms &symptoms, const FileFinding &find
 
 /// Returns the name of the block that contains the line, or an empty string. The blocks are in the order of the file.
 template <class Block>
-std::string block_at(const std::vector<Block> &blocks, std::uint32_t line, const parser::SettingLocator &places) {
+std::string block_at(const std::vector<Block> &blocks, std::uint32_t line, const parser::SettingLocator &locator) {
   const auto after = std::ranges::upper_bound(blocks, line, {}, [](const Block &block) { return block.span.line; });
   if (after == blocks.begin()) return {};
   const auto &block = *std::prev(after);
-  return block.span.line == line || !places.keyword_at(block.span, line).empty() ? block.name : std::string{};
+  return block.span.line == line || !locator.keyword_at(block.span, line).empty() ? block.name : std::string{};
 }
 
 }  // namespace
 
 std::vector<FileFinding> file_findings(const parser::Loaded &loaded) {
   const auto &source = loaded.source;
-  const parser::SettingLocator places{source};
+  const parser::SettingLocator locator{source};
   std::vector<FileFinding> findings;
   for (const auto &finding : loaded.diagnostics.findings()) {
     if (finding.implied) continue;
@@ -133,8 +133,8 @@ std::vector<FileFinding> file_findings(const parser::Loaded &loaded) {
     if (!finding.span.is_set()) continue;
     const auto at = source.outermost(finding.span);
     added.text = fmt::format("{}:{}: {}", parser::printable(source.files()[at.file].name), at.line, added.text);
-    added.instance = block_at(loaded.config.instances, finding.span.line, places);
-    added.script = block_at(loaded.config.scripts, finding.span.line, places);
+    added.instance = block_at(loaded.config.instances, finding.span.line, locator);
+    added.script = block_at(loaded.config.scripts, finding.span.line, locator);
   }
   return findings;
 }

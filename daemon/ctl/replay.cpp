@@ -127,7 +127,7 @@ int replay(const Invocation &invocation, const std::string &file) {
   print_all(invocation, result.decisions);
   for (const auto &one : result.unreproduced)
     fail_with(0, fmt::format("{}: the replay does not reproduce this decision: {} -> {}: {}", one.name,
-                             to_words(*one.from), to_words(*one.to), one.text));
+                             to_string(*one.from), to_string(*one.to), one.text));
   return result.unreproduced.empty() ? exit_yes : exit_no;
 }
 

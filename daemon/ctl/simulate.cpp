@@ -48,36 +48,36 @@ std::vector<ClusterForecast> forecast_clusters(const Invocation &invocation,
       for (auto &instance : node.plan.instances) instance.await_link = invocation.await_link;
       vrrp::set_fast_failover(node.plan, invocation.fast_failover);
     }
-  return simulation::outlooks(plans);
+  return simulation::forecast_all(plans);
 }
 
 /// Removes all other events. If none has this name, it lists the known ones and returns false.
-bool select_event(std::vector<ClusterForecast> &outlooks, const std::string &event) {
+bool select_event(std::vector<ClusterForecast> &clusters, const std::string &event) {
   std::string known;
-  for (auto &outlook : outlooks) {
-    for (const auto &forecast : outlook.forecasts)
-      known += fmt::format("  {}\n", title_of(outlook.plan, forecast.scenario));
-    std::erase_if(outlook.forecasts, [&](const auto &forecast) {
-      return forecast.scenario.name != event && title_of(outlook.plan, forecast.scenario) != event;
+  for (auto &cluster : clusters) {
+    for (const auto &forecast : cluster.forecasts)
+      known += fmt::format("  {}\n", title_of(cluster.plan, forecast.scenario));
+    std::erase_if(cluster.forecasts, [&](const auto &forecast) {
+      return forecast.scenario.name != event && title_of(cluster.plan, forecast.scenario) != event;
     });
   }
-  std::erase_if(outlooks, [](const ClusterForecast &outlook) { return outlook.forecasts.empty(); });
-  if (outlooks.empty()) print_error(fmt::format("keepalivedctl: there is no event '{}'; there are\n{}", event, known));
-  return !outlooks.empty();
+  std::erase_if(clusters, [](const ClusterForecast &cluster) { return cluster.forecasts.empty(); });
+  if (clusters.empty()) print_error(fmt::format("keepalivedctl: there is no event '{}'; there are\n{}", event, known));
+  return !clusters.empty();
 }
 
-bool write_svg(const std::vector<ClusterForecast> &outlooks, const std::string &path) {
+bool write_svg(const std::vector<ClusterForecast> &clusters, const std::string &path) {
   std::ofstream file{path};
-  file << simulated_svg(outlooks);
+  file << simulated_svg(clusters);
   file.close();
   if (file.good()) return true;
   print_error(fmt::format("keepalivedctl: {} cannot be written\n", path));
   return false;
 }
 
-void print_timelines(const std::vector<ClusterForecast> &outlooks) {
-  for (const auto &outlook : outlooks)
-    for (const auto &forecast : outlook.forecasts) print(simulated_timeline(outlook, forecast));
+void print_timelines(const std::vector<ClusterForecast> &clusters) {
+  for (const auto &cluster : clusters)
+    for (const auto &forecast : cluster.forecasts) print(simulated_timeline(cluster, forecast));
 }
 
 }  // namespace
@@ -93,16 +93,16 @@ int simulate(const Invocation &invocation) {
   std::ranges::for_each(loaded, print_errors);
   if (!std::ranges::all_of(loaded, &parser::Loaded::runnable)) return exit_no;
   print_key_assumption(loaded);
-  auto outlooks = forecast_clusters(invocation, loaded);
-  if (outlooks.empty()) return fail_with(exit_no, "these files share no virtual router");
-  if (!invocation.event.empty() && !select_event(outlooks, invocation.event)) return exit_usage;
-  if (!invocation.svg_file.empty()) return write_svg(outlooks, invocation.svg_file) ? exit_yes : exit_no;
+  auto clusters = forecast_clusters(invocation, loaded);
+  if (clusters.empty()) return fail_with(exit_no, "these files share no virtual router");
+  if (!invocation.event.empty() && !select_event(clusters, invocation.event)) return exit_usage;
+  if (!invocation.svg_file.empty()) return write_svg(clusters, invocation.svg_file) ? exit_yes : exit_no;
   if (invocation.format != Format::text)
-    print_json(simulated_json(outlooks));
+    print_json(simulated_json(clusters));
   else if (invocation.event.empty())
-    print(simulated_table(outlooks));
+    print(simulated_table(clusters));
   else
-    print_timelines(outlooks);
+    print_timelines(clusters);
   return exit_yes;
 }
 

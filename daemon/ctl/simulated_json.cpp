@@ -10,9 +10,7 @@ namespace json = boost::json;
 using simulation::ClusterPlan;
 using simulation::Forecast;
 
-json::array range(const simulation::Range &range) {
-  return {base::in_seconds(range.least), base::in_seconds(range.most)};
-}
+json::array range(const simulation::Range &range) { return {base::in_seconds(range.min), base::in_seconds(range.max)}; }
 
 json::array names(const ClusterPlan &plan, const std::vector<std::size_t> &nodes) {
   json::array names;
@@ -45,9 +43,9 @@ json::array timeline(const ClusterPlan &plan, const Forecast &forecast) {
   return nodes;
 }
 
-json::array words(const ClusterPlan &plan, const std::vector<simulation::NodeEvent> &mishaps) {
+json::array event_texts(const ClusterPlan &plan, const std::vector<simulation::NodeEvent> &failures) {
   json::array all;
-  for (const auto &node_event : mishaps) all.emplace_back(simulation::words_of(plan, node_event));
+  for (const auto &node_event : failures) all.emplace_back(simulation::text_of(plan, node_event));
   return all;
 }
 
@@ -55,28 +53,28 @@ json::object event(const ClusterPlan &plan, const Forecast &forecast) {
   const auto &scenario = forecast.scenario;
   json::array before;
   for (const auto &step : scenario.before)
-    for (auto &said : words(plan, step)) before.push_back(std::move(said));
+    for (auto &text : event_texts(plan, step)) before.push_back(std::move(text));
   return {{"event", scenario.name},
           {"moves", forecast.moves()},
           {"masters_before", names(plan, forecast.before)},
           {"masters", masters(plan, forecast)},
           {"after", forecast.after ? json::value(range(*forecast.after)) : json::value(nullptr)},
-          {"nobody", range(forecast.nobody)},
+          {"nobody", range(forecast.no_master)},
           {"nobody_until_mended", forecast.may_end_with(0)},
           {"two", range(forecast.two)},
           {"two_until_mended", forecast.may_end_with(2)},
           {"course", timeline(plan, forecast)},
           {"before", std::move(before)},
-          {"happens", words(plan, scenario.event)},
+          {"happens", event_texts(plan, scenario.event)},
           {"lasts", scenario.end.empty() ? json::value(nullptr) : json::value(base::in_seconds(scenario.length))},
           {"outage", forecast.is_outage_endless ? json::value(nullptr) : json::value(range(forecast.outage))},
           {"outage_until_mended", forecast.is_outage_endless},
           {"split_brain", forecast.has_split_brain()}};
 }
 
-json::array routers(const simulation::ClusterForecast &outlook) {
+json::array routers(const simulation::ClusterForecast &cluster) {
   json::array routers;
-  for (const auto &router : outlook.routers) {
+  for (const auto &router : cluster.routers) {
     json::array addresses;
     for (const auto &address : router.addresses) addresses.emplace_back(address.to_string());
     routers.push_back(json::object{{"name", router.name}, {"addresses", std::move(addresses)}});
@@ -86,17 +84,17 @@ json::array routers(const simulation::ClusterForecast &outlook) {
 
 }  // namespace
 
-json::value simulated_json(Outlooks outlooks) {
+json::value simulated_json(ClusterForecasts forecasts) {
   json::array clusters;
-  for (const auto &outlook : outlooks) {
-    const auto &plan = outlook.plan;
+  for (const auto &cluster : forecasts) {
+    const auto &plan = cluster.plan;
     json::array events;
-    for (const auto &forecast : outlook.forecasts) events.emplace_back(event(plan, forecast));
+    for (const auto &forecast : cluster.forecasts) events.emplace_back(event(plan, forecast));
     json::array successions;
-    for (const auto &order : outlook.successions) successions.emplace_back(names(plan, order));
-    clusters.push_back(json::object{{"routers", routers(outlook)},
-                                    {"masters", names(plan, outlook.at_rest)},
-                                    {"succession", names(plan, outlook.successions.front())},
+    for (const auto &order : cluster.successions) successions.emplace_back(names(plan, order));
+    clusters.push_back(json::object{{"routers", routers(cluster)},
+                                    {"masters", names(plan, cluster.at_rest)},
+                                    {"succession", names(plan, cluster.successions.front())},
                                     {"successions", std::move(successions)},
                                     {"events", std::move(events)}});
   }

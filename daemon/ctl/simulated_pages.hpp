@@ -13,16 +13,16 @@
 
 namespace sempervivum::ctl {
 
-using Outlooks = std::span<const simulation::ClusterForecast>;
+using ClusterForecasts = std::span<const simulation::ClusterForecast>;
 
 /// Returns a row for each event, grouped by virtual routers.
-std::string simulated_table(Outlooks outlooks);
+std::string simulated_table(ClusterForecasts clusters);
 /// Returns the timeline of the worst run of one event: the state of each node, and the reason for each change.
-std::string simulated_timeline(const simulation::ClusterForecast &outlook, const simulation::Forecast &forecast);
+std::string simulated_timeline(const simulation::ClusterForecast &cluster, const simulation::Forecast &forecast);
 /// Durations are seconds, and timelines are lists of spans. Keys may be added but never changed.
-boost::json::value simulated_json(Outlooks outlooks);
+boost::json::value simulated_json(ClusterForecasts clusters);
 /// Returns an SVG document that follows the viewer's light or dark theme.
-std::string simulated_svg(Outlooks outlooks);
+std::string simulated_svg(ClusterForecasts clusters);
 
 // Helpers for all formats.
 
@@ -30,9 +30,9 @@ inline constexpr std::string_view not_simulated =
     "Not simulated: switches, ARP caches, lost packets, how long scripts really take.";
 
 /// Returns "10.0.0.100 (VI_1)" for the first few virtual routers that behave alike, and the number of the others.
-std::string title_of(const simulation::ClusterForecast &outlook);
+std::string title_of(const simulation::ClusterForecast &cluster);
 /// Returns the order of failover, "lb1, then lb2", or why there is none.
-std::string failover_order(const simulation::ClusterForecast &outlook);
+std::string failover_order(const simulation::ClusterForecast &cluster);
 
 struct ForecastText {
   /// "lb2", "lb2, lb1", "both", "nobody", "lb1 stays"
@@ -44,20 +44,20 @@ struct ForecastText {
   /// The reason why a failure causes no failover; otherwise empty.
   std::string remark;
 };
-ForecastText words_of(const simulation::ClusterForecast &outlook, const simulation::Forecast &forecast);
+ForecastText text_of(const simulation::ClusterForecast &cluster, const simulation::Forecast &forecast);
 
 /// The state of a node during part of a timeline.
 struct Span {
   /// "MASTER", "BACKUP", "FAULT", "INIT", or "gone"
   std::string_view state;
-  /// Seconds since the event. An earlier state begins at most `lead` seconds before it.
+  /// Seconds since the event. An earlier state begins at most `seconds_before_event` seconds before it.
   double from = 0;
   double to = 0;
 };
-inline constexpr double lead = 1;
+inline constexpr double seconds_before_event = 1;
 /// Returns each node's spans for the first virtual router, until two seconds after the last relevant change.
 std::vector<std::vector<Span>> spans_of(const simulation::ClusterPlan &plan, const simulation::Timeline &timeline);
-/// Returns the second since the event from which a check of the node fails, which is at least -`lead`.
+/// Returns the second since the event from which a check of the node fails, which is at least -`seconds_before_event`.
 std::optional<double> fails_from(const simulation::Timeline &timeline, std::size_t node);
 /// The state of a span in which a node has the VIPs while its check fails. JSON does not use it.
 inline constexpr std::string_view failing_master = "FAILING";

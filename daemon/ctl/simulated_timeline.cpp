@@ -14,17 +14,17 @@ using simulation::ClusterPlan;
 using simulation::StateSample;
 using simulation::Timeline;
 
-std::string_view state_of(const StateSample &moment) {
+std::string_view state_of(const StateSample &sample) {
   // A master that is stopping gracefully still answers for its VIPs.
-  return moment.is_there ? moment.answers ? "MASTER" : to_words(moment.state) : "gone";
+  return sample.is_running ? sample.answers ? "MASTER" : to_string(sample.state) : "gone";
 }
 
 /// Returns the seconds from the event to the last change that it caused.
 double last_change(const ClusterPlan &plan, const Timeline &timeline) {
   auto last = timeline.over_at.value_or(timeline.event_at);
-  for (const auto &moment : timeline.moments)
-    if (std::ranges::find(plan.routers.front(), moment.place) != plan.routers.front().end())
-      last = std::max(last, moment.at);
+  for (const auto &sample : timeline.samples)
+    if (std::ranges::find(plan.routers.front(), sample.ref) != plan.routers.front().end())
+      last = std::max(last, sample.at);
   return base::in_seconds(last - timeline.event_at);
 }
 
@@ -63,7 +63,9 @@ class Lanes {
 
  private:
   static constexpr double widest = 90;
-  std::size_t column(double at) const { return static_cast<std::size_t>(std::lround((at + lead) * scale_)); }
+  std::size_t column(double at) const {
+    return static_cast<std::size_t>(std::lround((at + seconds_before_event) * scale_));
+  }
 
   double scale_ = 0.01;
 };
@@ -75,24 +77,24 @@ struct Line {
 
 /// Replaces the source addresses of the nodes with their names.
 std::string with_names(std::string text, const ClusterPlan &plan) {
-  for (const auto &place : plan.routers.front()) {
-    const auto address = plan.nodes[place.node].sources[place.instance].to_string();
+  for (const auto &ref : plan.routers.front()) {
+    const auto address = plan.nodes[ref.node].sources[ref.instance].to_string();
     const auto at = text.find(" " + address);
     if (at == std::string::npos) continue;
     const auto end = at + 1 + address.size();
     const bool is_whole = end == text.size() || text[end] == ':' || text[end] == ' ';
-    if (is_whole) text.replace(at + 1, address.size(), plan.nodes[place.node].name);
+    if (is_whole) text.replace(at + 1, address.size(), plan.nodes[ref.node].name);
   }
   return text;
 }
 
 std::vector<Line> lines_of(const ClusterPlan &plan, const Timeline &timeline) {
   std::vector<Line> lines;
-  for (const auto &place : plan.routers.front())
-    for (const auto &decision : timeline.decisions[place.node])
-      if (decision.instance == place.instance && decision.at >= timeline.event_at)
-        lines.push_back({decision.at, fmt::format("{}  {}", plan.nodes[place.node].name,
-                                                  with_names(to_words(decision.explanation), plan))});
+  for (const auto &ref : plan.routers.front())
+    for (const auto &decision : timeline.decisions[ref.node])
+      if (decision.instance == ref.instance && decision.at >= timeline.event_at)
+        lines.push_back({decision.at, fmt::format("{}  {}", plan.nodes[ref.node].name,
+                                                  with_names(to_string(decision.explanation), plan))});
   std::ranges::stable_sort(lines, {}, &Line::at);
   return lines;
 }
@@ -102,18 +104,18 @@ std::vector<Line> lines_of(const ClusterPlan &plan, const Timeline &timeline) {
 std::vector<std::vector<Span>> spans_of(const ClusterPlan &plan, const Timeline &timeline) {
   const double end = last_change(plan, timeline) + 2;
   std::vector<std::vector<Span>> all(plan.nodes.size());
-  for (const auto &place : plan.routers.front()) {
-    auto &spans = all[place.node];
-    spans.push_back({.state = "gone", .from = -lead, .to = end});
-    for (const auto &moment : timeline.moments) {
-      if (moment.place != place) continue;
-      const double at = std::max(base::in_seconds(moment.at - timeline.event_at), -lead);
+  for (const auto &ref : plan.routers.front()) {
+    auto &spans = all[ref.node];
+    spans.push_back({.state = "gone", .from = -seconds_before_event, .to = end});
+    for (const auto &sample : timeline.samples) {
+      if (sample.ref != ref) continue;
+      const double at = std::max(base::in_seconds(sample.at - timeline.event_at), -seconds_before_event);
       if (at == spans.back().from) spans.pop_back();
       if (!spans.empty()) spans.back().to = at;
-      if (!spans.empty() && spans.back().state == state_of(moment))
+      if (!spans.empty() && spans.back().state == state_of(sample))
         spans.back().to = end;
       else
-        spans.push_back({.state = state_of(moment), .from = at, .to = end});
+        spans.push_back({.state = state_of(sample), .from = at, .to = end});
     }
   }
   return all;
@@ -121,7 +123,7 @@ std::vector<std::vector<Span>> spans_of(const ClusterPlan &plan, const Timeline 
 
 std::optional<double> fails_from(const Timeline &timeline, std::size_t node) {
   if (!timeline.fails_from[node]) return std::nullopt;
-  return std::max(base::in_seconds(*timeline.fails_from[node] - timeline.event_at), -lead);
+  return std::max(base::in_seconds(*timeline.fails_from[node] - timeline.event_at), -seconds_before_event);
 }
 
 std::vector<std::vector<Span>> drawn_spans(const ClusterPlan &plan, const Timeline &timeline) {
@@ -138,22 +140,22 @@ std::vector<std::vector<Span>> drawn_spans(const ClusterPlan &plan, const Timeli
   return all;
 }
 
-std::string simulated_timeline(const simulation::ClusterForecast &outlook, const simulation::Forecast &forecast) {
-  const auto &plan = outlook.plan;
+std::string simulated_timeline(const simulation::ClusterForecast &cluster, const simulation::Forecast &forecast) {
+  const auto &plan = cluster.plan;
   const auto spans = drawn_spans(plan, forecast.worst);
   std::size_t widest = 0;
   for (const auto &node : plan.nodes) widest = std::max(widest, node.name.size());
   const double length = last_change(plan, forecast.worst) + 2;
-  const Lanes lanes{length + lead};
-  std::string text = fmt::format("{}: {}\n\n{:{}}  {}\n", title_of(outlook), title_of(plan, forecast.scenario), "",
+  const Lanes lanes{length + seconds_before_event};
+  std::string text = fmt::format("{}: {}\n\n{:{}}  {}\n", title_of(cluster), title_of(plan, forecast.scenario), "",
                                  widest, lanes.ticks(length));
-  for (const auto &place : plan.routers.front())
-    text += fmt::format("{:{}}  {}{}\n", plan.nodes[place.node].name, widest, lanes.lane(spans[place.node]),
+  for (const auto &ref : plan.routers.front())
+    text += fmt::format("{:{}}  {}{}\n", plan.nodes[ref.node].name, widest, lanes.lane(spans[ref.node]),
                         forecast.is_outage_endless ? "..." : "");
   text += "\nM master  ! master whose check fails  b backup  F fault  I waits for its first checks  x gone\n\n";
   for (const auto &[at, line] : lines_of(plan, forecast.worst))
     text += fmt::format("{:7.3f} s  {}\n", base::in_seconds(at - forecast.worst.event_at), line);
-  const auto words = words_of(outlook, forecast);
+  const auto words = text_of(cluster, forecast);
   text += fmt::format("\nnew master: {}   after: {}   outage: {}   split brain: {}\n", words.masters, words.after,
                       words.outage, words.split_brain);
   return words.remark.empty() ? text : text + words.remark + "\n";

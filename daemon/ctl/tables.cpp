@@ -129,7 +129,7 @@ std::vector<std::string> notes(const daemon::StatusPage &page, const InstanceSta
       lines.push_back(fmt::format("drops the adverts of {}: {}, {} ago", router.address.to_string(), *router.rejected,
                                   age(router.at, now)));
   for (const auto &finding : instance.findings)
-    lines.push_back(fmt::format("{} [{}]", finding.text, to_words(finding.name)));
+    lines.push_back(fmt::format("{} [{}]", finding.text, to_string(finding.name)));
   if (instance.second_master && instance.findings.empty()) lines.emplace_back("another master is heard");
   for (const auto &vip : instance.addresses)
     if (instance.is_master() && !vip.present)
@@ -263,7 +263,7 @@ std::string instance_table(const daemon::StatusPage &page, const TableStyle &sty
   if (style.csv) return csv(rows);
   auto text = layout(rows);
   if (left_out > 0)
-    text += fmt::format("{} more are {}, for {} or longer (-a lists them)\n", left_out, to_words(common),
+    text += fmt::format("{} more are {}, for {} or longer (-a lists them)\n", left_out, to_string(common),
                         duration_text(shortest));
   return text;
 }

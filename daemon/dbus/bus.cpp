@@ -19,10 +19,10 @@ auto posted_to_loop(boost::asio::io_context &io, const base::Lifeline &lifeline,
 
 }  // namespace
 
-Bus::Bus(boost::asio::io_context &io, base::Log log, BusSettings settings, const Handlers &handlers)
+Bus::Bus(boost::asio::io_context &io, base::Log log, BusSettings settings, const Callbacks &callbacks)
     : channel_{std::make_shared<BusChannel>(std::move(settings))} {
-  channel_->request = posted_to_loop<BusRequest>(io, lifeline_, handlers.request);
-  channel_->announce = posted_to_loop<std::string>(io, lifeline_, handlers.announce);
+  channel_->request = posted_to_loop<BusRequest>(io, lifeline_, callbacks.request);
+  channel_->announce = posted_to_loop<std::string>(io, lifeline_, callbacks.announce);
   channel_->log_error =
       posted_to_loop<std::string>(io, lifeline_, [log](const std::string &line) { log.error("{}", line); });
   thread_.emplace(io, log,

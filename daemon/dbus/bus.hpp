@@ -28,7 +28,7 @@ namespace sempervivum::daemon {
 
 struct BusSettings {
   std::string service = bus_names::service;
-  BusPathSettings place{};
+  BusPathSettings paths{};
 
   bool operator==(const BusSettings &) const = default;
 };
@@ -85,13 +85,13 @@ void serve_bus(BusChannel &channel);
 class Bus {
  public:
   /// Callbacks that run on the event loop.
-  struct Handlers {
+  struct Callbacks {
     std::function<void(BusRequest)> request;
     /// Sends one round of GARP for the VIPs of this instance.
     std::function<void(const std::string &instance)> announce;
   };
 
-  Bus(boost::asio::io_context &io, base::Log log, BusSettings settings, const Handlers &handlers);
+  Bus(boost::asio::io_context &io, base::Log log, BusSettings settings, const Callbacks &callbacks);
   ~Bus();
 
   const BusSettings &settings() const { return channel_->settings; }
@@ -100,7 +100,7 @@ class Bus {
     channel_->post_message(bus_message::Instances{std::move(instances)});
   }
   /// Publishes the state of an instance. bus_status_name() lists the values of `status`.
-  void note(std::string_view instance, std::uint32_t status) {
+  void publish_state(std::string_view instance, std::uint32_t status) {
     channel_->post_message(bus_message::StatusChange{std::string{instance}, status});
   }
   void announce_reload() { channel_->post_message(bus_message::Reloaded{}); }

@@ -4,7 +4,7 @@
 
 namespace sempervivum::daemon {
 
-Bus::Bus(boost::asio::io_context &, base::Log log, BusSettings settings, const Handlers &)
+Bus::Bus(boost::asio::io_context &, base::Log log, BusSettings settings, const Callbacks &)
     : channel_{std::make_shared<BusChannel>(std::move(settings))} {
   channel_->closed = true;
   log.warning("DBus: not supported by this build (meson option dbus)");

@@ -31,18 +31,18 @@ std::string element(std::string_view name) {
   return text;
 }
 
-std::string base_path(const BusPathSettings &place) {
-  return fmt::format("{}{}{}", root, element(place.net_namespace), element(place.instance));
+std::string base_path(const BusPathSettings &paths) {
+  return fmt::format("{}{}{}", root, element(paths.net_namespace), element(paths.instance));
 }
 
 }  // namespace
 
-std::string general_path(const BusPathSettings &place) { return base_path(place) + "/Vrrp"; }
+std::string general_path(const BusPathSettings &paths) { return base_path(paths) + "/Vrrp"; }
 
-std::string instance_path(const BusPathSettings &place, std::string_view interface, base::Vrid vrid,
+std::string instance_path(const BusPathSettings &paths, std::string_view interface, base::Vrid vrid,
                           base::Family family) {
-  return fmt::format("{}/Instance{}/{}/{}", base_path(place),
-                     element(interface.empty() ? place.no_interface : interface), vrid.value(),
+  return fmt::format("{}/Instance{}/{}/{}", base_path(paths),
+                     element(interface.empty() ? paths.no_interface : interface), vrid.value(),
                      family == base::Family::ipv4 ? "IPv4" : "IPv6");
 }
 

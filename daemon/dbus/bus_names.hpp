@@ -40,9 +40,9 @@ struct BusPathSettings {
   bool operator==(const BusPathSettings &) const = default;
 };
 
-std::string general_path(const BusPathSettings &place);
+std::string general_path(const BusPathSettings &paths);
 /// `interface` may be empty.
-std::string instance_path(const BusPathSettings &place, std::string_view interface, base::Vrid vrid,
+std::string instance_path(const BusPathSettings &paths, std::string_view interface, base::Vrid vrid,
                           base::Family family);
 
 /// Returns the name of an instance's status: 0 Init, 1 Backup, 2 Master, 3 Fault, 97 Deleted, 98 Stop.

@@ -42,7 +42,7 @@ void BusWorker::run() {
     if (!bus_) connect();
     wait();
     for (auto &message : channel_.message_queue.take())
-      std::visit([this](auto &one) { take(std::move(one)); }, message);
+      std::visit([this](auto &one) { handle(std::move(one)); }, message);
     if (bus_) process_messages();
   }
   emit(bus_names::stopped);
@@ -81,7 +81,7 @@ int BusWorker::publish_all() {
 
 int BusWorker::publish_general() {
   sd_bus_slot *slot = nullptr;
-  const int result = library_.add_object(bus_.get(), &slot, general_path(channel_.settings.place).c_str(),
+  const int result = library_.add_object(bus_.get(), &slot, general_path(channel_.settings.paths).c_str(),
                                          bus_names::general_interface, general_table_.data(), &general_);
   general_.slot.reset(slot);
   return result;
@@ -123,12 +123,12 @@ void BusWorker::process_messages() {
 
 void BusWorker::emit(const char *signal) {
   if (bus_)
-    library_.emit(bus_.get(), general_path(channel_.settings.place).c_str(), bus_names::general_interface, signal, "");
+    library_.emit(bus_.get(), general_path(channel_.settings.paths).c_str(), bus_names::general_interface, signal, "");
 }
 
 // Messages from the event loop.
 
-void BusWorker::take(bus_message::Instances message) {
+void BusWorker::handle(bus_message::Instances message) {
   auto before = std::exchange(instances_, {});
   bool is_complete = true;
   for (auto &one : message.all) {
@@ -149,7 +149,7 @@ void BusWorker::take(bus_message::Instances message) {
   for (auto &entry : instances_) by_name_[entry.second.instance] = &entry;
 }
 
-void BusWorker::take(const bus_message::StatusChange &message) {
+void BusWorker::handle(const bus_message::StatusChange &message) {
   const auto at = by_name_.find(message.instance);
   if (at == by_name_.end()) return;
   auto &[path, object] = *at->second;

@@ -56,10 +56,10 @@ class BusWorker {
   /// Emits PropertiesChanged, for clients that cache the properties of an instance.
   void emit_changed(const std::string &path, const char *property);
 
-  void take(bus_message::Instances message);
-  void take(const bus_message::StatusChange &message);
-  void take(bus_message::Reloaded) { emit(bus_names::reloaded); }
-  void take(bus_message::Close) { closing_ = true; }
+  void handle(bus_message::Instances message);
+  void handle(const bus_message::StatusChange &message);
+  void handle(bus_message::Reloaded) { emit(bus_names::reloaded); }
+  void handle(bus_message::Close) { closing_ = true; }
 
   static int on_request(sd_bus_message *message, void *object, sd_bus_error *error);
   static int on_announce(sd_bus_message *message, void *object, sd_bus_error *error);

@@ -13,7 +13,7 @@
 #include "checkers/probes/page_search.hpp"
 #include "daemon/dump/checkers_dump.hpp"
 #include "vrrp/dump/dump_page.hpp"
-#include "vrrp/dump/dump_words.hpp"
+#include "vrrp/dump/dump_text.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -60,7 +60,7 @@ std::vector<ListedCheck> list_checks(const parser::Config &config, const checker
   return checks;
 }
 
-std::string_view dns_type_word(parser::DnsType type) {
+std::string_view dns_type_name(parser::DnsType type) {
   switch (type) {
     case parser::DnsType::a: return "A";
     case parser::DnsType::ns: return "NS";
@@ -170,8 +170,8 @@ class ChecksPage {
       page_.line("   Payload specified = no");
     page_.line("   Require reply = {}", vrrp::yes_no(probe.require_reply));
     if (!probe.require_reply) return;
-    page_.line("     Min reply length = {}", probe.shortest);
-    page_.line("     Max reply length = {}", probe.longest);
+    page_.line("     Min reply length = {}", probe.min_reply_length);
+    page_.line("     Max reply length = {}", probe.max_reply_length);
     page_.line("     Reply data len = {}", probe.reply ? probe.reply->bytes.size() : 0);
     if (!probe.reply) return;
     page_.line("     Reply data mask = {}",
@@ -185,7 +185,7 @@ class ChecksPage {
 
   void write_method(const checkers::DnsProbe &probe, const ListedCheck &) {
     page_.line("   Keepalive method = DNS_CHECK");
-    page_.line("   Type = {}", dns_type_word(probe.type));
+    page_.line("   Type = {}", dns_type_name(probe.type));
     page_.line("   Name = {}", probe.name ? *probe.name : "");
   }
 
@@ -194,11 +194,11 @@ class ChecksPage {
     const auto &last = check.details->last;
     const auto run = last && last->script ? *last->script : checkers::ScriptRun{};
     page_.line("   Keepalive method = MISC_CHECK");
-    page_.line("   script = {}", vrrp::dump_words(*probe.command));
+    page_.line("   script = {}", vrrp::dump_text(*probe.command));
     page_.line("   timeout = {}", std::chrono::duration_cast<std::chrono::seconds>(timeout).count());
     page_.line("   dynamic = {}", probe.dynamic ? "YES" : "NO");
     page_.line("   uid:gid = {}:{}", probe.command->user, probe.command->group);
-    page_.line("   Last ran = {}", vrrp::stamp_words(run.began, vrrp::StampForm::fraction_after_year));
+    page_.line("   Last ran = {}", vrrp::stamp_text(run.began, vrrp::StampForm::fraction_after_year));
     page_.line("   Last status = {}", run.exit_status);
   }
 

@@ -18,7 +18,7 @@
 #include "daemon/options/runtime_paths.hpp"
 #include "parser/model/defaults.hpp"
 #include "vrrp/dump/dump_page.hpp"
-#include "vrrp/dump/dump_words.hpp"
+#include "vrrp/dump/dump_text.hpp"
 #include "vrrp/dump/shown_instance.hpp"
 
 namespace sempervivum::daemon {
@@ -136,7 +136,7 @@ class GlobalPage {
                     const std::optional<base::Duration> &timeout) {
     if (!given) return;
     if (const auto script = configuration_.commands.find(*given, std::nullopt))
-      page_.line(" {} script = {}, uid:gid {}:{}{} timeout {}", title, vrrp::dump_words(*script), script->user,
+      page_.line(" {} script = {}, uid:gid {}:{}{} timeout {}", title, vrrp::dump_text(*script), script->user,
                  script->group, comma, timeout ? truncated_seconds(timeout) : 10);
   }
 
@@ -190,7 +190,7 @@ class GlobalPage {
     if (!fifo.script || !runs_script) return;
     const auto script = configuration_.commands.find(*fifo.script, std::nullopt);
     if (script)
-      page_.line(" {} script = {}, uid:gid {}:{}", title, vrrp::dump_words(*script), script->user, script->group);
+      page_.line(" {} script = {}, uid:gid {}:{}", title, vrrp::dump_text(*script), script->user, script->group);
   }
 
   void write_fifos() {

@@ -7,7 +7,7 @@
 #include "checkers/plan/plan_check.hpp"
 #include "daemon/dump/checkers_dump.hpp"
 #include "vrrp/dump/dump_page.hpp"
-#include "vrrp/dump/dump_words.hpp"
+#include "vrrp/dump/dump_text.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -262,7 +262,7 @@ class TopologyPage {
 
   void write_script(std::string_view title, const base::Rare<base::Command> &script) {
     if (!script) return;
-    page_.line("{} notify script = {}, uid:gid {}:{}", title, vrrp::dump_words(*script), script->user, script->group);
+    page_.line("{} notify script = {}, uid:gid {}:{}", title, vrrp::dump_text(*script), script->user, script->group);
   }
 
   const parser::Config &config_;

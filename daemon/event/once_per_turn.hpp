@@ -19,18 +19,18 @@ class OncePerTurn {
   OncePerTurn(boost::asio::io_context &io, std::function<void()> work) : io_{io}, work_{std::move(work)} {}
 
   void ask() {
-    if (std::exchange(asked_, true)) return;
+    if (std::exchange(requested_, true)) return;
     boost::asio::post(io_, lifeline_.guard([this] {
-      asked_ = false;
+      requested_ = false;
       work_();
     }));
   }
-  bool is_asked() const { return asked_; }
+  bool is_requested() const { return requested_; }
 
  private:
   boost::asio::io_context &io_;
   std::function<void()> work_;
-  bool asked_ = false;
+  bool requested_ = false;
   base::Lifeline lifeline_;
 };
 

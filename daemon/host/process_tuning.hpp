@@ -56,7 +56,7 @@ class AutoPriority {
   /// A changed vrrp_rt_priority replaces the priority to which late timers have raised the process.
   void configure(const parser::GlobalDefs &global);
   /// Handles a timer that fired late by `lag`.
-  void note(base::Duration lag);
+  void on_timer_lag(base::Duration lag);
 
  private:
   int max_priority_ = 0;

@@ -80,10 +80,10 @@ base::SystemResult<ControlMessage> receive_message(base::Fd socket) {
   return message;
 }
 
-ControlChannel::ControlChannel(boost::asio::io_context &io, base::UniqueFd socket, Handlers handlers)
+ControlChannel::ControlChannel(boost::asio::io_context &io, base::UniqueFd socket, Callbacks callbacks)
     : socket_{std::move(socket)},
       watcher_{io, socket_.borrow()},
-      handlers_{std::move(handlers)},
+      callbacks_{std::move(callbacks)},
       send_retry_{io, [this] { flush(); }},
       receive_retry_{io, [this] { wait(); }} {
   wait();
@@ -155,16 +155,16 @@ void ControlChannel::wait() {
 // Passes on one message per wake-up, because the handler may destroy this object.
 void ControlChannel::receive() {
   auto message = receive_whole();
-  if (!message && has_gone(message.error())) return handlers_.closed();
+  if (!message && has_gone(message.error())) return callbacks_.closed();
   if (!message && message.error().code != EAGAIN) return receive_retry_.schedule();
   receive_retry_.reset();
   wait();
-  if (message) handlers_.message(std::move(*message));
+  if (message) callbacks_.message(std::move(*message));
 }
 
 base::SystemResult<ControlMessage> ControlChannel::receive_whole() {
   auto message = receive_message(socket_.borrow());
-  while (message && message->kind == ControlMessage::Kind::body_part && handlers_.accepts_bodies) {
+  while (message && message->kind == ControlMessage::Kind::body_part && callbacks_.accepts_bodies) {
     body_ += message->text;
     message = receive_message(socket_.borrow());
   }

@@ -93,14 +93,14 @@ base::SystemResult<ControlMessage> receive_message(base::Fd socket);
 /// Thread: that of the io_context.
 class ControlChannel {
  public:
-  struct Handlers {
+  struct Callbacks {
     std::function<void(ControlMessage)> message;
     std::function<void()> closed;
     /// Clear it for an untrusted sender, which could fill our memory with a body.
     bool accepts_bodies = true;
   };
 
-  ControlChannel(boost::asio::io_context &io, base::UniqueFd socket, Handlers handlers);
+  ControlChannel(boost::asio::io_context &io, base::UniqueFd socket, Callbacks callbacks);
 
   /// Sends the message after all earlier ones. It never blocks.
   void send(ControlMessage message);
@@ -132,7 +132,7 @@ class ControlChannel {
 
   base::UniqueFd socket_;
   base::Descriptor watcher_;
-  Handlers handlers_;
+  Callbacks callbacks_;
   std::list<Waiting> queue_;
   std::map<Subject, std::list<Waiting>::iterator> replaceable_;
   /// The socket was full, and has taken nothing since.

@@ -39,7 +39,7 @@ std::vector<ChildEvent> read_events(std::string_view bytes) {
   return all;
 }
 
-void EventSender::note(ChildEvent event) {
+void EventSender::add(ChildEvent event) {
   if (!send_) return;
   if (waiting_.size() >= max_queued) {
     ++lost_;
@@ -67,7 +67,7 @@ void EventSender::send() {
   if (send_(bytes)) waiting_.erase(waiting_.begin(), event);
   if (!waiting_.empty()) return send_later(sending_pause);
   if (const auto lost = std::exchange(lost_, 0); lost > 0)
-    note({.at = base::Clock::now(), .kind = EventKind::lost, .text = fmt::format("{} more events", lost)});
+    add({.at = base::Clock::now(), .kind = EventKind::lost, .text = fmt::format("{} more events", lost)});
 }
 
 void EventHistory::add(ChildEvent event) {

@@ -35,7 +35,7 @@ std::vector<ChildEvent> read_events(std::string_view bytes);
 
 /// Sends a child's events to the parent.
 ///
-/// note() only queues an event. Events are sent shortly afterwards, at most 100 per second. While 1000 are queued,
+/// add() only queues an event. Events are sent shortly afterwards, at most 100 per second. While 1000 are queued,
 /// further events are dropped and only their number is reported.
 ///
 /// Thread: that of the io_context.
@@ -48,7 +48,7 @@ class EventSender {
 
   /// Events are discarded until this has been called.
   void send_with(Send send) { send_ = std::move(send); }
-  void note(ChildEvent event);
+  void add(ChildEvent event);
 
  private:
   static constexpr std::size_t max_queued = 1000;

@@ -73,7 +73,7 @@ base::SystemResult<std::unique_ptr<HandoverServer>> HandoverServer::open(boost::
                                                                          const std::string &pid_file,
                                                                          std::chrono::seconds limit,
                                                                          base::UniqueFd service_socket,
-                                                                         Handlers handlers) {
+                                                                         Callbacks callbacks) {
   const auto address = address_of(pid_file);
   if (!address) return base::unexpected(address.error());
   auto socket = make_socket();
@@ -81,7 +81,7 @@ base::SystemResult<std::unique_ptr<HandoverServer>> HandoverServer::open(boost::
   if (bind(socket.number(), name, address->size) != 0 || ::listen(socket.number(), 1) != 0)
     return base::unexpected(base::SystemError{errno, "listen for a successor"});
   std::unique_ptr<HandoverServer> handover_server{
-      new HandoverServer{io, std::move(socket), std::move(service_socket), std::move(handlers)}};
+      new HandoverServer{io, std::move(socket), std::move(service_socket), std::move(callbacks)}};
   handover_server->lifeline_.call_after(handover_server->limit_, limit,
                                         [self = handover_server.get()] { self->give_up(); });
   handover_server->watch_pid_file(pid_file, false);
@@ -89,8 +89,8 @@ base::SystemResult<std::unique_ptr<HandoverServer>> HandoverServer::open(boost::
 }
 
 HandoverServer::HandoverServer(boost::asio::io_context &io, base::UniqueFd socket, base::UniqueFd service_socket,
-                               Handlers handlers)
-    : io_{io}, listener_{io, std::move(socket)}, limit_{io}, pid_file_timer_{io}, handlers_{std::move(handlers)} {
+                               Callbacks callbacks)
+    : io_{io}, listener_{io, std::move(socket)}, limit_{io}, pid_file_timer_{io}, callbacks_{std::move(callbacks)} {
   if (service_socket) service_socket_.emplace(io, std::move(service_socket));
   listen();
   watch_service_socket();
@@ -110,11 +110,11 @@ void HandoverServer::accept() {
   connection_ = socket.borrow();
   channel_ = std::make_unique<ControlChannel>(
       io_, std::move(socket),
-      ControlChannel::Handlers{[this](const ControlMessage &message) { answer(message); }, [this] { listen(); }});
+      ControlChannel::Callbacks{[this](const ControlMessage &message) { answer(message); }, [this] { listen(); }});
 }
 
 void HandoverServer::answer(const ControlMessage &message) {
-  if (message.kind == Kind::claim) return handlers_.prepare(lifeline_.guard([this] { hand_over(); }));
+  if (message.kind == Kind::claim) return callbacks_.prepare(lifeline_.guard([this] { hand_over(); }));
   if (message.kind != Kind::reload) return;
   auto snapshot = decode_handover_snapshot(read_memory_file(message.file.borrow()).value_or(""));
   const auto done = [this](const std::string &refusal) {
@@ -122,17 +122,17 @@ void HandoverServer::answer(const ControlMessage &message) {
     if (!refusal.empty()) give_up();
   };
   if (!snapshot) return done("a damaged snapshot");
-  handlers_.reload(std::move(*snapshot), lifeline_.guard(done));
+  callbacks_.reload(std::move(*snapshot), lifeline_.guard(done));
 }
 
 // The state bypasses the queue, because this process may exit only if the successor has it.
 void HandoverServer::hand_over() {
   auto file = memory_file("estate", {});
-  if (!file || !write_memory_file(file->borrow(), handlers_.handover_state())) return give_up();
+  if (!file || !write_memory_file(file->borrow(), callbacks_.handover_state())) return give_up();
   if (!send_message(connection_, {Kind::handover_state, {}, std::move(*file)})) return give_up();
   limit_.cancel();
   service_socket_.reset();
-  handlers_.handed_over(successor_);
+  callbacks_.handed_over(successor_);
 }
 
 /// No data is ever sent on this socket, so it becomes readable only when the service manager closes its end.
@@ -145,7 +145,7 @@ void HandoverServer::watch_service_socket() {
 void HandoverServer::watch_pid_file(std::string path, bool was_taken) {
   lifeline_.call_after(pid_file_timer_, pid_file_interval, [this, path = std::move(path), was_taken] {
     const bool is_taken = successor_ == 0 && !accept_retry_.is_failing() && is_running(path) &&
-                          !(handlers_.is_exclusive && is_locked(path));
+                          !(callbacks_.is_exclusive && is_locked(path));
     if (is_taken && was_taken) return give_up();
     watch_pid_file(path, is_taken);
   });
@@ -156,12 +156,12 @@ void HandoverServer::give_up() {
   pid_file_timer_.cancel();
   service_socket_.reset();
   // A successor that is still in the backlog takes the end of its connection for our exit.
-  if (handlers_.is_exclusive || accept_retry_.is_failing())
+  if (callbacks_.is_exclusive || accept_retry_.is_failing())
     listener_.cancel();
   else
     listener_.close();
   accept_retry_.reset();
-  handlers_.unclaimed();
+  callbacks_.unclaimed();
 }
 
 base::SystemResult<std::optional<HandoverClient>> HandoverClient::find(const std::string &pid_file) {

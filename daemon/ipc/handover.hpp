@@ -34,7 +34,7 @@ namespace sempervivum::daemon {
 /// Runs in the old process and waits for a successor.
 class HandoverServer {
  public:
-  struct Handlers {
+  struct Callbacks {
     /// Applies the snapshot of the successor's configuration, and then calls `done`, with an error message if it
     /// cannot.
     std::function<void(std::string snapshot, std::function<void(const std::string &refusal)> done)> reload;
@@ -56,10 +56,11 @@ class HandoverServer {
   static base::SystemResult<std::unique_ptr<HandoverServer>> open(boost::asio::io_context &io,
                                                                   const std::string &pid_file,
                                                                   std::chrono::seconds limit,
-                                                                  base::UniqueFd service_socket, Handlers handlers);
+                                                                  base::UniqueFd service_socket, Callbacks callbacks);
 
  private:
-  HandoverServer(boost::asio::io_context &io, base::UniqueFd socket, base::UniqueFd service_socket, Handlers handlers);
+  HandoverServer(boost::asio::io_context &io, base::UniqueFd socket, base::UniqueFd service_socket,
+                 Callbacks callbacks);
   void listen();
   void accept();
   void answer(const ControlMessage &message);
@@ -73,7 +74,7 @@ class HandoverServer {
   std::optional<base::Descriptor> service_socket_;
   boost::asio::steady_timer limit_;
   boost::asio::steady_timer pid_file_timer_;
-  Handlers handlers_;
+  Callbacks callbacks_;
   pid_t successor_ = 0;
   std::unique_ptr<ControlChannel> channel_;
   /// The connection of `channel_`.

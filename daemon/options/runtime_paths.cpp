@@ -16,9 +16,9 @@ std::string default_path(std::string_view name, const Options &options, const pa
 }
 
 SocketPaths socket_paths(const Options &options, const parser::ProcessSettings &settings) {
-  const auto usual = default_sockets(network_namespace(options, settings), settings.instance);
-  const bool is_system = usual == system_sockets() && options.parent_pid_file == system_pid_path();
-  return !options.parent_pid_file || is_system ? usual : sockets_beside(*options.parent_pid_file);
+  const auto defaults = default_sockets(network_namespace(options, settings), settings.instance);
+  const bool is_system = defaults == system_sockets() && options.parent_pid_file == system_pid_path();
+  return !options.parent_pid_file || is_system ? defaults : sockets_beside(*options.parent_pid_file);
 }
 
 }  // namespace

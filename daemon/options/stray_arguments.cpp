@@ -4,7 +4,7 @@
 
 namespace sempervivum::daemon {
 
-StrayVerdict judge_stray_argument(const StrayArgument &argument, const std::string &config_file) {
+StrayVerdict evaluate_stray_argument(const StrayArgument &argument, const std::string &config_file) {
   const auto &word = argument.word;
   if (argument.is_command)
     return {fmt::format("Nothing is started: use 'keepalivedctl {}' for this command", word), true};

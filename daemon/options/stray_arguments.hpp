@@ -24,6 +24,6 @@ struct StrayVerdict {
 /// A command of keepalivedctl prevents the start, which would take the VIPs on a node that was stopped for repair. So
 /// does `keepalived FILE`, which would run another file than it names. Any other command line may be that of a service
 /// that has always run, and only gets a hint. `config_file` is the file that the daemon reads. Pure.
-StrayVerdict judge_stray_argument(const StrayArgument &argument, const std::string &config_file);
+StrayVerdict evaluate_stray_argument(const StrayArgument &argument, const std::string &config_file);
 
 }  // namespace sempervivum::daemon

@@ -47,8 +47,8 @@ ChildDeath classify_exit(int pid, int wait_status) {
 }
 
 Heartbeat::Action Heartbeat::beat(base::Instant now, base::Duration timeout) {
-  if (asked_) return now - *asked_ < timeout ? Action::nothing : Action::end;
-  asked_ = now;
+  if (requested_at_) return now - *requested_at_ < timeout ? Action::nothing : Action::end;
+  requested_at_ = now;
   return Action::send_request;
 }
 

@@ -43,10 +43,10 @@ class Heartbeat {
   /// Returns what the parent has to do with the child at this tick.
   Action beat(base::Instant now, base::Duration timeout);
   /// Is called when the child has replied or has just been started.
-  void answered() { asked_.reset(); }
+  void answered() { requested_at_.reset(); }
 
  private:
-  std::optional<base::Instant> asked_;
+  std::optional<base::Instant> requested_at_;
 };
 
 }  // namespace sempervivum::daemon

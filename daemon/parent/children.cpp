@@ -112,8 +112,8 @@ void Children::attach(Child &child, base::UniqueFd control, pid_t pid) {
   child.reports_due.clear();
   child.channel = std::make_unique<ControlChannel>(
       io_, std::move(control),
-      ControlChannel::Handlers{[this, &child](ControlMessage message) { on_message_(child, std::move(message)); },
-                               [] {}});
+      ControlChannel::Callbacks{[this, &child](ControlMessage message) { on_message_(child, std::move(message)); },
+                                [] {}});
   log_.info(messages::starting_child, child.facts().name, pid);
 }
 

@@ -96,7 +96,7 @@ ControlService::ControlService(boost::asio::io_context &io, base::Log log, Reloa
 
 void ControlService::on_opened(base::UniqueFd listener) {
   server_.emplace(io_, std::move(listener), limits, [this](const HttpRequest &request, HttpServer::Respond respond) {
-    take(request, std::move(respond));
+    on_request(request, std::move(respond));
   });
 }
 
@@ -117,7 +117,7 @@ void ControlService::name_client(const HttpRequest &request, const std::function
   lookups_.emplace(number, std::move(*begun));
 }
 
-void ControlService::take(const HttpRequest &request, HttpServer::Respond respond) {
+void ControlService::on_request(const HttpRequest &request, HttpServer::Respond respond) {
   const auto other = others_.find(request.target);
   if (request.method == "POST" && other != others_.end()) {
     if (!other->second.name.empty())

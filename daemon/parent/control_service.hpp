@@ -50,7 +50,7 @@ class ControlService {
 
  private:
   void on_opened(base::UniqueFd listener);
-  void take(const HttpRequest &request, HttpServer::Respond respond);
+  void on_request(const HttpRequest &request, HttpServer::Respond respond);
   void name_client(const HttpRequest &request, const std::function<void(std::string name)> &done);
 
   boost::asio::io_context &io_;

@@ -51,7 +51,7 @@ base::SystemResult<std::vector<vrrp::FaultChange>> probe_faults(const vrrp::Plan
   boost::asio::io_context io;
   const auto monitor = netlink::Monitor::open(io);
   if (!monitor) return base::unexpected(monitor.error());
-  const auto &picture = monitor->picture();
+  const auto &link_cache = monitor->link_cache();
   event::Timers timers{io};
   const TrackerProbe old_trackers{io, timers, before};
   const TrackerProbe trackers{io, timers, after};
@@ -59,11 +59,11 @@ base::SystemResult<std::vector<vrrp::FaultChange>> probe_faults(const vrrp::Plan
   netlink::LocalRoutes routes;
   // A look-up that fails does not show that the address is missing.
   const auto has_local_source = [&](const vrrp::InstancePlan &instance) {
-    return routes.is_local(*instance.source, vrrp::vrf_of(instance, picture)).value_or(true);
+    return routes.is_local(*instance.source, vrrp::vrf_of(instance, link_cache)).value_or(true);
   };
   return vrrp::preview_faults(
       old_trackers.results(), trackers.results(),
-      {picture, running, [&](base::Family family) { return nonlocal_bind.is_allowed(family); }, has_local_source});
+      {link_cache, running, [&](base::Family family) { return nonlocal_bind.is_allowed(family); }, has_local_source});
 }
 
 }  // namespace sempervivum::daemon

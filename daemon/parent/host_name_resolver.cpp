@@ -41,11 +41,11 @@ void HostNameResolver::look_up_all() {
 }
 
 void HostNameResolver::look_up(DnsLookups question) {
-  asked_ = std::move(question);
-  if (asked_.own_name && !std::exchange(has_asked_own_name_, true))
+  in_progress_ = std::move(question);
+  if (in_progress_.own_name && !std::exchange(has_asked_own_name_, true))
     lifeline_.call_after(short_name_timer_, own_name_timeout, [this] { use_short_name(); });
   auto begun = SideProcess::begin(
-      io_, [this] { return resolve_host_names(asked_).serialise(); }, dns_lookup_timeout,
+      io_, [this] { return resolve_host_names(in_progress_).serialise(); }, dns_lookup_timeout,
       [this](const std::optional<std::string> &answer) {
         on_result(answer ? DnsResults::deserialise(*answer).value_or(DnsResults{}) : DnsResults{});
       });
@@ -55,7 +55,7 @@ void HostNameResolver::look_up(DnsLookups question) {
 }
 
 void HostNameResolver::on_result(const DnsResults &found) {
-  const bool about_server = !asked_.own_name;
+  const bool about_server = !in_progress_.own_name;
   if (about_server)
     on_server_result(found);
   else
@@ -65,13 +65,13 @@ void HostNameResolver::on_result(const DnsResults &found) {
 }
 
 void HostNameResolver::on_server_result(const DnsResults &found) {
-  const auto known = servers_.find(asked_.mail_server);
+  const auto known = servers_.find(in_progress_.mail_server);
   if (!found.mail_server) {
     missing_ = known == servers_.end();
-    if (missing_ && std::exchange(logged_server_, asked_.mail_server) != asked_.mail_server)
-      log_.warning("Cannot resolve smtp_server {} yet: email is delayed", asked_.mail_server);
+    if (missing_ && std::exchange(logged_server_, in_progress_.mail_server) != in_progress_.mail_server)
+      log_.warning("Cannot resolve smtp_server {} yet: email is delayed", in_progress_.mail_server);
   } else if (known == servers_.end() || known->second != *found.mail_server) {
-    servers_.insert_or_assign(asked_.mail_server, *found.mail_server);
+    servers_.insert_or_assign(in_progress_.mail_server, *found.mail_server);
     on_change_();
   }
 }

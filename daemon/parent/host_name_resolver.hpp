@@ -49,7 +49,7 @@ class HostNameResolver {
   DnsLookups question_;
   /// The lookup in progress. Names are resolved one at a time, so that a slow lookup does not withhold an earlier
   /// result.
-  DnsLookups asked_;
+  DnsLookups in_progress_;
   bool missing_ = false;
   /// The addresses of mail servers by name. Entries are never removed.
   std::map<std::string, base::IpAddress> servers_;
@@ -63,7 +63,7 @@ class HostNameResolver {
   /// The delay before the next retry, which doubles each time.
   std::chrono::seconds retry_delay_{};
   /// Repeats a lookup for which no process could be started.
-  base::Retry start_retry_{io_, [this] { look_up(asked_); }};
+  base::Retry start_retry_{io_, [this] { look_up(in_progress_); }};
   base::Lifeline lifeline_;
 };
 

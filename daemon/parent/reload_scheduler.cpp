@@ -102,28 +102,28 @@ void ReloadScheduler::on_text(const std::string &text) {
 }
 
 void ReloadScheduler::schedule(const std::optional<ReloadTime> &time) {
-  const auto moment = time ? next_moment(*time, now()) : std::nullopt;
-  if (time && !moment) log_.warning(messages::reload_time_past);
+  const auto when = time ? next_occurrence(*time, now()) : std::nullopt;
+  if (time && !when) log_.warning(messages::reload_time_past);
   time_ = time;
-  arm(moment);
+  arm(when);
 }
 
-void ReloadScheduler::arm(std::optional<WallTime> moment) {
-  const auto before = std::exchange(moment_, moment);
-  if (before == moment) return;
+void ReloadScheduler::arm(std::optional<WallTime> when) {
+  const auto before = std::exchange(scheduled_at_, when);
+  if (before == when) return;
   if (!before)
-    log_.info(messages::reload_scheduled, local_text(*moment));
-  else if (!moment)
+    log_.info(messages::reload_scheduled, local_text(*when));
+  else if (!when)
     log_.info(messages::reload_unscheduled, local_text(*before));
   else
-    log_.info(messages::reload_moved, local_text(*before), local_text(*moment));
+    log_.info(messages::reload_moved, local_text(*before), local_text(*when));
   if (timer_.is_open()) set_timer();
 }
 
 /// The timer also becomes readable when the system clock is set.
 void ReloadScheduler::set_timer() {
   itimerspec when{};
-  if (moment_) when.it_value.tv_sec = static_cast<std::time_t>(moment_->time_since_epoch().count());
+  if (scheduled_at_) when.it_value.tv_sec = static_cast<std::time_t>(scheduled_at_->time_since_epoch().count());
   timerfd_settime(timer_.number(), TFD_TIMER_ABSTIME | base::kernel::timer_cancel_on_set, &when, nullptr);
 }
 
@@ -139,7 +139,7 @@ void ReloadScheduler::on_timer() {
   const bool reached = read(timer_.number(), &times, sizeof times) == sizeof times;
   // The system clock has been set.
   if (!reached) return read_file();
-  moment_.reset();
+  scheduled_at_.reset();
   if (!repeat_ || !time_ || time_->date) return removal_.request();
   schedule(time_);
   due_();

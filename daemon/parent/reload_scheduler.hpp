@@ -38,7 +38,7 @@ class ReloadScheduler {
   void read_file();
   void on_text(const std::string &text);
   void schedule(const std::optional<ReloadTime> &time);
-  void arm(std::optional<WallTime> moment);
+  void arm(std::optional<WallTime> when);
   void set_timer();
 
   base::Log log_;
@@ -48,7 +48,7 @@ class ReloadScheduler {
   std::string path_;
   bool repeat_ = false;
   std::optional<ReloadTime> time_;
-  std::optional<WallTime> moment_;
+  std::optional<WallTime> scheduled_at_;
   base::Descriptor timer_;
   event::FileWatch file_;
   SideJob reading_;

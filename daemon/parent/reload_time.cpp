@@ -58,8 +58,8 @@ std::optional<chrono::seconds> take_time_of_day(std::string_view &text) {
   return chrono::hours{numbers->first} + chrono::minutes{numbers->second} + chrono::seconds{numbers->third};
 }
 
-std::tm broken_down(WallTime moment, bool utc) {
-  const auto count = static_cast<std::time_t>(moment.time_since_epoch().count());
+std::tm broken_down(WallTime when, bool utc) {
+  const auto count = static_cast<std::time_t>(when.time_since_epoch().count());
   std::tm parts{};
   utc ? gmtime_r(&count, &parts) : localtime_r(&count, &parts);
   return parts;
@@ -100,15 +100,15 @@ std::optional<ReloadTime> parse_reload_time(std::string_view text) {
   return text.empty() ? std::optional{time} : std::nullopt;
 }
 
-std::optional<WallTime> next_moment(const ReloadTime &time, WallTime now) {
+std::optional<WallTime> next_occurrence(const ReloadTime &time, WallTime now) {
   const auto day = time.date ? day_of(*time.date) : broken_down(now, time.utc);
-  const auto moment = at(day, 0, time.time_of_day, time.utc);
-  if (moment > now) return moment;
+  const auto when = at(day, 0, time.time_of_day, time.utc);
+  if (when > now) return when;
   return time.date ? std::nullopt : std::optional{at(day, 1, time.time_of_day, time.utc)};
 }
 
-std::string local_text(WallTime moment) {
-  const auto parts = broken_down(moment, false);
+std::string local_text(WallTime when) {
+  const auto parts = broken_down(when, false);
   return fmt::format("{:04}-{:02}-{:02} {:02}:{:02}:{:02}", parts.tm_year + 1900, parts.tm_mon + 1, parts.tm_mday,
                      parts.tm_hour, parts.tm_min, parts.tm_sec);
 }

@@ -28,9 +28,9 @@ struct ReloadTime {
 std::optional<ReloadTime> parse_reload_time(std::string_view text);
 
 /// Returns the first matching time after `now`, or nothing if it is past. Local time uses the process's time zone.
-std::optional<WallTime> next_moment(const ReloadTime &time, WallTime now);
+std::optional<WallTime> next_occurrence(const ReloadTime &time, WallTime now);
 
 /// Formats a time as local time, such as "2026-11-23 17:22:09".
-std::string local_text(WallTime moment);
+std::string local_text(WallTime when);
 
 }  // namespace sempervivum::daemon

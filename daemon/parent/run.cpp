@@ -51,12 +51,12 @@ std::string command_line(std::span<char *const> argv) {
 /// paths working for as long as the result lives.
 std::vector<SocketFile> link_former_sockets(const Options &options, const parser::ProcessSettings &settings) {
   std::vector<SocketFile> links;
-  const auto usual = system_sockets();
-  if (!options.parent_pid_file || control_socket_path(options, settings) != usual.control) return links;
+  const auto defaults = system_sockets();
+  if (!options.parent_pid_file || control_socket_path(options, settings) != defaults.control) return links;
   const auto former = sockets_beside(*options.parent_pid_file);
   for (const auto socket : {&SocketPaths::status, &SocketPaths::control}) {
     unlink((former.*socket).c_str());
-    if (symlink((usual.*socket).c_str(), (former.*socket).c_str()) == 0) links.emplace_back(former.*socket);
+    if (symlink((defaults.*socket).c_str(), (former.*socket).c_str()) == 0) links.emplace_back(former.*socket);
   }
   return links;
 }
@@ -111,7 +111,7 @@ class Parent {
         log_{logging_.log()},
         start_delay_{options, log_} {}
 
-  Outcome run(std::span<char *const> argv) {
+  ExitStatusOrChildRole run(std::span<char *const> argv) {
     log_.info(messages::starting, product_line());
     log_.info(messages::running_on, kernel_line());
     log_.info(messages::command_line, command_line(argv));
@@ -128,7 +128,7 @@ class Parent {
   }
 
  private:
-  Outcome run_checked() {
+  ExitStatusOrChildRole run_checked() {
     if (const auto missing = missing_capabilities(); !missing.empty()) {
       log_.error("Missing {}: run as root or grant it", missing);
       return exit_permission;
@@ -178,7 +178,7 @@ class Parent {
     return true;
   }
 
-  Outcome run_configured(const std::shared_ptr<Configuration> &configuration) {
+  ExitStatusOrChildRole run_configured(const std::shared_ptr<Configuration> &configuration) {
     const auto &config = configuration->config;
     apply(config);
     const auto path = parent_pid_path(options_, config.process);
@@ -215,7 +215,7 @@ class Parent {
     return std::nullopt;
   }
 
-  Outcome run_supervised(const std::shared_ptr<Configuration> &configuration) {
+  ExitStatusOrChildRole run_supervised(const std::shared_ptr<Configuration> &configuration) {
     const auto &global = configuration->config.global;
     const auto &commands = configuration->commands;
     keep_privileges(union_of_privileges(configuration->config.process));

@@ -78,7 +78,8 @@ void StatusService::on_client() {
   if (!server_) return;
   has_replied_ = false;
   server_->send_latest({ControlMessage::Kind::ask});
-  lifeline_.call_after(timer_, has_spoken_ ? heartbeat_timeout : first_heartbeat_timeout, [this] { check_reply(); });
+  lifeline_.call_after(timer_, has_sent_message_ ? heartbeat_timeout : first_heartbeat_timeout,
+                       [this] { check_reply(); });
 }
 
 // Without CAP_KILL the process stays until it runs again, and then finds its channel closed.
@@ -101,19 +102,19 @@ void StatusService::start() {
     return lifeline_.call_after(timer_, restart_pause, [this] { wait(); });
   }
   started_ = base::Clock::now();
-  has_spoken_ = false;
+  has_sent_message_ = false;
   const auto on_message = [this](const ControlMessage &message) {
-    has_spoken_ = has_replied_ = true;
+    has_sent_message_ = has_replied_ = true;
     if (message.kind == ControlMessage::Kind::report_wanted) wanted_(message.text);
   };
   server_ = std::make_unique<ControlChannel>(
       io_, std::move(ends->first),
-      ControlChannel::Handlers{.message = on_message, .closed = [this] { end(); }, .accepts_bodies = false});
+      ControlChannel::Callbacks{.message = on_message, .closed = [this] { end(); }, .accepts_bodies = false});
 }
 
 /// The next connection starts a new status process.
 void StatusService::end() {
-  const bool at_once = !has_spoken_ && base::Clock::now() - started_ < restart_pause;
+  const bool at_once = !has_sent_message_ && base::Clock::now() - started_ < restart_pause;
   if (at_once) log_.warning("The status process exited immediately; check that user nobody may execute this program");
   listener_->cancel();
   // The channel must not be destroyed from its own callback.

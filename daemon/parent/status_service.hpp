@@ -56,7 +56,7 @@ class StatusService {
   pid_t process_ = 0;
   base::Instant started_{};
   /// The status process has sent a message since its start, and since the last heartbeat request.
-  bool has_spoken_ = false;
+  bool has_sent_message_ = false;
   bool has_replied_ = false;
   /// Times the reply to a heartbeat request, or the pause before the next start.
   boost::asio::steady_timer timer_;

@@ -113,7 +113,7 @@ Reload::Callbacks Supervisor::reload_callbacks() {
           .ended = ended};
 }
 
-Outcome Supervisor::run() {
+ExitStatusOrChildRole Supervisor::run() {
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   if (options_.handover) service_socket_ = manager_.store_socket();
   start_children();

@@ -27,7 +27,7 @@
 namespace sempervivum::daemon {
 
 /// The parent's exit status or, in a forked child, that child's role.
-using Outcome = std::variant<int, ChildRole>;
+using ExitStatusOrChildRole = std::variant<int, ChildRole>;
 
 class Supervisor {
  public:
@@ -38,7 +38,7 @@ class Supervisor {
 
   ~Supervisor() { manager_.when_unsent({}); }
 
-  Outcome run();
+  ExitStatusOrChildRole run();
   boost::asio::io_context &loop() { return io_; }
   /// Returns the configuration of the last accepted reload, or else that of the start.
   const Configuration &running() const { return configurations_.running(); }

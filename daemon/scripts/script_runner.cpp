@@ -205,7 +205,7 @@ bool ScriptRunner::collect(Position run) {
 void ScriptRunner::finish(Position run, base::RunResult result) {
   if (run->timed_out && !has_survived_timeout(result, base::Clock::now() - *run->timed_out))
     result.kind = base::RunResult::Kind::timed_out;
-  if (!run->is_redirected) unrunnable_.note(run->script, result);
+  if (!run->is_redirected) unrunnable_.on_result(run->script, result);
   const auto done = std::move(run->done);
   runs_.erase(run);
   if (done) done(result);

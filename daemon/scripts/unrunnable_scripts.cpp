@@ -7,7 +7,7 @@
 
 namespace sempervivum::daemon {
 
-void UnrunnableScripts::note(const Script &script, const base::RunResult &result) {
+void UnrunnableScripts::on_result(const Script &script, const base::RunResult &result) {
   if (result.lacked_resources()) return;
   const auto &path = script.first;
   if (!result.is_unrunnable()) {

@@ -21,7 +21,7 @@ class UnrunnableScripts {
   explicit UnrunnableScripts(base::Log log) : log_{log} {}
 
   /// Logs each change: a script that cannot be run, a new cause, and a script that runs again.
-  void note(const Script &script, const base::RunResult &result);
+  void on_result(const Script &script, const base::RunResult &result);
   /// Forgets all scripts, because a reload may have removed them.
   void clear() { results_.clear(); }
   /// Returns a text for each script: "script /opt/check cannot be run: Permission denied".

@@ -16,7 +16,7 @@ constexpr auto group_columns = std::to_array<Column<parser::VirtualServerGroup>>
 
 void fill_groups(const CheckerView &view, const Oid &root, SnmpRows &rows) {
   std::uint32_t group_index = 0;
-  for (const auto &group : view.site->config.virtual_server_groups)
+  for (const auto &group : view.snmp_data->config.virtual_server_groups)
     put_row(rows, root, group_columns, {++group_index}, group);
 }
 
@@ -39,7 +39,7 @@ constexpr auto member_columns = std::to_array<Column<GroupEntry>>({
 // The fwmark entries of a group come first.
 void fill_members(const CheckerView &view, const Oid &root, SnmpRows &rows) {
   std::uint32_t group_index = 0;
-  for (const auto &group : view.site->config.virtual_server_groups) {
+  for (const auto &group : view.snmp_data->config.virtual_server_groups) {
     ++group_index;
     std::uint32_t number = 0;
     for (const bool marks : {true, false})
@@ -68,7 +68,7 @@ constexpr auto sync_switch = std::to_array<Column<bool>>({
 });
 
 void fill_sync(const CheckerView &view, const Oid &root, SnmpRows &rows) {
-  const auto &sync = view.site->config.global.lvs_sync_daemon;
+  const auto &sync = view.snmp_data->config.global.lvs_sync_daemon;
   put_row(rows, root, sync_switch, {0}, sync.has_value());
   if (sync) put_row(rows, root, sync_columns, {0}, *sync);
 }
@@ -84,11 +84,13 @@ constexpr auto timeout_columns = std::to_array<Column<LvsTimeouts>>({
 });
 
 void fill_timeouts(const CheckerView &view, const Oid &root, SnmpRows &rows) {
-  if (const auto &timeouts = view.site->config.global.lvs_timeouts)
+  if (const auto &timeouts = view.snmp_data->config.global.lvs_timeouts)
     put_row(rows, root, timeout_columns, {0}, *timeouts);
 }
 
-void fill_global(const CheckerView &view, const Oid &root, SnmpRows &rows) { fill_process(*view.site, root, rows); }
+void fill_global(const CheckerView &view, const Oid &root, SnmpRows &rows) {
+  fill_process(*view.snmp_data, root, rows);
+}
 
 }  // namespace
 

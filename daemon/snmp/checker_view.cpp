@@ -11,7 +11,7 @@ bool is_tunnel(const netlink::IpvsDestination &destination) {
 
 void refresh_statistics(const CheckerView &view) {
   if (!view.stats) return;
-  view.stats->refresh(base::Clock::now(), view.site->max_service_stats_age, view.site->max_server_stats_age);
+  view.stats->refresh(base::Clock::now(), view.snmp_data->max_service_stats_age, view.snmp_data->max_server_stats_age);
 }
 
 Cell script(const base::Rare<base::Command> &command) { return command_cell(command ? &*command : nullptr); }

@@ -26,7 +26,7 @@ struct CheckerSnmpData : ProcessSnmpData {
 };
 
 struct CheckerView {
-  std::shared_ptr<const CheckerSnmpData> site;
+  std::shared_ptr<const CheckerSnmpData> snmp_data;
   checkers::Status status;
   /// Null if the IPVS statistics are unavailable.
   std::shared_ptr<IpvsStatisticsCache> stats;
@@ -69,7 +69,7 @@ template <class Visit>
 void for_each_service(const CheckerView &view, Visit visit) {
   if (!view.status.plan) return;
   const auto &services = view.status.plan->services;
-  const auto &config = view.site->config;
+  const auto &config = view.snmp_data->config;
   for (std::size_t at = 0; at < services.size() && services[at].given < config.virtual_servers.size(); ++at)
     visit(ServiceRow{services[at], config.virtual_servers[services[at].given], view.status.services[at], config.global},
           static_cast<std::uint32_t>(at + 1));

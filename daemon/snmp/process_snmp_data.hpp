@@ -22,7 +22,7 @@ struct ProcessSnmpData {
   std::optional<base::IpAddress> mail_server;
 };
 
-void fill_process(const ProcessSnmpData &site, const Oid &root, SnmpRows &rows);
+void fill_process(const ProcessSnmpData &snmp_data, const Oid &root, SnmpRows &rows);
 
 namespace snmp_roots {
 inline constexpr std::string_view global = "1.3.6.1.4.1.9586.100.5.1";

@@ -68,7 +68,7 @@ Cell master_address(const InstanceRow &row) {
 
 constexpr auto node_columns = std::to_array<Column<VrrpView>>({
     {1, integer, [](const auto &) { return 2; }},
-    {2, integer, [](const auto &view) { return view.site->config.global.snmp.traps; }},
+    {2, integer, [](const auto &view) { return view.snmp_data->config.global.snmp.traps; }},
 });
 
 constexpr auto operation_columns = std::to_array<Column<InstanceRow>>({

@@ -10,12 +10,12 @@ constexpr std::chrono::milliseconds snmp_close_timeout{200};
 
 }  // namespace
 
-SnmpAgent::SnmpAgent(boost::asio::io_context &io, base::Log log, SnmpSettings settings, Handlers handlers)
+SnmpAgent::SnmpAgent(boost::asio::io_context &io, base::Log log, SnmpSettings settings, Callbacks callbacks)
     : channel_{std::make_shared<SnmpChannel>(std::move(settings))} {
-  channel_->request_snapshot = [&io, answer = lifeline_.guard([this, take = std::move(handlers.take)] {
+  channel_->request_snapshot = [&io, answer = lifeline_.guard([this, take = std::move(callbacks.take)] {
     channel_->post_message(take());
   })] { boost::asio::post(io, [answer]() mutable { answer(); }); };
-  channel_->set = [&io, set = lifeline_.guard(std::move(handlers.set))](const Oid &name, std::int32_t value) {
+  channel_->set = [&io, set = lifeline_.guard(std::move(callbacks.set))](const Oid &name, std::int32_t value) {
     boost::asio::post(io, [set, name, value]() mutable { set(name, value); });
   };
   channel_->log_line = [&io, log_line = lifeline_.guard([log](base::Severity severity, const std::string &line) {

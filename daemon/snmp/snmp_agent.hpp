@@ -95,14 +95,14 @@ void serve_snmp(SnmpChannel &channel);
 class SnmpAgent {
  public:
   /// Callbacks that run on the event loop.
-  struct Handlers {
+  struct Callbacks {
     /// Takes a snapshot of the status.
     std::function<SnmpSnapshot()> take;
     /// May be empty if nothing is writable.
     SnmpSet set;
   };
 
-  SnmpAgent(boost::asio::io_context &io, base::Log log, SnmpSettings settings, Handlers handlers);
+  SnmpAgent(boost::asio::io_context &io, base::Log log, SnmpSettings settings, Callbacks callbacks);
   ~SnmpAgent();
 
   const SnmpSettings &settings() const { return channel_->settings; }

@@ -3,7 +3,7 @@
 #include <chrono>
 
 #include "base/text.hpp"
-#include "vrrp/dump/dump_words.hpp"
+#include "vrrp/dump/dump_text.hpp"
 
 namespace sempervivum::daemon {
 
@@ -27,7 +27,7 @@ std::string address_bytes(const base::IpAddress &address) {
 
 Cell command_cell(const base::Command *command) {
   if (command == nullptr) return std::nullopt;
-  return vrrp::dump_words(*command);
+  return vrrp::dump_text(*command);
 }
 
 std::int64_t seconds(base::Duration duration) {

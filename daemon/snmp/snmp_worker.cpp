@@ -173,15 +173,16 @@ void SnmpWorker::serve() {
 // Messages from the event loop.
 
 void SnmpWorker::handle_messages() {
-  for (auto &message : channel_.message_queue.take()) std::visit([this](auto &one) { take(std::move(one)); }, message);
+  for (auto &message : channel_.message_queue.take())
+    std::visit([this](auto &one) { handle(std::move(one)); }, message);
 }
 
-void SnmpWorker::take(SnmpSnapshot snapshot) {
+void SnmpWorker::handle(SnmpSnapshot snapshot) {
   table_cache_.set_snapshot(std::move(snapshot));
   snapshot_time_ = base::Clock::now();
 }
 
-void SnmpWorker::take(const SnmpTraps &traps) {
+void SnmpWorker::handle(const SnmpTraps &traps) {
   snapshot_time_ = {};
   for (const auto &trap : traps()) send(trap);
 }

@@ -29,9 +29,9 @@ class SnmpWorker {
   /// Waits for a request from the master agent or a message from the event loop, and handles it.
   void serve();
   void handle_messages();
-  void take(SnmpSnapshot snapshot);
-  void take(const SnmpTraps &traps);
-  void take(SnmpClose) { closing_ = true; }
+  void handle(SnmpSnapshot snapshot);
+  void handle(const SnmpTraps &traps);
+  void handle(SnmpClose) { closing_ = true; }
   void send(const SnmpTrap &trap);
 
   /// Fetches a new snapshot if the current one is stale. Keeps the old one if the event loop does not answer in time.

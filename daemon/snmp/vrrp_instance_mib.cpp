@@ -36,9 +36,9 @@ constexpr auto sync_group_columns = std::to_array<Column<GroupRow>>({
 
 void fill_sync_groups(const VrrpView &view, const Oid &root, SnmpRows &rows) {
   std::uint32_t row_index = 0;
-  for (const auto &plan : view.site->plan.groups) {
+  for (const auto &plan : view.snmp_data->plan.groups) {
     const auto state = view.status.groups.find(plan.name);
-    const auto &given = view.site->config.sync_groups;
+    const auto &given = view.snmp_data->config.sync_groups;
     const auto at = std::ranges::find(given, plan.name, &parser::SyncGroup::name);
     put_row(rows, root, sync_group_columns, {++row_index},
             GroupRow{plan, state == view.status.groups.end() ? vrrp::State::init : state->second,
@@ -52,11 +52,11 @@ constexpr auto sync_member_columns = std::to_array<Column<std::string>>({
 
 void fill_sync_members(const VrrpView &view, const Oid &root, SnmpRows &rows) {
   std::uint32_t row_index = 0;
-  for (const auto &group : view.site->plan.groups) {
+  for (const auto &group : view.snmp_data->plan.groups) {
     ++row_index;
     std::uint32_t number = 0;
     for (const auto member : group.members)
-      put_row(rows, root, sync_member_columns, {row_index, ++number}, view.site->plan.instances[member].name);
+      put_row(rows, root, sync_member_columns, {row_index, ++number}, view.snmp_data->plan.instances[member].name);
   }
 }
 

@@ -62,8 +62,8 @@ void for_each_given(const VrrpView &view, Visit visit) {
 template <class Visit>
 void for_each_group(const VrrpView &view, Visit visit) {
   std::uint32_t row_index = 0;
-  for (const auto &group : view.site->plan.groups) {
-    const auto &given = view.site->config.sync_groups;
+  for (const auto &group : view.snmp_data->plan.groups) {
+    const auto &given = view.snmp_data->config.sync_groups;
     const auto at = std::ranges::find(given, group.name, &parser::SyncGroup::name);
     ++row_index;
     if (at != given.end()) visit(*at, row_index);
@@ -74,7 +74,7 @@ void for_each_group(const VrrpView &view, Visit visit) {
 template <auto Visitor, class Owner, std::vector<Track> Owner::*List, auto Objects>
 void fill_tracks(const VrrpView &view, const Oid &root, SnmpRows &rows) {
   const auto default_weight = [&](const std::string &name) {
-    return default_track_weight(view.site->config.*Objects, name);
+    return default_track_weight(view.snmp_data->config.*Objects, name);
   };
   Visitor(view, [&](const Owner &owner, std::uint32_t row_index) {
     put_tracks(rows, root, track_columns, row_index, owner.*List, default_weight);
@@ -123,11 +123,11 @@ constexpr auto script_columns = std::to_array<Column<ScriptRow>>({
 
 void fill_scripts(const VrrpView &view, const Oid &root, SnmpRows &rows) {
   std::uint32_t row_index = 0;
-  for (const auto &plan : view.site->plan.scripts) {
+  for (const auto &plan : view.snmp_data->plan.scripts) {
     const auto status = view.status.scripts.find(plan.name);
     const auto verdict = status == view.status.scripts.end() ? vrrp::Verdict::unknown : status->second.verdict;
     put_row(rows, root, script_columns, {++row_index},
-            ScriptRow{plan, default_track_weight(view.site->config.scripts, plan.name), verdict});
+            ScriptRow{plan, default_track_weight(view.snmp_data->config.scripts, plan.name), verdict});
   }
 }
 
@@ -147,7 +147,7 @@ constexpr auto file_columns = std::to_array<Column<FileRow>>({
 
 void fill_files(const VrrpView &view, const Oid &root, SnmpRows &rows) {
   std::uint32_t row_index = 0;
-  for (const auto &file : view.site->config.track_files) {
+  for (const auto &file : view.snmp_data->config.track_files) {
     const auto status = view.status.files.find(file.name);
     put_row(rows, root, file_columns, {++row_index},
             FileRow{file, file.weight.value_or(Weight{1}), status == view.status.files.end() ? 0 : status->second});
@@ -181,7 +181,8 @@ Cell parameter_match(const ProcessRow &row) {
 }
 
 Cell process_quorum_max(const ProcessRow &row) {
-  return row.plan.most == std::numeric_limits<unsigned>::max() ? std::int64_t{-1} : std::int64_t{row.plan.most};
+  return row.plan.max_count == std::numeric_limits<unsigned>::max() ? std::int64_t{-1}
+                                                                    : std::int64_t{row.plan.max_count};
 }
 
 constexpr auto process_columns = std::to_array<Column<ProcessRow>>({
@@ -191,7 +192,7 @@ constexpr auto process_columns = std::to_array<Column<ProcessRow>>({
     {5, integer, parameter_match},
     {6, integer, [](const auto &row) { return row.weight.value; }},
     {7, integer, [](const auto &row) { return row.weight.reverse; }},
-    {8, gauge, [](const auto &row) { return row.plan.least; }},
+    {8, gauge, [](const auto &row) { return row.plan.min_count; }},
     {9, integer, process_quorum_max},
     {10, gauge, [](const auto &row) { return microseconds(row.plan.fork_delay); }},
     {11, gauge, [](const auto &row) { return microseconds(row.plan.terminate_delay); }},
@@ -202,10 +203,10 @@ constexpr auto process_columns = std::to_array<Column<ProcessRow>>({
 
 void fill_processes(const VrrpView &view, const Oid &root, SnmpRows &rows) {
   std::uint32_t row_index = 0;
-  for (const auto &plan : view.site->plan.trackers.processes) {
+  for (const auto &plan : view.snmp_data->plan.trackers.processes) {
     const auto status = view.status.processes.find(plan.name);
     put_row(rows, root, process_columns, {++row_index},
-            ProcessRow{plan, default_track_weight(view.site->config.track_processes, plan.name),
+            ProcessRow{plan, default_track_weight(view.snmp_data->config.track_processes, plan.name),
                        status == view.status.processes.end() ? vrrp::ProcessStatus{} : status->second});
   }
 }
@@ -224,7 +225,7 @@ constexpr auto session_columns = std::to_array<Column<SessionRow>>({
 
 void fill_sessions(const VrrpView &view, const Oid &root, SnmpRows &rows) {
   std::uint32_t row_index = 0;
-  for (const auto &session : view.site->config.bfd_instances) {
+  for (const auto &session : view.snmp_data->config.bfd_instances) {
     const auto status = view.status.sessions.find(session.name);
     if (status != view.status.sessions.end())
       put_row(rows, root, session_columns, {++row_index}, SessionRow{session, status->second});

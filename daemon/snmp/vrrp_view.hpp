@@ -22,7 +22,7 @@ struct VrrpSnmpData : ProcessSnmpData {
 };
 
 struct VrrpView {
-  std::shared_ptr<const VrrpSnmpData> site;
+  std::shared_ptr<const VrrpSnmpData> snmp_data;
   vrrp::Status status;
   /// When the status was taken, and when the process began to run instances.
   base::Instant now{};
@@ -67,9 +67,9 @@ struct InstanceRow {
 template <class Visit>
 void for_each_instance(const VrrpView &view, Visit visit) {
   static const parser::VrrpInstance none;
-  const auto &plan = view.site->plan;
+  const auto &plan = view.snmp_data->plan;
   for (std::uint32_t at = 0; at < plan.instances.size() && at < view.status.instances.size(); ++at) {
-    const auto *given = parser::find_instance(view.site->config, plan.instances[at].name);
+    const auto *given = parser::find_instance(view.snmp_data->config, plan.instances[at].name);
     visit(InstanceRow{plan.instances[at], given != nullptr ? *given : none, view.status.instances[at], view}, at + 1);
   }
 }

@@ -25,8 +25,8 @@ Collector::Collector(boost::asio::io_context &io, base::UniqueFd parent, std::fu
     : limit_{io},
       dump_limit_{io},
       parent_{io, std::move(parent),
-              ControlChannel::Handlers{[this](const ControlMessage &message) { on_message(message); },
-                                       std::move(abandoned)}} {}
+              ControlChannel::Callbacks{[this](const ControlMessage &message) { on_message(message); },
+                                        std::move(abandoned)}} {}
 
 void Collector::collect(Done done) {
   if (outdated_) {
@@ -58,7 +58,7 @@ base::Duration Collector::pause() const {
 void Collector::ask() {
   asking_ = true;
   cpu_time_at_start_ = std::clock();
-  asked_ = base::Clock::now();
+  requested_at_ = base::Clock::now();
   reports_.processes[parent_report];
   ask_parent({});
   limit(reply_timeout);

@@ -73,7 +73,7 @@ class Collector {
   void ask_after_command();
   base::Duration pause() const;
   void on_message(const ControlMessage &message);
-  bool answered(const Liveness &process) const { return process.answered && *process.answered >= asked_; }
+  bool answered(const Liveness &process) const { return process.answered && *process.answered >= requested_at_; }
   /// Whether all processes have replied. If `all` is false, those that are marked silent are ignored.
   bool is_complete(bool all) const;
   void limit(base::Duration time);
@@ -93,7 +93,7 @@ class Collector {
   std::vector<DumpDone> waiting_for_dump_;
   std::optional<std::string> dump_;
   base::Instant dumped_{};
-  base::Instant asked_{};
+  base::Instant requested_at_{};
   /// The CPU time of this process when the last collection began.
   std::clock_t cpu_time_at_start_ = 0;
   unsigned long generation_ = 0;

@@ -36,10 +36,10 @@ bool append_to(const std::string &path, std::string_view text) {
   return file && base::write_all(file.borrow(), text);
 }
 
-bool is_there(const std::string &path) { return access(path.c_str(), F_OK) == 0; }
+bool path_exists(const std::string &path) { return access(path.c_str(), F_OK) == 0; }
 
 /// Detects the mistake `-t/etc/keepalived/keepalived.conf`, which would append the messages to the configuration.
-bool is_configuration(const std::string &path) { return path.ends_with(".conf") && is_there(path); }
+bool is_configuration(const std::string &path) { return path.ends_with(".conf") && path_exists(path); }
 
 }  // namespace
 

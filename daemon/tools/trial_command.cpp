@@ -168,9 +168,9 @@ int fail_trial(Status status, std::string_view why) {
   return status;
 }
 
-Trials try_all(const checkers::Plan &plan, const checkers::ServerPlace &place) {
-  const auto &service = plan.services[place.service];
-  const auto &server = service.servers[place.server];
+Trials try_all(const checkers::Plan &plan, const checkers::ServerIndex &location) {
+  const auto &service = plan.services[location.service];
+  const auto &server = service.servers[location.server];
   boost::asio::io_context loop{1};
   ScriptRunner runner{loop};
   checkers::TlsContext tls;
@@ -234,12 +234,12 @@ int run_trial(std::span<char *const> argv) {
   }
   const auto &process = loaded.configuration->config.process;
   const auto plan = checkers_plan(*loaded.configuration);
-  const auto place = checkers::find_server(plan, argv[3], argv[4]);
-  if (!place) return fail_trial(is_unknown, place.error());
+  const auto location = checkers::find_server(plan, argv[3], argv[4]);
+  if (!location) return fail_trial(is_unknown, location.error());
   if (process.net_namespace)
     if (const auto entered = enter_network_namespace(*process.net_namespace); !entered)
       return fail_trial(is_untried, entered.error().message());
-  const auto trials = try_all(plan, *place);
+  const auto trials = try_all(plan, *location);
   // A check may have been dropped from the configuration; the findings say why.
   if (trials.all.empty()) std::fputs(findings_of(options).c_str(), stderr);
   std::fputs((argv[1] == std::string_view{"json"} ? trial_json(trials) : trial_text(trials)).c_str(), stdout);

@@ -152,12 +152,12 @@ void check_addresses(const Config &config, Diagnostics &diagnostics) {
   for (const auto &address : config.static_addresses) check_line(address, diagnostics);
 }
 
-void check_authentication(const Config &config, const SettingLocator &places, Diagnostics &diagnostics) {
+void check_authentication(const Config &config, const SettingLocator &locator, Diagnostics &diagnostics) {
   for (const auto &instance : config.instances) {
     const auto &authentication = instance.authentication;
     if (!authentication) continue;
     const auto add = [&](FindingId id, std::string_view message, std::string help) -> Finding & {
-      return diagnostics.add(id, places.of(instance.span, "authentication"),
+      return diagnostics.add(id, locator.of(instance.span, "authentication"),
                              fmt::format("({}) {}", instance.name, message), std::move(help));
     };
     const bool strict = is_strict(config, instance);

@@ -73,21 +73,21 @@ class HostFacts {
 bool is_already_reported(const Config &config, const VrrpInstance &instance, std::string_view keyword,
                          const Diagnostics &diagnostics);
 
-void check_instances(const Config &config, const SettingLocator &places, const HostFacts *host,
+void check_instances(const Config &config, const SettingLocator &locator, const HostFacts *host,
                      Diagnostics &diagnostics);
 /// Settings of global_defs that contradict each other or name something undefined.
-void check_globals(const Config &config, const SettingLocator &places, Diagnostics &diagnostics);
+void check_globals(const Config &config, const SettingLocator &locator, Diagnostics &diagnostics);
 /// VMAC and ipvlan interfaces, and instances without an interface.
-void check_links(const Config &config, const SettingLocator &places, Diagnostics &diagnostics);
+void check_links(const Config &config, const SettingLocator &locator, Diagnostics &diagnostics);
 /// Instances with the same VRID whose adverts cannot be told apart.
 void check_vrids(const Config &config, Diagnostics &diagnostics);
 void check_addresses(const Config &config, Diagnostics &diagnostics);
-void check_authentication(const Config &config, const SettingLocator &places, Diagnostics &diagnostics);
+void check_authentication(const Config &config, const SettingLocator &locator, Diagnostics &diagnostics);
 void check_trackers(const Config &config, Diagnostics &diagnostics);
 void check_weights(const Config &config, Diagnostics &diagnostics);
 /// Weights of a master that may be too small for a failover. Only a comparison with the other nodes' files can confirm
 /// it.
-void check_small_weights(const Config &config, const SettingLocator &places, Diagnostics &diagnostics);
+void check_small_weights(const Config &config, const SettingLocator &locator, Diagnostics &diagnostics);
 void check_groups(const Config &config, Diagnostics &diagnostics);
 void check_routes(const Config &config, Diagnostics &diagnostics);
 /// Shell syntax in commands, which are run without a shell.
@@ -96,23 +96,23 @@ void check_commands(const Config &config, Diagnostics &diagnostics);
 /// that.
 bool has_shell_syntax_as_user(const Command &command);
 bool has_shell_syntax_as_program(const Command &command);
-void check_services(const Config &config, const SettingLocator &places, Diagnostics &diagnostics);
+void check_services(const Config &config, const SettingLocator &locator, Diagnostics &diagnostics);
 /// The health checks of real servers.
 void check_probes(const Config &config, Diagnostics &diagnostics);
 /// Real servers without a health check.
 void check_unchecked_servers(const Config &config, Diagnostics &diagnostics);
 void check_sessions(const Config &config, Diagnostics &diagnostics);
-void check_host_network(const Config &config, const SettingLocator &places, const HostFacts &host,
+void check_host_network(const Config &config, const SettingLocator &locator, const HostFacts &host,
                         Diagnostics &diagnostics);
 /// VIPs that the host needs for itself, and virtual servers on addresses that it does not have.
 void check_host_addresses(const Config &config, const HostFacts &host, Diagnostics &diagnostics);
 /// Interfaces that exist but are of the wrong kind.
-void check_link_kinds(const Config &config, const SettingLocator &places, const HostFacts &host,
+void check_link_kinds(const Config &config, const SettingLocator &locator, const HostFacts &host,
                       Diagnostics &diagnostics);
 /// Files and directories, and the owners of FIFOs.
-void check_paths(const Config &config, const SettingLocator &places, const HostFacts &host, Diagnostics &diagnostics);
+void check_paths(const Config &config, const SettingLocator &locator, const HostFacts &host, Diagnostics &diagnostics);
 /// Users and scripts.
-void check_host(const Config &config, const SettingLocator &places, const HostFacts &host, Diagnostics &diagnostics);
+void check_host(const Config &config, const SettingLocator &locator, const HostFacts &host, Diagnostics &diagnostics);
 
 /// Runs all of the above; `host` may be null. Interfaces and addresses are those of `net_namespace`, if it is given.
 void check_config(const Config &config, const Source &source, const HostFacts *host,
@@ -123,6 +123,6 @@ void check_config(const Config &config, const Source &source, const HostFacts *h
 void check_keys(const Config &config, const KeyFiles *files, Diagnostics &diagnostics);
 
 /// Settings that keep a failover slow in spite of the option --fast-failover.
-void check_fast_failover(const Config &config, const SettingLocator &places, Diagnostics &diagnostics);
+void check_fast_failover(const Config &config, const SettingLocator &locator, Diagnostics &diagnostics);
 
 }  // namespace sempervivum::parser

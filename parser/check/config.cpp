@@ -9,18 +9,18 @@ namespace sempervivum::parser {
 
 namespace {
 
-void check_on_host(const Config &config, const SettingLocator &places, const HostFacts &host, const HostFacts *network,
+void check_on_host(const Config &config, const SettingLocator &locator, const HostFacts &host, const HostFacts *network,
                    Diagnostics &diagnostics) {
   if (network) {
-    check_host_network(config, places, *network, diagnostics);
-    check_link_kinds(config, places, *network, diagnostics);
+    check_host_network(config, locator, *network, diagnostics);
+    check_link_kinds(config, locator, *network, diagnostics);
     check_host_addresses(config, *network, diagnostics);
   } else {
     diagnostics.add(FindingId::hidden_namespace, {},
                     "interfaces are not checked: permission denied for the network namespace", "run this as root");
   }
-  check_paths(config, places, host, diagnostics);
-  check_host(config, places, host, diagnostics);
+  check_paths(config, locator, host, diagnostics);
+  check_host(config, locator, host, diagnostics);
 }
 
 bool is_empty(const Source &source) {
@@ -38,28 +38,28 @@ void check_config(const Config &config, const Source &source, const HostFacts *h
                   const std::optional<std::string> &net_namespace, Diagnostics &diagnostics) {
   const bool namespace_missing = host && net_namespace && !host->namespace_exists(*net_namespace);
   const auto *network = host && net_namespace && !namespace_missing ? host->within(*net_namespace) : host;
-  const SettingLocator places{source};
+  const SettingLocator locator{source};
   check_commands(config, diagnostics);
-  check_globals(config, places, diagnostics);
-  check_links(config, places, diagnostics);
-  check_instances(config, places, network, diagnostics);
+  check_globals(config, locator, diagnostics);
+  check_links(config, locator, diagnostics);
+  check_instances(config, locator, network, diagnostics);
   check_vrids(config, diagnostics);
   check_addresses(config, diagnostics);
-  check_authentication(config, places, diagnostics);
+  check_authentication(config, locator, diagnostics);
   check_trackers(config, diagnostics);
   check_weights(config, diagnostics);
   check_groups(config, diagnostics);
   check_routes(config, diagnostics);
-  check_services(config, places, diagnostics);
+  check_services(config, locator, diagnostics);
   check_probes(config, diagnostics);
   check_sessions(config, diagnostics);
-  if (host) check_small_weights(config, places, diagnostics);
+  if (host) check_small_weights(config, locator, diagnostics);
   if (host) check_unchecked_servers(config, diagnostics);
   // The host checks need the namespace.
   if (namespace_missing)
     diagnostics.add(FindingId::unknown_namespace, {}, fmt::format("there is no network namespace {}", *net_namespace));
   else if (host)
-    check_on_host(config, places, *host, network, diagnostics);
+    check_on_host(config, locator, *host, network, diagnostics);
   if (diagnostics.count(Severity::error) == 0 && is_empty(source))
     diagnostics.add(FindingId::empty_file, {}, fmt::format("{} has no statements", source.files().front().name),
                     "a reload with this file removes all addresses and services");

@@ -16,8 +16,8 @@ namespace {
 
 class FastFailoverCheck {
  public:
-  FastFailoverCheck(const SettingLocator &places, Diagnostics &diagnostics)
-      : places_{places}, diagnostics_{diagnostics} {}
+  FastFailoverCheck(const SettingLocator &locator, Diagnostics &diagnostics)
+      : locator_{locator}, diagnostics_{diagnostics} {}
 
   void check(const VrrpInstance &instance, const std::vector<Tracked> &tracked) {
     bool has_script = false;
@@ -35,7 +35,7 @@ class FastFailoverCheck {
       add(instance.unicast_peer[1].span, instance.name,
           "with more than one unicast_peer a backup waits its whole skew time");
     if (has_weight && !instance.nopreempt && instance.preempt_delay.count() > 0)
-      add(places_.of(instance.span, "preempt_delay"), instance.name,
+      add(locator_.of(instance.span, "preempt_delay"), instance.name,
           "a backup waits for preempt_delay when a script lowers its master's priority",
           "with `weight 0` the master resigns instead");
   }
@@ -43,12 +43,11 @@ class FastFailoverCheck {
   /// Call it after the instances.
   void check(const Script &script) {
     if (!scripts_.contains(script.name)) return;
-    if (script.interval > longest_early_interval)
-      add(places_.of(script.span, "interval"), script.name,
-          fmt::format("a closed port does not run a script whose interval is above {} s",
-                      longest_early_interval.count()));
+    if (script.interval > max_early_interval)
+      add(locator_.of(script.span, "interval"), script.name,
+          fmt::format("a closed port does not run a script whose interval is above {} s", max_early_interval.count()));
     else if (script.fall > 1)
-      add(places_.of(script.span, "fall"), script.name,
+      add(locator_.of(script.span, "fall"), script.name,
           fmt::format("with fall {} the failover comes {:g} s after the first failed run", script.fall,
                       base::in_seconds(script.interval) * (script.fall - 1)),
           "with `fall 1` the first failed run decides");
@@ -60,7 +59,7 @@ class FastFailoverCheck {
                      fmt::format("({}) --fast-failover is limited: {}", name, limit), std::move(help));
   }
 
-  const SettingLocator &places_;
+  const SettingLocator &locator_;
   Diagnostics &diagnostics_;
   /// The scripts that an instance tracks.
   std::set<std::string_view> scripts_;
@@ -68,8 +67,8 @@ class FastFailoverCheck {
 
 }  // namespace
 
-void check_fast_failover(const Config &config, const SettingLocator &places, Diagnostics &diagnostics) {
-  FastFailoverCheck limits{places, diagnostics};
+void check_fast_failover(const Config &config, const SettingLocator &locator, Diagnostics &diagnostics) {
+  FastFailoverCheck limits{locator, diagnostics};
   const TrackedObjects objects{config};
   for (const auto &instance : config.instances) limits.check(instance, objects.of(instance));
   for (const auto &script : config.scripts) limits.check(script);

@@ -22,19 +22,19 @@ void check_global_limits(const GlobalDefs &global, Diagnostics &diagnostics) {
 
 }  // namespace
 
-void check_globals(const Config &config, const SettingLocator &places, Diagnostics &diagnostics) {
+void check_globals(const Config &config, const SettingLocator &locator, Diagnostics &diagnostics) {
   const auto &global = config.global;
   check_global_limits(global, diagnostics);
   if (global.vrrp_mcast_group6 && !is_advert_group(*global.vrrp_mcast_group6))
-    diagnostics.add(FindingId::doubtful_value, places.anywhere("global_defs", "vrrp_mcast_group6"),
+    diagnostics.add(FindingId::doubtful_value, locator.anywhere("global_defs", "vrrp_mcast_group6"),
                     "the multicast group of IPv6 adverts is not link-local", "use a group that begins with ff02");
   const auto &policy = global.vrrp_rx_bufs_policy;
   if (policy && int{policy->mtu} + int{policy->advert} + int{policy->bytes.has_value()} > 1)
-    diagnostics.add(FindingId::ignored_setting, places.anywhere("global_defs", "vrrp_rx_bufs_policy"),
+    diagnostics.add(FindingId::ignored_setting, locator.anywhere("global_defs", "vrrp_rx_bufs_policy"),
                     "vrrp_rx_bufs_policy takes only one of MTU, ADVERT and a number of bytes");
   const auto &sync = global.lvs_sync_daemon;
   if (sync && !sync->instance.empty() && find_instance(config, sync->instance) == nullptr)
-    diagnostics.add(FindingId::ignored_value, places.anywhere("global_defs", "lvs_sync_daemon"),
+    diagnostics.add(FindingId::ignored_value, locator.anywhere("global_defs", "lvs_sync_daemon"),
                     fmt::format("lvs_sync_daemon: there is no vrrp_instance `{}`", sync->instance));
 }
 

@@ -55,8 +55,8 @@ std::string_view advice(Verdict verdict, const Command &command) {
 
 class HostCheck {
  public:
-  HostCheck(const Config &config, const SettingLocator &places, const HostFacts &host, Diagnostics &diagnostics)
-      : config_{config}, places_{places}, host_{host}, diagnostics_{diagnostics} {}
+  HostCheck(const Config &config, const SettingLocator &locator, const HostFacts &host, Diagnostics &diagnostics)
+      : config_{config}, locator_{locator}, host_{host}, diagnostics_{diagnostics} {}
 
   void run() {
     users();
@@ -98,7 +98,7 @@ class HostCheck {
   }
 
   void add(FindingId id, std::string_view keyword, std::string message, std::string help) {
-    diagnostics_.add(id, places_.anywhere("global_defs", keyword), std::move(message), std::move(help));
+    diagnostics_.add(id, locator_.anywhere("global_defs", keyword), std::move(message), std::move(help));
   }
 
   static bool is(const Command &given, const OptionalCommand &setting) { return setting && &*setting == &given; }
@@ -167,7 +167,7 @@ class HostCheck {
   }
 
   const Config &config_;
-  const SettingLocator &places_;
+  const SettingLocator &locator_;
   const HostFacts &host_;
   Diagnostics &diagnostics_;
   /// The number of scripts that would run. keepalived warns about script security only if there is one.
@@ -179,15 +179,15 @@ class HostCheck {
 
 class NetworkCheck {
  public:
-  NetworkCheck(const Config &config, const SettingLocator &places, const HostFacts &host, Diagnostics &diagnostics)
-      : config_{config}, places_{places}, host_{host}, diagnostics_{diagnostics} {}
+  NetworkCheck(const Config &config, const SettingLocator &locator, const HostFacts &host, Diagnostics &diagnostics)
+      : config_{config}, locator_{locator}, host_{host}, diagnostics_{diagnostics} {}
 
   void run() {
     for (const auto &delay : config_.interface_delays) polled(delay.interface, delay.span);
     for (const auto &linkbeat : config_.linkbeat_interfaces) polled(linkbeat.interface, linkbeat.span);
     // Instances' own interfaces come first, because the daemon does not start without them.
     for (const auto &one : config_.instances)
-      if (one.interface) use(one.name, *one.interface, places_.of(one.span, "interface"), Use::own);
+      if (one.interface) use(one.name, *one.interface, locator_.of(one.span, "interface"), Use::own);
     for (const auto &group : config_.garp_groups)
       for (const auto &name : group.interfaces) use("garp_group", name.name, name.span);
     for (const auto &group : config_.sync_groups)
@@ -272,7 +272,7 @@ class NetworkCheck {
       if (address->dev) use(instance.name, *address->dev, address->span, use_by(*address));
     for (const auto &line : instance.virtual_routes) route(instance.name, line);
     for (const auto &line : instance.virtual_rules) rule(instance.name, line);
-    if (instance.vrf) use(instance.name, *instance.vrf, places_.of(instance.span, "vrf"));
+    if (instance.vrf) use(instance.name, *instance.vrf, locator_.of(instance.span, "vrf"));
   }
 
   void route(std::string_view owner, const Route &route) {
@@ -354,7 +354,7 @@ class NetworkCheck {
   }
 
   const Config &config_;
-  const SettingLocator &places_;
+  const SettingLocator &locator_;
   const HostFacts &host_;
   Diagnostics &diagnostics_;
   std::map<std::string, Missing> missing_;
@@ -362,13 +362,13 @@ class NetworkCheck {
 
 }  // namespace
 
-void check_host(const Config &config, const SettingLocator &places, const HostFacts &host, Diagnostics &diagnostics) {
-  HostCheck{config, places, host, diagnostics}.run();
+void check_host(const Config &config, const SettingLocator &locator, const HostFacts &host, Diagnostics &diagnostics) {
+  HostCheck{config, locator, host, diagnostics}.run();
 }
 
-void check_host_network(const Config &config, const SettingLocator &places, const HostFacts &host,
+void check_host_network(const Config &config, const SettingLocator &locator, const HostFacts &host,
                         Diagnostics &diagnostics) {
-  NetworkCheck{config, places, host, diagnostics}.run();
+  NetworkCheck{config, locator, host, diagnostics}.run();
 }
 
 }  // namespace sempervivum::parser

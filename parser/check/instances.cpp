@@ -29,9 +29,9 @@ std::string own_interface_advice(const VrrpInstance &instance) {
 
 class InstanceCheck {
  public:
-  InstanceCheck(const Config &config, const VrrpInstance &instance, const SettingLocator &places, const HostFacts *host,
-                Diagnostics &diagnostics)
-      : config_{config}, instance_{instance}, places_{places}, host_{host}, diagnostics_{diagnostics} {}
+  InstanceCheck(const Config &config, const VrrpInstance &instance, const SettingLocator &locator,
+                const HostFacts *host, Diagnostics &diagnostics)
+      : config_{config}, instance_{instance}, locator_{locator}, host_{host}, diagnostics_{diagnostics} {}
 
   void run() {
     identity();
@@ -51,7 +51,7 @@ class InstanceCheck {
  private:
   /// Adds a finding at the value of `keyword`, or at the instance if it lacks that keyword.
   void add(FindingId id, std::string_view keyword, std::string message, std::string help = {}) {
-    diagnostics_.add(id, places_.of(instance_.span, keyword), fmt::format("({}) {}", instance_.name, message),
+    diagnostics_.add(id, locator_.of(instance_.span, keyword), fmt::format("({}) {}", instance_.name, message),
                      std::move(help));
   }
 
@@ -232,10 +232,10 @@ class InstanceCheck {
 
   void peers() {
     const bool has_empty_list = instance_.unicast_peer.empty() && !instance_.unicast_fault_no_peer &&
-                                places_.of(instance_.span, "unicast_peer").line != instance_.span.line;
+                                locator_.of(instance_.span, "unicast_peer").line != instance_.span.line;
     if (has_empty_list)
       diagnostics_
-          .add(FindingId::empty_list, places_.of(instance_.span, "unicast_peer"), "`unicast_peer` has nothing in it")
+          .add(FindingId::empty_list, locator_.of(instance_.span, "unicast_peer"), "`unicast_peer` has nothing in it")
           .implied = is_already_reported(config_, instance_, "unicast_peer", diagnostics_);
     for (const auto &peer : instance_.unicast_peer) {
       if (is_own(peer.address))
@@ -286,7 +286,7 @@ class InstanceCheck {
 
   const Config &config_;
   const VrrpInstance &instance_;
-  const SettingLocator &places_;
+  const SettingLocator &locator_;
   const HostFacts *host_;
   Diagnostics &diagnostics_;
 };
@@ -345,9 +345,9 @@ bool is_already_reported(const Config &config, const VrrpInstance &instance, std
   return diagnostics.explained(keyword, instance.span.line, next ? next->span.line : UINT32_MAX);
 }
 
-void check_instances(const Config &config, const SettingLocator &places, const HostFacts *host,
+void check_instances(const Config &config, const SettingLocator &locator, const HostFacts *host,
                      Diagnostics &diagnostics) {
-  for (const auto &instance : config.instances) InstanceCheck{config, instance, places, host, diagnostics}.run();
+  for (const auto &instance : config.instances) InstanceCheck{config, instance, locator, host, diagnostics}.run();
 }
 
 void check_vrids(const Config &config, Diagnostics &diagnostics) {

@@ -16,14 +16,14 @@ namespace {
 /// Adds findings about one instance.
 struct LinkReporter {
   const VrrpInstance &instance;
-  const SettingLocator &places;
+  const SettingLocator &locator;
   Diagnostics &diagnostics;
 
   void add(FindingId id, SourceSpan span, std::string_view message, std::string help = {}) const {
     diagnostics.add(id, span, fmt::format("({}) {}", instance.name, message), std::move(help));
   }
   void add(FindingId id, std::string_view keyword, std::string_view message, std::string help = {}) const {
-    add(id, places.of(instance.span, keyword), message, std::move(help));
+    add(id, locator.of(instance.span, keyword), message, std::move(help));
   }
 };
 
@@ -147,11 +147,11 @@ void check_instance_link(const LinkReporter &report, const HostFacts &host) {
 
 }  // namespace
 
-void check_links(const Config &config, const SettingLocator &places, Diagnostics &diagnostics) {
+void check_links(const Config &config, const SettingLocator &locator, Diagnostics &diagnostics) {
   std::map<std::string_view, std::string_view> named_by;
   SharedVmacs shared{config};
   for (const auto &instance : config.instances) {
-    const LinkReporter report{instance, places, diagnostics};
+    const LinkReporter report{instance, locator, diagnostics};
     check_ipvlan(report);
     check_vmac(report);
     check_base(report);
@@ -164,10 +164,10 @@ void check_links(const Config &config, const SettingLocator &places, Diagnostics
   }
 }
 
-void check_link_kinds(const Config &config, const SettingLocator &places, const HostFacts &host,
+void check_link_kinds(const Config &config, const SettingLocator &locator, const HostFacts &host,
                       Diagnostics &diagnostics) {
   for (const auto &instance : config.instances) {
-    check_instance_link({instance, places, diagnostics}, host);
+    check_instance_link({instance, locator, diagnostics}, host);
     for (const auto &route : instance.virtual_routes) check_route_vrf(route, host, diagnostics);
   }
   for (const auto &route : config.static_routes) check_route_vrf(route, host, diagnostics);

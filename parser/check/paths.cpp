@@ -12,8 +12,8 @@ namespace {
 
 class PathCheck {
  public:
-  PathCheck(const GlobalDefs &global, const SettingLocator &places, const HostFacts &host, Diagnostics &diagnostics)
-      : global_{global}, places_{places}, host_{host}, diagnostics_{diagnostics} {}
+  PathCheck(const GlobalDefs &global, const SettingLocator &locator, const HostFacts &host, Diagnostics &diagnostics)
+      : global_{global}, locator_{locator}, host_{host}, diagnostics_{diagnostics} {}
 
   void directories() {
     const auto &temporary = global_.files.tmp_config_directory;
@@ -32,9 +32,9 @@ class PathCheck {
     if (!file.file) return;
     const auto kind = host_.path_kind(*file.file);
     if (is_no_directory(parent_of(*file.file)))
-      no_directory(FindingId::ignored_value, places_.of(file.span, "file"), parent_of(*file.file));
+      no_directory(FindingId::ignored_value, locator_.of(file.span, "file"), parent_of(*file.file));
     else if (file.init_file && file.init_file->overwrite && (kind == PathKind::directory || kind == PathKind::other))
-      diagnostics_.add(FindingId::unusable_path, places_.of(file.span, "file"),
+      diagnostics_.add(FindingId::unusable_path, locator_.of(file.span, "file"),
                        fmt::format("{} is not a regular file, so init_file cannot write it", *file.file));
   }
 
@@ -57,7 +57,7 @@ class PathCheck {
     return parent.empty() ? "." : parent.string();
   }
 
-  SourceSpan setting(std::string_view keyword) const { return places_.anywhere("global_defs", keyword); }
+  SourceSpan setting(std::string_view keyword) const { return locator_.anywhere("global_defs", keyword); }
 
   bool is_no_directory(const std::string &path) const {
     const auto kind = host_.path_kind(path);
@@ -71,15 +71,15 @@ class PathCheck {
   }
 
   const GlobalDefs &global_;
-  const SettingLocator &places_;
+  const SettingLocator &locator_;
   const HostFacts &host_;
   Diagnostics &diagnostics_;
 };
 
 }  // namespace
 
-void check_paths(const Config &config, const SettingLocator &places, const HostFacts &host, Diagnostics &diagnostics) {
-  PathCheck check{config.global, places, host, diagnostics};
+void check_paths(const Config &config, const SettingLocator &locator, const HostFacts &host, Diagnostics &diagnostics) {
+  PathCheck check{config.global, locator, host, diagnostics};
   check.directories();
   for (const auto &file : config.track_files) check.track_file(file);
   check.fifo(config.global.notify_fifo, "notify_fifo");

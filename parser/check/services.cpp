@@ -31,11 +31,11 @@ class ServiceCheck {
  public:
   /// `end`: the line at which the next virtual server begins.
   ServiceCheck(const VirtualServer &server, std::uint32_t end, const ServiceReferences &references,
-               const SettingLocator &places, Diagnostics &diagnostics)
+               const SettingLocator &locator, Diagnostics &diagnostics)
       : server_{server},
         end_{end},
         references_{references},
-        places_{places},
+        locator_{locator},
         by_address_{server.service.kind == Service::Kind::address},
         by_mark_{server.service.kind == Service::Kind::fwmark},
         diagnostics_{diagnostics} {}
@@ -61,7 +61,7 @@ class ServiceCheck {
     at(id, server_.span, message, std::move(help));
   }
   void add_at(FindingId id, std::string_view keyword, std::string_view message, std::string help = {}) {
-    at(id, places_.of(server_.span, keyword), message, std::move(help));
+    at(id, locator_.of(server_.span, keyword), message, std::move(help));
   }
   void add(FindingId id, const SourceSpan &span, std::string_view message, std::string help = {}) {
     diagnostics_.add(id, span, fmt::format("virtual_server {}: {}", name_of(server_.service), message),
@@ -159,8 +159,8 @@ class ServiceCheck {
   void method(const std::optional<ForwardingMethod> &method, const SourceSpan &block, std::string_view keyword) {
     const auto fault = method ? error_of(*method) : std::string_view{};
     if (fault.empty()) return;
-    auto span = places_.of(block, keyword);
-    if (span.line == block.line) span = places_.of(block, "lvs_method");
+    auto span = locator_.of(block, keyword);
+    if (span.line == block.line) span = locator_.of(block, "lvs_method");
     const bool gue = method->type == ForwardingMethod::Tunnel::gue;
     add(gue ? FindingId::incomplete_tunnel : FindingId::service_conflict, span,
         fmt::format("{}; the tunnel options are ignored", fault));
@@ -169,10 +169,10 @@ class ServiceCheck {
   /// The settings of a sorry server must come after it.
   void follows_sorry_server(bool given, std::string_view keyword) {
     if (!given) return;
-    const auto span = places_.of(server_.span, keyword);
+    const auto span = locator_.of(server_.span, keyword);
     if (!server_.sorry_server)
       at(FindingId::service_conflict, span, fmt::format("has {} without a sorry_server", keyword));
-    else if (span.line < places_.of(server_.span, "sorry_server").line)
+    else if (span.line < locator_.of(server_.span, "sorry_server").line)
       add(FindingId::tolerated, span, fmt::format("keepalived ignores {} above sorry_server", keyword), "move it down");
   }
 
@@ -240,7 +240,7 @@ class ServiceCheck {
     if (port != 0 && keeps_port(real.lvs_method, server_.lb_kind) && is_other_port(port))
       add(FindingId::service_conflict, real.span, "only NAT can change the port; the virtual server's is used");
     if (real.uthreshold.value_or(0) != 0 && real.lthreshold.value_or(0) > *real.uthreshold)
-      add(FindingId::thresholds, places_.of(real.span, "lthreshold"),
+      add(FindingId::thresholds, locator_.of(real.span, "lthreshold"),
           "lthreshold is above uthreshold, so the kernel refuses this server",
           "make uthreshold greater than lthreshold");
   }
@@ -248,7 +248,7 @@ class ServiceCheck {
   const VirtualServer &server_;
   std::uint32_t end_;
   const ServiceReferences &references_;
-  const SettingLocator &places_;
+  const SettingLocator &locator_;
   bool by_address_;
   bool by_mark_;
   std::optional<base::Family> family_;
@@ -296,13 +296,13 @@ void check_repeated_services(const Config &config, Diagnostics &diagnostics) {
 
 }  // namespace
 
-void check_services(const Config &config, const SettingLocator &places, Diagnostics &diagnostics) {
+void check_services(const Config &config, const SettingLocator &locator, Diagnostics &diagnostics) {
   ServiceReferences references;
   for (const auto &group : config.virtual_server_groups) references.groups.emplace(group.name, &group);
   const auto &servers = config.virtual_servers;
   for (std::size_t i = 0; i < servers.size(); ++i) {
     const auto end = i + 1 < servers.size() ? servers[i + 1].span.line : UINT32_MAX;
-    ServiceCheck{servers[i], end, references, places, diagnostics}.run();
+    ServiceCheck{servers[i], end, references, locator, diagnostics}.run();
   }
   check_repeated_services(config, diagnostics);
   for (const auto &group : config.virtual_server_groups) check_service_group(group, diagnostics);

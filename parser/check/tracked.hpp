@@ -62,14 +62,14 @@ template <class Tracker, class Visit>
 void for_each_track(const Tracker &tracker, const DefaultWeights &defaults, Visit visit) {
   static const Weights none;
   using enum Tracked::Kind;
-  const auto look = [&](Tracked::Kind kind, const std::vector<Track> &tracks, const Weights &weights) {
+  const auto visit_all = [&](Tracked::Kind kind, const std::vector<Track> &tracks, const Weights &weights) {
     for (const auto &track : tracks) visit(Tracked{.kind = kind, .line = &track, .weight = weight_of(track, weights)});
   };
-  look(script, tracker.track_script, defaults.scripts);
-  look(process, tracker.track_process, defaults.processes);
-  look(file, tracker.track_file, defaults.files);
-  look(session, tracker.track_bfd, defaults.sessions);
-  look(interface, tracker.track_interface, none);
+  visit_all(script, tracker.track_script, defaults.scripts);
+  visit_all(process, tracker.track_process, defaults.processes);
+  visit_all(file, tracker.track_file, defaults.files);
+  visit_all(session, tracker.track_bfd, defaults.sessions);
+  visit_all(interface, tracker.track_interface, none);
 }
 
 class TrackedObjects {

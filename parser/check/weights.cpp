@@ -110,7 +110,7 @@ void check_weights(const Config &config, Diagnostics &diagnostics) {
     WeightCheck{instance, weightless.contains(instance.name), diagnostics}.run(defaults);
 }
 
-void check_small_weights(const Config &config, const SettingLocator &places, Diagnostics &diagnostics) {
+void check_small_weights(const Config &config, const SettingLocator &locator, Diagnostics &diagnostics) {
   // By convention a master's priority is 10 above its backups', or 101 against 100.
   constexpr int typical_gap = 10;
   const TrackedObjects objects{config};
@@ -130,7 +130,7 @@ void check_small_weights(const Config &config, const SettingLocator &places, Dia
     const auto first = std::ranges::find_if(all, [](const Tracked &tracked) { return tracked.loss() > 0; });
     if (!reported.insert(first->name()).second) continue;
     diagnostics.add(
-        FindingId::small_weight, weight_span(*first, config, places),
+        FindingId::small_weight, weight_span(*first, config, locator),
         fmt::format(
             "when {}, priority goes from {} to {}: the VIPs fail over only if another node's priority is higher",
             first->failure(), priorities.highest(), priorities.without(*first)),

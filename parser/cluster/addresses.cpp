@@ -56,7 +56,7 @@ std::string list_of(const AddressSet &addresses) {
 }
 
 /// Returns the line that configures the address.
-SourceSpan place_of_address(const Member &member, const base::IpAddress &address) {
+SourceSpan span_of_address(const Member &member, const base::IpAddress &address) {
   for (const auto *one : all_addresses(*member.instance))
     if (one->prefix.address == address) return member.node->at(one->span);
   return member.at("virtual_ipaddress");
@@ -114,8 +114,8 @@ class AddressComparison {
     const auto message = both              ? gone(missing, other, member) + "; " + gone(more, member, other)
                          : missing.empty() ? gone(more, member, other)
                                            : gone(missing, other, member);
-    const auto place = more.empty() ? member.at("virtual_ipaddress") : place_of_address(member, *more.begin());
-    const auto there = missing.empty() ? other.at("virtual_ipaddress") : place_of_address(other, *missing.begin());
+    const auto place = more.empty() ? member.at("virtual_ipaddress") : span_of_address(member, *more.begin());
+    const auto there = missing.empty() ? other.at("virtual_ipaddress") : span_of_address(other, *missing.begin());
     const auto advice = both              ? std::string{"give all nodes the same virtual addresses"}
                         : missing.empty() ? copy_advice(more, member, other)
                                           : copy_advice(missing, other, member);
@@ -128,12 +128,12 @@ class AddressComparison {
     const auto fewer = without(advertised_set(*other.instance), advertised_set(*member.instance));
     const auto &[holder, lacking] = more.empty() ? std::pair{&other, &member} : std::pair{&member, &other};
     const auto &set = more.empty() ? fewer : more;
-    add(FindingId::addresses_differ, place_of_address(member, *set.begin()), member,
+    add(FindingId::addresses_differ, span_of_address(member, *set.begin()), member,
         fmt::format("{} in virtual_ipaddress on {}, in virtual_ipaddress_excluded on {}: keepalived before 2.3.3 "
                     "rejects such adverts, and both will be master (split brain)",
                     list_of(set) + (set.size() > 1 ? " are" : " is"), holder->name(), lacking->name()),
         "put each address into the same list on all nodes")
-        .related.push_back({place_of_address(other, *set.begin()), fmt::format("{}'s is here", other.name())});
+        .related.push_back({span_of_address(other, *set.begin()), fmt::format("{}'s is here", other.name())});
   }
 
   /// Equal priorities are accepted if all nodes have nopreempt: they express that no node is preferred.

@@ -44,7 +44,7 @@ std::pair<AuthType, std::string_view> secret_of(const Member &member) {
   return {authentication->type.value_or(AuthType::none), authentication->password};
 }
 
-std::string_view to_words(AuthType type) {
+std::string_view to_string(AuthType type) {
   switch (type) {
     case AuthType::none: return "no authentication";
     case AuthType::pass: return "auth_type PASS";
@@ -100,7 +100,7 @@ class AdvertComparison {
     });
   }
 
-  static SourceSpan place_of_version(const Member &member) {
+  static SourceSpan span_of_version(const Member &member) {
     const auto own = member.at("version");
     const auto block = member.node->at(member.instance->span);
     return own.line != block.line ? own : member.node->at("global_defs", "vrrp_version", member.instance->span);
@@ -109,21 +109,22 @@ class AdvertComparison {
   bool versions() {
     const auto version_of = [](const Member &member) { return static_cast<int>(*member.instance->version); };
     return differing("version", version_of, [&](const Member &member, const Member &other) {
-      add(FindingId::version_differs, place_of_version(member), member,
+      add(FindingId::version_differs, span_of_version(member), member,
           fmt::format(
               "VRRP version {}, but {} on {}: each rejects the other's adverts, and both will be master (split brain)",
               version_of(member), version_of(other), other.name()),
           fmt::format("use the same on all nodes, such as `version {}`", version_of(other)))
           .related.push_back(
-              {place_of_version(other), fmt::format("version {} on {}", version_of(other), other.name())});
+              {span_of_version(other), fmt::format("version {} on {}", version_of(other), other.name())});
     });
   }
 
   void authentication() {
     differing("authentication", secret_of, [&](const Member &member, const Member &other) {
       const auto [own, theirs] = std::pair{secret_of(member).first, secret_of(other).first};
-      const auto what = own == theirs ? fmt::format("auth_pass differs from that on {}", other.name())
-                                      : fmt::format("{}, but {} on {}", to_words(own), to_words(theirs), other.name());
+      const auto what = own == theirs
+                            ? fmt::format("auth_pass differs from that on {}", other.name())
+                            : fmt::format("{}, but {} on {}", to_string(own), to_string(theirs), other.name());
       auto &finding =
           add(FindingId::authentication_differs, member.at("authentication"), member,
               what + ": each rejects the other's adverts, and both will be master (split brain)",

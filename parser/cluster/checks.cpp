@@ -34,7 +34,7 @@ std::string rough_time(base::Duration duration) {
 }
 
 /// Splits a command into words, including those of an inline shell script.
-std::vector<std::string_view> words_of(const Command &command) {
+std::vector<std::string_view> split_command(const Command &command) {
   std::vector<std::string_view> words;
   for (std::string_view rest : command.argv)
     while (!rest.empty()) {
@@ -60,7 +60,7 @@ std::optional<base::IpAddress> address_in(std::string_view word) {
 
 /// Returns the fixed remote address that a check command probes, if there is one.
 std::optional<base::IpAddress> probed_host(const Command &command) {
-  const auto words = words_of(command);
+  const auto words = split_command(command);
   if (std::ranges::none_of(words, is_network_client)) return std::nullopt;
   for (const auto word : words)
     if (const auto address = address_in(word); address && !address->is_loopback() && !address->is_any()) return address;
@@ -74,7 +74,7 @@ const Command *command_of(const Member &member, const Tracked &tracked) {
 
 /// Such a check causes a failover without failing.
 bool stops_the_daemon(const Command &command) {
-  const auto words = words_of(command);
+  const auto words = split_command(command);
   const auto has = [&](std::string_view word) { return std::ranges::find(words, word, program_name) != words.end(); };
   return (has("keepalived") || has("keepalived.service")) && (has("stop") || has("killall") || has("pkill"));
 }

@@ -13,7 +13,7 @@
 
 namespace sempervivum::parser {
 
-std::string_view to_words(Severity severity) {
+std::string_view to_string(Severity severity) {
   switch (severity) {
     case Severity::note: return "note";
     case Severity::warning: return "warning";

@@ -24,7 +24,7 @@
 namespace sempervivum::parser {
 
 enum class Severity : std::uint8_t { note, warning, error };
-std::string_view to_words(Severity severity);
+std::string_view to_string(Severity severity);
 
 /// keepalived's error classes, in its numerical order. The largest one seen decides the exit code of `-t`. `none` and
 /// `logged_only` never change that code; keepalived prints a line for `logged_only`, but not for `none`.

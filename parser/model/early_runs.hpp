@@ -6,6 +6,6 @@
 namespace sempervivum::parser {
 
 /// A closed port does not run a script with a longer interval, because such a script is probably expensive.
-inline constexpr std::chrono::seconds longest_early_interval{60};
+inline constexpr std::chrono::seconds max_early_interval{60};
 
 }  // namespace sempervivum::parser

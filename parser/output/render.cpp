@@ -53,7 +53,7 @@ class Renderer {
     const auto trace = source_.trace(finding.span);
     if (!trace.empty()) put("{}{}:{} ", palette_.bold, where(trace.front().position, source_), palette_.reset);
     const auto &kind = finding.kind();
-    put("{}{}:{} {}{}{} [{}]\n", colour_of(palette_, kind.severity), to_words(kind.severity), palette_.reset,
+    put("{}{}:{} {}{}{} [{}]\n", colour_of(palette_, kind.severity), to_string(kind.severity), palette_.reset,
         palette_.bold, printable(finding.message), palette_.reset, kind.name);
     if (!trace.empty()) source_line(finding.span, trace.front().position);
     if (!finding.help.empty()) put("  help: {}\n", printable(finding.help));
@@ -67,7 +67,7 @@ class Renderer {
       const auto count = diagnostics.count(severity);
       if (count == 0) continue;
       if (!line.empty()) line += ", ";
-      line += fmt::format("{} {}{}", count, to_words(severity), count == 1 ? "" : "s");
+      line += fmt::format("{} {}{}", count, to_string(severity), count == 1 ? "" : "s");
     }
     if (diagnostics.dropped() > 0) line += fmt::format("; {} of them not shown", diagnostics.dropped());
     put("{}\n", line);
@@ -150,7 +150,7 @@ std::string render_line(const Finding &finding, const Source &source) {
   const auto &kind = finding.kind();
   const auto place = trace.empty() ? std::string{} : where(trace.front().position, source) + ": ";
   const auto help = finding.help.empty() ? std::string{} : fmt::format("; {}", finding.help);
-  return fmt::format("{}{}: {} [{}]", place, to_words(kind.severity), printable(finding.message + help), kind.name);
+  return fmt::format("{}{}: {} [{}]", place, to_string(kind.severity), printable(finding.message + help), kind.name);
 }
 
 // The output format and exit code of keepalived's `-t`.

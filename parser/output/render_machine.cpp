@@ -46,7 +46,7 @@ class JsonFindings {
 
   void one(const Finding &finding) {
     const auto trace = source_.trace(finding.span);
-    json_.begin_object().member("id", finding.kind().name).member("severity", to_words(finding.kind().severity));
+    json_.begin_object().member("id", finding.kind().name).member("severity", to_string(finding.kind().severity));
     if (!trace.empty()) {
       position(trace.front().position);
       json_.member("length", finding.span.length);
@@ -137,7 +137,7 @@ class Sarif {
   void rule(const FindingKind &kind) {
     json_.begin_object().member("id", kind.name);
     text("shortDescription", kind.meaning);
-    json_.key("defaultConfiguration").begin_object().member("level", to_words(kind.severity)).end_object();
+    json_.key("defaultConfiguration").begin_object().member("level", to_string(kind.severity)).end_object();
     json_.end_object();
   }
 
@@ -177,7 +177,7 @@ class Sarif {
   }
 
   void result(const Finding &finding, const Source &source) {
-    json_.begin_object().member("ruleId", finding.kind().name).member("level", to_words(finding.kind().severity));
+    json_.begin_object().member("ruleId", finding.kind().name).member("level", to_string(finding.kind().severity));
     text("message", finding.help.empty() ? finding.message : finding.message + "; " + finding.help);
     const auto trace = source.trace(finding.span);
     if (!trace.empty()) {

@@ -185,14 +185,14 @@ void send(std::span<char *> words) {
 // Receiving.
 
 template <std::size_t Size>
-struct Room {
+struct ReceiveBuffers {
   std::array<std::array<std::byte, 128>, Size> bytes;
   std::array<std::array<std::byte, 64>, Size> beside;
   std::array<sockaddr_ll, Size> senders;
   std::array<iovec, Size> parts;
   std::array<mmsghdr, Size> headers;
 
-  void make_ready() {
+  void reset_headers() {
     for (std::size_t at = 0; at < Size; ++at) {
       parts[at] = {bytes[at].data(), bytes[at].size()};
       auto &header = headers[at].msg_hdr;
@@ -207,7 +207,7 @@ struct Room {
   }
 
   std::size_t receive(int fd) {
-    make_ready();
+    reset_headers();
     return static_cast<std::size_t>(std::max(recvmmsg(fd, headers.data(), Size, MSG_DONTWAIT, nullptr), 0));
   }
 };
@@ -223,7 +223,7 @@ void receive(std::span<char *> interfaces) {
     epoll_event event{.events = EPOLLIN, .data = {.fd = fd.number()}};
     epoll_ctl(events.number(), EPOLL_CTL_ADD, fd.number(), &event);
   }
-  Room<8> room;
+  ReceiveBuffers<8> room;
   std::array<epoll_event, 16> ready{};
   for (;;) {
     const auto count = epoll_wait(events.number(), ready.data(), static_cast<int>(ready.size()), -1);
@@ -282,7 +282,7 @@ void capture() {
   std::fflush(stdout);
   std::vector<Record> records;
   records.reserve(1 << 20);
-  Room<packets_at_once> room;
+  ReceiveBuffers<packets_at_once> room;
   // The socket is polled, because the sender of a packet would pay for waking a blocked reader.
   pollfd end{STDIN_FILENO, POLLIN, 0};
   while (end.revents == 0) {

@@ -35,7 +35,7 @@ class Tally {
  public:
   void await(std::size_t count) {
     awaited_ = count;
-    tell_ready();
+    report_ready();
   }
 
   void begin() {
@@ -45,8 +45,8 @@ class Tally {
     count_ = 0;
   }
 
-  void note(std::uint32_t address) {
-    if (met_.insert(address).second) tell_ready();
+  void record(std::uint32_t address) {
+    if (met_.insert(address).second) report_ready();
     if (!counting_) return;
     ++count_;
     const auto now = Clock::now();
@@ -66,7 +66,7 @@ class Tally {
   }
 
  private:
-  void tell_ready() {
+  void report_ready() {
     if (awaited_ == 0 || met_.size() < awaited_) return;
     awaited_ = 0;
     fmt::print("ready\n");
@@ -135,7 +135,7 @@ class Responder {
       sockaddr_in own{};
       socklen_t size = sizeof own;
       getsockname(fd, reinterpret_cast<sockaddr *>(&own), &size);
-      tally_.note(own.sin_addr.s_addr);
+      tally_.record(own.sin_addr.s_addr);
       watch(fd);
     }
   }

@@ -37,7 +37,7 @@ Milliseconds cpu_used() {
   return sum;
 }
 
-void run_barely() {
+void run_with_vfork() {
   const auto pid = vfork();  // NOLINT(clang-analyzer-security.insecureAPI.vfork): it is what is measured
   if (pid == 0) {
     execl("/bin/true", "true", nullptr);
@@ -80,7 +80,7 @@ int main() {
   std::vector<double> bare;
   for (int round = 0; round < rounds; ++round) {
     ours.push_back(round_of([&runner] { runner.run(); }));
-    bare.push_back(round_of(run_barely));
+    bare.push_back(round_of(run_with_vfork));
   }
   report("runner", ours);
   report("floor", bare);

@@ -50,7 +50,7 @@ bool shows(const Loaded &loaded, std::string_view name) {
 }
 
 /// Returns how our results for one case differ from the table; empty if they match.
-std::string judge(const std::string &text, Row row, const std::string &differences) {
+std::string check_row(const std::string &text, Row row, const std::string &differences) {
   const TableHost host{"eth0,eth1,tun0,nomcast0", false};
   const auto tested = load_case(text, &host, true);
   const auto verdict = render_test(tested.diagnostics, tested.source);
@@ -87,7 +87,7 @@ int main(int count, char **arguments) {
     replace_all(statement, " ; ", "\n");
     auto text = contexts.at(row.at("context"));
     replace_all(text, "@@", statement);
-    const auto fault = judge(text, row, differences.str());
+    const auto fault = check_row(text, row, differences.str());
     if (!fault.empty()) fmt::print("{}: {}: {}\n", row.at("context"), row.at("statement"), fault);
     wrong += !fault.empty();
     reviewed += row.contains("ours") && !row.at("ours").empty();

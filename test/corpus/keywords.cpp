@@ -45,7 +45,7 @@ class Keywords {
  public:
   explicit Keywords(const std::string &contexts) : contexts_{read_contexts(contexts)} {}
 
-  void judge(const Row &row) {
+  void check_row(const Row &row) {
     const auto name = fmt::format("{} {} {}", row.at("path"), row.at("keyword"), row.at("value"));
     const auto text = configuration(row);
     const auto loaded = load_text(text);
@@ -53,20 +53,20 @@ class Keywords {
     const auto cell = [&](const char *column) { return row.contains(column) ? row.at(column) : std::string{}; };
     const auto wanted = cell("ours").empty() ? cell("rc_2.2.7") : cell("ours");
     const bool good = wanted == "refused" ? verdict.exit_code != 0 : std::to_string(verdict.exit_code) == wanted;
-    ++judged_;
+    ++checked_;
     if (good) return;
     ++wrong_;
     fmt::print("{}: {} instead of {}\n{}", name, verdict.exit_code, wanted, verdict.text);
   }
 
-  void complain(const std::string &text) {
+  void report_mismatch(const std::string &text) {
     ++wrong_;
     fmt::print("{}\n", text);
   }
 
   int finish(std::size_t keywords) const {
-    fmt::print("{} values of {} keywords, {} wrong\n", judged_, keywords, wrong_);
-    return wrong_ == 0 && judged_ > 0 ? 0 : 1;
+    fmt::print("{} values of {} keywords, {} wrong\n", checked_, keywords, wrong_);
+    return wrong_ == 0 && checked_ > 0 ? 0 : 1;
   }
 
  private:
@@ -93,7 +93,7 @@ class Keywords {
   }
 
   std::map<std::string, std::string> contexts_;
-  std::size_t judged_ = 0;
+  std::size_t checked_ = 0;
   std::size_t wrong_ = 0;
 };
 
@@ -123,16 +123,16 @@ int main(int count, char **arguments) {
   const auto schema = schema_keywords();
   std::set<std::string> tried;
   for (const auto &row : read_table(arguments[2])) {
-    keywords.judge(row);
+    keywords.check_row(row);
     tried.insert(schema_name(row.at("path"), row.at("keyword")));
   }
   for (const auto &entry : tried)
-    if (!entry.empty() && !schema.contains(entry)) keywords.complain("not in the schema: " + entry);
+    if (!entry.empty() && !schema.contains(entry)) keywords.report_mismatch("not in the schema: " + entry);
   for (const auto &entry : schema)
-    if (!tried.contains(entry) && !is_detail(entry)) keywords.complain("not in the table: " + entry);
+    if (!tried.contains(entry) && !is_detail(entry)) keywords.report_mismatch("not in the table: " + entry);
   for (const auto &row : count > 3 ? read_table(arguments[3]) : std::vector<Row>{}) {
     const auto entry = schema_name(row.at("path"), row.at("keyword"));
-    if (!entry.empty() && !schema.contains(entry)) keywords.complain("only in the reference: " + entry);
+    if (!entry.empty() && !schema.contains(entry)) keywords.report_mismatch("only in the reference: " + entry);
   }
   return keywords.finish(tried.size());
 }

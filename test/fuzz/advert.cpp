@@ -19,18 +19,18 @@ using namespace sempervivum::vrrp;
 
 using Bytes = std::vector<std::byte>;
 
-struct Circumstances {
-  bool ipv6, unicast, low_ttl, bare_checksum, mend_checksum, v2_expected, password_expected, other_addresses;
+struct InputOptions {
+  bool ipv6, unicast, low_ttl, bare_checksum, fix_checksum, v2_expected, password_expected, other_addresses;
 };
 
-Circumstances read(std::uint8_t byte) {
+InputOptions read(std::uint8_t byte) {
   const auto bit = [byte](int index) { return (byte >> index & 1) != 0; };
   return {bit(0), bit(1), bit(2), bit(3), bit(4), bit(5), bit(6), bit(7)};
 }
 
 base::IpAddress address(const char *text) { return base::IpAddress::parse(text).value(); }
 
-Arrival arrival_in(const Circumstances &given) {
+Arrival arrival_in(const InputOptions &given) {
   Arrival arrival;
   arrival.source = address(given.ipv6 ? "fe80::1" : "10.0.0.1");
   arrival.destination = address(given.ipv6 ? "ff02::12" : "224.0.0.18");
@@ -47,7 +47,7 @@ std::uint32_t sum_words(std::span<const std::byte> bytes) {
 }
 
 /// Gives a complete message the checksum it should have.
-void mend(Bytes &message, const Arrival &arrival, ChecksumScope scope) {
+void fix_checksum_of(Bytes &message, const Arrival &arrival, ChecksumScope scope) {
   if (message.size() < 8) return;
   const bool v2 = (message[0] & std::byte{0xf0}) == std::byte{0x20};
   const auto addresses = std::to_integer<std::size_t>(message[3]);
@@ -68,7 +68,7 @@ void require(bool truth) {
   if (!truth) std::abort();
 }
 
-Expectation expectation_in(const Circumstances &given, std::span<const std::byte> addresses) {
+Expectation expectation_in(const InputOptions &given, std::span<const std::byte> addresses) {
   Expectation expected;
   expected.version = given.v2_expected ? Version::v2 : Version::v3;
   expected.family = given.ipv6 ? base::Family::ipv6 : base::Family::ipv4;
@@ -102,11 +102,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t *data, std::size_t size
   std::transform(data + 1, data + size, message.begin(), [](std::uint8_t octet) { return std::byte{octet}; });
   const auto arrival = arrival_in(given);
   const auto scope = given.bare_checksum ? ChecksumScope::message_only : ChecksumScope::with_pseudo_header;
-  if (given.mend_checksum) mend(message, arrival, scope);
+  if (given.fix_checksum) fix_checksum_of(message, arrival, scope);
   claimed_vrid(message);
   const auto advert = decode(message, arrival);
   // A message with a corrected checksum may be rejected for any other reason.
-  require(advert || !given.mend_checksum || advert.error() != RejectReason::checksum);
+  require(advert || !given.fix_checksum || advert.error() != RejectReason::checksum);
   if (!advert) return 0;
   require_round_trip(*advert, arrival, scope);
   const std::array<std::byte, 32> own{};

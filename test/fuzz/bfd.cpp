@@ -19,7 +19,7 @@ void require(bool truth) {
   if (!truth) std::abort();
 }
 
-void look_at(const Effects &effects) {
+void check_effects(const Effects &effects) {
   for (const auto &effect : effects) {
     const auto *sent = std::get_if<SendPacket>(&effect);
     if (sent == nullptr) continue;
@@ -49,7 +49,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t *data, std::size_t size
     if (session.next() <= now) session.pass(now, effects);
     require(session.next() > now);
     if (const auto packet = decode(datagram)) session.on_packet(*packet, now, effects);
-    look_at(effects);
+    check_effects(effects);
   }
   return 0;
 }

@@ -28,7 +28,7 @@ HttpPage page() {
   return page;
 }
 
-Outcome judged(const HttpPage &page, std::string_view answer, std::size_t piece) {
+Outcome evaluated(const HttpPage &page, std::string_view answer, std::size_t piece) {
   HttpReply reply{page, true};
   for (std::size_t at = 0; at < answer.size(); at += piece)
     if (reply.feed(answer.substr(at, piece)) != HttpReply::State::more) break;
@@ -37,9 +37,9 @@ Outcome judged(const HttpPage &page, std::string_view answer, std::size_t piece)
 
 void read_page(std::string_view answer) {
   static const auto wanted = page();
-  const auto whole = judged(wanted, answer, answer.size() + 1);
+  const auto whole = evaluated(wanted, answer, answer.size() + 1);
   expect(whole.kind == Outcome::Kind::good || !whole.why.empty());
-  expect((judged(wanted, answer, 7).kind == Outcome::Kind::good) == (whole.kind == Outcome::Kind::good));
+  expect((evaluated(wanted, answer, 7).kind == Outcome::Kind::good) == (whole.kind == Outcome::Kind::good));
 }
 
 void read_mail_server(std::string_view answer) {
@@ -62,6 +62,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t *data, std::size_t size
   is_echo_reply(base::Family::ipv6, bytes, 1);
   UdpProbe probe;
   probe.reply = parser::BytePattern{"ok", "\xff"};
-  expect(evaluate_udp_reply(probe, bytes).kind == Outcome::Kind::bad || size <= probe.longest);
+  expect(evaluate_udp_reply(probe, bytes).kind == Outcome::Kind::bad || size <= probe.max_reply_length);
   return 0;
 }

@@ -24,14 +24,14 @@ Message only_request(const Batch &batch) {
   return *message;
 }
 
-void write_again(const IpvsService &service) {
+void check_round_trip(const IpvsService &service) {
   Batch batch;
   IpvsRequests{batch, family}.change({IpvsChange::Kind::add_service, service, {}});
   const auto again = parse_ipvs_service(only_request(batch), family);
   expect(again && again->service == service);
 }
 
-void write_again(const IpvsDestination &destination) {
+void check_round_trip(const IpvsDestination &destination) {
   Batch batch;
   IpvsRequests{batch, family}.change({IpvsChange::Kind::add_destination, {}, destination});
   const auto again = parse_ipvs_destination(only_request(batch), family);
@@ -46,8 +46,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t *data, std::size_t size
     const auto message = take_message(datagram);
     if (!message) break;
     std::ignore = parse_family(*message);
-    if (const auto report = parse_ipvs_service(*message, family)) write_again(report->service);
-    if (const auto report = parse_ipvs_destination(*message, family)) write_again(report->destination);
+    if (const auto report = parse_ipvs_service(*message, family)) check_round_trip(report->service);
+    if (const auto report = parse_ipvs_destination(*message, family)) check_round_trip(report->destination);
   }
   return 0;
 }

@@ -8,7 +8,7 @@ namespace sempervivum::sim {
 using base::Instant;
 using vrrp::FaultReason;
 
-Tally &Tally::operator+=(const Tally &other) {
+Statistics &Statistics::operator+=(const Statistics &other) {
   steps += other.steps;
   adverts += other.adverts;
   missed += other.missed;
@@ -16,12 +16,12 @@ Tally &Tally::operator+=(const Tally &other) {
   return *this;
 }
 
-Cluster::Cluster(std::uint64_t seed, Break broken, const Trace &trace)
+Cluster::Cluster(std::uint64_t seed, Defect broken, const Trace &trace)
     : scenario_{make_scenario(seed)},
       random_{~seed},
       trace_{&trace},
       network_{scenario_, random_},
-      referee_{scenario_} {
+      checker_{scenario_} {
   for (std::size_t node = 0; node < scenario_.nodes.size(); ++node) {
     const auto &config = scenario_.nodes[node].instances[0].router;
     trace.line(Instant{}, "node {}: version {} priority {} interval {:g} s{}{}", node, static_cast<int>(config.version),
@@ -31,17 +31,17 @@ Cluster::Cluster(std::uint64_t seed, Break broken, const Trace &trace)
   }
 }
 
-Tally Cluster::run() {
+Statistics Cluster::run() {
   // A reload may move a deadline into the past; the clock still only goes forward.
   for (auto now = next_event(); now <= scenario_.end; now = std::max(now, next_event())) {
-    referee_.check(nodes_, network_, now);
+    checker_.check(nodes_, network_, now);
     step(now);
-    referee_.check(nodes_, network_, now);
-    ++tally_.steps;
+    checker_.check(nodes_, network_, now);
+    ++statistics_.steps;
   }
-  referee_.check(nodes_, network_, scenario_.end);
-  for (const auto &node : nodes_) tally_.elections += node.elections();
-  return tally_;
+  checker_.check(nodes_, network_, scenario_.end);
+  for (const auto &node : nodes_) statistics_.elections += node.elections();
+  return statistics_;
 }
 
 Instant Cluster::next_event() {
@@ -65,17 +65,17 @@ void Cluster::step(Instant now) {
 
 void Cluster::inject(const Disturbance &disturbance) {
   const auto now = disturbance.at;
-  trace_->line(now, "node {} {}", disturbance.node, to_words(disturbance.action));
+  trace_->line(now, "node {} {}", disturbance.node, to_string(disturbance.action));
   switch (disturbance.action) {
     case Action::partition: return partition(disturbance.detail, now);
     case Action::heal: return partition(0, now);
     case Action::storm: return network_.set_storm(true);
     case Action::calm: return network_.set_storm(false);
-    default: strike(disturbance);
+    default: apply_disturbance(disturbance);
   }
 }
 
-void Cluster::strike(const Disturbance &disturbance) {
+void Cluster::apply_disturbance(const Disturbance &disturbance) {
   auto &node = nodes_[disturbance.node];
   const auto now = disturbance.at;
   switch (disturbance.action) {
@@ -107,7 +107,7 @@ void Cluster::strike(const Disturbance &disturbance) {
 
 void Cluster::partition(std::uint64_t cut_off, Instant now) {
   network_.partition(cut_off);
-  referee_.reconnected(now);
+  checker_.reconnected(now);
 }
 
 void Cluster::deliver(Instant now) {
@@ -125,7 +125,7 @@ void Cluster::fire(Instant now) {
 
 void Cluster::post(std::size_t from, Instant now) {
   for (auto &packet : nodes_[from].outbox()) {
-    ++tally_.adverts;
+    ++statistics_.adverts;
     for (packet.to = 0; packet.to < nodes_.size(); ++packet.to)
       if (packet.to != from && !network_.send(packet, now)) missed(from, packet.to, now);
   }
@@ -134,8 +134,8 @@ void Cluster::post(std::size_t from, Instant now) {
 
 /// A packet that a dead or faulty receiver misses does not count as lost by the network.
 void Cluster::missed(std::size_t from, std::size_t to, Instant now) {
-  ++tally_.missed;
-  referee_.missed(from, to, network_.connected(from, to) && nodes_[to].takes_part(), now);
+  ++statistics_.missed;
+  checker_.missed(from, to, network_.connected(from, to) && nodes_[to].takes_part(), now);
 }
 
 }  // namespace sempervivum::sim

@@ -4,39 +4,39 @@
 #include <cstdint>
 #include <vector>
 
+#include "sim/invariant_checker.hpp"
 #include "sim/network.hpp"
 #include "sim/node.hpp"
 #include "sim/random.hpp"
-#include "sim/referee.hpp"
 #include "sim/scenario.hpp"
 #include "sim/trace.hpp"
 
 namespace sempervivum::sim {
 
 /// Statistics of a run. Their sums over all seeds show that the scenarios exercise the protocol.
-struct Tally {
+struct Statistics {
   std::uint64_t steps = 0;
   std::uint64_t adverts = 0;
   std::uint64_t missed = 0;
   std::uint64_t elections = 0;
 
-  Tally &operator+=(const Tally &other);
+  Statistics &operator+=(const Statistics &other);
 };
 
 class Cluster {
  public:
-  Cluster(std::uint64_t seed, Break broken, const Trace &trace);
+  Cluster(std::uint64_t seed, Defect broken, const Trace &trace);
   Cluster(const Cluster &) = delete;
   Cluster &operator=(const Cluster &) = delete;
 
   /// Throws Violation.
-  Tally run();
+  Statistics run();
 
  private:
   base::Instant next_event();
   void step(base::Instant now);
   void inject(const Disturbance &disturbance);
-  void strike(const Disturbance &disturbance);
+  void apply_disturbance(const Disturbance &disturbance);
   void partition(std::uint64_t cut_off, base::Instant now);
   void deliver(base::Instant now);
   void fire(base::Instant now);
@@ -47,10 +47,10 @@ class Cluster {
   Random random_;
   const Trace *trace_;
   Network network_;
-  Referee referee_;
+  InvariantChecker checker_;
   std::vector<Node> nodes_;
   std::size_t next_disturbance_ = 0;
-  Tally tally_;
+  Statistics statistics_;
 };
 
 }  // namespace sempervivum::sim

@@ -24,7 +24,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/habits.hpp"
+#include "sim/cluster_settings.hpp"
 #include "sim/restarts.hpp"
 #include "vrrp/simulation/scenarios.hpp"
 
@@ -39,9 +39,9 @@ using sim::script;
 
 /// The injected defect: none, group members that act independently, a best node that does not preempt, a node whose
 /// adverts are not received, or --fast-failover without regard to notify scripts.
-constexpr std::array<std::string_view, 5> defects{"", "apart", "content", "unheard", "heedless"};
+constexpr std::array<std::string_view, 5> defects{"", "ungrouped", "never-preempts", "adverts-lost", "ignores-notify"};
 
-simulation::NodeEvent choose_mishap(Random &random, std::size_t nodes) {
+simulation::NodeEvent choose_failure(Random &random, std::size_t nodes) {
   constexpr std::array kinds{Kind::starts,          Kind::dies,       Kind::stops,          Kind::freezes,
                              Kind::wakes,           Kind::link_fails, Kind::link_returns,   Kind::script_fails,
                              Kind::cut_off,         Kind::joined,     Kind::script_fails,   Kind::starts,
@@ -54,7 +54,7 @@ simulation::NodeEvent choose_mishap(Random &random, std::size_t nodes) {
           .next_run = random.between(0s, 1s)};
 }
 
-void mend(simulation::Cluster &cluster) {
+void repair_all(simulation::Cluster &cluster) {
   for (std::size_t node = 0; node < cluster.plan().nodes.size(); ++node) {
     cluster.inject({Kind::wakes, node});
     cluster.inject({Kind::joined, node});
@@ -64,21 +64,21 @@ void mend(simulation::Cluster &cluster) {
   }
 }
 
-void put_in(std::string_view defect, simulation::ClusterPlan &plan) {
+void inject_defect(std::string_view defect, simulation::ClusterPlan &plan) {
   for (auto &node : plan.nodes) {
-    if (defect == "apart") node.plan.groups.clear();
-    if (defect == "heedless") node.plan.notifies = false;
+    if (defect == "ungrouped") node.plan.groups.clear();
+    if (defect == "ignores-notify") node.plan.notifies = false;
     for (auto &instance : node.plan.instances)
-      instance.router.nopreempt = instance.router.nopreempt || defect == "content";
+      instance.router.nopreempt = instance.router.nopreempt || defect == "never-preempts";
   }
-  if (defect == "unheard") plan.receivers.front().assign(plan.receivers.front().size(), {});
+  if (defect == "adverts-lost") plan.receivers.front().assign(plan.receivers.front().size(), {});
 }
 
 /// The options and the notify scripts of all daemons of a run.
 struct DaemonOptions {
   std::optional<base::Duration> fast_failover;
   vrrp::AwaitLink await_link = vrrp::AwaitLink::off;
-  std::optional<sim::RestartHabit> restarts;
+  std::optional<sim::RestartPolicy> restarts;
   unsigned rise = 1;
 };
 
@@ -89,7 +89,7 @@ DaemonOptions choose_options(std::uint64_t seed) {
   if (random.chance(500)) options.fast_failover = random.pick<base::Duration>(graces);
   if (random.chance(200)) options.await_link = vrrp::AwaitLink::always;
   if (random.chance(500)) {
-    options.restarts = sim::choose_restart_habit(random);
+    options.restarts = sim::choose_restart_policy(random);
     options.rise = random.between(1U, 3U);
   }
   return options;
@@ -106,7 +106,7 @@ void set_options(const DaemonOptions &options, simulation::ClusterPlan &plan) {
   }
 }
 
-struct Ending {
+struct FinalState {
   /// The broken invariant; empty if there is none.
   std::string wrong{};
   std::size_t master = 0;
@@ -117,38 +117,38 @@ struct Ending {
   std::uint64_t takeovers = 0;
 };
 
-Ending live(std::uint64_t seed, std::string_view defect, const DaemonOptions &options) {
+FinalState run_seed(std::uint64_t seed, std::string_view defect, const DaemonOptions &options) {
   Random random{seed};
-  const auto habits = sim::choose_habits(random);
+  const auto settings = sim::choose_settings(random);
   const auto nodes = random.between(2U, 4U);
-  auto plans = sim::plans_of(habits, nodes);
+  auto plans = sim::plans_of(settings, nodes);
   if (plans.size() != 1) return {fmt::format("{} clusters instead of one", plans.size())};
   set_options(options, plans.front());
-  put_in(defect, plans.front());
+  inject_defect(defect, plans.front());
   simulation::Cluster cluster{plans.front()};
   sim::Restarts restarts{cluster, options.restarts, seed};
   const auto pause = simulation::time_to_settle(cluster.plan());
-  cluster.favour(0);
+  cluster.prefer(0);
   for (std::size_t node = 0; node < nodes; ++node) cluster.inject({Kind::starts, node});
   restarts.run_for(pause);
   for (auto count = random.between(1U, 12U); count > 0; --count) {
-    cluster.inject(choose_mishap(random, nodes));
+    cluster.inject(choose_failure(random, nodes));
     restarts.run_for(random.between(0s, 6s));
   }
-  mend(cluster);
+  repair_all(cluster);
   restarts.run_for(2 * pause);
   if (options.restarts && !restarts.run_to_rest(pause, 1h)) return {"the cluster does not come to rest"};
   const auto master = simulation::master_of(cluster);
   if (!master) return {"there is not one master although all is well"};
   const bool held = cluster.node(0).router(0).is_held_backup();
-  if (!habits.nopreempt && !held && *master != 0)
+  if (!settings.nopreempt && !held && *master != 0)
     return {fmt::format("node {} is master, and the first one is better", *master)};
   for (const auto &router : plans.front().routers)
     for (const auto &place : router)
       if (cluster.current_state(place).answers != (place.node == *master)) return {"a sync group is on two nodes"};
   return {.master = *master,
           .nodes = nodes,
-          .nopreempt = habits.nopreempt,
+          .nopreempt = settings.nopreempt,
           .held = held,
           .takeovers = restarts.takeovers()};
 }
@@ -156,14 +156,14 @@ Ending live(std::uint64_t seed, std::string_view defect, const DaemonOptions &op
 /// Counts, by kind of run, those that end with another master than without --fast-failover.
 class Comparison {
  public:
-  void add(const Ending &with, const Ending &without) {
+  void add(const FinalState &with, const FinalState &without) {
     const auto *rule = with.nopreempt ? "nopreempt" : with.held || without.held ? "a hold" : "preemption";
     auto &count = counts_[fmt::format("{}, {}", rule, with.nodes == 2 ? "2 nodes" : "3 or 4 nodes")];
     ++count.runs;
     if (with.master != without.master) ++count.differ;
   }
 
-  void add_restarts(const Ending &with, const Ending &without) {
+  void add_restarts(const FinalState &with, const FinalState &without) {
     ++restarts_.runs;
     restarts_.with += with.takeovers;
     restarts_.without += without.takeovers;
@@ -191,12 +191,12 @@ class Comparison {
 };
 
 /// Returns the broken invariant, or an empty string.
-std::string live_and_compare(std::uint64_t seed, std::string_view defect, Comparison &comparison) {
+std::string run_and_compare(std::uint64_t seed, std::string_view defect, Comparison &comparison) {
   auto options = choose_options(seed);
-  const auto with = live(seed, defect, options);
+  const auto with = run_seed(seed, defect, options);
   if (!with.wrong.empty() || !options.fast_failover) return with.wrong;
   options.fast_failover.reset();
-  const auto without = live(seed, defect, options);
+  const auto without = run_seed(seed, defect, options);
   comparison.add(with, without);
   if (options.restarts) comparison.add_restarts(with, without);
   return without.wrong;
@@ -211,7 +211,7 @@ int main(int argc, char *argv[]) {
   if (std::ranges::find(defects, defect) == defects.end()) return 2;
   Comparison comparison;
   for (auto seed = first; seed < first + count; ++seed) {
-    const auto wrong = live_and_compare(seed, defect, comparison);
+    const auto wrong = run_and_compare(seed, defect, comparison);
     if (wrong.empty()) continue;
     fmt::print("{}\nreplay: clusters 1 {} {}\n", wrong, seed, defect);
     return defect.empty() ? EXIT_FAILURE : EXIT_SUCCESS;

@@ -8,9 +8,9 @@
 // held node cannot detect: the master has the higher configured priority and was only ever heard while its check
 // failed, or the weight is positive and too small to cause a failover.
 //
-//     commands [COUNT [FIRST [stubborn]]]
+//     commands [COUNT [FIRST [endless-hold]]]
 //
-// `stubborn` injects a defect, a hold that no failing check ends. Then a run must detect it. With a COUNT
+// `endless-hold` injects a defect, a hold that no failing check ends. Then a run must detect it. With a COUNT
 // of 1 the timeline of a failed run is printed.
 #include <fmt/format.h>
 
@@ -26,7 +26,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/habits.hpp"
+#include "sim/cluster_settings.hpp"
 #include "vrrp/simulation/scenarios.hpp"
 
 namespace {
@@ -47,7 +47,7 @@ struct Totals {
 };
 
 /// What the test knows of a node, independently of its daemon.
-struct Facts {
+struct NodeFacts {
   bool check_passes = true;
   /// When the maintenance of the whole node and that of VI_1 end.
   double node_until = 0;
@@ -60,8 +60,8 @@ struct Facts {
 
 class Run {
  public:
-  Run(const simulation::ClusterPlan &plan, const sim::Habits &habits, bool stubborn, Totals &totals)
-      : cluster_{plan}, habits_{habits}, stubborn_{stubborn}, totals_{totals}, facts_(plan.nodes.size()) {
+  Run(const simulation::ClusterPlan &plan, const sim::ClusterSettings &settings, bool endless_hold, Totals &totals)
+      : cluster_{plan}, settings_{settings}, endless_hold_{endless_hold}, totals_{totals}, facts_(plan.nodes.size()) {
     simulation::prepare(cluster_, {});
   }
 
@@ -72,7 +72,7 @@ class Run {
         disturb(random, static_cast<std::size_t>(random.below(facts_.size())));
         cluster_.run_for(random.between(0s, random.chance(500) ? 1s : 5s));
       }
-      cluster_.run_for(longest_timed_maintenance + simulation::time_to_settle(cluster_.plan()));
+      cluster_.run_for(max_timed_maintenance + simulation::time_to_settle(cluster_.plan()));
       ++totals_.rests;
       if (auto wrong = check_at_rest(); !wrong.empty()) return wrong + timeline();
     }
@@ -80,7 +80,7 @@ class Run {
   }
 
  private:
-  static constexpr std::chrono::seconds longest_timed_maintenance{8};
+  static constexpr std::chrono::seconds max_timed_maintenance{8};
 
   double time_of_day() const { return base::in_seconds(cluster_.now().time_since_epoch()); }
 
@@ -94,8 +94,8 @@ class Run {
     for (std::size_t node = 0; node < facts_.size(); ++node)
       for (const auto &[at, instance, decision] : cluster_.node(node).decisions())
         lines.emplace(
-            at, fmt::format("node {} VI_{} {}: {}", node, instance + 1, to_words(decision.to), to_words(decision)));
-    auto text = "\n" + sim::file_of(habits_, 150);
+            at, fmt::format("node {} VI_{} {}: {}", node, instance + 1, to_string(decision.to), to_string(decision)));
+    auto text = "\n" + sim::file_of(settings_, 150);
     for (const auto &[at, line] : lines)
       text += fmt::format("{:.4f} {}\n", base::in_seconds(at.time_since_epoch()), line);
     return text;
@@ -132,7 +132,7 @@ class Run {
     vrrp::OperatorCommand command{.kind = random.pick<Command>(kinds), .forced = random.chance(100), .by = "root"};
     if (random.chance(400)) command.names = {"VI_1"};
     if (command.kind == Command::maintenance && random.chance(500))
-      command.until = time_of_day() + base::in_seconds(random.between(1s, longest_timed_maintenance));
+      command.until = time_of_day() + base::in_seconds(random.between(1s, max_timed_maintenance));
     if (command.kind == Command::failover && command.forced) facts_[node].forced = true;
     ++totals_.commands;
     constexpr std::array names{"failover", "back", "maintenance on", "maintenance off"};
@@ -143,14 +143,14 @@ class Run {
       if (std::ranges::all_of(outcomes, &vrrp::Outcome::done)) confirm(command, facts_[node]);
     };
     cluster_.act(node, [&](simulation::Node &it, base::Instant now) {
-      if (stubborn_ && command.kind == Command::failover)
-        it.tell(0, {.what = vrrp::RouterInput::What::begin_switchover, .at = now});
+      if (endless_hold_ && command.kind == Command::failover)
+        it.dispatch(0, {.what = vrrp::RouterInput::What::begin_switchover, .at = now});
       else
         it.execute(command, done, now);
     });
   }
 
-  static void confirm(const vrrp::OperatorCommand &command, Facts &facts) {
+  static void confirm(const vrrp::OperatorCommand &command, NodeFacts &facts) {
     auto &until = command.names.empty() ? facts.node_until : facts.named_until;
     if (command.kind == Command::maintenance)
       until = command.until > 0 ? command.until : std::numeric_limits<double>::max();
@@ -167,7 +167,7 @@ class Run {
     const auto &daemon = cluster_.node(node);
     if (!daemon.is_running() || is_in_maintenance(node)) return false;
     if (facts_[node].forced && daemon.router(0).awaits_other()) return false;
-    return facts_[node].check_passes || !habits_.check.empty();
+    return facts_[node].check_passes || !settings_.check.empty();
   }
 
   std::string check_at_rest() {
@@ -191,10 +191,11 @@ class Run {
   bool ignores_failing_check(std::size_t node, std::size_t master) {
     const auto &facts = facts_[node];
     const auto &router = cluster_.node(node).router(0);
-    if (facts_[master].check_passes || !facts.check_passes || habits_.nopreempt) return false;
+    if (facts_[master].check_passes || !facts.check_passes || settings_.nopreempt) return false;
     if (router.priority() <= cluster_.node(master).priority(0)) return false;
     // The nodes are in the order of their configured priorities.
-    const bool looks_healthy = (master < node && !facts.heard_healthy.contains(master)) || habits_.check == "weight 2";
+    const bool looks_healthy =
+        (master < node && !facts.heard_healthy.contains(master)) || settings_.check == "weight 2";
     const bool undetectable = router.is_held_backup() && looks_healthy;
     if (!facts.forced && !undetectable) return true;
     ++(facts.forced ? totals_.forced : totals_.undetectable);
@@ -202,19 +203,19 @@ class Run {
   }
 
   simulation::Cluster cluster_;
-  const sim::Habits &habits_;
-  bool stubborn_;
+  const sim::ClusterSettings &settings_;
+  bool endless_hold_;
   Totals &totals_;
-  std::vector<Facts> facts_;
+  std::vector<NodeFacts> facts_;
   std::multimap<base::Instant, std::string> events_;
 };
 
-std::string live(std::uint64_t seed, bool stubborn, Totals &totals) {
+std::string run_seed(std::uint64_t seed, bool endless_hold, Totals &totals) {
   Random random{seed};
-  const auto habits = sim::choose_habits(random);
-  const auto plans = sim::plans_of(habits, random.between(2U, 3U));
+  const auto settings = sim::choose_settings(random);
+  const auto plans = sim::plans_of(settings, random.between(2U, 3U));
   if (plans.size() != 1) return fmt::format("{} clusters instead of one", plans.size());
-  return Run{plans.front(), habits, stubborn, totals}.run(random);
+  return Run{plans.front(), settings, endless_hold, totals}.run(random);
 }
 
 }  // namespace
@@ -223,16 +224,16 @@ int main(int argc, char *argv[]) {
   const std::uint64_t count = argc > 1 ? std::strtoull(argv[1], nullptr, 10) : 1000;
   const std::uint64_t first = argc > 2 ? std::strtoull(argv[2], nullptr, 10) : 0;
   const std::string_view defect = argc > 3 ? argv[3] : "";
-  const bool stubborn = defect == "stubborn";
-  if (!defect.empty() && !stubborn) return 2;
+  const bool endless_hold = defect == "endless-hold";
+  if (!defect.empty() && !endless_hold) return 2;
   Totals totals;
   for (auto seed = first; seed < first + count; ++seed) {
-    const auto wrong = live(seed, stubborn, totals);
+    const auto wrong = run_seed(seed, endless_hold, totals);
     if (wrong.empty()) continue;
     fmt::print("{}\nreplay: commands 1 {} {}\n", count == 1 ? wrong : wrong.substr(0, wrong.find('\n')), seed, defect);
-    return stubborn && wrong.starts_with(ignored_check) ? EXIT_SUCCESS : EXIT_FAILURE;
+    return endless_hold && wrong.starts_with(ignored_check) ? EXIT_SUCCESS : EXIT_FAILURE;
   }
   fmt::print("{} runs, {} commands, {} rests: no rule broken; exceptions: {} forced, {} undetectable\n", count,
              totals.commands, totals.rests, totals.forced, totals.undetectable);
-  return stubborn ? EXIT_FAILURE : EXIT_SUCCESS;
+  return endless_hold ? EXIT_FAILURE : EXIT_SUCCESS;
 }

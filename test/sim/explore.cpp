@@ -86,7 +86,7 @@ const std::array walked{
     to_walk("an owner and two others", 1, {255, 120, 100}),
 };
 
-enum class Kind : std::uint8_t { ordinary, mishap, repair };
+enum class Kind : std::uint8_t { ordinary, failure, repair };
 
 Kind kind_of(const Move &move) {
   switch (move.kind) {
@@ -96,14 +96,14 @@ Kind kind_of(const Move &move) {
     case MoveKind::raise:
     case MoveKind::clear:
     case MoveKind::wake: return Kind::repair;
-    default: return Kind::mishap;
+    default: return Kind::failure;
   }
 }
 
 /// Mostly ordinary moves, in any order; sometimes a failure, and somewhat more often a repair.
 Move choose(const std::vector<Move> &moves, Random &random) {
   const auto dice = random.below(100);
-  const auto kind = dice < 4 ? Kind::mishap : dice < 14 ? Kind::repair : Kind::ordinary;
+  const auto kind = dice < 4 ? Kind::failure : dice < 14 ? Kind::repair : Kind::ordinary;
   std::vector<Move> fitting;
   std::ranges::copy_if(moves, std::back_inserter(fitting), [&](const Move &move) { return kind_of(move) == kind; });
   return random.pick<Move>(fitting.empty() ? moves : fitting);
@@ -114,13 +114,13 @@ class Explorer {
   explicit Explorer(int deeper) : deeper_{deeper} {}
 
   /// Throws Violation; path() then returns the moves that led to it.
-  void explore(const Setup &setup, Flaw flaw) {
+  void explore(const Setup &setup, Defect flaw) {
     path_.clear();
     seen_.clear();
     visit(Model{setup, flaw}, static_cast<unsigned>(static_cast<int>(setup.depth) + deeper_));
   }
   /// The same for one long random walk.
-  void walk(const Setup &setup, Flaw flaw, std::uint64_t seed) {
+  void walk(const Setup &setup, Defect flaw, std::uint64_t seed) {
     path_.clear();
     Random random{seed};
     Model model{setup, flaw};
@@ -137,7 +137,7 @@ class Explorer {
   std::size_t states() const { return seen_.size(); }
   std::string path() const {
     std::string text;
-    for (const auto &move : path_) text += "  " + to_words(move) + "\n";
+    for (const auto &move : path_) text += "  " + to_string(move) + "\n";
     return text;
   }
 
@@ -169,17 +169,18 @@ class Explorer {
 };
 
 struct Options {
-  Flaw flaw = Flaw::none;
+  Defect flaw = Defect::none;
   /// Added to the number of moves of each setup; may be negative.
   int deeper = 0;
   /// Zero means an exhaustive search.
   std::uint64_t walks = 0;
 };
 
-std::optional<Flaw> flaw_named(std::string_view name) {
-  constexpr std::array<std::string_view, 6> names{"none", "deaf", "apart", "brazen", "meek", "timid"};
+std::optional<Defect> defect_named(std::string_view name) {
+  constexpr std::array<std::string_view, 6> names{"none",          "ignores-higher",   "ungrouped",
+                                                  "ignores-stall", "never-takes-over", "yields-alone"};
   for (std::size_t at = 0; at < names.size(); ++at)
-    if (names.at(at) == name) return static_cast<Flaw>(at);
+    if (names.at(at) == name) return static_cast<Defect>(at);
   return std::nullopt;
 }
 
@@ -191,7 +192,7 @@ std::optional<Options> parse(int argc, char *argv[]) {
   Options options;
   for (int letter; (letter = getopt_long(argc, argv, "", known.data(), nullptr)) != -1;) {
     if (letter == '?') return std::nullopt;
-    const auto flaw = letter == 'f' ? flaw_named(optarg) : options.flaw;
+    const auto flaw = letter == 'f' ? defect_named(optarg) : options.flaw;
     if (!flaw) return std::nullopt;
     options.flaw = *flaw;
     if (letter == 'w') options.walks = std::strtoull(optarg, nullptr, 10);
@@ -235,7 +236,7 @@ bool walk(const Setup &setup, const Options &options) {
 int main(int argc, char *argv[]) {
   const auto options = parse(argc, argv);
   if (!options) {
-    fmt::print(stderr, "usage: explore [--deeper MOVES | --walks COUNT] [--flaw deaf|apart|brazen|meek|timid]\n");
+    fmt::print(stderr, "usage: explore [--deeper MOVES | --walks COUNT] [--flaw DEFECT]\n");
     return 2;
   }
   const auto is_sound = [&](const Setup &setup) { return explore(setup, *options); };
@@ -243,5 +244,5 @@ int main(int argc, char *argv[]) {
   const bool all_hold =
       options->walks > 0 ? std::ranges::all_of(walked, is_walkable) : std::ranges::all_of(setups, is_sound);
   // An injected flaw must be detected.
-  return all_hold == (options->flaw == Flaw::none) ? EXIT_SUCCESS : EXIT_FAILURE;
+  return all_hold == (options->flaw == Defect::none) ? EXIT_SUCCESS : EXIT_FAILURE;
 }

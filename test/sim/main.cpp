@@ -24,7 +24,7 @@ struct Options {
   std::uint64_t count = 10'000;
   bool trace = false;
   bool must_break = false;
-  Break broken = Break::nothing;
+  Defect broken = Defect::nothing;
 };
 
 std::optional<Options> parse(int argc, char *argv[]) {
@@ -47,7 +47,7 @@ std::optional<Options> parse(int argc, char *argv[]) {
       case 't': options.trace = true; break;
       case 'm': options.must_break = true; break;
       case 'b': {
-        const auto broken = break_named(optarg);
+        const auto broken = defect_named(optarg);
         if (!broken) return std::nullopt;
         options.broken = *broken;
         break;
@@ -59,7 +59,7 @@ std::optional<Options> parse(int argc, char *argv[]) {
 }
 
 /// What was violated, if anything.
-std::optional<std::string> run(std::uint64_t seed, const Options &options, bool trace, Tally &total) {
+std::optional<std::string> run(std::uint64_t seed, const Options &options, bool trace, Statistics &total) {
   try {
     total += Cluster{seed, options.broken, Trace{trace}}.run();
     return std::nullopt;
@@ -69,7 +69,7 @@ std::optional<std::string> run(std::uint64_t seed, const Options &options, bool 
 }
 
 /// Reports progress during long runs.
-void tell_progress(std::uint64_t done, std::uint64_t count) {
+void print_progress(std::uint64_t done, std::uint64_t count) {
   constexpr std::uint64_t step = 1000;
   if (done % step != 0) return;
   fmt::print("[{}/{}]\n", done, count);
@@ -81,7 +81,7 @@ int report(std::uint64_t seed, const std::string &what, const Options &options) 
     fmt::print("seed {} noticed the defect: {}\n", seed, what);
     return EXIT_SUCCESS;
   }
-  Tally unused;
+  Statistics unused;
   if (!options.trace) run(seed, options, true, unused);
   fmt::print("seed {}: {}\nreplay: sim --seed {} --trace\n", seed, what, seed);
   return EXIT_FAILURE;
@@ -95,10 +95,10 @@ int main(int argc, char *argv[]) {
     std::fputs(usage, stderr);
     return 2;
   }
-  Tally total;
+  Statistics total;
   for (auto seed = options->first; seed < options->first + options->count; ++seed) {
     if (const auto what = run(seed, *options, options->trace, total)) return report(seed, *what, *options);
-    tell_progress(seed + 1 - options->first, options->count);
+    print_progress(seed + 1 - options->first, options->count);
   }
   fmt::print("{} seeds: {} steps, {} adverts, {} not heard, {} elections: no invariant broken\n", options->count,
              total.steps, total.adverts, total.missed, total.elections);

@@ -1,6 +1,6 @@
 # The cluster under a virtual clock: `sim --seed N --trace` replays one run.
 sim = executable('sim',
-  'cluster.cpp', 'main.cpp', 'network.cpp', 'node.cpp', 'referee.cpp', 'replay_check.cpp', 'scenario.cpp',
+  'cluster.cpp', 'main.cpp', 'network.cpp', 'node.cpp', 'invariant_checker.cpp', 'replay_check.cpp', 'scenario.cpp',
   implicit_include_directories: false,
   include_directories: include_directories('..'),
   dependencies: [simulation_dep])
@@ -11,9 +11,9 @@ explore_args = get_option('b_sanitize') == 'none' ? [] : ['--deeper', '-5']
 sim_seeds = get_option('b_sanitize') == 'none' ? '10000' : '500'
 test('invariants', sim, args: ['--seeds', sim_seeds], suite: 'sim', timeout: 300)
 
-# The referee must detect each injected defect.
-foreach defect : ['tie-break', 'deaf', 'meek', 'hasty', 'mute', 'clinging', 'silent-stop', 'brazen',
-                 'timid', 'nameless', 'unaware', 'rash', 'hoarding']
+# The invariant checker must detect each injected defect.
+foreach defect : ['tie-break', 'ignores-higher', 'never-takes-over', 'takes-over-early', 'one-advert-only', 'keeps-vips', 'silent-stop', 'ignores-stall',
+                 'yields-alone', 'forgets-source', 'ignores-faults', 'releases-early', 'releases-late']
   test('notices ' + defect, sim,
     args: ['--seeds', '200', '--break', defect, '--must-break'], suite: 'sim')
 endforeach
@@ -24,14 +24,14 @@ explore = executable('explore',
   implicit_include_directories: false,
   include_directories: include_directories('..'),
   dependencies: [vrrp_core_dep, event_dep])
-test('all that can happen', explore, args: explore_args, suite: 'sim', timeout: 300)
-test('long ways', explore, args: ['--walks', sim_walks], suite: 'sim', timeout: 300)
+test('exhaustive search', explore, args: explore_args, suite: 'sim', timeout: 300)
+test('random walks', explore, args: ['--walks', sim_walks], suite: 'sim', timeout: 300)
 # The long search tests the invariants, not memory safety.
-flaws = get_option('b_sanitize') == 'none' ? ['deaf', 'apart', 'meek'] : ['deaf', 'meek']
+flaws = get_option('b_sanitize') == 'none' ? ['ignores-higher', 'ungrouped', 'never-takes-over'] : ['ignores-higher', 'never-takes-over']
 foreach flaw : flaws
   test('notices ' + flaw + ' nodes', explore, args: ['--flaw', flaw], suite: 'sim', timeout: 300)
 endforeach
-foreach flaw : ['brazen', 'timid']
+foreach flaw : ['ignores-stall', 'yields-alone']
   test('notices ' + flaw + ' nodes', explore, args: ['--walks', '100', '--flaw', flaw], suite: 'sim')
 endforeach
 
@@ -41,7 +41,7 @@ clusters = executable('clusters', 'clusters.cpp',
   include_directories: include_directories('..'),
   dependencies: [simulation_dep])
 test('clusters from files', clusters, args: [get_option('b_sanitize') == 'none' ? '2000' : '100'], suite: 'sim', timeout: 300)
-foreach defect : ['apart', 'content', 'unheard', 'heedless']
+foreach defect : ['ungrouped', 'never-preempts', 'adverts-lost', 'ignores-notify']
   test('notices ' + defect + ' clusters', clusters, args: ['200', '0', defect], suite: 'sim')
 endforeach
 
@@ -51,4 +51,4 @@ commands = executable('commands', 'commands.cpp',
   include_directories: include_directories('..'),
   dependencies: [simulation_dep])
 test('commands among failing checks', commands, args: [get_option('b_sanitize') == 'none' ? '2000' : '100'], suite: 'sim', timeout: 300)
-test('notices stubborn holds', commands, args: ['500', '0', 'stubborn'], suite: 'sim', timeout: 300)
+test('notices endless holds', commands, args: ['500', '0', 'endless-hold'], suite: 'sim', timeout: 300)

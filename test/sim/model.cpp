@@ -20,7 +20,7 @@ using vrrp::SyncGroup;
 using vrrp::Timer;
 using namespace std::chrono_literals;
 
-constexpr std::array<std::string_view, 11> move_words{
+constexpr std::array<std::string_view, 11> move_names{
     "deliver packet", "lose packet", "expire", "crash", "restart", "lower", "raise", "fault", "clear", "stall", "wake"};
 constexpr base::Duration interval = 1s;
 /// How far a tracker lowers a priority.
@@ -28,7 +28,7 @@ constexpr int weight = 60;
 /// Long enough for an election and a preemption, with a margin.
 constexpr base::Duration settling_time = 12s;
 /// Three advert intervals plus the skew time of the highest priority below the owner's.
-constexpr base::Duration peers_patience = 3 * interval + interval * 2 / 256;
+constexpr base::Duration peer_down_interval = 3 * interval + interval * 2 / 256;
 constexpr std::array timers{Timer::advert, Timer::master_down};
 
 base::IpAddress address_of(std::size_t node) {
@@ -75,8 +75,8 @@ void add(const Router &router, Instant now, Hash &hash) {
 
 }  // namespace
 
-std::string to_words(const Move &move) {
-  const auto words = move_words[static_cast<std::size_t>(move.kind)];
+std::string to_string(const Move &move) {
+  const auto words = move_names[static_cast<std::size_t>(move.kind)];
   if (move.kind == MoveKind::fault || move.kind == MoveKind::clear)
     return fmt::format("{} node {} member {}", words, move.which, move.member);
   if (move.kind != MoveKind::expire) return fmt::format("{} {}", words, move.which);
@@ -84,9 +84,9 @@ std::string to_words(const Move &move) {
                      move.timer == Timer::advert ? "advert" : "master down");
 }
 
-Model::Model(const Setup &setup, Flaw flaw)
+Model::Model(const Setup &setup, Defect flaw)
     : setup_{&setup},
-      flaw_{flaw},
+      defect_{flaw},
       nodes_(setup.nodes),
       losses_{setup.losses},
       crashes_{setup.crashes},
@@ -106,9 +106,9 @@ std::vector<Move> Model::moves() const {
 }
 
 void Model::add_packet_moves(std::vector<Move> &moves) const {
-  for (std::size_t at = 0; at < under_way_.size(); ++at) {
+  for (std::size_t at = 0; at < in_flight_.size(); ++at) {
     // The packets are sorted, so equal ones are adjacent, and one of them is enough.
-    if (at > 0 && under_way_[at] == under_way_[at - 1]) continue;
+    if (at > 0 && in_flight_[at] == in_flight_[at - 1]) continue;
     moves.push_back({.kind = MoveKind::deliver, .which = at});
     if (losses_ > 0) moves.push_back({.kind = MoveKind::lose, .which = at});
   }
@@ -116,7 +116,7 @@ void Model::add_packet_moves(std::vector<Move> &moves) const {
 
 void Model::add_timer_moves(std::vector<Move> &moves) const {
   const auto next = next_deadline();
-  if (next == Instant::max() || (next > now_ && !under_way_.empty())) return;
+  if (next == Instant::max() || (next > now_ && !in_flight_.empty())) return;
   // After a stall some timers may be overdue; any that is due may fire first.
   const auto due = std::max(next, now_);
   for (std::size_t node = 0; node < nodes_.size(); ++node)
@@ -182,9 +182,9 @@ void Model::apply(const Move &move) {
       break;
     case MoveKind::wake: wake(move.which); break;
   }
-  std::ranges::sort(under_way_);
+  std::ranges::sort(in_flight_);
   check();
-  if (under_way_.empty()) check_pairs();
+  if (in_flight_.empty()) check_pairs();
 }
 
 /// Drives a node's group, which is made anew each time: a Model can be copied, and
@@ -200,10 +200,10 @@ void Model::drive(std::size_t at, Input input) {
   input(group, effects);
   node.group = group.state();
   for (const auto &[member, effect] : effects)
-    if (member) carry_out(at, *member, effect);
+    if (member) on_effect(at, *member, effect);
 }
 
-void Model::carry_out(std::size_t node, std::size_t member, const vrrp::Effect &effect) {
+void Model::on_effect(std::size_t node, std::size_t member, const vrrp::Effect &effect) {
   if (std::holds_alternative<vrrp::AddAddresses>(effect)) {
     nodes_[node].has_addresses[member] = true;
     ++elections_;
@@ -213,9 +213,9 @@ void Model::carry_out(std::size_t node, std::size_t member, const vrrp::Effect &
   if (advert == nullptr) return;
   if (now_ < nodes_[node].listens_until[member])
     throw Violation{fmt::format("node {} speaks before it has listened", node)};
-  nodes_[node].spoke[member] = now_;
+  nodes_[node].last_sent[member] = now_;
   for (std::size_t to = 0; to < nodes_.size(); ++to)
-    if (to != node && nodes_[to].is_up()) under_way_.push_back({node, to, member, advert->priority.value()});
+    if (to != node && nodes_[to].is_up()) in_flight_.push_back({node, to, member, advert->priority.value()});
 }
 
 void Model::boot(std::size_t at) {
@@ -228,7 +228,7 @@ void Model::boot(std::size_t at) {
 void Model::expire(const Move &move) {
   now_ = std::max(now_, next_deadline());
   const bool keeps = is_master(move.which) && !may_give_up(move.which);
-  if (flaw_ == Flaw::timid && nodes_[move.which].listens_until[move.member]) frighten(move);
+  if (defect_ == Defect::yields_alone && nodes_[move.which].listens_until[move.member]) inject_false_peer(move);
   fire(move);
   if (keeps && !is_master(move.which))
     throw Violation{fmt::format("node {} gives up its addresses although it knows of nobody", move.which)};
@@ -240,34 +240,34 @@ bool Model::may_give_up(std::size_t at) const {
 }
 
 /// Injected flaw: the node receives an advert from a master that does not exist.
-void Model::frighten(const Move &move) {
+void Model::inject_false_peer(const Move &move) {
   drive(move.which, [&](SyncGroup &group, vrrp::GroupEffects &effects) {
-    group.hear(move.member, {address_of(most_nodes), base::Priority{1}, interval}, now_, effects);
+    group.on_advert(move.member, {address_of(max_nodes), base::Priority{1}, interval}, now_, effects);
   });
 }
 
 void Model::fire(const Move &move) {
   const auto due = nodes_[move.which].routers[move.member].deadline(move.timer).value_or(now_);
   auto &router = nodes_[move.which].routers[move.member];
-  if (flaw_ == Flaw::apart) {
+  if (defect_ == Defect::ungrouped) {
     vrrp::Effects effects;
     router.set_may_become_master(true);
     router.expire(move.timer, now_, effects);
-    for (const auto &effect : effects) carry_out(move.which, move.member, effect);
+    for (const auto &effect : effects) on_effect(move.which, move.member, effect);
     return;
   }
   drive(move.which, [&](SyncGroup &group, vrrp::GroupEffects &effects) {
-    const vrrp::HeardAdvert nobodys{address_of(most_nodes), base::owner_priority, interval};
-    if (flaw_ == Flaw::meek && move.timer == Timer::master_down)
-      group.hear(move.member, nobodys, now_, effects);
+    const vrrp::HeardAdvert nobodys{address_of(max_nodes), base::owner_priority, interval};
+    if (defect_ == Defect::never_takes_over && move.timer == Timer::master_down)
+      group.on_advert(move.member, nobodys, now_, effects);
     else
-      group.expire(move.member, move.timer, flaw_ == Flaw::brazen ? due : now_, effects);
+      group.expire(move.member, move.timer, defect_ == Defect::ignores_stall ? due : now_, effects);
   });
 }
 
 Model::Packet Model::take(std::size_t at) {
-  const auto packet = under_way_[at];
-  under_way_.erase(under_way_.begin() + static_cast<std::ptrdiff_t>(at));
+  const auto packet = in_flight_[at];
+  in_flight_.erase(in_flight_.begin() + static_cast<std::ptrdiff_t>(at));
   return packet;
 }
 
@@ -280,10 +280,10 @@ void Model::deliver(const Packet &packet) {
   const bool better = packet.priority > ours || (packet.priority == ours && sender > address_of(packet.to));
   const bool was_master = router.state() == State::master;
   const bool listened = was_master && nodes_[packet.to].listens_until[packet.member] > now_;
-  note_word(packet);
-  if (flaw_ == Flaw::deaf && was_master && better) return;
+  record_advert(packet);
+  if (defect_ == Defect::ignores_higher && was_master && better) return;
   drive(packet.to, [&](SyncGroup &group, vrrp::GroupEffects &effects) {
-    group.hear(packet.member, {sender, base::Priority{packet.priority}, interval}, now_, effects);
+    group.on_advert(packet.member, {sender, base::Priority{packet.priority}, interval}, now_, effects);
   });
   if (was_master && better && router.state() == State::master)
     throw Violation{fmt::format("node {} stays master although {} says {}", packet.to, packet.from, packet.priority)};
@@ -292,7 +292,7 @@ void Model::deliver(const Packet &packet) {
 }
 
 /// After a priority 0 advert no node waits longer than its skew time.
-void Model::note_word(const Packet &packet) {
+void Model::record_advert(const Packet &packet) {
   auto &node = nodes_[packet.to];
   node.knows_peer[packet.member] = packet.priority != 0;
   auto &until = node.listens_until[packet.member];
@@ -324,10 +324,10 @@ void Model::wake(std::size_t at) {
   auto &node = nodes_[at];
   node.stalled = false;
   const auto backlog = std::exchange(node.backlog, {});
-  under_way_.insert(under_way_.end(), backlog.begin(), backlog.end());
+  in_flight_.insert(in_flight_.end(), backlog.begin(), backlog.end());
   for (std::size_t member = 0; member < setup_->members; ++member) {
     const auto &router = node.routers[member];
-    const bool silent = router.state() == State::master && now_ - node.spoke[member] >= peers_patience;
+    const bool silent = router.state() == State::master && now_ - node.last_sent[member] >= peer_down_interval;
     auto &until = node.listens_until[member];
     if (silent && router.priority() != base::owner_priority && (!until || now_ - *until >= interval))
       until = now_ + router.master_down_interval();
@@ -356,7 +356,7 @@ std::uint64_t Model::key() const {
     for (const bool faulted : node.faulted) hash.add(faulted ? 1 : 0);
     for (const auto &router : node.routers) add(router, now_, hash);
   }
-  for (const auto &[from, to, member, priority] : under_way_)
+  for (const auto &[from, to, member, priority] : in_flight_)
     hash.add(static_cast<std::int64_t>(1 + from + 4 * to + 16 * member + std::size_t{64} * priority));
   hash.add(losses_ + 16U * crashes_ + 256U * changes_);
   for (const auto &row : lost_)

@@ -30,13 +30,13 @@
 namespace sempervivum::sim {
 
 /// An injected defect, to show that the model detects it.
-enum class Flaw : std::uint8_t {
+enum class Defect : std::uint8_t {
   none,
-  deaf,    // a master ignores adverts of higher priority
-  apart,   // the members of a group do not wait for one another
-  brazen,  // does not check the clock after a stall
-  meek,    // a backup imagines an advert whenever its timer expires
-  timid,   // a stalled master wrongly assumes that it has a peer
+  ignores_higher,    // a master ignores adverts of higher priority
+  ungrouped,         // the members of a group do not wait for one another
+  ignores_stall,     // does not check the clock after a stall
+  never_takes_over,  // a backup imagines an advert whenever its timer expires
+  yields_alone,      // a stalled master wrongly assumes that it has a peer
 };
 
 struct Setup {
@@ -63,11 +63,11 @@ struct Move {
   std::size_t member = 0;
   vrrp::Timer timer = vrrp::Timer::advert;
 };
-std::string to_words(const Move &move);
+std::string to_string(const Move &move);
 
 class Model {
  public:
-  Model(const Setup &setup, Flaw flaw);
+  Model(const Setup &setup, Defect flaw);
 
   std::vector<Move> moves() const;
   void apply(const Move &move);
@@ -78,8 +78,8 @@ class Model {
   unsigned elections() const { return elections_; }
 
  private:
-  static constexpr std::size_t most_nodes = 3;
-  static constexpr std::size_t most_members = 3;
+  static constexpr std::size_t max_nodes = 3;
+  static constexpr std::size_t max_members = 3;
 
   struct Packet {
     std::size_t from;
@@ -92,13 +92,13 @@ class Model {
   struct Node {
     /// Empty while the node is down.
     std::vector<vrrp::Router> routers;
-    std::array<bool, most_members> has_addresses{};
-    std::array<bool, most_members> faulted{};
+    std::array<bool, max_members> has_addresses{};
+    std::array<bool, max_members> faulted{};
     /// When each member last sent an advert, and until when it must not send one.
-    std::array<base::Instant, most_members> spoke{};
-    std::array<std::optional<base::Instant>, most_members> listens_until{};
+    std::array<base::Instant, max_members> last_sent{};
+    std::array<std::optional<base::Instant>, max_members> listens_until{};
     /// The last advert that it received did not have priority 0.
-    std::array<bool, most_members> knows_peer{};
+    std::array<bool, max_members> knows_peer{};
     vrrp::State group = vrrp::State::init;
     bool lowered = false;
     /// Whether its process is stalled, and the packets that arrived meanwhile.
@@ -116,14 +116,14 @@ class Model {
 
   template <class Input>
   void drive(std::size_t node, Input input);
-  void carry_out(std::size_t node, std::size_t member, const vrrp::Effect &effect);
+  void on_effect(std::size_t node, std::size_t member, const vrrp::Effect &effect);
   void boot(std::size_t node);
   void expire(const Move &move);
   void fire(const Move &move);
-  void frighten(const Move &move);
+  void inject_false_peer(const Move &move);
   Packet take(std::size_t at);
   void deliver(const Packet &packet);
-  void note_word(const Packet &packet);
+  void record_advert(const Packet &packet);
   void lose(const Packet &packet);
   void set_priority(std::size_t node, bool lowered);
   void set_fault(std::size_t node, std::size_t member, bool faulted);
@@ -140,9 +140,9 @@ class Model {
   void check_settled() const;
 
   const Setup *setup_;
-  Flaw flaw_;
+  Defect defect_;
   std::vector<Node> nodes_;
-  std::vector<Packet> under_way_;
+  std::vector<Packet> in_flight_;
   base::Instant now_{};
   unsigned losses_;
   unsigned crashes_;
@@ -151,7 +151,7 @@ class Model {
   unsigned elections_ = 0;
   /// Whether a packet between two nodes was lost, or one of them was not scheduled,
   /// since they were not both master.
-  std::array<std::array<bool, most_nodes>, most_nodes> lost_{};
+  std::array<std::array<bool, max_nodes>, max_nodes> lost_{};
 };
 
 }  // namespace sempervivum::sim

@@ -47,7 +47,7 @@ class Network {
   Packet take();
 
  private:
-  bool befalls(unsigned permille) { return storm_ && random_->chance(permille); }
+  bool happens(unsigned permille) { return storm_ && random_->chance(permille); }
   bool post(Packet packet, base::Instant now);
 
   const Scenario *scenario_;
@@ -56,7 +56,7 @@ class Network {
   std::uint64_t cut_off_ = 0;
   std::uint64_t sequence_ = 0;
   /// A heap, earliest arrival first.
-  std::vector<Packet> under_way_;
+  std::vector<Packet> in_flight_;
 };
 
 }  // namespace sempervivum::sim

@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "vrrp/driver/hearing.hpp"
+#include "vrrp/driver/advert_acceptance.hpp"
 
 namespace sempervivum::sim {
 namespace {
@@ -15,9 +15,10 @@ using vrrp::State;
 using vrrp::Timer;
 using What = vrrp::RouterInput::What;
 
-constexpr std::array<std::string_view, 14> break_names{"nothing",  "tie-break", "deaf",        "meek",    "hasty",
-                                                       "mute",     "clinging",  "silent-stop", "brazen",  "timid",
-                                                       "nameless", "unaware",   "rash",        "hoarding"};
+constexpr std::array<std::string_view, 14> defect_names{
+    "nothing",         "tie-break",      "ignores-higher", "never-takes-over", "takes-over-early",
+    "one-advert-only", "keeps-vips",     "silent-stop",    "ignores-stall",    "yields-alone",
+    "forgets-source",  "ignores-faults", "releases-early", "releases-late"};
 
 base::Duration skew(const vrrp::RouterConfig &config, base::Priority priority, base::Duration interval) {
   const base::Duration unit = config.version == vrrp::Version::v2 ? base::Duration{std::chrono::seconds{1}} : interval;
@@ -26,15 +27,15 @@ base::Duration skew(const vrrp::RouterConfig &config, base::Priority priority, b
 
 }  // namespace
 
-std::optional<Break> break_named(std::string_view name) {
-  const auto found = std::ranges::find(break_names, name);
-  if (found == break_names.end()) return std::nullopt;
-  return static_cast<Break>(found - break_names.begin());
+std::optional<Defect> defect_named(std::string_view name) {
+  const auto found = std::ranges::find(defect_names, name);
+  if (found == defect_names.end()) return std::nullopt;
+  return static_cast<Defect>(found - defect_names.begin());
 }
 
-Node::Node(const Scenario &scenario, std::size_t index, Break broken, const Trace &trace)
+Node::Node(const Scenario &scenario, std::size_t index, Defect broken, const Trace &trace)
     : scenario_{&scenario},
-      broken_{broken},
+      defect_{broken},
       trace_{&trace},
       index_{index},
       name_{fmt::format("node {}", index)},
@@ -48,8 +49,8 @@ void Node::configure(const vrrp::RouterConfig &config) {
   config_ = config;
   auto &used = plan_->instances[0].router;
   used = config;
-  if (broken_ == Break::hasty) used.down_timer_adverts = 1;
-  if (broken_ == Break::meek) used.down_timer_adverts = 1'000'000;
+  if (defect_ == Defect::takes_over_early) used.down_timer_adverts = 1;
+  if (defect_ == Defect::never_takes_over) used.down_timer_adverts = 1'000'000;
 }
 
 // Injected events.
@@ -62,7 +63,7 @@ void Node::restart(Instant now) {
   machine_->set_observer(&process_->replay_check);
   machine_->start(now);
   machine_->set_script("script", script_succeeds_, now + config_.advert_interval / 4);
-  settle(now, 0);
+  check_step(now, 0);
 }
 
 void Node::crash(Instant now) {
@@ -77,7 +78,7 @@ void Node::stop(Instant now) {
   if (!is_running()) return;
   disturb(now);
   process_->moves = false;
-  tell({.what = What::stop, .event = vrrp::Event::stop, .at = now}, 1);
+  dispatch({.what = What::stop, .event = vrrp::Event::stop, .at = now}, 1);
 }
 
 void Node::stop_gracefully(Instant now) {
@@ -87,7 +88,10 @@ void Node::stop_gracefully(Instant now) {
   const bool last_is_heard = now - last_sent_ > scenario_->bounds.delay;
   process_->moves = is_master() && !router().listens() && last_is_heard;
   resigned_at_ = now;
-  tell({.what = broken_ == Break::rash ? What::stop : What::stop_gracefully, .event = vrrp::Event::stop, .at = now}, 1);
+  dispatch({.what = defect_ == Defect::releases_early ? What::stop : What::stop_gracefully,
+            .event = vrrp::Event::stop,
+            .at = now},
+           1);
 }
 
 void Node::set_fault(FaultReason reason, bool there, Instant now) {
@@ -99,10 +103,11 @@ void Node::set_fault(FaultReason reason, bool there, Instant now) {
   disturb(now);
   // A new source address applies at once, a lost one after the pending adverts have been sent.
   const bool has_source = !faults_.contains(FaultReason::no_source_address);
-  has_name_ = has_source || (has_name_ && broken_ != Break::nameless);
-  if (reason != FaultReason::no_socket || broken_ != Break::unaware) machine_->set_fault({reason, "eth0"}, there, now);
-  settle(now, 1);
-  has_name_ = has_source;
+  has_source_ = has_source || (has_source_ && defect_ != Defect::forgets_source);
+  if (reason != FaultReason::no_socket || defect_ != Defect::ignores_faults)
+    machine_->set_fault({reason, "eth0"}, there, now);
+  check_step(now, 1);
+  has_source_ = has_source;
 }
 
 void Node::set_script(bool success, Instant now) {
@@ -117,13 +122,13 @@ void Node::reload(const vrrp::RouterConfig &config, Instant now) {
   if (!process_) return;
   disturb(now);
   machine_->reload(now);
-  settle(now, 1);
+  check_step(now, 1);
 }
 
 void Node::yield(Instant now) {
   if (!is_running()) return;
   disturb(now);
-  tell({.what = What::yield, .why = vrrp::Why::yielded, .at = now}, 1);
+  dispatch({.what = What::yield, .why = vrrp::Why::yielded, .at = now}, 1);
 }
 
 void Node::begin_switchover(const vrrp::Switchover &switchover, Instant now) {
@@ -131,15 +136,15 @@ void Node::begin_switchover(const vrrp::Switchover &switchover, Instant now) {
   disturb(now);
   const bool may = is_master() && !router().listens();
   resigned_at_ = now;
-  tell({.what = What::begin_switchover, .at = now, .switchover = switchover}, 1);
+  dispatch({.what = What::begin_switchover, .at = now, .switchover = switchover}, 1);
   if (may && !process_->has_addresses) violate("gives up its addresses before another one has them");
 }
 
 void Node::fail_back(Instant now) {
   if (!is_running()) return;
   disturb(now);
-  machine_->tell(0, {.what = What::release_hold, .at = now});
-  tell({.what = What::preempt, .at = now}, 0);
+  machine_->dispatch(0, {.what = What::release_hold, .at = now});
+  dispatch({.what = What::preempt, .at = now}, 0);
 }
 
 void Node::maintain(Instant now) {
@@ -149,7 +154,7 @@ void Node::maintain(Instant now) {
 }
 
 /// A node that has handed over is in maintenance from now on; one that stayed master continues.
-void Node::settle_maintenance(Instant now) {
+void Node::update_maintenance(Instant now) {
   if (router().in_switchover() || !std::exchange(process_->awaits_maintenance, false)) return;
   if (router().state() != State::master) set_fault(FaultReason::maintenance, true, now);
 }
@@ -158,17 +163,17 @@ void Node::lose_master(Instant now) {
   if (!is_running() || router().state() != State::backup) return;
   disturb(now);
   const auto before = router().deadline(Timer::master_down);
-  machine_->tell(0, {.what = What::master_lost, .at = now});
-  if (router().deadline(Timer::master_down) != before) note_resignation(now);
-  settle(now, 0);
+  machine_->dispatch(0, {.what = What::master_lost, .at = now});
+  if (router().deadline(Timer::master_down) != before) on_resignation(now);
+  check_step(now, 0);
 }
 
 void Node::stall(Instant until, bool timers_first, Instant now) {
   if (!is_running()) return;
-  const auto patience = config_.advert_interval * config_.down_timer_adverts +
-                        skew(config_, base::Priority{254}, config_.advert_interval);
+  const auto timeout = config_.advert_interval * config_.down_timer_adverts +
+                       skew(config_, base::Priority{254}, config_.advert_interval);
   const bool known = is_master() && changed_at_ <= last_sent_ && !router().listens();
-  process_->stall = Stall{until, timers_first, known ? std::optional{last_sent_ + patience} : std::nullopt};
+  process_->stall = Stall{until, timers_first, known ? std::optional{last_sent_ + timeout} : std::nullopt};
   machine_->freeze();
   changed(now);
 }
@@ -177,33 +182,33 @@ void Node::wake(Instant now) {
   const auto stall = *std::exchange(process_->stall, std::nullopt);
   machine_->wake(now);
   disturb(now);
-  const bool stalled_as_master = stall.patience_ends && now >= *stall.patience_ends;
+  const bool stalled_as_master = stall.stall_deadline && now >= *stall.stall_deadline;
   // Injected defect: the node receives an advert from a master that does not exist.
-  if (stalled_as_master && broken_ == Break::timid)
-    hear({nth_address(address_.family(), 98), base::Priority{1}, config_.advert_interval}, now);
+  if (stalled_as_master && defect_ == Defect::yields_alone)
+    on_advert({nth_address(address_.family(), 98), base::Priority{1}, config_.advert_interval}, now);
   const auto due = router().deadline(Timer::master_down);
   const bool knew_peer = knows_peer_;
   const bool late = router().state() == State::backup && due && now - *due >= scenario_->bounds.interval;
-  const bool follows = late && !std::exchange(late_before_, late) && has_word_of_master(stall.backlog);
+  const bool follows = late && !std::exchange(late_before_, late) && has_master_advert(stall.backlog);
   if (stall.timers_first) fire_timers(now);
   for (const auto &packet : stall.backlog) receive(packet, now);
   if (!stall.timers_first) fire_timers(now);
   if (stalled_as_master) check_woken(knew_peer);
-  if (follows && answers()) violate("takes over after a stall although it was told of a master");
+  if (follows && holds_vips()) violate("takes over after a stall although it was told of a master");
 }
 
 /// `knew_peer` is the state before the node processed what it had missed.
 void Node::check_woken(bool knew_peer) const {
   const bool owner = router().priority() == base::owner_priority;
   if (!owner && !outbox_.empty()) violate("speaks after a stall before it has listened");
-  if (!owner && knows_peer_ && answers()) violate("is master after a stall although it knows of a peer");
+  if (!owner && knows_peer_ && holds_vips()) violate("is master after a stall although it knows of a peer");
   const bool alone = !knew_peer && !knows_peer_ && last_heard_ < changed_at_;
-  if ((owner || alone) && !answers())
+  if ((owner || alone) && !holds_vips())
     violate("gives up its addresses after a stall although nobody can have taken them");
 }
 
 /// Whether the last advert came from a master to follow.
-bool Node::has_word_of_master(const std::vector<Packet> &backlog) const {
+bool Node::has_master_advert(const std::vector<Packet> &backlog) const {
   const auto advert = backlog.empty() ? std::nullopt : read(backlog.back());
   return advert && advert->priority >= router().priority();
 }
@@ -215,12 +220,12 @@ void Node::disturb(Instant now) {
 
 void Node::changed(Instant now) {
   changed_at_ = now;
-  claim_.reset();
+  expected_takeover_.reset();
 }
 
 // Adverts and timers.
 
-bool Node::is_deaf_and_mute() const {
+bool Node::is_cut_off() const {
   return faults_.contains(FaultReason::interface_down) || faults_.contains(FaultReason::no_socket);
 }
 
@@ -235,32 +240,32 @@ std::optional<vrrp::HeardAdvert> Node::read(const Packet &packet) const {
 }
 
 bool Node::receive(const Packet &packet, Instant now) {
-  if (!process_ || is_deaf_and_mute()) return false;
-  if (!is_stalled()) return look_at(packet, now);
+  if (!process_ || is_cut_off()) return false;
+  if (!is_stalled()) return process(packet, now);
   process_->stall->backlog.push_back(packet);
   return false;
 }
 
-bool Node::look_at(const Packet &packet, Instant now) {
+bool Node::process(const Packet &packet, Instant now) {
   const auto heard = read(packet);
   if (heard.has_value() == packet.corrupted) violate(heard ? "uses a corrupted advert" : "refuses a sound advert");
   if (!heard) return false;
   trace_->line(now, "{} hears {} from {}", name_, heard->priority.value(), packet.from);
   knows_peer_ = heard->priority != base::resign_priority;
   if (knows_peer_) last_heard_ = now;
-  note_claim(*heard, now);
-  hear(*heard, now);
-  return takes_part() || answers();
+  expect_takeover(*heard, now);
+  on_advert(*heard, now);
+  return takes_part() || holds_vips();
 }
 
-void Node::note_claim(const vrrp::HeardAdvert &advert, Instant now) {
-  if (advert.priority == base::resign_priority) return note_resignation(now);
+void Node::expect_takeover(const vrrp::HeardAdvert &advert, Instant now) {
+  if (advert.priority == base::resign_priority) return on_resignation(now);
   const bool preempts = advert.priority < router().priority() && !config_.nopreempt && !router().is_held_backup();
   // A lower-priority advert during preempt_delay may set a shorter timeout than the previous one.
-  if (preempts && config_.preempt_delay.count() > 0) return claim_.reset();
+  if (preempts && config_.preempt_delay.count() > 0) return expected_takeover_.reset();
   if (preempts) return;
   const auto interval = config_.version == vrrp::Version::v3 ? advert.interval : config_.advert_interval;
-  claim_ = Claim{now, interval * config_.down_timer_adverts + own_skew(interval), interval};
+  expected_takeover_ = ExpectedTakeover{now, interval * config_.down_timer_adverts + own_skew(interval), interval};
 }
 
 base::Duration Node::own_skew(base::Duration interval) const {
@@ -268,19 +273,19 @@ base::Duration Node::own_skew(base::Duration interval) const {
   return is_held_backup() ? skew(config_, base::Priority{0}, interval) + usual / 32 : usual;
 }
 
-void Node::note_resignation(Instant now) {
-  if (!claim_) return;
-  const auto interval = claim_->interval;
-  claim_ = Claim{now, own_skew(interval), interval};
+void Node::on_resignation(Instant now) {
+  if (!expected_takeover_) return;
+  const auto interval = expected_takeover_->interval;
+  expected_takeover_ = ExpectedTakeover{now, own_skew(interval), interval};
 }
 
-void Node::hear(vrrp::HeardAdvert advert, Instant now) {
-  if (broken_ == Break::tie_break && advert.priority == router().priority())
+void Node::on_advert(vrrp::HeardAdvert advert, Instant now) {
+  if (defect_ == Defect::tie_break && advert.priority == router().priority())
     advert.sender = base::IpAddress::any(address_.family());
-  if (broken_ == Break::deaf && is_master() && advert.priority > router().priority()) return;
-  if (broken_ == Break::hoarding && in_graceful_stop()) return;
-  machine_->hear(0, advert, now);
-  settle(now, 0);
+  if (defect_ == Defect::ignores_higher && is_master() && advert.priority > router().priority()) return;
+  if (defect_ == Defect::releases_late && in_graceful_stop()) return;
+  machine_->on_advert(0, advert, now);
+  check_step(now, 0);
 }
 
 Instant Node::next_deadline() {
@@ -299,8 +304,8 @@ void Node::fire_timers(Instant now) {
   for (auto due = machine_->next(); due <= now; due = machine_->next()) {
     const bool is_timer = has_due_timer(now);
     if (!is_timer) changed(now);
-    machine_->run(broken_ == Break::brazen ? due : now);
-    settle(now, is_timer ? 0 : 1);
+    machine_->run(defect_ == Defect::ignores_stall ? due : now);
+    check_step(now, is_timer ? 0 : 1);
   }
 }
 
@@ -312,25 +317,25 @@ bool Node::has_due_timer(Instant now) const {
 
 // Effects.
 
-void Node::tell(const vrrp::RouterInput &input, unsigned expected_resignations) {
-  machine_->tell(0, input);
-  settle(input.at, expected_resignations);
+void Node::dispatch(const vrrp::RouterInput &input, unsigned expected_resignations) {
+  machine_->dispatch(0, input);
+  check_step(input.at, expected_resignations);
 }
 
 /// Records the decisions for an input and checks the contract.
-void Node::settle(Instant now, unsigned expected_resignations) {
+void Node::check_step(Instant now, unsigned expected_resignations) {
   if (!process_) return;
   const bool runs = machine_->is_running();
   const auto from = std::exchange(process_->state, machine_->state(0));
   const auto resignations = send(from, now);
-  process_->has_addresses = machine_->answers(0) || (broken_ == Break::clinging && process_->has_addresses);
+  process_->has_addresses = machine_->answers(0) || (defect_ == Defect::keeps_vips && process_->has_addresses);
   const bool listened = std::exchange(process_->listened, runs && router().listens());
   if (listened || process_->listened) last_listened_ = now;
   if (process_->state != from) entered(from, now);
-  const bool resigned = std::exchange(process_->resigned, runs && goes());
+  const bool resigned = std::exchange(process_->resigned, runs && has_resigned());
   if (resigned && !process_->resigned) changed_at_ = now;
   check_contract(from, resignations, resigned ? 0 : expected_resignations);
-  if (runs) return settle_maintenance(now);
+  if (runs) return update_maintenance(now);
   if (process_->moves) moved_at_ = now;
   crash(now);
 }
@@ -340,8 +345,8 @@ unsigned Node::send(State from, Instant now) {
   unsigned resignations = 0;
   for (const auto &[instance, priority] : std::exchange(machine_->outbox(), {})) {
     const bool resigns = priority == base::resign_priority;
-    if (broken_ == Break::silent_stop && resigns) continue;
-    if (broken_ == Break::mute && !resigns && from == State::master) continue;
+    if (defect_ == Defect::silent_stop && resigns) continue;
+    if (defect_ == Defect::one_advert_only && !resigns && from == State::master) continue;
     resignations += resigns ? 1 : 0;
     send(priority, now);
   }
@@ -350,8 +355,8 @@ unsigned Node::send(State from, Instant now) {
 
 void Node::send(base::Priority priority, Instant now) {
   last_sent_ = now;
-  if (!has_name_) violate("speaks without an address of its own");
-  if (is_deaf_and_mute()) return;
+  if (!has_source_) violate("speaks without an address of its own");
+  if (is_cut_off()) return;
   trace_->line(now, "{} sends {}", name_, priority.value());
   const auto &plan = plan_->instances[0];
   auto &packet = outbox_.emplace_back();
@@ -364,25 +369,25 @@ void Node::entered(State from, Instant now) {
   if (process_->state != State::master) return;
   master_since_ = now;
   ++elections_;
-  if (from == State::backup && claim_ && now != claim_->at + claim_->wait)
-    violate(fmt::format("takes over {:.6f} s after an advert that asks for {:.6f} s of patience",
-                        seconds(now - claim_->at), seconds(claim_->wait)));
+  if (from == State::backup && expected_takeover_ && now != expected_takeover_->at + expected_takeover_->wait)
+    violate(fmt::format("takes over {:.6f} s after an advert that sets a timeout of {:.6f} s",
+                        seconds(now - expected_takeover_->at), seconds(expected_takeover_->wait)));
 }
 
 // The contract.
 
 bool Node::takes_part() const {
-  return is_running() && !goes() && !router().awaits_other() &&
+  return is_running() && !has_resigned() && !router().awaits_other() &&
          (router().state() == State::backup || router().state() == State::master);
 }
 
 void Node::check_contract(State from, unsigned resignations, unsigned expected_resignations) {
   unsigned transitions = 0;
   bool found_itself_stalled = false;
-  for (; told_ < machine_->decisions().size(); ++told_) {
-    const auto &decision = machine_->decisions()[told_].explanation;
-    trace_->line(machine_->decisions()[told_].at, "{} {} -> {}: {}", name_, to_words(decision.from),
-                 to_words(decision.to), to_words(decision));
+  for (; decision_count_ < machine_->decisions().size(); ++decision_count_) {
+    const auto &decision = machine_->decisions()[decision_count_].explanation;
+    trace_->line(machine_->decisions()[decision_count_].at, "{} {} -> {}: {}", name_, to_string(decision.from),
+                 to_string(decision.to), to_string(decision));
     transitions += decision.from != decision.to ? 1 : 0;
     // In that case it first became backup without sending an advert.
     found_itself_stalled = found_itself_stalled || decision.why == vrrp::Why::stalled;

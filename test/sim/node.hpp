@@ -39,28 +39,28 @@
 
 namespace sempervivum::sim {
 
-/// An injected defect, to show that the referee detects it.
-enum class Break : std::uint8_t {
+/// An injected defect, to show that the invariant checker detects it.
+enum class Defect : std::uint8_t {
   nothing,
-  tie_break,    // both sides of a tie think they have won
-  deaf,         // a master ignores adverts of higher priority
-  meek,         // a backup never takes over
-  hasty,        // a backup waits for one advert instead of its three
-  mute,         // a master sends its first advert only
-  clinging,     // addresses stay after mastership
-  silent_stop,  // no priority 0 advert at the end
-  brazen,       // does not check the clock after a stall
-  timid,        // gives up its addresses after a stall although it is alone
-  nameless,     // forgets its source before it resigns
-  unaware,      // does not notice that it can neither receive nor send
-  rash,         // gives up its addresses before another one has them
-  hoarding,     // keeps them although another one has them
+  tie_break,         // both sides of a tie think they have won
+  ignores_higher,    // a master ignores adverts of higher priority
+  never_takes_over,  // a backup never takes over
+  takes_over_early,  // a backup waits for one advert instead of its three
+  one_advert_only,   // a master sends its first advert only
+  keeps_vips,        // addresses stay after mastership
+  silent_stop,       // no priority 0 advert at the end
+  ignores_stall,     // does not check the clock after a stall
+  yields_alone,      // gives up its addresses after a stall although it is alone
+  forgets_source,    // forgets its source before it resigns
+  ignores_faults,    // does not notice that it can neither receive nor send
+  releases_early,    // gives up its addresses before another one has them
+  releases_late,     // keeps them although another one has them
 };
-std::optional<Break> break_named(std::string_view name);
+std::optional<Defect> defect_named(std::string_view name);
 
 class Node {
  public:
-  Node(const Scenario &scenario, std::size_t index, Break broken, const Trace &trace);
+  Node(const Scenario &scenario, std::size_t index, Defect broken, const Trace &trace);
 
   // Injected events.
   void restart(base::Instant now);
@@ -91,15 +91,15 @@ class Node {
   /// What is to be sent since the last call; valid until the next input.
   std::vector<Packet> &outbox() { return outbox_; }
 
-  // What the referee sees.
+  // What the invariant checker sees.
   bool takes_part() const;
-  bool is_master() const { return answers() && !goes(); }
+  bool is_master() const { return holds_vips() && !has_resigned(); }
   /// Whether it answers for the VIPs, also during a graceful stop.
-  bool answers() const { return is_running() && router().state() == vrrp::State::master; }
-  bool in_graceful_stop() const { return answers() && goes(); }
+  bool holds_vips() const { return is_running() && router().state() == vrrp::State::master; }
+  bool in_graceful_stop() const { return holds_vips() && has_resigned(); }
   bool is_held_backup() const { return router().is_held_backup(); }
   /// For how long it may answer without being master.
-  base::Duration longest_silence() const {
+  base::Duration max_hold_time() const {
     return router().in_graceful_stop() ? router().config().stop_hold : router().succession_time();
   }
   base::Instant resigned_at() const { return resigned_at_; }
@@ -124,7 +124,7 @@ class Node {
  private:
   /// After an advert the node takes over exactly when no such advert has come for `wait`. This is calculated from the
   /// RFC, independently of Router.
-  struct Claim {
+  struct ExpectedTakeover {
     base::Instant at;
     base::Duration wait;
     /// The master's interval as learned.
@@ -136,7 +136,7 @@ class Node {
     base::Instant until;
     bool timers_first;
     /// The time before which no peer of this master takes over; empty if a change intervened or it was still listening.
-    std::optional<base::Instant> patience_ends;
+    std::optional<base::Instant> stall_deadline;
     std::vector<Packet> backlog{};
   };
 
@@ -154,30 +154,30 @@ class Node {
     bool awaits_maintenance = false;
   };
 
-  bool look_at(const Packet &packet, base::Instant now);
+  bool process(const Packet &packet, base::Instant now);
   void wake(base::Instant now);
   void fire_timers(base::Instant now);
   void check_woken(bool knew_peer) const;
-  bool has_word_of_master(const std::vector<Packet> &backlog) const;
+  bool has_master_advert(const std::vector<Packet> &backlog) const;
   vrrp::Arrival arrival(const Packet &packet) const;
   std::optional<vrrp::HeardAdvert> read(const Packet &packet) const;
   const vrrp::Router &router() const { return machine_->router(0); }
   bool is_stalled() const { return process_ && process_->stall; }
   bool is_running() const { return process_ && !process_->stall; }
   /// It has resigned and still holds the VIPs.
-  bool goes() const { return router().in_graceful_stop() || router().in_switchover(); }
-  bool is_deaf_and_mute() const;
-  void settle_maintenance(base::Instant now);
-  void note_claim(const vrrp::HeardAdvert &advert, base::Instant now);
+  bool has_resigned() const { return router().in_graceful_stop() || router().in_switchover(); }
+  bool is_cut_off() const;
+  void update_maintenance(base::Instant now);
+  void expect_takeover(const vrrp::HeardAdvert &advert, base::Instant now);
   base::Duration own_skew(base::Duration interval) const;
-  void note_resignation(base::Instant now);
-  void hear(vrrp::HeardAdvert advert, base::Instant now);
+  void on_resignation(base::Instant now);
+  void on_advert(vrrp::HeardAdvert advert, base::Instant now);
   void configure(const vrrp::RouterConfig &config);
   void changed(base::Instant now);
   void disturb(base::Instant now);
 
-  void tell(const vrrp::RouterInput &input, unsigned expected_resignations);
-  void settle(base::Instant now, unsigned expected_resignations);
+  void dispatch(const vrrp::RouterInput &input, unsigned expected_resignations);
+  void check_step(base::Instant now, unsigned expected_resignations);
   unsigned send(vrrp::State from, base::Instant now);
   void send(base::Priority priority, base::Instant now);
   void entered(vrrp::State from, base::Instant now);
@@ -186,7 +186,7 @@ class Node {
   [[noreturn]] void violate(std::string_view what) const;
 
   const Scenario *scenario_;
-  Break broken_;
+  Defect defect_;
   const Trace *trace_;
   std::size_t index_;
   std::string name_;
@@ -199,12 +199,12 @@ class Node {
   std::set<vrrp::FaultReason> faults_;
   bool script_succeeds_ = true;
   /// The address that the daemon knows; without it, adverts have no source.
-  bool has_name_ = true;
+  bool has_source_ = true;
   std::unique_ptr<Process> process_;
   std::vector<Packet> outbox_;
 
   // The recording, and the number of decisions in it.
-  std::size_t told_ = 0;
+  std::size_t decision_count_ = 0;
   base::Instant master_since_{};
   base::Instant last_sent_{};
   base::Instant moved_at_ = base::Instant::min();
@@ -214,7 +214,7 @@ class Node {
   bool knows_peer_ = false;
   base::Instant last_heard_{};
   base::Instant changed_at_{};
-  std::optional<Claim> claim_;
+  std::optional<ExpectedTakeover> expected_takeover_;
   unsigned elections_ = 0;
   /// It was already late once in its current state, and does not listen a second time.
   bool late_before_ = false;

@@ -8,19 +8,17 @@ namespace sempervivum::sim {
 namespace {
 
 std::string to_text(const vrrp::ReplayedDecision &one) {
-  return fmt::format("{:.6f} {} -> {}: {}", seconds(one.at), to_words(one.decision.from), to_words(one.decision.to),
-                     to_words(one.decision));
+  return fmt::format("{:.6f} {} -> {}: {}", seconds(one.at), to_string(one.decision.from), to_string(one.decision.to),
+                     to_string(one.decision));
 }
 
 }  // namespace
 
-void ReplayCheck::note_input(const vrrp::Router &router, const vrrp::RouterInput &input) {
-  record_.note("node", place_, router, input, 0);
+void ReplayCheck::on_input(const vrrp::Router &router, const vrrp::RouterInput &input) {
+  record_.add("node", cursor_, router, input, 0);
 }
 
-void ReplayCheck::note_decision(const vrrp::Explain &decision, base::Instant at) {
-  decisions_.push_back({at, decision});
-}
+void ReplayCheck::on_decision(const vrrp::Explain &decision, base::Instant at) { decisions_.push_back({at, decision}); }
 
 /// The recording has only the end of a long run.
 std::string ReplayCheck::difference() const {

@@ -11,15 +11,15 @@ namespace sempervivum::sim {
 
 class ReplayCheck final : public vrrp::RouterObserver {
  public:
-  void note_input(const vrrp::Router &router, const vrrp::RouterInput &input) override;
-  void note_decision(const vrrp::Explain &decision, base::Instant at) override;
+  void on_input(const vrrp::Router &router, const vrrp::RouterInput &input) override;
+  void on_decision(const vrrp::Explain &decision, base::Instant at) override;
 
   /// Describes how the replay differs; empty if it does not.
   std::string difference() const;
 
  private:
   vrrp::InputRecord record_;
-  vrrp::InputRecord::Place place_;
+  vrrp::InputRecord::Cursor cursor_;
   std::vector<vrrp::ReplayedDecision> decisions_;
 };
 

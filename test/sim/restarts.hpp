@@ -15,7 +15,7 @@
 namespace sempervivum::sim {
 
 /// What the notify scripts of all nodes do.
-struct RestartHabit {
+struct RestartPolicy {
   /// The general notify script restarts the service in every state. Otherwise notify_master does.
   bool in_every_state = false;
   /// The restart begins between this time after the change and a second later.
@@ -30,7 +30,7 @@ struct RestartHabit {
 /// often meet a gap does not come to rest even without --fast-failover.
 inline constexpr std::chrono::seconds interval_beside_restarts{4};
 
-inline RestartHabit choose_restart_habit(Random &random) {
+inline RestartPolicy choose_restart_policy(Random &random) {
   using namespace std::chrono_literals;
   const bool in_every_state = random.chance(200);
   return {.in_every_state = in_every_state,
@@ -42,8 +42,8 @@ inline RestartHabit choose_restart_habit(Random &random) {
 class Restarts {
  public:
   /// `cluster` must outlive this object. Without a habit nothing is restarted.
-  Restarts(simulation::Cluster &cluster, const std::optional<RestartHabit> &habit, std::uint64_t seed)
-      : cluster_{cluster}, habit_{habit}, random_{seed}, nodes_(cluster.plan().nodes.size()) {}
+  Restarts(simulation::Cluster &cluster, const std::optional<RestartPolicy> &policy, std::uint64_t seed)
+      : cluster_{cluster}, policy_{policy}, random_{seed}, nodes_(cluster.plan().nodes.size()) {}
 
   void run_for(base::Duration length) {
     const auto end = cluster_.now() + length;
@@ -87,22 +87,22 @@ class Restarts {
   void run_notify_scripts() {
     while (seen_ < cluster_.timeline().size()) {
       const auto sample = cluster_.timeline()[seen_++];
-      auto &node = nodes_[sample.place.node];
-      if (sample.place.instance != 0 || sample.state == node.state) continue;
+      auto &node = nodes_[sample.ref.node];
+      if (sample.ref.instance != 0 || sample.state == node.state) continue;
       node.state = sample.state;
       changed_at_ = sample.at;
       if (sample.state == vrrp::State::master) ++takeovers_;
-      if (habit_ && (sample.state == vrrp::State::master || habit_->in_every_state)) restart(sample.place.node);
+      if (policy_ && (sample.state == vrrp::State::master || policy_->in_every_state)) restart(sample.ref.node);
     }
   }
 
   void restart(std::size_t index) {
     using namespace std::chrono_literals;
     auto &node = nodes_[index];
-    const auto stop = std::max(cluster_.now(), node.scripts_end) + habit_->delay + random_.between(0s, 1s);
+    const auto stop = std::max(cluster_.now(), node.scripts_end) + policy_->delay + random_.between(0s, 1s);
     steps_.emplace(stop, Step{index, true});
-    steps_.emplace(stop + habit_->gap, Step{index, false});
-    node.scripts_end = habit_->in_background ? cluster_.now() : stop + habit_->gap;
+    steps_.emplace(stop + policy_->gap, Step{index, false});
+    node.scripts_end = policy_->in_background ? cluster_.now() : stop + policy_->gap;
     cluster_.act(index, [&node](simulation::Node &one, base::Instant) { one.set_notified_until(node.scripts_end); });
   }
 
@@ -117,7 +117,7 @@ class Restarts {
   }
 
   simulation::Cluster &cluster_;
-  std::optional<RestartHabit> habit_;
+  std::optional<RestartPolicy> policy_;
   Random random_;
   std::vector<NodeState> nodes_;
   std::multimap<base::Instant, Step> steps_;

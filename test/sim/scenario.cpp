@@ -13,7 +13,7 @@ using vrrp::RouterConfig;
 using vrrp::Version;
 using namespace std::chrono_literals;
 
-constexpr std::array<std::string_view, 25> action_words{
+constexpr std::array<std::string_view, 25> action_names{
     "crashes",
     "restarts",
     "stops",
@@ -46,9 +46,9 @@ constexpr std::array<Duration, 5> v3_intervals{10ms, 50ms, 100ms, 1s, 2500ms};
 constexpr std::size_t rounds = 5;
 
 /// Builds a scenario and holds the state that its steps share.
-class Author {
+class ScenarioBuilder {
  public:
-  explicit Author(std::uint64_t seed) : random_{seed} {}
+  explicit ScenarioBuilder(std::uint64_t seed) : random_{seed} {}
 
   Scenario write();
 
@@ -58,12 +58,12 @@ class Author {
   RouterConfig choose_config();
   base::Priority choose_priority();
   vrrp::Plan choose_node();
-  void choose_weather();
+  void choose_packet_faults();
   void bound();
-  void start_everybody();
+  void start_all_nodes();
   void write_round();
   void write_storm();
-  void write_loneliness();
+  void write_isolated_stall();
   void write_disturbance(base::Instant from, Duration length);
   Disturbance partition(base::Instant at);
   Disturbance reload(base::Instant at, std::size_t node);
@@ -83,7 +83,7 @@ class Author {
   base::Instant now_{};
 };
 
-void Author::choose_protocol() {
+void ScenarioBuilder::choose_protocol() {
   const auto version = random_.chance(400) ? Version::v2 : Version::v3;
   const bool ipv6 = version == Version::v3 && random_.chance(400);
   const bool password = version == Version::v2 && random_.chance(500);
@@ -98,14 +98,14 @@ void Author::choose_protocol() {
     instance_.addresses.emplace_back().address.address = nth_address(instance_.family, 98 + count);
 }
 
-void Author::choose_intervals() {
+void ScenarioBuilder::choose_intervals() {
   const bool v2 = instance_.router.version == Version::v2;
   const auto first = v2 ? random_.pick<Duration>(v2_intervals) : random_.pick<Duration>(v3_intervals);
   const bool mixed = !v2 && random_.chance(200);
   intervals_ = {first, mixed ? 2 * first : first};
 }
 
-base::Priority Author::choose_priority() {
+base::Priority ScenarioBuilder::choose_priority() {
   const bool owner = !has_owner_ && random_.chance(50);
   has_owner_ = has_owner_ || owner;
   if (owner) return base::owner_priority;
@@ -114,7 +114,7 @@ base::Priority Author::choose_priority() {
       static_cast<std::uint8_t>(random_.chance(500) ? random_.between(100, 102) : random_.between(1, 254))};
 }
 
-RouterConfig Author::choose_config() {
+RouterConfig ScenarioBuilder::choose_config() {
   RouterConfig config;
   config.version = instance_.router.version;
   config.vrid = base::Vrid{51};
@@ -128,7 +128,7 @@ RouterConfig Author::choose_config() {
   return config;
 }
 
-vrrp::Plan Author::choose_node() {
+vrrp::Plan ScenarioBuilder::choose_node() {
   vrrp::Plan node;
   node.instances = {instance_};
   node.instances[0].router = choose_config();
@@ -141,18 +141,18 @@ vrrp::Plan Author::choose_node() {
   return node;
 }
 
-void Author::choose_weather() {
+void ScenarioBuilder::choose_packet_faults() {
   constexpr std::array<unsigned, 5> losses{0, 10, 100, 300, 600};
-  scenario_.weather = {.loss = random_.pick<unsigned>(losses),
-                       .duplicate = random_.chance(300) ? 100U : 0U,
-                       .corrupt = random_.chance(300) ? 50U : 0U};
+  scenario_.packet_faults = {.loss = random_.pick<unsigned>(losses),
+                             .duplicate = random_.chance(300) ? 100U : 0U,
+                             .corrupt = random_.chance(300) ? 50U : 0U};
   const auto interval = std::min(intervals_[0], intervals_[1]);
-  scenario_.least_delay = interval / 1000;
+  scenario_.min_delay = interval / 1000;
   constexpr std::array<int, 4> divisors{500, 100, 10, 2};
   scenario_.bounds.delay = interval / random_.pick<int>(divisors);
 }
 
-void Author::bound() {
+void ScenarioBuilder::bound() {
   auto &bounds = scenario_.bounds;
   bounds.interval = std::max(intervals_[0], intervals_[1]);
   const auto skew = instance_.router.version == Version::v2 ? Duration{1s} : bounds.interval;
@@ -161,18 +161,18 @@ void Author::bound() {
   bounds.preempt_delay = bounds.interval * most_adverts;
 }
 
-void Author::add(base::Instant at, Action action, std::size_t node) {
+void ScenarioBuilder::add(base::Instant at, Action action, std::size_t node) {
   scenario_.disturbances.push_back(
       {.at = at, .action = action, .node = node, .detail = 0, .config = {}, .length = {}, .timers_first = false});
 }
 
-void Author::start_everybody() {
+void ScenarioBuilder::start_all_nodes() {
   for (std::size_t node = 0; node < scenario_.nodes.size(); ++node)
     add(now_ + random_.between(Duration{0}, 3 * scenario_.bounds.interval), Action::restart, node);
   now_ += 3 * scenario_.bounds.interval;
 }
 
-Disturbance Author::partition(base::Instant at) {
+Disturbance ScenarioBuilder::partition(base::Instant at) {
   const auto everybody = (std::uint64_t{1} << scenario_.nodes.size()) - 1;
   return {.at = at,
           .action = Action::partition,
@@ -183,7 +183,7 @@ Disturbance Author::partition(base::Instant at) {
           .timers_first = false};
 }
 
-Disturbance Author::reload(base::Instant at, std::size_t node) {
+Disturbance ScenarioBuilder::reload(base::Instant at, std::size_t node) {
   auto &config = configs_[node];
   // No node becomes or ceases to be the owner: two owners would be a configuration error.
   const auto priority = config.priority;
@@ -199,7 +199,7 @@ Disturbance Author::reload(base::Instant at, std::size_t node) {
 }
 
 /// From less than an interval to longer than any peer waits.
-Disturbance Author::stall(base::Instant at, std::size_t node) {
+Disturbance ScenarioBuilder::stall(base::Instant at, std::size_t node) {
   const auto &bounds = scenario_.bounds;
   const auto longest = random_.chance(300) ? bounds.interval : 2 * bounds.down;
   return {.at = at,
@@ -211,7 +211,7 @@ Disturbance Author::stall(base::Instant at, std::size_t node) {
           .timers_first = random_.chance(500)};
 }
 
-void Author::write_disturbance(base::Instant from, Duration length) {
+void ScenarioBuilder::write_disturbance(base::Instant from, Duration length) {
   constexpr std::array<Action, 29> actions{Action::crash,
                                            Action::restart,
                                            Action::restart,
@@ -251,7 +251,7 @@ void Author::write_disturbance(base::Instant from, Duration length) {
 }
 
 /// Most nodes have recovered when the calm begins, so that the calm tests an election.
-void Author::end_storm() {
+void ScenarioBuilder::end_storm() {
   add(now_, Action::calm);
   add(now_, Action::heal);
   for (std::size_t node = 0; node < scenario_.nodes.size(); ++node) {
@@ -264,14 +264,14 @@ void Author::end_storm() {
   }
 }
 
-void Author::write_round() {
-  random_.chance(200) ? write_loneliness() : write_storm();
+void ScenarioBuilder::write_round() {
+  random_.chance(200) ? write_isolated_stall() : write_storm();
   end_storm();
   now_ += scenario_.bounds.settled() + 3 * scenario_.bounds.interval;
 }
 
 /// The other nodes go down. Once the remaining node should be master, it stalls, perhaps repeatedly.
-void Author::write_loneliness() {
+void ScenarioBuilder::write_isolated_stall() {
   const auto &bounds = scenario_.bounds;
   const auto left = static_cast<std::size_t>(random_.below(scenario_.nodes.size()));
   for (std::size_t node = 0; node < scenario_.nodes.size(); ++node)
@@ -283,7 +283,7 @@ void Author::write_loneliness() {
   }
 }
 
-void Author::write_storm() {
+void ScenarioBuilder::write_storm() {
   const auto &bounds = scenario_.bounds;
   add(now_, Action::storm);
   const auto length = bounds.interval * random_.between(4U, 16U);
@@ -291,14 +291,14 @@ void Author::write_storm() {
   now_ += length;
 }
 
-Scenario Author::write() {
+Scenario ScenarioBuilder::write() {
   choose_protocol();
   choose_intervals();
-  choose_weather();
+  choose_packet_faults();
   for (auto count = random_.between(2U, 5U); count > 0; --count) scenario_.nodes.push_back(choose_node());
   for (const auto &node : scenario_.nodes) configs_.push_back(node.instances[0].router);
   bound();
-  start_everybody();
+  start_all_nodes();
   for (std::size_t round = 0; round < rounds; ++round) write_round();
   std::ranges::stable_sort(scenario_.disturbances, {}, &Disturbance::at);
   scenario_.end = now_;
@@ -307,9 +307,9 @@ Scenario Author::write() {
 
 }  // namespace
 
-std::string_view to_words(Action action) { return action_words[static_cast<std::size_t>(action)]; }
+std::string_view to_string(Action action) { return action_names[static_cast<std::size_t>(action)]; }
 
-Scenario make_scenario(std::uint64_t seed) { return Author{seed}.write(); }
+Scenario make_scenario(std::uint64_t seed) { return ScenarioBuilder{seed}.write(); }
 
 base::IpAddress nth_address(base::Family family, std::size_t number) {
   std::array<std::byte, 16> bytes{};

@@ -45,7 +45,7 @@ enum class Action : std::uint8_t {
   storm,
   calm,
 };
-std::string_view to_words(Action action);
+std::string_view to_string(Action action);
 
 struct Disturbance {
   base::Instant at;
@@ -62,7 +62,7 @@ struct Disturbance {
 };
 
 /// What the network does to packets during a storm; probabilities in permille.
-struct Weather {
+struct PacketFaults {
   unsigned loss = 0;
   unsigned duplicate = 0;
   unsigned corrupt = 0;
@@ -97,8 +97,8 @@ struct Bounds {
 struct Scenario {
   /// Each with one instance, and perhaps a script that it tracks.
   std::vector<vrrp::Plan> nodes;
-  Weather weather;
-  base::Duration least_delay{};
+  PacketFaults packet_faults;
+  base::Duration min_delay{};
   Bounds bounds;
   /// In order of time.
   std::vector<Disturbance> disturbances;

@@ -19,7 +19,7 @@ WallTime wall_time() { return std::chrono::system_clock::now(); }
 
 AdvertPort::AdvertPort(const Owner &owner) : owner_{owner}, source_{base::IpAddress::any(owner.plan.family)} {}
 
-void AdvertPort::adopt() {
+void AdvertPort::apply_plan() {
   const auto &plan = owner_.plan;
   packed_addresses_ = packed_addresses(plan);
   old_checksum_ = plan.old_checksum == OldChecksum::yes || (old_checksum_ && plan.old_checksum != OldChecksum::never);
@@ -38,10 +38,10 @@ void AdvertPort::adopt() {
 
 // The socket.
 
-SocketKey AdvertPort::key(const Binding &place) const {
+SocketKey AdvertPort::key(const Binding &binding) const {
   const auto &plan = owner_.plan;
   // A link-local source address needs a socket that is bound to its link.
-  const auto *link = place.bound || source_.is_link_local() ? place.link : place.vrf;
+  const auto *link = binding.bound || source_.is_link_local() ? binding.link : binding.vrf;
   const auto group = plan.unicast() ? std::nullopt : std::optional{plan.multicast_group};
   return {.family = plan.family,
           .link = link != nullptr ? link->index : base::InterfaceIndex{},
@@ -49,46 +49,46 @@ SocketKey AdvertPort::key(const Binding &place) const {
           .protocol = advert_protocol(plan)};
 }
 
-bool AdvertPort::apply_binding(const Binding &place) {
-  const auto *link = place.link;
-  if (place.source) source_ = *place.source;
-  const bool was_mute = std::exchange(mute_, link == nullptr ? place.bound : !link->is_up());
+bool AdvertPort::apply_binding(const Binding &binding) {
+  const auto *link = binding.link;
+  if (binding.source) source_ = *binding.source;
+  const bool was_mute = std::exchange(mute_, link == nullptr ? binding.bound : !link->is_up());
   const bool just_muted = mute_ && !was_mute;
   if (just_muted && endpoint_) endpoint_->forget();
-  take_endpoint(place);
+  take_endpoint(binding);
   return just_muted && link != nullptr;
 }
 
-void AdvertPort::take_endpoint(const Binding &place) {
-  if (place.link == nullptr && place.bound) {
+void AdvertPort::take_endpoint(const Binding &binding) {
+  if (binding.link == nullptr && binding.bound) {
     endpoint_.reset();
     return socket_error_.reset();
   }
-  const auto wanted = key(place);
+  const auto wanted = key(binding);
   const bool is_current = endpoint_ && endpoint_->key() == wanted && endpoint_->vrid() == owner_.plan.router.vrid;
   if (is_current && endpoint_->ensure_membership()) return;
-  endpoint_ = find_endpoint(place);
-  if (endpoint_) endpoint_->grow_receive_buffer(receive_buffer(place.link));
+  endpoint_ = find_endpoint(binding);
+  if (endpoint_) endpoint_->grow_receive_buffer(receive_buffer(binding.link));
 }
 
 /// Returns null, and logs the reason, if no socket can be opened.
-std::unique_ptr<Endpoint> AdvertPort::find_endpoint(const Binding &place) {
-  const auto mtu = place.link == nullptr ? 0 : place.link->mtu;
+std::unique_ptr<Endpoint> AdvertPort::find_endpoint(const Binding &binding) {
+  const auto mtu = binding.link == nullptr ? 0 : binding.link->mtu;
   if (owner_.plan.family == base::Family::ipv6 && mtu != 0 && mtu < smallest_ipv6_mtu) {
-    record_socket_error(place, fmt::format("an MTU of {} is too small for IPv6", mtu));
+    record_socket_error(binding, fmt::format("an MTU of {} is too small for IPv6", mtu));
     return nullptr;
   }
-  auto endpoint = owner_.sockets.join(key(place), owner_.plan.router.vrid, *this);
+  auto endpoint = owner_.sockets.join(key(binding), owner_.plan.router.vrid, *this);
   if (!endpoint) {
-    record_socket_error(place, endpoint.error().message());
+    record_socket_error(binding, endpoint.error().message());
     return nullptr;
   }
   socket_error_.reset();
   return std::move(*endpoint);
 }
 
-void AdvertPort::record_socket_error(const Binding &place, const std::string &why) {
-  const auto where = place.link == nullptr ? std::string{"any interface"} : place.link->name;
+void AdvertPort::record_socket_error(const Binding &binding, const std::string &why) {
+  const auto where = binding.link == nullptr ? std::string{"any interface"} : binding.link->name;
   if (!socket_error_) owner_.log.error("({}) cannot open a VRRP socket on {}: {}", owner_.plan.name, where, why);
   socket_error_ = where + ": " + why;
 }
@@ -162,14 +162,14 @@ void AdvertPort::receive(Bytes packet, const Arrival &arrival) {
   const auto &theirs = opened->advert.addresses;
   const AddressList ours{owner_.plan.family, packed_addresses_};
   Mismatch found;
-  if (const auto reason = judge(*opened, found))
+  if (const auto reason = validate(*opened, found))
     return reject(*reason, arrival, theirs.size() > 0 && ours.size() > 0 && !theirs.shares_any(ours));
   log_differences(found, *opened);
   const HeardAdvert advert{arrival.source, opened->advert.priority, opened->advert.interval};
-  heard_.note(advert.sender, advert.priority, arrival.stamp, !theirs.has_same(ours));
+  heard_.record(advert.sender, advert.priority, arrival.stamp, !theirs.has_same(ours));
   ++owner_.counters.adverts_received;
   if (advert.priority == base::resign_priority) ++owner_.counters.zero_priority_received;
-  owner_.listener.hear(advert, arrival.at);
+  owner_.listener.on_advert(advert, arrival.at);
 }
 
 /// Verifies and removes the authentication header, if there is one, and decodes the advert.
@@ -214,20 +214,20 @@ Expectation AdvertPort::expectation(const Arrival &arrival) const {
   return expected;
 }
 
-std::optional<RejectReason> AdvertPort::judge(const Opened &opened, Mismatch &found) {
+std::optional<RejectReason> AdvertPort::validate(const Opened &opened, Mismatch &found) {
   found = mismatch(opened.advert, opened.arrival, expectation(opened.arrival));
   if (found.reject || !trailer_) return found.reject;
-  return trailer_->judge(opened.message, opened.advert.trailer, opened.arrival.source, wall_time());
+  return trailer_->verify(opened.message, opened.advert.trailer, opened.arrival.source, wall_time());
 }
 
 void AdvertPort::reject(RejectReason reason, const Arrival &arrival, bool is_foreign) {
   owner_.counters.count(reason);
-  owner_.listener.note_refused(reason, arrival, is_foreign);
-  if (reason != RejectReason::own_packet) heard_.note_rejected(arrival.source, reason, arrival.stamp);
+  owner_.listener.on_rejected(reason, arrival, is_foreign);
+  if (reason != RejectReason::own_packet) heard_.record_rejected(arrival.source, reason, arrival.stamp);
   owner_.counters.last_rejected = reason;
   const auto suppressed = admit(reason, arrival);
   if (!suppressed) return;
-  const auto &words = describe(reason).words;
+  const auto &words = describe(reason).text;
   const auto &name = owner_.plan.name;
   if (*suppressed > 0)
     owner_.log.warning("({}) dropped {} more adverts since the last message: {}", name, *suppressed, words);

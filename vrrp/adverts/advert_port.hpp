@@ -20,7 +20,7 @@
 
 #include "base/log.hpp"
 #include "base/rare.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/adverts/socket_pool.hpp"
 #include "vrrp/auth/auth_ah.hpp"
 #include "vrrp/auth/auth_hmac.hpp"
@@ -42,10 +42,10 @@ class AdvertPort final : private Endpoint::Subscriber {
     Listener &operator=(const Listener &) = delete;
     virtual ~Listener() = default;
 
-    virtual void hear(const HeardAdvert &advert, base::Instant at) = 0;
+    virtual void on_advert(const HeardAdvert &advert, base::Instant at) = 0;
     /// Called for each rejected advert.
     /// `is_foreign`: the advert lists none of our VIPs, so it belongs to another cluster with the same VRID.
-    virtual void note_refused(RejectReason reason, const Arrival &arrival, bool is_foreign) = 0;
+    virtual void on_rejected(RejectReason reason, const Arrival &arrival, bool is_foreign) = 0;
   };
   /// The parts of the instance that the port uses. All of them outlive the port.
   struct Owner {
@@ -62,10 +62,10 @@ class AdvertPort final : private Endpoint::Subscriber {
   AdvertPort &operator=(const AdvertPort &) = delete;
 
   /// Applies the instance's new plan. Sequence numbers and replay state are kept if the authentication is unchanged.
-  void adopt();
+  void apply_plan();
   /// Joins the socket of the interface, or leaves it if the interface is gone. If there is no source address, the port
   /// keeps the last one so that it can resign. Returns whether the port has just been muted.
-  bool apply_binding(const Binding &place);
+  bool apply_binding(const Binding &binding);
   /// Returns why the socket could not be opened, such as "eth0: join multicast group: No buffer space available". The
   /// text is empty if the port has a socket or has no interface.
   std::string socket_error() const { return socket_error_.value_or({}); }
@@ -96,10 +96,10 @@ class AdvertPort final : private Endpoint::Subscriber {
     Arrival arrival;
   };
 
-  SocketKey key(const Binding &place) const;
-  void take_endpoint(const Binding &place);
-  std::unique_ptr<Endpoint> find_endpoint(const Binding &place);
-  void record_socket_error(const Binding &place, const std::string &why);
+  SocketKey key(const Binding &binding) const;
+  void take_endpoint(const Binding &binding);
+  std::unique_ptr<Endpoint> find_endpoint(const Binding &binding);
+  void record_socket_error(const Binding &binding, const std::string &why);
   std::size_t receive_buffer(const netlink::Link *link) const;
   bool has_peer(const base::IpAddress &sender) const override;
   bool sends_from(const base::IpAddress &address) const override { return address == source_; }
@@ -112,7 +112,7 @@ class AdvertPort final : private Endpoint::Subscriber {
   base::Expected<Opened, RejectReason> open(std::span<const std::byte> packet, const Arrival &arrival);
   base::Expected<Advert, RejectReason> read(std::span<const std::byte> message, const Arrival &arrival);
   Expectation expectation(const Arrival &arrival) const;
-  std::optional<RejectReason> judge(const Opened &opened, Mismatch &found);
+  std::optional<RejectReason> validate(const Opened &opened, Mismatch &found);
   void reject(RejectReason reason, const Arrival &arrival, bool is_foreign);
   std::optional<std::uint64_t> admit(RejectReason reason, const Arrival &arrival);
   void log_differences(const Mismatch &found, const Opened &opened);

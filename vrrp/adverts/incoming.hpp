@@ -63,12 +63,12 @@ class IncomingBatch {
   IncomingBatch(const IncomingBatch &) = delete;
   IncomingBatch &operator=(const IncomingBatch &) = delete;
 
-  std::size_t take(base::Fd fd, std::size_t most = Count) {
-    for (std::size_t i = 0; i < most; ++i) {
+  std::size_t take(base::Fd fd, std::size_t max_count = Count) {
+    for (std::size_t i = 0; i < max_count; ++i) {
       packets_[i].buffer = {buffers_[i].data(), buffers_[i].size()};
       packets_[i].make_ready(headers_[i].msg_hdr);
     }
-    return receive(fd, std::span{headers_}.first(most));
+    return receive(fd, std::span{headers_}.first(max_count));
   }
   std::optional<Delivery> read(std::size_t index, const RawSocketPlan &plan) {
     return packets_[index].read(headers_[index], plan);

@@ -24,10 +24,10 @@ void Outbox::add(AdvertSocket &socket, std::span<const std::byte> message, const
 }
 
 std::span<const std::byte> Outbox::keep(std::span<const std::byte> message) {
-  const auto place = std::span{bytes_}.subspan(used_, message.size());
-  std::ranges::copy(message, place.begin());
+  const auto copy = std::span{bytes_}.subspan(used_, message.size());
+  std::ranges::copy(message, copy.begin());
   used_ += message.size();
-  return place;
+  return copy;
 }
 
 // The adverts are grouped by socket, and keep their order within a socket.

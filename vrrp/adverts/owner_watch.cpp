@@ -42,15 +42,15 @@ struct OwnerWatch::Listening {
 };
 
 OwnerWatch::OwnerWatch(boost::asio::io_context &loop, event::Timers &timers, SocketPool &sockets,
-                       const netlink::Picture &picture, const OwnAddresses &own)
-    : loop_{loop}, timers_{timers}, sockets_{sockets}, picture_{picture}, own_{own}, retry_{loop, [this] {
-                                                                                              listen_again();
-                                                                                            }} {}
+                       const netlink::LinkCache &link_cache, const OwnAddresses &own)
+    : loop_{loop}, timers_{timers}, sockets_{sockets}, link_cache_{link_cache}, own_{own}, retry_{loop, [this] {
+                                                                                                    listen_again();
+                                                                                                  }} {}
 
 OwnerWatch::~OwnerWatch() = default;
 
 // An instance with a VMAC receives adverts from its own VIPs anyway, because accept_local is set on the VMAC.
-void OwnerWatch::adopt(const Plan &plan) {
+void OwnerWatch::set_plan(const Plan &plan) {
   interval_ = {};
   for (const auto &instance : plan.instances)
     if (instance.family == base::Family::ipv4 && instance.router.priority != base::owner_priority)
@@ -61,10 +61,10 @@ bool OwnerWatch::holds_as_vip(base::InterfaceIndex link, const base::IpAddress &
   const auto is_held = [&](const netlink::Address &known) {
     return known.address == address && own_.is_virtual(known);
   };
-  return picture_.first_address(link, is_held) != nullptr;
+  return link_cache_.first_address(link, is_held) != nullptr;
 }
 
-void OwnerWatch::note_announcement(base::InterfaceIndex link, const base::IpAddress &address) {
+void OwnerWatch::on_announcement(base::InterfaceIndex link, const base::IpAddress &address) {
   if (address.family() == base::Family::ipv4 && interval_ != base::Duration{} && holds_as_vip(link, address))
     listen(link);
 }
@@ -73,7 +73,7 @@ void OwnerWatch::listen(base::InterfaceIndex link) {
   auto &listening = links_[link];
   if (!listening) {
     auto socket = PacketSocket::open(loop_, ETHERTYPE_IP, link, owners_only,
-                                     [this](base::InterfaceIndex from, Bytes packet) { note_packet(from, packet); });
+                                     [this](base::InterfaceIndex from, Bytes packet) { on_packet(from, packet); });
     if (!socket && base::is_shortage(socket.error().code)) {
       unopened_.insert(link);
       retry_.schedule();
@@ -91,7 +91,7 @@ void OwnerWatch::listen_again() {
   if (unopened_.empty()) retry_.reset();
 }
 
-void OwnerWatch::note_packet(base::InterfaceIndex link, Bytes bytes) {
+void OwnerWatch::on_packet(base::InterfaceIndex link, Bytes bytes) {
   auto packet = parse_ipv4(bytes);
   if (!packet || !holds_as_vip(link, packet->arrival.source)) return;
   packet->arrival.at = base::Clock::now();

@@ -18,7 +18,7 @@
 
 #include "base/retry.hpp"
 #include "event/timers.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/adverts/socket_pool.hpp"
 #include "vrrp/plan/own_addresses.hpp"
 #include "vrrp/plan/plan.hpp"
@@ -28,29 +28,29 @@ namespace sempervivum::vrrp {
 class OwnerWatch {
  public:
   /// All arguments outlive the watch. An owner's adverts are passed to the instances through `sockets`.
-  OwnerWatch(boost::asio::io_context &loop, event::Timers &timers, SocketPool &sockets, const netlink::Picture &picture,
-             const OwnAddresses &own);
+  OwnerWatch(boost::asio::io_context &loop, event::Timers &timers, SocketPool &sockets,
+             const netlink::LinkCache &link_cache, const OwnAddresses &own);
   OwnerWatch(const OwnerWatch &) = delete;
   OwnerWatch &operator=(const OwnerWatch &) = delete;
   ~OwnerWatch();
 
   /// Enables the watch if the plan has an IPv4 instance that is not an owner.
-  void adopt(const Plan &plan);
+  void set_plan(const Plan &plan);
   /// Handles a GARP from another host.
-  void note_announcement(base::InterfaceIndex link, const base::IpAddress &address);
+  void on_announcement(base::InterfaceIndex link, const base::IpAddress &address);
 
  private:
   struct Listening;
 
   bool holds_as_vip(base::InterfaceIndex link, const base::IpAddress &address) const;
-  void note_packet(base::InterfaceIndex link, std::span<const std::byte> packet);
+  void on_packet(base::InterfaceIndex link, std::span<const std::byte> packet);
   void listen(base::InterfaceIndex link);
   void listen_again();
 
   boost::asio::io_context &loop_;
   event::Timers &timers_;
   SocketPool &sockets_;
-  const netlink::Picture &picture_;
+  const netlink::LinkCache &link_cache_;
   const OwnAddresses &own_;
   /// The longest advert interval of the watched instances; 0 if there are none.
   base::Duration interval_{};

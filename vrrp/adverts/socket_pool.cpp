@@ -132,7 +132,7 @@ void SocketPool::dispatch_owner_advert(base::InterfaceIndex link, std::span<cons
 void SocketPool::dispatch(SharedSocket &shared, std::span<const std::byte> message, const Arrival &arrival) {
   const auto vrid = vrid_of(shared.key, message);
   auto *endpoint = shared.at(vrid);
-  if (endpoint == nullptr) return note_unknown(shared.key, vrid, arrival);
+  if (endpoint == nullptr) return on_unknown_vrid(shared.key, vrid, arrival);
   if (endpoint->next_ == nullptr) return endpoint->subscriber_.receive(message, arrival);
   Endpoint::Subscriber *chosen = nullptr;
   for (; endpoint != nullptr; endpoint = endpoint->next_) {
@@ -143,7 +143,7 @@ void SocketPool::dispatch(SharedSocket &shared, std::span<const std::byte> messa
   if (chosen != nullptr) chosen->receive(message, arrival);
 }
 
-void SocketPool::note_unknown(const SocketKey &key, base::Vrid vrid, const Arrival &arrival) {
+void SocketPool::on_unknown_vrid(const SocketKey &key, base::Vrid vrid, const Arrival &arrival) {
   if (unknown_ && unknown_vrids_.insert({key, vrid}).second) unknown_(vrid, arrival);
 }
 

@@ -106,7 +106,7 @@ class SocketPool {
   using SharedSocket = Endpoint::SharedSocket;
 
   base::SystemResult<std::shared_ptr<SharedSocket>> socket_for(const SocketKey &key);
-  void note_unknown(const SocketKey &key, base::Vrid vrid, const Arrival &arrival);
+  void on_unknown_vrid(const SocketKey &key, base::Vrid vrid, const Arrival &arrival);
   void dispatch(SharedSocket &shared, std::span<const std::byte> message, const Arrival &arrival);
 
   boost::asio::io_context &io_;

@@ -66,7 +66,7 @@ class Announcer::Impl : public std::enable_shared_from_this<Impl> {
     Announcement announcement;
     AnnouncementFrame frame;
     sockaddr_storage destination;
-    iovec room;
+    iovec buffer;
   };
   using Queue = std::deque<std::weak_ptr<Job>>;
   /// What the unsent frames wait for: nothing, the next turn, or space in the send buffer.
@@ -145,7 +145,7 @@ void Announcer::Impl::prepare(const std::shared_ptr<Job> &job, const Announcemen
   auto &slot = slots_[filled_++];
   slot.owner = job;
   slot.announcement = announcement;
-  slot.room = {slot.frame.data(), build_announcement(announcement, slot.frame)};
+  slot.buffer = {slot.frame.data(), build_announcement(announcement, slot.frame)};
   const auto hardware = announcement_destination(announcement);
   const bool ipv4 = announcement.address.family() == base::Family::ipv4;
   sockaddr_ll address{};
@@ -221,7 +221,7 @@ msghdr Announcer::Impl::header_of(Slot &slot) {
   msghdr header{};
   header.msg_name = &slot.destination;
   header.msg_namelen = destination_size;
-  header.msg_iov = &slot.room;
+  header.msg_iov = &slot.buffer;
   header.msg_iovlen = 1;
   return header;
 }

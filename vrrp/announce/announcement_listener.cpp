@@ -67,7 +67,7 @@ base::HardwareAddress announcer_of(base::Family family, std::span<const std::byt
 
 }  // namespace
 
-void AnnouncementListener::adopt(const Plan &plan) {
+void AnnouncementListener::set_plan(const Plan &plan) {
   families_.clear();
   for (const auto &instance : plan.instances) families_.insert(instance.family);
   listen();

@@ -34,7 +34,7 @@ class AnnouncementListener {
 
   /// Listens in the families that the instances of the plan have. A socket that cannot be opened is logged once.
   /// After a shortage it is opened again.
-  void adopt(const Plan &plan);
+  void set_plan(const Plan &plan);
   bool listens(base::Family family) const { return (family == base::Family::ipv4 ? ipv4_ : ipv6_) != nullptr; }
 
  private:

@@ -14,8 +14,8 @@ constexpr std::size_t max_announcement_lines = 100000;
 
 }  // namespace
 
-AnnouncementLog::AnnouncementLog(boost::asio::io_context &io, base::Log log, const netlink::Picture &picture)
-    : log_{log}, picture_{picture}, write_later_{io, [this] { write_some(); }} {}
+AnnouncementLog::AnnouncementLog(boost::asio::io_context &io, base::Log log, const netlink::LinkCache &link_cache)
+    : log_{log}, link_cache_{link_cache}, write_later_{io, [this] { write_some(); }} {}
 
 void AnnouncementLog::on_burst(const std::string &instance, std::span<const Announcement> addresses) {
   if (!log_.detailed()) return;
@@ -45,7 +45,7 @@ void AnnouncementLog::write_some() {
 }
 
 void AnnouncementLog::write(const Line &line) const {
-  const auto *link = picture_.link(line.link);
+  const auto *link = link_cache_.link(line.link);
   const auto interface = link != nullptr ? link->name : std::to_string(line.link.value());
   const auto address = line.address.to_string();
   const bool ipv4 = line.address.family() == base::Family::ipv4;

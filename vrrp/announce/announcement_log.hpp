@@ -14,15 +14,15 @@
 
 #include "base/log.hpp"
 #include "event/once_per_turn.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/protocol/announcement_frame.hpp"
 
 namespace sempervivum::vrrp {
 
 class AnnouncementLog {
  public:
-  /// `picture` must outlive this object.
-  AnnouncementLog(boost::asio::io_context &io, base::Log log, const netlink::Picture &picture);
+  /// `link_cache` must outlive this object.
+  AnnouncementLog(boost::asio::io_context &io, base::Log log, const netlink::LinkCache &link_cache);
 
   /// Logs one line for each address of a burst that an instance begins.
   void on_burst(const std::string &instance, std::span<const Announcement> addresses);
@@ -42,7 +42,7 @@ class AnnouncementLog {
   void write(const Line &line) const;
 
   base::Log log_;
-  const netlink::Picture &picture_;
+  const netlink::LinkCache &link_cache_;
   std::deque<Line> lines_;
   std::size_t lost_ = 0;
   event::OncePerTurn write_later_;

@@ -18,7 +18,9 @@ namespace {
 
 class Builder {
  public:
-  Builder(const netlink::Picture &picture, std::size_t most) : picture_{picture} { list_.reserve(most); }
+  Builder(const netlink::LinkCache &link_cache, std::size_t max_count) : link_cache_{link_cache} {
+    list_.reserve(max_count);
+  }
 
   void add(const PlannedAddress &planned) {
     const auto *link = look_up(planned.interface);
@@ -38,7 +40,7 @@ class Builder {
  private:
   const netlink::Link *look_up(std::string_view interface) {
     if (link_ == nullptr || link_->name != interface) {
-      link_ = picture_.link(interface);
+      link_ = link_cache_.link(interface);
       asked_ = false;
     }
     return link_;
@@ -54,7 +56,7 @@ class Builder {
     return forwards_;
   }
 
-  const netlink::Picture &picture_;
+  const netlink::LinkCache &link_cache_;
   const netlink::Link *link_ = nullptr;
   bool forwards_ = false;
   bool asked_ = false;
@@ -68,8 +70,8 @@ bool has_hardware_address(const netlink::Link &link) {
   return !link.has(netlink::LinkFlag::no_arp) && !link.address.bytes().empty() && !link.broadcast.bytes().empty();
 }
 
-Announcer::Addresses announcements(const InstancePlan &plan, const netlink::Picture &picture, bool *guessed) {
-  Builder builder{picture, plan.addresses.size() + plan.excluded.size()};
+Announcer::Addresses announcements(const InstancePlan &plan, const netlink::LinkCache &link_cache, bool *guessed) {
+  Builder builder{link_cache, plan.addresses.size() + plan.excluded.size()};
   for (const auto &planned : plan.addresses) builder.add(planned);
   for (const auto &planned : plan.excluded) builder.add(planned);
   if (guessed != nullptr) *guessed = builder.has_guessed();
@@ -77,21 +79,21 @@ Announcer::Addresses announcements(const InstancePlan &plan, const netlink::Pict
 }
 
 Announcer::Addresses source_announcement(std::string_view interface, const base::IpAddress &source,
-                                         const netlink::Picture &picture) {
-  Builder builder{picture, 1};
+                                         const netlink::LinkCache &link_cache) {
+  Builder builder{link_cache, 1};
   const auto address = netlink::plain_address({}, source, base::full_prefix(source.family()));
-  picture.for_each_link([&](const netlink::Link &link) {
-    if ((interface.empty() || link.name == interface) && picture.can_send(link.index, source))
+  link_cache.for_each_link([&](const netlink::Link &link) {
+    if ((interface.empty() || link.name == interface) && link_cache.can_send(link.index, source))
       builder.add({link.name, address, false});
   });
   return std::make_shared<const std::vector<Announcement>>(builder.take());
 }
 
 Announcer::Addresses first_on_each(const std::vector<Announcement> &all, const std::vector<std::string> &interfaces,
-                                   const netlink::Picture &picture) {
+                                   const netlink::LinkCache &link_cache) {
   std::vector<Announcement> found;
   for (const auto &interface : interfaces) {
-    const auto *link = picture.link(interface);
+    const auto *link = link_cache.link(interface);
     if (link == nullptr) continue;
     const auto first = std::ranges::find(all, link->index, &Announcement::link);
     if (first != all.end()) found.push_back(*first);

@@ -9,7 +9,7 @@
 
 #include "base/clock.hpp"
 #include "event/timers.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "netlink/socket.hpp"
 #include "vrrp/announce/announce.hpp"
 #include "vrrp/announce/pacer.hpp"
@@ -24,15 +24,16 @@ bool has_hardware_address(const netlink::Link &link);
 ///
 /// If a shortage hides whether an interface forwards IPv6, its neighbour advertisements get the router flag, because
 /// one without it makes hosts drop their default route. `guessed` is then set, unless it is null.
-Announcer::Addresses announcements(const InstancePlan &plan, const netlink::Picture &picture, bool *guessed = nullptr);
+Announcer::Addresses announcements(const InstancePlan &plan, const netlink::LinkCache &link_cache,
+                                   bool *guessed = nullptr);
 
 /// Returns the source address of the adverts, if `interface` has it. An empty name stands for every interface.
 Announcer::Addresses source_announcement(std::string_view interface, const base::IpAddress &source,
-                                         const netlink::Picture &picture);
+                                         const netlink::LinkCache &link_cache);
 
 /// Returns the first announcement of `all` on each of `interfaces`.
 Announcer::Addresses first_on_each(const std::vector<Announcement> &all, const std::vector<std::string> &interfaces,
-                                   const netlink::Picture &picture);
+                                   const netlink::LinkCache &link_cache);
 
 /// Returns the announcements of `all` that are for one of `addresses`, in the order of `addresses`.
 Announcer::Addresses select_in_order(const std::vector<Announcement> &all, std::span<const base::IpAddress> addresses);

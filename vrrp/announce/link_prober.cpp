@@ -24,35 +24,35 @@ constexpr std::array<sock_filter, 4> advertisements_only{{
 }};
 
 /// Returns whether virtual machines or containers of this host may send to the link without using its uplink.
-bool may_have_guests(const netlink::Picture &picture, const netlink::Link *link) {
+bool may_have_guests(const netlink::LinkCache &link_cache, const netlink::Link *link) {
   // The parent of a VLAN may be in another namespace, where its index means something else; so the depth is limited.
   constexpr int max_vlan_depth = 2;
   for (int depth = 0; depth < max_vlan_depth && link != nullptr && link->kind == "vlan"; ++depth)
-    link = picture.link(link->lower);
+    link = link_cache.link(link->lower);
   if (link == nullptr) return false;
   if (link->kind != "bridge")
     return link->kind == "openvswitch" || link->kind == netlink::Macvlan::name || link->kind == netlink::Ipvlan::name;
   int ports = 0;
-  picture.for_each_link([&](const netlink::Link &port) { ports += port.master == link->index ? 1 : 0; });
+  link_cache.for_each_link([&](const netlink::Link &port) { ports += port.master == link->index ? 1 : 0; });
   return ports > 1;
 }
 
 }  // namespace
 
-LinkProber::LinkProber(const Services &services, decltype(LinkWaiter::Site::report) report)
-    : services_{services},
+LinkProber::LinkProber(const Dependencies &dependencies, decltype(LinkWaiter::Callbacks::report) report)
+    : dependencies_{dependencies},
       waiter_{{.targets = [this](const InstancePlan &plan) { return targets(plan); },
                .probe = [this](const auto &interface, const auto &target) { probe(interface, target); },
                .report = std::move(report),
                .has_guests =
                    [this](const std::string &interface) {
-                     return may_have_guests(services_.picture, services_.picture.link(interface));
+                     return may_have_guests(dependencies_.link_cache, dependencies_.link_cache.link(interface));
                    }}},
-      tick_{services.timers, [this](base::Instant now) { tick(now); }} {}
+      tick_{dependencies.timers, [this](base::Instant now) { tick(now); }} {}
 
 void LinkProber::begin(InstanceDriver &instance, base::Instant at) {
   if (!instance.plan().awaits_link()) return;
-  const auto *link = services_.picture.link(instance.plan().base_interface.view());
+  const auto *link = dependencies_.link_cache.link(instance.plan().base_interface.view());
   if (link == nullptr || !link->is_up() || !has_hardware_address(*link)) return;
   waiter_.begin(instance, at);
   tick_.arm(at);
@@ -62,15 +62,15 @@ void LinkProber::tick(base::Instant now) {
   waiter_.expire(now);
   next_hops_.clear();
   if (!probes_.empty())
-    burst_ =
-        services_.announcer.announce(std::make_shared<const std::vector<Announcement>>(std::exchange(probes_, {})), 1);
+    burst_ = dependencies_.announcer.announce(
+        std::make_shared<const std::vector<Announcement>>(std::exchange(probes_, {})), 1);
   if (const auto next = waiter_.deadline()) return tick_.arm(*next);
   arp_.reset();
   advertisements_.reset();
 }
 
 std::vector<base::IpAddress> LinkProber::targets(const InstancePlan &plan) {
-  const auto *link = services_.picture.link(plan.base_interface.view());
+  const auto *link = dependencies_.link_cache.link(plan.base_interface.view());
   if (link == nullptr) return {};
   if (!next_hops_.contains(plan.family)) {
     auto read = netlink::read_next_hops(plan.family);
@@ -79,7 +79,7 @@ std::vector<base::IpAddress> LinkProber::targets(const InstancePlan &plan) {
   }
   std::vector<base::IpAddress> found;
   for (const auto &gateway : next_hops_[plan.family][link->index])
-    if (!services_.own.is_planned(gateway)) found.push_back(gateway);
+    if (!dependencies_.own.is_planned(gateway)) found.push_back(gateway);
   if (plan.await_link == AwaitLink::always)
     for (const auto &peer : plan.peers)
       if (const auto *own = own_address_near(*link, peer.address); own != nullptr && own->address != peer.address)
@@ -91,8 +91,8 @@ std::vector<base::IpAddress> LinkProber::targets(const InstancePlan &plan) {
 /// Returns an address of the host in the network of `neighbour`, or null.
 const netlink::Address *LinkProber::own_address_near(const netlink::Link &link,
                                                      const base::IpAddress &neighbour) const {
-  return services_.picture.first_address(link.index, [&](const netlink::Address &own) {
-    return own.address.family() == neighbour.family() && own.is_usable() && !services_.own.is_virtual(own) &&
+  return dependencies_.link_cache.first_address(link.index, [&](const netlink::Address &own) {
+    return own.address.family() == neighbour.family() && own.is_usable() && !dependencies_.own.is_virtual(own) &&
            netlink::network_address(own.address, own.prefix_length) ==
                netlink::network_address(neighbour, own.prefix_length);
   });
@@ -105,26 +105,26 @@ bool LinkProber::listen(base::Family family) {
     socket = std::move(*opened);
   };
   if (!arp_)
-    keep(arp_, PacketSocket::open(services_.loop, ETHERTYPE_ARP, {}, every_arp_packet,
-                                  [this](auto link, auto packet) { hear_arp(link, packet); }));
+    keep(arp_, PacketSocket::open(dependencies_.loop, ETHERTYPE_ARP, {}, every_arp_packet,
+                                  [this](auto link, auto packet) { on_arp(link, packet); }));
   if (family == base::Family::ipv4) return arp_ != nullptr;
   if (!advertisements_)
     keep(advertisements_,
-         PacketSocket::open_icmpv6(services_.loop, advertisements_only,
-                                   [this](auto link, auto packet) { hear_advertisement(link, packet); }));
+         PacketSocket::open_icmpv6(dependencies_.loop, advertisements_only,
+                                   [this](auto link, auto packet) { on_neighbour_advert(link, packet); }));
   return arp_ && advertisements_;
 }
 
 void LinkProber::give_up(const base::SystemError &error) {
   if (!std::exchange(failure_logged_, true))
-    services_.log.warning("--await-link cannot probe the links, so instances do not wait: {}", error.message());
+    dependencies_.log.warning("--await-link cannot probe the links, so instances do not wait: {}", error.message());
 }
 
 void LinkProber::probe(const std::string &interface, const base::IpAddress &target) {
-  const auto *link = services_.picture.link(interface);
+  const auto *link = dependencies_.link_cache.link(interface);
   if (link == nullptr) return;
   const auto *near = own_address_near(*link, target);
-  const auto source = near != nullptr ? near->address : services_.own.source(link->index, target.family());
+  const auto source = near != nullptr ? near->address : dependencies_.own.source(link->index, target.family());
   // An ARP request may come from 0.0.0.0 (RFC 5227), but a solicitation from :: would be taken for an address conflict.
   if (!source && target.family() == base::Family::ipv6) return;
   probes_.push_back({.address = source.value_or(base::IpAddress::any(target.family())),
@@ -136,21 +136,22 @@ void LinkProber::probe(const std::string &interface, const base::IpAddress &targ
 }
 
 // The sender's hardware address follows the header, and its IP address follows that. A switch may echo our probes.
-void LinkProber::hear_arp(base::InterfaceIndex index, std::span<const std::byte> packet) {
-  const auto *link = services_.picture.link(index);
+void LinkProber::on_arp(base::InterfaceIndex index, std::span<const std::byte> packet) {
+  const auto *link = dependencies_.link_cache.link(index);
   if (link == nullptr) return;
   const auto own = link->address.bytes();
   if (packet.size() < sizeof(arphdr) + own.size() + sizeof(in_addr)) return;
   const auto sender = packet.subspan(sizeof(arphdr));
   if (std::ranges::equal(sender.first(own.size()), own)) return;
-  waiter_.hear(link->name, {base::Family::ipv4, sender.subspan(own.size(), sizeof(in_addr))}, base::Clock::now());
+  waiter_.on_neighbour(link->name, {base::Family::ipv4, sender.subspan(own.size(), sizeof(in_addr))},
+                       base::Clock::now());
 }
 
-void LinkProber::hear_advertisement(base::InterfaceIndex index, std::span<const std::byte> packet) {
-  const auto *link = services_.picture.link(index);
+void LinkProber::on_neighbour_advert(base::InterfaceIndex index, std::span<const std::byte> packet) {
+  const auto *link = dependencies_.link_cache.link(index);
   if (link == nullptr || packet.size() < sizeof(nd_neighbor_advert)) return;
   const auto target = packet.subspan(offsetof(nd_neighbor_advert, nd_na_target), sizeof(in6_addr));
-  waiter_.hear(link->name, {base::Family::ipv6, target}, base::Clock::now());
+  waiter_.on_neighbour(link->name, {base::Family::ipv6, target}, base::Clock::now());
 }
 
 }  // namespace sempervivum::vrrp

@@ -15,8 +15,8 @@
 
 #include "base/log.hpp"
 #include "event/timers.hpp"
+#include "netlink/link_cache.hpp"
 #include "netlink/next_hops.hpp"
-#include "netlink/picture.hpp"
 #include "vrrp/announce/announce.hpp"
 #include "vrrp/announce/packet_socket.hpp"
 #include "vrrp/driver/link_waiter.hpp"
@@ -27,16 +27,16 @@ namespace sempervivum::vrrp {
 class LinkProber {
  public:
   /// All of them outlive the prober.
-  struct Services {
+  struct Dependencies {
     boost::asio::io_context &loop;
     event::Timers &timers;
-    const netlink::Picture &picture;
+    const netlink::LinkCache &link_cache;
     const OwnAddresses &own;
     Announcer &announcer;
     base::Log log;
   };
 
-  LinkProber(const Services &services, decltype(LinkWaiter::Site::report) report);
+  LinkProber(const Dependencies &dependencies, decltype(LinkWaiter::Callbacks::report) report);
   LinkProber(const LinkProber &) = delete;
   LinkProber &operator=(const LinkProber &) = delete;
 
@@ -52,10 +52,10 @@ class LinkProber {
   [[nodiscard]] bool listen(base::Family family);
   void give_up(const base::SystemError &error);
   void probe(const std::string &interface, const base::IpAddress &target);
-  void hear_arp(base::InterfaceIndex index, std::span<const std::byte> packet);
-  void hear_advertisement(base::InterfaceIndex index, std::span<const std::byte> packet);
+  void on_arp(base::InterfaceIndex index, std::span<const std::byte> packet);
+  void on_neighbour_advert(base::InterfaceIndex index, std::span<const std::byte> packet);
 
-  Services services_;
+  Dependencies dependencies_;
   LinkWaiter waiter_;
   event::Alarm tick_;
   /// The routes are read at most once per tick.

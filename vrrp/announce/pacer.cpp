@@ -41,14 +41,14 @@ class Pacer::Lane {
   /// If a job of `replaced` is still queued, the new job takes its place and continues where it has stopped.
   void add(const std::shared_ptr<Job> &job, const Burst &replaced, base::Instant now) {
     if (queue_.empty() && now > free_at_ + spacing_) busy_since_ = now;
-    const auto place = std::ranges::find_if(queue_, [&](const std::weak_ptr<Job> &queued) {
+    const auto position = std::ranges::find_if(queue_, [&](const std::weak_ptr<Job> &queued) {
       return !replaced.later.empty() && std::ranges::find(replaced.later, queued.lock()) != replaced.later.end();
     });
-    if (place == queue_.end()) {
+    if (position == queue_.end()) {
       queue_.push_back(job);
     } else {
-      job->continue_from(*place->lock());
-      *place = job;
+      job->continue_from(*position->lock());
+      *position = job;
     }
     serve(now);
   }
@@ -157,8 +157,8 @@ bool Pacer::Burst::is_interrupted() const {
   return std::ranges::any_of(later, [](const auto &job) { return job->is_interrupted; });
 }
 
-Pacer::Pacer(event::Timers &timers, Announcer &announcer, const netlink::Picture &picture)
-    : timers_{timers}, announcer_{announcer}, picture_{picture} {}
+Pacer::Pacer(event::Timers &timers, Announcer &announcer, const netlink::LinkCache &link_cache)
+    : timers_{timers}, announcer_{announcer}, link_cache_{link_cache} {}
 
 Pacer::~Pacer() = default;
 
@@ -180,9 +180,9 @@ const GarpIntervals *Pacer::pace_of(const std::string &interface) const {
 }
 
 std::optional<Pacer::Key> Pacer::key_of(base::InterfaceIndex index, base::Family family) const {
-  const auto *link = picture_.link(index);
+  const auto *link = link_cache_.link(index);
   if (link == nullptr) return std::nullopt;
-  if (const auto *lower = picture_.link_below(*link)) link = lower;
+  if (const auto *lower = link_cache_.link_below(*link)) link = lower;
   const auto *pace = pace_of(link->name);
   if (pace == nullptr) return std::nullopt;
   return Key{static_cast<std::size_t>(pace - paces_.data()), pace->interfaces.empty() ? link->name : std::string{},

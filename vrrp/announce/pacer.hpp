@@ -22,7 +22,7 @@
 #include <vector>
 
 #include "event/timers.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/announce/announce.hpp"
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/protocol/unsent_announcements.hpp"
@@ -48,7 +48,7 @@ class Pacer {
   /// A request for a turn. Destroying it cancels the request.
   using Turn = std::shared_ptr<const std::function<void()>>;
 
-  Pacer(event::Timers &timers, Announcer &announcer, const netlink::Picture &picture);
+  Pacer(event::Timers &timers, Announcer &announcer, const netlink::LinkCache &link_cache);
   Pacer(const Pacer &) = delete;
   Pacer &operator=(const Pacer &) = delete;
   ~Pacer();
@@ -83,7 +83,7 @@ class Pacer {
 
   event::Timers &timers_;
   Announcer &announcer_;
-  const netlink::Picture &picture_;
+  const netlink::LinkCache &link_cache_;
   std::vector<GarpIntervals> paces_;
   std::map<Key, std::unique_ptr<Lane>> lanes_;
 };

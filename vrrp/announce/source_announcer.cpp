@@ -7,9 +7,12 @@
 
 namespace sempervivum::vrrp {
 
-SourceAnnouncer::SourceAnnouncer(event::Timers &timers, Announcer &announcer, const netlink::Picture &picture,
+SourceAnnouncer::SourceAnnouncer(event::Timers &timers, Announcer &announcer, const netlink::LinkCache &link_cache,
                                  base::Log log)
-    : announcer_{announcer}, picture_{picture}, log_{log}, alarm_{timers, [this](base::Instant) { send_due(); }} {}
+    : announcer_{announcer},
+      link_cache_{link_cache},
+      log_{log},
+      alarm_{timers, [this](base::Instant) { send_due(); }} {}
 
 void SourceAnnouncer::announce(const InstancePlan &plan, const base::IpAddress &source) {
   if (!plan.unicast()) return;
@@ -20,7 +23,7 @@ void SourceAnnouncer::announce(const InstancePlan &plan, const base::IpAddress &
 void SourceAnnouncer::send_due() {
   for (const auto &[source, instance] : std::exchange(due_, {})) {
     const auto &[interface, address] = source;
-    const auto addresses = source_announcement(interface, address, picture_);
+    const auto addresses = source_announcement(interface, address, link_cache_);
     if (addresses->empty()) continue;
     const auto *kind = address.family() == base::Family::ipv4 ? "ARP" : "NA";
     log_.detail(messages::source_announced, instance, kind, address.to_string());

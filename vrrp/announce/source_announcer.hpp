@@ -14,7 +14,7 @@
 
 #include "base/log.hpp"
 #include "event/timers.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/announce/announce.hpp"
 #include "vrrp/plan/plan.hpp"
 
@@ -23,7 +23,7 @@ namespace sempervivum::vrrp {
 class SourceAnnouncer {
  public:
   /// The arguments must outlive this object.
-  SourceAnnouncer(event::Timers &timers, Announcer &announcer, const netlink::Picture &picture, base::Log log);
+  SourceAnnouncer(event::Timers &timers, Announcer &announcer, const netlink::LinkCache &link_cache, base::Log log);
 
   /// Holds announcements back until the end of vrrp_startup_delay, before which the network may not work.
   void set_startup_delay(base::Instant end) { startup_delay_ends_ = end; }
@@ -37,7 +37,7 @@ class SourceAnnouncer {
   void send_due();
 
   Announcer &announcer_;
-  const netlink::Picture &picture_;
+  const netlink::LinkCache &link_cache_;
   base::Log log_;
   base::Instant startup_delay_ends_{};
   /// The sources to announce, each with the name of the first instance that asked for it.

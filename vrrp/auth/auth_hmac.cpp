@@ -141,7 +141,8 @@ bool HmacAuth::is_stale(HmacSequence sequence, WallTime now) const {
   return is_beyond(sequence, clock, window_of(config_)) || is_beyond(clock, sequence, window_of(config_));
 }
 
-std::optional<RejectReason> HmacAuth::judge(Bytes message, Bytes trailer, const base::IpAddress &source, WallTime now) {
+std::optional<RejectReason> HmacAuth::verify(Bytes message, Bytes trailer, const base::IpAddress &source,
+                                             WallTime now) {
   if (trailer.empty() && config_.mode != HmacMode::enforce) return std::nullopt;
   if (trailer.empty()) return RejectReason::auth_ext_missing;
   if (!is_well_formed(trailer)) return RejectReason::auth_ext_malformed;

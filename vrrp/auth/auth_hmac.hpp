@@ -129,8 +129,8 @@ class HmacAuth {
 
   /// Returns the auth_ext reason for rejecting an advert, if any. `trailer` is empty if the advert has none. A stale
   /// timestamp is detected before the digest is computed, a replay after.
-  std::optional<RejectReason> judge(std::span<const std::byte> message, std::span<const std::byte> trailer,
-                                    const base::IpAddress &source, WallTime now);
+  std::optional<RejectReason> verify(std::span<const std::byte> message, std::span<const std::byte> trailer,
+                                     const base::IpAddress &source, WallTime now);
 
   const HmacConfig &config() const { return config_; }
 

@@ -44,8 +44,8 @@ std::optional<RejectReason> refusal_of(const InstancePlan &plan, const SeenRoute
   const auto found = mismatch(*advert, arrival, expectation_of(plan, {}, IpAddress::any(plan.family))).reject;
   if (found || !plan.hmac) return found;
   const WallTime at{std::chrono::duration_cast<WallTime::duration>(arrival.stamp)};
-  return HmacAuth{*plan.hmac, plan.peers.size()}.judge(message.first(message.size() - advert->trailer.size()),
-                                                       advert->trailer, arrival.source, at);
+  return HmacAuth{*plan.hmac, plan.peers.size()}.verify(message.first(message.size() - advert->trailer.size()),
+                                                        advert->trailer, arrival.source, at);
 }
 
 /// Returns the commands that allow the router's adverts. They are derived from table and chain names, not from rules.
@@ -217,7 +217,7 @@ class RouterCheck {
     const bool is_other_group = destination.is_multicast() && destination != plan_.multicast_group;
     std::string refused;
     if (const auto reason = refusal_of(plan_, router_))
-      refused = describe(*reason).words;
+      refused = describe(*reason).text;
     else if (is_other_group)
       refused = fmt::format("they go to the multicast group {}", destination.to_string());
     if (refused.empty()) return false;

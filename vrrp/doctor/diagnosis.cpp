@@ -13,9 +13,9 @@ namespace {
 
 using base::IpAddress;
 
-class Diagnostician {
+class Diagnoser {
  public:
-  Diagnostician(const ExaminedInstance &instance, const Observation &seen)
+  Diagnoser(const ExaminedInstance &instance, const Observation &seen)
       : instance_{instance},
         plan_{instance.plan},
         seen_{seen},
@@ -221,7 +221,7 @@ Diagnosis diagnose_traffic(const ExaminedInstance &instance, const Observation &
     return not_examined(fmt::format("not examined: {0} is a port of {1}, which gets its packets; write interface {1}",
                                     instance.link_name, instance.port_of));
   if (seen.advert_flood) return not_examined("not examined: too many adverts arrived to read them all");
-  return Diagnostician{instance, seen}.run();
+  return Diagnoser{instance, seen}.run();
 }
 
 }  // namespace

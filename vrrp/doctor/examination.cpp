@@ -43,7 +43,7 @@ constexpr std::size_t max_related_routers = 8;
 /// This host's own answer, its echo, and the answer of another host.
 constexpr std::size_t max_frames_per_probe = 3;
 constexpr std::size_t tapped_per_turn = 64;
-constexpr std::size_t largest_frame = 60 + ah_header_size + max_advert_size;
+constexpr std::size_t max_frame_size = 60 + ah_header_size + max_advert_size;
 
 base::SystemResult<base::UniqueFd> open_tap(const std::vector<sock_filter> &filter) {
   auto fd = open_packet_socket(ETH_P_ALL, {}, filter);
@@ -89,8 +89,8 @@ class Examination {
       waits[3] = {awaits_turn_ ? pacing_.turn_granted.number() : -1, POLLIN, 0};
       poll(waits.data(), waits.size(), static_cast<int>(std::chrono::ceil<milliseconds>(next - now).count()));
       if (waits[0].revents != 0) return base::unexpected(base::SystemError{ECANCELED, "examine"});
-      if (waits[1].revents != 0) read_tap(adverts->borrow(), &Examination::take_advert);
-      if (waits[2].revents != 0) read_tap(answers->borrow(), &Examination::take_answer);
+      if (waits[1].revents != 0) read_tap(adverts->borrow(), &Examination::on_advert);
+      if (waits[2].revents != 0) read_tap(answers->borrow(), &Examination::on_answer);
       if (seen_.answer_flood) waits[2].fd = -1;
       for (std::size_t at = 0; at < post_filter_sockets_.size(); ++at)
         if (waits[4 + at].revents != 0) read_post_filter(post_filter_sockets_[at]);
@@ -98,7 +98,7 @@ class Examination {
     // An advert that the packet socket has just captured must not count as dropped.
     for (const auto &raw : post_filter_sockets_) read_post_filter(raw);
     // If this thread was held up, the answers to the last probe are still unread.
-    read_tap(answers->borrow(), &Examination::take_answer);
+    read_tap(answers->borrow(), &Examination::on_answer);
     seen_.duration = schedule.end() - begin;
     conclude(schedule.end(), reverse_path_drops() - drops_before);
     return std::move(seen_);
@@ -107,7 +107,7 @@ class Examination {
  private:
   using RouterKey = std::tuple<InterfaceIndex, base::Vrid, base::IpAddress, base::IpAddress>;
   using SentAnswer = std::pair<InterfaceIndex, std::vector<std::byte>>;
-  using Take = void (Examination::*)(const sockaddr_ll &, std::span<const std::byte>);
+  using PacketHandler = void (Examination::*)(const sockaddr_ll &, std::span<const std::byte>);
 
   void admit(const ExaminedInstance &instance) {
     const auto &plan = instance.plan;
@@ -182,8 +182,8 @@ class Examination {
                   [&](const AddressHolder &one) { return one.address == probe.address && one.link == probe.link; });
   }
 
-  void read_tap(base::Fd socket, Take take) {
-    std::array<std::byte, largest_frame> frame;
+  void read_tap(base::Fd socket, PacketHandler take) {
+    std::array<std::byte, max_frame_size> frame;
     for (std::size_t count = 0; count < tapped_per_turn; ++count) {
       sockaddr_ll from{};
       socklen_t length = sizeof from;
@@ -212,7 +212,7 @@ class Examination {
     return !flood;
   }
 
-  void take_advert(const sockaddr_ll &from, std::span<const std::byte> packet) {
+  void on_advert(const sockaddr_ll &from, std::span<const std::byte> packet) {
     auto router = spend(adverts_left_, seen_.advert_flood) ? read_advert_frame(packet) : std::nullopt;
     if (!router) return;
     const auto link = link_of(from);
@@ -244,7 +244,7 @@ class Examination {
     return spend(unrelated_left_, table_is_full_);
   }
 
-  void take_answer(const sockaddr_ll &from, std::span<const std::byte> packet) {
+  void on_answer(const sockaddr_ll &from, std::span<const std::byte> packet) {
     if (!spend(answers_left_, seen_.answer_flood)) return;
     const auto address = answered_address(ntohs(from.sll_protocol), packet);
     if (!address || !probed_.contains({link_of(from), *address})) return;
@@ -272,7 +272,7 @@ class Examination {
   }
 
   void read_post_filter(const PostFilterSocket &raw) {
-    IncomingBatch<1, largest_frame> batch;
+    IncomingBatch<1, max_frame_size> batch;
     while (batch.take(raw.fd.borrow()) == 1 && spend(adverts_left_, seen_.advert_flood))
       if (const auto delivery = batch.read(0, raw.plan);
           delivery && !host_.contains(delivery->arrival.source, raw.link))

@@ -30,7 +30,7 @@ enum class FindingKind : std::uint8_t {
 inline constexpr std::size_t finding_kind_count = static_cast<std::size_t>(FindingKind::other_subnet) + 1;
 
 /// Returns the name in the output, which scripts rely on.
-constexpr std::string_view to_words(FindingKind kind) {
+constexpr std::string_view to_string(FindingKind kind) {
   constexpr std::array<std::string_view, finding_kind_count> names{
       "filtered-here",   "rp-filter",      "adverts-do-not-leave", "not-heard-there",   "other-vrid",
       "vrid-in-use",     "advert-refused", "address-in-use",       "listens-elsewhere", "source-in-use",

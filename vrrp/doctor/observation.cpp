@@ -11,44 +11,46 @@ namespace sempervivum::vrrp {
 namespace {
 
 using netlink::Link;
+using netlink::LinkCache;
 using netlink::LinkFlag;
-using netlink::Picture;
 
 /// Returns the interface below a virtual link, which need not exist yet, or else the named interface; null if missing.
 /// Nothing may be sent from a VMAC, because switches would learn its MAC at a backup's port.
-const Link *real_link(std::string_view name, const std::vector<VirtualLinkPlan> &links, const Picture &picture) {
+const Link *real_link(std::string_view name, const std::vector<VirtualLinkPlan> &links, const LinkCache &link_cache) {
   const auto planned = std::ranges::find(links, name, &VirtualLinkPlan::name);
-  const auto *link = picture.link(planned == links.end() ? name : std::string_view{planned->base});
-  return link != nullptr && link->kind == "macvlan" && is_virtual_mac(link->address) ? picture.link(link->lower) : link;
+  const auto *link = link_cache.link(planned == links.end() ? name : std::string_view{planned->base});
+  return link != nullptr && link->kind == "macvlan" && is_virtual_mac(link->address) ? link_cache.link(link->lower)
+                                                                                     : link;
 }
 
-bool has_subnet_of(const Link &link, const base::IpAddress &vip, const Picture &picture, const OwnAddresses &own) {
-  return picture.first_address(link.index, [&](const netlink::Address &one) {
+bool has_subnet_of(const Link &link, const base::IpAddress &vip, const LinkCache &link_cache, const OwnAddresses &own) {
+  return link_cache.first_address(link.index, [&](const netlink::Address &one) {
     return one.address.family() == vip.family() && !own.is_virtual(one) &&
            network_of(one) == netlink::Prefix{netlink::network_address(vip, one.prefix_length), one.prefix_length};
   }) != nullptr;
 }
 
-std::string other_link_with_subnet(const Link &link, const base::IpAddress &vip, const Picture &picture,
+std::string other_link_with_subnet(const Link &link, const base::IpAddress &vip, const LinkCache &link_cache,
                                    const OwnAddresses &own) {
   std::string name;
-  if (vip.is_link_local() || has_subnet_of(link, vip, picture, own)) return name;
-  picture.for_each_link([&](const Link &other) {
-    if (other.is_up() && !other.has(LinkFlag::loopback) && has_subnet_of(other, vip, picture, own)) name = other.name;
+  if (vip.is_link_local() || has_subnet_of(link, vip, link_cache, own)) return name;
+  link_cache.for_each_link([&](const Link &other) {
+    if (other.is_up() && !other.has(LinkFlag::loopback) && has_subnet_of(other, vip, link_cache, own))
+      name = other.name;
   });
   return name;
 }
 
-std::optional<AddressProbe> probe_for(const base::IpAddress &address, const Link *link, const Picture &picture,
+std::optional<AddressProbe> probe_for(const base::IpAddress &address, const Link *link, const LinkCache &link_cache,
                                       const OwnAddresses &own) {
   if (link == nullptr || !link->is_up() || link->has(LinkFlag::no_arp) || link->hardware_type != ARPHRD_ETHER ||
       is_virtual_mac(link->address))
     return std::nullopt;
   AddressProbe probe{address,       link->index, link->name,
-                     link->address, {},          other_link_with_subnet(*link, address, picture, own)};
+                     link->address, {},          other_link_with_subnet(*link, address, link_cache, own)};
   if (address.family() == base::Family::ipv4) return probe;
   // A solicitation from :: would make another host's duplicate address detection fail.
-  const auto *source = picture.first_address(link->index, [&](const netlink::Address &one) {
+  const auto *source = link_cache.first_address(link->index, [&](const netlink::Address &one) {
     return one.address.family() == base::Family::ipv6 && one.address.is_link_local() && one.is_usable() &&
            one.address != address && !own.is_virtual(one);
   });
@@ -58,59 +60,60 @@ std::optional<AddressProbe> probe_for(const base::IpAddress &address, const Link
 }
 
 /// A VIP that is the host's own address is present in every state, so it does not show that the host is master.
-bool has_as_master(const InstancePlan &plan, const PlannedAddress &vip, const Picture &picture) {
-  const auto *link = picture.link(vip.interface);
+bool has_as_master(const InstancePlan &plan, const PlannedAddress &vip, const LinkCache &link_cache) {
+  const auto *link = link_cache.link(vip.interface);
   const auto &address = vip.address.address;
   if (link == nullptr || link->has(LinkFlag::loopback) || plan.router.priority == base::owner_priority ||
-      plan.source == address || !picture.can_send(link->index, address))
+      plan.source == address || !link_cache.can_send(link->index, address))
     return false;
-  const auto *primary = picture.first_address(
+  const auto *primary = link_cache.first_address(
       link->index, [](const netlink::Address &one) { return one.address.family() == base::Family::ipv4; });
   const bool is_own = primary != nullptr && primary->address == address && link->kind != "macvlan" &&
                       primary->protocol != netlink::keepalived_protocol;
   return !is_own;
 }
 
-bool is_on_host(const base::IpAddress &address, const Picture &picture) {
+bool is_on_host(const base::IpAddress &address, const LinkCache &link_cache) {
   bool found = false;
-  picture.for_each_link([&](const Link &link) { found = found || picture.can_send(link.index, address); });
+  link_cache.for_each_link([&](const Link &link) { found = found || link_cache.can_send(link.index, address); });
   return found;
 }
 
 }  // namespace
 
 ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<VirtualLinkPlan> &links,
-                                   const Picture &picture, const OwnAddresses &own) {
+                                   const LinkCache &link_cache, const OwnAddresses &own) {
   ExaminedInstance examined{.plan = plan, .link_name = plan.base_interface.text()};
-  const auto *link = real_link(plan.base_interface.view(), links, picture);
+  const auto *link = real_link(plan.base_interface.view(), links, link_cache);
   examined.link_is_up = link == nullptr ? plan.base_interface.empty() : link->is_up();
   const auto note_virtual_link = [&](const base::InterfaceName &name) {
-    const auto *upper = picture.link(name);
-    const auto *lower = real_link(name.view(), links, picture);
+    const auto *upper = link_cache.link(name);
+    const auto *lower = real_link(name.view(), links, link_cache);
     if (upper == nullptr || lower == nullptr || upper == lower) return;
     if (lower == link) examined.virtual_links.insert(upper->index);
     if (upper->kind == "macvlan") examined.vmacs.insert(upper->name);
   };
   note_virtual_link(plan.interface);
-  examined.has_vip = masters_vip(plan, picture).has_value();
-  examined.has_source = !plan.source || is_on_host(*plan.source, picture);
+  examined.has_vip = masters_vip(plan, link_cache).has_value();
+  examined.has_source = !plan.source || is_on_host(*plan.source, link_cache);
   std::size_t looked_at = 0;
   for (const auto *list : {&plan.addresses, &plan.excluded})
     for (const auto &vip : *list) {
       if (++looked_at > max_probed_addresses) break;
       note_virtual_link(vip.interface);
-      examined.has_any_vip = examined.has_any_vip || is_on_host(vip.address.address, picture);
-      const auto *real = real_link(vip.interface.view(), links, picture);
-      if (auto probe = probe_for(vip.address.address, real, picture, own)) examined.probes.push_back(std::move(*probe));
+      examined.has_any_vip = examined.has_any_vip || is_on_host(vip.address.address, link_cache);
+      const auto *real = real_link(vip.interface.view(), links, link_cache);
+      if (auto probe = probe_for(vip.address.address, real, link_cache, own))
+        examined.probes.push_back(std::move(*probe));
     }
   if (link == nullptr) return examined;
   examined.link = link->index;
   examined.link_name = link->name;
-  if (const auto *upper = picture.link(link->master);
+  if (const auto *upper = link_cache.link(link->master);
       upper != nullptr && (upper->kind == "bridge" || upper->kind == "bond"))
     examined.port_of = upper->name;
   examined.first_address = own.source(link->index, plan.family);
-  picture.for_each_address(link->index, [&](const netlink::Address &one) {
+  link_cache.for_each_address(link->index, [&](const netlink::Address &one) {
     if (one.address.family() == plan.family && !own.is_virtual(one)) examined.own_addresses.push_back(one.address);
   });
   return examined;
@@ -127,26 +130,26 @@ void find_shared_vips(std::span<ExaminedInstance> instances) {
         if (other != instance) instance->vrids_with_same_vip.insert(other->plan.router.vrid);
 }
 
-std::optional<base::IpAddress> masters_vip(const InstancePlan &plan, const Picture &picture) {
+std::optional<base::IpAddress> masters_vip(const InstancePlan &plan, const LinkCache &link_cache) {
   for (const auto *list : {&plan.addresses, &plan.excluded})
     for (const auto &vip : *list)
-      if (has_as_master(plan, vip, picture)) return vip.address.address;
+      if (has_as_master(plan, vip, link_cache)) return vip.address.address;
   return std::nullopt;
 }
 
-std::vector<base::HardwareAddress> own_hardware_addresses(const Picture &picture) {
+std::vector<base::HardwareAddress> own_hardware_addresses(const LinkCache &link_cache) {
   std::vector<base::HardwareAddress> addresses;
-  picture.for_each_link([&](const Link &link) {
+  link_cache.for_each_link([&](const Link &link) {
     if (link.hardware_type == ARPHRD_ETHER && !is_virtual_mac(link.address)) addresses.push_back(link.address);
   });
   return addresses;
 }
 
-HostAddresses host_addresses(const Picture &picture, const OwnAddresses &own) {
-  HostAddresses host{.hardware = own_hardware_addresses(picture)};
-  picture.for_each_link([&](const Link &link) {
-    const auto *lower = picture.link_below(link);
-    picture.for_each_address(link.index, [&](const netlink::Address &one) {
+HostAddresses host_addresses(const LinkCache &link_cache, const OwnAddresses &own) {
+  HostAddresses host{.hardware = own_hardware_addresses(link_cache)};
+  link_cache.for_each_link([&](const Link &link) {
+    const auto *lower = link_cache.link_below(link);
+    link_cache.for_each_address(link.index, [&](const netlink::Address &one) {
       const auto &address = one.address;
       // A peer may send from a VIP, as an address owner does. The source that we give a VMAC is marked but not planned.
       if (own.is_planned(address) && !own.matters(one) && own.source(link.index, address.family()) != address) return;

@@ -14,7 +14,7 @@
 
 #include "base/address.hpp"
 #include "base/clock.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/plan/own_addresses.hpp"
 #include "vrrp/plan/plan.hpp"
 
@@ -86,17 +86,17 @@ struct ExaminedInstance {
 
 /// Looks an instance up in the host's interfaces. `links` are the virtual links of the whole plan.
 ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<VirtualLinkPlan> &links,
-                                   const netlink::Picture &picture, const OwnAddresses &own);
+                                   const netlink::LinkCache &link_cache, const OwnAddresses &own);
 
 /// Fills ExaminedInstance::vrids_with_same_vip.
 void find_shared_vips(std::span<ExaminedInstance> instances);
 
 /// Returns the first VIP that the host has and that only a master would have. VIPs on lo and those of an address owner
 /// do not count.
-std::optional<base::IpAddress> masters_vip(const InstancePlan &plan, const netlink::Picture &picture);
+std::optional<base::IpAddress> masters_vip(const InstancePlan &plan, const netlink::LinkCache &link_cache);
 
 /// Returns the hardware addresses that are unique to this host, which excludes virtual MACs.
-std::vector<base::HardwareAddress> own_hardware_addresses(const netlink::Picture &picture);
+std::vector<base::HardwareAddress> own_hardware_addresses(const netlink::LinkCache &link_cache);
 
 /// The addresses by which an examination recognises this host's own packets.
 struct HostAddresses {
@@ -111,7 +111,7 @@ struct HostAddresses {
   }
 };
 
-HostAddresses host_addresses(const netlink::Picture &picture, const OwnAddresses &own);
+HostAddresses host_addresses(const netlink::LinkCache &link_cache, const OwnAddresses &own);
 
 /// Another router, described by its last advert that reached an interface. The values are not validated.
 struct SeenRouter {

@@ -57,7 +57,7 @@ std::string describe_non_master(const Router &router, std::string_view when) {
     return fmt::format("{} is master {} ({})", router.master()->sender.to_string(), when,
                        router.master()->priority.value());
   return router.state() == State::backup ? "this node is backup, and has heard no master yet"
-                                         : fmt::format("this node is in {}", to_words(router.state()));
+                                         : fmt::format("this node is in {}", to_string(router.state()));
 }
 
 std::string describe_failback(const Router &router) {
@@ -120,7 +120,7 @@ std::string describe_rejection(const HeardAdvert &successor, const Router &route
 
 }  // namespace
 
-void Outcome::note_reset(const EndedConnections &connections) {
+void Outcome::add_reset_connections(const EndedConnections &connections) {
   const auto subject = [](std::uint64_t count) {
     return fmt::format("{} {}", count, count == 1 ? "connection was" : "connections were");
   };
@@ -130,13 +130,13 @@ void Outcome::note_reset(const EndedConnections &connections) {
     text += fmt::format("; {} ended on this host only, because no reset could be sent", subject(connections.not_reset));
 }
 
-void CommandExecutor::recall(InstanceOverrides overrides, Instant now) {
+void CommandExecutor::restore(InstanceOverrides overrides, Instant now) {
   overrides_ = std::move(overrides);
   expire(now);
 }
 
 void CommandExecutor::restore_holds(Instant now) {
-  const InstancesByName all{site_.instances()};
+  const InstancesByName all{callbacks_.instances()};
   for (const auto &hold : overrides_.held())
     if (auto *instance = all.find(hold.instance); instance != nullptr && !is_master(*instance))
       instance->router().restore_hold(hold.awaits_other);
@@ -144,7 +144,7 @@ void CommandExecutor::restore_holds(Instant now) {
 }
 
 std::optional<std::string> CommandExecutor::unknown(const OperatorCommand &command) const {
-  const auto all = site_.instances();
+  const auto all = callbacks_.instances();
   for (const auto &name : command.names) {
     const auto has_it = [&](const auto &one) { return one->plan().name == name || group_of(*one) == name; };
     // An empty name would match every instance that is in no sync group.
@@ -159,7 +159,7 @@ CommandExecutor::Instances CommandExecutor::chosen(const OperatorCommand &comman
     return command.names.empty() || std::ranges::find(command.names, instance->plan().name) != command.names.end() ||
            std::ranges::find(command.names, group_of(*instance)) != command.names.end();
   };
-  auto found = site_.instances();
+  auto found = callbacks_.instances();
   std::erase_if(found, [&](InstanceDriver *one) { return std::ranges::none_of(group_members_of(*one), is_named); });
   return found;
 }
@@ -197,7 +197,7 @@ void CommandExecutor::switch_over(const Pending &pending, Waiting &waiting, Inst
   const auto *before = overrides_.hold_of(waiting.instance);
   auto hold = before != nullptr ? *before : InstanceOverride{.instance = waiting.instance, .by = {}};
   hold.by = command.by;
-  hold.since = site_.time_of_day(now);
+  hold.since = callbacks_.time_of_day(now);
   overrides_.hold(std::move(hold));
 }
 
@@ -243,24 +243,24 @@ void CommandExecutor::poll(Instant now) {
 
 /// Returns whether the command is complete.
 bool CommandExecutor::advance(Pending &pending, Instant now) {
-  const InstancesByName all{site_.instances()};
+  const InstancesByName all{callbacks_.instances()};
   for (auto &waiting : pending.instances) {
-    if (waiting.told) continue;
+    if (waiting.reported) continue;
     auto *instance = all.find(waiting.instance);
     if (instance != nullptr && !waiting.begun) switch_over(pending, waiting, *instance, now);
     if (instance != nullptr && (!waiting.begun || is_switching_over(*instance))) continue;
-    waiting.told = true;
+    waiting.reported = true;
     pending.outcomes.push_back(instance == nullptr
                                    ? Outcome{waiting.instance, false, "a reload has removed the instance"}
                                    : conclude(pending, waiting, *instance, now));
   }
-  if (!std::ranges::all_of(pending.instances, &Waiting::told)) return false;
+  if (!std::ranges::all_of(pending.instances, &Waiting::reported)) return false;
   const auto &command = pending.command;
   const bool all_done = std::ranges::all_of(pending.outcomes, &Outcome::done);
   if (command.kind != OperatorCommand::Kind::maintenance || !command.names.empty() || !all_done) return true;
   // One entry for the whole node also covers the instances that a reload adds.
   for (const auto &name : pending.provisional) overrides_.end_maintenance(name);
-  overrides_.maintain({.instance = {}, .by = command.by, .since = site_.time_of_day(now), .until = command.until});
+  overrides_.maintain({.instance = {}, .by = command.by, .since = callbacks_.time_of_day(now), .until = command.until});
   return true;
 }
 
@@ -335,13 +335,13 @@ void CommandExecutor::record_maintenance(Pending &pending, const std::string &in
     for (auto &other : pending_) std::erase(other.provisional, instance);
   }
   overrides_.maintain(
-      {.instance = instance, .by = command.by, .since = site_.time_of_day(now), .until = command.until});
+      {.instance = instance, .by = command.by, .since = callbacks_.time_of_day(now), .until = command.until});
 }
 
 /// Ends the holds whose master fails, drops those of routers that have become master, and updates the others.
 void CommandExecutor::review_holds(Instant now) {
   if (overrides_.held().empty()) return;
-  const InstancesByName all{site_.instances()};
+  const InstancesByName all{callbacks_.instances()};
   const auto held = overrides_.held();
   for (const auto &hold : held) {
     auto *instance = all.find(hold.instance);
@@ -363,26 +363,26 @@ void CommandExecutor::publish(Instant now) {
   if (overrides_ == kept_) return;
   const auto before = std::exchange(kept_, overrides_);
   schedule_next_end(now);
-  site_.keep(overrides_);
-  if (before.maintenance() != overrides_.maintenance()) site_.refresh(now);
+  callbacks_.keep(overrides_);
+  if (before.maintenance() != overrides_.maintenance()) callbacks_.refresh(now);
 }
 
 void CommandExecutor::schedule_next_end(Instant now) {
   const auto end = overrides_.next_end();
-  if (end <= 0) return site_.set_deadline(std::nullopt);
-  const std::chrono::duration<double> remaining{end - site_.time_of_day(now)};
-  site_.set_deadline(now + std::chrono::ceil<base::Duration>(remaining));
+  if (end <= 0) return callbacks_.set_deadline(std::nullopt);
+  const std::chrono::duration<double> remaining{end - callbacks_.time_of_day(now)};
+  callbacks_.set_deadline(now + std::chrono::ceil<base::Duration>(remaining));
 }
 
 // An end is a time of day, so the timer can fire before it if the clock was set back.
 void CommandExecutor::expire(Instant now) {
-  overrides_.expire(site_.time_of_day(now));
+  overrides_.expire(callbacks_.time_of_day(now));
   schedule_next_end(now);
   publish(now);
 }
 
 void CommandExecutor::retain(Instant now) {
-  const InstancesByName all{site_.instances()};
+  const InstancesByName all{callbacks_.instances()};
   overrides_.retain([&all](std::string_view instance) { return all.find(instance) != nullptr; });
   publish(now);
 }
@@ -390,9 +390,9 @@ void CommandExecutor::retain(Instant now) {
 void CommandExecutor::cancel_switchovers(Instant now) {
   for (auto &pending : pending_)
     for (auto &waiting : pending.instances)
-      if (!waiting.begun && !std::exchange(waiting.told, true))
+      if (!waiting.begun && !std::exchange(waiting.reported, true))
         pending.outcomes.push_back({waiting.instance, false, "the daemon is restarting: repeat the command"});
-  for (auto *instance : site_.instances())
+  for (auto *instance : callbacks_.instances())
     if (instance->router().in_switchover()) instance->fail_back(now);
   poll(now);
 }

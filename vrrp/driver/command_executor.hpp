@@ -55,13 +55,13 @@ struct Outcome {
   std::optional<EndedConnections> ended{};
 
   /// Sets `ended`, and adds its numbers to the text unless they are 0.
-  void note_reset(const EndedConnections &connections);
+  void add_reset_connections(const EndedConnections &connections);
 };
 
 class CommandExecutor {
  public:
   using Instances = std::vector<InstanceDriver *>;
-  struct Site {
+  struct Callbacks {
     /// Returns the instances in the order of the configuration.
     std::function<Instances()> instances;
     /// Returns the time of day at `now`, in seconds since 1970.
@@ -75,11 +75,11 @@ class CommandExecutor {
   };
   using Done = std::function<void(const std::vector<Outcome> &outcomes)>;
 
-  explicit CommandExecutor(Site site) : site_{std::move(site)} {}
+  explicit CommandExecutor(Callbacks callbacks) : callbacks_{std::move(callbacks)} {}
 
   const InstanceOverrides &overrides() const { return overrides_; }
   /// Restores the holds and the maintenance that a previous process has stored. Call it before set_initial_health().
-  void recall(InstanceOverrides overrides, base::Instant now);
+  void restore(InstanceOverrides overrides, base::Instant now);
   /// Applies the restored holds. Call it before the instances start, or after they have been resumed.
   void restore_holds(base::Instant now);
 
@@ -105,7 +105,7 @@ class CommandExecutor {
     /// When the command was applied to the instance; empty while a backup waits for the advert of its master.
     std::optional<base::Instant> begun{};
     bool was_master = false;
-    bool told = false;
+    bool reported = false;
     /// The successor that was refused, or to which the failover was undone.
     std::optional<HeardAdvert> rejected{};
   };
@@ -132,9 +132,9 @@ class CommandExecutor {
   void publish(base::Instant now);
   void schedule_next_end(base::Instant now);
 
-  Site site_;
+  Callbacks callbacks_;
   InstanceOverrides overrides_;
-  /// As last passed to Site::keep.
+  /// As last passed to Callbacks::keep.
   InstanceOverrides kept_;
   std::vector<Pending> pending_;
 };

@@ -17,13 +17,13 @@ constexpr std::chrono::milliseconds closed_port_series{400};
 
 }  // namespace
 
-void EarlyChecks::note_state(base::Instant now) {
-  settling_.note_change(now);
+void EarlyChecks::on_state_change(base::Instant now) {
+  settling_.on_change(now);
   masters_outdated_ = true;
   input_at_ = now;
 }
 
-void EarlyChecks::note_reload(base::Instant now) {
+void EarlyChecks::on_reload(base::Instant now) {
   backups_.clear();
   masters_outdated_ = true;
   input_at_ = now;
@@ -34,7 +34,7 @@ void EarlyChecks::request(InstanceDriver &instance, base::Instant now) {
   input_at_ = now;
 }
 
-void EarlyChecks::note_result(base::Instant now) {
+void EarlyChecks::on_script_result(base::Instant now) {
   if (!backups_.empty() || !recoveries_.empty()) input_at_ = now;
 }
 
@@ -71,7 +71,7 @@ bool EarlyChecks::find_masters() {
   const auto before = std::exchange(masters_, {});
   scripts_.clear();
   tracks_scripts_ = false;
-  for (const auto *instance : site_.instances()) {
+  for (const auto *instance : callbacks_.instances()) {
     tracks_scripts_ = tracks_scripts_ || !instance->plan().trackers_of(TrackKind::script).empty();
     if (instance->router().state() != State::master) continue;
     for (const auto &script : instance->plan().trackers_of(TrackKind::script)) {
@@ -86,33 +86,33 @@ bool EarlyChecks::find_masters() {
 // Without a list, what is known of the ports is stale: the watch begins anew with the next list.
 void EarlyChecks::watch_ports(bool has_new_master, base::Instant now) {
   if (!tracks_scripts_) return ports_.reset();
-  auto open = site_.ports();
+  auto open = callbacks_.ports();
   if (!ports_ || !open) ports_.emplace(grace_);
   if (!open) return;
   const auto closed = ports_->update(std::move(*open), now);
   if (has_new_master) ports_->count_all();
   if (closed.empty()) return;
-  const auto notified = site_.notified_until(now);
+  const auto notified = callbacks_.notified_until(now);
   if (!notified || !settling_.is_settling(*notified, now)) begin_series(closed, now);
 }
 
 void EarlyChecks::begin_series(const std::vector<ListeningPort> &closed, base::Instant now) {
   std::map<std::string, std::vector<std::string>> by_instance;
   for (const auto &[script, instance] : scripts_) {
-    const auto state = site_.script(script);
-    if (state.verdict != Verdict::good || state.interval > parser::longest_early_interval) continue;
+    const auto state = callbacks_.script(script);
+    if (state.verdict != Verdict::good || state.interval > parser::max_early_interval) continue;
     if (const auto last = series_.find(script);
         last != series_.end() && now < last->second.runs.began() + state.interval)
       continue;
     series_.insert_or_assign(script, Series{closed, RunSeries{now, closed_port_series}});
-    recoveries_.push_back({RestartRecovery{site_, script, closed, now}, settling_.is_recent(now)});
+    recoveries_.push_back({RestartRecovery{callbacks_, script, closed, now}, settling_.is_recent(now)});
     by_instance[instance].push_back(script);
   }
   const auto port = closed.front().number;
   if (by_instance.empty() || !may_report(port, now)) return;
   for (const auto &[instance, scripts] : by_instance)
-    site_.report(instance, fmt::format("port {} has been closed for {:g} s: running {} now", port,
-                                       base::in_seconds(grace_), fmt::join(scripts, ", ")));
+    callbacks_.report(instance, fmt::format("port {} has been closed for {:g} s: running {} now", port,
+                                            base::in_seconds(grace_), fmt::join(scripts, ", ")));
 }
 
 bool EarlyChecks::may_report(std::uint16_t port, base::Instant now) {
@@ -123,9 +123,9 @@ bool EarlyChecks::may_report(std::uint16_t port, base::Instant now) {
 void EarlyChecks::continue_series(const std::string &script, Series &series, base::Instant now) const {
   if (!series.runs.take(now)) return;
   const auto is_open = [this](const ListeningPort &port) { return ports_->is_open(port); };
-  if (site_.script(script).verdict != Verdict::good || std::ranges::all_of(series.ports, is_open))
+  if (callbacks_.script(script).verdict != Verdict::good || std::ranges::all_of(series.ports, is_open))
     return series.runs.end();
-  site_.run(script, now);
+  callbacks_.run(script, now);
 }
 
 void EarlyChecks::continue_recoveries(base::Instant now) {
@@ -133,7 +133,7 @@ void EarlyChecks::continue_recoveries(base::Instant now) {
   std::erase_if(recoveries_, has_ended);
   for (auto &[restart, follows_change] : recoveries_) {
     restart.update(*ports_, now);
-    if (follows_change && restart.has_reopened()) settling_.note_late_restart();
+    if (follows_change && restart.has_reopened()) settling_.on_late_restart();
   }
   std::erase_if(recoveries_, has_ended);
 }
@@ -144,16 +144,16 @@ bool EarlyChecks::serve(const Request &request, base::Instant now) const {
   auto &backup = *request.instance;
   const auto since = backup.router().scripts_wanted_at();
   if (!since) return true;
-  const bool may_run = !restart_end_ && site_.notified_until(now) != now;
+  const bool may_run = !restart_end_ && callbacks_.notified_until(now) != now;
   bool all_pass = true;
   bool all_fresh = true;
   for (const auto &tracked : backup.plan().trackers_of(TrackKind::script)) {
-    const auto state = site_.script(tracked.name);
+    const auto state = callbacks_.script(tracked.name);
     if (state.verdict != (tracked.reverse ? Verdict::bad : Verdict::good)) {
       all_pass = false;
     } else if (state.result_from < *since) {
       all_fresh = false;
-      if (may_run) site_.run(tracked.name, now);
+      if (may_run) callbacks_.run(tracked.name, now);
     }
   }
   if (all_fresh && all_pass && !request.has_restarted)

@@ -23,7 +23,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
-#include "vrrp/driver/early_site.hpp"
+#include "vrrp/driver/early_callbacks.hpp"
 #include "vrrp/driver/restart_recovery.hpp"
 #include "vrrp/protocol/settling_time.hpp"
 
@@ -31,20 +31,20 @@ namespace sempervivum::vrrp {
 
 class EarlyChecks {
  public:
-  EarlyChecks(base::Duration grace, EarlySite site) : grace_{grace}, site_{std::move(site)} {}
+  EarlyChecks(base::Duration grace, EarlyCallbacks callbacks) : grace_{grace}, callbacks_{std::move(callbacks)} {}
   EarlyChecks(const EarlyChecks &) = delete;
   EarlyChecks &operator=(const EarlyChecks &) = delete;
 
   // These only record their input and move the deadline.
 
   /// An instance has changed its state.
-  void note_state(base::Instant now);
+  void on_state_change(base::Instant now);
   /// The instances or scripts are about to be replaced. Backups that wait for their scripts keep their ordinary timers.
-  void note_reload(base::Instant now);
+  void on_reload(base::Instant now);
   /// Carries out RunScripts.
   void request(InstanceDriver &instance, base::Instant now);
   /// A run of a script has its result.
-  void note_result(base::Instant now);
+  void on_script_result(base::Instant now);
 
   /// Returns how often the caller has to call update() on a host with that many listening sockets. Returns nothing if
   /// no instance tracks a script.
@@ -80,7 +80,7 @@ class EarlyChecks {
   bool serve(const Request &request, base::Instant now) const;
 
   base::Duration grace_;
-  EarlySite site_;
+  EarlyCallbacks callbacks_;
   std::optional<base::Instant> input_at_;
   bool masters_outdated_ = false;
   bool tracks_scripts_ = false;

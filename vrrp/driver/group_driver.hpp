@@ -39,7 +39,7 @@ class GroupDriver {
 
  protected:
   /// Receives the group's own Notify, and an Explain before the first member that follows another one.
-  virtual void carry_out(const Effect & /*effect*/) {}
+  virtual void on_effect(const Effect & /*effect*/) {}
 
  private:
   void pass_to_core(std::size_t member, const RouterInput &input);

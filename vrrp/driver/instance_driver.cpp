@@ -47,15 +47,15 @@ void InstanceDriver::apply(const RouterInput &input) {
   if (group_ != nullptr) return group_->apply(member_index_, input);
   auto effects = std::exchange(scratch_, {});
   effects.clear();
-  tell(router_, input, effects);
+  dispatch(router_, input, effects);
   for (const auto &effect : effects) pass_on(effect);
   scratch_ = std::move(effects);
 }
 
 void InstanceDriver::pass_on(const Effect &effect) {
   const auto *decision = std::get_if<Explain>(&effect);
-  if (decision != nullptr && reset_tracker_.note_decision(*decision, plan_.reset_connections)) on_reset_changed();
-  carry_out(effect);
+  if (decision != nullptr && reset_tracker_.on_decision(*decision, plan_.reset_connections)) on_reset_changed();
+  on_effect(effect);
 }
 
 std::optional<Instant> InstanceDriver::reset_time() const {
@@ -80,7 +80,7 @@ void InstanceDriver::start(Instant now) {
 void InstanceDriver::resume(const RouterState &memory, Instant now) {
   Effects effects;
   router_.resume(memory, now, effects);
-  for (const auto &effect : effects) carry_out(effect);
+  for (const auto &effect : effects) on_effect(effect);
 }
 
 void InstanceDriver::run_ungrouped(Instant now) {
@@ -95,18 +95,18 @@ void InstanceDriver::reconfigure(InstancePlan plan, Instant now) {
   apply({.what = What::reload, .at = now, .config = std::make_shared<const RouterConfig>(router_config(plan_))});
 }
 
-void InstanceDriver::hear(const HeardAdvert &advert, Instant now) {
-  note_advert(now);
+void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now) {
+  on_any_advert(now);
   if (advert.priority == base::resign_priority) return apply({.what = What::advert, .at = now, .advert = advert});
   const bool differs = last_advert_ != advert;
-  if (differs) peers_.note(advert, weights_of(plan_));
+  if (differs) peers_.record(advert, weights_of(plan_));
   const bool refuses = refuses_successor(advert, now);
   if (refuses)
     for (auto *member : group_members_of(*this)) member->refused_successor_ = advert;
   apply({.what = refuses ? What::refuse_successor : What::advert, .at = now, .advert = advert});
   last_advert_ = advert;
   last_advert_at_ = now;
-  if (advert.sender != router_.snapshot().own_address && reset_tracker_.note_master(advert.sender, now))
+  if (advert.sender != router_.snapshot().own_address && reset_tracker_.on_master_advert(advert.sender, now))
     on_reset_changed();
   if (std::exchange(watches_advert_, false) || differs) on_advert_changed();
 }
@@ -125,7 +125,7 @@ bool InstanceDriver::has_failed_since(base::Priority before, const HeardAdvert &
   return is_failure_drop(before, advert.priority, health_.priority, weights_of(plan_));
 }
 
-void InstanceDriver::note_advert(Instant now) {
+void InstanceDriver::on_any_advert(Instant now) {
   link_proven_at_ = now;
   set_link_passes(true, now);
 }
@@ -144,8 +144,8 @@ Health InstanceDriver::without_dip(Health health) const {
   return health;
 }
 
-void InstanceDriver::set_health(const Health &judged, Instant now) {
-  const auto health = without_dip(judged);
+void InstanceDriver::set_health(const Health &evaluated, Instant now) {
+  const auto health = without_dip(evaluated);
   if (health == health_) return;
   // A failing check may be the reason for the stop, so only a lost link ends the wait for a successor.
   if (router_.in_graceful_stop() && std::ranges::none_of(health.faults, blocks_adverts, &Fault::reason)) return;
@@ -160,7 +160,7 @@ void InstanceDriver::set_health(const Health &judged, Instant now) {
 
 void InstanceDriver::yield(Instant now) { apply({.what = What::yield, .why = Why::yielded, .at = now}); }
 
-void InstanceDriver::lose(const base::IpAddress &neighbour, Instant now) {
+void InstanceDriver::on_neighbour_lost(const base::IpAddress &neighbour, Instant now) {
   if (!plan_.fast_takeover || router_.state() != State::backup) return;
   if (router_.master() && router_.master()->sender == neighbour) apply({.what = What::master_lost, .at = now});
 }
@@ -170,7 +170,7 @@ void InstanceDriver::begin_switchover(const Switchover &switchover, Instant now)
     for (auto *member : group_members_of(*this)) {
       member->refused_successor_.reset();
       member->on_resigning();
-      if (member->router_.state() == State::master) member->reset_tracker_.note_switchover();
+      if (member->router_.state() == State::master) member->reset_tracker_.on_switchover();
     }
   apply({.what = What::begin_switchover, .at = now, .switchover = switchover});
 }
@@ -185,7 +185,7 @@ void InstanceDriver::end_hold(const HeardAdvert &master, Instant now) {
   on_hold_ending(master);
   Effects effects;
   router_.release_hold(now, effects);
-  for (const auto &effect : effects) carry_out(effect);
+  for (const auto &effect : effects) on_effect(effect);
 }
 
 bool InstanceDriver::may_stop_gracefully(Hold hold) const {

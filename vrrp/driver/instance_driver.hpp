@@ -68,17 +68,17 @@ class InstanceDriver {
   void run_ungrouped(base::Instant now);
   void reconfigure(InstancePlan plan, base::Instant now);
 
-  void hear(const HeardAdvert &advert, base::Instant now);
+  void on_advert(const HeardAdvert &advert, base::Instant now);
   /// Takes an advert of the VRID, even one that is rejected, as proof that the link passes packets.
-  void note_advert(base::Instant now);
+  void on_any_advert(base::Instant now);
   base::Instant link_proven_at() const { return link_proven_at_; }
   void set_link_passes(bool passes, base::Instant now);
   void expire(Timer timer, base::Instant now);
-  void set_health(const Health &judged, base::Instant now);
+  void set_health(const Health &evaluated, base::Instant now);
   /// Steps down from master without a fault.
   void yield(base::Instant now);
   /// BFD has lost this neighbour. With fast_takeover, a backup of that master waits only its skew time.
-  void lose(const base::IpAddress &neighbour, base::Instant now);
+  void on_neighbour_lost(const base::IpAddress &neighbour, base::Instant now);
 
   /// Begins a switchover (Router::begin_switchover), of the whole sync group if there is one.
   void begin_switchover(const Switchover &switchover, base::Instant now);
@@ -102,7 +102,7 @@ class InstanceDriver {
   /// `scratch` outlives the driver; all drivers of a thread may share it.
   InstanceDriver(InstancePlan plan, Effects &scratch);
 
-  virtual void carry_out(const Effect &effect) = 0;
+  virtual void on_effect(const Effect &effect) = 0;
   // These are called before the Router receives the input.
   virtual void on_new_plan() {}
   virtual void on_new_health(const Health & /*before*/) {}

@@ -43,7 +43,7 @@ void LinkWaiter::forget(const InstanceDriver &instance) {
 }
 
 // A blocked port of a Linux bridge sends IPv6 packets of its own, so only the targets count in that family.
-void LinkWaiter::hear(const std::string &interface, const base::IpAddress &neighbour, base::Instant now) {
+void LinkWaiter::on_neighbour(const std::string &interface, const base::IpAddress &neighbour, base::Instant now) {
   for (const auto family : probed_families) {
     const auto found = links_.find({interface, family});
     if (found == links_.end()) continue;
@@ -54,7 +54,7 @@ void LinkWaiter::hear(const std::string &interface, const base::IpAddress &neigh
       link.unanswered_ticks = 0;
     }
     if (link.passes) continue;
-    link.passes = is_answer || (neighbour.family() == base::Family::ipv4 && !site_.has_guests(interface));
+    link.passes = is_answer || (neighbour.family() == base::Family::ipv4 && !callbacks_.has_guests(interface));
     if (link.passes) update(link, now);
   }
 }
@@ -87,13 +87,13 @@ void LinkWaiter::tick(const Key &key, Link &link, base::Instant now) {
   const bool is_due = is_ipv6 ? link.probed_at <= now - solicitation_interval : probes;
   if (!is_due || link.waits.empty() || link.targets.empty()) return;
   link.probed_at = now;
-  for (const auto &target : link.targets) site_.probe(interface, target);
+  for (const auto &target : link.targets) callbacks_.probe(interface, target);
 }
 
 void LinkWaiter::find_targets(Link &link) const {
   auto &targets = link.targets;
   for (const auto &wait : link.waits)
-    for (const auto &target : site_.targets(wait.instance->plan())) {
+    for (const auto &target : callbacks_.targets(wait.instance->plan())) {
       if (targets.size() == max_probe_targets) return;
       if (std::ranges::find(targets, target) == targets.end()) targets.push_back(target);
     }
@@ -112,7 +112,7 @@ bool LinkWaiter::update(Wait &wait, const Link &link, base::Instant now) const {
   const auto &plan = instance.plan();
   const auto interface = plan.base_interface.view();
   const bool passes = link.passes || instance.link_proven_at() >= wait.began;
-  const bool timed_out = now - wait.began >= longest_wait;
+  const bool timed_out = now - wait.began >= max_wait;
   const bool is_over = instance.link_proven_at() >= wait.began || timed_out || !plan.awaits_link() ||
                        !instance.router().started() || instance.router().state() == State::master;
   const bool holds = !is_over && !passes && !link.targets.empty();
@@ -120,17 +120,17 @@ bool LinkWaiter::update(Wait &wait, const Link &link, base::Instant now) const {
   if (holds) {
     if (!wait.held_at) wait.held_at = now;
     if (now - *wait.held_at >= silence_timeout && !std::exchange(wait.reported, true))
-      site_.report(plan.name,
-                   fmt::format("{} has a carrier, but receives nothing and {} does not answer: waiting up to {} s",
-                               interface, link.targets.front().to_string(), longest_wait.count()));
+      callbacks_.report(plan.name,
+                        fmt::format("{} has a carrier, but receives nothing and {} does not answer: waiting up to {} s",
+                                    interface, link.targets.front().to_string(), max_wait.count()));
     return true;
   }
   if (wait.reported && passes)
-    site_.report(plan.name, fmt::format("{} passes packets after {:.1f} s: listening for a master", interface,
-                                        base::in_seconds(now - wait.began)));
+    callbacks_.report(plan.name, fmt::format("{} passes packets after {:.1f} s: listening for a master", interface,
+                                             base::in_seconds(now - wait.began)));
   if (wait.reported && !passes && timed_out)
-    site_.report(plan.name, fmt::format("timeout: nothing received on {} for {} s, continuing anyway", interface,
-                                        longest_wait.count()));
+    callbacks_.report(plan.name, fmt::format("timeout: nothing received on {} for {} s, continuing anyway", interface,
+                                             max_wait.count()));
   wait.held_at.reset();
   wait.reported = false;
   return !is_over;

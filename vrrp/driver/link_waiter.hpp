@@ -25,10 +25,10 @@ namespace sempervivum::vrrp {
 
 class LinkWaiter {
  public:
-  static constexpr std::chrono::seconds longest_wait{60};
+  static constexpr std::chrono::seconds max_wait{60};
 
   /// No function may call the LinkWaiter.
-  struct Site {
+  struct Callbacks {
     /// Returns the neighbours that can be probed for an instance. It is asked again while there are none.
     std::function<std::vector<base::IpAddress>(const InstancePlan &plan)> targets;
     std::function<void(const std::string &interface, const base::IpAddress &target)> probe;
@@ -38,7 +38,7 @@ class LinkWaiter {
     std::function<bool(const std::string &interface)> has_guests = [](const std::string &) { return false; };
   };
 
-  explicit LinkWaiter(Site site) : site_{std::move(site)} {}
+  explicit LinkWaiter(Callbacks callbacks) : callbacks_{std::move(callbacks)} {}
 
   /// Starts a wait at `at`, if the option applies to the instance. The instance must live until it is forgotten.
   void begin(InstanceDriver &instance, base::Instant at);
@@ -46,7 +46,7 @@ class LinkWaiter {
   void end(const std::string &interface, base::Instant now);
   void forget(const InstanceDriver &instance);
   /// Takes the sender of an ARP packet of another host, or the target of a neighbour advertisement.
-  void hear(const std::string &interface, const base::IpAddress &neighbour, base::Instant now);
+  void on_neighbour(const std::string &interface, const base::IpAddress &neighbour, base::Instant now);
 
   /// Returns when expire() is due, or nothing if no instance waits. Only begin() and expire() bring it forward.
   std::optional<base::Instant> deadline() const;
@@ -77,7 +77,7 @@ class LinkWaiter {
   void update(Link &link, base::Instant now) const;
   bool update(Wait &wait, const Link &link, base::Instant now) const;
 
-  Site site_;
+  Callbacks callbacks_;
   std::map<Key, Link> links_;
 };
 

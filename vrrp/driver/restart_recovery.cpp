@@ -7,12 +7,12 @@
 
 namespace sempervivum::vrrp {
 
-RestartRecovery::RestartRecovery(const EarlySite &site, std::string script, std::vector<ListeningPort> ports,
+RestartRecovery::RestartRecovery(const EarlyCallbacks &callbacks, std::string script, std::vector<ListeningPort> ports,
                                  base::Instant now)
-    : site_{&site}, script_{std::move(script)}, ports_{std::move(ports)}, began_{now} {
-  const auto state = site.script(script_);
+    : callbacks_{&callbacks}, script_{std::move(script)}, ports_{std::move(ports)}, began_{now} {
+  const auto state = callbacks.script(script_);
   end_ = now + state.interval * state.fall;
-  for (const auto *instance : site.instances())
+  for (const auto *instance : callbacks.instances())
     if (instance->router().state() == State::master) masters_.insert(instance->plan().name);
 }
 
@@ -22,18 +22,18 @@ void RestartRecovery::update(const PortWatch &watch, base::Instant now) {
   if (reopened_ && !is_open && runs_) return end();
   reopened_ = reopened_ || is_open;
   if (!is_open) return;
-  const auto verdict = site_->script(script_).verdict;
+  const auto verdict = callbacks_->script(script_).verdict;
   if (!runs_ && verdict != Verdict::bad) return;
   const auto instances = unclaimed();
   if (verdict == Verdict::good) reclaim(instances, now);
   // The verdict is unknown while the script succeeds and has not reached its `rise`.
   if (verdict == Verdict::good || (verdict == Verdict::unknown && instances.empty())) return end();
   if (!runs_) runs_.emplace(now, end_ - now);
-  if (runs_->take(now) || verdict == Verdict::unknown) site_->run(script_, now);
+  if (runs_->take(now) || verdict == Verdict::unknown) callbacks_->run(script_, now);
 }
 
 std::vector<InstanceDriver *> RestartRecovery::unclaimed() const {
-  auto instances = site_->instances();
+  auto instances = callbacks_->instances();
   std::erase_if(instances, [this](const InstanceDriver *instance) {
     return !masters_.contains(instance->plan().name) || instance->last_advert_at() >= began_;
   });
@@ -44,8 +44,9 @@ void RestartRecovery::reclaim(const std::vector<InstanceDriver *> &instances, ba
   for (auto *instance : instances) {
     const auto &router = instance->router();
     if (router.state() != State::backup || router.is_held_backup()) continue;
-    site_->report(instance->plan().name,
-                  fmt::format("{} succeeds again and no other node has taken over: becoming master at once", script_));
+    callbacks_->report(
+        instance->plan().name,
+        fmt::format("{} succeeds again and no other node has taken over: becoming master at once", script_));
     instance->apply({.what = RouterInput::What::reclaim, .at = now});
   }
 }

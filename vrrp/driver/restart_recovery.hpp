@@ -10,7 +10,7 @@
 /// A recovery ends when the port closes again, and after `fall` intervals, because the schedule alone would have found
 /// a longer failure too.
 ///
-/// Pure: see EarlySite.
+/// Pure: see EarlyCallbacks.
 #pragma once
 
 #include <optional>
@@ -18,14 +18,15 @@
 #include <string>
 #include <vector>
 
-#include "vrrp/driver/early_site.hpp"
+#include "vrrp/driver/early_callbacks.hpp"
 
 namespace sempervivum::vrrp {
 
 class RestartRecovery {
  public:
   /// `ports` have closed, and `script` is about to run because of that.
-  RestartRecovery(const EarlySite &site, std::string script, std::vector<ListeningPort> ports, base::Instant now);
+  RestartRecovery(const EarlyCallbacks &callbacks, std::string script, std::vector<ListeningPort> ports,
+                  base::Instant now);
 
   /// Does what is due. Call it after each list of the ports and each result of the script.
   void update(const PortWatch &watch, base::Instant now);
@@ -40,7 +41,7 @@ class RestartRecovery {
   std::vector<InstanceDriver *> unclaimed() const;
   void reclaim(const std::vector<InstanceDriver *> &instances, base::Instant now) const;
 
-  const EarlySite *site_;
+  const EarlyCallbacks *callbacks_;
   std::string script_;
   std::vector<ListeningPort> ports_;
   std::set<std::string> masters_;

@@ -10,7 +10,7 @@
 #include "base/wall_time.hpp"
 #include "vrrp/dump/data_dump_objects.hpp"
 #include "vrrp/dump/dump_page.hpp"
-#include "vrrp/dump/dump_words.hpp"
+#include "vrrp/dump/dump_text.hpp"
 #include "vrrp/dump/pages.hpp"
 #include "vrrp/dump/shown_instance.hpp"
 
@@ -22,17 +22,17 @@ using std::chrono::duration_cast;
 std::int64_t whole(base::Duration duration) { return duration_cast<std::chrono::seconds>(duration).count(); }
 std::int64_t micro(base::Duration duration) { return duration_cast<std::chrono::microseconds>(duration).count(); }
 
-std::string stamp(double when) { return stamp_words(when, StampForm::fraction_in_time); }
+std::string stamp(double when) { return stamp_text(when, StampForm::fraction_in_time); }
 
 base::Instant next_deadline(const Router &router) {
   return router.deadline(Timer::advert).value_or(router.deadline(Timer::master_down).value_or(base::Clock::now()));
 }
 
 /// One row per AuthType.
-constexpr std::array authentication_words{"none", "SIMPLE_PASSWORD", "IPSEC_AH"};
+constexpr std::array authentication_names{"none", "SIMPLE_PASSWORD", "IPSEC_AH"};
 
 /// One row per OldChecksum.
-constexpr std::array old_checksum_words{"no", "config", "never"};
+constexpr std::array old_checksum_names{"no", "config", "never"};
 
 class InstancePage {
  public:
@@ -61,11 +61,11 @@ class InstancePage {
     page_.line("   VRRP Version = {}", router_.config().version == Version::v2 ? 2 : 3);
     if (const auto *group = instance_.group()) page_.line("   Sync group = {}", group->plan().name);
     if (plan_.family == base::Family::ipv6) page_.line("   Using Native IPv6");
-    if (page_.shows_state()) page_.line("   State = {}", to_words(router_.state()));
+    if (page_.shows_state()) page_.line("   State = {}", to_string(router_.state()));
     if (follows_master()) write_master();
     write_flags();
     const auto wanted = page_.shows_state() ? wanted_state(view_, instance_) : configured_state(view_, instance_);
-    page_.line("   Wantstate = {}", to_words(wanted));
+    page_.line("   Wantstate = {}", to_string(wanted));
     page_.line("   Number of config faults = {}", plan_.fault_without_peer && !plan_.unicast() ? 1 : 0);
     if (page_.shows_state()) write_timers();
   }
@@ -136,7 +136,7 @@ class InstancePage {
     page_.line("   Using src_ip = {}{}", source.is_any() ? "(none)" : source.to_string(),
                plan_.source ? " (from configuration)" : "");
     if (plan_.unicast()) return;
-    const auto *link = view_.picture.link(plan_.interface);
+    const auto *link = view_.link_cache.link(plan_.interface);
     const bool has_scope = plan_.family == base::Family::ipv6 && link != nullptr;
     page_.line("   Multicast address {}{}", plan_.multicast_group.to_string(),
                has_scope ? fmt::format(", ifindex {}", link->index.value()) : "");
@@ -145,7 +145,7 @@ class InstancePage {
   bool sends_from_base() const { return link_ != nullptr && plan_.interface != link_->name; }
 
   void write_virtual_link() {
-    const auto *exists = true_false(link_ != nullptr && view_.picture.link(link_->name) != nullptr);
+    const auto *exists = true_false(link_ != nullptr && view_.link_cache.link(link_->name) != nullptr);
     const auto *ipvlan = link_ == nullptr ? nullptr : std::get_if<netlink::Ipvlan>(&link_->kind);
     if (link_ != nullptr && ipvlan == nullptr) {
       page_.line("   Use VMAC, i/f name {}, is_up = {}, xmit_base = {}", link_->name, exists,
@@ -155,7 +155,7 @@ class InstancePage {
     if (settings_.use_vmac_addr) return page_.line("   Use VMAC for VIPs on other interfaces");
     if (ipvlan != nullptr)
       page_.line("   Use IPVLAN, i/f {}, is_up = {}{}, type {}", link_->name, exists,
-                 link_->address ? ", i/f address = " + dump_words(*link_->address) : "", dump_words(*ipvlan));
+                 link_->address ? ", i/f address = " + dump_text(*link_->address) : "", dump_text(*ipvlan));
   }
 
   void write_interface() {
@@ -176,9 +176,8 @@ class InstancePage {
     const auto interval = base::in_seconds(plan_.extra.interval);
     const auto rounds = std::ceil((base::seconds_since_1970() - instance_.last_transition()) / interval);
     const bool sends = page_.shows_state() && router_.state() == State::master;
-    page_.line(
-        "   Next gratuitous ARP for such secondary = {}",
-        stamp_words(sends ? instance_.last_transition() + rounds * interval : 0, StampForm::fraction_after_year));
+    page_.line("   Next gratuitous ARP for such secondary = {}",
+               stamp_text(sends ? instance_.last_transition() + rounds * interval : 0, StampForm::fraction_after_year));
   }
 
   void write_announcing() {
@@ -214,10 +213,10 @@ class InstancePage {
     page_.line("   Accept = {}", enabled(accepts(settings_)));
     page_.line("   Preempt = {}", enabled(!config.nopreempt));
     if (config.preempt_delay > base::Duration::zero())
-      page_.line("   Preempt delay = {} secs", seconds_in_words(config.preempt_delay));
+      page_.line("   Preempt delay = {} secs", seconds_text(config.preempt_delay));
     page_.line("   Promote_secondaries = {}", enabled(plan_.promote_secondaries && link_ == nullptr));
     if (config.version == Version::v2)
-      page_.line("   Authentication type = {}", authentication_words[static_cast<std::size_t>(plan_.auth)]);
+      page_.line("   Authentication type = {}", authentication_names[static_cast<std::size_t>(plan_.auth)]);
     if (plan_.auth != AuthType::none && plan_.auth != AuthType::ah) page_.line("   Password = {}", masked_password);
     page_.given("   Kernel rx buffer size", settings_.kernel_rx_buf_size);
     if (settings_.debug > 0) page_.line("   Debug level = {}", settings_.debug);
@@ -230,15 +229,15 @@ class InstancePage {
 
   void write_resources() {
     write_list(fmt::format("Virtual IP ({})", plan_.addresses.size()),
-               address_words(view_, instance_, plan_.addresses, page_.shows_state()));
-    write_list("Virtual IP Excluded ", address_words(view_, instance_, plan_.excluded, page_.shows_state()));
+               address_texts(view_, instance_, plan_.addresses, page_.shows_state()));
+    write_list("Virtual IP Excluded ", address_texts(view_, instance_, plan_.excluded, page_.shows_state()));
     if (plan_.unicast()) write_peers();
     if (page_.shows_state())
       page_.line("   fd_in {}, fd_out {}", instance_.descriptor(), instance_.descriptor());
     else
       page_.line("   No sockets allocated");
-    write_list("Virtual Routes ", virtual_route_words(view_, instance_, page_.shows_state()));
-    write_list("Virtual Rules ", dump_words(plan_.rules, settings_.virtual_rules));
+    write_list("Virtual Routes ", virtual_route_texts(view_, instance_, page_.shows_state()));
+    write_list("Virtual Rules ", dump_text(plan_.rules, settings_.virtual_rules));
   }
 
   void write_peers() {
@@ -250,7 +249,7 @@ class InstancePage {
     for (const auto &peer : plan_.peers)
       page_.line("     {} min_ttl {} max_ttl {}", peer.address.to_string(), peer.min_ttl, peer.max_ttl);
     page_.line("   Unicast checksum compatibility = {}",
-               old_checksum_words[static_cast<std::size_t>(settings_.old_unicast_checksum)]);
+               old_checksum_names[static_cast<std::size_t>(settings_.old_unicast_checksum)]);
   }
 
   void write_trackers() {

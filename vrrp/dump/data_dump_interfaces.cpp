@@ -15,7 +15,7 @@
 #include "netlink/sysctl.hpp"
 #include "parser/model/defaults.hpp"
 #include "vrrp/dump/data_dump_objects.hpp"
-#include "vrrp/dump/dump_words.hpp"
+#include "vrrp/dump/dump_text.hpp"
 #include "vrrp/dump/shown_instance.hpp"
 
 namespace sempervivum::vrrp {
@@ -63,13 +63,13 @@ bool is_paced(const GarpDelay &delay, const std::string &interface) {
   return std::ranges::find(delay.pace.interfaces, interface) != delay.pace.interfaces.end();
 }
 
-std::string running_words(const netlink::Link &link) {
+std::string running_text(const netlink::Link &link) {
   return fmt::format("{}UP, {}RUNNING", link.has(LinkFlag::up) ? "" : "not ",
                      link.has(LinkFlag::running) ? "" : "not ");
 }
 
 std::string link_state(const netlink::Link &link, const netlink::Link *lower) {
-  auto words = running_words(link);
+  auto words = running_text(link);
   if (!link.has(LinkFlag::broadcast)) words += ", no broadcast";
   if (link.has(LinkFlag::loopback)) words += ", loopback";
   if (link.has(LinkFlag::point_to_point)) words += ", point to point";
@@ -79,7 +79,7 @@ std::string link_state(const netlink::Link &link, const netlink::Link *lower) {
   return words;
 }
 
-std::string hardware_words(std::uint16_t type) {
+std::string hardware_text(std::uint16_t type) {
   switch (type) {
     case ARPHRD_LOOPBACK: return "LOOPBACK";
     case ARPHRD_ETHER: return "ETHERNET";
@@ -88,7 +88,7 @@ std::string hardware_words(std::uint16_t type) {
   }
 }
 
-std::string_view macvlan_mode_word(std::uint32_t mode) {
+std::string_view macvlan_mode_name(std::uint32_t mode) {
   switch (mode) {
     case MACVLAN_MODE_PRIVATE: return "private";
     case MACVLAN_MODE_VEPA: return "vepa";
@@ -99,7 +99,7 @@ std::string_view macvlan_mode_word(std::uint32_t mode) {
   }
 }
 
-std::string_view ipvlan_mode_word(std::uint32_t mode) {
+std::string_view ipvlan_mode_name(std::uint32_t mode) {
   if (mode == IPVLAN_MODE_L2) return "L2";
   return mode == IPVLAN_MODE_L3 ? "L3" : "L3S";
 }
@@ -133,9 +133,9 @@ class InterfacePages {
       if (link.family == base::Family::ipv4 && std::holds_alternative<netlink::Macvlan>(link.kind))
         ++uses_[link.base].ipv4_vmacs;
     }
-    for (const auto &instance : view.instances) note_instance(*instance);
+    for (const auto &instance : view.instances) add_instance(*instance);
     for (const auto &instance : view.instances)
-      for (const auto &track : instance->plan().trackers_of(TrackKind::interface)) note_user(*instance, track);
+      for (const auto &track : instance->plan().trackers_of(TrackKind::interface)) add_user(*instance, track);
     for (const auto &plan : view.plan.static_resources)
       for (const auto &planned : plan.resources.addresses) virtual_addresses_.insert(planned.address.address);
   }
@@ -160,7 +160,7 @@ class InterfacePages {
              !link.kind.empty())
       page_.line("   Interface type/base can be changed");
     page_.line("   MTU = {}", link.mtu);
-    page_.line("   HW Type = {}", hardware_words(link.hardware_type));
+    page_.line("   HW Type = {}", hardware_text(link.hardware_type));
     page_.line("   NIC netlink status update");
     write_vrf(link);
     write_pace(link);
@@ -171,31 +171,31 @@ class InterfacePages {
   }
 
  private:
-  void note_user(const Instance &instance, const TrackRule &track) {
-    if (!noted_.emplace(&instance, track.name).second) return;
+  void add_user(const Instance &instance, const TrackRule &track) {
+    if (!listed_.emplace(&instance, track.name).second) return;
     uses_[track.name].users.push_back({instance.plan().name, track.weight, track.reverse});
   }
 
   /// keepalived ignores the weighted interfaces of an address owner, but lists the owner with them.
-  void note_ignored_tracks(const Instance &instance) {
+  void add_ignored_tracks(const Instance &instance) {
     const auto &settings = settings_of(view_, instance);
     if (!parser::is_owner(settings)) return;
     for (const auto &line : settings.track_interface)
       if (line.weight && line.weight->value != 0)
-        note_user(instance, {TrackKind::interface, line.name, line.weight->value, line.weight->reverse});
+        add_user(instance, {TrackKind::interface, line.name, line.weight->value, line.weight->reverse});
   }
 
   /// Interfaces that only the sync group tracks are added later, because keepalived lists them last.
-  void note_instance(const Instance &instance) {
+  void add_instance(const Instance &instance) {
     const auto &plan = instance.plan();
     const auto *group = group_settings(view_, instance.group());
     for (const auto &name : {plan.base_interface.text(), shown_interface(view_, instance)}) {
       const bool is_tracked = plan.track_primary || plan.tracks(TrackKind::interface, name);
-      note_user(instance, {TrackKind::interface, name, is_tracked ? 0 : untracked_weight, false});
+      add_user(instance, {TrackKind::interface, name, is_tracked ? 0 : untracked_weight, false});
     }
     for (const auto &track : plan.trackers_of(TrackKind::interface))
-      if (group == nullptr || own_tracks({&track, 1}, group->track_interface).empty()) note_user(instance, track);
-    note_ignored_tracks(instance);
+      if (group == nullptr || own_tracks({&track, 1}, group->track_interface).empty()) add_user(instance, track);
+    add_ignored_tracks(instance);
     if (plan.promote_secondaries && own_link(view_, instance) == nullptr) ++uses_[plan.interface.text()].promoters;
     for (const auto &planned : plan.resources().addresses) {
       virtual_addresses_.insert(planned.address.address);
@@ -210,10 +210,10 @@ class InterfacePages {
       return one.address.family() == family && (family == base::Family::ipv4 || one.address.is_link_local()) &&
              !virtual_addresses_.contains(one.address);
     };
-    const auto *first = view_.picture.first_address(link.index, is_own);
+    const auto *first = view_.link_cache.first_address(link.index, is_own);
     page_.line("   {} address = {}", title, first == nullptr ? "(none)" : first->address.to_string());
     bool titled = false;
-    view_.picture.for_each_address(link.index, [&](const netlink::Address &one) {
+    view_.link_cache.for_each_address(link.index, [&](const netlink::Address &one) {
       if (&one == first || !is_own(one)) return;
       if (!std::exchange(titled, true)) page_.line("   Additional {} addresses :", title);
       page_.line("     {}", one.address.to_string());
@@ -235,14 +235,14 @@ class InterfacePages {
   void write_virtual_kind(const netlink::Link &link, const netlink::Link &lower, const InterfaceUse &use) {
     const auto *ipvlan = use.ours == nullptr ? nullptr : std::get_if<netlink::Ipvlan>(&use.ours->kind);
     const auto kind = link.kind == netlink::Macvlan::name
-                          ? fmt::format("VMAC type {}", macvlan_mode_word(link.detail))
-                          : fmt::format("IPVLAN type {} {}", ipvlan_mode_word(link.detail),
-                                        dump_words(ipvlan == nullptr ? netlink::Ipvlan{} : *ipvlan));
-    page_.line("   {}, underlying interface = {}, state = {}", kind, lower.name, running_words(lower));
+                          ? fmt::format("VMAC type {}", macvlan_mode_name(link.detail))
+                          : fmt::format("IPVLAN type {} {}", ipvlan_mode_name(link.detail),
+                                        dump_text(ipvlan == nullptr ? netlink::Ipvlan{} : *ipvlan));
+    page_.line("   {}, underlying interface = {}, state = {}", kind, lower.name, running_text(lower));
   }
 
   void write_vrf(const netlink::Link &link) {
-    const auto *master = view_.picture.link(link.master);
+    const auto *master = view_.link_cache.link(link.master);
     if (link.kind == "vrf") return page_.line("   VRF master table {}", link.detail);
     if (master != nullptr && master->kind == "vrf") page_.line("   VRF slave of {}", master->name);
   }
@@ -288,7 +288,7 @@ class InterfacePages {
     if (use.announced <= 0 || !page_.shows_state()) return;
     const auto forwards = netlink::read_sysctl(netlink::interface_setting(base::Family::ipv6, link.name, "forwarding"));
     page_.line("   {}IPv6 forwarding. Last checked {}", forwards.value_or(0) != 0 ? "" : "Not ",
-               stamp_words(use.announced, StampForm::fraction_after_year));
+               stamp_text(use.announced, StampForm::fraction_after_year));
   }
 
   DumpPage &page_;
@@ -299,7 +299,7 @@ class InterfacePages {
   std::map<std::string, std::int64_t> read_;
   std::map<base::Family, std::string> samples_;
   std::map<std::string, InterfaceUse> uses_;
-  std::set<std::pair<const Instance *, std::string>> noted_;
+  std::set<std::pair<const Instance *, std::string>> listed_;
   std::set<base::IpAddress> virtual_addresses_;
 };
 
@@ -313,14 +313,14 @@ void write_garp_delays(DumpPage &page, const DumpView &view) {
     page.line(" {} interval = {:g}", kind, base::in_seconds(interval));
     // The pacer's next slot is at most one interval away.
     page.line(" {} next time {}", kind,
-              stamp_words(base::wall_time(base::Clock::now() + interval), StampForm::without_year));
+              stamp_text(base::wall_time(base::Clock::now() + interval), StampForm::without_year));
   };
   for (const auto &delay : delays) {
     page.section(fmt::format("GARP delay group {}", delay.group));
     write("GARP", delay.pace.ipv4);
     write("GNA", delay.pace.ipv6);
     page.line(" Interfaces");
-    view.picture.for_each_link([&](const netlink::Link &link) {
+    view.link_cache.for_each_link([&](const netlink::Link &link) {
       if (is_paced(delay, link.name)) page.line("  {}", link.name);
     });
   }
@@ -329,7 +329,7 @@ void write_garp_delays(DumpPage &page, const DumpView &view) {
 void write_interfaces(DumpPage &page, const DumpView &view) {
   page.section("Interfaces");
   InterfacePages pages{page, view};
-  view.picture.for_each_link([&](const netlink::Link &link) { pages.write(link); });
+  view.link_cache.for_each_link([&](const netlink::Link &link) { pages.write(link); });
 }
 
 }  // namespace sempervivum::vrrp

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "vrrp/dump/dump_words.hpp"
+#include "vrrp/dump/dump_text.hpp"
 #include "vrrp/dump/shown_instance.hpp"
 #include "vrrp/engine/instance.hpp"
 #include "vrrp/protocol/counters.hpp"
@@ -20,9 +20,9 @@ namespace sempervivum::vrrp {
 
 namespace {
 
-constexpr std::array<std::string_view, 3> match_words{"", " = initial", " = partial"};
+constexpr std::array<std::string_view, 3> match_suffixes{"", " = initial", " = partial"};
 
-std::string weight_words(const parser::Weight &weight) {
+std::string weight_text(const parser::Weight &weight) {
   return fmt::format("{}{}", weight.value, weight.reverse ? " reverse" : "");
 }
 
@@ -37,7 +37,7 @@ class TrackUsers {
         for (const auto &track : instance->plan().trackers_of(kind))
           if (own == (std::ranges::find(lines, track.name, &parser::Track::name) != lines.end()))
             users_[track.name].push_back(
-                fmt::format("{}, weight {}", instance->plan().name, weight_words({track.weight, track.reverse})));
+                fmt::format("{}, weight {}", instance->plan().name, weight_text({track.weight, track.reverse})));
       }
   }
 
@@ -67,7 +67,7 @@ void write_group(DumpPage &page, const Group &group, const parser::SyncGroup &gi
   const auto &members = group.members();
   const auto faulty = std::ranges::count_if(members, [](const auto *one) { return one->member_health().faulted; });
   const auto waiting = std::ranges::count_if(members, [](const auto *one) { return !one->member_health().ready; });
-  page.line(" VRRP Sync Group = {}, {}", group.plan().name, to_words(group.state()));
+  page.line(" VRRP Sync Group = {}, {}", group.plan().name, to_string(group.state()));
   page.line("   Num member fault {}, num member init {}", faulty, waiting);
   page.line("   VRRP member instances :");
   for (const auto *member : members) page.line("     {}", member->plan().name);
@@ -86,7 +86,7 @@ void write_groups(DumpPage &page, const DumpView &view) {
 }
 
 /// One row per Verdict.
-constexpr std::array init_state_words{"INIT", "INIT/FAILED", "unknown", "unknown"};
+constexpr std::array init_state_names{"INIT", "INIT/FAILED", "unknown", "unknown"};
 
 void write_track_scripts(DumpPage &page, const DumpView &view) {
   if (view.plan.scripts.empty()) return;
@@ -95,18 +95,18 @@ void write_track_scripts(DumpPage &page, const DumpView &view) {
   for (const auto &script : view.plan.scripts) {
     const auto *given = parser::find_script(view.config, script.name);
     page.line(" VRRP Script = {}", script.name);
-    page.line("   Command = {}", dump_words(script.command));
-    page.line("   Interval = {} sec", seconds_in_words(script.interval));
+    page.line("   Command = {}", dump_text(script.command));
+    page.line("   Interval = {} sec", seconds_text(script.interval));
     const bool has_timeout = given != nullptr && given->timeout_span.is_set();
-    page.line("   Timeout = {} sec", has_timeout ? seconds_in_words(script.timeout) : "0");
-    page.line("   Weight = {}", weight_words(given != nullptr ? given->weight : parser::Weight{}));
+    page.line("   Timeout = {} sec", has_timeout ? seconds_text(script.timeout) : "0");
+    page.line("   Weight = {}", weight_text(given != nullptr ? given->weight : parser::Weight{}));
     page.line("   Rise = {}", script.rise);
     page.line("   Fall = {}", script.fall);
     const auto verdict = view.scripts.verdict(script.name);
     const auto first_result = page.shows_state() ? script.rise - 1 : 0;
     page.line("   Result = {}", verdict == Verdict::unknown ? first_result : view.scripts.result(script.name));
     page.line("   Insecure = no");
-    page.line("   Init state = {}", init_state_words[static_cast<std::size_t>(verdict)]);
+    page.line("   Init state = {}", init_state_names[static_cast<std::size_t>(verdict)]);
     page.line("   Status = {}", verdict == Verdict::good ? "GOOD" : "BAD");
     page.line("   Script uid:gid = {}:{}", script.command.user, script.command.group);
     page.line("   VRRP instances :");
@@ -124,7 +124,7 @@ void write_track_files(DumpPage &page, const DumpView &view) {
     page.line(" Track file = {}", file.name);
     page.line("   File = {}", *file.file);
     page.line("   Status = {}", view.trackers.files().number(file.name).value_or(0));
-    page.line("   Weight = {}", weight_words(file.weight.value_or(parser::Weight{1})));
+    page.line("   Weight = {}", weight_text(file.weight.value_or(parser::Weight{1})));
     users.write(page, file.name);
   }
 }
@@ -134,12 +134,12 @@ void write_track_process(DumpPage &page, const ProcessPlan &plan, const Quorum &
   page.line(" VRRP Track process = {}", plan.name);
   page.line("   Process = {}", plan.command.front());
   if (plan.command.size() > 1) page.line("   Parameters = {}", parameters(plan));
-  if (plan.parameters) page.line("   Param match{}", match_words[static_cast<std::size_t>(*plan.parameters)]);
-  page.line("   Min processes = {}", plan.least);
-  if (plan.most < std::numeric_limits<unsigned>::max()) page.line("   Max processes = {}", plan.most);
+  if (plan.parameters) page.line("   Param match{}", match_suffixes[static_cast<std::size_t>(*plan.parameters)]);
+  page.line("   Min processes = {}", plan.min_count);
+  if (plan.max_count < std::numeric_limits<unsigned>::max()) page.line("   Max processes = {}", plan.max_count);
   page.line("   Current processes = {}", quorum.count());
   page.line("   Have quorum = {}", true_false(good));
-  page.line("   Weight = {}", weight_words(weight));
+  page.line("   Weight = {}", weight_text(weight));
   page.line("   Terminate delay = {:.6f}s", base::in_seconds(plan.terminate_delay));
   page.line("   Fork delay = {:.6f}s", base::in_seconds(plan.fork_delay));
   if (page.shows_state()) {
@@ -172,24 +172,24 @@ void write_track_sessions(DumpPage &page, const DumpView &view) {
     page.line(" VRRP Track BFD = {}", session.name);
     const auto &all = view.config.bfd_instances;
     const auto given = std::ranges::find(all, session.name, &parser::BfdInstance::name);
-    page.line("   Weight = {}", weight_words(given != all.end() ? given->weight : parser::Weight{}));
+    page.line("   Weight = {}", weight_text(given != all.end() ? given->weight : parser::Weight{}));
     page.line("   Bfd is {}", view.trackers.is_session_up(session.name) ? "up" : "down");
     page.line("   Tracking VRRP instances :");
     users.write(page, session.name);
   }
 }
 
-/// The plan groups static lines by track_group, but the dump lists them in file order. `words` returns the texts of one
+/// The plan groups static lines by track_group, but the dump lists them in file order. `text` returns the texts of one
 /// group from its plan and its lines.
 template <class Line>
 void write_static(DumpPage &page, std::string_view title, const DumpView &view, const std::vector<Line> &lines,
-                  const auto &words) {
+                  const auto &text) {
   std::multimap<std::uint32_t, std::string> texts;
   for (const auto &plan : view.plan.static_resources) {
     std::vector<Line> own;
     std::ranges::copy_if(lines, std::back_inserter(own),
                          [&](const Line &line) { return line.track_group.value_or("") == plan.group; });
-    auto found = words(plan, own);
+    auto found = text(plan, own);
     for (std::size_t at = 0; at < found.size() && at < own.size(); ++at)
       texts.emplace(own[at].span.line, std::move(found[at]));
   }
@@ -207,7 +207,7 @@ void write_static_groups(DumpPage &page, const DumpView &view) {
 }
 
 struct CounterRow {
-  std::string_view words;
+  std::string_view text;
   std::uint64_t Counters::*value;
 };
 
@@ -222,13 +222,12 @@ constexpr std::array rows{
 };
 
 void write_one(DumpPage &page, const Counters &counters) {
-  for (const auto &row : rows) page.line("   {} = {}", row.words, counters.*row.value);
+  for (const auto &row : rows) page.line("   {} = {}", row.text, counters.*row.value);
   const auto lag = std::chrono::duration_cast<std::chrono::microseconds>(counters.worst_lag);
   page.line("   Worst lag = {} usecs", lag.count());
   page.line("   Adverts dropped or remarked on :");
   for (std::size_t at = 0; at < reject_reason_count; ++at)
-    page.line("     {} = {}", describe(static_cast<RejectReason>(at)).words,
-              counters.of(static_cast<RejectReason>(at)));
+    page.line("     {} = {}", describe(static_cast<RejectReason>(at)).text, counters.of(static_cast<RejectReason>(at)));
 }
 
 }  // namespace
@@ -236,7 +235,7 @@ void write_one(DumpPage &page, const Counters &counters) {
 void write_scripts(DumpPage &page, const NotifyPlan &notify) {
   const auto script = [&](std::string_view title, const base::Command *command) {
     if (command)
-      page.line("   {} state transition script = {}, uid:gid {}:{}", title, dump_words(*command), command->user,
+      page.line("   {} state transition script = {}, uid:gid {}:{}", title, dump_text(*command), command->user,
                 command->group);
   };
   script("Backup", notify.of(Event::backup));
@@ -252,7 +251,7 @@ void write_tracks(DumpPage &page, std::string_view title, const std::vector<Trac
                   std::string_view comma) {
   if (!tracks.empty()) page.line("   {} :", title);
   for (const auto &track : tracks)
-    page.line("     {}{} weight {}", track.name, comma, weight_words({track.weight, track.reverse}));
+    page.line("     {}{} weight {}", track.name, comma, weight_text({track.weight, track.reverse}));
 }
 
 void write_static_resources(DumpPage &page, const DumpView &view) {
@@ -260,16 +259,16 @@ void write_static_resources(DumpPage &page, const DumpView &view) {
     std::vector<std::string> texts;
     for (const auto &planned : plan.resources.addresses) {
       const auto *lower = lower_link(view, planned.interface.view());
-      texts.push_back(dump_words(
+      texts.push_back(dump_text(
           planned,
           {.base = lower != nullptr ? std::string_view{lower->name} : "", .track_group = plan.group, .held = true}));
     }
     return texts;
   });
   write_static(page, "Static Routes", view, view.config.static_routes,
-               [](const StaticPlan &plan, const auto &lines) { return dump_words(plan.resources.routes, lines); });
+               [](const StaticPlan &plan, const auto &lines) { return dump_text(plan.resources.routes, lines); });
   write_static(page, "Static Rules", view, view.config.static_rules,
-               [](const StaticPlan &plan, const auto &lines) { return dump_words(plan.resources.rules, lines); });
+               [](const StaticPlan &plan, const auto &lines) { return dump_text(plan.resources.rules, lines); });
   write_static_groups(page, view);
 }
 

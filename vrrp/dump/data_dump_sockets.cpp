@@ -16,15 +16,15 @@ using SocketUsers = std::vector<const Instance *>;
 
 /// The sockets are in the order of their first instances.
 std::vector<SocketUsers> users_by_socket(const DumpView &view) {
-  std::map<std::tuple<std::string, bool, bool, base::IpAddress>, std::size_t> places;
+  std::map<std::tuple<std::string, bool, bool, base::IpAddress>, std::size_t> indices;
   std::vector<SocketUsers> sockets;
   for (const auto &instance : view.instances) {
     const auto &plan = instance->plan();
     const auto address = plan.unicast() ? instance->source() : plan.multicast_group;
-    const auto [place, is_new] =
-        places.try_emplace({plan.interface.text(), plan.auth == AuthType::ah, plan.unicast(), address}, sockets.size());
+    const auto [index, is_new] = indices.try_emplace(
+        {plan.interface.text(), plan.auth == AuthType::ah, plan.unicast(), address}, sockets.size());
     if (is_new) sockets.emplace_back();
-    sockets[place->second].push_back(instance.get());
+    sockets[index->second].push_back(instance.get());
   }
   return sockets;
 }
@@ -44,7 +44,7 @@ std::size_t shown_buffer_size(const DumpView &view, const InstancePlan &plan) {
   const auto &[unit, count] = plan.receive_buffer;
   if (unit == ReceiveBufferPlan::Unit::advert) return count * shown_advert_size(plan);
   if (unit != ReceiveBufferPlan::Unit::mtu) return count;
-  const auto *link = view.picture.link(plan.interface);
+  const auto *link = view.link_cache.link(plan.interface);
   return link == nullptr ? 0 : std::size_t{count} * link->mtu;
 }
 

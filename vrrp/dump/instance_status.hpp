@@ -28,9 +28,9 @@ BOOST_DESCRIBE_ENUM(Family, ipv4, ipv6)
 
 namespace sempervivum::vrrp {
 
-inline std::string_view enum_name(State state) { return to_words(state); }
+inline std::string_view enum_name(State state) { return to_string(state); }
 constexpr std::size_t enum_count(State) { return state_count; }
-inline std::string_view enum_name(RejectReason reason) { return describe(reason).words; }
+inline std::string_view enum_name(RejectReason reason) { return describe(reason).text; }
 constexpr std::size_t enum_count(RejectReason) { return reject_reason_count; }
 
 /// An address with its prefix length: "10.0.0.100/24".
@@ -137,7 +137,7 @@ BOOST_DESCRIBE_STRUCT(Statistics, (),
                        ip_ttl_err, invalid_type_rcvd, addr_list_err, invalid_authtype, authtype_mismatch, auth_failure,
                        pri_zero_rcvd, pri_zero_sent))
 
-inline std::string_view enum_name(FindingKind kind) { return to_words(kind); }
+inline std::string_view enum_name(FindingKind kind) { return to_string(kind); }
 constexpr std::size_t enum_count(FindingKind) { return finding_kind_count; }
 
 enum class FindingLevel : std::uint8_t { warning, error };

@@ -3,7 +3,7 @@
 #include <functional>
 
 #include "parser/output/json.hpp"
-#include "vrrp/dump/dump_words.hpp"
+#include "vrrp/dump/dump_text.hpp"
 #include "vrrp/dump/pages.hpp"
 #include "vrrp/dump/shown_instance.hpp"
 #include "vrrp/dump/statistics.hpp"
@@ -16,9 +16,7 @@ using Commands = JsonDump::Commands;
 
 void boolean(JsonWriter &json, std::string_view key, bool value) { json.key(key).boolean(value); }
 void bit(JsonWriter &json, std::string_view key, bool value) { json.member(key, value ? 1 : 0); }
-void decimal(JsonWriter &json, std::string_view key, base::Duration value) {
-  json.key(key).raw(seconds_in_words(value));
-}
+void decimal(JsonWriter &json, std::string_view key, base::Duration value) { json.key(key).raw(seconds_text(value)); }
 void put_seconds(JsonWriter &json, std::string_view key, base::Duration value) {
   json.member(key, std::chrono::duration_cast<std::chrono::seconds>(value).count());
 }
@@ -69,14 +67,14 @@ void write_protocol(JsonWriter &json, const DumpView &view, const Instance &inst
   json.member("version", config.version == Version::v2 ? 2 : 3);
 }
 
-std::string command_words(const base::Command &command, Commands commands) {
-  if (commands == Commands::whole || command.argv.empty()) return dump_words(command);
-  return dump_words(base::Command{.path = command.path, .argv = {command.argv.front()}});
+std::string command_text(const base::Command &command, Commands commands) {
+  if (commands == Commands::whole || command.argv.empty()) return dump_text(command);
+  return dump_text(base::Command{.path = command.path, .argv = {command.argv.front()}});
 }
 
 void write_notification(JsonWriter &json, const NotifyPlan &notify, Commands commands) {
   const auto script = [&](std::string_view key, const base::Command *command) {
-    if (command) json.member(key, command_words(*command, commands));
+    if (command) json.member(key, command_text(*command, commands));
   };
   boolean(json, "smtp_alert", notify.mails);
   boolean(json, "notify_deleted", notify.reports_deleted);
@@ -98,9 +96,9 @@ void write_list(JsonWriter &json, std::string_view key, const Items &items, Word
   json.end_array();
 }
 
-std::string script_words(const Plan &plan, const TrackRule &tracked, Commands commands) {
+std::string script_text(const Plan &plan, const TrackRule &tracked, Commands commands) {
   for (const auto &script : plan.scripts)
-    if (script.name == tracked.name) return command_words(script.command, commands);
+    if (script.name == tracked.name) return command_text(script.command, commands);
   return tracked.name;
 }
 
@@ -108,13 +106,13 @@ void write_resources(JsonWriter &json, const Instance &instance, const DumpView 
   const auto &plan = instance.plan();
   const auto &settings = settings_of(view, instance);
   const auto name = [](const TrackRule &one) { return one.name; };
-  write_list(json, "vips", address_words(view, instance, plan.addresses, true));
-  write_list(json, "evips", address_words(view, instance, plan.excluded, true));
-  write_list(json, "vroutes", virtual_route_words(view, instance, true));
-  write_list(json, "vrules", dump_words(plan.rules, settings.virtual_rules));
+  write_list(json, "vips", address_texts(view, instance, plan.addresses, true));
+  write_list(json, "evips", address_texts(view, instance, plan.excluded, true));
+  write_list(json, "vroutes", virtual_route_texts(view, instance, true));
+  write_list(json, "vrules", dump_text(plan.rules, settings.virtual_rules));
   write_list(json, "track_ifp", tracked_interfaces(view, instance), name);
   write_list(json, "track_script", own_tracks(plan.trackers_of(TrackKind::script), settings.track_script),
-             [&](const auto &one) { return script_words(view.plan, one, commands); });
+             [&](const auto &one) { return script_text(view.plan, one, commands); });
   if (view.config.global.files.json_version == 2)
     write_list(json, "track_process", plan.trackers_of(TrackKind::process), name);
 }
@@ -138,7 +136,7 @@ void write_process(JsonWriter &json, const ProcessPlan &plan, const Quorum &quor
   json.begin_object().member("process", plan.command.front());
   json.member("parameters", commands == Commands::whole ? parameters(plan) : "");
   json.member("param_match", plan.parameters ? static_cast<std::int64_t>(*plan.parameters) + 1 : 0);
-  json.member("min_processes", plan.least).member("max_processes", plan.most);
+  json.member("min_processes", plan.min_count).member("max_processes", plan.max_count);
   json.member("current_processes", quorum.count());
   boolean(json, "have_quorum", good);
   json.member("weight", 0);

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "parser/model/defaults.hpp"
-#include "vrrp/dump/dump_words.hpp"
+#include "vrrp/dump/dump_text.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -40,8 +40,8 @@ std::string shown_interface(const DumpView &view, const Instance &instance) {
 }
 
 const netlink::Link *lower_link(const DumpView &view, std::string_view interface) {
-  const auto *link = view.picture.link(interface);
-  return link == nullptr ? nullptr : view.picture.link_below(*link);
+  const auto *link = view.link_cache.link(interface);
+  return link == nullptr ? nullptr : view.link_cache.link_below(*link);
 }
 
 // keepalived shows no_accept for an address owner too, although it drops no packets for one.
@@ -68,7 +68,7 @@ State wanted_state(const DumpView &view, const Instance &instance) {
   return waits || never_runs || router.state() == State::init ? configured_state(view, instance) : router.state();
 }
 
-std::vector<std::string> address_words(const DumpView &view, const Instance &instance,
+std::vector<std::string> address_texts(const DumpView &view, const Instance &instance,
                                        const std::vector<PlannedAddress> &addresses, bool with_state) {
   std::set<base::IpAddress> with_vmac;
   for (const auto *line : parser::all_addresses(settings_of(view, instance)))
@@ -78,17 +78,17 @@ std::vector<std::string> address_words(const DumpView &view, const Instance &ins
   for (const auto &planned : addresses) {
     const auto &address = planned.address.address;
     const auto *lower = lower_link(view, planned.interface.view());
-    texts.push_back(dump_words(planned, {.base = lower != nullptr ? std::string_view{lower->name} : "",
-                                         .own_vmac = with_vmac.contains(address),
-                                         .held = held,
-                                         .filtered = held && is_filtered(view.plan.firewall, address)}));
+    texts.push_back(dump_text(planned, {.base = lower != nullptr ? std::string_view{lower->name} : "",
+                                        .own_vmac = with_vmac.contains(address),
+                                        .held = held,
+                                        .filtered = held && is_filtered(view.plan.firewall, address)}));
   }
   return texts;
 }
 
-std::vector<std::string> virtual_route_words(const DumpView &view, const Instance &instance, bool with_state) {
+std::vector<std::string> virtual_route_texts(const DumpView &view, const Instance &instance, bool with_state) {
   const auto &routes = instance.plan().routes;
-  auto texts = dump_words(routes, settings_of(view, instance).virtual_routes);
+  auto texts = dump_text(routes, settings_of(view, instance).virtual_routes);
   if (!with_state || instance.router().state() != State::master) return texts;
   // The kernel gives an IPv6 route without a metric one of its own, and then keepalived does not recognise it.
   for (std::size_t at = 0; at < routes.size(); ++at) {

@@ -25,10 +25,10 @@ State wanted_state(const DumpView &view, const Instance &instance);
 /// Returns the configured initial state. In a sync group it is MASTER only if all members are address owners.
 State configured_state(const DumpView &view, const Instance &instance);
 /// Formats VIPs of the instance. With `with_state` the texts also show whether they are set.
-std::vector<std::string> address_words(const DumpView &view, const Instance &instance,
+std::vector<std::string> address_texts(const DumpView &view, const Instance &instance,
                                        const std::vector<PlannedAddress> &addresses, bool with_state);
 /// Formats the virtual routes of the instance in the same way.
-std::vector<std::string> virtual_route_words(const DumpView &view, const Instance &instance, bool with_state);
+std::vector<std::string> virtual_route_texts(const DumpView &view, const Instance &instance, bool with_state);
 /// Returns the lines of the instance's own track_interface block that have an effect.
 std::vector<TrackRule> tracked_interfaces(const DumpView &view, const Instance &instance);
 /// Returns the trackers of `planned` that `lines` name, such as an instance's own without those of its sync group.

@@ -18,13 +18,13 @@ std::optional<double> shown_time(std::optional<base::Instant> at) {
   return at ? shown_time(base::wall_time(*at)) : std::nullopt;
 }
 
-AddressStatus address_status(const PlannedAddress &planned, bool excluded, const netlink::Picture &picture) {
+AddressStatus address_status(const PlannedAddress &planned, bool excluded, const netlink::LinkCache &link_cache) {
   auto key = planned.address.key();
-  const auto *link = picture.link(planned.interface.view());
+  const auto *link = link_cache.link(planned.interface.view());
   if (link != nullptr) key.link = link->index;
   return {.address = {planned.address.address, planned.address.prefix_length},
           .interface = planned.interface,
-          .present = link != nullptr && picture.address(key) != nullptr,
+          .present = link != nullptr && link_cache.address(key) != nullptr,
           .excluded = excluded};
 }
 
@@ -56,7 +56,7 @@ TrackerStatus tracker_status(const Track &track, const ScriptMonitor &scripts) {
 
 HeardStatus heard_status(const HeardRouter &router) {
   HeardStatus status{router.address, shown_time(base::in_seconds(router.at)), router.priority};
-  if (router.rejected) status.rejected = describe(*router.rejected).words;
+  if (router.rejected) status.rejected = describe(*router.rejected).text;
   status.other_vips = router.other_vips;
   return status;
 }
@@ -121,11 +121,12 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
   status.interface = plan.interface;
   status.vrid = plan.router.vrid;
   status.since = shown_time(instance.last_transition());
-  if (const auto &decision = instance.last_decision()) status.why = to_words(*decision);
-  for (const auto &address : plan.addresses) status.addresses.push_back(address_status(address, false, view.picture));
-  for (const auto &address : plan.excluded) status.addresses.push_back(address_status(address, true, view.picture));
+  if (const auto &decision = instance.last_decision()) status.why = to_string(*decision);
+  for (const auto &address : plan.addresses)
+    status.addresses.push_back(address_status(address, false, view.link_cache));
+  for (const auto &address : plan.excluded) status.addresses.push_back(address_status(address, true, view.link_cache));
   for (const auto &fault : instance.health().faults) status.faults.push_back(describe(FaultSet{fault}));
-  for (const auto &track : tracks(plan, view.picture, results))
+  for (const auto &track : tracks(plan, view.link_cache, results))
     status.tracked.push_back(tracker_status(track, view.scripts));
   status.dropped_trackers = plan.dropped_trackers;
   status.refused = instance.refusals();
@@ -137,7 +138,7 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
   status.maintenance = override_status(view.overrides.maintenance_of(plan.name));
   status.vip_traffic = plan.vip_use.traffic;
   status.without_vip = plan.vip_use.without_vip;
-  if (!status.is_master()) status.stray_vip = masters_vip(plan, view.picture);
+  if (!status.is_master()) status.stray_vip = masters_vip(plan, view.link_cache);
   add_peer_status(status, instance);
   return status;
 }
@@ -164,7 +165,7 @@ Status take_status(const DumpView &view) {
       status.processes[process.name] = {quorum->count(), quorum->verdict() == Verdict::good};
   for (const auto &session : view.plan.trackers.sessions)
     status.sessions[session.name] = view.trackers.is_session_up(session.name);
-  view.picture.for_each_link([&](const netlink::Link &link) {
+  view.link_cache.for_each_link([&](const netlink::Link &link) {
     status.links[link.name] = {static_cast<std::uint32_t>(link.index.value()), link.address};
   });
   return status;

@@ -26,10 +26,11 @@ constexpr std::chrono::seconds max_idle_wait{1};
 constexpr std::size_t max_exempt_logins = 32;
 
 std::set<base::InterfaceIndex> vmac_indexes(const std::vector<VirtualLinkPlan> &links,
-                                            const netlink::Picture &picture) {
+                                            const netlink::LinkCache &link_cache) {
   std::set<base::InterfaceIndex> indexes;
   for (const auto &planned : links)
-    if (const auto *link = picture.link(planned.name); link && std::holds_alternative<netlink::Macvlan>(planned.kind))
+    if (const auto *link = link_cache.link(planned.name);
+        link && std::holds_alternative<netlink::Macvlan>(planned.kind))
       indexes.insert(link->index);
   return indexes;
 }
@@ -118,7 +119,7 @@ void ConnectionResetter::begin(const std::vector<Instance *> &due) {
       }
   }
   const auto is_back = [round = round_.get()](const auto &vip) { return round->job_of_vip.at(vip)->cancelled.load(); };
-  round_->sweep.emplace(std::move(vips), vmac_indexes(dependencies_.links, dependencies_.shared.monitor.picture()),
+  round_->sweep.emplace(std::move(vips), vmac_indexes(dependencies_.links, dependencies_.shared.monitor.link_cache()),
                         logins_, is_back);
   find_connections();
 }
@@ -236,7 +237,7 @@ void ConnectionResetter::send_answers(bool wait) {
       continue;
     }
     for (auto &outcome : answer.outcomes)
-      if (const auto *tracker = tracker_of(outcome)) outcome.note_reset(tracker->connections());
+      if (const auto *tracker = tracker_of(outcome)) outcome.add_reset_connections(tracker->connections());
     answer.done(answer.outcomes);
   }
 }

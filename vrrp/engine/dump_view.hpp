@@ -6,7 +6,7 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "parser/model/model.hpp"
 #include "vrrp/engine/group.hpp"
 #include "vrrp/engine/instance.hpp"
@@ -33,7 +33,7 @@ struct DumpView {
   const Groups &groups;
   const ScriptMonitor &scripts;
   const Trackers &trackers;
-  const netlink::Picture &picture;
+  const netlink::LinkCache &link_cache;
   const Plan &plan;
   const parser::Config &config;
   const decltype(IndexedConfig::instances) &settings;

@@ -52,21 +52,21 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
       log_{log},
       options_{options},
       monitor_{std::move(parts.monitor)},
-      own_{monitor_.picture()},
+      own_{monitor_.link_cache()},
       first_subscription_{monitor_.observe([this](const netlink::Change &change) { on_interface_change(change); })},
       socket_{std::move(parts.socket)},
       timers_{io},
       sockets_{io, [this](base::Vrid vrid, const Arrival &arrival) { on_unknown_vrid(vrid, arrival); }},
-      owners_{io, timers_, sockets_, monitor_.picture(), own_},
+      owners_{io, timers_, sockets_, monitor_.link_cache(), own_},
       announcement_listener_{
           io, log,
           [this](auto link, const auto &address, const auto &sender) { on_announcement(link, address, sender); }},
       deferred_effects_{io, [this] { sockets_.flush(); }},
       reconciler_{io, socket_, monitor_, log},
-      host_setup_{io, socket_, monitor_, reconciler_, timers_, log, options.settings_memory},
+      host_setup_{io, socket_, monitor_, reconciler_, timers_, log, options.saved_settings_file},
       announcer_{std::move(parts.announcer)},
-      pacer_{timers_, announcer_, monitor_.picture()},
-      prober_{{io, timers_, monitor_.picture(), own_, announcer_, log},
+      pacer_{timers_, announcer_, monitor_.link_cache()},
+      prober_{{io, timers_, monitor_.link_cache(), own_, announcer_, log},
               [this](const auto &instance, const auto &text) { report_link_wait(instance, text); }},
       notify_scripts_{io, runner, timers_, log, {}, notify_callbacks()},
       notifier_{notify_scripts_, options.messenger, options.observer},
@@ -95,7 +95,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
                [this](const std::string &script) { refresh_trackers(TrackKind::script, script); }},
       trackers_{io, timers_, log, [this](TrackKind kind, const std::string &name) { refresh_trackers(kind, name); },
                 options.process_events},
-      commands_{command_site()},
+      commands_{command_callbacks()},
       groups_{Group::Dependencies{.log = log, .notifier = notifier_, .deferred_effects = deferred_effects_}},
       fault_poll_{timers_, [this](base::Instant) { poll_faults(); }},
       subscription_{monitor_.observe([this](const netlink::Change &change) { on_host_change(change); })} {
@@ -116,7 +116,7 @@ std::vector<InstanceDriver *> Engine::drivers() const {
   return all;
 }
 
-CommandExecutor::Site Engine::command_site() {
+CommandExecutor::Callbacks Engine::command_callbacks() {
   const auto refresh_all = [this](base::Instant now) {
     for (const auto &instance : instances_) refresh(*instance, now);
   };
@@ -149,20 +149,20 @@ void Engine::report_bfd(const std::string &session, base::BfdEvent event) {
   const auto now = base::Clock::now();
   for (const auto &known : plan_.trackers.sessions)
     if (known.name == session)
-      for (const auto &instance : instances_) instance->lose(known.neighbor, now);
+      for (const auto &instance : instances_) instance->on_neighbour_lost(known.neighbor, now);
 }
 
 void Engine::apply_binding(Instance &instance) {
   own_.update();
-  instance.apply_binding(find_binding(instance.plan(), monitor_.picture(), own_));
+  instance.apply_binding(find_binding(instance.plan(), monitor_.link_cache(), own_));
 }
 
 /// Must be called after apply_binding().
 Health Engine::health(Instance &instance) {
   const auto sends_from_anywhere = [this](base::Family family) { return nonlocal_bind_.is_allowed(family); };
-  const Host host{monitor_.picture(), own_, sends_from_anywhere, instance.check_source()};
-  auto health = judge(instance.plan(), host, trackers_.results(scripts_),
-                      {instance.socket_error(), commands_.overrides().maintenance_of(instance.plan().name)});
+  const Host host{monitor_.link_cache(), own_, sends_from_anywhere, instance.check_source()};
+  auto health = evaluate_health(instance.plan(), host, trackers_.results(scripts_),
+                                {instance.socket_error(), commands_.overrides().maintenance_of(instance.plan().name)});
   const bool must_poll = std::ranges::any_of(health.faults, needs_polling, &Fault::reason);
   if (must_poll && !fault_poll_.is_armed()) fault_poll_.arm(base::Clock::now() + fault_poll_interval);
   return health;
@@ -178,7 +178,7 @@ DumpView Engine::view(const IndexedConfig &config) const {
           .groups = groups_,
           .scripts = scripts_,
           .trackers = trackers_,
-          .picture = monitor_.picture(),
+          .link_cache = monitor_.link_cache(),
           .plan = plan_,
           .config = config.config,
           .settings = config.instances,
@@ -204,7 +204,7 @@ void Engine::request_scripts(InstanceDriver &instance) {
 void Engine::on_state_change(std::string_view instance, State state) {
   if (options_.follower) options_.follower(instance, state);
   lease_.on_change();
-  if (early_runner_) early_runner_->note_state();
+  if (early_runner_) early_runner_->on_state_change();
   examiner_.on_state_change(instance, state);
   split_brain_repair_.on_state_change(instance, state);
 }
@@ -212,7 +212,7 @@ void Engine::on_state_change(std::string_view instance, State state) {
 void Engine::on_announcement(base::InterfaceIndex link, const base::IpAddress &address,
                              const base::HardwareAddress &sender) {
   const bool may_be_echo = announcer_.echoes().on_received(sender, base::Clock::now());
-  owners_.note_announcement(link, address);
+  owners_.on_announcement(link, address);
   const auto *interface = monitor_.link(link);
   if (interface == nullptr || !own_.is_planned(address)) return;
   const auto now = base::Clock::now();
@@ -222,18 +222,18 @@ void Engine::on_announcement(base::InterfaceIndex link, const base::IpAddress &a
 }
 
 void Engine::on_interface_change(const netlink::Change &change) {
-  own_.note(change);
+  own_.on_netlink_change(change);
   if (const auto link = link_without_groups(change)) sockets_.renew(*link, base::Family::ipv6);
-  changes_.note(change, monitor_.picture(), own_);
+  changes_.on_netlink_change(change, monitor_.link_cache(), own_);
   if (!changes_.empty()) handle_changes_soon_.ask();
 }
 
 void Engine::on_host_change(const netlink::Change &change) {
   const auto *address = netlink::changed_address(change);
   const bool is_own = address != nullptr && !own_.is_virtual(*address);
-  log_change(log_, change, monitor_.picture(), options_.log_addresses || (log_.detailed() && is_own));
-  if (const auto *link = changed_link(change)) trackers_.note(*link, base::Clock::now());
-  host_setup_.note(change);
+  log_change(log_, change, monitor_.link_cache(), options_.log_addresses || (log_.detailed() && is_own));
+  if (const auto *link = changed_link(change)) trackers_.on_link_state(*link, base::Clock::now());
+  host_setup_.on_netlink_change(change);
   on_carrier_change(change);
 }
 
@@ -252,7 +252,7 @@ void Engine::on_carrier_change(const netlink::Change &change) {
 
 void Engine::report_link_wait(const std::string &instance, const std::string &text) {
   log_.info("({}) {}", instance, text);
-  options_.observer.note({Remark::Kind::decision, instance, text});
+  options_.observer.on_remark({Remark::Kind::decision, instance, text});
 }
 
 void Engine::handle_interface_changes() {
@@ -284,7 +284,8 @@ void Engine::refresh_trackers(TrackKind kind, const std::string &name) {
 void Engine::report_script_result(const std::string &script) {
   const auto turn = scripts_.turn(script);
   if (!turn) return;
-  options_.observer.note({Remark::Kind::check, script, turn->run.ok() ? "succeeds" : "fails: " + describe(turn->run)});
+  options_.observer.on_remark(
+      {Remark::Kind::check, script, turn->run.ok() ? "succeeds" : "fails: " + describe(turn->run)});
 }
 
 void Engine::refresh(Instance &instance, base::Instant now) {
@@ -296,7 +297,7 @@ void Engine::refresh(Instance &instance, base::Instant now) {
 }
 
 void Engine::check_host_setup() {
-  host_setup_.look([this](const std::string &name) {
+  host_setup_.update_track_groups([this](const std::string &name) {
     const auto *instance = find(name);
     return instance == nullptr || (instance->router().state() == State::fault && !lacks_only_source(*instance));
   });
@@ -322,7 +323,7 @@ event::NotifyFailures::Callbacks Engine::notify_callbacks() {
       .is_configured = [this](const auto &subject, const auto &command) { return has_notify_script(subject, command); },
       .on_failure =
           [this](const auto &subject, const auto &text) {
-            options_.observer.note({Remark::Kind::notify, subject, text});
+            options_.observer.on_remark({Remark::Kind::notify, subject, text});
           }};
 }
 

@@ -78,7 +78,7 @@ class Engine final : private Instance::Listener {
     std::uint32_t command_buffer = 0;
     std::uint32_t monitor_buffer = 0;
     /// The file that stores the original values of the interface sysctls that we change; empty for none.
-    std::string settings_memory = {};
+    std::string saved_settings_file = {};
     /// The socket from ProcessEvents::open_socket(), if any. It must outlive the engine.
     base::Fd process_events = {};
     /// The timer of the lease on the VIPs, if any. It must outlive the engine.
@@ -204,8 +204,8 @@ class Engine final : private Instance::Listener {
   void resume_instances(const HandoverState &handover_state, base::Instant now);
   void check_host_setup();
   std::vector<InstanceDriver *> drivers() const;
-  CommandExecutor::Site command_site();
-  EarlyRunner::Services early_runner_dependencies();
+  CommandExecutor::Callbacks command_callbacks();
+  EarlyRunner::Dependencies early_runner_dependencies();
 
   void on_master_stopped() override { stop_sequence_.on_master_stopped(); }
   void on_decision() override {
@@ -236,10 +236,10 @@ class Engine final : private Instance::Listener {
   HostSetup host_setup_;
   NonlocalBind nonlocal_bind_;
   netlink::LocalRoutes local_routes_;
-  AnnouncementLog announcement_log_{io_, log_, monitor_.picture()};
+  AnnouncementLog announcement_log_{io_, log_, monitor_.link_cache()};
   Announcer announcer_;
   Pacer pacer_;
-  SourceAnnouncer source_announcer_{timers_, announcer_, monitor_.picture(), log_};
+  SourceAnnouncer source_announcer_{timers_, announcer_, monitor_.link_cache(), log_};
   LinkProber prober_;
   event::NotifyScripts notify_scripts_;
   Notifier notifier_;
@@ -264,7 +264,8 @@ class Engine final : private Instance::Listener {
   event::Alarm maintenance_end_{timers_, [this](base::Instant now) { commands_.expire(now); }};
   /// The executor is polled after the turn of the loop in which routers have decided.
   event::OncePerTurn poll_commands_{io_, [this] { commands_.poll(base::Clock::now()); }};
-  Examiner examiner_{{io_, log_, instances_, plan_.links, monitor_.picture(), own_, pacer_}, options_.examines_masters};
+  Examiner examiner_{{io_, log_, instances_, plan_.links, monitor_.link_cache(), own_, pacer_},
+                     options_.examines_masters};
   ConnectionResetter resetter_{{io_, instance_dependencies_, instances_, plan_.links, host_setup_.settings()}};
   unsigned instances_created_ = 0;
   Groups groups_;

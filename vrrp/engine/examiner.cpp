@@ -90,10 +90,10 @@ void Examiner::stop() {
 }
 
 void Examiner::on_state_change(std::string_view instance, State state) {
-  if (const auto known = appointments_.find(instance); known != appointments_.end()) appointments_.erase(known);
+  if (const auto known = scheduled_.find(instance); known != scheduled_.end()) scheduled_.erase(known);
   if (stopped_ || state != State::master) return;
   const auto due = base::Clock::now() + time_to_settle;
-  appointments_.emplace(instance, Appointment{.due = due, .for_takeover = true});
+  scheduled_.emplace(instance, ScheduledExamination{.due = due, .for_takeover = true});
   schedule_check(due);
 }
 
@@ -119,13 +119,13 @@ void Examiner::check() {
   match_announcements(now);
   const auto chosen = choose(now);
   if (!chosen.empty()) return begin(chosen);
-  for (const auto &[name, appointment] : appointments_) schedule_check(appointment.due.value_or(now));
+  for (const auto &[name, scheduled] : scheduled_) schedule_check(scheduled.due.value_or(now));
 }
 
 void Examiner::match_announcements(base::Instant now) {
   const auto announced = std::exchange(announced_, {});
   if (announced.empty()) return;
-  const auto own = own_hardware_addresses(dependencies_.picture);
+  const auto own = own_hardware_addresses(dependencies_.link_cache);
   for (const auto &instance : dependencies_.instances) {
     if (instance->router().state() != State::master) continue;
     for (const auto &vip : instance->plan().addresses) {
@@ -139,17 +139,17 @@ void Examiner::match_announcements(base::Instant now) {
 
 void Examiner::add_announcer(const InstancePlan &plan, const Sender &sender, base::Instant now) {
   if (sender.may_be_echo && reflecting_.contains(plan.base_interface)) return;
-  auto &appointment = appointments_[plan.name];
-  auto &known = sender.may_be_echo ? appointment.possible_echoes : appointment.announcers;
+  auto &scheduled = scheduled_[plan.name];
+  auto &known = sender.may_be_echo ? scheduled.possible_echoes : scheduled.announcers;
   const bool is_new = known.size() < max_announcers && known.insert(sender.hardware.to_string()).second;
   // A warning that is checked once a minute must not delay the detection of a second master.
-  if (!appointment.due || (is_new && appointment.repeats > 0)) appointment.due = now;
-  appointment.for_takeover = false;
+  if (!scheduled.due || (is_new && scheduled.repeats > 0)) scheduled.due = now;
+  scheduled.for_takeover = false;
 }
 
 /// Chooses the instances that have waited longest, and drops the entries of instances that a reload has removed.
 std::vector<const Instance *> Examiner::choose(base::Instant now) {
-  auto before = std::exchange(appointments_, {});
+  auto before = std::exchange(scheduled_, {});
   std::multimap<base::Instant, const Instance *> waiting;
   for (const auto &instance : dependencies_.instances) {
     const auto &name = instance->plan().name;
@@ -157,9 +157,9 @@ std::vector<const Instance *> Examiner::choose(base::Instant now) {
     if (known.empty() && instance->findings().empty()) continue;
     if (!known.empty() && known.mapped().for_takeover && followed_heard_master(*instance)) continue;
     // An instance with findings and no entry has been renamed by a reload.
-    auto &appointment = known.empty() ? appointments_[name] : appointments_.insert(std::move(known)).position->second;
-    if (!appointment.due) appointment.due = now;
-    if (*appointment.due <= now) waiting.emplace(*appointment.due, instance.get());
+    auto &scheduled = known.empty() ? scheduled_[name] : scheduled_.insert(std::move(known)).position->second;
+    if (!scheduled.due) scheduled.due = now;
+    if (*scheduled.due <= now) waiting.emplace(*scheduled.due, instance.get());
   }
   std::vector<const Instance *> chosen;
   std::map<base::InterfaceName, std::size_t> on_link;
@@ -173,10 +173,10 @@ void Examiner::begin(std::span<const Instance *const> chosen) {
   round_ = std::make_unique<Round>();
   for (const auto *instance : chosen) {
     round_->instances.push_back(
-        examined_instance(instance->plan(), dependencies_.links, dependencies_.picture, dependencies_.own));
-    appointments_[instance->plan().name].due.reset();
+        examined_instance(instance->plan(), dependencies_.links, dependencies_.link_cache, dependencies_.own));
+    scheduled_[instance->plan().name].due.reset();
   }
-  round_->host = host_addresses(dependencies_.picture, dependencies_.own);
+  round_->host = host_addresses(dependencies_.link_cache, dependencies_.own);
   round_->pacing = make_pacing();
   auto work = [round = round_.get(), &io = dependencies_.io, done = lifeline_.guard([this] { finish(); })]() mutable {
     round->work();
@@ -218,8 +218,8 @@ void Examiner::finish() {
   if (round->failure.empty()) update_reflecting(*round);
   for (const auto &instance : dependencies_.instances) {
     const auto &name = instance->plan().name;
-    const auto known = appointments_.find(name);
-    if (known == appointments_.end() || known->second.due) continue;
+    const auto known = scheduled_.find(name);
+    if (known == scheduled_.end() || known->second.due) continue;
     if (round->must_repeat) {
       known->second.due = base::Clock::now() + after_shortage;
       continue;
@@ -240,27 +240,27 @@ void Examiner::update_reflecting(const Round &round) {
 }
 
 void Examiner::conclude(Instance &instance, Diagnosis diagnosis) {
-  auto &appointment = appointments_[instance.plan().name];
+  auto &scheduled = scheduled_[instance.plan().name];
   auto &findings = diagnosis.findings;
   // The daemon learns the other kinds from the adverts that it receives, and from its own errors.
   std::erase_if(findings, [](const DoctorFinding &one) {
     return one.split_brain.empty() && one.kind != FindingKind::address_in_use;
   });
   if (diagnosis.lacks_probes) keep_holders(findings, instance.findings());
-  if (reflecting_.contains(instance.plan().base_interface)) appointment.possible_echoes.clear();
+  if (reflecting_.contains(instance.plan().base_interface)) scheduled.possible_echoes.clear();
   for (auto &finding : findings)
     // Some virtual networks answer ARP on behalf of a host, but they announce nothing.
     if (finding.kind == FindingKind::address_in_use)
       finding.is_error =
-          appointment.announcers.contains(finding.other) || appointment.possible_echoes.contains(finding.other);
+          scheduled.announcers.contains(finding.other) || scheduled.possible_echoes.contains(finding.other);
   const auto now = base::Clock::now();
   if (diagnosis.lacks_probes) {
-    appointment.due = now + (++appointment.incomplete < quick_repeats ? after_shortage : first_repeats);
+    scheduled.due = now + (++scheduled.incomplete < quick_repeats ? after_shortage : first_repeats);
   } else if (findings.empty()) {
-    appointments_.erase(instance.plan().name);
+    scheduled_.erase(instance.plan().name);
   } else {
-    appointment.incomplete = 0;
-    appointment.due = now + (++appointment.repeats < quick_repeats ? first_repeats : later_repeats);
+    scheduled.incomplete = 0;
+    scheduled.due = now + (++scheduled.repeats < quick_repeats ? first_repeats : later_repeats);
   }
   instance.set_findings(std::move(findings));
 }

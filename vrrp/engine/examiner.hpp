@@ -37,7 +37,7 @@ class Examiner {
     base::Log log;
     const std::vector<std::unique_ptr<Instance>> &instances;
     const std::vector<VirtualLinkPlan> &links;
-    const netlink::Picture &picture;
+    const netlink::LinkCache &link_cache;
     const OwnAddresses &own;
     Pacer &pacer;
   };
@@ -53,7 +53,7 @@ class Examiner {
   void stop();
 
  private:
-  struct Appointment {
+  struct ScheduledExamination {
     /// Empty while the instance is being examined.
     std::optional<base::Instant> due{};
     /// A takeover is the only reason for the examination.
@@ -89,7 +89,7 @@ class Examiner {
   Dependencies dependencies_;
   boost::asio::steady_timer timer_;
   std::optional<base::Instant> armed_for_;
-  std::map<std::string, Appointment, std::less<>> appointments_;
+  std::map<std::string, ScheduledExamination, std::less<>> scheduled_;
   /// The VIPs that other hosts have announced. The next check() matches them with the instances in one pass.
   std::map<base::IpAddress, std::set<Sender>> announced_;
   /// The interfaces whose port has reflected this host's frames in their last examination.

@@ -32,16 +32,16 @@ class FaultPredictor {
       : plan_{probed.plan},
         running_{running},
         host_{host},
-        own_{host.picture},
+        own_{host.link_cache},
         new_scripts_{new_scripts(running, plan_)},
         results_{.script = [this](const std::string &name) { return script_verdict(name); },
                  .file = probed.file,
                  .process = probed.process,
                  .bfd = [this](const std::string &name) { return session_verdict(name); }} {
-    own_.adopt(plan_);
+    own_.set_plan(plan_);
     own_.update();
     for (const auto &link : plan_.links)
-      if (host.picture.link(link.name) == nullptr) future_links_.emplace(link.name, &link);
+      if (host.link_cache.link(link.name) == nullptr) future_links_.emplace(link.name, &link);
   }
 
   /// `is_kept_in_fault` has an entry for each instance of the plan, and so has the result.
@@ -114,13 +114,13 @@ class FaultPredictor {
 
   PredictedFaults predict(const InstancePlan &instance) const {
     const bool has_planned_source = gets_source(instance);
-    const Host host{host_.picture, own_, host_.sends_from_anywhere,
+    const Host host{host_.link_cache, own_, host_.sends_from_anywhere,
                     has_planned_source || (instance.needs_source() && host_.has_local_source(instance))};
     PredictedFaults predicted;
-    for (const auto &fault : judge(instance, host, results_).faults)
+    for (const auto &fault : evaluate_health(instance, host, results_).faults)
       if (fault.reason != FaultReason::no_source_address || !has_planned_source)
         predicted.known.push_back(cause_of(fault));
-    for (const auto &track : tracks(instance, host_.picture, results_))
+    for (const auto &track : tracks(instance, host_.link_cache, results_))
       if (is_pending(track)) predicted.unknown.emplace_back(track.subject);
     return predicted;
   }

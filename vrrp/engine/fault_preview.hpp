@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "base/describe.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/protocol/tracking.hpp"
 
@@ -29,7 +29,7 @@ struct RunningResults {
 BOOST_DESCRIBE_STRUCT(RunningResults, (), (scripts, sessions, kept_in_fault))
 
 struct PreviewHost {
-  const netlink::Picture &picture;
+  const netlink::LinkCache &link_cache;
   const RunningResults &running;
   /// Returns whether ip_nonlocal_bind is set.
   std::function<bool(base::Family)> sends_from_anywhere = [](base::Family) { return false; };

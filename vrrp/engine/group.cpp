@@ -28,9 +28,9 @@ Group::~Group() { dependencies_.deferred_effects.forget(*this); }
 /// Sends the group's own notifications, and logs the state to which its members are synchronised.
 void Group::execute(const Effect &effect, base::Priority) {
   if (const auto *notify = std::get_if<Notify>(&effect))
-    dependencies_.notifier.tell(notice(notify->event), plan().notify);
+    dependencies_.notifier.notify(notice(notify->event), plan().notify);
   else
-    dependencies_.log.info(messages::group_syncing, plan().name, to_words(std::get<Explain>(effect).to));
+    dependencies_.log.info(messages::group_syncing, plan().name, to_string(std::get<Explain>(effect).to));
 }
 
 void Group::repeat_state() {

@@ -36,11 +36,11 @@ class Group final : public GroupDriver, private DeferredEffects::Executor {
   ~Group() override;
 
   /// Stops without resigning (option -V), and only notifies of the group's stop.
-  void leave() { carry_out(Notify{Event::stop}); }
+  void leave() { on_effect(Notify{Event::stop}); }
   void repeat_state();
 
  private:
-  void carry_out(const Effect &effect) override { dependencies_.deferred_effects.enqueue(*this, effect, {}); }
+  void on_effect(const Effect &effect) override { dependencies_.deferred_effects.enqueue(*this, effect, {}); }
   void execute(const Effect &effect, base::Priority priority) override;
   Notice notice(Event event) const { return {{Subject::Kind::group, plan().name}, event}; }
 

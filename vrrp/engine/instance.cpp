@@ -29,13 +29,13 @@ Instance::Instance(InstancePlan configured, const Dependencies &dependencies)
       resources_{dependencies.reconciler, [this](base::Instant now) { yield(now); }, OwnedResources::Kind::resource,
                  [this] { announce(plan().router.announce.repeat); }},
       port_{{plan(), router(), counters_, dependencies.log, dependencies.sockets, *this}} {
-  port_.adopt();
+  port_.apply_plan();
   router().set_observer(this);
 }
 
 Instance::~Instance() { dependencies_.deferred_effects.forget(*this); }
 
-void Instance::carry_out(const Effect &effect) {
+void Instance::on_effect(const Effect &effect) {
   if (is_urgent(effect))
     execute(effect, {});
   else
@@ -63,16 +63,16 @@ void Instance::resume(const HandoverState::Instance &before, base::Instant now) 
   recorded_ = {};
   if (router().state() != State::master) return remove_leftover_vips();
   resources_.hold(plan().resources(), plan().name);
-  if (before.unsent.rounds > 0) resources_.when_carried_out([this, unsent = before.unsent] { announce_rest(unsent); });
+  if (before.unsent.rounds > 0) resources_.when_applied([this, unsent = before.unsent] { announce_rest(unsent); });
   announce_extra();
 }
 
 /// The previous process may have handed over while it was still trying to remove them.
 void Instance::remove_leftover_vips() {
-  const auto &picture = dependencies_.monitor.picture();
-  auto left = resolve({plan().resources().addresses, {}, {}}, picture).found;
+  const auto &link_cache = dependencies_.monitor.link_cache();
+  auto left = resolve({plan().resources().addresses, {}, {}}, link_cache).found;
   std::erase_if(left.addresses, [&](const PlannedAddress &planned) {
-    const auto *there = picture.address(planned.address.key());
+    const auto *there = link_cache.address(planned.address.key());
     return there == nullptr || !is_marked_virtual(*there) || dependencies_.reconciler.holds(planned.address.key());
   });
   if (!left.empty()) resources_.release(left, plan().name);
@@ -101,10 +101,12 @@ void Instance::on_hold_ending(const HeardAdvert &master) {
                          plan().name, master.sender.to_string(), master.priority.value());
 }
 
-void Instance::release_obsolete(const InstancePlan &fresh) { resources_.shed(fresh.resources(), plan().name); }
+void Instance::release_obsolete(const InstancePlan &fresh) {
+  resources_.release_unwanted(fresh.resources(), plan().name);
+}
 
 void Instance::on_new_plan() {
-  port_.adopt();
+  port_.apply_plan();
   if (router().state() != State::master) return;
   hold_resources();
   announce_extra();
@@ -129,23 +131,23 @@ void Instance::on_timer(Timer timer, base::Instant now) {
   expire(timer, now);
 }
 
-void Instance::hear(const HeardAdvert &advert, base::Instant now) { InstanceDriver::hear(advert, now); }
+void Instance::on_advert(const HeardAdvert &advert, base::Instant now) { InstanceDriver::on_advert(advert, now); }
 
 // Records the input for reports.
 
-void Instance::note_input(const Router &router, const RouterInput &input) {
-  dependencies_.inputs.note(plan().name, recorded_, router, input, counters_.adverts_received + counters_.adverts_sent);
+void Instance::on_input(const Router &router, const RouterInput &input) {
+  dependencies_.inputs.add(plan().name, recorded_, router, input, counters_.adverts_received + counters_.adverts_sent);
 }
 
-void Instance::note_decision(const Explain &decision, base::Instant at) {
+void Instance::on_decision(const Explain &decision, base::Instant at) {
   // A second master that keeps advertising causes the same decision with every advert.
-  if (last_decision_ != decision) dependencies_.observer.note(plan().name, decision, at);
+  if (last_decision_ != decision) dependencies_.observer.on_decision(plan().name, decision, at);
 }
 
 void Instance::report_faults(const FaultSet &faults) {
   if (!faults.empty()) dependencies_.log.info("({}) fault: {}", plan().name, describe(faults));
   const auto text = faults.empty() ? std::string{"fault cleared"} : describe(faults);
-  dependencies_.observer.note({Remark::Kind::fault, plan().name, text});
+  dependencies_.observer.on_remark({Remark::Kind::fault, plan().name, text});
 }
 
 void Instance::announce_once() {
@@ -155,7 +157,7 @@ void Instance::announce_once() {
 /// Suggests --await-link to a master that hears another one soon after its start or the end of a fault.
 void Instance::suggest_await_link() {
   if (!plan().router.nopreempt || plan().await_link != AwaitLink::off) return;
-  if (std::exchange(joined_at_, base::Instant::min()) + LinkWaiter::longest_wait < base::Clock::now()) return;
+  if (std::exchange(joined_at_, base::Instant::min()) + LinkWaiter::max_wait < base::Clock::now()) return;
   dependencies_.log.info(
       "({}) became a second master despite nopreempt: if the switch port of {} starts forwarding late, use the option "
       "--await-link",
@@ -184,9 +186,9 @@ bool Instance::check_source() {
     return false;
   }
   if (!source_watch_)
-    source_watch_ =
-        std::make_unique<SourceWatch>(dependencies_.timers, dependencies_.monitor.picture(), dependencies_.local_routes,
-                                      [this](base::Instant now) { dependencies_.listener.refresh(*this, now); });
+    source_watch_ = std::make_unique<SourceWatch>(
+        dependencies_.timers, dependencies_.monitor.link_cache(), dependencies_.local_routes,
+        [this](base::Instant now) { dependencies_.listener.refresh(*this, now); });
   return source_watch_->check(plan(), router().snapshot(), base::Clock::now());
 }
 
@@ -230,8 +232,9 @@ void Instance::perform(const RunScripts &, base::Priority) { dependencies_.liste
 /// The announcements wait until the kernel has set the VIPs.
 void Instance::announce(unsigned rounds, bool is_refresh) {
   if (router().in_switchover()) return;
-  resources_.when_carried_out([this, rounds, is_refresh] {
-    send_burst(announcements(plan(), dependencies_.monitor.picture(), &has_guessed_router_flag_), rounds, !is_refresh);
+  resources_.when_applied([this, rounds, is_refresh] {
+    send_burst(announcements(plan(), dependencies_.monitor.link_cache(), &has_guessed_router_flag_), rounds,
+               !is_refresh);
   });
 }
 
@@ -241,7 +244,7 @@ void Instance::continue_burst() {
 
 /// Leaves out the VIPs that the plan no longer has.
 void Instance::announce_rest(const UnsentAnnouncements &unsent) {
-  const auto all = announcements(plan(), dependencies_.monitor.picture(), &has_guessed_router_flag_);
+  const auto all = announcements(plan(), dependencies_.monitor.link_cache(), &has_guessed_router_flag_);
   send_burst(select_in_order(*all, unsent.addresses), unsent.rounds, true);
 }
 
@@ -256,8 +259,8 @@ void Instance::announce_extra() {
   extra_.reset();
   if (plan().extra.interfaces.empty() || router().in_switchover()) return;
   const auto fresh = [this] {
-    const auto &picture = dependencies_.monitor.picture();
-    auto addresses = first_on_each(*announcements(plan(), picture), plan().extra.interfaces, picture);
+    const auto &link_cache = dependencies_.monitor.link_cache();
+    auto addresses = first_on_each(*announcements(plan(), link_cache), plan().extra.interfaces, link_cache);
     dependencies_.announcement_log.on_burst(plan().name, *addresses);
     return addresses;
   };
@@ -266,7 +269,7 @@ void Instance::announce_extra() {
 }
 
 void Instance::perform(const Notify &effect, base::Priority priority) {
-  dependencies_.notifier.tell({{Subject::Kind::instance, plan().name}, effect.event, priority}, plan().notify, this);
+  dependencies_.notifier.notify({{Subject::Kind::instance, plan().name}, effect.event, priority}, plan().notify, this);
 }
 
 std::vector<std::string> Instance::refusals() const {
@@ -326,7 +329,7 @@ void Instance::repeat() {
   if (router().state() != State::master || router().in_graceful_stop()) has_guessed_router_flag_ = false;
   if (has_guessed_router_flag_) {
     // Only the flag is needed: nothing is announced until the guess can be corrected.
-    std::ignore = announcements(plan(), dependencies_.monitor.picture(), &has_guessed_router_flag_);
+    std::ignore = announcements(plan(), dependencies_.monitor.link_cache(), &has_guessed_router_flag_);
     if (has_guessed_router_flag_) return repeat_later();
     announce(plan().router.announce.repeat);
   }
@@ -354,18 +357,18 @@ void Instance::perform(const Explain &decision, base::Priority) {
 
 // The detection of a second master (split brain).
 
-void Instance::note_refused(RejectReason reason, const Arrival &arrival, bool is_foreign) {
-  if (reason != RejectReason::own_packet) note_advert(arrival.at);
+void Instance::on_rejected(RejectReason reason, const Arrival &arrival, bool is_foreign) {
+  if (reason != RejectReason::own_packet) on_any_advert(arrival.at);
   if (router().state() == State::master && may_be_a_master(reason) && !is_foreign)
-    on_second_master_advert(arrival.source, describe(reason).words, arrival.at);
+    on_second_master_advert(arrival.source, describe(reason).text, arrival.at);
 }
 
 void Instance::check_for_rival(const Explain &decision) {
   if (!decision.sender) return;
   const auto now = base::Clock::now();
-  if (decision.why == Why::preempted) incidents_.made().rivals.note_preempted(*decision.sender, now);
+  if (decision.why == Why::preempted) incidents_.made().rivals.on_preempted(*decision.sender, now);
   // In a sync group the sender is that of another member's advert, and may be on another network.
-  if (decision.why == Why::successor_fails) incidents_.made().rivals.note_preempted(std::nullopt, now);
+  if (decision.why == Why::successor_fails) incidents_.made().rivals.on_preempted(std::nullopt, now);
   const bool stays_master = decision.why == Why::kept_lower_priority || decision.why == Why::kept_lower_address;
   if (stays_master && !incidents_.made().rivals.has_crossed(*decision.sender, now))
     on_second_master_advert(*decision.sender, fmt::format("priority {}", decision.their_priority.value()), now);
@@ -385,8 +388,8 @@ void Instance::report_split_brain(const std::string &rival, std::string_view how
 
 void Instance::count_second_master(std::string text) {
   ++counters_.second_masters;
-  dependencies_.observer.note({Remark::Kind::second_master, plan().name, std::move(text)});
-  carry_out(Notify{Event::second_master});
+  dependencies_.observer.on_remark({Remark::Kind::second_master, plan().name, std::move(text)});
+  on_effect(Notify{Event::second_master});
 }
 
 void Instance::set_findings(std::vector<DoctorFinding> findings) {

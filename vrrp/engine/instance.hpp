@@ -139,7 +139,7 @@ class Instance final : public InstanceDriver,
   /// Master only: sends an advert now, to restart the backups' master down timers.
   void send_advert_now();
   /// Backup only: sends one advert, which the master answers with announcements.
-  void prompt_master() { carry_out(SendAdvert{router().priority()}); }
+  void prompt_master() { on_effect(SendAdvert{router().priority()}); }
   /// Master only: restores the resources that were lost when an interface was replaced.
   void complete();
   /// Binds the instance to its interface and source address; see AdvertPort.
@@ -149,7 +149,7 @@ class Instance final : public InstanceDriver,
   /// Returns why the instance has no socket; empty if it has one, or has no interface.
   std::string socket_error() const { return port_.socket_error(); }
   /// Stops without resigning and keeps the VIPs (option -V). It only notifies of the stop.
-  void leave() { carry_out(Notify{Event::stop}); }
+  void leave() { on_effect(Notify{Event::stop}); }
   /// Releases the resources that `fresh` does not have. All instances do this before any is reconfigured, because a
   /// resource may move to another instance.
   void release_obsolete(const InstancePlan &fresh);
@@ -171,7 +171,7 @@ class Instance final : public InstanceDriver,
   };
 
   void execute(const Effect &effect, base::Priority priority) override;
-  void carry_out(const Effect &effect) override;
+  void on_effect(const Effect &effect) override;
   void on_new_plan() override;
   void on_new_health(const Health &before) override;
   void on_resigning() override;
@@ -180,10 +180,10 @@ class Instance final : public InstanceDriver,
   void on_reset_changed() override { dependencies_.listener.on_reset_changed(*this); }
   void on_timer(Timer timer, base::Instant now);
   void record_lag(base::Duration lag);
-  void hear(const HeardAdvert &advert, base::Instant now) override;
-  void note_refused(RejectReason reason, const Arrival &arrival, bool is_foreign) override;
-  void note_input(const Router &router, const RouterInput &input) override;
-  void note_decision(const Explain &decision, base::Instant at) override;
+  void on_advert(const HeardAdvert &advert, base::Instant now) override;
+  void on_rejected(RejectReason reason, const Arrival &arrival, bool is_foreign) override;
+  void on_input(const Router &router, const RouterInput &input) override;
+  void on_decision(const Explain &decision, base::Instant at) override;
   void report_faults(const FaultSet &faults);
   void on_second_master_advert(const base::IpAddress &sender, std::string_view how, base::Instant now);
   void suggest_await_link();
@@ -216,7 +216,7 @@ class Instance final : public InstanceDriver,
   const Dependencies &dependencies_;
   OwnedResources resources_;
   Pacer::Burst burst_;
-  InputRecord::Place recorded_;
+  InputRecord::Cursor recorded_;
   /// Each alarm is created when it is first armed.
   std::array<std::unique_ptr<event::Alarm>, timer_count> alarms_;
   Counters counters_;

@@ -20,12 +20,12 @@ base::Duration since_boot() {
 }
 
 /// With -D, logs the addresses that the instances' interfaces have at the start.
-void log_own_addresses(const base::Log &log, const Plan &plan, const netlink::Picture &picture,
+void log_own_addresses(const base::Log &log, const Plan &plan, const netlink::LinkCache &link_cache,
                        const OwnAddresses &own) {
   if (!log.detailed()) return;
   std::set<const netlink::Link *> seen{nullptr};
   for (const auto &instance : plan.instances) {
-    const auto *link = picture.link(instance.base_interface);
+    const auto *link = link_cache.link(instance.base_interface);
     if (!seen.insert(link).second) continue;
     for (const auto family : {base::Family::ipv4, base::Family::ipv6})
       if (const auto address = own.source(link->index, family))
@@ -42,7 +42,7 @@ base::Duration startup_wait(const Plan &plan) {
 void report_inherited_state(const Instance &instance, Observer &observer) {
   const auto &router = instance.router();
   if (const auto event = event_of(router.state()))
-    observer.note({{Subject::Kind::instance, instance.plan().name}, *event, router.priority()}, &instance);
+    observer.on_notice({{Subject::Kind::instance, instance.plan().name}, *event, router.priority()}, &instance);
 }
 
 }  // namespace
@@ -79,7 +79,7 @@ void Engine::confirm_applied() {
   });
 }
 
-EarlyRunner::Services Engine::early_runner_dependencies() {
+EarlyRunner::Dependencies Engine::early_runner_dependencies() {
   const auto notified_until = [this](base::Instant now) {
     return plan_.notifies ? std::optional{notify_scripts_.busy_until(now)} : std::nullopt;
   };
@@ -95,8 +95,8 @@ void Engine::start_instances(Plan plan) {
   source_announcer_.set_startup_delay(startup_delay_ends_);
   distribute_plan(plan);
   own_.update();
-  log_own_addresses(log_, plan, monitor_.picture(), own_);
-  commands_.recall(std::move(options_.overrides), base::Clock::now());
+  log_own_addresses(log_, plan, monitor_.link_cache(), own_);
+  commands_.restore(std::move(options_.overrides), base::Clock::now());
   for (auto &instance : plan.instances) instances_.push_back(make_instance(std::move(instance)));
   for (const auto &instance : instances_) apply_binding(*instance);
   // In a handover neither process sends adverts from here to the end of this function.
@@ -138,16 +138,16 @@ void Engine::apply_settings(Plan &plan) {
 
 /// Passes the plan to the components that must know all instances before any of them acts.
 void Engine::distribute_plan(const Plan &plan) {
-  options_.observer.meet(plan);
-  own_.adopt(plan);
-  owners_.adopt(plan);
-  announcement_listener_.adopt(plan);
+  options_.observer.set_plan(plan);
+  own_.set_plan(plan);
+  owners_.set_plan(plan);
+  announcement_listener_.set_plan(plan);
 }
 
 std::unique_ptr<Instance> Engine::make_instance(InstancePlan plan) {
   auto instance = std::make_unique<Instance>(std::move(plan), instance_dependencies_);
   instance->router().set_startup_delay(startup_delay_ends_);
-  instance->router().set_place(static_cast<std::uint16_t>(instances_created_++));
+  instance->router().set_stagger_index(static_cast<std::uint16_t>(instances_created_++));
   return instance;
 }
 
@@ -156,7 +156,7 @@ bool Engine::watch_trackers(const TrackerPlan &plan, bool at_start) {
   if (!at_start && plan == plan_.trackers) return false;
   trackers_.watch(plan, at_start);
   const auto now = base::Clock::now();
-  monitor_.picture().for_each_link([&](const netlink::Link &link) { trackers_.note(link, now); });
+  monitor_.link_cache().for_each_link([&](const netlink::Link &link) { trackers_.on_link_state(link, now); });
   return true;
 }
 
@@ -165,7 +165,7 @@ bool Engine::watch_trackers(const TrackerPlan &plan, bool at_start) {
 // The order matters: a removed instance releases its addresses and sockets before another one asks for them.
 void Engine::change_instances(Plan plan) {
   deferred_effects_.finish();
-  if (early_runner_) early_runner_->note_reload();
+  if (early_runner_) early_runner_->on_reload();
   const auto now = base::Clock::now();
   apply_settings(plan);
   const bool trackers_changed = watch_trackers(plan.trackers, false);
@@ -187,7 +187,7 @@ void Engine::change_instances(Plan plan) {
     instance->complete();
     instance->continue_burst();
   }
-  host_setup_.settle();
+  host_setup_.finish_plan();
   commands_.retain(base::Clock::now());
   notify_scripts_.on_reload();
   if (plan.repeats_states_at_reload) repeat_states(difference);
@@ -291,8 +291,8 @@ HandoverState Engine::hand_over() {
 
 /// Restores the last results of the trackers.
 void Engine::restore_trackers(const HandoverState &handover_state) {
-  scripts_.recall(handover_state.scripts);
-  for (const auto &[session, up] : handover_state.sessions) trackers_.recall_bfd(session, up);
+  scripts_.restore(handover_state.scripts);
+  for (const auto &[session, up] : handover_state.sessions) trackers_.restore_bfd(session, up);
 }
 
 void Engine::resume_instances(const HandoverState &handover_state, base::Instant now) {

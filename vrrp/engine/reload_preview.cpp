@@ -7,7 +7,7 @@
 #include <map>
 #include <set>
 
-#include "vrrp/driver/hearing.hpp"
+#include "vrrp/driver/advert_acceptance.hpp"
 #include "vrrp/notify/notice.hpp"
 #include "vrrp/plan/plan_diff.hpp"
 

@@ -21,7 +21,7 @@ namespace sempervivum::vrrp {
 using StateCounts = std::array<unsigned, state_count>;
 
 /// Returns a text such as "1 MASTER, 2 BACKUP", or "no instance".
-std::string to_words(const StateCounts &counts);
+std::string to_string(const StateCounts &counts);
 
 class StateCounter {
  public:

@@ -13,18 +13,19 @@ namespace sempervivum::vrrp {
 namespace {
 
 /// Returns the link that has the VIP, or null. A virtual link has another name than in the plan if that was taken.
-const netlink::Link *link_with_vip(const InstancePlan &instance, PlannedAddress vip, const netlink::Picture &picture) {
+const netlink::Link *link_with_vip(const InstancePlan &instance, PlannedAddress vip,
+                                   const netlink::LinkCache &link_cache) {
   const auto has_vip = [&](const netlink::Link &link) {
     vip.address.link = link.index;
-    return picture.address(vip.address.key()) != nullptr;
+    return link_cache.address(vip.address.key()) != nullptr;
   };
-  const auto *named = picture.link(vip.address.link);
+  const auto *named = link_cache.link(vip.address.link);
   if (named == nullptr || has_vip(*named)) return named;
-  const auto *base = picture.link(instance.base_interface);
+  const auto *base = link_cache.link(instance.base_interface);
   if (base == nullptr || base == named || vip.interface != instance.interface || named->lower == base->index)
     return nullptr;
   const netlink::Link *found = nullptr;
-  picture.for_each_link([&](const netlink::Link &link) {
+  link_cache.for_each_link([&](const netlink::Link &link) {
     if (link.lower == base->index && (link.kind == "macvlan" || link.kind == "ipvlan") && has_vip(link)) found = &link;
   });
   return found;
@@ -32,14 +33,14 @@ const netlink::Link *link_with_vip(const InstancePlan &instance, PlannedAddress 
 
 }  // namespace
 
-Resources removable_resources(const InstancePlan &instance, const netlink::Picture &picture) {
-  auto found = resolve(instance.resources(), picture).found;
+Resources removable_resources(const InstancePlan &instance, const netlink::LinkCache &link_cache) {
+  auto found = resolve(instance.resources(), link_cache).found;
   const bool is_owner = instance.router.priority == base::owner_priority;
   for (auto &vip : std::exchange(found.addresses, {})) {
-    const auto *link = link_with_vip(instance, vip, picture);
+    const auto *link = link_with_vip(instance, vip, link_cache);
     if (link == nullptr) continue;
     vip.address.link = link->index;
-    if (!is_owner || !is_hosts_own(*picture.address(vip.address.key()), picture)) found.addresses.push_back(vip);
+    if (!is_owner || !is_hosts_own(*link_cache.address(vip.address.key()), link_cache)) found.addresses.push_back(vip);
   }
   return found.addresses.empty() ? Resources{} : found;
 }
@@ -62,9 +63,9 @@ void VipRemover::attempt() {
   if (!callbacks_.is_needed()) return finish();
   const auto monitor = netlink::Monitor::open(io_);
   if (!monitor) return fail(monitor.error().message());
-  auto left = resolve(routing_, monitor->picture()).found;
+  auto left = resolve(routing_, monitor->link_cache()).found;
   for (const auto &instance : instances_) {
-    auto found = removable_resources(instance, monitor->picture());
+    auto found = removable_resources(instance, monitor->link_cache());
     std::erase_if(found.addresses, [this](const PlannedAddress &vip) { return refused_.contains(describe(vip)); });
     if (found.addresses.empty()) continue;
     for (const auto &vip : found.addresses)

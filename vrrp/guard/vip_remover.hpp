@@ -17,7 +17,7 @@
 
 #include "base/log.hpp"
 #include "base/retry.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "netlink/socket.hpp"
 #include "vrrp/kernel/resource_batch.hpp"
 #include "vrrp/plan/plan.hpp"
@@ -26,7 +26,7 @@ namespace sempervivum::vrrp {
 
 /// Returns the instance's VIPs that are on the host and, if there are any, its routes and rules. The address that an
 /// address owner had before the daemon ran is not among them.
-Resources removable_resources(const InstancePlan &instance, const netlink::Picture &picture);
+Resources removable_resources(const InstancePlan &instance, const netlink::LinkCache &link_cache);
 
 class VipRemover {
  public:

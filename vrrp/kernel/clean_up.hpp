@@ -12,7 +12,7 @@
 #include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/log.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -26,7 +26,7 @@ struct StaleResources {
 
 /// Returns the macvlans with a standard virtual MAC, the virtual links with a marked address, and the marked addresses.
 /// It does not check whether they are in use.
-StaleResources marked_as_virtual(const netlink::Picture &picture);
+StaleResources marked_as_virtual(const netlink::LinkCache &link_cache);
 
 /// Marks a raw socket as listen-only, so that a starting daemon does not mistake it for another daemon's socket. The
 /// mark is an unused owner uid, because /proc shows the owner. Without CAP_CHOWN the socket stays unmarked.
@@ -41,9 +41,9 @@ base::SystemResult<bool> find_vrrp_daemon();
 bool is_vrrp_daemon_running();
 
 /// Removes the stale VIPs, links, routes and rules and the nftables tables named `filter_table`, and restores the
-/// sysctls recorded in the file `settings_memory`. It is for a daemon that exits without a VRRP process: another node
-/// has the VIPs by now, and nothing else would remove them here. Blocks until the kernel has finished. During a
+/// sysctls recorded in the file `saved_settings_file`. It is for a daemon that exits without a VRRP process: another
+/// node has the VIPs by now, and nothing else would remove them here. Blocks until the kernel has finished. During a
 /// shortage it tries again, for ten seconds at most.
-void clean_up(base::Log log, const std::string &settings_memory, const std::string &filter_table);
+void clean_up(base::Log log, const std::string &saved_settings_file, const std::string &filter_table);
 
 }  // namespace sempervivum::vrrp

@@ -24,7 +24,7 @@ bool may_succeed_later(const base::SystemResult<void> &result) {
 Firewall::Firewall(boost::asio::io_context &io, const netlink::Monitor &monitor, base::Log log)
     : monitor_{monitor}, log_{log}, flush_later_{io, [this] { flush(); }}, retry_{io, [this] { apply(); }} {}
 
-void Firewall::want(FirewallPlan plan) {
+void Firewall::set_wanted(FirewallPlan plan) {
   if (plan == plan_ && generation_ && generation_ == socket_.generation()) return;
   plan_ = std::move(plan);
   apply();
@@ -53,7 +53,7 @@ bool Firewall::lacks_tables() const {
       families_, [this](base::Family family) { return !socket_.has_table(family, plan_.table).value_or(true); });
 }
 
-void Firewall::note(const netlink::Change &change) {
+void Firewall::on_netlink_change(const netlink::Change &change) {
   const auto *added = std::get_if<netlink::LinkAdded>(&change);
   if (added == nullptr || has_new_interface_ || !plan_.needs_index_of(added->link.name)) return;
   has_new_interface_ = true;
@@ -109,7 +109,7 @@ base::SystemResult<void> Firewall::commit(VmacRules vmac_rules) {
       if (!exists) return base::unexpected(exists.error());
       if (*exists) netlink::FilterTable{batch, family, table}.remove();
     }
-  auto families = add_firewall_tables(batch, plan_, monitor_.picture(), vmac_rules);
+  auto families = add_firewall_tables(batch, plan_, monitor_.link_cache(), vmac_rules);
   auto done = socket_.commit(std::move(batch));
   if (netlink::failed_transiently(done)) installed_tables_ = std::move(replaced);
   if (!done) return done;

@@ -28,11 +28,11 @@ class Firewall {
 
   /// Installs the plan's tables before it returns; an empty plan removes ours. A failure is logged.
   /// The same plan is installed again only if the ruleset has changed since, for example by `nft flush ruleset`.
-  void want(FirewallPlan plan);
+  void set_wanted(FirewallPlan plan);
   /// Removes the tables of that name if they filter VIPs or VMACs, as those of a daemon that was killed do.
   void remove_stale(const std::string &table);
   /// Must be called for every change, because the sets hold interface indexes. They are updated in the next turn.
-  void note(const netlink::Change &change);
+  void on_netlink_change(const netlink::Change &change);
   /// Updates the sets now if an interface has appeared.
   void flush();
 

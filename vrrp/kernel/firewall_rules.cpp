@@ -82,7 +82,7 @@ FilterRule &load_icmpv6_type(FilterRule &&rule) {
 /// Writes the table of one family.
 class FirewallTable {
  public:
-  FirewallTable(netlink::Batch &batch, base::Family family, const FirewallPlan &plan, const netlink::Picture &links)
+  FirewallTable(netlink::Batch &batch, base::Family family, const FirewallPlan &plan, const netlink::LinkCache &links)
       : table_{batch, family, plan.table}, plan_{plan}, links_{links} {
     table_.add();
     table_.add_chain(from_vip.chain, from_vip.hook, plan.priority);
@@ -191,13 +191,13 @@ class FirewallTable {
 
   netlink::FilterTable table_;
   const FirewallPlan &plan_;
-  const netlink::Picture &links_;
+  const netlink::LinkCache &links_;
 };
 
 }  // namespace
 
 std::vector<base::Family> add_firewall_tables(netlink::Batch &batch, const FirewallPlan &plan,
-                                              const netlink::Picture &links, VmacRules vmac_rules) {
+                                              const netlink::LinkCache &links, VmacRules vmac_rules) {
   std::vector<base::Family> families;
   const bool has_vmacs4 = vmac_rules != VmacRules::none && !plan.vmacs4.empty();
   if (has_vmacs4 || !plan.addresses4.empty()) {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "netlink/batch.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/plan/firewall_plan.hpp"
 
 namespace sempervivum::vrrp {
@@ -29,6 +29,6 @@ enum class VmacRules : std::uint8_t {
 /// Elements that need the index of an interface that `links` does not have are left out. Returns the families
 /// that get a table.
 std::vector<base::Family> add_firewall_tables(netlink::Batch &batch, const FirewallPlan &plan,
-                                              const netlink::Picture &links, VmacRules vmac_rules);
+                                              const netlink::LinkCache &links, VmacRules vmac_rules);
 
 }  // namespace sempervivum::vrrp

@@ -31,8 +31,8 @@ HostSetup::HostSetup(boost::asio::io_context &io, netlink::Socket &socket, netli
       static_resources_{reconciler, timers},
       links_{io, socket, monitor, reconciler, timers, log},
       firewall_{io, monitor, log},
-      start_again_{io, [this] { start(); }},
-      release_again_{io, [this] { continue_release(); }, max_release_delay},
+      start_retry_{io, [this] { start(); }},
+      release_retry_{io, [this] { continue_release(); }, max_release_delay},
       static_timeout_{timers, [this](base::Instant) { finish_preparing(); }},
       check_static_later_{io, [this] { check_static_addresses(); }} {}
 
@@ -49,20 +49,20 @@ void HostSetup::start() {
   const auto removed = remove_leftovers(*pending_plan_);
   if (removed) {
     begun_ = true;
-    start_again_.reset();
+    start_retry_.reset();
     return apply_pending_plan();
   }
   start_failure_ = removed.error().message();
-  if (!start_again_.is_failing()) log_.error("The start waits until this succeeds: {}", start_failure_);
-  start_again_.schedule();
+  if (!start_retry_.is_failing()) log_.error("The start waits until this succeeds: {}", start_failure_);
+  start_retry_.schedule();
 }
 
 // Our own VRRP sockets would look like those of another daemon, so this cannot be made up for after the start.
 base::SystemResult<void> HostSetup::remove_leftovers(Plan &plan) {
   const auto daemon_runs = find_vrrp_daemon();
   if (!daemon_runs) return base::unexpected(daemon_runs.error());
-  const auto left = *daemon_runs ? StaleResources{} : marked_as_virtual(monitor_.picture());
-  if (auto removed = stale_addresses_.remove(left, plan, monitor_.picture()); !removed) return removed;
+  const auto left = *daemon_runs ? StaleResources{} : marked_as_virtual(monitor_.link_cache());
+  if (auto removed = stale_addresses_.remove(left, plan, monitor_.link_cache()); !removed) return removed;
   if (auto loaded = settings_.load_originals(); !loaded) return loaded;
   is_alone_at_start_ = !*daemon_runs;
   links_.recognise(left.links);
@@ -76,12 +76,12 @@ void HostSetup::apply_pending_plan() {
   links_.resolve_name_conflicts(plan);
   links_.remove_unplanned(std::exchange(stale_links_, {}), plan.links);
   settings_.share(shared_interfaces());
-  settings_.want(wanted_settings(plan), ipv4_vmacs(plan));
+  settings_.set_wanted(wanted_settings(plan), ipv4_vmacs(plan));
   keep_own_addresses(plan);
-  static_resources_.want(plan.static_resources);
-  firewall_.want(plan.firewall);
+  static_resources_.set_wanted(plan.static_resources);
+  firewall_.set_wanted(plan.firewall);
   reconciler_.begin_change();
-  links_.want(plan.links, [this] { await_static_addresses(); });
+  links_.set_wanted(plan.links, [this] { await_static_addresses(); });
 }
 
 /// A static address may be the source of adverts, and an instance that started without it would pass through FAULT.
@@ -92,7 +92,7 @@ void HostSetup::await_static_addresses() {
 }
 
 void HostSetup::check_static_addresses() {
-  if (awaits_static_addresses_ && static_resources_.has_addresses(monitor_.picture())) finish_preparing();
+  if (awaits_static_addresses_ && static_resources_.has_addresses(monitor_.link_cache())) finish_preparing();
 }
 
 void HostSetup::finish_preparing() {
@@ -106,7 +106,7 @@ void HostSetup::finish_preparing() {
   std::exchange(ready_, nullptr)();
 }
 
-void HostSetup::settle() {
+void HostSetup::finish_plan() {
   links_.drop_others();
   reconciler_.compare();
 }
@@ -118,15 +118,15 @@ void HostSetup::keep_own_addresses(const Plan &plan) {
   for (const auto &instance : plan.instances) {
     const bool is_owner = instance.router.priority == base::owner_priority;
     if (!is_owner && own.empty()) continue;
-    for (const auto &planned : resolve(instance.resources(), monitor_.picture()).found.addresses) {
+    for (const auto &planned : resolve(instance.resources(), monitor_.link_cache()).found.addresses) {
       const OwnAddress one{planned};
       if (!is_owner) {
         own.erase(one);
         continue;
       }
       const auto key = planned.address.key();
-      const auto *there = monitor_.picture().address(key);
-      if (there == nullptr || !is_hosts_own(*there, monitor_.picture()) || reconciler_.holds(key)) continue;
+      const auto *there = monitor_.link_cache().address(key);
+      if (there == nullptr || !is_hosts_own(*there, monitor_.link_cache()) || reconciler_.holds(key)) continue;
       if (own.insert(one).second)
         log_.info("({}) {} is the host's own address: it is kept in every state", instance.name, describe(planned));
     }
@@ -137,7 +137,7 @@ void HostSetup::keep_own_addresses(const Plan &plan) {
 /// Returns the interfaces that carry VMACs of another daemon.
 std::set<std::string> HostSetup::shared_interfaces() const {
   std::set<std::string> names;
-  monitor_.picture().for_each_link([&](const netlink::Link &link) {
+  monitor_.link_cache().for_each_link([&](const netlink::Link &link) {
     if (link.kind != "macvlan" || !is_virtual_mac(link.address) || links_.is_ours(link)) return;
     const auto *base = monitor_.link(link.lower);
     if (base != nullptr) names.insert(base->name);
@@ -145,10 +145,10 @@ std::set<std::string> HostSetup::shared_interfaces() const {
   return names;
 }
 
-void HostSetup::note(const netlink::Change &change) {
+void HostSetup::on_netlink_change(const netlink::Change &change) {
   if (const auto *added = std::get_if<netlink::LinkAdded>(&change)) settings_.renew(added->link.name);
-  firewall_.note(change);
-  links_.note(change);
+  firewall_.on_netlink_change(change);
+  links_.on_netlink_change(change);
   if (awaits_static_addresses_) check_static_later_.ask();
 }
 
@@ -170,9 +170,9 @@ void HostSetup::abandon_start() {
       OwnedResources{reconciler_, [](base::Instant) {}}.release(instance.resources(), instance.name);
   ready_ = [] {};
   awaits_static_addresses_ = false;
-  if (keeps_at_release_) start_again_.reset();
+  if (keeps_at_release_) start_retry_.reset();
   // With an empty plan all leftovers are removed.
-  if (start_again_.is_failing()) pending_plan_ = &no_plan_;
+  if (start_retry_.is_failing()) pending_plan_ = &no_plan_;
 }
 
 // An empty batch is answered after those before it.
@@ -182,19 +182,19 @@ void HostSetup::await_replies() {
 
 void HostSetup::continue_release() {
   if (!socket_.idle()) return await_replies();
-  if (start_again_.is_failing() || !reconciler_.idle() || !links_.idle()) return release_again_.schedule();
+  if (start_retry_.is_failing() || !reconciler_.idle() || !links_.idle()) return release_retry_.schedule();
   // The filter and promote_secondaries stay until the kernel has removed the VIPs.
-  if (!keeps_at_release_) firewall_.want({});
+  if (!keeps_at_release_) firewall_.set_wanted({});
   settings_.release_all();
-  if ((!keeps_at_release_ && !firewall_.idle()) || !settings_.idle()) return release_again_.schedule();
-  release_again_.reset();
+  if ((!keeps_at_release_ && !firewall_.idle()) || !settings_.idle()) return release_retry_.schedule();
+  release_retry_.reset();
   is_released_ = true;
   if (released_) std::exchange(released_, nullptr)();
 }
 
 std::vector<std::string> HostSetup::retries() const {
   auto all = reconciler_.retries();
-  if (start_again_.is_failing()) all.push_back(start_failure_);
+  if (start_retry_.is_failing()) all.push_back(start_failure_);
   for (const auto &failure : {links_.failure(), settings_.failure(), firewall_.failure()})
     if (!failure.empty()) all.push_back(failure);
   return all;
@@ -202,11 +202,11 @@ std::vector<std::string> HostSetup::retries() const {
 
 StaticResources::StaticResource::StaticResource(Reconciler &reconciler, event::Timers &timers, StaticPlan its_plan)
     : plan{std::move(its_plan)},
-      again{timers, [this](base::Instant) { claim.complete(); }},
-      claim{reconciler, [this](base::Instant now) { again.arm(now + RestoreLimit::window); },
+      retry_alarm{timers, [this](base::Instant) { owned.complete(); }},
+      owned{reconciler, [this](base::Instant now) { retry_alarm.arm(now + RestoreLimit::window); },
             OwnedResources::Kind::static_resource} {}
 
-void StaticResources::want(std::vector<StaticPlan> plans) {
+void StaticResources::set_wanted(std::vector<StaticPlan> plans) {
   auto before = std::exchange(static_resources_, {});
   for (auto &plan : plans) {
     const auto same = [&](const auto &static_resource) {
@@ -219,24 +219,24 @@ void StaticResources::want(std::vector<StaticPlan> plans) {
       static_resources_.emplace_back(std::move(*at))->plan = std::move(plan);
   }
   for (const auto &gone : before)
-    if (gone) gone->claim.release(gone->plan.resources, owner);
+    if (gone) gone->owned.release(gone->plan.resources, owner);
   for (const auto &static_resource : static_resources_)
-    static_resource->claim.hold(static_resource->plan.resources, owner);
+    static_resource->owned.hold(static_resource->plan.resources, owner);
 }
 
-void StaticResources::look(const std::function<bool(const std::string &instance)> &is_faulted) {
+void StaticResources::update_track_groups(const std::function<bool(const std::string &instance)> &is_faulted) {
   for (const auto &static_resource : static_resources_)
     if (!static_resource->plan.members.empty())
-      static_resource->claim.set_restoring(!std::ranges::all_of(static_resource->plan.members, is_faulted));
+      static_resource->owned.set_restoring(!std::ranges::all_of(static_resource->plan.members, is_faulted));
 }
 
-bool StaticResources::has_addresses(const netlink::Picture &picture) const {
+bool StaticResources::has_addresses(const netlink::LinkCache &link_cache) const {
   const auto is_missing = [&](const PlannedAddress &planned) {
-    const auto *link = picture.link(planned.interface.view());
+    const auto *link = link_cache.link(planned.interface.view());
     if (link == nullptr || !link->is_up()) return false;
     auto address = planned.address;
     address.link = link->index;
-    return picture.address(address.key()) == nullptr;
+    return link_cache.address(address.key()) == nullptr;
   };
   return std::ranges::none_of(static_resources_, [&](const auto &static_resource) {
     return std::ranges::any_of(static_resource->plan.resources.addresses, is_missing);
@@ -245,7 +245,7 @@ bool StaticResources::has_addresses(const netlink::Picture &picture) const {
 
 void StaticResources::release() {
   for (const auto &static_resource : std::exchange(static_resources_, {}))
-    static_resource->claim.release(static_resource->plan.resources, owner);
+    static_resource->owned.release(static_resource->plan.resources, owner);
 }
 
 }  // namespace sempervivum::vrrp

@@ -39,11 +39,11 @@ class StaticResources {
   StaticResources(Reconciler &reconciler, event::Timers &timers) : reconciler_{reconciler}, timers_{timers} {}
 
   /// Replaces the set of static resources.
-  void want(std::vector<StaticPlan> plans);
+  void set_wanted(std::vector<StaticPlan> plans);
   /// Re-evaluates the track groups. Call it when an instance's state may have changed.
-  void look(const std::function<bool(const std::string &instance)> &is_faulted);
-  /// Returns whether `picture` has every static address whose interface is up.
-  bool has_addresses(const netlink::Picture &picture) const;
+  void update_track_groups(const std::function<bool(const std::string &instance)> &is_faulted);
+  /// Returns whether `link_cache` has every static address whose interface is up.
+  bool has_addresses(const netlink::LinkCache &link_cache) const;
   void release();
 
  private:
@@ -51,8 +51,8 @@ class StaticResources {
     StaticResource(Reconciler &reconciler, event::Timers &timers, StaticPlan plan);
 
     StaticPlan plan;
-    event::Alarm again;
-    OwnedResources claim;
+    event::Alarm retry_alarm;
+    OwnedResources owned;
   };
 
   Reconciler &reconciler_;
@@ -71,11 +71,13 @@ class HostSetup {
   /// for as long as `ready` exists.
   void prepare(Plan &plan, std::function<void()> ready);
   /// Call it once the instances match the plan. It removes unused virtual links and sets missing resources.
-  void settle();
+  void finish_plan();
   /// Must be called for every change, before the instances are notified.
-  void note(const netlink::Change &change);
+  void on_netlink_change(const netlink::Change &change);
   /// Call it when an instance's state may have changed.
-  void look(const std::function<bool(const std::string &instance)> &is_faulted) { static_resources_.look(is_faulted); }
+  void update_track_groups(const std::function<bool(const std::string &instance)> &is_faulted) {
+    static_resources_.update_track_groups(is_faulted);
+  }
   InterfaceSettings &settings() { return settings_; }
   const InterfaceSettings &settings() const { return settings_; }
   /// Undoes the setup when the daemon stops. With `keep` only the sysctls are restored. `done` is called from the event
@@ -122,8 +124,8 @@ class HostSetup {
   StaticResources static_resources_;
   VirtualLinks links_;
   Firewall firewall_;
-  base::Retry start_again_;
-  base::Retry release_again_;
+  base::Retry start_retry_;
+  base::Retry release_retry_;
   event::Alarm static_timeout_;
   event::OncePerTurn check_static_later_;
   base::Lifeline lifeline_;

@@ -34,7 +34,7 @@ class InterfaceSettings {
  public:
   /// `memory_file` records the original values in case the process is killed. If it is empty, none are recorded.
   InterfaceSettings(boost::asio::io_context &io, base::Log log, std::string memory_file = {})
-      : log_{log}, memory_file_{std::move(memory_file)}, retry_{io, [this] { apply(); }} {}
+      : log_{log}, originals_file_{std::move(memory_file)}, retry_{io, [this] { apply(); }} {}
   InterfaceSettings(const InterfaceSettings &) = delete;
   InterfaceSettings &operator=(const InterfaceSettings &) = delete;
   ~InterfaceSettings();
@@ -42,7 +42,7 @@ class InterfaceSettings {
   /// Replaces the set of wanted sysctls. If there are `vmacs`, it also sets all/rp_filter to 0 and moves its value to
   /// each other interface. The kernel uses the higher of the two values, so this is the only way to turn the filter off
   /// on a VMAC.
-  void want(WantedSettings wanted, std::set<std::string> vmacs);
+  void set_wanted(WantedSettings wanted, std::set<std::string> vmacs);
   /// Until unrestrict_arp(), each interface uses only its own addresses in ARP requests and replies. It applies to all
   /// interfaces, because any of them may be on the clients' segment. On failure nothing is changed.
   base::SystemResult<void> restrict_arp();
@@ -50,8 +50,8 @@ class InterfaceSettings {
   void unrestrict_arp(bool routes_may_remain);
   /// Sets the interfaces that carry another daemon's VMACs. The sysctls that those VMACs need are never restored.
   void share(std::set<std::string> interfaces) { shared_ = std::move(interfaces); }
-  /// Takes over the sysctls in the file of a killed process; want() then restores those that it does not have. Call it
-  /// before the first want(). It fails for a shortage, and must then be repeated.
+  /// Takes over the sysctls in the file of a killed process; set_wanted() then restores those that it does not have.
+  /// Call it before the first set_wanted(). It fails for a shortage, and must then be repeated.
   base::SystemResult<void> load_originals();
   /// Sets the sysctls of an interface that has been created or recreated.
   void renew(const std::string &interface);
@@ -97,8 +97,8 @@ class InterfaceSettings {
   bool is_loaded_ = false;
   std::set<std::string> vmacs_;
   std::set<std::string> shared_;
-  std::string memory_file_;
-  std::string remembered_;
+  std::string originals_file_;
+  std::string saved_text_;
   std::string failure_;
   netlink::SysctlOverrides overrides_;
   base::Retry retry_;

@@ -15,13 +15,13 @@ netlink::LinkSettings kind_settings(const VirtualLinkPlan &plan) {
 }
 
 std::optional<netlink::LinkSettings> inherited_settings(const VirtualLinkPlan &plan, const netlink::Link &link,
-                                                        const netlink::Picture &picture) {
-  const auto *base = picture.link(plan.base);
+                                                        const netlink::LinkCache &link_cache) {
+  const auto *base = link_cache.link(plan.base);
   if (base == nullptr) return std::nullopt;
   netlink::LinkSettings settings;
   if (const auto group = plan.group.value_or(base->group); group != link.group) settings.group = group;
-  const bool is_port = link.master != picture.vrf_of(link);
-  if (const auto vrf = picture.vrf_of(*base); vrf != link.master && !is_port) settings.master = vrf;
+  const bool is_port = link.master != link_cache.vrf_of(link);
+  if (const auto vrf = link_cache.vrf_of(*base); vrf != link.master && !is_port) settings.master = vrf;
   return settings.group || settings.master ? std::optional{settings} : std::nullopt;
 }
 

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "netlink/link.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/plan/virtual_link_plan.hpp"
 
 namespace sempervivum::vrrp {
@@ -15,6 +15,6 @@ netlink::LinkSettings kind_settings(const VirtualLinkPlan &plan);
 /// Returns the changes that give `link` the VRF and the group of its base interface, or nothing if it has them.
 /// A group in the plan overrides that of the base. A link in a bridge or bond stays there.
 std::optional<netlink::LinkSettings> inherited_settings(const VirtualLinkPlan &plan, const netlink::Link &link,
-                                                        const netlink::Picture &picture);
+                                                        const netlink::LinkCache &link_cache);
 
 }  // namespace sempervivum::vrrp

@@ -12,7 +12,7 @@ namespace sempervivum::vrrp {
 struct VirtualLinks::ManagedLink {
   ManagedLink(VirtualLinks &links, VirtualLinkPlan its_plan)
       : plan{std::move(its_plan)},
-        again{links.timers_, [this, &links](base::Instant) { links.reconcile(*this); }},
+        retry_alarm{links.timers_, [this, &links](base::Instant) { links.reconcile(*this); }},
         addresses{links.reconciler_, [](base::Instant) {}, OwnedResources::Kind::static_resource} {}
 
   VirtualLinkPlan plan;
@@ -20,14 +20,14 @@ struct VirtualLinks::ManagedLink {
   std::optional<base::IpAddress> copied;
   bool wanted = true;
   /// The link has been requested and is not up yet.
-  bool asked = false;
+  bool is_requested = false;
   bool failed = false;
   /// A request has failed for a transient reason. The next retry sets the link up anew.
   bool incomplete = false;
   /// The index of the created or reused link; 0 if there is none.
   base::InterfaceIndex index;
   RestoreLimit limit;
-  event::Alarm again;
+  event::Alarm retry_alarm;
   OwnedResources addresses;
 };
 

@@ -28,9 +28,9 @@ bool is_foreign_secondary(const netlink::Address &address) {
 
 std::set<netlink::Prefix> networks_with_primary_vip(base::InterfaceIndex link,
                                                     const std::set<netlink::AddressKey> &ours,
-                                                    const netlink::Picture &picture) {
+                                                    const netlink::LinkCache &link_cache) {
   std::map<netlink::Prefix, Precedence> networks;
-  picture.for_each_address(link, [&](const netlink::Address &address) {
+  link_cache.for_each_address(link, [&](const netlink::Address &address) {
     if (address.address.family() != base::Family::ipv4) return;
     auto &network = networks[network_of(address)];
     const bool is_ours = ours.contains(address.key());
@@ -43,11 +43,11 @@ std::set<netlink::Prefix> networks_with_primary_vip(base::InterfaceIndex link,
   return usurped;
 }
 
-bool is_hosts_own(const netlink::Address &address, const netlink::Picture &picture) {
+bool is_hosts_own(const netlink::Address &address, const netlink::LinkCache &link_cache) {
   if (is_marked_virtual(address) || is_foreign_secondary(address)) return false;
   if (address.prefix_length < base::full_prefix(address.address.family())) return true;
   bool alone = true;
-  picture.for_each_address(address.link, [&](const netlink::Address &other) {
+  link_cache.for_each_address(address.link, [&](const netlink::Address &other) {
     const bool counts = other.address.family() == address.address.family() && !other.address.is_link_local();
     alone = alone && (!counts || other.key() == address.key());
   });

@@ -8,7 +8,7 @@
 #include <set>
 
 #include "netlink/address.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -24,11 +24,11 @@ bool is_foreign_secondary(const netlink::Address &address);
 /// Returns the networks on `link` in which one of `ours` is primary although the host has an address of its own.
 std::set<netlink::Prefix> networks_with_primary_vip(base::InterfaceIndex link,
                                                     const std::set<netlink::AddressKey> &ours,
-                                                    const netlink::Picture &picture);
+                                                    const netlink::LinkCache &link_cache);
 
 /// Returns whether a VIP of an address owner (priority 255) was the host's before any daemon ran, and so must not be
 /// removed. An unmarked address counts as a stale VIP if it is secondary, or if it has a full-length prefix and the
 /// interface has other addresses.
-bool is_hosts_own(const netlink::Address &address, const netlink::Picture &picture);
+bool is_hosts_own(const netlink::Address &address, const netlink::LinkCache &link_cache);
 
 }  // namespace sempervivum::vrrp

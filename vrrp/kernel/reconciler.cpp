@@ -19,33 +19,33 @@ void append(Resources &all, const Resources &more) {
 
 }  // namespace
 
-// Claim.
+// OwnedResources.
 
 /// A request that the kernel may not have finished yet.
 struct OwnedResources::PendingRequest {
   PendingRequest(OwnedResources &who, const std::string &name, ResourceBatch::Subjects what,
                  Reconciler::Extent how_much)
-      : claim{&who}, asker{&who}, owner{name}, subjects{std::move(what)}, extent{how_much} {
+      : owned{&who}, requester{&who}, owner{name}, subjects{std::move(what)}, extent{how_much} {
     if (who.pending_ != nullptr) {
       then = std::exchange(who.pending_->then, nullptr);
-      who.pending_->claim = nullptr;
+      who.pending_->owned = nullptr;
     }
     who.pending_ = this;
   }
   PendingRequest(const PendingRequest &) = delete;
   PendingRequest &operator=(const PendingRequest &) = delete;
   ~PendingRequest() {
-    if (claim != nullptr) claim->pending_ = nullptr;
+    if (owned != nullptr) owned->pending_ = nullptr;
   }
 
-  /// Null once the claim is destroyed or has sent a newer request.
-  OwnedResources *claim;
-  /// May dangle: it is used only after a look-up among the existing claims.
-  OwnedResources *asker;
+  /// Null once the OwnedResources is destroyed or has sent a newer request.
+  OwnedResources *owned;
+  /// May dangle: it is used only after a look-up among the existing OwnedResources.
+  OwnedResources *requester;
   std::string owner;
   ResourceBatch::Subjects subjects;
   Reconciler::Extent extent;
-  bool carried_out = false;
+  bool is_applied = false;
   std::function<void()> then;
 };
 
@@ -53,27 +53,27 @@ OwnedResources::OwnedResources(Reconciler &reconciler, GiveUp give_up, Kind kind
     : reconciler_{reconciler}, give_up_{std::move(give_up)}, completed_{std::move(completed)}, kind_{kind} {}
 
 OwnedResources::~OwnedResources() {
-  reconciler_.claims_.erase(this);
+  reconciler_.all_owned_.erase(this);
   reconciler_.refused_.erase(this);
-  when_carried_out({});
-  if (pending_ != nullptr) pending_->claim = nullptr;
+  when_applied({});
+  if (pending_ != nullptr) pending_->owned = nullptr;
 }
 
-void OwnedResources::when_carried_out(std::function<void()> then) {
-  if (pending_ != nullptr && !pending_->carried_out)
+void OwnedResources::when_applied(std::function<void()> then) {
+  if (pending_ != nullptr && !pending_->is_applied)
     pending_->then = std::move(then);
   else if (then)
     then();
 }
 
-void OwnedResources::take(Placed placed) {
+void OwnedResources::set_resolution(Resolution resolution) {
   generation_ = reconciler_.generation();
-  if (absent_ || !placed.unplaced.empty()) absent_.made().unplaced = std::move(placed.unplaced);
-  if (placed.held || waits())
-    reconciler_.claims_.insert(this);
+  if (absent_ || !resolution.unresolved.empty()) absent_.made().unresolved = std::move(resolution.unresolved);
+  if (resolution.held || waits())
+    reconciler_.all_owned_.insert(this);
   else
-    reconciler_.claims_.erase(this);
-  held_ = std::move(placed.held);
+    reconciler_.all_owned_.erase(this);
+  held_ = std::move(resolution.held);
 }
 
 RestoreLimit &OwnedResources::limit(const std::string &what) {
@@ -92,9 +92,9 @@ std::vector<std::string> OwnedResources::refusals() const {
   if (!absent_) return all;
   for (const auto &[what, code] : absent_->refused) all.push_back(what + ": " + base::errno_text(code));
   const auto wait = [&](const auto &planned) { all.push_back(describe(planned) + ": no such interface yet"); };
-  std::ranges::for_each(absent_->unplaced.addresses, wait);
-  std::ranges::for_each(absent_->unplaced.routes, wait);
-  std::ranges::for_each(absent_->unplaced.rules, wait);
+  std::ranges::for_each(absent_->unresolved.addresses, wait);
+  std::ranges::for_each(absent_->unresolved.routes, wait);
+  std::ranges::for_each(absent_->unresolved.rules, wait);
   return all;
 }
 
@@ -112,25 +112,25 @@ bool OwnedResources::hold(const Resources &wanted, const std::string &owner) {
   const auto added = held_ ? share(difference(contents(found.held), held())) : found.held;
   const bool new_address = !contents(added).addresses.empty();
   reconciler_.send(*this, {share(removed), added}, owner);
-  take(std::move(found));
+  set_resolution(std::move(found));
   return new_address;
 }
 
-/// Resolves the interface names again after they have changed. The owner of a master's claim without a `Completed`
+/// Resolves the interface names again after they have changed. The owner of a master's resources without a `Completed`
 /// callback does that itself.
 void OwnedResources::follow_names() {
   if (kind_ == Kind::resource && !completed_) return;
   if (!waits() && reconciler_.is_in_place(held())) return;
   auto wanted = held();
-  if (absent_) append(wanted, absent_->unplaced);
+  if (absent_) append(wanted, absent_->unresolved);
   if (hold(wanted, *owner_) && completed_) completed_();
 }
 
-void OwnedResources::shed(const Resources &wanted, const std::string &owner) {
+void OwnedResources::release_unwanted(const Resources &wanted, const std::string &owner) {
   if (!held_) return;
   auto found = reconciler_.resolve(wanted, owner);
   auto removed = difference(held(), contents(found.held));
-  take({share(difference(held(), removed)), std::move(found.unplaced)});
+  set_resolution({share(difference(held(), removed)), std::move(found.unresolved)});
   reconciler_.exclude_kept(removed);
   reconciler_.send(*this, {share(std::move(removed)), nullptr}, owner);
 }
@@ -146,8 +146,8 @@ void OwnedResources::release(const Resources &resources, const std::string &owne
   reconciler_.exclude_kept(removed);
   absent_.reset();
   reconciler_.refused_.erase(this);
-  take({});
-  when_carried_out({});
+  set_resolution({});
+  when_applied({});
   limits_.reset();
   reconciler_.send(*this, {share(std::move(removed)), nullptr}, owner);
 }
@@ -174,20 +174,21 @@ Reconciler::Reconciler(boost::asio::io_context &io, netlink::Socket &socket, net
     : socket_{socket},
       monitor_{monitor},
       log_{log},
-      again_{io},
+      retry_timer_{io},
       retry_{io, [this] { repeat(); }},
-      look_soon_{io, [this] { restore_all(); }},
-      subscription_{monitor.observe([this](const netlink::Change &change) { note(change); })},
-      route_subscription_{monitor.observe_routes([this](const netlink::RouteChange &change) { note(change); })} {
+      restore_later_{io, [this] { restore_all(); }},
+      subscription_{monitor.observe([this](const netlink::Change &change) { on_netlink_change(change); })},
+      route_subscription_{
+          monitor.observe_routes([this](const netlink::RouteChange &change) { on_netlink_change(change); })} {
   socket_.on_stall([log](const base::SystemError &error) {
     log.error("Cannot {}; changes of addresses, routes, rules and interfaces wait until that succeeds",
               error.message());
   });
 }
 
-Placed Reconciler::resolve(const Resources &wanted, const std::string &owner) {
+Resolution Reconciler::resolve(const Resources &wanted, const std::string &owner) {
   if (!wanted.routes.empty() || !wanted.rules.empty()) follow_routes();
-  auto resolved = vrrp::resolve(wanted, monitor_.picture());
+  auto resolved = vrrp::resolve(wanted, monitor_.link_cache());
   for (const auto &[what, interface] : resolved.missing)
     log_.detail("({}) {} has no interface: there is no {}", owner, what, interface);
   if (!kept_addresses_.empty())
@@ -197,9 +198,9 @@ Placed Reconciler::resolve(const Resources &wanted, const std::string &owner) {
 }
 
 bool Reconciler::holds(const netlink::AddressKey &address) const {
-  return std::ranges::any_of(claims_, [&](const OwnedResources *claim) {
+  return std::ranges::any_of(all_owned_, [&](const OwnedResources *owned) {
     const auto same = [&](const PlannedAddress &planned) { return planned.address.key() == address; };
-    return std::ranges::any_of(claim->held().addresses, same);
+    return std::ranges::any_of(owned->held().addresses, same);
   });
 }
 
@@ -209,7 +210,7 @@ void Reconciler::exclude_kept(Resources &removed) const {
 }
 
 void Reconciler::exclude_absent(Resources &removed) const {
-  const auto absent = [this](const auto &planned) { return !is_there(planned); };
+  const auto absent = [this](const auto &planned) { return !is_present(planned); };
   std::erase_if(removed.addresses, absent);
   std::erase_if(removed.routes, absent);
   std::erase_if(removed.rules, absent);
@@ -230,56 +231,56 @@ void Reconciler::follow_routes() {
   if (netlink::failed_transiently(following)) retry_.schedule();
 }
 
-void Reconciler::send(OwnedResources &claim, ResourceBatch request, const std::string &owner, Extent extent) {
+void Reconciler::send(OwnedResources &owned, ResourceBatch request, const std::string &owner, Extent extent) {
   if (request.batch.empty()) return;
   expected_.expect(request.subjects().removed());
   if (const auto &removed = request.subjects().shared_removed())
-    sent_removals_.push_back({owner, claim.kind_, removed});
-  const auto asked = std::make_shared<OwnedResources::PendingRequest>(claim, owner, request.subjects(), extent);
+    sent_removals_.push_back({owner, owned.kind_, removed});
+  const auto asked = std::make_shared<OwnedResources::PendingRequest>(owned, owner, request.subjects(), extent);
   const auto done = [this, is_alive = lifeline_.watch(), asked](auto errors) {
-    asked->carried_out = true;
+    asked->is_applied = true;
     if (is_alive() && asked->subjects.shared_removed()) handle_removal_reply(asked->subjects, errors);
     if (is_alive() && (!errors.empty() || asked->extent == Extent::all_missing)) handle_reply(*asked, errors);
     if (asked->then) std::exchange(asked->then, nullptr)();
   };
-  asked->carried_out = socket_.send(std::move(request.batch), done);
+  asked->is_applied = socket_.send(std::move(request.batch), done);
 }
 
 /// Handles the kernel's reply to additions. A refused resource is retried, and is logged only if its error is new.
 void Reconciler::handle_reply(const OwnedResources::PendingRequest &asked,
                               std::span<const netlink::RequestError> errors) {
-  auto *claim = claims_.contains(asked.asker) ? asked.asker : nullptr;
+  auto *owned = all_owned_.contains(asked.requester) ? asked.requester : nullptr;
   std::map<std::string, int> refused;
   for (const auto &error : errors) {
     const auto subject = asked.subjects.at(error.index, error.code);
     if (subject.harmless || !subject.adding) continue;
-    if (claim == nullptr || !claim->is_refused(subject.text, error.code)) log_failure(asked.owner, subject, error);
+    if (owned == nullptr || !owned->is_refused(subject.text, error.code)) log_failure(asked.owner, subject, error);
     refused.emplace(subject.text, error.code);
   }
-  if (claim == nullptr) return;
-  if (asked.extent == Extent::all_missing) note_success(*claim, asked, refused);
+  if (owned == nullptr) return;
+  if (asked.extent == Extent::all_missing) on_success(*owned, asked, refused);
   if (refused.empty()) return;
-  claim->absent_.made().refused.merge(refused);
-  refused_.insert(claim);
-  try_after(later);
+  owned->absent_.made().refused.merge(refused);
+  refused_.insert(owned);
+  schedule_retry(later);
 }
 
 /// Handles the reply to a request for all missing resources: each one that was not refused is now present.
-void Reconciler::note_success(OwnedResources &claim, const OwnedResources::PendingRequest &asked,
-                              const std::map<std::string, int> &refused) {
+void Reconciler::on_success(OwnedResources &owned, const OwnedResources::PendingRequest &asked,
+                            const std::map<std::string, int> &refused) {
   bool new_address = false;
-  const auto look = [&](const auto &planned) {
+  const auto mark_present = [&](const auto &planned) {
     const auto what = describe(planned);
     if (refused.contains(what)) return false;
-    if (claim.absent_ && claim.absent_->refused.contains(what)) log_.info("({}) {} is set now", asked.owner, what);
+    if (owned.absent_ && owned.absent_->refused.contains(what)) log_.info("({}) {} is set now", asked.owner, what);
     return true;
   };
   const auto &added = asked.subjects.added();
-  for (const auto &planned : added.addresses) new_address |= look(planned);
-  for (const auto &planned : added.routes) look(planned);
-  for (const auto &planned : added.rules) look(planned);
-  claim.forget_refusals();
-  if (new_address && claim.completed_) claim.completed_();
+  for (const auto &planned : added.addresses) new_address |= mark_present(planned);
+  for (const auto &planned : added.routes) mark_present(planned);
+  for (const auto &planned : added.rules) mark_present(planned);
+  owned.forget_refusals();
+  if (new_address && owned.completed_) owned.completed_();
 }
 
 void Reconciler::log_failure(const std::string &owner, const ResourceBatch::Subject &subject,
@@ -292,25 +293,25 @@ void Reconciler::log_failure(const std::string &owner, const ResourceBatch::Subj
 
 // Whether a resource is present, and whether it can be set.
 
-bool Reconciler::is_there(const PlannedAddress &planned) const {
-  return monitor_.picture().address(planned.address.key()) != nullptr;
+bool Reconciler::is_present(const PlannedAddress &planned) const {
+  return monitor_.link_cache().address(planned.address.key()) != nullptr;
 }
 
 // Routes and rules are assumed to be present while the monitor has not yet read them. It caches only those with
 // keepalived's protocol number, so the others always seem to be missing; setting one twice is harmless.
-bool Reconciler::is_there(const PlannedRoute &planned) const {
+bool Reconciler::is_present(const PlannedRoute &planned) const {
   return !monitor_.knows_routes() || monitor_.routes().find(planned.route) != nullptr;
 }
-bool Reconciler::is_there(const PlannedRule &planned) const {
+bool Reconciler::is_present(const PlannedRule &planned) const {
   return !monitor_.knows_routes() || monitor_.routes().has(planned.rule);
 }
 
-bool Reconciler::can_be(const PlannedAddress &planned) const {
+bool Reconciler::can_exist(const PlannedAddress &planned) const {
   const auto *link = monitor_.link(planned.address.link);
   return link != nullptr && link->is_up();
 }
 
-bool Reconciler::can_be(const PlannedRoute &planned) const {
+bool Reconciler::can_exist(const PlannedRoute &planned) const {
   return std::ranges::all_of(planned.route.hops, [this](const netlink::NextHop &hop) {
     const auto *link = monitor_.link(hop.link);
     return hop.link.value() == 0 || (link != nullptr && link->is_up());
@@ -324,7 +325,7 @@ bool Reconciler::is_named(base::InterfaceIndex index, std::string_view name) con
 
 /// Returns whether each resource is on the link that currently has its interface name.
 bool Reconciler::is_in_place(const Resources &held) const {
-  const auto is_there = [this](const PlannedAddress &planned) {
+  const auto is_present = [this](const PlannedAddress &planned) {
     return is_named(planned.address.link, planned.interface.view());
   };
   const auto leads_there = [this](const PlannedRoute &planned) {
@@ -333,7 +334,7 @@ bool Reconciler::is_in_place(const Resources &held) const {
         return false;
     return planned.vrf.empty() || monitor_.link(planned.vrf) != nullptr;
   };
-  return std::ranges::all_of(held.addresses, is_there) && std::ranges::all_of(held.routes, leads_there);
+  return std::ranges::all_of(held.addresses, is_present) && std::ranges::all_of(held.routes, leads_there);
 }
 
 }  // namespace sempervivum::vrrp

@@ -1,6 +1,6 @@
 /// Keeps the addresses, routes and rules of our masters in the kernel.
 ///
-/// Each instance has a claim (`OwnedResources`). If a network manager or an operator deletes a resource that it holds,
+/// Each instance has an `OwnedResources`. If a network manager or an operator deletes a resource that it holds,
 /// the resource is restored at once, without an election. If that happens too often (restore_limit.hpp), the instance
 /// is told to step down; keepalived steps down the first time. A no_track resource is not restored until the next
 /// reload. A resource that disappeared because its interface went down is restored when the interface comes up. Our own
@@ -10,8 +10,8 @@
 /// are also retried every few seconds, because not every change is reported (such as another program's route to a
 /// gateway). A refusal is logged once, not at each retry.
 ///
-/// A removal that fails is repeated until the resource is gone or is wanted again, even if its claim has been
-/// destroyed.
+/// A removal that fails is repeated until the resource is gone or is wanted again, even if its `OwnedResources` has
+/// been destroyed.
 ///
 /// The host's own addresses are kept primary in their networks, even if a VIP was added first, so that they remain the
 /// source of outgoing packets.
@@ -19,7 +19,7 @@
 /// All changes of one call are sent in one netlink batch. The kernel has applied a batch of ordinary size when the call
 /// returns; failures are logged later.
 ///
-/// Thread: the protocol thread only. A claim must not outlive its reconciler.
+/// Thread: the protocol thread only. An `OwnedResources` must not outlive its reconciler.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -53,10 +53,10 @@ namespace sempervivum::vrrp {
 class Reconciler;
 
 /// Resources after their interface names have been resolved.
-struct Placed {
+struct Resolution {
   SharedResources held;
   /// The resources whose interface is missing.
-  Resources unplaced;
+  Resources unresolved;
 };
 
 /// A VIP that should be gone and is still on its interface.
@@ -90,7 +90,7 @@ class OwnedResources {
   /// log messages, and must outlive this object. Returns whether an address was added.
   bool hold(const Resources &wanted, const std::string &owner);
   /// Removes the held resources that `wanted` does not have. This is the first half of hold().
-  void shed(const Resources &wanted, const std::string &owner);
+  void release_unwanted(const Resources &wanted, const std::string &owner);
   /// Returns whether an interface has changed since hold(). If it was recreated, hold() sets its resources again. The
   /// result is false while a new plan is being applied.
   bool is_outdated() const;
@@ -100,7 +100,7 @@ class OwnedResources {
   void complete();
   /// Calls `then` once the kernel has applied the last request, or at once if it has already. Only the latest callback
   /// is called, and none after release() or destruction.
-  void when_carried_out(std::function<void()> then);
+  void when_applied(std::function<void()> then);
   /// Returns the wanted resources that cannot be set, each with its error text.
   std::vector<std::string> refusals() const;
   /// Sets whether externally removed resources are restored. Turning it on restores all missing ones.
@@ -112,16 +112,16 @@ class OwnedResources {
   /// The wanted resources that are missing, except those about to be restored. There are rarely any.
   struct Absent {
     /// The resources that wait for an interface.
-    Resources unplaced;
+    Resources unresolved;
     /// The errno of each resource that the kernel refused in the last request, keyed by describe().
     std::map<std::string, int> refused;
     /// The describe() texts of the no_track resources that were removed externally.
     std::set<std::string> left_alone;
   };
-  void take(Placed placed);
+  void set_resolution(Resolution resolution);
   const Resources &held() const { return contents(held_); }
   RestoreLimit &limit(const std::string &what);
-  bool waits() const { return absent_ && !absent_->unplaced.empty(); }
+  bool waits() const { return absent_ && !absent_->unresolved.empty(); }
   bool is_refused(const std::string &what, int code) const;
   bool leaves_alone(const std::string &what, bool removed);
   void forget_refusals();
@@ -166,9 +166,9 @@ class Reconciler {
   void keep_addresses(std::set<OwnAddress> own) { kept_addresses_ = std::move(own); }
   const std::set<OwnAddress> &kept_addresses() const { return kept_addresses_; }
   bool is_kept(const PlannedAddress &address) const { return kept_addresses_.contains(OwnAddress{address}); }
-  /// Removes resources that have their link indexes and belong to no claim.
+  /// Removes resources that have their link indexes and belong to no OwnedResources.
   void remove(Resources resources, const std::string &owner);
-  /// Returns whether any claim holds the address.
+  /// Returns whether any OwnedResources holds the address.
   bool holds(const netlink::AddressKey &address) const;
 
  private:
@@ -188,7 +188,7 @@ class Reconciler {
     bool has(const PlannedRule &planned) const { return rules.contains(planned.rule); }
   };
   /// The changes since the last turn of the event loop.
-  struct Gone {
+  struct KernelChanges {
     Removed all{};
     /// The part of `all` that we have not caused.
     Removed by_others{};
@@ -204,7 +204,7 @@ class Reconciler {
     static bool explains(const PlannedAddress &) { return false; }
     static bool explains(const PlannedRule &) { return false; }
   };
-  /// Whether a request covers all missing resources of a claim.
+  /// Whether a request covers all missing resources of an owner.
   enum class Extent : std::uint8_t { some, all_missing };
 
   /// Resources that were requested to be removed.
@@ -217,11 +217,11 @@ class Reconciler {
   };
   class Wanted;
 
-  Placed resolve(const Resources &wanted, const std::string &owner);
-  void send(OwnedResources &claim, ResourceBatch request, const std::string &owner, Extent extent = Extent::some);
+  Resolution resolve(const Resources &wanted, const std::string &owner);
+  void send(OwnedResources &owned, ResourceBatch request, const std::string &owner, Extent extent = Extent::some);
   void handle_reply(const OwnedResources::PendingRequest &asked, std::span<const netlink::RequestError> errors);
-  void note_success(OwnedResources &claim, const OwnedResources::PendingRequest &asked,
-                    const std::map<std::string, int> &refused);
+  void on_success(OwnedResources &owned, const OwnedResources::PendingRequest &asked,
+                  const std::map<std::string, int> &refused);
   void log_failure(const std::string &owner, const ResourceBatch::Subject &subject,
                    const netlink::RequestError &error) const;
   void handle_removal_reply(const ResourceBatch::Subjects &subjects, std::span<const netlink::RequestError> errors);
@@ -233,37 +233,37 @@ class Reconciler {
   void exclude_kept(Resources &removed) const;
   void exclude_absent(Resources &removed) const;
   void follow_routes();
-  bool is_there(const PlannedAddress &planned) const;
-  bool is_there(const PlannedRoute &planned) const;
-  bool is_there(const PlannedRule &planned) const;
-  bool can_be(const PlannedAddress &planned) const;
-  bool can_be(const PlannedRoute &planned) const;
-  static bool can_be(const PlannedRule &) { return true; }
+  bool is_present(const PlannedAddress &planned) const;
+  bool is_present(const PlannedRoute &planned) const;
+  bool is_present(const PlannedRule &planned) const;
+  bool can_exist(const PlannedAddress &planned) const;
+  bool can_exist(const PlannedRoute &planned) const;
+  static bool can_exist(const PlannedRule &) { return true; }
   bool is_named(base::InterfaceIndex link, std::string_view name) const;
   bool is_in_place(const Resources &held) const;
-  void note(const netlink::Change &change);
-  void note(const netlink::RouteChange &change);
-  void note_dropped_routes(const Gone &gone);
+  void on_netlink_change(const netlink::Change &change);
+  void on_netlink_change(const netlink::RouteChange &change);
+  void record_dropped_routes(const KernelChanges &gone);
   void restore_all();
   template <class Planned>
-  void gather(OwnedResources &claim, const std::vector<Planned> &held, const Gone &gone,
+  void gather(OwnedResources &owned, const std::vector<Planned> &held, const KernelChanges &gone,
               std::vector<Planned> &missing) const;
-  Resources missing(OwnedResources &claim, const Gone &gone) const;
-  void restore(OwnedResources &claim, Resources missing, const Gone &gone, base::Instant now);
-  bool may_restore(OwnedResources &claim, const std::string &what, base::Instant now);
+  Resources missing(OwnedResources &owned, const KernelChanges &gone) const;
+  void restore(OwnedResources &owned, Resources missing, const KernelChanges &gone, base::Instant now);
+  bool may_restore(OwnedResources &owned, const std::string &what, base::Instant now);
   void compare_all();
-  void try_after(base::Duration pause);
-  void try_again();
+  void schedule_retry(base::Duration pause);
+  void retry();
   void make_host_address_primary(base::InterfaceIndex link);
   std::set<netlink::AddressKey> held_on(base::InterfaceIndex link) const;
 
   netlink::Socket &socket_;
   netlink::Monitor &monitor_;
   base::Log log_;
-  /// The claims that hold a resource or wait for an interface.
-  std::set<OwnedResources *> claims_;
+  /// The OwnedResources that hold a resource or wait for an interface.
+  std::set<OwnedResources *> all_owned_;
   std::uint64_t generation_ = 1;
-  Gone gone_;
+  KernelChanges gone_;
   /// Why routes and rules cannot be monitored, if so.
   std::optional<base::SystemError> follow_error_;
   bool follows_routes_ = false;
@@ -272,7 +272,7 @@ class Reconciler {
   /// Held routes that the kernel has dropped with an address. It does not report that; the monitor
   /// finds it out later by reading all routes.
   std::set<netlink::RouteKey> dropped_routes_;
-  /// The claims with a resource that the kernel has refused.
+  /// The OwnedResources with a resource that the kernel has refused.
   std::set<OwnedResources *> refused_;
   /// The interfaces on which a shortage has kept the host's own address from becoming primary.
   std::set<base::InterfaceIndex> still_overtaken_;
@@ -281,14 +281,14 @@ class Reconciler {
   std::vector<Removal> failed_removals_;
   /// True between begin_change() and end_change().
   bool changes_ = false;
-  /// The next retry covers all claims, not only the refused ones.
+  /// The next retry covers all OwnedResources, not only the refused ones.
   bool compares_ = false;
-  boost::asio::steady_timer again_;
+  boost::asio::steady_timer retry_timer_;
   /// The time of the next retry.
-  std::optional<base::Instant> again_at_;
+  std::optional<base::Instant> retry_at_;
   /// Repeats failed removals, and whatever a shortage has prevented.
   base::Retry retry_;
-  event::OncePerTurn look_soon_;
+  event::OncePerTurn restore_later_;
   base::Lifeline lifeline_;
   netlink::Subscription subscription_;
   netlink::Subscription route_subscription_;

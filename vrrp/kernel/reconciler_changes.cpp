@@ -47,27 +47,27 @@ base::SystemResult<bool> promotes_secondaries(const std::string &interface) {
 
 }  // namespace
 
-void Reconciler::note(const netlink::Change &change) {
+void Reconciler::on_netlink_change(const netlink::Change &change) {
   if (!is_about_addresses(change)) ++generation_;
   const auto *removed = std::get_if<netlink::AddressRemoved>(&change);
   const bool is_ours = removed != nullptr && expected_.take(removed->address);
-  if (claims_.empty()) return;
+  if (all_owned_.empty()) return;
   if (removed != nullptr) {
     gone_.all.addresses.insert(removed->address.key());
     if (!is_ours) gone_.by_others.addresses.insert(removed->address.key());
-    return look_soon_.ask();
+    return restore_later_.ask();
   }
-  if (!refused_.empty()) try_after(soon);
+  if (!refused_.empty()) schedule_retry(soon);
   const auto *own = overtaken(change);
   const bool names = netlink::changes_names(change);
   const bool up = has_come_up(change);
   if (own != nullptr) gone_.overtaken.insert(own->link);
   gone_.names |= names;
   gone_.everything |= up;
-  if (own != nullptr || names || up) look_soon_.ask();
+  if (own != nullptr || names || up) restore_later_.ask();
 }
 
-void Reconciler::note(const netlink::RouteChange &change) {
+void Reconciler::on_netlink_change(const netlink::RouteChange &change) {
   if (const auto *route = std::get_if<netlink::RouteRemoved>(&change)) {
     gone_.all.routes.insert(route->route.key());
     if (!expected_.take(route->route)) gone_.by_others.routes.insert(route->route.key());
@@ -77,17 +77,17 @@ void Reconciler::note(const netlink::RouteChange &change) {
   } else {
     return;
   }
-  look_soon_.ask();
+  restore_later_.ask();
 }
 
 // The kernel drops an IPv4 route with its source address.
-void Reconciler::note_dropped_routes(const Gone &gone) {
+void Reconciler::record_dropped_routes(const KernelChanges &gone) {
   std::set<base::IpAddress> sources;
   for (const auto &key : gone.all.addresses)
     if (key.address.family() == base::Family::ipv4) sources.insert(key.address);
   if (sources.empty()) return;
-  for (const auto *claim : claims_)
-    for (const auto &planned : claim->held().routes)
+  for (const auto *owned : all_owned_)
+    for (const auto &planned : owned->held().routes)
       if (planned.route.preferred_source && sources.contains(*planned.route.preferred_source))
         dropped_routes_.insert(planned.route.key());
 }
@@ -97,21 +97,21 @@ void Reconciler::note_dropped_routes(const Gone &gone) {
 void Reconciler::restore_all() {
   const auto now = base::Clock::now();
   auto gone = std::exchange(gone_, {});
-  note_dropped_routes(gone);
+  record_dropped_routes(gone);
   for (const auto &route : gone.all.routes)
     if (dropped_routes_.erase(route) != 0) gone.by_others.routes.erase(route);
   const bool follow = gone.names && !changes_;
   gone_.names = gone.names && changes_;
-  for (auto *claim : std::vector(claims_.begin(), claims_.end())) {
-    if (follow && claims_.contains(claim)) claim->follow_names();
-    if (!claims_.contains(claim) || !claim->restoring_) continue;
-    auto lost = missing(*claim, gone);
-    if (!lost.empty()) restore(*claim, std::move(lost), gone, now);
+  for (auto *owned : std::vector(all_owned_.begin(), all_owned_.end())) {
+    if (follow && all_owned_.contains(owned)) owned->follow_names();
+    if (!all_owned_.contains(owned) || !owned->restoring_) continue;
+    auto lost = missing(*owned, gone);
+    if (!lost.empty()) restore(*owned, std::move(lost), gone, now);
   }
   for (const auto link : gone.overtaken) make_host_address_primary(link);
 }
 
-bool Reconciler::Gone::explains(const PlannedRoute &planned) const {
+bool Reconciler::KernelChanges::explains(const PlannedRoute &planned) const {
   return std::ranges::any_of(all.addresses, [&](const netlink::AddressKey &address) {
     const auto is_over = [&](const netlink::NextHop &hop) { return hop.link == address.link; };
     return address.address == planned.route.preferred_source || std::ranges::any_of(planned.route.hops, is_over);
@@ -119,42 +119,42 @@ bool Reconciler::Gone::explains(const PlannedRoute &planned) const {
 }
 
 template <class Planned>
-void Reconciler::gather(OwnedResources &claim, const std::vector<Planned> &held, const Gone &gone,
+void Reconciler::gather(OwnedResources &owned, const std::vector<Planned> &held, const KernelChanges &gone,
                         std::vector<Planned> &missing) const {
   for (const auto &planned : held) {
     const bool has_gone = gone.all.has(planned);
-    if ((!has_gone && !gone.everything) || is_there(planned) || !can_be(planned)) continue;
-    if (!planned.track && claim.leaves_alone(describe(planned), gone.by_others.has(planned) && !gone.explains(planned)))
+    if ((!has_gone && !gone.everything) || is_present(planned) || !can_exist(planned)) continue;
+    if (!planned.track && owned.leaves_alone(describe(planned), gone.by_others.has(planned) && !gone.explains(planned)))
       continue;
     missing.push_back(planned);
   }
 }
 
-/// Returns the held resources of the claim that must be restored.
-Resources Reconciler::missing(OwnedResources &claim, const Gone &gone) const {
+/// Returns the resources of `owned` that must be restored.
+Resources Reconciler::missing(OwnedResources &owned, const KernelChanges &gone) const {
   Resources lost;
-  gather(claim, claim.held().addresses, gone, lost.addresses);
-  gather(claim, claim.held().routes, gone, lost.routes);
-  gather(claim, claim.held().rules, gone, lost.rules);
+  gather(owned, owned.held().addresses, gone, lost.addresses);
+  gather(owned, owned.held().routes, gone, lost.routes);
+  gather(owned, owned.held().rules, gone, lost.rules);
   return lost;
 }
 
-void Reconciler::restore(OwnedResources &claim, Resources missing, const Gone &gone, base::Instant now) {
-  const auto may_put_back = [&](const std::string &what) { return may_restore(claim, what, now); };
+void Reconciler::restore(OwnedResources &owned, Resources missing, const KernelChanges &gone, base::Instant now) {
+  const auto may_put_back = [&](const std::string &what) { return may_restore(owned, what, now); };
   if (!gone.everything && !std::ranges::all_of(tracked_among(missing, gone.by_others), may_put_back))
-    return claim.give_up_(now);
-  send(claim, {nullptr, share(std::move(missing))}, *claim.owner_,
+    return owned.give_up_(now);
+  send(owned, {nullptr, share(std::move(missing))}, *owned.owner_,
        gone.everything ? Extent::all_missing : Extent::some);
 }
 
 /// Counts and logs an external removal. Returns whether the resource is to be restored now.
-bool Reconciler::may_restore(OwnedResources &claim, const std::string &what, base::Instant now) {
-  const bool static_resource = claim.kind_ == OwnedResources::Kind::static_resource;
-  if (claim.limit(what).removed(now) == Restore::put_back) {
+bool Reconciler::may_restore(OwnedResources &owned, const std::string &what, base::Instant now) {
+  const bool static_resource = owned.kind_ == OwnedResources::Kind::static_resource;
+  if (owned.limit(what).removed(now) == Restore::put_back) {
     if (static_resource)
       log_.warning(messages::static_restored, what);
     else
-      log_.warning("({}) {} was removed by another process: restoring it", *claim.owner_, what);
+      log_.warning("({}) {} was removed by another process: restoring it", *owned.owner_, what);
     return true;
   }
   const auto window = std::chrono::duration_cast<std::chrono::seconds>(RestoreLimit::window).count();
@@ -162,7 +162,7 @@ bool Reconciler::may_restore(OwnedResources &claim, const std::string &what, bas
     log_.warning("Static {} was removed by another process {} times within {} s: delaying its restore by that time",
                  what, RestoreLimit::limit, window);
   else
-    log_.warning("({}) {} was removed by another process {} times within {} s: stepping down", *claim.owner_, what,
+    log_.warning("({}) {} was removed by another process {} times within {} s: stepping down", *owned.owner_, what,
                  RestoreLimit::limit, window);
   return false;
 }
@@ -171,20 +171,20 @@ void Reconciler::begin_change() { changes_ = true; }
 
 void Reconciler::end_change() {
   changes_ = false;
-  if (gone_.names) look_soon_.ask();
+  if (gone_.names) restore_later_.ask();
 }
 
 // Retries.
 
 void Reconciler::compare() {
-  for (auto *claim : claims_)
-    if (claim->absent_) claim->absent_->left_alone.clear();
+  for (auto *owned : all_owned_)
+    if (owned->absent_) owned->absent_->left_alone.clear();
   compare_all();
 }
 
 void Reconciler::compare_all() {
   compares_ = true;
-  try_after(soon);
+  schedule_retry(soon);
 }
 
 void Reconciler::repeat() {
@@ -198,31 +198,31 @@ void Reconciler::end_retries_if_done() {
   if (!retry_.is_pending() && sent_removals_.empty()) retry_.reset();
 }
 
-void Reconciler::try_after(base::Duration pause) {
+void Reconciler::schedule_retry(base::Duration pause) {
   const auto due = base::Clock::now() + pause;
-  if (again_at_ && *again_at_ <= due) return;
-  again_at_ = due;
-  again_.expires_at(due);
-  again_.async_wait(lifeline_.guard([this](const boost::system::error_code &cancelled) {
-    if (!cancelled) try_again();
+  if (retry_at_ && *retry_at_ <= due) return;
+  retry_at_ = due;
+  retry_timer_.expires_at(due);
+  retry_timer_.async_wait(lifeline_.guard([this](const boost::system::error_code &cancelled) {
+    if (!cancelled) retry();
   }));
 }
 
 // A retry waits for the kernel's pending replies, because until then a requested resource would seem to be missing.
-void Reconciler::try_again() {
-  again_at_.reset();
-  if (!socket_.idle() || (follows_routes_ && !monitor_.knows_routes())) return try_after(soon);
-  const auto &due = std::exchange(compares_, false) ? claims_ : refused_;
-  for (auto *claim : std::vector(due.begin(), due.end()))
-    if (claims_.contains(claim)) claim->complete();
+void Reconciler::retry() {
+  retry_at_.reset();
+  if (!socket_.idle() || (follows_routes_ && !monitor_.knows_routes())) return schedule_retry(soon);
+  const auto &due = std::exchange(compares_, false) ? all_owned_ : refused_;
+  for (auto *owned : std::vector(due.begin(), due.end()))
+    if (all_owned_.contains(owned)) owned->complete();
 }
 
 // The host's own addresses.
 
 std::set<netlink::AddressKey> Reconciler::held_on(base::InterfaceIndex link) const {
   std::set<netlink::AddressKey> found;
-  for (const auto *claim : claims_)
-    for (const auto &planned : claim->held().addresses)
+  for (const auto *owned : all_owned_)
+    for (const auto &planned : owned->held().addresses)
       if (planned.address.link == link) found.insert(planned.address.key());
   return found;
 }
@@ -230,7 +230,7 @@ std::set<netlink::AddressKey> Reconciler::held_on(base::InterfaceIndex link) con
 /// Makes the host's own address primary again, by removing and re-adding our addresses in one request.
 void Reconciler::make_host_address_primary(base::InterfaceIndex index) {
   const auto *link = monitor_.link(index);
-  const auto networks = networks_with_primary_vip(index, held_on(index), monitor_.picture());
+  const auto networks = networks_with_primary_vip(index, held_on(index), monitor_.link_cache());
   if (link == nullptr || networks.empty()) return;
   const auto promotes = promotes_secondaries(link->name);
   if (!promotes) {
@@ -238,16 +238,16 @@ void Reconciler::make_host_address_primary(base::InterfaceIndex index) {
     return retry_.schedule();
   }
   if (!*promotes) return;
-  for (auto *claim : claims_) {
+  for (auto *owned : all_owned_) {
     Resources moved;
-    std::ranges::copy_if(claim->held().addresses, std::back_inserter(moved.addresses), [&](const auto &planned) {
-      return planned.address.link == index && networks.contains(network_of(planned.address)) && is_there(planned);
+    std::ranges::copy_if(owned->held().addresses, std::back_inserter(moved.addresses), [&](const auto &planned) {
+      return planned.address.link == index && networks.contains(network_of(planned.address)) && is_present(planned);
     });
     for (const auto &planned : moved.addresses)
-      log_.info("({}) {} re-added, so that the host's own address is primary in that network", *claim->owner_,
+      log_.info("({}) {} re-added, so that the host's own address is primary in that network", *owned->owner_,
                 describe(planned));
     const auto both = share(std::move(moved));
-    if (both) send(*claim, {both, both}, *claim->owner_);
+    if (both) send(*owned, {both, both}, *owned->owner_);
   }
 }
 

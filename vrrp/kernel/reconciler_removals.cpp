@@ -9,12 +9,12 @@
 
 namespace sempervivum::vrrp {
 
-/// An index of the resources that the claims hold. It is valid until a claim changes.
+/// An index of the resources that all OwnedResources hold. It is valid until one of them changes.
 class Reconciler::Wanted {
  public:
   explicit Wanted(const Reconciler &reconciler) : reconciler_{reconciler} {
-    for (const auto *claim : reconciler.claims_) {
-      const auto &held = claim->held();
+    for (const auto *owned : reconciler.all_owned_) {
+      const auto &held = owned->held();
       for (const auto &planned : held.addresses) addresses_.emplace(planned.address.key(), &planned);
       for (const auto &planned : held.routes) routes_.emplace(planned.route.key(), &planned);
       for (const auto &planned : held.rules) rules_.insert(planned.rule);
@@ -129,7 +129,7 @@ std::vector<Reconciler::Removal> Reconciler::overdue_removals() const {
   const Wanted wanted{*this};
   for (auto &removal : overdue) {
     auto left = wanted.unwanted(contents(removal.resources));
-    std::erase_if(left.addresses, [&](const auto &planned) { return wanted.has(planned) || !is_there(planned); });
+    std::erase_if(left.addresses, [&](const auto &planned) { return wanted.has(planned) || !is_present(planned); });
     removal.resources = share(std::move(left));
   }
   return overdue;

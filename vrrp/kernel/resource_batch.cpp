@@ -14,7 +14,7 @@ const auto &from_end(const List &list, std::size_t index) {
   return list[list.size() - 1 - index];
 }
 
-std::string in_words(std::string_view name, int number) { return fmt::format("{}({})", name, number); }
+std::string name_with_number(std::string_view name, int number) { return fmt::format("{}({})", name, number); }
 
 template <std::size_t Size>
 bool contains(const std::array<int, Size> &codes, int code) {
@@ -30,19 +30,19 @@ using Part = ResourceBatch::Subject;
 
 Part subject(bool adding, const PlannedAddress &planned, int code) {
   return {adding, describe(planned),
-          adding ? in_words("RTM_NEWADDR", RTM_NEWADDR) : in_words("RTM_DELADDR", RTM_DELADDR),
+          adding ? name_with_number("RTM_NEWADDR", RTM_NEWADDR) : name_with_number("RTM_DELADDR", RTM_DELADDR),
           adding ? code == EEXIST : contains(gone_address, code)};
 }
 
 Part subject(bool adding, const PlannedRoute &planned, int code) {
   return {adding, describe(planned),
-          adding ? in_words("RTM_NEWROUTE", RTM_NEWROUTE) : in_words("RTM_DELROUTE", RTM_DELROUTE),
+          adding ? name_with_number("RTM_NEWROUTE", RTM_NEWROUTE) : name_with_number("RTM_DELROUTE", RTM_DELROUTE),
           adding ? code == EEXIST : contains(gone_route, code)};
 }
 
 Part subject(bool adding, const PlannedRule &planned, int code) {
   return {adding, describe(planned),
-          adding ? in_words("RTM_NEWRULE", RTM_NEWRULE) : in_words("RTM_DELRULE", RTM_DELRULE),
+          adding ? name_with_number("RTM_NEWRULE", RTM_NEWRULE) : name_with_number("RTM_DELRULE", RTM_DELRULE),
           adding ? code == EEXIST : contains(gone_rule, code)};
 }
 

@@ -30,12 +30,12 @@ bool has_address(const Plan &plan, const netlink::Address &address, std::string_
 }
 
 /// Returns the VIPs that are on an ipvlan although the plan has them on its base. Earlier releases put them there.
-std::vector<netlink::Address> misplaced_addresses(const Plan &plan, const netlink::Picture &picture) {
+std::vector<netlink::Address> misplaced_addresses(const Plan &plan, const netlink::LinkCache &link_cache) {
   std::vector<netlink::Address> found;
   for (const auto &planned : plan.links) {
-    const auto *link = picture.link(planned.name);
+    const auto *link = link_cache.link(planned.name);
     if (link == nullptr || link->kind != netlink::Ipvlan::name) continue;
-    picture.for_each_address(link->index, [&](const netlink::Address &address) {
+    link_cache.for_each_address(link->index, [&](const netlink::Address &address) {
       if (has_address(plan, address, planned.base)) found.push_back(address);
     });
   }
@@ -43,24 +43,24 @@ std::vector<netlink::Address> misplaced_addresses(const Plan &plan, const netlin
 }
 
 /// Returns whether the daemon sets the address as the link's own, and not as a VIP.
-bool is_link_address(const VirtualLinkPlan &planned, netlink::Address address, const netlink::Picture &picture) {
+bool is_link_address(const VirtualLinkPlan &planned, netlink::Address address, const netlink::LinkCache &link_cache) {
   if (planned.address && planned.address->address == address.address) return true;
-  const auto *base = picture.link(planned.base);
+  const auto *base = link_cache.link(planned.base);
   if (!planned.copies_link_local || base == nullptr) return false;
   address.link = base->index;
-  return address.address.is_link_local() && picture.address(address.key()) != nullptr;
+  return address.address.is_link_local() && link_cache.address(address.key()) != nullptr;
 }
 
 /// Returns the VIPs on those of `links` that the plan goes on using. The others disappear with their links.
 std::vector<netlink::Address> vips_on_reused_links(const std::set<base::InterfaceIndex> &links, const Plan &plan,
-                                                   const netlink::Picture &picture) {
+                                                   const netlink::LinkCache &link_cache) {
   std::vector<netlink::Address> found;
   for (const auto &planned : plan.links) {
-    const auto *link = picture.link(planned.name);
+    const auto *link = link_cache.link(planned.name);
     if (link == nullptr || !links.contains(link->index)) continue;
-    picture.for_each_address(link->index, [&](const netlink::Address &address) {
+    link_cache.for_each_address(link->index, [&](const netlink::Address &address) {
       const bool is_misplaced = link->kind == netlink::Ipvlan::name && has_address(plan, address, planned.base);
-      if (is_marked_virtual(address) && !is_misplaced && !is_link_address(planned, address, picture))
+      if (is_marked_virtual(address) && !is_misplaced && !is_link_address(planned, address, link_cache))
         found.push_back(address);
     });
   }
@@ -70,12 +70,12 @@ std::vector<netlink::Address> vips_on_reused_links(const std::set<base::Interfac
 }  // namespace
 
 base::SystemResult<void> StaleAddresses::remove(const StaleResources &stale, const Plan &plan,
-                                                const netlink::Picture &picture) {
+                                                const netlink::LinkCache &link_cache) {
   auto left = stale.addresses;
-  std::ranges::copy(vips_on_reused_links(stale.links, plan, picture), std::back_inserter(left));
-  std::ranges::copy(misplaced_addresses(plan, picture), std::back_inserter(left));
+  std::ranges::copy(vips_on_reused_links(stale.links, plan, link_cache), std::back_inserter(left));
+  std::ranges::copy(misplaced_addresses(plan, link_cache), std::back_inserter(left));
   for (const auto &address : left) {
-    const auto *link = picture.link(address.link);
+    const auto *link = link_cache.link(address.link);
     if (link == nullptr || has_address(plan, address, link->name)) continue;
     if (auto removed = remove_one(address, *link); !removed) return removed;
   }

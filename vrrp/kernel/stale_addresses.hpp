@@ -10,7 +10,7 @@
 #include "base/expected.hpp"
 #include "base/log.hpp"
 #include "netlink/channel.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/kernel/clean_up.hpp"
 #include "vrrp/plan/plan.hpp"
 
@@ -23,7 +23,7 @@ class StaleAddresses {
   /// Removes the stale addresses that `plan` does not have, also from links that it goes on using, and the VIPs that
   /// earlier releases put on an ipvlan instead of its base. Fails only with a transient error; the call must then be
   /// repeated.
-  base::SystemResult<void> remove(const StaleResources &stale, const Plan &plan, const netlink::Picture &picture);
+  base::SystemResult<void> remove(const StaleResources &stale, const Plan &plan, const netlink::LinkCache &link_cache);
 
  private:
   base::SystemResult<void> remove_one(const netlink::Address &address, const netlink::Link &link);

@@ -85,9 +85,9 @@ bool VirtualLinks::can_take(const VirtualLinkPlan &plan, const std::string &name
 
 /// Returns the substitute name that the link already has because its configured name was taken. The link keeps it.
 std::optional<std::string> VirtualLinks::name_before(const VirtualLinkPlan &plan) const {
-  for (const auto &[name, holding] : links_)
-    if (!holding->plan.configured_name.empty() && holding->plan.configured_name == plan.name &&
-        holding->plan.owner == plan.owner)
+  for (const auto &[name, managed] : links_)
+    if (!managed->plan.configured_name.empty() && managed->plan.configured_name == plan.name &&
+        managed->plan.owner == plan.owner)
       return name;
   return std::nullopt;
 }
@@ -126,26 +126,26 @@ void VirtualLinks::remove_unplanned(const std::set<base::InterfaceIndex> &left,
   }
 }
 
-void VirtualLinks::want(std::vector<VirtualLinkPlan> plans, std::function<void()> ready) {
+void VirtualLinks::set_wanted(std::vector<VirtualLinkPlan> plans, std::function<void()> ready) {
   ready_ = std::move(ready);
   awaited_.clear();
   remove_conflicting(plans);
-  for (const auto &[name, holding] : links_) holding->wanted = false;
+  for (const auto &[name, managed] : links_) managed->wanted = false;
   for (auto &plan : plans) {
-    auto &holding = links_[plan.name];
-    if (!holding && !plan.configured_name.empty())
+    auto &managed = links_[plan.name];
+    if (!managed && !plan.configured_name.empty())
       log_.warning("({}) interface {} already exists: naming the virtual interface {} instead", plan.owner,
                    plan.configured_name, plan.name);
-    if (!holding)
-      holding = std::make_unique<ManagedLink>(*this, std::move(plan));
-    else if (holding->plan != plan)
-      adapt(*holding, std::move(plan));
-    holding->wanted = true;
-    if (holding->incomplete) retry_.schedule();
+    if (!managed)
+      managed = std::make_unique<ManagedLink>(*this, std::move(plan));
+    else if (managed->plan != plan)
+      adapt(*managed, std::move(plan));
+    managed->wanted = true;
+    if (managed->incomplete) retry_.schedule();
     // A link that was set down externally stays down, so it is not waited for.
-    const bool was_there = monitor_.link(holding->index) != nullptr;
-    reconcile(*holding);
-    if (!was_there && !is_settled(*holding)) awaited_.insert(holding->plan.name);
+    const bool was_there = monitor_.link(managed->index) != nullptr;
+    reconcile(*managed);
+    if (!was_there && !is_settled(*managed)) awaited_.insert(managed->plan.name);
   }
   if (ready_) ready_timeout_.arm(base::Clock::now() + link_ready_timeout);
   notify_if_ready();
@@ -161,10 +161,10 @@ void VirtualLinks::remove_conflicting(const std::vector<VirtualLinkPlan> &plans)
 }
 
 /// Applies new settings to a link, which reconcile() then treats like one from an earlier run.
-void VirtualLinks::adapt(ManagedLink &holding, VirtualLinkPlan plan) {
-  holding.plan = std::move(plan);
-  holding.copied.reset();
-  holding.index = {};
+void VirtualLinks::adapt(ManagedLink &managed, VirtualLinkPlan plan) {
+  managed.plan = std::move(plan);
+  managed.copied.reset();
+  managed.index = {};
 }
 
 void VirtualLinks::drop_others() {
@@ -177,88 +177,88 @@ void VirtualLinks::drop_others() {
 void VirtualLinks::release(bool keep) {
   ready_ = nullptr;
   ready_timeout_.cancel();
-  for (const auto &[name, holding] : std::exchange(links_, {}))
-    if (!keep) remove(*holding);
+  for (const auto &[name, managed] : std::exchange(links_, {}))
+    if (!keep) remove(*managed);
 }
 
-void VirtualLinks::remove(const ManagedLink &holding) {
-  if (holding.index.value() == 0 && !holding.asked && !holding.incomplete) return;
-  send_removal({.owner = holding.plan.owner, .name = holding.plan.name});
+void VirtualLinks::remove(const ManagedLink &managed) {
+  if (managed.index.value() == 0 && !managed.is_requested && !managed.incomplete) return;
+  send_removal({.owner = managed.plan.owner, .name = managed.plan.name});
 }
 
 /// Creates, replaces or configures the link, as its current state requires.
-void VirtualLinks::reconcile(ManagedLink &holding) {
-  const auto *base = monitor_.link(holding.plan.base);
-  if (base == nullptr || holding.asked || holding.incomplete || !holding.wanted) return;
-  const auto *link = monitor_.link(holding.plan.name);
-  if (link == nullptr) return make(holding);
-  if (!fits(holding.plan, *link, *base)) return replace(holding, *link);
-  if (link->index == holding.index) return follow_base(holding);
-  reuse(holding, *link);
+void VirtualLinks::reconcile(ManagedLink &managed) {
+  const auto *base = monitor_.link(managed.plan.base);
+  if (base == nullptr || managed.is_requested || managed.incomplete || !managed.wanted) return;
+  const auto *link = monitor_.link(managed.plan.name);
+  if (link == nullptr) return make(managed);
+  if (!fits(managed.plan, *link, *base)) return replace(managed, *link);
+  if (link->index == managed.index) return follow_base(managed);
+  reuse(managed, *link);
 }
 
 // Netlink notifications.
 
 // There may be a thousand links with many notifications each, so an unrelated one must cost a link only a comparison.
-void VirtualLinks::note(const netlink::Change &change) {
+void VirtualLinks::on_netlink_change(const netlink::Change &change) {
   if (links_.empty()) return;
-  if (const auto *added = std::get_if<netlink::LinkAdded>(&change)) note_link(added->link, false);
+  if (const auto *added = std::get_if<netlink::LinkAdded>(&change)) on_link(added->link, false);
   if (const auto *changed = std::get_if<netlink::LinkChanged>(&change)) {
     const auto &[before, after] = *changed;
-    note_link(after, false);
+    on_link(after, false);
     if (before.master != after.master || before.group != after.group)
-      for (const auto &[name, holding] : links_)
-        if (holding->plan.base == after.name) follow_base(*holding);
+      for (const auto &[name, managed] : links_)
+        if (managed->plan.base == after.name) follow_base(*managed);
   }
   if (const auto *removed = std::get_if<netlink::LinkRemoved>(&change)) {
-    note_link(removed->link, true);
+    on_link(removed->link, true);
     ours_.erase(removed->link.index);
   }
-  if (const auto *address = changed_address(change)) note_address(*address);
+  if (const auto *address = changed_address(change)) on_address(*address);
 }
 
-void VirtualLinks::note_link(const netlink::Link &link, bool removed) {
-  for (const auto &[name, holding] : links_) {
-    if (name != link.name && holding->plan.base != link.name && holding->index != link.index) continue;
-    if (removed && holding->index == link.index)
-      lost(*holding);
-    else if (holding->asked && name == link.name && link.has(netlink::LinkFlag::up))
-      finish(*holding, link);
-    else if (holding->index.value() == 0)
-      reconcile(*holding);
-    settle(*holding);
+void VirtualLinks::on_link(const netlink::Link &link, bool removed) {
+  for (const auto &[name, managed] : links_) {
+    if (name != link.name && managed->plan.base != link.name && managed->index != link.index) continue;
+    if (removed && managed->index == link.index)
+      lost(*managed);
+    else if (managed->is_requested && name == link.name && link.has(netlink::LinkFlag::up))
+      finish(*managed, link);
+    else if (managed->index.value() == 0)
+      reconcile(*managed);
+    check_ready(*managed);
   }
   notify_if_ready();
 }
 
-void VirtualLinks::note_address(const netlink::Address &address) {
+void VirtualLinks::on_address(const netlink::Address &address) {
   if (!address.address.is_link_local() || address.address.family() != base::Family::ipv6) return;
   const auto *base = monitor_.link(address.link);
-  for (const auto &[name, holding] : links_) {
-    if (base == nullptr || holding->plan.base != base->name || !holding->plan.copies_link_local) continue;
-    if (const auto *link = monitor_.link(holding->index)) hold_addresses(*holding, *link);
+  for (const auto &[name, managed] : links_) {
+    if (base == nullptr || managed->plan.base != base->name || !managed->plan.copies_link_local) continue;
+    if (const auto *link = monitor_.link(managed->index)) hold_addresses(*managed, *link);
   }
 }
 
-void VirtualLinks::lost(ManagedLink &holding) {
+void VirtualLinks::lost(ManagedLink &managed) {
   const auto now = base::Clock::now();
-  holding.index = {};
-  if (!holding.wanted || monitor_.link(holding.plan.base) == nullptr) return;
-  log_.warning("({}) VMAC interface {} was removed by another process", holding.plan.owner, holding.plan.name);
-  if (holding.limit.removed(now) == Restore::put_back)
-    reconcile(holding);
+  managed.index = {};
+  if (!managed.wanted || monitor_.link(managed.plan.base) == nullptr) return;
+  log_.warning("({}) VMAC interface {} was removed by another process", managed.plan.owner, managed.plan.name);
+  if (managed.limit.removed(now) == Restore::put_back)
+    reconcile(managed);
   else
-    holding.again.arm(now + RestoreLimit::window);
+    managed.retry_alarm.arm(now + RestoreLimit::window);
 }
 
-bool VirtualLinks::is_settled(const ManagedLink &holding) const {
-  const auto *base = monitor_.link(holding.plan.base);
-  const auto *link = monitor_.link(holding.index);
-  return !holding.wanted || holding.failed || base == nullptr || (link != nullptr && (link->is_up() || !base->is_up()));
+bool VirtualLinks::is_settled(const ManagedLink &managed) const {
+  const auto *base = monitor_.link(managed.plan.base);
+  const auto *link = monitor_.link(managed.index);
+  return !managed.wanted || managed.failed || base == nullptr || (link != nullptr && (link->is_up() || !base->is_up()));
 }
 
-void VirtualLinks::settle(const ManagedLink &holding) {
-  if (ready_ && is_settled(holding)) awaited_.erase(holding.plan.name);
+void VirtualLinks::check_ready(const ManagedLink &managed) {
+  if (ready_ && is_settled(managed)) awaited_.erase(managed.plan.name);
 }
 
 void VirtualLinks::notify_if_ready() {
@@ -270,86 +270,86 @@ void VirtualLinks::notify_if_ready() {
 // The requests that create, configure and remove links. Those that fail are repeated.
 
 // A foreign interface may have taken the name since resolve_name_conflicts().
-void VirtualLinks::replace(ManagedLink &holding, const netlink::Link &link) {
+void VirtualLinks::replace(ManagedLink &managed, const netlink::Link &link) {
   if (!is_ours(link)) {
-    if (!std::exchange(holding.failed, true))
-      log_.error("({}): Error creating VMAC interface: interface {} already exists", holding.plan.owner, link.name);
+    if (!std::exchange(managed.failed, true))
+      log_.error("({}): Error creating VMAC interface: interface {} already exists", managed.plan.owner, link.name);
     return;
   }
   send_removal({.name = link.name, .index = link.index});
-  make(holding);
+  make(managed);
 }
 
-void VirtualLinks::make(ManagedLink &holding) {
-  const auto &plan = holding.plan;
+void VirtualLinks::make(ManagedLink &managed) {
+  const auto &plan = managed.plan;
   const auto *base = monitor_.link(plan.base);
   netlink::Batch batch;
   netlink::make_link(batch, {.name = plan.name, .lower = base->index, .kind = plan.kind, .address = plan.hardware});
   netlink::set_link(batch, plan.name, kind_settings(plan));
-  if (const auto inherited = inherited_settings(plan, {}, monitor_.picture()))
+  if (const auto inherited = inherited_settings(plan, {}, monitor_.link_cache()))
     netlink::set_link(batch, plan.name, *inherited);
-  holding.asked = true;
-  send(holding, std::move(batch), &VirtualLinks::on_made);
+  managed.is_requested = true;
+  send(managed, std::move(batch), &VirtualLinks::on_created);
 }
 
-void VirtualLinks::on_made(ManagedLink &holding, Errors errors) {
-  const auto &plan = holding.plan;
+void VirtualLinks::on_created(ManagedLink &managed, Errors errors) {
+  const auto &plan = managed.plan;
   if (!errors.empty() && errors.front().index == 0) {
     // An attempt whose reply was lost has made the link, and the monitor has learnt of it since.
     const bool has_appeared = errors.front().code == EEXIST && monitor_.link(plan.name) != nullptr;
-    if (has_appeared && !std::exchange(holding.failed, true)) return set_up_later(holding, errors.front().message());
+    if (has_appeared && !std::exchange(managed.failed, true)) return set_up_later(managed, errors.front().message());
     // The base has been deleted while the request waited, and another one may have its name by now.
-    if (errors.front().code == ENODEV) return set_up_later(holding, errors.front().message());
+    if (errors.front().code == ENODEV) return set_up_later(managed, errors.front().message());
     log_.error("({}): Error creating VMAC interface {}: {}", plan.owner, plan.name, errors.front().message());
-    holding.asked = false;
-    holding.failed = true;
-    settle(holding);
+    managed.is_requested = false;
+    managed.failed = true;
+    check_ready(managed);
     return notify_if_ready();
   }
   log_.info(messages::vmac_made, plan.owner, plan.name);
-  set_up(holding, {});
+  set_up(managed, {});
 }
 
 /// Configures a link that an earlier run or a failed attempt has left. One that is down must have its settings before
 /// it comes up.
-void VirtualLinks::reuse(ManagedLink &holding, const netlink::Link &link) {
+void VirtualLinks::reuse(ManagedLink &managed, const netlink::Link &link) {
   netlink::Batch batch;
-  netlink::set_link(batch, link.index, kind_settings(holding.plan));
+  netlink::set_link(batch, link.index, kind_settings(managed.plan));
   ours_.insert(link.index);
-  holding.asked = !link.has(netlink::LinkFlag::up);
-  if (holding.asked) return send(holding, std::move(batch), &VirtualLinks::set_up);
-  send(holding, std::move(batch), nullptr);
-  settle_ipv6(holding);
-  finish(holding, link);
+  managed.is_requested = !link.has(netlink::LinkFlag::up);
+  if (managed.is_requested) return send(managed, std::move(batch), &VirtualLinks::set_up);
+  send(managed, std::move(batch), nullptr);
+  configure_ipv6(managed);
+  finish(managed, link);
 }
 
 /// A setting that the kernel has refused for good does not keep the link down.
-void VirtualLinks::set_up(ManagedLink &holding, Errors) {
-  const auto &plan = holding.plan;
-  settle_ipv6(holding);
-  if (holding.incomplete) return;
+void VirtualLinks::set_up(ManagedLink &managed, Errors) {
+  const auto &plan = managed.plan;
+  configure_ipv6(managed);
+  if (managed.incomplete) return;
   netlink::Batch batch;
   netlink::set_link_up(batch, plan.name, true);
   const auto *base = plan.announces_base ? monitor_.link(plan.base) : nullptr;
   // Setting the base's group again changes nothing but triggers a notification. Some bases, such as bridges, become
   // promiscuous for the virtual link without one.
   if (base != nullptr) netlink::set_link(batch, base->index, {.group = base->group});
-  send(holding, std::move(batch), &VirtualLinks::on_set_up);
+  send(managed, std::move(batch), &VirtualLinks::on_set_up);
 }
 
 // The notification that the link is up ends the wait. Without this, a link that has vanished would be awaited for ever.
-void VirtualLinks::on_set_up(ManagedLink &holding, Errors errors) {
+void VirtualLinks::on_set_up(ManagedLink &managed, Errors errors) {
   if (errors.empty() || errors.front().index != 0 || errors.front().code != ENODEV) return;
-  set_up_later(holding, errors.front().message());
+  set_up_later(managed, errors.front().message());
 }
 
 // This must run before the link comes up, or it would generate an address, join groups and accept router adverts.
-void VirtualLinks::settle_ipv6(ManagedLink &holding) {
-  const auto &plan = holding.plan;
+void VirtualLinks::configure_ipv6(ManagedLink &managed) {
+  const auto &plan = managed.plan;
   const auto set = [&](const char *setting, std::int64_t value) {
     const auto done = netlink::write_sysctl(netlink::interface_setting(base::Family::ipv6, plan.name, setting), value);
     if (netlink::failed_transiently(done))
-      set_up_later(holding, done.error().message());
+      set_up_later(managed, done.error().message());
     else if (!done && done.error().code != ENOENT)
       log_.warning(messages::setting_failed, done.error().message());
   };
@@ -358,49 +358,50 @@ void VirtualLinks::settle_ipv6(ManagedLink &holding) {
 }
 
 /// Completes the setup of a link that is up.
-void VirtualLinks::finish(ManagedLink &holding, const netlink::Link &link) {
-  holding.index = link.index;
+void VirtualLinks::finish(ManagedLink &managed, const netlink::Link &link) {
+  managed.index = link.index;
   ours_.insert(link.index);
-  holding.asked = holding.failed = false;
-  follow_base(holding);
-  hold_addresses(holding, link);
+  managed.is_requested = managed.failed = false;
+  follow_base(managed);
+  hold_addresses(managed, link);
 }
 
-void VirtualLinks::follow_base(const ManagedLink &holding) {
-  const auto *link = monitor_.link(holding.index);
-  const auto inherited = link == nullptr ? std::nullopt : inherited_settings(holding.plan, *link, monitor_.picture());
+void VirtualLinks::follow_base(const ManagedLink &managed) {
+  const auto *link = monitor_.link(managed.index);
+  const auto inherited =
+      link == nullptr ? std::nullopt : inherited_settings(managed.plan, *link, monitor_.link_cache());
   if (!inherited) return;
   netlink::Batch batch;
   netlink::set_link(batch, link->index, *inherited);
-  send(holding, std::move(batch), &VirtualLinks::on_base_followed);
+  send(managed, std::move(batch), &VirtualLinks::on_base_followed);
 }
 
-void VirtualLinks::on_base_followed(ManagedLink &holding, Errors errors) {
+void VirtualLinks::on_base_followed(ManagedLink &managed, Errors errors) {
   if (errors.empty() || errors.front().code == ENODEV) return;
-  const auto &plan = holding.plan;
+  const auto &plan = managed.plan;
   log_.error("({}) cannot give {} the VRF and group of {}: {}", plan.owner, plan.name, plan.base,
              errors.front().message());
 }
 
-void VirtualLinks::hold_addresses(ManagedLink &holding, const netlink::Link &link) {
-  const auto &plan = holding.plan;
+void VirtualLinks::hold_addresses(ManagedLink &managed, const netlink::Link &link) {
+  const auto &plan = managed.plan;
   Resources wanted;
   if (plan.address) wanted.addresses.push_back(own_address(link.name, *plan.address));
   const auto *base = monitor_.link(plan.base);
   const auto *source =
-      plan.copies_link_local && base != nullptr ? monitor_.picture().first_address(base->index, is_copied) : nullptr;
-  if (source != nullptr) holding.copied = source->address;
+      plan.copies_link_local && base != nullptr ? monitor_.link_cache().first_address(base->index, is_copied) : nullptr;
+  if (source != nullptr) managed.copied = source->address;
   // The copy stays if the base loses its address, because adverts are still sent on the virtual link.
-  if (holding.copied) wanted.addresses.push_back(link_local_copy(link.name, *holding.copied));
-  holding.addresses.hold(wanted, plan.owner);
+  if (managed.copied) wanted.addresses.push_back(link_local_copy(link.name, *managed.copied));
+  managed.addresses.hold(wanted, plan.owner);
 }
 
 // Replies and retries.
 
 /// Calls `on_reply`, if there is one, unless the link is no longer managed or the requests must be repeated. While
 /// a removal has failed, any error may come from the link that is still in the way.
-void VirtualLinks::send(const ManagedLink &holding, netlink::Batch batch, OnReply on_reply) {
-  socket_.send(std::move(batch), lifeline_.guard([this, name = holding.plan.name, on_reply](Errors errors) {
+void VirtualLinks::send(const ManagedLink &managed, netlink::Batch batch, OnReply on_reply) {
+  socket_.send(std::move(batch), lifeline_.guard([this, name = managed.plan.name, on_reply](Errors errors) {
     const auto at = links_.find(name);
     if (at == links_.end()) return end_retries_if_done();
     const auto passing = std::ranges::find_if(errors, [this](const netlink::RequestError &error) {
@@ -428,9 +429,9 @@ void VirtualLinks::send_removal(Removal removal) {
   }));
 }
 
-void VirtualLinks::set_up_later(ManagedLink &holding, const std::string &why) {
-  holding.incomplete = true;
-  repeat_after("set up interface " + holding.plan.name + ": " + why);
+void VirtualLinks::set_up_later(ManagedLink &managed, const std::string &why) {
+  managed.incomplete = true;
+  repeat_after("set up interface " + managed.plan.name + ": " + why);
 }
 
 void VirtualLinks::repeat_after(const std::string &failure) {
@@ -448,11 +449,11 @@ void VirtualLinks::repeat() {
                                        });
     if (!is_wanted_again) send_removal(std::move(removal));
   }
-  for (const auto &[name, holding] : links_) {
-    if (!holding->wanted || !std::exchange(holding->incomplete, false)) continue;
-    holding->asked = false;
-    holding->index = {};
-    reconcile(*holding);
+  for (const auto &[name, managed] : links_) {
+    if (!managed->wanted || !std::exchange(managed->incomplete, false)) continue;
+    managed->is_requested = false;
+    managed->index = {};
+    reconcile(*managed);
   }
   end_retries_if_done();
 }

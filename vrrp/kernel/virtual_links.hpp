@@ -55,10 +55,10 @@ class VirtualLinks {
   /// Creates the missing links of `plans`. Other links stay until drop_others(), unless they conflict with these.
   /// `ready` is called once every link is up or has failed, or after one second; it is called at once if there is
   /// nothing to wait for. It replaces an earlier callback.
-  void want(std::vector<VirtualLinkPlan> plans, std::function<void()> ready);
+  void set_wanted(std::vector<VirtualLinkPlan> plans, std::function<void()> ready);
   void drop_others();
   /// Must be called for every change.
-  void note(const netlink::Change &change);
+  void on_netlink_change(const netlink::Change &change);
   /// Removes all links. With `keep` they stay in the kernel.
   void release(bool keep);
 
@@ -77,35 +77,35 @@ class VirtualLinks {
     base::InterfaceIndex index{};
   };
   using Errors = std::span<const netlink::RequestError>;
-  using OnReply = void (VirtualLinks::*)(ManagedLink &holding, Errors errors);
+  using OnReply = void (VirtualLinks::*)(ManagedLink &managed, Errors errors);
 
   bool can_take(const VirtualLinkPlan &plan, const std::string &name) const;
   std::optional<std::string> name_before(const VirtualLinkPlan &plan) const;
   std::string free_name(const Plan &plan, const VirtualLinkPlan &link) const;
   void remove_conflicting(const std::vector<VirtualLinkPlan> &plans);
-  void adapt(ManagedLink &holding, VirtualLinkPlan plan);
-  void settle_ipv6(ManagedLink &holding);
-  void make(ManagedLink &holding);
-  void replace(ManagedLink &holding, const netlink::Link &link);
-  void finish(ManagedLink &holding, const netlink::Link &link);
-  void reuse(ManagedLink &holding, const netlink::Link &link);
-  void on_made(ManagedLink &holding, Errors errors);
-  void set_up(ManagedLink &holding, Errors errors);
-  void on_set_up(ManagedLink &holding, Errors errors);
-  void on_base_followed(ManagedLink &holding, Errors errors);
-  void follow_base(const ManagedLink &holding);
-  void hold_addresses(ManagedLink &holding, const netlink::Link &link);
-  void reconcile(ManagedLink &holding);
-  void lost(ManagedLink &holding);
-  void remove(const ManagedLink &holding);
-  void note_link(const netlink::Link &link, bool removed);
-  void note_address(const netlink::Address &address);
-  bool is_settled(const ManagedLink &holding) const;
-  void settle(const ManagedLink &holding);
+  void adapt(ManagedLink &managed, VirtualLinkPlan plan);
+  void configure_ipv6(ManagedLink &managed);
+  void make(ManagedLink &managed);
+  void replace(ManagedLink &managed, const netlink::Link &link);
+  void finish(ManagedLink &managed, const netlink::Link &link);
+  void reuse(ManagedLink &managed, const netlink::Link &link);
+  void on_created(ManagedLink &managed, Errors errors);
+  void set_up(ManagedLink &managed, Errors errors);
+  void on_set_up(ManagedLink &managed, Errors errors);
+  void on_base_followed(ManagedLink &managed, Errors errors);
+  void follow_base(const ManagedLink &managed);
+  void hold_addresses(ManagedLink &managed, const netlink::Link &link);
+  void reconcile(ManagedLink &managed);
+  void lost(ManagedLink &managed);
+  void remove(const ManagedLink &managed);
+  void on_link(const netlink::Link &link, bool removed);
+  void on_address(const netlink::Address &address);
+  bool is_settled(const ManagedLink &managed) const;
+  void check_ready(const ManagedLink &managed);
   void notify_if_ready();
-  void send(const ManagedLink &holding, netlink::Batch batch, OnReply on_reply);
+  void send(const ManagedLink &managed, netlink::Batch batch, OnReply on_reply);
   void send_removal(Removal removal);
-  void set_up_later(ManagedLink &holding, const std::string &why);
+  void set_up_later(ManagedLink &managed, const std::string &why);
   void repeat_after(const std::string &failure);
   void repeat();
   void end_retries_if_done();

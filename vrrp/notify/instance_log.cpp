@@ -30,7 +30,7 @@ void log_heard(const Log &log, const std::string &name, const Explain &decision)
 
 void log_state(const Log &log, const std::string &name, const Explain &decision) {
   const bool at_start = decision.why == Why::started && decision.from == State::init;
-  log.info(fmt::runtime(at_start ? messages::entering_init : messages::entering_state), name, to_words(decision.to));
+  log.info(fmt::runtime(at_start ? messages::entering_init : messages::entering_state), name, to_string(decision.to));
 }
 
 void log_release(const Log &log, const std::string &name, const Explain &decision) {
@@ -49,11 +49,11 @@ bool needs_no_reason_line(Why why) {
 void log_decision(const Log &log, const std::string &name, const Explain &decision) {
   log_heard(log, name, decision);
   if (decision.why == Why::awaiting_successor) log.detail(messages::sent_zero, name);
-  if (decision.why == Why::inherited) return log.info(messages::decision, name, to_words(decision));
+  if (decision.why == Why::inherited) return log.info(messages::decision, name, to_string(decision));
   if (decision.from != decision.to && decision.to != State::init) log_state(log, name, decision);
   if (decision.from == State::master && decision.to != State::master) log_release(log, name, decision);
   if (decision.to == State::master && decision.from != State::master) log.detail(messages::setting_vips, name);
-  if (!needs_no_reason_line(decision.why)) log.info(messages::decision, name, to_words(decision));
+  if (!needs_no_reason_line(decision.why)) log.info(messages::decision, name, to_string(decision));
 }
 
 void log_priority(const Log &log, const std::string &name, base::Priority before, base::Priority after) {

@@ -10,29 +10,29 @@ namespace sempervivum::vrrp {
 namespace {
 
 /// The name of each event for scripts and FIFOs.
-constexpr std::array<std::string_view, event_count> event_words{
+constexpr std::array<std::string_view, event_count> event_names{
     "MASTER", "BACKUP", "FAULT", "STOP", "DELETED", "MASTER_RX_LOWER_PRI", "SECOND_MASTER"};
 /// The name of each kind of subject in script arguments and FIFO lines, and in mails.
-constexpr std::array<std::string_view, 2> subject_words{"INSTANCE", "GROUP"};
+constexpr std::array<std::string_view, 2> subject_names{"INSTANCE", "GROUP"};
 constexpr std::array<std::string_view, 2> mail_kinds{"Instance", "Group"};
 
 constexpr std::string_view fifo_format = "{} \"{}\" {} {}";
 
-std::string_view words(Event event) { return event_words[static_cast<std::size_t>(event)]; }
+std::string_view name_of(Event event) { return event_names[static_cast<std::size_t>(event)]; }
 
-std::string_view words(const std::array<std::string_view, 2> &table, Subject::Kind kind) {
+std::string_view name_of(const std::array<std::string_view, 2> &table, Subject::Kind kind) {
   return table[static_cast<std::size_t>(kind)];
 }
 
 std::string mail_subject(const Subject &subject, Event event) {
-  const auto kind = words(mail_kinds, subject.kind);
+  const auto kind = name_of(mail_kinds, subject.kind);
   if (event == Event::deleted) return fmt::format("VRRP {} {} - Deleted", kind, subject.name);
-  return fmt::format("VRRP {} {} - Entering {} state", kind, subject.name, words(event));
+  return fmt::format("VRRP {} {} - Entering {} state", kind, subject.name, name_of(event));
 }
 
 std::string mail_body(const Subject &subject, Event event) {
   if (subject.kind == Subject::Kind::group)
-    return fmt::format("=> All VRRP group instances are now in {} state <=", words(event));
+    return fmt::format("=> All VRRP group instances are now in {} state <=", name_of(event));
   return fmt::format("=> VRRP Instance is {} owning VRRP VIPs <=", event == Event::master ? "now" : "no longer");
 }
 
@@ -52,8 +52,8 @@ std::vector<base::Command> notify_commands(const Notice &notice, const NotifyPla
   if (plan.any() == nullptr || keeps_state(event)) return commands;
   auto command = *plan.any();
   command.argv.insert(command.argv.end(),
-                      {std::string{words(subject_words, notice.subject.kind)}, std::string{notice.subject.name},
-                       std::string{words(event)}, std::to_string(notice.priority.value())});
+                      {std::string{name_of(subject_names, notice.subject.kind)}, std::string{notice.subject.name},
+                       std::string{name_of(event)}, std::to_string(notice.priority.value())});
   commands.push_back(std::move(command));
   return commands;
 }
@@ -67,13 +67,13 @@ bool has_notify_command(const NotifyPlan &plan, const base::Command &command) {
 }
 
 std::string fifo_line(const Notice &notice, const NotifyPlan &plan) {
-  return fmt::format(fifo_format, words(subject_words, notice.subject.kind), notice.subject.name,
-                     words(reported(notice.event, plan)), notice.priority.value());
+  return fmt::format(fifo_format, name_of(subject_names, notice.subject.kind), notice.subject.name,
+                     name_of(reported(notice.event, plan)), notice.priority.value());
 }
 
 std::string priority_line(std::string_view instance, State state, base::Priority priority) {
   const auto *word = state == State::master ? "MASTER_PRIORITY" : "BACKUP_PRIORITY";
-  return fmt::format(fifo_format, words(subject_words, Subject::Kind::instance), instance, word, priority.value());
+  return fmt::format(fifo_format, name_of(subject_names, Subject::Kind::instance), instance, word, priority.value());
 }
 
 std::optional<base::Mail> mail(const Notice &notice, const NotifyPlan &plan) {

@@ -26,11 +26,11 @@ std::string queue_name(const Subject &subject) {
   return subject.kind == Subject::Kind::group ? fmt::format("group {}", subject.name) : std::string{subject.name};
 }
 
-void Notifier::tell(const Notice &notice, const NotifyPlan &plan, const Instance *instance) {
+void Notifier::notify(const Notice &notice, const NotifyPlan &plan, const Instance *instance) {
   scripts_.submit(queue_name(notice.subject), notify_commands(notice, plan), at_exit(notice.event),
                   role_after(notice.event));
   messenger_.write_line(fifo_line(notice, plan));
-  observer_.note({notice.subject, reported(notice.event, plan), notice.priority}, instance);
+  observer_.on_notice({notice.subject, reported(notice.event, plan), notice.priority}, instance);
   if (auto letter = mail(notice, plan)) messenger_.send(std::move(*letter));
 }
 

@@ -23,7 +23,7 @@ class Notifier {
       : scripts_{scripts}, messenger_{messenger}, observer_{observer} {}
 
   /// `instance` is the subject of the notice; null for a group.
-  void tell(const Notice &notice, const NotifyPlan &plan, const Instance *instance = nullptr);
+  void notify(const Notice &notice, const NotifyPlan &plan, const Instance *instance = nullptr);
   /// Reports a new effective priority to the FIFOs, if notify_priority_changes is set.
   void notify_priority(std::string_view instance, State state, base::Priority priority, const NotifyPlan &plan);
   /// Writes an unchanged state to the FIFOs only (fifo_write_vrrp_states_on_reload).

@@ -33,15 +33,15 @@ class Observer {
 
   /// Receives the new plan: at the start before any instance runs, at a reload after the removed instances have
   /// stopped.
-  virtual void meet(const Plan & /*plan*/) {}
+  virtual void set_plan(const Plan & /*plan*/) {}
   /// Called after scripts and FIFOs have been notified, with the event that was reported to them. `instance` is null
   /// for a group.
-  virtual void note(const Notice & /*notice*/, const Instance * /*instance*/) {}
+  virtual void on_notice(const Notice & /*notice*/, const Instance * /*instance*/) {}
   /// Called for a decision before its effects are carried out. It delays a failover, so it must only record the
   /// decision.
-  virtual void note(const std::string & /*instance*/, const Explain & /*decision*/, base::Instant /*at*/) {}
+  virtual void on_decision(const std::string & /*instance*/, const Explain & /*decision*/, base::Instant /*at*/) {}
   // NOLINTNEXTLINE(performance-unnecessary-value-param): overrides store the argument
-  virtual void note(Remark /*remark*/) {}
+  virtual void on_remark(Remark /*remark*/) {}
 };
 
 inline Observer &null_observer() noexcept {

@@ -27,7 +27,7 @@ void put_into(std::vector<base::IpAddress> &target, const std::vector<PlannedAdd
 
 }  // namespace
 
-void OwnAddresses::adopt(const Plan &plan) {
+void OwnAddresses::set_plan(const Plan &plan) {
   virtual_.clear();
   owned_.clear();
   configured_.clear();
@@ -41,9 +41,9 @@ void OwnAddresses::adopt(const Plan &plan) {
   add_static(plan);
   std::ranges::sort(virtual_);
   std::ranges::sort(owned_);
-  picture_.for_each_link([this](const netlink::Link &link) {
+  link_cache_.for_each_link([this](const netlink::Link &link) {
     for (const auto family : {base::Family::ipv4, base::Family::ipv6}) outdated_.insert({link.index, family});
-    picture_.for_each_address(link.index, [this](const Address &address) { marks_ |= address.protocol != 0; });
+    link_cache_.for_each_address(link.index, [this](const Address &address) { marks_ |= address.protocol != 0; });
   });
 }
 
@@ -52,7 +52,7 @@ void OwnAddresses::add_static(const Plan &plan) {
     for (const auto &planned : group.resources.addresses) static_.insert(planned.address.address);
 }
 
-void OwnAddresses::note(const netlink::Change &change) {
+void OwnAddresses::on_netlink_change(const netlink::Change &change) {
   const auto *address = changed_address(change);
   marks_ |= address != nullptr && address->protocol != 0;
   if (address != nullptr && !is_virtual(*address)) outdated_.insert({address->link, address->address.family()});
@@ -60,13 +60,13 @@ void OwnAddresses::note(const netlink::Change &change) {
 
 bool OwnAddresses::update() {
   bool moved = false;
-  for (const auto &place : std::exchange(outdated_, {})) {
-    const auto *found = primary(place);
-    const auto before = source(place.first, place.second);
+  for (const auto &key : std::exchange(outdated_, {})) {
+    const auto *found = primary(key);
+    const auto before = source(key.first, key.second);
     if (found == nullptr ? !before : before == found->address) continue;
     moved = true;
-    sources_.erase(place);
-    if (found != nullptr) sources_.emplace(place, found->address);
+    sources_.erase(key);
+    if (found != nullptr) sources_.emplace(key, found->address);
   }
   return moved;
 }
@@ -98,14 +98,14 @@ std::optional<base::IpAddress> OwnAddresses::source(base::InterfaceIndex link, b
 }
 
 // An own address that was removed and added again may be secondary to a VIP in its network.
-const Address *OwnAddresses::primary(const LinkAndFamily &place) const {
-  const auto link = place.first;
-  const auto family = place.second;
+const Address *OwnAddresses::primary(const LinkAndFamily &key) const {
+  const auto link = key.first;
+  const auto family = key.second;
   const auto is_shared = [this](const Address &address) {
     return (!marks_ && binary_search(owned_, address.address)) || binary_search(virtual_, address.address);
   };
   const auto first = [&](const auto &is_wanted) {
-    return picture_.first_address(link, [&](const Address &address) {
+    return link_cache_.first_address(link, [&](const Address &address) {
       return is_of_kind(address, family) && !is_virtual(address) && is_wanted(address);
     });
   };

@@ -20,25 +20,25 @@
 #include <vector>
 
 #include "base/address.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/plan/plan.hpp"
 
 namespace sempervivum::vrrp {
 
 class OwnAddresses {
  public:
-  /// `picture` must outlive this object.
-  explicit OwnAddresses(const netlink::Picture &picture) : picture_{picture} {}
+  /// `link_cache` must outlive this object.
+  explicit OwnAddresses(const netlink::LinkCache &link_cache) : link_cache_{link_cache} {}
   OwnAddresses(const OwnAddresses &) = delete;
   OwnAddresses &operator=(const OwnAddresses &) = delete;
 
   /// Takes the virtual addresses from a new plan.
-  void adopt(const Plan &plan);
+  void set_plan(const Plan &plan);
   /// Counts the static addresses of a plan that is being prepared as own addresses, because they are set before it is
   /// adopted.
   void add_static(const Plan &plan);
   /// Must be called for every change.
-  void note(const netlink::Change &change);
+  void on_netlink_change(const netlink::Change &change);
   /// Recomputes the sources of changed interfaces; call it before source(). Returns whether any source has changed.
   bool update();
 
@@ -55,9 +55,9 @@ class OwnAddresses {
 
   bool is_vip(const base::IpAddress &address) const;
   bool is_static(const netlink::Address &address) const;
-  const netlink::Address *primary(const LinkAndFamily &place) const;
+  const netlink::Address *primary(const LinkAndFamily &key) const;
 
-  const netlink::Picture &picture_;
+  const netlink::LinkCache &link_cache_;
   /// The kernel supports IFA_PROTO.
   bool marks_ = false;
   /// This vector and the next are sorted.

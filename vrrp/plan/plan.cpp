@@ -182,9 +182,9 @@ class Planner {
     plan.fast_takeover = instance.fast_takeover;
     if (instance.use_ipvlan && instance.use_ipvlan->address && !plan.source)
       plan.source = instance.use_ipvlan->address->address;
-    const auto place = [&](const parser::VirtualAddress &line) { return links_.place(instance, line); };
-    plan.addresses = planned_addresses(instance.virtual_ipaddress, place);
-    plan.excluded = planned_addresses(instance.virtual_ipaddress_excluded, place);
+    const auto interface_for = [&](const parser::VirtualAddress &line) { return links_.interface_for(instance, line); };
+    plan.addresses = planned_addresses(instance.virtual_ipaddress, interface_for);
+    plan.excluded = planned_addresses(instance.virtual_ipaddress_excluded, interface_for);
     limit_addresses(plan);
     plan_extra(instance, link.value_or(plan.interface.text()), plan);
     plan.promote_secondaries = instance.promote_secondaries;

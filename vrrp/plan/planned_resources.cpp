@@ -96,10 +96,10 @@ PlannedAddress planned_address(const parser::VirtualAddress &line, const std::st
 
 std::vector<StaticPlan> static_plans(const parser::Config &config, RoutePlanner &routes) {
   const auto interface = config.global.default_interface.value_or(default_static_interface);
-  const auto place = [&interface](const parser::VirtualAddress &line) { return line.dev.value_or(interface); };
+  const auto interface_for = [&interface](const parser::VirtualAddress &line) { return line.dev.value_or(interface); };
   std::vector<StaticPlan> plans;
   for (const auto &group : groups(config)) {
-    Resources resources{planned_addresses(of_group(config.static_addresses, group), place),
+    Resources resources{planned_addresses(of_group(config.static_addresses, group), interface_for),
                         routes.routes("static", of_group(config.static_routes, group)),
                         routes.rules("static", of_group(config.static_rules, group))};
     if (!resources.empty()) plans.push_back({group, members(config, group), std::move(resources)});
@@ -119,10 +119,11 @@ std::vector<PlannedRule> RoutePlanner::rules(const std::string &owner, const std
   return planned;
 }
 
-std::vector<PlannedAddress> planned_addresses(const std::vector<parser::VirtualAddress> &lines, const Placing &place) {
+std::vector<PlannedAddress> planned_addresses(const std::vector<parser::VirtualAddress> &lines,
+                                              const InterfaceFor &interface_for) {
   std::vector<PlannedAddress> planned;
   planned.reserve(lines.size());
-  for (const auto &line : lines) planned.push_back(planned_address(line, place(line)));
+  for (const auto &line : lines) planned.push_back(planned_address(line, interface_for(line)));
   return planned;
 }
 

@@ -13,12 +13,13 @@
 namespace sempervivum::vrrp {
 
 /// Returns the interface for the address of a line.
-using Placing = std::function<std::string(const parser::VirtualAddress &line)>;
+using InterfaceFor = std::function<std::string(const parser::VirtualAddress &line)>;
 
 /// The defaults are keepalived's: scope global, no broadcast address and the instance's interface. IPv6 addresses skip
 /// duplicate address detection, and a /128 is deprecated so that it is not selected as a source. Each address is marked
 /// as keepalived's (IFA_PROTO 18, as in keepalived since 2.3.2).
-std::vector<PlannedAddress> planned_addresses(const std::vector<parser::VirtualAddress> &lines, const Placing &place);
+std::vector<PlannedAddress> planned_addresses(const std::vector<parser::VirtualAddress> &lines,
+                                              const InterfaceFor &interface_for);
 
 /// Plans the routes and rules of one owner after another, and collects the errors of the lines that are left out.
 class RoutePlanner {

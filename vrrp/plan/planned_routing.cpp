@@ -19,7 +19,7 @@ using netlink::Metric;
 using Kind = netlink::IprouteNames::Kind;
 
 /// One row per Kind.
-constexpr std::array<std::string_view, netlink::IprouteNames::kind_count> kind_words{
+constexpr std::array<std::string_view, netlink::IprouteNames::kind_count> kind_names{
     "routing table", "routing protocol", "scope", "realm", "value of the DS field", "interface group", "IP protocol",
 };
 
@@ -32,7 +32,7 @@ class RouteNameResolver {
   std::uint32_t number(Kind kind, const std::optional<std::string> &text, std::uint32_t otherwise = 0) {
     if (!text) return otherwise;
     const auto found = names_.find(kind, *text);
-    if (!found) refuse(fmt::format("there is no {} {}", kind_words[static_cast<std::size_t>(kind)], *text));
+    if (!found) refuse(fmt::format("there is no {} {}", kind_names[static_cast<std::size_t>(kind)], *text));
     return found.value_or(otherwise);
   }
 
@@ -40,7 +40,7 @@ class RouteNameResolver {
   std::uint8_t octet(Kind kind, const std::optional<std::string> &text, std::uint8_t otherwise = 0) {
     const auto found = number(kind, text, otherwise);
     if (found > std::numeric_limits<std::uint8_t>::max())
-      refuse(fmt::format("{} {} is greater than 255", kind_words[static_cast<std::size_t>(kind)], found));
+      refuse(fmt::format("{} {} is greater than 255", kind_names[static_cast<std::size_t>(kind)], found));
     return static_cast<std::uint8_t>(found);
   }
 

@@ -14,9 +14,10 @@ namespace sempervivum::vrrp {
 
 namespace {
 
-constexpr std::array<std::string_view, track_kind_count> track_words{"script", "interface", "file", "process", "bfd"};
+constexpr std::array<std::string_view, track_kind_count> track_kind_names{"script", "interface", "file", "process",
+                                                                          "bfd"};
 
-std::string_view to_words(TrackKind kind) { return track_words[static_cast<std::size_t>(kind)]; }
+std::string_view to_string(TrackKind kind) { return track_kind_names[static_cast<std::size_t>(kind)]; }
 
 /// Looks up the definitions of tracked objects, for their default weights and their positions in the file.
 struct Definitions {
@@ -92,10 +93,10 @@ class Collector {
   std::vector<TrackRule> rules_;
 };
 
-std::string in_words(const parser::VrrpInstance &instance, const TrackRemark &remark) {
+std::string remark_text(const parser::VrrpInstance &instance, const TrackRemark &remark) {
   const auto text = remark.ignored ? messages::track_ignored : messages::track_unweighted;
   const auto reason = is_owner(instance) ? "priority 255" : "SYNC group";
-  return fmt::format(fmt::runtime(text), instance.name, to_words(remark.rule.kind), remark.rule.name, reason);
+  return fmt::format(fmt::runtime(text), instance.name, to_string(remark.rule.kind), remark.rule.name, reason);
 }
 
 /// keepalived logs that it ignores the weight of an interface in a group, but applies it anyway.
@@ -165,7 +166,7 @@ PlannedTracks planned_tracks(const parser::Config &config, const GroupMembership
   auto effective = effective_tracks(own, shared, scope);
   PlannedTracks planned{.rules = std::move(effective.rules), .remarks = {}, .dropped = {}};
   for (const auto &remark : effective.remarks) {
-    planned.remarks.push_back(in_words(instance, remark));
+    planned.remarks.push_back(remark_text(instance, remark));
     if (remark.ignored) planned.dropped.push_back(remark.rule.name);
   }
   return planned;

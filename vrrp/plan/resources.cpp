@@ -25,7 +25,7 @@ std::string to_text(const netlink::NextHop &hop, const std::string &interface) {
 /// Sorts resources into those whose interfaces exist and those that must wait.
 class Resolver {
  public:
-  Resolver(const Resources &wanted, const netlink::Picture &picture) : picture_{picture} {
+  Resolver(const Resources &wanted, const netlink::LinkCache &link_cache) : link_cache_{link_cache} {
     result_.found.addresses.reserve(wanted.addresses.size());
     for (const auto &address : wanted.addresses) add(address);
     for (const auto &route : wanted.routes) add(route);
@@ -71,12 +71,12 @@ class Resolver {
 
   template <class Planned>
   const netlink::Link *find(std::string_view interface, const Planned &planned) {
-    if (link_ == nullptr || link_->name != interface) link_ = picture_.link(interface);
+    if (link_ == nullptr || link_->name != interface) link_ = link_cache_.link(interface);
     if (link_ == nullptr) result_.missing.push_back({describe(planned), std::string{interface}});
     return link_;
   }
 
-  const netlink::Picture &picture_;
+  const netlink::LinkCache &link_cache_;
   /// The last link found. It is cached because most addresses are on the same link.
   const netlink::Link *link_ = nullptr;
   std::set<netlink::AddressKey> known_;
@@ -149,7 +149,9 @@ std::vector<std::string> tracked_interfaces(const Resources &resources) {
   return {names.begin(), names.end()};
 }
 
-Resolved resolve(const Resources &wanted, const netlink::Picture &picture) { return Resolver{wanted, picture}.take(); }
+Resolved resolve(const Resources &wanted, const netlink::LinkCache &link_cache) {
+  return Resolver{wanted, link_cache}.take();
+}
 
 Resources difference(const Resources &left, const Resources &right) {
   return {missing_from(right.addresses, left.addresses), missing_from(right.routes, left.routes),

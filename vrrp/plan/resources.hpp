@@ -8,7 +8,7 @@
 
 #include "base/interface_name.hpp"
 #include "netlink/address.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "netlink/route.hpp"
 #include "netlink/rule.hpp"
 
@@ -94,7 +94,7 @@ struct Resolved {
   Resources waiting;
 };
 /// Looks up the interfaces of `wanted`, and drops duplicates.
-Resolved resolve(const Resources &wanted, const netlink::Picture &picture);
+Resolved resolve(const Resources &wanted, const netlink::LinkCache &link_cache);
 
 /// Returns the resources of `left` that `right` lacks or has with other options.
 Resources difference(const Resources &left, const Resources &right);

@@ -18,13 +18,13 @@ ProcessPlan process_plan(const parser::TrackProcess &process) {
                    .full_command = process.full_command || parameters(process).has_value(),
                    .fork_delay = process.fork_delay.value_or(base::Duration::zero()),
                    .terminate_delay = process.terminate_delay.value_or(base::Duration::zero())};
-  if (process.quorum_max) plan.most = *process.quorum_max;
+  if (process.quorum_max) plan.max_count = *process.quorum_max;
   // `quorum_max 0` without `quorum` means that no such process may run.
-  plan.least = process.quorum.value_or(plan.most == 0 ? 0 : 1);
+  plan.min_count = process.quorum.value_or(plan.max_count == 0 ? 0 : 1);
   return plan;
 }
 
-base::Duration longest_down_delay(const std::string &interface, const parser::Config &config) {
+base::Duration max_down_delay(const std::string &interface, const parser::Config &config) {
   auto longest = base::Duration::max();
   for (const auto &instance : config.instances)
     if (instance.interface == interface)
@@ -44,8 +44,7 @@ TrackerPlan tracker_plan(const parser::Config &config) {
     if (session.vrrp || !session.checker)
       plan.sessions.push_back({session.name, *session.neighbor_ip, session.weight.value});
   for (const auto &delay : config.interface_delays)
-    plan.delays.push_back(
-        {delay.interface, std::min(delay.down, longest_down_delay(delay.interface, config)), delay.up});
+    plan.delays.push_back({delay.interface, std::min(delay.down, max_down_delay(delay.interface, config)), delay.up});
   plan.process_buffer = {config.global.process_monitor_rcv_bufs, config.global.process_monitor_rcv_bufs_force};
   return plan;
 }

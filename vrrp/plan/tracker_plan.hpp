@@ -32,8 +32,8 @@ struct ProcessPlan {
   std::optional<parser::ParamMatch> parameters{};
   /// The whole command line is matched, not only the process name.
   bool full_command = false;
-  unsigned least = 1;
-  unsigned most = std::numeric_limits<unsigned>::max();
+  unsigned min_count = 1;
+  unsigned max_count = std::numeric_limits<unsigned>::max();
   /// How long the quorum must be met (fork_delay) or missed (terminate_delay) before the result changes.
   base::Duration fork_delay{0};
   base::Duration terminate_delay{0};

@@ -14,7 +14,7 @@ namespace sempervivum::vrrp {
 
 namespace {
 
-constexpr std::size_t longest_name = IF_NAMESIZE - 1;
+constexpr std::size_t max_name_length = IF_NAMESIZE - 1;
 constexpr std::size_t mac_size = 6;
 constexpr std::array mac_beginning{std::byte{0}, std::byte{0}, std::byte{0x5e}, std::byte{0}};
 
@@ -110,7 +110,7 @@ bool conflicts_with(const VirtualLinkPlan &held, const std::vector<VirtualLinkPl
 
 std::string link_name(const std::string &prefix, const std::string &number, base::Vrid vrid) {
   const auto end = fmt::format("{}.{}", number, vrid.value());
-  return prefix.substr(0, longest_name - end.size()) + end;
+  return prefix.substr(0, max_name_length - end.size()) + end;
 }
 
 base::HardwareAddress virtual_mac(base::Family family, base::Vrid vrid) {
@@ -204,7 +204,8 @@ std::optional<std::string> VirtualLinkPlanner::own_link(const parser::VrrpInstan
   return link.name;
 }
 
-std::string VirtualLinkPlanner::place(const parser::VrrpInstance &instance, const parser::VirtualAddress &address) {
+std::string VirtualLinkPlanner::interface_for(const parser::VrrpInstance &instance,
+                                              const parser::VirtualAddress &address) {
   const auto own = instance.interface.value_or("");
   auto base = address.dev.value_or(own);
   const auto family = address.prefix.address.family();

@@ -74,7 +74,7 @@ class VirtualLinkPlanner {
   /// Returns whether the instance sends adverts on the base interface although it has a VMAC.
   static bool sends_from_base(const parser::VrrpInstance &instance);
   /// Returns the interface for a VIP of the instance. Call it after own_link().
-  std::string place(const parser::VrrpInstance &instance, const parser::VirtualAddress &address);
+  std::string interface_for(const parser::VrrpInstance &instance, const parser::VirtualAddress &address);
 
   /// Returns whether the interface is a planned VMAC.
   bool is_vmac(const std::string &interface) const;

@@ -93,9 +93,9 @@ std::size_t message_size(Version version, Family family, std::size_t addresses) 
 
 constexpr std::size_t ip_header_size(Family family) { return family == Family::ipv4 ? ipv4_header_size : 40; }
 
-/// Returns how many addresses fit into `room` bytes, of which `taken` are in use, and into the count field.
-std::size_t addresses_fitting(std::size_t room, std::size_t taken, Family family) {
-  return room < taken ? 0 : std::min((room - taken) / base::address_size(family), max_addresses);
+/// Returns how many addresses fit into `capacity` bytes, of which `taken` are in use, and into the count field.
+std::size_t addresses_fitting(std::size_t capacity, std::size_t taken, Family family) {
+  return capacity < taken ? 0 : std::min((capacity - taken) / base::address_size(family), max_addresses);
 }
 
 bool is_frame_padding(std::size_t received, std::size_t expected, Family family) {

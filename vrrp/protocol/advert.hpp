@@ -136,7 +136,7 @@ inline constexpr std::size_t reject_reason_count = static_cast<std::size_t>(Reje
 /// that keepalived counts together share a name.
 struct RejectText {
   std::string_view counter;
-  std::string_view words;
+  std::string_view text;
 };
 RejectText describe(RejectReason reason);
 /// Returns whether a packet rejected for this reason may be the advert of a second master with another configuration.

@@ -8,7 +8,7 @@
 namespace sempervivum::vrrp {
 namespace {
 
-constexpr std::array<std::string_view, state_count> state_words{"INIT", "BACKUP", "MASTER", "FAULT"};
+constexpr std::array<std::string_view, state_count> state_names{"INIT", "BACKUP", "MASTER", "FAULT"};
 
 struct ReasonRow {
   /// Events and reports store the name, and a replay compares it, so it must not change.
@@ -65,7 +65,7 @@ constexpr std::array<ReasonRow, why_count> reason_rows{{
 
 }  // namespace
 
-std::string_view to_words(State state) { return state_words[static_cast<std::size_t>(state)]; }
+std::string_view to_string(State state) { return state_names[static_cast<std::size_t>(state)]; }
 
 std::optional<Event> event_of(State state) {
   switch (state) {
@@ -79,14 +79,14 @@ std::optional<Event> event_of(State state) {
 
 std::string_view reason_name(Why why) { return reason_rows[static_cast<std::size_t>(why)].name; }
 
-std::string to_words(const Explain &decision) {
+std::string to_string(const Explain &decision) {
   return format_decision(reason_rows[static_cast<std::size_t>(decision.why)].text, decision);
 }
 
 std::string format_decision(std::string_view text, const Explain &decision) {
   const std::string_view command = decision.to == State::fault ? "maintenance on" : "manual failover";
   const auto sender = decision.sender ? decision.sender->to_string() : std::string{};
-  return fmt::format(fmt::runtime(text), fmt::arg("state", to_words(decision.to)), fmt::arg("sender", sender),
+  return fmt::format(fmt::runtime(text), fmt::arg("state", to_string(decision.to)), fmt::arg("sender", sender),
                      fmt::arg("own", decision.own_priority.value()), fmt::arg("their", decision.their_priority.value()),
                      fmt::arg("command", command), fmt::arg("former", decision.former_priority.value()),
                      fmt::arg("wait", std::chrono::round<std::chrono::milliseconds>(decision.wait).count()));

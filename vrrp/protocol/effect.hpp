@@ -19,7 +19,7 @@ namespace sempervivum::vrrp {
 enum class State : std::uint8_t { init, backup, master, fault };
 inline constexpr std::size_t state_count = 4;
 /// Returns the name that notify scripts and the log use, such as "MASTER".
-std::string_view to_words(State state);
+std::string_view to_string(State state);
 
 enum class Timer : std::uint8_t {
   advert,
@@ -149,7 +149,7 @@ inline bool is_urgent(const Effect &effect) {
 using Effects = std::vector<Effect>;
 
 /// Returns a text such as "lost to 10.0.0.8: priority 102 > 101".
-std::string to_words(const Explain &decision);
+std::string to_string(const Explain &decision);
 /// Fills in {state}, {sender}, {own}, {their}, {former}, {wait} and {command}, the command that began a switchover.
 std::string format_decision(std::string_view text, const Explain &decision);
 

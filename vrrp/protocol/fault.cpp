@@ -9,7 +9,7 @@ namespace sempervivum::vrrp {
 namespace {
 
 /// One row per FaultReason.
-constexpr std::array<std::string_view, 14> fault_words{
+constexpr std::array<std::string_view, 14> fault_texts{
     "interface missing",
     "interface down",
     "no source address",
@@ -27,14 +27,14 @@ constexpr std::array<std::string_view, 14> fault_words{
 };
 
 std::string describe_one(const Fault &fault) {
-  const auto words = to_words(fault.reason);
+  const auto words = to_string(fault.reason);
   if (words.find("{}") != words.npos) return fmt::format(fmt::runtime(words), fault.subject);
   return fault.subject.empty() ? std::string{words} : fmt::format("{} ({})", words, fault.subject);
 }
 
 }  // namespace
 
-std::string_view to_words(FaultReason reason) { return fault_words[static_cast<std::size_t>(reason)]; }
+std::string_view to_string(FaultReason reason) { return fault_texts[static_cast<std::size_t>(reason)]; }
 
 bool needs_polling(FaultReason reason) {
   return reason == FaultReason::source_not_here || reason == FaultReason::no_socket;

@@ -32,7 +32,7 @@ enum class FaultReason : std::uint8_t {
   no_key,
 };
 /// Returns the text of a reason. "{}" marks the position of the subject; without it the subject is appended.
-std::string_view to_words(FaultReason reason);
+std::string_view to_string(FaultReason reason);
 
 struct Fault {
   FaultReason reason;

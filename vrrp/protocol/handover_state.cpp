@@ -97,7 +97,7 @@ class Reader {
 };
 
 void write(Writer &out, const RouterState &memory) {
-  out.number(static_cast<int>(memory.state)).time(memory.master_interval).time(memory.patience_ends);
+  out.number(static_cast<int>(memory.state)).time(memory.master_interval).time(memory.stall_deadline);
   out.number(memory.resigned ? 1 : 0).number(memory.may_preempt ? 1 : 0);
   for (const auto &deadline : memory.deadlines) out.deadline(deadline);
   out.text(memory.master ? memory.master->sender.to_string() : "");
@@ -108,7 +108,7 @@ RouterState read_router_state(Reader &in) {
   RouterState memory;
   memory.state = in.one_of(State::fault);
   memory.master_interval = in.duration();
-  memory.patience_ends = in.instant();
+  memory.stall_deadline = in.instant();
   memory.resigned = in.number(0, 1) == 1;
   memory.may_preempt = in.number(0, 1) == 1;
   for (auto &deadline : memory.deadlines) deadline = in.deadline();

@@ -5,23 +5,23 @@
 
 namespace sempervivum::vrrp {
 
-void HeardRouters::note(const base::IpAddress &sender, base::Priority priority, std::chrono::nanoseconds at,
-                        bool other_vips) {
-  auto *router = meet(sender, at);
+void HeardRouters::record(const base::IpAddress &sender, base::Priority priority, std::chrono::nanoseconds at,
+                          bool other_vips) {
+  auto *router = find_or_add(sender, at);
   if (router == nullptr) return;
   router->priority = priority;
   router->rejected.reset();
   router->other_vips = other_vips;
 }
 
-void HeardRouters::note_rejected(const base::IpAddress &sender, RejectReason reason, std::chrono::nanoseconds at) {
-  if (auto *router = meet(sender, at)) router->rejected = reason;
+void HeardRouters::record_rejected(const base::IpAddress &sender, RejectReason reason, std::chrono::nanoseconds at) {
+  if (auto *router = find_or_add(sender, at)) router->rejected = reason;
 }
 
 /// Returns the sender's entry, adding it if necessary; null if the advert is older than the entry it would overwrite.
-HeardRouter *HeardRouters::meet(const base::IpAddress &sender, std::chrono::nanoseconds at) {
+HeardRouter *HeardRouters::find_or_add(const base::IpAddress &sender, std::chrono::nanoseconds at) {
   auto found = std::ranges::find(heard_, sender, &HeardRouter::address);
-  if (found == heard_.end() && heard_.size() < most) {
+  if (found == heard_.end() && heard_.size() < max_routers) {
     heard_.push_back({.address = sender});
     found = std::prev(heard_.end());
   } else if (found == heard_.end()) {

@@ -32,16 +32,16 @@ struct HeardRouter {
 
 class HeardRouters {
  public:
-  static constexpr std::size_t most = 8;
+  static constexpr std::size_t max_routers = 8;
 
   /// Adverts may be recorded in any order; one that is older than the sender's last is ignored.
-  void note(const base::IpAddress &sender, base::Priority priority, std::chrono::nanoseconds at,
-            bool other_vips = false);
-  void note_rejected(const base::IpAddress &sender, RejectReason reason, std::chrono::nanoseconds at);
+  void record(const base::IpAddress &sender, base::Priority priority, std::chrono::nanoseconds at,
+              bool other_vips = false);
+  void record_rejected(const base::IpAddress &sender, RejectReason reason, std::chrono::nanoseconds at);
   std::span<const HeardRouter> all() const { return heard_; }
 
  private:
-  HeardRouter *meet(const base::IpAddress &sender, std::chrono::nanoseconds at);
+  HeardRouter *find_or_add(const base::IpAddress &sender, std::chrono::nanoseconds at);
 
   std::vector<HeardRouter> heard_;
 };
@@ -56,7 +56,7 @@ class SecondMaster {
   static constexpr std::chrono::seconds time_to_yield{1};
 
   /// `master` is empty if its address is unknown.
-  void note_preempted(const std::optional<base::IpAddress> &master, base::Instant now) {
+  void on_preempted(const std::optional<base::IpAddress> &master, base::Instant now) {
     preempted_ = master;
     yields_by_ = now + time_to_yield;
   }

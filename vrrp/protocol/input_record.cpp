@@ -5,35 +5,35 @@
 
 namespace sempervivum::vrrp {
 
-void InputRecord::note(std::string_view name, Place &place, const Router &before, const RouterInput &input,
-                       std::uint64_t adverts) {
+void InputRecord::add(std::string_view name, Cursor &cursor, const Router &before, const RouterInput &input,
+                      std::uint64_t adverts) {
   if (newer_.inputs.size() >= max_inputs || newer_.runs.size() >= max_runs) {
     older_ = std::exchange(newer_, {});
     ++number_;
   }
-  Entry entry{run_of(name, place, before), {input}};
+  Entry entry{run_of(name, cursor, before), {input}};
   auto &[stored, skipped_adverts, last] = entry.recorded;
   // An input without a time gets that of the previous one; the next timed input counts the adverts.
   const bool timed = stored.at != base::Instant{};
-  if (!timed) stored.at = place.last_;
+  if (!timed) stored.at = cursor.last_;
   const auto renewed = before.renewed();
-  if (timed && renewed && *renewed > place.last_) {
+  if (timed && renewed && *renewed > cursor.last_) {
     skipped_adverts =
-        static_cast<std::uint32_t>(std::max<std::uint64_t>(adverts - std::min(adverts, place.adverts_), 1));
+        static_cast<std::uint32_t>(std::max<std::uint64_t>(adverts - std::min(adverts, cursor.adverts_), 1));
     last = std::min(*renewed, stored.at);
   }
-  if (timed) place.last_ = stored.at;
-  place.adverts_ = adverts;
+  if (timed) cursor.last_ = stored.at;
+  cursor.adverts_ = adverts;
   newer_.inputs.push_back(std::move(entry));
 }
 
-std::uint32_t InputRecord::run_of(std::string_view name, Place &place, const Router &before) {
-  if (place.half_ == number_) return place.run_;
-  const bool goes_on = place.half_ != 0 && place.half_ + 1 == number_;
-  const auto earlier = goes_on ? std::optional{place.run_} : std::nullopt;
+std::uint32_t InputRecord::run_of(std::string_view name, Cursor &cursor, const Router &before) {
+  if (cursor.half_ == number_) return cursor.run_;
+  const bool goes_on = cursor.half_ != 0 && cursor.half_ + 1 == number_;
+  const auto earlier = goes_on ? std::optional{cursor.run_} : std::nullopt;
   newer_.runs.push_back({std::string{name}, before.snapshot(), earlier});
-  place.half_ = number_;
-  return place.run_ = static_cast<std::uint32_t>(newer_.runs.size() - 1);
+  cursor.half_ = number_;
+  return cursor.run_ = static_cast<std::uint32_t>(newer_.runs.size() - 1);
 }
 
 std::vector<RecordedRun> InputRecord::runs() const {

@@ -37,7 +37,7 @@ struct RecordedRun {
 class InputRecord {
  public:
   /// The position of one router in the record.
-  class Place {
+  class Cursor {
     friend InputRecord;
     std::uint32_t half_ = 0;
     std::uint32_t run_ = 0;
@@ -50,7 +50,8 @@ class InputRecord {
   static constexpr std::size_t max_runs = 512;
 
   /// Records an input. `adverts` is the number of adverts that the router has received and sent so far.
-  void note(std::string_view name, Place &place, const Router &before, const RouterInput &input, std::uint64_t adverts);
+  void add(std::string_view name, Cursor &cursor, const Router &before, const RouterInput &input,
+           std::uint64_t adverts);
   /// Returns the runs of all routers in the order in which they began.
   std::vector<RecordedRun> runs() const;
 
@@ -69,7 +70,7 @@ class InputRecord {
     std::vector<Beginning> runs;
     std::vector<Entry> inputs;
   };
-  std::uint32_t run_of(std::string_view name, Place &place, const Router &before);
+  std::uint32_t run_of(std::string_view name, Cursor &cursor, const Router &before);
 
   Half older_;
   Half newer_;

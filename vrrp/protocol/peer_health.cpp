@@ -25,7 +25,7 @@ bool is_failure_drop(base::Priority from, base::Priority to, base::Priority own,
       weights, [&](int weight) { return weight < 0 && to.value() <= std::max(from.value() + weight, 1); });
 }
 
-void PeerHealth::note(const HeardAdvert &advert, std::span<const int> weights) {
+void PeerHealth::record(const HeardAdvert &advert, std::span<const int> weights) {
   if (weights.empty()) return;
   const auto known = std::ranges::find(peaks_, advert.sender, &Peak::sender);
   if (known == peaks_.end()) {

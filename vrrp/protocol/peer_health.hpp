@@ -31,8 +31,8 @@ class PeerHealth {
   static constexpr std::size_t max_peers = 8;
 
   /// `weights`: the instance's weights that are not 0.
-  void note(const HeardAdvert &advert, std::span<const int> weights);
-  /// `advert` must have been passed to note(). `own` is our priority while our checks pass.
+  void record(const HeardAdvert &advert, std::span<const int> weights);
+  /// `advert` must have been passed to record(). `own` is our priority while our checks pass.
   bool seems_to_fail(const HeardAdvert &advert, base::Priority own, std::span<const int> weights) const;
 
  private:

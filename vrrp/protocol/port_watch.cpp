@@ -9,7 +9,7 @@ namespace sempervivum::vrrp {
 std::vector<ListeningPort> PortWatch::update(std::vector<ListeningPort> open, base::Instant now) {
   std::ranges::sort(open);
   open.erase(std::unique(open.begin(), open.end()), open.end());
-  note_changes(open, now);
+  record_changes(open, now);
   open_ = std::move(open);
   std::erase_if(restarting_, [&](const auto &entry) { return entry.second <= now || is_open(entry.first); });
   std::vector<ListeningPort> due;
@@ -20,7 +20,7 @@ std::vector<ListeningPort> PortWatch::update(std::vector<ListeningPort> open, ba
 }
 
 // A port that is back within its grace time still counts.
-void PortWatch::note_changes(const std::vector<ListeningPort> &open, base::Instant now) {
+void PortWatch::record_changes(const std::vector<ListeningPort> &open, base::Instant now) {
   std::vector<ListeningPort> opened;
   std::ranges::set_difference(open, open_, std::back_inserter(opened));
   for (const auto &port : opened)

@@ -56,7 +56,7 @@ class PortWatch {
   std::optional<base::Instant> deadline() const;
 
  private:
-  void note_changes(const std::vector<ListeningPort> &open, base::Instant now);
+  void record_changes(const std::vector<ListeningPort> &open, base::Instant now);
 
   base::Duration grace_;
   /// Sorted.

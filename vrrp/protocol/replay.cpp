@@ -20,7 +20,7 @@ void skip_routine_adverts(Router &router, base::Instant last) {
   if (down != never && last > *renewed) down += last - *renewed;
   if (auto &advert = snapshot.deadlines[static_cast<std::size_t>(Timer::advert)]; advert <= last) {
     advert = slot_after(advert, snapshot.config.advert_interval, last);
-    snapshot.patience_ends += last - *renewed;
+    snapshot.stall_deadline += last - *renewed;
   }
   router = Router{snapshot};
 }
@@ -34,7 +34,7 @@ std::vector<ReplayedDecision> replay(const RecordedRun &run) {
   for (const auto &[input, adverts, last] : run.inputs) {
     if (adverts > 0) skip_routine_adverts(router, last);
     effects.clear();
-    tell(router, input, effects);
+    dispatch(router, input, effects);
     for (const auto &effect : effects)
       if (const auto *decision = std::get_if<Explain>(&effect)) all.push_back({input.at, *decision});
   }

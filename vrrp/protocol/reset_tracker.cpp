@@ -20,13 +20,13 @@ ResetTracker::Phase ResetTracker::phase_after(const Explain &decision, ResetConn
   return wanted ? Phase::released : Phase::idle;
 }
 
-bool ResetTracker::note_decision(const Explain &decision, ResetConnections mode) {
+bool ResetTracker::on_decision(const Explain &decision, ResetConnections mode) {
   if (decision.from == State::master) connections_ = {};
   const auto before = std::exchange(phase_, phase_after(decision, mode));
   return phase_ != before;
 }
 
-bool ResetTracker::note_master(const base::IpAddress &master, base::Instant now) {
+bool ResetTracker::on_master_advert(const base::IpAddress &master, base::Instant now) {
   if (phase_ != Phase::released) return false;
   phase_ = Phase::due;
   successor_ = master;

@@ -44,11 +44,11 @@ class ResetTracker {
   static constexpr std::chrono::milliseconds delay{20};
 
   /// An operator has asked this master to give up its VIPs.
-  void note_switchover() { phase_ = Phase::switching_over; }
+  void on_switchover() { phase_ = Phase::switching_over; }
   /// These two return whether anything has changed.
-  bool note_decision(const Explain &decision, ResetConnections mode);
+  bool on_decision(const Explain &decision, ResetConnections mode);
   /// `master` has sent an advert other than a resignation.
-  bool note_master(const base::IpAddress &master, base::Instant now);
+  bool on_master_advert(const base::IpAddress &master, base::Instant now);
 
   /// When the reset may begin; empty if none is waiting.
   std::optional<base::Instant> due() const { return phase_ == Phase::due ? std::optional{due_} : std::nullopt; }

@@ -19,10 +19,10 @@ const Router::Table Router::table{{
   // init                backup                    master                        fault
   {&Router::begin,       nullptr,                  nullptr,                      &Router::begin},  // start
   {&Router::enter_fault, &Router::enter_fault,     &Router::enter_fault,         nullptr},         // fault
-  {nullptr,              &Router::await_resigned,  &Router::answer_resignation,  nullptr},         // hear_resignation
-  {nullptr,              &Router::weigh_lower,     &Router::stay_master,         nullptr},         // hear_lower
-  {nullptr,              &Router::follow,          &Router::settle_tie,          nullptr},         // hear_equal
-  {nullptr,              &Router::follow,          &Router::lose,                nullptr},         // hear_higher
+  {nullptr,              &Router::await_resigned,  &Router::answer_resignation,  nullptr},         // resignation_received
+  {nullptr,              &Router::on_lower_priority,     &Router::stay_master,         nullptr},         // lower_received
+  {nullptr,              &Router::follow,          &Router::break_tie,          nullptr},         // equal_received
+  {nullptr,              &Router::follow,          &Router::lose_election,                nullptr},         // higher_received
   {nullptr,              nullptr,                  &Router::send_scheduled,      nullptr},         // advert_due
   {nullptr,              &Router::master_is_down,  nullptr,                      nullptr},         // master_down
   {nullptr,              &Router::allow_preemption, nullptr,                     nullptr},         // preempt_delay_over
@@ -41,10 +41,10 @@ const Router::PhaseTable Router::phase_table{{
   // listening                    switching_over            stopping
   {nullptr,                       nullptr,               nullptr},                // start
   {nullptr,                       &Router::enter_fault,  &Router::stop_without_successor},  // fault
-  {&Router::listen_for_successor, nullptr,               nullptr},                // hear_resignation
-  {nullptr,                       &Router::hand_over,    &Router::stop_for_successor},    // hear_lower
-  {nullptr,                       &Router::hand_over,    &Router::stop_for_successor},    // hear_equal
-  {nullptr,                       &Router::hand_over,    &Router::stop_for_successor},    // hear_higher
+  {&Router::listen_for_successor, nullptr,               nullptr},                // resignation_received
+  {nullptr,                       &Router::hand_over,    &Router::stop_for_successor},    // lower_received
+  {nullptr,                       &Router::hand_over,    &Router::stop_for_successor},    // equal_received
+  {nullptr,                       &Router::hand_over,    &Router::stop_for_successor},    // higher_received
   {&Router::resume_adverts,          &Router::on_switchover_timeout, &Router::stop_without_successor},  // advert_due
   {nullptr,                       nullptr,               nullptr},                // master_down
   {nullptr,                       nullptr,               nullptr},                // preempt_delay_over
@@ -91,22 +91,22 @@ void Router::start(bool ready, bool faulted, Instant now, Effects &effects) {
   vars_.faulted = faulted;
   const bool at_once = ready && !faulted && is_owner() && vars_.may_become_master && now >= vars_.startup_delay_ends;
   if (!at_once) effects.push_back(RemoveAddresses{});
-  settle({.now = now, .effects = effects});
+  apply_flags({.now = now, .effects = effects});
 }
 
 void Router::set_ready(Instant now, Effects &effects) {
   report({.what = What::ready, .at = now});
   vars_.ready = true;
-  settle({.now = now, .effects = effects});
+  apply_flags({.now = now, .effects = effects});
 }
 
 void Router::set_fault(bool faulted, Instant now, Effects &effects, Why why) {
   report({.what = What::fault, .yes = faulted, .why = why, .at = now});
   vars_.faulted = faulted;
-  settle({.now = now, .effects = effects, .why = why});
+  apply_flags({.now = now, .effects = effects, .why = why});
 }
 
-void Router::hear(const HeardAdvert &advert, Instant now, Effects &effects) {
+void Router::on_advert(const HeardAdvert &advert, Instant now, Effects &effects) {
   Step step{.now = now, .effects = effects};
   if (is_routine(advert, now)) return arm(Timer::master_down, now + routine_->wait, step);
   if (!accepts_advert(advert)) return;
@@ -116,7 +116,7 @@ void Router::hear(const HeardAdvert &advert, Instant now, Effects &effects) {
   if (now < vars_.startup_delay_ends) return;
   if (!awaits_successor()) restore_ownership(advert, step);
   step.advert = &advert;
-  take(rank(advert), step);
+  handle(rank(advert), step);
 }
 
 void Router::expire(Timer timer, Instant now, Effects &effects) {
@@ -128,7 +128,7 @@ void Router::expire(Timer timer, Instant now, Effects &effects) {
   if (deadline > now) return;
   if (!is_steady_master(now)) report({.what = What::timer, .timer = timer, .at = now});
   const auto due = std::exchange(deadline, never);
-  take(inputs[static_cast<std::size_t>(timer)], {.now = now, .effects = effects, .due = due});
+  handle(inputs[static_cast<std::size_t>(timer)], {.now = now, .effects = effects, .due = due});
 }
 
 void Router::set_priority(Priority effective, Instant now, Effects &effects) {
@@ -154,35 +154,35 @@ void Router::set_may_become_master(bool open) {
 
 void Router::lose_master(Instant now, Effects &effects) {
   report({.what = What::master_lost, .at = now});
-  take(Input::master_lost, {.now = now, .effects = effects});
+  handle(Input::master_lost, {.now = now, .effects = effects});
 }
 
 void Router::yield(Instant now, Effects &effects, Why why) {
   report({.what = What::yield, .why = why, .at = now});
-  take(Input::yield, {.now = now, .effects = effects, .why = why});
+  handle(Input::yield, {.now = now, .effects = effects, .why = why});
 }
 
 void Router::join_master(Instant now, Effects &effects) {
   report({.what = What::join_master, .at = now});
-  take(Input::join_master, {.now = now, .effects = effects});
+  handle(Input::join_master, {.now = now, .effects = effects});
 }
 
 void Router::join_backup(Instant now, Effects &effects) {
   report({.what = What::join_backup, .at = now});
-  take(Input::join_backup, {.now = now, .effects = effects});
+  handle(Input::join_backup, {.now = now, .effects = effects});
 }
 
 void Router::join_announcement(Instant now, Effects &effects) {
   report({.what = What::join_announcement, .at = now});
-  take(Input::join_announcement, {.now = now, .effects = effects});
+  handle(Input::join_announcement, {.now = now, .effects = effects});
 }
 
 void Router::stop(Event event, Instant now, Effects &effects) {
   report({.what = What::stop, .event = event, .at = now});
-  take(Input::stop, {.now = now, .effects = effects, .ending = event});
+  handle(Input::stop, {.now = now, .effects = effects, .ending = event});
 }
 
-void Router::take(Input input, Step step) {
+void Router::handle(Input input, Step step) {
   routine_.reset();
   if (vars_.state == State::master && !awaits_successor() && !survives_stall(input, step)) return;
   const auto handler = handler_of(input);
@@ -196,17 +196,17 @@ Router::Handler Router::handler_of(Input input) const {
 }
 
 /// Applies the fault and ready flags. A fault takes precedence.
-void Router::settle(Step step) {
+void Router::apply_flags(Step step) {
   if (vars_.faulted)
-    take(Input::fault, step);
+    handle(Input::fault, step);
   else if (vars_.ready)
-    take(Input::start, step);
+    handle(Input::start, step);
 }
 
 Router::Input Router::rank(const HeardAdvert &advert) const {
-  if (advert.priority == base::resign_priority) return Input::hear_resignation;
-  if (advert.priority < vars_.priority) return Input::hear_lower;
-  return advert.priority == vars_.priority ? Input::hear_equal : Input::hear_higher;
+  if (advert.priority == base::resign_priority) return Input::resignation_received;
+  if (advert.priority < vars_.priority) return Input::lower_received;
+  return advert.priority == vars_.priority ? Input::equal_received : Input::higher_received;
 }
 
 /// An advert from our own address with our priority or with 0 is an echo. With any other priority it comes from a
@@ -239,7 +239,7 @@ void Router::enter_fault(Step &step) {
   leave_master(step);
   vars_.state = State::fault;
   forget_master();
-  note(step, step.why, from);
+  explain(step, step.why, from);
   step.effects.push_back(Notify{Event::fault});
 }
 
@@ -247,7 +247,7 @@ void Router::end(Step &step) {
   const auto from = vars_.state;
   leave_master(step);
   vars_.state = State::init;
-  note(step, Why::stopped, from);
+  explain(step, Why::stopped, from);
   step.effects.push_back(Notify{step.ending});
   vars_.started = false;
 }
@@ -268,17 +268,18 @@ void Router::become_master(Step &step, Why why) {
   step.effects.push_back(AddAddresses{});
   announce(vars_.config.announce.repeat, step);
   disarm_all(step);
-  arm(Timer::advert, step.now + vars_.config.advert_interval - lead(), step);
+  arm(Timer::advert, step.now + vars_.config.advert_interval - stagger(), step);
   arm_announcements(step, vars_.preempting || vars_.resigned || why == Why::owner);
-  note(step, why, from);
+  explain(step, why, from);
   step.effects.push_back(Notify{Event::master});
 }
 
 /// Returns how much earlier the second advert is sent. Batches are small because a late wake-up delays a whole batch;
 /// they are larger at short intervals because each batch costs a wake-up.
-Duration Router::lead() const {
+Duration Router::stagger() const {
   const auto in_a_turn = vars_.config.advert_interval < std::chrono::seconds{1} ? 128 : 32;
-  return batch_time_per_router * (vars_.place - vars_.place % in_a_turn) % (vars_.config.advert_interval / 2);
+  return batch_time_per_router * (vars_.stagger_index - vars_.stagger_index % in_a_turn) %
+         (vars_.config.advert_interval / 2);
 }
 
 void Router::become_backup(Step &step, Why why) {
@@ -289,7 +290,7 @@ void Router::become_backup(Step &step, Why why) {
   vars_.may_preempt = false;
   vars_.preempting.reset();
   arm(Timer::master_down, std::max(step.now, vars_.startup_delay_ends) + first_wait(step), step);
-  note(step, why, from);
+  explain(step, why, from);
   step.effects.push_back(Notify{Event::backup});
 }
 
@@ -304,17 +305,17 @@ void Router::arm_announcements(Step &step, bool after_another) {
   const bool twice = policy.repeat > 0 && policy.delay.count() > 0;
   const auto second = twice ? step.now + policy.delay : never;
   if (after_another)
-    announce_in_a_moment(second, step);
+    schedule_garp_repeat(second, step);
   else if (twice)
     arm(Timer::announce_again, second, step);
   if (policy.refresh.count() > 0) arm(Timer::announce_refresh, step.now + policy.delay + policy.refresh, step);
 }
 
 /// Schedules an early repeat of the announcements. `next` is the time of the regular burst after it, or `never`.
-void Router::announce_in_a_moment(Instant next, Step &step) {
+void Router::schedule_garp_repeat(Instant next, Step &step) {
   if (vars_.config.announce.repeat == 0) return;
   if (!vars_.next_burst) vars_.next_burst = next;
-  arm(Timer::announce_again, step.now + moment, step);
+  arm(Timer::announce_again, step.now + garp_repeat_delay, step);
 }
 
 void Router::resign(Step &step) {
@@ -333,11 +334,11 @@ void Router::leave_master(Step &step) {
 /// Sends an advert with our priority, which restarts the peers' master down timers.
 void Router::advertise(Step &step) {
   step.effects.push_back(SendAdvert{vars_.priority});
-  vars_.patience_ends = step.now + patience();
+  vars_.stall_deadline = step.now + peer_down_interval();
 }
 
 /// Returns the master down interval of the first peer that would take over from us.
-Duration Router::patience() const {
+Duration Router::peer_down_interval() const {
   const auto interval = vars_.config.advert_interval;
   return interval * vars_.config.down_timer_adverts + skew_of(vars_.config.rival_priority, interval);
 }
@@ -347,14 +348,14 @@ void Router::change_priority(Priority effective, Step &step) {
   routine_.reset();
   vars_.priority = effective;
   shift(Timer::master_down, down_wait() - waited, step);
-  if (vars_.started) note(step, Why::priority_changed, vars_.state);
+  if (vars_.started) explain(step, Why::priority_changed, vars_.state);
 }
 
 // Bookkeeping.
 
 bool Router::has_learned_interval() const { return vars_.config.version == Version::v3 && vars_.master.has_value(); }
 
-void Router::learn(const HeardAdvert &advert) {
+void Router::learn_master(const HeardAdvert &advert) {
   vars_.master = advert;
   if (vars_.config.version == Version::v3) vars_.master_interval = advert.interval;
 }
@@ -364,7 +365,7 @@ void Router::forget_master() {
   if (vars_.config.revision > 0) vars_.master.reset();
 }
 
-void Router::note(Step &step, Why why, State from) const {
+void Router::explain(Step &step, Why why, State from) const {
   Explain decision{.why = why,
                    .from = from,
                    .to = vars_.state,
@@ -375,12 +376,12 @@ void Router::note(Step &step, Why why, State from) const {
     decision.their_priority = step.advert->priority;
     decision.sender = step.advert->sender;
   }
-  note(step, decision);
+  explain(step, decision);
 }
 
-void Router::note(Step &step, const Explain &decision) const {
+void Router::explain(Step &step, const Explain &decision) const {
   step.effects.push_back(decision);
-  if (observer_ != nullptr) observer_->note_decision(decision, step.now);
+  if (observer_ != nullptr) observer_->on_decision(decision, step.now);
 }
 
 void Router::announce(unsigned rounds, Step &step) const {
@@ -421,7 +422,7 @@ void Router::resume(const RouterState &before, base::Instant now, Effects &effec
   vars_.state = before.state;
   vars_.master_interval = before.master_interval;
   vars_.master = before.master;
-  vars_.patience_ends = before.patience_ends;
+  vars_.stall_deadline = before.stall_deadline;
   vars_.resigned = before.resigned;
   vars_.may_preempt = before.may_preempt;
   vars_.knows_peer = before.knows_peer || before.master;
@@ -431,11 +432,12 @@ void Router::resume(const RouterState &before, base::Instant now, Effects &effec
   if (vars_.state == State::fault) forget_master();
   for (std::size_t timer = 0; timer < timer_count; ++timer)
     if (before.deadlines[timer] != never) arm(static_cast<Timer>(timer), before.deadlines[timer], step);
-  note(step, Why::inherited, State::init);
+  explain(step, Why::inherited, State::init);
 }
 
 std::optional<base::Instant> Router::renewed() const {
-  if (vars_.state == State::master && vars_.phase == MasterPhase::normal) return vars_.patience_ends - patience();
+  if (vars_.state == State::master && vars_.phase == MasterPhase::normal)
+    return vars_.stall_deadline - peer_down_interval();
   const auto due = deadline(Timer::master_down);
   return vars_.state == State::backup && due ? std::optional{*due - down_wait()} : std::nullopt;
 }

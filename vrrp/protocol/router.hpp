@@ -66,9 +66,9 @@ class Router {
   void set_startup_delay(base::Instant end) { vars_.startup_delay_ends = end; }
 
   /// Staggers the adverts of routers that become master together, so that one busy moment of the host cannot delay them
-  /// all. The index `place` assigns the router to a batch. A later batch sends its second advert earlier, by less than
-  /// half an interval, and keeps that phase.
-  void set_place(std::uint16_t place) { vars_.place = place; }
+  /// all. The index `stagger_index` assigns the router to a batch. A later batch sends its second advert earlier, by
+  /// less than half an interval, and keeps that phase.
+  void set_stagger_index(std::uint16_t stagger_index) { vars_.stagger_index = stagger_index; }
 
   /// Starts the protocol. `ready` is false while a weight-0 script has no result; the instance then stays in init or
   /// fault until set_ready(). Before start(), adverts, timers, yield() and stop() are ignored, and setters produce no
@@ -80,7 +80,7 @@ class Router {
   /// reports the health with set_fault().
   void resume(const RouterState &before, base::Instant now, Effects &effects);
 
-  void hear(const HeardAdvert &advert, base::Instant now, Effects &effects);
+  void on_advert(const HeardAdvert &advert, base::Instant now, Effects &effects);
   /// Handles an expired timer. One that has since been cancelled or re-armed is ignored.
   void expire(Timer timer, base::Instant now, Effects &effects);
 
@@ -139,7 +139,7 @@ class Router {
   /// Returns whether an advert received now would end a switchover to fault that is not forced. Unlike a switchover to
   /// backup, that cannot be undone afterwards.
   bool may_refuse_successor(base::Instant now) const;
-  /// Instead of hear(): cancels the switchover, because the sender of the advert must not keep the VIPs.
+  /// Instead of on_advert(): cancels the switchover, because the sender of the advert must not keep the VIPs.
   void refuse_successor(const HeardAdvert &advert, base::Instant now, Effects &effects);
   /// Returns the maximum time that another router needs to take over.
   base::Duration succession_time() const;
@@ -180,10 +180,10 @@ class Router {
   enum class Input : std::uint8_t {
     start,
     fault,
-    hear_resignation,
-    hear_lower,
-    hear_equal,
-    hear_higher,
+    resignation_received,
+    lower_received,
+    equal_received,
+    higher_received,
     advert_due,
     master_down,
     preempt_delay_over,
@@ -214,14 +214,14 @@ class Router {
   struct Routine {
     base::Duration wait;
     /// An advert that arrives with less time left than this is a near failover, and takes the full path.
-    base::Duration spare;
+    base::Duration near_failover_margin;
   };
   /// The time per router in a batch of adverts: half a millisecond for 32. A third of it is work, so a late batch does
   /// not delay the next, and the CPU does not go to sleep between batches.
   static constexpr std::chrono::nanoseconds batch_time_per_router{15625};
 
   /// The time within which a previous master removes its VIPs.
-  static constexpr std::chrono::milliseconds moment{20};
+  static constexpr std::chrono::milliseconds garp_repeat_delay{20};
 
   using Handler = void (Router::*)(Step &);
   /// The handlers of each input in the states init, backup, master and fault.
@@ -232,17 +232,17 @@ class Router {
   static const PhaseTable phase_table;
 
   void report(const RouterInput &input) const {
-    if (observer_ != nullptr) observer_->note_input(*this, input);
+    if (observer_ != nullptr) observer_->on_input(*this, input);
   }
   bool should_record(const HeardAdvert &advert, base::Instant now) const;
   /// Returns whether it is a master in the normal phase that has not stalled. Its timers then decide nothing.
   bool is_steady_master(base::Instant now) const {
-    return vars_.state == State::master && vars_.phase == MasterPhase::normal && now < vars_.patience_ends;
+    return vars_.state == State::master && vars_.phase == MasterPhase::normal && now < vars_.stall_deadline;
   }
-  void take(Input input, Step step);
+  void handle(Input input, Step step);
   Handler handler_of(Input input) const;
   bool survives_stall(Input input, Step &step);
-  void settle(Step step);
+  void apply_flags(Step step);
   Input rank(const HeardAdvert &advert) const;
   bool accepts_advert(const HeardAdvert &advert) const;
   bool is_owner() const { return vars_.priority == base::owner_priority; }
@@ -259,9 +259,9 @@ class Router {
   void await_lost(Step &step);
   void wait_skew_time(Why why, Step &step);
   void follow(Step &step);
-  void weigh_lower(Step &step);
-  void accept(Step &step);
-  base::Duration spare() const;
+  void on_lower_priority(Step &step);
+  void accept_master(Step &step);
+  base::Duration near_failover_margin() const;
   bool nearly_took_over(const Step &step) const;
   bool is_routine(const HeardAdvert &advert, base::Instant now) const;
   void allow_preemption(Step &step);
@@ -274,19 +274,19 @@ class Router {
   void count_peer(const HeardAdvert &advert);
   bool is_one_of_pair() const { return vars_.config.unicast_peers <= 1 && !vars_.heard_several; }
   bool has_master_fallen(const HeardAdvert &advert) const;
-  bool hurries() const { return vars_.scripts_wanted_at != never || vars_.full_deadline != never; }
-  void hurry_after_resignation(Why why, Step &step);
-  void hurry(Step &step);
+  bool is_taking_over_early() const { return vars_.scripts_wanted_at != never || vars_.full_deadline != never; }
+  void take_over_early_after_resignation(Why why, Step &step);
+  void take_over_early(Step &step);
   void shorten_wait(Step &step);
 
   // Master.
   void answer_resignation(Step &step);
   void stay_master(Step &step);
   void announce_against_rival(Step &step);
-  void settle_tie(Step &step);
+  void break_tie(Step &step);
   bool other_owner_persists(const Step &step);
   void restore_ownership(const HeardAdvert &advert, Step &step);
-  void lose(Step &step);
+  void lose_election(Step &step);
   void send_scheduled(Step &step);
   void announce_again(Step &step);
   void announce_refresh(Step &step);
@@ -314,16 +314,16 @@ class Router {
   void on_switchover_timeout(Step &step);
   void cancel_switchover(Step &step);
   void finish_switchover(Step &step, Why why);
-  void stay(Step &step);
+  void stay_master_after_switchover(Step &step);
 
   // Entry and exit actions.
   void become_master(Step &step, Why why);
   void become_backup(Step &step, Why why);
   void arm_announcements(Step &step, bool after_another);
-  void announce_in_a_moment(base::Instant next, Step &step);
+  void schedule_garp_repeat(base::Instant next, Step &step);
   void resign(Step &step);
   void advertise(Step &step);
-  base::Duration patience() const;
+  base::Duration peer_down_interval() const;
   base::Duration skew_of(base::Priority priority, base::Duration interval) const;
   void change_priority(base::Priority effective, Step &step);
   void leave_master(Step &step);
@@ -334,14 +334,14 @@ class Router {
   void move_preempt_delay(base::Duration old_delay, Step &step);
 
   bool has_learned_interval() const;
-  void learn(const HeardAdvert &advert);
+  void learn_master(const HeardAdvert &advert);
   void forget_master();
-  base::Duration lead() const;
+  base::Duration stagger() const;
   /// Returns the time from a master's last advert, or from the end of its stall, to its next advert.
-  base::Duration silence() const { return listens() ? master_down_interval() : vars_.config.advert_interval; }
+  base::Duration max_advert_gap() const { return listens() ? master_down_interval() : vars_.config.advert_interval; }
   base::Duration down_wait() const { return vars_.resigned ? skew_time() : master_down_interval(); }
-  void note(Step &step, Why why, State from) const;
-  void note(Step &step, const Explain &decision) const;
+  void explain(Step &step, Why why, State from) const;
+  void explain(Step &step, const Explain &decision) const;
   void announce(unsigned rounds, Step &step) const;
   void arm(Timer timer, base::Instant deadline, Step &step);
   void shift(Timer timer, base::Duration by, Step &step);

@@ -20,7 +20,7 @@ void Router::await_lost(Step &step) {
 
 void Router::wait_skew_time(Why why, Step &step) {
   // A repeated resignation must not undo the shorter wait.
-  if (vars_.resigned && hurries()) return;
+  if (vars_.resigned && is_taking_over_early()) return;
   vars_.resigned = true;
   vars_.master_lost = why == Why::master_lost;
   vars_.awaits_other = false;
@@ -28,47 +28,47 @@ void Router::wait_skew_time(Why why, Step &step) {
   vars_.listened = false;
   vars_.preempting.reset();
   arm(Timer::master_down, step.now + skew_time(), step);
-  if (vars_.config.fast_failover) return hurry_after_resignation(why, step);
-  note(step, why, vars_.state);
+  if (vars_.config.fast_failover) return take_over_early_after_resignation(why, step);
+  explain(step, why, vars_.state);
 }
 
 void Router::follow(Step &step) {
   disarm(Timer::preempt_delay, step);
   vars_.may_preempt = false;
-  accept(step);
+  accept_master(step);
 }
 
-void Router::weigh_lower(Step &step) {
-  if (vars_.config.nopreempt || vars_.held) return accept(step);
+void Router::on_lower_priority(Step &step) {
+  if (vars_.config.nopreempt || vars_.held) return accept_master(step);
   if (vars_.config.preempt_delay.count() == 0 || vars_.may_preempt) {
     const bool has_fallen = has_master_fallen(*step.advert);
     vars_.preempting = *step.advert;
-    note(step, Why::preempting, vars_.state);
-    if (has_fallen) hurry(step);
+    explain(step, Why::preempting, vars_.state);
+    if (has_fallen) take_over_early(step);
     return;
   }
   if (!deadline(Timer::preempt_delay)) arm(Timer::preempt_delay, step.now + vars_.config.preempt_delay, step);
-  accept(step);
+  accept_master(step);
 }
 
-void Router::accept(Step &step) {
+void Router::accept_master(Step &step) {
   const bool is_new = !vars_.master || vars_.master->sender != step.advert->sender;
   const bool was_near = !is_new && nearly_took_over(step);
-  learn(*step.advert);
+  learn_master(*step.advert);
   vars_.resigned = false;
   vars_.awaits_other = false;
   vars_.wants_master = false;
   vars_.listened = false;
   vars_.preempting.reset();
   arm(Timer::master_down, step.now + master_down_interval(), step);
-  routine_ = {master_down_interval(), spare()};
-  if (is_new) note(step, Why::following, vars_.state);
-  if (was_near) note(step, Why::near_failover, vars_.state);
+  routine_ = {master_down_interval(), near_failover_margin()};
+  if (is_new) explain(step, Why::following, vars_.state);
+  if (was_near) explain(step, Why::near_failover, vars_.state);
 }
 
 /// Returns the remaining time below which an advert was the last one before a takeover, with half an interval of
 /// tolerance. With down_timer_adverts 1 every advert is the last one, so none is reported.
-Duration Router::spare() const {
+Duration Router::near_failover_margin() const {
   return vars_.config.down_timer_adverts < 2 ? Duration::min() : skew_time() + vars_.master_interval / 2;
 }
 
@@ -76,12 +76,12 @@ Duration Router::spare() const {
 /// sign of an unreliable network or master.
 bool Router::nearly_took_over(const Step &step) const {
   const auto due = deadline(Timer::master_down);
-  return due && !vars_.resigned && *due - step.now < spare();
+  return due && !vars_.resigned && *due - step.now < near_failover_margin();
 }
 
 bool Router::is_routine(const HeardAdvert &advert, Instant now) const {
   return routine_ && advert == *vars_.master &&
-         vars_.deadlines[static_cast<std::size_t>(Timer::master_down)] - now >= routine_->spare;
+         vars_.deadlines[static_cast<std::size_t>(Timer::master_down)] - now >= routine_->near_failover_margin;
 }
 
 void Router::allow_preemption(Step &) { vars_.may_preempt = true; }
@@ -105,7 +105,7 @@ void Router::master_is_down(Step &step) {
   const bool late = step.now - step.due >= vars_.master_interval;
   if (late && !std::exchange(vars_.listened, true)) {
     arm(Timer::master_down, step.now + skew_time(), step);
-    return note(step, Why::woke_late, vars_.state);
+    return explain(step, Why::woke_late, vars_.state);
   }
   if (vars_.may_become_master)
     take_over(step);
@@ -116,7 +116,7 @@ void Router::master_is_down(Step &step) {
 void Router::await_group(Step &step) {
   const bool is_new = !std::exchange(vars_.wants_master, true);
   arm(Timer::master_down, step.now + master_down_interval(), step);
-  if (is_new) note(step, Why::awaiting_group, vars_.state);
+  if (is_new) explain(step, Why::awaiting_group, vars_.state);
 }
 
 void Router::take_over(Step &step) {

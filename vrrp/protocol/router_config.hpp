@@ -71,6 +71,7 @@ struct HeardAdvert {
 /// The parameters of a manual failover, in which the master hands its VIPs to a peer (router_switchover.cpp).
 struct Switchover {
   /// How long to wait for a successor. The router waits at least its succession_time().
+  /// The name is a key of stored reports.
   base::Duration patience{0};
   /// The master releases the VIPs even if no router takes over.
   bool forced = false;

@@ -33,15 +33,15 @@ bool Router::has_master_fallen(const HeardAdvert &advert) const {
 }
 
 /// Among more routers the scripts run too, so that a backup whose service is dead as well does not take over.
-void Router::hurry_after_resignation(Why why, Step &step) {
+void Router::take_over_early_after_resignation(Why why, Step &step) {
   if (!is_one_of_pair())
-    note(step, why, vars_.state);
+    explain(step, why, vars_.state);
   else if (vars_.config.tracks_scripts)
-    note(step, Why::checks_first, vars_.state);
-  hurry(step);
+    explain(step, Why::checks_first, vars_.state);
+  take_over_early(step);
 }
 
-void Router::hurry(Step &step) {
+void Router::take_over_early(Step &step) {
   vars_.scripts_wanted_at = step.now;
   if (vars_.config.tracks_scripts)
     step.effects.push_back(RunScripts{});
@@ -90,7 +90,7 @@ void Router::shorten_wait(Step &step) {
     decision.their_priority = vars_.preempting->priority;
     decision.former_priority = vars_.master->priority;
   }
-  note(step, decision);
+  explain(step, decision);
 }
 
 }  // namespace sempervivum::vrrp

@@ -8,7 +8,7 @@ namespace sempervivum::vrrp {
 namespace {
 
 /// One row per What.
-constexpr std::array<std::string_view, router_input_count> input_words{
+constexpr std::array<std::string_view, router_input_count> input_names{
     "start",
     "ready",
     "fault",
@@ -37,9 +37,9 @@ constexpr std::array<std::string_view, router_input_count> input_words{
 
 }  // namespace
 
-std::string_view to_words(RouterInput::What what) { return input_words[static_cast<std::size_t>(what)]; }
+std::string_view to_string(RouterInput::What what) { return input_names[static_cast<std::size_t>(what)]; }
 
-void tell(Router &router, const RouterInput &input, Effects &effects) {
+void dispatch(Router &router, const RouterInput &input, Effects &effects) {
   using What = RouterInput::What;
   const auto now = input.at;
   switch (input.what) {
@@ -49,7 +49,7 @@ void tell(Router &router, const RouterInput &input, Effects &effects) {
     case What::priority: return router.set_priority(input.advert.priority, now, effects);
     case What::source: return router.set_own_address(input.advert.sender);
     case What::gate: return router.set_may_become_master(input.yes);
-    case What::advert: return router.hear(input.advert, now, effects);
+    case What::advert: return router.on_advert(input.advert, now, effects);
     case What::timer: return router.expire(input.timer, now, effects);
     case What::master_lost: return router.lose_master(now, effects);
     case What::yield: return router.yield(now, effects, input.why);

@@ -67,10 +67,10 @@ struct RouterInput {
 inline constexpr std::size_t router_input_count = static_cast<std::size_t>(RouterInput::What::refuse_successor) + 1;
 
 /// Returns the name that reports store, such as "advert" or "master lost".
-std::string_view to_words(RouterInput::What what);
+std::string_view to_string(RouterInput::What what);
 
 /// Calls the Router function that corresponds to the input.
-void tell(Router &router, const RouterInput &input, Effects &effects);
+void dispatch(Router &router, const RouterInput &input, Effects &effects);
 
 /// Observes a router. Neither function may call back into it.
 class RouterObserver {
@@ -80,8 +80,8 @@ class RouterObserver {
   RouterObserver &operator=(const RouterObserver &) = delete;
 
   /// Called before the router handles the input.
-  virtual void note_input(const Router &router, const RouterInput &input) = 0;
-  virtual void note_decision(const Explain &decision, base::Instant at) = 0;
+  virtual void on_input(const Router &router, const RouterInput &input) = 0;
+  virtual void on_decision(const Explain &decision, base::Instant at) = 0;
 
  protected:
   ~RouterObserver() = default;

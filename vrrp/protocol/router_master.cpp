@@ -18,14 +18,14 @@ Instant next_slot(Instant due, Duration period, Instant now) { return due + peri
 
 void Router::answer_resignation(Step &step) {
   advertise(step);
-  note(step, Why::rival_resigned, vars_.state);
+  explain(step, Why::rival_resigned, vars_.state);
 }
 
 void Router::stay_master(Step &step) {
   if (!vars_.config.lower_priority_no_advert) advertise(step);
   announce_against_rival(step);
   const bool tie = step.advert->priority == vars_.priority;
-  note(step, tie ? Why::kept_lower_address : Why::kept_lower_priority, vars_.state);
+  explain(step, tie ? Why::kept_lower_address : Why::kept_lower_priority, vars_.state);
   step.effects.push_back(Notify{Event::master_rx_lower_priority});
 }
 
@@ -35,17 +35,17 @@ void Router::announce_against_rival(Step &step) {
   // Each such advert restarts the timer, so the last burst follows the other master's last advert.
   if (policy.lower_priority_repeat > 0 && policy.lower_priority_delay.count() > 0)
     arm(Timer::announce_lower, step.now + policy.lower_priority_delay, step);
-  if (policy.lower_priority_repeat > 0) announce_in_a_moment(deadline_of(Timer::announce_again), step);
+  if (policy.lower_priority_repeat > 0) schedule_garp_repeat(deadline_of(Timer::announce_again), step);
 }
 
 /// Two owners (priority 255) of one address are a configuration error that the protocol cannot resolve. The one with
 /// the lower address steps down. If it does not, the other one lowers its priority to 254 after two of its own
 /// intervals and a margin. It returns to 255 when it becomes master or receives any other advert.
-void Router::settle_tie(Step &step) {
-  if (step.advert->sender > vars_.own_address) return lose(step);
+void Router::break_tie(Step &step) {
+  if (step.advert->sender > vars_.own_address) return lose_election(step);
   if (!is_owner() || !other_owner_persists(step)) return stay_master(step);
   change_priority(Priority{254}, step);
-  lose(step);
+  lose_election(step);
 }
 
 /// Returns whether the other owner has had time to receive our adverts and still advertises. Its adverts belong to one
@@ -54,8 +54,8 @@ bool Router::other_owner_persists(const Step &step) {
   const auto &[sender, priority, interval] = *step.advert;
   const auto &known = vars_.conflict;
   if (!known || known->rival != sender || step.now - known->last_heard >= master_down_interval()) {
-    const auto patience = 2 * vars_.config.advert_interval + std::max(vars_.config.advert_interval, interval) * 6 / 5;
-    vars_.conflict.made() = {.rival = sender, .patience_ends = step.now + patience, .last_heard = step.now};
+    const auto timeout = 2 * vars_.config.advert_interval + std::max(vars_.config.advert_interval, interval) * 6 / 5;
+    vars_.conflict.made() = {.rival = sender, .patience_ends = step.now + timeout, .last_heard = step.now};
   }
   vars_.conflict->last_heard = step.now;
   return step.now >= vars_.conflict->patience_ends;
@@ -68,12 +68,12 @@ void Router::restore_ownership(const HeardAdvert &advert, Step &step) {
   if (!is_owner()) change_priority(base::owner_priority, step);
 }
 
-void Router::lose(Step &step) {
+void Router::lose_election(Step &step) {
   if (vars_.config.higher_priority_send_advert) advertise(step);
   step.effects.push_back(RemoveAddresses{});
   disarm_all(step);
   const bool tie = step.advert->priority == vars_.priority;
-  learn(*step.advert);
+  learn_master(*step.advert);
   become_backup(step, tie ? Why::higher_address : Why::higher_priority);
 }
 
@@ -86,7 +86,7 @@ void Router::send_scheduled(Step &step) {
 /// advert corrects that, each burst is followed by another, ten times as long after our last advert.
 void Router::announce_again(Step &step) {
   announce(vars_.config.announce.repeat, step);
-  const auto spoke = vars_.patience_ends - patience();
+  const auto spoke = vars_.stall_deadline - peer_down_interval();
   const auto later = spoke + 10 * (step.due - spoke);
   if (vars_.next_burst && later > step.now && later < std::min(deadline_of(Timer::advert), *vars_.next_burst))
     return arm(Timer::announce_again, later, step);
@@ -127,7 +127,7 @@ void Router::fall_back(Step &step) {
 /// Changes the state or phase of a master that has stalled, or that is still listening after a stall.
 /// Returns false if the input is to be dropped, because the master has just begun to listen.
 bool Router::survives_stall(Input input, Step &step) {
-  const bool stalled = step.now >= vars_.patience_ends;
+  const bool stalled = step.now >= vars_.stall_deadline;
   if (!stalled && !listens()) return true;
   const bool disturbed =
       input == Input::fault || input == Input::yield || input == Input::join_backup || input == Input::stop;
@@ -158,13 +158,13 @@ void Router::listen_as_master(Step &step) {
   disarm_all(step);
   listen_until(step.now + master_down_interval(), step);
   Step own{.now = step.now, .effects = step.effects};
-  note(own, Why::stalled_alone, vars_.state);
+  explain(own, Why::stalled_alone, vars_.state);
 }
 
 /// If the timer fires an advert interval late, that is another stall.
 void Router::listen_until(Instant end, Step &step) {
   arm(Timer::advert, end, step);
-  vars_.patience_ends = end + vars_.config.advert_interval;
+  vars_.stall_deadline = end + vars_.config.advert_interval;
 }
 
 /// Another master has resigned. Its successor, if there is one, advertises within the skew time.
@@ -176,15 +176,15 @@ void Router::resume_adverts(Step &step) {
   announce(vars_.config.announce.repeat, step);
   arm(Timer::advert, step.now + vars_.config.advert_interval, step);
   arm_announcements(step, false);
-  note(step, Why::no_other_master, vars_.state);
+  explain(step, Why::no_other_master, vars_.state);
 }
 
 /// Announces the VIPs of an owner after a stall, because a peer may have announced them meanwhile.
 void Router::announce_after_stall(Step &step) {
-  vars_.patience_ends = step.now + patience();
+  vars_.stall_deadline = step.now + peer_down_interval();
   announce(vars_.config.announce.repeat, step);
-  announce_in_a_moment(deadline_of(Timer::announce_again), step);
-  note(step, Why::stalled_owner, vars_.state);
+  schedule_garp_repeat(deadline_of(Timer::announce_again), step);
+  explain(step, Why::stalled_owner, vars_.state);
 }
 
 }  // namespace sempervivum::vrrp

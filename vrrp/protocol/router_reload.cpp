@@ -19,8 +19,8 @@ void Router::reconfigure(const RouterConfig &config, Instant now, Effects &effec
   Step step{.now = now, .effects = effects};
   routine_.reset();
   const auto waited = down_wait();
-  const auto waited_for = patience();
-  const auto silent_for = silence();
+  const auto waited_for = peer_down_interval();
+  const auto silent_for = max_advert_gap();
   const auto old = std::exchange(vars_.config, config);
   vars_.conflict.reset();
   // An owner cannot be held.
@@ -29,11 +29,11 @@ void Router::reconfigure(const RouterConfig &config, Instant now, Effects &effec
   const auto priority = std::exchange(vars_.priority, rebased(old.priority));
   shift(Timer::master_down, down_wait() - waited, step);
   // The next advert moves with a longer interval, which must not look like a stall.
-  vars_.patience_ends += std::max(patience() - waited_for, Duration::zero());
-  shift(Timer::advert, silence() - silent_for, step);
+  vars_.stall_deadline += std::max(peer_down_interval() - waited_for, Duration::zero());
+  shift(Timer::advert, max_advert_gap() - silent_for, step);
   move_refresh(old.announce.refresh, step);
   move_preempt_delay(old.preempt_delay, step);
-  if (vars_.started && priority != vars_.priority) note(step, Why::priority_changed, vars_.state);
+  if (vars_.started && priority != vars_.priority) explain(step, Why::priority_changed, vars_.state);
 }
 
 Priority Router::rebased(Priority old_base) const {

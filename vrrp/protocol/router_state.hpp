@@ -27,6 +27,7 @@ enum class MasterPhase : std::uint8_t {
 /// A conflict with another router of priority 255.
 struct OwnerConflict {
   base::IpAddress rival;
+  /// When this router stops waiting for the rival to give way. The name is a key of stored reports.
   base::Instant patience_ends;
   base::Instant last_heard;
 };
@@ -38,7 +39,7 @@ struct RouterState {
   State state = State::init;
   MasterPhase phase = MasterPhase::normal;
   base::Priority priority{};
-  std::uint16_t place = 0;
+  std::uint16_t stagger_index = 0;
   /// The master's advertised interval with v3, otherwise our own.
   base::Duration master_interval{};
   std::optional<HeardAdvert> master{};
@@ -65,7 +66,7 @@ struct RouterState {
   /// The last advert of another router was not a resignation.
   bool knows_peer = false;
   /// The earliest time at which a peer can take over from us. A master that reaches it has stalled.
-  base::Instant patience_ends{};
+  base::Instant stall_deadline{};
   base::Instant startup_delay_ends{};
   base::Instant link_blocked_at = never;
   /// While an early repeat of the announcements is pending: the time of the next regular burst, or `never`.

@@ -10,7 +10,7 @@ using base::Instant;
 void Router::stop_gracefully(Event event, Instant now, Effects &effects) {
   report({.what = RouterInput::What::stop_gracefully, .event = event, .at = now});
   Step step{.now = now, .effects = effects, .ending = event};
-  if (!in_switchover() && !is_steady_master(now)) return take(Input::stop, step);
+  if (!in_switchover() && !is_steady_master(now)) return handle(Input::stop, step);
   routine_.reset();
   // A master in a switchover has already sent priority 0.
   if (!in_switchover()) effects.push_back(SendAdvert{base::resign_priority});
@@ -19,7 +19,7 @@ void Router::stop_gracefully(Event event, Instant now, Effects &effects) {
   vars_.phase = MasterPhase::stopping;
   vars_.ending = event;
   vars_.resigned_at = now;
-  note(step, Why::awaiting_successor, vars_.state);
+  explain(step, Why::awaiting_successor, vars_.state);
 }
 
 void Router::stop_for_successor(Step &step) {
@@ -36,7 +36,7 @@ void Router::give_up(Step &step, Why why) {
   step.effects.push_back(RemoveAddresses{});
   disarm_all(step);
   vars_.state = State::init;
-  note(step, why, State::master);
+  explain(step, why, State::master);
   step.effects.push_back(Notify{vars_.ending});
 }
 

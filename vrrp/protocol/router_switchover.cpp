@@ -28,7 +28,7 @@ void Router::begin_switchover(const Switchover &switchover, Instant now, Effects
   if (!switchover.for_fault) set_held(true, step);
   if (vars_.state == State::backup) return stop_preempting(step);
   // A listening or stalled master cannot know whether a peer has the VIPs, so it does not keep them.
-  if (!is_steady_master(now)) return take(Input::yield, step);
+  if (!is_steady_master(now)) return handle(Input::yield, step);
   routine_.reset();
   effects.push_back(SendAdvert{base::resign_priority});
   disarm_all(step);
@@ -36,7 +36,7 @@ void Router::begin_switchover(const Switchover &switchover, Instant now, Effects
   vars_.phase = MasterPhase::switching_over;
   vars_.switchover = switchover;
   vars_.resigned_at = now;
-  note(step, Why::awaiting_successor, vars_.state);
+  explain(step, Why::awaiting_successor, vars_.state);
 }
 
 void Router::set_held(bool held, Step &step) {
@@ -54,7 +54,7 @@ void Router::stop_preempting(Step &step) {
 
 void Router::hand_over(Step &step) {
   if (!is_successor(step)) return;
-  learn(*step.advert);
+  learn_master(*step.advert);
   finish_switchover(step, Why::switched_over);
 }
 
@@ -75,19 +75,19 @@ void Router::refuse_successor(const HeardAdvert &advert, Instant now, Effects &e
   announce(vars_.config.announce.repeat, step);
   arm(Timer::advert, now + vars_.config.advert_interval, step);
   arm_announcements(step, true);
-  note(step, Why::successor_fails, vars_.state);
+  explain(step, Why::successor_fails, vars_.state);
 }
 
 void Router::on_switchover_timeout(Step &step) {
   if (vars_.switchover.forced)
     finish_switchover(step, Why::released_by_force);
   else
-    stay(step);
+    stay_master_after_switchover(step);
 }
 
 void Router::cancel_switchover(Step &step) {
   step.due = step.now;
-  stay(step);
+  stay_master_after_switchover(step);
 }
 
 void Router::finish_switchover(Step &step, Why why) {
@@ -100,12 +100,12 @@ void Router::finish_switchover(Step &step, Why why) {
   vars_.faulted = true;
   forget_master();
   const auto from = std::exchange(vars_.state, State::fault);
-  note(step, why, from);
+  explain(step, why, from);
   step.effects.push_back(Notify{Event::fault});
 }
 
 /// If the timer fired an interval late, a new master's advert may be unread: listen first.
-void Router::stay(Step &step) {
+void Router::stay_master_after_switchover(Step &step) {
   const bool late = step.now - step.due >= vars_.config.advert_interval;
   vars_.held = false;
   if (late)
@@ -122,7 +122,7 @@ void Router::restore_hold(bool awaits_other) {
 
 void Router::release_hold(Instant now, Effects &effects) {
   report({.what = RouterInput::What::release_hold, .at = now});
-  if (in_switchover()) return take(Input::join_master, {.now = now, .effects = effects});
+  if (in_switchover()) return handle(Input::join_master, {.now = now, .effects = effects});
   Step step{.now = now, .effects = effects};
   set_held(false, step);
   vars_.awaits_other = false;
@@ -136,7 +136,7 @@ void Router::preempt(Instant now, Effects &effects) {
   if (!outranks_master()) return;
   report({.what = RouterInput::What::preempt, .at = now});
   vars_.preempting = vars_.master;
-  take(Input::join_master, {.now = now, .effects = effects});
+  handle(Input::join_master, {.now = now, .effects = effects});
 }
 
 }  // namespace sempervivum::vrrp

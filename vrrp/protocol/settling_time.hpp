@@ -17,23 +17,23 @@ namespace sempervivum::vrrp {
 
 class SettlingTime {
  public:
-  static constexpr std::chrono::seconds usual{5};
+  static constexpr std::chrono::seconds default_time{5};
   static constexpr std::chrono::minutes extended{1};
-  static constexpr std::chrono::minutes memory{10};
+  static constexpr std::chrono::minutes recent_period{10};
 
-  void note_change(base::Instant now) {
-    if (now >= changed_at_ + memory) is_extended_ = false;
+  void on_change(base::Instant now) {
+    if (now >= changed_at_ + recent_period) is_extended_ = false;
     changed_at_ = now;
   }
 
   /// Returns whether a port that closes now could be a late effect of the last change.
   bool is_recent(base::Instant now) const { return now < changed_at_ + extended; }
   /// A port that had closed while is_recent() is open again.
-  void note_late_restart() { is_extended_ = true; }
+  void on_late_restart() { is_extended_ = true; }
 
   /// `notified_until` is the last time at which a notify script was running.
   bool is_settling(base::Instant notified_until, base::Instant now) const {
-    return now < std::max(changed_at_, notified_until) + usual || (is_extended_ && is_recent(now));
+    return now < std::max(changed_at_, notified_until) + default_time || (is_extended_ && is_recent(now));
   }
 
  private:

@@ -58,14 +58,14 @@ void SyncGroup::start(Instant now, GroupEffects &effects) {
     });
   set_all_may_become_master(false);
   bring_together(masters, now, effects);
-  tell(before, mark, effects);
+  notify_if_changed(before, mark, effects);
 }
 
-void SyncGroup::hear(std::size_t member, const HeardAdvert &advert, Instant now, GroupEffects &effects) {
+void SyncGroup::on_advert(std::size_t member, const HeardAdvert &advert, Instant now, GroupEffects &effects) {
   const auto before = members_[member].router->state();
   const auto mark = effects.size();
   const bool moves = in_switchover();
-  pass(member, effects, [&](Router &router, Effects &own) { router.hear(advert, now, own); });
+  pass(member, effects, [&](Router &router, Effects &own) { router.on_advert(advert, now, own); });
   if (moves) return continue_switchover(mark, now, effects);
   follow(member, before, now, effects);
   share_announcement(member, mark, now, effects);
@@ -146,7 +146,7 @@ void SyncGroup::begin_switchover(const Switchover &switchover, Instant now, Grou
   auto longest = switchover;
   for (const auto &member : members_) longest.patience = std::max(longest.patience, member.router->succession_time());
   pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.begin_switchover(longest, now, own); });
-  if (!in_switchover()) tell(before, mark, effects);
+  if (!in_switchover()) notify_if_changed(before, mark, effects);
 }
 
 /// Continues a switchover after an input to one member. It ends when the last member has left; if one member stays
@@ -159,7 +159,7 @@ void SyncGroup::continue_switchover(std::size_t mark, Instant now, GroupEffects 
         router.set_fault(health().faulted, now, own);
         router.join_master(now, own);
       });
-  if (!in_switchover()) tell(state_, mark, effects);
+  if (!in_switchover()) notify_if_changed(state_, mark, effects);
 }
 
 void SyncGroup::refuse_successor(std::size_t member, const HeardAdvert &advert, Instant now, GroupEffects &effects) {
@@ -174,7 +174,7 @@ void SyncGroup::fail_back(Instant now, GroupEffects &effects) {
   pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.release_hold(now, own); });
   if (std::ranges::all_of(members_, [](const Member &member) { return member.router->outranks_master(); }))
     pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.preempt(now, own); });
-  tell(before, mark, effects);
+  notify_if_changed(before, mark, effects);
 }
 
 void SyncGroup::finish_if_all_stopped(GroupEffects &effects) {
@@ -201,7 +201,7 @@ void SyncGroup::follow(std::size_t leader, State before, Instant now, GroupEffec
         router.join_backup(now, own);
     });
   }
-  tell(group_before, mark, effects);
+  notify_if_changed(group_before, mark, effects);
 }
 
 /// A second master for one member has probably announced the VIPs of the other members too.
@@ -227,7 +227,7 @@ void SyncGroup::bring_together(bool running_are_masters, Instant now, GroupEffec
 }
 
 /// If one member has stalled and left master, the others go to backup too.
-void SyncGroup::level(Instant now, GroupEffects &effects) {
+void SyncGroup::reunite_as_backups(Instant now, GroupEffects &effects) {
   if (!is_split()) return;
   for (std::size_t member = 0; member < members_.size(); ++member)
     pass(member, effects, [&](Router &router, Effects &own) { router.join_backup(now, own); });
@@ -243,8 +243,8 @@ void SyncGroup::apply_health(std::size_t cause, Instant now, GroupEffects &effec
     if (all.ready) router.set_ready(now, own);
   });
   set_all_may_become_master(false);
-  level(now, effects);
-  tell(before, mark, effects);
+  reunite_as_backups(now, effects);
+  notify_if_changed(before, mark, effects);
 }
 
 /// In a graceful stop a fault ends only the member that has it.
@@ -288,12 +288,12 @@ MemberHealth SyncGroup::health() const {
 }
 
 /// Notifies the group if its state has changed. At the start this precedes the members' effects.
-void SyncGroup::tell(State before, std::size_t mark, GroupEffects &effects) {
+void SyncGroup::notify_if_changed(State before, std::size_t mark, GroupEffects &effects) {
   state_ = members_.front().router->state();
   if (state_ == before) return;
-  const GroupEffect news{std::nullopt, Notify{events[static_cast<std::size_t>(state_)]}};
+  const GroupEffect notifications{std::nullopt, Notify{events[static_cast<std::size_t>(state_)]}};
   const bool first = before == State::init && state_ != State::master;
-  effects.insert(first ? effects.begin() + static_cast<std::ptrdiff_t>(mark) : effects.end(), news);
+  effects.insert(first ? effects.begin() + static_cast<std::ptrdiff_t>(mark) : effects.end(), notifications);
 }
 
 }  // namespace sempervivum::vrrp

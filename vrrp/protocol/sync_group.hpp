@@ -62,7 +62,7 @@ class SyncGroup {
   void start(base::Instant now, GroupEffects &effects);
 
   // The inputs of Router, for one member.
-  void hear(std::size_t member, const HeardAdvert &advert, base::Instant now, GroupEffects &effects);
+  void on_advert(std::size_t member, const HeardAdvert &advert, base::Instant now, GroupEffects &effects);
   void expire(std::size_t member, Timer timer, base::Instant now, GroupEffects &effects);
   void lose_master(base::Instant now, GroupEffects &effects);
   void set_link_passes(std::size_t member, bool passes, base::Instant now, GroupEffects &effects);
@@ -98,7 +98,7 @@ class SyncGroup {
   void follow(std::size_t leader, State before, base::Instant now, GroupEffects &effects);
   void share_announcement(std::size_t leader, std::size_t mark, base::Instant now, GroupEffects &effects);
   void bring_together(bool running_are_masters, base::Instant now, GroupEffects &effects);
-  void level(base::Instant now, GroupEffects &effects);
+  void reunite_as_backups(base::Instant now, GroupEffects &effects);
   void apply_health(std::size_t cause, base::Instant now, GroupEffects &effects);
   void continue_switchover(std::size_t mark, base::Instant now, GroupEffects &effects);
   void end_faulty(std::size_t member, base::Instant now, GroupEffects &effects);
@@ -109,7 +109,7 @@ class SyncGroup {
   void finish_if_all_stopped(GroupEffects &effects);
   bool all_want(std::optional<std::size_t> but = std::nullopt) const;
   MemberHealth health() const;
-  void tell(State before, std::size_t mark, GroupEffects &effects);
+  void notify_if_changed(State before, std::size_t mark, GroupEffects &effects);
 
   std::vector<Member> members_;
   State state_;

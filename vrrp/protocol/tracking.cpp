@@ -85,10 +85,10 @@ void ScriptTracker::set_limits(unsigned rise, unsigned fall) {
   if (rise == rise_ && fall == fall_) return;
   rise_ = rise;
   fall_ = fall;
-  recall(verdict_);
+  restore(verdict_);
 }
 
-void ScriptTracker::recall(Verdict verdict) {
+void ScriptTracker::restore(Verdict verdict) {
   verdict_ = verdict;
   switch (verdict_) {
     case Verdict::good: result_ = maximum(); break;

@@ -32,7 +32,7 @@ class ScriptTracker {
   /// Applies a reload: the result is kept, and the history restarts if the limits differ.
   void set_limits(unsigned rise, unsigned fall);
   /// Restores a result that is already known.
-  void recall(Verdict verdict);
+  void restore(Verdict verdict);
 
   Verdict verdict() const { return verdict_; }
   /// Returns verdict(), or `unknown` while the last runs contradict it and `rise` or `fall` is not yet reached.

@@ -23,9 +23,9 @@ Cluster::Cluster(const ClusterPlan &plan) : plan_{&plan}, cut_off_(plan.nodes.si
     const auto &one = plan.nodes[node];
     nodes_.emplace_back(one.plan, one.sources);
     sessions_.emplace_back(one.sessions.size(), true);
-    spoke_.emplace_back(one.plan.instances.size());
+    last_advert_at_.emplace_back(one.plan.instances.size());
     auto &stands = states_.emplace_back();
-    for (std::size_t at = 0; at < one.plan.instances.size(); ++at) stands.push_back({.at = now_, .place = {node, at}});
+    for (std::size_t at = 0; at < one.plan.instances.size(); ++at) stands.push_back({.at = now_, .ref = {node, at}});
   }
   for (const auto &router : plan.routers) fault_duplicate_sources(router);
 }
@@ -33,26 +33,26 @@ Cluster::Cluster(const ClusterPlan &plan) : plan_{&plan}, cut_off_(plan.nodes.si
 /// If several files configure the same source address, the first node has it and the others get a fault.
 void Cluster::fault_duplicate_sources(const VirtualRouter &router) {
   std::set<base::IpAddress> taken;
-  for (const auto &place : router)
-    if (const auto &source = plan_->instance(place).source; source && !taken.insert(*source).second)
-      nodes_[place.node].set_fault({vrrp::FaultReason::source_not_here, source->to_string()}, true, now_);
+  for (const auto &ref : router)
+    if (const auto &source = plan_->instance(ref).source; source && !taken.insert(*source).second)
+      nodes_[ref.node].set_fault({vrrp::FaultReason::source_not_here, source->to_string()}, true, now_);
 }
 
 void Cluster::inject(const NodeEvent &node_event) {
   if (node_event.kind == Kind::session_ends) ended_sessions_.emplace(node_event.node, node_event.object);
   if (node_event.kind == Kind::session_returns) ended_sessions_.erase({node_event.node, node_event.object});
-  strike(node_event);
+  apply_event(node_event);
   post(node_event.node);
-  look_at_sessions();
+  update_sessions();
 }
 
 void Cluster::act(std::size_t node, const std::function<void(Node &, Instant)> &action) {
   action(nodes_[node], now_);
   post(node);
-  look_at_sessions();
+  update_sessions();
 }
 
-void Cluster::strike(const NodeEvent &node_event) {
+void Cluster::apply_event(const NodeEvent &node_event) {
   auto &node = nodes_[node_event.node];
   const auto &object = node_event.object;
   switch (node_event.kind) {
@@ -69,7 +69,7 @@ void Cluster::strike(const NodeEvent &node_event) {
     case Kind::script_fails:
     case Kind::script_recovers:
       node.set_script(object, node_event.kind == Kind::script_recovers, now_ + node_event.next_run);
-      return node.note_port_change(now_);
+      return node.on_port_change(now_);
     case Kind::process_ends: return node.set_process(object, false, now_);
     case Kind::process_returns: return node.set_process(object, true, now_);
     case Kind::file_says_one: return node.set_file(object, 1, now_);
@@ -87,8 +87,8 @@ void Cluster::strike(const NodeEvent &node_event) {
 
 Instant Cluster::next_of(std::size_t node) {
   const auto due = nodes_[node].next();
-  if (!favoured_ || node == favoured_ || due == Instant::max()) return due;
-  const auto rank = node < favoured_ ? node + 1 : node;
+  if (!preferred_ || node == preferred_ || due == Instant::max()) return due;
+  const auto rank = node < preferred_ ? node + 1 : node;
   return due + timer_lag * static_cast<int>(rank);
 }
 
@@ -117,10 +117,10 @@ void Cluster::run_to_change(Instant end) {
   now_ = std::max(now_, end);
 }
 
-void Cluster::run_to_advert(const InstanceRef &place, base::Duration limit) {
+void Cluster::run_to_advert(const InstanceRef &ref, base::Duration limit) {
   const auto end = now_ + limit;
-  const auto last = spoke_[place.node][place.instance];
-  for (auto due = next(); due <= end && spoke_[place.node][place.instance] == last; due = next()) {
+  const auto last = last_advert_at_[ref.node][ref.instance];
+  for (auto due = next(); due <= end && last_advert_at_[ref.node][ref.instance] == last; due = next()) {
     now_ = std::max(now_, due);
     step();
   }
@@ -142,16 +142,16 @@ void Cluster::step() {
 void Cluster::post(std::size_t node) {
   for (const auto &[instance, priority] : std::exchange(nodes_[node].outbox(), {})) {
     const auto &plan = plan_->nodes[node].plan.instances[instance];
-    spoke_[node][instance] = now_;
+    last_advert_at_[node][instance] = now_;
     if (!nodes_[node].is_link_up(plan.base_interface.view())) continue;
     const vrrp::HeardAdvert advert{
         .sender = nodes_[node].source(instance), .priority = priority, .interval = plan.router.advert_interval};
     for (const auto &receiver : plan_->receivers[node][instance])
       under_way_.push_back({now_ + advert_latency, node, receiver, advert});
   }
-  note(node);
+  record_states(node);
   // A master that is stopped exits only when its successor has taken over.
-  if (!nodes_[node].is_running()) look_at_sessions();
+  if (!nodes_[node].is_running()) update_sessions();
 }
 
 void Cluster::deliver() {
@@ -160,18 +160,18 @@ void Cluster::deliver() {
   const auto &[node, instance] = packet.to;
   const auto &interface = plan_->instance(packet.to).base_interface;
   if (!connected(packet.from, node) || !nodes_[node].is_link_up(interface.view())) return;
-  nodes_[node].hear(instance, packet.advert, now_);
+  nodes_[node].on_advert(instance, packet.advert, now_);
   post(node);
 }
 
-void Cluster::note(std::size_t node) {
+void Cluster::record_states(std::size_t node) {
   for (std::size_t at = 0; at < states_[node].size(); ++at) {
     const auto &machine = nodes_[node];
     const StateSample current_state{.at = now_,
-                                    .place = {node, at},
+                                    .ref = {node, at},
                                     .state = machine.state(at),
                                     .answers = machine.answers(at),
-                                    .is_there = machine.is_running() && !machine.is_frozen()};
+                                    .is_running = machine.is_running() && !machine.is_frozen()};
     if (current_state.has_same_state(states_[node][at])) continue;
     states_[node][at] = current_state;
     timeline_.push_back(current_state);
@@ -186,7 +186,7 @@ bool Cluster::is_reachable(std::size_t node) const {
   return machine.is_running() && !machine.is_frozen() && std::ranges::any_of(machine.plan().instances, has_link);
 }
 
-void Cluster::look_at_sessions() {
+void Cluster::update_sessions() {
   for (std::size_t node = 0; node < nodes_.size(); ++node) {
     const auto &sessions = plan_->nodes[node].sessions;
     for (std::size_t at = 0; at < sessions.size(); ++at) {

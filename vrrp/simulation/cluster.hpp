@@ -60,15 +60,15 @@ struct NodeEvent {
 /// The state of an instance from the time `at` on.
 struct StateSample {
   base::Instant at;
-  InstanceRef place;
+  InstanceRef ref;
   vrrp::State state = vrrp::State::init;
   /// This node answers for the instance's VIPs.
   bool answers = false;
   /// The daemon is running and not frozen.
-  bool is_there = false;
+  bool is_running = false;
 
   bool has_same_state(const StateSample &other) const {
-    return state == other.state && answers == other.answers && is_there == other.is_there;
+    return state == other.state && answers == other.answers && is_running == other.is_running;
   }
 };
 
@@ -82,7 +82,7 @@ class Cluster {
   void inject(const NodeEvent &node_event);
   /// From now on the timers of all other nodes fire a little late, each later than the one before it, so
   /// that `node` wins every race.
-  void favour(std::size_t node) { favoured_ = node; }
+  void prefer(std::size_t node) { preferred_ = node; }
   /// Calls action(node, now) for anything that a `NodeEvent` cannot express, such as a command and its reply.
   void act(std::size_t node, const std::function<void(Node &node, base::Instant now)> &action);
   void run_for(base::Duration length) { run_until(now_ + length); }
@@ -90,7 +90,7 @@ class Cluster {
   /// Runs until timeline() has grown, but no further than `end`.
   void run_to_change(base::Instant end);
   /// Runs until just after the next advert of this instance, but for no longer than `limit`.
-  void run_to_advert(const InstanceRef &place, base::Duration limit);
+  void run_to_advert(const InstanceRef &ref, base::Duration limit);
 
   base::Instant now() const { return now_; }
   const ClusterPlan &plan() const { return *plan_; }
@@ -98,7 +98,7 @@ class Cluster {
   /// Returns every change, in order.
   const std::vector<StateSample> &timeline() const { return timeline_; }
   /// Returns the current state of an instance.
-  const StateSample &current_state(const InstanceRef &place) const { return states_[place.node][place.instance]; }
+  const StateSample &current_state(const InstanceRef &ref) const { return states_[ref.node][ref.instance]; }
 
  private:
   struct Packet {
@@ -115,22 +115,22 @@ class Cluster {
   };
 
   void fault_duplicate_sources(const VirtualRouter &router);
-  void strike(const NodeEvent &node_event);
+  void apply_event(const NodeEvent &node_event);
   base::Instant next();
   base::Instant next_of(std::size_t node);
   void step();
   void deliver();
   void post(std::size_t node);
-  void note(std::size_t node);
+  void record_states(std::size_t node);
   bool connected(std::size_t one, std::size_t other) const { return cut_off_[one] == cut_off_[other]; }
   bool is_reachable(std::size_t node) const;
-  void look_at_sessions();
+  void update_sessions();
   void deliver_session_change();
 
   const ClusterPlan *plan_;
   std::deque<Node> nodes_;
   std::vector<bool> cut_off_;
-  std::optional<std::size_t> favoured_;
+  std::optional<std::size_t> preferred_;
   std::deque<Packet> under_way_;
   /// Whether each BFD session is up, and the changes that the nodes have yet to detect.
   std::vector<std::vector<bool>> sessions_;
@@ -140,7 +140,7 @@ class Cluster {
   std::vector<std::vector<StateSample>> states_;
   std::vector<StateSample> timeline_;
   /// The time of the last advert, by node and instance.
-  std::vector<std::vector<base::Instant>> spoke_;
+  std::vector<std::vector<base::Instant>> last_advert_at_;
   base::Instant now_{};
 };
 

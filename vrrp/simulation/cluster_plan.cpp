@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "parser/cluster/nodes.hpp"
-#include "vrrp/driver/hearing.hpp"
+#include "vrrp/driver/advert_acceptance.hpp"
 #include "vrrp/simulation/node.hpp"
 #include "vrrp/simulation/plan_index.hpp"
 
@@ -36,7 +36,7 @@ struct UndividedCluster {
   std::vector<VirtualRouter> routers{};
 };
 
-std::size_t place_in(const parser::Config &config, const parser::VrrpInstance &instance) {
+std::size_t index_in(const parser::Config &config, const parser::VrrpInstance &instance) {
   return static_cast<std::size_t>(&instance - config.instances.data());
 }
 
@@ -51,7 +51,7 @@ UndividedCluster undivided_cluster(const parser::Cluster &cluster) {
     auto &router = whole.routers.emplace_back();
     for (const auto &member : members) {
       const auto node = static_cast<std::size_t>(std::ranges::find(cluster.nodes, member.node) - cluster.nodes.begin());
-      router.push_back({node, place_in(member.node->config(), *member.instance)});
+      router.push_back({node, index_in(member.node->config(), *member.instance)});
     }
     std::ranges::sort(router);
   }
@@ -70,7 +70,7 @@ parser::DisjointSets ties(const UndividedCluster &whole) {
   parser::DisjointSets ties{whole.routers.size()};
   std::map<InstanceRef, std::size_t> router_of;
   for (std::size_t at = 0; at < whole.routers.size(); ++at)
-    for (const auto &place : whole.routers[at]) router_of.emplace(place, at);
+    for (const auto &ref : whole.routers[at]) router_of.emplace(ref, at);
   for (std::size_t node = 0; node < whole.plans.size(); ++node)
     for (const auto &group : whole.plans[node].groups)
       for (const auto member : group.members) {
@@ -84,10 +84,10 @@ parser::DisjointSets ties(const UndividedCluster &whole) {
 // Source addresses.
 
 /// Returns the addresses by which an instance knows other nodes: its unicast peers and its node's BFD neighbours.
-std::vector<base::IpAddress> known_addresses(const ClusterPlan &plan, const InstanceRef &place) {
+std::vector<base::IpAddress> known_addresses(const ClusterPlan &plan, const InstanceRef &ref) {
   std::vector<base::IpAddress> known;
-  for (const auto &peer : plan.instance(place).peers) known.push_back(peer.address);
-  for (const auto &session : plan.nodes[place.node].plan.trackers.sessions) known.push_back(session.neighbor);
+  for (const auto &peer : plan.instance(ref).peers) known.push_back(peer.address);
+  for (const auto &session : plan.nodes[ref.node].plan.trackers.sessions) known.push_back(session.neighbor);
   return known;
 }
 
@@ -102,25 +102,25 @@ base::IpAddress placeholder(base::Family family, std::size_t rank) {
 }
 
 /// Returns an address that another node knows and this one does not, or a placeholder if there is none.
-base::IpAddress guess_source(const ClusterPlan &plan, const VirtualRouter &router, const InstanceRef &place,
+base::IpAddress guess_source(const ClusterPlan &plan, const VirtualRouter &router, const InstanceRef &ref,
                              std::set<base::IpAddress> excluded) {
-  const auto family = plan.instance(place).family;
-  for (const auto &address : known_addresses(plan, place)) excluded.insert(address);
+  const auto family = plan.instance(ref).family;
+  for (const auto &address : known_addresses(plan, ref)) excluded.insert(address);
   for (const auto &other : router)
     for (const auto &address : known_addresses(plan, other))
       if (address.family() == family && !excluded.contains(address)) return address;
-  return placeholder(family, place.node);
+  return placeholder(family, ref.node);
 }
 
 void assign_sources(ClusterPlan &plan, const VirtualRouter &router) {
   std::set<base::IpAddress> taken;
-  for (const auto &place : router)
-    if (const auto &source = plan.instance(place).source) taken.insert(*source);
-  for (const auto &place : router) {
-    const auto &configured = plan.instance(place).source;
-    const auto source = configured ? *configured : guess_source(plan, router, place, taken);
+  for (const auto &ref : router)
+    if (const auto &source = plan.instance(ref).source) taken.insert(*source);
+  for (const auto &ref : router) {
+    const auto &configured = plan.instance(ref).source;
+    const auto source = configured ? *configured : guess_source(plan, router, ref, taken);
     taken.insert(source);
-    plan.nodes[place.node].sources[place.instance] = source;
+    plan.nodes[ref.node].sources[ref.instance] = source;
   }
 }
 
@@ -156,8 +156,8 @@ Session session(const UndividedCluster &whole, const ClusterPlan &plan, std::siz
 // Parts of a cluster.
 
 void find_receivers(ClusterPlan &plan) {
-  const auto speaker = [&](const InstanceRef &place) {
-    return vrrp::AdvertEndpoint{plan.instance(place), plan.nodes[place.node].sources[place.instance]};
+  const auto speaker = [&](const InstanceRef &ref) {
+    return vrrp::AdvertEndpoint{plan.instance(ref), plan.nodes[ref.node].sources[ref.instance]};
   };
   plan.receivers.resize(plan.nodes.size());
   for (std::size_t node = 0; node < plan.nodes.size(); ++node)
@@ -174,7 +174,7 @@ ClusterPlan excerpt(std::span<const PlanIndex> nodes, const std::vector<VirtualR
   ClusterPlan plan;
   std::vector<std::vector<std::size_t>> kept(nodes.size());
   for (const auto &router : routers)
-    for (const auto &place : router) kept[place.node].push_back(place.instance);
+    for (const auto &ref : router) kept[ref.node].push_back(ref.instance);
   for (std::size_t node = 0; node < nodes.size(); ++node) {
     std::ranges::sort(kept[node]);
     plan.nodes.push_back({.name = {}, .plan = nodes[node].excerpt(kept[node])});

@@ -60,8 +60,8 @@ struct ClusterPlan {
   /// The instances that accept the adverts, by sending node and instance.
   std::vector<std::vector<std::vector<InstanceRef>>> receivers;
 
-  const vrrp::InstancePlan &instance(const InstanceRef &place) const {
-    return nodes[place.node].plan.instances[place.instance];
+  const vrrp::InstancePlan &instance(const InstanceRef &ref) const {
+    return nodes[ref.node].plan.instances[ref.instance];
   }
 };
 

@@ -28,15 +28,15 @@ struct Phases {
   /// 0: a partition ends on schedule. Otherwise it ends right after an advert of this node, counted from 1.
   std::size_t end = 0;
   /// The node that wins ties from the event on.
-  std::size_t favoured = 0;
+  std::size_t preferred = 0;
 };
 
 /// The result of one run for one virtual router.
-struct Outcome {
+struct RunResult {
   Holders before;
   Succession masters;
   std::optional<Duration> after;
-  Duration nobody{0};
+  Duration no_master{0};
   Duration two{0};
   Duration outage{0};
   bool ends_in_outage = false;
@@ -71,16 +71,16 @@ Duration check_interval(const ClusterPlan &plan, const NodeEvent &node_event) {
 /// Runs until the master's next advert, and then for this fraction of its interval.
 void await_phase(Cluster &cluster, double part) {
   const auto &routers = cluster.plan().routers;
-  const auto holds = [&](const InstanceRef &place) { return cluster.current_state(place).answers; };
+  const auto holds = [&](const InstanceRef &ref) { return cluster.current_state(ref).answers; };
   const auto master = std::ranges::find_if(routers.front(), holds);
-  const auto &place = master == routers.front().end() ? routers.front().front() : *master;
-  const auto interval = cluster.plan().instance(place).router.advert_interval;
-  cluster.run_to_advert(place, 2 * interval);
+  const auto &ref = master == routers.front().end() ? routers.front().front() : *master;
+  const auto interval = cluster.plan().instance(ref).router.advert_interval;
+  cluster.run_to_advert(ref, 2 * interval);
   cluster.run_for(part_of(interval, part));
 }
 
-void await_advert(Cluster &cluster, const InstanceRef &place) {
-  cluster.run_to_advert(place, 2 * cluster.plan().instance(place).router.advert_interval);
+void await_advert(Cluster &cluster, const InstanceRef &ref) {
+  cluster.run_to_advert(ref, 2 * cluster.plan().instance(ref).router.advert_interval);
   cluster.run_for(arrival);
 }
 
@@ -111,7 +111,7 @@ Timeline run_scenario(const ClusterPlan &plan, const Scenario &scenario, const P
   Cluster cluster{plan};
   Timeline timeline;
   prepare(cluster, scenario.before);
-  cluster.favour(phases.favoured);
+  cluster.prefer(phases.preferred);
   await_phase(cluster, phases.advert);
   timeline.event_at = cluster.now();
   timeline.fails_from = check_failures(plan, scenario, timeline.event_at);
@@ -124,7 +124,7 @@ Timeline run_scenario(const ClusterPlan &plan, const Scenario &scenario, const P
   }
   cluster.run_for(time_to_settle(plan));
   timeline.end = cluster.now();
-  timeline.moments = cluster.timeline();
+  timeline.samples = cluster.timeline();
   for (std::size_t node = 0; node < plan.nodes.size(); ++node) {
     timeline.decisions.push_back(cluster.node(node).decisions());
     timeline.priorities.push_back(cluster.node(node).priorities());
@@ -138,12 +138,12 @@ class Observer {
   Observer(const VirtualRouter &router, const Timeline &timeline, bool is_partition)
       : router_{router}, timeline_{timeline}, is_parting_{is_partition} {}
 
-  Outcome watch() {
-    for (const auto &moment : timeline_.moments) {
-      if (std::ranges::find(router_, moment.place) == router_.end()) continue;
-      if (moment.at >= timeline_.event_at) begin();
-      account_until(moment.at);
-      take(moment);
+  RunResult watch() {
+    for (const auto &sample : timeline_.samples) {
+      if (std::ranges::find(router_, sample.ref) == router_.end()) continue;
+      if (sample.at >= timeline_.event_at) begin();
+      account_until(sample.at);
+      add_sample(sample);
     }
     begin();
     account_until(timeline_.end);
@@ -168,27 +168,27 @@ class Observer {
     const auto from = std::max(since_, timeline_.event_at);
     since_ = until;
     if (until <= timeline_.event_at) return;
-    note_succession(from, until);
-    if (holders_.empty()) outcome_.nobody += until - from;
+    record_succession(from, until);
+    if (holders_.empty()) outcome_.no_master += until - from;
     if (!is_served()) outcome_.outage += until - from;
     const auto counted = is_parting_ ? std::max(from, *timeline_.over_at) : from;
     if (holders_.size() > 1 && until > counted) outcome_.two += until - counted;
   }
 
-  void note_succession(Instant from, Instant until) {
+  void record_succession(Instant from, Instant until) {
     const bool is_over = is_parting_ && from >= *timeline_.over_at;
     if (until == from || is_over) return;
     if (!outcome_.masters.empty() && outcome_.masters.back() == holders_) return;
     outcome_.masters.push_back(holders_);
   }
 
-  void take(const StateSample &moment) {
-    const auto node = moment.place.node;
+  void add_sample(const StateSample &sample) {
+    const auto node = sample.ref.node;
     std::erase(holders_, node);
-    if (!moment.answers) return;
+    if (!sample.answers) return;
     holders_.insert(std::ranges::lower_bound(holders_, node), node);
     const bool is_new = std::ranges::find(before(), node) == before().end();
-    if (moment.at >= timeline_.event_at && is_new && !outcome_.after) outcome_.after = moment.at - timeline_.event_at;
+    if (sample.at >= timeline_.event_at && is_new && !outcome_.after) outcome_.after = sample.at - timeline_.event_at;
   }
 
   const Holders &before() const { return outcome_.before; }
@@ -211,7 +211,7 @@ class Observer {
   Holders holders_;
   Instant since_{};
   bool has_begun_ = false;
-  Outcome outcome_;
+  RunResult outcome_;
 };
 
 /// Returns the cluster with the fastest possible BFD timing: sessions come up at once, and a node fails just before its
@@ -233,14 +233,14 @@ Duration neighbour_delay(const ClusterPlan &plan) {
   return is_unicast ? std::chrono::seconds{1} : Duration{0};
 }
 
-void add(Forecast &forecast, const Outcome &outcome, bool first) {
+void add(Forecast &forecast, const RunResult &outcome, bool first) {
   if (first) {
     forecast.before = outcome.before;
-    forecast.nobody = {outcome.nobody, outcome.nobody};
+    forecast.no_master = {outcome.no_master, outcome.no_master};
     forecast.two = {outcome.two, outcome.two};
     forecast.outage = {outcome.outage, outcome.outage};
   }
-  forecast.nobody.widen(outcome.nobody);
+  forecast.no_master.widen(outcome.no_master);
   forecast.two.widen(outcome.two);
   forecast.outage.widen(outcome.outage);
   forecast.is_outage_endless = forecast.is_outage_endless || outcome.ends_in_outage;
@@ -254,15 +254,15 @@ Holders at_rest(const ClusterPlan &plan) {
   Cluster cluster{plan};
   prepare(cluster, {});
   Holders holders;
-  for (const auto &place : plan.routers.front())
-    if (cluster.current_state(place).answers) holders.push_back(place.node);
+  for (const auto &ref : plan.routers.front())
+    if (cluster.current_state(ref).answers) holders.push_back(ref.node);
   return holders;
 }
 
 /// Returns the order in which nodes become master when each master in turn dies.
-std::vector<std::size_t> succession(const ClusterPlan &plan, std::size_t favoured) {
+std::vector<std::size_t> succession(const ClusterPlan &plan, std::size_t preferred) {
   Cluster cluster{plan};
-  prepare(cluster, {}, favoured);
+  prepare(cluster, {}, preferred);
   std::vector<std::size_t> all;
   for (auto master = master_of(cluster); master; master = master_of(cluster)) {
     all.push_back(*master);
@@ -272,15 +272,15 @@ std::vector<std::size_t> succession(const ClusterPlan &plan, std::size_t favoure
   return all;
 }
 
-ClusterForecast outlook_of(const ClusterPlan &cluster) {
-  ClusterForecast outlook{.plan = without_duplicates(cluster)};
-  const auto &plan = outlook.plan;
-  outlook.at_rest = at_rest(plan);
+ClusterForecast forecast_cluster(const ClusterPlan &cluster) {
+  ClusterForecast result{.plan = without_duplicates(cluster)};
+  const auto &plan = result.plan;
+  result.at_rest = at_rest(plan);
   for (std::size_t node = 0; node < plan.nodes.size(); ++node)
-    if (auto order = succession(plan, node); std::ranges::find(outlook.successions, order) == outlook.successions.end())
-      outlook.successions.push_back(std::move(order));
-  for (const auto &scenario : scenarios(plan)) outlook.forecasts.push_back(forecast_scenario(plan, scenario));
-  return outlook;
+    if (auto order = succession(plan, node); std::ranges::find(result.successions, order) == result.successions.end())
+      result.successions.push_back(std::move(order));
+  for (const auto &scenario : scenarios(plan)) result.forecasts.push_back(forecast_scenario(plan, scenario));
+  return result;
 }
 
 RouterName name_of(const vrrp::InstancePlan &instance) {
@@ -292,8 +292,8 @@ RouterName name_of(const vrrp::InstancePlan &instance) {
 }  // namespace
 
 void Range::widen(Duration to) {
-  least = std::min(least, to);
-  most = std::max(most, to);
+  min = std::min(min, to);
+  max = std::max(max, to);
 }
 
 bool Forecast::may_end_with(std::size_t holders) const {
@@ -301,7 +301,7 @@ bool Forecast::may_end_with(std::size_t holders) const {
                              [holders](const Succession &one) { return !one.empty() && one.back().size() == holders; });
 }
 
-bool Forecast::has_split_brain() const { return may_end_with(2) || two.most > max_orderly_overlap; }
+bool Forecast::has_split_brain() const { return may_end_with(2) || two.max > max_orderly_overlap; }
 
 bool Forecast::moves() const {
   return std::ranges::any_of(masters, [this](const Succession &one) { return one != Succession{before}; });
@@ -324,17 +324,17 @@ Forecast forecast_scenario(const ClusterPlan &plan, const Scenario &scenario) {
   };
   const auto fast = with_fast_sessions(plan);
   for (const auto &one : phases(scenario, plan.routers.front().size())) {
-    take(run_scenario(plan, scenario, one));
-    if (fast) take(run_scenario(*fast, scenario, one));
+    add_sample(run_scenario(plan, scenario, one));
+    if (fast) add_sample(run_scenario(*fast, scenario, one));
   }
   for (std::size_t node = 0; node < plan.nodes.size(); ++node)
-    take(run_scenario(with_highest_address(plan, node), scenario, {.advert = 0.5, .favoured = node}));
+    add_sample(run_scenario(with_highest_address(plan, node), scenario, {.advert = 0.5, .preferred = node}));
   if (scenario.is_partition && forecast.may_end_with(2))
-    forecast.two = {Duration{0}, forecast.two.most + neighbour_delay(plan)};
+    forecast.two = {Duration{0}, forecast.two.max + neighbour_delay(plan)};
   return forecast;
 }
 
-std::vector<ClusterForecast> outlooks(const std::vector<ClusterPlan> &plans) {
+std::vector<ClusterForecast> forecast_all(const std::vector<ClusterPlan> &plans) {
   std::vector<ClusterForecast> all;
   std::vector<const ClusterPlan *> simulated;
   for (const auto &plan : plans) {
@@ -342,7 +342,7 @@ std::vector<ClusterForecast> outlooks(const std::vector<ClusterPlan> &plans) {
     const auto index = static_cast<std::size_t>(known - simulated.begin());
     if (index == simulated.size()) {
       simulated.push_back(&plan);
-      all.push_back(outlook_of(plan));
+      all.push_back(forecast_cluster(plan));
     }
     for (const auto &router : plan.routers) all[index].routers.push_back(name_of(plan.instance(router.front())));
   }

@@ -19,8 +19,8 @@
 namespace sempervivum::simulation {
 
 struct Range {
-  base::Duration least{0};
-  base::Duration most{0};
+  base::Duration min{0};
+  base::Duration max{0};
 
   void widen(base::Duration to);
   bool operator==(const Range &) const = default;
@@ -34,7 +34,7 @@ using Succession = std::vector<Holders>;
 /// One simulated run of the cluster.
 struct Timeline {
   /// All changes from the start of the run. A diagram begins shortly before the event.
-  std::vector<StateSample> moments;
+  std::vector<StateSample> samples;
   /// By node.
   std::vector<std::vector<Decision>> decisions;
   /// The final priorities by node and instance; empty for a node whose daemon is not running.
@@ -58,10 +58,10 @@ struct Forecast {
   /// The time until another node has the VIPs; empty if none ever does.
   std::optional<Range> after{};
   /// The time in which no node has the VIPs.
-  Range nobody{};
+  Range no_master{};
   /// The time in which two nodes have them. For a partition it counts from the end of the partition.
   Range two{};
-  /// The time in which no node whose checks pass has the VIPs. It includes `nobody`.
+  /// The time in which no node whose checks pass has the VIPs. It includes `no_master`.
   Range outage{};
   /// The outage may last until the failure is repaired, so `outage` is limited only by the end of the run.
   bool is_outage_endless = false;
@@ -97,6 +97,6 @@ struct ClusterForecast {
   std::vector<Forecast> forecasts{};
 };
 
-std::vector<ClusterForecast> outlooks(const std::vector<ClusterPlan> &plans);
+std::vector<ClusterForecast> forecast_all(const std::vector<ClusterPlan> &plans);
 
 }  // namespace sempervivum::simulation

@@ -82,17 +82,17 @@ void Node::begin_checks(Instant now) {
 
 /// The arguments are the states of instances and sync groups after a handover, and empty otherwise.
 void Node::begin(const std::vector<vrrp::RouterState> &inherited, const std::vector<State> &groups) {
-  commands_.emplace(command_site());
-  waiter_.emplace(waiter_site());
-  if (plan_->fast_failover) early_.emplace(*plan_->fast_failover, early_site());
+  commands_.emplace(command_callbacks());
+  waiter_.emplace(waiter_callbacks());
+  if (plan_->fast_failover) early_.emplace(*plan_->fast_failover, early_callbacks());
   startup_delay_ends_ = now_ + plan_->startup_delay;
-  commands_->recall(stored_overrides_, now_);
+  commands_->restore(stored_overrides_, now_);
   for (std::size_t at = 0; at < plan_->instances.size(); ++at) {
     auto &one = instances_.emplace_back(*this, at);
     one.router().set_own_address(sources_[at]);
     one.router().set_observer(observer_);
     one.router().set_startup_delay(startup_delay_ends_);
-    one.set_initial_health(judge(at), now_);
+    one.set_initial_health(evaluate_health(at), now_);
     if (!inherited.empty() && inherited[at].state != State::init) one.resume(inherited[at], now_);
     if (!one.router().started()) await_link(one);
   }
@@ -124,7 +124,7 @@ std::size_t Node::script_index(const std::string &script) const {
   return static_cast<std::size_t>(std::ranges::find(all, script, &vrrp::ScriptPlan::name) - all.begin());
 }
 
-vrrp::CommandExecutor::Site Node::command_site() {
+vrrp::CommandExecutor::Callbacks Node::command_callbacks() {
   return {.instances = [this] { return drivers(); },
           .time_of_day = [](Instant now) { return base::in_seconds(now.time_since_epoch()); },
           .refresh = [this](Instant) { refresh(); },
@@ -186,7 +186,7 @@ void Node::hand_over(Instant now) {
 
 void Node::reload(Instant now) {
   handle(now, [&] {
-    if (early_) early_->note_reload(now);
+    if (early_) early_->on_reload(now);
     for (std::size_t at = 0; at < instances_.size(); ++at) instances_[at].reconfigure(plan_->instances[at], now);
     refresh();
   });
@@ -199,8 +199,8 @@ void Node::execute(vrrp::OperatorCommand command, vrrp::CommandExecutor::Done do
 /// The adverts that arrived during the freeze are read before the timers fire.
 void Node::wake(Instant now) {
   if (!std::exchange(frozen_, false)) return;
-  for (const auto &[instance, advert] : std::exchange(backlog_, {})) hear(instance, advert, now);
-  look(now);
+  for (const auto &[instance, advert] : std::exchange(backlog_, {})) on_advert(instance, advert, now);
+  update_health(now);
 }
 
 // Trackers and adverts.
@@ -216,7 +216,7 @@ void Node::set_link(const std::string &interface, bool up, Instant now) {
   const auto &delays = plan_->trackers.delays;
   const auto delay = std::ranges::find(delays, interface, &vrrp::LinkDelay::interface);
   const auto wait = delay == delays.end() ? base::Duration{0} : up ? delay->up : delay->down;
-  if (links_.try_emplace(interface, true).first->second.observe(up, wait, now)) look(now);
+  if (links_.try_emplace(interface, true).first->second.observe(up, wait, now)) update_health(now);
 }
 
 void Node::set_process(const std::string &process, bool runs, Instant now) {
@@ -225,12 +225,12 @@ void Node::set_process(const std::string &process, bool runs, Instant now) {
   const auto plan = std::ranges::find(all, process, &vrrp::ProcessPlan::name);
   if (!running_ || plan == all.end()) return;
   const auto wait = runs ? plan->fork_delay : plan->terminate_delay;
-  if (processes_.try_emplace(process, true).first->second.observe(runs, wait, now)) look(now);
+  if (processes_.try_emplace(process, true).first->second.observe(runs, wait, now)) update_health(now);
 }
 
 void Node::set_file(const std::string &file, int number, Instant now) {
   files_[file] = number;
-  look(now);
+  update_health(now);
 }
 
 void Node::set_script(const std::string &script, bool succeeds, Instant next) {
@@ -241,30 +241,30 @@ void Node::set_script(const std::string &script, bool succeeds, Instant next) {
 
 void Node::set_session(const std::string &session, base::BfdEvent event, Instant now) {
   sessions_[session] = is_good(event);
-  look(now);
+  update_health(now);
   const auto &known = plan_->trackers.sessions;
   const auto lost = std::ranges::find(known, session, &vrrp::SessionPlan::name);
   if (event != base::BfdEvent::expired || lost == known.end()) return;
   handle(now, [&] {
-    for (auto &one : instances_) one.lose(lost->neighbor, now);
+    for (auto &one : instances_) one.on_neighbour_lost(lost->neighbor, now);
   });
 }
 
-void Node::hear(std::size_t instance, const vrrp::HeardAdvert &advert, Instant now) {
+void Node::on_advert(std::size_t instance, const vrrp::HeardAdvert &advert, Instant now) {
   if (frozen_) return backlog_.push_back({instance, advert});
-  handle(now, [&] { instances_[instance].hear(advert, now); });
+  handle(now, [&] { instances_[instance].on_advert(advert, now); });
 }
 
 void Node::set_fault(const vrrp::Fault &fault, bool there, Instant now) {
   set_member(faults_, fault, there);
-  look(now);
+  update_health(now);
 }
 
-void Node::tell(std::size_t instance, const vrrp::RouterInput &input) {
+void Node::dispatch(std::size_t instance, const vrrp::RouterInput &input) {
   handle(input.at, [&] { instances_[instance].apply(input); });
 }
 
-vrrp::Health Node::judge(std::size_t instance) const {
+vrrp::Health Node::evaluate_health(std::size_t instance) const {
   const auto &plan = plan_->instances[instance];
   const auto is_up = [this](const std::string &name) { return counts_as_up(links_, name); };
   const auto script = [this](const std::string &name) {
@@ -294,12 +294,12 @@ vrrp::Health Node::judge(std::size_t instance) const {
                          .others = others});
 }
 
-void Node::look(Instant now) {
+void Node::update_health(Instant now) {
   handle(now, [this] { refresh(); });
 }
 
 void Node::refresh() {
-  for (std::size_t at = 0; at < instances_.size(); ++at) instances_[at].set_health(judge(at), now_);
+  for (std::size_t at = 0; at < instances_.size(); ++at) instances_[at].set_health(evaluate_health(at), now_);
 }
 
 // Time.
@@ -324,7 +324,7 @@ void Node::run(Instant now) {
   if (maintenance_end_ <= now) return handle(now, [&] { commands_->expire(now); });
   for (auto *debounced : {&links_, &processes_})
     for (auto &[name, one] : *debounced)
-      if (one.expire(now)) return look(now);
+      if (one.expire(now)) return update_health(now);
   for (std::size_t at = 0; at < checks_.size(); ++at)
     if (checks_[at].next <= now) return run_check(at, now);
   if (early_deadline() <= now) handle(now, [&] { update_early_checks(now); });
@@ -335,13 +335,13 @@ void Node::run_check(std::size_t script, Instant now) {
   auto &check = checks_[script];
   check.next = now + plan.interval;
   check.last = now;
-  if (check.tracker.report(passes(plan.name))) look(now);
-  if (early_) early_->note_result(now);
+  if (check.tracker.report(passes(plan.name))) update_health(now);
+  if (early_) early_->on_script_result(now);
 }
 
 // Effects.
 
-void Node::carry_out(std::size_t instance, const vrrp::Effect &effect) {
+void Node::on_effect(std::size_t instance, const vrrp::Effect &effect) {
   using namespace vrrp;
   if (const auto *advert = std::get_if<SendAdvert>(&effect)) return outbox_.push_back({instance, advert->priority});
   if (const auto *set = std::get_if<SetTimer>(&effect)) return timers_.arm(key_of(instance, set->timer), set->deadline);
@@ -352,7 +352,7 @@ void Node::carry_out(std::size_t instance, const vrrp::Effect &effect) {
   const auto *decision = std::get_if<Explain>(&effect);
   if (decision == nullptr) return;
   decisions_.push_back({now_, instance, *decision});
-  if (early_ && decision->from != decision->to) early_->note_state(now_);
+  if (early_ && decision->from != decision->to) early_->on_state_change(now_);
 }
 
 // Queries.
@@ -372,7 +372,7 @@ bool Node::answers(std::size_t instance) const {
 
 // The option --await-link. Every link has one gateway, which answers at once or not at all.
 
-vrrp::LinkWaiter::Site Node::waiter_site() {
+vrrp::LinkWaiter::Callbacks Node::waiter_callbacks() {
   return {.targets = [](const vrrp::InstancePlan &plan) { return std::vector{base::IpAddress::any(plan.family)}; },
           .probe = [this](const auto &interface, const auto &target) { probes_.emplace_back(interface, target); },
           .report = [](const auto &, const auto &) {}};
@@ -385,12 +385,12 @@ void Node::await_link(vrrp::InstanceDriver &instance) {
 void Node::probe_links(base::Instant now) {
   waiter_->expire(now);
   for (const auto &[interface, target] : std::exchange(probes_, {}))
-    if (gateway_answers_) waiter_->hear(interface, target, now);
+    if (gateway_answers_) waiter_->on_neighbour(interface, target, now);
 }
 
 // The option --fast-failover. The service of script number N listens on port N + 1.
 
-vrrp::EarlySite Node::early_site() {
+vrrp::EarlyCallbacks Node::early_callbacks() {
   const auto ports = [this] {
     std::vector<vrrp::ListeningPort> open;
     for (std::size_t at = 0; at < plan_->scripts.size(); ++at)
@@ -415,11 +415,11 @@ vrrp::EarlySite Node::early_site() {
 
 void Node::set_restarting(bool restarting, base::Instant now) {
   restarting_ = restarting;
-  note_port_change(now);
+  on_port_change(now);
 }
 
 // The daemon needs at most one poll interval to see the change.
-void Node::note_port_change(base::Instant now) {
+void Node::on_port_change(base::Instant now) {
   if (early_) ports_poll_ = std::min(ports_poll_, now + vrrp::PortWatch::poll_interval(plan_->scripts.size()));
 }
 

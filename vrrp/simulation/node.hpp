@@ -3,15 +3,15 @@
 ///     const auto plan = simulation::plan_of(loaded.config);
 ///     Node node{plan, sources};
 ///     node.start(now);
-///     node.hear(0, {.sender = other, .priority = base::Priority{90}, .interval = 1s}, now);
+///     node.on_advert(0, {.sender = other, .priority = base::Priority{90}, .interval = 1s}, now);
 ///     while (node.next() <= end) node.run(node.next());
-///     for (const auto &decision : node.decisions()) fmt::print("{}\n", to_words(decision.explanation));
+///     for (const auto &decision : node.decisions()) fmt::print("{}\n", to_string(decision.explanation));
 ///
 /// Its inputs are links, check results, files, processes, BFD sessions, adverts and freezes. The adverts that it sends
 /// are queued in outbox(). It runs the daemon's own drivers (vrrp/driver), and replaces only sockets, netlink, scripts
 /// and timers.
 ///
-/// test/sim uses tell(), set_fault() and an observer for cases that a plan cannot express.
+/// test/sim uses dispatch(), set_fault() and an observer for cases that a plan cannot express.
 ///
 /// A check runs at its interval and takes no time. For --fast-failover each script checks a service with a port of its
 /// own, which is closed while the script fails.
@@ -87,7 +87,7 @@ class Node {
   /// Sets the result of a script from now on. It runs at `next`, and then at its interval.
   void set_script(const std::string &script, bool succeeds, base::Instant next);
   /// The port of a script's service has opened or closed with set_script().
-  void note_port_change(base::Instant now);
+  void on_port_change(base::Instant now);
   /// All services are down while they are restarted, so their scripts fail. The scripts keep their schedule.
   void set_restarting(bool restarting, base::Instant now);
   /// Sets when the notify scripts that have started will have ended.
@@ -95,11 +95,11 @@ class Node {
   void set_file(const std::string &file, int number, base::Instant now);
   void set_process(const std::string &process, bool runs, base::Instant now);
   void set_session(const std::string &session, base::BfdEvent event, base::Instant now);
-  void hear(std::size_t instance, const vrrp::HeardAdvert &advert, base::Instant now);
+  void on_advert(std::size_t instance, const vrrp::HeardAdvert &advert, base::Instant now);
   /// Adds or removes a further fault of all instances. It survives a restart of the daemon.
   void set_fault(const vrrp::Fault &fault, bool there, base::Instant now);
   /// Passes any other input to a router.
-  void tell(std::size_t instance, const vrrp::RouterInput &input);
+  void dispatch(std::size_t instance, const vrrp::RouterInput &input);
   /// Applies changes that the caller has made to the instances of the plan.
   void reload(base::Instant now);
 
@@ -138,7 +138,7 @@ class Node {
         : InstanceDriver{node.plan_->instances[index], node.effects_}, node_{node}, index_{index} {}
 
    private:
-    void carry_out(const vrrp::Effect &effect) override { node_.carry_out(index_, effect); }
+    void on_effect(const vrrp::Effect &effect) override { node_.on_effect(index_, effect); }
 
     Node &node_;
     std::size_t index_;
@@ -161,19 +161,19 @@ class Node {
   void begin_checks(base::Instant now);
   std::vector<vrrp::InstanceDriver *> drivers();
   std::size_t script_index(const std::string &script) const;
-  vrrp::CommandExecutor::Site command_site();
-  vrrp::EarlySite early_site();
+  vrrp::CommandExecutor::Callbacks command_callbacks();
+  vrrp::EarlyCallbacks early_callbacks();
   base::Instant early_deadline() const;
   void update_early_checks(base::Instant now);
-  vrrp::LinkWaiter::Site waiter_site();
+  vrrp::LinkWaiter::Callbacks waiter_callbacks();
   void await_link(vrrp::InstanceDriver &instance);
   void probe_links(base::Instant now);
-  vrrp::Health judge(std::size_t instance) const;
-  void look(base::Instant now);
+  vrrp::Health evaluate_health(std::size_t instance) const;
+  void update_health(base::Instant now);
   void refresh();
   bool passes(const std::string &script) const { return !restarting_ && !failing_.contains(script); }
   void run_check(std::size_t script, base::Instant now);
-  void carry_out(std::size_t instance, const vrrp::Effect &effect);
+  void on_effect(std::size_t instance, const vrrp::Effect &effect);
 
   const vrrp::Plan *plan_;
   std::vector<base::IpAddress> sources_;

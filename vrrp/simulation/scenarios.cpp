@@ -103,7 +103,7 @@ class ScenarioBuilder {
 
   /// `before` are the events that have already happened to the master.
   Scenario &add(std::vector<NodeEvent> event, std::vector<NodeEvent> before = {}) {
-    auto &line = scenarios_.emplace_back(Scenario{.name = words_of(plan_, event.front()), .before = before_});
+    auto &line = scenarios_.emplace_back(Scenario{.name = text_of(plan_, event.front()), .before = before_});
     line.event = std::move(event);
     if (!before.empty()) line.before.push_back(std::move(before));
     return line;
@@ -174,9 +174,8 @@ class ScenarioBuilder {
     for (const auto &first : failures(master_))
       for (const auto &second : failures(*next_)) {
         const bool both_die = first.kind == Kind::dies && second.kind == Kind::dies;
-        add({first, second}).name = both_die
-                                        ? fmt::format("{} and {} die", name(master_), name(*next_))
-                                        : fmt::format("{}, and {}", words_of(plan_, first), words_of(plan_, second));
+        add({first, second}).name = both_die ? fmt::format("{} and {} die", name(master_), name(*next_))
+                                             : fmt::format("{}, and {}", text_of(plan_, first), text_of(plan_, second));
       }
   }
 
@@ -190,7 +189,7 @@ class ScenarioBuilder {
 
 }  // namespace
 
-std::string words_of(const ClusterPlan &plan, const NodeEvent &node_event) {
+std::string text_of(const ClusterPlan &plan, const NodeEvent &node_event) {
   const auto &[name, machine, sources, sessions] = plan.nodes[node_event.node];
   const auto &object = node_event.object;
   switch (node_event.kind) {
@@ -248,7 +247,8 @@ Duration time_to_settle(const ClusterPlan &plan) {
                        2 * (down_interval(instance) + instance.router.advert_interval) + instance.router.preempt_delay);
     for (const auto &script : node.plan.scripts)
       checks = std::max(checks, script.interval * (std::max(script.fall, script.rise) + 1));
-    if (node.plan.fast_failover && node.plan.notifies) checks = std::max<Duration>(checks, vrrp::SettlingTime::usual);
+    if (node.plan.fast_failover && node.plan.notifies)
+      checks = std::max<Duration>(checks, vrrp::SettlingTime::default_time);
     for (const auto &process : node.plan.trackers.processes)
       checks = std::max({checks, process.fork_delay, process.terminate_delay});
     for (const auto &session : node.sessions) begins = std::max(begins, session.detection + session.set_up);
@@ -256,10 +256,10 @@ Duration time_to_settle(const ClusterPlan &plan) {
   return begins + waits + checks + 1s;
 }
 
-void prepare(Cluster &cluster, const Steps &before, std::size_t favoured) {
+void prepare(Cluster &cluster, const Steps &before, std::size_t preferred) {
   const auto &plan = cluster.plan();
   const auto pause = time_to_settle(plan);
-  cluster.favour(favoured);
+  cluster.prefer(preferred);
   for (std::size_t node = 0; node < plan.nodes.size(); ++node)
     for (const auto &tracked : tracked_objects(plan, node))
       if (tracked.is_reversed) cluster.inject(tracked.to_bad);
@@ -273,10 +273,10 @@ void prepare(Cluster &cluster, const Steps &before, std::size_t favoured) {
 
 std::optional<std::size_t> master_of(const Cluster &cluster) {
   std::optional<std::size_t> master;
-  for (const auto &place : cluster.plan().routers.front()) {
-    if (!cluster.current_state(place).answers) continue;
+  for (const auto &ref : cluster.plan().routers.front()) {
+    if (!cluster.current_state(ref).answers) continue;
     if (master) return std::nullopt;
-    master = place.node;
+    master = ref.node;
   }
   return master;
 }

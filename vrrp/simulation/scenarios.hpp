@@ -29,7 +29,7 @@ struct Scenario {
 };
 
 /// Returns a text such as "lb1 dies", which is empty for the end of a freeze or partition.
-std::string words_of(const ClusterPlan &plan, const NodeEvent &node_event);
+std::string text_of(const ClusterPlan &plan, const NodeEvent &node_event);
 
 /// Returns the title of a scenario in tables and diagrams.
 std::string title_of(const ClusterPlan &plan, const Scenario &scenario);
@@ -40,8 +40,8 @@ bool fails_check(const ClusterPlan &plan, const NodeEvent &node_event);
 /// Returns the time within which the cluster settles after any event.
 base::Duration time_to_settle(const ClusterPlan &plan);
 
-/// Starts all nodes healthy and then runs the steps of `before`. The node `favoured` wins every tie.
-void prepare(Cluster &cluster, const std::vector<std::vector<NodeEvent>> &before, std::size_t favoured = 0);
+/// Starts all nodes healthy and then runs the steps of `before`. The node `preferred` wins every tie.
+void prepare(Cluster &cluster, const std::vector<std::vector<NodeEvent>> &before, std::size_t preferred = 0);
 
 /// Returns the node that has the VIPs of the first virtual router; nothing if none or several have them.
 std::optional<std::size_t> master_of(const Cluster &cluster);

@@ -10,43 +10,44 @@
 
 namespace sempervivum::vrrp {
 
-EarlyRunner::EarlyRunner(base::Duration grace, Services services)
-    : services_{std::move(services)},
-      checks_{grace, site()},
-      alarm_{services_.timers, [this](base::Instant now) { update(now); }} {
-  services_.scripts.on_result([this] {
-    checks_.note_result(base::Clock::now());
+EarlyRunner::EarlyRunner(base::Duration grace, Dependencies dependencies)
+    : dependencies_{std::move(dependencies)},
+      checks_{grace, callbacks()},
+      alarm_{dependencies_.timers, [this](base::Instant now) { update(now); }} {
+  dependencies_.scripts.on_result([this] {
+    checks_.on_script_result(base::Clock::now());
     schedule();
   });
   const auto listed = list_ports();
   can_list_ = listed || base::is_shortage(listed.error().code);
   if (!can_list_)
-    services_.log.warning("--fast-failover cannot watch the ports, so a master runs its scripts at their interval: {}",
-                          listed.error().message());
+    dependencies_.log.warning(
+        "--fast-failover cannot watch the ports, so a master runs its scripts at their interval: {}",
+        listed.error().message());
 }
 
-EarlyRunner::~EarlyRunner() { services_.scripts.on_result({}); }
+EarlyRunner::~EarlyRunner() { dependencies_.scripts.on_result({}); }
 
-EarlySite EarlyRunner::site() {
+EarlyCallbacks EarlyRunner::callbacks() {
   const auto report = [this](const std::string &instance, const std::string &text) {
-    services_.log.info("({}) {}", instance, text);
-    services_.observer.note({Remark::Kind::check, instance, text});
+    dependencies_.log.info("({}) {}", instance, text);
+    dependencies_.observer.on_remark({Remark::Kind::check, instance, text});
   };
-  return {.instances = services_.instances,
+  return {.instances = dependencies_.instances,
           .ports = [this] { return poll_ports(); },
-          .script = [this](const std::string &script) { return services_.scripts.state(script); },
-          .run = [this](const std::string &script, base::Instant now) { services_.scripts.run_now(script, now); },
+          .script = [this](const std::string &script) { return dependencies_.scripts.state(script); },
+          .run = [this](const std::string &script, base::Instant now) { dependencies_.scripts.run_now(script, now); },
           .report = report,
-          .notified_until = services_.notified_until};
+          .notified_until = dependencies_.notified_until};
 }
 
-void EarlyRunner::note_state() {
-  checks_.note_state(base::Clock::now());
+void EarlyRunner::on_state_change() {
+  checks_.on_state_change(base::Clock::now());
   schedule();
 }
 
-void EarlyRunner::note_reload() {
-  checks_.note_reload(base::Clock::now());
+void EarlyRunner::on_reload() {
+  checks_.on_reload(base::Clock::now());
   schedule();
 }
 
@@ -78,13 +79,13 @@ std::optional<std::vector<ListeningPort>> EarlyRunner::poll_ports() {
   auto ports = list_ports();
   if (!ports) {
     if (error_lines_.admit(base::Clock::now()))
-      services_.log.warning("--fast-failover misses closed ports for now: {}", ports.error().message());
+      dependencies_.log.warning("--fast-failover misses closed ports for now: {}", ports.error().message());
     return std::nullopt;
   }
   listeners_ = ports->size();
   if (listeners_ > PortWatch::many_listeners && !std::exchange(reported_many_, true))
-    services_.log.info("--fast-failover: {} sockets are listening, so the ports are polled only every {} ms",
-                       listeners_, PortWatch::poll_interval(listeners_).count());
+    dependencies_.log.info("--fast-failover: {} sockets are listening, so the ports are polled only every {} ms",
+                           listeners_, PortWatch::poll_interval(listeners_).count());
   return std::move(*ports);
 }
 

@@ -25,34 +25,34 @@ namespace sempervivum::vrrp {
 class EarlyRunner {
  public:
   /// All must outlive the runner.
-  struct Services {
+  struct Dependencies {
     event::Timers &timers;
     ScriptMonitor &scripts;
     Observer &observer;
     base::Log log;
     std::function<std::vector<InstanceDriver *>()> instances;
-    /// See EarlySite.
+    /// See EarlyCallbacks.
     std::function<std::optional<base::Instant>(base::Instant now)> notified_until;
   };
 
-  EarlyRunner(base::Duration grace, Services services);
+  EarlyRunner(base::Duration grace, Dependencies dependencies);
   EarlyRunner(const EarlyRunner &) = delete;
   EarlyRunner &operator=(const EarlyRunner &) = delete;
   ~EarlyRunner();
 
   // See EarlyChecks.
-  void note_state();
-  void note_reload();
+  void on_state_change();
+  void on_reload();
   void request(InstanceDriver &instance);
 
  private:
-  EarlySite site();
+  EarlyCallbacks callbacks();
   base::SystemResult<std::vector<ListeningPort>> list_ports();
   std::optional<std::vector<ListeningPort>> poll_ports();
   void update(base::Instant now);
   void schedule();
 
-  Services services_;
+  Dependencies dependencies_;
   std::optional<netlink::SockDiag> sock_diag_;
   /// The ports could be listed at the start, or only a shortage prevented that.
   bool can_list_ = true;

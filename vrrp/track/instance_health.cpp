@@ -11,41 +11,43 @@ namespace {
 bool is_up(const netlink::Link *link, const TrackerResults &results) { return link != nullptr && results.is_up(*link); }
 
 bool lacks_source(const InstancePlan &plan, const Host &host) {
-  if (!plan.needs_source() || host.source_counts_as_present || has_configured_source(plan, host.picture)) return false;
+  if (!plan.needs_source() || host.source_counts_as_present || has_configured_source(plan, host.link_cache))
+    return false;
   return plan.track_source || !host.sends_from_anywhere(plan.family);
 }
 
 /// Returns the faults that come neither from trackers nor from the state of the interface.
-FaultSet other_faults(const InstancePlan &plan, const Binding &place, const Host &host,
+FaultSet other_faults(const InstancePlan &plan, const Binding &binding, const Host &host,
                       const OtherFaultCauses &troubles) {
   FaultSet faults;
   if (troubles.maintenance != nullptr) faults.push_back({FaultReason::maintenance, troubles.maintenance->by});
   if (plan.fault_without_peer && !plan.unicast()) faults.push_back({FaultReason::no_unicast_peer, ""});
   if (plan.key_problem) faults.push_back({FaultReason::no_key, *plan.key_problem});
-  if (place.bound && place.link == nullptr) return faults;
+  if (binding.bound && binding.link == nullptr) return faults;
   if (lacks_source(plan, host)) faults.push_back({FaultReason::source_not_here, plan.source->to_string()});
   if (!troubles.socket.empty()) faults.push_back({FaultReason::no_socket, std::string{troubles.socket}});
-  if (place.bound && !plan.unicast() && !place.link->has(netlink::LinkFlag::multicast))
-    faults.push_back({FaultReason::no_multicast, place.link->name});
+  if (binding.bound && !plan.unicast() && !binding.link->has(netlink::LinkFlag::multicast))
+    faults.push_back({FaultReason::no_multicast, binding.link->name});
   return faults;
 }
 
 /// An instance without an interface follows the routing table. Only the link with its source address counts, if any.
-InterfaceFacts interface_facts(const InstancePlan &plan, const Binding &place, const TrackerResults &results) {
-  const bool free = !place.bound && place.link == nullptr;
+InterfaceFacts interface_facts(const InstancePlan &plan, const Binding &binding, const TrackerResults &results) {
+  const bool free = !binding.bound && binding.link == nullptr;
   const auto &configured = plan.interface.empty() ? plan.vrf : plan.interface;
-  return {.name = place.link == nullptr ? std::string_view{configured} : place.link->name,
-          .exists = free || place.link != nullptr,
-          .up = free || is_up(place.link, results),
-          .has_source_address = place.source.has_value(),
+  return {.name = binding.link == nullptr ? std::string_view{configured} : binding.link->name,
+          .exists = free || binding.link != nullptr,
+          .up = free || is_up(binding.link, results),
+          .has_source_address = binding.source.has_value(),
           .tracked = plan.track_primary};
 }
 
 }  // namespace
 
-std::vector<Track> tracks(const InstancePlan &plan, const netlink::Picture &picture, const TrackerResults &results) {
+std::vector<Track> tracks(const InstancePlan &plan, const netlink::LinkCache &link_cache,
+                          const TrackerResults &results) {
   return tracks(
-      plan, [&](const std::string &name) { return is_up(picture.link(name), results); }, results);
+      plan, [&](const std::string &name) { return is_up(link_cache.link(name), results); }, results);
 }
 
 std::vector<Track> tracks(const InstancePlan &plan, const std::function<bool(const std::string &)> &is_link_up,
@@ -72,14 +74,14 @@ std::vector<Track> tracks(const InstancePlan &plan, const std::function<bool(con
   return tracks;
 }
 
-Health judge(const InstancePlan &plan, const Host &host, const TrackerResults &results,
-             const OtherFaultCauses &troubles) {
-  const auto place = find_binding(plan, host.picture, host.own);
-  const auto tracked = tracks(plan, host.picture, results);
-  const auto others = other_faults(plan, place, host, troubles);
+Health evaluate_health(const InstancePlan &plan, const Host &host, const TrackerResults &results,
+                       const OtherFaultCauses &troubles) {
+  const auto binding = find_binding(plan, host.link_cache, host.own);
+  const auto tracked = tracks(plan, host.link_cache, results);
+  const auto others = other_faults(plan, binding, host, troubles);
   return evaluate({
       .base_priority = plan.router.priority,
-      .interface = interface_facts(plan, place, results),
+      .interface = interface_facts(plan, binding, results),
       .tracks = tracked,
       .others = others,
   });

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/plan/own_addresses.hpp"
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/protocol/instance_overrides.hpp"
@@ -28,7 +28,7 @@ struct TrackerResults {
 
 /// The current state of the host.
 struct Host {
-  const netlink::Picture &picture;
+  const netlink::LinkCache &link_cache;
   const OwnAddresses &own;
   /// Returns whether ip_nonlocal_bind is set, which allows a source address that the host does not have.
   std::function<bool(base::Family family)> sends_from_anywhere = [](base::Family) { return false; };
@@ -39,7 +39,8 @@ struct Host {
 /// Returns the instance's trackers with their current results. They hold views into the plan.
 std::vector<Track> tracks(const InstancePlan &plan, const std::function<bool(const std::string &)> &is_link_up,
                           const TrackerResults &results);
-std::vector<Track> tracks(const InstancePlan &plan, const netlink::Picture &picture, const TrackerResults &results);
+std::vector<Track> tracks(const InstancePlan &plan, const netlink::LinkCache &link_cache,
+                          const TrackerResults &results);
 
 /// Other causes of a fault.
 struct OtherFaultCauses {
@@ -50,7 +51,7 @@ struct OtherFaultCauses {
 };
 
 /// Gathers the facts and evaluates them (tracking.hpp). Pure.
-Health judge(const InstancePlan &plan, const Host &host, const TrackerResults &results,
-             const OtherFaultCauses &troubles = {});
+Health evaluate_health(const InstancePlan &plan, const Host &host, const TrackerResults &results,
+                       const OtherFaultCauses &troubles = {});
 
 }  // namespace sempervivum::vrrp

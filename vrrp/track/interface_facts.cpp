@@ -11,52 +11,53 @@ namespace {
 
 using netlink::Address;
 using netlink::Link;
-using netlink::Picture;
+using netlink::LinkCache;
 
 /// Prefers a link that is up.
-const Link *link_with_address(const base::IpAddress &wanted, const Picture &picture) {
+const Link *link_with_address(const base::IpAddress &wanted, const LinkCache &link_cache) {
   const Link *found = nullptr;
-  picture.for_each_link([&](const Link &link) {
-    if (picture.can_send(link.index, wanted) && (found == nullptr || !found->is_up())) found = picture.link(link.index);
+  link_cache.for_each_link([&](const Link &link) {
+    if (link_cache.can_send(link.index, wanted) && (found == nullptr || !found->is_up()))
+      found = link_cache.link(link.index);
   });
   return found;
 }
 
 /// Returns the interface with the instance's own addresses, which is below any virtual link.
-const Link *base_link(const InstancePlan &plan, const Picture &picture) {
-  return picture.link(plan.base_interface.empty() ? plan.interface : plan.base_interface);
+const Link *base_link(const InstancePlan &plan, const LinkCache &link_cache) {
+  return link_cache.link(plan.base_interface.empty() ? plan.interface : plan.base_interface);
 }
 
 }  // namespace
 
-Binding find_binding(const InstancePlan &plan, const Picture &picture, const OwnAddresses &own) {
-  const auto *vrf = plan.vrf.empty() ? nullptr : picture.link(plan.vrf);
+Binding find_binding(const InstancePlan &plan, const LinkCache &link_cache, const OwnAddresses &own) {
+  const auto *vrf = plan.vrf.empty() ? nullptr : link_cache.link(plan.vrf);
   const bool anywhere = plan.interface.empty() && (vrf != nullptr || plan.vrf.empty());
-  Binding place{.link = nullptr, .bound = !anywhere, .vrf = vrf, .source = plan.source};
-  if (!place.bound) {
-    if (plan.source) place.link = link_with_address(*plan.source, picture);
-    return place;
+  Binding binding{.link = nullptr, .bound = !anywhere, .vrf = vrf, .source = plan.source};
+  if (!binding.bound) {
+    if (plan.source) binding.link = link_with_address(*plan.source, link_cache);
+    return binding;
   }
-  place.link = picture.link(plan.interface);
-  const auto *base = plan.source ? nullptr : base_link(plan, picture);
-  if (base != nullptr) place.source = own.source(base->index, plan.family);
+  binding.link = link_cache.link(plan.interface);
+  const auto *base = plan.source ? nullptr : base_link(plan, link_cache);
+  if (base != nullptr) binding.source = own.source(base->index, plan.family);
   // A virtual link keeps its copy of an IPv6 address that the base has lost.
-  if (base != nullptr && !place.source && place.link != nullptr)
-    place.source = own.source(place.link->index, plan.family);
-  return place;
+  if (base != nullptr && !binding.source && binding.link != nullptr)
+    binding.source = own.source(binding.link->index, plan.family);
+  return binding;
 }
 
-bool has_configured_source(const InstancePlan &plan, const Picture &picture) {
-  const auto *base = base_link(plan, picture);
-  if (!plan.source || (base != nullptr && picture.can_send(base->index, *plan.source))) return true;
+bool has_configured_source(const InstancePlan &plan, const LinkCache &link_cache) {
+  const auto *base = base_link(plan, link_cache);
+  if (!plan.source || (base != nullptr && link_cache.can_send(base->index, *plan.source))) return true;
   const bool must_be_there = base != nullptr && plan.source->is_link_local();
-  return !must_be_there && link_with_address(*plan.source, picture) != nullptr;
+  return !must_be_there && link_with_address(*plan.source, link_cache) != nullptr;
 }
 
-base::InterfaceIndex vrf_of(const InstancePlan &plan, const Picture &picture) {
-  const auto *link = picture.link(plan.interface.empty() ? plan.vrf : plan.interface);
+base::InterfaceIndex vrf_of(const InstancePlan &plan, const LinkCache &link_cache) {
+  const auto *link = link_cache.link(plan.interface.empty() ? plan.vrf : plan.interface);
   if (link == nullptr) return {};
-  return link->kind == "vrf" ? link->index : picture.vrf_of(*link);
+  return link->kind == "vrf" ? link->index : link_cache.vrf_of(*link);
 }
 
 // If the notification of the MTU was lost, the removal of the link-local address still shows the loss of IPv6.
@@ -70,9 +71,9 @@ std::optional<base::InterfaceIndex> link_without_groups(const netlink::Change &c
   return tells ? std::optional{removed->address.link} : std::nullopt;
 }
 
-std::vector<std::string> changed_interfaces(const netlink::Change &change, const Picture &picture) {
+std::vector<std::string> changed_interfaces(const netlink::Change &change, const LinkCache &link_cache) {
   if (const auto *address = changed_address(change)) {
-    const auto *link = picture.link(address->link);
+    const auto *link = link_cache.link(address->link);
     return {link == nullptr ? std::string{} : link->name};
   }
   if (const auto *added = std::get_if<netlink::LinkAdded>(&change)) return {added->link.name};
@@ -81,7 +82,7 @@ std::vector<std::string> changed_interfaces(const netlink::Change &change, const
   return before.name == after.name ? std::vector{after.name} : std::vector{before.name, after.name};
 }
 
-void log_change(const base::Log &log, const netlink::Change &change, const Picture &picture, bool log_addresses) {
+void log_change(const base::Log &log, const netlink::Change &change, const LinkCache &link_cache, bool log_addresses) {
   if (const auto *removed = std::get_if<netlink::LinkRemoved>(&change))
     log.info(messages::link_gone, removed->link.name);
   const auto *changed = std::get_if<netlink::LinkChanged>(&change);
@@ -91,19 +92,20 @@ void log_change(const base::Log &log, const netlink::Change &change, const Pictu
   if (!log_addresses || (!assigned && !std::holds_alternative<netlink::AddressRemoved>(change))) return;
   // An address of a deleted link is logged only if its label still gives the name. The deletion is logged anyway.
   const auto &address = *changed_address(change);
-  const auto *link = picture.link(address.link);
+  const auto *link = link_cache.link(address.link);
   const std::string_view name = link == nullptr ? address.label.view() : std::string_view{link->name};
   const auto text = assigned ? messages::address_assigned : messages::address_deassigned;
   if (!name.empty()) log.write(base::Severity::info, fmt::runtime(text), address.address.to_string(), name);
 }
 
-void InterfaceChanges::note(const netlink::Change &change, const netlink::Picture &picture, const OwnAddresses &own) {
+void InterfaceChanges::on_netlink_change(const netlink::Change &change, const netlink::LinkCache &link_cache,
+                                         const OwnAddresses &own) {
   if (const auto *address = changed_address(change)) {
     if (!own.matters(*address)) return;
     moved_.insert(address->address);
     if (own.is_virtual(*address)) return;
   }
-  for (auto &name : changed_interfaces(change, picture)) changed_.insert(name);
+  for (auto &name : changed_interfaces(change, link_cache)) changed_.insert(name);
 }
 
 bool InterfaceChanges::has_changed(const InstancePlan &plan) const {

@@ -1,4 +1,4 @@
-/// Interprets the kernel's links and addresses (netlink::Picture) for an instance, without changing them.
+/// Interprets the kernel's links and addresses (netlink::LinkCache) for an instance, without changing them.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@
 
 #include "base/address.hpp"
 #include "base/log.hpp"
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/plan/own_addresses.hpp"
 #include "vrrp/plan/plan.hpp"
 
@@ -31,25 +31,25 @@ struct Binding {
   std::optional<base::IpAddress> source = std::nullopt;
 };
 
-/// The pointers in the result are valid until `picture` changes.
-Binding find_binding(const InstancePlan &plan, const netlink::Picture &picture, const OwnAddresses &own);
+/// The pointers in the result are valid until `link_cache` changes.
+Binding find_binding(const InstancePlan &plan, const netlink::LinkCache &link_cache, const OwnAddresses &own);
 
 /// Returns whether the configured source address is on any interface of this host; a link-local one must be on the
 /// instance's. Returns true if no source is configured.
-bool has_configured_source(const InstancePlan &plan, const netlink::Picture &picture);
+bool has_configured_source(const InstancePlan &plan, const netlink::LinkCache &link_cache);
 
 /// Returns the VRF that the instance or its interface is in, or 0.
-base::InterfaceIndex vrf_of(const InstancePlan &plan, const netlink::Picture &picture);
+base::InterfaceIndex vrf_of(const InstancePlan &plan, const netlink::LinkCache &link_cache);
 
 /// Returns the interface if the change may have removed IPv6 from it, because the kernel then drops its memberships of
 /// multicast groups.
 std::optional<base::InterfaceIndex> link_without_groups(const netlink::Change &change);
 
 /// Returns the names of the interfaces that a change affects. A rename has two.
-std::vector<std::string> changed_interfaces(const netlink::Change &change, const netlink::Picture &picture);
+std::vector<std::string> changed_interfaces(const netlink::Change &change, const netlink::LinkCache &link_cache);
 
 /// Logs links that go up or down or are deleted. With `log_addresses` (-D or -a) it also logs address changes.
-void log_change(const base::Log &log, const netlink::Change &change, const netlink::Picture &picture,
+void log_change(const base::Log &log, const netlink::Change &change, const netlink::LinkCache &link_cache,
                 bool log_addresses);
 
 /// Collects the interface changes since the last turn of the event loop, and tells which instances they affect. Pure.
@@ -58,7 +58,7 @@ void log_change(const base::Log &log, const netlink::Change &change, const netli
 /// removed by the thousand, and affect no instance unless one is configured as a source.
 class InterfaceChanges {
  public:
-  void note(const netlink::Change &change, const netlink::Picture &picture, const OwnAddresses &own);
+  void on_netlink_change(const netlink::Change &change, const netlink::LinkCache &link_cache, const OwnAddresses &own);
   /// Treats the interface as changed.
   void mark(const std::string &interface) { changed_.insert(interface); }
   bool empty() const { return changed_.empty() && moved_.empty(); }

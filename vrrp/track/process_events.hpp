@@ -54,7 +54,7 @@ class ProcessEvents {
  private:
   void wait();
   void receive();
-  void take(std::span<const std::byte> datagram);
+  void on_datagram(std::span<const std::byte> datagram);
 
   base::Descriptor socket_;
   Callback callback_;

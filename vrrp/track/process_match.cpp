@@ -46,7 +46,7 @@ bool parameters_match(const ProcessPlan &plan, std::string_view rest) {
   return *plan.parameters != ParamMatch::exact || rest.empty();
 }
 
-bool is_enough(const ProcessPlan &plan, unsigned count) { return plan.least <= count && count <= plan.most; }
+bool is_enough(const ProcessPlan &plan, unsigned count) { return plan.min_count <= count && count <= plan.max_count; }
 
 /// Only this many bytes of a command line are compared.
 constexpr std::size_t max_proc_read = 16384;

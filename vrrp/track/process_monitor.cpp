@@ -56,9 +56,9 @@ base::SystemResult<std::map<pid_t, ProcessMonitor::TrackerIndices>> ProcessMonit
   if (!processes) return base::unexpected(processes.error());
   std::map<pid_t, TrackerIndices> matching;
   for (const auto process : *processes) {
-    auto places = matching_trackers(process);
-    if (!places) return base::unexpected(places.error());
-    if (!places->empty()) matching.emplace(process, std::move(*places));
+    auto indices = matching_trackers(process);
+    if (!indices) return base::unexpected(indices.error());
+    if (!indices->empty()) matching.emplace(process, std::move(*indices));
   }
   return matching;
 }
@@ -73,15 +73,15 @@ std::vector<std::size_t> ProcessMonitor::count_all() {
   is_stale_ = false;
   matching_ = std::move(*matching);
   std::vector<unsigned> counts(tracked_.size());
-  for (const auto &[process, places] : matching_)
-    for (const auto index : places) ++counts[index];
+  for (const auto &[process, indices] : matching_)
+    for (const auto index : indices) ++counts[index];
   std::vector<std::size_t> changed;
   for (std::size_t index = 0; index < counts.size(); ++index) {
     auto &tracked = tracked_[index];
     const bool is_first = !std::exchange(tracked.is_counted, true);
     if (is_first) tracked.quorum = Quorum{tracked.plan, counts[index]};
     if (tracked.quorum.set_count(tracked.plan, counts[index], base::Clock::now()) || is_first) changed.push_back(index);
-    settle(tracked, false);
+    apply_quorum(tracked, false);
   }
   return changed;
 }
@@ -98,7 +98,7 @@ void ProcessMonitor::recover() {
   const bool was_unsubscribed = must_subscribe_;
   if (must_subscribe_) subscribe();
   if (is_stale_ || (was_unsubscribed && events_)) {
-    for (const auto index : count_all()) settle(tracked_[index], true);
+    for (const auto index : count_all()) apply_quorum(tracked_[index], true);
     if (!is_stale_) finish_scan();
   }
   if (!retry_.is_pending()) retry_.reset();
@@ -106,7 +106,7 @@ void ProcessMonitor::recover() {
 
 // A scan is scheduled until the kernel confirms the subscription, because it may never send an event.
 void ProcessMonitor::subscribe() {
-  auto events = open_(io_, buffer_, [this](const ProcessEvent &event) { take(event); });
+  auto events = open_(io_, buffer_, [this](const ProcessEvent &event) { on_event(event); });
   const bool is_repeated = std::exchange(must_subscribe_, !events && base::is_shortage(events.error().code));
   if (must_subscribe_) retry_.schedule();
   if (!events && is_repeated) return;
@@ -140,7 +140,7 @@ std::vector<std::string> ProcessMonitor::shortages() const {
 }
 
 // A forked process matches the same trackers as its parent until it calls exec.
-void ProcessMonitor::take(const ProcessEvent &event) {
+void ProcessMonitor::on_event(const ProcessEvent &event) {
   if (std::exchange(event_support_, EventSupport::good) != EventSupport::good) next_scan_.cancel();
   if (is_stale_) return;
   switch (event.kind) {
@@ -159,40 +159,40 @@ void ProcessMonitor::take(const ProcessEvent &event) {
 base::SystemResult<ProcessMonitor::TrackerIndices> ProcessMonitor::matching_trackers(pid_t process) const {
   const auto found = read_process(process, reads_command_lines_);
   if (!found) return base::unexpected(found.error());
-  TrackerIndices places;
+  TrackerIndices indices;
   for (std::size_t index = 0; *found && index < tracked_.size(); ++index)
-    if (matches(tracked_[index].plan, **found)) places.push_back(index);
-  return places;
+    if (matches(tracked_[index].plan, **found)) indices.push_back(index);
+  return indices;
 }
 
 void ProcessMonitor::update_process(pid_t process) {
-  auto places = matching_trackers(process);
-  if (!places) return mark_stale(places.error());
-  set_matches(process, std::move(*places));
+  auto indices = matching_trackers(process);
+  if (!indices) return mark_stale(indices.error());
+  set_matches(process, std::move(*indices));
 }
 
-void ProcessMonitor::set_matches(pid_t process, TrackerIndices places) {
+void ProcessMonitor::set_matches(pid_t process, TrackerIndices indices) {
   const auto at = matching_.find(process);
   auto before = at == matching_.end() ? TrackerIndices{} : std::move(at->second);
   if (at != matching_.end()) matching_.erase(at);
-  if (!places.empty()) matching_[process] = places;
-  for (const auto index : places)
+  if (!indices.empty()) matching_[process] = indices;
+  for (const auto index : indices)
     if (std::ranges::find(before, index) == before.end()) count(index, +1);
   for (const auto index : before)
-    if (std::ranges::find(places, index) == places.end()) count(index, -1);
+    if (std::ranges::find(indices, index) == indices.end()) count(index, -1);
 }
 
 void ProcessMonitor::count(std::size_t index, int more) {
   auto &tracked = tracked_[index];
   const auto count = static_cast<unsigned>(static_cast<int>(tracked.quorum.count()) + more);
-  settle(tracked, tracked.quorum.set_count(tracked.plan, count, base::Clock::now()));
+  apply_quorum(tracked, tracked.quorum.set_count(tracked.plan, count, base::Clock::now()));
 }
 
 void ProcessMonitor::expired(std::size_t index) {
-  settle(tracked_[index], tracked_[index].quorum.expire(base::Clock::now()));
+  apply_quorum(tracked_[index], tracked_[index].quorum.expire(base::Clock::now()));
 }
 
-void ProcessMonitor::settle(Tracked &tracked, bool changed) {
+void ProcessMonitor::apply_quorum(Tracked &tracked, bool changed) {
   if (const auto deadline = tracked.quorum.deadline())
     tracked.delay->arm(*deadline);
   else
@@ -209,7 +209,7 @@ void ProcessMonitor::start_scan() {
   auto processes = list_processes();
   if (!processes) return mark_stale(processes.error());
   pending_ = std::move(*processes);
-  for (const auto &[process, places] : matching_) pending_.push_back(process);
+  for (const auto &[process, indices] : matching_) pending_.push_back(process);
   continue_scan();
 }
 

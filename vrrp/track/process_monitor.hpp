@@ -69,13 +69,13 @@ class ProcessMonitor {
   void mark_stale(const base::SystemError &error);
   void recover();
   void on_scan_timer();
-  void take(const ProcessEvent &event);
+  void on_event(const ProcessEvent &event);
   base::SystemResult<TrackerIndices> matching_trackers(pid_t process) const;
   void update_process(pid_t process);
-  void set_matches(pid_t process, TrackerIndices places);
+  void set_matches(pid_t process, TrackerIndices indices);
   void count(std::size_t index, int more);
   void expired(std::size_t index);
-  void settle(Tracked &tracked, bool changed);
+  void apply_quorum(Tracked &tracked, bool changed);
 
   void start_scan();
   void continue_scan();

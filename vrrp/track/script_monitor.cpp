@@ -73,7 +73,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   }
   int shortage() const { return shortage_; }
 
-  void recall(Verdict verdict) { tracker_.recall(verdict); }
+  void restore(Verdict verdict) { tracker_.restore(verdict); }
 
   void begin(base::Duration second_run, base::Instant now) {
     run(now);
@@ -239,10 +239,11 @@ void ScriptMonitor::watch(const std::vector<ScriptPlan> &scripts, base::Instant 
     }
     auto watched = std::make_shared<Watched>(*this, plan);
     watched_.emplace(plan.name, watched);
-    if (const auto known_as = recalled_.find(plan.name); known_as != recalled_.end()) watched->recall(known_as->second);
+    if (const auto known_as = restored_verdicts_.find(plan.name); known_as != restored_verdicts_.end())
+      watched->restore(known_as->second);
     watched->begin(second_run_offset(at, scripts.size(), plan.interval), now);
   }
-  recalled_.clear();
+  restored_verdicts_.clear();
   for (const auto &[name, removed] : before)
     if (removed) removed->start_borrower();
 }
@@ -272,8 +273,8 @@ void ScriptMonitor::stop() {
 
 Verdict ScriptMonitor::verdict(const std::string &script) const {
   if (const auto at = watched_.find(script); at != watched_.end()) return at->second->verdict();
-  const auto at = recalled_.find(script);
-  return at == recalled_.end() ? Verdict::unknown : at->second;
+  const auto at = restored_verdicts_.find(script);
+  return at == restored_verdicts_.end() ? Verdict::unknown : at->second;
 }
 
 unsigned ScriptMonitor::result(const std::string &script) const {

@@ -26,7 +26,7 @@
 #include "base/log.hpp"
 #include "base/script.hpp"
 #include "event/timers.hpp"
-#include "vrrp/driver/early_site.hpp"
+#include "vrrp/driver/early_callbacks.hpp"
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/protocol/tracking.hpp"
 
@@ -57,7 +57,7 @@ class ScriptMonitor {
   /// running process.
   void watch(const std::vector<ScriptPlan> &scripts, base::Instant now);
   /// Takes the verdicts of the predecessor in a handover. Call it before the first watch().
-  void recall(std::map<std::string, Verdict> verdicts) { recalled_ = std::move(verdicts); }
+  void restore(std::map<std::string, Verdict> verdicts) { restored_verdicts_ = std::move(verdicts); }
   /// Returns the verdicts of the watched scripts.
   std::map<std::string, Verdict> verdicts() const;
   /// Runs a script ahead of its schedule, which begins anew. Does nothing if it is running or not watched.
@@ -98,7 +98,7 @@ class ScriptMonitor {
   Changed changed_;
   std::function<void()> on_result_;
   std::map<std::string, std::shared_ptr<Watched>> watched_;
-  std::map<std::string, Verdict> recalled_;
+  std::map<std::string, Verdict> restored_verdicts_;
 };
 
 }  // namespace sempervivum::vrrp

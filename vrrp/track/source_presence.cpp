@@ -22,26 +22,27 @@ base::Instant end_of_grace(const RouterState &router, base::Instant lost_at) {
 
 }  // namespace
 
-bool SourcePresence::observe(SourcePlace place, const InstancePlan &plan, const RouterState &router,
+bool SourcePresence::observe(SourceLocation location, const InstancePlan &plan, const RouterState &router,
                              base::Instant now) {
   if (source_ != plan.source) *this = {};
   source_ = plan.source;
-  if (place == SourcePlace::unknown) place = place_ == SourcePlace::local_route ? place_ : SourcePlace::nowhere;
+  if (location == SourceLocation::unknown)
+    location = location_ == SourceLocation::local_route ? location_ : SourceLocation::nowhere;
   // The kernel reports the removal of an address before it removes the address's own local route.
-  if (plan.track_source && place_ == SourcePlace::interface && place == SourcePlace::local_route)
-    place = SourcePlace::nowhere;
-  const auto before = std::exchange(place_, place);
+  if (plan.track_source && location_ == SourceLocation::interface && location == SourceLocation::local_route)
+    location = SourceLocation::nowhere;
+  const auto before = std::exchange(location_, location);
   next_check_.reset();
-  if (place == SourcePlace::interface) return true;
+  if (location == SourceLocation::interface) return true;
 
   const auto next_poll = now + interval_in_force(router) / 2;
-  if (place == SourcePlace::local_route) {
+  if (location == SourceLocation::local_route) {
     routed_at_ = now;
     next_check_ = next_poll;
     return true;
   }
-  if (before != SourcePlace::nowhere)
-    grace_ends_ = end_of_grace(router, before == SourcePlace::local_route ? routed_at_ : now);
+  if (before != SourceLocation::nowhere)
+    grace_ends_ = end_of_grace(router, before == SourceLocation::local_route ? routed_at_ : now);
   const bool takes_part = router.state == State::master || router.state == State::backup;
   if (plan.track_source || !takes_part || now >= grace_ends_) return false;
   next_check_ = std::min(next_poll, grace_ends_);

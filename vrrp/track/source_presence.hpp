@@ -15,7 +15,7 @@
 
 namespace sempervivum::vrrp {
 
-enum class SourcePlace : std::uint8_t {
+enum class SourceLocation : std::uint8_t {
   interface,
   local_route,
   nowhere,
@@ -26,14 +26,14 @@ enum class SourcePlace : std::uint8_t {
 class SourcePresence {
  public:
   /// Takes the current place of `plan.source`, and returns whether the address counts as present.
-  bool observe(SourcePlace place, const InstancePlan &plan, const RouterState &router, base::Instant now);
+  bool observe(SourceLocation location, const InstancePlan &plan, const RouterState &router, base::Instant now);
   /// Returns when observe() must be called again, because local routes change without a notification and a grace period
   /// ends. It is empty while the address counts as missing, since the engine polls that fault.
   std::optional<base::Instant> next_check() const { return next_check_; }
 
  private:
   std::optional<base::IpAddress> source_;
-  SourcePlace place_ = SourcePlace::nowhere;
+  SourceLocation location_ = SourceLocation::nowhere;
   /// When the address was last found to be local by a route.
   base::Instant routed_at_{};
   base::Instant grace_ends_{};

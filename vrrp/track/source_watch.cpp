@@ -13,11 +13,11 @@ bool SourceWatch::check(const InstancePlan &plan, const RouterState &router, bas
   return is_present;
 }
 
-SourcePlace SourceWatch::locate(const InstancePlan &plan) {
-  if (has_configured_source(plan, picture_)) return SourcePlace::interface;
-  const auto is_local = routes_.is_local(*plan.source, vrf_of(plan, picture_));
-  if (!is_local) return SourcePlace::unknown;
-  return *is_local ? SourcePlace::local_route : SourcePlace::nowhere;
+SourceLocation SourceWatch::locate(const InstancePlan &plan) {
+  if (has_configured_source(plan, link_cache_)) return SourceLocation::interface;
+  const auto is_local = routes_.is_local(*plan.source, vrf_of(plan, link_cache_));
+  if (!is_local) return SourceLocation::unknown;
+  return *is_local ? SourceLocation::local_route : SourceLocation::nowhere;
 }
 
 }  // namespace sempervivum::vrrp

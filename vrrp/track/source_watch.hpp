@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "event/timers.hpp"
+#include "netlink/link_cache.hpp"
 #include "netlink/local_routes.hpp"
-#include "netlink/picture.hpp"
 #include "vrrp/track/source_presence.hpp"
 
 namespace sempervivum::vrrp {
@@ -16,17 +16,17 @@ namespace sempervivum::vrrp {
 class SourceWatch {
  public:
   /// `on_due` is called when check() has to be called again. The other arguments must outlive this object.
-  SourceWatch(event::Timers &timers, const netlink::Picture &picture, netlink::LocalRoutes &routes,
+  SourceWatch(event::Timers &timers, const netlink::LinkCache &link_cache, netlink::LocalRoutes &routes,
               event::Alarm::Callback on_due)
-      : picture_{picture}, routes_{routes}, alarm_{timers, std::move(on_due)} {}
+      : link_cache_{link_cache}, routes_{routes}, alarm_{timers, std::move(on_due)} {}
 
   /// Returns whether `plan.source`, which must be set, counts as present.
   bool check(const InstancePlan &plan, const RouterState &router, base::Instant now);
 
  private:
-  SourcePlace locate(const InstancePlan &plan);
+  SourceLocation locate(const InstancePlan &plan);
 
-  const netlink::Picture &picture_;
+  const netlink::LinkCache &link_cache_;
   netlink::LocalRoutes &routes_;
   SourcePresence presence_;
   event::Alarm alarm_;

@@ -24,7 +24,7 @@ void Trackers::report_bfd(const std::string &session, bool good) {
   if (std::exchange(sessions_[session], good) != good) changed_(TrackKind::bfd, session);
 }
 
-void Trackers::recall_bfd(const std::string &session, bool good) {
+void Trackers::restore_bfd(const std::string &session, bool good) {
   if (!sessions_.contains(session)) report_bfd(session, good);
 }
 
@@ -54,7 +54,7 @@ void LinkDelays::set(const std::vector<LinkDelay> &delays) {
   }
 }
 
-void LinkDelays::note(const netlink::Link &link, base::Instant now) {
+void LinkDelays::on_link_state(const netlink::Link &link, base::Instant now) {
   const auto at = delayed_.find(link.name);
   if (at == delayed_.end()) return;
   auto &one = at->second;

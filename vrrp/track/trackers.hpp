@@ -40,7 +40,7 @@ class LinkDelays {
 
   void set(const std::vector<LinkDelay> &delays);
   /// Records the state of the link that the kernel reports.
-  void note(const netlink::Link &link, base::Instant now);
+  void on_link_state(const netlink::Link &link, base::Instant now);
   /// Returns the delayed state, which is the actual state unless a delay is running.
   bool is_up(const netlink::Link &link) const;
 
@@ -72,14 +72,14 @@ class Trackers {
   /// Replaces the trackers. With `at_start` it also initialises the files (init_file).
   void watch(const TrackerPlan &plan, bool at_start);
   /// Records the state of a link that the kernel reports.
-  void note(const netlink::Link &link, base::Instant now) { delays_.note(link, now); }
+  void on_link_state(const netlink::Link &link, base::Instant now) { delays_.on_link_state(link, now); }
   /// Records the state of a BFD session. A session is down until it is first reported.
   void report_bfd(const std::string &session, bool good);
 
   const ProcessMonitor &processes() const { return processes_; }
   const FileMonitor &files() const { return files_; }
   /// Takes the verdict of the predecessor in a handover, unless BFD has reported a newer one.
-  void recall_bfd(const std::string &session, bool good);
+  void restore_bfd(const std::string &session, bool good);
   bool is_session_up(const std::string &name) const;
   bool is_up(const netlink::Link &link) const { return delays_.is_up(link); }
   /// Returns functions that read the current results. This object and `scripts` must outlive them.

@@ -46,7 +46,7 @@ TEST_CASE("padding after a packet is ignored") {
 
 TEST_CASE("each kind of invalid packet is rejected with its reason") {
   struct Row {
-    const char *words;
+    const char *text;
     RejectReason reason;
     void (*damage)(std::vector<std::byte> &);
   };
@@ -71,14 +71,14 @@ TEST_CASE("each kind of invalid packet is rejected with its reason") {
       {"auth bit is set, but no authentication  is in use", RejectReason::authenticated,
        [](auto &bytes) { bytes[1] |= std::byte{4}; }},
   };
-  for (const auto &[words, reason, damage] : rows) {
-    INFO(words);
+  for (const auto &[text, reason, damage] : rows) {
+    INFO(text);
     auto bytes = bytes_of(sample);
     damage(bytes);
     const auto packet = decode(bytes);
     REQUIRE_FALSE(packet);
     CHECK(packet.error().reason == reason);
-    CHECK(to_words(packet.error()) == words);
+    CHECK(to_string(packet.error()) == text);
   }
 }
 

@@ -24,13 +24,13 @@ struct Bench {
     if (packet.required_min_rx.count() == 0) packet.required_min_rx = 50ms;
     effects.clear();
     session.on_packet(packet, now, effects);
-    return said(effects);
+    return text_of(effects);
   }
   std::string wait(sempervivum::base::Duration time) {
     now += time;
     effects.clear();
     session.pass(now, effects);
-    return said(effects);
+    return text_of(effects);
   }
   /// Init, then up, and the poll answered.
   void come_up() {
@@ -48,7 +48,7 @@ struct Bench {
 
 TEST_CASE("states follow the neighbour's") {
   Bench bench;
-  CHECK(said(bench.effects) == "send Down");
+  CHECK(text_of(bench.effects) == "send Down");
   CHECK(bench.on_packet(State::up).find('>') == std::string::npos);
   CHECK(bench.on_packet(State::down) == "Down>Init; send Init");
   CHECK(bench.on_packet(State::init).starts_with("Init>Up; poll; send Up P"));

@@ -22,15 +22,15 @@ inline Timing fast(std::chrono::microseconds interval = 50ms, std::uint8_t multi
 }
 
 /// A short description of the result of an input.
-inline std::string said(const Effects &effects) {
+inline std::string text_of(const Effects &effects) {
   std::string words;
   const auto add = [&](std::string_view word) { (words += words.empty() ? "" : "; ") += word; };
   for (const auto &effect : effects) {
     if (const auto *sent = std::get_if<SendPacket>(&effect))
-      add(std::string{"send "} + std::string{to_words(sent->packet.state)} + (sent->packet.poll ? " P" : "") +
+      add(std::string{"send "} + std::string{to_string(sent->packet.state)} + (sent->packet.poll ? " P" : "") +
           (sent->packet.final ? " F" : ""));
     if (const auto *changed = std::get_if<StateChanged>(&effect))
-      add(std::string{to_words(changed->from)} + ">" + std::string{to_words(changed->to)});
+      add(std::string{to_string(changed->from)} + ">" + std::string{to_string(changed->to)});
     if (std::holds_alternative<Expired>(effect)) add("expired");
     if (std::holds_alternative<PollStarted>(effect)) add("poll");
     if (std::holds_alternative<SendDelayed>(effect)) add("overslept");
@@ -72,7 +72,7 @@ class Wire {
   std::array<int, 2> sent{};
 
  private:
-  struct Flying {
+  struct PacketInFlight {
     Instant at;
     std::size_t to;
     Packet packet;
@@ -92,13 +92,13 @@ class Wire {
   void send(std::size_t from, const Packet &packet) {
     ++sent[from];
     if (std::uniform_int_distribution{0U, 999U}(random_) < loss_) return;
-    flying_.push_back({now_ + 500us, 1 - from, packet});
+    in_flight_.push_back({now_ + 500us, 1 - from, packet});
   }
 
   /// Whatever comes first until `end`.
   bool step(Instant end) {
     auto next = end;
-    for (const auto &one : flying_)
+    for (const auto &one : in_flight_)
       if (!stopped_[one.to]) next = std::min(next, std::max(one.at, now_));
     for (std::size_t which = 0; which < ends_.size(); ++which)
       if (!stopped_[which]) next = std::min(next, std::max(ends_[which].next(), now_));
@@ -107,11 +107,11 @@ class Wire {
       return false;
     }
     now_ = next;
-    const auto arrived =
-        std::ranges::find_if(flying_, [&](const Flying &one) { return one.at <= now_ && !stopped_[one.to]; });
-    if (arrived != flying_.end()) {
+    const auto arrived = std::ranges::find_if(
+        in_flight_, [&](const PacketInFlight &one) { return one.at <= now_ && !stopped_[one.to]; });
+    if (arrived != in_flight_.end()) {
       const auto [at, to, packet] = *arrived;
-      flying_.erase(arrived);
+      in_flight_.erase(arrived);
       give(to, [&](Effects &effects) { ends_[to].on_packet(packet, now_, effects); });
       return true;
     }
@@ -124,7 +124,7 @@ class Wire {
   Instant now_ = start_time;
   std::array<Session, 2> ends_;
   std::array<bool, 2> stopped_{};
-  std::vector<Flying> flying_;
+  std::vector<PacketInFlight> in_flight_;
   unsigned loss_ = 0;
   std::minstd_rand random_;
 };

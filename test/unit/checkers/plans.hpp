@@ -30,7 +30,7 @@ inline Plan plan_of(std::string text) {
 }
 
 /// One line of a table in ipvsadm's format, limited to what the tests compare.
-inline std::string words(const netlink::IpvsService &service) {
+inline std::string to_text(const netlink::IpvsService &service) {
   const auto &key = service.key;
   auto text = key.fwmark != 0 ? fmt::format("-A -f {}", key.fwmark)
                               : fmt::format("-A {} {}:{}", key.protocol == IPPROTO_TCP ? "-t" : "-u",
@@ -46,7 +46,7 @@ inline std::string words(const netlink::IpvsService &service) {
   return key.family == base::Family::ipv6 ? text + " -6" : text;
 }
 
-inline std::string words(const netlink::IpvsDestination &server) {
+inline std::string to_text(const netlink::IpvsDestination &server) {
   const char method = server.forwarding == netlink::IpvsForwarding::nat      ? 'm'
                       : server.forwarding == netlink::IpvsForwarding::direct ? 'g'
                                                                              : 'i';
@@ -58,11 +58,11 @@ inline std::string words(const netlink::IpvsDestination &server) {
   return text;
 }
 
-inline std::vector<std::string> words(const netlink::IpvsTableState &picture) {
+inline std::vector<std::string> to_text(const netlink::IpvsTableState &ipvs_table) {
   std::vector<std::string> lines;
-  for (const auto &[key, entry] : picture) {
-    lines.push_back(words(entry.service));
-    for (const auto &server : entry.destinations) lines.push_back(words(server));
+  for (const auto &[key, entry] : ipvs_table) {
+    lines.push_back(to_text(entry.service));
+    for (const auto &server : entry.destinations) lines.push_back(to_text(server));
   }
   return lines;
 }
@@ -73,9 +73,9 @@ inline std::shared_ptr<const ServicePlan> only_service(std::string text) {
 }
 
 inline std::vector<std::string> table_of(const VirtualServer &service) {
-  netlink::IpvsTableState picture;
-  service.fill(picture);
-  return words(picture);
+  netlink::IpvsTableState ipvs_table;
+  service.fill(ipvs_table);
+  return to_text(ipvs_table);
 }
 
 }  // namespace sempervivum::checkers::test

@@ -37,7 +37,7 @@ std::string with(std::string text, const std::string &word, const std::string &l
 
 const std::string plain = with(with(two_servers, "SORRY", ""), "INHIBIT", "");
 
-Lines say(VirtualServer &service, std::size_t server, AdminState state) {
+Lines set_admin(VirtualServer &service, std::size_t server, AdminState state) {
   return after([&](Effects &to) { service.set_state(server, state, to); });
 }
 
@@ -59,30 +59,30 @@ TEST_CASE("an operator's override takes precedence over checks") {
 TEST_CASE("a server can be drained, disabled and enabled again") {
   VirtualServer service{only_service(plain), {}};
   start(service);
-  CHECK(say(service, 0, AdminState::drain) ==
+  CHECK(set_admin(service, 0, AdminState::drain) ==
         Lines{"Changing weight from 3 to 0 for active service [127.0.0.1]:tcp:8081 of VS [10.0.0.1]:tcp:80"});
   CHECK(table_of(service) == Lines{service_line, " -a 127.0.0.1:8081 -m -w 0", " -a 127.0.0.1:8082 -m -w 1"});
-  say(service, 0, AdminState::off);
+  set_admin(service, 0, AdminState::off);
   CHECK(table_of(service) == Lines{service_line, " -a 127.0.0.1:8082 -m -w 1"});
-  say(service, 0, AdminState::ready);
+  set_admin(service, 0, AdminState::ready);
   CHECK(table_of(service) == Lines{service_line, " -a 127.0.0.1:8081 -m -w 3", " -a 127.0.0.1:8082 -m -w 1"});
 }
 
 TEST_CASE("a drained server that closes its port keeps its connections") {
   VirtualServer service{only_service(plain), {}};
   start(service);
-  say(service, 0, AdminState::drain);
+  set_admin(service, 0, AdminState::drain);
   set_check_state(service, 0, false);
   CHECK(table_of(service) == Lines{service_line, " -a 127.0.0.1:8081 -m -w 0", " -a 127.0.0.1:8082 -m -w 1"});
-  say(service, 0, AdminState::ready);
-  say(service, 0, AdminState::drain);
+  set_admin(service, 0, AdminState::ready);
+  set_admin(service, 0, AdminState::drain);
   CHECK(table_of(service) == Lines{service_line, " -a 127.0.0.1:8082 -m -w 1"});
 }
 
 TEST_CASE("a drained server that fails leaves a persistent service, which would send clients to it") {
   VirtualServer service{only_service(with(with(two_servers, "SORRY", "persistence_timeout 60"), "INHIBIT", "")), {}};
   start(service);
-  say(service, 0, AdminState::drain);
+  set_admin(service, 0, AdminState::drain);
   set_check_state(service, 0, false);
   CHECK(table_of(service).size() == 2);
 }
@@ -98,10 +98,10 @@ TEST_CASE("a service depends on its last server with a nonzero weight") {
   VirtualServer service{only_service(plain), {}};
   start(service);
   CHECK_FALSE(service.depends_on(0));
-  say(service, 0, AdminState::drain);
+  set_admin(service, 0, AdminState::drain);
   CHECK_FALSE(service.depends_on(0));
   CHECK(service.depends_on(1));
-  say(service, 1, AdminState::drain);
+  set_admin(service, 1, AdminState::drain);
   CHECK_FALSE(service.has_quorum());
   CHECK_FALSE(service.depends_on(1));
 }
@@ -109,7 +109,7 @@ TEST_CASE("a service depends on its last server with a nonzero weight") {
 TEST_CASE("a server that drains keeps its connections when the sorry server takes over") {
   VirtualServer service{only_service(with(with(two_servers, "SORRY", "sorry_server 10.0.0.9 81"), "INHIBIT", "")), {}};
   start(service);
-  say(service, 0, AdminState::drain);
+  set_admin(service, 0, AdminState::drain);
   set_check_state(service, 1, false);
   CHECK(table_of(service) == Lines{service_line, " -a 10.0.0.9:81 -m -w 1", " -a 127.0.0.1:8081 -m -w 0"});
 }
@@ -120,12 +120,12 @@ TEST_CASE("overrides are restored after a reload and in a new process") {
   start(before);
   set_check_state(before, 0, true);
   set_check_state(before, 1, true);
-  say(before, 0, AdminState::drain);
+  set_admin(before, 0, AdminState::drain);
   netlink::IpvsTableState table;
   before.fill(table);
   VirtualServer next{plan, {}};
   next.restore_override(0, AdminState::drain);
-  next.adopt(table);
+  next.init_from_table(table);
   CHECK(next.alive(0));
   CHECK(table_of(next) == table_of(before));
   VirtualServer reloaded{plan, {}};

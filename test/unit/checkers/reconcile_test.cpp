@@ -32,45 +32,45 @@ netlink::IpvsDestination server(std::uint16_t port, std::uint32_t weight = 1) {
   return destination;
 }
 
-void put(IpvsTableState &picture, const netlink::IpvsService &service, const netlink::IpvsDestination &server) {
-  picture[service.key].service = service;
-  picture[service.key].put({server});
+void put(IpvsTableState &ipvs_table, const netlink::IpvsService &service, const netlink::IpvsDestination &server) {
+  ipvs_table[service.key].service = service;
+  ipvs_table[service.key].put({server});
 }
 
-std::set<netlink::IpvsServiceKey> keys(const IpvsTableState &picture) {
+std::set<netlink::IpvsServiceKey> keys(const IpvsTableState &ipvs_table) {
   std::set<netlink::IpvsServiceKey> keys;
-  for (const auto &[key, entry] : picture) keys.insert(key);
+  for (const auto &[key, entry] : ipvs_table) keys.insert(key);
   return keys;
 }
 
 /// A table of few services and servers, so that two of them have much in common.
-IpvsTableState random_picture(std::mt19937 &random) {
-  IpvsTableState picture;
+IpvsTableState random_table(std::mt19937 &random) {
+  IpvsTableState ipvs_table;
   for (std::uint8_t number = 1; number <= 4; ++number) {
     if (random() % 4 == 0) continue;
     const auto made = service(number, random() % 2 == 0 ? "rr" : "wlc");
-    picture[made.key].service = made;
+    ipvs_table[made.key].service = made;
     for (std::uint16_t port = 1; port <= 5; ++port)
-      if (random() % 2 == 0) put(picture, made, server(port, static_cast<std::uint32_t>(random() % 3)));
+      if (random() % 2 == 0) put(ipvs_table, made, server(port, static_cast<std::uint32_t>(random() % 3)));
   }
-  return picture;
+  return ipvs_table;
 }
 
-std::size_t servers_of(const IpvsTableState &picture, const netlink::IpvsServiceKey &key) {
-  const auto found = picture.find(key);
-  return found == picture.end() ? 0 : found->second.destinations.size();
+std::size_t servers_of(const IpvsTableState &ipvs_table, const netlink::IpvsServiceKey &key) {
+  const auto found = ipvs_table.find(key);
+  return found == ipvs_table.end() ? 0 : found->second.destinations.size();
 }
 
 /// Applies the changes as the kernel would.
-void apply(const IpvsChange &change, IpvsTableState &picture) {
+void apply(const IpvsChange &change, IpvsTableState &ipvs_table) {
   const auto &key = change.service.key;
   switch (change.kind) {
     case Kind::add_service:
-    case Kind::set_service: picture[key].service = change.service; return;
-    case Kind::remove_service: picture.erase(key); return;
-    case Kind::set_destination: picture[key].destinations.erase(change.destination); [[fallthrough]];
-    case Kind::add_destination: picture[key].put({change.destination}); return;
-    case Kind::remove_destination: picture[key].destinations.erase(change.destination); return;
+    case Kind::set_service: ipvs_table[key].service = change.service; return;
+    case Kind::remove_service: ipvs_table.erase(key); return;
+    case Kind::set_destination: ipvs_table[key].destinations.erase(change.destination); [[fallthrough]];
+    case Kind::add_destination: ipvs_table[key].put({change.destination}); return;
+    case Kind::remove_destination: ipvs_table[key].destinations.erase(change.destination); return;
   }
 }
 
@@ -100,25 +100,25 @@ TEST_CASE("foreign services are left alone") {
 TEST_CASE("any table becomes any other, never with fewer servers than before and after") {
   std::mt19937 random{20260811};
   for (int round = 0; round < 2000; ++round) {
-    const auto before = random_picture(random);
-    const auto desired = random_picture(random);
-    auto picture = before;
+    const auto before = random_table(random);
+    const auto desired = random_table(random);
+    auto ipvs_table = before;
     for (const auto &change : reconcile(desired, before, keys(before))) {
-      apply(change, picture);
+      apply(change, ipvs_table);
       for (const auto &[key, entry] : desired)
         if (before.contains(key))
-          REQUIRE(servers_of(picture, key) >= std::min(servers_of(before, key), servers_of(desired, key)));
+          REQUIRE(servers_of(ipvs_table, key) >= std::min(servers_of(before, key), servers_of(desired, key)));
     }
-    REQUIRE(picture == desired);
-    REQUIRE(reconcile(desired, picture, keys(picture)).empty());
+    REQUIRE(ipvs_table == desired);
+    REQUIRE(reconcile(desired, ipvs_table, keys(ipvs_table)).empty());
   }
 }
 
 TEST_CASE("equal entries cause no change") {
   std::mt19937 random{7};
   for (int round = 0; round < 500; ++round) {
-    const auto before = random_picture(random);
-    const auto desired = random_picture(random);
+    const auto before = random_table(random);
+    const auto desired = random_table(random);
     for (const auto &change : reconcile(desired, before, keys(before))) {
       if (change.kind != Kind::set_destination) continue;
       const auto &old = before.at(change.service.key).destinations;

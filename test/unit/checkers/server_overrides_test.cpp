@@ -27,10 +27,10 @@ const Plan &several() {
 }
 
 std::string found(const std::string &service, const std::string &name) {
-  const auto place = find_server(several(), service, name);
-  if (!place) return place.error();
-  const auto &plan = several().services[place->service];
-  return plan.name + ' ' + plan.servers[place->server].name();
+  const auto location = find_server(several(), service, name);
+  if (!location) return location.error();
+  const auto &plan = several().services[location->service];
+  return plan.name + ' ' + plan.servers[location->server].name();
 }
 
 }  // namespace

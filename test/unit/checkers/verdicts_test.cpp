@@ -96,7 +96,7 @@ TEST_CASE("an oversized SMTP reply is rejected") {
   for (const auto *piece : {"x", "220-x\r\n"}) {
     SmtpReply reply;
     auto state = SmtpReply::State::incomplete;
-    for (std::size_t count = 0; count <= SmtpReply::longest && state == SmtpReply::State::incomplete; ++count)
+    for (std::size_t count = 0; count <= SmtpReply::max_size && state == SmtpReply::State::incomplete; ++count)
       state = reply.feed(piece);
     CHECK(state == SmtpReply::State::wrong);
   }
@@ -120,13 +120,13 @@ TEST_CASE("a DNS query follows RFC 1035") {
 
 TEST_CASE("a DNS response must match the query and have no error") {
   using Kind = DnsAnswer::Kind;
-  const auto judge = [](std::string_view head) {
+  const auto evaluate = [](std::string_view head) {
     return evaluate_dns_answer(bytes(std::string{head} + std::string(8, '\0')), 0x1234);
   };
-  CHECK(judge({"\x12\x34\x81\x80", 4}) == DnsAnswer{Kind::good, 0});
-  CHECK(judge({"\x12\x34\x81\x83", 4}) == DnsAnswer{Kind::refused, 3});
-  CHECK(judge({"\x12\x35\x81\x80", 4}).kind == Kind::foreign);
-  CHECK(judge({"\x12\x34\x01\x80", 4}).kind == Kind::foreign);
+  CHECK(evaluate({"\x12\x34\x81\x80", 4}) == DnsAnswer{Kind::good, 0});
+  CHECK(evaluate({"\x12\x34\x81\x83", 4}) == DnsAnswer{Kind::refused, 3});
+  CHECK(evaluate({"\x12\x35\x81\x80", 4}).kind == Kind::foreign);
+  CHECK(evaluate({"\x12\x34\x01\x80", 4}).kind == Kind::foreign);
   CHECK(evaluate_dns_answer(bytes("\x12\x34\x81"), 0x1234).kind == Kind::foreign);
 }
 
@@ -143,8 +143,8 @@ TEST_CASE("an echo reply must match the request") {
 
 TEST_CASE("a UDP reply must have the configured length and prefix") {
   UdpProbe probe;
-  probe.shortest = 2;
-  probe.longest = 4;
+  probe.min_reply_length = 2;
+  probe.max_reply_length = 4;
   probe.reply = parser::BytePattern{std::string{"\x10\xff"}, std::string{"\xf0\x00", 2}};
   CHECK(evaluate_udp_reply(probe, bytes("\x1f-")) == good());
   CHECK(evaluate_udp_reply(probe, bytes("\x1f---")) == good());

@@ -182,11 +182,11 @@ TEST_CASE("a new process adopts the existing IPVS table") {
   netlink::IpvsTableState table;
   before.fill(table);
   VirtualServer next{plan, {}};
-  next.adopt(table);
+  next.init_from_table(table);
   CHECK(table_of(next) == only_first);
   CHECK(start(next).at(1) == "run qup");
   VirtualServer fresh{plan, {}};
-  fresh.adopt({});
+  fresh.init_from_table({});
   CHECK(table_of(fresh) == Lines{service_line});
 }
 
@@ -199,7 +199,7 @@ TEST_CASE("a new process does not bring back what had failed") {
   netlink::IpvsTableState table;
   before.fill(table);
   VirtualServer next{plan, {}};
-  next.adopt(table);
+  next.init_from_table(table);
   start(next);
   CHECK(table_of(next) == Lines{service_line, " -a 127.0.0.1:9 -m -w 1"});
 }
@@ -214,7 +214,7 @@ TEST_CASE("weight 0 means a failed server only with inhibit_on_failure") {
     netlink::IpvsTableState table;
     before.fill(table);
     VirtualServer next{plan, {}};
-    next.adopt(table);
+    next.init_from_table(table);
     CHECK(next.alive(0) == !inhibit);
     CHECK(table_of(next) == table_of(before));
   }
@@ -226,7 +226,7 @@ TEST_CASE("and only if its configured weight is not 0") {
   netlink::IpvsTableState table;
   before.fill(table);
   VirtualServer next{plan, {}};
-  next.adopt(table);
+  next.init_from_table(table);
   CHECK(next.alive(0));
 }
 
@@ -237,7 +237,7 @@ TEST_CASE("a weight that a program has set outlives the process") {
   netlink::IpvsTableState table;
   before.fill(table);
   VirtualServer next{plan, {}};
-  next.adopt(table);
+  next.init_from_table(table);
   CHECK(table_of(next) == table_of(before));
 }
 

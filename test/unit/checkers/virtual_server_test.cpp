@@ -113,9 +113,9 @@ TEST_CASE("the first of two services with the same address takes precedence") {
         algorithm, second, weight);
   };
   const auto plan = std::make_shared<const Plan>(plan_of(block("rr", 2, 1) + block("wrr", 3, 5)));
-  netlink::IpvsTableState picture;
-  for (const auto &service : plan->services) VirtualServer{{plan, &service}, {}}.fill(picture);
-  CHECK(words(picture) ==
+  netlink::IpvsTableState ipvs_table;
+  for (const auto &service : plan->services) VirtualServer{{plan, &service}, {}}.fill(ipvs_table);
+  CHECK(to_text(ipvs_table) ==
         Lines{service_line, " -a 127.0.0.1:1 -m -w 1", " -a 127.0.0.1:2 -m -w 1", " -a 127.0.0.1:3 -m -w 5"});
 }
 

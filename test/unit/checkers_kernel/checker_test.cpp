@@ -25,8 +25,8 @@ std::shared_ptr<const CheckPlan> plan_for(std::uint16_t port, unsigned retry) {
   return plan;
 }
 
-struct Notes final : CheckListener {
-  explicit Notes(std::function<void(const ProbeReport &)> taken) : take{std::move(taken)} {}
+struct ReportListener final : CheckListener {
+  explicit ReportListener(std::function<void(const ProbeReport &)> taken) : take{std::move(taken)} {}
   void on_result(CheckId, const ProbeReport &report) override { take(report); }
   std::function<void(const ProbeReport &)> take;
 };
@@ -36,21 +36,21 @@ struct Notes final : CheckListener {
 TEST_CASE("a check runs repeatedly and reports when its verdict changes") {
   IN_NETWORK_NAMESPACE
   sempervivum::test::ip("link set lo up");
-  Laboratory lab;
+  ProbeFixture fixture;
   std::vector<bool> changes;
   int reports = 0;
-  auto server = std::make_unique<Server>(lab.loop, hang);
+  auto server = std::make_unique<Server>(fixture.loop, hang);
   const auto port = server->port();
-  Notes notes{[&](const ProbeReport &report) {
+  ReportListener listener{[&](const ProbeReport &report) {
     ++reports;
     if (report.changed) changes.push_back(report.up);
   }};
-  Checker checker{lab.tools, plan_for(port, 2), {}, notes, {}};
+  Checker checker{fixture.tools, plan_for(port, 2), {}, listener, {}};
   checker.start(0ms);
-  REQUIRE(sempervivum::test::run_until(lab.loop, [&] { return reports == 3; }));
+  REQUIRE(sempervivum::test::run_until(fixture.loop, [&] { return reports == 3; }));
   CHECK(changes.empty());
   server.reset();
-  REQUIRE(sempervivum::test::run_until(lab.loop, [&] { return !changes.empty(); }));
+  REQUIRE(sempervivum::test::run_until(fixture.loop, [&] { return !changes.empty(); }));
   CHECK(changes == std::vector{false});
   CHECK(reports == 6);
 }
@@ -58,46 +58,46 @@ TEST_CASE("a check runs repeatedly and reports when its verdict changes") {
 TEST_CASE("a suspended or destroyed check reports nothing more") {
   IN_NETWORK_NAMESPACE
   sempervivum::test::ip("link set lo up");
-  Laboratory lab;
+  ProbeFixture fixture;
   int reports = 0;
-  const Server server{lab.loop, hang};
-  Notes notes{[&](const ProbeReport &) { ++reports; }};
-  auto checker = std::make_unique<Checker>(lab.tools, plan_for(server.port(), 0), sempervivum::checkers::Assumption{},
-                                           notes, CheckId{});
+  const Server server{fixture.loop, hang};
+  ReportListener listener{[&](const ProbeReport &) { ++reports; }};
+  auto checker = std::make_unique<Checker>(fixture.tools, plan_for(server.port(), 0),
+                                           sempervivum::checkers::Assumption{}, listener, CheckId{});
   checker->start(0ms);
-  REQUIRE(sempervivum::test::run_until(lab.loop, [&] { return server.served() == 1; }));
+  REQUIRE(sempervivum::test::run_until(fixture.loop, [&] { return server.served() == 1; }));
   checker->suspend();
   const int before = reports;
-  lab.loop.restart();
-  lab.loop.run_for(20ms);
+  fixture.loop.restart();
+  fixture.loop.run_for(20ms);
   CHECK(reports == before);
   checker->start(0ms);
-  REQUIRE(sempervivum::test::run_until(lab.loop, [&] { return server.served() > 1; }));
+  REQUIRE(sempervivum::test::run_until(fixture.loop, [&] { return server.served() > 1; }));
   const int last = reports;
   checker.reset();
-  lab.loop.restart();
-  lab.loop.run_for(20ms);
+  fixture.loop.restart();
+  fixture.loop.run_for(20ms);
   CHECK(reports <= last + 1);
 }
 
 TEST_CASE("a probe that lacks resources changes nothing, and is repeated before the interval ends") {
   IN_NETWORK_NAMESPACE
   sempervivum::test::ip("link set lo up");
-  Laboratory lab;
+  ProbeFixture fixture;
   int reports = 0;
-  Notes notes{[&](const ProbeReport &) { ++reports; }};
+  ReportListener listener{[&](const ProbeReport &) { ++reports; }};
   auto plan = std::make_shared<CheckPlan>();
   plan->probe = TcpProbe{target(1)};
   plan->verdict.delay_loop = 1h;
-  Checker checker{lab.tools, plan, {}, notes, {}};
+  Checker checker{fixture.tools, plan, {}, listener, {}};
   checker.start(0ms);
   {
     const sempervivum::test::WithoutDescriptors shortage;
-    REQUIRE(sempervivum::test::run_until(lab.loop, [&] { return reports == 2; }));
+    REQUIRE(sempervivum::test::run_until(fixture.loop, [&] { return reports == 2; }));
   }
   CHECK(checker.verdict().up());
   CHECK(checker.shortage() == "open a socket: Too many open files");
-  REQUIRE(sempervivum::test::run_until(lab.loop, [&] { return !checker.verdict().up(); }));
+  REQUIRE(sempervivum::test::run_until(fixture.loop, [&] { return !checker.verdict().up(); }));
   CHECK(checker.shortage().empty());
 }
 

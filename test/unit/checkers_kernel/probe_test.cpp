@@ -31,10 +31,10 @@ HttpProbe web(std::uint16_t port, base::Duration timeout = 5s) {
   return probe;
 }
 
-Manner answer(const std::string &text) {
+ConnectionHandler answer(const std::string &text) {
   return [text](tcp::socket &socket) -> asio::awaitable<void> {
     co_await on_result(socket);
-    co_await say(socket, text);
+    co_await send_text(socket, text);
   };
 }
 
@@ -45,24 +45,24 @@ asio::awaitable<void> hang(tcp::socket &socket) {
 
 asio::awaitable<void> trickle(tcp::socket &socket) {
   asio::steady_timer timer{socket.get_executor()};
-  co_await say(socket, "HTTP/1.0 200 OK\r\n\r\n");
+  co_await send_text(socket, "HTTP/1.0 200 OK\r\n\r\n");
   for (;;) {
     timer.expires_after(20ms);
     co_await timer.async_wait(asio::use_awaitable);
-    co_await say(socket, "x");
+    co_await send_text(socket, "x");
   }
 }
 
 asio::awaitable<void> flood(tcp::socket &socket) {
   const std::string much(1 << 16, 'x');
-  co_await say(socket, "HTTP/1.0 200 OK\r\n\r\n");
-  for (;;) co_await say(socket, much);
+  co_await send_text(socket, "HTTP/1.0 200 OK\r\n\r\n");
+  for (;;) co_await send_text(socket, much);
 }
 
 /// Chunks of a thousand bytes each that claim to be endless.
 asio::awaitable<void> chunk_bomb(tcp::socket &socket) {
-  co_await say(socket, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
-  for (;;) co_await say(socket, "7fffffffffffffff\r\n" + std::string(1000, 'x'));
+  co_await send_text(socket, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
+  for (;;) co_await send_text(socket, "7fffffffffffffff\r\n" + std::string(1000, 'x'));
 }
 
 asio::awaitable<void> close_at_once(tcp::socket &socket) {
@@ -70,13 +70,13 @@ asio::awaitable<void> close_at_once(tcp::socket &socket) {
   co_return;
 }
 
-Manner mail_server(const std::string &greeting, const std::string &helo) {
+ConnectionHandler mail_server(const std::string &greeting, const std::string &helo) {
   return [greeting, helo](tcp::socket &socket) -> asio::awaitable<void> {
-    co_await say(socket, greeting);
+    co_await send_text(socket, greeting);
     co_await on_result(socket);
-    co_await say(socket, helo);
+    co_await send_text(socket, helo);
     co_await on_result(socket);
-    co_await say(socket, "221 bye\r\n");
+    co_await send_text(socket, "221 bye\r\n");
   };
 }
 
@@ -129,28 +129,28 @@ struct FullPort {
 
 TEST_CASE("an established connection passes, a refused one fails") {
   ON_LOOPBACK;
-  Laboratory lab;
-  Server server{lab.loop, hang};
-  CHECK(lab.run(TcpProbe{target(server.port())}) == good());
-  CHECK(lab.run(TcpProbe{target(1)}) == bad("Connection refused"));
+  ProbeFixture fixture;
+  Server server{fixture.loop, hang};
+  CHECK(fixture.run(TcpProbe{target(server.port())}) == good());
+  CHECK(fixture.run(TcpProbe{target(1)}) == bad("Connection refused"));
 }
 
 TEST_CASE("a slow connection is awaited until the timeout or until the probe is cancelled") {
   ON_LOOPBACK;
-  Laboratory lab;
-  FullPort opened{lab.loop};
-  FullPort closed{lab.loop};
-  FullPort full{lab.loop};
+  ProbeFixture fixture;
+  FullPort opened{fixture.loop};
+  FullPort closed{fixture.loop};
+  FullPort full{fixture.loop};
   std::array<Listener, 3> listeners;
-  std::array begun{lab.begin(TcpProbe{target(opened.port())}, listeners[0]),
-                   lab.begin(TcpProbe{target(closed.port())}, listeners[1]),
-                   lab.begin(TcpProbe{target(opened.port())}, listeners[2])};
-  CHECK(lab.run(TcpProbe{target(full.port(), soon)}) == bad("connection timeout"));
+  std::array begun{fixture.begin(TcpProbe{target(opened.port())}, listeners[0]),
+                   fixture.begin(TcpProbe{target(closed.port())}, listeners[1]),
+                   fixture.begin(TcpProbe{target(opened.port())}, listeners[2])};
+  CHECK(fixture.run(TcpProbe{target(full.port(), soon)}) == bad("connection timeout"));
   for (const auto &listener : listeners) REQUIRE_FALSE(listener.heard);
   begun[2].reset();
   opened.acceptor.accept();
   closed.acceptor.close();
-  REQUIRE(sempervivum::test::run_until(lab.loop, [&] { return listeners[0].heard && listeners[1].heard; }));
+  REQUIRE(sempervivum::test::run_until(fixture.loop, [&] { return listeners[0].heard && listeners[1].heard; }));
   CHECK(*listeners[0].heard == good());
   CHECK(*listeners[1].heard == bad("Connection refused"));
   CHECK_FALSE(listeners[2].heard);
@@ -158,43 +158,43 @@ TEST_CASE("a slow connection is awaited until the timeout or until the probe is 
 
 TEST_CASE("an unreachable network fails, and a foreign source address yields no verdict") {
   ON_LOOPBACK;
-  Laboratory lab;
+  ProbeFixture fixture;
   auto away = target(80);
   away.address = *base::IpAddress::parse("192.0.2.1");
-  CHECK(lab.run(TcpProbe{away}) == bad("Network is unreachable"));
+  CHECK(fixture.run(TcpProbe{away}) == bad("Network is unreachable"));
   auto strange = target(80);
   strange.source.made().address = *base::IpAddress::parse("192.0.2.9");
-  CHECK(lab.run(TcpProbe{strange}).kind == Kind::untried);
+  CHECK(fixture.run(TcpProbe{strange}).kind == Kind::untried);
   auto nowhere = target(80);
   nowhere.source.made().interface = "none0";
-  CHECK(lab.run(TcpProbe{nowhere}).kind == Kind::untried);
+  CHECK(fixture.run(TcpProbe{nowhere}).kind == Kind::untried);
 }
 
 TEST_CASE("a page is fetched and evaluated") {
   ON_LOOPBACK;
-  Laboratory lab;
-  Server fine{lab.loop, answer("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello")};
-  Server missing{lab.loop, answer("HTTP/1.1 404 Not Found\r\n\r\n")};
-  CHECK(lab.run(web(fine.port())) == good());
-  CHECK(lab.run(web(missing.port())) == bad("HTTP status code 404 (url /)"));
+  ProbeFixture fixture;
+  Server fine{fixture.loop, answer("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello")};
+  Server missing{fixture.loop, answer("HTTP/1.1 404 Not Found\r\n\r\n")};
+  CHECK(fixture.run(web(fine.port())) == good());
+  CHECK(fixture.run(web(missing.port())) == bad("HTTP status code 404 (url /)"));
 }
 
 TEST_CASE("every URL must pass, and the first failure ends the check") {
   ON_LOOPBACK;
-  Laboratory lab;
-  Server fine{lab.loop, answer("HTTP/1.1 200 OK\r\n\r\nhello")};
+  ProbeFixture fixture;
+  Server fine{fixture.loop, answer("HTTP/1.1 200 OK\r\n\r\nhello")};
   auto probe = web(fine.port());
   probe.pages.push_back(probe.pages.front());
   probe.pages.back().digest = std::string(32, '0');
   probe.pages.push_back(probe.pages.front());
-  CHECK(lab.run(probe).kind == Kind::bad);
+  CHECK(fixture.run(probe).kind == Kind::bad);
   CHECK(fine.served() == 2);
 }
 
 TEST_CASE("a misbehaving web server yields a verdict within the timeout") {
   ON_LOOPBACK;
   struct Row {
-    Manner manner;
+    ConnectionHandler handler;
     std::string_view why;
     base::Duration timeout = 5s;
     std::string_view or_why = why;
@@ -214,9 +214,9 @@ TEST_CASE("a misbehaving web server yields a verdict within the timeout") {
   };
   for (const auto &row : rows) {
     CAPTURE(row.why);
-    Laboratory lab;
-    Server server{lab.loop, row.manner};
-    const auto outcome = lab.run(web(server.port(), row.timeout));
+    ProbeFixture fixture;
+    Server server{fixture.loop, row.handler};
+    const auto outcome = fixture.run(web(server.port(), row.timeout));
     CHECK(outcome.kind == Kind::bad);
     CAPTURE(outcome.why);
     CHECK((outcome.why.starts_with(row.why) || outcome.why.starts_with(row.or_why)));
@@ -225,21 +225,21 @@ TEST_CASE("a misbehaving web server yields a verdict within the timeout") {
 
 TEST_CASE("a server that speaks no TLS fails a TLS check") {
   ON_LOOPBACK;
-  Laboratory lab;
-  Server plain{lab.loop, answer("HTTP/1.0 200 OK\r\n\r\n")};
-  Server silent{lab.loop, hang};
+  ProbeFixture fixture;
+  Server plain{fixture.loop, answer("HTTP/1.0 200 OK\r\n\r\n")};
+  Server silent{fixture.loop, hang};
   auto probe = web(plain.port());
   probe.tls = true;
-  CHECK(lab.run(probe).why.starts_with("SSL handshake/communication error"));
+  CHECK(fixture.run(probe).why.starts_with("SSL handshake/communication error"));
   auto waiting = web(silent.port(), soon);
   waiting.tls = true;
-  CHECK(lab.run(waiting).why.starts_with("Timeout SSL handshake"));
+  CHECK(fixture.run(waiting).why.starts_with("Timeout SSL handshake"));
 }
 
 TEST_CASE("SMTP_CHECK sends HELO and QUIT") {
   ON_LOOPBACK;
   struct Row {
-    Manner manner;
+    ConnectionHandler handler;
     Outcome outcome;
   };
   const Row rows[] = {
@@ -250,10 +250,10 @@ TEST_CASE("SMTP_CHECK sends HELO and QUIT") {
   };
   for (const auto &row : rows) {
     CAPTURE(row.outcome.why);
-    Laboratory lab;
-    Server server{lab.loop, row.manner};
+    ProbeFixture fixture;
+    Server server{fixture.loop, row.handler};
     const auto outcome =
-        lab.run(SmtpProbe{target(server.port(), row.outcome.why.starts_with("Read timeout") ? soon : 5s), "me"});
+        fixture.run(SmtpProbe{target(server.port(), row.outcome.why.starts_with("Read timeout") ? soon : 5s), "me"});
     CHECK(outcome.kind == row.outcome.kind);
     CHECK(outcome.why == row.outcome.why);
     CHECK(outcome.in_dialogue == (row.outcome != good()));
@@ -270,50 +270,50 @@ TEST_CASE("a name server has to answer the question asked") {
       return question;
     };
   };
-  const auto judged = [](const Responder::Reply &reply, base::Duration timeout) {
-    Laboratory lab;
-    Responder server{lab.loop, reply};
-    return lab.run(DnsProbe{target(server.port(), timeout), parser::DnsType::a, std::string{"example.org"}});
+  const auto evaluated = [](const Responder::Reply &reply, base::Duration timeout) {
+    ProbeFixture fixture;
+    Responder server{fixture.loop, reply};
+    return fixture.run(DnsProbe{target(server.port(), timeout), parser::DnsType::a, std::string{"example.org"}});
   };
-  CHECK(judged(with('\x81', '\x80', false), 5s) == good());
-  CHECK(judged(with('\x81', '\x83', false), 5s) == bad("read error occurred. (rcode = 3)"));
-  CHECK(judged(with('\x81', '\x80', true), soon) == bad("read timeout from socket."));
-  Laboratory lab;
-  CHECK(lab.run(DnsProbe{target(1), parser::DnsType::a, std::string{"example.org"}}) ==
+  CHECK(evaluated(with('\x81', '\x80', false), 5s) == good());
+  CHECK(evaluated(with('\x81', '\x83', false), 5s) == bad("read error occurred. (rcode = 3)"));
+  CHECK(evaluated(with('\x81', '\x80', true), soon) == bad("read timeout from socket."));
+  ProbeFixture fixture;
+  CHECK(fixture.run(DnsProbe{target(1), parser::DnsType::a, std::string{"example.org"}}) ==
         bad("failed to read socket; errno 111 (Connection refused)"));
-  CHECK(judged([](const std::string &) { return std::string{}; }, soon) == bad("read timeout from socket."));
+  CHECK(evaluated([](const std::string &) { return std::string{}; }, soon) == bad("read timeout from socket."));
 }
 
 TEST_CASE("UDP_CHECK passes unless it is rejected or a required reply is missing") {
   ON_LOOPBACK;
-  Laboratory lab;
-  Responder silent{lab.loop, [](const std::string &) { return std::string{}; }};
-  Responder polite{lab.loop, [](const std::string &) { return std::string{"pong"}; }};
+  ProbeFixture fixture;
+  Responder silent{fixture.loop, [](const std::string &) { return std::string{}; }};
+  Responder polite{fixture.loop, [](const std::string &) { return std::string{"pong"}; }};
   UdpProbe probe;
   probe.target = target(silent.port(), soon);
-  CHECK(lab.run(probe) == good());
+  CHECK(fixture.run(probe) == good());
   probe.require_reply = true;
-  CHECK(lab.run(probe) == bad("no reply"));
+  CHECK(fixture.run(probe) == bad("no reply"));
   probe.target = target(polite.port());
-  CHECK(lab.run(probe) == good());
+  CHECK(fixture.run(probe) == good());
   probe.reply = parser::BytePattern{"pang", std::string("\xff\xff\xff\xff")};
-  CHECK(lab.run(probe) == bad("reply data mismatch"));
+  CHECK(fixture.run(probe) == bad("reply data mismatch"));
   probe.target = target(1);
-  CHECK(lab.run(probe) == bad("Connection refused"));
+  CHECK(fixture.run(probe) == bad("Connection refused"));
 }
 
 TEST_CASE("PING_CHECK works over IPv4 and IPv6, and its sysctl is restored") {
   ON_LOOPBACK;
-  Laboratory lab;
+  ProbeFixture fixture;
   {
     const auto permission = PingPermission::get();
     REQUIRE(permission);
-    CHECK(lab.run(PingProbe{target(0)}) == good());
-    auto long_one = target(0);
-    long_one.address = *base::IpAddress::parse("::1");
-    CHECK(lab.run(PingProbe{long_one}) == good());
+    CHECK(fixture.run(PingProbe{target(0)}) == good());
+    auto long_reply = target(0);
+    long_reply.address = *base::IpAddress::parse("::1");
+    CHECK(fixture.run(PingProbe{long_reply}) == good());
   }
-  CHECK(lab.run(PingProbe{target(0)}).kind == Kind::untried);
+  CHECK(fixture.run(PingProbe{target(0)}).kind == Kind::untried);
 }
 
 }  // namespace probe_test

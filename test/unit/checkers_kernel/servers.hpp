@@ -23,13 +23,13 @@ using asio::ip::tcp;
 using asio::ip::udp;
 
 /// What a server does with one connection.
-using Manner = std::function<asio::awaitable<void>(tcp::socket &)>;
+using ConnectionHandler = std::function<asio::awaitable<void>(tcp::socket &)>;
 
 /// Listens at a port of its own choice until the end of the scope.
 class Server {
  public:
-  Server(asio::io_context &loop, Manner manner)
-      : acceptor_{loop, {asio::ip::address_v4::loopback(), 0}}, manner_{std::move(manner)} {
+  Server(asio::io_context &loop, ConnectionHandler handler)
+      : acceptor_{loop, {asio::ip::address_v4::loopback(), 0}}, handler_{std::move(handler)} {
     asio::co_spawn(loop, serve(), asio::detached);
   }
 
@@ -44,7 +44,7 @@ class Server {
       if (error) co_return;
       ++served_;
       try {
-        co_await manner_(socket);
+        co_await handler_(socket);
       } catch (const boost::system::system_error &) {
         // The client has gone.
       }
@@ -52,11 +52,11 @@ class Server {
   }
 
   tcp::acceptor acceptor_;
-  Manner manner_;
+  ConnectionHandler handler_;
   int served_ = 0;
 };
 
-inline asio::awaitable<void> say(tcp::socket &socket, std::string text) {
+inline asio::awaitable<void> send_text(tcp::socket &socket, std::string text) {
   co_await asio::async_write(socket, asio::buffer(text), asio::use_awaitable);
 }
 
@@ -79,7 +79,7 @@ struct Listener final : ProbeListener {
 };
 
 /// Everything a probe needs, and running one to its end.
-struct Laboratory {
+struct ProbeFixture {
   asio::io_context loop{1};
   NoScripts scripts;
   TlsContext tls;

@@ -23,7 +23,7 @@ using Kind = Outcome::Kind;
 
 namespace {
 
-struct Free {
+struct OpenSslDeleter {
   void operator()(BIO *stream) const { BIO_free(stream); }
   void operator()(EVP_PKEY *key) const { EVP_PKEY_free(key); }
   void operator()(X509 *certificate) const { X509_free(certificate); }
@@ -35,8 +35,8 @@ constexpr long day = 86400;
 class Expired {
  public:
   Expired() {
-    const std::unique_ptr<EVP_PKEY, Free> key{EVP_EC_gen("P-256")};
-    const std::unique_ptr<X509, Free> certificate{X509_new()};
+    const std::unique_ptr<EVP_PKEY, OpenSslDeleter> key{EVP_EC_gen("P-256")};
+    const std::unique_ptr<X509, OpenSslDeleter> certificate{X509_new()};
     X509_gmtime_adj(X509_getm_notBefore(certificate.get()), -2 * day);
     X509_gmtime_adj(X509_getm_notAfter(certificate.get()), -day);
     X509_set_pubkey(certificate.get(), key.get());
@@ -45,7 +45,7 @@ class Expired {
     REQUIRE(SSL_CTX_use_PrivateKey(context_.native_handle(), key.get()) == 1);
   }
 
-  Manner manner() {
+  ConnectionHandler handler() {
     return [this](tcp::socket &socket) -> asio::awaitable<void> {
       asio::ssl::stream<tcp::socket &> stream{socket, context_};
       co_await stream.async_handshake(asio::ssl::stream_base::server, asio::use_awaitable);
@@ -61,7 +61,7 @@ class Expired {
   const std::string &asked_for() const { return asked_for_; }
 
   void write_certificate(base::Fd file) {
-    const std::unique_ptr<BIO, Free> stream{BIO_new_fd(file.number(), BIO_NOCLOSE)};
+    const std::unique_ptr<BIO, OpenSslDeleter> stream{BIO_new_fd(file.number(), BIO_NOCLOSE)};
     REQUIRE(PEM_write_bio_X509(stream.get(), SSL_CTX_get0_certificate(context_.native_handle())) == 1);
   }
 
@@ -70,7 +70,7 @@ class Expired {
   std::string asked_for_;
 };
 
-HttpProbe secret_web(std::uint16_t port, base::Duration timeout = 5s) {
+HttpProbe https_probe(std::uint16_t port, base::Duration timeout = 5s) {
   HttpProbe probe;
   probe.target = target(port, timeout);
   probe.tls = true;
@@ -90,21 +90,21 @@ HttpProbe secret_web(std::uint16_t port, base::Duration timeout = 5s) {
 
 TEST_CASE("an expired certificate passes because it is not verified") {
   ON_LOOPBACK;
-  Laboratory lab;
+  ProbeFixture fixture;
   Expired tls;
-  Server server{lab.loop, tls.manner()};
-  CHECK(lab.run(secret_web(server.port())) == good());
+  Server server{fixture.loop, tls.handler()};
+  CHECK(fixture.run(https_probe(server.port())) == good());
   CHECK(tls.asked_for().empty());
 }
 
 TEST_CASE("the name for SNI goes out as it was given") {
   ON_LOOPBACK;
-  Laboratory lab;
+  ProbeFixture fixture;
   Expired tls;
-  Server server{lab.loop, tls.manner()};
-  auto probe = secret_web(server.port());
+  Server server{fixture.loop, tls.handler()};
+  auto probe = https_probe(server.port());
   probe.pages.front().sni = "inside.example";
-  CHECK(lab.run(probe) == good());
+  CHECK(fixture.run(probe) == good());
   CHECK(tls.asked_for() == "inside.example");
 }
 
@@ -118,12 +118,12 @@ TEST_CASE("any garbage instead of TLS fails the check") {
       "",
   };
   for (const auto &piece : pieces) {
-    Laboratory lab;
-    Server server{lab.loop, [piece](tcp::socket &socket) -> asio::awaitable<void> {
+    ProbeFixture fixture;
+    Server server{fixture.loop, [piece](tcp::socket &socket) -> asio::awaitable<void> {
                     co_await on_result(socket);
-                    co_await say(socket, piece);
+                    co_await send_text(socket, piece);
                   }};
-    const auto outcome = lab.run(secret_web(server.port(), 300ms));
+    const auto outcome = fixture.run(https_probe(server.port(), 300ms));
     CHECK(outcome.kind == Kind::bad);
     CHECK_FALSE(outcome.why.empty());
   }

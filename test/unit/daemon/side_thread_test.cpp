@@ -45,25 +45,25 @@ class NoThreads {
   pthread_attr_t former_{};
 };
 
-struct Office {
+struct ThreadFixture {
   boost::asio::io_context io{1};
   sempervivum::test::LogBook book;
   base::Log log{book};
 
   /// Exactly one line, with these words in it.
-  bool said(std::string_view words) const {
-    return book.lines.size() == 1 && book.lines.front().find(words) != std::string::npos;
+  bool logged(std::string_view text) const {
+    return book.lines.size() == 1 && book.lines.front().find(text) != std::string::npos;
   }
 };
 
-base::RunResult run(Office &office, daemon::ScriptRunner &runner) {
+base::RunResult run(ThreadFixture &fixture, daemon::ScriptRunner &runner) {
   std::optional<base::RunResult> result;
   runner.run({"/bin/true", {"true"}, geteuid(), getegid()}, 5s, [&result](const auto &end) { result = end; });
   const auto deadline = base::Clock::now() + 10s;
   while (!result) {
     REQUIRE(base::Clock::now() < deadline);
-    office.io.restart();
-    office.io.run_one_for(100ms);
+    fixture.io.restart();
+    fixture.io.run_one_for(100ms);
   }
   return *result;
 }
@@ -87,37 +87,37 @@ TEST_CASE("a side thread has a small stack, does its work and ends") {
 }
 
 TEST_CASE("without a thread D-Bus logs the failure") {
-  Office office;
+  ThreadFixture fixture;
   {
     const NoThreads none;
-    daemon::Bus bus{office.io, office.log, {}, {}};
+    daemon::Bus bus{fixture.io, fixture.log, {}, {}};
     bus.show({{"VI_1", "/path"}});
-    bus.note("VI_1", 2);
+    bus.publish_state("VI_1", 2);
     bus.announce_reload();
   }
-  CHECK(office.said("is not available: cannot start a thread (a limit of tasks"));
+  CHECK(fixture.logged("is not available: cannot start a thread (a limit of tasks"));
 }
 
 TEST_CASE("without a thread SNMP logs the failure") {
-  Office office;
+  ThreadFixture fixture;
   {
     const NoThreads none;
-    daemon::SnmpAgent agent{office.io, office.log, {}, {}};
+    daemon::SnmpAgent agent{fixture.io, fixture.log, {}, {}};
     agent.send([] { return std::vector<daemon::SnmpTrap>{}; });
   }
-  CHECK(office.said("is not available: cannot start a thread (a limit of tasks"));
+  CHECK(fixture.logged("is not available: cannot start a thread (a limit of tasks"));
 }
 
 TEST_CASE("without a thread there is no dump, and the next one is written") {
   const sempervivum::test::TemporaryDirectory directory;
-  Office office;
+  ThreadFixture fixture;
   {
-    daemon::DumpWriter writer{office.io, office.log};
+    daemon::DumpWriter writer{fixture.io, fixture.log};
     {
       const NoThreads none;
       writer.write(directory.path("first"), "text");
     }
-    CHECK(office.said("No dump to " + directory.path("first")));
+    CHECK(fixture.logged("No dump to " + directory.path("first")));
     writer.write(directory.path("second"), "text");
   }
   CHECK_FALSE(std::filesystem::exists(directory.path("first")));
@@ -125,25 +125,25 @@ TEST_CASE("without a thread there is no dump, and the next one is written") {
 }
 
 TEST_CASE("a script lacks resources while no thread can be started") {
-  Office office;
-  daemon::ScriptRunner runner{office.io};
+  ThreadFixture fixture;
+  daemon::ScriptRunner runner{fixture.io};
   {
     const NoThreads none;
-    CHECK(run(office, runner).lacked_resources());
+    CHECK(run(fixture, runner).lacked_resources());
   }
-  CHECK(run(office, runner) == base::RunResult{base::RunResult::Kind::exited, 0});
+  CHECK(run(fixture, runner) == base::RunResult{base::RunResult::Kind::exited, 0});
 }
 
 TEST_CASE("the thread of a service starts when the shortage has ended") {
-  Office office;
+  ThreadFixture fixture;
   const auto ran = std::make_shared<std::atomic<bool>>(false);
   const auto prepare = [] { return base::SystemResult<void>{}; };
   std::optional<NoThreads> none{std::in_place};
-  event::ServiceThread thread{office.io, office.log, {"Test", "test", prepare, [ran] { *ran = true; }, {}}};
-  office.io.run_one();
-  CHECK(office.said("Test is not available"));
+  event::ServiceThread thread{fixture.io, fixture.log, {"Test", "test", prepare, [ran] { *ran = true; }, {}}};
+  fixture.io.run_one();
+  CHECK(fixture.logged("Test is not available"));
   none.reset();
-  office.io.run_for(10s);
+  fixture.io.run_for(10s);
   thread.join_within(10s);
   CHECK(*ran);
 }

@@ -15,7 +15,7 @@ using namespace sempervivum;
 
 namespace {
 
-struct Letter {
+struct NumberedMessage {
   int sender = 0;
   int number = 0;
 };
@@ -40,7 +40,7 @@ TEST_CASE("an inbox is readable while messages wait, and gives them in their ord
 TEST_CASE("messages from concurrent threads all arrive, in each thread's order") {
   constexpr int senders = 4;
   constexpr int letters = 5000;
-  event::MessageQueue<Letter> message_queue;
+  event::MessageQueue<NumberedMessage> message_queue;
   std::vector<std::thread> threads;
   for (int sender = 0; sender < senders; ++sender)
     threads.emplace_back([&message_queue, sender] {

@@ -19,7 +19,7 @@ namespace {
 
 constexpr base::RunResult status_3{Kind::exited, 3};
 
-struct Site {
+struct FailuresFixture {
   event::NotifyLimits limits{};
   boost::asio::io_context io{};
   event::Timers timers{io};
@@ -54,47 +54,47 @@ TEST_CASE("a notify script that fails is logged, is an event and is a problem") 
       GENERATE(table<base::RunResult, std::string>({{status_3, "exit status 3"},
                                                     {{Kind::signalled, SIGKILL}, "ended by signal 9"},
                                                     {{Kind::not_started, EACCES}, "Permission denied"}}));
-  Site site;
-  site.run("/master", Role::active, result);
-  CHECK(site.book.lines.size() == 1);
-  CHECK(site.events == Texts{"VI_1: /master failed: " + cause});
-  CHECK(site.scripts.failures() == Texts{"notify script /master of VI_1 failed: " + cause});
+  FailuresFixture fixture;
+  fixture.run("/master", Role::active, result);
+  CHECK(fixture.book.lines.size() == 1);
+  CHECK(fixture.events == Texts{"VI_1: /master failed: " + cause});
+  CHECK(fixture.scripts.failures() == Texts{"notify script /master of VI_1 failed: " + cause});
 }
 
 TEST_CASE("only a script of a later state of the same subject ends a failure") {
-  Site site;
-  site.submit({"/master", "/any"}, Role::active);
-  site.runner.end(status_3);
-  site.runner.end();
-  site.run("/lower", Role::stays_active);
-  site.submit({"/master"}, Role::active, "VI_2");
-  site.runner.end();
-  site.submit({}, Role::inactive);
-  CHECK(site.scripts.failures().size() == 1);
-  site.run("/fault", Role::inactive);
-  CHECK(site.scripts.failures().empty());
+  FailuresFixture fixture;
+  fixture.submit({"/master", "/any"}, Role::active);
+  fixture.runner.end(status_3);
+  fixture.runner.end();
+  fixture.run("/lower", Role::stays_active);
+  fixture.submit({"/master"}, Role::active, "VI_2");
+  fixture.runner.end();
+  fixture.submit({}, Role::inactive);
+  CHECK(fixture.scripts.failures().size() == 1);
+  fixture.run("/fault", Role::inactive);
+  CHECK(fixture.scripts.failures().empty());
 }
 
 TEST_CASE("a reload that removes a notify script ends its failure") {
-  Site site;
-  site.run("/master", Role::active, status_3);
-  site.scripts.on_reload();
-  CHECK(site.scripts.failures().size() == 1);
-  site.removed = {"/master", "/deleted"};
-  site.scripts.on_reload();
-  site.run("/deleted", Role::inactive, status_3);
-  CHECK(site.scripts.failures().empty());
-  CHECK(site.book.has("(VI_1) notify script /deleted failed: exit status 3"));
+  FailuresFixture fixture;
+  fixture.run("/master", Role::active, status_3);
+  fixture.scripts.on_reload();
+  CHECK(fixture.scripts.failures().size() == 1);
+  fixture.removed = {"/master", "/deleted"};
+  fixture.scripts.on_reload();
+  fixture.run("/deleted", Role::inactive, status_3);
+  CHECK(fixture.scripts.failures().empty());
+  CHECK(fixture.book.has("(VI_1) notify script /deleted failed: exit status 3"));
 }
 
 TEST_CASE("a script that is ended after its state has not failed") {
-  Site site;
-  site.submit({"/master"}, Role::active);
-  SECTION("a later state") { site.submit({}, Role::inactive); }
-  SECTION("the end of the process") { site.scripts.hurry(1h, 1h); }
-  site.runner.end(GENERATE(base::RunResult{Kind::signalled, SIGTERM}, base::RunResult{Kind::exited, 128 + SIGTERM}));
-  CHECK(site.book.lines.empty());
-  CHECK(site.scripts.failures().empty());
+  FailuresFixture fixture;
+  fixture.submit({"/master"}, Role::active);
+  SECTION("a later state") { fixture.submit({}, Role::inactive); }
+  SECTION("the end of the process") { fixture.scripts.hurry(1h, 1h); }
+  fixture.runner.end(GENERATE(base::RunResult{Kind::signalled, SIGTERM}, base::RunResult{Kind::exited, 128 + SIGTERM}));
+  CHECK(fixture.book.lines.empty());
+  CHECK(fixture.scripts.failures().empty());
 }
 
 TEST_CASE("a script that fails after a later state's script has succeeded is only logged") {
@@ -108,20 +108,20 @@ TEST_CASE("a script that fails after a later state's script has succeeded is onl
 }
 
 TEST_CASE("a script that fails at every advert is logged once, and its own success ends the failure") {
-  Site site;
-  for (int advert = 0; advert < 100; ++advert) site.run("/lower", Role::stays_active, status_3);
-  CHECK(site.book.lines.size() == 1);
-  CHECK(site.events.size() == 1);
-  CHECK(site.scripts.failures().size() == 1);
-  site.run("/lower", Role::stays_active);
-  CHECK(site.scripts.failures().empty());
+  FailuresFixture fixture;
+  for (int advert = 0; advert < 100; ++advert) fixture.run("/lower", Role::stays_active, status_3);
+  CHECK(fixture.book.lines.size() == 1);
+  CHECK(fixture.events.size() == 1);
+  CHECK(fixture.scripts.failures().size() == 1);
+  fixture.run("/lower", Role::stays_active);
+  CHECK(fixture.scripts.failures().empty());
 }
 
 TEST_CASE("a script that waits for resources has not failed") {
-  Site site;
-  site.run("/master", Role::active, {Kind::not_started, EMFILE});
-  CHECK(site.events.empty());
-  CHECK(site.scripts.failures().empty());
+  FailuresFixture fixture;
+  fixture.run("/master", Role::active, {Kind::not_started, EMFILE});
+  CHECK(fixture.events.empty());
+  CHECK(fixture.scripts.failures().empty());
 }
 
 }  // namespace notify_failures_test

@@ -13,7 +13,7 @@ using event::Worker;
 
 namespace {
 
-auto noting(std::vector<std::size_t> &done, std::size_t number) {
+auto recording_job(std::vector<std::size_t> &done, std::size_t number) {
   return [&done, number] {
     done.push_back(number);
     return std::string{};
@@ -26,9 +26,9 @@ TEST_CASE("a worker finishes its jobs before it ends, and a later job replaces o
   std::vector<std::size_t> done;
   {
     Worker worker;
-    worker.put({.work = noting(done, 1), .subject = "data"});
-    worker.put({.work = noting(done, 2), .subject = "stats"});
-    worker.put({.work = noting(done, 3), .subject = "data"});
+    worker.put({.work = recording_job(done, 1), .subject = "data"});
+    worker.put({.work = recording_job(done, 2), .subject = "stats"});
+    worker.put({.work = recording_job(done, 3), .subject = "data"});
     REQUIRE(worker.begin());
   }
   CHECK(done == std::vector<std::size_t>{2, 3});
@@ -37,7 +37,8 @@ TEST_CASE("a worker finishes its jobs before it ends, and a later job replaces o
 TEST_CASE("the oldest jobs are dropped when the queue is full") {
   std::vector<std::size_t> done;
   Worker worker;
-  for (std::size_t number = 0; number < Worker::default_capacity + 3; ++number) worker.put({noting(done, number)});
+  for (std::size_t number = 0; number < Worker::default_capacity + 3; ++number)
+    worker.put({recording_job(done, number)});
   REQUIRE(worker.begin());
   REQUIRE(worker.drain(10s));
   REQUIRE(done.size() == Worker::default_capacity);

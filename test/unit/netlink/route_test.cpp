@@ -71,7 +71,7 @@ Route with_all_metrics() {
 /// What a line of virtual_routes or a command of ip(8) means, and the request
 /// keepalived 2.2.7 or iproute2 6.1 sends for it (captured with strace).
 struct Captured {
-  std::string_view words;
+  std::string_view text;
   RouteInsert insert;
   Route route;
   std::string_view request;
@@ -196,7 +196,7 @@ const Captured reordered[] = {
 
 TEST_CASE("a route yields the same request as in keepalived and ip") {
   for (const auto &row : requests) {
-    INFO(row.words);
+    INFO(row.text);
     CHECK(addition(row.route, row.insert) == captured_request(row.request));
     CHECK(parsed(from_hex(row.request)) == row.route);
   }
@@ -204,7 +204,7 @@ TEST_CASE("a route yields the same request as in keepalived and ip") {
 
 TEST_CASE("requests in another order mean the same route") {
   for (const auto &row : reordered) {
-    INFO(row.words);
+    INFO(row.text);
     CHECK(parsed(from_hex(row.request)) == row.route);
     CHECK(parsed(addition(row.route, row.insert)) == row.route);
     CHECK(addition(row.route, row.insert).size() == from_hex(row.request).size());

@@ -60,7 +60,7 @@ Rule with_everything() {
 /// What a line of virtual_rules or a command of ip(8) means, and the request
 /// keepalived 2.2.7 or iproute2 6.1 sends for it (captured with strace).
 struct Captured {
-  std::string_view words;
+  std::string_view text;
   Rule rule;
   std::string_view request;
 };
@@ -151,7 +151,7 @@ const Captured requests[] = {
 
 TEST_CASE("a rule yields the same request as in keepalived and ip") {
   for (const auto &row : requests) {
-    INFO(row.words);
+    INFO(row.text);
     CHECK(addition(row.rule) == captured_request(row.request));
     CHECK(parsed(from_hex(row.request)) == row.rule);
   }

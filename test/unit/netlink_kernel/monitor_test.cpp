@@ -23,7 +23,7 @@ namespace {
 IpAddress address_of(const std::string &text) { return IpAddress::parse(text).value(); }
 
 /// Counts changes of each kind.
-struct Tally {
+struct ChangeCounts {
   std::size_t addresses_added = 0, addresses_removed = 0, links_added = 0, links_changed = 0, links_removed = 0;
   std::size_t addresses_changed = 0;
 
@@ -35,22 +35,22 @@ struct Tally {
   void operator()(const AddressRemoved &) { ++addresses_removed; }
 };
 
-struct Watch {
+struct MonitorFixture {
   boost::asio::io_context loop;
   Monitor monitor;
-  Tally tally;
+  ChangeCounts counts;
   Subscription subscription;
 
-  explicit Watch(const Monitor::Options &options = {})
+  explicit MonitorFixture(const Monitor::Options &options = {})
       : monitor{Monitor::open(loop, options).value()},
-        subscription{monitor.observe([this](const Change &change) { std::visit(tally, change); })} {}
+        subscription{monitor.observe([this](const Change &change) { std::visit(counts, change); })} {}
 };
 
 bool has_address(const Monitor &monitor, std::string_view link, const IpAddress &address) {
   bool found = false;
   if (const auto *known = monitor.link(link))
-    monitor.picture().for_each_address(known->index,
-                                       [&](const Address &entry) { found = found || entry.address == address; });
+    monitor.link_cache().for_each_address(known->index,
+                                          [&](const Address &entry) { found = found || entry.address == address; });
   return found;
 }
 
@@ -73,34 +73,34 @@ TEST_CASE("the cache is complete once the monitor is open") {
 
 TEST_CASE("added, changed and removed links are reported") {
   IN_NETWORK_NAMESPACE
-  Watch watch;
+  MonitorFixture fixture;
   ip("link add name va type veth peer name vb");
-  REQUIRE(run_until(watch.loop, [&] { return watch.tally.links_added == 2; }));
-  CHECK_FALSE(watch.monitor.link("va")->is_up());
+  REQUIRE(run_until(fixture.loop, [&] { return fixture.counts.links_added == 2; }));
+  CHECK_FALSE(fixture.monitor.link("va")->is_up());
   ip("link set va up");
   ip("link set vb up");
-  REQUIRE(run_until(watch.loop, [&] { return watch.monitor.link("va")->is_up(); }));
+  REQUIRE(run_until(fixture.loop, [&] { return fixture.monitor.link("va")->is_up(); }));
   ip("link set vb down");
-  REQUIRE(run_until(watch.loop, [&] { return !watch.monitor.link("va")->is_up(); }));
-  CHECK(watch.monitor.link("va")->has(LinkFlag::up));
+  REQUIRE(run_until(fixture.loop, [&] { return !fixture.monitor.link("va")->is_up(); }));
+  CHECK(fixture.monitor.link("va")->has(LinkFlag::up));
   ip("link set vb name vc");
-  REQUIRE(run_until(watch.loop, [&] { return watch.monitor.link("vc") != nullptr; }));
-  CHECK(watch.monitor.link("vb") == nullptr);
+  REQUIRE(run_until(fixture.loop, [&] { return fixture.monitor.link("vc") != nullptr; }));
+  CHECK(fixture.monitor.link("vb") == nullptr);
   ip("link del va");
-  REQUIRE(run_until(watch.loop, [&] { return watch.tally.links_removed == 2; }));
-  CHECK(watch.monitor.link("va") == nullptr);
-  CHECK(watch.monitor.picture().address_count() == 0);
+  REQUIRE(run_until(fixture.loop, [&] { return fixture.counts.links_removed == 2; }));
+  CHECK(fixture.monitor.link("va") == nullptr);
+  CHECK(fixture.monitor.link_cache().address_count() == 0);
 }
 
 TEST_CASE("an address removed by another process is reported") {
   IN_NETWORK_NAMESPACE
   ip("addr add 127.0.0.2/32 dev lo");
-  Watch watch;
+  MonitorFixture fixture;
   ip("addr del 127.0.0.2/32 dev lo");
-  REQUIRE(run_until(watch.loop, [&] { return watch.tally.addresses_removed == 1; }));
-  CHECK_FALSE(has_address(watch.monitor, "lo", address_of("127.0.0.2")));
+  REQUIRE(run_until(fixture.loop, [&] { return fixture.counts.addresses_removed == 1; }));
+  CHECK_FALSE(has_address(fixture.monitor, "lo", address_of("127.0.0.2")));
   ip("addr add 127.0.0.2/32 dev lo");
-  REQUIRE(run_until(watch.loop, [&] { return watch.tally.addresses_added == 1; }));
+  REQUIRE(run_until(fixture.loop, [&] { return fixture.counts.addresses_added == 1; }));
 }
 
 TEST_CASE("a tentative IPv6 address becomes usable by a change") {
@@ -109,48 +109,48 @@ TEST_CASE("a tentative IPv6 address becomes usable by a change") {
   ip("link set va up");
   ip("link set vb up");
   ip("addr add 2001:db8::1/64 dev va");
-  Watch watch;
-  const auto key = plain_address(watch.monitor.link("va")->index, address_of("2001:db8::1"), 64).key();
-  REQUIRE(watch.monitor.picture().address(key));
-  CHECK_FALSE(watch.monitor.picture().address(key)->is_usable());
-  REQUIRE(run_until(watch.loop, [&] { return watch.monitor.picture().address(key)->is_usable(); }));
-  CHECK(watch.tally.addresses_changed > 0);
-  CHECK(watch.tally.addresses_removed == 0);
+  MonitorFixture fixture;
+  const auto key = plain_address(fixture.monitor.link("va")->index, address_of("2001:db8::1"), 64).key();
+  REQUIRE(fixture.monitor.link_cache().address(key));
+  CHECK_FALSE(fixture.monitor.link_cache().address(key)->is_usable());
+  REQUIRE(run_until(fixture.loop, [&] { return fixture.monitor.link_cache().address(key)->is_usable(); }));
+  CHECK(fixture.counts.addresses_changed > 0);
+  CHECK(fixture.counts.addresses_removed == 0);
 }
 
 TEST_CASE("after an overrun everything is read again and nothing is missed") {
   IN_NETWORK_NAMESPACE
   ip("link set lo up");
-  Watch watch{{.receive_buffer = 4096}};
-  const auto link = watch.monitor.link("lo")->index;
+  MonitorFixture fixture{{.receive_buffer = 4096}};
+  const auto link = fixture.monitor.link("lo")->index;
   boost::asio::io_context other;  // the monitor's loop is not run meanwhile
   auto socket = Socket::open(other, {.slice = 1 << 20}).value();
   Batch batch;
   for (unsigned n = 0; n < 2000; ++n)
     add_address(batch, plain_address(link, address_of(fmt::format("10.0.{}.{}", n / 250, n % 250 + 1)), 32));
   socket.send(std::move(batch), nullptr);
-  REQUIRE(run_until(watch.loop, [&] { return watch.tally.addresses_added == 2000; }));
-  CHECK(watch.monitor.counters().overruns > 0);
-  CHECK(watch.monitor.counters().dumps > 1);
+  REQUIRE(run_until(fixture.loop, [&] { return fixture.counts.addresses_added == 2000; }));
+  CHECK(fixture.monitor.counters().overruns > 0);
+  CHECK(fixture.monitor.counters().dumps > 1);
 
   Batch removals;
   for (unsigned n = 0; n < 2000; ++n)
     remove_address(removals, plain_address(link, address_of(fmt::format("10.0.{}.{}", n / 250, n % 250 + 1)), 32));
   socket.send(std::move(removals), nullptr);
   REQUIRE(run_until(other, [&] { return socket.idle(); }));
-  REQUIRE(run_until(watch.loop, [&] { return watch.tally.addresses_removed == 2000; }));
-  CHECK(watch.tally.addresses_added == 2000);
+  REQUIRE(run_until(fixture.loop, [&] { return fixture.counts.addresses_removed == 2000; }));
+  CHECK(fixture.counts.addresses_added == 2000);
 }
 
 TEST_CASE("a refresh without differences reports nothing") {
   IN_NETWORK_NAMESPACE
   ip("addr add 127.0.0.2/32 dev lo");
-  Watch watch;
-  watch.monitor.refresh();
-  watch.monitor.refresh();  // while the first is under way
-  REQUIRE(run_until(watch.loop, [&] { return watch.monitor.counters().dumps == 2; }));
-  CHECK(watch.tally.addresses_added + watch.tally.addresses_removed + watch.tally.links_changed == 0);
-  CHECK(watch.tally.links_added + watch.tally.links_removed + watch.tally.addresses_changed == 0);
+  MonitorFixture fixture;
+  fixture.monitor.refresh();
+  fixture.monitor.refresh();  // while the first is under way
+  REQUIRE(run_until(fixture.loop, [&] { return fixture.monitor.counters().dumps == 2; }));
+  CHECK(fixture.counts.addresses_added + fixture.counts.addresses_removed + fixture.counts.links_changed == 0);
+  CHECK(fixture.counts.links_added + fixture.counts.links_removed + fixture.counts.addresses_changed == 0);
 }
 
 TEST_CASE("a removed observer is not called, whichever is destroyed first") {
@@ -186,12 +186,12 @@ TEST_CASE("a destroyed monitor leaves nothing behind in the loop") {
 
 TEST_CASE("an idle monitor receives nothing and does not keep the loop running") {
   IN_NETWORK_NAMESPACE
-  Watch watch;
-  watch.monitor.stop_notifications();
+  MonitorFixture fixture;
+  fixture.monitor.stop_notifications();
   ip("addr add 127.0.0.2/32 dev lo");
-  watch.loop.run();
-  CHECK(watch.tally.addresses_added == 0);
-  CHECK_FALSE(has_address(watch.monitor, "lo", address_of("127.0.0.2")));
+  fixture.loop.run();
+  CHECK(fixture.counts.addresses_added == 0);
+  CHECK_FALSE(has_address(fixture.monitor, "lo", address_of("127.0.0.2")));
 }
 
 }  // namespace monitor_test

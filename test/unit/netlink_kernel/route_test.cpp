@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "catch.hpp"
-#include "laboratory.hpp"
+#include "kernel_fixture.hpp"
 #include "namespace.hpp"
 #include "netlink/rule.hpp"
 
@@ -156,43 +156,43 @@ const Route *find(const std::vector<Route> &all, const Route &wanted) {
 
 TEST_CASE("the kernel returns a route as it was added, and removes it") {
   IN_NETWORK_NAMESPACE
-  Laboratory laboratory;
-  laboratory.add_pair();
-  for (const auto &wanted : every_kind(laboratory.index("va"))) {
+  KernelFixture fixture;
+  fixture.add_pair();
+  for (const auto &wanted : every_kind(fixture.index("va"))) {
     INFO(wanted.destination.address.to_string());
-    CHECK(laboratory.carry_out(addition(wanted)) == std::vector<RequestError>{});
+    CHECK(fixture.on_effect(addition(wanted)) == std::vector<RequestError>{});
     const auto known = routes();
     REQUIRE(known.size() == 1);
     CHECK(known.front() == wanted);
-    CHECK(laboratory.carry_out(removal(known.front())) == std::vector<RequestError>{});
+    CHECK(fixture.on_effect(removal(known.front())) == std::vector<RequestError>{});
     CHECK(routes().empty());
   }
 }
 
 TEST_CASE("all routes are added in one batch and removed in another") {
   IN_NETWORK_NAMESPACE
-  Laboratory laboratory;
-  laboratory.add_pair();
-  const auto wanted = every_kind(laboratory.index("va"));
+  KernelFixture fixture;
+  fixture.add_pair();
+  const auto wanted = every_kind(fixture.index("va"));
   Batch additions, removals;
   for (const auto &one : wanted) {
     add_route(additions, one, RouteInsert::add);
     remove_route(removals, one);
   }
-  CHECK(laboratory.carry_out(std::move(additions)).empty());
+  CHECK(fixture.on_effect(std::move(additions)).empty());
   const auto known = routes();
   CHECK(known.size() == wanted.size());
   for (const auto &one : wanted) CHECK(find(known, one));
-  CHECK(laboratory.carry_out(std::move(removals)).empty());
+  CHECK(fixture.on_effect(std::move(removals)).empty());
   CHECK(routes().empty());
 }
 
 TEST_CASE("an IPv6 route with an expiry reports its remaining time") {
   IN_NETWORK_NAMESPACE
-  Laboratory laboratory;
-  laboratory.add_pair();
-  const auto mortal = route("fd01::", 64, laboratory.index("va"), "fd00::9", [](Route &it) { it.expires = 1000; });
-  CHECK(laboratory.try_out(addition(mortal)) == 0);
+  KernelFixture fixture;
+  fixture.add_pair();
+  const auto mortal = route("fd01::", 64, fixture.index("va"), "fd00::9", [](Route &it) { it.expires = 1000; });
+  CHECK(fixture.errno_of(addition(mortal)) == 0);
   REQUIRE(routes().size() == 1);
   CHECK(routes().front().expires > 900);
   CHECK(routes().front().expires <= 1000);
@@ -200,9 +200,9 @@ TEST_CASE("an IPv6 route with an expiry reports its remaining time") {
 
 TEST_CASE("encapsulations the kernel lacks are refused, others kept") {
   IN_NETWORK_NAMESPACE
-  Laboratory laboratory;
-  laboratory.add_pair();
-  const auto va = laboratory.index("va");
+  KernelFixture fixture;
+  fixture.add_pair();
+  const auto va = fixture.index("va");
   const Route wanted[] = {
       route("198.51.111.0", 24, va, "192.0.2.9",
             [](Route &it) {
@@ -213,63 +213,63 @@ TEST_CASE("encapsulations the kernel lacks are refused, others kept") {
   };
   for (const auto &one : wanted) {
     INFO(one.destination.address.to_string());
-    if (const auto code = laboratory.try_out(addition(one)); code == EOPNOTSUPP) {
+    if (const auto code = fixture.errno_of(addition(one)); code == EOPNOTSUPP) {
       WARN("skipped: this kernel lacks the encapsulation of " << one.destination.address.to_string());
       continue;
     } else {
       CHECK(code == 0);
     }
     CHECK(routes() == std::vector<Route>{one});
-    CHECK(laboratory.try_out(removal(one)) == 0);
+    CHECK(fixture.errno_of(removal(one)) == 0);
   }
   CHECK(routes().empty());
 }
 
 TEST_CASE("conflicting and impossible routes are reported") {
   IN_NETWORK_NAMESPACE
-  Laboratory laboratory;
-  laboratory.add_pair();
-  const auto va = laboratory.index("va");
+  KernelFixture fixture;
+  fixture.add_pair();
+  const auto va = fixture.index("va");
   const auto one = route("198.51.100.0", 24, va, "192.0.2.9", [](Route &) {});
-  CHECK(laboratory.try_out(removal(one)) == ESRCH);
-  CHECK(laboratory.try_out(addition(one)) == 0);
-  CHECK(laboratory.try_out(addition(one)) == EEXIST);
-  CHECK(laboratory.try_out(addition(route("198.51.101.0", 24, va, "203.0.113.1", [](Route &) {}))) == ENETUNREACH);
-  CHECK(laboratory.try_out(addition(route("198.51.101.0", 24, InterfaceIndex{999}, "192.0.2.9", [](Route &) {}))) ==
+  CHECK(fixture.errno_of(removal(one)) == ESRCH);
+  CHECK(fixture.errno_of(addition(one)) == 0);
+  CHECK(fixture.errno_of(addition(one)) == EEXIST);
+  CHECK(fixture.errno_of(addition(route("198.51.101.0", 24, va, "203.0.113.1", [](Route &) {}))) == ENETUNREACH);
+  CHECK(fixture.errno_of(addition(route("198.51.101.0", 24, InterfaceIndex{999}, "192.0.2.9", [](Route &) {}))) ==
         ENETUNREACH);
-  CHECK(laboratory.try_out(addition(route("fd01::", 64, InterfaceIndex{999}, "fd00::9", [](Route &) {}))) == ENODEV);
-  CHECK(laboratory.try_out(addition(route("198.51.101.0", 24, va, "192.0.2.9",
-                                          [](Route &it) { it.preferred_source = address("203.0.113.1"); }))) == EINVAL);
+  CHECK(fixture.errno_of(addition(route("fd01::", 64, InterfaceIndex{999}, "fd00::9", [](Route &) {}))) == ENODEV);
+  CHECK(fixture.errno_of(addition(route("198.51.101.0", 24, va, "192.0.2.9",
+                                        [](Route &it) { it.preferred_source = address("203.0.113.1"); }))) == EINVAL);
 }
 
 TEST_CASE("a second route with the same key is prepended or appended") {
   IN_NETWORK_NAMESPACE
-  Laboratory laboratory;
-  laboratory.add_pair();
-  const auto va = laboratory.index("va");
+  KernelFixture fixture;
+  fixture.add_pair();
+  const auto va = fixture.index("va");
   const auto by = [va](const char *gateway) { return route("198.51.100.0", 24, va, gateway, [](Route &) {}); };
   Batch batch;
   add_route(batch, by("192.0.2.12"), RouteInsert::add);
   add_route(batch, by("192.0.2.11"), RouteInsert::prepend);
   add_route(batch, by("192.0.2.13"), RouteInsert::append);
-  CHECK(laboratory.carry_out(std::move(batch)).empty());
+  CHECK(fixture.on_effect(std::move(batch)).empty());
   CHECK(routes() == std::vector{by("192.0.2.11"), by("192.0.2.12"), by("192.0.2.13")});
-  CHECK(laboratory.try_out(removal(by("192.0.2.12"))) == 0);
+  CHECK(fixture.errno_of(removal(by("192.0.2.12"))) == 0);
   CHECK(routes() == std::vector{by("192.0.2.11"), by("192.0.2.13")});
 }
 
 TEST_CASE("a foreign route with the same key is left alone") {
   IN_NETWORK_NAMESPACE
-  Laboratory laboratory;
-  laboratory.add_pair();
+  KernelFixture fixture;
+  fixture.add_pair();
   ip("route add 198.51.100.0/24 via 192.0.2.9 dev va proto static");
-  const auto ours = route("198.51.100.0", 24, laboratory.index("va"), "192.0.2.9", [](Route &) {});
-  CHECK(laboratory.try_out(removal(ours)) == ESRCH);
+  const auto ours = route("198.51.100.0", 24, fixture.index("va"), "192.0.2.9", [](Route &) {});
+  CHECK(fixture.errno_of(removal(ours)) == ESRCH);
 }
 
 TEST_CASE("the kernel returns a rule as it was added, and removes it") {
   IN_NETWORK_NAMESPACE
-  Laboratory laboratory;
+  KernelFixture fixture;
   std::vector<Rule> wanted(8);
   for (std::uint32_t i = 0; i < wanted.size(); ++i) {
     wanted[i].priority = 500 + i;
@@ -304,23 +304,23 @@ TEST_CASE("the kernel returns a rule as it was added, and removes it") {
     Batch adding, removing;
     add_rule(adding, one);
     remove_rule(removing, one);
-    CHECK(laboratory.carry_out(adding) == std::vector<RequestError>{});
-    CHECK(laboratory.try_out(std::move(adding)) == EEXIST);
+    CHECK(fixture.on_effect(adding) == std::vector<RequestError>{});
+    CHECK(fixture.errno_of(std::move(adding)) == EEXIST);
     CHECK(rules() == std::vector{one});
-    CHECK(laboratory.carry_out(removing) == std::vector<RequestError>{});
-    CHECK(laboratory.try_out(std::move(removing)) == ENOENT);
+    CHECK(fixture.on_effect(removing) == std::vector<RequestError>{});
+    CHECK(fixture.errno_of(std::move(removing)) == ENOENT);
   }
 }
 
 TEST_CASE("a rule for VRFs is kept where the kernel has them") {
   IN_NETWORK_NAMESPACE
-  Laboratory laboratory;
+  KernelFixture fixture;
   Rule vrf;
   vrf.priority = 500;
   vrf.l3mdev = true;
   Batch batch;
   add_rule(batch, vrf);
-  if (const auto code = laboratory.try_out(std::move(batch)); code != 0) {
+  if (const auto code = fixture.errno_of(std::move(batch)); code != 0) {
     WARN("skipped: this kernel lacks l3mdev rules");
     CHECK((code == EOPNOTSUPP || code == EINVAL));
     return;

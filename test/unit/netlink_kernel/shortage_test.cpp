@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "failing_calls.hpp"
-#include "laboratory.hpp"
+#include "kernel_fixture.hpp"
 #include "netlink/packet_filter.hpp"
 #include "netlink/sysctl.hpp"
 #include "without_descriptors.hpp"
@@ -22,44 +22,44 @@ using sempervivum::test::WithoutDescriptors;
 
 TEST_CASE("requests that cannot be sent are kept, and executed in order") {
   IN_NETWORK_NAMESPACE
-  test::Laboratory lab;
-  lab.add_pair();
-  const auto address = plain_address(lab.index("va"), IpAddress::parse("192.0.2.100").value(), 32);
+  test::KernelFixture fixture;
+  fixture.add_pair();
+  const auto address = plain_address(fixture.index("va"), IpAddress::parse("192.0.2.100").value(), 32);
   unsigned stalls = 0;
   unsigned successes = 0;
-  lab.socket.on_stall([&](const auto &) { ++stalls; });
+  fixture.socket.on_stall([&](const auto &) { ++stalls; });
   {
     const FailingCall failing{FailingCall::sendto, GENERATE(ENOBUFS, ENOMEM, EAGAIN)};
     for (const auto request : {add_address, remove_address}) {
       Batch batch;
       request(batch, address);
-      CHECK_FALSE(lab.socket.send(std::move(batch), [&](auto errors) { successes += errors.empty() ? 1U : 0U; }));
+      CHECK_FALSE(fixture.socket.send(std::move(batch), [&](auto errors) { successes += errors.empty() ? 1U : 0U; }));
     }
-    REQUIRE(run_until(lab.loop, [&] { return failing.count() >= 3; }));
-    CHECK(lab.socket.stall());
+    REQUIRE(run_until(fixture.loop, [&] { return failing.count() >= 3; }));
+    CHECK(fixture.socket.stall());
   }
-  REQUIRE(run_until(lab.loop, [&] { return lab.socket.idle(); }));
+  REQUIRE(run_until(fixture.loop, [&] { return fixture.socket.idle(); }));
   CHECK(successes == 2);
   CHECK(stalls == 1);
-  CHECK_FALSE(lab.socket.stall());
+  CHECK_FALSE(fixture.socket.stall());
 }
 
 TEST_CASE("a failing receive causes no busy loop, and loses neither replies nor changes") {
   IN_NETWORK_NAMESPACE
-  test::Laboratory lab;
-  lab.add_pair();
-  const auto monitor = Monitor::open(lab.loop).value();
-  const auto address = plain_address(lab.index("va"), IpAddress::parse("192.0.2.100").value(), 32);
+  test::KernelFixture fixture;
+  fixture.add_pair();
+  const auto monitor = Monitor::open(fixture.loop).value();
+  const auto address = plain_address(fixture.index("va"), IpAddress::parse("192.0.2.100").value(), 32);
   std::optional<bool> succeeded;
   {
     const FailingCall failing{FailingCall::recvmsg, GENERATE(ENOBUFS, ENOMEM)};
     Batch batch;
     add_address(batch, address);
-    lab.socket.send(std::move(batch), [&](auto errors) { succeeded = errors.empty(); });
-    lab.loop.run_for(200ms);
+    fixture.socket.send(std::move(batch), [&](auto errors) { succeeded = errors.empty(); });
+    fixture.loop.run_for(200ms);
     CHECK(failing.count() < 20);
   }
-  REQUIRE(run_until(lab.loop, [&] { return succeeded && monitor.picture().address(address.key()) != nullptr; }));
+  REQUIRE(run_until(fixture.loop, [&] { return succeeded && monitor.link_cache().address(address.key()) != nullptr; }));
   CHECK(*succeeded);
 }
 

@@ -44,21 +44,21 @@ struct Bench {
     ip("link add name va type veth peer name vb");
     ip("link set va up");
     ip("link set vb up");
-    link = picture_link();
+    link = cached_link();
   }
 
-  InterfaceIndex picture_link() { return Monitor::open(loop).value().link("va")->index; }
+  InterfaceIndex cached_link() { return Monitor::open(loop).value().link("va")->index; }
 
   /// As a fresh reading of the kernel has it.
   std::size_t addresses() {
     const auto monitor = Monitor::open(loop).value();
     std::size_t count = 0;
-    monitor.picture().for_each_address(link,
-                                       [&](const Address &address) { count += !address.address.is_link_local(); });
+    monitor.link_cache().for_each_address(link,
+                                          [&](const Address &address) { count += !address.address.is_link_local(); });
     return count;
   }
 
-  auto remember() {
+  auto record_errors() {
     return [this](std::span<const RequestError> reported) {
       errors.assign(reported.begin(), reported.end());
       ++done;
@@ -79,13 +79,13 @@ TEST_CASE("thousands of addresses are added and removed in one batch each") {
     add_address(additions, numbered(bench.link, family, n));
     remove_address(removals, numbered(bench.link, family, n));
   }
-  socket.send(std::move(additions), bench.remember());
+  socket.send(std::move(additions), bench.record_errors());
   CHECK_FALSE(socket.idle());
   REQUIRE(run_until(bench.loop, [&] { return bench.done == 1; }));
   CHECK(bench.errors.empty());
   CHECK(bench.addresses() == count);
 
-  socket.send(std::move(removals), bench.remember());
+  socket.send(std::move(removals), bench.record_errors());
   REQUIRE(run_until(bench.loop, [&] { return bench.done == 2; }));
   CHECK(bench.errors.empty());
   CHECK(bench.addresses() == 0);
@@ -99,7 +99,7 @@ TEST_CASE("a short batch is carried out when send returns") {
   for (unsigned n = 0; n < 3; ++n) {
     Batch batch;
     add_address(batch, numbered(bench.link, Family::ipv4, n));
-    CHECK(socket.send(std::move(batch), bench.remember()));
+    CHECK(socket.send(std::move(batch), bench.record_errors()));
     CHECK(bench.addresses() == n + 1);
   }
   CHECK(bench.done == 0);  // never from inside send()
@@ -118,7 +118,7 @@ TEST_CASE("each failed request is reported with its index, errno and the kernel'
   add_address(batch, numbered(InterfaceIndex{999}, Family::ipv4, 2));
   remove_address(batch, numbered(bench.link, Family::ipv4, 3));
   remove_address(batch, good);
-  socket.send(std::move(batch), bench.remember());
+  socket.send(std::move(batch), bench.record_errors());
   REQUIRE(run_until(bench.loop, [&] { return bench.done == 1; }));
   REQUIRE(bench.errors.size() == 3);
   CHECK(bench.errors[0].index == 1);
@@ -137,7 +137,7 @@ TEST_CASE("two thousand failures are all reported") {
   auto socket = Socket::open(bench.loop, {.slice = 65536}).value();
   Batch batch;
   for (unsigned n = 0; n < 2000; ++n) remove_address(batch, numbered(bench.link, Family::ipv4, n));
-  socket.send(std::move(batch), bench.remember());
+  socket.send(std::move(batch), bench.record_errors());
   REQUIRE(run_until(bench.loop, [&] { return bench.done == 1; }));
   REQUIRE(bench.errors.size() == 2000);
   for (std::size_t n = 0; n < bench.errors.size(); ++n) {
@@ -152,7 +152,7 @@ TEST_CASE("answers lost in an overrun leave their requests in doubt, once each")
   auto socket = Socket::open(bench.loop, {.slice = 65536, .receive_buffer = 4096}).value();
   Batch batch;
   for (unsigned n = 0; n < 200; ++n) remove_address(batch, numbered(bench.link, Family::ipv4, n));
-  socket.send(std::move(batch), bench.remember());
+  socket.send(std::move(batch), bench.record_errors());
   REQUIRE(run_until(bench.loop, [&] { return bench.done == 1; }));
   REQUIRE(bench.errors.size() == 200);
   std::size_t in_doubt = 0;
@@ -165,7 +165,7 @@ TEST_CASE("answers lost in an overrun leave their requests in doubt, once each")
   // and the socket works on
   Batch another;
   add_address(another, numbered(bench.link, Family::ipv4, 1));
-  socket.send(std::move(another), bench.remember());
+  socket.send(std::move(another), bench.record_errors());
   REQUIRE(run_until(bench.loop, [&] { return bench.done == 2; }));
   CHECK(bench.errors.empty());
 }
@@ -197,7 +197,7 @@ TEST_CASE("a long batch does not starve the event loop") {
   auto socket = Socket::open(bench.loop).value();
   Batch batch;
   for (unsigned n = 0; n < 2000; ++n) add_address(batch, numbered(bench.link, Family::ipv4, n));
-  CHECK_FALSE(socket.send(std::move(batch), bench.remember()));
+  CHECK_FALSE(socket.send(std::move(batch), bench.record_errors()));
   unsigned turns_of_others = 0;
   std::function<void()> other = [&] {
     ++turns_of_others;
@@ -213,7 +213,7 @@ TEST_CASE("an empty batch is done at the next turn") {
   IN_NETWORK_NAMESPACE
   Bench bench;
   auto socket = Socket::open(bench.loop).value();
-  socket.send({}, bench.remember());
+  socket.send({}, bench.record_errors());
   CHECK(bench.done == 0);
   REQUIRE(run_until(bench.loop, [&] { return bench.done == 1; }));
   CHECK(bench.errors.empty());
@@ -228,7 +228,7 @@ TEST_CASE("a request the kernel cannot take at all fails by itself") {
   batch.put_text(IFA_LABEL, std::string(60000, 'x'));
   for (unsigned n = 0; n < 8; ++n) batch.put_text(IFA_LABEL, std::string(60000, 'x'));
   add_address(batch, numbered(bench.link, Family::ipv4, 2));
-  socket.send(std::move(batch), bench.remember());
+  socket.send(std::move(batch), bench.record_errors());
   REQUIRE(run_until(bench.loop, [&] { return bench.done == 1; }));
   REQUIRE(bench.errors.size() == 1);
   CHECK(bench.errors[0].index == 0);
@@ -257,11 +257,11 @@ TEST_CASE("an address keeps its protocol if the kernel supports that") {
   address.protocol = 18;
   Batch batch;
   add_address(batch, address);
-  REQUIRE(socket.send(std::move(batch), bench.remember()));
+  REQUIRE(socket.send(std::move(batch), bench.record_errors()));
   REQUIRE(run_until(bench.loop, [&] { return bench.done == 1; }));
   CHECK(bench.errors.empty());
   const auto monitor = Monitor::open(bench.loop).value();
-  const auto *known = monitor.picture().address(address.key());
+  const auto *known = monitor.link_cache().address(address.key());
   REQUIRE(known);
   CHECK((known->protocol == 18 || known->protocol == 0));
 }

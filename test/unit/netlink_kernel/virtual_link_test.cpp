@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "catch.hpp"
-#include "laboratory.hpp"
+#include "kernel_fixture.hpp"
 #include "namespace.hpp"
 #include "netlink/link.hpp"
 #include "netlink/sysctl.hpp"
@@ -35,13 +35,13 @@ bool is_unsupported(int code, std::string_view kind) {
   return true;
 }
 
-struct Workshop : Laboratory {
-  Workshop() { add_pair(); }
+struct VirtualLinkFixture : KernelFixture {
+  VirtualLinkFixture() { add_pair(); }
 
   int make(const NewLink &link) {
     Batch batch;
     make_link(batch, link);
-    return try_out(std::move(batch));
+    return errno_of(std::move(batch));
   }
   NewLink vmac() { return {"vrrp.51", index("va"), Macvlan{}, virtual_mac(51)}; }
 
@@ -59,7 +59,7 @@ struct Workshop : Laboratory {
   std::size_t addresses(std::string_view name) {
     const auto monitor = Monitor::open(loop).value();
     std::size_t count = 0;
-    monitor.picture().for_each_address(monitor.link(name)->index, [&count](const Address &) { ++count; });
+    monitor.link_cache().for_each_address(monitor.link(name)->index, [&count](const Address &) { ++count; });
     return count;
   }
 };
@@ -68,9 +68,9 @@ struct Workshop : Laboratory {
 
 TEST_CASE("a VMAC is created, configured and brought up in one batch") {
   IN_NETWORK_NAMESPACE
-  Workshop workshop;
+  VirtualLinkFixture fixture;
   Batch batch;
-  make_link(batch, workshop.vmac());
+  make_link(batch, fixture.vmac());
   set_link(batch, "vrrp.51",
            {.addresses = AddressGeneration::none,
             .ipv4 = {{Ipv4Setting::arp_ignore, 1},
@@ -80,85 +80,85 @@ TEST_CASE("a VMAC is created, configured and brought up in one batch") {
                      {Ipv4Setting::arp_filter, 1}},
             .group = 7});
   set_link_up(batch, "vrrp.51", true);
-  const auto errors = workshop.carry_out(std::move(batch));
+  const auto errors = fixture.on_effect(std::move(batch));
   if (is_unsupported(errors.empty() ? 0 : errors.front().code, "macvlan")) return;
   REQUIRE(errors == std::vector<RequestError>{});
-  const auto link = workshop.link("vrrp.51");
+  const auto link = fixture.link("vrrp.51");
   CHECK(link.kind == "macvlan");
   CHECK(link.detail == MACVLAN_MODE_PRIVATE);
   CHECK(link.address == virtual_mac(51));
-  CHECK(link.lower == workshop.index("va"));
+  CHECK(link.lower == fixture.index("va"));
   CHECK(link.group == 7);
   CHECK(link.is_up());
-  CHECK(workshop.addresses("vrrp.51") == 0);  // no automatic link-local address
+  CHECK(fixture.addresses("vrrp.51") == 0);  // no automatic link-local address
   for (const auto *name : {"arp_ignore", "accept_local", "promote_secondaries", "arp_filter"})
-    CHECK(workshop.setting(Family::ipv4, "vrrp.51", name) == 1);
-  CHECK(workshop.setting(Family::ipv4, "vrrp.51", "rp_filter") == 0);
+    CHECK(fixture.setting(Family::ipv4, "vrrp.51", name) == 1);
+  CHECK(fixture.setting(Family::ipv4, "vrrp.51", "rp_filter") == 0);
 }
 
 TEST_CASE("a VMAC is set down, set up and deleted by index or by name") {
   IN_NETWORK_NAMESPACE
-  Workshop workshop;
-  if (is_unsupported(workshop.make(workshop.vmac()), "macvlan")) return;
+  VirtualLinkFixture fixture;
+  if (is_unsupported(fixture.make(fixture.vmac()), "macvlan")) return;
   LinkReference reference = std::string{"vrrp.51"};
-  if (GENERATE(false, true)) reference = workshop.index("vrrp.51");
+  if (GENERATE(false, true)) reference = fixture.index("vrrp.51");
   for (const bool up : {true, false}) {
     Batch batch;
     set_link_up(batch, reference, up);
-    CHECK(workshop.try_out(std::move(batch)) == 0);
-    CHECK(workshop.link("vrrp.51").has(LinkFlag::up) == up);
+    CHECK(fixture.errno_of(std::move(batch)) == 0);
+    CHECK(fixture.link("vrrp.51").has(LinkFlag::up) == up);
   }
   Batch removal;
   remove_link(removal, reference);
-  CHECK(workshop.carry_out(removal) == std::vector<RequestError>{});
-  CHECK_FALSE(workshop.has("vrrp.51"));
-  CHECK(workshop.try_out(std::move(removal)) == ENODEV);
+  CHECK(fixture.on_effect(removal) == std::vector<RequestError>{});
+  CHECK_FALSE(fixture.has("vrrp.51"));
+  CHECK(fixture.errno_of(std::move(removal)) == ENODEV);
 }
 
 TEST_CASE("a conflict with an existing link is reported") {
   IN_NETWORK_NAMESPACE
-  Workshop workshop;
-  if (is_unsupported(workshop.make(workshop.vmac()), "macvlan")) return;
-  CHECK(workshop.make(workshop.vmac()) == EEXIST);
-  auto homeless = workshop.vmac();
+  VirtualLinkFixture fixture;
+  if (is_unsupported(fixture.make(fixture.vmac()), "macvlan")) return;
+  CHECK(fixture.make(fixture.vmac()) == EEXIST);
+  auto homeless = fixture.vmac();
   homeless.name = "vrrp.52";
   homeless.lower = InterfaceIndex{999};
-  CHECK(workshop.make(homeless) == ENODEV);
-  auto nameless = workshop.vmac();
+  CHECK(fixture.make(homeless) == ENODEV);
+  auto nameless = fixture.vmac();
   nameless.name = "a/b";
-  CHECK(workshop.make(nameless) == EINVAL);
+  CHECK(fixture.make(nameless) == EINVAL);
   nameless.name = "a name too long for it";
-  CHECK(workshop.make(nameless) == ERANGE);
+  CHECK(fixture.make(nameless) == ERANGE);
 }
 
 TEST_CASE("a VMAC is deleted with its lower link") {
   IN_NETWORK_NAMESPACE
-  Workshop workshop;
-  if (is_unsupported(workshop.make(workshop.vmac()), "macvlan")) return;
+  VirtualLinkFixture fixture;
+  if (is_unsupported(fixture.make(fixture.vmac()), "macvlan")) return;
   ip("link del va");
-  CHECK_FALSE(workshop.has("vrrp.51"));
+  CHECK_FALSE(fixture.has("vrrp.51"));
 }
 
 TEST_CASE("an ipvlan is made with its mode") {
   IN_NETWORK_NAMESPACE
-  Workshop workshop;
-  if (is_unsupported(workshop.make({"ipv1", workshop.index("va"), Ipvlan{}, {}}), "ipvlan")) return;
-  const auto link = workshop.link("ipv1");
+  VirtualLinkFixture fixture;
+  if (is_unsupported(fixture.make({"ipv1", fixture.index("va"), Ipvlan{}, {}}), "ipvlan")) return;
+  const auto link = fixture.link("ipv1");
   CHECK(link.kind == "ipvlan");
   CHECK(link.detail == IPVLAN_MODE_L2);
-  CHECK(link.address == workshop.link("va").address);
+  CHECK(link.address == fixture.link("va").address);
 }
 
 TEST_CASE("a kind of link that no kernel has is not supported") {
   IN_NETWORK_NAMESPACE
-  Workshop workshop;
+  VirtualLinkFixture fixture;
   Batch unknown;
   unknown.begin(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, ifinfomsg{});
   {
     const auto info = unknown.nest(IFLA_LINKINFO);
     unknown.put_text(IFLA_INFO_KIND, "nosuchlink");
   }
-  CHECK(workshop.try_out(std::move(unknown)) == EOPNOTSUPP);
+  CHECK(fixture.errno_of(std::move(unknown)) == EOPNOTSUPP);
 }
 
 }  // namespace virtual_link_test

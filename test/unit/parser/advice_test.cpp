@@ -6,10 +6,10 @@
 #include <set>
 
 #include "catch.hpp"
+#include "fake_host.hpp"
 #include "nodes.hpp"
 #include "parser/output/dump.hpp"
 #include "parser/schema/suggest.hpp"
-#include "some_host.hpp"
 
 namespace advice_test {
 
@@ -141,7 +141,7 @@ class CaseFiles final : public FileReader {
   std::vector<std::string> glob(const std::string &pattern) override { return files_.glob(pattern); }
 
  private:
-  parse::SomeFiles files_;
+  parse::FakeFiles files_;
   std::string executable_;
 };
 
@@ -160,7 +160,7 @@ struct Outcome {
 
 /// As with --check, only a single file is checked against the host.
 Outcome check(const Files &files, const Entry &entry, const std::string &executable = {}) {
-  const parse::SomeHost host;
+  const parse::FakeHost host;
   Outcome outcome;
   for (const auto &text : files) {
     CaseFiles reader{text, executable};

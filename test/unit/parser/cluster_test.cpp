@@ -52,7 +52,7 @@ struct Case {
   std::vector<std::string> nodes;
   Names found;
   /// A fragment of the expected output.
-  const char *said = "";
+  const char *fragment = "";
 };
 
 const std::vector<Case> cases{
@@ -250,7 +250,7 @@ TEST_CASE("each difference gives one finding") {
     REQUIRE(nodes.are_cluster());
     CAPTURE(nodes.rendered());
     CHECK(nodes.findings() == one.found);
-    CHECK(nodes.rendered().find(one.said) != std::string::npos);
+    CHECK(nodes.rendered().find(one.fragment) != std::string::npos);
     for (const auto &finding : nodes.comparison().diagnostics.findings()) {
       CHECK_FALSE(finding.help.empty());
       CHECK(finding.span.is_set());

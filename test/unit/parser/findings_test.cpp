@@ -4,9 +4,9 @@
 #include <set>
 
 #include "catch.hpp"
+#include "fake_host.hpp"
 #include "nodes.hpp"
 #include "parse.hpp"
-#include "some_host.hpp"
 
 namespace findings_test {
 
@@ -15,8 +15,8 @@ using namespace sempervivum::parser;
 namespace {
 
 Loaded check(const std::string &conf, const std::string &file = "main.conf", bool fast_failover = false) {
-  const parse::SomeHost host;
-  parse::SomeFiles files{conf};
+  const parse::FakeHost host;
+  parse::FakeFiles files{conf};
   LoadOptions options;
   options.source.file = file;
   options.host = &host;

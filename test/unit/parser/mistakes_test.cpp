@@ -18,7 +18,7 @@ namespace {
 namespace fs = std::filesystem;
 
 /// A host with eth0 and eth1, root, every address and every program but those of /missing.
-class SomeHost final : public HostFacts {
+class FakeHost final : public HostFacts {
  public:
   bool user_exists(const std::string &name) const override { return name == "root"; }
   bool interface_exists(const std::string &name) const override { return name == "eth0" || name == "eth1"; }
@@ -35,7 +35,7 @@ std::string read(const fs::path &path) {
 }
 
 Loaded check(const fs::path &path) {
-  const SomeHost host;
+  const FakeHost host;
   MemoryFiles files{{{path.filename().string(), read(path)}}};
   LoadOptions options;
   options.source.file = path.filename().string();

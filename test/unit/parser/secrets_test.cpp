@@ -105,7 +105,7 @@ virtual_server 10.0.0.100 80 {
 
 bool is_secret(const Keyword &row) { return row.alias_of.empty() && secret_part(row) != Secret::nothing; }
 
-std::string told(const std::string &text) {
+std::string all_output(const std::string &text) {
   std::map<std::string, std::size_t, std::less<>> marks;
   return dump_text(parse::text(text).config, [&](std::string_view secret) {
     return "mark" + std::to_string(marks.try_emplace(std::string{secret}, marks.size() + 1).first->second);
@@ -120,15 +120,15 @@ std::string all_findings(const Loaded &loaded) {
 }
 
 /// A line of `everything` that has a secret.
-struct Planted {
+struct SecretLine {
   std::string keyword;
   std::string values;
   std::string before;
   std::string behind;
 };
 
-std::vector<Planted> planted_lines() {
-  std::vector<Planted> all;
+std::vector<SecretLine> secret_lines() {
+  std::vector<SecretLine> all;
   std::istringstream lines{everything};
   std::size_t offset = 0;
   for (std::string line; std::getline(lines, line); offset += line.size() + 1) {
@@ -156,7 +156,7 @@ constexpr auto mistakes = std::to_array<std::string_view>({
 
 TEST_CASE("no finding shows a secret, whatever keyword holds it and whatever is wrong with its line") {
   const std::string padding(keepalived_max_line, ' ');
-  for (const auto &[keyword, values, before, behind] : planted_lines())
+  for (const auto &[keyword, values, before, behind] : secret_lines())
     for (const auto mistake : mistakes) {
       const auto line = fmt::format(fmt::runtime(mistake), keyword, values, padding);
       const auto loaded = parse::text(before + line + behind);
@@ -235,7 +235,7 @@ TEST_CASE("arguments that cannot be a secret stay visible, in findings and in re
         "curl -sf -m 2 http://127.0.0.1:8080/health", "/bin/sh /etc/check.sh", "test -e /run/up"}) {
     const auto line = "script \"" + command + '"';
     CHECK(masked_line(line) == line);
-    CHECK(told("vrrp_script s {\n" + line + "\n}\n").find(line) != std::string::npos);
+    CHECK(all_output("vrrp_script s {\n" + line + "\n}\n").find(line) != std::string::npos);
   }
   CHECK(masked_line(R"(notify_master "/bin/a x"> /tmp/file)") == R"(notify_master "/bin/a *"> *********)");
 }
@@ -278,7 +278,7 @@ TEST_CASE("arguments that may be a secret are masked, in findings and in reports
     const auto line = "script \"" + command + '"';
     CAPTURE(line);
     CHECK(masked_line(line).find("sesame") == std::string::npos);
-    CHECK(told("vrrp_script s {\n" + line + "\n}\n").find("sesame") == std::string::npos);
+    CHECK(all_output("vrrp_script s {\n" + line + "\n}\n").find("sesame") == std::string::npos);
   }
 }
 
@@ -298,7 +298,7 @@ TEST_CASE("words after a command are masked unless they are surely its user and 
     const auto text = "vrrp_instance A {\nnotify_master " + words + "\n}\n";
     CAPTURE(words);
     CHECK(masked_line("notify_master " + words).find("sesame") == std::string::npos);
-    CHECK(told(text).find("sesame") == std::string::npos);
+    CHECK(all_output(text).find("sesame") == std::string::npos);
   }
   for (const std::string line : {"notify /bin/a www-data www-data", R"(notify "/bin/a" user1 staff)"})
     CHECK(masked_line(line) == line);
@@ -328,7 +328,7 @@ TEST_CASE("the dump shows no secret, whatever keyword holds it") {
       }
   const auto whole = dump_text(parse::text(everything).config);
   CHECK(whole.find("auth_pass sesame") != std::string::npos);
-  const auto text = told(everything);
+  const auto text = all_output(everything);
   INFO(text);
   CHECK(text.find("sesame") == std::string::npos);
   CHECK(text.find("73 65 73") == std::string::npos);
@@ -336,7 +336,7 @@ TEST_CASE("the dump shows no secret, whatever keyword holds it") {
 }
 
 TEST_CASE("equal secrets are masked equally, and other values are unchanged") {
-  const auto text = told(everything);
+  const auto text = all_output(everything);
   INFO(text);
   CHECK(text.find("password mark") != std::string::npos);
   const auto mark = text.substr(text.find("password mark") + 9, 5);

@@ -24,8 +24,8 @@ std::string checked(int priority, const std::string &weight = "weight -60") {
 }
 
 /// A cluster at rest.
-struct Site {
-  explicit Site(const std::vector<std::string> &texts) : plans{Files{texts}.plans()}, cluster{plans.at(0)} {
+struct ClusterFixture {
+  explicit ClusterFixture(const std::vector<std::string> &texts) : plans{Files{texts}.plans()}, cluster{plans.at(0)} {
     simulation::prepare(cluster, {});
   }
 
@@ -58,66 +58,66 @@ struct Site {
 }  // namespace
 
 TEST_CASE("a hold ends when the check of the new master fails") {
-  Site site{{checked(150), checked(100)}};
-  REQUIRE(site.execute(0, {}).done);
-  CHECK(site.master_at_rest() == 1U);
-  CHECK(site.master_after(Failure::script_fails, 1) == 0U);
+  ClusterFixture fixture{{checked(150), checked(100)}};
+  REQUIRE(fixture.execute(0, {}).done);
+  CHECK(fixture.master_at_rest() == 1U);
+  CHECK(fixture.master_after(Failure::script_fails, 1) == 0U);
 }
 
 TEST_CASE("a hold lasts while the checks of both nodes fail") {
-  Site site{{checked(150), checked(100)}};
-  REQUIRE(site.execute(0, {}).done);
-  site.master_after(Failure::script_fails, 0);
-  CHECK(site.master_after(Failure::script_fails, 1) == 1U);
-  CHECK(site.master_after(Failure::script_recovers, 0) == 0U);
+  ClusterFixture fixture{{checked(150), checked(100)}};
+  REQUIRE(fixture.execute(0, {}).done);
+  fixture.master_after(Failure::script_fails, 0);
+  CHECK(fixture.master_after(Failure::script_fails, 1) == 1U);
+  CHECK(fixture.master_after(Failure::script_recovers, 0) == 0U);
 }
 
 TEST_CASE("a hold on the backup ends too, also if the check fails while the held daemon is stopped") {
-  Site site{{checked(150), checked(100)}};
-  REQUIRE(site.execute(1, {}).done);
-  site.master_after(Failure::stops, 1);
-  CHECK(site.master_after(Failure::script_fails, 0) == 0U);
-  CHECK(site.master_after(Failure::starts, 1) == 1U);
+  ClusterFixture fixture{{checked(150), checked(100)}};
+  REQUIRE(fixture.execute(1, {}).done);
+  fixture.master_after(Failure::stops, 1);
+  CHECK(fixture.master_after(Failure::script_fails, 0) == 0U);
+  CHECK(fixture.master_after(Failure::starts, 1) == 1U);
 }
 
 TEST_CASE("failover to a node whose check fails is undone unless it is forced") {
   const auto failing = GENERATE(std::size_t{0}, std::size_t{1});
   const auto healthy = 1 - failing;
-  Site site{{checked(150), checked(100)}};
-  REQUIRE(site.master_after(Failure::script_fails, failing) == healthy);
-  const auto refused = site.execute(healthy, {});
+  ClusterFixture fixture{{checked(150), checked(100)}};
+  REQUIRE(fixture.master_after(Failure::script_fails, failing) == healthy);
+  const auto refused = fixture.execute(healthy, {});
   CHECK_FALSE(refused.done);
   CHECK(refused.text.find("--force") != std::string::npos);
-  CHECK(site.cluster.node(healthy).state(0) == State::master);
-  CHECK(site.master_at_rest() == healthy);
-  CHECK(site.execute(healthy, {.forced = true}).done);
-  CHECK(site.master_at_rest() == failing);
+  CHECK(fixture.cluster.node(healthy).state(0) == State::master);
+  CHECK(fixture.master_at_rest() == healthy);
+  CHECK(fixture.execute(healthy, {.forced = true}).done);
+  CHECK(fixture.master_at_rest() == failing);
 }
 
 TEST_CASE("maintenance refuses a successor whose check fails unless it is forced") {
   const auto failing = GENERATE(std::size_t{0}, std::size_t{1});
   const auto healthy = 1 - failing;
-  Site site{{checked(150), checked(100)}};
-  REQUIRE(site.master_after(Failure::script_fails, failing) == healthy);
-  const auto refused = site.execute(healthy, {.kind = Command::maintenance});
+  ClusterFixture fixture{{checked(150), checked(100)}};
+  REQUIRE(fixture.master_after(Failure::script_fails, failing) == healthy);
+  const auto refused = fixture.execute(healthy, {.kind = Command::maintenance});
   CHECK_FALSE(refused.done);
   CHECK(refused.text.find("seem to fail") != std::string::npos);
-  CHECK(site.master_at_rest() == healthy);
-  SECTION("forced") { CHECK(site.execute(healthy, {.kind = Command::maintenance, .forced = true}).done); }
+  CHECK(fixture.master_at_rest() == healthy);
+  SECTION("forced") { CHECK(fixture.execute(healthy, {.kind = Command::maintenance, .forced = true}).done); }
   SECTION("after the peer has recovered") {
-    site.master_after(Failure::script_recovers, failing);
-    CHECK(site.execute(healthy, {.kind = Command::maintenance}).done);
+    fixture.master_after(Failure::script_recovers, failing);
+    CHECK(fixture.execute(healthy, {.kind = Command::maintenance}).done);
   }
-  CHECK(site.master_at_rest() == failing);
+  CHECK(fixture.master_at_rest() == failing);
 }
 
 TEST_CASE("maintenance begins on a backup and on a master whose own check fails, whatever the peer's check says") {
-  Site site{{checked(150), checked(100)}};
-  site.master_after(Failure::script_fails, 1);
-  REQUIRE(site.master_after(Failure::script_fails, 0) == 0U);
+  ClusterFixture fixture{{checked(150), checked(100)}};
+  fixture.master_after(Failure::script_fails, 1);
+  REQUIRE(fixture.master_after(Failure::script_fails, 0) == 0U);
   const auto node = GENERATE(std::size_t{0}, std::size_t{1});
-  CHECK(site.execute(node, {.kind = Command::maintenance}).done);
-  CHECK(site.master_at_rest() == 1 - node);
+  CHECK(fixture.execute(node, {.kind = Command::maintenance}).done);
+  CHECK(fixture.master_at_rest() == 1 - node);
 }
 
 TEST_CASE("a sync group stays whole when one member refuses its successor") {
@@ -127,66 +127,66 @@ TEST_CASE("a sync group stays whole when one member refuses its successor") {
     return checked(priority) + other + "vrrp_sync_group G { sync_group_tracking_weight\n group { " +
            (weighted_first ? "VI_1\n VI_2" : "VI_2\n VI_1") + " } }\n";
   };
-  Site site{{grouped(150), grouped(100)}};
-  site.master_after(Failure::script_fails, 1);
-  CHECK_FALSE(site.execute(0, {.kind = Command::maintenance}).done);
-  site.cluster.run_for(500ms);
+  ClusterFixture fixture{{grouped(150), grouped(100)}};
+  fixture.master_after(Failure::script_fails, 1);
+  CHECK_FALSE(fixture.execute(0, {.kind = Command::maintenance}).done);
+  fixture.cluster.run_for(500ms);
   for (const std::size_t member : {0U, 1U}) {
-    CHECK(site.cluster.node(0).state(member) == State::master);
-    CHECK(site.cluster.node(1).state(member) == State::backup);
+    CHECK(fixture.cluster.node(0).state(member) == State::master);
+    CHECK(fixture.cluster.node(1).state(member) == State::backup);
   }
 }
 
 TEST_CASE("failover works where the weight is too small to matter") {
   const auto *weight = GENERATE("weight 2", "weight -20", "weight -25", "weight -50");
-  Site site{{checked(150, weight), checked(100, weight)}};
-  CHECK(site.execute(0, {}).done);
-  CHECK(site.master_at_rest() == 1U);
+  ClusterFixture fixture{{checked(150, weight), checked(100, weight)}};
+  CHECK(fixture.execute(0, {}).done);
+  CHECK(fixture.master_at_rest() == 1U);
 }
 
 TEST_CASE("a held node takes over only if no ordinary backup does") {
-  Site site{{plain(150), plain(120), plain(2)}};
-  REQUIRE(site.execute(0, {}).done);
-  REQUIRE(site.master_at_rest() == 1U);
-  SECTION("after failover") { CHECK(site.execute(1, {}).done); }
-  SECTION("after maintenance on") { CHECK(site.execute(1, {.kind = Command::maintenance}).done); }
-  SECTION("after a crash") { site.cluster.inject({Failure::dies, 1}); }
-  CHECK(site.master_at_rest() == 2U);
-  CHECK(site.master_after(Failure::dies, 2) == 0U);
+  ClusterFixture fixture{{plain(150), plain(120), plain(2)}};
+  REQUIRE(fixture.execute(0, {}).done);
+  REQUIRE(fixture.master_at_rest() == 1U);
+  SECTION("after failover") { CHECK(fixture.execute(1, {}).done); }
+  SECTION("after maintenance on") { CHECK(fixture.execute(1, {.kind = Command::maintenance}).done); }
+  SECTION("after a crash") { fixture.cluster.inject({Failure::dies, 1}); }
+  CHECK(fixture.master_at_rest() == 2U);
+  CHECK(fixture.master_after(Failure::dies, 2) == 0U);
 }
 
 TEST_CASE("failover returns the VIP to the held node of a pair") {
-  Site site{{plain(150), plain(100)}};
-  REQUIRE(site.execute(0, {}).done);
-  CHECK(site.execute(1, {}).done);
-  CHECK(site.master_at_rest() == 0U);
+  ClusterFixture fixture{{plain(150), plain(100)}};
+  REQUIRE(fixture.execute(0, {}).done);
+  CHECK(fixture.execute(1, {}).done);
+  CHECK(fixture.master_at_rest() == 0U);
 }
 
 TEST_CASE("a named maintenance outlasts a timed one of the whole node, in either order") {
-  Site site{{plain(150), plain(100)}};
+  ClusterFixture fixture{{plain(150), plain(100)}};
   std::vector<vrrp::OperatorCommand> commands{{.kind = Command::maintenance, .names = {"VI_1"}},
-                                              {.kind = Command::maintenance, .until = site.time_of_day() + 5}};
+                                              {.kind = Command::maintenance, .until = fixture.time_of_day() + 5}};
   if (GENERATE(false, true)) std::swap(commands[0], commands[1]);
-  for (const auto &command : commands) REQUIRE(site.execute(0, command).done);
-  CHECK(site.master_at_rest() == 1U);
-  CHECK(site.execute(0, {.kind = Command::end_maintenance, .names = {"VI_1"}}).done);
-  CHECK(site.master_at_rest() == 0U);
+  for (const auto &command : commands) REQUIRE(fixture.execute(0, command).done);
+  CHECK(fixture.master_at_rest() == 1U);
+  CHECK(fixture.execute(0, {.kind = Command::end_maintenance, .names = {"VI_1"}}).done);
+  CHECK(fixture.master_at_rest() == 0U);
 }
 
 TEST_CASE("maintenance is refused on a backup whose master has just died") {
-  Site site{{plain(150), plain(100)}};
-  site.cluster.inject({Failure::dies, 0});
-  site.cluster.run_for(1s);
-  const auto outcome = site.execute(1, {.kind = Command::maintenance});
+  ClusterFixture fixture{{plain(150), plain(100)}};
+  fixture.cluster.inject({Failure::dies, 0});
+  fixture.cluster.run_for(1s);
+  const auto outcome = fixture.execute(1, {.kind = Command::maintenance});
   CHECK_FALSE(outcome.done);
   CHECK(outcome.text.find("--force") != std::string::npos);
-  CHECK(site.master_at_rest() == 1U);
+  CHECK(fixture.master_at_rest() == 1U);
 }
 
 TEST_CASE("maintenance names the successor, and the node then forgets it") {
-  Site site{{plain(150), plain(100)}};
-  CHECK(site.execute(0, {.kind = Command::maintenance}).text.find("is master now (100)") != std::string::npos);
-  CHECK_FALSE(site.cluster.node(0).router(0).master());
+  ClusterFixture fixture{{plain(150), plain(100)}};
+  CHECK(fixture.execute(0, {.kind = Command::maintenance}).text.find("is master now (100)") != std::string::npos);
+  CHECK_FALSE(fixture.cluster.node(0).router(0).master());
 }
 
 TEST_CASE("a timed maintenance ends even if its timer fires early") {

@@ -32,19 +32,19 @@ simulation::ClusterPlan pair_of(const std::string &check, std::optional<base::Du
   return plan;
 }
 
-struct Scratch {
+struct EffectsBuffer {
   vrrp::Effects effects;
 };
 
 /// One instance of priority 100 with its EarlyChecks, under a clock that moves in steps of 25 ms.
-class Bench final : private Scratch, public vrrp::InstanceDriver {
+class Bench final : private EffectsBuffer, public vrrp::InstanceDriver {
  public:
   explicit Bench(State state) : InstanceDriver{pair_of("").instance({1, 0}), effects} {
     set_initial_health(health_of(100, 100), now);
     start(now);
     if (state == State::master) apply({.what = vrrp::RouterInput::What::join_master, .at = now});
     if (state == State::backup) hear_priority(150);
-    checks.note_state(now);
+    checks.on_state_change(now);
     checks.update(now);
   }
 
@@ -56,7 +56,7 @@ class Bench final : private Scratch, public vrrp::InstanceDriver {
   }
 
   void hear_priority(std::uint8_t priority) {
-    hear({*base::IpAddress::parse("10.9.9.9"), base::Priority{priority}, 1s}, now);
+    on_advert({*base::IpAddress::parse("10.9.9.9"), base::Priority{priority}, 1s}, now);
   }
 
   /// Returns when the script was started, counted from the first step.
@@ -86,14 +86,14 @@ class Bench final : private Scratch, public vrrp::InstanceDriver {
            [this](base::Instant at) { return notified_until ? std::min(notified_until, {at}) : std::nullopt; }}};
 
  private:
-  void carry_out(const vrrp::Effect &effect) override {
+  void on_effect(const vrrp::Effect &effect) override {
     if (std::holds_alternative<vrrp::RunScripts>(effect)) checks.request(*this, now);
     if (const auto *advert = std::get_if<vrrp::SendAdvert>(&effect)) adverts.push_back(advert->priority.value());
   }
 };
 
 simulation::Range takeover_after_failure(const simulation::ClusterPlan &plan) {
-  const auto all = simulation::outlooks({plan}).at(0).forecasts;
+  const auto all = simulation::forecast_all({plan}).at(0).forecasts;
   const auto failure =
       std::ranges::find(all, "chk fails on lb1", [](const simulation::Forecast &one) { return one.scenario.name; });
   REQUIRE(failure != all.end());
@@ -185,7 +185,7 @@ TEST_CASE("after a late restart a closed port is ignored for a minute after each
   Bench bench{State::master};
   bench.notified_until = bench.now;
   const auto restarts_after = [&bench](base::Duration pause) {
-    bench.checks.note_state(bench.now);
+    bench.checks.on_state_change(bench.now);
     bench.run(pause);
     bench.ports->pop_back();
     const bool is_seen = !bench.run(500ms).empty();
@@ -281,10 +281,10 @@ TEST_CASE("a master keeps its priority while a new weighted script has no result
 
 TEST_CASE("the forecast shows a takeover within a third of a second, with and without a weight") {
   const auto *weight = GENERATE("", "weight -60", "weight 60");
-  CHECK(takeover_after_failure(pair_of(weight)).most < 333ms);
-  CHECK(takeover_after_failure(pair_of(weight, 0s)).most < 100ms);
-  CHECK(takeover_after_failure(pair_of(weight, std::nullopt)).most > 2500ms);
-  CHECK(takeover_after_failure(pair_of(std::string{weight} + "\n fall 2")).least > 2s);
+  CHECK(takeover_after_failure(pair_of(weight)).max < 333ms);
+  CHECK(takeover_after_failure(pair_of(weight, 0s)).max < 100ms);
+  CHECK(takeover_after_failure(pair_of(weight, std::nullopt)).max > 2500ms);
+  CHECK(takeover_after_failure(pair_of(std::string{weight} + "\n fall 2")).min > 2s);
 }
 
 TEST_CASE("a service that dies on both nodes does not make the backup master, if the script has a weight") {
@@ -304,7 +304,7 @@ TEST_CASE("a sync group takes over after the short skew time") {
   };
   auto plan = Files{{node("priority 150"), node("priority 100")}}.plans().at(0);
   for (auto &one : plan.nodes) vrrp::set_fast_failover(one.plan, 250ms);
-  CHECK(takeover_after_failure(plan).most < 333ms);
+  CHECK(takeover_after_failure(plan).max < 333ms);
 }
 
 TEST_CASE("clusters that differ in an option are not simulated as one") {

@@ -24,8 +24,8 @@ Forecast forecast_scenario(const simulation::ClusterPlan &plan, const std::strin
   return simulation::forecast_scenario(plan, *found);
 }
 
-bool is_about(const simulation::Range &range, base::Duration least, base::Duration most) {
-  return std::chrono::abs(range.least - least) < tolerance && std::chrono::abs(range.most - most) < tolerance;
+bool is_about(const simulation::Range &range, base::Duration min, base::Duration max) {
+  return std::chrono::abs(range.min - min) < tolerance && std::chrono::abs(range.max - max) < tolerance;
 }
 
 const Files &pair() {
@@ -62,23 +62,23 @@ TEST_CASE("a master that dies is replaced when its adverts have been missed") {
   const auto dies = forecast_scenario(pair().plans()[0], "lb1 dies");
   CHECK(dies.masters == std::vector<Succession>{{Holders{1}}});
   CHECK(is_about(*dies.after, 2648ms, 3648ms));
-  CHECK(is_about(dies.nobody, 2648ms, 3648ms));
+  CHECK(is_about(dies.no_master, 2648ms, 3648ms));
   CHECK(dies.two == simulation::Range{});
 }
 
 TEST_CASE("a planned stop causes no outage") {
   const auto stopped = forecast_scenario(pair().plans()[0], "lb1 is stopped");
   CHECK(is_about(*stopped.after, 648ms, 648ms));
-  CHECK(stopped.nobody.most == 0s);
-  CHECK(stopped.two.most < 10ms);
+  CHECK(stopped.no_master.max == 0s);
+  CHECK(stopped.two.max < 10ms);
 }
 
 TEST_CASE("a manual failover causes no outage and is permanent") {
   const auto moved = forecast_scenario(pair().plans()[0], "lb1 gives way by order");
   CHECK(moved.masters == std::vector<Succession>{{Holders{1}}});
   CHECK(is_about(*moved.after, 648ms, 648ms));
-  CHECK(moved.nobody.most == 0s);
-  CHECK(moved.two.most < 10ms);
+  CHECK(moved.no_master.max == 0s);
+  CHECK(moved.two.max < 10ms);
 }
 
 TEST_CASE("an address owner has no manual failover") {
@@ -96,14 +96,14 @@ TEST_CASE("a sync group fails over as a whole") {
   const Files files{{node("100"), node("90")}};
   const auto moved = forecast_scenario(files.plans()[0], "lb1 gives way by order");
   CHECK(moved.masters == std::vector<Succession>{{Holders{1}}});
-  CHECK(moved.nobody.most == 0s);
+  CHECK(moved.no_master.max == 0s);
 }
 
 TEST_CASE("a failing check moves the VIP after the master down interval") {
   const auto fails = forecast_scenario(pair().plans()[0], "chk fails on lb1");
   CHECK(fails.masters == std::vector<Succession>{{Holders{1}}});
   CHECK(is_about(*fails.after, 2648ms, 5648ms));
-  CHECK(fails.nobody.most == 0s);
+  CHECK(fails.no_master.max == 0s);
   CHECK(forecast_scenario(pair().plans()[0], "chk fails on lb2 as well").masters ==
         std::vector<Succession>{{Holders{0}}});
 }

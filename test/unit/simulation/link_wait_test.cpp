@@ -30,12 +30,12 @@ simulation::ClusterPlan cluster_of(const std::vector<std::string> &texts, AwaitL
   return plan;
 }
 
-struct Scratch {
+struct EffectsBuffer {
   vrrp::Effects effects;
 };
 
 /// One started instance with its waiter, under a clock that moves in steps of 10 ms.
-class Bench final : private Scratch, public vrrp::InstanceDriver {
+class Bench final : private EffectsBuffer, public vrrp::InstanceDriver {
  public:
   explicit Bench(const std::string &lines = "nopreempt", AwaitLink mode = AwaitLink::nopreempt)
       : InstanceDriver{cluster_of({instance("state BACKUP\n" + lines)}, mode).instance({}), effects} {
@@ -52,7 +52,7 @@ class Bench final : private Scratch, public vrrp::InstanceDriver {
     for (; now < boot + limit; now += 10ms) {
       const auto before = probes;
       waiter.expire(now);
-      if (gateway_answers && probes > before) waiter.hear("eth0", gateway, now);
+      if (gateway_answers && probes > before) waiter.on_neighbour("eth0", gateway, now);
       expire(vrrp::Timer::master_down, now);
       if (router().state() == State::master) break;
     }
@@ -69,7 +69,7 @@ class Bench final : private Scratch, public vrrp::InstanceDriver {
                            .report = [this](const auto &, const std::string &text) { log.push_back(text); }}};
 
  private:
-  void carry_out(const vrrp::Effect &) override {}
+  void on_effect(const vrrp::Effect &) override {}
 };
 
 base::Duration master_after(base::Duration begin) {
@@ -110,10 +110,10 @@ TEST_CASE("a route that comes after the start is probed too") {
 TEST_CASE("the master down timer starts with the first ARP packet of any host") {
   Bench bench;
   bench.run(5s);
-  bench.waiter.hear("eth1", client, bench.now);
-  bench.waiter.hear("eth0", *base::IpAddress::parse("fe80::9"), bench.now);
+  bench.waiter.on_neighbour("eth1", client, bench.now);
+  bench.waiter.on_neighbour("eth0", *base::IpAddress::parse("fe80::9"), bench.now);
   bench.run(8s);
-  bench.waiter.hear("eth0", client, bench.now);
+  bench.waiter.on_neighbour("eth0", client, bench.now);
   CHECK(bench.run(1h) == master_after(8s));
   CHECK(bench.log.at(1) == "eth0 passes packets after 8.0 s: listening for a master");
 }
@@ -140,9 +140,9 @@ TEST_CASE("a failover from a master that was heard is not delayed") {
   bench.run(10s);
   const bool is_rejected = GENERATE(false, true);
   if (is_rejected)
-    bench.note_advert(bench.now);
+    bench.on_any_advert(bench.now);
   else
-    bench.hear({.sender = client, .priority = base::Priority{200}, .interval = 1s}, bench.now);
+    bench.on_advert({.sender = client, .priority = base::Priority{200}, .interval = 1s}, bench.now);
   const auto probes = bench.probes;
   CHECK(bench.run(1h) == master_after(10s));
   CHECK(bench.probes == probes);

@@ -33,9 +33,9 @@ TEST_CASE("a node configured from a file takes over, and yields to a higher prio
   run(node, start + 3610ms);
   CHECK(node.state(0) == State::master);
   CHECK(node.answers(0));
-  node.hear(0, {.sender = other, .priority = base::Priority{101}, .interval = 1s}, start + 5s);
+  node.on_advert(0, {.sender = other, .priority = base::Priority{101}, .interval = 1s}, start + 5s);
   CHECK(node.state(0) == State::backup);
-  CHECK(to_words(node.decisions().back().explanation) == "lost to 10.0.0.8: priority 101 > 100");
+  CHECK(to_string(node.decisions().back().explanation) == "lost to 10.0.0.8: priority 101 > 100");
 }
 
 TEST_CASE("a failing check changes the priority after fall runs") {
@@ -88,9 +88,9 @@ TEST_CASE("inputs can be injected into a router, and a node ends with its last r
   Node node{plans[0].nodes[0].plan, {own}};
   node.start(start);
   run(node, start + 5s);
-  node.tell(0, {.what = vrrp::RouterInput::What::yield, .at = start + 5s});
+  node.dispatch(0, {.what = vrrp::RouterInput::What::yield, .at = start + 5s});
   CHECK(node.state(0) == State::backup);
-  node.tell(0, {.what = vrrp::RouterInput::What::stop, .at = start + 6s});
+  node.dispatch(0, {.what = vrrp::RouterInput::What::stop, .at = start + 6s});
   CHECK_FALSE(node.is_running());
 }
 
@@ -103,7 +103,7 @@ TEST_CASE("members of a sync group move together") {
   node.start(start);
   run(node, start + 5s);
   REQUIRE(node.state(1) == State::master);
-  node.hear(0, {.sender = other, .priority = base::Priority{101}, .interval = 1s}, start + 5s);
+  node.on_advert(0, {.sender = other, .priority = base::Priority{101}, .interval = 1s}, start + 5s);
   CHECK(node.state(1) == State::backup);
 }
 

@@ -11,8 +11,8 @@ using namespace sempervivum;
 
 namespace {
 
-std::vector<simulation::ClusterForecast> outlooks(const std::string &first, const std::string &second) {
-  return simulation::outlooks(Files{{first, second}}.plans());
+std::vector<simulation::ClusterForecast> forecast_all(const std::string &first, const std::string &second) {
+  return simulation::forecast_all(Files{{first, second}}.plans());
 }
 
 std::string tracked(const std::string &weight, const std::string &priority) {
@@ -31,7 +31,7 @@ std::string line_of(const std::string &table, const std::string &event) {
 }  // namespace
 
 TEST_CASE("the table of a pair shows masters and times") {
-  const auto table = ctl::simulated_table(outlooks(tracked("weight -20", "100"), tracked("weight -20", "90")));
+  const auto table = ctl::simulated_table(forecast_all(tracked("weight -20", "100"), tracked("weight -20", "90")));
   CHECK(table.starts_with("10.0.0.51 (VI_1): lb1, then lb2\n"));
   CHECK(line_of(table, "lb1 dies") == "lb1 dies                  lb2         2.6-3.7 s  2.6-3.7 s    -");
   CHECK(line_of(table, "lb1 comes back") == "lb1 comes back            lb1         3.6 s      -            -");
@@ -39,21 +39,21 @@ TEST_CASE("the table of a pair shows masters and times") {
 }
 
 TEST_CASE("a failure that moves nothing says why") {
-  const auto table = ctl::simulated_table(outlooks(tracked("weight 2", "200"), tracked("weight 2", "100")));
+  const auto table = ctl::simulated_table(forecast_all(tracked("weight 2", "200"), tracked("weight 2", "100")));
   CHECK(line_of(table, "chk fails on lb1").ends_with("\n      no failover: lb1 has priority 200, lb2 102"));
 }
 
 TEST_CASE("the time on a master whose check fails is an outage") {
-  const auto moves = outlooks(tracked("weight -20", "100"), tracked("weight -20", "90"));
+  const auto moves = forecast_all(tracked("weight -20", "100"), tracked("weight -20", "90"));
   const auto &fails =
       *std::ranges::find(moves[0].forecasts, "chk fails on lb1", [](const auto &one) { return one.scenario.name; });
   CHECK(fails.outage == fails.after);
-  CHECK(fails.nobody.most == base::Duration{0});
+  CHECK(fails.no_master.max == base::Duration{0});
   CHECK_FALSE(fails.is_outage_endless);
   CHECK_FALSE(fails.has_split_brain());
   CHECK_THAT(ctl::simulated_timeline(moves[0], fails), Catch::Contains("M!!!"));
 
-  const auto stays = outlooks(tracked("weight 2", "200"), tracked("weight 2", "100"));
+  const auto stays = forecast_all(tracked("weight 2", "200"), tracked("weight 2", "100"));
   CHECK_THAT(line_of(ctl::simulated_table(stays), "chk fails on lb1"), Catch::Contains("until fixed"));
   CHECK_THAT(ctl::simulated_svg(stays), Catch::Contains("class=\"endless\""));
 }
@@ -62,19 +62,19 @@ TEST_CASE("a key file is assumed to be usable, and a key that is too short is a 
   const auto with_key = [](const std::string &key) {
     return instance("priority 200\n auth_hmac {\n key 1 " + key + "\n active_key 1\n }");
   };
-  CHECK(outlooks(with_key("file:/key"), with_key("file:/key"))[0].at_rest.size() == 1);
-  CHECK(outlooks(with_key("short"), with_key("short"))[0].at_rest.empty());
+  CHECK(forecast_all(with_key("file:/key"), with_key("file:/key"))[0].at_rest.size() == 1);
+  CHECK(forecast_all(with_key("short"), with_key("short"))[0].at_rest.empty());
 }
 
 TEST_CASE("a node in FAULT does not take over, whatever its priority") {
   const std::string own = "unicast_src_ip 10.0.0.1\n unicast_peer { 10.0.0.2 }\n priority ";
-  const auto table = ctl::simulated_table(outlooks(instance(own + "100"), instance(own + "90")));
+  const auto table = ctl::simulated_table(forecast_all(instance(own + "100"), instance(own + "90")));
   CHECK(
       line_of(table, "manual failover on lb1").ends_with("\n      no failover: lb1 has priority 100, lb2 is in FAULT"));
 }
 
 TEST_CASE("nodes that do not hear each other are both master from the beginning") {
-  const auto table = ctl::simulated_table(outlooks(instance("advert_int 1"), instance("advert_int 2")));
+  const auto table = ctl::simulated_table(forecast_all(instance("advert_int 1"), instance("advert_int 2")));
   CHECK(table.find("both are master at once") != std::string::npos);
 }
 
@@ -83,7 +83,7 @@ TEST_CASE("a sync group with crossed priorities elects the node that is first") 
     return instance("priority " + first) + instance("priority " + second, "VI_2", 52) +
            "vrrp_sync_group G { group { VI_1\n VI_2 } }\n";
   };
-  const auto all = outlooks(node("150", "100"), node("100", "150"));
+  const auto all = forecast_all(node("150", "100"), node("100", "150"));
   CHECK(ctl::failover_order(all[0]) == "lb1, then lb2; or lb2, then lb1 (a tie: timing or the higher address decides)");
 }
 
@@ -95,13 +95,13 @@ TEST_CASE("members of a sync group that behave identically are simulated once") 
     text += instance(vrid == 7 ? "advert_int 2" : "", "VI_" + std::to_string(vrid), vrid);
   }
   text += "vrrp_sync_group G { group {\n" + members + "} }\n";
-  const auto all = outlooks(text, text);
+  const auto all = forecast_all(text, text);
   CHECK(all[0].plan.routers.size() == 2);
   CHECK(all[0].routers.size() == 40);
 }
 
 TEST_CASE("the SVG uses no CSS variables and escapes names") {
-  const auto picture = ctl::simulated_svg(outlooks(instance("priority 100", "a]]>\xfc"), instance("priority 90")));
+  const auto picture = ctl::simulated_svg(forecast_all(instance("priority 100", "a]]>\xfc"), instance("priority 90")));
   CHECK(picture.find("var(") == std::string::npos);
   CHECK(picture.find("(a]]&gt;&#xfffd;)") != std::string::npos);
 }
@@ -109,29 +109,29 @@ TEST_CASE("the SVG uses no CSS variables and escapes names") {
 TEST_CASE("routers with the same forecast share a table") {
   std::string text;
   for (int vrid = 1; vrid <= 40; ++vrid) text += instance("priority 100", "VI_" + std::to_string(vrid), vrid);
-  const auto all = outlooks(text, text);
+  const auto all = forecast_all(text, text);
   REQUIRE(all.size() == 1);
   CHECK(ctl::title_of(all[0]) == "10.0.0.1 (VI_1), 10.0.0.2 (VI_2), 10.0.0.3 (VI_3) and 37 more");
 }
 
 TEST_CASE("the JSON lists each event and its preconditions") {
-  const auto all = outlooks(tracked("weight -20", "100"), tracked("weight -20", "90"));
+  const auto all = forecast_all(tracked("weight -20", "100"), tracked("weight -20", "90"));
   const auto page = ctl::simulated_json(all);
   const auto &events = page.at("clusters").at(0).at("events").as_array();
   const auto find = [&](std::string_view name) {
     return *std::ranges::find_if(events, [&](const auto &one) { return one.at("event").as_string() == name; });
   };
-  using Words = std::vector<std::string>;
-  const auto words = [](const boost::json::value &list) { return boost::json::value_to<Words>(list); };
+  using Strings = std::vector<std::string>;
+  const auto words = [](const boost::json::value &list) { return boost::json::value_to<Strings>(list); };
   const auto second = find("chk fails on lb2 as well");
-  CHECK(words(second.at("before")) == Words{"chk fails on lb1"});
-  CHECK(words(second.at("happens")) == Words{"chk fails on lb2"});
+  CHECK(words(second.at("before")) == Strings{"chk fails on lb1"});
+  CHECK(words(second.at("happens")) == Strings{"chk fails on lb2"});
   CHECK(second.at("lasts").is_null());
   CHECK(find("lb1 stands still for 10 s").at("lasts").as_double() == 10);
 }
 
 TEST_CASE("a timeline shows the states and the reasons") {
-  const auto all = outlooks(instance("priority 100"), instance("priority 90"));
+  const auto all = forecast_all(instance("priority 100"), instance("priority 90"));
   const auto &dies = all[0].forecasts[0];
   const auto timeline = ctl::simulated_timeline(all[0], dies);
   CHECK(timeline.find("lb1  MMMMM") != std::string::npos);

@@ -45,7 +45,7 @@ struct Pair {
     cluster.run_for(wait);
   }
 
-  void suffer(Incident incident, std::size_t node) {
+  void inject(Incident incident, std::size_t node) {
     cluster.inject({incident, node, "chk"});
     cluster.run_for(15s);
   }
@@ -77,35 +77,35 @@ TEST_CASE("a fault or a better router makes a reset due only with always, until 
   const auto mode = GENERATE(Mode::automatic, Mode::always);
   const std::string weight = GENERATE("", "weight -60");
   Pair pair{mode, {checked(150, weight), checked(100, weight)}};
-  pair.suffer(Incident::script_fails, 0);
+  pair.inject(Incident::script_fails, 0);
   CHECK(pair.due().has_value() == (mode == Mode::always));
-  pair.suffer(Incident::script_recovers, 0);
+  pair.inject(Incident::script_recovers, 0);
   CHECK_FALSE(pair.due());
 }
 
 TEST_CASE("a failover without a successor makes no reset due, not even at a later fault") {
   Pair pair{Mode::automatic};
-  pair.suffer(Incident::dies, 1);
+  pair.inject(Incident::dies, 1);
   pair.execute({});
   CHECK(pair.outcome.no_successor);
   CHECK_FALSE(pair.outcome.ended);
-  pair.suffer(Incident::starts, 1);
-  pair.suffer(Incident::script_fails, 0);
+  pair.inject(Incident::starts, 1);
+  pair.inject(Incident::script_fails, 0);
   CHECK_FALSE(pair.due());
 }
 
 TEST_CASE("after a forced failover the reset waits for a successor") {
   Pair pair{Mode::automatic};
-  pair.suffer(Incident::dies, 1);
+  pair.inject(Incident::dies, 1);
   pair.execute({.forced = true});
   CHECK_FALSE(pair.due());
-  pair.suffer(Incident::starts, 1);
+  pair.inject(Incident::starts, 1);
   CHECK(pair.due());
 }
 
 TEST_CASE("a failover that is undone makes no reset due") {
   Pair pair{Mode::always, {checked(150, "weight -60"), checked(100, "weight -60")}};
-  pair.suffer(Incident::script_fails, 1);
+  pair.inject(Incident::script_fails, 1);
   pair.execute({});
   CHECK_FALSE(pair.outcome.done);
   CHECK_FALSE(pair.outcome.no_successor);
@@ -125,30 +125,30 @@ TEST_CASE("the members of a sync group are reset together") {
 TEST_CASE("at a stop a reset is due only if the successor was heard while the VIPs were held") {
   const auto why = GENERATE(Why::stopped_for_successor, Why::stopped_without_successor, Why::stopped);
   vrrp::ResetTracker tracker;
-  tracker.note_decision(decision(why, State::master, State::init), Mode::always);
-  CHECK(tracker.note_master({}, {}) == (why == Why::stopped_for_successor));
+  tracker.on_decision(decision(why, State::master, State::init), Mode::always);
+  CHECK(tracker.on_master_advert({}, {}) == (why == Why::stopped_for_successor));
 }
 
 TEST_CASE("a reset runs once, and stops when the instance becomes master") {
   vrrp::ResetTracker tracker;
-  tracker.note_decision(decision(Why::higher_priority, State::master, State::backup), Mode::always);
-  REQUIRE(tracker.note_master({}, {}));
+  tracker.on_decision(decision(Why::higher_priority, State::master, State::backup), Mode::always);
+  REQUIRE(tracker.on_master_advert({}, {}));
   tracker.begin();
   SECTION("finished") {
     tracker.finish({.reset = 12});
     CHECK(tracker.connections().reset == 12);
   }
   SECTION("master again") {
-    CHECK(tracker.note_decision(decision(Why::preempted, State::backup, State::master), Mode::always));
+    CHECK(tracker.on_decision(decision(Why::preempted, State::backup, State::master), Mode::always));
   }
   CHECK_FALSE(tracker.is_pending());
-  CHECK_FALSE(tracker.note_master({}, {}));
+  CHECK_FALSE(tracker.on_master_advert({}, {}));
 }
 
 TEST_CASE("the text of an outcome has the number of connections unless it is 0") {
   const auto text_with = [](std::uint64_t reset, std::uint64_t not_reset = 0) {
     vrrp::Outcome outcome{"VI_1", true, "moved"};
-    outcome.note_reset({reset, not_reset});
+    outcome.add_reset_connections({reset, not_reset});
     return outcome.text;
   };
   CHECK(text_with(0) == "moved");

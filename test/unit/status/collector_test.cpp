@@ -29,19 +29,20 @@ struct Parent {
   Parent() {
     auto ends = daemon::make_channel();
     REQUIRE(ends);
-    channel.emplace(io, std::move(ends->first),
-                    ControlChannel::Handlers{[this](const ControlMessage &message) { hear(message.text); }, [] {}});
+    channel.emplace(
+        io, std::move(ends->first),
+        ControlChannel::Callbacks{[this](const ControlMessage &message) { on_request(message.text); }, [] {}});
     collector.emplace(io, std::move(ends->second), [] {});
   }
 
-  void hear(const std::string &what) {
+  void on_request(const std::string &what) {
     ++questions;
-    if (!what.empty()) return say(what, "[7]");
-    say("parent", R"({"processes":[{"name":"vrrp","pid":7,"started":true}]})");
-    if (child_answers) say("vrrp", R"([{"name":"VI_1"}])");
+    if (!what.empty()) return send_reply(what, "[7]");
+    send_reply("parent", R"({"processes":[{"name":"vrrp","pid":7,"started":true}]})");
+    if (child_answers) send_reply("vrrp", R"([{"name":"VI_1"}])");
   }
 
-  void say(const std::string &name, const std::string &json) {
+  void send_reply(const std::string &name, const std::string &json) {
     channel->send({.kind = Kind::report, .text = name, .body = json});
   }
 

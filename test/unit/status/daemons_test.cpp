@@ -8,16 +8,16 @@
 namespace daemons_test {
 
 using namespace sempervivum;
-using Words = std::vector<std::string>;
+using Strings = std::vector<std::string>;
 
 TEST_CASE("the pid file is read from a command line in each of its spellings") {
-  for (const auto &words : std::vector<Words>{{"keepalived", "-n", "-p", "/x.pid", "-r", "/y.pid"},
-                                              {"keepalived", "-p/x.pid"},
-                                              {"keepalived", "-nlp", "/x.pid"},
-                                              {"keepalived", "--pid", "/x.pid"},
-                                              {"keepalived", "--pid=/w.pid", "--pid=/x.pid"}})
+  for (const auto &words : std::vector<Strings>{{"keepalived", "-n", "-p", "/x.pid", "-r", "/y.pid"},
+                                                {"keepalived", "-p/x.pid"},
+                                                {"keepalived", "-nlp", "/x.pid"},
+                                                {"keepalived", "--pid", "/x.pid"},
+                                                {"keepalived", "--pid=/w.pid", "--pid=/x.pid"}})
     CHECK(ctl::pid_file_option(words) == "/x.pid");
-  for (const auto &words : std::vector<Words>{
+  for (const auto &words : std::vector<Strings>{
            {}, {"keepalived", "-p"}, {"keepalived", "--vrrp_pid=/y.pid"}, {"keepalived", "-f/etc/keepalived.conf"}})
     CHECK(ctl::pid_file_option(words).empty());
 }
@@ -36,9 +36,9 @@ TEST_CASE("the name of a sync group or of one member means all members") {
   auto &group = config.sync_groups.emplace_back();
   group.name = "G";
   for (const char *name : {"A", "B"}) group.group.emplace_back().name = name;
-  CHECK(*ctl::instances_named(config, {"G"}) == Words{"A", "B"});
-  CHECK(*ctl::instances_named(config, {"B"}) == Words{"A", "B"});
-  CHECK(*ctl::instances_named(config, {"C"}) == Words{"C"});
+  CHECK(*ctl::instances_named(config, {"G"}) == Strings{"A", "B"});
+  CHECK(*ctl::instances_named(config, {"B"}) == Strings{"A", "B"});
+  CHECK(*ctl::instances_named(config, {"C"}) == Strings{"C"});
   CHECK(ctl::instances_named(config, {"C", "D"}).error() == "D");
 }
 

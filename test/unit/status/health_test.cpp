@@ -20,7 +20,7 @@ std::string verdict(const daemon::StatusPage &page) {
   const auto health = daemon::evaluate_health(page, test::now);
   std::string words = health.live ? "live " : "hangs ";
   words += health.ready ? "ready " : "unready ";
-  words += to_words(health.level());
+  words += to_string(health.level());
   return health.problems.empty() ? words : words + ": " + health.problems.front().text;
 }
 

@@ -30,13 +30,13 @@ using daemon::HttpServer;
 namespace {
 
 /// A server that echoes the request, and a client for it.
-struct Site {
+struct ServerFixture {
   test::TemporaryDirectory directory;
   boost::asio::io_context io{1};
   std::string path = directory.path("status.sock");
   std::optional<HttpServer> server;
 
-  explicit Site(HttpLimits limits = {.time = 30s}) {
+  explicit ServerFixture(HttpLimits limits = {.time = 30s}) {
     auto socket = daemon::listen_at({.path = path, .mode = 0666});
     REQUIRE(socket);
     server.emplace(io, std::move(*socket), limits, [](const HttpRequest &request, const HttpServer::Respond &respond) {
@@ -61,8 +61,8 @@ struct Site {
     while (base::Clock::now() < deadline) {
       io.restart();
       io.poll();
-      pollfd news{socket.number(), POLLIN, 0};
-      if (poll(&news, 1, 5) <= 0) continue;
+      pollfd notifications{socket.number(), POLLIN, 0};
+      if (poll(&notifications, 1, 5) <= 0) continue;
       const auto size = ::read(socket.number(), part.data(), part.size());
       if (size <= 0) return text;
       text.append(part.data(), static_cast<std::size_t>(size));
@@ -84,47 +84,47 @@ std::string status_line(const std::string &answer) { return answer.substr(0, ans
 }  // namespace
 
 TEST_CASE("a request gets its answer, and the connection ends") {
-  Site site;
-  const auto answer = site.answer("GET /livez HTTP/1.1\r\nHost: x\r\n\r\n");
+  ServerFixture fixture;
+  const auto answer = fixture.answer("GET /livez HTTP/1.1\r\nHost: x\r\n\r\n");
   CHECK(status_line(answer) == "HTTP/1.1 200 OK");
   CHECK(answer.ends_with("\r\n\r\nGET /livez"));
 }
 
 TEST_CASE("an invalid or oversized request gets an error response") {
-  Site site;
-  CHECK(status_line(site.answer("how are you?\r\n\r\n")) == "HTTP/1.1 400 Bad Request");
-  CHECK(status_line(site.answer("GET /" + std::string(1'000'000, 'x'))).starts_with("HTTP/1.1 431"));
-  CHECK(status_line(site.answer("POST / HTTP/1.1\r\nContent-Length: 1000000\r\n\r\n")).starts_with("HTTP/1.1 413"));
+  ServerFixture fixture;
+  CHECK(status_line(fixture.answer("how are you?\r\n\r\n")) == "HTTP/1.1 400 Bad Request");
+  CHECK(status_line(fixture.answer("GET /" + std::string(1'000'000, 'x'))).starts_with("HTTP/1.1 431"));
+  CHECK(status_line(fixture.answer("POST / HTTP/1.1\r\nContent-Length: 1000000\r\n\r\n")).starts_with("HTTP/1.1 413"));
 }
 
 TEST_CASE("an incomplete request times out") {
-  Site site{{.time = 50ms}};
-  CHECK(site.answer("GET /livez HTT").empty());
-  CHECK(site.server->connections() == 0);
+  ServerFixture fixture{{.time = 50ms}};
+  CHECK(fixture.answer("GET /livez HTT").empty());
+  CHECK(fixture.server->connections() == 0);
 }
 
 TEST_CASE("a client that goes before its answer leaves nothing behind") {
-  Site site;
+  ServerFixture fixture;
   {
-    const auto socket = site.connect();
+    const auto socket = fixture.connect();
     CHECK(send(socket.number(), "GET / HTTP/1.1\r\n\r\n", 18, MSG_NOSIGNAL) == 18);
   }
-  CHECK(status_line(site.answer("GET / HTTP/1.1\r\n\r\n")) == "HTTP/1.1 200 OK");
-  CHECK(test::run_until(site.io, [&] { return site.server->connections() == 0; }));
+  CHECK(status_line(fixture.answer("GET / HTTP/1.1\r\n\r\n")) == "HTTP/1.1 200 OK");
+  CHECK(test::run_until(fixture.io, [&] { return fixture.server->connections() == 0; }));
 }
 
 TEST_CASE("a thousand idle clients use only their user's share of connections") {
-  Site site;
+  ServerFixture fixture;
   std::vector<base::UniqueFd> clients;
   for (int count = 0; count < 1000; ++count) {
-    clients.push_back(site.connect());
-    site.io.poll();
+    clients.push_back(fixture.connect());
+    fixture.io.poll();
   }
-  CHECK(site.server->connections() == 4);
-  CHECK(status_line(site.read(clients.back())) == "HTTP/1.1 503 Service Unavailable");
+  CHECK(fixture.server->connections() == 4);
+  CHECK(status_line(fixture.read(clients.back())) == "HTTP/1.1 503 Service Unavailable");
   clients.clear();
-  CHECK(test::run_until(site.io, [&] { return site.server->connections() == 0; }));
-  CHECK(status_line(site.answer("GET / HTTP/1.1\r\n\r\n")) == "HTTP/1.1 200 OK");
+  CHECK(test::run_until(fixture.io, [&] { return fixture.server->connections() == 0; }));
+  CHECK(status_line(fixture.answer("GET / HTTP/1.1\r\n\r\n")) == "HTTP/1.1 200 OK");
 }
 
 TEST_CASE("a socket has the mode it is given, and takes the place of an older one") {

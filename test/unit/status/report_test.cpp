@@ -23,13 +23,13 @@ const base::Instant beginning{1h};
 const base::Instant epoch = beginning - 1'797'000'000s;
 
 struct Recorder final : vrrp::RouterObserver {
-  void note_input(const vrrp::Router &router, const RouterInput &input) override {
-    record.note("VI_1", place, router, input, 0);
+  void on_input(const vrrp::Router &router, const RouterInput &input) override {
+    record.add("VI_1", cursor, router, input, 0);
   }
-  void note_decision(const vrrp::Explain &, base::Instant) override {}
+  void on_decision(const vrrp::Explain &, base::Instant) override {}
 
   vrrp::InputRecord record;
-  vrrp::InputRecord::Place place;
+  vrrp::InputRecord::Cursor cursor;
 };
 
 /// Every kind of input, in some order.
@@ -44,8 +44,8 @@ std::vector<vrrp::RecordedRun> full_run() {
   router.set_priority(base::Priority{90}, now, effects);
   router.start(false, false, next(), effects);
   router.set_ready(next(), effects);
-  router.hear({rival, base::Priority{120}, 1s}, next(), effects);
-  router.hear({rival, base::Priority{120}, 1s}, next(), effects);
+  router.on_advert({rival, base::Priority{120}, 1s}, next(), effects);
+  router.on_advert({rival, base::Priority{120}, 1s}, next(), effects);
   router.lose_master(next(), effects);
   router.set_may_become_master(false);
   router.set_may_become_master(true);
@@ -76,9 +76,10 @@ auto read_report(const std::string &text, std::size_t max_size = ctl::max_report
   return ctl::read_report(input, max_size);
 }
 
-std::string words(const std::vector<vrrp::ReplayedDecision> &all, base::Instant since) {
+std::string to_text(const std::vector<vrrp::ReplayedDecision> &all, base::Instant since) {
   std::string text;
-  for (const auto &[at, decision] : all) text += std::to_string((at - since).count()) + " " + to_words(decision) + "\n";
+  for (const auto &[at, decision] : all)
+    text += std::to_string((at - since).count()) + " " + to_string(decision) + "\n";
   return text;
 }
 
@@ -93,10 +94,10 @@ TEST_CASE("a recorded history is read back unchanged") {
   const auto &read = report->runs.front();
   REQUIRE(read.inputs.size() == runs.front().inputs.size());
   for (std::size_t at = 0; at < read.inputs.size(); ++at)
-    CHECK(to_words(read.inputs[at].input.what) == to_words(runs.front().inputs[at].input.what));
+    CHECK(to_string(read.inputs[at].input.what) == to_string(runs.front().inputs[at].input.what));
   const auto first = replay(runs.front());
   CHECK(first.size() > 10);
-  CHECK(words(replay(read), base::Instant{}) == words(first, epoch));
+  CHECK(to_text(replay(read), base::Instant{}) == to_text(first, epoch));
 }
 
 TEST_CASE("a forced failover without a successor is reproduced in a replay") {
@@ -118,7 +119,7 @@ TEST_CASE("a forced failover without a successor is reproduced in a replay") {
   const auto decisions = replay(report->runs.at(0));
   REQUIRE(!decisions.empty());
   CHECK(decisions.back().decision.to == vrrp::State::backup);
-  CHECK(words(decisions, base::Instant{}) == words(replay(runs.at(0)), epoch));
+  CHECK(to_text(decisions, base::Instant{}) == to_text(replay(runs.at(0)), epoch));
 }
 
 TEST_CASE("a takeover with --await-link and --fast-failover is reproduced from any point of the record") {
@@ -139,12 +140,12 @@ TEST_CASE("a takeover with --await-link and --fast-failover is reproduced from a
   vrrp::Effects effects;
   for (std::size_t at = 0; at < inputs.size(); ++at) {
     if (at == first_recorded) router.set_observer(&recorder);
-    tell(router, inputs[at], effects);
+    dispatch(router, inputs[at], effects);
   }
   const auto report = read_report(report_of(daemon::to_lines(recorder.record.runs(), epoch)));
   REQUIRE(report);
-  const auto text = words(replay(report->runs.at(0)), base::Instant{});
-  CHECK(text == words(replay(recorder.record.runs().at(0)), epoch));
+  const auto text = to_text(replay(report->runs.at(0)), base::Instant{});
+  CHECK(text == to_text(replay(recorder.record.runs().at(0)), epoch));
   CHECK_THAT(text, Catch::Contains("preempts 10.0.0.7 at once: its priority fell from 150 to 90, ours is 100"));
   CHECK_THAT(text, Catch::EndsWith("preempts 10.0.0.7: priority 90 < 100\n"));
 }
@@ -159,7 +160,7 @@ TEST_CASE("a report keeps both the preempt delay and the deadline of its timer")
   const vrrp::HeardAdvert lower{rival, base::Priority{50}, 1s};
   if (!timer_runs) router.set_observer(&recorder);
   router.start(true, false, beginning, effects);
-  router.hear(lower, beginning + 1s, effects);
+  router.on_advert(lower, beginning + 1s, effects);
   router.set_observer(&recorder);
   router.expire(vrrp::Timer::master_down, router.deadline(vrrp::Timer::master_down).value(), effects);
 
@@ -167,7 +168,7 @@ TEST_CASE("a report keeps both the preempt delay and the deadline of its timer")
   const auto report = read_report(report_of(daemon::to_lines(runs, epoch)));
   REQUIRE(report);
   CHECK(report->damaged == 0);
-  CHECK(words(replay(report->runs.at(0)), base::Instant{}) == words(replay(runs.at(0)), epoch));
+  CHECK(to_text(replay(report->runs.at(0)), base::Instant{}) == to_text(replay(runs.at(0)), epoch));
 }
 
 TEST_CASE("a truncated or damaged report loses only the affected part") {

@@ -21,7 +21,7 @@ unit_tests += {'vrrp_core': {
     'protocol/sync_group_bench.cpp',
     'protocol/sync_group_test.cpp',
     'protocol/tracking_test.cpp',
-    'protocol/words_test.cpp',
+    'protocol/decision_text_test.cpp',
   ),
   'dependencies': [vrrp_core_dep],
 }}

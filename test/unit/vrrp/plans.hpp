@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 #include "vrrp/plan/own_addresses.hpp"
 #include "vrrp/plan/plan.hpp"
 
@@ -36,9 +36,10 @@ inline vrrp::InstancePlan instance(const std::string &name, std::uint8_t vrid, c
 inline base::Command command(const std::string &path) { return {.path = path, .argv = {path}}; }
 
 /// A cache of links and addresses, filled with netlink messages.
-class Painter {
+class LinkCacheBuilder {
  public:
-  Painter &link(unsigned index, const std::string &name, unsigned flags = IFF_UP | IFF_RUNNING | IFF_MULTICAST) {
+  LinkCacheBuilder &link(unsigned index, const std::string &name,
+                         unsigned flags = IFF_UP | IFF_RUNNING | IFF_MULTICAST) {
     netlink::Batch batch;
     ifinfomsg header{};
     header.ifi_index = static_cast<int>(index);
@@ -49,8 +50,8 @@ class Painter {
   }
 
   /// Adds or changes a link of a kind such as "vrf".
-  Painter &typed_link(unsigned index, const std::string &name, const std::string &kind, std::uint32_t master = 0,
-                      std::uint32_t group = 0) {
+  LinkCacheBuilder &typed_link(unsigned index, const std::string &name, const std::string &kind,
+                               std::uint32_t master = 0, std::uint32_t group = 0) {
     netlink::Batch batch;
     ifinfomsg header{};
     header.ifi_index = static_cast<int>(index);
@@ -65,8 +66,8 @@ class Painter {
     return feed(batch);
   }
 
-  Painter &address(unsigned index, std::string_view text, std::uint8_t length, std::uint8_t flags = IFA_F_PERMANENT,
-                   std::uint8_t protocol = 0) {
+  LinkCacheBuilder &address(unsigned index, std::string_view text, std::uint8_t length,
+                            std::uint8_t flags = IFA_F_PERMANENT, std::uint8_t protocol = 0) {
     const auto address = ip_address(text);
     netlink::Batch batch;
     ifaddrmsg header{};
@@ -81,26 +82,26 @@ class Painter {
     return feed(batch);
   }
 
-  const netlink::Picture &picture() const { return picture_; }
+  const netlink::LinkCache &link_cache() const { return link_cache_; }
   const netlink::Changes &changes() const { return changes_; }
 
  private:
-  Painter &feed(const netlink::Batch &batch) {
+  LinkCacheBuilder &feed(const netlink::Batch &batch) {
     auto bytes = batch.bytes();
-    picture_.apply(netlink::take_message(bytes).value(), changes_);
+    link_cache_.apply(netlink::take_message(bytes).value(), changes_);
     return *this;
   }
 
-  netlink::Picture picture_;
+  netlink::LinkCache link_cache_;
   netlink::Changes changes_;
 };
 
 /// The host's own addresses where these instances run.
 struct Own {
-  Own(const netlink::Picture &picture, std::vector<vrrp::InstancePlan> instances) : addresses{picture} {
+  Own(const netlink::LinkCache &link_cache, std::vector<vrrp::InstancePlan> instances) : addresses{link_cache} {
     vrrp::Plan plan;
     plan.instances = std::move(instances);
-    addresses.adopt(plan);
+    addresses.set_plan(plan);
     addresses.update();
   }
   vrrp::OwnAddresses addresses;

@@ -1,12 +1,12 @@
 // Sync groups in the engine: members on two links, each the owner of its address.
-#include "site.hpp"
+#include "engine_fixture.hpp"
 
 namespace group_test {
 
 using namespace sempervivum;
+using sempervivum::test::EngineFixture;
 using sempervivum::test::ip;
 using sempervivum::test::make_link;
-using sempervivum::test::Site;
 
 namespace {
 
@@ -30,8 +30,8 @@ vrrp::Plan grouped() {
   return plan;
 }
 
-struct GroupSite : Site {
-  GroupSite() { engine->start(grouped()); }
+struct GroupFixture : EngineFixture {
+  GroupFixture() { engine->start(grouped()); }
 
   bool both(bool held) {
     return sempervivum::test::run_until(
@@ -48,46 +48,46 @@ struct GroupSite : Site {
   IN_NETWORK_NAMESPACE                 \
   make_link();                         \
   make_link("wan", "198.51.100.1/24"); \
-  GroupSite site;                      \
-  REQUIRE(site.both(true));            \
-  REQUIRE(site.all_done())
+  GroupFixture fixture;                \
+  REQUIRE(fixture.both(true));         \
+  REQUIRE(fixture.all_done())
 
 }  // namespace
 
 TEST_CASE("a fault of one member puts the other in FAULT, and both recover together") {
   AT_GROUP_SITE;
   ip("link set wan1 down");
-  CHECK(site.wait_line("(A) Entering FAULT STATE"));
-  CHECK(site.wait_line("VRRP_Group(G) Syncing instances to FAULT state"));
-  CHECK(site.both(false));
+  CHECK(fixture.wait_line("(A) Entering FAULT STATE"));
+  CHECK(fixture.wait_line("VRRP_Group(G) Syncing instances to FAULT state"));
+  CHECK(fixture.both(false));
   ip("link set wan1 up");
-  CHECK(site.both(true));
-  CHECK(site.wait_line("(A) Entering MASTER STATE", 2));
+  CHECK(fixture.both(true));
+  CHECK(fixture.wait_line("(A) Entering MASTER STATE", 2));
 }
 
 TEST_CASE("a group that is renamed or gets other notify scripts continues without notifications") {
   AT_GROUP_SITE;
   auto plan = grouped();
   plan.groups[0].name = "H";
-  const auto lines = site.book.lines.size();
-  const auto scripts = site.runner.started.size();
-  site.engine->reload(plan);
-  CHECK(site.book.lines.size() == lines);
-  CHECK(site.runner.started.size() == scripts);
+  const auto lines = fixture.book.lines.size();
+  const auto scripts = fixture.runner.started.size();
+  fixture.engine->reload(plan);
+  CHECK(fixture.book.lines.size() == lines);
+  CHECK(fixture.runner.started.size() == scripts);
   ip("link set wan1 down");
-  CHECK(site.wait_line("VRRP_Group(H) Syncing instances to FAULT state"));
+  CHECK(fixture.wait_line("VRRP_Group(H) Syncing instances to FAULT state"));
 }
 
 TEST_CASE("a member that leaves goes on with its own health") {
   AT_GROUP_SITE;
   ip("link set wan1 down");
-  REQUIRE(site.both(false));
+  REQUIRE(fixture.both(false));
   auto plan = grouped();
   SECTION("because the group is gone") { plan.groups.clear(); }
   SECTION("because it is in no group any more") { plan.groups[0].members = {1}; }
-  site.engine->reload(plan);
-  CHECK(site.wait_for(lan_address));
-  CHECK_FALSE(site.has(wan_address, "wan0"));
+  fixture.engine->reload(plan);
+  CHECK(fixture.wait_for(lan_address));
+  CHECK_FALSE(fixture.has(wan_address, "wan0"));
 }
 
 TEST_CASE("a member that is deleted leaves the others as they are") {
@@ -95,10 +95,10 @@ TEST_CASE("a member that is deleted leaves the others as they are") {
   auto plan = grouped();
   plan.instances.pop_back();
   plan.groups[0].members = {0};
-  site.engine->reload(plan);
-  CHECK(sempervivum::test::run_until(site.io, [&] { return !site.has(wan_address, "wan0"); }));
-  CHECK(site.has(lan_address));
-  CHECK(site.book.count("(A) Entering MASTER STATE") == 1);
+  fixture.engine->reload(plan);
+  CHECK(sempervivum::test::run_until(fixture.io, [&] { return !fixture.has(wan_address, "wan0"); }));
+  CHECK(fixture.has(lan_address));
+  CHECK(fixture.book.count("(A) Entering MASTER STATE") == 1);
 }
 
 TEST_CASE("a new member joins a master group without an election") {
@@ -108,18 +108,18 @@ TEST_CASE("a new member joins a master group without an election") {
   third.router.priority = base::Priority{100};
   plan.instances.push_back(third);
   plan.groups[0].members = {0, 1, 2};
-  site.engine->reload(plan);
-  CHECK(site.wait_for("192.0.2.103"));
-  CHECK(site.book.count("(A) Entering MASTER STATE") == 1);
+  fixture.engine->reload(plan);
+  CHECK(fixture.wait_for("192.0.2.103"));
+  CHECK(fixture.book.count("(A) Entering MASTER STATE") == 1);
 }
 
 TEST_CASE("members resign together at stop") {
   AT_GROUP_SITE;
   bool stopped = false;
-  site.engine->stop(vrrp::Hold::off, [&] { stopped = true; });
-  while (site.runner.running() > 0) site.runner.end();
-  CHECK(sempervivum::test::run_until(site.io, [&] { return stopped; }));
-  CHECK(site.both(false));
+  fixture.engine->stop(vrrp::Hold::off, [&] { stopped = true; });
+  while (fixture.runner.running() > 0) fixture.runner.end();
+  CHECK(sempervivum::test::run_until(fixture.io, [&] { return stopped; }));
+  CHECK(fixture.both(false));
 }
 
 }  // namespace group_test

@@ -4,8 +4,8 @@
 #include <memory>
 #include <vector>
 
+#include "engine_fixture.hpp"
 #include "netlink/monitor.hpp"
-#include "site.hpp"
 
 namespace reconciler_test {
 
@@ -18,21 +18,21 @@ using sempervivum::test::wait_until_runs;
 namespace {
 
 /// A reconciler whose socket sends one request in a turn.
-struct House {
-  House() { wait_until_runs("lo"); }
+struct ReconcilerFixture {
+  ReconcilerFixture() { wait_until_runs("lo"); }
 
   boost::asio::io_context io;
   sempervivum::test::LogBook book;
   netlink::Socket socket = netlink::Socket::open(io, {.budget = std::chrono::microseconds{2}, .slice = 1}).value();
   netlink::Monitor monitor = netlink::Monitor::open(io).value();
   vrrp::Reconciler reconciler{io, socket, monitor, base::Log{book, true}};
-  std::unique_ptr<vrrp::OwnedResources> claim =
+  std::unique_ptr<vrrp::OwnedResources> owned =
       std::make_unique<vrrp::OwnedResources>(reconciler, [](base::Instant) {});
-  std::vector<int> told;
+  std::vector<int> completed;
 
-  void hold() { claim->hold(wanted(), "VI_1"); }
-  void tell(int what) {
-    claim->when_carried_out([this, what] { told.push_back(what); });
+  void hold() { owned->hold(wanted(), "VI_1"); }
+  void record_completion(int what) {
+    owned->when_applied([this, what] { completed.push_back(what); });
   }
   void finish() {
     REQUIRE(run_until(io, [this] { return socket.idle(); }));
@@ -52,7 +52,7 @@ struct House {
     for (const auto &one : wanted().addresses) {
       auto key = one.address.key();
       key.link = look.link("lo")->index;
-      found += look.picture().address(key) != nullptr ? 1U : 0U;
+      found += look.link_cache().address(key) != nullptr ? 1U : 0U;
     }
     return found;
   }
@@ -63,49 +63,49 @@ struct House {
 TEST_CASE("the latest completion callback runs when the kernel has all resources") {
   IN_NETWORK_NAMESPACE
   ip("link set lo up");
-  House house;
-  house.hold();
-  house.tell(1);
+  ReconcilerFixture fixture;
+  fixture.hold();
+  fixture.record_completion(1);
   std::size_t there = 0;
-  house.claim->when_carried_out([&] { there = House::in_kernel(); });
+  fixture.owned->when_applied([&] { there = ReconcilerFixture::in_kernel(); });
   CHECK(there == 0);
-  REQUIRE(run_until(house.io, [&] { return there != 0; }));
+  REQUIRE(run_until(fixture.io, [&] { return there != 0; }));
   CHECK(there == 3);
-  CHECK(house.told.empty());
-  house.tell(2);
-  CHECK(house.told == std::vector{2});
+  CHECK(fixture.completed.empty());
+  fixture.record_completion(2);
+  CHECK(fixture.completed == std::vector{2});
 }
 
 TEST_CASE("a pending completion callback carries over to the next request") {
   IN_NETWORK_NAMESPACE
   ip("link set lo up");
-  House house;
-  house.hold();
-  house.tell(1);
-  auto fewer = House::wanted();
+  ReconcilerFixture fixture;
+  fixture.hold();
+  fixture.record_completion(1);
+  auto fewer = ReconcilerFixture::wanted();
   fewer.addresses.pop_back();
-  house.claim->hold(fewer, "VI_1");
-  house.finish();
-  REQUIRE(run_until(house.io, [&] { return !house.told.empty(); }));
-  CHECK(house.told == std::vector{1});
-  CHECK(House::in_kernel() == 2);
+  fixture.owned->hold(fewer, "VI_1");
+  fixture.finish();
+  REQUIRE(run_until(fixture.io, [&] { return !fixture.completed.empty(); }));
+  CHECK(fixture.completed == std::vector{1});
+  CHECK(ReconcilerFixture::in_kernel() == 2);
 }
 
 TEST_CASE("no completion callback runs for released resources or after their owner has ended") {
   IN_NETWORK_NAMESPACE
   ip("link set lo up");
-  House house;
-  house.hold();
-  house.tell(1);
-  house.claim->release(House::wanted(), "VI_1");
-  house.finish();
-  CHECK(House::in_kernel() == 0);
-  house.hold();
-  house.tell(2);
-  house.claim.reset();
-  house.finish();
-  house.io.poll();
-  CHECK(house.told.empty());
+  ReconcilerFixture fixture;
+  fixture.hold();
+  fixture.record_completion(1);
+  fixture.owned->release(ReconcilerFixture::wanted(), "VI_1");
+  fixture.finish();
+  CHECK(ReconcilerFixture::in_kernel() == 0);
+  fixture.hold();
+  fixture.record_completion(2);
+  fixture.owned.reset();
+  fixture.finish();
+  fixture.io.poll();
+  CHECK(fixture.completed.empty());
 }
 
 }  // namespace reconciler_test

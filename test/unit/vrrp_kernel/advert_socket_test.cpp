@@ -30,7 +30,7 @@ constexpr std::size_t ethernet_header = 14;
 const Message message{std::byte{0x31}, std::byte{1}, std::byte{100}, std::byte{0}};
 
 /// What a socket received.
-struct Heard {
+struct Received {
   std::vector<Message> messages;
   std::vector<Arrival> arrivals;
 
@@ -48,15 +48,15 @@ AdvertSocket::Config multicast(Family family, const char *link) {
 
 struct Pair {
   boost::asio::io_context loop;
-  Heard heard_a, heard_b;
+  Received received_a, received_b;
   AdvertSocket a, b;
 
   explicit Pair(Family family)
-      : a{AdvertSocket::open(loop, multicast(family, "va"), heard_a.receiver()).value()},
-        b{AdvertSocket::open(loop, multicast(family, "vb"), heard_b.receiver()).value()} {}
+      : a{AdvertSocket::open(loop, multicast(family, "va"), received_a.receiver()).value()},
+        b{AdvertSocket::open(loop, multicast(family, "vb"), received_b.receiver()).value()} {}
 
-  bool b_hears(std::size_t count) {
-    return run_until(loop, [&] { return heard_b.messages.size() == count; });
+  bool b_receives(std::size_t count) {
+    return run_until(loop, [&] { return received_b.messages.size() == count; });
   }
 };
 
@@ -64,30 +64,30 @@ struct Pair {
 
 TEST_CASE("an advert to the group reaches the other end and not ourselves") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   const auto family = GENERATE(Family::ipv4, Family::ipv6);
   const auto source = address(family == Family::ipv4 ? "10.0.0.1" : "fe80::a");
   Pair pair{family};
   REQUIRE(send_advert(pair.a, message, source, default_group(family)));
-  REQUIRE(pair.b_hears(1));
-  CHECK(pair.heard_b.messages[0] == message);
-  CHECK(pair.heard_b.arrivals[0].source == source);
-  CHECK(pair.heard_b.arrivals[0].destination == default_group(family));
-  CHECK(pair.heard_b.arrivals[0].ttl == 255);
+  REQUIRE(pair.b_receives(1));
+  CHECK(pair.received_b.messages[0] == message);
+  CHECK(pair.received_b.arrivals[0].source == source);
+  CHECK(pair.received_b.arrivals[0].destination == default_group(family));
+  CHECK(pair.received_b.arrivals[0].ttl == 255);
   REQUIRE(send_advert(pair.a, message, source, default_group(family), 7));
-  REQUIRE(pair.b_hears(2));
-  CHECK(pair.heard_b.arrivals[1].ttl == 7);
-  CHECK(pair.heard_a.messages.empty());
+  REQUIRE(pair.b_receives(2));
+  CHECK(pair.received_b.arrivals[1].ttl == 7);
+  CHECK(pair.received_a.messages.empty());
 }
 
 TEST_CASE("an advert is marked as network control on the wire, and counted in its header") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   Pair pair{Family::ipv4};
-  Ear ear{"vb", ETHERTYPE_IP};
+  Capture capture{"vb", ETHERTYPE_IP};
   for (std::uint16_t identification = 1; identification <= 2; ++identification) {
     REQUIRE(send_advert(pair.a, message, address("10.0.0.1"), default_group(Family::ipv4)));
-    const auto frame = ear.hear_with(ethernet_header + 9, ip_protocol);
+    const auto frame = capture.receive_with(ethernet_header + 9, ip_protocol);
     REQUIRE(frame.size() >= 34);
     const auto header = build_ipv4_header(address("10.0.0.1"), default_group(Family::ipv4), 255, identification, 4);
     CHECK(std::ranges::equal(std::span{frame}.subspan(ethernet_header, ipv4_header_size), header));
@@ -98,11 +98,11 @@ TEST_CASE("an advert is marked as network control on the wire, and counted in it
 
 TEST_CASE("an IPv6 advert carries traffic class and hop limit") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   Pair pair{Family::ipv6};
-  Ear ear{"vb", ETHERTYPE_IPV6};
+  Capture capture{"vb", ETHERTYPE_IPV6};
   REQUIRE(send_advert(pair.a, message, address("fe80::a"), default_group(Family::ipv6)));
-  const auto frame = ear.hear_with(ethernet_header + 6, ip_protocol);
+  const auto frame = capture.receive_with(ethernet_header + 6, ip_protocol);
   REQUIRE(frame.size() == ethernet_header + 40 + message.size());
   CHECK(frame[ethernet_header] == std::byte{0x6c});
   CHECK((frame[ethernet_header + 1] & std::byte{0xf0}) == std::byte{0});
@@ -111,7 +111,7 @@ TEST_CASE("an IPv6 advert carries traffic class and hop limit") {
 
 TEST_CASE("unicast needs no group, and its source need not be on the host") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   const auto family = GENERATE(Family::ipv4, Family::ipv6);
   const bool ipv4 = family == Family::ipv4;
   // Over lo: both ends of a veth pair in one namespace would be short-circuited.
@@ -119,7 +119,7 @@ TEST_CASE("unicast needs no group, and its source need not be on the host") {
   const auto here = address(ipv4 ? "127.0.0.1" : "::1");
   const auto elsewhere = address(ipv4 ? "127.0.0.99" : "fd00::99");
   boost::asio::io_context loop;
-  Heard heard;
+  Received heard;
   auto socket = AdvertSocket::open(loop, {.family = family, .link = {}, .group = {}}, heard.receiver()).value();
   REQUIRE(send_advert(socket, message, elsewhere, here, 64));
   REQUIRE(run_until(loop, [&] { return heard.messages.size() == 1; }));
@@ -130,49 +130,49 @@ TEST_CASE("unicast needs no group, and its source need not be on the host") {
 
 TEST_CASE("a multicast group that another socket joined is not received") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   const auto family = GENERATE(Family::ipv4, Family::ipv6);
   Pair pair{family};
-  Heard heard;
+  Received heard;
   const auto unicast =
       AdvertSocket::open(pair.loop, {.family = family, .link = index_of("vb"), .group = {}}, heard.receiver());
   REQUIRE(unicast);
   REQUIRE(
       send_advert(pair.a, message, address(family == Family::ipv4 ? "10.0.0.1" : "fe80::a"), default_group(family)));
-  REQUIRE(pair.b_hears(1));
+  REQUIRE(pair.b_receives(1));
   while (pair.loop.poll_one() != 0) continue;
   CHECK(heard.messages.empty());
 }
 
 TEST_CASE("a burst of adverts is received completely and in order") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   Pair pair{Family::ipv4};
   constexpr unsigned count = 100;
   for (unsigned n = 0; n < count; ++n)
     REQUIRE(
         send_advert(pair.a, Message(8, static_cast<std::byte>(n)), address("10.0.0.1"), default_group(Family::ipv4)));
-  REQUIRE(pair.b_hears(count));
-  for (unsigned n = 0; n < count; ++n) REQUIRE(pair.heard_b.messages[n] == Message(8, static_cast<std::byte>(n)));
+  REQUIRE(pair.b_receives(count));
+  for (unsigned n = 0; n < count; ++n) REQUIRE(pair.received_b.messages[n] == Message(8, static_cast<std::byte>(n)));
 }
 
 TEST_CASE("the backlog is delivered without a turn of the loop") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   Pair pair{Family::ipv4};
-  Ear ear{"vb", ETHERTYPE_IP};
+  Capture capture{"vb", ETHERTYPE_IP};
   constexpr unsigned count = 100;
   for (unsigned n = 0; n < count; ++n) {
     REQUIRE(send_advert(pair.a, message, address("10.0.0.1"), default_group(Family::ipv4)));
-    REQUIRE_FALSE(ear.hear_with(ethernet_header + 9, ip_protocol).empty());
+    REQUIRE_FALSE(capture.receive_with(ethernet_header + 9, ip_protocol).empty());
   }
   pair.b.receive_backlog(sempervivum::base::Clock::now());
-  CHECK(pair.heard_b.messages.size() == count);
+  CHECK(pair.received_b.messages.size() == count);
 }
 
 TEST_CASE("the longest advert passes, and what is longer than any is dropped") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   const auto family = GENERATE(Family::ipv4, Family::ipv6);
   ip("link set va mtu 9000");
   ip("link set vb mtu 9000");
@@ -180,13 +180,13 @@ TEST_CASE("the longest advert passes, and what is longer than any is dropped") {
   Pair pair{family};
   REQUIRE(send_advert(pair.a, Message(5000), source, default_group(family)));
   REQUIRE(send_advert(pair.a, Message(max_advert_size), source, default_group(family)));
-  REQUIRE(pair.b_hears(1));
-  CHECK(pair.heard_b.messages[0].size() == max_advert_size);
+  REQUIRE(pair.b_receives(1));
+  CHECK(pair.received_b.messages[0].size() == max_advert_size);
 }
 
 TEST_CASE("the socket survives its interface going down and up") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   const auto family = GENERATE(Family::ipv4, Family::ipv6);
   const auto source = address(family == Family::ipv4 ? "10.0.0.1" : "fe80::a");
   Pair pair{family};
@@ -195,21 +195,21 @@ TEST_CASE("the socket survives its interface going down and up") {
   ip("link set va up");
   wait_until_wire_runs();
   REQUIRE(send_advert(pair.a, message, source, default_group(family)));
-  REQUIRE(pair.b_hears(1));
+  REQUIRE(pair.b_receives(1));
 }
 
 TEST_CASE("a deleted interface is an error, and a new socket works on the recreated one") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   std::optional<Pair> pair{std::in_place, Family::ipv4};
   ip("link del va");
   const auto sent = send_advert(pair->a, message, address("10.0.0.1"), default_group(Family::ipv4));
   REQUIRE_FALSE(sent);
   CHECK((sent.error().code == ENODEV || sent.error().code == ENXIO || sent.error().code == ENETUNREACH));
-  lay_wire();
+  make_veth_pair();
   pair.emplace(Family::ipv4);
   REQUIRE(send_advert(pair->a, message, address("10.0.0.1"), default_group(Family::ipv4)));
-  REQUIRE(pair->b_hears(1));
+  REQUIRE(pair->b_receives(1));
 }
 
 TEST_CASE("a socket that cannot be opened reports why") {
@@ -229,14 +229,14 @@ TEST_CASE("a socket that cannot be opened reports why") {
 
 TEST_CASE("addresses of the wrong family are refused") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   Pair pair{Family::ipv4};
   CHECK(send_advert(pair.a, message, address("fe80::1"), address("ff02::12")).error().code == EAFNOSUPPORT);
 }
 
 TEST_CASE("a receiver may destroy its socket in the callback and receives nothing more") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   boost::asio::io_context loop;
   int calls = 0;
   std::optional<AdvertSocket> receiver;

@@ -45,11 +45,11 @@ Announcer::Addresses many(unsigned count) {
 }
 
 /// Ethernet source, destination and type, then what the pure builder made.
-Ear::Frame expected_frame(const Announcement &announcement, unsigned ether_type) {
+Capture::Frame expected_frame(const Announcement &announcement, unsigned ether_type) {
   AnnouncementFrame built;
   const auto size = build_announcement(announcement, built);
   const auto destination = announcement_destination(announcement);
-  Ear::Frame frame(destination.bytes().begin(), destination.bytes().end());
+  Capture::Frame frame(destination.bytes().begin(), destination.bytes().end());
   std::ranges::copy(announcement.hardware.bytes(), std::back_inserter(frame));
   frame.push_back(static_cast<std::byte>(ether_type >> 8));
   frame.push_back(static_cast<std::byte>(ether_type & 0xff));
@@ -58,7 +58,7 @@ Ear::Frame expected_frame(const Announcement &announcement, unsigned ether_type)
 }
 
 /// Sender protocol address of an ARP frame.
-std::string announced(const Ear::Frame &frame) {
+std::string announced(const Capture::Frame &frame) {
   return frame.size() < 32 ? "" : IpAddress{sempervivum::base::Family::ipv4, std::span{frame}.subspan(28)}.to_string();
 }
 
@@ -66,56 +66,56 @@ std::string announced(const Ear::Frame &frame) {
 
 TEST_CASE("gratuitous ARP and neighbour advertisements arrive as built") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   boost::asio::io_context loop;
   auto announcer = Announcer::open(loop).value();
   const auto arp = on_va("10.0.0.50"), advertisement = on_va("fd00::7");
-  Ear arp_ear{"vb", ETHERTYPE_ARP}, ipv6_ear{"vb", ETHERTYPE_IPV6};
+  Capture arp_capture{"vb", ETHERTYPE_ARP}, ipv6_capture{"vb", ETHERTYPE_IPV6};
   const auto burst = announcer.announce(addresses({arp, advertisement}), 1);
   CHECK(burst.done());  // without a turn of the loop
-  CHECK(arp_ear.hear() == expected_frame(arp, ETHERTYPE_ARP));
-  CHECK(ipv6_ear.hear() == expected_frame(advertisement, ETHERTYPE_IPV6));
+  CHECK(arp_capture.receive() == expected_frame(arp, ETHERTYPE_ARP));
+  CHECK(ipv6_capture.receive() == expected_frame(advertisement, ETHERTYPE_IPV6));
   CHECK(announcer.counters().sent == 2);
   CHECK(announcer.counters().failed == 0);
 }
 
 TEST_CASE("every address is announced once before any is announced twice") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   boost::asio::io_context loop;
   auto announcer = Announcer::open(loop).value();
-  Ear ear{"vb", ETHERTYPE_ARP};
+  Capture capture{"vb", ETHERTYPE_ARP};
   constexpr unsigned count = 1000, rounds = 5;
   const auto burst = announcer.announce(many(count), rounds);
   CHECK_FALSE(burst.done());
   REQUIRE(run_until(loop, [&] { return announcer.counters().sent == std::size_t{count} * rounds; }));
   CHECK(burst.done());
   std::map<std::string, unsigned> heard;
-  const auto frames = ear.hear_many(std::size_t{count} * rounds);
+  const auto frames = capture.receive_many(std::size_t{count} * rounds);
   for (std::size_t n = 0; n < frames.size(); ++n) REQUIRE(++heard[announced(frames[n])] == n / count + 1);
   CHECK(heard.size() == count);
 }
 
 TEST_CASE("bursts that begin together share their rounds") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   boost::asio::io_context loop;
   auto announcer = Announcer::open(loop).value();
-  Ear ear{"vb", ETHERTYPE_ARP};
+  Capture capture{"vb", ETHERTYPE_ARP};
   const auto first = announcer.announce(addresses({on_va("10.0.0.1")}), 2);
   const auto second = announcer.announce(addresses({on_va("10.0.0.2")}), 2);
   REQUIRE(run_until(loop, [&] { return first.done() && second.done(); }));
   std::string order;
-  for (const auto &frame : ear.hear_many(4)) order += announced(frame) + " ";
+  for (const auto &frame : capture.receive_many(4)) order += announced(frame) + " ";
   CHECK(order == "10.0.0.1 10.0.0.2 10.0.0.1 10.0.0.2 ");
 }
 
 TEST_CASE("a burst that was dropped announces nothing more") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   boost::asio::io_context loop;
   auto announcer = Announcer::open(loop, {.slice = 10}).value();
-  Ear ear{"vb", ETHERTYPE_ARP};
+  Capture capture{"vb", ETHERTYPE_ARP};
   auto dropped = announcer.announce(many(100), 5);
   CHECK(announcer.counters().sent == 10);
   dropped = {};
@@ -123,16 +123,16 @@ TEST_CASE("a burst that was dropped announces nothing more") {
   REQUIRE(run_until(loop, [&] { return kept.done(); }));
   CHECK(announcer.counters().sent == 13);
   std::size_t heard = 0;
-  for (const auto &frame : ear.hear_many(13)) heard += announced(frame) == "10.9.9.9";
+  for (const auto &frame : capture.receive_many(13)) heard += announced(frame) == "10.9.9.9";
   CHECK(heard == 3);
 }
 
 TEST_CASE("an address that cannot be announced does not stop the others") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   boost::asio::io_context loop;
   auto announcer = Announcer::open(loop).value();
-  Ear ear{"vb", ETHERTYPE_ARP};
+  Capture capture{"vb", ETHERTYPE_ARP};
   auto gone = on_va("10.0.0.1");
   gone.link = InterfaceIndex{999};
   const auto burst = announcer.announce(addresses({gone, on_va("10.0.0.2"), gone, on_va("10.0.0.3")}), 1);
@@ -140,8 +140,8 @@ TEST_CASE("an address that cannot be announced does not stop the others") {
   CHECK(announcer.counters().sent == 2);
   CHECK(announcer.counters().failed == 2);
   CHECK(announcer.counters().last_error == ENXIO);
-  CHECK(announced(ear.hear()) == "10.0.0.2");
-  CHECK(announced(ear.hear()) == "10.0.0.3");
+  CHECK(announced(capture.receive()) == "10.0.0.2");
+  CHECK(announced(capture.receive()) == "10.0.0.3");
 
   ip("link set va down");
   const auto down = announcer.announce(addresses({on_va("10.0.0.4")}), 1);
@@ -152,7 +152,7 @@ TEST_CASE("an address that cannot be announced does not stop the others") {
 // A slow link: the queue keeps the frames, and with them the socket's memory.
 TEST_CASE("a full socket is waited for") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   if (std::system("tc qdisc add dev va root tbf rate 1mbit burst 2000 limit 4000000 2>/dev/null") != 0) {
     WARN("skipped: no token bucket filter here");
     return;
@@ -179,9 +179,9 @@ TEST_CASE("an empty announcement completes at once") {
 
 TEST_CASE("a destroyed announcer leaves nothing behind in the loop") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
+  make_veth_pair();
   boost::asio::io_context loop;
-  Ear ear{"vb", ETHERTYPE_ARP};
+  Capture capture{"vb", ETHERTYPE_ARP};
   Announcer::Burst burst;
   {
     auto announcer = Announcer::open(loop).value();
@@ -189,8 +189,8 @@ TEST_CASE("a destroyed announcer leaves nothing behind in the loop") {
   }
   loop.run();
   CHECK_FALSE(burst.done());
-  CHECK(announced(ear.hear()) == "10.0.0.1");
-  CHECK(ear.hear(std::chrono::milliseconds{0}).empty());
+  CHECK(announced(capture.receive()) == "10.0.0.1");
+  CHECK(capture.receive(std::chrono::milliseconds{0}).empty());
 }
 
 }  // namespace announce_test

@@ -55,10 +55,10 @@ struct Host {
   bool has_vip() const {
     auto key = vip().address.key();
     key.link = monitor.link("va")->index;
-    return monitor.picture().address(key) != nullptr;
+    return monitor.link_cache().address(key) != nullptr;
   }
   void hold_vip() {
-    claim->hold(with_vip(), owner);
+    owned->hold(with_vip(), owner);
     REQUIRE(until([this] { return has_vip() && socket.idle(); }));
   }
 
@@ -70,8 +70,9 @@ struct Host {
   event::Timers timers{io};
   vrrp::Reconciler reconciler{io, socket, monitor, log};
   vrrp::HostSetup setup{io, socket, monitor, reconciler, timers, log};
-  netlink::Subscription changes = monitor.observe([this](const netlink::Change &change) { setup.note(change); });
-  std::unique_ptr<vrrp::OwnedResources> claim =
+  netlink::Subscription changes =
+      monitor.observe([this](const netlink::Change &change) { setup.on_netlink_change(change); });
+  std::unique_ptr<vrrp::OwnedResources> owned =
       std::make_unique<vrrp::OwnedResources>(reconciler, [](base::Instant) {});
 };
 
@@ -81,8 +82,8 @@ TEST_CASE("a failed removal is reported, logged once, and repeated after its cla
   host.hold_vip();
   {
     const FailingCall failing{FailingCall::sendto, GENERATE(ENOBUFS, EPERM, FailingCall::swallowed)};
-    host.claim->release(with_vip(), owner);
-    host.claim.reset();
+    host.owned->release(with_vip(), owner);
+    host.owned.reset();
     REQUIRE(host.until([&] { return failing.count() >= 3; }));
     const auto stuck = host.reconciler.unremoved_vips();
     REQUIRE(stuck.size() == 1);
@@ -101,14 +102,14 @@ TEST_CASE("a failed removal is dropped when the VIP is wanted again") {
   host.hold_vip();
   {
     const FailingCall failing{FailingCall::sendto, FailingCall::swallowed};
-    host.claim->release(with_vip(), owner);
+    host.owned->release(with_vip(), owner);
     REQUIRE(host.until([&] { return !host.reconciler.unremoved_vips().empty(); }));
   }
   unsigned changes = 0;
   const auto counting = host.monitor.observe([&](const netlink::Change &change) {
     changes += std::holds_alternative<netlink::AddressRemoved>(change) ? 1U : 0U;
   });
-  host.claim->hold(with_vip(), owner);
+  host.owned->hold(with_vip(), owner);
   CHECK(host.reconciler.unremoved_vips().empty());
   CHECK(host.until([&] { return host.reconciler.idle(); }));
   host.io.run_for(100ms);
@@ -164,9 +165,9 @@ TEST_CASE("a leftover VIP is removed after a shortage at the start, even if a st
   IN_NETWORK_NAMESPACE
   Host host;
   host.hold_vip();
-  host.claim.reset();
+  host.owned.reset();
   // Kernels before Linux 5.18 do not keep the mark.
-  if (vrrp::marked_as_virtual(host.monitor.picture()).empty()) return;
+  if (vrrp::marked_as_virtual(host.monitor.link_cache()).empty()) return;
   const bool stops = GENERATE(false, true);
   vrrp::Plan nothing;
   bool ready = false;
@@ -184,7 +185,7 @@ TEST_CASE("a stop before the instances have started removes their leftover VIPs"
   IN_NETWORK_NAMESPACE
   Host host;
   host.hold_vip();
-  host.claim.reset();
+  host.owned.reset();
   auto plan = with_vmac();
   plan.instances.emplace_back().addresses = std::vector{vip()};
   host.setup.prepare(plan, [] { FAIL("the instances start"); });
@@ -202,7 +203,7 @@ TEST_CASE("nftables rules are set after a shortage, and their removal by another
   vrrp::Firewall firewall{host.io, host.monitor, host.log};
   {
     const FailingCall failing{FailingCall::sendto, ENOBUFS};
-    firewall.want({.table = "ours", .addresses4 = {vip().address.address}});
+    firewall.set_wanted({.table = "ours", .addresses4 = {vip().address.address}});
     host.io.run_for(200ms);
     CHECK_FALSE(firewall.idle());
   }
@@ -217,7 +218,7 @@ TEST_CASE("announcements that cannot be sent are sent later, unless they are can
   IN_NETWORK_NAMESPACE
   Host host;
   auto announcer = vrrp::Announcer::open(host.io).value();
-  vrrp::Pacer pacer{host.timers, announcer, host.monitor.picture()};
+  vrrp::Pacer pacer{host.timers, announcer, host.monitor.link_cache()};
   vrrp::GarpIntervals intervals;
   intervals.ipv4 = GENERATE(0ms, 1ms);
   pacer.set({intervals});

@@ -31,7 +31,7 @@ struct Sender final : Outbox::Sender {
 };
 
 /// Two sockets at one end of a wire, for two groups, and one at the other end.
-struct Office {
+struct OutboxFixture {
   boost::asio::io_context loop;
   std::vector<Message> heard;
   AdvertSocket receiver =
@@ -49,7 +49,7 @@ struct Office {
         .value();
   }
   void add(AdvertSocket &socket, unsigned number) { outbox.add(socket, numbered(number), way, nullptr, sender); }
-  bool hears(std::size_t count) {
+  bool receives(std::size_t count) {
     return run_until(loop, [&] { return heard.size() == count; });
   }
 };
@@ -58,17 +58,17 @@ struct Office {
 
 TEST_CASE("adverts queued in one turn are sent at its end, socket by socket, in order") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
-  Office office;
+  make_veth_pair();
+  OutboxFixture fixture;
   for (const unsigned number : {0U, 2U}) {
-    office.add(office.one, number);
-    office.add(office.other, number + 1);
+    fixture.add(fixture.one, number);
+    fixture.add(fixture.other, number + 1);
   }
-  CHECK(office.sender.sent == 0);
-  REQUIRE(office.hears(4));
-  CHECK(office.sender.sent == 4);
+  CHECK(fixture.sender.sent == 0);
+  REQUIRE(fixture.receives(4));
+  CHECK(fixture.sender.sent == 4);
   std::vector<Message> by_one, by_other;
-  for (const auto &message : office.heard)
+  for (const auto &message : fixture.heard)
     (std::to_integer<unsigned>(message[0]) % 2 == 0 ? by_one : by_other).push_back(message);
   CHECK(by_one == std::vector{numbered(0), numbered(2)});
   CHECK(by_other == std::vector{numbered(1), numbered(3)});
@@ -76,42 +76,42 @@ TEST_CASE("adverts queued in one turn are sent at its end, socket by socket, in 
 
 TEST_CASE("urgent adverts are sent at once, and a full outbox is flushed early") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
-  Office office;
-  office.add(office.one, 0);
-  office.outbox.flush();
-  CHECK(office.sender.sent == 1);
-  for (unsigned number = 1; number < 200; ++number) office.add(office.one, number);
-  CHECK(office.sender.sent >= 64);
-  REQUIRE(office.hears(200));
-  for (unsigned number = 0; number < 200; ++number) CHECK(office.heard[number] == numbered(number));
+  make_veth_pair();
+  OutboxFixture fixture;
+  fixture.add(fixture.one, 0);
+  fixture.outbox.flush();
+  CHECK(fixture.sender.sent == 1);
+  for (unsigned number = 1; number < 200; ++number) fixture.add(fixture.one, number);
+  CHECK(fixture.sender.sent >= 64);
+  REQUIRE(fixture.receives(200));
+  for (unsigned number = 0; number < 200; ++number) CHECK(fixture.heard[number] == numbered(number));
 }
 
 TEST_CASE("a cancelled advert is not sent") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
-  Office office;
+  make_veth_pair();
+  OutboxFixture fixture;
   Sender another;
-  office.add(office.one, 1);
-  office.outbox.add(office.one, numbered(2), office.way, nullptr, another);
-  office.outbox.forget(another);
-  office.add(office.one, 3);
-  REQUIRE(office.hears(2));
-  CHECK(office.heard == std::vector{numbered(1), numbered(3)});
+  fixture.add(fixture.one, 1);
+  fixture.outbox.add(fixture.one, numbered(2), fixture.way, nullptr, another);
+  fixture.outbox.forget(another);
+  fixture.add(fixture.one, 3);
+  REQUIRE(fixture.receives(2));
+  CHECK(fixture.heard == std::vector{numbered(1), numbered(3)});
 }
 
 TEST_CASE("each failure is reported, and later adverts are still sent") {
   IN_NETWORK_NAMESPACE
-  lay_wire();
-  Office office;
-  office.outbox.add(office.one, Message(4000), office.way, nullptr, office.sender);  // beyond the MTU
-  auto nowhere = office.way;
+  make_veth_pair();
+  OutboxFixture fixture;
+  fixture.outbox.add(fixture.one, Message(4000), fixture.way, nullptr, fixture.sender);  // beyond the MTU
+  auto nowhere = fixture.way;
   nowhere.destination = address("ff02::12");
-  office.outbox.add(office.one, numbered(2), nowhere, nullptr, office.sender);
-  office.add(office.one, 3);
-  REQUIRE(office.hears(1));
-  CHECK(office.sender.failed == 2);
-  CHECK(office.sender.sent == 1);
+  fixture.outbox.add(fixture.one, numbered(2), nowhere, nullptr, fixture.sender);
+  fixture.add(fixture.one, 3);
+  REQUIRE(fixture.receives(1));
+  CHECK(fixture.sender.failed == 2);
+  CHECK(fixture.sender.sent == 1);
 }
 
 }  // namespace outbox_test

@@ -19,13 +19,13 @@ using vrrp::ProcessEvents;
 
 namespace {
 
-struct Ear {
+struct EventListener {
   boost::asio::io_context io;
   std::vector<ProcessEvent> heard;
   base::SystemResult<std::unique_ptr<ProcessEvents>> events =
       ProcessEvents::open(io, {}, [this](const ProcessEvent &event) { heard.push_back(event); });
 
-  bool hears(ProcessEvent::Kind kind, pid_t process) {
+  bool receives(ProcessEvent::Kind kind, pid_t process) {
     return run_until(io, [&] {
       return std::ranges::any_of(
           heard, [&](const ProcessEvent &event) { return event.kind == kind && event.process == process; });
@@ -52,26 +52,26 @@ pid_t run_something() {
   return process;
 }
 
-void check_hearing() {
-  Ear ear;
-  if (!ear.events) {
-    WARN("skipped: no process events here: " << ear.events.error().message());
+void check_events() {
+  EventListener capture;
+  if (!capture.events) {
+    WARN("skipped: no process events here: " << capture.events.error().message());
     return;
   }
   const auto process = run_something();
-  CHECK(ear.hears(ProcessEvent::Kind::forked, process));
-  CHECK(ear.parent_of(process) == getpid());
-  CHECK(ear.hears(ProcessEvent::Kind::changed, process));
-  CHECK(ear.hears(ProcessEvent::Kind::ended, process));
+  CHECK(capture.receives(ProcessEvent::Kind::forked, process));
+  CHECK(capture.parent_of(process) == getpid());
+  CHECK(capture.receives(ProcessEvent::Kind::changed, process));
+  CHECK(capture.receives(ProcessEvent::Kind::ended, process));
 }
 
 }  // namespace
 
-TEST_CASE("fork, exec and exit of a process are reported") { check_hearing(); }
+TEST_CASE("fork, exec and exit of a process are reported") { check_events(); }
 
 TEST_CASE("process events also reach another network namespace") {
   IN_NETWORK_NAMESPACE
-  check_hearing();
+  check_events();
 }
 
 }  // namespace process_events_test

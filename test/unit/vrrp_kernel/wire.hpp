@@ -43,7 +43,7 @@ inline base::IpAddress default_group(base::Family family) {
 
 /// va and vb, with fixed hardware addresses and without the kernel's own IPv6
 /// chatter.
-inline void lay_wire() {
+inline void make_veth_pair() {
   using sempervivum::test::ip;
   ip("link add name va address 02:00:00:00:00:0a type veth peer name vb address 02:00:00:00:00:0b");
   ip("link set va addrgenmode none up");
@@ -64,9 +64,9 @@ inline base::SystemResult<void> send_advert(AdvertSocket &socket, std::span<cons
 }
 
 /// Captures whole frames of one Ethernet type on one interface.
-class Ear {
+class Capture {
  public:
-  Ear(const char *name, unsigned ether_type)
+  Capture(const char *name, unsigned ether_type)
       : fd_{socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, htons(static_cast<std::uint16_t>(ether_type)))} {
     sockaddr_ll address{};
     address.sll_family = AF_PACKET;
@@ -79,10 +79,10 @@ class Ear {
 
   using Frame = std::vector<std::byte>;
 
-  /// The next frame, or none within `patience`.
-  Frame hear(std::chrono::milliseconds patience = std::chrono::seconds{5}) {
+  /// The next frame, or none within `timeout`.
+  Frame receive(std::chrono::milliseconds timeout = std::chrono::seconds{5}) {
     pollfd readable{fd_.number(), POLLIN, 0};
-    if (poll(&readable, 1, static_cast<int>(patience.count())) != 1) return {};
+    if (poll(&readable, 1, static_cast<int>(timeout.count())) != 1) return {};
     Frame frame(2048);
     const auto size = recv(fd_.number(), frame.data(), frame.size(), 0);
     frame.resize(size < 0 ? 0 : static_cast<std::size_t>(size));
@@ -90,17 +90,17 @@ class Ear {
   }
 
   /// Returns the next frame that has `value` at `offset`, skipping the kernel's own traffic.
-  Frame hear_with(std::size_t offset, std::uint8_t value) {
-    auto frame = hear();
-    while (!frame.empty() && (frame.size() <= offset || frame[offset] != std::byte{value})) frame = hear();
+  Frame receive_with(std::size_t offset, std::uint8_t value) {
+    auto frame = receive();
+    while (!frame.empty() && (frame.size() <= offset || frame[offset] != std::byte{value})) frame = receive();
     return frame;
   }
 
   /// Returns `count` frames, or fewer after a timeout.
-  std::vector<Frame> hear_many(std::size_t count) {
+  std::vector<Frame> receive_many(std::size_t count) {
     std::vector<Frame> frames;
     while (frames.size() < count) {
-      frames.push_back(hear());
+      frames.push_back(receive());
       if (frames.back().empty()) break;
     }
     return frames;

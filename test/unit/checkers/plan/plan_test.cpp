@@ -17,11 +17,11 @@ using Lines = std::vector<std::string>;
 
 /// What the kernel's table is at start, when nothing has failed.
 Lines table(const std::string &text) {
-  netlink::IpvsTableState picture;
+  netlink::IpvsTableState ipvs_table;
   const auto plan = plan_of(text);
   for (const auto &service : plan.services)
-    VirtualServer{std::shared_ptr<const ServicePlan>{std::shared_ptr<void>{}, &service}, {}}.fill(picture);
-  return words(picture);
+    VirtualServer{std::shared_ptr<const ServicePlan>{std::shared_ptr<void>{}, &service}, {}}.fill(ipvs_table);
+  return to_text(ipvs_table);
 }
 
 struct Case {

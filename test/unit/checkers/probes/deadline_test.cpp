@@ -16,8 +16,8 @@ using event::Deadline;
 namespace {
 
 /// Records its number when it expires.
-struct Note final : Deadline {
-  Note(boost::asio::io_context &loop, int own, std::vector<int> &passed)
+struct RecordingDeadline final : Deadline {
+  RecordingDeadline(boost::asio::io_context &loop, int own, std::vector<int> &passed)
       : Deadline{timers_of(loop)}, number{own}, all{passed} {}
   void pass(base::Instant) override {
     all.push_back(number);
@@ -34,11 +34,11 @@ struct Note final : Deadline {
 TEST_CASE("deadlines expire in order, except those cancelled, moved or destroyed") {
   boost::asio::io_context loop{1};
   std::vector<int> passed;
-  Note late{loop, 3, passed};
-  Note early{loop, 1, passed};
-  Note cancelled{loop, 9, passed};
-  Note moved{loop, 2, passed};
-  auto gone = std::make_unique<Note>(loop, 8, passed);
+  RecordingDeadline late{loop, 3, passed};
+  RecordingDeadline early{loop, 1, passed};
+  RecordingDeadline cancelled{loop, 9, passed};
+  RecordingDeadline moved{loop, 2, passed};
+  auto gone = std::make_unique<RecordingDeadline>(loop, 8, passed);
   const auto now = base::Clock::now();
   late.arm(now + 6ms);
   early.arm(now + 2ms);
@@ -56,8 +56,8 @@ TEST_CASE("deadlines expire in order, except those cancelled, moved or destroyed
 TEST_CASE("an expiring deadline may rearm itself and cancel others") {
   boost::asio::io_context loop{1};
   std::vector<int> passed;
-  Note again{loop, 1, passed};
-  auto other = std::make_unique<Note>(loop, 2, passed);
+  RecordingDeadline again{loop, 1, passed};
+  auto other = std::make_unique<RecordingDeadline>(loop, 2, passed);
   const auto now = base::Clock::now();
   again.then = [&] {
     other.reset();
@@ -72,14 +72,15 @@ TEST_CASE("an expiring deadline may rearm itself and cancel others") {
 TEST_CASE("many deadlines that expire at once do not starve the event loop") {
   boost::asio::io_context loop{1};
   std::vector<int> passed;
-  std::vector<std::unique_ptr<Note>> notes;
-  for (int number = 0; number < 100; ++number) notes.push_back(std::make_unique<Note>(loop, number, passed));
+  std::vector<std::unique_ptr<RecordingDeadline>> deadlines;
+  for (int number = 0; number < 100; ++number)
+    deadlines.push_back(std::make_unique<RecordingDeadline>(loop, number, passed));
   const auto past = base::Clock::now() - 1ms;
-  for (const auto &note : notes) note->arm(past);
+  for (const auto &deadline : deadlines) deadline->arm(past);
   while (passed.empty()) loop.run_one();
-  CHECK(passed.size() < notes.size());
+  CHECK(passed.size() < deadlines.size());
   loop.run();
-  CHECK(passed.size() == notes.size());
+  CHECK(passed.size() == deadlines.size());
 }
 
 }  // namespace deadline_test

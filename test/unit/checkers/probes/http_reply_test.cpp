@@ -27,7 +27,7 @@ HttpPage page_with(Change &&change) {
   return it;
 }
 
-Outcome judged(const HttpPage &page, std::string_view answer, std::size_t piece = 1 << 20) {
+Outcome evaluated(const HttpPage &page, std::string_view answer, std::size_t piece = 1 << 20) {
   HttpReply reply{page};
   for (std::size_t at = 0; at < answer.size(); at += piece)
     if (reply.feed(answer.substr(at, piece)) != HttpReply::State::more) break;
@@ -53,7 +53,7 @@ TEST_CASE("a response may be split at any point") {
   const auto wanted = page_with([](HttpPage &it) { it.digest = hello_digest; });
   for (std::size_t piece = 1; piece <= hello.size(); ++piece) {
     CAPTURE(piece);
-    CHECK(judged(wanted, hello, piece) == good());
+    CHECK(evaluated(wanted, hello, piece) == good());
   }
 }
 
@@ -88,13 +88,14 @@ TEST_CASE("status, digest and pattern all have to be right") {
   };
   for (const auto &row : rows) {
     CAPTURE(row.answer, row.page.regex ? row.page.regex->text : "");
-    CHECK(judged(row.page, row.answer) == row.outcome);
+    CHECK(evaluated(row.page, row.answer) == row.outcome);
   }
 }
 
 TEST_CASE("a response that is not HTTP is reported as invalid") {
-  CHECK(judged(page(), "SSH-2.0-OpenSSH\r\n\r\n").why.starts_with("invalid HTTP response"));
-  CHECK(judged(page(), std::string(HttpReply::max_header_size + 1000, 'x')).why.starts_with("invalid HTTP response"));
+  CHECK(evaluated(page(), "SSH-2.0-OpenSSH\r\n\r\n").why.starts_with("invalid HTTP response"));
+  CHECK(
+      evaluated(page(), std::string(HttpReply::max_header_size + 1000, 'x')).why.starts_with("invalid HTTP response"));
 }
 
 TEST_CASE("a digest covers at most what Content-Length says") {
@@ -107,7 +108,7 @@ TEST_CASE("a digest covers at most what Content-Length says") {
 
 TEST_CASE("a body shorter than Content-Length is evaluated as received") {
   const auto wanted = page_with([](HttpPage &it) { it.digest = hello_digest; });
-  CHECK(judged(wanted, "HTTP/1.1 200 OK\r\nContent-Length: 50\r\n\r\nhello") == good());
+  CHECK(evaluated(wanted, "HTTP/1.1 200 OK\r\nContent-Length: 50\r\n\r\nhello") == good());
 }
 
 TEST_CASE("chunks are digested as they are sent") {
@@ -124,12 +125,12 @@ TEST_CASE("chunks are digested as they are sent") {
 
 TEST_CASE("a regex is matched only within its offsets") {
   const auto found = [](std::size_t first, std::optional<std::size_t> last) {
-    return judged(page_with([&](HttpPage &it) {
-                    it.regex.made().text = "l";
-                    it.regex.made().min_offset = first;
-                    it.regex.made().max_offset = last;
-                  }),
-                  hello) == good();
+    return evaluated(page_with([&](HttpPage &it) {
+                       it.regex.made().text = "l";
+                       it.regex.made().min_offset = first;
+                       it.regex.made().max_offset = last;
+                     }),
+                     hello) == good();
   };
   CHECK(found(0, {}));
   CHECK(found(3, {}));
@@ -144,8 +145,9 @@ TEST_CASE("regex options apply, and an invalid regex is reported") {
     it.regex.made().text = "HELLO";
     it.regex.made().options = {"caseless"};
   });
-  CHECK(judged(any_case, hello) == good());
-  CHECK(judged(page_with([](HttpPage &it) { it.regex.made().text = "("; }), hello).why.starts_with("Regex: missing"));
+  CHECK(evaluated(any_case, hello) == good());
+  CHECK(
+      evaluated(page_with([](HttpPage &it) { it.regex.made().text = "("; }), hello).why.starts_with("Regex: missing"));
 }
 
 TEST_CASE("a sloppily formatted response is evaluated by its content") {
@@ -159,14 +161,14 @@ TEST_CASE("a sloppily formatted response is evaluated by its content") {
         std::string{"HTTP/1.1 200 OK\nA: b\n\nhello"}, "HTTP/1.1 100 Continue\r\n\r\n" + begin + end,
         "HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n" + begin + end}) {
     CAPTURE(answer);
-    for (const std::size_t piece : {1U, 7U, 1000U}) CHECK(judged(wanted, answer, piece) == good());
+    for (const std::size_t piece : {1U, 7U, 1000U}) CHECK(evaluated(wanted, answer, piece) == good());
   }
 }
 
 TEST_CASE("an interim response counts if its status is expected or no other follows") {
   const std::string begin = "HTTP/1.1 103 Early Hints\r\n\r\n";
-  CHECK(judged(page_with([](HttpPage &it) { it.statuses = {{103, 103}}; }), begin + hello) == good());
-  CHECK(judged(page(), begin) == bad("no complete HTTP header"));
+  CHECK(evaluated(page_with([](HttpPage &it) { it.statuses = {{103, 103}}; }), begin + hello) == good());
+  CHECK(evaluated(page(), begin) == bad("no complete HTTP header"));
 }
 
 TEST_CASE("any input yields a result in bounded memory") {
@@ -177,7 +179,7 @@ TEST_CASE("any input yields a result in bounded memory") {
     for (int step = 0; step < 60; ++step)
       answer.insert(answer.begin() + static_cast<std::ptrdiff_t>(random() % (answer.size() + 1)),
                     static_cast<char>(random()));
-    const auto outcome = judged(any, answer, 1 + random() % 9);
+    const auto outcome = evaluated(any, answer, 1 + random() % 9);
     CHECK((outcome.kind == Outcome::Kind::good || !outcome.why.empty()));
   }
 }

@@ -18,7 +18,7 @@ PagePattern pattern(std::string text, std::vector<std::string> options = {}) {
   return pattern;
 }
 
-Outcome judged(const PagePattern &pattern, std::string_view page, std::size_t piece = 100'000) {
+Outcome evaluated(const PagePattern &pattern, std::string_view page, std::size_t piece = 100'000) {
   PageSearch search{pattern};
   for (std::size_t at = 0; at < page.size(); at += piece) search.add(page.substr(at, piece));
   return search.evaluate();
@@ -32,46 +32,46 @@ std::string far(std::size_t before, std::string_view text) {
 
 TEST_CASE("a page need not be UTF-8 for a pattern that is") {
   const std::string_view page{"caf\xe9: all services fine, BROKEN none\n"};
-  CHECK(judged(pattern("fine", {"utf"}), page) == good());
-  CHECK(judged(pattern("caf.:", {"utf"}), page) == no_match);
+  CHECK(evaluated(pattern("fine", {"utf"}), page) == good());
+  CHECK(evaluated(pattern("caf.:", {"utf"}), page) == no_match);
   auto unwanted = pattern("BROKEN", {"utf"});
   unwanted.no_match = true;
-  CHECK(judged(unwanted, page) == no_match);
+  CHECK(evaluated(unwanted, page) == no_match);
 }
 
 TEST_CASE("an offset may lie within a character") {
   auto late = pattern("fine", {"utf"});
   for (late.min_offset = 0; late.min_offset < 6; ++late.min_offset) {
     CAPTURE(late.min_offset);
-    CHECK(judged(late, "\xc3\xa9\xe2\x82\xac fine") == good());
+    CHECK(evaluated(late, "\xc3\xa9\xe2\x82\xac fine") == good());
   }
 }
 
 TEST_CASE("a regex that takes too long yields no verdict on the server") {
   const auto page = std::string(5000, 'a') + "b";
-  CHECK(judged(pattern("(a+)+(a+)+$"), page).kind == Outcome::Kind::untried);
+  CHECK(evaluated(pattern("(a+)+(a+)+$"), page).kind == Outcome::Kind::untried);
   auto unwanted = pattern("(a+)+(a+)+$");
   unwanted.no_match = true;
-  CHECK(judged(unwanted, page).kind == Outcome::Kind::untried);
+  CHECK(evaluated(unwanted, page).kind == Outcome::Kind::untried);
 }
 
 TEST_CASE("a long page is searched to its end") {
   for (const auto before : {window - 2, window, 2 * window + 7}) {
     CAPTURE(before);
     const auto page = far(before, "all fine");
-    CHECK(judged(pattern("all fine"), page) == good());
-    CHECK(judged(pattern("(?<=l )fine"), page) == good());
-    CHECK(judged(pattern("fine\\.+$"), page) == good());
-    CHECK(judged(pattern("^all"), page) == no_match);
-    CHECK(judged(pattern("all bad"), page) == no_match);
+    CHECK(evaluated(pattern("all fine"), page) == good());
+    CHECK(evaluated(pattern("(?<=l )fine"), page) == good());
+    CHECK(evaluated(pattern("fine\\.+$"), page) == good());
+    CHECK(evaluated(pattern("^all"), page) == no_match);
+    CHECK(evaluated(pattern("all bad"), page) == no_match);
   }
-  CHECK(judged(pattern("^all", {"multiline"}), far(window, "\nall")) == good());
+  CHECK(evaluated(pattern("^all", {"multiline"}), far(window, "\nall")) == good());
 }
 
 TEST_CASE("splitting a long page does not split characters") {
   for (std::size_t before = window - 6; before < window + 2; ++before) {
     CAPTURE(before);
-    CHECK(judged(pattern("\xe2\x82\xac", {"utf"}), far(before, "\xe2\x82\xac")) == good());
+    CHECK(evaluated(pattern("\xe2\x82\xac", {"utf"}), far(before, "\xe2\x82\xac")) == good());
   }
 }
 
@@ -80,17 +80,17 @@ TEST_CASE("offsets are those of the page, however long it is") {
   auto late = pattern("fine");
   late.min_offset = window + 10;
   late.max_offset = window + 10;
-  CHECK(judged(late, page) == good());
+  CHECK(evaluated(late, page) == good());
   late.min_offset = window + 11;
-  CHECK(judged(late, page) == no_match);
+  CHECK(evaluated(late, page) == no_match);
   auto early = pattern("fine");
   early.max_offset = window + 9;
-  CHECK(judged(early, page) == no_match);
+  CHECK(evaluated(early, page) == no_match);
 }
 
 TEST_CASE("a partial match is not buffered without limit") {
   const auto page = "begin" + far(2 * window, "fine");
-  CHECK(judged(pattern("begin.*never|fine", {"dotall"}), page) == good());
+  CHECK(evaluated(pattern("begin.*never|fine", {"dotall"}), page) == good());
 }
 
 }  // namespace page_search_test

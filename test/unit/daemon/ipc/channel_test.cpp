@@ -39,10 +39,10 @@ struct Wire {
   Wire() {
     auto ends = daemon::make_channel();
     REQUIRE(ends);
-    left.emplace(io, std::move(ends->first), ControlChannel::Handlers{[](const ControlMessage &) {}, [] {}});
+    left.emplace(io, std::move(ends->first), ControlChannel::Callbacks{[](const ControlMessage &) {}, [] {}});
     right.emplace(io, std::move(ends->second),
-                  ControlChannel::Handlers{[this](ControlMessage message) { heard.push_back(std::move(message)); },
-                                           [this] { closed = true; }});
+                  ControlChannel::Callbacks{[this](ControlMessage message) { heard.push_back(std::move(message)); },
+                                            [this] { closed = true; }});
   }
 
   void turn() {

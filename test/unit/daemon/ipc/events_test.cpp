@@ -71,7 +71,7 @@ TEST_CASE("a flood of events is rate-limited, and dropped events are counted") {
     for (auto &event : daemon::read_events(bytes)) come.push_back(std::move(event));
     return true;
   });
-  for (int count = 0; count < 1030; ++count) sender.note(fault(std::to_string(count)));
+  for (int count = 0; count < 1030; ++count) sender.add(fault(std::to_string(count)));
   CHECK(test::run_until(io, [&] { return come.size() >= 60; }));
   CHECK(base::Clock::now() - begun >= 400ms);
   CHECK(come[59].text == "59");
@@ -87,8 +87,8 @@ TEST_CASE("events for a busy parent are sent later, and a small number is never 
     come = daemon::read_events(bytes);
     return true;
   });
-  sender.note(fault("one"));
-  sender.note(fault("two"));
+  sender.add(fault("one"));
+  sender.add(fault("two"));
   CHECK(test::run_until(io, [&] { return come.size() == 2; }));
   CHECK(tries == 3);
 }

@@ -20,7 +20,7 @@ using daemon::NotifyFifo;
 
 namespace {
 
-struct Office {
+struct FifoFixture {
   sempervivum::test::TemporaryDirectory directory;
   boost::asio::io_context io;
   sempervivum::test::LogBook book;
@@ -45,56 +45,56 @@ base::UniqueFd open_reader(const std::string &path) {
 }  // namespace
 
 TEST_CASE("lines arrive in order, and the FIFO is removed by its creator") {
-  Office office;
+  FifoFixture fixture;
   {
-    auto fifo = office.make();
-    const auto reader = open_reader(office.path);
+    auto fifo = fixture.make();
+    const auto reader = open_reader(fixture.path);
     fifo.write("one");
     fifo.write("two");
     CHECK(read_all(reader) == "one\ntwo\n");
   }
-  CHECK_FALSE(std::filesystem::exists(office.path));
-  CHECK(office.book.lines.empty());
+  CHECK_FALSE(std::filesystem::exists(fixture.path));
+  CHECK(fixture.book.lines.empty());
 }
 
 TEST_CASE("while the FIFO is full lines wait, and the newest survive") {
-  Office office;
-  auto fifo = office.make();
+  FifoFixture fixture;
+  auto fifo = fixture.make();
   const std::string padding(1000, 'x');
   const auto count = NotifyFifo::max_queued + 200;
   for (std::size_t line = 0; line < count; ++line) fifo.write(std::to_string(line) + padding);
-  CHECK(office.book.lines.size() == 1);
-  const auto reader = open_reader(office.path);
+  CHECK(fixture.book.lines.size() == 1);
+  const auto reader = open_reader(fixture.path);
   std::string text;
   const auto last = "\n" + std::to_string(count - 1) + padding + "\n";
   while (!text.ends_with(last)) {
     text += read_all(reader);
-    office.io.run_for(std::chrono::milliseconds{1});
-    office.io.restart();
+    fixture.io.run_for(std::chrono::milliseconds{1});
+    fixture.io.restart();
   }
   CHECK(text.starts_with("0x"));
-  CHECK(office.book.lines.size() == 2);
+  CHECK(fixture.book.lines.size() == 2);
 }
 
 TEST_CASE("a file that is not our FIFO is left untouched") {
-  Office office;
-  const base::UniqueFd file{open(office.path.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0600)};
+  FifoFixture fixture;
+  const base::UniqueFd file{open(fixture.path.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0600)};
   {
-    auto fifo = office.make();
+    auto fifo = fixture.make();
     fifo.write("line");
   }
-  CHECK(std::filesystem::file_size(office.path) == 0);
-  CHECK(office.book.lines.size() == 1);
+  CHECK(std::filesystem::file_size(fixture.path) == 0);
+  CHECK(fixture.book.lines.size() == 1);
 }
 
 TEST_CASE("the reader script is terminated even if its FIFO is closed right after the start") {
   int status = 0;
   while (waitpid(-1, &status, __WALL | WNOHANG) > 0) continue;  // what other tests have left
   {
-    Office office;
-    auto settings = office.settings();
+    FifoFixture fixture;
+    auto settings = fixture.settings();
     settings.reader = base::Command{"/bin/sh", {"sh", "-c", "exec sleep 10"}, geteuid(), getegid()};
-    const NotifyFifo fifo{office.io, base::Log{office.book}, office.starter, settings};
+    const NotifyFifo fifo{fixture.io, base::Log{fixture.book}, fixture.starter, settings};
   }
   bool ended = false;
   while (!ended && waitpid(-1, &status, __WALL) > 0) ended = WIFSIGNALED(status) && WTERMSIG(status) == SIGTERM;
@@ -102,19 +102,19 @@ TEST_CASE("the reader script is terminated even if its FIFO is closed right afte
 }
 
 TEST_CASE("lines wait while a shortage keeps the FIFO closed") {
-  Office office;
+  FifoFixture fixture;
   {
     std::optional<sempervivum::test::WithoutDescriptors> shortage{std::in_place};
-    auto fifo = office.make();
+    auto fifo = fixture.make();
     fifo.write("one");
-    office.io.run_one();
+    fixture.io.run_one();
     shortage.reset();
-    const auto reader = open_reader(office.path);
-    office.io.run_for(std::chrono::seconds{10});
+    const auto reader = open_reader(fixture.path);
+    fixture.io.run_for(std::chrono::seconds{10});
     CHECK(read_all(reader) == "one\n");
   }
-  CHECK_FALSE(std::filesystem::exists(office.path));
-  CHECK(office.book.lines.size() == 1);
+  CHECK_FALSE(std::filesystem::exists(fixture.path));
+  CHECK(fixture.book.lines.size() == 1);
 }
 
 }  // namespace notify_fifo_test

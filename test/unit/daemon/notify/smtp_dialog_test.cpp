@@ -9,21 +9,21 @@ using Outcome = SmtpDialog::Outcome;
 
 namespace {
 
-OutgoingMail letter() {
+OutgoingMail sample_mail() {
   return {.host = "a.example", .from = "Us <us@example>", .to = {"one@example", "two@example"}, .message = "M\r\n"};
 }
 
 /// Feeds the server's replies to the dialogue and returns our commands.
 std::string converse(SmtpDialog &dialog, std::initializer_list<std::string_view> lines) {
-  std::string said;
-  for (const auto line : lines) said += dialog.handle_reply_line(line);
-  return said;
+  std::string commands;
+  for (const auto line : lines) commands += dialog.handle_reply_line(line);
+  return commands;
 }
 
 }  // namespace
 
 TEST_CASE("one SMTP command is sent per reply") {
-  SmtpDialog dialog{letter()};
+  SmtpDialog dialog{sample_mail()};
   CHECK(converse(dialog, {"220 x", "250 x", "250 x", "250 x", "250 x", "354 x", "250 x"}) ==
         "HELO a.example\r\nMAIL FROM:<us@example>\r\nRCPT TO:<one@example>\r\nRCPT TO:<two@example>\r\n"
         "DATA\r\nM\r\n.\r\nQUIT\r\n");
@@ -31,15 +31,15 @@ TEST_CASE("one SMTP command is sent per reply") {
 }
 
 TEST_CASE("a multi-line reply counts as one reply") {
-  SmtpDialog dialog{letter()};
+  SmtpDialog dialog{sample_mail()};
   CHECK(dialog.handle_reply_line("220-welcome\r").empty());
   CHECK(dialog.handle_reply_line("220 go\r") == "HELO a.example\r\n");
 }
 
 TEST_CASE("a refused recipient is left out, and all of them refused is a failure") {
-  SmtpDialog dialog{letter()};
+  SmtpDialog dialog{sample_mail()};
   CHECK(converse(dialog, {"220 x", "250 x", "250 x", "550 x", "250 x"}).ends_with("DATA\r\n"));
-  SmtpDialog lonely{letter()};
+  SmtpDialog lonely{sample_mail()};
   CHECK(converse(lonely, {"220 x", "250 x", "250 x", "550 x", "551 nobody"}).ends_with("QUIT\r\n"));
   CHECK(lonely.outcome() == Outcome::failed);
   CHECK(lonely.reason() == "551 nobody");
@@ -48,7 +48,7 @@ TEST_CASE("a refused recipient is left out, and all of them refused is a failure
 TEST_CASE("a refusal by the server ends the dialogue, and later replies are ignored") {
   const std::vector<std::string_view> good{"220 x", "250 x", "250 x", "250 x", "250 x", "354 x", "250 x"};
   for (const std::size_t step : {0U, 1U, 2U, 5U, 6U}) {
-    SmtpDialog dialog{letter()};
+    SmtpDialog dialog{sample_mail()};
     for (std::size_t at = 0; at < step; ++at) dialog.handle_reply_line(good[at]);
     CHECK(dialog.handle_reply_line("garbage") == "QUIT\r\n");
     CHECK(dialog.outcome() == Outcome::failed);
@@ -57,7 +57,7 @@ TEST_CASE("a refusal by the server ends the dialogue, and later replies are igno
 }
 
 TEST_CASE("a line with a dot at its beginning does not end the message") {
-  auto dotted = letter();
+  auto dotted = sample_mail();
   dotted.message = ".a\r\n..\r\nb.\r\n";
   SmtpDialog dialog{dotted};
   CHECK(converse(dialog, {"220 x", "250 x", "250 x", "250 x", "250 x", "354 x"})
@@ -65,13 +65,13 @@ TEST_CASE("a line with a dot at its beginning does not end the message") {
 }
 
 TEST_CASE("a message has keepalived's headers in keepalived's order") {
-  CHECK(compose(letter(), "D", "S", "one\ntwo") ==
+  CHECK(compose(sample_mail(), "D", "S", "one\ntwo") ==
         "Date: D\r\nFrom: Us <us@example>\r\nSubject: S\r\nX-Mailer: Keepalived\r\nTo: one@example, two@example\r\n"
         "\r\none\r\ntwo\r\n\r\n");
 }
 
 TEST_CASE("no line of a message exceeds the SMTP limit, however many recipients it has") {
-  auto many = letter();
+  auto many = sample_mail();
   many.to.assign(60, "somebody-with-a-name@department.example.net");
   const auto message = compose(many, "D", "S", "body");
   std::size_t longest = 0;

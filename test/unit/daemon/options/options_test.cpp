@@ -24,7 +24,7 @@ ParsedOptions parse(std::vector<std::string> words) {
   return parse_options(argv);
 }
 
-struct Wrong {
+struct BadCommandLine {
   std::vector<std::string> words;
   std::vector<std::string> errors;
 };
@@ -81,7 +81,7 @@ TEST_CASE("letters, long names and abbreviations mean the same") {
 }
 
 TEST_CASE("wrong options are all reported in keepalived's words") {
-  const std::vector<Wrong> cases{
+  const std::vector<BadCommandLine> cases{
       {{"--foo", "-f"}, {"Unknown option --foo", "Missing parameter for option -f"}},
       {{"-Z", "-n"}, {"Unknown option -Z"}},
       {{"-nZ"}, {"Unknown option -Z"}},

@@ -20,7 +20,7 @@ namespace {
 constexpr int exited(int status) { return status << 8; }
 constexpr int killed_by(int number) { return number; }
 
-struct Death {
+struct ExitCase {
   int wait_status;
   std::string text;
   int permanent;
@@ -49,7 +49,7 @@ TEST_CASE("a child that ends for a shortage is told apart") {
 }
 
 TEST_CASE("a child's exit is logged in keepalived's words, and some exits are fatal") {
-  const std::vector<Death> deaths{
+  const std::vector<ExitCase> exit_cases{
       {exited(0), "", 0},
       {exited(1), "pid 42 exited with permanent error FATAL. Terminating", 1},
       {exited(2), "pid 42 exited with permanent error CONFIG. Terminating", 2},
@@ -58,10 +58,10 @@ TEST_CASE("a child's exit is logged in keepalived's words, and some exits are fa
       {killed_by(SIGKILL), "pid 42 exited due to signal 9 (Killed)", 0},
       {killed_by(SIGSEGV), "pid 42 exited due to signal 11 (Segmentation fault)", 0},
   };
-  for (const auto &death : deaths) {
-    const auto judged = classify_exit(42, death.wait_status);
-    CHECK(judged.text == death.text);
-    CHECK(judged.permanent == death.permanent);
+  for (const auto &exit_case : exit_cases) {
+    const auto evaluated = classify_exit(42, exit_case.wait_status);
+    CHECK(evaluated.text == exit_case.text);
+    CHECK(evaluated.permanent == exit_case.permanent);
   }
 }
 

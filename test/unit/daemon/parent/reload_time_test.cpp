@@ -13,12 +13,12 @@ using namespace std::chrono_literals;
 namespace {
 
 /// Local time is Berlin's while this lives: summer time ends on 2026-10-25 at 01:00 UTC.
-class InBerlin {
+class BerlinTimeZone {
  public:
-  InBerlin() { set("CET-1CEST,M3.5.0,M10.5.0/3"); }
-  ~InBerlin() { set("UTC"); }
-  InBerlin(const InBerlin &) = delete;
-  InBerlin &operator=(const InBerlin &) = delete;
+  BerlinTimeZone() { set("CET-1CEST,M3.5.0,M10.5.0/3"); }
+  ~BerlinTimeZone() { set("UTC"); }
+  BerlinTimeZone(const BerlinTimeZone &) = delete;
+  BerlinTimeZone &operator=(const BerlinTimeZone &) = delete;
 
  private:
   static void set(const char *zone) {
@@ -33,14 +33,14 @@ constexpr WallTime now{1795454529s};
 std::string next(std::string_view text, WallTime from = now) {
   const auto time = parse_reload_time(text);
   if (!time) return "bad";
-  const auto moment = next_moment(*time, from);
-  return moment ? std::to_string((*moment - from).count()) : "past";
+  const auto when = next_occurrence(*time, from);
+  return when ? std::to_string((*when - from).count()) : "past";
 }
 
 }  // namespace
 
 TEST_CASE("a reload time is a time of day or a date and time, local or UTC") {
-  const InBerlin berlin;
+  const BerlinTimeZone berlin;
   struct Row {
     const char *text;
     const char *seconds;
@@ -75,7 +75,7 @@ TEST_CASE("a reload time is a time of day or a date and time, local or UTC") {
 }
 
 TEST_CASE("a daily reload keeps its local time when summer time ends") {
-  const InBerlin berlin;
+  const BerlinTimeZone berlin;
   constexpr WallTime saturday{1792857600s};  // 2026-10-24 18:00 in summer
   CHECK(local_text(saturday) == "2026-10-24 18:00:00");
   CHECK(next("18:00:00", saturday) == std::to_string(25 * 3600));

@@ -51,11 +51,11 @@ CheckerView view() {
   parser::MemoryFiles files{{{"main.conf", text}}};
   parser::LoadOptions options;
   options.source.file = "main.conf";
-  CheckerSnmpData site;
-  site.config = parser::load(options, files).config;
+  CheckerSnmpData snmp_data;
+  snmp_data.config = parser::load(options, files).config;
   const auto none = [](const auto &, const auto &) { return std::optional<base::Command>{}; };
-  CheckerView view{std::make_shared<const CheckerSnmpData>(site), {}, nullptr};
-  view.status.plan = std::make_shared<const checkers::Plan>(checkers::make_plan(site.config, none));
+  CheckerView view{std::make_shared<const CheckerSnmpData>(snmp_data), {}, nullptr};
+  view.status.plan = std::make_shared<const checkers::Plan>(checkers::make_plan(snmp_data.config, none));
   for (const auto &service : view.status.plan->services)
     view.status.services.push_back({true, {{true, service.servers.front().weight(), 0}}});
   view.status.services[1] = {false, {{false, 1, 1}}};

@@ -37,10 +37,10 @@ vrrp::InstancePlan instance(std::string name, std::uint8_t vrid, vrrp::Version v
 
 /// VI_1 of version 3, master, and VI_2 of version 2, backup, on eth0 (7).
 VrrpView view() {
-  VrrpSnmpData site;
-  site.plan.instances = {instance("VI_1", 51, vrrp::Version::v3), instance("VI_2", 52, vrrp::Version::v2)};
-  site.product = "us";
-  VrrpView view{std::make_shared<const VrrpSnmpData>(std::move(site)), {}, {}, {}};
+  VrrpSnmpData snmp_data;
+  snmp_data.plan.instances = {instance("VI_1", 51, vrrp::Version::v3), instance("VI_2", 52, vrrp::Version::v2)};
+  snmp_data.product = "us";
+  VrrpView view{std::make_shared<const VrrpSnmpData>(std::move(snmp_data)), {}, {}, {}};
   view.status.instances.resize(2);
   view.status.instances[0].state = vrrp::State::master;
   view.status.instances[0].priority.effective = base::Priority{130};

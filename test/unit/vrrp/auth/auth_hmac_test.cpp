@@ -60,10 +60,10 @@ Bytes whole(const Image &image) {
 }
 
 /// Returns the receiver's result for the IPv6 image in `bytes`.
-std::optional<RejectReason> judge(HmacAuth &receiver, const Bytes &bytes, std::string_view source = ipv6.source,
-                                  WallTime now = noon) {
+std::optional<RejectReason> verify(HmacAuth &receiver, const Bytes &bytes, std::string_view source = ipv6.source,
+                                   WallTime now = noon) {
   const std::span all{bytes};
-  return receiver.judge(all.first(trailer_at), all.subspan(trailer_at), address(source), now);
+  return receiver.verify(all.first(trailer_at), all.subspan(trailer_at), address(source), now);
 }
 
 struct Flip {
@@ -127,7 +127,7 @@ TEST_CASE("an advert signed by keepalived 2.4.2 is read and accepted") {
   CHECK(advert->addresses.size() == 1);
   HmacAuth receiver{config(AntiReplay::time), 0};
   const auto message = std::span{packet}.first(packet.size() - hmac_trailer_size);
-  CHECK_FALSE(receiver.judge(message, advert->trailer, arrival.source, noon + 1s));
+  CHECK_FALSE(receiver.verify(message, advert->trailer, arrival.source, noon + 1s));
 }
 
 TEST_CASE("an instance without auth_hmac rejects an advert with a trailer as too long") {
@@ -166,66 +166,66 @@ TEST_CASE("each changed byte yields the expected result") {
   auto packet = whole(ipv6);
   if (flip.at > 0) packet[flip.at] ^= std::byte{1};
   HmacAuth receiver{config(), 0};
-  CHECK(judge(receiver, packet) == flip.verdict);
+  CHECK(verify(receiver, packet) == flip.verdict);
 }
 
 TEST_CASE("the digest covers the version in the message") {
   auto packet = whole(ipv6);
   packet[0] ^= std::byte{0x10};
   HmacAuth receiver{config(), 0};
-  CHECK(judge(receiver, packet) == RejectReason::auth_ext_invalid_hmac);
+  CHECK(verify(receiver, packet) == RejectReason::auth_ext_invalid_hmac);
 }
 
 TEST_CASE("the digest covers the source address") {
   HmacAuth receiver{config(), 0};
-  CHECK(judge(receiver, whole(ipv6), "fe80::11") == RejectReason::auth_ext_invalid_hmac);
+  CHECK(verify(receiver, whole(ipv6), "fe80::11") == RejectReason::auth_ext_invalid_hmac);
 }
 
 TEST_CASE("the key id selects the key") {
   auto other = config();
   other.keys[0] = key(1, 1);
   HmacAuth receiver{other, 0};
-  CHECK(judge(receiver, whole(ipv6)) == RejectReason::auth_ext_invalid_hmac);
+  CHECK(verify(receiver, whole(ipv6)) == RejectReason::auth_ext_invalid_hmac);
 }
 
 TEST_CASE("a trailer too short is malformed") {
   HmacAuth receiver{config(), 0};
   const auto packet = whole(ipv6);
   const std::span all{packet};
-  CHECK(receiver.judge(all.first(trailer_at), all.subspan(trailer_at, 27), address(ipv6.source), noon) ==
+  CHECK(receiver.verify(all.first(trailer_at), all.subspan(trailer_at, 27), address(ipv6.source), noon) ==
         RejectReason::auth_ext_malformed);
 }
 
 TEST_CASE("the same advert twice is a replay at one receiver and good at another") {
   HmacAuth receiver{config(), 0};
   HmacAuth other{config(), 0};
-  CHECK_FALSE(judge(receiver, whole(ipv6)));
-  CHECK(judge(receiver, whole(ipv6)) == RejectReason::auth_ext_replay);
-  CHECK_FALSE(judge(other, whole(ipv6)));
+  CHECK_FALSE(verify(receiver, whole(ipv6)));
+  CHECK(verify(receiver, whole(ipv6)) == RejectReason::auth_ext_replay);
+  CHECK_FALSE(verify(other, whole(ipv6)));
 }
 
 TEST_CASE("a rejected advert does not change the replay state") {
   HmacAuth receiver{config(), 0};
   auto packet = whole(ipv6);
   packet[2] ^= std::byte{1};
-  CHECK(judge(receiver, packet) == RejectReason::auth_ext_invalid_hmac);
-  CHECK_FALSE(judge(receiver, whole(ipv6)));
+  CHECK(verify(receiver, packet) == RejectReason::auth_ext_invalid_hmac);
+  CHECK_FALSE(verify(receiver, whole(ipv6)));
 }
 
 TEST_CASE("in time mode a timestamp outside the window is stale before the digest is checked") {
   const auto off = GENERATE(100s, -100s, 6s, -6s);
   HmacAuth receiver{config(AntiReplay::time), 0};
   auto packet = whole(ipv6);
-  CHECK(judge(receiver, packet, ipv6.source, noon + off) == RejectReason::auth_ext_stale);
+  CHECK(verify(receiver, packet, ipv6.source, noon + off) == RejectReason::auth_ext_stale);
   packet.back() ^= std::byte{1};
-  CHECK(judge(receiver, packet, ipv6.source, noon + off) == RejectReason::auth_ext_stale);
+  CHECK(verify(receiver, packet, ipv6.source, noon + off) == RejectReason::auth_ext_stale);
 }
 
 TEST_CASE("a timestamp is not stale within the window, or in monotonic mode") {
   HmacAuth in_time{config(AntiReplay::time), 0};
-  CHECK_FALSE(judge(in_time, whole(ipv6), ipv6.source, noon + GENERATE(5s, -5s, 0s)));
+  CHECK_FALSE(verify(in_time, whole(ipv6), ipv6.source, noon + GENERATE(5s, -5s, 0s)));
   HmacAuth monotonic{config(), 0};
-  CHECK_FALSE(judge(monotonic, whole(ipv6), ipv6.source, noon + 100s));
+  CHECK_FALSE(verify(monotonic, whole(ipv6), ipv6.source, noon + 100s));
 }
 
 TEST_CASE("the mode decides whether an advert without a trailer is accepted") {
@@ -235,10 +235,10 @@ TEST_CASE("the mode decides whether an advert without a trailer is accepted") {
        Row{HmacMode::receive_only, false, std::nullopt}}));
   HmacAuth auth{config(AntiReplay::monotonic, mode), 0};
   CHECK(auth.seals() == seals);
-  CHECK(auth.judge(from_hex(ipv6.message), {}, address(ipv6.source), noon) == verdict);
+  CHECK(auth.verify(from_hex(ipv6.message), {}, address(ipv6.source), noon) == verdict);
   auto wrong = whole(ipv6);
   wrong.back() ^= std::byte{1};
-  CHECK(judge(auth, wrong) == RejectReason::auth_ext_invalid_hmac);
+  CHECK(verify(auth, wrong) == RejectReason::auth_ext_invalid_hmac);
 }
 
 TEST_CASE("an undefined active key is refused") {

@@ -19,7 +19,7 @@ namespace {
 constexpr base::InterfaceIndex eth0{2};
 
 /// A healthy backup of VRID 51 on eth0, and the steps that spoil it.
-struct Scene {
+struct DiagnosisFixture {
   Family family;
   vrrp::ExaminedInstance us{.plan = test::instance("VI_1", 51), .link = eth0, .link_name = "eth0"};
   vrrp::InstancePlan theirs{};
@@ -29,7 +29,7 @@ struct Scene {
     return ip_address((family == Family::ipv4 ? "192.0.2." : "fe80::") + std::to_string(number));
   }
 
-  explicit Scene(Family chosen) : family{chosen} {
+  explicit DiagnosisFixture(Family chosen) : family{chosen} {
     auto &plan = us.plan;
     plan.family = family;
     plan.router.version = vrrp::Version::v3;
@@ -39,12 +39,12 @@ struct Scene {
     us.own_addresses = {host(1)};
     us.probes = {{host(100), eth0, "eth0", {}, {}}};
     theirs = plan;
-    hear_them();
+    receive_peer_advert();
     seen.holders = {{host(100), eth0, base::HardwareAddress{std::array<std::byte, 6>{std::byte{2}}}}};
   }
 
   /// Three adverts of host 2, made from `theirs`, have come through the filter.
-  void hear_them() {
+  void receive_peer_advert() {
     const auto destination = theirs.unicast() ? theirs.peers.front().address : theirs.multicast_group;
     const auto packed = vrrp::packed_addresses(theirs);
     const vrrp::Advert advert{.version = theirs.router.version,
@@ -66,45 +66,45 @@ struct Scene {
     seen.delivered = {{eth0, host(2), advert.vrid}};
   }
 
-  Scene &filtered() {
+  DiagnosisFixture &filtered() {
     seen.delivered.clear();
     return *this;
   }
-  Scene &master(unsigned sent = 3) {
+  DiagnosisFixture &master(unsigned sent = 3) {
     us.has_vip = true;
     seen.sent[{eth0, family, us.plan.router.vrid}] = sent;
     return *this;
   }
-  Scene &unheard() {
+  DiagnosisFixture &unheard() {
     seen.routers.clear();
     return filtered();
   }
-  Scene &alone() {
+  DiagnosisFixture &alone() {
     seen.holders.clear();
     return unheard();
   }
-  Scene &unicast() {
+  DiagnosisFixture &unicast() {
     us.plan.peers = {{host(2)}};
     theirs.peers = {{host(1)}};
-    hear_them();
+    receive_peer_advert();
     return *this;
   }
-  Scene &their(const std::function<void(vrrp::InstancePlan &)> &change) {
+  DiagnosisFixture &their(const std::function<void(vrrp::InstancePlan &)> &change) {
     change(theirs);
-    hear_them();
+    receive_peer_advert();
     return *this;
   }
-  Scene &other_vrid() {
+  DiagnosisFixture &other_vrid() {
     return their([](auto &plan) { plan.router.vrid = base::Vrid{52}; });
   }
-  Scene &vip_in_two_instances() {
+  DiagnosisFixture &vip_in_two_instances() {
     std::array instances{other_vrid().us, us};
     instances.back().plan = theirs;
     vrrp::find_shared_vips(instances);
     us = instances.front();
     return *this;
   }
-  Scene &other_vip() {
+  DiagnosisFixture &other_vip() {
     return their([this](auto &plan) { plan.addresses = {test::planned(host(200).to_string())}; });
   }
   vrrp::SeenRouter &router() { return seen.routers.front(); }
@@ -114,7 +114,7 @@ struct Scene {
     const auto diagnosis = vrrp::diagnose(us, seen);
     std::string all;
     for (const auto &finding : diagnosis.findings)
-      all += (all.empty() ? "" : " ") + std::string{to_words(finding.kind)};
+      all += (all.empty() ? "" : " ") + std::string{to_string(finding.kind)};
     for (std::size_t at = 0; at < diagnosis.notes.size(); ++at) all += all.empty() ? "note" : " note";
     return all;
   }
@@ -123,146 +123,150 @@ struct Scene {
 
 struct Case {
   const char *what;
-  void (*arrange)(Scene &);
+  void (*arrange)(DiagnosisFixture &);
   const char *expected;
 };
 
 const Case cases[] = {
-    {"a backup that hears its master", [](Scene &) {}, ""},
-    {"a master alone", [](Scene &s) { s.alone().master(); }, ""},
-    {"a unicast backup", [](Scene &s) { s.unicast(); }, ""},
-    {"an input filter", [](Scene &s) { s.filtered(); }, "filtered-here"},
-    {"an input filter on a master", [](Scene &s) { s.master().filtered(); }, "filtered-here"},
-    {"an input filter under unicast", [](Scene &s) { s.unicast().filtered(); }, "filtered-here"},
-    {"one filtered advert", [](Scene &s) { s.filtered().router().count = 1; }, ""},
-    {"no raw socket", [](Scene &s) { s.filtered().seen.not_listened_for = {"VI_1"}; }, "note"},
-    {"an output filter", [](Scene &s) { s.master(0).us.plan.router.priority = base::Priority{200}; },
+    {"a backup that hears its master", [](DiagnosisFixture &) {}, ""},
+    {"a master alone", [](DiagnosisFixture &s) { s.alone().master(); }, ""},
+    {"a unicast backup", [](DiagnosisFixture &s) { s.unicast(); }, ""},
+    {"an input filter", [](DiagnosisFixture &s) { s.filtered(); }, "filtered-here"},
+    {"an input filter on a master", [](DiagnosisFixture &s) { s.master().filtered(); }, "filtered-here"},
+    {"an input filter under unicast", [](DiagnosisFixture &s) { s.unicast().filtered(); }, "filtered-here"},
+    {"one filtered advert", [](DiagnosisFixture &s) { s.filtered().router().count = 1; }, ""},
+    {"no raw socket", [](DiagnosisFixture &s) { s.filtered().seen.not_listened_for = {"VI_1"}; }, "note"},
+    {"an output filter", [](DiagnosisFixture &s) { s.master(0).us.plan.router.priority = base::Priority{200}; },
      "adverts-do-not-leave"},
-    {"the VIP beside a better master", [](Scene &s) { s.master(0); }, "stray-vip"},
-    {"the VIP on a reported backup", [](Scene &s) { s.alone().master(0).us.reported = {vrrp::State::backup}; },
-     "stray-vip"},
+    {"the VIP beside a better master", [](DiagnosisFixture &s) { s.master(0); }, "stray-vip"},
+    {"the VIP on a reported backup",
+     [](DiagnosisFixture &s) { s.alone().master(0).us.reported = {vrrp::State::backup}; }, "stray-vip"},
     {"a second master whose rare adverts the daemon rejects",
-     [](Scene &s) {
+     [](DiagnosisFixture &s) {
        s.unheard().master().us.reported = {vrrp::State::master, false, {{s.host(2), "wrong interval"}}};
      },
      "advert-refused"},
-    {"no master", [](Scene &s) { s.alone(); }, "no-master"},
+    {"no master", [](DiagnosisFixture &s) { s.alone(); }, "no-master"},
     {"a master with a long interval",
-     [](Scene &s) {
+     [](DiagnosisFixture &s) {
        s.unheard().us.reported = {vrrp::State::backup, true};
      },
      ""},
-    {"a VIP that answers no probe", [](Scene &s) { s.seen.holders.clear(); }, "vip-unanswered"},
+    {"a VIP that answers no probe", [](DiagnosisFixture &s) { s.seen.holders.clear(); }, "vip-unanswered"},
     {"a routed VIP",
-     [](Scene &s) {
+     [](DiagnosisFixture &s) {
        s.unicast().seen.holders.clear();
        s.router().arrival.ttl = 250;
      },
      "note"},
     {"a mistyped peer of a master",
-     [](Scene &s) {
+     [](DiagnosisFixture &s) {
        s.unicast().master(0).us.plan.peers = {{s.host(22)}};
        s.us.plan.router.priority = base::Priority{200};
      },
      "peer-not-listed"},
-    {"a mistyped peer of a backup", [](Scene &s) { s.unicast().us.plan.peers = {{s.host(22)}}; }, "note"},
-    {"a listed peer with another VIP", [](Scene &s) { s.unicast().other_vip(); }, "vips-differ"},
+    {"a mistyped peer of a backup", [](DiagnosisFixture &s) { s.unicast().us.plan.peers = {{s.host(22)}}; }, "note"},
+    {"a listed peer with another VIP", [](DiagnosisFixture &s) { s.unicast().other_vip(); }, "vips-differ"},
     {"a VIP that the master lacks",
-     [](Scene &s) { s.us.plan.addresses.push_back(test::planned(s.host(101).to_string())); }, "vips-differ"},
+     [](DiagnosisFixture &s) { s.us.plan.addresses.push_back(test::planned(s.host(101).to_string())); }, "vips-differ"},
     {"the peer's source address",
-     [](Scene &s) {
+     [](DiagnosisFixture &s) {
        s.unicast().us.plan.source = s.host(2);
        s.us.has_source = false;
      },
      "source-in-use"},
-    {"our source address on the peer", [](Scene &s) { s.master().router().impostor = s.seen.holders.front().hardware; },
-     "source-in-use"},
+    {"our source address on the peer",
+     [](DiagnosisFixture &s) { s.master().router().impostor = s.seen.holders.front().hardware; }, "source-in-use"},
     {"our own advert, reflected",
-     [](Scene &s) {
+     [](DiagnosisFixture &s) {
        s.master().router().impostor = base::HardwareAddress{};
        s.seen.holders.clear();
      },
      ""},
-    {"keepalived, addressed at a second address", [](Scene &s) { s.unicast().master().us.first_address = s.host(9); },
-     "advert-refused"},
+    {"keepalived, addressed at a second address",
+     [](DiagnosisFixture &s) { s.unicast().master().us.first_address = s.host(9); }, "advert-refused"},
     {"sshd at the own address only",
-     [](Scene &s) {
+     [](DiagnosisFixture &s) {
        s.alone().master().seen.listeners = {{s.host(1), 22}};
      },
      ""},
-    {"unicast peers that are down", [](Scene &s) { s.unicast().alone().master(0); }, "note"},
-    {"a VIP left by a killed daemon", [](Scene &s) { s.unicast().alone().master(0).seen.daemon_runs = false; },
-     "adverts-do-not-leave"},
-    {"a peer that does not hear us", [](Scene &s) { s.master(); }, "not-heard-there"},
-    {"a peer that has stepped down", [](Scene &s) { s.master().router().silent_for = 3s; }, ""},
-    {"a peer that has resigned", [](Scene &s) { s.master().router().priority = base::resign_priority; }, ""},
-    {"our VIP under another VRID", [](Scene &s) { s.other_vrid(); }, "other-vrid"},
-    {"one VIP in two instances with one master", [](Scene &s) { s.vip_in_two_instances(); }, ""},
-    {"one VIP in two instances with two masters", [](Scene &s) { s.vip_in_two_instances().master(); }, "other-vrid"},
+    {"unicast peers that are down", [](DiagnosisFixture &s) { s.unicast().alone().master(0); }, "note"},
+    {"a VIP left by a killed daemon",
+     [](DiagnosisFixture &s) { s.unicast().alone().master(0).seen.daemon_runs = false; }, "adverts-do-not-leave"},
+    {"a peer that does not hear us", [](DiagnosisFixture &s) { s.master(); }, "not-heard-there"},
+    {"a peer that has stepped down", [](DiagnosisFixture &s) { s.master().router().silent_for = 3s; }, ""},
+    {"a peer that has resigned", [](DiagnosisFixture &s) { s.master().router().priority = base::resign_priority; }, ""},
+    {"our VIP under another VRID", [](DiagnosisFixture &s) { s.other_vrid(); }, "other-vrid"},
+    {"one VIP in two instances with one master", [](DiagnosisFixture &s) { s.vip_in_two_instances(); }, ""},
+    {"one VIP in two instances with two masters", [](DiagnosisFixture &s) { s.vip_in_two_instances().master(); },
+     "other-vrid"},
     {"the VIP of another instance that is master here",
-     [](Scene &s) {
+     [](DiagnosisFixture &s) {
        s.vip_in_two_instances().alone().master(0).seen.sent[{eth0, s.family, s.theirs.router.vrid}] = 3;
      },
      ""},
     {"two VRIDs that the peer has swapped",
-     [](Scene &s) {
-       const auto first = Scene{s.family}.other_vip().router();
+     [](DiagnosisFixture &s) {
+       const auto first = DiagnosisFixture{s.family}.other_vip().router();
        s.other_vrid().seen.routers.push_back(first);
      },
      "other-vrid"},
-    {"our VRID for another VIP", [](Scene &s) { s.other_vip(); }, "vrid-in-use"},
+    {"our VRID for another VIP", [](DiagnosisFixture &s) { s.other_vip(); }, "vrid-in-use"},
     {"our VRID by multicast, and we use unicast",
-     [](Scene &s) {
+     [](DiagnosisFixture &s) {
        s.other_vip().seen.holders.clear();
        s.us.plan.peers = {{s.host(3)}};
      },
      "no-master"},
-    {"another cluster", [](Scene &s) { s.other_vip().other_vrid().master().seen.holders.clear(); }, ""},
+    {"another cluster", [](DiagnosisFixture &s) { s.other_vip().other_vrid().master().seen.holders.clear(); }, ""},
     {"our VRID on another interface",
-     [](Scene &s) {
+     [](DiagnosisFixture &s) {
        s.other_vip().seen.holders.clear();
        s.master().router().link = base::InterfaceIndex{3};
      },
      ""},
-    {"another version", [](Scene &s) { s.their([](auto &plan) { plan.router.version = vrrp::Version::v2; }); },
+    {"another version",
+     [](DiagnosisFixture &s) { s.their([](auto &plan) { plan.router.version = vrrp::Version::v2; }); },
      "advert-refused"},
-    {"a routed advert", [](Scene &s) { s.router().arrival.ttl = 254; }, "advert-refused"},
-    {"multicast to a unicast instance", [](Scene &s) { s.filtered().us.plan.peers = {{s.host(2)}}; }, "advert-refused"},
-    {"another multicast group", [](Scene &s) { s.filtered().us.plan.multicast_group = {}; }, "advert-refused"},
-    {"an owner whose address we have", [](Scene &s) { s.master().filtered().router().arrival.source = s.host(100); },
+    {"a routed advert", [](DiagnosisFixture &s) { s.router().arrival.ttl = 254; }, "advert-refused"},
+    {"multicast to a unicast instance", [](DiagnosisFixture &s) { s.filtered().us.plan.peers = {{s.host(2)}}; },
      "advert-refused"},
-    {"a switch that drops multicast", [](Scene &s) { s.unheard().master(); }, "address-in-use"},
-    {"adverts through a tunnel", [](Scene &s) { s.unicast().seen.routers.clear(); }, ""},
+    {"another multicast group", [](DiagnosisFixture &s) { s.filtered().us.plan.multicast_group = {}; },
+     "advert-refused"},
+    {"an owner whose address we have",
+     [](DiagnosisFixture &s) { s.master().filtered().router().arrival.source = s.host(100); }, "advert-refused"},
+    {"a switch that drops multicast", [](DiagnosisFixture &s) { s.unheard().master(); }, "address-in-use"},
+    {"adverts through a tunnel", [](DiagnosisFixture &s) { s.unicast().seen.routers.clear(); }, ""},
     {"a port at the own address only",
-     [](Scene &s) {
+     [](DiagnosisFixture &s) {
        s.alone().master().seen.listeners = {{s.host(1), 80}};
      },
      "listens-elsewhere"},
     {"a port at both",
-     [](Scene &s) {
+     [](DiagnosisFixture &s) {
        s.alone().master().seen.listeners = {{s.host(1), 80}, {s.host(100), 80}};
      },
      ""},
     {"a port of a backup",
-     [](Scene &s) {
+     [](DiagnosisFixture &s) {
        s.seen.listeners = {{s.host(1), 80}};
      },
      ""},
-    {"a VIP that came or went", [](Scene &s) { s.filtered().us.changed = true; }, "note"},
-    {"an interface that is down", [](Scene &s) { s.master(0).us.link_is_up = false; }, "note"},
-    {"an interface without ARP", [](Scene &s) { s.us.probes.clear(); }, "note"},
+    {"a VIP that came or went", [](DiagnosisFixture &s) { s.filtered().us.changed = true; }, "note"},
+    {"an interface that is down", [](DiagnosisFixture &s) { s.master(0).us.link_is_up = false; }, "note"},
+    {"an interface without ARP", [](DiagnosisFixture &s) { s.us.probes.clear(); }, "note"},
     {"a probe that was not sent",
-     [](Scene &s) {
+     [](DiagnosisFixture &s) {
        s.alone().master().seen.unprobed = {{eth0, s.host(100)}};
      },
      "note"},
     {"a probe that was not needed",
-     [](Scene &s) {
+     [](DiagnosisFixture &s) {
        s.seen.unprobed = {{eth0, s.host(100)}};
      },
      ""},
-    {"a flood of adverts", [](Scene &s) { s.master(0).seen.advert_flood = true; }, "note"},
-    {"a flood of ARP", [](Scene &s) { s.filtered().seen.answer_flood = true; }, "filtered-here note"},
+    {"a flood of adverts", [](DiagnosisFixture &s) { s.master(0).seen.advert_flood = true; }, "note"},
+    {"a flood of ARP", [](DiagnosisFixture &s) { s.filtered().seen.answer_flood = true; }, "filtered-here note"},
 };
 
 }  // namespace
@@ -271,38 +275,39 @@ TEST_CASE("each cause has its finding in both families, and a healthy pair has n
   for (const auto family : {Family::ipv4, Family::ipv6})
     for (const auto &[what, arrange, expected] : cases) {
       INFO(what << " in IPv" << static_cast<int>(family));
-      Scene scene{family};
-      arrange(scene);
-      CHECK(scene.names() == expected);
+      DiagnosisFixture fixture{family};
+      arrange(fixture);
+      CHECK(fixture.names() == expected);
     }
 }
 
 TEST_CASE("rp_filter is blamed only if its counter has risen and the route back leaves elsewhere") {
-  Scene scene{Family::ipv4};
-  scene.filtered().router().route_back = "eth1";
-  CHECK(scene.names() == "filtered-here");
-  scene.seen.reverse_path_drops = 3;
-  CHECK(scene.names() == "rp-filter");
-  CHECK(scene.help().starts_with("the route to 192.0.2.2 leaves by eth1"));
-  scene.router().route_back = "eth0";
-  CHECK(scene.names() == "filtered-here");
+  DiagnosisFixture fixture{Family::ipv4};
+  fixture.filtered().router().route_back = "eth1";
+  CHECK(fixture.names() == "filtered-here");
+  fixture.seen.reverse_path_drops = 3;
+  CHECK(fixture.names() == "rp-filter");
+  CHECK(fixture.help().starts_with("the route to 192.0.2.2 leaves by eth1"));
+  fixture.router().route_back = "eth0";
+  CHECK(fixture.names() == "filtered-here");
 }
 
 TEST_CASE("the hint for a packet filter depends on the names of tables and chains") {
-  Scene scene{Family::ipv4};
-  CHECK(scene.filtered().help() == "let IP protocol 112 to 224.0.0.18 through the packet filter");
-  scene.seen.chains = {{"inet", "site", "in", true}, {"ip6", "filter", "INPUT", true}, {"inet", "site", "out", false}};
-  CHECK(scene.help() == "nft insert rule inet site in meta l4proto 112 accept");
-  scene.seen.chains.push_back({"ip", "filter", "ufw-user-input"});
-  CHECK(scene.help() == "ufw allow from 192.0.2.2 to 224.0.0.18");
-  scene.seen.chains.push_back({"inet", "firewalld", "filter_INPUT", true});
-  CHECK(scene.help() == "firewall-cmd --permanent --add-protocol=vrrp && firewall-cmd --reload");
+  DiagnosisFixture fixture{Family::ipv4};
+  CHECK(fixture.filtered().help() == "let IP protocol 112 to 224.0.0.18 through the packet filter");
+  fixture.seen.chains = {
+      {"inet", "site", "in", true}, {"ip6", "filter", "INPUT", true}, {"inet", "site", "out", false}};
+  CHECK(fixture.help() == "nft insert rule inet site in meta l4proto 112 accept");
+  fixture.seen.chains.push_back({"ip", "filter", "ufw-user-input"});
+  CHECK(fixture.help() == "ufw allow from 192.0.2.2 to 224.0.0.18");
+  fixture.seen.chains.push_back({"inet", "firewalld", "filter_INPUT", true});
+  CHECK(fixture.help() == "firewall-cmd --permanent --add-protocol=vrrp && firewall-cmd --reload");
 }
 
 TEST_CASE("the VRID that is suggested is neither heard nor sent") {
-  Scene scene{Family::ipv4};
-  scene.other_vip().seen.sent[{eth0, Family::ipv4, base::Vrid{52}}] = 3;
-  CHECK(scene.help().find("such as 53\n") != std::string::npos);
+  DiagnosisFixture fixture{Family::ipv4};
+  fixture.other_vip().seen.sent[{eth0, Family::ipv4, base::Vrid{52}}] = 3;
+  CHECK(fixture.help().find("such as 53\n") != std::string::npos);
 }
 
 }  // namespace diagnosis_test

@@ -14,94 +14,94 @@ namespace {
 
 /// Records its calls, and can be made slow.
 struct Executor final : DeferredEffects::Executor {
-  Executor(std::string its_name, std::vector<std::string> &its_notes) : name{std::move(its_name)}, notes{its_notes} {}
+  Executor(std::string its_name, std::vector<std::string> &its_notes) : name{std::move(its_name)}, calls{its_notes} {}
 
   void execute(const Effect &effect, base::Priority priority) override {
-    if (std::holds_alternative<Notify>(effect)) return notes.push_back(name + " notifies");
-    notes.push_back(name + std::to_string(std::get<Announce>(effect).rounds) + "/" + std::to_string(priority.value()));
+    if (std::holds_alternative<Notify>(effect)) return calls.push_back(name + " notifies");
+    calls.push_back(name + std::to_string(std::get<Announce>(effect).rounds) + "/" + std::to_string(priority.value()));
     for (const auto end = base::Clock::now() + takes; base::Clock::now() < end;) continue;
   }
 
   std::string name;
-  std::vector<std::string> &notes;
+  std::vector<std::string> &calls;
   base::Duration takes{0};
 };
 
-struct Office {
+struct EffectsFixture {
   boost::asio::io_context io;
-  std::vector<std::string> notes;
-  DeferredEffects deferred_effects{io, [this] { notes.emplace_back("adverts"); }};
-  Executor one{"one", notes};
-  Executor other{"other", notes};
+  std::vector<std::string> calls;
+  DeferredEffects deferred_effects{io, [this] { calls.emplace_back("adverts"); }};
+  Executor one{"one", calls};
+  Executor other{"other", calls};
 
   void enqueue(Executor &executor, unsigned number) {
     deferred_effects.enqueue(executor, Announce{number}, base::Priority{100});
   }
 };
 
-using Notes = std::vector<std::string>;
+using Calls = std::vector<std::string>;
 
 }  // namespace
 
 TEST_CASE("effects run after adverts, in the order in which they were queued") {
-  Office office;
-  office.enqueue(office.one, 1);
-  office.enqueue(office.other, 2);
-  office.enqueue(office.one, 3);
-  CHECK(office.notes.empty());
-  office.io.run();
-  CHECK(office.notes == Notes{"adverts", "one1/100", "other2/100", "one3/100"});
+  EffectsFixture fixture;
+  fixture.enqueue(fixture.one, 1);
+  fixture.enqueue(fixture.other, 2);
+  fixture.enqueue(fixture.one, 3);
+  CHECK(fixture.calls.empty());
+  fixture.io.run();
+  CHECK(fixture.calls == Calls{"adverts", "one1/100", "other2/100", "one3/100"});
 }
 
 TEST_CASE("effects that clients wait for run before notifications") {
-  Office office;
-  office.deferred_effects.enqueue(office.one, Notify{Event::master}, base::Priority{100});
-  office.enqueue(office.other, 1);
-  office.io.run();
-  CHECK(office.notes == Notes{"adverts", "other1/100", "one notifies"});
+  EffectsFixture fixture;
+  fixture.deferred_effects.enqueue(fixture.one, Notify{Event::master}, base::Priority{100});
+  fixture.enqueue(fixture.other, 1);
+  fixture.io.run();
+  CHECK(fixture.calls == Calls{"adverts", "other1/100", "one notifies"});
 }
 
 TEST_CASE("effects that exceed a turn continue after the adverts of the next turn") {
-  Office office;
-  office.one.takes = std::chrono::milliseconds{3};
-  office.enqueue(office.one, 1);
-  office.enqueue(office.one, 2);
-  office.deferred_effects.run();
-  CHECK(office.notes == Notes{"adverts", "one1/100"});
-  office.io.run();
-  CHECK(office.notes == Notes{"adverts", "one1/100", "adverts", "one2/100"});
+  EffectsFixture fixture;
+  fixture.one.takes = std::chrono::milliseconds{3};
+  fixture.enqueue(fixture.one, 1);
+  fixture.enqueue(fixture.one, 2);
+  fixture.deferred_effects.run();
+  CHECK(fixture.calls == Calls{"adverts", "one1/100"});
+  fixture.io.run();
+  CHECK(fixture.calls == Calls{"adverts", "one1/100", "adverts", "one2/100"});
 }
 
 TEST_CASE("pending effects can be completed synchronously") {
-  Office office;
-  office.one.takes = std::chrono::milliseconds{3};
-  for (const unsigned number : {1U, 2U, 3U}) office.enqueue(office.one, number);
-  office.deferred_effects.finish();
-  CHECK(office.notes.size() == 4);
+  EffectsFixture fixture;
+  fixture.one.takes = std::chrono::milliseconds{3};
+  for (const unsigned number : {1U, 2U, 3U}) fixture.enqueue(fixture.one, number);
+  fixture.deferred_effects.finish();
+  CHECK(fixture.calls.size() == 4);
 }
 
 TEST_CASE("the effects of a destroyed owner are dropped") {
-  Office office;
-  office.enqueue(office.one, 1);
-  office.enqueue(office.other, 2);
-  office.deferred_effects.forget(office.one);
-  office.io.run();
-  CHECK(office.notes == Notes{"adverts", "other2/100"});
+  EffectsFixture fixture;
+  fixture.enqueue(fixture.one, 1);
+  fixture.enqueue(fixture.other, 2);
+  fixture.deferred_effects.forget(fixture.one);
+  fixture.io.run();
+  CHECK(fixture.calls == Calls{"adverts", "other2/100"});
 }
 
 TEST_CASE("the completion callback runs once, immediately if no effect is pending") {
-  Office office;
+  EffectsFixture fixture;
   unsigned told = 0;
-  office.deferred_effects.then([&told] { ++told; });
+  fixture.deferred_effects.then([&told] { ++told; });
   CHECK(told == 1);
-  office.enqueue(office.one, 1);
-  office.deferred_effects.then([&told] { ++told; });
+  fixture.enqueue(fixture.one, 1);
+  fixture.deferred_effects.then([&told] { ++told; });
   CHECK(told == 1);
-  office.io.run();
+  fixture.io.run();
   CHECK(told == 2);
-  office.enqueue(office.one, 2);
-  office.io.restart();
-  office.io.run();
+  fixture.enqueue(fixture.one, 2);
+  fixture.io.restart();
+  fixture.io.run();
   CHECK(told == 2);
 }
 

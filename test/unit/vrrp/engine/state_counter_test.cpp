@@ -9,14 +9,14 @@ namespace state_counter_test {
 using namespace sempervivum::vrrp;
 
 TEST_CASE("the summary counts states, masters first") {
-  CHECK(to_words(StateCounts{}) == "no instance");
+  CHECK(to_string(StateCounts{}) == "no instance");
   StateCounts counts{};
   counts[static_cast<std::size_t>(State::init)] = 7;
   counts[static_cast<std::size_t>(State::backup)] = 2;
-  CHECK(to_words(counts) == "2 BACKUP");
+  CHECK(to_string(counts) == "2 BACKUP");
   counts[static_cast<std::size_t>(State::master)] = 1;
   counts[static_cast<std::size_t>(State::fault)] = 3;
-  CHECK(to_words(counts) == "1 MASTER, 2 BACKUP, 3 FAULT");
+  CHECK(to_string(counts) == "1 MASTER, 2 BACKUP, 3 FAULT");
 }
 
 TEST_CASE("all changes in one turn of the loop cause one report") {

@@ -22,12 +22,12 @@ struct Membership {
 
 /// Returns the changes to the virtual link as text.
 std::string changes(Membership base, Membership own, std::optional<std::uint32_t> planned_group = {}) {
-  test::Painter host;
+  test::LinkCacheBuilder host;
   host.typed_link(blue, "blue", "vrf").typed_link(red, "red", "vrf").typed_link(bridge, "br0", "bridge");
   host.typed_link(2, "eth0", "veth", base.master, base.group).typed_link(3, "ipv0", "ipvlan", own.master, own.group);
   const VirtualLinkPlan plan{
       .owner = "VI_1", .name = "ipv0", .base = "eth0", .kind = netlink::Ipvlan{}, .group = planned_group};
-  const auto settings = inherited_settings(plan, *host.picture().link("ipv0"), host.picture());
+  const auto settings = inherited_settings(plan, *host.link_cache().link("ipv0"), host.link_cache());
   if (!settings) return "none";
   return (settings->master ? "master " + std::to_string(settings->master->value()) : "") +
          (settings->group ? "group " + std::to_string(*settings->group) : "");
@@ -54,12 +54,12 @@ TEST_CASE("a virtual link has the group of its base unless the configuration nam
 }
 
 TEST_CASE("an ipvlan with an address of the host is no leftover of the daemon") {
-  test::Painter host;
+  test::LinkCacheBuilder host;
   host.typed_link(2, "eth0", "ipvlan").address(2, "192.0.2.100", 24, IFA_F_PERMANENT, netlink::keepalived_protocol);
-  CHECK(marked_as_virtual(host.picture()).links.size() == 1);
+  CHECK(marked_as_virtual(host.link_cache()).links.size() == 1);
   host.address(2, "192.0.2.1", 24);
-  CHECK(marked_as_virtual(host.picture()).links.empty());
-  CHECK(marked_as_virtual(host.picture()).addresses.size() == 1);
+  CHECK(marked_as_virtual(host.link_cache()).links.empty());
+  CHECK(marked_as_virtual(host.link_cache()).addresses.size() == 1);
 }
 
 }  // namespace link_settings_test

@@ -16,7 +16,7 @@ namespace {
 constexpr std::uint8_t marked = 18;
 
 /// An interface with addresses as the kernel reports them.
-class Street {
+class InterfaceFixture {
  public:
   netlink::AddressKey add(std::string_view text, std::uint8_t length, std::uint8_t protocol = 0,
                           std::uint8_t flags = IFA_F_PERMANENT) {
@@ -32,54 +32,54 @@ class Street {
     if (protocol != 0) batch.put(IFA_PROTO, protocol);
     auto bytes = batch.bytes();
     netlink::Changes changes;
-    picture.apply(netlink::take_message(bytes).value(), changes);
+    link_cache.apply(netlink::take_message(bytes).value(), changes);
     return {link, address, length, address};
   }
   netlink::AddressKey add_behind(std::string_view text, std::uint8_t protocol = 0) {
     return add(text, 24, protocol, IFA_F_PERMANENT | IFA_F_SECONDARY);
   }
-  bool is_own(const netlink::AddressKey &key) const { return is_hosts_own(*picture.address(key), picture); }
+  bool is_own(const netlink::AddressKey &key) const { return is_hosts_own(*link_cache.address(key), link_cache); }
 
   base::InterfaceIndex link{7};
-  netlink::Picture picture = sempervivum::test::Painter{}.link(7, "eth0").picture();
+  netlink::LinkCache link_cache = sempervivum::test::LinkCacheBuilder{}.link(7, "eth0").link_cache();
 };
 
 }  // namespace
 
 TEST_CASE("a VIP added before the host's own address displaces it as primary") {
-  Street street;
-  const auto first = street.add("192.0.2.100", 24, marked);
-  street.add_behind("192.0.2.1");
-  const auto other = street.add("198.51.100.100", 24, marked);
-  street.add_behind("198.51.100.101", marked);
-  CHECK(networks_with_primary_vip(street.link, {first, other}, street.picture) ==
+  InterfaceFixture fixture;
+  const auto first = fixture.add("192.0.2.100", 24, marked);
+  fixture.add_behind("192.0.2.1");
+  const auto other = fixture.add("198.51.100.100", 24, marked);
+  fixture.add_behind("198.51.100.101", marked);
+  CHECK(networks_with_primary_vip(fixture.link, {first, other}, fixture.link_cache) ==
         std::set{netlink::Prefix{sempervivum::test::ip_address("192.0.2.0"), 24}});
 }
 
 TEST_CASE("a VIP added after the host's own address displaces nothing") {
-  Street street;
-  street.add("192.0.2.1", 24);
-  const auto behind = street.add_behind("192.0.2.100", marked);
-  const auto single = street.add("192.0.2.101", 32, marked);
-  CHECK(networks_with_primary_vip(street.link, {behind, single}, street.picture).empty());
+  InterfaceFixture fixture;
+  fixture.add("192.0.2.1", 24);
+  const auto behind = fixture.add_behind("192.0.2.100", marked);
+  const auto single = fixture.add("192.0.2.101", 32, marked);
+  CHECK(networks_with_primary_vip(fixture.link, {behind, single}, fixture.link_cache).empty());
 }
 
 TEST_CASE("the owner's address is the host's own unless a daemon has set it") {
-  Street street;
-  CHECK(street.is_own(street.add("192.0.2.1", 24)));
-  CHECK_FALSE(street.is_own(street.add("192.0.2.101", 24, marked)));
-  CHECK_FALSE(street.is_own(street.add_behind("192.0.2.102")));
-  CHECK_FALSE(street.is_own(street.add("192.0.2.103", 32)));
-  CHECK(street.is_own(street.add("2001:db8::1", 64)));
-  Street cloud;
+  InterfaceFixture fixture;
+  CHECK(fixture.is_own(fixture.add("192.0.2.1", 24)));
+  CHECK_FALSE(fixture.is_own(fixture.add("192.0.2.101", 24, marked)));
+  CHECK_FALSE(fixture.is_own(fixture.add_behind("192.0.2.102")));
+  CHECK_FALSE(fixture.is_own(fixture.add("192.0.2.103", 32)));
+  CHECK(fixture.is_own(fixture.add("2001:db8::1", 64)));
+  InterfaceFixture cloud;
   CHECK(cloud.is_own(cloud.add("192.0.2.1", 32)));
 }
 
 TEST_CASE("leftovers of a VRRP daemon are recognized by their marks") {
-  Street street;
-  street.add("192.0.2.1", 24);
-  street.add_behind("192.0.2.100", marked);
-  const auto found = marked_as_virtual(street.picture);
+  InterfaceFixture fixture;
+  fixture.add("192.0.2.1", 24);
+  fixture.add_behind("192.0.2.100", marked);
+  const auto found = marked_as_virtual(fixture.link_cache);
   CHECK(found.links.empty());
   REQUIRE(found.addresses.size() == 1);
   CHECK(found.addresses.front().address == sempervivum::test::ip_address("192.0.2.100"));

@@ -23,7 +23,7 @@ class Record final : public base::Messenger {
   std::vector<base::Mail> mails;
 };
 
-struct Office {
+struct NotifierFixture {
   boost::asio::io_context io;
   event::Timers timers{io};
   test::FakeRunner runner;
@@ -37,33 +37,33 @@ Notice notice(Subject::Kind kind, Event event) { return {{kind, "A"}, event, Pri
 }  // namespace
 
 TEST_CASE("a notification reaches scripts, FIFOs and mail") {
-  Office office;
+  NotifierFixture fixture;
   NotifyPlan plan;
   plan.set_any(test::command("/any"));
   plan.mails = true;
-  office.notifier.tell(notice(Subject::Kind::instance, Event::master), plan);
-  CHECK(office.runner.started == std::vector<std::string>{"/any"});
-  CHECK(office.record.lines == std::vector<std::string>{"INSTANCE \"A\" MASTER 100"});
-  CHECK(office.record.mails.size() == 1);
+  fixture.notifier.notify(notice(Subject::Kind::instance, Event::master), plan);
+  CHECK(fixture.runner.started == std::vector<std::string>{"/any"});
+  CHECK(fixture.record.lines == std::vector<std::string>{"INSTANCE \"A\" MASTER 100"});
+  CHECK(fixture.record.mails.size() == 1);
 }
 
 TEST_CASE("an instance and a group of one name do not wait for each other") {
-  Office office;
+  NotifierFixture fixture;
   NotifyPlan plan;
   plan.set_any(test::command("/any"));
-  office.notifier.tell(notice(Subject::Kind::instance, Event::master), plan);
-  office.notifier.tell(notice(Subject::Kind::group, Event::master), plan);
-  CHECK(office.runner.running() == 2);
+  fixture.notifier.notify(notice(Subject::Kind::instance, Event::master), plan);
+  fixture.notifier.notify(notice(Subject::Kind::group, Event::master), plan);
+  CHECK(fixture.runner.running() == 2);
 }
 
 TEST_CASE("priority changes are notified only if configured") {
-  Office office;
+  NotifierFixture fixture;
   NotifyPlan plan;
-  office.notifier.notify_priority("A", State::master, Priority{90}, plan);
-  CHECK(office.record.lines.empty());
+  fixture.notifier.notify_priority("A", State::master, Priority{90}, plan);
+  CHECK(fixture.record.lines.empty());
   plan.notifies_priority = true;
-  office.notifier.notify_priority("A", State::master, Priority{90}, plan);
-  CHECK(office.record.lines.size() == 1);
+  fixture.notifier.notify_priority("A", State::master, Priority{90}, plan);
+  CHECK(fixture.record.lines.size() == 1);
 }
 
 }  // namespace notifier_test

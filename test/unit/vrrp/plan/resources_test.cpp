@@ -43,8 +43,8 @@ std::vector<std::uint16_t> types(const netlink::Batch &batch) {
 }  // namespace
 
 TEST_CASE("interfaces are looked up by their names") {
-  const auto painter = test::Painter{}.link(7, "eth0");
-  const auto [found, missing, waiting] = resolve(one_of_each(), painter.picture());
+  const auto builder = test::LinkCacheBuilder{}.link(7, "eth0");
+  const auto [found, missing, waiting] = resolve(one_of_each(), builder.link_cache());
   CHECK(missing.empty());
   CHECK(found.addresses.at(0).address.link == base::InterfaceIndex{7});
   CHECK(found.routes.at(0).route.hops.at(0).link == base::InterfaceIndex{7});
@@ -56,8 +56,8 @@ TEST_CASE("only resources whose interface is missing wait for it") {
   wanted.addresses.push_back(test::planned("192.0.2.101", 24, "eth1"));
   wanted.routes.push_back(route("10.2.0.0", "eth2"));
   wanted.routes.push_back(route("10.3.0.0", ""));
-  const auto painter = test::Painter{}.link(7, "eth0");
-  const auto [found, missing, waiting] = resolve(wanted, painter.picture());
+  const auto builder = test::LinkCacheBuilder{}.link(7, "eth0");
+  const auto [found, missing, waiting] = resolve(wanted, builder.link_cache());
   CHECK(found.addresses.size() == 1);
   CHECK(found.routes.size() == 2);
   REQUIRE(missing.size() == 2);
@@ -70,14 +70,14 @@ TEST_CASE("a duplicate resource is resolved once") {
   wanted.addresses.push_back(wanted.addresses.front());
   wanted.routes.push_back(wanted.routes.front());
   wanted.rules.push_back(wanted.rules.front());
-  const auto painter = test::Painter{}.link(7, "eth0");
-  CHECK(resolve(wanted, painter.picture()).found.size() == 3);
+  const auto builder = test::LinkCacheBuilder{}.link(7, "eth0");
+  CHECK(resolve(wanted, builder.link_cache()).found.size() == 3);
 }
 
 TEST_CASE("the order of the file is kept") {
   Resources wanted{{test::planned("192.0.2.102"), test::planned("192.0.2.100")}, {}, {rule(9), rule(3)}};
-  const auto painter = test::Painter{}.link(7, "eth0");
-  const auto found = resolve(wanted, painter.picture()).found;
+  const auto builder = test::LinkCacheBuilder{}.link(7, "eth0");
+  const auto found = resolve(wanted, builder.link_cache()).found;
   CHECK(found.addresses[0].address.address == ip_address("192.0.2.102"));
   CHECK(found.rules[0].rule.priority == 9);
 }

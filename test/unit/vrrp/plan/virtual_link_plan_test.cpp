@@ -37,7 +37,7 @@ std::vector<std::string> places(const Plan &plan, std::size_t at = 0) {
   return places;
 }
 
-using Words = std::vector<std::string>;
+using Strings = std::vector<std::string>;
 
 }  // namespace
 
@@ -50,22 +50,22 @@ TEST_CASE("without use_vmac there is no virtual link") {
 
 TEST_CASE("a virtual link has another name than its interface") {
   const auto plan = plan_of(instance("VI_1", 51, "use_vmac eth0\n vmac_xmit_base"));
-  CHECK(names(plan) == Words{"vrrp.51@eth0"});
+  CHECK(names(plan) == Strings{"vrrp.51@eth0"});
   CHECK(plan.links[0].configured_name == "eth0");
   CHECK(plan.instances[0].interface == "eth0");
-  CHECK(places(plan) == Words{"vrrp.51"});
+  CHECK(places(plan) == Strings{"vrrp.51"});
 }
 
 TEST_CASE("a VMAC has the standard MAC address and is named after the VRID") {
   const auto plan = plan_of(instance("VI_1", 51, "use_vmac"));
-  REQUIRE(names(plan) == Words{"vrrp.51@eth0"});
+  REQUIRE(names(plan) == Strings{"vrrp.51@eth0"});
   CHECK(plan.links[0].hardware.to_string() == "00:00:5e:00:01:33");
   CHECK_FALSE(plan.links[0].ipv6);
   CHECK_FALSE(plan.links[0].copies_link_local);
   CHECK(plan.instances[0].interface == "vrrp.51");
   CHECK(plan.instances[0].base_interface == "eth0");
   CHECK(plan.instances[0].key().virtual_link);
-  CHECK(places(plan) == Words{"vrrp.51"});
+  CHECK(places(plan) == Strings{"vrrp.51"});
 }
 
 TEST_CASE("a virtual link cannot take the name of a real interface, which keeps its references") {
@@ -74,7 +74,7 @@ TEST_CASE("a virtual link cannot take the name of a real interface, which keeps 
       parse::text(instance("VI_1", 51, "use_vmac eth1\n vmac_xmit_base\n track_interface {\n eth1 weight -60\n}"));
   const auto plan = make_plan(
       loaded.config, [](const auto &, const auto &) { return std::nullopt; }, {}, {}, host);
-  CHECK(names(plan) == Words{"vrrp.51@eth0"});
+  CHECK(names(plan) == Strings{"vrrp.51@eth0"});
   CHECK(plan.links[0].configured_name == "eth1");
   CHECK(std::ranges::find(plan.instances[0].trackers, TrackRule{TrackKind::interface, "eth1", -60, false}) !=
         plan.instances[0].trackers.end());
@@ -96,7 +96,7 @@ TEST_CASE("netlink_notify_msg triggers a notification for the base interface") {
 
 TEST_CASE("an IPv6 virtual MAC has IPv6 and its base's link-local address") {
   const auto plan = plan_of(instance("VI_1", 51, "use_vmac", "fe80::100/64"));
-  REQUIRE(names(plan) == Words{"vrrp.51@eth0"});
+  REQUIRE(names(plan) == Strings{"vrrp.51@eth0"});
   CHECK(plan.links[0].hardware.to_string() == "00:00:5e:00:02:33");
   CHECK(plan.links[0].ipv6);
   CHECK(plan.links[0].copies_link_local);
@@ -104,16 +104,16 @@ TEST_CASE("an IPv6 virtual MAC has IPv6 and its base's link-local address") {
 
 TEST_CASE("names that are taken get a number, those of IPv6 a 6 first") {
   CHECK(names(plan_of(instance("A", 51, "use_vmac") + instance("B", 51, "use_vmac", "fe80::1/64"))) ==
-        Words{"vrrp.51@eth0", "vrrp6.51@eth0"});
+        Strings{"vrrp.51@eth0", "vrrp6.51@eth0"});
   CHECK(names(plan_of(instance("A", 51, "use_vmac") + instance("B", 52, "use_vmac vrrp.53") +
-                      instance("C", 53, "use_vmac"))) == Words{"vrrp.51@eth0", "vrrp.53@eth0", "vrrp1.53@eth0"});
+                      instance("C", 53, "use_vmac"))) == Strings{"vrrp.51@eth0", "vrrp.53@eth0", "vrrp1.53@eth0"});
   CHECK(names(plan_of("global_defs {\n vmac_prefix longestprefix\n}\n" + instance("A", 151, "use_vmac"))) ==
-        Words{"longestpref.151@eth0"});
+        Strings{"longestpref.151@eth0"});
 }
 
 TEST_CASE("the first of two instances that ask for a name gets it") {
   const auto plan = plan_of(instance("A", 51, "use_vmac one") + instance("B", 52, "use_vmac one"));
-  CHECK(names(plan) == Words{"one@eth0", "vrrp.52@eth0"});
+  CHECK(names(plan) == Strings{"one@eth0", "vrrp.52@eth0"});
   CHECK(plan.links[1].configured_name == "one");
   CHECK(plan.instances[1].interface == "vrrp.52");
 }
@@ -122,7 +122,7 @@ TEST_CASE("a name and a MAC address can be configured, except the standard addre
   const auto hardware = [](const std::string &line) {
     return plan_of(instance("VI_1", 51, line)).links.at(0).hardware.to_string();
   };
-  CHECK(names(plan_of(instance("VI_1", 51, "use_vmac virtual0"))) == Words{"virtual0@eth0"});
+  CHECK(names(plan_of(instance("VI_1", 51, "use_vmac virtual0"))) == Strings{"virtual0@eth0"});
   CHECK(hardware("use_vmac virtual0 02:00:00:00:00:07") == "02:00:00:00:00:07");
   CHECK(hardware("use_vmac virtual0 02:00:00:00:00") == "02:00:00:00:00:33");
   CHECK(hardware("use_vmac virtual0 00:00:5e:00:01:77") == "00:00:5e:00:01:33");
@@ -132,7 +132,7 @@ TEST_CASE("adverts leave the base with vmac_xmit_base or to unicast peers, the a
   for (const std::string line : {"vmac_xmit_base", "unicast_peer {\n 192.0.2.2\n }"}) {
     const auto plan = plan_of(instance("VI_1", 51, "use_vmac\n " + line));
     CHECK(plan.instances[0].interface == "eth0");
-    CHECK(places(plan) == Words{"vrrp.51"});
+    CHECK(places(plan) == Strings{"vrrp.51"});
     REQUIRE(plan.instances[0].trackers.size() == 1);
     CHECK(plan.instances[0].trackers[0].name == "vrrp.51");
   }
@@ -155,21 +155,21 @@ TEST_CASE("addresses are on the instance's link, on one of their own, or on thei
       plan_of(instance("VI_1", 51, "use_vmac" + excluded("fd00::7/64\n fd00::8/64 use_vmac\n fd00::9/64 dev eth0"),
                        "192.0.2.100/24\n 192.0.2.102/24 dev eth0\n 192.0.2.103/24 dev eth1\n "
                        "192.0.2.104/24 dev eth1 use_vmac"));
-  CHECK(places(own) == Words{"vrrp.51", "vrrp.51", "eth1", "vrrp1.51", "eth0", "vrrp6.51", "eth0"});
+  CHECK(places(own) == Strings{"vrrp.51", "vrrp.51", "eth1", "vrrp1.51", "eth0", "vrrp6.51", "eth0"});
   CHECK(own.links[0].ipv6);
   const auto others = plan_of(instance("VI_2", 52, "use_vmac_addr" + excluded("fd00::a/64"),
                                        "192.0.2.100/24\n 192.0.2.101/24 dev eth1\n 192.0.2.102/24 dev eth0"));
-  CHECK(places(others) == Words{"eth0", "vrrp.52", "eth0", "vrrp6.52"});
+  CHECK(places(others) == Strings{"eth0", "vrrp.52", "eth0", "vrrp6.52"});
   CHECK(others.instances[0].interface == "eth0");
   const auto single = plan_of(instance("VI_3", 53, "",
                                        "192.0.2.100/24\n 192.0.2.101/24 use_vmac\n "
                                        "192.0.2.102/24 dev eth0 use_vmac\n 192.0.2.103/24 dev eth1 use_vmac"));
-  CHECK(places(single) == Words{"eth0", "vrrp.53", "vrrp.53", "vrrp1.53"});
+  CHECK(places(single) == Strings{"eth0", "vrrp.53", "vrrp.53", "vrrp1.53"});
 }
 
 TEST_CASE("an ipvlan has its base's hardware address and perhaps an address, which adverts come from") {
   const auto plan = plan_of(instance("VI_1", 51, "use_ipvlan ipv0 192.0.2.9/24 vepa"));
-  REQUIRE(names(plan) == Words{"ipv0@eth0"});
+  REQUIRE(names(plan) == Strings{"ipv0@eth0"});
   CHECK(plan.links[0].hardware.bytes().empty());
   CHECK(std::get<netlink::Ipvlan>(plan.links[0].kind).flags == IPVLAN_F_VEPA);
   CHECK(plan.links[0].address == netlink::Prefix{test::ip_address("192.0.2.9"), 24});
@@ -179,7 +179,7 @@ TEST_CASE("an ipvlan has its base's hardware address and perhaps an address, whi
 TEST_CASE("the VIPs of an instance with an ipvlan are on the base interface") {
   const auto plan = plan_of(instance("VI_1", 51, "use_ipvlan ipv0 192.0.2.9/24"));
   CHECK(plan.instances[0].interface == "ipv0");
-  CHECK(places(plan) == Words{"eth0"});
+  CHECK(places(plan) == Strings{"eth0"});
 }
 
 TEST_CASE("the base of an IPv4 virtual MAC answers for its own addresses only") {
@@ -223,9 +223,9 @@ TEST_CASE("extra GARPs go to interfaces without adverts, only virtual ones unles
   };
   CHECK(extra("").empty());
   CHECK(extra("use_vmac\n garp_extra_if 0").empty());
-  CHECK(extra("use_vmac\n garp_extra_if 100") == Words{"vrrp1.51"});
-  CHECK(extra("use_vmac\n vmac_xmit_base\n garp_extra_if 100") == Words{"vrrp1.51"});
-  CHECK(extra("use_vmac\n garp_extra_if all 100") == Words{"eth1", "vrrp1.51"});
+  CHECK(extra("use_vmac\n garp_extra_if 100") == Strings{"vrrp1.51"});
+  CHECK(extra("use_vmac\n vmac_xmit_base\n garp_extra_if 100") == Strings{"vrrp1.51"});
+  CHECK(extra("use_vmac\n garp_extra_if all 100") == Strings{"eth1", "vrrp1.51"});
 }
 
 }  // namespace virtual_link_plan_test

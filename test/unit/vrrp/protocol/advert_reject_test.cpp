@@ -79,7 +79,7 @@ Arrival from(std::string_view source, std::string_view destination = group) {
   return {.source = address(source), .destination = address(destination)};
 }
 
-Mismatch judge(std::size_t golden, const Expectation &expected) {
+Mismatch mismatch_of(std::size_t golden, const Expectation &expected) {
   const auto message = from_hex(goldens[golden].message);
   const auto arrival = from(goldens[golden].source, goldens[golden].destination);
   return mismatch(decode(message, arrival).value(), arrival, expected);
@@ -93,7 +93,7 @@ TEST_CASE("each kind of bad packet has its own reason") {
   const Arrival arrival{.source = address(bad.source), .destination = address(bad.destination), .ttl = bad.ttl};
   const auto advert = decode(from_hex(bad.message), arrival);
   REQUIRE_FALSE(advert);
-  CHECK(describe(advert.error()).words == describe(bad.reason).words);
+  CHECK(describe(advert.error()).text == describe(bad.reason).text);
 }
 
 TEST_CASE("a unicast advert may come with any TTL") {
@@ -102,49 +102,49 @@ TEST_CASE("a unicast advert may come with any TTL") {
 }
 
 TEST_CASE("a matching advert is accepted without a warning") {
-  CHECK(judge(0, expected_v2()) == Mismatch{});
-  CHECK(judge(3, expected_v3()) == Mismatch{});
+  CHECK(mismatch_of(0, expected_v2()) == Mismatch{});
+  CHECK(mismatch_of(3, expected_v3()) == Mismatch{});
 }
 
 TEST_CASE("an advert of another version or family is not used") {
-  CHECK(judge(0, expected_v3()).reject == RejectReason::version);
+  CHECK(mismatch_of(0, expected_v3()).reject == RejectReason::version);
   auto expected = expected_v3();
   expected.family = base::Family::ipv6;
-  CHECK(judge(3, expected).reject == RejectReason::family);
+  CHECK(mismatch_of(3, expected).reject == RejectReason::family);
 }
 
 TEST_CASE("version 2 requires matching authentication") {
   auto expected = expected_v2();
-  CHECK(judge(6, expected).reject == RejectReason::auth_type_mismatch);
+  CHECK(mismatch_of(6, expected).reject == RejectReason::auth_type_mismatch);
   expected.auth = AuthType::pass;
-  CHECK(judge(0, expected).reject == RejectReason::auth_type_mismatch);
+  CHECK(mismatch_of(0, expected).reject == RejectReason::auth_type_mismatch);
   expected.auth_data = password("secret98");
-  CHECK(judge(6, expected).reject == RejectReason::auth_failure);
+  CHECK(mismatch_of(6, expected).reject == RejectReason::auth_failure);
   expected.auth_data = password("secret99");
-  CHECK(judge(6, expected) == Mismatch{});
+  CHECK(mismatch_of(6, expected) == Mismatch{});
 }
 
 TEST_CASE("version 2 requires a matching interval, version 3 adopts the master's") {
   auto expected = expected_v2();
   expected.interval = base::Centiseconds{200};
-  CHECK(judge(0, expected).reject == RejectReason::interval);
+  CHECK(mismatch_of(0, expected).reject == RejectReason::interval);
   expected.version = Version::v3;
-  CHECK_FALSE(judge(3, expected).reject);
-  CHECK(judge(3, expected).interval_differs);
+  CHECK_FALSE(mismatch_of(3, expected).reject);
+  CHECK(mismatch_of(3, expected).interval_differs);
 }
 
 TEST_CASE("multicast and unicast are not mixed, and unicast accepts only its peers") {
   auto expected = expected_v3();
-  CHECK(judge(4, expected).reject == RejectReason::kind);
+  CHECK(mismatch_of(4, expected).reject == RejectReason::kind);
   expected.unicast = true;
-  CHECK(judge(3, expected).reject == RejectReason::kind);
-  CHECK_FALSE(judge(4, expected).reject);
+  CHECK(mismatch_of(3, expected).reject == RejectReason::kind);
+  CHECK_FALSE(mismatch_of(4, expected).reject);
   const std::array<Peer, 1> stranger{{{address("10.0.0.7")}}};
   expected.peers = stranger;
-  CHECK(judge(4, expected).reject == RejectReason::unicast_source);
+  CHECK(mismatch_of(4, expected).reject == RejectReason::unicast_source);
   const std::array<Peer, 2> both{{{address("10.0.0.7")}, {address("10.0.0.2")}}};
   expected.peers = both;
-  CHECK_FALSE(judge(4, expected).reject);
+  CHECK_FALSE(mismatch_of(4, expected).reject);
 }
 
 TEST_CASE("a unicast peer's TTL must be within its limits") {
@@ -153,30 +153,30 @@ TEST_CASE("a unicast peer's TTL must be within its limits") {
   std::array<Peer, 1> peer{{{address("10.0.0.2")}}};
   expected.peers = peer;
   peer[0].max_ttl = 254;
-  CHECK(judge(4, expected).reject == RejectReason::ttl);
+  CHECK(mismatch_of(4, expected).reject == RejectReason::ttl);
   peer[0].max_ttl = 255;
   peer[0].min_ttl = 255;
-  CHECK_FALSE(judge(4, expected).reject);
+  CHECK_FALSE(mismatch_of(4, expected).reject);
 }
 
 TEST_CASE("our own advert heard again is not a peer's") {
   auto expected = expected_v3();
   expected.own_address = address("10.0.0.2");
-  CHECK(judge(3, expected).reject == RejectReason::own_packet);
+  CHECK(mismatch_of(3, expected).reject == RejectReason::own_packet);
   expected.own_priority = base::Priority{101};
-  CHECK(judge(3, expected).reject == RejectReason::own_packet);
+  CHECK(mismatch_of(3, expected).reject == RejectReason::own_packet);
 }
 
 TEST_CASE("an advert from our address with another priority is a duplicate address") {
   auto expected = expected_v3();
   expected.own_address = address("10.0.0.2");
   expected.own_priority = base::Priority{100};
-  CHECK_FALSE(judge(3, expected).reject);
+  CHECK_FALSE(mismatch_of(3, expected).reject);
   auto resigning = expected_v2();
   resigning.own_address = address("10.0.0.1");
   resigning.own_priority = base::Priority{100};
   resigning.interval = base::Centiseconds{25500};
-  CHECK(judge(2, resigning).reject == RejectReason::own_packet);
+  CHECK(mismatch_of(2, resigning).reject == RejectReason::own_packet);
 }
 
 TEST_CASE("an authentication header where none is configured is a mismatch") {
@@ -200,9 +200,9 @@ TEST_CASE("an advert with different addresses is accepted with a warning") {
   expected.auth = AuthType::pass;
   expected.auth_data = password("1234");
   expected.addresses = AddressList{base::Family::ipv4, own};
-  CHECK(judge(1, expected) == Mismatch{.reject = {}, .addresses = remark, .interval_differs = false});
+  CHECK(mismatch_of(1, expected) == Mismatch{.reject = {}, .addresses = remark, .interval_differs = false});
   expected.check_addresses = false;
-  CHECK(judge(1, expected) == Mismatch{});
+  CHECK(mismatch_of(1, expected) == Mismatch{});
 }
 
 TEST_CASE("every reason has a counter and a unique text") {
@@ -210,7 +210,7 @@ TEST_CASE("every reason has a counter and a unique text") {
     const auto text = describe(static_cast<RejectReason>(one));
     CHECK_FALSE(text.counter.empty());
     for (std::size_t other = 0; other < one; ++other)
-      CHECK(text.words != describe(static_cast<RejectReason>(other)).words);
+      CHECK(text.text != describe(static_cast<RejectReason>(other)).text);
   }
 }
 

@@ -62,7 +62,7 @@ struct Backup {
     effects.clear();
     const auto advert = decode(message, arrival);
     if (!advert || mismatch(*advert, arrival, expected).reject) return;
-    router.hear({arrival.source, advert->priority, advert->interval}, now, effects);
+    router.on_advert({arrival.source, advert->priority, advert->interval}, now, effects);
     timers.arm(0, router.deadline(Timer::master_down).value_or(now));
     timers.pop_due(now);
   }

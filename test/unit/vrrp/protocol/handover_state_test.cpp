@@ -40,11 +40,11 @@ HandoverState handover_state() {
 }
 
 /// Returns a router's effects for an input as comparable text.
-std::vector<std::string> told(const Effects &effects) {
+std::vector<std::string> effect_texts(const Effects &effects) {
   std::vector<std::string> words;
   for (const auto &effect : effects) {
     words.push_back("effect " + std::to_string(effect.index()));
-    if (const auto *why = std::get_if<Explain>(&effect)) words.push_back(to_words(*why));
+    if (const auto *why = std::get_if<Explain>(&effect)) words.push_back(to_string(*why));
   }
   return words;
 }
@@ -140,12 +140,12 @@ TEST_CASE("a resumed router behaves like its predecessor") {
       now += 1ms;
       input(before, first);
       input(after, second);
-      CHECK(told(first) == told(second));
+      CHECK(effect_texts(first) == effect_texts(second));
       CHECK(after.state() == before.state());
     };
     step([&](Router &router, Effects &out) { router.expire(Timer::advert, now, out); });
-    step([&](Router &router, Effects &out) { router.hear(lower, now, out); });
-    step([&](Router &router, Effects &out) { router.hear(higher, now, out); });
+    step([&](Router &router, Effects &out) { router.on_advert(lower, now, out); });
+    step([&](Router &router, Effects &out) { router.on_advert(higher, now, out); });
     step([&](Router &router, Effects &out) { router.set_fault(true, now, out); });
     step([&](Router &router, Effects &out) { router.set_fault(false, now, out); });
     step([&](Router &router, Effects &out) { router.stop(Event::stop, now, out); });

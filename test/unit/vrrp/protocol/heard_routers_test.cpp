@@ -19,31 +19,31 @@ constexpr base::Priority priority{100};
 
 TEST_CASE("a router is known by its last advert, used or not") {
   HeardRouters heard;
-  heard.note(router(1), priority, 1s);
-  heard.note_rejected(router(1), RejectReason::auth_failure, 2s);
+  heard.record(router(1), priority, 1s);
+  heard.record_rejected(router(1), RejectReason::auth_failure, 2s);
   REQUIRE(heard.all().size() == 1);
   CHECK(heard.all()[0].at == 2s);
   CHECK(heard.all()[0].rejected == RejectReason::auth_failure);
-  heard.note(router(1), priority, 3s);
+  heard.record(router(1), priority, 3s);
   CHECK_FALSE(heard.all()[0].rejected);
   CHECK(heard.all()[0].priority == priority);
 }
 
 TEST_CASE("an advert that is recorded late changes nothing") {
   HeardRouters heard;
-  heard.note_rejected(router(1), RejectReason::checksum, 5s);
-  heard.note(router(1), priority, 4s);
+  heard.record_rejected(router(1), RejectReason::checksum, 5s);
+  heard.record(router(1), priority, 4s);
   CHECK(heard.all()[0].at == 5s);
   CHECK(heard.all()[0].rejected == RejectReason::checksum);
 }
 
 TEST_CASE("a full table evicts the router that has been silent longest") {
   HeardRouters heard;
-  for (int number = 1; number <= 8; ++number) heard.note(router(number), priority, std::chrono::seconds{10 + number});
-  heard.note(router(9), priority, 1s);
+  for (int number = 1; number <= 8; ++number) heard.record(router(number), priority, std::chrono::seconds{10 + number});
+  heard.record(router(9), priority, 1s);
   CHECK(heard.all().front().address == router(1));
-  heard.note(router(10), priority, 30s);
-  CHECK(heard.all().size() == HeardRouters::most);
+  heard.record(router(10), priority, 30s);
+  CHECK(heard.all().size() == HeardRouters::max_routers);
   CHECK(heard.all().front().address == router(10));
 }
 
@@ -61,7 +61,7 @@ TEST_CASE("an advert of the master just preempted is no second master, but a lat
   const base::Instant now{std::chrono::hours{1}};
   SecondMaster rivals;
   CHECK_FALSE(rivals.has_crossed(preempted, now));
-  rivals.note_preempted(preempted, now);
+  rivals.on_preempted(preempted, now);
   CHECK(rivals.has_crossed(preempted, now + std::chrono::milliseconds{1}));
   CHECK_FALSE(rivals.has_crossed(*base::IpAddress::parse("10.0.0.9"), now));
   CHECK_FALSE(rivals.has_crossed(preempted, now + SecondMaster::time_to_yield));

@@ -23,18 +23,18 @@ struct Recorded final : RouterObserver {
   explicit Recorded(InputRecord &all, std::string called) : record{all}, name{std::move(called)} {
     router.set_observer(this);
   }
-  void note_input(const Router &before, const RouterInput &input) override {
-    record.note(name, place, before, input, adverts);
+  void on_input(const Router &before, const RouterInput &input) override {
+    record.add(name, place, before, input, adverts);
   }
-  void note_decision(const Explain &decision, base::Instant at) override { decisions.push_back({at, decision}); }
-  void hear(std::uint8_t priority, base::Duration at) {
+  void on_decision(const Explain &decision, base::Instant at) override { decisions.push_back({at, decision}); }
+  void on_advert(std::uint8_t priority, base::Duration at) {
     ++adverts;
-    router.hear({rival, base::Priority{priority}, 1s}, beginning + at, effects);
+    router.on_advert({rival, base::Priority{priority}, 1s}, beginning + at, effects);
   }
 
   InputRecord &record;
   std::string name;
-  InputRecord::Place place;
+  InputRecord::Cursor place;
   Router router{RouterConfig{}, own};
   Effects effects;
   std::uint64_t adverts = 0;
@@ -46,7 +46,7 @@ void check_again(const Recorded &original, const RecordedRun &run) {
   REQUIRE(again.size() == original.decisions.size());
   for (std::size_t at = 0; at < again.size(); ++at) {
     CHECK(again[at].at == original.decisions[at].at);
-    CHECK(to_words(again[at].decision) == to_words(original.decisions[at].decision));
+    CHECK(to_string(again[at].decision) == to_string(original.decisions[at].decision));
   }
 }
 
@@ -69,7 +69,7 @@ TEST_CASE("adverts that change nothing are recorded as a count and a time") {
   InputRecord record;
   Recorded one{record, "VI_1"};
   one.router.start(true, false, beginning, one.effects);
-  for (int second = 1; second <= 1000; ++second) one.hear(200, std::chrono::seconds{second});
+  for (int second = 1; second <= 1000; ++second) one.on_advert(200, std::chrono::seconds{second});
   one.router.expire(Timer::master_down, beginning + 1004s, one.effects);
   const auto runs = record.runs();
   REQUIRE(runs.size() == 1);
@@ -87,8 +87,8 @@ TEST_CASE("a full recording keeps the latest entries of all routers") {
   Recorded calm{record, "calm"};
   for (auto *one : {&busy, &calm}) one->router.start(true, false, beginning, one->effects);
   for (std::size_t second = 1; second <= 5 * InputRecord::max_inputs; ++second)
-    busy.hear(second % 2 == 0 ? 200 : 201, std::chrono::seconds{second});
-  calm.hear(200, 9000s);
+    busy.on_advert(second % 2 == 0 ? 200 : 201, std::chrono::seconds{second});
+  calm.on_advert(200, 9000s);
   const auto runs = record.runs();
   REQUIRE(runs.size() == 2);
   CHECK(runs[0].name == "busy");
@@ -100,7 +100,7 @@ TEST_CASE("a full recording keeps the latest entries of all routers") {
 
 TEST_CASE("every input has a unique text") {
   std::set<std::string_view> words;
-  for (std::size_t at = 0; at < router_input_count; ++at) words.insert(to_words(static_cast<RouterInput::What>(at)));
+  for (std::size_t at = 0; at < router_input_count; ++at) words.insert(to_string(static_cast<RouterInput::What>(at)));
   CHECK(words.size() == router_input_count);
   CHECK_FALSE(words.contains(""));
 }

@@ -47,7 +47,7 @@ struct Text {
     return fmt::format("notify {}", name_of(event_names, effect.event));
   }
   std::string operator()(const Explain &effect) const {
-    return fmt::format("{} {}>{}", reason_name(effect.why), to_words(effect.from), to_words(effect.to));
+    return fmt::format("{} {}>{}", reason_name(effect.why), to_string(effect.from), to_string(effect.to));
   }
 };
 
@@ -117,7 +117,7 @@ void Bench::input(std::string_view line) {
       {"ready", [&] { router_.set_ready(now_, effects_); }},
       {"fault", [&] { router_.set_fault(true, now_, effects_); }},
       {"clear", [&] { router_.set_fault(false, now_, effects_); }},
-      {"hear", [&] { hear(words); }},
+      {"hear", [&] { on_advert(words); }},
       {"wait", [&] { now_ += duration(words.at(1)); }},
       {"expire", [&] { expire(words); }},
       {"priority",
@@ -159,11 +159,11 @@ void Bench::serve_until(base::Instant end) {
   }
 }
 
-void Bench::hear(const std::vector<std::string> &words) {
+void Bench::on_advert(const std::vector<std::string> &words) {
   const HeardAdvert advert{.sender = address(words.at(1)),
                            .priority = base::Priority{static_cast<std::uint8_t>(std::stoi(words.at(2)))},
                            .interval = duration(words.size() > 3 ? words[3] : "1000")};
-  router_.hear(advert, now_, effects_);
+  router_.on_advert(advert, now_, effects_);
 }
 
 }  // namespace sempervivum::vrrp::test

@@ -54,7 +54,7 @@ class Bench {
   void begin_switchover(const std::vector<std::string> &words);
   /// Sends the adverts due until then, each in its time.
   void serve_until(base::Instant end);
-  void hear(const std::vector<std::string> &words);
+  void on_advert(const std::vector<std::string> &words);
 
   Router router_;
   base::Instant now_{};

@@ -327,7 +327,7 @@ const std::vector<Row> stall_rows{
 // Master at 3609.38, awake again at 6617.38: it listens until 10226.8.
 constexpr std::string_view awake_alone = "start; expire master_down; expire advert 2008";
 
-const std::vector<Row> lonely_rows{
+const std::vector<Row> stall_without_peer_rows{
     {"a master that knows of no peer listens with its addresses",
      {},
      mastering,
@@ -438,9 +438,9 @@ const std::vector<Row> graceful_stop_rows{
      "stopped BACKUP>INIT; notify stop"},
 };
 
-void clearing(RouterConfig &config) { config.announce.delay = base::Duration::zero(); }
+void without_garp_repeat(RouterConfig &config) { config.announce.delay = base::Duration::zero(); }
 
-const std::vector<Row> moment_rows{
+const std::vector<Row> garp_repeat_rows{
     {"preempting a running master repeats the GARPs after it has yielded",
      {},
      "start; hear 10.0.0.8 99",
@@ -457,7 +457,7 @@ const std::vector<Row> moment_rows{
      "start; hear 10.0.0.8 99; expire master_down; expire announce_again",
      "expire announce_again",
      "announce 5; announce_again@8609.38"},
-    {"or no more", clearing, "start; hear 10.0.0.8 99; expire master_down; expire announce_again",
+    {"or no more", without_garp_repeat, "start; hear 10.0.0.8 99; expire master_down; expire announce_again",
      "expire announce_again", "announce 5"},
     {"so does taking over from a master that resigned",
      {},
@@ -534,8 +534,8 @@ TEST_CASE("as backup with preempt_delay") { check(GENERATE(from_range(preempt_de
 TEST_CASE("as master") { check(GENERATE(from_range(master_rows))); }
 TEST_CASE("as master that announces its addresses") { check(GENERATE(from_range(announce_rows))); }
 TEST_CASE("woken after a stall") { check(GENERATE(from_range(stall_rows))); }
-TEST_CASE("woken after a stall, alone") { check(GENERATE(from_range(lonely_rows))); }
-TEST_CASE("preempting a running master") { check(GENERATE(from_range(moment_rows))); }
+TEST_CASE("woken after a stall, alone") { check(GENERATE(from_range(stall_without_peer_rows))); }
+TEST_CASE("preempting a running master") { check(GENERATE(from_range(garp_repeat_rows))); }
 TEST_CASE("as master during a graceful stop") { check(GENERATE(from_range(graceful_stop_rows))); }
 TEST_CASE("as owner beside another owner") { check(GENERATE(from_range(owner_rows))); }
 
@@ -567,11 +567,11 @@ TEST_CASE("a decision names who caused it") {
   router.expire(Timer::master_down, *router.deadline(Timer::master_down), effects);
   effects.clear();
   const HeardAdvert better{*base::IpAddress::parse("10.0.0.8"), base::Priority{102}, std::chrono::seconds{1}};
-  router.hear(better, {}, effects);
+  router.on_advert(better, {}, effects);
   const auto decision =
       std::ranges::find_if(effects, [](const Effect &effect) { return std::holds_alternative<Explain>(effect); });
   REQUIRE(decision != effects.end());
-  CHECK(to_words(std::get<Explain>(*decision)) == "lost to 10.0.0.8: priority 102 > 100");
+  CHECK(to_string(std::get<Explain>(*decision)) == "lost to 10.0.0.8: priority 102 > 100");
 }
 
 TEST_CASE("a stopped router can be started again") {

@@ -96,7 +96,7 @@ TEST_CASE("a thousand late wake-ups do not move the schedule") {
 
 TEST_CASE("routers in different slots send at different times, each once per interval") {
   Bench bench;
-  bench.router().set_place(1024 + 31);
+  bench.router().set_stagger_index(1024 + 31);
   CHECK(bench.run("start; expire master_down").find("advert@4593.38") != std::string::npos);
   CHECK(bench.run("expire advert") == "send 100; advert@5593.38");
 }
@@ -104,7 +104,7 @@ TEST_CASE("routers in different slots send at different times, each once per int
 TEST_CASE("short advert intervals have longer slots") {
   const auto [place, lead] = GENERATE(table<std::uint16_t, double>({{127, 0}, {128, 2}, {255, 2}, {256, 4}}));
   Bench bench{[](RouterConfig &config) { config.advert_interval = 100ms; }};
-  bench.router().set_place(place);
+  bench.router().set_stagger_index(place);
   bench.run("start; expire master_down");
   CHECK(bench.due(Timer::advert) == Approx(1009.375 - lead));
 }
@@ -112,7 +112,7 @@ TEST_CASE("short advert intervals have longer slots") {
 TEST_CASE("moving to a slot never shortens an interval by half") {
   const auto place = GENERATE(as<std::uint16_t>{}, 32, 31999, 32000, 65535);
   Bench bench;
-  bench.router().set_place(place);
+  bench.router().set_stagger_index(place);
   bench.run("start; expire master_down");
   CHECK(bench.due(Timer::advert) <= 4609.375);
   CHECK(bench.due(Timer::advert) > 4609.375 - 500);

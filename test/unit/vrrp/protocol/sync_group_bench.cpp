@@ -58,7 +58,7 @@ std::string GroupBench::text(const GroupEffects &effects) const {
 
 std::string GroupBench::states() const {
   std::string text;
-  for (const auto &router : routers_) text += (text.empty() ? "" : " ") + std::string{to_words(router.state())};
+  for (const auto &router : routers_) text += (text.empty() ? "" : " ") + std::string{to_string(router.state())};
   return text;
 }
 
@@ -82,7 +82,7 @@ void GroupBench::input(const std::vector<std::string> &words) {
   if (verb != "hear") throw std::invalid_argument{verb};
   const HeardAdvert advert{address(words.at(2)), base::Priority{static_cast<std::uint8_t>(std::stoi(words.at(3)))},
                            std::chrono::seconds{1}};
-  group_.hear(member, advert, now_, effects_);
+  group_.on_advert(member, advert, now_, effects_);
 }
 
 void GroupBench::start(const std::vector<std::string> &words) {

@@ -200,7 +200,7 @@ TEST_CASE("a lower rival of one member makes all announce their addresses") {
   GroupBench bench{pair};
   bench.run(mastering);
   GroupEffects effects;
-  bench.group().hear(1, {address("10.0.0.8"), base::Priority{99}, std::chrono::seconds{1}}, bench.now(), effects);
+  bench.group().on_advert(1, {address("10.0.0.8"), base::Priority{99}, std::chrono::seconds{1}}, bench.now(), effects);
   CHECK(announcing_members(effects) == 2);
   CHECK(bench.router(0).deadline(Timer::announce_lower) == bench.router(1).deadline(Timer::announce_lower));
 }

@@ -48,7 +48,7 @@ const std::vector<History> histories{
     {3, 2, true, "+--++-+++", "!ggbbbbbbg"},
 };
 
-struct Weighing {
+struct PriorityCase {
   const char *what;
   int base;
   std::vector<Track> tracks;
@@ -71,7 +71,7 @@ constexpr auto bad = Verdict::bad;
 constexpr auto assumed = Verdict::assumed_bad;
 constexpr auto unknown = Verdict::unknown;
 
-const std::vector<Weighing> weighings{
+const std::vector<PriorityCase> priority_cases{
     {"nothing tracked", 100, {}, 100, 100, "", true},
     {"a positive weight counts while good", 100, {script(20, good)}, 120, 120, "", true},
     {"and only then", 100, {script(20, bad), script(20, unknown)}, 100, 100, "", true},
@@ -156,7 +156,7 @@ TEST_CASE("the best case adds the weights that scripts without a result can stil
 }
 
 TEST_CASE("tracked objects become a priority, faults and readiness") {
-  const auto &row = GENERATE(from_range(weighings));
+  const auto &row = GENERATE(from_range(priority_cases));
   INFO(row.what);
   const auto health = evaluate({.base_priority = base::Priority{static_cast<std::uint8_t>(row.base)},
                                 .interface = {.name = "eth0"},

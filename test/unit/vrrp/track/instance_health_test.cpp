@@ -8,7 +8,7 @@ namespace instance_health_test {
 
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
-using test::Painter;
+using test::LinkCacheBuilder;
 
 namespace {
 
@@ -20,22 +20,23 @@ const TrackerResults all_good{.script = [](const std::string &) { return Verdict
                               .bfd = [](const std::string &) { return Verdict::good; }};
 
 /// Returns the health of the instance if it is the only one.
-Health judge(const InstancePlan &plan, const netlink::Picture &picture, const TrackerResults &results,
-             const std::string &socket_error = {}) {
-  test::Own own{picture, {plan}};
-  return vrrp::judge(plan, {.picture = picture, .own = own.addresses}, results, {.socket = socket_error});
+Health evaluate_health(const InstancePlan &plan, const netlink::LinkCache &link_cache, const TrackerResults &results,
+                       const std::string &socket_error = {}) {
+  test::Own own{link_cache, {plan}};
+  return vrrp::evaluate_health(plan, {.link_cache = link_cache, .own = own.addresses}, results,
+                               {.socket = socket_error});
 }
 
-Painter healthy() {
-  Painter painter;
-  painter.link(2, "eth0", up).address(2, "192.0.2.1", 24);
-  return painter;
+LinkCacheBuilder healthy() {
+  LinkCacheBuilder builder;
+  builder.link(2, "eth0", up).address(2, "192.0.2.1", 24);
+  return builder;
 }
 
 }  // namespace
 
 TEST_CASE("an instance on a healthy interface has no fault") {
-  const auto health = judge(test::instance("A", 1), healthy().picture(), all_good);
+  const auto health = evaluate_health(test::instance("A", 1), healthy().link_cache(), all_good);
   CHECK(health.faults.empty());
   CHECK(health.ready);
   CHECK(health.priority == base::Priority{100});
@@ -43,32 +44,32 @@ TEST_CASE("an instance on a healthy interface has no fault") {
 
 TEST_CASE("each missing prerequisite is a fault with its own name") {
   auto plan = test::instance("A", 1);
-  Painter painter;
+  LinkCacheBuilder builder;
   FaultReason expected{};
   SECTION("interface") { expected = FaultReason::interface_missing; }
   SECTION("carrier") {
-    painter.link(2, "eth0", IFF_UP | IFF_MULTICAST).address(2, "192.0.2.1", 24);
+    builder.link(2, "eth0", IFF_UP | IFF_MULTICAST).address(2, "192.0.2.1", 24);
     expected = FaultReason::interface_down;
   }
   SECTION("source address") {
-    painter.link(2, "eth0", up).address(2, "192.0.2.100", 24);
+    builder.link(2, "eth0", up).address(2, "192.0.2.100", 24);
     expected = FaultReason::no_source_address;
   }
   SECTION("multicast") {
-    painter.link(2, "eth0", IFF_UP | IFF_RUNNING).address(2, "192.0.2.1", 24);
+    builder.link(2, "eth0", IFF_UP | IFF_RUNNING).address(2, "192.0.2.1", 24);
     expected = FaultReason::no_multicast;
   }
   SECTION("tracked interface") {
-    painter = healthy();
+    builder = healthy();
     plan.add_tracker({TrackKind::interface, "eth9", 0, false});
     expected = FaultReason::tracked_interface_down;
   }
   SECTION("unicast peer") {
-    painter = healthy();
+    builder = healthy();
     plan.fault_without_peer = true;
     expected = FaultReason::no_unicast_peer;
   }
-  const auto health = judge(plan, painter.picture(), all_good);
+  const auto health = evaluate_health(plan, builder.link_cache(), all_good);
   REQUIRE(health.faults.size() == 1);
   CHECK(health.faults[0].reason == expected);
 }
@@ -76,9 +77,9 @@ TEST_CASE("each missing prerequisite is a fault with its own name") {
 TEST_CASE("an untracked primary interface may be down") {
   auto plan = test::instance("A", 1);
   plan.track_primary = false;
-  Painter painter;
-  painter.link(2, "eth0", IFF_UP | IFF_MULTICAST).address(2, "192.0.2.1", 24);
-  CHECK(judge(plan, painter.picture(), all_good).faults.empty());
+  LinkCacheBuilder builder;
+  builder.link(2, "eth0", IFF_UP | IFF_MULTICAST).address(2, "192.0.2.1", 24);
+  CHECK(evaluate_health(plan, builder.link_cache(), all_good).faults.empty());
 }
 
 TEST_CASE("scripts move the priority or are a fault") {
@@ -86,10 +87,11 @@ TEST_CASE("scripts move the priority or are a fault") {
   plan.add_tracker({TrackKind::script, "weighted", -30, false});
   plan.add_tracker({TrackKind::script, "vital", 0, false});
   const auto verdicts = [](const std::string &name) { return name == "vital" ? Verdict::good : Verdict::bad; };
-  const auto health = judge(plan, healthy().picture(), {.script = verdicts});
+  const auto health = evaluate_health(plan, healthy().link_cache(), {.script = verdicts});
   CHECK(health.priority == base::Priority{70});
   CHECK(health.faults.empty());
-  const auto failed = judge(plan, healthy().picture(), {.script = [](const auto &) { return Verdict::bad; }});
+  const auto failed =
+      evaluate_health(plan, healthy().link_cache(), {.script = [](const auto &) { return Verdict::bad; }});
   REQUIRE(failed.faults.size() == 1);
   CHECK(failed.faults[0].subject == "vital");
 }
@@ -97,15 +99,15 @@ TEST_CASE("scripts move the priority or are a fault") {
 TEST_CASE("an instance without an interface uses that of its unicast source, but is not bound to it") {
   auto plan = test::instance("A", 1, "");
   plan.peers = {{test::ip_address("192.0.2.2")}};
-  const auto painter = healthy();
-  const test::Own own{painter.picture(), {plan}};
-  CHECK(find_binding(plan, painter.picture(), own.addresses).link == nullptr);
+  const auto builder = healthy();
+  const test::Own own{builder.link_cache(), {plan}};
+  CHECK(find_binding(plan, builder.link_cache(), own.addresses).link == nullptr);
   plan.source = test::ip_address("192.0.2.1");
-  const auto place = find_binding(plan, painter.picture(), own.addresses);
+  const auto place = find_binding(plan, builder.link_cache(), own.addresses);
   REQUIRE(place.link != nullptr);
   CHECK(place.link->name == "eth0");
   CHECK_FALSE(place.bound);
-  CHECK(judge(plan, painter.picture(), all_good).faults.empty());
+  CHECK(evaluate_health(plan, builder.link_cache(), all_good).faults.empty());
 }
 
 TEST_CASE("an instance in a missing VRF has no interface") {
@@ -113,24 +115,24 @@ TEST_CASE("an instance in a missing VRF has no interface") {
   plan.peers = {{test::ip_address("192.0.2.2")}};
   plan.source = test::ip_address("192.0.2.1");
   plan.vrf = base::InterfaceName{"red"};
-  auto painter = healthy();
-  const test::Own own{painter.picture(), {plan}};
-  const auto place = [&] { return find_binding(plan, painter.picture(), own.addresses); };
+  auto builder = healthy();
+  const test::Own own{builder.link_cache(), {plan}};
+  const auto place = [&] { return find_binding(plan, builder.link_cache(), own.addresses); };
   CHECK((place().bound && place().link == nullptr));
-  const auto health = judge(plan, painter.picture(), all_good);
+  const auto health = evaluate_health(plan, builder.link_cache(), all_good);
   REQUIRE(health.faults.size() == 1);
   CHECK(health.faults[0].subject == "red");
-  painter.link(9, "red");
+  builder.link(9, "red");
   REQUIRE(place().vrf != nullptr);
   CHECK(place().vrf->name == "red");
   CHECK_FALSE(place().bound);
-  CHECK(judge(plan, painter.picture(), all_good).faults.empty());
+  CHECK(evaluate_health(plan, builder.link_cache(), all_good).faults.empty());
 }
 
 TEST_CASE("a rename concerns both names") {
-  Painter painter;
-  painter.link(2, "eth0").link(2, "lan0");
-  CHECK(changed_interfaces(painter.changes().back(), painter.picture()) == std::vector<std::string>{"eth0", "lan0"});
+  LinkCacheBuilder builder;
+  builder.link(2, "eth0").link(2, "lan0");
+  CHECK(changed_interfaces(builder.changes().back(), builder.link_cache()) == std::vector<std::string>{"eth0", "lan0"});
 }
 
 TEST_CASE("tracked files, processes and sessions each have their fault") {
@@ -142,8 +144,8 @@ TEST_CASE("tracked files, processes and sessions each have their fault") {
                                .file = [](const std::string &) { return std::optional{1}; },
                                .process = [](const std::string &) { return Verdict::bad; },
                                .bfd = [](const std::string &) { return Verdict::bad; }};
-  CHECK(judge(plan, healthy().picture(), all_good).faults.empty());
-  CHECK(describe(judge(plan, healthy().picture(), all_bad).faults) ==
+  CHECK(evaluate_health(plan, healthy().link_cache(), all_good).faults.empty());
+  CHECK(describe(evaluate_health(plan, healthy().link_cache(), all_bad).faults) ==
         "tracked file (f), tracked process (p), tracked BFD session down (b)");
 }
 
@@ -151,30 +153,30 @@ TEST_CASE("a file that cannot be watched is not tracked") {
   auto plan = test::instance("A", 1);
   plan.trackers = {{TrackKind::file, "f", 0, true}};
   auto results = all_good;
-  CHECK_FALSE(judge(plan, healthy().picture(), results).faults.empty());
+  CHECK_FALSE(evaluate_health(plan, healthy().link_cache(), results).faults.empty());
   results.file = [](const std::string &) { return std::optional<int>{}; };
-  CHECK(judge(plan, healthy().picture(), results).faults.empty());
+  CHECK(evaluate_health(plan, healthy().link_cache(), results).faults.empty());
 }
 
 TEST_CASE("a link's state takes effect after its up and down delays") {
   auto results = all_good;
   results.is_up = [](const netlink::Link &) { return false; };
-  CHECK(judge(test::instance("A", 1), healthy().picture(), results).faults.size() == 1);
+  CHECK(evaluate_health(test::instance("A", 1), healthy().link_cache(), results).faults.size() == 1);
 }
 
 TEST_CASE("a unicast source address has to be on this host") {
   auto plan = test::instance("A", 1);
   plan.peers = {{test::ip_address("192.0.2.1")}};
   plan.source = test::ip_address("192.0.2.2");
-  const auto words = [&plan](const Painter &painter) {
-    return describe(judge(plan, painter.picture(), all_good).faults);
+  const auto fault_text = [&plan](const LinkCacheBuilder &builder) {
+    return describe(evaluate_health(plan, builder.link_cache(), all_good).faults);
   };
-  CHECK(words(healthy()) == "source address 192.0.2.2 is not on this host");
-  CHECK(words(healthy().address(2, "192.0.2.2", 24)).empty());
-  CHECK(words(healthy().link(3, "lo").address(3, "192.0.2.2", 32)).empty());
+  CHECK(fault_text(healthy()) == "source address 192.0.2.2 is not on this host");
+  CHECK(fault_text(healthy().address(2, "192.0.2.2", 24)).empty());
+  CHECK(fault_text(healthy().link(3, "lo").address(3, "192.0.2.2", 32)).empty());
   plan.interface = "";
-  CHECK(words(healthy()) == "source address 192.0.2.2 is not on this host");
-  CHECK(words(healthy().address(2, "192.0.2.2", 24)).empty());
+  CHECK(fault_text(healthy()) == "source address 192.0.2.2 is not on this host");
+  CHECK(fault_text(healthy().address(2, "192.0.2.2", 24)).empty());
 }
 
 TEST_CASE("a link-local unicast source has to be on the instance's interface") {
@@ -182,42 +184,42 @@ TEST_CASE("a link-local unicast source has to be on the instance's interface") {
   plan.family = base::Family::ipv6;
   plan.peers = {{test::ip_address("fe80::2")}};
   plan.source = test::ip_address("fe80::1");
-  auto painter = healthy().link(3, "eth1").address(3, "fe80::1", 64);
-  CHECK_FALSE(judge(plan, painter.picture(), all_good).faults.empty());
-  painter.address(2, "fe80::1", 64, IFA_F_PERMANENT | IFA_F_TENTATIVE);
-  CHECK_FALSE(judge(plan, painter.picture(), all_good).faults.empty());
-  painter.address(2, "fe80::1", 64);
-  CHECK(judge(plan, painter.picture(), all_good).faults.empty());
+  auto builder = healthy().link(3, "eth1").address(3, "fe80::1", 64);
+  CHECK_FALSE(evaluate_health(plan, builder.link_cache(), all_good).faults.empty());
+  builder.address(2, "fe80::1", 64, IFA_F_PERMANENT | IFA_F_TENTATIVE);
+  CHECK_FALSE(evaluate_health(plan, builder.link_cache(), all_good).faults.empty());
+  builder.address(2, "fe80::1", 64);
+  CHECK(evaluate_health(plan, builder.link_cache(), all_good).faults.empty());
 }
 
 TEST_CASE("ip_nonlocal_bind lets unicast adverts come from an address that is not there") {
   auto plan = test::instance("A", 1);
   plan.peers = {{test::ip_address("192.0.2.1")}};
   plan.source = test::ip_address("192.0.2.2");
-  const auto painter = healthy();
-  const test::Own own{painter.picture(), {plan}};
-  Host host{.picture = painter.picture(), .own = own.addresses};
+  const auto builder = healthy();
+  const test::Own own{builder.link_cache(), {plan}};
+  Host host{.link_cache = builder.link_cache(), .own = own.addresses};
   host.sends_from_anywhere = [](base::Family family) { return family == base::Family::ipv4; };
-  CHECK(judge(plan, host, all_good).faults.empty());
+  CHECK(evaluate_health(plan, host, all_good).faults.empty());
   plan.track_source = true;
-  CHECK_FALSE(judge(plan, host, all_good).faults.empty());
+  CHECK_FALSE(evaluate_health(plan, host, all_good).faults.empty());
 }
 
 TEST_CASE("a multicast source counts as present unless it is tracked") {
   auto plan = test::instance("A", 1);
   plan.source = test::ip_address("192.0.2.77");
-  const auto painter = healthy();
-  CHECK(judge(plan, painter.picture(), all_good).faults.empty());
+  const auto builder = healthy();
+  CHECK(evaluate_health(plan, builder.link_cache(), all_good).faults.empty());
   plan.track_source = true;
-  CHECK(judge(plan, painter.picture(), all_good).faults.at(0).reason == FaultReason::source_not_here);
+  CHECK(evaluate_health(plan, builder.link_cache(), all_good).faults.at(0).reason == FaultReason::source_not_here);
   plan.source = test::ip_address("192.0.2.1");
-  CHECK(judge(plan, painter.picture(), all_good).faults.empty());
+  CHECK(evaluate_health(plan, builder.link_cache(), all_good).faults.empty());
 }
 
 TEST_CASE("without a socket an instance is faulty, and says why") {
   const auto plan = test::instance("A", 1);
   const auto health =
-      judge(plan, healthy().picture(), all_good, "eth0: join multicast group: No buffer space available");
+      evaluate_health(plan, healthy().link_cache(), all_good, "eth0: join multicast group: No buffer space available");
   CHECK(describe(health.faults) == "no socket (eth0: join multicast group: No buffer space available)");
 }
 

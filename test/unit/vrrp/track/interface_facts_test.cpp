@@ -7,16 +7,16 @@ namespace interface_facts_test {
 
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
-using test::Painter;
+using test::LinkCacheBuilder;
 
 namespace {
 
 const auto source = test::ip_address("192.0.2.1");
 
-netlink::Picture host() {
-  Painter painter;
-  painter.link(2, "eth0").link(3, "eth1");
-  return painter.picture();
+netlink::LinkCache host() {
+  LinkCacheBuilder builder;
+  builder.link(2, "eth0").link(3, "eth1");
+  return builder.link_cache();
 }
 
 netlink::Address address(std::uint32_t link, std::string_view text) {
@@ -25,14 +25,14 @@ netlink::Address address(std::uint32_t link, std::string_view text) {
 
 /// Whether the change concerns the instance; 192.0.2.200 is another one's virtual address.
 bool concerns(const netlink::Change &change, const InstancePlan &plan) {
-  const auto picture = host();
+  const auto link_cache = host();
   auto other = test::instance("B", 2);
   other.addresses = {test::planned("192.0.2.200")};
-  const test::Own own{picture, {plan, other}};
-  InterfaceChanges news;
-  CHECK(news.empty());
-  news.note(change, picture, own.addresses);
-  return news.concern(plan);
+  const test::Own own{link_cache, {plan, other}};
+  InterfaceChanges notifications;
+  CHECK(notifications.empty());
+  notifications.on_netlink_change(change, link_cache, own.addresses);
+  return notifications.concern(plan);
 }
 
 }  // namespace

@@ -57,8 +57,8 @@ TEST_CASE("parameters match exactly, by the first ones, or by their beginning") 
 
 TEST_CASE("without delays the verdict follows the count at once") {
   auto two = plan({"a"});
-  two.least = 2;
-  two.most = 3;
+  two.min_count = 2;
+  two.max_count = 3;
   Quorum quorum{two, 1};
   CHECK(quorum.verdict() == Verdict::bad);
   CHECK(quorum.set_count(two, 2, start));

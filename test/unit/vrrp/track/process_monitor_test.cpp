@@ -39,13 +39,13 @@ struct Kernel {
   boost::asio::io_context io;
   test::LogBook book;
   event::Timers timers{io};
-  vrrp::ProcessEvents::Callback tell;
+  vrrp::ProcessEvents::Callback deliver;
   vrrp::ProcessMonitor monitor{io, timers, base::Log{book}, [](const std::string &) {},
                                [this](auto &loop, const auto &, auto callback) {
                                  int ends[2] = {-1, -1};
                                  socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0, ends);
                                  other_end = base::UniqueFd{ends[1]};
-                                 tell = callback;
+                                 deliver = callback;
                                  return base::SystemResult<std::unique_ptr<vrrp::ProcessEvents>>{
                                      std::make_unique<vrrp::ProcessEvents>(loop, base::UniqueFd{ends[0]}, callback)};
                                }};
@@ -78,7 +78,7 @@ TEST_CASE("the monitor polls if the kernel never confirms the subscription") {
 TEST_CASE("the monitor does not poll once the kernel has confirmed the subscription") {
   Kernel kernel;
   kernel.watch();
-  kernel.tell({ProcessEvent::Kind::confirmed});
+  kernel.deliver({ProcessEvent::Kind::confirmed});
   CHECK_FALSE(kernel.wait_for([&] { return kernel.polls(); }, 1500ms));
 }
 
@@ -88,12 +88,12 @@ TEST_CASE("a tracker keeps its verdict and its running delay when another one is
   Kernel kernel;
   kernel.monitor.watch({delayed}, {});
   const Renamed renamed{name};
-  kernel.tell({ProcessEvent::Kind::changed, getpid()});
+  kernel.deliver({ProcessEvent::Kind::changed, getpid()});
   const auto deadline = kernel.monitor.quorum("delayed")->deadline();
   REQUIRE(deadline.has_value());
 
   kernel.monitor.watch({{.name = "added", .command = {name}, .fork_delay = 1h}, delayed}, {});
-  kernel.tell({ProcessEvent::Kind::confirmed});
+  kernel.deliver({ProcessEvent::Kind::confirmed});
   CHECK(kernel.monitor.verdict("added") == vrrp::Verdict::good);
   CHECK(kernel.monitor.verdict("delayed") == vrrp::Verdict::bad);
   CHECK((kernel.monitor.quorum("delayed")->deadline() == deadline));
@@ -107,8 +107,8 @@ TEST_CASE("a process that cannot be read during a shortage does not count as gon
     const Renamed renamed{name};
     kernel.monitor.watch({{.name = "kept", .command = {name}}}, {});
     const test::WithoutDescriptors shortage;
-    kernel.tell({ProcessEvent::Kind::changed, getpid()});
-    kernel.tell({ProcessEvent::Kind::lost});
+    kernel.deliver({ProcessEvent::Kind::changed, getpid()});
+    kernel.deliver({ProcessEvent::Kind::lost});
     CHECK(kernel.monitor.verdict("kept") == vrrp::Verdict::good);
     CHECK(kernel.monitor.shortages().size() == 1);
   }

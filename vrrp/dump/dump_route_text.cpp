@@ -10,7 +10,7 @@
 #include <utility>
 #include <variant>
 
-#include "vrrp/dump/dump_words.hpp"
+#include "vrrp/dump/dump_text.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -31,7 +31,7 @@ class WordJoiner {
   std::string text_;
 };
 
-std::string_view insert_word(netlink::RouteInsert insert) {
+std::string_view insert_name(netlink::RouteInsert insert) {
   switch (insert) {
     case netlink::RouteInsert::prepend: return "prepend";
     case netlink::RouteInsert::append: return "append";
@@ -41,13 +41,13 @@ std::string_view insert_word(netlink::RouteInsert insert) {
   return "add";
 }
 
-std::string_view type_word(netlink::RouteType type) {
+std::string_view route_type_name(netlink::RouteType type) {
   // In the kernel's order, from RTN_UNICAST on.
   constexpr std::array<std::string_view, 11> words{"",          "local",     "broadcast",   "anycast",
                                                    "multicast", "blackhole", "unreachable", "prohibit",
                                                    "throw",     "nat",       "xresolve"};
-  const auto place = static_cast<std::size_t>(type) - RTN_UNICAST;
-  return place < words.size() ? words[place] : "";
+  const auto index = static_cast<std::size_t>(type) - RTN_UNICAST;
+  return index < words.size() ? words[index] : "";
 }
 
 void add_encapsulation(WordJoiner &words, const netlink::Encap &encap,
@@ -110,7 +110,7 @@ void add_metrics(WordJoiner &words, const netlink::Metrics &metrics, const parse
   number("quickack", Metric::quickack, line.quickack);
 }
 
-std::string_view preference_word(std::uint8_t preference) {
+std::string_view preference_name(std::uint8_t preference) {
   if (preference == netlink::medium_preference) return "medium";
   return preference == netlink::high_preference ? "high" : "low";
 }
@@ -126,7 +126,7 @@ void add_options(WordJoiner &words, const PlannedRoute &planned, const parser::R
   if (line.realms && !route.hops.empty()) add_realms(words, route.hops.front().realms);
   if (line.expires) words.add("expires {}sec", route.expires);
   add_metrics(words, route.metrics, line);
-  if (line.pref) words.add("pref {}", preference_word(route.preference));
+  if (line.pref) words.add("pref {}", preference_name(route.preference));
   if (line.fastopen_no_cookie) words.add("fastopen_no_cookie {}", *line.fastopen_no_cookie);
   if (line.ttl_propagate) words.add("ttl-propagate {}", *line.ttl_propagate ? "enabled" : "disabled");
 }
@@ -144,14 +144,14 @@ void add_next_hops(WordJoiner &words, const PlannedRoute &planned, const parser:
   }
 }
 
-std::string route_words(const PlannedRoute &planned, const parser::Route &line) {
+std::string route_text(const PlannedRoute &planned, const parser::Route &line) {
   const auto &route = planned.route;
   const bool has_next_hops = !line.nexthop.empty() || line.or_via;
   WordJoiner words;
-  words.add("{}", insert_word(planned.insert));
-  if (const auto type = type_word(route.type); !type.empty()) words.add("{}", type);
-  words.add("{}", dump_words(route.destination));
-  if (route.source) words.add("from {}", dump_words(*route.source));
+  words.add("{}", insert_name(planned.insert));
+  if (const auto type = route_type_name(route.type); !type.empty()) words.add("{}", type);
+  words.add("{}", dump_text(route.destination));
+  if (route.source) words.add("from {}", dump_text(*route.source));
   if (route.preferred_source) words.add("src {}", route.preferred_source->to_string());
   if (line.tos) words.add("tos {}", route.tos);
   const auto hop = has_next_hops || route.hops.empty() ? netlink::NextHop{} : route.hops.front();
@@ -190,13 +190,13 @@ void add_action(WordJoiner &words, const netlink::Rule &rule) {
   }
 }
 
-std::string rule_words(const PlannedRule &planned, const parser::Rule &line) {
+std::string rule_text(const PlannedRule &planned, const parser::Rule &line) {
   const auto &rule = planned.rule;
   WordJoiner words;
   if (!rule.source && !rule.destination && rule.family == base::Family::ipv6) words.add("inet6");
   if (rule.inverted) words.add("not");
-  words.add("from {}", rule.source ? dump_words(*rule.source) : "all");
-  if (rule.destination) words.add("to {}", dump_words(*rule.destination));
+  words.add("from {}", rule.source ? dump_text(*rule.source) : "all");
+  if (rule.destination) words.add("to {}", dump_text(*rule.destination));
   words.add("priority {} tos 0x{:x}", rule.priority, rule.tos);
   add_conditions(words, rule);
   if (planned.track || line.protocol) words.add("protocol {}", rule.protocol);
@@ -217,7 +217,7 @@ bool is_same_prefix(const std::optional<netlink::Prefix> &planned, const std::op
 /// Walks both lists in step. A planned item without a line, of an instance that a reload is about to remove,
 /// is shown as if its line gave no options.
 template <class Planned, class Line>
-std::vector<std::string> paired_words(const std::vector<Planned> &planned, const std::vector<Line> &lines,
+std::vector<std::string> paired_texts(const std::vector<Planned> &planned, const std::vector<Line> &lines,
                                       const auto &is_line_of, const auto &words_of) {
   std::vector<std::string> texts;
   auto next = lines.begin();
@@ -230,18 +230,18 @@ std::vector<std::string> paired_words(const std::vector<Planned> &planned, const
 
 }  // namespace
 
-std::vector<std::string> dump_words(const std::vector<PlannedRoute> &planned, const std::vector<parser::Route> &lines) {
+std::vector<std::string> dump_text(const std::vector<PlannedRoute> &planned, const std::vector<parser::Route> &lines) {
   const auto is_line_of = [](const PlannedRoute &item, const parser::Route &line) {
     return is_same_prefix(item.route.destination, line.destination);
   };
-  return paired_words(planned, lines, is_line_of, route_words);
+  return paired_texts(planned, lines, is_line_of, route_text);
 }
 
-std::vector<std::string> dump_words(const std::vector<PlannedRule> &planned, const std::vector<parser::Rule> &lines) {
+std::vector<std::string> dump_text(const std::vector<PlannedRule> &planned, const std::vector<parser::Rule> &lines) {
   const auto is_line_of = [](const PlannedRule &item, const parser::Rule &line) {
     return is_same_prefix(item.rule.source, line.from) && is_same_prefix(item.rule.destination, line.to);
   };
-  return paired_words(planned, lines, is_line_of, rule_words);
+  return paired_texts(planned, lines, is_line_of, rule_text);
 }
 
 }  // namespace sempervivum::vrrp

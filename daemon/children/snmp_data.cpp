@@ -1,4 +1,4 @@
-#include "daemon/children/snmp_site.hpp"
+#include "daemon/children/snmp_data.hpp"
 
 #include <unistd.h>
 
@@ -29,22 +29,22 @@ std::string router_id(const Configuration &configuration) {
   return configuration.config.global.router_id.value_or(host_name(configuration.names));
 }
 
-void update_site_names(ProcessSnmpData &site, const Configuration &configuration) {
-  site.router_id = router_id(configuration);
-  site.mail_from = mail_from(configuration.config.global, configuration.names);
-  site.mail_server = configuration.names.mail_server;
+void update_snmp_names(ProcessSnmpData &snmp_data, const Configuration &configuration) {
+  snmp_data.router_id = router_id(configuration);
+  snmp_data.mail_from = mail_from(configuration.config.global, configuration.names);
+  snmp_data.mail_server = configuration.names.mail_server;
 }
 
-ProcessSnmpData process_site(const Configuration &configuration, const Options &options) {
+ProcessSnmpData process_snmp_data(const Configuration &configuration, const Options &options) {
   const auto &config = configuration.config;
-  ProcessSnmpData site{.config = config,
-                       .product = product_line(),
-                       .net_namespace = network_namespace(options, config.process),
-                       .router_id = {},
-                       .mail_from = {},
-                       .mail_server = {}};
-  update_site_names(site, configuration);
-  return site;
+  ProcessSnmpData snmp_data{.config = config,
+                            .product = product_line(),
+                            .net_namespace = network_namespace(options, config.process),
+                            .router_id = {},
+                            .mail_from = {},
+                            .mail_server = {}};
+  update_snmp_names(snmp_data, configuration);
+  return snmp_data;
 }
 
 std::string snmp_socket(const Configuration &configuration, const Options &options) {

@@ -1,4 +1,4 @@
-#include "netlink/picture.hpp"
+#include "netlink/link_cache.hpp"
 
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>
@@ -31,7 +31,7 @@ bool changes_names(const Change &change) {
   return std::holds_alternative<LinkAdded>(change) || std::holds_alternative<LinkRemoved>(change);
 }
 
-void Picture::apply(const Message &message, Changes &changes) {
+void LinkCache::apply(const Message &message, Changes &changes) {
   dumped_ = (message.flags & NLM_F_MULTI) != 0;
   const auto update = [&](const auto &parsed, bool gone) {
     if (!parsed) {
@@ -51,7 +51,7 @@ void Picture::apply(const Message &message, Changes &changes) {
   }
 }
 
-void Picture::set(Link link, Changes &changes) {
+void LinkCache::set(Link link, Changes &changes) {
   const auto [at, added] = links_.try_emplace(link.index, Known<Link>{link, dump_});
   if (added) return changes.push_back(LinkAdded{std::move(link)});
   at->second.dump = dump_;
@@ -59,7 +59,7 @@ void Picture::set(Link link, Changes &changes) {
   changes.push_back(LinkChanged{std::exchange(at->second.value, link), link});
 }
 
-void Picture::set(Address address, Changes &changes) {
+void LinkCache::set(Address address, Changes &changes) {
   const auto order = ++order_;
   const auto [at, added] = addresses_.try_emplace(address.key(), Known<Address>{address, dump_, order});
   if (added) return changes.push_back(AddressAdded{address});
@@ -71,7 +71,7 @@ void Picture::set(Address address, Changes &changes) {
   changes.push_back(AddressChanged{before, address});
 }
 
-void Picture::remove(const Link &link, Changes &changes) {
+void LinkCache::remove(const Link &link, Changes &changes) {
   const auto at = links_.find(link.index);
   if (at == links_.end()) return;
   remove_addresses(link.index, changes);
@@ -79,7 +79,7 @@ void Picture::remove(const Link &link, Changes &changes) {
   links_.erase(at);
 }
 
-void Picture::remove(const Address &address, Changes &changes) {
+void LinkCache::remove(const Address &address, Changes &changes) {
   const auto at = addresses_.find(address.key());
   if (at == addresses_.end()) {
     // The kernel reports a new IPv6 address from a work queue, and not at all if it is removed before that runs.
@@ -91,7 +91,7 @@ void Picture::remove(const Address &address, Changes &changes) {
   addresses_.erase(at);
 }
 
-void Picture::remove_addresses(base::InterfaceIndex link, Changes &changes) {
+void LinkCache::remove_addresses(base::InterfaceIndex link, Changes &changes) {
   auto at = addresses_.lower_bound(first_key(link));
   while (at != addresses_.end() && at->first.link == link) {
     changes.push_back(AddressRemoved{at->second.value});
@@ -99,9 +99,9 @@ void Picture::remove_addresses(base::InterfaceIndex link, Changes &changes) {
   }
 }
 
-void Picture::begin_dump() { ++dump_; }
+void LinkCache::begin_dump() { ++dump_; }
 
-void Picture::end_dump(Changes &changes) {
+void LinkCache::end_dump(Changes &changes) {
   for (auto at = addresses_.begin(); at != addresses_.end();) {
     if (at->second.dump == dump_) {
       ++at;
@@ -116,22 +116,22 @@ void Picture::end_dump(Changes &changes) {
   for (const auto &link : gone) remove(link, changes);
 }
 
-const Link *Picture::link(base::InterfaceIndex index) const {
+const Link *LinkCache::link(base::InterfaceIndex index) const {
   const auto at = links_.find(index);
   return at == links_.end() ? nullptr : &at->second.value;
 }
 
-const Link *Picture::link(std::string_view name) const {
+const Link *LinkCache::link(std::string_view name) const {
   const auto at = std::ranges::find_if(links_, [name](const auto &entry) { return entry.second.value.name == name; });
   return at == links_.end() ? nullptr : &at->second.value;
 }
 
-base::InterfaceIndex Picture::vrf_of(const Link &member) const {
+base::InterfaceIndex LinkCache::vrf_of(const Link &member) const {
   const auto *master = link(member.master);
   return master != nullptr && master->kind == "vrf" ? master->index : base::InterfaceIndex{};
 }
 
-bool Picture::can_send(base::InterfaceIndex link, const base::IpAddress &address) const {
+bool LinkCache::can_send(base::InterfaceIndex link, const base::IpAddress &address) const {
   for (auto at = addresses_.lower_bound({link, address, 0, {}}); at != addresses_.end(); ++at) {
     if (at->first.link != link || at->first.address != address) break;
     if (at->second.value.is_usable()) return true;
@@ -139,12 +139,12 @@ bool Picture::can_send(base::InterfaceIndex link, const base::IpAddress &address
   return false;
 }
 
-const Link *Picture::link_below(const Link &upper) const {
+const Link *LinkCache::link_below(const Link &upper) const {
   const bool is_virtual = upper.kind == Macvlan::name || upper.kind == Ipvlan::name;
   return is_virtual && upper.lower != upper.index ? link(upper.lower) : nullptr;
 }
 
-const Address *Picture::address(const AddressKey &key) const {
+const Address *LinkCache::address(const AddressKey &key) const {
   const auto at = addresses_.find(key);
   return at == addresses_.end() ? nullptr : &at->second.value;
 }

@@ -3,7 +3,7 @@
 #include "vrrp/protocol/effect.hpp"
 #include "vrrp/protocol/fault.hpp"
 
-namespace words_test {
+namespace decision_text_test {
 
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
@@ -23,18 +23,18 @@ Explain because(Why why) {
 }  // namespace
 
 TEST_CASE("a decision is one readable line") {
-  CHECK(to_words(because(Why::higher_priority)) == "lost to 10.0.0.8: priority 102 > 101");
-  CHECK(to_words(because(Why::higher_address)) == "lost to 10.0.0.8: equal priority 101, higher address");
-  CHECK(to_words(because(Why::master_silent)) == "master is silent: taking over with priority 101");
-  CHECK(to_words(because(Why::preempted)) == "preempts 10.0.0.8: priority 102 < 101");
-  CHECK(to_words(because(Why::stopped)) == "stopped");
+  CHECK(to_string(because(Why::higher_priority)) == "lost to 10.0.0.8: priority 102 > 101");
+  CHECK(to_string(because(Why::higher_address)) == "lost to 10.0.0.8: equal priority 101, higher address");
+  CHECK(to_string(because(Why::master_silent)) == "master is silent: taking over with priority 101");
+  CHECK(to_string(because(Why::preempted)) == "preempts 10.0.0.8: priority 102 < 101");
+  CHECK(to_string(because(Why::stopped)) == "stopped");
 }
 
 TEST_CASE("the end of a switchover names the command") {
   auto decision = because(Why::switched_over);
-  CHECK(to_words(decision) == "manual failover: 10.0.0.8 is master now with priority 102");
+  CHECK(to_string(decision) == "manual failover: 10.0.0.8 is master now with priority 102");
   decision.to = State::fault;
-  CHECK(to_words(decision) == "maintenance on: 10.0.0.8 is master now with priority 102");
+  CHECK(to_string(decision) == "maintenance on: 10.0.0.8 is master now with priority 102");
 }
 
 TEST_CASE("the stored names of the reasons do not change") {
@@ -51,18 +51,18 @@ TEST_CASE("the stored names of the reasons do not change") {
 
 TEST_CASE("every decision has a unique text with all placeholders filled in") {
   for (int one = 0; one < static_cast<int>(why_count); ++one) {
-    const auto words = to_words(because(static_cast<Why>(one)));
+    const auto words = to_string(because(static_cast<Why>(one)));
     CHECK_FALSE(words.empty());
     CHECK(words.find('{') == words.npos);
-    for (int other = 0; other < one; ++other) CHECK(words != to_words(because(static_cast<Why>(other))));
+    for (int other = 0; other < one; ++other) CHECK(words != to_string(because(static_cast<Why>(other))));
   }
 }
 
 TEST_CASE("states are called what notify scripts call them") {
-  CHECK(to_words(State::master) == "MASTER");
-  CHECK(to_words(State::backup) == "BACKUP");
-  CHECK(to_words(State::fault) == "FAULT");
-  CHECK(to_words(State::init) == "INIT");
+  CHECK(to_string(State::master) == "MASTER");
+  CHECK(to_string(State::backup) == "BACKUP");
+  CHECK(to_string(State::fault) == "FAULT");
+  CHECK(to_string(State::init) == "INIT");
 }
 
 TEST_CASE("a set of faults names each reason and its subject") {
@@ -72,4 +72,4 @@ TEST_CASE("a set of faults names each reason and its subject") {
   CHECK(describe(FaultSet{{FaultReason::no_unicast_peer, ""}}) == "no unicast peer");
 }
 
-}  // namespace words_test
+}  // namespace decision_text_test

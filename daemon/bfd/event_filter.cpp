@@ -1,4 +1,4 @@
-#include "bfd/outcome.hpp"
+#include "bfd/event_filter.hpp"
 
 #include <utility>
 
@@ -6,17 +6,17 @@ namespace sempervivum::bfd {
 
 using base::BfdEvent;
 
-Outcome::Outcome(std::optional<BfdEvent> reported, base::Instant now)
+EventFilter::EventFilter(std::optional<BfdEvent> reported, base::Instant now)
     : reported_{reported}, switched_off_{reported == BfdEvent::switched_off} {
   if (reported) start_grace_period(now);
 }
 
-void Outcome::watch(bool watched, base::Instant now) {
+void EventFilter::watch(bool watched, base::Instant now) {
   if (watched && !watched_) start_grace_period(now);
   watched_ = watched;
 }
 
-BfdEvent Outcome::current_event(const Session &session, base::Instant now) {
+BfdEvent EventFilter::current_event(const Session &session, base::Instant now) {
   if (!watched_) return BfdEvent::unwatched;
   if (session.has_neighbor()) {
     const bool was_off = std::exchange(switched_off_, session.neighbor().state == State::admin_down);
@@ -29,7 +29,7 @@ BfdEvent Outcome::current_event(const Session &session, base::Instant now) {
   return is_lost ? BfdEvent::expired : BfdEvent::signaled;
 }
 
-std::optional<BfdEvent> Outcome::next_event(const Session &session, base::Instant now) {
+std::optional<BfdEvent> EventFilter::next_event(const Session &session, base::Instant now) {
   const auto event = current_event(session, now);
   const bool is_up = session.state() == State::up;
   if (!std::exchange(was_up_, is_up) && is_up) grace_until_ = now;

@@ -17,7 +17,7 @@
 
 namespace sempervivum::netlink::test {
 
-struct Laboratory {
+struct KernelFixture {
   boost::asio::io_context loop;
   Socket socket = Socket::open(loop).value();
 
@@ -34,7 +34,7 @@ struct Laboratory {
   base::InterfaceIndex index(std::string_view name) { return Monitor::open(loop).value().link(name)->index; }
 
   /// The failures; waits until the batch is done.
-  std::vector<RequestError> carry_out(Batch batch) {
+  std::vector<RequestError> on_effect(Batch batch) {
     std::vector<RequestError> errors;
     bool done = false;
     socket.send(std::move(batch), [&](std::span<const RequestError> reported) {
@@ -46,8 +46,8 @@ struct Laboratory {
   }
 
   /// 0 or the errno of a batch of one.
-  int try_out(Batch batch) {
-    const auto errors = carry_out(std::move(batch));
+  int errno_of(Batch batch) {
+    const auto errors = on_effect(std::move(batch));
     return errors.empty() ? 0 : errors.front().code;
   }
 };

@@ -36,9 +36,9 @@
 
 namespace sempervivum::sim {
 
-class Referee {
+class InvariantChecker {
  public:
-  explicit Referee(const Scenario &scenario) : bounds_{&scenario.bounds} {}
+  explicit InvariantChecker(const Scenario &scenario) : bounds_{&scenario.bounds} {}
 
   /// An advert from one node did not reach the other; `connected` means that it could have.
   void missed(std::size_t from, std::size_t to, bool connected, base::Instant now);
@@ -48,21 +48,21 @@ class Referee {
   void check(const std::vector<Node> &nodes, const Network &network, base::Instant now);
 
  private:
-  static constexpr std::size_t most_nodes = 5;
+  static constexpr std::size_t max_nodes = 5;
   using Part = std::vector<std::size_t>;
 
   void check_schedule(const std::vector<Node> &nodes, base::Instant now) const;
   void check_ability(const std::vector<Node> &nodes) const;
   void check_overlap(const std::vector<Node> &nodes, const Network &network, base::Instant now) const;
   void check_moves(const std::vector<Node> &nodes, const Network &network, base::Instant now) const;
-  bool leaves_nobody(const std::vector<Node> &nodes, const Network &network, std::size_t left) const;
+  bool has_no_successor(const std::vector<Node> &nodes, const Network &network, std::size_t left) const;
   void check_pair(const Node &better, const Node &worse, base::Instant missed, base::Instant now) const;
   void check_part(const std::vector<Node> &nodes, const Part &part, std::size_t side, base::Instant now);
   void check_settled(const std::vector<Node> &nodes, const Part &part, const Part &masters) const;
   base::Instant last_change(const std::vector<Node> &nodes) const;
 
   const Bounds *bounds_;
-  std::array<std::array<base::Instant, most_nodes>, most_nodes> missed_{};
+  std::array<std::array<base::Instant, max_nodes>, max_nodes> missed_{};
   base::Instant lost_at_{};
   base::Instant reconnected_at_{};
   /// Per side of the partition, when there last was a master.

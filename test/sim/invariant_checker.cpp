@@ -1,4 +1,4 @@
-#include "sim/referee.hpp"
+#include "sim/invariant_checker.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -23,12 +23,12 @@ bool is_silent(const Node &master) { return master.listens() || master.in_gracef
 
 }  // namespace
 
-void Referee::missed(std::size_t from, std::size_t to, bool connected, Instant now) {
+void InvariantChecker::missed(std::size_t from, std::size_t to, bool connected, Instant now) {
   missed_[from][to] = now;
   if (connected) lost_at_ = now;
 }
 
-void Referee::check(const std::vector<Node> &nodes, const Network &network, Instant now) {
+void InvariantChecker::check(const std::vector<Node> &nodes, const Network &network, Instant now) {
   check_ability(nodes);
   check_schedule(nodes, now);
   check_overlap(nodes, network, now);
@@ -39,16 +39,16 @@ void Referee::check(const std::vector<Node> &nodes, const Network &network, Inst
   for (std::size_t side = 0; side < parts.size(); ++side) check_part(nodes, parts[side], side, now);
 }
 
-void Referee::check_ability(const std::vector<Node> &nodes) const {
+void InvariantChecker::check_ability(const std::vector<Node> &nodes) const {
   for (std::size_t node = 0; node < nodes.size(); ++node)
     if (nodes[node].takes_part() && !nodes[node].can_take_part())
       throw Violation{fmt::format("node {} takes part although it cannot both hear and speak", node)};
 }
 
-void Referee::check_schedule(const std::vector<Node> &nodes, Instant now) const {
+void InvariantChecker::check_schedule(const std::vector<Node> &nodes, Instant now) const {
   for (std::size_t node = 0; node < nodes.size(); ++node) {
     // A reload may shorten a timeout that is already running.
-    if (nodes[node].in_graceful_stop() && now - nodes[node].resigned_at() > nodes[node].longest_silence() &&
+    if (nodes[node].in_graceful_stop() && now - nodes[node].resigned_at() > nodes[node].max_hold_time() &&
         !nodes[node].has_due_timer(now))
       throw Violation{fmt::format("node {} never ends its graceful stop", node)};
     if (!nodes[node].is_master()) continue;
@@ -58,10 +58,10 @@ void Referee::check_schedule(const std::vector<Node> &nodes, Instant now) const 
   }
 }
 
-void Referee::check_overlap(const std::vector<Node> &nodes, const Network &network, Instant now) const {
+void InvariantChecker::check_overlap(const std::vector<Node> &nodes, const Network &network, Instant now) const {
   for (std::size_t one = 0; one < nodes.size(); ++one) {
     for (std::size_t other = one + 1; other < nodes.size(); ++other) {
-      if (!nodes[one].answers() || !nodes[other].answers() || !network.connected(one, other)) continue;
+      if (!nodes[one].holds_vips() || !nodes[other].holds_vips() || !network.connected(one, other)) continue;
       if (is_silent(nodes[one]) && is_silent(nodes[other])) continue;
       if (outranks(nodes[one], nodes[other]))
         check_pair(nodes[one], nodes[other], missed_[one][other], now);
@@ -71,22 +71,23 @@ void Referee::check_overlap(const std::vector<Node> &nodes, const Network &netwo
   }
 }
 
-void Referee::check_moves(const std::vector<Node> &nodes, const Network &network, Instant now) const {
+void InvariantChecker::check_moves(const std::vector<Node> &nodes, const Network &network, Instant now) const {
   for (std::size_t node = 0; node < nodes.size(); ++node)
-    if (nodes[node].moved_at() == now && nodes[node].can_take_part() && leaves_nobody(nodes, network, node))
+    if (nodes[node].moved_at() == now && nodes[node].can_take_part() && has_no_successor(nodes, network, node))
       throw Violation{fmt::format("node {} gives up its addresses, and nobody else has them", node)};
 }
 
 /// This is a violation if another node could have taken over, unless that node had a failure or missed a packet
 /// meanwhile.
-bool Referee::leaves_nobody(const std::vector<Node> &nodes, const Network &network, std::size_t left) const {
+bool InvariantChecker::has_no_successor(const std::vector<Node> &nodes, const Network &network,
+                                        std::size_t left) const {
   const auto since = nodes[left].resigned_at();
   if (std::max(lost_at_, reconnected_at_) >= since) return false;
   bool expected = false;
   for (std::size_t node = 0; node < nodes.size(); ++node) {
     const auto &other = nodes[node];
     if (node == left || !network.connected(node, left)) continue;
-    if (other.answers() || other.changed_at() >= since) return false;
+    if (other.holds_vips() || other.changed_at() >= since) return false;
     if (!other.takes_part()) continue;
     const auto needs =
         bounds_->take_over(other.priority(), other.config().version, other.is_held_backup()) + 2 * bounds_->delay;
@@ -95,7 +96,7 @@ bool Referee::leaves_nobody(const std::vector<Node> &nodes, const Network &netwo
   return expected;
 }
 
-void Referee::check_pair(const Node &better, const Node &worse, Instant missed, Instant now) const {
+void InvariantChecker::check_pair(const Node &better, const Node &worse, Instant missed, Instant now) const {
   const auto since = std::max({better.master_since(), worse.master_since(), better.changed_at(), worse.changed_at(),
                                better.last_listened(), missed, reconnected_at_});
   if (now - since <= bounds_->overlap(better.config().advert_interval)) return;
@@ -103,7 +104,7 @@ void Referee::check_pair(const Node &better, const Node &worse, Instant missed, 
                               worse.address().to_string(), seconds(now - since))};
 }
 
-void Referee::check_part(const std::vector<Node> &nodes, const Part &part, std::size_t side, Instant now) {
+void InvariantChecker::check_part(const std::vector<Node> &nodes, const Part &part, std::size_t side, Instant now) {
   Part masters;
   std::ranges::copy_if(part, std::back_inserter(masters), [&](std::size_t node) { return nodes[node].is_master(); });
   if (part.empty() || !masters.empty()) had_master_[side] = now;
@@ -114,7 +115,7 @@ void Referee::check_part(const std::vector<Node> &nodes, const Part &part, std::
   if (!part.empty() && now - std::max(changed, lost_at_) > bounds_->settled()) check_settled(nodes, part, masters);
 }
 
-void Referee::check_settled(const std::vector<Node> &nodes, const Part &part, const Part &masters) const {
+void InvariantChecker::check_settled(const std::vector<Node> &nodes, const Part &part, const Part &masters) const {
   if (masters.size() != 1) throw Violation{fmt::format("there are {} masters although all is calm", masters.size())};
   const auto &master = nodes[masters.front()];
   for (const auto node : part) {
@@ -125,7 +126,7 @@ void Referee::check_settled(const std::vector<Node> &nodes, const Part &part, co
   }
 }
 
-Instant Referee::last_change(const std::vector<Node> &nodes) const {
+Instant InvariantChecker::last_change(const std::vector<Node> &nodes) const {
   auto latest = reconnected_at_;
   for (const auto &node : nodes) latest = std::max(latest, node.changed_at());
   return latest;

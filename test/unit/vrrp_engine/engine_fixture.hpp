@@ -34,7 +34,7 @@ inline void make_link(const std::string &name = "lan", const std::string &addres
 }
 
 /// An engine, and an independent view of the kernel to observe it.
-struct Site {
+struct EngineFixture {
   boost::asio::io_context io;
   LogBook book;
   FakeRunner runner;
@@ -44,7 +44,7 @@ struct Site {
   bool has(std::string_view address, const std::string &interface = "lan0") const {
     const auto *link = monitor.link(interface);
     const auto wanted = ip_address(address);
-    return link != nullptr && monitor.picture().address({link->index, wanted, 24, wanted}) != nullptr;
+    return link != nullptr && monitor.link_cache().address({link->index, wanted, 24, wanted}) != nullptr;
   }
   bool wait_for(std::string_view address) {
     return sempervivum::test::run_until(io, [&] { return has(address); });

@@ -14,9 +14,9 @@
 
 namespace sempervivum::test {
 
-class Sieve {
+class FilterTester {
  public:
-  explicit Sieve(std::span<const sock_filter> filter) {
+  explicit FilterTester(std::span<const sock_filter> filter) {
     std::array<int, 2> ends{};
     REQUIRE(socketpair(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends.data()) == 0);
     in_ = base::UniqueFd{ends[0]};

@@ -9,10 +9,10 @@
 
 namespace sempervivum::daemon {
 
-/// Updates the members of `site` that depend on DNS lookups.
-void update_site_names(ProcessSnmpData &site, const Configuration &configuration);
+/// Updates the members of `snmp_data` that depend on DNS lookups.
+void update_snmp_names(ProcessSnmpData &snmp_data, const Configuration &configuration);
 
-ProcessSnmpData process_site(const Configuration &configuration, const Options &options);
+ProcessSnmpData process_snmp_data(const Configuration &configuration, const Options &options);
 
 /// Returns router_id, or else the host name.
 std::string router_id(const Configuration &configuration);

@@ -1,4 +1,4 @@
-#include "vrrp/driver/hearing.hpp"
+#include "vrrp/driver/advert_acceptance.hpp"
 
 #include <algorithm>
 #include <array>

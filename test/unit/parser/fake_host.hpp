@@ -12,7 +12,7 @@ namespace parse {
 
 /// A host with root, eth0 at 192.0.2.1, eth1 without multicast, eth2 and the VMAC vrrp.9. A script's name determines
 /// its verdict.
-class SomeHost final : public HostFacts {
+class FakeHost final : public HostFacts {
  public:
   bool user_exists(const std::string &name) const override { return name == "root"; }
   bool group_exists(const std::string &name) const override { return name == "root"; }
@@ -55,9 +55,9 @@ class SomeHost final : public HostFacts {
 };
 
 /// The main file, a directory, a file that includes itself, a part of global_defs, and key files that anyone may read.
-class SomeFiles final : public FileReader {
+class FakeFiles final : public FileReader {
  public:
-  explicit SomeFiles(std::string conf)
+  explicit FakeFiles(std::string conf)
       : files_{{{"main.conf", std::move(conf)},
                 {"loop.conf", "include loop.conf\n"},
                 {"folder", ""},

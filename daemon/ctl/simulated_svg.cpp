@@ -64,12 +64,12 @@ std::string style_sheet() {
   return fmt::format("<style>\n{}\n{}\n@media(prefers-color-scheme:dark){{{}}}\n</style>\n", shapes, light, dark);
 }
 
-double width_of(std::string_view words, double character) {
-  return character * static_cast<double>(base::columns(words));
+double width_of(std::string_view label, double character) {
+  return character * static_cast<double>(base::columns(label));
 }
 
-std::string text(double x, double y, std::string_view kind, std::string_view words) {
-  return fmt::format("<text x=\"{:.1f}\" y=\"{:.1f}\" class=\"{}\">{}</text>\n", x, y, kind, base::for_xml(words));
+std::string text(double x, double y, std::string_view kind, std::string_view label) {
+  return fmt::format("<text x=\"{:.1f}\" y=\"{:.1f}\" class=\"{}\">{}</text>\n", x, y, kind, base::for_xml(label));
 }
 
 std::string bar(double x, double y, double length, double height, std::string_view kind) {
@@ -88,7 +88,9 @@ struct Scale {
   double left = 0;
   double end = 1;
 
-  double at(double second) const { return left + (std::min(second, end) + lead) / (end + lead) * lanes_width; }
+  double at(double second) const {
+    return left + (std::min(second, end) + seconds_before_event) / (end + seconds_before_event) * lanes_width;
+  }
   double step() const {
     for (const double step : {0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1000.0})
       if (end / step <= 16) return step;
@@ -175,46 +177,46 @@ std::string arrowhead(const Scale &scale, double top, double height) {
 /// Draws the period in which the new master may already have taken over, depending on timing.
 std::string earliest(const Forecast &forecast, const Spans &spans, const Scale &scale, double top) {
   if (!forecast.after) return {};
-  const double least = base::in_seconds(forecast.after->least);
+  const double min = base::in_seconds(forecast.after->min);
   for (std::size_t node = 0; node < spans.size(); ++node)
     for (const auto &span : spans[node])
-      if (span.state == "MASTER" && span.from > least &&
+      if (span.state == "MASTER" && span.from > min &&
           std::ranges::find(forecast.before, node) == forecast.before.end())
-        return bar(scale.at(least), top + static_cast<double>(node) * lane_pitch, scale.at(span.from) - scale.at(least),
+        return bar(scale.at(min), top + static_cast<double>(node) * lane_pitch, scale.at(span.from) - scale.at(min),
                    lane_height, "early");
   return {};
 }
 
 struct Caption {
   std::string_view kind;
-  std::string words;
+  std::string label;
 };
 
-std::vector<Caption> captions(const ClusterForecast &outlook, const Forecast &forecast) {
-  const auto words = words_of(outlook, forecast);
+std::vector<Caption> captions(const ClusterForecast &cluster, const Forecast &forecast) {
+  const auto label = text_of(cluster, forecast);
   std::vector<Caption> all;
   if (!forecast.moves())
-    all.push_back({forecast.is_failure ? "bad" : "soft", words.masters});
+    all.push_back({forecast.is_failure ? "bad" : "soft", label.masters});
   else
     all.push_back(
-        {"soft", words.after == "-" ? words.masters : fmt::format("{} after {}", words.masters, words.after)});
-  if (!words.remark.empty()) all.push_back({"bad small", words.remark.substr(words.remark.find(": ") + 2)});
-  if (words.outage != "-") all.push_back({"bad", fmt::format("outage: {}", words.outage)});
-  if (words.split_brain != "-") all.push_back({"two", fmt::format("split brain: {}", words.split_brain)});
+        {"soft", label.after == "-" ? label.masters : fmt::format("{} after {}", label.masters, label.after)});
+  if (!label.remark.empty()) all.push_back({"bad small", label.remark.substr(label.remark.find(": ") + 2)});
+  if (label.outage != "-") all.push_back({"bad", fmt::format("outage: {}", label.outage)});
+  if (label.split_brain != "-") all.push_back({"two", fmt::format("split brain: {}", label.split_brain)});
   return all;
 }
 
 /// Returns where the lanes begin: after the longest caption and the longest node name.
-double lanes_left(Outlooks outlooks) {
+double lanes_left(ClusterForecasts clusters) {
   double caption_width = 0;
   double name_width = 0;
-  for (const auto &outlook : outlooks) {
-    for (const auto &node : outlook.plan.nodes) name_width = std::max(name_width, width_of(node.name, small_character));
-    for (const auto &forecast : outlook.forecasts) {
-      caption_width = std::max(caption_width, width_of(title_of(outlook.plan, forecast.scenario), text_character));
-      for (const auto &[kind, words] : captions(outlook, forecast))
+  for (const auto &cluster : clusters) {
+    for (const auto &node : cluster.plan.nodes) name_width = std::max(name_width, width_of(node.name, small_character));
+    for (const auto &forecast : cluster.forecasts) {
+      caption_width = std::max(caption_width, width_of(title_of(cluster.plan, forecast.scenario), text_character));
+      for (const auto &[kind, label] : captions(cluster, forecast))
         caption_width =
-            std::max(caption_width, width_of(words, kind.ends_with("small") ? small_character : text_character));
+            std::max(caption_width, width_of(label, kind.ends_with("small") ? small_character : text_character));
     }
   }
   return std::ceil(2 * margin + caption_width + name_width);
@@ -225,25 +227,25 @@ class Drawing {
  public:
   explicit Drawing(double left) : left_{left}, right_{left + lanes_width} {}
 
-  void add(const ClusterForecast &outlook) {
-    const auto &plan = outlook.plan;
+  void add(const ClusterForecast &cluster) {
+    const auto &plan = cluster.plan;
     y_ += 26;
-    body_ += text(margin, y_, "title", title_of(outlook));
+    body_ += text(margin, y_, "title", title_of(cluster));
     y_ += 20;
-    body_ += text(margin, y_, "soft", failover_order(outlook));
-    right_ = std::max({right_, margin + width_of(title_of(outlook), title_character),
-                       margin + width_of(failover_order(outlook), text_character)});
+    body_ += text(margin, y_, "soft", failover_order(cluster));
+    right_ = std::max({right_, margin + width_of(title_of(cluster), title_character),
+                       margin + width_of(failover_order(cluster), text_character)});
     y_ += 18;
     std::vector<Spans> timelines;
     Scale shared{left_};
-    for (const auto &forecast : outlook.forecasts) {
+    for (const auto &forecast : cluster.forecasts) {
       timelines.push_back(drawn_spans(plan, forecast.worst));
       if (const double end = end_of(timelines.back()); end <= max_shared_seconds)
         shared.end = std::max(shared.end, end);
     }
     body_ += axis(shared, y_);
     y_ += 14;
-    for (std::size_t at = 0; at < timelines.size(); ++at) add(outlook, outlook.forecasts[at], timelines[at], shared);
+    for (std::size_t at = 0; at < timelines.size(); ++at) add(cluster, cluster.forecasts[at], timelines[at], shared);
     y_ += 12;
   }
 
@@ -257,8 +259,8 @@ class Drawing {
   }
 
  private:
-  void add(const ClusterForecast &outlook, const Forecast &forecast, const Spans &timeline, const Scale &shared) {
-    const auto &plan = outlook.plan;
+  void add(const ClusterForecast &cluster, const Forecast &forecast, const Spans &timeline, const Scale &shared) {
+    const auto &plan = cluster.plan;
     const bool is_long = end_of(timeline) > max_shared_seconds;
     const Scale scale = is_long ? Scale{left_, end_of(timeline)} : shared;
     const auto spans = extended_to(timeline, scale.end);
@@ -266,7 +268,7 @@ class Drawing {
       body_ += axis(scale, y_ + 8);
       y_ += 16;
     }
-    const auto labels = captions(outlook, forecast);
+    const auto labels = captions(cluster, forecast);
     const double lanes = static_cast<double>(spans.size()) * lane_pitch;
     const double height = std::max(lanes, static_cast<double>(labels.size() + 1) * text_pitch);
     body_ += grid(scale, y_, y_ + lanes) + bands(spans, scale, y_, lanes);
@@ -279,21 +281,21 @@ class Drawing {
     body_ += line(scale.at(0), y_ - 2, scale.at(0), y_ + lanes + 2, "now");
     body_ += text(margin, y_ + 13, "event", title_of(plan, forecast.scenario));
     for (std::size_t at = 0; at < labels.size(); ++at)
-      body_ += text(margin, y_ + 13 + static_cast<double>(at + 1) * text_pitch, labels[at].kind, labels[at].words);
+      body_ += text(margin, y_ + 13 + static_cast<double>(at + 1) * text_pitch, labels[at].kind, labels[at].label);
     y_ += height + panel_gap;
   }
 
   void add_legend() {
     struct Entry {
       std::string_view kind;
-      std::string_view words;
+      std::string_view label;
     };
     double x = margin;
-    for (const auto &[kind, words] : {Entry{"MASTER", "master"}, Entry{"early", "master, depending on timing"},
+    for (const auto &[kind, label] : {Entry{"MASTER", "master"}, Entry{"early", "master, depending on timing"},
                                       Entry{failing_master, "master, check fails"}, Entry{"BACKUP", "backup"},
                                       Entry{"FAULT", "fault"}, Entry{"none", "outage"}, Entry{"both", "split brain"}}) {
-      body_ += bar(x, y_, 16, lane_height, kind) + text(x + 22, y_ + 10, "small", words);
-      x += 42 + width_of(words, small_character);
+      body_ += bar(x, y_, 16, lane_height, kind) + text(x + 22, y_ + 10, "small", label);
+      x += 42 + width_of(label, small_character);
     }
     right_ = std::max(right_, x - margin);
     y_ += 30;
@@ -309,9 +311,9 @@ class Drawing {
 
 }  // namespace
 
-std::string simulated_svg(Outlooks outlooks) {
-  Drawing drawing{lanes_left(outlooks)};
-  for (const auto &outlook : outlooks) drawing.add(outlook);
+std::string simulated_svg(ClusterForecasts clusters) {
+  Drawing drawing{lanes_left(clusters)};
+  for (const auto &cluster : clusters) drawing.add(cluster);
   return drawing.finish();
 }
 

@@ -26,7 +26,7 @@ struct ScriptState {
 };
 
 /// No function may call the EarlyChecks.
-struct EarlySite {
+struct EarlyCallbacks {
   std::function<std::vector<InstanceDriver *>()> instances;
   /// Returns the open ports, or nothing if they cannot be listed.
   std::function<std::optional<std::vector<ListeningPort>>()> ports;

@@ -53,7 +53,7 @@ bool changes_names(const Change &change);
 /// In the order in which they happened.
 using Changes = std::vector<Change>;
 
-class Picture {
+class LinkCache {
  public:
   /// Applies `message` and appends the resulting changes. Messages about neither links nor addresses are ignored.
   void apply(const Message &message, Changes &changes);

@@ -28,24 +28,24 @@ struct AddressMarks {
   bool filtered = false;
 };
 /// Returns a text such as `10.0.0.1/24 dev eth0 scope global label eth0:1 set`.
-std::string dump_words(const PlannedAddress &planned, const AddressMarks &marks);
+std::string dump_text(const PlannedAddress &planned, const AddressMarks &marks);
 /// Returns one text for each planned route or rule. keepalived shows an option only if it is configured, so `lines` are
 /// the configuration lines, in order. Lines that the plan left out are skipped.
-std::vector<std::string> dump_words(const std::vector<PlannedRoute> &planned, const std::vector<parser::Route> &lines);
-std::vector<std::string> dump_words(const std::vector<PlannedRule> &planned, const std::vector<parser::Rule> &lines);
+std::vector<std::string> dump_text(const std::vector<PlannedRoute> &planned, const std::vector<parser::Route> &lines);
+std::vector<std::string> dump_text(const std::vector<PlannedRule> &planned, const std::vector<parser::Rule> &lines);
 /// A host address is written without its prefix length.
-std::string dump_words(const netlink::Prefix &prefix);
+std::string dump_text(const netlink::Prefix &prefix);
 /// Returns bridge, private or vepa.
-std::string_view dump_words(const netlink::Ipvlan &ipvlan);
+std::string_view dump_text(const netlink::Ipvlan &ipvlan);
 
 /// Puts each argument in single quotes.
-std::string dump_words(const base::Command &command);
+std::string dump_text(const base::Command &command);
 
 /// Returns the parameters of a tracked process, separated by blanks.
 std::string parameters(const ProcessPlan &plan);
 
 /// Returns the seconds in their shortest form: 1, 0.5, 0.01.
-std::string seconds_in_words(base::Duration duration);
+std::string seconds_text(base::Duration duration);
 
 /// The formats of a time stamp. Each starts with seconds, such as 1795433003.141847, and has this in parentheses:
 enum class StampForm : std::uint8_t {
@@ -54,7 +54,7 @@ enum class StampForm : std::uint8_t {
   without_year,         ///< Mon Nov 23 11:23:23.141847
 };
 /// `when` is in seconds since 1970.
-std::string stamp_words(double when, StampForm form);
+std::string stamp_text(double when, StampForm form);
 
 /// Passwords are never shown.
 inline constexpr std::string_view masked_password = "********";

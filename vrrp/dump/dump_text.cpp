@@ -1,4 +1,4 @@
-#include "vrrp/dump/dump_words.hpp"
+#include "vrrp/dump/dump_text.hpp"
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -15,7 +15,7 @@ namespace {
 
 using netlink::AddressFlag;
 
-std::string scope_words(std::uint8_t scope) {
+std::string scope_text(std::uint8_t scope) {
   switch (scope) {
     case RT_SCOPE_UNIVERSE: return "global";
     case RT_SCOPE_SITE: return "site";
@@ -26,14 +26,14 @@ std::string scope_words(std::uint8_t scope) {
   }
 }
 
-std::string lifetime_words(const netlink::Address &address) {
+std::string lifetime_text(const netlink::Address &address) {
   if (address.address.family() == base::Family::ipv4) return {};
   if (address.preferred == netlink::forever) return " preferred_lft forever";
   if (address.preferred == 0) return " deprecated";
   return fmt::format(" preferred_lft {}", address.preferred);
 }
 
-std::string flag_words(const netlink::Address &address) {
+std::string flags_text(const netlink::Address &address) {
   std::string words;
   if (address.has(AddressFlag::home)) words += " home";
   if (address.address.family() == base::Family::ipv6 && !address.has(AddressFlag::nodad)) words += " -nodad";
@@ -52,36 +52,36 @@ const std::string &shown_program(const base::Command &command) {
 
 }  // namespace
 
-std::string dump_words(const netlink::Prefix &prefix) {
+std::string dump_text(const netlink::Prefix &prefix) {
   const auto bits = 8 * base::address_size(prefix.address.family());
   return prefix.length == bits ? prefix.address.to_string()
                                : fmt::format("{}/{}", prefix.address.to_string(), prefix.length);
 }
 
-std::string dump_words(const PlannedAddress &planned, const AddressMarks &marks) {
+std::string dump_text(const PlannedAddress &planned, const AddressMarks &marks) {
   const auto &address = planned.address;
-  auto words = dump_words(netlink::Prefix{address.address, address.prefix_length});
+  auto words = dump_text(netlink::Prefix{address.address, address.prefix_length});
   if (address.broadcast) words += fmt::format(" brd {}", address.broadcast->to_string());
   words += fmt::format(" dev {}", planned.interface);
   if (!marks.base.empty()) words += fmt::format("@{}", marks.base);
   if (marks.own_vmac) words += " use_vmac";
-  words += fmt::format(" scope {}", scope_words(address.scope));
+  words += fmt::format(" scope {}", scope_text(address.scope));
   if (!address.label.empty()) words += fmt::format(" label {}", address.label);
   if (address.peer) words += fmt::format(" peer {}/{}", address.peer->to_string(), address.prefix_length);
-  words += flag_words(address);
+  words += flags_text(address);
   if (!planned.track) words += " no_track";
   if (!marks.track_group.empty()) words += fmt::format(" track_group {}", marks.track_group);
-  words += lifetime_words(address);
+  words += lifetime_text(address);
   if (marks.held) words += " set";
   return marks.held && marks.filtered ? words + " nftable_set" : words;
 }
 
-std::string_view dump_words(const netlink::Ipvlan &ipvlan) {
+std::string_view dump_text(const netlink::Ipvlan &ipvlan) {
   if (ipvlan.flags == 0) return "bridge";
   return ipvlan.flags == IPVLAN_F_PRIVATE ? "private" : "vepa";
 }
 
-std::string dump_words(const base::Command &command) {
+std::string dump_text(const base::Command &command) {
   if (command.argv.empty()) return {};
   auto words = fmt::format("'{}'", shown_program(command));
   for (const auto &word : std::span{command.argv}.subspan(1)) words += fmt::format(" '{}'", word);
@@ -92,7 +92,7 @@ std::string parameters(const ProcessPlan &plan) {
   return fmt::format("{}", fmt::join(plan.command.begin() + 1, plan.command.end(), " "));
 }
 
-std::string stamp_words(double when, StampForm form) {
+std::string stamp_text(double when, StampForm form) {
   const auto number = fmt::format("{:.6f}", when);
   const auto fraction = number.substr(number.find('.'));
   const auto local = base::local_time(static_cast<std::time_t>(when));
@@ -105,6 +105,6 @@ std::string stamp_words(double when, StampForm form) {
   return fmt::format("{} ({}{})", number, time, fraction);
 }
 
-std::string seconds_in_words(base::Duration duration) { return fmt::format("{}", base::in_seconds(duration)); }
+std::string seconds_text(base::Duration duration) { return fmt::format("{}", base::in_seconds(duration)); }
 
 }  // namespace sempervivum::vrrp

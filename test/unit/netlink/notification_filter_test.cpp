@@ -5,18 +5,18 @@
 
 #include "bytes.hpp"
 #include "catch.hpp"
+#include "filter_tester.hpp"
 #include "netlink/monitor.hpp"
-#include "sieve.hpp"
 
-namespace news_filter_test {
+namespace notification_filter_test {
 
 using namespace sempervivum::netlink;
 using namespace sempervivum::netlink::test;
-using sempervivum::test::Sieve;
+using sempervivum::test::FilterTester;
 
 namespace {
 
-Buffer news(std::uint16_t type, std::uint8_t protocol, std::uint16_t flags = 0) {
+Buffer notifications(std::uint16_t type, std::uint8_t protocol, std::uint16_t flags = 0) {
   Buffer payload;
   rtmsg header{};
   header.rtm_protocol = protocol;
@@ -27,23 +27,23 @@ Buffer news(std::uint16_t type, std::uint8_t protocol, std::uint16_t flags = 0) 
 }  // namespace
 
 TEST_CASE("the filter passes only our own routes, replacements and dumps") {
-  Sieve sieve{route_notification_filter(18)};
+  FilterTester tester{route_notification_filter(18)};
   for (const auto type : {RTM_NEWROUTE, RTM_DELROUTE}) {
     INFO(type);
-    CHECK(sieve.passes(news(static_cast<std::uint16_t>(type), 18)));
+    CHECK(tester.passes(notifications(static_cast<std::uint16_t>(type), 18)));
     for (const auto other : std::initializer_list<std::uint8_t>{0, 2, 4, 17, 19, 186})
-      CHECK_FALSE(sieve.passes(news(static_cast<std::uint16_t>(type), other, NLM_F_EXCL | NLM_F_CREATE)));
+      CHECK_FALSE(tester.passes(notifications(static_cast<std::uint16_t>(type), other, NLM_F_EXCL | NLM_F_CREATE)));
   }
-  CHECK(sieve.passes(news(RTM_NEWROUTE, 186, NLM_F_REPLACE | NLM_F_EXCL)));
-  CHECK(sieve.passes(news(RTM_NEWROUTE, 186, NLM_F_MULTI)));
+  CHECK(tester.passes(notifications(RTM_NEWROUTE, 186, NLM_F_REPLACE | NLM_F_EXCL)));
+  CHECK(tester.passes(notifications(RTM_NEWROUTE, 186, NLM_F_MULTI)));
 }
 
 TEST_CASE("the filter passes all notifications that are not about routes") {
-  Sieve sieve{route_notification_filter(18)};
+  FilterTester tester{route_notification_filter(18)};
   for (const std::uint16_t type : {RTM_NEWLINK, RTM_DELADDR, RTM_NEWRULE, RTM_DELRULE, RTM_GETROUTE})
-    CHECK(sieve.passes(news(type, 186)));
-  CHECK(sieve.passes(message_of(16, NLMSG_DONE, {})));
-  CHECK(sieve.passes(message_of(20, NLMSG_ERROR, Buffer(4))));
+    CHECK(tester.passes(notifications(type, 186)));
+  CHECK(tester.passes(message_of(16, NLMSG_DONE, {})));
+  CHECK(tester.passes(message_of(20, NLMSG_ERROR, Buffer(4))));
 }
 
-}  // namespace news_filter_test
+}  // namespace notification_filter_test

@@ -15,13 +15,13 @@
 
 namespace sempervivum::bfd {
 
-class Outcome {
+class EventFilter {
  public:
   /// The grace period: two exchanges at one packet a second, plus a margin.
   static constexpr std::chrono::seconds grace_period{3};
 
   /// `reported` is the last event that a previous process reported, if any.
-  Outcome(std::optional<base::BfdEvent> reported, base::Instant now);
+  EventFilter(std::optional<base::BfdEvent> reported, base::Instant now);
 
   /// Starts the grace period, during which a failure is not reported. It ends early when the session comes up.
   void start_grace_period(base::Instant now) { grace_until_ = now + grace_period; }
