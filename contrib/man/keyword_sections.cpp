@@ -243,7 +243,7 @@ class Sections {
     return rows;
   }
 
-  /// Returns the printed block that shares the best_count keywords with `place`, or null if none shares enough.
+  /// Returns the printed block that shares the most keywords with `place`, or null if none shares enough.
   const KeywordTable *model_of(const KeywordTable &place) const {
     constexpr std::size_t threshold = 5;
     const KeywordTable *best = nullptr;

@@ -93,7 +93,7 @@ Instant Cluster::next_of(std::size_t node) {
 }
 
 Instant Cluster::next() {
-  auto earliest = under_way_.empty() ? Instant::max() : under_way_.front().arrives;
+  auto earliest = in_flight_.empty() ? Instant::max() : in_flight_.front().arrives;
   for (std::size_t node = 0; node < nodes_.size(); ++node) earliest = std::min(earliest, next_of(node));
   for (const auto &word : session_changes_) earliest = std::min(earliest, word.at);
   return earliest;
@@ -127,7 +127,7 @@ void Cluster::run_to_advert(const InstanceRef &ref, base::Duration limit) {
 }
 
 void Cluster::step() {
-  if (!under_way_.empty() && under_way_.front().arrives <= now_) return deliver();
+  if (!in_flight_.empty() && in_flight_.front().arrives <= now_) return deliver();
   if (std::ranges::any_of(session_changes_, [this](const SessionChange &word) { return word.at <= now_; }))
     return deliver_session_change();
   for (std::size_t node = 0; node < nodes_.size(); ++node) {
@@ -147,7 +147,7 @@ void Cluster::post(std::size_t node) {
     const vrrp::HeardAdvert advert{
         .sender = nodes_[node].source(instance), .priority = priority, .interval = plan.router.advert_interval};
     for (const auto &receiver : plan_->receivers[node][instance])
-      under_way_.push_back({now_ + advert_latency, node, receiver, advert});
+      in_flight_.push_back({now_ + advert_latency, node, receiver, advert});
   }
   record_states(node);
   // A master that is stopped exits only when its successor has taken over.
@@ -155,8 +155,8 @@ void Cluster::post(std::size_t node) {
 }
 
 void Cluster::deliver() {
-  const auto packet = under_way_.front();
-  under_way_.pop_front();
+  const auto packet = in_flight_.front();
+  in_flight_.pop_front();
   const auto &[node, instance] = packet.to;
   const auto &interface = plan_->instance(packet.to).base_interface;
   if (!connected(packet.from, node) || !nodes_[node].is_link_up(interface.view())) return;

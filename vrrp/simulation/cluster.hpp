@@ -131,7 +131,7 @@ class Cluster {
   std::deque<Node> nodes_;
   std::vector<bool> cut_off_;
   std::optional<std::size_t> preferred_;
-  std::deque<Packet> under_way_;
+  std::deque<Packet> in_flight_;
   /// Whether each BFD session is up, and the changes that the nodes have yet to detect.
   std::vector<std::vector<bool>> sessions_;
   std::vector<SessionChange> session_changes_;

@@ -136,7 +136,7 @@ Timeline run_scenario(const ClusterPlan &plan, const Scenario &scenario, const P
 class Observer {
  public:
   Observer(const VirtualRouter &router, const Timeline &timeline, bool is_partition)
-      : router_{router}, timeline_{timeline}, is_parting_{is_partition} {}
+      : router_{router}, timeline_{timeline}, is_partition_{is_partition} {}
 
   RunResult watch() {
     for (const auto &sample : timeline_.samples) {
@@ -171,12 +171,12 @@ class Observer {
     record_succession(from, until);
     if (holders_.empty()) outcome_.no_master += until - from;
     if (!is_served()) outcome_.outage += until - from;
-    const auto counted = is_parting_ ? std::max(from, *timeline_.over_at) : from;
+    const auto counted = is_partition_ ? std::max(from, *timeline_.over_at) : from;
     if (holders_.size() > 1 && until > counted) outcome_.two += until - counted;
   }
 
   void record_succession(Instant from, Instant until) {
-    const bool is_over = is_parting_ && from >= *timeline_.over_at;
+    const bool is_over = is_partition_ && from >= *timeline_.over_at;
     if (until == from || is_over) return;
     if (!outcome_.masters.empty() && outcome_.masters.back() == holders_) return;
     outcome_.masters.push_back(holders_);
@@ -207,7 +207,7 @@ class Observer {
 
   const std::vector<InstanceRef> &router_;
   const Timeline &timeline_;
-  bool is_parting_;
+  bool is_partition_;
   Holders holders_;
   Instant since_{};
   bool has_begun_ = false;
@@ -312,7 +312,7 @@ Forecast forecast_scenario(const ClusterPlan &plan, const Scenario &scenario) {
   Forecast forecast{.scenario = scenario, .is_failure = std::ranges::none_of(scenario.event, is_start)};
   std::tuple<Duration, Duration> longest{-1, -1};
   bool first = true;
-  const auto take = [&](const Timeline &timeline) {
+  const auto add_run = [&](const Timeline &timeline) {
     for (const auto &router : plan.routers) {
       const auto outcome = Observer{router, timeline, scenario.is_partition}.watch();
       add(forecast, outcome, std::exchange(first, false));
@@ -324,11 +324,11 @@ Forecast forecast_scenario(const ClusterPlan &plan, const Scenario &scenario) {
   };
   const auto fast = with_fast_sessions(plan);
   for (const auto &one : phases(scenario, plan.routers.front().size())) {
-    add_sample(run_scenario(plan, scenario, one));
-    if (fast) add_sample(run_scenario(*fast, scenario, one));
+    add_run(run_scenario(plan, scenario, one));
+    if (fast) add_run(run_scenario(*fast, scenario, one));
   }
   for (std::size_t node = 0; node < plan.nodes.size(); ++node)
-    add_sample(run_scenario(with_highest_address(plan, node), scenario, {.advert = 0.5, .preferred = node}));
+    add_run(run_scenario(with_highest_address(plan, node), scenario, {.advert = 0.5, .preferred = node}));
   if (scenario.is_partition && forecast.may_end_with(2))
     forecast.two = {Duration{0}, forecast.two.max + neighbour_delay(plan)};
   return forecast;

@@ -28,7 +28,7 @@ unsigned read_one_by_one(boost::asio::io_context &io, Descriptor &descriptor, un
   return got;
 }
 
-TEST_CASE("a descriptor that stays readable ends each wait") {
+TEST_CASE("each wait on a descriptor completes while it stays readable") {
   boost::asio::io_context io;
   REQUIRE(prepare_loop(io));
   Descriptor descriptor{io, counter(5)};

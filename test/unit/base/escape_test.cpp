@@ -8,7 +8,7 @@ namespace escape_test {
 
 using namespace sempervivum::base;
 
-TEST_CASE("each destination escapes what it cannot show") {
+TEST_CASE("each output format escapes the characters that it cannot show") {
   struct Row {
     std::string text, terminal, log, json, xml, label;
   };
@@ -35,7 +35,7 @@ TEST_CASE("overlong, truncated and out-of-range sequences are not UTF-8") {
   CHECK(for_terminal("\xf4\x90\x80\x80") == R"(\xf4\x90\x80\x80)");
 }
 
-TEST_CASE("columns are counted as a terminal counts them") {
+TEST_CASE("text width is counted in terminal columns") {
   CHECK(columns("Büro") == 4);
   CHECK(columns("北京") == 4);
   CHECK(columns("e\xcc\x81") == 1);

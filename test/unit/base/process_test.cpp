@@ -63,7 +63,7 @@ TEST_CASE("the exit status, signal or errno of a program is returned") {
   CHECK(bench.run({"/etc/passwd", {"x"}, geteuid(), getegid()}) == RunResult{Kind::not_started, EACCES});
 }
 
-TEST_CASE("a program sees the environment without the variables removed") {
+TEST_CASE("a program inherits the environment without the removed variables") {
   Bench bench;
   CHECK(bench.run(shell("test \"$KEPT\" = yes && ! env | grep -q ^IFS=")).ok());
 }
@@ -93,7 +93,7 @@ TEST_CASE("a program gets default dispositions and an empty signal mask") {
   for (const int number : {SIGPIPE, SIGQUIT, SIGTSTP, SIGRTMAX}) signal(number, SIG_DFL);
 }
 
-TEST_CASE("our own signal mask is as before after a start") {
+TEST_CASE("starting a program leaves our own signal mask unchanged") {
   Bench bench;
   sigset_t before;
   sigset_t after;

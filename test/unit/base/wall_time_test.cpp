@@ -35,7 +35,7 @@ TEST_CASE("a preemption between the readings of the two clocks does not shift wa
   CHECK(base::wall_epoch(monotonic, wall) == base::Instant{1h - 1000h});
 }
 
-TEST_CASE("the wall-clock time of an instant lies as far back as the instant") {
+TEST_CASE("converting an instant to wall-clock time keeps its age") {
   const auto hour_ago = base::wall_time(base::Clock::now() - 1h);
   CHECK(std::abs(base::seconds_since_1970() - 3600 - hour_ago) < 60);
 }

@@ -52,7 +52,7 @@ TEST_CASE("the first result of a session and each change are reported") {
   CHECK(event_filter.next_event(down, start_time) == BfdEvent::signaled);
 }
 
-TEST_CASE("only a neighbour that was heard can expire") {
+TEST_CASE("a session can expire only after a packet from the neighbour") {
   EventFilter event_filter{std::nullopt, start_time};
   CHECK(event_filter.next_event(silent, start_time) == BfdEvent::signaled);
   event_filter.next_event(up, start_time);

@@ -46,7 +46,7 @@ struct Bench {
 
 }  // namespace
 
-TEST_CASE("states follow the neighbour's") {
+TEST_CASE("the session state follows the state that the neighbour reports") {
   Bench bench;
   CHECK(text_of(bench.effects) == "send Down");
   CHECK(bench.on_packet(State::up).find('>') == std::string::npos);
@@ -78,7 +78,7 @@ TEST_CASE("a stalled session listens once more before it declares the neighbour 
   CHECK(bench.wait(150ms).starts_with("expired"));
 }
 
-TEST_CASE("a slower neighbour is expected to be slow at once, with or without a poll (RFC 5880 section 6.8.4)") {
+TEST_CASE("a longer interval extends the detection time at once, with or without a poll (RFC 5880 section 6.8.4)") {
   Bench bench;
   bench.come_up();
   CHECK(bench.on_packet(State::up, {.desired_min_tx = 300ms}) == "detection 900");
@@ -101,7 +101,7 @@ TEST_CASE("a link failure is detected as fast right after interval negotiation a
     }
 }
 
-TEST_CASE("a neighbour that does not know yet that it may be faster has to answer meanwhile") {
+TEST_CASE("a neighbour that has not yet learned the shorter interval is polled and must reply") {
   Bench bench;
   bench.on_packet(State::down);
   bench.on_packet(State::init);

@@ -11,7 +11,7 @@ namespace bfd_shortage_test {
 using namespace sempervivum;
 using namespace std::chrono_literals;
 
-TEST_CASE("a session without sockets has no verdict, and gets them soon after the shortage") {
+TEST_CASE("a session without sockets has no verdict, and opens them soon after the resource shortage") {
   IN_NETWORK_NAMESPACE
   test::ip("link set lo up");
   boost::asio::io_context io;

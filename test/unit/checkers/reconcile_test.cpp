@@ -76,7 +76,7 @@ void apply(const IpvsChange &change, IpvsTableState &ipvs_table) {
 
 }  // namespace
 
-TEST_CASE("additions come before changes, changes before removals") {
+TEST_CASE("IPVS additions are applied before changes, and changes before removals") {
   IpvsTableState actual;
   put(actual, service(1), server(1));
   put(actual, service(1), server(2));
@@ -91,13 +91,13 @@ TEST_CASE("additions come before changes, changes before removals") {
                              Kind::set_destination, Kind::remove_destination, Kind::remove_service});
 }
 
-TEST_CASE("foreign services are left alone") {
+TEST_CASE("IPVS services that are not ours are left unchanged") {
   IpvsTableState actual;
   put(actual, service(1), server(1));
   CHECK(reconcile({}, actual, {}).empty());
 }
 
-TEST_CASE("any table becomes any other, never with fewer servers than before and after") {
+TEST_CASE("reconciling reaches any desired IPVS table, and no step has fewer servers than both tables") {
   std::mt19937 random{20260811};
   for (int round = 0; round < 2000; ++round) {
     const auto before = random_table(random);
@@ -114,7 +114,7 @@ TEST_CASE("any table becomes any other, never with fewer servers than before and
   }
 }
 
-TEST_CASE("equal entries cause no change") {
+TEST_CASE("equal IPVS entries cause no change") {
   std::mt19937 random{7};
   for (int round = 0; round < 500; ++round) {
     const auto before = random_table(random);

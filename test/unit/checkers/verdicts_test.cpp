@@ -153,7 +153,7 @@ TEST_CASE("a UDP reply must have the configured length and prefix") {
   CHECK(evaluate_udp_reply(probe, bytes("\x2f--")).kind == Outcome::Kind::bad);
 }
 
-TEST_CASE("without a pattern a UDP reply of any length will do") {
+TEST_CASE("without a pattern a UDP reply of any length passes") {
   CHECK(evaluate_udp_reply(UdpProbe{}, bytes(std::string(600, 'x'))) == good());
 }
 
@@ -166,7 +166,7 @@ TEST_CASE("a tracked file's value changes the server's weight or marks it down")
   CHECK(file_effect(-2147483648LL, {1, false}) == FileEffect{false, 0});
 }
 
-TEST_CASE("verdicts are logged in keepalived's words") {
+TEST_CASE("verdicts are logged with keepalived's messages") {
   const auto tcp = check_of(TcpProbe{}, 3);
   CHECK(lines_of({bad("x"), true, false, true}, tcp).back() == "TCP_CHECK on service [192.0.2.10]:tcp:80 failed.");
   CHECK(lines_of({bad("x"), true, false, false}, tcp).back() ==
@@ -202,7 +202,7 @@ TEST_CASE("verdicts are logged in keepalived's words") {
                                  "with retry disabled (exited with status 1)."});
 }
 
-TEST_CASE("a server that never came up is explained once") {
+TEST_CASE("the failure of a server that never came up is logged once") {
   const auto tcp = check_of(TcpProbe{}, 3);
   CHECK(
       lines_of({bad("Connection refused"), false, false, true}, tcp) ==
@@ -221,7 +221,7 @@ TEST_CASE("single failures are logged if that is configured") {
         std::vector<std::string>{"TCP_CHECK of service [192.0.2.10]:tcp:80 of VS [192.0.2.1]:tcp:80: refused"});
 }
 
-TEST_CASE("a lack of memory in the TLS library says nothing about the server") {
+TEST_CASE("a lack of memory in the TLS library yields no verdict on the server") {
   const auto tls_error = [](int reason) {
     return boost::system::error_code{static_cast<int>(ERR_PACK(ERR_LIB_SSL, 0, reason)),
                                      boost::asio::error::get_ssl_category()};

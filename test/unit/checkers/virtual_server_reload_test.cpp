@@ -150,7 +150,7 @@ TEST_CASE("a server is up once its failed check is removed") {
   CHECK(table_of(next) == both);
 }
 
-TEST_CASE("a weight that a program has set outlives a reload") {
+TEST_CASE("a weight that a check script has set survives a reload") {
   const auto with_weight = [](int weight, int timeout) {
     return service(
         "", fmt::format(" weight {}\n MISC_CHECK {{\n misc_path \"/n x\"\n misc_dynamic\n misc_timeout {}\n }}\n",
@@ -190,7 +190,7 @@ TEST_CASE("a new process adopts the existing IPVS table") {
   CHECK(table_of(fresh) == Lines{service_line});
 }
 
-TEST_CASE("a new process does not bring back what had failed") {
+TEST_CASE("a new process does not restore a server that had failed") {
   const auto plan = service(" sorry_server 127.0.0.1 9\n", tcp(7));
   VirtualServer before{plan, {}};
   start(before);
@@ -220,7 +220,7 @@ TEST_CASE("weight 0 means a failed server only with inhibit_on_failure") {
   }
 }
 
-TEST_CASE("and only if its configured weight is not 0") {
+TEST_CASE("weight 0 does not mean a failed server if its configured weight is 0") {
   const auto plan = service("", " weight 0\n inhibit_on_failure\n" + tcp(7));
   VirtualServer before{plan, {}};
   netlink::IpvsTableState table;
@@ -230,7 +230,7 @@ TEST_CASE("and only if its configured weight is not 0") {
   CHECK(next.alive(0));
 }
 
-TEST_CASE("a weight that a program has set outlives the process") {
+TEST_CASE("a weight that a check script has set survives a restart of the process") {
   const auto plan = service("", " MISC_CHECK {\n misc_path \"/n x\"\n misc_dynamic\n }\n");
   VirtualServer before{plan, {}};
   after([&](Effects &to) { before.set_contribution({0, 0}, {10, true}, to); });

@@ -55,7 +55,7 @@ TEST_CASE("quorum honours hysteresis, and losing it activates the sorry server")
   CHECK(table_of(service) == Lines{service_line, " -a 10.0.0.9:81 -m -w 1", " -a 127.0.0.1:8082 -m -w 0"});
 }
 
-TEST_CASE("without a sorry server those alive stay when quorum is lost") {
+TEST_CASE("without a sorry server the live servers stay in the table when quorum is lost") {
   VirtualServer service{only_service("virtual_server 10.0.0.1 80 {\n lb_algo rr\n protocol TCP\n quorum 2\n"
                                      " real_server 127.0.0.1 1 {\n TCP_CHECK {\n }\n }\n real_server 127.0.0.1 2 {\n"
                                      " TCP_CHECK {\n }\n }\n}\n"),
@@ -119,7 +119,7 @@ TEST_CASE("the first of two services with the same address takes precedence") {
         Lines{service_line, " -a 127.0.0.1:1 -m -w 1", " -a 127.0.0.1:2 -m -w 1", " -a 127.0.0.1:3 -m -w 5"});
 }
 
-TEST_CASE("mails report checks and quorum") {
+TEST_CASE("mails report changes of checks and of quorum") {
   VirtualServer service{
       only_service("virtual_server 10.0.0.1 80 {\n protocol TCP\n smtp_alert\n real_server 127.0.0.1 1 {\n"
                    " TCP_CHECK {\n }\n }\n}\n"),
@@ -134,7 +134,7 @@ TEST_CASE("mails report checks and quorum") {
   CHECK(quorum.body == "=> Lost quorum 1+0=1 <= 0 <=");
 }
 
-TEST_CASE("the quorum mails at the start and at the shutdown have keepalived's words") {
+TEST_CASE("the quorum mails at the start and at the shutdown have keepalived's text") {
   const auto bodies = [](const std::string &settings) {
     VirtualServer service{only_service("virtual_server 10.0.0.1 80 {\n protocol TCP\n smtp_alert\n omega\n" + settings +
                                        " real_server 127.0.0.1 1 {\n weight 5\n TCP_CHECK {\n }\n }\n}\n"),
@@ -170,7 +170,7 @@ TEST_CASE("SNMP managers are notified of every change and of the shutdown") {
         Lines{one + "down 1 stopping", two + "down 0 stopping", "trap quorum down 0 stopping"});
 }
 
-TEST_CASE("a weight that was set counts until the next reload") {
+TEST_CASE("a weight that was set at run time lasts until the next reload") {
   const auto plan = only_service("virtual_server 10.0.0.1 80 {\n protocol TCP\n real_server 127.0.0.1 1 {\n }\n}\n");
   VirtualServer service{plan, {}};
   CHECK(after([&](Effects &to) { service.set_weight(0, 9, to); }) ==

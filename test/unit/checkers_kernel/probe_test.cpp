@@ -223,7 +223,7 @@ TEST_CASE("a misbehaving web server yields a verdict within the timeout") {
   }
 }
 
-TEST_CASE("a server that speaks no TLS fails a TLS check") {
+TEST_CASE("a server without TLS fails a TLS check") {
   ON_LOOPBACK;
   ProbeFixture fixture;
   Server plain{fixture.loop, answer("HTTP/1.0 200 OK\r\n\r\n")};
@@ -260,7 +260,7 @@ TEST_CASE("SMTP_CHECK sends HELO and QUIT") {
   }
 }
 
-TEST_CASE("a name server has to answer the question asked") {
+TEST_CASE("a DNS check passes only if the response matches its query") {
   ON_LOOPBACK;
   const auto with = [](char flags, char code, bool other_id) {
     return [=](std::string question) {

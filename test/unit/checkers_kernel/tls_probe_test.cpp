@@ -97,7 +97,7 @@ TEST_CASE("an expired certificate passes because it is not verified") {
   CHECK(tls.asked_for().empty());
 }
 
-TEST_CASE("the name for SNI goes out as it was given") {
+TEST_CASE("the SNI name is sent as it was configured") {
   ON_LOOPBACK;
   ProbeFixture fixture;
   Expired tls;

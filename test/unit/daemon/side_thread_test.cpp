@@ -134,7 +134,7 @@ TEST_CASE("a script lacks resources while no thread can be started") {
   CHECK(run(fixture, runner) == base::RunResult{base::RunResult::Kind::exited, 0});
 }
 
-TEST_CASE("the thread of a service starts when the shortage has ended") {
+TEST_CASE("the thread of a service starts when the resource shortage has ended") {
   ThreadFixture fixture;
   const auto ran = std::make_shared<std::atomic<bool>>(false);
   const auto prepare = [] { return base::SystemResult<void>{}; };

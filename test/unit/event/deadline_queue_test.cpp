@@ -27,7 +27,7 @@ using Keys = std::vector<event::DeadlineQueue::Key>;
 
 }  // namespace
 
-TEST_CASE("keys leave when they are due, in order") {
+TEST_CASE("keys are returned in order when their deadlines are due") {
   event::DeadlineQueue queue;
   CHECK_FALSE(queue.next());
   queue.arm(7, at(30));
@@ -41,7 +41,7 @@ TEST_CASE("keys leave when they are due, in order") {
   CHECK(queue.size() == 0);
 }
 
-TEST_CASE("arming an armed key moves it either way") {
+TEST_CASE("arming an armed key moves its deadline earlier or later") {
   event::DeadlineQueue queue;
   queue.arm(0, at(10));
   queue.arm(1, at(20));
@@ -64,7 +64,7 @@ TEST_CASE("a cancelled key does not fire, and cancelling twice is harmless") {
   CHECK(due(queue, 10) == Keys{1});
 }
 
-TEST_CASE("a key may be armed again while the due ones are taken out") {
+TEST_CASE("a key may be armed again while due keys are being removed") {
   event::DeadlineQueue queue;
   queue.arm(0, at(10));
   queue.arm(1, at(10));
@@ -75,7 +75,7 @@ TEST_CASE("a key may be armed again while the due ones are taken out") {
   CHECK(queue.next() == at(20));
 }
 
-TEST_CASE("whatever is armed, moved and cancelled, the queue agrees with a sorted map") {
+TEST_CASE("after any sequence of operations the deadline queue agrees with a sorted map") {
   const auto seed = GENERATE(range(0U, 50U));
   std::minstd_rand random{seed + 1};
   event::DeadlineQueue queue;

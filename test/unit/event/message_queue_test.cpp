@@ -27,7 +27,7 @@ bool readable(base::Fd descriptor) {
 
 }  // namespace
 
-TEST_CASE("an inbox is readable while messages wait, and gives them in their order") {
+TEST_CASE("a message queue is readable while it has messages, and returns them in order") {
   event::MessageQueue<int> message_queue;
   CHECK_FALSE(readable(message_queue.descriptor()));
   for (const int message : {1, 2, 3}) message_queue.put(message);
@@ -58,7 +58,7 @@ TEST_CASE("messages from concurrent threads all arrive, in each thread's order")
   CHECK_FALSE(readable(message_queue.descriptor()));
 }
 
-TEST_CASE("unread messages are destroyed with the inbox") {
+TEST_CASE("unread messages are destroyed with the queue") {
   const auto message = std::make_shared<int>(1);
   {
     event::MessageQueue<std::shared_ptr<int>> message_queue;
@@ -69,7 +69,7 @@ TEST_CASE("unread messages are destroyed with the inbox") {
   CHECK(message.use_count() == 1);
 }
 
-TEST_CASE("a destroyed inbox leaves the wake-up pending on a shared descriptor, as after a fork") {
+TEST_CASE("a destroyed queue leaves the wake-up pending on a shared descriptor, as after a fork") {
   auto message_queue = std::make_unique<event::MessageQueue<int>>();
   const base::UniqueFd shared{fcntl(message_queue->descriptor().number(), F_DUPFD_CLOEXEC, 0)};
   message_queue->put(1);

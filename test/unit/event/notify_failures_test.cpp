@@ -49,7 +49,7 @@ struct FailuresFixture {
 
 }  // namespace
 
-TEST_CASE("a notify script that fails is logged, is an event and is a problem") {
+TEST_CASE("a notify script that fails is logged, and reported as an event and as a health problem") {
   const auto [result, cause] =
       GENERATE(table<base::RunResult, std::string>({{status_3, "exit status 3"},
                                                     {{Kind::signalled, SIGKILL}, "ended by signal 9"},
@@ -61,7 +61,7 @@ TEST_CASE("a notify script that fails is logged, is an event and is a problem") 
   CHECK(fixture.scripts.failures() == Texts{"notify script /master of VI_1 failed: " + cause});
 }
 
-TEST_CASE("only a script of a later state of the same subject ends a failure") {
+TEST_CASE("a notify failure is cleared only by a script for a later state of the same instance") {
   FailuresFixture fixture;
   fixture.submit({"/master", "/any"}, Role::active);
   fixture.runner.end(status_3);
@@ -75,7 +75,7 @@ TEST_CASE("only a script of a later state of the same subject ends a failure") {
   CHECK(fixture.scripts.failures().empty());
 }
 
-TEST_CASE("a reload that removes a notify script ends its failure") {
+TEST_CASE("a reload that removes a notify script clears its failure") {
   FailuresFixture fixture;
   fixture.run("/master", Role::active, status_3);
   fixture.scripts.on_reload();
@@ -87,7 +87,7 @@ TEST_CASE("a reload that removes a notify script ends its failure") {
   CHECK(fixture.book.has("(VI_1) notify script /deleted failed: exit status 3"));
 }
 
-TEST_CASE("a script that is ended after its state has not failed") {
+TEST_CASE("a notify script that is terminated after its state has ended does not count as failed") {
   FailuresFixture fixture;
   fixture.submit({"/master"}, Role::active);
   SECTION("a later state") { fixture.submit({}, Role::inactive); }
@@ -107,7 +107,7 @@ TEST_CASE("a script that fails after a later state's script has succeeded is onl
   CHECK(failures.texts().empty());
 }
 
-TEST_CASE("a script that fails at every advert is logged once, and its own success ends the failure") {
+TEST_CASE("a script that fails at every advert is logged once, and its own success clears the failure") {
   FailuresFixture fixture;
   for (int advert = 0; advert < 100; ++advert) fixture.run("/lower", Role::stays_active, status_3);
   CHECK(fixture.book.lines.size() == 1);

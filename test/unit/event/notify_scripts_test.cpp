@@ -103,7 +103,7 @@ TEST_CASE("when many events are queued the oldest are skipped, but never the las
   CHECK(fixture.book.lines.size() == 1);
 }
 
-TEST_CASE("a waiting event is skipped if it is a former master's or a later one repeats it") {
+TEST_CASE("a queued event is skipped if it belongs to a former master state or a later event repeats it") {
   using enum event::NotifyScripts::Role;
   const bool has_waited = GENERATE(false, true);
   ScriptsFixture fixture{{.outdated_after = has_waited ? 0h : 1h}};
@@ -135,7 +135,8 @@ TEST_CASE("the script of BACKUP runs even if the subject has become master while
   CHECK(fixture.runner.started == Started{"/fault", "/backup"});
 }
 
-TEST_CASE("of a backlog, a handover starts only the scripts of the present state, and a stop not a master's") {
+TEST_CASE(
+    "of the queued scripts, a handover starts only those of the current state, and a stop skips those of MASTER") {
   using enum event::NotifyScripts::Role;
   ScriptsFixture fixture{{.outdated_after = 0h}};
   for (const auto *subject : {"backup", "master", "master without a script"}) {
@@ -190,7 +191,7 @@ TEST_CASE("an event that has waited for ten seconds is reported") {
              Catch::StartsWith("notify script /later of VI_1 waits for /stays"));
 }
 
-TEST_CASE("in a hurry all waiting events start, in their order") {
+TEST_CASE("when the process is about to exit, all queued events start in order") {
   ScriptsFixture fixture;
   for (const auto *path : {"/master", "/backup", "/stop"}) fixture.submit("VI_1", path);
   fixture.notify_scripts.hurry(1ms, 1h);
@@ -198,7 +199,7 @@ TEST_CASE("in a hurry all waiting events start, in their order") {
   CHECK(fixture.runner.started == Started{"/master", "/backup", "/stop"});
 }
 
-TEST_CASE("in a hurry the stop script waits for a script that had been waiting itself") {
+TEST_CASE("when the process is about to exit, the stop script waits for a script that was itself delayed") {
   ScriptsFixture fixture;
   fixture.submit("VI_1", "/master");
   fixture.notify_scripts.submit("VI_1", {command("/backup")}, event::NotifyScripts::AtExit::awaited_if_late);
@@ -242,7 +243,7 @@ TEST_CASE("a script that lacks resources is tried again before the later ones, a
                                       "(VI_1) notify script /fault failed: exit status 127"});
 }
 
-TEST_CASE("a release includes the scripts that lack resources") {
+TEST_CASE("closing the queue also starts the scripts that lacked resources") {
   ScriptsFixture fixture;
   fixture.submit("VI_1", "/postponed");
   fixture.submit("VI_2", "/starting");

@@ -51,7 +51,7 @@ struct Channel {
 
 }  // namespace
 
-TEST_CASE("numbers are read as C reads them") {
+TEST_CASE("the number in a tracked file is parsed as a C integer literal") {
   struct Row {
     std::string contents;
     std::optional<int> number;

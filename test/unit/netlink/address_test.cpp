@@ -53,7 +53,7 @@ TEST_CASE("an IPv4 address is read as the kernel sends it") {
   CHECK(address.is_usable());
 }
 
-TEST_CASE("the peer of a point-to-point address is told from the address") {
+TEST_CASE("the peer of a point-to-point address is distinguished from the local address") {
   const auto bytes = from_hex(ipv4_with_peer);
   const auto address = parse_address(first_message(bytes)).value();
   CHECK(address.address == ip("192.0.2.9"));
@@ -133,7 +133,7 @@ TEST_CASE("an add request parses back to the same address") {
   CHECK(round_trip(point_to_point) == point_to_point);
 }
 
-TEST_CASE("flags that only the kernel sets are not asked for") {
+TEST_CASE("address flags that only the kernel sets are not requested") {
   auto address = plain_address(link_5, ip("10.1.2.3"), 24);
   address.flags = bit(AddressFlag::secondary) | bit(AddressFlag::permanent) | bit(AddressFlag::home);
   CHECK(round_trip(address).flags == bit(AddressFlag::home));

@@ -54,7 +54,7 @@ TEST_CASE("a cleared batch is empty") {
   CHECK(batch.slice(0, 100).requests == 0);
 }
 
-TEST_CASE("nested attributes enclose what was put inside") {
+TEST_CASE("a nested attribute contains the attributes added inside it") {
   Batch batch;
   batch.begin(RTM_NEWLINK, 0, ifinfomsg{});
   {
@@ -87,7 +87,7 @@ TEST_CASE("slices consist of whole requests, and only the last asks for an ackno
     CHECK(((messages[i].flags & NLM_F_ACK) != 0) == (i + 1 == messages.size()));
 }
 
-TEST_CASE("slices follow each other to the end of the batch") {
+TEST_CASE("consecutive slices cover the whole batch") {
   auto batch = requests(5);
   std::size_t offset = 0, total = 0, slices = 0;
   for (auto slice = batch.slice(0, 64); slice.requests != 0; slice = batch.slice(offset, 64)) {

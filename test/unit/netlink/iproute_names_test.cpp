@@ -24,7 +24,7 @@ TEST_CASE("built-in names and numbers resolve without a file") {
   CHECK(names.find(Kind::dsfield, "0x10") == 0x10);
 }
 
-TEST_CASE("what is neither a number nor a name is not found") {
+TEST_CASE("text that is neither a number nor a known name is not found") {
   const IprouteNames names;
   for (const auto *text : {"", "nonsense", "7x", "-1", "4294967296", "0x", "link"}) {
     INFO(text);

@@ -107,7 +107,7 @@ Values values(const Buffer &request) { return values_in(parse_generic(first_mess
 
 }  // namespace
 
-TEST_CASE("a family's number is found by its name") {
+TEST_CASE("the generic netlink family is requested by its name") {
   Batch batch;
   request_family(batch, ipvs_family_name);
   CHECK(Buffer{batch.bytes().begin(), batch.bytes().end()} ==
@@ -123,7 +123,7 @@ TEST_CASE("the family number is read from the reply") {
   CHECK(parse_family(first_message(answer)) == GenericFamily{family, 1});
 }
 
-TEST_CASE("a number no family can have is refused") {
+TEST_CASE("an impossible generic netlink family number is refused") {
   Buffer payload;
   append(payload, genlmsghdr{CTRL_CMD_NEWFAMILY, 2, 0});
   const auto answer = message_of(static_cast<std::uint32_t>(16 + payload.size()), GENL_ID_CTRL, payload);

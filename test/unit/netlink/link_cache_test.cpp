@@ -120,7 +120,7 @@ TEST_CASE("the removal of an address that was never reported is a change only fo
   CHECK(fixture.link_cache.address_count() == 0);
 }
 
-TEST_CASE("a lifetime that runs down is no change but is remembered") {
+TEST_CASE("a decreasing address lifetime is stored but not reported as a change") {
   LinkCacheFixture fixture;
   auto address = plain_address(InterfaceIndex{2}, ip("fd00::1"), 64);
   address.preferred = 100;
@@ -162,7 +162,7 @@ TEST_CASE("the addresses of one link are visited") {
   CHECK(visited == "10.0.0.1 10.0.0.2 fd00::1 ");
 }
 
-TEST_CASE("a dump removes what it does not confirm and adds what was missed") {
+TEST_CASE("a dump removes the cached entries that it lacks and adds those that were missed") {
   LinkCacheFixture fixture;
   fixture.link(2, "eth0");
   fixture.link(3, "eth1");
@@ -177,7 +177,7 @@ TEST_CASE("a dump removes what it does not confirm and adds what was missed") {
   CHECK(fixture.end_dump() == "-addr 10.0.0.1, -addr 10.0.1.1, -link eth1");
 }
 
-TEST_CASE("notifications during a dump count as confirmed") {
+TEST_CASE("entries that are notified during a dump survive its end") {
   LinkCacheFixture fixture;
   fixture.link(2, "eth0");
   fixture.link_cache.begin_dump();
@@ -186,7 +186,7 @@ TEST_CASE("notifications during a dump count as confirmed") {
   CHECK(fixture.end_dump() == "");
 }
 
-TEST_CASE("a dump that was begun twice still confirms only what came since") {
+TEST_CASE("a restarted dump keeps only the entries received since the restart") {
   LinkCacheFixture fixture;
   fixture.link_cache.begin_dump();
   fixture.link(2, "eth0");

@@ -100,18 +100,18 @@ TEST_CASE("a link without a name is refused") {
   CHECK(parse_link(first_message(bytes)).error() == ParseError::bad_value);
 }
 
-TEST_CASE("messages about a bridge's ports are not about links") {
+TEST_CASE("messages about a bridge's ports are not parsed as links") {
   auto bytes = link_with(IFLA_OPERSTATE, "\x06");
   bytes[16] = std::byte{AF_BRIDGE};
   CHECK(parse_link(first_message(bytes)).error() == ParseError::wrong_type);
 }
 
-TEST_CASE("a wireless driver's event is not about the link") {
+TEST_CASE("a wireless driver's event is not parsed as a link") {
   const auto bytes = link_with(IFLA_WIRELESS, "0123456789abcdef");
   CHECK(parse_link(first_message(bytes)).error() == ParseError::wrong_type);
 }
 
-TEST_CASE("other messages are not links") {
+TEST_CASE("other message types are not parsed as links") {
   const auto bytes = from_hex(ipv4_with_peer);
   CHECK(parse_link(first_message(bytes)).error() == ParseError::wrong_type);
 }

@@ -36,7 +36,7 @@ Buffer text_attribute(std::string_view text) {
 
 }  // namespace
 
-TEST_CASE("a message of the wrong length is refused and left where it was") {
+TEST_CASE("a message of the wrong length is refused and not consumed") {
   struct Row {
     std::uint32_t stated;
     std::size_t payload;
@@ -55,7 +55,7 @@ TEST_CASE("a message of the wrong length is refused and left where it was") {
   CHECK(view.size() == bytes.size());
 }
 
-TEST_CASE("less than a message header is truncated") {
+TEST_CASE("input shorter than a message header is reported as truncated") {
   const Buffer bytes(15);
   for (std::size_t size = 0; size < bytes.size(); ++size) {
     auto view = Bytes{bytes}.first(size);
@@ -64,7 +64,7 @@ TEST_CASE("less than a message header is truncated") {
   }
 }
 
-TEST_CASE("messages are taken one after another, padding included") {
+TEST_CASE("messages are consumed one after another, including their padding") {
   auto bytes = message_of(17, 100, Buffer(4), 3, 11);
   const auto second = message_of(18, 101, Buffer(2), 0, 12);
   append_bytes(bytes, second);
@@ -74,7 +74,7 @@ TEST_CASE("messages are taken one after another, padding included") {
   CHECK(view.empty());
 }
 
-TEST_CASE("an attribute of the wrong length is refused and left where it was") {
+TEST_CASE("an attribute of the wrong length is refused and not consumed") {
   struct Row {
     std::uint16_t stated;
     std::string value;
@@ -125,7 +125,7 @@ TEST_CASE("values are read only at their exact size") {
   CHECK(read_address(Family::ipv6, Bytes{bytes}.first(4)).error() == ParseError::bad_value);
 }
 
-TEST_CASE("text ends at its zero or at the end") {
+TEST_CASE("a text attribute ends at its NUL byte or at the end of the attribute") {
   CHECK(read_text(from_hex("657468300078")) == "eth0");
   CHECK(read_text(from_hex("65746830")) == "eth0");
   CHECK(read_text({}).empty());

@@ -159,7 +159,7 @@ TEST_CASE("routes of other protocols are ignored") {
   CHECK(fixture.routes.route_count() == 0);
 }
 
-TEST_CASE("other metrics are a change, a shorter lifetime is none") {
+TEST_CASE("changed route metrics are reported as a change, but a shorter lifetime is not") {
   CacheFixture fixture;
   auto mortal = ipv6;
   mortal.expires = 100;

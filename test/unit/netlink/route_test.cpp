@@ -202,7 +202,7 @@ TEST_CASE("a route yields the same request as in keepalived and ip") {
   }
 }
 
-TEST_CASE("requests in another order mean the same route") {
+TEST_CASE("the order of attributes in a request does not change the route") {
   for (const auto &row : reordered) {
     INFO(row.text);
     CHECK(parsed(from_hex(row.request)) == row.route);
@@ -318,7 +318,7 @@ TEST_CASE("a damaged encapsulation makes the route unreadable") {
   CHECK(encap(LWTUNNEL_ENCAP_BPF, "abcd") == Encap{});
 }
 
-TEST_CASE("other families and clones are not routes of ours") {
+TEST_CASE("routes of other families and cloned routes are ignored") {
   CHECK(parsed_with(RTA_PRIORITY, "abcd", AF_PACKET).error() == ParseError::wrong_type);
   auto clone = addition(route("fd01::/64", via("fd00::9")));
   clone[16 + 9] = std::byte{RTM_F_CLONED >> 8};

@@ -158,7 +158,7 @@ TEST_CASE("a rule yields the same request as in keepalived and ip") {
 }
 
 // keepalived 2.2.7 for the line of priority 506 when it leaves.
-TEST_CASE("a rule's removal repeats its addition") {
+TEST_CASE("the request that removes a rule has the same attributes as the one that adds it") {
   Batch batch;
   remove_rule(batch, with_everything());
   CHECK(std::ranges::equal(
@@ -187,7 +187,7 @@ TEST_CASE("rules are read as the kernel sends them") {
         }));
 }
 
-TEST_CASE("a tunnel's number goes in network order") {
+TEST_CASE("a rule's tunnel ID is sent in network byte order") {
   const auto bytes = addition(rule(1, [](Rule &it) {
     it.tunnel = 0x0102;
     it.table = 5;
@@ -197,7 +197,7 @@ TEST_CASE("a tunnel's number goes in network order") {
   CHECK(parsed(bytes)->tunnel == 0x0102);
 }
 
-TEST_CASE("a mark without a mask is the whole mark") {
+TEST_CASE("a firewall mark without a mask matches all bits") {
   const auto bytes = addition(rule(1, [](Rule &it) {
     it.mark = Mark{0x10};
     it.table = 5;
@@ -226,7 +226,7 @@ TEST_CASE("an interface's name is neither empty nor too long") {
   CHECK(parsed_with(type, "eth0"));
 }
 
-TEST_CASE("other families and messages are not rules of ours") {
+TEST_CASE("rules of other families and other messages are ignored") {
   auto bytes = addition(Rule{});
   bytes[16] = std::byte{AF_PACKET};
   CHECK(parsed(bytes).error() == ParseError::wrong_type);

@@ -43,7 +43,7 @@ std::map<std::uint16_t, Buffer> attributes(const Buffer &bytes) {
 }  // namespace
 
 // The requests keepalived 2.2.7 sends for "use_vmac" (captured with strace).
-TEST_CASE("the settings of a VMAC are requested as in keepalived") {
+TEST_CASE("the settings of a VMAC yield the same request as in keepalived") {
   const InterfaceIndex vmac{4};
   const LinkSettings ipv4{.ipv4 = {{Ipv4Setting::arp_ignore, 1},
                                    {Ipv4Setting::accept_local, 1},
@@ -60,7 +60,7 @@ TEST_CASE("the settings of a VMAC are requested as in keepalived") {
 }
 
 // The requests iproute2 6.1 sends.
-TEST_CASE("a VMAC is requested as by ip") {
+TEST_CASE("a VMAC yields the same request as in ip link") {
   const auto ours = request([](Batch &batch) { make_link(batch, {"mv1", base_link, Macvlan{}, mac("00005e000133")}); });
   const auto theirs = from_hex(
       "58000000100005065601046b00000000000000000000000000000000000000000a00010000005e0001330000080005000300000008000300"
@@ -69,7 +69,7 @@ TEST_CASE("a VMAC is requested as by ip") {
   CHECK(attributes(ours) == attributes(theirs));
 }
 
-TEST_CASE("an ipvlan is requested as by ip") {
+TEST_CASE("an ipvlan yields the same request as in ip link") {
   const auto bridge = from_hex(
       "58000000100005065601046b0000000000000000000000000000000000000000080005000300000009000300697076310000000024001200"
       "0a00"
@@ -88,7 +88,7 @@ TEST_CASE("an ipvlan is requested as by ip") {
         })) == attributes(alone));
 }
 
-TEST_CASE("a group and a removal are requested as by ip") {
+TEST_CASE("setting a link's group and deleting a link yield the same requests as in ip link") {
   CHECK(request([](Batch &batch) { set_link(batch, InterfaceIndex{4}, {.group = 7}); }) ==
         captured_request("28000000100005005601046b000000000000000004000000000000000000000008001b0007000000"));
   CHECK(request([](Batch &batch) { remove_link(batch, InterfaceIndex{4}); }) ==

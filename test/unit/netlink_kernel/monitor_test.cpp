@@ -103,7 +103,7 @@ TEST_CASE("an address removed by another process is reported") {
   REQUIRE(run_until(fixture.loop, [&] { return fixture.counts.addresses_added == 1; }));
 }
 
-TEST_CASE("a tentative IPv6 address becomes usable by a change") {
+TEST_CASE("a tentative IPv6 address that becomes usable is reported as changed") {
   IN_NETWORK_NAMESPACE
   ip("link add name va type veth peer name vb");
   ip("link set va up");

@@ -171,7 +171,7 @@ TEST_CASE("foreign routes neither wake the loop nor fill the buffer") {
   CHECK(fixture.monitor.counters().overruns == 0);
 }
 
-TEST_CASE("routes lost in an overrun are found missing") {
+TEST_CASE("route removals that an overrun has hidden are detected") {
   IN_NETWORK_NAMESPACE
   RouteMonitorFixture fixture;
   Monitor narrow = Monitor::open(fixture.loop, {.receive_buffer = 4096}).value();

@@ -198,7 +198,7 @@ TEST_CASE("an IPv6 route with an expiry reports its remaining time") {
   CHECK(routes().front().expires <= 1000);
 }
 
-TEST_CASE("encapsulations the kernel lacks are refused, others kept") {
+TEST_CASE("encapsulations that the kernel lacks are refused, and the others are kept") {
   IN_NETWORK_NAMESPACE
   KernelFixture fixture;
   fixture.add_pair();

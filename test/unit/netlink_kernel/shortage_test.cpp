@@ -63,7 +63,7 @@ TEST_CASE("a failing receive causes no busy loop, and loses neither replies nor 
   CHECK(*succeeded);
 }
 
-TEST_CASE("a table that cannot be asked for is not reported as absent") {
+TEST_CASE("a table that cannot be queried is not reported as absent") {
   IN_NETWORK_NAMESPACE
   FilterSocket socket;
   CHECK(socket.has_table(Family::ipv4, "keepalived") == false);
@@ -73,7 +73,7 @@ TEST_CASE("a table that cannot be asked for is not reported as absent") {
   CHECK(found.has_value() == (failing.count() == 0));
 }
 
-TEST_CASE("a setting that cannot be restored stays held") {
+TEST_CASE("a sysctl that cannot be restored stays held") {
   IN_NETWORK_NAMESPACE
   const std::string path = "ipv4/conf/lo/arp_ignore";
   SysctlOverrides overrides;

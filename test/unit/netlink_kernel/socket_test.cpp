@@ -92,7 +92,7 @@ TEST_CASE("thousands of addresses are added and removed in one batch each") {
   CHECK(socket.idle());
 }
 
-TEST_CASE("a short batch is carried out when send returns") {
+TEST_CASE("a short batch has been executed when send returns") {
   IN_NETWORK_NAMESPACE
   Bench bench;
   auto socket = Socket::open(bench.loop).value();
@@ -146,7 +146,7 @@ TEST_CASE("two thousand failures are all reported") {
   }
 }
 
-TEST_CASE("answers lost in an overrun leave their requests in doubt, once each") {
+TEST_CASE("each request whose reply is lost in an overrun is reported once as uncertain") {
   IN_NETWORK_NAMESPACE
   Bench bench;
   auto socket = Socket::open(bench.loop, {.slice = 65536, .receive_buffer = 4096}).value();
@@ -170,7 +170,7 @@ TEST_CASE("answers lost in an overrun leave their requests in doubt, once each")
   CHECK(bench.errors.empty());
 }
 
-TEST_CASE("batches are carried out in the order in which they were given") {
+TEST_CASE("batches are executed in the order in which they were sent") {
   IN_NETWORK_NAMESPACE
   Bench bench;
   auto socket = Socket::open(bench.loop, {.budget = std::chrono::microseconds{100}, .slice = 200}).value();
@@ -209,7 +209,7 @@ TEST_CASE("a long batch does not starve the event loop") {
   CHECK(bench.addresses() == 2000);
 }
 
-TEST_CASE("an empty batch is done at the next turn") {
+TEST_CASE("an empty batch completes at the next turn of the event loop") {
   IN_NETWORK_NAMESPACE
   Bench bench;
   auto socket = Socket::open(bench.loop).value();
@@ -219,7 +219,7 @@ TEST_CASE("an empty batch is done at the next turn") {
   CHECK(bench.errors.empty());
 }
 
-TEST_CASE("a request the kernel cannot take at all fails by itself") {
+TEST_CASE("an oversized request fails without affecting the rest of its batch") {
   IN_NETWORK_NAMESPACE
   Bench bench;
   auto socket = Socket::open(bench.loop).value();

@@ -24,12 +24,12 @@ std::int64_t value(const std::string &path) { return read_sysctl(path).value(); 
 
 }  // namespace
 
-TEST_CASE("a setting is named by family, interface and itself") {
+TEST_CASE("the path of a sysctl consists of family, interface and name") {
   CHECK(interface_setting(Family::ipv4, "eth0.5", "rp_filter") == "ipv4/conf/eth0.5/rp_filter");
   CHECK(interface_setting(Family::ipv6, "all", "disable_ipv6") == "ipv6/conf/all/disable_ipv6");
 }
 
-TEST_CASE("a setting is written and read") {
+TEST_CASE("a sysctl is written and read back") {
   IN_NETWORK_NAMESPACE
   make_link();
   CHECK(value(arp_ignore) == 0);
@@ -40,7 +40,7 @@ TEST_CASE("a setting is written and read") {
   CHECK(value(ipv6) == 1);
 }
 
-TEST_CASE("a setting that cannot be read or written says why") {
+TEST_CASE("a sysctl that cannot be read or written reports the reason") {
   IN_NETWORK_NAMESPACE
   make_link();
   CHECK(read_sysctl("ipv4/conf/nolink/arp_ignore").error().code == ENOENT);
@@ -51,7 +51,7 @@ TEST_CASE("a setting that cannot be read or written says why") {
         "read sysctl ipv4/conf/nolink/arp_ignore: No such file or directory");
 }
 
-TEST_CASE("the last user of a setting restores it") {
+TEST_CASE("the last user of a sysctl restores it") {
   IN_NETWORK_NAMESPACE
   make_link();
   SysctlOverrides reconciler;
@@ -67,7 +67,7 @@ TEST_CASE("the last user of a setting restores it") {
   CHECK(value(arp_ignore) == 0);
 }
 
-TEST_CASE("a setting that had the value already keeps it") {
+TEST_CASE("a sysctl that already had the value keeps it") {
   IN_NETWORK_NAMESPACE
   make_link();
   REQUIRE(write_sysctl(arp_ignore, 1));
@@ -77,7 +77,7 @@ TEST_CASE("a setting that had the value already keeps it") {
   CHECK(value(arp_ignore) == 1);
 }
 
-TEST_CASE("a setting that another process changed is not restored") {
+TEST_CASE("a sysctl that another process changed is not restored") {
   IN_NETWORK_NAMESPACE
   make_link();
   SysctlOverrides reconciler;
@@ -87,7 +87,7 @@ TEST_CASE("a setting that another process changed is not restored") {
   CHECK(value(arp_ignore) == 2);
 }
 
-TEST_CASE("a second value applies to all users, and the original is restored") {
+TEST_CASE("a second value of a sysctl applies to all users, and the original is restored") {
   IN_NETWORK_NAMESPACE
   make_link();
   SysctlOverrides reconciler;
@@ -98,7 +98,7 @@ TEST_CASE("a second value applies to all users, and the original is restored") {
   CHECK(value(arp_ignore) == 0);
 }
 
-TEST_CASE("settings are restored at the end, even if a link has gone") {
+TEST_CASE("sysctls are restored at the end, even if a link has gone") {
   IN_NETWORK_NAMESPACE
   make_link();
   std::optional<SysctlOverrides> reconciler;
@@ -113,7 +113,7 @@ TEST_CASE("settings are restored at the end, even if a link has gone") {
   CHECK(value(arp_filter) == 0);
 }
 
-TEST_CASE("a setting that cannot be written is not held") {
+TEST_CASE("a sysctl that cannot be written is not held") {
   IN_NETWORK_NAMESPACE
   SysctlOverrides reconciler;
   CHECK_FALSE(reconciler.hold("ipv4/conf/nolink/arp_ignore", 1));

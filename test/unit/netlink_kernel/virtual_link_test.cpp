@@ -149,7 +149,7 @@ TEST_CASE("an ipvlan is made with its mode") {
   CHECK(link.address == fixture.link("va").address);
 }
 
-TEST_CASE("a kind of link that no kernel has is not supported") {
+TEST_CASE("an unknown kind of link is reported as not supported") {
   IN_NETWORK_NAMESPACE
   VirtualLinkFixture fixture;
   Batch unknown;

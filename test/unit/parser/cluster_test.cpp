@@ -243,7 +243,7 @@ const std::vector<Case> cases{
 
 }  // namespace
 
-TEST_CASE("each difference gives one finding") {
+TEST_CASE("each difference between the nodes' files gives one finding") {
   for (const auto &one : cases) {
     const Nodes nodes{one.nodes};
     CAPTURE(one.what);
@@ -259,7 +259,7 @@ TEST_CASE("each difference gives one finding") {
   }
 }
 
-TEST_CASE("a finding names both places, and what to write instead") {
+TEST_CASE("a finding names the location in both files, and what to write instead") {
   const Nodes nodes{{with_check(200, " weight 2"), with_check(100, " weight 2")}};
   CHECK(nodes.rendered() ==
         "lb1.conf:3:9: error: when chk fails on lb1, 10.0.0.100 stays there: 200 is higher than lb2's 102 "

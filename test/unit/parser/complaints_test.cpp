@@ -110,7 +110,7 @@ TEST_CASE("a misspelt `script` explains only the missing command of its own bloc
   CHECK(text.find("vrrp_script b has no `script`") == std::string::npos);
 }
 
-TEST_CASE("a sync group of one instance is said to have one member") {
+TEST_CASE("the finding for a sync group of one instance says that it has one member") {
   const auto loaded = parse::text(parse::instance("") + "vrrp_sync_group G {\ngroup {\nVI_1\n}\n}\n");
   CHECK(parse::rendered(loaded).find("G has only one member;") != std::string::npos);
 }

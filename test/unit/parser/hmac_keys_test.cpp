@@ -57,7 +57,7 @@ TEST_CASE("a relative path begins in the directory of the file that names it") {
             .empty());
 }
 
-TEST_CASE("a key file is judged only if it was read") {
+TEST_CASE("a key file is validated only if it was read") {
   const auto conf = with_keys("key 1 file:/k\nactive_key 1");
   CHECK(load_with(conf, {}, false).valid());
   CHECK_FALSE(load_with(conf).valid());

@@ -102,7 +102,7 @@ TEST_CASE("omitted settings get their defaults") {
   CHECK(instance.strict_mode == false);
 }
 
-TEST_CASE("MASTER without a priority owns its addresses; IPv6 is version 3") {
+TEST_CASE("state MASTER without a priority makes an address owner, and IPv6 implies version 3") {
   CHECK(parse::text(parse::instance("state MASTER")).config.instances.front().priority == base::owner_priority);
   const auto loaded = parse::text(
       "vrrp_instance A {\n interface eth0\n virtual_router_id 1\n virtual_ipaddress {\n fe80::9/64\n }\n}\n");
@@ -119,7 +119,7 @@ TEST_CASE("an address of the other family is not used as source or destination")
   CHECK(!instance.unicast_src_ip);
 }
 
-TEST_CASE("a source of the other family above the VIPs does not cost the VIPs") {
+TEST_CASE("a source address of the other family before the VIPs does not discard the VIPs") {
   const auto loaded = parse::text(
       "vrrp_instance A {\n interface eth0\n virtual_router_id 1\n mcast_src_ip 192.0.2.7\n"
       " virtual_ipaddress {\n 2001:db8::1/64\n }\n}\n");
@@ -128,7 +128,7 @@ TEST_CASE("a source of the other family above the VIPs does not cost the VIPs") 
   CHECK(!instance.mcast_src_ip);
 }
 
-TEST_CASE("advert intervals take the steps their version has") {
+TEST_CASE("advert intervals are rounded to the resolution of their VRRP version") {
   struct Case {
     std::string more;
     base::Duration interval;
@@ -170,7 +170,7 @@ TEST_CASE("a script has its command, user and options") {
   CHECK(instance.notify.notify_master->argv == Lines{"/m"});
 }
 
-TEST_CASE("moving a statement changes no configuration") {
+TEST_CASE("blank lines and comments before a statement do not change the configuration") {
   CHECK(parse::text(parse::instance("priority 50")).config ==
         parse::text("\n\n! x\n" + parse::instance("priority  50")).config);
   CHECK_FALSE(parse::text(parse::instance("priority 50")).config == parse::text(parse::instance("priority 51")).config);
@@ -223,7 +223,7 @@ TEST_CASE("fatal errors are distinguished from other errors") {
   CHECK_FALSE(parse::text("vrrp_instance A {\n version 3\n interface eth0\n virtual_router_id 1\n}\n").runnable());
 }
 
-TEST_CASE("a name is used once; the first one stays") {
+TEST_CASE("of two blocks with the same name the first is kept") {
   const auto loaded = parse::text(parse::instance("priority 50") + parse::instance("priority 60"));
   CHECK(parse::findings(loaded) == Lines{"duplicate"});
   REQUIRE(loaded.config.instances.size() == 1);
@@ -239,7 +239,7 @@ TEST_CASE("an unknown state means BACKUP, also with priority 255") {
   CHECK(loaded.config.instances.front().state == sempervivum::parser::InitialState::backup);
 }
 
-TEST_CASE("a file that is not there is one fatal finding") {
+TEST_CASE("a missing file gives one fatal finding") {
   const auto loaded = parse::files({});
   CHECK(parse::findings(loaded) == Lines{"file-unreadable"});
   CHECK_FALSE(loaded.runnable());

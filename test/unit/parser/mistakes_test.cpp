@@ -45,7 +45,7 @@ Loaded check(const fs::path &path) {
 
 }  // namespace
 
-TEST_CASE("a common mistake gives one finding, where it is, with advice") {
+TEST_CASE("a common mistake gives one finding at its location, with advice") {
   unsigned mistakes = 0;
   for (const auto &entry : fs::directory_iterator{MISTAKES_DATA}) {
     if (entry.path().extension() != ".conf") continue;

@@ -58,7 +58,7 @@ std::string loss_of(std::string_view before, const std::string &after) {
 
 }  // namespace
 
-TEST_CASE("an error in something new, a route or a rule is no loss") {
+TEST_CASE("an error in a new statement, a route or a rule does not count as a loss at reload") {
   const auto [from, to] = GENERATE(table<const char *, const char *>({
       {"  nopreempt\n", "  nopreempt\n  garp_interval 1\n"},
       {"  nopreempt\n", "  garp_interval 1\n"},
@@ -76,7 +76,7 @@ TEST_CASE("an error in something new, a route or a rule is no loss") {
   CHECK(loss_of(running, edited(running, from, to)).empty());
 }
 
-TEST_CASE("an error that removes part of the running configuration is a loss") {
+TEST_CASE("an error that removes part of the running configuration counts as a loss at reload") {
   const auto [from, to, loss] = GENERATE(table<const char *, const char *, const char *>({
       {"priority 100", "priority much", "`priority` of `vrrp_instance VI_1`"},
       {"nopreempt", "nopremept", "`nopreempt` of `vrrp_instance VI_1`"},

@@ -27,7 +27,7 @@ int test_code(std::string conf, const parse::HostFacts *host = nullptr) {
 
 TEST_CASE("no findings give empty output") { CHECK(parse::rendered(parse::text(parse::instance(""))).empty()); }
 
-TEST_CASE("a finding shows its line, its caret, its help and its relations") {
+TEST_CASE("a finding shows its line, its caret, its help and its related locations") {
   const auto loaded = parse::text(parse::instance("") +
                                   "  \tvrrp_instance VI_2 {\n interface eth0\n virtual_router_id 51\n"
                                   "\tvirtual_ipaddress { 192.0.2.9/33 }\n}");
@@ -62,7 +62,7 @@ TEST_CASE("the caret is under its word, also after non-ASCII text and in long li
     CHECK(text.find('\n', begin) - begin < 200);
 }
 
-TEST_CASE("the host's facts become findings") {
+TEST_CASE("facts about the host, such as a missing interface, yield findings") {
   const Host host;
   const auto loaded =
       parse::files({{"main.conf", "vrrp_script s {\n script /missing\n}\nvrrp_script u {\n script /unsafe\n}\n" +

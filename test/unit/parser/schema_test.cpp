@@ -10,7 +10,7 @@ namespace schema_test {
 
 using namespace sempervivum::parser;
 
-TEST_CASE("every row has a help line, a sentence") {
+TEST_CASE("every keyword has a sentence of help") {
   for (const auto *place : all_keyword_tables())
     for (const auto &row : place->rows) {
       CAPTURE(place->path, row.name);
@@ -30,7 +30,7 @@ TEST_CASE("a keyword is unique in its table, and aliases refer to a row of that 
   }
 }
 
-TEST_CASE("every row has a reader, and every block has a table") {
+TEST_CASE("every keyword has a reader, and every block has a keyword table") {
   for (const auto *place : all_keyword_tables())
     for (const auto &row : place->rows) {
       CAPTURE(place->path, row.name);
@@ -42,7 +42,7 @@ TEST_CASE("every row has a reader, and every block has a table") {
     }
 }
 
-TEST_CASE("positional rows come first in their place") {
+TEST_CASE("positional arguments come first in their keyword table") {
   for (const auto *place : all_keyword_tables()) {
     bool options = false;
     for (const auto &row : place->rows) {

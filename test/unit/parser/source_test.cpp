@@ -77,7 +77,7 @@ TEST_CASE("parameters are replaced where the language says") {
   CHECK(parse::lines(text) == lines);
 }
 
-TEST_CASE("routers that start one after the other draw different numbers") {
+TEST_CASE("_RANDOM differs between routers that start one after the other") {
   std::set<std::string> drawn;
   for (std::uint32_t second = 0; second < 20; ++second) {
     MemoryFiles files{{{"main.conf", "${_RANDOM 1 200}"}}};
@@ -143,7 +143,7 @@ TEST_CASE("a line ends at a NUL byte, a long one does not end early") {
   CHECK(loaded.config.global.router_id->size() == 2000);
 }
 
-TEST_CASE("a place is followed through expansions and includes") {
+TEST_CASE("a source location is tracked through expansions and includes") {
   const auto loaded = parse::files({{"main.conf", "$X=nonsense 5\n\ninclude a.conf"}, {"a.conf", "\n  $X"}});
   CHECK(parse::rendered(loaded) ==
         "main.conf:1:4: error: unknown keyword `nonsense` here [unknown-keyword]\n"
@@ -154,7 +154,7 @@ TEST_CASE("a place is followed through expansions and includes") {
         "1 error\n");
 }
 
-TEST_CASE("a snapshot gives the same lines and places back") {
+TEST_CASE("a snapshot restores the same lines and locations") {
   const auto loaded =
       parse::files({{"main.conf", "$X=nonsense 5\ninclude a.conf\nvrrp_script s {\n}"}, {"a.conf", "$X"}});
   const auto bytes = loaded.source.serialise();

@@ -144,7 +144,7 @@ TEST_CASE("failover works where the weight is too small to matter") {
   CHECK(fixture.master_at_rest() == 1U);
 }
 
-TEST_CASE("a held node takes over only if no ordinary backup does") {
+TEST_CASE("a held backup takes over only if no ordinary backup does") {
   ClusterFixture fixture{{plain(150), plain(120), plain(2)}};
   REQUIRE(fixture.execute(0, {}).done);
   REQUIRE(fixture.master_at_rest() == 1U);

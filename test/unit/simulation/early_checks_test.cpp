@@ -200,7 +200,7 @@ TEST_CASE("after a late restart a closed port is ignored for a minute after each
   CHECK(restarts_after(10s));
 }
 
-TEST_CASE("a restart without a standby costs no more than its own time") {
+TEST_CASE("a service restart without a standby node causes no outage beyond the restart itself") {
   const auto plan = pair_of(GENERATE("", "rise 3", "weight -60"));
   simulation::Cluster cluster{plan};
   simulation::prepare(cluster, {});

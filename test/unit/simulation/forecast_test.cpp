@@ -135,7 +135,7 @@ TEST_CASE("a stalled machine takes its VIPs back") {
   CHECK(still.masters == std::vector<Succession>{{Holders{1}, Holders{0}}});
 }
 
-TEST_CASE("a node that stays master with nopreempt has its own events") {
+TEST_CASE("a node that stays master with nopreempt has its own events in the forecast") {
   const Files files{
       {instance("state BACKUP\n nopreempt\n priority 100"), instance("state BACKUP\n nopreempt\n priority 90")}};
   const auto plan = files.plans()[0];
@@ -151,7 +151,7 @@ TEST_CASE("of two nodes with one source address the second never takes over") {
   CHECK(forecast_scenario(plan, "lb1 gives way by order").masters == std::vector<Succession>{{Holders{0}}});
 }
 
-TEST_CASE("with three nodes two fail at once") {
+TEST_CASE("with three nodes the forecast includes two simultaneous failures") {
   const Files files{{instance("priority 100"), instance("priority 90"), instance("priority 80")}};
   CHECK(forecast_scenario(files.plans()[0], "lb1 and lb2 die").masters == std::vector<Succession>{{Holders{2}}});
 }

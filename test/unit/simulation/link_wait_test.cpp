@@ -118,7 +118,7 @@ TEST_CASE("the master down timer starts with the first ARP packet of any host") 
   CHECK(bench.log.at(1) == "eth0 passes packets after 8.0 s: listening for a master");
 }
 
-TEST_CASE("a link that passes for a moment only holds the instance again") {
+TEST_CASE("a link that passes traffic only briefly makes the instance wait again") {
   Bench bench;
   bench.gateway_answers = true;
   bench.run(500ms);
@@ -135,7 +135,7 @@ TEST_CASE("with a dead gateway the wait ends after a minute, and the probes slow
                          "timeout: nothing received on eth0 for 60 s, continuing anyway"});
 }
 
-TEST_CASE("a failover from a master that was heard is not delayed") {
+TEST_CASE("a failover from a master whose adverts were received is not delayed") {
   Bench bench;
   bench.run(10s);
   const bool is_rejected = GENERATE(false, true);
@@ -162,7 +162,7 @@ TEST_CASE("a sync group waits for the link of its last member") {
   CHECK(cluster.node(0).state(1) == State::master);
 }
 
-TEST_CASE("the forecast shows that a node behind a late port leaves the VIP where it is") {
+TEST_CASE("the forecast shows that a node behind a slow switch port leaves the VIP where it is") {
   const auto plan =
       cluster_of({instance("state BACKUP\n nopreempt\n priority 150"), instance("state BACKUP\n nopreempt")},
                  AwaitLink::nopreempt);
@@ -173,7 +173,7 @@ TEST_CASE("the forecast shows that a node behind a late port leaves the VIP wher
   CHECK_FALSE(simulation::forecast_scenario(plan, *late).moves());
 }
 
-TEST_CASE("after any events there is one master, and a node behind a late port does not displace it") {
+TEST_CASE("after any events there is one master, and a node behind a slow switch port does not displace it") {
   constexpr std::array kinds{Kind::starts,     Kind::starts,       Kind::dies,    Kind::stops, Kind::manual_failover,
                              Kind::link_fails, Kind::link_returns, Kind::cut_off, Kind::joined};
   const auto plan = cluster_of(

@@ -38,7 +38,7 @@ TEST_CASE("the table of a pair shows masters and times") {
   CHECK(table.ends_with("\n\n" + std::string{ctl::not_simulated} + "\n"));
 }
 
-TEST_CASE("a failure that moves nothing says why") {
+TEST_CASE("the forecast explains why a failure moves no VIP") {
   const auto table = ctl::simulated_table(forecast_all(tracked("weight 2", "200"), tracked("weight 2", "100")));
   CHECK(line_of(table, "chk fails on lb1").ends_with("\n      no failover: lb1 has priority 200, lb2 102"));
 }
@@ -73,7 +73,7 @@ TEST_CASE("a node in FAULT does not take over, whatever its priority") {
       line_of(table, "manual failover on lb1").ends_with("\n      no failover: lb1 has priority 100, lb2 is in FAULT"));
 }
 
-TEST_CASE("nodes that do not hear each other are both master from the beginning") {
+TEST_CASE("nodes that do not receive each other's adverts are both master from the start") {
   const auto table = ctl::simulated_table(forecast_all(instance("advert_int 1"), instance("advert_int 2")));
   CHECK(table.find("both are master at once") != std::string::npos);
 }
@@ -101,9 +101,9 @@ TEST_CASE("members of a sync group that behave identically are simulated once") 
 }
 
 TEST_CASE("the SVG uses no CSS variables and escapes names") {
-  const auto picture = ctl::simulated_svg(forecast_all(instance("priority 100", "a]]>\xfc"), instance("priority 90")));
-  CHECK(picture.find("var(") == std::string::npos);
-  CHECK(picture.find("(a]]&gt;&#xfffd;)") != std::string::npos);
+  const auto svg = ctl::simulated_svg(forecast_all(instance("priority 100", "a]]>\xfc"), instance("priority 90")));
+  CHECK(svg.find("var(") == std::string::npos);
+  CHECK(svg.find("(a]]&gt;&#xfffd;)") != std::string::npos);
 }
 
 TEST_CASE("routers with the same forecast share a table") {

@@ -61,7 +61,7 @@ vrrp::Explain decision(Why why, State from, State to) { return {why, from, to, {
 
 }  // namespace
 
-TEST_CASE("a reset is due 20 ms after the successor's advert that ends a failover or maintenance") {
+TEST_CASE("connections are reset 20 ms after the successor's advert that ends a failover or maintenance") {
   const auto mode = GENERATE(Mode::automatic, Mode::always, Mode::off);
   Pair pair{mode};
   pair.execute({.kind = GENERATE(Command::failover, Command::maintenance)});
@@ -73,7 +73,7 @@ TEST_CASE("a reset is due 20 ms after the successor's advert that ends a failove
   CHECK(pair.outcome.ended == vrrp::EndedConnections{});
 }
 
-TEST_CASE("a fault or a better router makes a reset due only with always, until the VIPs come back") {
+TEST_CASE("a fault or a better router resets connections only in the mode always, and only until the VIPs come back") {
   const auto mode = GENERATE(Mode::automatic, Mode::always);
   const std::string weight = GENERATE("", "weight -60");
   Pair pair{mode, {checked(150, weight), checked(100, weight)}};
@@ -83,7 +83,7 @@ TEST_CASE("a fault or a better router makes a reset due only with always, until 
   CHECK_FALSE(pair.due());
 }
 
-TEST_CASE("a failover without a successor makes no reset due, not even at a later fault") {
+TEST_CASE("a failover without a successor resets no connections, not even at a later fault") {
   Pair pair{Mode::automatic};
   pair.inject(Incident::dies, 1);
   pair.execute({});
@@ -94,7 +94,7 @@ TEST_CASE("a failover without a successor makes no reset due, not even at a late
   CHECK_FALSE(pair.due());
 }
 
-TEST_CASE("after a forced failover the reset waits for a successor") {
+TEST_CASE("after a forced failover the connection reset waits for a successor") {
   Pair pair{Mode::automatic};
   pair.inject(Incident::dies, 1);
   pair.execute({.forced = true});
@@ -103,7 +103,7 @@ TEST_CASE("after a forced failover the reset waits for a successor") {
   CHECK(pair.due());
 }
 
-TEST_CASE("a failover that is undone makes no reset due") {
+TEST_CASE("a failover that is undone resets no connections") {
   Pair pair{Mode::always, {checked(150, "weight -60"), checked(100, "weight -60")}};
   pair.inject(Incident::script_fails, 1);
   pair.execute({});
@@ -112,7 +112,7 @@ TEST_CASE("a failover that is undone makes no reset due") {
   CHECK_FALSE(pair.due());
 }
 
-TEST_CASE("the members of a sync group are reset together") {
+TEST_CASE("the connections of the members of a sync group are reset together") {
   const auto grouped = [](const std::string &lines) {
     return "vrrp_sync_group G { group { VI_1\n VI_2 } }\n" + instance(lines) + instance(lines, "VI_2", 52);
   };
@@ -122,14 +122,14 @@ TEST_CASE("the members of a sync group are reset together") {
   CHECK(pair.due(0) == pair.due(1));
 }
 
-TEST_CASE("at a stop a reset is due only if the successor was heard while the VIPs were held") {
+TEST_CASE("a stop resets connections only if the successor's advert arrived while the VIPs were held") {
   const auto why = GENERATE(Why::stopped_for_successor, Why::stopped_without_successor, Why::stopped);
   vrrp::ResetTracker tracker;
   tracker.on_decision(decision(why, State::master, State::init), Mode::always);
   CHECK(tracker.on_master_advert({}, {}) == (why == Why::stopped_for_successor));
 }
 
-TEST_CASE("a reset runs once, and stops when the instance becomes master") {
+TEST_CASE("a connection reset runs once, and stops when the instance becomes master") {
   vrrp::ResetTracker tracker;
   tracker.on_decision(decision(Why::higher_priority, State::master, State::backup), Mode::always);
   REQUIRE(tracker.on_master_advert({}, {}));
@@ -145,7 +145,7 @@ TEST_CASE("a reset runs once, and stops when the instance becomes master") {
   CHECK_FALSE(tracker.on_master_advert({}, {}));
 }
 
-TEST_CASE("the text of an outcome has the number of connections unless it is 0") {
+TEST_CASE("the result of a connection reset shows the number of connections unless it is 0") {
   const auto text_with = [](std::uint64_t reset, std::uint64_t not_reset = 0) {
     vrrp::Outcome outcome{"VI_1", true, "moved"};
     outcome.add_reset_connections({reset, not_reset});

@@ -45,13 +45,13 @@ TEST_CASE("a split brain is reported with the cause that one node gives") {
   CHECK(found.verdict == "two masters for 41s, lb2 drops lb1's adverts: wrong password");
 }
 
-TEST_CASE("two masters that do not hear one another") {
+TEST_CASE("a split brain is reported with the masters that do not receive each other's adverts") {
   const auto found = only_one({node("lb1", "MASTER", R"("source":"10.0.0.7","heard":[])"),
                                node("lb2", "MASTER", R"("source":"10.0.0.8","heard":[])")});
   CHECK(found.verdict == "two masters for 41s, lb1 does not hear lb2, lb2 does not hear lb1");
 }
 
-TEST_CASE("two masters with another virtual_router_id") {
+TEST_CASE("a split brain is reported with the differing virtual_router_id") {
   const auto found = only_one({node("lb1", "MASTER"), node("lb2", "MASTER", "", "52")});
   CHECK(found.verdict == "two masters for 41s, virtual_router_id is 51 on lb1, 52 on lb2");
   CHECK(found.vrid == "51/52");
@@ -63,7 +63,7 @@ TEST_CASE("a missing master is reported with the cause") {
   CHECK(found.verdict == "no master, lb1: interface down (eth0), lb2: BACKUP");
 }
 
-TEST_CASE("a node that lacks an address, and one that does not answer") {
+TEST_CASE("a node that lacks the VIP in its configuration or does not answer is reported") {
   const NodeAnswer other{"lb2", test::status_with(R"("instances":[])")};
   CHECK(only_one({node("lb1", "MASTER"), other}).verdict == "not configured on lb2");
   const NodeAnswer silent{"lb2", {}, "Connection refused"};
@@ -85,7 +85,7 @@ TEST_CASE("an address is found by the name that one of the nodes has for its ins
   CHECK(ctl::join(nodes, {"VI_9"}).empty());
 }
 
-TEST_CASE("keepalived's dump reads as a status page") {
+TEST_CASE("keepalived's dump is parsed into a status page") {
   const auto page = ctl::page_from_dump(R"([{"data":{"iname":"VI_1","ifp_ifname":"eth0","vrid":51,
     "state":2,"last_transition":1999959.5,"base_priority":90,"effective_priority":70,
     "vips":["10.0.0.100/24 dev eth0 scope global set"],"evips":["10.0.0.200 dev lo scope global"]},"stats":{}}])");

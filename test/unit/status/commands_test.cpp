@@ -34,7 +34,7 @@ TEST_CASE("the default command is show") {
   CHECK(parse({"--json"}).command->name == "show");
 }
 
-TEST_CASE("options may stand anywhere") {
+TEST_CASE("options are accepted at any position") {
   const auto parsed = parse({"show", "-a", "VI_1", "--socket=/tmp/x.sock", "--json=keepalived", "VI_2"});
   REQUIRE(parsed.command != nullptr);
   CHECK(parsed.invocation.style.all);
@@ -43,7 +43,7 @@ TEST_CASE("options may stand anywhere") {
   CHECK(parsed.invocation.arguments == std::vector<std::string>{"VI_1", "VI_2"});
 }
 
-TEST_CASE("several machines can be asked together") {
+TEST_CASE("one command can query several machines") {
   CHECK(parse({"-H", "lb1,root@lb2"}).invocation.hosts == std::vector<std::string>{"lb1", "root@lb2"});
 }
 
@@ -77,7 +77,7 @@ TEST_CASE("wrong usage of health is UNKNOWN to monitoring, not CRITICAL") {
   CHECK(parse({"master", "health", "x"}).status == ctl::exit_usage);
 }
 
-TEST_CASE("the version needs no daemon") {
+TEST_CASE("the version is printed without a daemon") {
   CHECK(parse({"--version"}).text.starts_with("keepalivedctl (Sempervivum) "));
   CHECK(parse({"--version"}).status == ctl::exit_yes);
 }

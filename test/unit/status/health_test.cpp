@@ -57,7 +57,7 @@ TEST_CASE("a degraded node is a warning") {
         "live ready WARNING: the configuration file is newer than what runs");
 }
 
-TEST_CASE("a finding of the doctor is the cause that health names") {
+TEST_CASE("the health status names a finding of the doctor as the cause") {
   CHECK(verdict(page_of("MASTER", R"("second_master":true,"findings":[{"level":"error","text":"a filter"}])")) ==
         "live unready CRITICAL: VI_1 has a second master: a filter");
   CHECK(verdict(page_of("MASTER", R"("findings":[{"level":"warning","text":"a host answers"}])")) ==
@@ -147,7 +147,7 @@ TEST_CASE("a process that hangs is not alive") {
         "hangs unready CRITICAL: the vrrp process (813) has not answered for 12 s");
 }
 
-TEST_CASE("what a process keeps trying counts with its own level") {
+TEST_CASE("a problem that a process reports affects the health with its own level") {
   const auto with = [](const std::string &problem) {
     return verdict(status_with(R"("processes":[{"name":"vrrp","pid":813,"problems":[)" + problem + "]}]"));
   };
@@ -168,7 +168,7 @@ TEST_CASE("the worst problem comes first, and a shared check is reported once") 
   CHECK(health.problems[1].text == "chk fails");
 }
 
-TEST_CASE("a page of another version, or none at all, is judged without complaint") {
+TEST_CASE("an empty status page, or one with values of other types, counts as healthy") {
   CHECK(verdict({}) == "live ready OK");
   CHECK(verdict(status_with(
             R"("instances":[{"name":3,"state":"MASTER","faults":7}],"services":{},"reload":"x","processes":null)")) ==

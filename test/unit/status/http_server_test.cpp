@@ -103,7 +103,7 @@ TEST_CASE("an incomplete request times out") {
   CHECK(fixture.server->connections() == 0);
 }
 
-TEST_CASE("a client that goes before its answer leaves nothing behind") {
+TEST_CASE("a client that disconnects before its response leaks nothing") {
   ServerFixture fixture;
   {
     const auto socket = fixture.connect();
@@ -127,7 +127,7 @@ TEST_CASE("a thousand idle clients use only their user's share of connections") 
   CHECK(status_line(fixture.answer("GET / HTTP/1.1\r\n\r\n")) == "HTTP/1.1 200 OK");
 }
 
-TEST_CASE("a socket has the mode it is given, and takes the place of an older one") {
+TEST_CASE("a socket gets the requested mode, and replaces a stale socket file") {
   test::TemporaryDirectory directory;
   const auto path = directory.path("new/status.sock");
   REQUIRE(daemon::listen_at({.path = path, .mode = 0666}));

@@ -36,7 +36,7 @@ TEST_CASE("metrics have the names and labels that dashboards know") {
   CHECK(has_line(text, R"(keepalived_build_info{version="0.1.0"} 1)"));
 }
 
-TEST_CASE("a daemon that is not there is down") {
+TEST_CASE("the metrics show a daemon that is not running as down") {
   CHECK(daemon::metrics_when_down() ==
         "# HELP keepalived_up 1 if all processes of keepalived answer.\n# TYPE keepalived_up gauge\nkeepalived_up 0\n");
 }

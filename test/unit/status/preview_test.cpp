@@ -53,7 +53,7 @@ TEST_CASE("a daemon that does not examine its peers causes no warning of a split
   CHECK(warns(R"(,"keeps_peers":false)"));
 }
 
-TEST_CASE("only a master's addresses move") {
+TEST_CASE("the preview announces address changes only on a master") {
   const std::string gone = R"("change":"removed","lost_addresses":["10.0.0.1/24"])";
   CHECK(instance(gone, master) == "VI_1  is removed: resigns and releases 10.0.0.1/24");
   CHECK(instance(gone, backup) == "VI_1  is removed: nothing moves, it is BACKUP");
@@ -79,7 +79,7 @@ TEST_CASE("the schema says which settings are secret, not their names") {
         Texts{"payload changes", "active_key 1 -> 2"});
 }
 
-TEST_CASE("blocks are known by their names") {
+TEST_CASE("the preview matches configuration blocks by name") {
   const auto before =
       page_with(R"("router_id":"a","vrrp_script":[{"NAME":"chk","interval":2},{"NAME":"old"}],"but":[{"NAME":"x"}])");
   const auto after = page_with(R"("router_id":"b","vrrp_script":[{"NAME":"new"},{"NAME":"chk","interval":3}])");

@@ -39,7 +39,7 @@ TEST_CASE("unknown keys are skipped, and missing members keep their default") {
         "\n");
 }
 
-TEST_CASE("a member that does not fit is reported and keeps its default") {
+TEST_CASE("a member with an invalid value is reported and keeps its default") {
   const auto *text = GENERATE(R"({"small":256})", R"({"small":-1})", R"({"small":1.5})", R"({"small":"1"})",
                               R"({"text":1})", R"({"colour":"blue"})", R"({"colour":1})", R"({"state":"master"})",
                               R"({"addresses":{}})", R"({"flags":{"blue":true}})", "[]", "no JSON");
@@ -55,7 +55,7 @@ TEST_CASE("text that is not a record of the type is refused") {
   CHECK_FALSE(record::from_json<std::vector<int>>("{}"));
 }
 
-TEST_CASE("fractions are plain decimals") {
+TEST_CASE("fractions are written as plain decimals") {
   const std::vector numbers{1798236502.155, 0.0004, 150.0, -2.5, 1e-9, std::numeric_limits<double>::infinity()};
   CHECK(record::to_json(numbers) == "[1798236502.155,0.0004,150.0,-2.5,0.0,null]\n");
 }

@@ -211,7 +211,7 @@ TEST_CASE("a file that is not a report is refused by its beginning, and a report
   CHECK(read_report(report_of(line + "\n"), 1U << 20U).error() == "a report has at most 1 MiB");
 }
 
-TEST_CASE("events are lines with a time, who, what and why") {
+TEST_CASE("an event is printed as a line with time, instance, transition and reason") {
   ctl::EventLines lines{0};
   const auto event = [](const char *text) { return record::from_json<daemon::EventRecord>(text).value(); };
   setenv("TZ", "UTC", 1);

@@ -28,7 +28,7 @@ TEST_CASE("probes answer with an HTTP status and give the reason") {
   CHECK(answer(node("critical", false, false), "/livez").status == 503);
 }
 
-TEST_CASE("only the master answers for an instance or an address") {
+TEST_CASE("the HTTP probe for an instance or a VIP succeeds only on the master") {
   const auto page = node("ok", true, true);
   CHECK(answer(page, "/master/VI_1").status == 200);
   CHECK(answer(page, "/master/VI_2").status == 503);

@@ -50,7 +50,7 @@ TEST_CASE("a server is not free while persistence or UDP flows lead to it") {
   CHECK(ctl::drain_of(group, "S", "A") == Drain{Drain::Kind::busy, 3});
 }
 
-TEST_CASE("times are read as people write them") {
+TEST_CASE("durations are parsed with their units") {
   CHECK(ctl::parse_time_span("5m") == 5min);
   CHECK(ctl::parse_time_span("1h30m") == 90min);
   CHECK(ctl::parse_time_span("90") == 90s);
@@ -59,7 +59,7 @@ TEST_CASE("times are read as people write them") {
     CHECK_FALSE(ctl::parse_time_span(wrong));
 }
 
-TEST_CASE("either socket path of a daemon gives the other") {
+TEST_CASE("either socket path of a daemon can be derived from the other") {
   CHECK(ctl::control_socket("/run/x/status.sock") == "/run/x/control.sock");
   CHECK(ctl::control_socket("/run/other.sock") == "/run/other.control.sock");
   CHECK(ctl::control_socket("/run/other.control.sock") == "/run/other.control.sock");

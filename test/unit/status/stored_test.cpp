@@ -72,7 +72,7 @@ TEST_CASE("the server overrides of 0b6755f are read, and written as they were") 
   CHECK(overrides.text() == text);
 }
 
-TEST_CASE("a report of 0b6755f is read whole, and its routers decide the same again") {
+TEST_CASE("a report of 0b6755f is read completely, and its replay yields the same decisions") {
   std::istringstream input{data_file("stored/0b6755f.report")};
   const auto report = ctl::read_report(input).value();
   CHECK(report.damaged == 0);

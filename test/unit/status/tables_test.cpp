@@ -71,7 +71,7 @@ TEST_CASE("instances are chosen by name and by address") {
   CHECK(instance_table(backup, {.only = {"VI_9"}}).empty());
 }
 
-TEST_CASE("durations have two units") {
+TEST_CASE("a duration is printed with at most two units") {
   CHECK(duration_text(0.42) == "0.4s");
   CHECK(duration_text(-3) == "0.0s");
   CHECK(duration_text(59.9) == "59s");
@@ -80,7 +80,7 @@ TEST_CASE("durations have two units") {
   CHECK(duration_text(3600) == "1h");
 }
 
-TEST_CASE("real servers stand below their service") {
+TEST_CASE("real servers are listed below their service") {
   const auto page = status_with(R"("time":2000000,"services":[{"service":"[10.0.0.1]:tcp:443","quorum":true,"servers":[
     {"server":"[10.0.1.11]:tcp:443","state":"up","weight":10,"active":812,"title":"10.0.1.11:443","since":1996400},
     {"server":"[10.0.1.12]:tcp:443","state":"down","weight":10,"active":null,"why":"TCP_CHECK: Connection refused"}],

@@ -64,7 +64,7 @@ std::string source_of_advert(Capture &capture, std::uint8_t priority) {
 
 }  // namespace
 
-TEST_CASE("without a socket an instance is faulty, until there is one") {
+TEST_CASE("an instance is in FAULT until its socket can be opened") {
   IN_NETWORK_NAMESPACE
   make_link();
   set("ipv4/igmp_max_memberships", "0");

@@ -148,7 +148,7 @@ TEST_CASE("a link that goes down is a fault at once, which clears when it comes 
   CHECK(fixture.wait_for("192.0.2.100"));
 }
 
-TEST_CASE("an interface that is deleted and comes back is followed") {
+TEST_CASE("an instance recovers when its interface is deleted and recreated") {
   IN_NETWORK_NAMESPACE
   make_link();
   EngineFixture fixture;
@@ -184,7 +184,7 @@ TEST_CASE("a reload of the same plan does nothing, another applies the differenc
   CHECK(fixture.wait_without("192.0.2.100"));
 }
 
-TEST_CASE("a reload of the base priority meets the weights' limit as a start would") {
+TEST_CASE("a reload of the base priority clamps the effective priority as a start would") {
   IN_NETWORK_NAMESPACE
   make_link();
   EngineFixture fixture;
@@ -203,7 +203,7 @@ TEST_CASE("a reload of the base priority meets the weights' limit as a start wou
   CHECK(fixture.engine->find("VI_1")->router().priority() == base::Priority{220});
 }
 
-TEST_CASE("leftovers of an earlier run are removed first") {
+TEST_CASE("VIPs left by an earlier run are removed at the start") {
   IN_NETWORK_NAMESPACE
   make_link();
   ip("addr add 192.0.2.100/24 dev lan0");

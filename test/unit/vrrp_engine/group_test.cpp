@@ -78,7 +78,7 @@ TEST_CASE("a group that is renamed or gets other notify scripts continues withou
   CHECK(fixture.wait_line("VRRP_Group(H) Syncing instances to FAULT state"));
 }
 
-TEST_CASE("a member that leaves goes on with its own health") {
+TEST_CASE("a member that leaves its group continues with its own health") {
   AT_GROUP_SITE;
   ip("link set wan1 down");
   REQUIRE(fixture.both(false));

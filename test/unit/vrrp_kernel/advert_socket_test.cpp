@@ -80,7 +80,7 @@ TEST_CASE("an advert to the group reaches the other end and not ourselves") {
   CHECK(pair.received_a.messages.empty());
 }
 
-TEST_CASE("an advert is marked as network control on the wire, and counted in its header") {
+TEST_CASE("an advert is marked as network control on the wire, and its IP identification increases") {
   IN_NETWORK_NAMESPACE
   make_veth_pair();
   Pair pair{Family::ipv4};
@@ -156,7 +156,7 @@ TEST_CASE("a burst of adverts is received completely and in order") {
   for (unsigned n = 0; n < count; ++n) REQUIRE(pair.received_b.messages[n] == Message(8, static_cast<std::byte>(n)));
 }
 
-TEST_CASE("the backlog is delivered without a turn of the loop") {
+TEST_CASE("queued adverts are delivered without a turn of the event loop") {
   IN_NETWORK_NAMESPACE
   make_veth_pair();
   Pair pair{Family::ipv4};
@@ -170,7 +170,7 @@ TEST_CASE("the backlog is delivered without a turn of the loop") {
   CHECK(pair.received_b.messages.size() == count);
 }
 
-TEST_CASE("the longest advert passes, and what is longer than any is dropped") {
+TEST_CASE("the longest valid advert is received, and a longer packet is dropped") {
   IN_NETWORK_NAMESPACE
   make_veth_pair();
   const auto family = GENERATE(Family::ipv4, Family::ipv6);

@@ -150,7 +150,7 @@ TEST_CASE("an address that cannot be announced does not stop the others") {
 }
 
 // A slow link: the queue keeps the frames, and with them the socket's memory.
-TEST_CASE("a full socket is waited for") {
+TEST_CASE("announcements wait while the socket buffer is full") {
   IN_NETWORK_NAMESPACE
   make_veth_pair();
   if (std::system("tc qdisc add dev va root tbf rate 1mbit burst 2000 limit 4000000 2>/dev/null") != 0) {

@@ -76,7 +76,7 @@ struct Host {
       std::make_unique<vrrp::OwnedResources>(reconciler, [](base::Instant) {});
 };
 
-TEST_CASE("a failed removal is reported, logged once, and repeated after its claim is gone") {
+TEST_CASE("a failed removal is reported, logged once, and repeated after its owner is gone") {
   IN_NETWORK_NAMESPACE
   Host host;
   host.hold_vip();

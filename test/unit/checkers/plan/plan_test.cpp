@@ -217,7 +217,7 @@ TEST_CASE("SMTP_CHECK checks the real server beside its host blocks if it has co
   CHECK(checked("connect_timeout 3") == Lines{"192.0.2.10 retry 1", "192.0.2.11 retry 1"});
 }
 
-TEST_CASE("the same text makes the same plan") { CHECK(plan_of(everything) == plan_of(everything)); }
+TEST_CASE("equal configuration text yields an equal plan") { CHECK(plan_of(everything) == plan_of(everything)); }
 
 TEST_CASE("quorum is at most the total weight, and hysteresis is less than quorum") {
   const auto plan = plan_of(

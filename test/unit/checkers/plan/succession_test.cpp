@@ -33,7 +33,7 @@ std::string tcp(int port) { return fmt::format(" TCP_CHECK {{\n connect_port {}\
 
 }  // namespace
 
-TEST_CASE("a service is the same whatever its group's addresses are") {
+TEST_CASE("a service keeps its identity when the addresses of its group change") {
   const auto group = [](const std::string &entries) { return "virtual_server_group G {\n" + entries + "}\n"; };
   const auto tcp_and_udp = service("group G", " protocol TCP\n") + service("group G", " protocol UDP\n");
   CHECK(services(group(" 192.0.2.1 80\n 192.0.2.2 80\n") + tcp_and_udp, group(" 192.0.2.2 80\n") + tcp_and_udp) ==
@@ -49,7 +49,7 @@ TEST_CASE("services are told apart by name, protocol and the family of their mar
         std::vector<std::size_t>{0, none});
 }
 
-TEST_CASE("a changed check succeeds the previous check of the same type") {
+TEST_CASE("a changed check is paired with the previous check of the same type") {
   CHECK(checks(tcp(1) + tcp(2), tcp(2) + tcp(3)) == std::vector<Predecessor>{{1, true}, {0, false}});
   CHECK(checks(tcp(1), tcp(1) + tcp(2)) == std::vector<Predecessor>{{0, true}, {none, false}});
   CHECK(checks(tcp(1), " DNS_CHECK {\n }\n") == std::vector<Predecessor>{{none, false}});

@@ -17,7 +17,7 @@ Length length_of(std::string_view lines) { return read_header("HTTP/1.1 200 OK\r
 
 }  // namespace
 
-TEST_CASE("three digits after the first word are a status, whatever the word is") {
+TEST_CASE("three digits after the first word of a response are its status code, whatever that word is") {
   for (const auto *line : {"HTTP/1.1 200 OK", "HTTP/1.0 200", "HTTP/2 200", "HTTP/2 200 ", "HTTP/1.2 200 OK",
                            "HTTP 200", "ICY 200 OK", "HTTP/1.1\t200 OK", "HTTP/1.1  200 D'accord \xe9"}) {
     CAPTURE(line);
@@ -63,7 +63,7 @@ TEST_CASE("Content-Length is used only if it is unambiguous") {
   }
 }
 
-TEST_CASE("some answers have no body") {
+TEST_CASE("some HTTP status codes imply an empty body") {
   CHECK(read_header("HTTP/1.1 204 No Content\r\n\r\n").length == 0);
   CHECK(read_header("HTTP/1.1 304 Not Modified\r\nContent-Length: 5\r\n\r\n").length == 0);
 }

@@ -39,7 +39,7 @@ constexpr std::string_view hello_digest = "5d41402abc4b2a76b9719d911017c592";
 
 }  // namespace
 
-TEST_CASE("a request is keepalived's, byte for byte") {
+TEST_CASE("an HTTP request equals keepalived's, byte for byte") {
   using P = parser::HttpProtocol;
   CHECK(http_request(page(), P::http_1_0) ==
         "GET /x HTTP/1.0\r\nUser-Agent: KeepAliveClient\r\nHost: vs.example\r\n\r\n");
@@ -111,7 +111,7 @@ TEST_CASE("a body shorter than Content-Length is evaluated as received") {
   CHECK(evaluated(wanted, "HTTP/1.1 200 OK\r\nContent-Length: 50\r\n\r\nhello") == good());
 }
 
-TEST_CASE("chunks are digested as they are sent") {
+TEST_CASE("the digest of a chunked body covers the bytes as they are sent") {
   const auto digest = [](std::string_view answer) {
     const auto any = page();
     HttpReply reply{any, true};

@@ -30,7 +30,7 @@ std::string far(std::size_t before, std::string_view text) {
 
 }  // namespace
 
-TEST_CASE("a page need not be UTF-8 for a pattern that is") {
+TEST_CASE("a UTF-8 regex can search a page that is not valid UTF-8") {
   const std::string_view page{"caf\xe9: all services fine, BROKEN none\n"};
   CHECK(evaluated(pattern("fine", {"utf"}), page) == good());
   CHECK(evaluated(pattern("caf.:", {"utf"}), page) == no_match);
@@ -39,7 +39,7 @@ TEST_CASE("a page need not be UTF-8 for a pattern that is") {
   CHECK(evaluated(unwanted, page) == no_match);
 }
 
-TEST_CASE("an offset may lie within a character") {
+TEST_CASE("a regex offset may lie within a multi-byte character") {
   auto late = pattern("fine", {"utf"});
   for (late.min_offset = 0; late.min_offset < 6; ++late.min_offset) {
     CAPTURE(late.min_offset);
@@ -75,7 +75,7 @@ TEST_CASE("splitting a long page does not split characters") {
   }
 }
 
-TEST_CASE("offsets are those of the page, however long it is") {
+TEST_CASE("regex offsets count from the start of the page, however long it is") {
   const auto page = far(window + 10, "fine");
   auto late = pattern("fine");
   late.min_offset = window + 10;

@@ -41,7 +41,7 @@ TEST_CASE("the sync daemon follows lvs_sync_daemon, and its ID defaults to the V
   CHECK(whole->daemon == daemon);
 }
 
-TEST_CASE("without an instance the checkers' process runs the daemons, with id 0") {
+TEST_CASE("without an instance the checker process runs the IPVS sync daemons, with ID 0") {
   Options options;
   options.run_all = true;
   const auto alone = config_of("lvs_sync_daemon eth1");

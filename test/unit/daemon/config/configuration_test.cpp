@@ -23,7 +23,7 @@ std::string refusal(std::vector<std::string> mistakes_before, std::vector<std::s
 
 }  // namespace
 
-TEST_CASE("only new errors count against a reload") {
+TEST_CASE("only new configuration errors make a reload fail") {
   CHECK(refusal({}, {}).empty());
   CHECK(refusal({"a", "b"}, {"b", "a"}).empty());
   CHECK(refusal({"a"}, {}).empty());
@@ -31,7 +31,8 @@ TEST_CASE("only new errors count against a reload") {
   CHECK(refusal({"b"}, {"a", "b", "c"}).find("has 2 errors;") != std::string::npos);
 }
 
-TEST_CASE("a snapshot carries keys and route names, and one from an older release keeps those that run") {
+TEST_CASE(
+    "a snapshot carries keys and route names, and one from an older release uses those of the running configuration") {
   HostFiles files;
   files.keys["/key"] = {.content = "secret", .is_shared = true};
   files.route_names.learn(netlink::IprouteNames::Kind::table, "77 late");

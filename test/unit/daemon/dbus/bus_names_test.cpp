@@ -7,7 +7,7 @@ namespace bus_names_test {
 using namespace sempervivum;
 using namespace sempervivum::daemon;
 
-TEST_CASE("objects are below the process's namespace and instance") {
+TEST_CASE("D-Bus object paths contain the namespace and instance of the process") {
   CHECK(general_path({}) == "/org/keepalived/Vrrp1/Vrrp");
   CHECK(general_path({.net_namespace = "blue", .instance = ""}) == "/org/keepalived/Vrrp1/blue/Vrrp");
   CHECK(general_path({.net_namespace = "blue", .instance = "east"}) == "/org/keepalived/Vrrp1/blue/east/Vrrp");
@@ -28,7 +28,7 @@ TEST_CASE("an instance without an interface has a placeholder in its object path
         "/org/keepalived/Vrrp1/Instance/any/7/IPv4");
 }
 
-TEST_CASE("states are reported by number and name") {
+TEST_CASE("D-Bus reports states by number and name") {
   const std::vector<std::pair<std::uint32_t, std::string_view>> rows{{0, "Init"},  {1, "Backup"},   {2, "Master"},
                                                                      {3, "Fault"}, {97, "Deleted"}, {98, "Stop"}};
   for (const auto &[number, word] : rows) CHECK(bus_status_name(number) == word);

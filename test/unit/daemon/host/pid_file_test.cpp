@@ -63,7 +63,7 @@ TEST_CASE("a pid file holds the pid, is world-readable and is removed by its own
   umask(before);
 }
 
-TEST_CASE("a longer stale pid is replaced whole") {
+TEST_CASE("a longer stale pid is overwritten completely") {
   const test::TemporaryDirectory directory;
   const auto path = directory.write("x.pid", "4194303999\nrubbish\n");
   const auto file = PidFile::write(path);
@@ -71,7 +71,7 @@ TEST_CASE("a longer stale pid is replaced whole") {
   CHECK(contents(path) == std::to_string(getpid()) + "\n");
 }
 
-TEST_CASE("a forked child that lets go of a pid file leaves it in place") {
+TEST_CASE("a forked child that closes a pid file does not remove it") {
   const test::TemporaryDirectory directory;
   const auto path = directory.path("x.pid");
   std::optional<PidFile> file{std::move(*PidFile::write(path))};
@@ -82,7 +82,7 @@ TEST_CASE("a forked child that lets go of a pid file leaves it in place") {
   CHECK(exists(path));
 }
 
-TEST_CASE("the lock of a living process refuses a second writer") {
+TEST_CASE("a pid file that a running process has locked refuses a second writer") {
   const test::TemporaryDirectory directory;
   const auto path = directory.path("x.pid");
   const auto file = PidFile::write(path);
@@ -103,7 +103,7 @@ TEST_CASE("a pid file is never written through a link") {
   CHECK(contents(directory.path("victim")) == "precious");
 }
 
-TEST_CASE("only a living keepalived counts as running") {
+TEST_CASE("a pid file counts only if its process is a running keepalived") {
   const test::TemporaryDirectory directory;
   CHECK_FALSE(daemon::is_running(directory.path("missing")));
   CHECK_FALSE(daemon::is_running(directory.write("empty", "")));

@@ -100,7 +100,7 @@ TEST_CASE("a destroyed channel runs no callbacks") {
   CHECK_FALSE(wire.closed);
 }
 
-TEST_CASE("messages that the socket does not take arrive later, in order") {
+TEST_CASE("messages that do not fit the socket buffer arrive later, in order") {
   Wire wire;
   constexpr std::size_t count = 3000;
   for (std::size_t number = 0; number < count; ++number) wire.left->send({Kind::command, std::to_string(number)});
@@ -110,7 +110,7 @@ TEST_CASE("messages that the socket does not take arrive later, in order") {
   CHECK(wire.left->is_idle());
 }
 
-TEST_CASE("only the latest state of a subject waits, in the place of the first") {
+TEST_CASE("a queued state message is replaced by a later one for the same subject, at the same position") {
   Wire wire;
   std::size_t filling = 0;
   for (; wire.left->is_idle(); ++filling) wire.left->send({Kind::command});
@@ -126,7 +126,7 @@ TEST_CASE("only the latest state of a subject waits, in the place of the first")
   CHECK(wire.heard[filling + 2].kind == Kind::reloaded);
 }
 
-TEST_CASE("a body of any length arrives whole, and is not replaced once it is on its way") {
+TEST_CASE("a body of any length arrives whole, and is not replaced once sending has begun") {
   Wire wire;
   std::string body;
   for (int number = 0; number < 500000; ++number) body += std::to_string(number);
@@ -138,7 +138,7 @@ TEST_CASE("a body of any length arrives whole, and is not replaced once it is on
   CHECK(wire.heard[1].body == "short");
 }
 
-TEST_CASE("the last messages of a process that has gone can be taken") {
+TEST_CASE("the last messages of a process that has exited can still be read") {
   Wire wire;
   wire.right->send({Kind::ask});
   wire.left->send({.kind = Kind::overrides, .body = "{}"});
@@ -148,7 +148,7 @@ TEST_CASE("the last messages of a process that has gone can be taken") {
   CHECK(last[0].body == "{}");
 }
 
-TEST_CASE("signals arrive through the loop") {
+TEST_CASE("signals are delivered through the event loop") {
   event::block_signals();
   boost::asio::io_context io{1};
   std::vector<int> seen;

@@ -29,7 +29,7 @@ ChildEvent fault(std::string text) {
 
 }  // namespace
 
-TEST_CASE("events are the same in the other process") {
+TEST_CASE("events are read back unchanged after serialization") {
   const auto bytes = daemon::to_bytes(ChildEvent{.at = base::Instant{7s}, .name = "VI_1", .decision = taken_over}) +
                      daemon::to_bytes(fault("interface down (eth0)"));
   const auto read = daemon::read_events(bytes);

@@ -67,7 +67,7 @@ bool ends_with(const std::string &text, const std::string &end) { return text.en
 
 }  // namespace
 
-TEST_CASE("stamps have the forms keepalived and syslog use") {
+TEST_CASE("log timestamps have the formats of keepalived and syslog") {
   setenv("TZ", "UTC", 1);
   tzset();
   CHECK(daemon::stamped_line(1795417406, "text") == "Mon Nov 23 07:03:26 2026: text\n");
@@ -123,7 +123,7 @@ TEST_CASE("a syslog daemon on a stream socket gets whole lines, however slowly i
   CHECK(sink.lost() == 0);
 }
 
-TEST_CASE("lines that do not fit wait, and leave in their order when there is room") {
+TEST_CASE("log lines that do not fit the buffer are queued and later sent in order") {
   const test::TemporaryDirectory directory;
   FakeLogDaemon log_daemon{directory.path("log")};
   daemon::SyslogSink sink{"K", LOG_DAEMON, directory.path("log")};
@@ -163,7 +163,7 @@ TEST_CASE("the oldest queued lines are dropped on overflow, and the loss is logg
   CHECK(sink.lost() == 0);
 }
 
-TEST_CASE("a restarted log daemon is found again") {
+TEST_CASE("the log reconnects to a restarted syslog daemon") {
   const test::TemporaryDirectory directory;
   daemon::SyslogSink sink{"K", LOG_DAEMON, directory.path("log")};
   sink.write(Severity::info, "nobody listens");
@@ -179,7 +179,7 @@ TEST_CASE("a restarted log daemon is found again") {
   CHECK(ends_with(second.next(), "two"));
 }
 
-TEST_CASE("where there is no log daemon, lines are counted over one socket until there is one") {
+TEST_CASE("without a syslog daemon one socket is kept, and lost lines are counted until the daemon appears") {
   const test::TemporaryDirectory directory;
   daemon::SyslogSink sink{"K", LOG_DAEMON, directory.path("log")};
   const auto descriptor = sink.socket().number();
@@ -218,7 +218,7 @@ TEST_CASE("a stuck log target does not block the caller, and drain reports it") 
   read_end.close();  // lets the worker end
 }
 
-TEST_CASE("the log goes to every target asked for") {
+TEST_CASE("the log is written to every configured target") {
   const test::TemporaryDirectory directory;
   daemon::Options options;
   options.syslog = false;
@@ -243,7 +243,7 @@ TEST_CASE("a write error on the log file is reported once, to another target") {
   CHECK(full.take_failure() == 0);
 }
 
-TEST_CASE("a log file is never reached through a link") {
+TEST_CASE("a log file is never opened through a link") {
   const test::TemporaryDirectory directory;
   directory.write("victim", "");
   REQUIRE(symlink(directory.path("victim").c_str(), directory.path("link").c_str()) == 0);

@@ -57,7 +57,7 @@ TEST_CASE("lines arrive in order, and the FIFO is removed by its creator") {
   CHECK(fixture.book.lines.empty());
 }
 
-TEST_CASE("while the FIFO is full lines wait, and the newest survive") {
+TEST_CASE("while the FIFO is full, lines are queued and the newest are kept") {
   FifoFixture fixture;
   auto fifo = fixture.make();
   const std::string padding(1000, 'x');
@@ -101,7 +101,7 @@ TEST_CASE("the reader script is terminated even if its FIFO is closed right afte
   CHECK(ended);
 }
 
-TEST_CASE("lines wait while a shortage keeps the FIFO closed") {
+TEST_CASE("lines are queued while a resource shortage prevents opening the FIFO") {
   FifoFixture fixture;
   {
     std::optional<sempervivum::test::WithoutDescriptors> shortage{std::in_place};

@@ -36,7 +36,7 @@ TEST_CASE("a multi-line reply counts as one reply") {
   CHECK(dialog.handle_reply_line("220 go\r") == "HELO a.example\r\n");
 }
 
-TEST_CASE("a refused recipient is left out, and all of them refused is a failure") {
+TEST_CASE("a refused recipient is skipped, and the mail fails if all are refused") {
   SmtpDialog dialog{sample_mail()};
   CHECK(converse(dialog, {"220 x", "250 x", "250 x", "550 x", "250 x"}).ends_with("DATA\r\n"));
   SmtpDialog lonely{sample_mail()};
@@ -88,7 +88,7 @@ TEST_CASE("no line of a message exceeds the SMTP limit, however many recipients 
   CHECK(names == 60);
 }
 
-TEST_CASE("the envelope has the bare address") {
+TEST_CASE("the SMTP envelope has the address without a display name") {
   CHECK(bare_address("a@b") == "a@b");
   CHECK(bare_address("Some <Name> <a@b>") == "a@b");
   CHECK(bare_address("broken <a@b") == "a@b");

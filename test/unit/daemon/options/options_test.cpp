@@ -46,7 +46,7 @@ TEST_CASE("the default options are keepalived's") {
   CHECK_FALSE(options.umask);
 }
 
-TEST_CASE("a program under a prefix of its own looks there first for its configuration") {
+TEST_CASE("a program installed under its own prefix looks there first for its configuration") {
   using Files = std::array<std::string, 2>;
   const std::string usual = "/etc/keepalived/keepalived.conf";
   for (const auto *program : {"/usr/sbin/keepalived", "/usr/bin/keepalived", "/sbin/keepalived",
@@ -59,13 +59,13 @@ TEST_CASE("a program under a prefix of its own looks there first for its configu
   CHECK(default_config_files("/opt/ha/sbin/keepalived") == Files{"/opt/ha" + usual, usual});
 }
 
-TEST_CASE("a file on the command line is taken as given, even if it is the usual one") {
+TEST_CASE("a file on the command line is used as given, even if it is the default one") {
   CHECK_FALSE(parse({"--check"}).options.config_file_given);
   CHECK(parse({"-f", "/etc/keepalived/keepalived.conf"}).options.config_file_given);
   CHECK(parse({"--check", "/etc/keepalived/keepalived.conf"}).options.config_file_given);
 }
 
-TEST_CASE("letters, long names and abbreviations mean the same") {
+TEST_CASE("short options, long options and abbreviations are equivalent") {
   for (const auto &words : std::vector<std::vector<std::string>>{
            {"-n", "-l", "-D", "-D", "-f", "x.conf", "-p", "a.pid"},
            {"-nlDD", "-fx.conf", "-pa.pid"},
@@ -80,7 +80,7 @@ TEST_CASE("letters, long names and abbreviations mean the same") {
   }
 }
 
-TEST_CASE("wrong options are all reported in keepalived's words") {
+TEST_CASE("all invalid options are reported with keepalived's messages") {
   const std::vector<BadCommandLine> cases{
       {{"--foo", "-f"}, {"Unknown option --foo", "Missing parameter for option -f"}},
       {{"-Z", "-n"}, {"Unknown option -Z"}},
@@ -102,7 +102,7 @@ TEST_CASE("wrong options are all reported in keepalived's words") {
   }
 }
 
-TEST_CASE("after a wrong option the rest is still read") { CHECK(parse({"--foo", "-n"}).options.foreground); }
+TEST_CASE("the options after an invalid one are still parsed") { CHECK(parse({"--foo", "-n"}).options.foreground); }
 
 TEST_CASE("a bad facility or mask is reported and ignored") {
   const auto parsed = parse({"-S", "foo", "-u", "zz", "-u", "01000"});
@@ -120,7 +120,7 @@ TEST_CASE("a mask is parsed as a C integer literal") {
   CHECK(parse({"-u", "0"}).options.umask == 0);
 }
 
-TEST_CASE("facilities go by number and by name") {
+TEST_CASE("a syslog facility is accepted by number and by name") {
   CHECK(facility_number("0") == LOG_LOCAL0);
   CHECK(facility_number("7") == LOG_LOCAL7);
   CHECK(facility_number("local3") == LOG_LOCAL3);
@@ -129,7 +129,7 @@ TEST_CASE("facilities go by number and by name") {
   for (const auto *word : {"8", "local", "local8", "local10", "", "mail"}) CHECK_FALSE(facility_number(word));
 }
 
-TEST_CASE("signal words name keepalived's signals") {
+TEST_CASE("signal names map to keepalived's signals") {
   for (const auto &[word, number] :
        {Word{"STOP", SIGTERM}, Word{"RELOAD", SIGHUP}, Word{"DATA", SIGUSR1}, Word{"STATS", SIGUSR2},
         Word{"STATS_CLEAR", SIGRTMAX - 1}, Word{"JSON", SIGRTMIN + 2}}) {
@@ -150,7 +150,7 @@ TEST_CASE("-C runs without VRRP, and --check validates") {
   CHECK(parse({"--dump-schema"}).options.action == Action::dump_schema);
 }
 
-TEST_CASE("the optional argument of a test is part of its word") {
+TEST_CASE("the optional argument of -t must be attached to the option") {
   CHECK_FALSE(parse({"-t"}).options.test_log);
   CHECK(parse({"-tout"}).options.test_log == "out");
   CHECK(parse({"--config-test=out"}).options.test_log == "out");
@@ -168,7 +168,7 @@ TEST_CASE("options without effect are remembered by name") {
   CHECK(parse({"-d", "-M"}).options.without_effect == std::vector<std::string>{"core-dump-pattern"});
 }
 
-TEST_CASE("SNMP can be asked for without the configuration") {
+TEST_CASE("SNMP can be enabled on the command line alone") {
   CHECK_FALSE(parse({}).options.snmp);
   const auto options = parse({"-x", "-A", "tcp:x"}).options;
   CHECK(options.snmp);

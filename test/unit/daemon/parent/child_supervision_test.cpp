@@ -28,27 +28,27 @@ struct ExitCase {
 
 }  // namespace
 
-TEST_CASE("restarts are delayed more and more, up to a minute") {
+TEST_CASE("the restart delay of a child grows up to a minute") {
   RespawnDelay delay;
   std::vector<long> delays;
   for (int restart = 0; restart < 10; ++restart) delays.push_back(delay.next(59s).count());
   CHECK(delays == std::vector<long>{0, 1, 2, 4, 8, 16, 32, 60, 60, 60});
 }
 
-TEST_CASE("the delay starts anew after a minute of running") {
+TEST_CASE("the restart delay is reset after a minute of running") {
   RespawnDelay delay;
   for (int restart = 0; restart < 5; ++restart) delay.next(1s);
   CHECK(delay.next(60s) == 0s);
   CHECK(delay.next(1s) == 1s);
 }
 
-TEST_CASE("a child that ends for a shortage is told apart") {
+TEST_CASE("an exit because of a resource shortage is distinguished from other exits") {
   CHECK(classify_exit(42, exited(75)).shortage);
   CHECK(classify_exit(42, exited(75)).permanent == 0);
   CHECK_FALSE(classify_exit(42, exited(70)).shortage);
 }
 
-TEST_CASE("a child's exit is logged in keepalived's words, and some exits are fatal") {
+TEST_CASE("a child's exit is logged with keepalived's messages, and some exits are fatal") {
   const std::vector<ExitCase> exit_cases{
       {exited(0), "", 0},
       {exited(1), "pid 42 exited with permanent error FATAL. Terminating", 1},

@@ -31,7 +31,7 @@ ConfigReading::Result read_by(const ConfigReading::Load &load, base::Duration ti
 
 }  // namespace
 
-TEST_CASE("A configuration arrives from the side process with its log lines and errors") {
+TEST_CASE("a configuration arrives from the side process with its log lines and errors") {
   const test::TemporaryDirectory directory;
   Options options;
   options.config_file = directory.path("keepalived.conf");
@@ -49,7 +49,7 @@ TEST_CASE("A configuration arrives from the side process with its log lines and 
   CHECK(found->lines.back().severity == direct.lines.back().severity);
 }
 
-TEST_CASE("A missing file arrives as an exit status without a configuration") {
+TEST_CASE("a missing file arrives as an exit status without a configuration") {
   Options options;
   options.config_file = "/nonexistent/keepalived.conf";
   const auto found = read_by([&options] { return load_configuration(options); });
@@ -58,7 +58,7 @@ TEST_CASE("A missing file arrives as an exit status without a configuration") {
   CHECK_FALSE(found->configuration);
 }
 
-TEST_CASE("A reader that keeps dying or throwing is reported") {
+TEST_CASE("a configuration reader that keeps dying or throwing is reported") {
   const bool is_killed = GENERATE(true, false);
   const auto found = read_by([is_killed]() -> LoadedConfiguration {
     if (is_killed) raise(SIGKILL);
@@ -68,7 +68,7 @@ TEST_CASE("A reader that keeps dying or throwing is reported") {
   CHECK(found.error() == "the process that reads the configuration has crashed or run out of memory");
 }
 
-TEST_CASE("A reading is repeated after a shortage or the death of the reader") {
+TEST_CASE("the configuration is read again after a resource shortage or a crash of the reader") {
   const bool is_killed = GENERATE(true, false);
   const test::TemporaryDirectory directory;
   const auto found = read_by([&] {
@@ -84,7 +84,7 @@ TEST_CASE("A reading is repeated after a shortage or the death of the reader") {
   CHECK(found->loss == "second attempt");
 }
 
-TEST_CASE("A reader that hangs is given up after the timeout") {
+TEST_CASE("a configuration reader that hangs is abandoned after the timeout") {
   const auto hang = [] {
     pause();
     return LoadedConfiguration{};

@@ -78,7 +78,7 @@ class HangingScript {
 
 }  // namespace
 
-TEST_CASE("the result of a script arrives through the loop") {
+TEST_CASE("the result of a script is delivered through the event loop") {
   Loop loop;
   CHECK(loop.run(shell("exit 0"), 5s) == RunResult{Kind::exited, 0});
   CHECK(loop.run(shell("exit 3"), 0s) == RunResult{Kind::exited, 3});
@@ -101,7 +101,7 @@ TEST_CASE("a script that ignores SIGTERM is killed after two seconds") {
   CHECK(base::Clock::now() - before >= 2s);
 }
 
-TEST_CASE("a script has its own result after its timeout only if it has carried on") {
+TEST_CASE("a script that timed out keeps its exit status only if it ignored SIGTERM") {
   Loop loop;
   CHECK(loop.run(shell("trap '' TERM; sleep 1"), 500ms) == RunResult{Kind::exited, 0});
   CHECK(loop.run(shell("trap 'exit 0' TERM; sleep 3 & wait"), 500ms).kind == Kind::timed_out);
@@ -153,7 +153,7 @@ TEST_CASE("a script left behind by its runner finishes, and its callback is not 
   CHECK_FALSE(called);
 }
 
-TEST_CASE("scripts that hang in their exec delay no other, and time out") {
+TEST_CASE("scripts that hang in exec delay no other script, and time out") {
   const HangingScript hanging;
   Loop loop;
   int timed_out = 0;
@@ -202,7 +202,7 @@ TEST_CASE("a script that fails to load during a shortage counts as not started")
   CHECK(result->lacked_resources());
 }
 
-TEST_CASE("a detached script starts when the shortage has ended, even if the loop has") {
+TEST_CASE("a detached script starts after a resource shortage, even if the event loop has ended") {
   const test::TemporaryDirectory directory;
   const auto mark = directory.path("mark");
   {

@@ -91,7 +91,7 @@ TEST_CASE("a safe program runs from its resolved path under the name it was give
   CHECK(checked.command == base::Command{"/usr/bin/true", {"/bin/true", "-x"}, 0, 0});
 }
 
-TEST_CASE("a name without a slash is looked for in the path") {
+TEST_CASE("a script name without a slash is searched in PATH") {
   Case test;
   const auto checked = test.check("true");
   REQUIRE(checked.command);
@@ -162,7 +162,7 @@ TEST_CASE("a script that its user cannot execute is disabled") {
         Lines{"WARNING - script '/opt/check' is not executable for uid:gid 65534:65534 - disabling."});
 }
 
-TEST_CASE("the component and the bit that make a root script unsafe are named") {
+TEST_CASE("the report of an unsafe root script names the path component and the permission bit") {
   struct Weakness {
     std::string path;
     FileFacts facts;
@@ -236,7 +236,7 @@ TEST_CASE("the user comes from the command, the script, script_user, keepalived_
   CHECK(check(command({"/opt/check"}), {}) == UserFacts{4, 44});
 }
 
-TEST_CASE("without a user there is nothing to run") {
+TEST_CASE("a script whose user does not exist is not run") {
   Case test;
   CHECK(ScriptSecurity{test.system, test.global}.check(command({"/opt/check"}), identity("who")).lines ==
         Lines{"Unable to set uid/gid for script '/opt/check'"});

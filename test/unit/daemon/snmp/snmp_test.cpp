@@ -69,7 +69,7 @@ TEST_CASE("an object identifier is a sequence of numbers") {
   CHECK(Oid{1, 3} + Oid{6} == Oid{1, 3, 6});
 }
 
-TEST_CASE("a name is found exactly, and the next one across tables") {
+TEST_CASE("an OID is found exactly, and the next OID is found across tables") {
   unsigned reads = 0;
   auto tree = pages(reads);
   CHECK(tree.find({1, 2, 5})->second == number(25));
@@ -105,7 +105,7 @@ TEST_CASE("instances are rows in configuration order") {
   CHECK(number_at(rows, entry + "18.1") == std::nullopt);
 }
 
-TEST_CASE("every virtual address is advertised, every excluded one is not") {
+TEST_CASE("SNMP shows every VIP as advertised, and no excluded address") {
   const auto rows = rows_of(vrrp_tables());
   const auto advertising = [&](const std::string &index) {
     return number_at(rows, "1.3.6.1.4.1.9586.100.5.2.6.1.11." + index);

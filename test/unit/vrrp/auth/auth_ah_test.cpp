@@ -128,7 +128,7 @@ TEST_CASE("a unicast packet's TTL may change") {
   CHECK(open(receiver, captures[1], 8));
 }
 
-TEST_CASE("another password is another digest, until a reload changes it") {
+TEST_CASE("an advert with another password is rejected until a reload sets that password") {
   AhAuth receiver{password("abd")};
   CHECK(open(receiver, captures[0]).error() == RejectReason::auth_failure);
   receiver.set_password(password("abc"));

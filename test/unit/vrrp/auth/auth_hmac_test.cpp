@@ -188,7 +188,7 @@ TEST_CASE("the key id selects the key") {
   CHECK(verify(receiver, whole(ipv6)) == RejectReason::auth_ext_invalid_hmac);
 }
 
-TEST_CASE("a trailer too short is malformed") {
+TEST_CASE("a truncated trailer is malformed") {
   HmacAuth receiver{config(), 0};
   const auto packet = whole(ipv6);
   const std::span all{packet};
@@ -196,7 +196,7 @@ TEST_CASE("a trailer too short is malformed") {
         RejectReason::auth_ext_malformed);
 }
 
-TEST_CASE("the same advert twice is a replay at one receiver and good at another") {
+TEST_CASE("a repeated advert is rejected as a replay by one receiver and accepted by another") {
   HmacAuth receiver{config(), 0};
   HmacAuth other{config(), 0};
   CHECK_FALSE(verify(receiver, whole(ipv6)));
@@ -274,7 +274,7 @@ TEST_CASE("sequence numbers wrap around") {
   CHECK_FALSE(guard.admit(sender, ~HmacSequence{0}, noon));
 }
 
-TEST_CASE("a receiver's mark beyond the window expires in time mode only") {
+TEST_CASE("a stored sequence number beyond the time window expires in time mode only") {
   const auto sender = address(ipv6.source);
   const auto ahead = sequence_at(noon + 100s);
   ReplayGuard in_time{config(AntiReplay::time), 1};

@@ -304,7 +304,7 @@ TEST_CASE("the hint for a packet filter depends on the names of tables and chain
   CHECK(fixture.help() == "firewall-cmd --permanent --add-protocol=vrrp && firewall-cmd --reload");
 }
 
-TEST_CASE("the VRID that is suggested is neither heard nor sent") {
+TEST_CASE("the suggested VRID is used neither by a peer nor by this host") {
   DiagnosisFixture fixture{Family::ipv4};
   fixture.other_vip().seen.sent[{eth0, Family::ipv4, base::Vrid{52}}] = 3;
   CHECK(fixture.help().find("such as 53\n") != std::string::npos);

@@ -35,7 +35,7 @@ TEST_CASE("a late unpaced probe of the first round postpones the end") {
   CHECK_FALSE(schedule.due(start + 1101ms));
 }
 
-TEST_CASE("paced probes have time for one instance, and none leaves too late for its answer") {
+TEST_CASE("paced probes get the time for one instance, and none is sent too late for its reply") {
   const auto schedule = schedule_of(20, 1s, 1200ms);
   CHECK(schedule.end() == start + 6600ms);
   CHECK(schedule.due(start + 6100ms));

@@ -53,7 +53,7 @@ TEST_CASE("a virtual link has the group of its base unless the configuration nam
   CHECK(changes({0, 9}, {0, 4}, 4) == "none");
 }
 
-TEST_CASE("an ipvlan with an address of the host is no leftover of the daemon") {
+TEST_CASE("an ipvlan with an address of the host does not count as a leftover of the daemon") {
   test::LinkCacheBuilder host;
   host.typed_link(2, "eth0", "ipvlan").address(2, "192.0.2.100", 24, IFA_F_PERMANENT, netlink::keepalived_protocol);
   CHECK(marked_as_virtual(host.link_cache()).links.size() == 1);

@@ -83,7 +83,7 @@ TEST_CASE("FIFO lines have the name, the state and the priority") {
   CHECK(priority_line("VI_1", State::fault, Priority{120}) == "INSTANCE \"VI_1\" BACKUP_PRIORITY 120");
 }
 
-TEST_CASE("mails say what became of the addresses") {
+TEST_CASE("mails say whether the VIPs were added or removed") {
   const auto plan = plan_with_scripts();
   using sempervivum::base::Mail;
   CHECK(mail(instance(Event::master), plan) ==

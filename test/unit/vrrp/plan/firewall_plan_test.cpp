@@ -48,7 +48,7 @@ TEST_CASE("packets to virtual addresses are dropped unless they are accepted") {
   }
 }
 
-TEST_CASE("addresses are told apart by family and scope") {
+TEST_CASE("the firewall plan separates addresses by family and scope") {
   const auto firewall =
       firewall_of("no_accept\n virtual_ipaddress_excluded {\n 192.0.2.9/24\n }", "", "fe80::100/64\n fd00::100/64");
   CHECK(firewall.addresses4 == std::vector{ip_address("192.0.2.9")});

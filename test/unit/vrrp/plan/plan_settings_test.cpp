@@ -125,13 +125,13 @@ TEST_CASE("names of virtual links of addresses have a prefix of their own") {
   CHECK(plan.links[1].name == "va.51");
 }
 
-TEST_CASE("disable_local_igmp is one setting of the kernel") {
+TEST_CASE("disable_local_igmp maps to one sysctl") {
   const std::string setting = "ipv4/igmp_link_local_mcast_reports";
   CHECK(wanted_settings(plan_of("disable_local_igmp", "", "192.0.2.100/32")) == WantedSettings{{setting, 0}});
   CHECK(wanted_settings(plan_of("", "", "192.0.2.100/32")).empty());
 }
 
-TEST_CASE("addresses that an advert has no room for become excluded ones") {
+TEST_CASE("addresses that do not fit an advert become excluded ones") {
   const auto loaded = parse::text(
       "vrrp_instance VI_1 {\n interface eth0\n virtual_router_id 51\n virtual_ipaddress {\n"
       "~SEQ(X, 1, 120) fd08::${X}/128\n }\n virtual_ipaddress_excluded {\n fd09::1/128\n }\n}\n");

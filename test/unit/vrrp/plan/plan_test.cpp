@@ -71,7 +71,7 @@ TEST_CASE("configured values reach the plan") {
   CHECK(plan.trackers == std::vector<TrackRule>{{TrackKind::interface, "eth1", -20, false}});
 }
 
-TEST_CASE("an interface that addresses or routes are on is needed, whatever weight it has") {
+TEST_CASE("an interface with VIPs or routes is tracked with weight 0, whatever weight is configured") {
   const auto plan = instance_of(R"(
     virtual_ipaddress {
       192.0.2.1/24
@@ -246,7 +246,7 @@ TEST_CASE("spelling out the default weight of a tracked file does not change the
   CHECK(tracking("load").instances == tracking("load weight 1").instances);
 }
 
-TEST_CASE("notify scripts go to their events") {
+TEST_CASE("each notify script is planned for its event") {
   const auto plan = instance_of(one_address + R"(
     notify_master "/bin/up 1"
     notify_backup /missing
@@ -256,7 +256,7 @@ TEST_CASE("notify scripts go to their events") {
   CHECK(plan.notify.any()->path == "/bin/any");
 }
 
-TEST_CASE("the same text makes the same plan, whatever its layout") {
+TEST_CASE("the layout of the configuration text does not change the plan") {
   const auto wide = plan_of("vrrp_instance A {\n interface eth0\n virtual_router_id 1\n" + one_address + "}\n");
   const auto narrow =
       plan_of("! moved\n\nvrrp_instance A {\n\n interface eth0\n virtual_router_id 1\n" + one_address + "}\n# end\n");

@@ -77,7 +77,7 @@ TEST_CASE("rejecting route types have no next hops, and local types have the sco
   CHECK(route("local 10.29.0.1 dev eth0 scope global").scope == RT_SCOPE_UNIVERSE);
 }
 
-TEST_CASE("several hops share the traffic") {
+TEST_CASE("a multipath route is planned with all its next hops") {
   const auto found =
       planned("10.27.0.0/16 nexthop via 10.9.0.3 dev eth0 weight 2 nexthop via 10.9.0.4 realms 3/4 onlink");
   REQUIRE(found.route.hops.size() == 2);
@@ -88,7 +88,7 @@ TEST_CASE("several hops share the traffic") {
   CHECK(route("10.28.0.0/16 or 10.9.0.5 via 10.9.0.4").hops.size() == 2);
 }
 
-TEST_CASE("metrics go to the kernel in its units") {
+TEST_CASE("route metrics are converted to the kernel's units") {
   const auto metrics = route(
                            "10.20.0.0/16 dev eth0 mtu lock 1400 rtt 1s rttvar 2s rto_min lock 300ms cwnd lock 7 "
                            "features ecn congctl cubic")
@@ -118,14 +118,14 @@ TEST_CASE("a tracked route has keepalived's protocol, an untracked one its own")
   CHECK_FALSE(planned("10.30.0.0/16 dev eth0 no_track").track);
 }
 
-TEST_CASE("IPv6 routes have options of their own") {
+TEST_CASE("the options specific to IPv6 routes reach the plan") {
   const auto found = route("fd06::/64 from fd07::/64 via fe80::9 dev eth0 expires 100 pref high");
   CHECK(found.source == netlink::Prefix{ip_address("fd07::"), 64});
   CHECK(found.expires == 100);
   CHECK(found.preference == 1);
 }
 
-TEST_CASE("encapsulations are those of ip-route") {
+TEST_CASE("route encapsulations are planned as in ip-route") {
   const auto encap = [](const std::string &line) {
     return route("10.1.0.0/16 dev eth0 encap " + line).hops.at(0).encap;
   };

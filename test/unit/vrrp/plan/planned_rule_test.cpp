@@ -40,7 +40,7 @@ netlink::Rule rule(const std::string &line) {
 
 }  // namespace
 
-TEST_CASE("rules without a preference count down from 16384, each family by itself") {
+TEST_CASE("rules without a preference count down from 16384, separately for each family") {
   RulePreferences preferences;
   std::vector<std::uint32_t> found;
   for (const auto &line : lines_of("from 10.1.0.0/16 table 1\nfrom fd01::/64 table 1\nfrom 10.2.0.0/16 table 1\n"
@@ -49,7 +49,7 @@ TEST_CASE("rules without a preference count down from 16384, each family by itse
   CHECK(found == std::vector<std::uint32_t>{16384, 16384, 16383, 7, 16383});
 }
 
-TEST_CASE("conditions go to the rule") {
+TEST_CASE("the selectors of a rule reach the plan") {
   const auto found =
       rule("not from 10.1.2.3/16 to 10.2.0.0/16 fwmark 3/7 tos 0x10 iif eth0 oif eth1 table 100 preference 5");
   CHECK(found.inverted);
@@ -63,7 +63,7 @@ TEST_CASE("conditions go to the rule") {
   CHECK(rule("fwmark 3 table 5 preference 5").mark == netlink::Mark{3, 0xffffffff});
 }
 
-TEST_CASE("ports, users and protocols are ranges and numbers") {
+TEST_CASE("a rule's ports, users and protocols are planned as ranges and numbers") {
   const auto found = rule("ipproto tcp sport 10-20 dport 80-80 uidrange 1-100 tunnel-id 9 table 7 preference 5");
   CHECK(found.ip_protocol == IPPROTO_TCP);
   CHECK(found.source_ports == netlink::PortRange{10, 20});
@@ -102,7 +102,7 @@ TEST_CASE("a tracked rule has keepalived's protocol, an untracked one its own or
   CHECK(rule("from all table 5 preference 5 no_track").protocol == 0);
 }
 
-TEST_CASE("the family comes from the addresses or from the keyword") {
+TEST_CASE("a rule's family comes from its addresses or from the keyword") {
   CHECK(rule("from fd00::/64 table 5 preference 5").family == base::Family::ipv6);
   CHECK(rule("inet6 iif eth0 table 5 preference 5").family == base::Family::ipv6);
   CHECK(rule("iif eth0 table 5 preference 5").family == base::Family::ipv4);

@@ -74,7 +74,7 @@ TEST_CASE("a duplicate resource is resolved once") {
   CHECK(resolve(wanted, builder.link_cache()).found.size() == 3);
 }
 
-TEST_CASE("the order of the file is kept") {
+TEST_CASE("resources keep the order of the configuration file") {
   Resources wanted{{test::planned("192.0.2.102"), test::planned("192.0.2.100")}, {}, {rule(9), rule(3)}};
   const auto builder = test::LinkCacheBuilder{}.link(7, "eth0");
   const auto found = resolve(wanted, builder.link_cache()).found;
@@ -82,7 +82,7 @@ TEST_CASE("the order of the file is kept") {
   CHECK(found.rules[0].rule.priority == 9);
 }
 
-TEST_CASE("the difference is what is missing or has other options") {
+TEST_CASE("the difference of two resource sets has those that are missing or have other options") {
   const auto before = one_of_each();
   auto after = before;
   CHECK(difference(before, after).empty());

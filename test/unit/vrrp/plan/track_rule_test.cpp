@@ -62,20 +62,20 @@ TEST_CASE("weights stay with sync_group_tracking_weight and outside groups") {
   CHECK(tracks.rules == std::vector{row.rule});
 }
 
-TEST_CASE("weight 0 is always allowed") {
+TEST_CASE("a tracker with weight 0 is always allowed") {
   const auto fault = rule(TrackKind::script, 0);
   CHECK(effective_tracks({&fault, 1}, {}, grouped).rules == std::vector{fault});
   CHECK(effective_tracks({&fault, 1}, {}, owner).remarks.empty());
 }
 
-TEST_CASE("a group's trackers are each member's too") {
+TEST_CASE("a group's trackers also apply to each member") {
   const auto own = rule(TrackKind::interface, 0);
   auto other = rule(TrackKind::script, 0);
   const auto tracks = effective_tracks({&own, 1}, {&other, 1}, grouped);
   CHECK(tracks.rules == std::vector{own, other});
 }
 
-TEST_CASE("of two rules about one object the group's weight counts, unless the member's is 0") {
+TEST_CASE("if a group and its member track one object, the group's weight applies unless the member's is 0") {
   auto ours = rule(TrackKind::script, 10);
   auto groups = rule(TrackKind::script, -30);
   groups.reverse = true;
@@ -84,7 +84,7 @@ TEST_CASE("of two rules about one object the group's weight counts, unless the m
   CHECK(effective_tracks({&ours, 1}, {&groups, 1}, weighted_group).rules == std::vector{ours});
 }
 
-TEST_CASE("the same name of another kind is another object") {
+TEST_CASE("trackers of different kinds with the same name are distinct") {
   const auto script = rule(TrackKind::script, 0);
   const auto file = rule(TrackKind::file, 0);
   CHECK(effective_tracks({&script, 1}, {&file, 1}, grouped).rules.size() == 2);

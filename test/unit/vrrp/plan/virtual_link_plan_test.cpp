@@ -102,7 +102,7 @@ TEST_CASE("an IPv6 virtual MAC has IPv6 and its base's link-local address") {
   CHECK(plan.links[0].copies_link_local);
 }
 
-TEST_CASE("names that are taken get a number, those of IPv6 a 6 first") {
+TEST_CASE("a link name that is taken gets a number, which for IPv6 starts with 6") {
   CHECK(names(plan_of(instance("A", 51, "use_vmac") + instance("B", 51, "use_vmac", "fe80::1/64"))) ==
         Strings{"vrrp.51@eth0", "vrrp6.51@eth0"});
   CHECK(names(plan_of(instance("A", 51, "use_vmac") + instance("B", 52, "use_vmac vrrp.53") +
@@ -128,7 +128,7 @@ TEST_CASE("a name and a MAC address can be configured, except the standard addre
   CHECK(hardware("use_vmac virtual0 00:00:5e:00:01:77") == "00:00:5e:00:01:33");
 }
 
-TEST_CASE("adverts leave the base with vmac_xmit_base or to unicast peers, the addresses do not") {
+TEST_CASE("adverts use the base interface with vmac_xmit_base or unicast peers, but the VIPs stay on the VMAC") {
   for (const std::string line : {"vmac_xmit_base", "unicast_peer {\n 192.0.2.2\n }"}) {
     const auto plan = plan_of(instance("VI_1", 51, "use_vmac\n " + line));
     CHECK(plan.instances[0].interface == "eth0");
@@ -182,7 +182,7 @@ TEST_CASE("the VIPs of an instance with an ipvlan are on the base interface") {
   CHECK(places(plan) == Strings{"eth0"});
 }
 
-TEST_CASE("the base of an IPv4 virtual MAC answers for its own addresses only") {
+TEST_CASE("the base interface of an IPv4 VMAC answers ARP only for its own addresses") {
   const auto settings =
       wanted_settings(plan_of(instance("A", 51, "use_vmac") + instance("B", 52, "promote_secondaries")));
   CHECK(settings == WantedSettings{{"ipv4/conf/eth0/arp_filter", 1},

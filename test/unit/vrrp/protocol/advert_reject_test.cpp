@@ -159,7 +159,7 @@ TEST_CASE("a unicast peer's TTL must be within its limits") {
   CHECK_FALSE(mismatch_of(4, expected).reject);
 }
 
-TEST_CASE("our own advert heard again is not a peer's") {
+TEST_CASE("our own advert that loops back does not count as a peer's") {
   auto expected = expected_v3();
   expected.own_address = address("10.0.0.2");
   CHECK(mismatch_of(3, expected).reject == RejectReason::own_packet);

@@ -88,7 +88,7 @@ TEST_CASE("an advert of 255 addresses survives a round trip") {
   CHECK(back->addresses[254] == base::IpAddress(family, packed));
 }
 
-TEST_CASE("an advert leaves out the addresses it has no room for") {
+TEST_CASE("an advert leaves out the addresses that do not fit") {
   const auto family = GENERATE(base::Family::ipv4, base::Family::ipv6);
   const auto room = GENERATE(std::size_t{0}, std::size_t{7}, std::size_t{8}, std::size_t{100}, max_advert_size);
   const auto source = address(family == base::Family::ipv4 ? "10.0.0.1" : "fe80::1");
@@ -103,7 +103,7 @@ TEST_CASE("an advert leaves out the addresses it has no room for") {
   if (size > 0) CHECK(std::to_integer<std::size_t>(buffer[3]) == count);
 }
 
-TEST_CASE("an advert has room for as many addresses as keepalived counts") {
+TEST_CASE("an advert holds as many addresses as in keepalived") {
   struct Row {
     std::size_t mtu;
     Version version;
@@ -138,7 +138,7 @@ TEST_CASE("a version 3 advert without addresses is only a header") {
   CHECK(back->addresses.size() == 0);
 }
 
-TEST_CASE("authentication by header is a type like the others") {
+TEST_CASE("an advert with the authentication type AH is decoded") {
   const auto back = decode(from_hex("2133c801020148bdc0a80b640000000000000000"), arrival_of(goldens[0]));
   REQUIRE(back);
   CHECK(back->auth == AuthType::ah);

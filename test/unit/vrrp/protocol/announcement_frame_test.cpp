@@ -42,7 +42,7 @@ std::string destination(const Announcement &announcement) { return announcement_
 }  // namespace
 
 // Both captured from keepalived 2.2.7; tshark found the checksum good.
-TEST_CASE("announcements are those of keepalived, byte for byte") {
+TEST_CASE("GARPs and neighbour advertisements equal keepalived's, byte for byte") {
   CHECK(built(ethernet("10.0.0.50", "62aa4fdd47dd")) == from_hex("0001080006040001"
                                                                  "62aa4fdd47dd0a000032"
                                                                  "ffffffffffff0a000032"));
@@ -65,7 +65,7 @@ TEST_CASE("a router's neighbour advertisement has the router flag and a valid ch
   CHECK(fold_sum(sum) == 0xffff);
 }
 
-TEST_CASE("InfiniBand's long addresses fit") {
+TEST_CASE("InfiniBand's long hardware addresses fit an announcement") {
   const auto arp = built(infiniband("10.0.0.50"));
   CHECK(arp == from_hex("0020080014040001"
                         "80000048fe8000000000000000112233445566aa0a000032"

@@ -1,4 +1,8 @@
+#include <algorithm>
+#include <variant>
+
 #include "catch.hpp"
+#include "router_bench.hpp"
 #include "vrrp/packets.hpp"
 #include "vrrp/protocol/effect.hpp"
 #include "vrrp/protocol/fault.hpp"
@@ -30,6 +34,20 @@ TEST_CASE("a decision is one readable line") {
   CHECK(to_string(because(Why::stopped)) == "stopped");
 }
 
+TEST_CASE("a decision names the peer that caused it") {
+  Router router{bench_config(), *base::IpAddress::parse("10.0.0.5")};
+  Effects effects;
+  router.start(true, false, {}, effects);
+  router.expire(Timer::master_down, *router.deadline(Timer::master_down), effects);
+  effects.clear();
+  const HeardAdvert better{*base::IpAddress::parse("10.0.0.8"), base::Priority{102}, std::chrono::seconds{1}};
+  router.on_advert(better, {}, effects);
+  const auto decision =
+      std::ranges::find_if(effects, [](const Effect &effect) { return std::holds_alternative<Explain>(effect); });
+  REQUIRE(decision != effects.end());
+  CHECK(to_string(std::get<Explain>(*decision)) == "lost to 10.0.0.8: priority 102 > 100");
+}
+
 TEST_CASE("the end of a switchover names the command") {
   auto decision = because(Why::switched_over);
   CHECK(to_string(decision) == "manual failover: 10.0.0.8 is master now with priority 102");
@@ -58,7 +76,7 @@ TEST_CASE("every decision has a unique text with all placeholders filled in") {
   }
 }
 
-TEST_CASE("states are called what notify scripts call them") {
+TEST_CASE("states have the names that notify scripts receive") {
   CHECK(to_string(State::master) == "MASTER");
   CHECK(to_string(State::backup) == "BACKUP");
   CHECK(to_string(State::fault) == "FAULT");

@@ -81,7 +81,7 @@ TEST_CASE("a backup with scripts keeps its ordinary timer until they have passed
   CHECK(due_after(backup(true), "hear 10.0.0.8 0; wait 700; pass") == 500 + skew);
 }
 
-TEST_CASE("a backup does not hurry for a master that was lower before, or that it may not preempt") {
+TEST_CASE("a backup does not take over early from a master that was lower before, or that it may not preempt") {
   CHECK(due_after(backup(false), "priority 160; hear 10.0.0.8 90") == Approx(3375));
   CHECK(due_after(backup(false), "hear 10.0.0.9 90") == ordinary);
   CHECK(backup(true).run("hear 10.0.0.8 90; hear 10.0.0.8 80") == "preempting BACKUP>BACKUP");
@@ -121,7 +121,7 @@ TEST_CASE("a third router is remembered across a handover") {
   CHECK(next.snapshot().heard_several);
 }
 
-TEST_CASE("a port is reported once, when it has been closed for the grace time") {
+TEST_CASE("a port is reported once, when it has been closed for the grace period") {
   PortWatch watch{250ms};
   watch.update({web, ssh, web}, zero);
   CHECK(watch.update({web, ssh}, zero + 5s).empty());
@@ -133,7 +133,7 @@ TEST_CASE("a port is reported once, when it has been closed for the grace time")
   CHECK(watch.update({ssh}, zero + 7s).empty());
 }
 
-TEST_CASE("a port counts after five seconds, or from count_all()") {
+TEST_CASE("a listening port is monitored after five seconds, or at once after count_all()") {
   PortWatch watch{0s};
   watch.update({web, ssh}, zero);
   CHECK(watch.update({ssh}, zero + 4999ms).empty());
@@ -142,7 +142,7 @@ TEST_CASE("a port counts after five seconds, or from count_all()") {
   CHECK(watch.update({}, zero + 5001ms) == Ports{ssh, web});
 }
 
-TEST_CASE("a port that is back within the grace time is not reported, and still counts") {
+TEST_CASE("a port that reopens within the grace period is not reported, and stays monitored") {
   PortWatch watch{250ms};
   watch.update({web}, zero);
   watch.update({}, zero + 6s);

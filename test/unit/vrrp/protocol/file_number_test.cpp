@@ -6,7 +6,7 @@ namespace file_number_test {
 
 using namespace sempervivum::vrrp;
 
-TEST_CASE("a number times its weight is added, within limits, and far below is a fault") {
+TEST_CASE("a tracked file's number times its weight is added within limits, and a very low product is a fault") {
   struct Row {
     int weight, number;
     bool reverse;

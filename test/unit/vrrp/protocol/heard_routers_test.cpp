@@ -17,7 +17,7 @@ constexpr base::Priority priority{100};
 
 }  // namespace
 
-TEST_CASE("a router is known by its last advert, used or not") {
+TEST_CASE("a peer is recorded with its last advert, whether or not that was accepted") {
   HeardRouters heard;
   heard.record(router(1), priority, 1s);
   heard.record_rejected(router(1), RejectReason::auth_failure, 2s);
@@ -56,7 +56,7 @@ TEST_CASE("a second master appears once, however often it is heard, until it has
   CHECK(rivals.appears(start + 8s, 3600ms));
 }
 
-TEST_CASE("an advert of the master just preempted is no second master, but a later one is") {
+TEST_CASE("an advert of the master that was just preempted does not count as a second master, but a later one does") {
   const auto preempted = *base::IpAddress::parse("10.0.0.8");
   const base::Instant now{std::chrono::hours{1}};
   SecondMaster rivals;

@@ -109,7 +109,7 @@ TEST_CASE("a reload applies the difference and nothing else") {
   CHECK(bench.router().state() == state);
 }
 
-TEST_CASE("a reload there and back leaves every timer where it was") {
+TEST_CASE("a reload and its reversal leave every timer unchanged") {
   const auto given = GENERATE("start", "start; hear 10.0.0.8 102", "start; expire master_down", "start faulted");
   Bench bench;
   bench.run(given);
@@ -125,7 +125,7 @@ TEST_CASE("a reload there and back leaves every timer where it was") {
   CHECK(bench.due(Timer::advert) == advert);
 }
 
-TEST_CASE("a longer interval after a reload is no stall") {
+TEST_CASE("a longer interval after a reload does not count as a stall") {
   Bench bench;
   bench.run(mastering);
   bench.reconfigure(interval(30s));

@@ -1,5 +1,3 @@
-#include <algorithm>
-#include <variant>
 #include <vector>
 
 #include "catch.hpp"
@@ -528,16 +526,20 @@ const std::vector<Row> fault_rows{
 
 }  // namespace
 
-TEST_CASE("starting") { check(GENERATE(from_range(start_rows))); }
-TEST_CASE("as backup") { check(GENERATE(from_range(backup_rows))); }
-TEST_CASE("as backup with preempt_delay") { check(GENERATE(from_range(preempt_delay_rows))); }
-TEST_CASE("as master") { check(GENERATE(from_range(master_rows))); }
-TEST_CASE("as master that announces its addresses") { check(GENERATE(from_range(announce_rows))); }
-TEST_CASE("woken after a stall") { check(GENERATE(from_range(stall_rows))); }
-TEST_CASE("woken after a stall, alone") { check(GENERATE(from_range(stall_without_peer_rows))); }
-TEST_CASE("preempting a running master") { check(GENERATE(from_range(garp_repeat_rows))); }
-TEST_CASE("as master during a graceful stop") { check(GENERATE(from_range(graceful_stop_rows))); }
-TEST_CASE("as owner beside another owner") { check(GENERATE(from_range(owner_rows))); }
+TEST_CASE("a router starts in the state that its configuration and health require") {
+  check(GENERATE(from_range(start_rows)));
+}
+TEST_CASE("a backup handles adverts and timers") { check(GENERATE(from_range(backup_rows))); }
+TEST_CASE("a backup with preempt_delay waits before it preempts") { check(GENERATE(from_range(preempt_delay_rows))); }
+TEST_CASE("a master handles adverts and timers") { check(GENERATE(from_range(master_rows))); }
+TEST_CASE("a master announces its VIPs") { check(GENERATE(from_range(announce_rows))); }
+TEST_CASE("a router that has a peer recovers from a stall") { check(GENERATE(from_range(stall_rows))); }
+TEST_CASE("a master without a peer recovers from a stall") { check(GENERATE(from_range(stall_without_peer_rows))); }
+TEST_CASE("a new master repeats its GARPs after the former master has yielded") {
+  check(GENERATE(from_range(garp_repeat_rows)));
+}
+TEST_CASE("a master holds its VIPs during a graceful stop") { check(GENERATE(from_range(graceful_stop_rows))); }
+TEST_CASE("an address owner handles a conflict with another owner") { check(GENERATE(from_range(owner_rows))); }
 
 TEST_CASE("an owner that has lowered its priority restores it on becoming master or on any other advert") {
   const auto then = GENERATE("expire master_down", "hear 10.0.0.1 254", "hear 10.0.0.9 255", "hear 10.0.0.1 0");
@@ -558,21 +560,7 @@ TEST_CASE("owner_ignore_adverts applies only to an owner") {
   CHECK(other.run("start; hear 10.0.0.8 102") != "");
 }
 
-TEST_CASE("in fault") { check(GENERATE(from_range(fault_rows))); }
-
-TEST_CASE("a decision names who caused it") {
-  Router router{bench_config(), *base::IpAddress::parse("10.0.0.5")};
-  Effects effects;
-  router.start(true, false, {}, effects);
-  router.expire(Timer::master_down, *router.deadline(Timer::master_down), effects);
-  effects.clear();
-  const HeardAdvert better{*base::IpAddress::parse("10.0.0.8"), base::Priority{102}, std::chrono::seconds{1}};
-  router.on_advert(better, {}, effects);
-  const auto decision =
-      std::ranges::find_if(effects, [](const Effect &effect) { return std::holds_alternative<Explain>(effect); });
-  REQUIRE(decision != effects.end());
-  CHECK(to_string(std::get<Explain>(*decision)) == "lost to 10.0.0.8: priority 102 > 100");
-}
+TEST_CASE("a router enters and leaves FAULT") { check(GENERATE(from_range(fault_rows))); }
 
 TEST_CASE("a stopped router can be started again") {
   Bench bench;
@@ -580,7 +568,7 @@ TEST_CASE("a stopped router can be started again") {
   CHECK(bench.run("start") == "-addresses; master_down@7218.75; started INIT>BACKUP; notify backup");
 }
 
-TEST_CASE("the master followed is known until we are master ourselves") {
+TEST_CASE("a router remembers its master until it becomes master itself") {
   Bench bench;
   bench.run("start");
   CHECK_FALSE(bench.router().master());

@@ -50,18 +50,18 @@ TEST_CASE("skew time and master down interval are the RFC's, to the nanosecond")
   CHECK(bench.router().master_down_interval() == timing.down);
 }
 
-TEST_CASE("a version 3 backup takes the master's interval") {
+TEST_CASE("a version 3 backup adopts the master's advert interval") {
   Bench bench{version3};
   CHECK(bench.run("start; hear 10.0.0.8 102 200") == "master_down@721.875; following BACKUP>BACKUP");
   CHECK(bench.run("hear 10.0.0.8 0") == "master_down@121.875; master_resigned BACKUP>BACKUP");
 }
 
-TEST_CASE("a version 2 backup keeps its own") {
+TEST_CASE("a version 2 backup keeps its own advert interval") {
   Bench bench;
   CHECK(bench.run("start; hear 10.0.0.8 102 200") == "master_down@3609.38; following BACKUP>BACKUP");
 }
 
-TEST_CASE("a version 3 master that loses takes the winner's interval") {
+TEST_CASE("a version 3 master that loses an election adopts the winner's interval") {
   Bench bench{version3};
   bench.run("start; expire master_down; hear 10.0.0.8 102 200");
   CHECK(bench.due(Timer::master_down) == Approx(3609.375 + 721.875));
@@ -74,7 +74,7 @@ TEST_CASE("a version 3 master sends at its own interval, whatever it learned bef
   CHECK(bench.router().master_down_interval() == 3'609'375us);
 }
 
-TEST_CASE("the learned interval outlives a fault") {
+TEST_CASE("the learned advert interval survives a fault") {
   Bench bench{version3};
   CHECK(bench.run("start; hear 10.0.0.8 102 200; fault; clear") ==
         "master_down@721.875; recovered FAULT>BACKUP; notify backup");

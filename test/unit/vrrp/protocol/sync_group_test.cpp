@@ -192,11 +192,11 @@ std::vector<SyncGroup::Member> enlist(std::initializer_list<Router *> routers) {
 
 }  // namespace
 
-TEST_CASE("a sync group starts") { check(GENERATE(from_range(start_rows))); }
+TEST_CASE("a sync group starts in the state that its members allow") { check(GENERATE(from_range(start_rows))); }
 TEST_CASE("a sync group becomes master together") { check(GENERATE(from_range(backup_rows))); }
 TEST_CASE("a sync group leaves mastership together") { check(GENERATE(from_range(master_rows))); }
 
-TEST_CASE("a lower rival of one member makes all announce their addresses") {
+TEST_CASE("a lower-priority advert for one member makes all members announce their VIPs") {
   GroupBench bench{pair};
   bench.run(mastering);
   GroupEffects effects;

@@ -155,7 +155,7 @@ TEST_CASE("the best case adds the weights that scripts without a result can stil
   CHECK(health.best_case.value() == 165);
 }
 
-TEST_CASE("tracked objects become a priority, faults and readiness") {
+TEST_CASE("tracked objects determine the priority, the faults and the readiness") {
   const auto &row = GENERATE(from_range(priority_cases));
   INFO(row.what);
   const auto health = evaluate({.base_priority = base::Priority{static_cast<std::uint8_t>(row.base)},
@@ -168,7 +168,7 @@ TEST_CASE("tracked objects become a priority, faults and readiness") {
   CHECK(health.ready == row.ready);
 }
 
-TEST_CASE("the interface has its own faults") {
+TEST_CASE("the instance's own interface has separate fault reasons") {
   CHECK(faults_of({.name = "eth0"}) == "");
   CHECK(faults_of({.name = "eth0", .up = false}) == "interface down (eth0)");
   CHECK(faults_of({.name = "eth0", .up = false, .tracked = false}) == "");
@@ -177,7 +177,7 @@ TEST_CASE("the interface has its own faults") {
         "interface missing (eth0)");
 }
 
-TEST_CASE("faults come sorted, so that equal sets are equal") {
+TEST_CASE("faults are sorted, so that equal sets compare equal") {
   const std::vector<Fault> health{{FaultReason::no_unicast_peer, ""}};
   const std::vector<Track> tracks{
       {.reason = FaultReason::tracked_script_failed, .subject = "b", .verdict = bad},

@@ -82,7 +82,7 @@ TEST_CASE("an untracked primary interface may be down") {
   CHECK(evaluate_health(plan, builder.link_cache(), all_good).faults.empty());
 }
 
-TEST_CASE("scripts move the priority or are a fault") {
+TEST_CASE("a script changes the priority or causes a fault") {
   auto plan = test::instance("A", 1);
   plan.add_tracker({TrackKind::script, "weighted", -30, false});
   plan.add_tracker({TrackKind::script, "vital", 0, false});
@@ -129,7 +129,7 @@ TEST_CASE("an instance in a missing VRF has no interface") {
   CHECK(evaluate_health(plan, builder.link_cache(), all_good).faults.empty());
 }
 
-TEST_CASE("a rename concerns both names") {
+TEST_CASE("renaming an interface affects both its old and its new name") {
   LinkCacheBuilder builder;
   builder.link(2, "eth0").link(2, "lan0");
   CHECK(changed_interfaces(builder.changes().back(), builder.link_cache()) == std::vector<std::string>{"eth0", "lan0"});
@@ -192,7 +192,7 @@ TEST_CASE("a link-local unicast source has to be on the instance's interface") {
   CHECK(evaluate_health(plan, builder.link_cache(), all_good).faults.empty());
 }
 
-TEST_CASE("ip_nonlocal_bind lets unicast adverts come from an address that is not there") {
+TEST_CASE("ip_nonlocal_bind lets unicast adverts come from an address that is not on the host") {
   auto plan = test::instance("A", 1);
   plan.peers = {{test::ip_address("192.0.2.1")}};
   plan.source = test::ip_address("192.0.2.2");

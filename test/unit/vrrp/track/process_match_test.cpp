@@ -27,7 +27,7 @@ const base::Instant start{1h};
 
 }  // namespace
 
-TEST_CASE("without parameters the name decides, of which the kernel keeps 15 characters") {
+TEST_CASE("without parameters a process is matched by its name, of which the kernel keeps 15 characters") {
   CHECK(matches(plan({"nginx"}), {"nginx", ""}));
   CHECK(matches(plan({"/usr/sbin/nginx"}), {"nginx", ""}));
   CHECK(matches(plan({"a-very-long-name-indeed"}), {"a-very-long-nam", ""}));
@@ -68,7 +68,7 @@ TEST_CASE("without delays the verdict follows the count at once") {
   CHECK(quorum.verdict() == Verdict::bad);
 }
 
-TEST_CASE("with delays the count must be stable for that long") {
+TEST_CASE("with delays the process count must be stable for the length of the delay") {
   auto slow = plan({"a"});
   slow.fork_delay = 2s;
   slow.terminate_delay = 1s;

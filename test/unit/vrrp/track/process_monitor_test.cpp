@@ -116,7 +116,7 @@ TEST_CASE("a process that cannot be read during a shortage does not count as gon
   CHECK(kernel.monitor.shortages().empty());
 }
 
-TEST_CASE("a tracker that is added during a shortage has no verdict until its end") {
+TEST_CASE("a tracker that is added during a resource shortage has no verdict until the shortage ends") {
   const auto name = "added" + std::to_string(getpid());
   const Renamed renamed{name};
   Kernel kernel;

@@ -83,7 +83,7 @@ TEST_CASE("an early run is counted, unless the script is running") {
   CHECK(bench.monitor.verdict("chk") == Verdict::good);
 }
 
-TEST_CASE("a run that is still going is left alone") {
+TEST_CASE("a script that is still running is not started again") {
   Bench bench;
   bench.watch({script("slow")});
   const auto skipped = "Track script slow is already running, expect idle - skipping run";
