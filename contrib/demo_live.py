@@ -123,7 +123,7 @@ def became(name: str, old: str, new: str) -> str:
 
 
 def run_scenario(show: Show) -> None:
-    """Runs the failover. Raises Overdue if a step times out."""
+    """Runs the failover. Raises WaitTimeout if a step times out."""
     article, (a, b) = show.article, show.balancers()
     show.row("service keepalived start, on A and B")
     show.shown = None

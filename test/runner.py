@@ -121,7 +121,7 @@ def build_step(build, *targets, units=True):
 
 @contextlib.contextmanager
 def building_meanwhile(build):
-    """Compiles a later step's build in the time that the processors are idle, and waits for it at the end of the block.
+    """Compiles a later step's build in the time that the CPUs are idle, and waits for it at the end of the block.
     Its errors are reported by that build's own step."""
     if build is None:
         yield
@@ -147,14 +147,14 @@ def results_of(name):
     return log_of(name).with_suffix(".xml")
 
 
-def pytest_step(name, folder, *arguments, build=RELEASE, tests=()):
+def pytest_step(name, directory, *arguments, build=RELEASE, tests=()):
     results = results_of(name)
     results.unlink(missing_ok=True)
 
     def count():
         return counts.of_pytest(results) if results.is_file() else Count(0, 1)
-    return step(name, ["/usr/bin/python3", "-m", "pytest", "-v", *COUNTING, "-c", f"test/{folder}/pytest.ini",
-                       *(tests or [f"test/{folder}"]), f"--junitxml={results}", *arguments], count, build)
+    return step(name, ["/usr/bin/python3", "-m", "pytest", "-v", *COUNTING, "-c", f"test/{directory}/pytest.ini",
+                       *(tests or [f"test/{directory}"]), f"--junitxml={results}", *arguments], count, build)
 
 
 def failed_tests(results):

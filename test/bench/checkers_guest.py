@@ -47,8 +47,8 @@ def configuration(kind, size, changed=False):
 class Run:
     """One daemon that checks a given number of servers."""
 
-    def __init__(self, space, folder, binary, responder):
-        self.space, self.folder, self.binary, self.responder = space, folder, binary, responder
+    def __init__(self, space, directory, binary, responder):
+        self.space, self.directory, self.binary, self.responder = space, directory, binary, responder
         self.process = self.child = None
 
     def table(self):
@@ -73,12 +73,12 @@ class Run:
         return time.monotonic() - begin
 
     def start(self, kind, size):
-        config = self.folder / "conf"
+        config = self.directory / "conf"
         config.write_text(configuration(kind, size))
-        pid = self.folder / "checkers.pid"
+        pid = self.directory / "checkers.pid"
         pid.unlink(missing_ok=True)
         with self.space.network():
-            self.process = subprocess.Popen([self.binary, "-n", "-l", "-C", f"--pid={self.folder}/pid", f"--checkers_pid={pid}",
+            self.process = subprocess.Popen([self.binary, "-n", "-l", "-C", f"--pid={self.directory}/pid", f"--checkers_pid={pid}",
                                              "-f", str(config)],
                                             stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         taken = self.wait(lambda: self.servers() == size)
@@ -94,23 +94,23 @@ class Run:
         fields = pathlib.Path(f"/proc/{self.child}/smaps_rollup").read_text().splitlines()
         return sum(int(line.split()[1]) for line in fields if line.startswith("Private_Dirty"))
 
-    def tell(self, word):
+    def command_responder(self, word):
         self.responder.stdin.write(word + "\n")
         self.responder.stdin.flush()
 
     def await_round(self, size):
         """Until every server has been checked."""
-        self.tell(f"await {size}")
+        self.command_responder(f"await {size}")
         if not select.select([self.responder.stdout], [], [], TIMEOUT)[0]:
             raise RuntimeError(f"{self.binary} does not check {size} servers")
         self.responder.stdout.readline()
 
     def measure(self, seconds):
-        self.tell("begin")
+        self.command_responder("begin")
         before, begin = self.cpu(), time.monotonic()
         time.sleep(seconds)  # a measurement over time, nothing is waited for
         used, taken = self.cpu() - before, time.monotonic() - begin
-        self.tell("end")
+        self.command_responder("end")
         counted = json.loads(self.responder.stdout.readline())
         if counted["p99"] < 0:
             # No server was checked twice, so this is a lower bound of the delay.
@@ -119,7 +119,7 @@ class Run:
                 "memory_kib": self.memory()}
 
     def reload(self, kind, size):
-        (self.folder / "conf").write_text(configuration(kind, size, changed=True))
+        (self.directory / "conf").write_text(configuration(kind, size, changed=True))
         self.process.send_signal(signal.SIGHUP)
         return self.wait(lambda: self.weight(size - 1) == CHANGED)
 
@@ -134,12 +134,12 @@ class Run:
 def running(binary, responder_path):
     """Prepares a daemon and its servers in a fresh network namespace. In a used one, the kernel walks all removed
     servers for each one that is added."""
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory() as directory:
         space = Space(commands=["echo 8192 >/proc/sys/net/core/somaxconn"])
         space.ready()
         with space.network():
             responder = subprocess.Popen([responder_path, str(PORT)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        yield Run(space, pathlib.Path(folder), binary, responder)
+        yield Run(space, pathlib.Path(directory), binary, responder)
         responder.stdin.close()
         responder.wait(60)
         space.close()

@@ -77,7 +77,7 @@ def machine(share):
 
 def describe(found):
     """The machine in one line."""
-    return (f"Linux {found['kernel']}, {found['processors']} processors, load {found['load']}, "
+    return (f"Linux {found['kernel']}, {found['processors']} CPUs, load {found['load']}, "
             f"{found['busy_before']:.0%} busy before the run")
 
 
@@ -96,7 +96,7 @@ def median_ms(values):
     return statistics.median(values) * 1000
 
 
-def calm(values):
+def lower_quartile(values):
     """Returns the lower quartile, because CPU steal time can only increase a measurement."""
     return sorted(values)[len(values) // 4]
 
@@ -113,11 +113,11 @@ def write_json(path, name, data):
     print(f"\nfigures of every event: {path}")
 
 
-def finish(failures, judged):
+def finish(failures, enforce_limits):
     """Prints the verdict as the last line and returns the exit status. A short run has no verdict."""
     for failure in failures:
         print(f"over the limit: {failure}")
-    if not judged:
+    if not enforce_limits:
         print("verdict: none, a short run")
         sys.exit(0)
     print("verdict: " + ("FAIL" if failures else "PASS"))

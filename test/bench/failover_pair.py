@@ -24,7 +24,7 @@ CPUS = sorted(os.sched_getaffinity(0))
 
 
 @dataclasses.dataclass
-class Figures:
+class Measurement:
     """Seconds: (a) first advert beyond the protocol's minimum, (b) from it to the
     first gratuitous ARP, (c) the client's longest time without an answer."""
 
@@ -85,7 +85,7 @@ class Pair:
         announced = capture.announcements(node=taker)[0].stamp
         self.lab.watch.until(lambda: len(self._answers(announced)) > 5, TIMEOUT, "answers after it")
         first = capture.adverts(node=taker)[0].stamp
-        return Figures(first - self.earliest(lost), announced - first, outage(capture.echoes(), announced))
+        return Measurement(first - self.earliest(lost), announced - first, outage(capture.echoes(), announced))
 
     def _answers(self, since):
         return [echo for echo in self.lab.capture.echoes(since) if echo.reply]

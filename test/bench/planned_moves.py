@@ -40,7 +40,7 @@ SETUPS = (Setup("v2", PLAIN), Setup("v3", config.V3), Setup("v3, IPv6", config.P
           Setup("virtual MAC", PLAIN, ("use_vmac",)), Setup("sync group", config.V3, grouped=True))
 
 
-class Movers:
+class MovingPair:
     """A master and its successor, settled."""
 
     def __init__(self, setup, master, successor):
@@ -83,7 +83,7 @@ def measure(binaries, moves):
         for successor in common.KINDS:
             by_master = found[setup.name, successor] = {}
             for master in common.KINDS:
-                movers = Movers(setup, binaries[master], binaries[successor])
+                movers = MovingPair(setup, binaries[master], binaries[successor])
                 try:
                     by_master[master] = [movers.move()]
                     while len(by_master[master]) < moves:

@@ -21,7 +21,7 @@ from lab.syslog import Syslog
 from lab.watch import Watch
 
 PER_INTERFACE = 250
-MOST_INTERFACES = 16
+MAX_INTERFACES = 16
 OWN_HOST, OTHER_HOST = 1, 2
 TIMEOUT = 90
 START = 20
@@ -47,7 +47,7 @@ def text(count, interval, priority):
 
 
 def cpu_time(pid):
-    """Seconds of processor time of a process and its threads, to the nanosecond (clock_getcpuclockid(3))."""
+    """Seconds of CPU time of a process and its threads, to the nanosecond (clock_getcpuclockid(3))."""
     return time.clock_gettime((~pid << 3) | 2)
 
 
@@ -103,7 +103,7 @@ class Machine:
 
     def _join(self):
         inside, outside = [], []
-        for number in range(MOST_INTERFACES):
+        for number in range(MAX_INTERFACES):
             outside += [f"link add w{number} type veth peer name v{number} netns {self.inside.pid}",
                         f"addr add 10.200.{number}.{OTHER_HOST}/24 dev w{number}", f"link set w{number} up"]
             inside += [f"addr add 10.200.{number}.{OWN_HOST}/24 dev v{number}", f"link set v{number} up"]
@@ -144,11 +144,11 @@ class Machine:
         self._programs.append(process)
         return process
 
-    def send_inside(self, *order):
-        return self._sending(self.launch_inside, OWN_HOST, "v", *order)
+    def send_inside(self, *command):
+        return self._sending(self.launch_inside, OWN_HOST, "v", *command)
 
-    def send_outside(self, *order):
-        return self._sending(self.launch_outside, OTHER_HOST, "w", *order)
+    def send_outside(self, *command):
+        return self._sending(self.launch_outside, OTHER_HOST, "w", *command)
 
     @staticmethod
     def _sending(launch, host, letter, interval, count, how, priority, rounds=0):

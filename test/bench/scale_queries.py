@@ -39,8 +39,8 @@ while True:
 
 
 @dataclasses.dataclass
-class Figures:
-    """Seconds of processor time in a second, of the VRRP process and of all; bytes; seconds."""
+class Measurement:
+    """Seconds of CPU time in a second, of the VRRP process and of all; bytes; seconds."""
 
     vrrp: float
     tree: float
@@ -68,7 +68,7 @@ def measure_one(machine, kind, jitter):
         machine.watch.observe(WINDOW)
         after = [scale_lab.cpu_time(vrrp), sum(map(scale_lab.cpu_time, everybody))]
         memory = scale_lab.memory(everybody)
-        figures = Figures(*((late - early) / WINDOW for early, late in zip(before, after)), memory, jitter(machine, JITTER_WINDOW))
+        figures = Measurement(*((late - early) / WINDOW for early, late in zip(before, after)), memory, jitter(machine, JITTER_WINDOW))
         assert asker is None or asker.poll() is None, "a question was not answered"
         return figures
     finally:
@@ -85,8 +85,8 @@ def measure(machine, turns, jitter):
         for kind in KINDS if turn % 2 == 0 else reversed(KINDS):
             common.progress(f"{COUNT} instances, {kind}")
             found[kind].append(measure_one(machine, kind, jitter))
-    return {kind: Figures(*(statistics.median(getattr(one, name) for one in each) for name in ("vrrp", "tree", "memory")),
-                          tuple(map(common.calm, zip(*(second for one in each for second in one.jitter)))))
+    return {kind: Measurement(*(statistics.median(getattr(one, name) for one in each) for name in ("vrrp", "tree", "memory")),
+                              tuple(map(common.lower_quartile, zip(*(second for one in each for second in one.jitter)))))
             for kind, each in found.items()}
 
 
@@ -105,8 +105,8 @@ def requirements(found):
     later = asked.jitter[2] - unasked.jitter[2]
     more = asked.tree - unasked.tree
     yield f"asked, no advert more than {LATER * 1000} ms later", [f"{later * 1000:.3f} ms"] if later > LATER else []
-    yield f"asked, at most {SHARE:.0%} of a processor more", [f"{more:.1%}"] if more > SHARE else []
-    yield ("not asked, no processor time more",
+    yield f"asked, at most {SHARE:.0%} of a CPU more", [f"{more:.1%}"] if more > SHARE else []
+    yield ("not asked, no CPU time more",
            [f"{unasked.tree:.2%}, without a socket {without.tree:.2%}"] if unasked.tree > without.tree * (1 + NOISE) else [])
     yield ("not asked, no memory more",
            [f"{unasked.memory}, without a socket {without.memory}"] if unasked.memory > without.memory + MEMORY_NOISE else [])

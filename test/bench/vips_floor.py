@@ -29,7 +29,7 @@ SO_RCVBUFFORCE = 33
 MLD_INTERVAL = 1.1
 
 
-def wait_told(namespace, watch):
+def wait_mld_reports(namespace, watch):
     """Waits until the kernel has sent its MLD reports, because it walks the pending ones for each address that is set.
     It sends them within a second, several times."""
     def reports():
@@ -114,14 +114,14 @@ def watch(added, count):
     endpoint.bind((0, RTMGRP))
     print("watching", flush=True)
     wanted, stamps = RTM_NEWADDR if added else RTM_DELADDR, []
-    room = bytearray(4096)
+    buffer = bytearray(4096)
     ready = select.poll()
     ready.register(endpoint, select.POLLIN)
     while len(stamps) < count:
         ready.poll()
-        endpoint.recv_into(room)
+        endpoint.recv_into(buffer)
         # Host addresses only: the router's own link-local one is none of those counted.
-        if struct.unpack_from("H", room, 4)[0] == wanted and room[17] in (32, 128):
+        if struct.unpack_from("H", buffer, 4)[0] == wanted and buffer[17] in (32, 128):
             stamps.append(time.time())
     print(stamps[0], stamps[-1])
 

@@ -8,20 +8,20 @@ from collections.abc import Callable
 
 from scenarios import Situation
 
-USUAL = Situation()
+DEFAULT = Situation()
 HANDOVER = ("--handover=4",)
 
 
 @dataclasses.dataclass(frozen=True)
 class Event:
-    """A change from one situation to another, and perhaps an action on the stage."""
+    """A change from one situation to another, and perhaps an action on the testbed."""
 
     name: str
-    before: Situation = USUAL
-    after: Situation = USUAL
-    action: Callable = lambda stage: None
+    before: Situation = DEFAULT
+    after: Situation = DEFAULT
+    action: Callable = lambda testbed: None
     # Called just before the failure begins.
-    prelude: Callable = lambda stage: None
+    prelude: Callable = lambda testbed: None
     # The words of keepalivedctl that replace SIGHUP.
     reload: tuple = ()
     # The daemon's options.
@@ -32,66 +32,66 @@ class Event:
 
 
 def both_ways(forth, back, sets_up=False, serves=False, **changes):
-    changed = USUAL.but(**changes)
-    return (Event(forth, USUAL, changed, sets_up=sets_up, serves=serves), Event(back, changed, USUAL, sets_up=sets_up, serves=serves))
+    changed = DEFAULT.but(**changes)
+    return (Event(forth, DEFAULT, changed, sets_up=sets_up, serves=serves), Event(back, changed, DEFAULT, sets_up=sets_up, serves=serves))
 
 
 def kill(role):
-    def action(stage):
+    def action(testbed):
         """The failure may have ended the process already."""
-        if pid := stage.process(role):
+        if pid := testbed.process(role):
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
     return action
 
 
-def remove_vip(stage):
+def remove_vip(testbed):
     """It may be gone already, as a result of the failure."""
-    stage.a.run("ip", "address", "flush", "to", min(stage.scenario.vips), check=False)
+    testbed.a.run("ip", "address", "flush", "to", min(testbed.scenario.vips), check=False)
 
 
-def end_parent(stage):
-    old = stage.a.daemon
+def end_parent(testbed):
+    old = testbed.a.daemon
     old.signal(signal.SIGTERM)
-    stage.lab.watch.poll(lambda: old.exit_code is not None, 15, "the old parent exits", 0.02)
+    testbed.lab.watch.poll(lambda: old.exit_code is not None, 15, "the old parent exits", 0.02)
 
 
-def hand_over(stage):
+def hand_over(testbed):
     """Restarts as a service manager does. The failure affects the predecessor only."""
-    end_parent(stage)
-    stage.start()
+    end_parent(testbed)
+    testbed.start()
 
 
-def halt_handover(stage):
+def halt_handover(testbed):
     """Starts the successor while the predecessor is stopped, so that the failure affects both in mid-handover."""
-    end_parent(stage)
-    signal_all(stage, signal.SIGSTOP)
-    stage.start()
-    stage.a.daemon.wait_logged("Starting VRRP child process")
+    end_parent(testbed)
+    signal_all(testbed, signal.SIGSTOP)
+    testbed.start()
+    testbed.a.daemon.wait_logged("Starting VRRP child process")
 
 
-def signal_all(stage, number):
-    for pid in stage.processes():
+def signal_all(testbed, number):
+    for pid in testbed.processes():
         with contextlib.suppress(ProcessLookupError):
             os.kill(pid, number)
 
 
-def query(stage):
+def query(testbed):
     """The answers may be failures. What counts is that later queries are answered."""
     for words in (("health",), ("show", "--json"), ("reload", "--dry-run")):
-        stage.ask(*words)
+        testbed.ask(*words)
 
 
-def dump(stage):
+def dump(testbed):
     for number in (signal.SIGUSR1, signal.SIGUSR2):
-        stage.a.daemon.signal(number)
+        testbed.a.daemon.signal(number)
 
 
-EXTENDED = USUAL.but(extended=True)
+EXTENDED = DEFAULT.but(extended=True)
 EVENTS = {one.name: one for one in (
     Event("nothing"),
-    Event("peer-stops", USUAL.but(peer="strong"), USUAL.but(peer="absent")),
-    Event("peer-preempts", USUAL.but(peer="absent"), USUAL.but(peer="strong")),
+    Event("peer-stops", DEFAULT.but(peer="strong"), DEFAULT.but(peer="absent")),
+    Event("peer-preempts", DEFAULT.but(peer="absent"), DEFAULT.but(peer="strong")),
     *both_ways("file-fails", "file-recovers", file_fails=True),
     *both_ways("script-fails", "script-recovers", script_fails=True),
     *both_ways("link-fails", "link-recovers", unplugged=True),
@@ -102,15 +102,16 @@ EVENTS = {one.name: one for one in (
     *both_ways("ctl-failover", "ctl-failback", serves=True, held=True),
     *both_ways("ctl-maintenance-on", "ctl-maintenance-off", serves=True, maintenance=True),
     *both_ways("ctl-drain", "ctl-ready", serves=True, drained=True),
-    Event("ctl-reload-adds", USUAL, EXTENDED, reload=("reload",), sets_up=True, serves=True),
-    Event("ctl-reload-removes", EXTENDED, USUAL, reload=("reload",), sets_up=True, serves=True),
+    Event("ctl-reload-adds", DEFAULT, EXTENDED, reload=("reload",), sets_up=True, serves=True),
+    Event("ctl-reload-removes", EXTENDED, DEFAULT, reload=("reload",), sets_up=True, serves=True),
     Event("ctl-status", action=query, serves=True),
     Event("dump", action=dump, serves=True),
-    Event("link-is-replaced", action=lambda stage: stage.renew_link(), sets_up=True),
+    Event("link-is-replaced", action=lambda testbed: testbed.renew_link(), sets_up=True),
     Event("vip-is-removed", action=remove_vip),
     *(Event(f"{role}-crashes", action=kill(role), sets_up=True) for role in ("vrrp", "checkers", "bfd")),
     Event("handover", action=hand_over, options=HANDOVER, serves=True),
-    Event("mid-handover", prelude=halt_handover, action=lambda stage: signal_all(stage, signal.SIGCONT), options=HANDOVER, sets_up=True),
-    Event("start", USUAL.but(running=False), prelude=lambda stage: stage.start_halfway(USUAL), sets_up=True),
-    Event("stop", after=USUAL.but(running=False)),
+    Event("mid-handover", prelude=halt_handover, action=lambda testbed: signal_all(testbed, signal.SIGCONT),
+          options=HANDOVER, sets_up=True),
+    Event("start", DEFAULT.but(running=False), prelude=lambda testbed: testbed.start_halfway(DEFAULT), sets_up=True),
+    Event("stop", after=DEFAULT.but(running=False)),
 )}

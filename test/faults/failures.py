@@ -1,6 +1,6 @@
 """What goes wrong in node a: system calls that fail, real limits, and processes that stall or die.
 
-`applied(stage)` is a context manager: the failure is in force inside it. Its value is a list that afterwards has one
+`applied(testbed)` is a context manager: the failure is in force inside it. Its value is a list that afterwards has one
 line for each time that the failure has struck.
 """
 
@@ -17,7 +17,7 @@ import subprocess
 from lab.kernel import SETTINGS
 from lab.namespace import GONE, status_of
 from scenarios import TRACKED
-from stage import MAIN
+from testbed import MAIN
 
 # Each kind of system call, and the errors that its manual page gives for a shortage. "?" marks what some architectures
 # lack. EAGAIN of a send is left to the stalls, which fill the sockets for real: if it is injected, no event ever says
@@ -56,7 +56,7 @@ LOWEST_LIMIT = 12
 FILE_SYSTEMS = ("/run", "/tmp")
 
 
-def why_not_here():
+def unavailable_reason():
     """The reason why this machine cannot inject failures, or None."""
     if os.geteuid() != 0:
         return "network namespaces need root"
@@ -83,15 +83,15 @@ def is_attached(pids, tracer):
 
 
 @contextlib.contextmanager
-def traced(stage, sign, *options):
+def traced(testbed, sign, *options):
     """Attaches strace to the daemon's processes and to those that they start, and collects its lines that contain `sign`.
     It detaches from a script at the exec, so a script that has started works."""
-    pids = stage.lasting_processes()
-    output, struck = stage.folder / "trace", []
+    pids = testbed.daemon_processes()
+    output, struck = testbed.directory / "trace", []
     command = ["strace", "-f", "-b", "execve", "-qq", "-e", "signal=none", "-o", output, *options]
     tracer = subprocess.Popen([*command, *(f"--attach={pid}" for pid in pids)], stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     try:
-        stage.lab.watch.poll(lambda: is_attached(stage.lasting_processes(), tracer.pid), 10, "strace attaches", 0.01)
+        testbed.lab.watch.poll(lambda: is_attached(testbed.daemon_processes(), tracer.pid), 10, "strace attaches", 0.01)
         yield struck
         assert tracer.poll() in (None, 0), f"strace has ended with status {tracer.returncode}"
     finally:
@@ -112,7 +112,7 @@ class Failure:
     # The process that is killed.
     victim = None
 
-    def applied(self, stage):
+    def applied(self, testbed):
         return contextlib.nullcontext([])
 
 
@@ -125,7 +125,7 @@ class FailingCalls(Failure):
     def name(self):
         return f"{self.kind}-{self.error}"
 
-    def applied(self, stage):
+    def applied(self, testbed):
         calls = CALLS[self.kind][0]
         injections = ["-e", f"inject={calls}:error={self.error}"]
         if self.kind == "memory":
@@ -133,7 +133,7 @@ class FailingCalls(Failure):
             calls, injections = f"{calls},brk", [*injections, "-e", "inject=brk:retval=0"]
         if self.kind in ("read", "write"):
             injections += [f"--trace-path={path}" for path in FILES]
-        return traced(stage, "(INJECTED)", "-e", f"trace={calls}", *injections)
+        return traced(testbed, "(INJECTED)", "-e", f"trace={calls}", *injections)
 
 
 class DescriptorLimit(Failure):
@@ -143,16 +143,16 @@ class DescriptorLimit(Failure):
     name = "rlimit-nofile"
 
     @contextlib.contextmanager
-    def applied(self, stage):
-        with traced(stage, " EMFILE ", "-Z") as struck:
-            pids = [pid for pid in stage.lasting_processes() if self._limit(pid) and pid != stage.process("status")]
+    def applied(self, testbed):
+        with traced(testbed, " EMFILE ", "-Z") as struck:
+            pids = [pid for pid in testbed.daemon_processes() if self._limit(pid) and pid != testbed.process("status")]
             before = {pid: self._limit(pid) for pid in pids}
             lowered = {self._lower(pid) for pid in pids}
             try:
                 yield struck
             finally:
                 # Processes that have started meanwhile have inherited the limit, and may pass it on.
-                while short := [pid for pid in stage.processes() if self._limit(pid) in lowered]:
+                while short := [pid for pid in testbed.processes() if self._limit(pid) in lowered]:
                     for pid in short:
                         self._set(pid, before.get(pid, before[pids[0]]))
 
@@ -186,11 +186,11 @@ class FullDisk(Failure):
         return f"no-{self.lacks}"
 
     @contextlib.contextmanager
-    def applied(self, stage):
-        with traced(stage, " ENOSPC ", "-Z") as struck:
-            fillers = [stage.a.namespace.path(f"{place}/filler") for place in FILE_SYSTEMS]
-            for place, filler in zip(FILE_SYSTEMS, fillers):
-                stage.a.run("mount", "-o", "remount,size=2m,nr_inodes=256", place)
+    def applied(self, testbed):
+        with traced(testbed, " ENOSPC ", "-Z") as struck:
+            fillers = [testbed.a.namespace.path(f"{mount_point}/filler") for mount_point in FILE_SYSTEMS]
+            for mount_point, filler in zip(FILE_SYSTEMS, fillers):
+                testbed.a.run("mount", "-o", "remount,size=2m,nr_inodes=256", mount_point)
                 filler.mkdir()
                 self._fill(filler)
             try:
@@ -224,14 +224,14 @@ class Signalled(Failure):
         return self.role if self.dies else None
 
     @contextlib.contextmanager
-    def applied(self, stage):
-        pid = stage.process(self.role)
+    def applied(self, testbed):
+        pid = testbed.process(self.role)
         assert pid, f"the {self.role} process is missing before the failure"
         # nsenter stops when the parent does, and has to be continued as well.
         handles = [os.pidfd_open(one) for one in (pid, *[int(status_of(pid)["PPid"])] * (self.role == "parent"))]
         try:
             signal.pidfd_send_signal(handles[0], signal.SIGKILL if self.dies else signal.SIGSTOP)
-            stage.lab.watch.poll(lambda: status_of(pid).get("State", "Z")[0] in "TZ", 10, f"{self.name}", 0.005)
+            testbed.lab.watch.poll(lambda: status_of(pid).get("State", "Z")[0] in "TZ", 10, f"{self.name}", 0.005)
             yield [f"{self.name}: process {pid}"]
         finally:
             for handle in handles:

@@ -12,7 +12,7 @@ from lab.config import block
 ADVERT_INTERVALS = {2: 1, 3: 0.5}
 # The test's own files, on a file system that never fills up.
 FILES = "/run/scene"
-TRACKED, SCRIPT_FAILS, MISC_FAILS, NOTIFY, TOLD = (f"{FILES}/{name}" for name in ("tracked", "script", "misc", "notify", "told"))
+TRACKED, SCRIPT_FAILS, MISC_FAILS, NOTIFY, NOTIFIED = (f"{FILES}/{name}" for name in ("tracked", "script", "misc", "notify", "notified"))
 PRIORITY, PEER_PRIORITIES = 150, {"weak": 100, "strong": 200}
 MARKER = "10.9.0.200"
 SERVICE, ADDED_SERVICE, MARKER_SERVICE = "10.9.0.100:80", "10.9.0.100:81", "10.9.0.100:82"
@@ -37,7 +37,7 @@ class Situation:
     extended: bool = False
     # The configuration has one more address and virtual server, which show that a reload has been applied.
     marked: bool = False
-    # Orders given with keepalivedctl.
+    # Overrides set with keepalivedctl.
     held: bool = False
     maintenance: bool = False
     drained: bool = False
@@ -123,7 +123,7 @@ class Scenario:
     # The network checks of a director.
     checks: dict = dataclasses.field(default_factory=dict)
     sessions: int = 0
-    # Without a peer there is no notify script either: hundreds of instances would keep a processor busy.
+    # Without a peer there is no notify script either: hundreds of instances would keep a CPU busy.
     paired: bool = True
 
     @property
@@ -159,7 +159,7 @@ class Scenario:
         return config.whole(*(self._session(number, "10.9.0.1", neighbour(number)) for number in range(self.sessions + 1)))
 
     def facts(self, situation):
-        """What must hold in a situation, as a set of sentences. Stage.facts() observes the same."""
+        """What must hold in a situation, as a set of sentences. Testbed.facts() observes the same."""
         master = situation.running and situation.state == "MASTER"
         own = {*self.vips} if master else set()
         found = {f"b holds {vip}" for vip in self.vips if self.paired and situation.peer != "absent" and not master}
@@ -168,7 +168,7 @@ class Scenario:
             own |= {*[ADDED_VIP] * master, *ADDED_ROUTER.vips} if situation.extended else set()
             own |= {MARKER} if situation.marked else set()
             found |= {"a runs", *(f"IPVS has {entry}" for entry in self._table(situation))}
-        found |= {f"{name} was told {state}" for name, state in states.items() if self.paired}
+        found |= {f"{name} was notified of {state}" for name, state in states.items() if self.paired}
         return found | {f"a holds {vip}" for vip in own}
 
     def _table(self, situation):

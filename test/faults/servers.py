@@ -10,8 +10,8 @@ PAGE = b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
 CLIENT_TIMEOUT = 5
 
 
-def tls_context(folder):
-    both = folder / "server.pem"
+def tls_context(directory):
+    both = directory / "server.pem"
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", both,
                     "-out", both, "-subj", "/CN=lab"], check=True, capture_output=True)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -22,11 +22,11 @@ def tls_context(folder):
 class Server:
     """Listens in a namespace, and satisfies the check whose keyword is `check`."""
 
-    def __init__(self, namespace, endpoint, check, folder):
+    def __init__(self, namespace, endpoint, check, directory):
         address, port = endpoint.split(":")
         with namespace.network():
             self._listener = socket.create_server((address, int(port)), backlog=1024)
-        self._tls = tls_context(folder) if check == "SSL_GET" else None
+        self._tls = tls_context(directory) if check == "SSL_GET" else None
         self._dialog = {"HTTP_GET": self._http, "SSL_GET": self._https, "SMTP_CHECK": self._smtp}.get(check)
         # A TCP check only connects, so the kernel's backlog is server enough.
         if self._dialog:

@@ -1,4 +1,4 @@
-"""One combination: set the stage, let the event happen during the failure, and judge what follows."""
+"""One combination: prepares the testbed, runs the event during the failure, and checks the result."""
 
 import concurrent.futures
 import contextlib
@@ -11,7 +11,7 @@ import time
 
 from failures import NONE
 from lab.laboratory import Laboratory
-from stage import ORDERS, Stage
+from testbed import COMMANDS, Testbed
 
 # In seconds. The failure outlasts the master down interval of 1.8 s, and so does the time for which a state must stay
 # right: a master that has stopped advertising looks right at first.
@@ -21,7 +21,7 @@ TIMEOUT = 20
 SHOWN = 3
 
 
-class Wrong(Exception):
+class WrongState(Exception):
     """The host is not as it should be."""
 
 
@@ -50,7 +50,7 @@ class Goal:
 
 
 def brief(text):
-    """Shortens a line of a picture to the values of its JSON object."""
+    """Shortens a line of a snapshot to the values of its JSON object."""
     kind, _, rest = text.partition(" ")
     if not rest.startswith("{"):
         return " ".join(text.split())
@@ -67,34 +67,34 @@ def difference(found, wanted):
 
 
 class Trial:
-    """`reference` is the picture after the same event without a failure; None in the trial that takes it."""
+    """`reference` is the snapshot after the same event without a failure; None in the trial that takes it."""
 
-    def __init__(self, stage, combination, reference):
-        self._stage, self._reference = stage, reference
+    def __init__(self, testbed, combination, reference):
+        self._stage, self._reference = testbed, reference
         self._scenario, self._event, self._failure = combination.scenario, combination.event, combination.failure
         self.step = "before the failure"
         self.struck, self.snapshot = [], frozenset()
 
     def run(self):
-        stage, event = self._stage, self._event
+        testbed, event = self._stage, self._event
         untouched = self._untouched()
-        for situation in dict.fromkeys((event.before.but(**dict.fromkeys(ORDERS, False)), event.before)):
+        for situation in dict.fromkeys((event.before.but(**dict.fromkeys(COMMANDS, False)), event.before)):
             self._go_to(situation)
-        before = frozenset(stage.snapshot())
+        before = frozenset(testbed.snapshot())
 
-        event.prelude(stage)
+        event.prelude(testbed)
         self.step = "during the failure"
-        succeeded = self._suffer()
+        succeeded = self._run_with_failure()
         self.step = "after the failure"
         if self._failure.victim == "parent":
-            stage.situation = event.after.but(running=False)
+            testbed.situation = event.after.but(running=False)
         goals = [self._goal(untouched)]
         if not succeeded:
             # A command that has reported a failure may have had no effect.
-            assert self._failure is not NONE, stage.commands[-1]
+            assert self._failure is not NONE, testbed.commands[-1]
             goals.append(Goal(self._scenario.facts(event.before), before))
         self._reach(goals, RECOVERY, STEADY)
-        self.snapshot = frozenset(stage.snapshot())
+        self.snapshot = frozenset(testbed.snapshot())
 
         # A reload could repair what no longer reacts, so the way back comes first.
         self.step = "when the event is undone"
@@ -106,12 +106,12 @@ class Trial:
             self.step = "when the peer stops later"
             self._go_to(event.before.but(peer="absent"))
         self.step = "after a later reload"
-        self._go_to(stage.situation.but(marked=True))
+        self._go_to(testbed.situation.but(marked=True))
         self.step = "after the final stop"
-        self._go_to(stage.situation.but(running=False, unplugged=False), untouched)
+        self._go_to(testbed.situation.but(running=False, unplugged=False), untouched)
 
     def _untouched(self):
-        """The picture without a daemon. The kernel reports the carrier of a new link with a delay."""
+        """The snapshot without a daemon. The kernel reports the carrier of a new link with a delay."""
         self._stage.lab.watch.poll(lambda: "state UP" in self._stage.a.run("ip", "link", "show", "eth0"), TIMEOUT, "eth0 is up")
         return frozenset(self._stage.snapshot())
 
@@ -120,9 +120,9 @@ class Trial:
         if situation.running:
             return Goal(self._scenario.facts(situation), self._reference)
         # A VRRP process that is killed during a stop leaves nobody to run the notify script.
-        return Goal(self._scenario.facts(situation), untouched, "was told" if self._failure.victim == "vrrp" else None)
+        return Goal(self._scenario.facts(situation), untouched, "was notified of" if self._failure.victim == "vrrp" else None)
 
-    def _suffer(self):
+    def _run_with_failure(self):
         """Returns whether the event's commands have reported success. A command may wait for the end of the failure,
         so another thread ends it."""
         def end(failing, length):
@@ -154,7 +154,7 @@ class Trial:
             if not wrong:
                 return
             if late:
-                raise Wrong(wrong)
+                raise WrongState(wrong)
             watch.observe(0.1 if goal.lacks(facts) else 0.4)
 
     def _holds(self, goal, seconds):
@@ -172,10 +172,10 @@ class Trial:
         return ""
 
 
-def log_of(stage, trial):
+def log_of(testbed, trial):
     parts = {f"{node.name}, daemon {count}, exit status {daemon.exit_code}": daemon.log
-             for node in stage.lab.nodes.values() for count, daemon in enumerate(node.daemons, 1)}
-    parts |= {"commands": stage.commands, f"the failure struck {len(trial.struck)} times": trial.struck[:100]}
+             for node in testbed.lab.nodes.values() for count, daemon in enumerate(node.daemons, 1)}
+    parts |= {"commands": testbed.commands, f"the failure struck {len(trial.struck)} times": trial.struck[:100]}
     return "\n".join(line for title, lines in parts.items() for line in (f"=== {title}", *lines))
 
 
@@ -183,15 +183,16 @@ def run(combination, reference, binary, library):
     """Returns the Outcome. `library` is the compiled part of the IPVS stand-in."""
     outcome = Outcome(combination.name)
     try:
-        with tempfile.TemporaryDirectory(prefix="faults-") as folder, Laboratory() as lab:
-            shutil.copy(library, folder)
-            with contextlib.closing(Stage(lab, combination.scenario, binary, pathlib.Path(folder), combination.event.options)) as stage:
-                trial = Trial(stage, combination, reference)
+        with tempfile.TemporaryDirectory(prefix="faults-") as directory, Laboratory() as lab:
+            shutil.copy(library, directory)
+            testbed = Testbed(lab, combination.scenario, binary, pathlib.Path(directory), combination.event.options)
+            with contextlib.closing(testbed):
+                trial = Trial(testbed, combination, reference)
                 try:
                     trial.run()
-                except (Wrong, AssertionError) as wrong:
+                except (WrongState, AssertionError) as wrong:
                     outcome.wrong = f"{trial.step}: {str(wrong).splitlines()[0]}"
-                outcome.strikes, outcome.snapshot, outcome.log = len(trial.struck), trial.snapshot, log_of(stage, trial)
+                outcome.strikes, outcome.snapshot, outcome.log = len(trial.struck), trial.snapshot, log_of(testbed, trial)
     except Exception as error:  # One broken trial must not hide the results of the others.
         outcome.wrong = outcome.wrong or f"the trial broke: {error!r}"
     return outcome

@@ -56,18 +56,18 @@ class Addresses:
     def _read(self):
         try:
             while True:
-                self._take(self._socket.recv(65536), time.time())
+                self._parse(self._socket.recv(65536), time.time())
         except BlockingIOError:
             return True
 
-    def _take(self, data, stamp):
+    def _parse(self, data, stamp):
         while len(data) >= 16:
             length, kind = struct.unpack_from("IH", data)
             if kind in (RTM_NEWADDR, RTM_DELADDR):
-                self._note(Change(stamp, address_of(data[24:length]), kind == RTM_NEWADDR))
+                self._record(Change(stamp, address_of(data[24:length]), kind == RTM_NEWADDR))
             data = data[(length + 3) & ~3:]
 
-    def _note(self, change):
+    def _record(self, change):
         self.changes.append(change)
         (self.held.add if change.added else self.held.discard)(change.address)
 

@@ -79,19 +79,19 @@ class RoutingDaemon:
 
 class Frr(RoutingDaemon):
     BINARY = "/usr/lib/frr/bfdd"
-    FOLDER = "/run/frr"
-    PID = f"{FOLDER}/bfdd.pid"
+    DIRECTORY = "/run/frr"
+    PID = f"{DIRECTORY}/bfdd.pid"
     UP, DOWN = "-> up", "up -> down"
     # It sends AdminDown once.
     FAREWELL = "Neighbor Signaled Session Down"
 
     def launch(self, session):
-        self.node.run("install", "-d", "-o", "frr", "-g", "frr", self.FOLDER)
+        self.node.run("install", "-d", "-o", "frr", "-g", "frr", self.DIRECTORY)
         body = "\n".join(f" {line}" for line in self.times(session))
-        self.node.namespace.write(f"{self.FOLDER}/bfdd.conf", f"debug bfd peer\nbfd\n{self.peer(session)}\n{body}\n")
-        self.node.namespace.launch(self.BINARY, "-d", "-f", f"{self.FOLDER}/bfdd.conf", "-i", self.PID, "-P", "0",
-                                   "-z", f"{self.FOLDER}/zebra", "--vty_socket", self.FOLDER,
-                                   "--bfdctl", f"{self.FOLDER}/control", "--log", f"file:{LOG}", "--log-level", "debug")
+        self.node.namespace.write(f"{self.DIRECTORY}/bfdd.conf", f"debug bfd peer\nbfd\n{self.peer(session)}\n{body}\n")
+        self.node.namespace.launch(self.BINARY, "-d", "-f", f"{self.DIRECTORY}/bfdd.conf", "-i", self.PID, "-P", "0",
+                                   "-z", f"{self.DIRECTORY}/zebra", "--vty_socket", self.DIRECTORY,
+                                   "--bfdctl", f"{self.DIRECTORY}/control", "--log", f"file:{LOG}", "--log-level", "debug")
 
     @staticmethod
     def peer(session):
@@ -103,17 +103,17 @@ class Frr(RoutingDaemon):
         return (f"receive-interval {session.interval}", f"transmit-interval {session.interval}", *passive)
 
     def change(self, session):
-        self._tell(session, *self.times(session))
+        self._control(session, *self.times(session))
 
     def switch_off(self, session):
-        self._tell(session, "shutdown")
+        self._control(session, "shutdown")
 
     def switch_on(self, session):
-        self._tell(session, "no shutdown")
+        self._control(session, "no shutdown")
 
-    def _tell(self, session, *lines):
-        orders = [word for line in ("configure", "bfd", self.peer(session), *lines) for word in ("-c", line)]
-        self.node.run("vtysh", "--vty_socket", self.FOLDER, *orders)
+    def _control(self, session, *lines):
+        arguments = [word for line in ("configure", "bfd", self.peer(session), *lines) for word in ("-c", line)]
+        self.node.run("vtysh", "--vty_socket", self.DIRECTORY, *arguments)
 
 
 class Bird(RoutingDaemon):
@@ -128,19 +128,19 @@ class Bird(RoutingDaemon):
 
     def change(self, session):
         self._write(session)
-        self._tell("configure")
+        self._control("configure")
 
     def switch_off(self, _):
-        self._tell("disable", "bfd1")
+        self._control("disable", "bfd1")
 
     def switch_on(self, _):
-        self._tell("enable", "bfd1")
+        self._control("enable", "bfd1")
 
-    def _tell(self, *words):
+    def _control(self, *words):
         self.node.run("birdc", "-s", self.CONTROL, *words)
 
     def _write(self, session):
-        times = "".join(f" min {way} interval {session.interval} ms;" for way in ("rx", "tx"))
+        times = "".join(f" min {direction} interval {session.interval} ms;" for direction in ("rx", "tx"))
         passive = " passive yes;" * session.passive
         self.node.namespace.write(self.CONFIG, f"""log "{LOG}" all;
 router id 10.9.0.2;

@@ -34,7 +34,7 @@ def masked(text):
     return text
 
 
-def is_whole(path, text):
+def is_complete(path, text):
     """keepalived writes a dump in place, 4,096 bytes at a time."""
     return text.endswith("\n") and (path == JSON or len(text.encode()) % 4096 != 0)
 

@@ -12,7 +12,7 @@ ALERTS = {"process_hangs": "KeepalivedDown", "fault": "KeepalivedFault", "group_
           "reload_refused": "KeepalivedReloadRefused", "server_down": "KeepalivedServerDown", "maintenance": None}
 
 
-def check_alert(metrics, alert, folder):
+def check_alert(metrics, alert, directory):
     """Asserts that `alert` fires after ten minutes of these metrics. For None it asserts that no alert of the node does."""
     series = []
     for line in metrics.splitlines():
@@ -23,14 +23,14 @@ def check_alert(metrics, alert, folder):
             series.append({"series": f'{metric}{{instance="node",{labels or "}"}', "values": f"{first} {value}+0x10"})
     wanted = f'ALERTS{{alertstate="firing", alertname="{alert}"}}' if alert else 'absent(ALERTS{alertstate="firing", instance="node"})'
     case = {"expr": f"vector(1) and on () {wanted}", "eval_time": "10m", "exp_samples": [{"labels": "{}", "value": 1}]}
-    file = folder / "alert.yml"
+    file = directory / "alert.yml"
     file.write_text(json.dumps({"rule_files": [str(project_root() / "contrib/prometheus/alerts.yml")],
                                 "tests": [{"interval": "1m", "input_series": series, "promql_expr_test": [case]}]}))
     done = subprocess.run(["promtool", "test", "rules", file], capture_output=True, text=True, check=False)
     assert done.returncode == 0, f"{alert}: {done.stdout}{done.stderr}"
 
 
-def assert_health_agrees(operator, node, kind, folder):
+def assert_health_agrees(operator, node, kind, directory):
     """Waits until the node has a problem of this kind, asserts that all outputs agree, and returns the problem."""
     def problems():
         return [one for one in json.loads(operator.ask(node, "health", "--json")[1])["problems"] if one["kind"] == kind]
@@ -42,5 +42,5 @@ def assert_health_agrees(operator, node, kind, folder):
     assert f": {LEVELS[level]}, " in operator.ask(node, "show")[1].splitlines()[0]
     metrics = operator.ask(node, "metrics")[1]
     assert f"\nkeepalived_health {level}\n" in metrics and f'keepalived_health_problems{{kind="{kind}",' in metrics
-    check_alert(metrics, ALERTS.get(kind, "KeepalivedUnhealthy"), folder)
+    check_alert(metrics, ALERTS.get(kind, "KeepalivedUnhealthy"), directory)
     return problem

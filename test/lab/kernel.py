@@ -45,7 +45,7 @@ def wait_state(node, wanted, within=5):
         seen[0] = state(node)
         return seen[0] == wanted
     try:
-        node.lab.watch.until(arrived, within, "another picture of the kernel")
+        node.lab.watch.until(arrived, within, "the expected kernel state")
     except AssertionError as overdue:
         raise AssertionError(json.dumps(difference(seen[0], wanted), indent=1)) from overdue
 

@@ -68,27 +68,27 @@ class Dialog:
             return False
         *lines, self._rest = (self._rest + data).split(b"\r\n")
         for line in lines:
-            self._take(line.decode())
+            self._handle_line(line.decode())
         return bool(data)
 
-    def _take(self, line):
+    def _handle_line(self, line):
         if not self._in_message:
             return self._command(line)
         if line != ".":
             return self._mail.lines.append(line)
         self._in_message = False
         self._server.mails.append(self._mail)
-        return self._say("250 taken")
+        return self._reply("250 taken")
 
     def _command(self, line):
         if line == "QUIT":
-            return self._say("221 bye")
+            return self._reply("221 bye")
         if line == "DATA":
             self._in_message = True
-            return self._say("354 go on")
+            return self._reply("354 go on")
         self._mail.envelope.append(line)
         refused = any(name in line for name in self._server._refused)
-        return self._say("550 no such user" if refused else "250 fine")
+        return self._reply("550 no such user" if refused else "250 fine")
 
-    def _say(self, answer):
+    def _reply(self, answer):
         self._connection.sendall(answer.encode() + b"\r\n")

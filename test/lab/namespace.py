@@ -23,7 +23,7 @@ NAMESPACES = ("--net", "--mount", "--uts", "--ipc", "--pid")
 
 class Namespace:
     """`pid` is the first process, as seen from outside. What is written below the
-    folders `layers` is seen in here only; `binds` maps paths in here (in /run, in a
+    directories `layers` is seen in here only; `binds` maps paths in here (in /run, in a
     layer, or existing) to the outer files that appear there."""
 
     def __init__(self, name, binds=None, layers=()):

@@ -19,11 +19,11 @@ esac
 
 
 class Operator:
-    """Runs the keepalivedctl that was built with the daemon `binary`. `folder` gets what it needs."""
+    """Runs the keepalivedctl that was built with the daemon `binary`. `directory` gets what it needs."""
 
-    def __init__(self, binary, folder):
+    def __init__(self, binary, directory):
         self.program = pathlib.Path(binary).resolve().parent / "ctl/keepalivedctl"
-        self._folder = folder
+        self._directory = directory
 
     def ask(self, node, *words):
         """Returns (exit status, standard output) of a command to the node's daemon."""
@@ -32,14 +32,14 @@ class Operator:
     def ask_all(self, nodes, *words, also=()):
         """The same for several nodes at once, by ssh; `also` are unreachable hosts."""
         cases = "\n".join(f'{node.name}) exec {" ".join(node.namespace.command("/bin/sh", "-c"))} "$2" ;;' for node in nodes)
-        stand_in = self._folder / "ssh"
+        stand_in = self._directory / "ssh"
         stand_in.write_text(STAND_IN.format(cases=cases))
         stand_in.chmod(0o755)
         return self._run("-H", ",".join([*(node.name for node in nodes), *also]), *words)
 
     def _run(self, *words):
         done = subprocess.run([self.program, *words], capture_output=True, text=True, timeout=60, check=False,
-                              env={**os.environ, "PATH": f"{self._folder}:{os.environ['PATH']}"})
+                              env={**os.environ, "PATH": f"{self._directory}:{os.environ['PATH']}"})
         return done.returncode, done.stdout + done.stderr
 
 

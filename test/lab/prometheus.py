@@ -6,11 +6,11 @@ import subprocess
 import urllib.parse
 import urllib.request
 
-FOLDER = "/run/lab/prometheus"
+DIRECTORY = "/run/lab/prometheus"
 PORT = 9090
 CONFIG = """\
 global: {{scrape_interval: 500ms, scrape_timeout: 500ms, evaluation_interval: 500ms}}
-rule_files: [{folder}/*.rules.yml]
+rule_files: [{directory}/*.rules.yml]
 scrape_configs:
   - job_name: keepalived
     static_configs: [{{targets: {targets}}}]
@@ -23,10 +23,11 @@ class Prometheus:
     def __init__(self, node, targets, rules):
         self._node = node
         for number, text in enumerate(rules):
-            node.namespace.write(f"{FOLDER}/{number}.rules.yml", re.sub(r"for: \d+m", "for: 1s", text))
-        node.namespace.write(f"{FOLDER}/prometheus.yml", CONFIG.format(folder=FOLDER, targets=json.dumps(targets)))
+            node.namespace.write(f"{DIRECTORY}/{number}.rules.yml", re.sub(r"for: \d+m", "for: 1s", text))
+        node.namespace.write(f"{DIRECTORY}/prometheus.yml", CONFIG.format(directory=DIRECTORY, targets=json.dumps(targets)))
         self._process = subprocess.Popen(
-            node.namespace.command("/usr/bin/prometheus", f"--config.file={FOLDER}/prometheus.yml", f"--storage.tsdb.path={FOLDER}/data",
+            node.namespace.command("/usr/bin/prometheus", f"--config.file={DIRECTORY}/prometheus.yml",
+                                   f"--storage.tsdb.path={DIRECTORY}/data",
                                    f"--web.listen-address=127.0.0.1:{PORT}", "--log.level=error"),
             stdin=subprocess.DEVNULL, cwd="/")
 

@@ -23,7 +23,7 @@ class Watch:
         self._selector.unregister(source)
 
     def until(self, predicate, within, what):
-        """Returns as soon as `predicate()` is true; raises Overdue after `within` seconds."""
+        """Returns as soon as `predicate()` is true; raises WaitTimeout after `within` seconds."""
         deadline = time.monotonic() + within
         while not predicate():
             left = deadline - time.monotonic()

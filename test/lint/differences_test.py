@@ -15,12 +15,12 @@ def rows():
     return [row for row in cells if row != HEAD]
 
 
-def named():
+def listed_tests():
     """(difference, file, test) for each line of the list."""
     return [line.split("\t") for line in tree.lines(TESTS)]
 
 
-def stands(path, name):
+def has_test(path, name):
     """Whether the file has that test: a pytest or Catch2 case, or what a machine's test prints."""
     wanted = f'TEST_CASE("{name}"' if path.endswith(".cpp") else f"def {name}(" if name.startswith("test_") else name
     return wanted in (tree.ROOT / path).read_text()
@@ -31,8 +31,8 @@ def test_every_documented_difference_from_keepalived_has_a_reason():
 
 
 def test_the_list_of_tests_covers_exactly_the_documented_differences():
-    assert {row[0] for row in rows()} == {difference for difference, _, _ in named()}
+    assert {row[0] for row in rows()} == {difference for difference, _, _ in listed_tests()}
 
 
 def test_every_test_listed_for_a_difference_exists():
-    assert [(path, name) for _, path, name in named() if not stands(path, name)] == []
+    assert [(path, name) for _, path, name in listed_tests() if not has_test(path, name)] == []

@@ -23,8 +23,8 @@ def functions(languages, kinds, paths):
     return [(tag["path"], tag["name"], tag["end"] - tag["line"] + 1) for tag in found if "end" in tag]
 
 
-def cpp_functions(folder):
-    return functions("C++", ["--kinds-C++=f", "--map-C++=+.hpp"], tree.files(*tree.CPP, under=(folder,)))
+def cpp_functions(directory):
+    return functions("C++", ["--kinds-C++=f", "--map-C++=+.hpp"], tree.files(*tree.CPP, under=(directory,)))
 
 
 def too_long(measured):
@@ -32,9 +32,9 @@ def too_long(measured):
             if length > MAX_FUNCTION and f"{path}:{name}" not in TABLES]
 
 
-@pytest.mark.parametrize("folder", tree.FOLDERS)
-def test_no_cpp_function_exceeds_the_line_limit(folder):
-    long = too_long(cpp_functions(folder))
+@pytest.mark.parametrize("directory", tree.DIRECTORIES)
+def test_no_cpp_function_exceeds_the_line_limit(directory):
+    long = too_long(cpp_functions(directory))
     assert not long, "\n".join(long)
 
 
@@ -45,5 +45,5 @@ def test_no_python_function_exceeds_the_line_limit():
 
 
 def test_every_exemption_from_the_line_limit_is_still_needed():
-    known = {f"{path}:{name}" for folder in tree.FOLDERS for path, name, _ in cpp_functions(folder)}
+    known = {f"{path}:{name}" for directory in tree.DIRECTORIES for path, name, _ in cpp_functions(directory)}
     assert set(TABLES) <= known

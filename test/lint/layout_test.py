@@ -6,12 +6,12 @@ import re
 import pytest
 import tree
 
-TOP_LEVEL_FOLDERS = {"daemon", "parser", "vrrp", "netlink", "checkers", "test", "contrib", ".ci"}
+TOP_LEVEL_DIRECTORIES = {"daemon", "parser", "vrrp", "netlink", "checkers", "test", "contrib", ".ci"}
 TOP_LEVEL_FILES = {"README.md", "CONTRIBUTING.md", "LICENSE", "meson.build", "meson_options.txt",
                    ".clang-format", ".clang-tidy", ".gitignore"}
 MAX_LINES = 600
 
-# A folder and the folders whose headers it may include, itself among them.
+# A directory and the directories whose headers it may include, itself among them.
 MAY_INCLUDE = {
     "daemon/base": {"base"},
     "daemon/event": {"event", "base"},
@@ -22,7 +22,7 @@ MAY_INCLUDE = {
     "checkers": {"checkers", "netlink", "parser", "event", "base"},
     "daemon": {"daemon", "vrrp", "checkers", "bfd", "netlink", "parser", "event", "base"},
 }
-# The layers of a folder, from below: each includes itself and those before it. "" is what lies in the folder itself.
+# The layers of a directory, from below: each includes itself and those before it. "" is what lies in the directory itself.
 LAYERS = {
     "vrrp": ("protocol", "auth", "plan", "driver", "announce", "kernel", "notify", "track", "adverts", "guard",
              "doctor", "engine", "dump", "simulation"),
@@ -35,7 +35,7 @@ INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"')
 UNFINISHED = re.compile(r"(?<!`)\b(TODO|FIXME|XXX|HACK)\b")
 
 
-def folder_of(path):
+def library_of(path):
     """With an include root of its own."""
     return "/".join(path.parts[:2]) if "/".join(path.parts[:2]) in MAY_INCLUDE else path.parts[0]
 
@@ -50,47 +50,47 @@ def includes(path):
 
 
 def test_the_top_level_has_only_the_expected_entries():
-    folders = {path.parts[0] for path in tree.files() if len(path.parts) > 1}
+    directories = {path.parts[0] for path in tree.files() if len(path.parts) > 1}
     top_files = {path.parts[0] for path in tree.files() if len(path.parts) == 1}
-    assert folders <= TOP_LEVEL_FOLDERS
+    assert directories <= TOP_LEVEL_DIRECTORIES
     assert top_files <= TOP_LEVEL_FILES
 
 
-@pytest.mark.parametrize("folder", MAY_INCLUDE)
-def test_a_library_includes_only_its_permitted_dependencies(folder):
-    own = [path for path in tree.files(*tree.CPP, under=tree.FOLDERS) if folder_of(path) == folder]
-    wrong = [f"{place}: {header}" for path in own for place, header in includes(path)
-             if header.split("/")[0] not in MAY_INCLUDE[folder]]
+@pytest.mark.parametrize("directory", MAY_INCLUDE)
+def test_a_library_includes_only_its_permitted_dependencies(directory):
+    own = [path for path in tree.files(*tree.CPP, under=tree.DIRECTORIES) if library_of(path) == directory]
+    wrong = [f"{position}: {header}" for path in own for position, header in includes(path)
+             if header.split("/")[0] not in MAY_INCLUDE[directory]]
     assert not wrong, "\n".join(wrong)
 
 
-@pytest.mark.parametrize("folder", LAYERS)
-def test_a_layer_includes_only_lower_layers(folder):
-    layers = LAYERS[folder]
-    own = [path for path in tree.files(*tree.CPP, under=(folder,)) if folder_of(path) == folder]
+@pytest.mark.parametrize("directory", LAYERS)
+def test_a_layer_includes_only_lower_layers(directory):
+    layers = LAYERS[directory]
+    own = [path for path in tree.files(*tree.CPP, under=(directory,)) if library_of(path) == directory]
     assert {layer_of(path) for path in own} == set(layers)
-    wrong = [f"{place}: {header}" for path in own for place, header in includes(path)
-             if header.startswith(folder + "/")
+    wrong = [f"{position}: {header}" for path in own for position, header in includes(path)
+             if header.startswith(directory + "/")
              and layers.index(layer_of(pathlib.Path(header))) > layers.index(layer_of(path))]
     assert not wrong, "\n".join(wrong)
 
 
 def test_no_include_path_leads_to_a_parent_directory():
-    wrong = [f"{place}: {header}" for path in tree.files(*tree.CPP)
-             for place, header in includes(path) if ".." in header]
+    wrong = [f"{position}: {header}" for path in tree.files(*tree.CPP)
+             for position, header in includes(path) if ".." in header]
     assert not wrong, "\n".join(wrong)
 
 
 def test_every_source_directory_has_a_meson_build():
-    sources = {pathlib.Path(folder_of(path)) for path in tree.files(*tree.CPP, under=tree.FOLDERS)}
-    without = [str(folder) for folder in sources if not (tree.ROOT / folder / "meson.build").is_file()]
+    sources = {pathlib.Path(library_of(path)) for path in tree.files(*tree.CPP, under=tree.DIRECTORIES)}
+    without = [str(directory) for directory in sources if not (tree.ROOT / directory / "meson.build").is_file()]
     assert not without
 
 
 def test_each_std_ignore_has_a_comment():
     """The comment may cover several such lines in a row."""
     wrong = []
-    for path in tree.files(*tree.CPP, under=tree.FOLDERS):
+    for path in tree.files(*tree.CPP, under=tree.DIRECTORIES):
         explained = False
         for number, line in enumerate(tree.lines(path), 1):
             ignores = re.search(r"std::ignore = [^;]*\(", line)
@@ -120,14 +120,14 @@ def test_files_are_named_in_lower_snake():
 
 def test_the_core_uses_neither_iostreams_nor_std_regex():
     barred = re.compile(r"#\s*include\s+<(iostream|regex)>")
-    wrong = [f"{path}:{number}" for path in tree.files(*tree.CPP, under=tree.FOLDERS)
+    wrong = [f"{path}:{number}" for path in tree.files(*tree.CPP, under=tree.DIRECTORIES)
              for number, line in enumerate(tree.lines(path), 1) if barred.search(line)]
     assert not wrong, "\n".join(wrong)
 
 
 def test_every_log_text_is_used():
-    texts = {path: (tree.ROOT / path).read_text() for path in tree.files(*tree.CPP, under=tree.FOLDERS)}
-    space = {path: folder_of(path).split("/")[-1] for path in texts}
+    texts = {path: (tree.ROOT / path).read_text() for path in tree.files(*tree.CPP, under=tree.DIRECTORIES)}
+    space = {path: library_of(path).split("/")[-1] for path in texts}
     used = {(other or space[path], name) for path, text in texts.items()
             for other, name in re.findall(r"(?:(\w+)::)?messages::(\w+)", text)}
     declared = {(space[path], name) for path, text in texts.items() if path.name == "messages.hpp"

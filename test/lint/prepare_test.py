@@ -22,20 +22,20 @@ DEBIAN_13 = {"libboost-dev": "1.83.0.2", "libboost1.81-dev": NONE, "clang-format
 UBUNTU_22 = {**DEBIAN_12, "libboost1.81-dev": NONE, "g++": "4:11.2.0-1ubuntu1", "meson": "0.61.2-1"}
 
 
-def prepare(folder, offered, installed=None, apt=True):
+def prepare(directory, offered, installed=None, apt=True):
     """Runs a copy for the groups build and test; returns the process and the words of its calls of apt-get."""
     for name in REAL:
-        (folder / name).symlink_to(shutil.which(name))
-    script = (tree.ROOT / "contrib/prepare").read_text().replace("/usr/sbin/policy-rc.d", str(folder / "policy"))
+        (directory / name).symlink_to(shutil.which(name))
+    script = (tree.ROOT / "contrib/prepare").read_text().replace("/usr/sbin/policy-rc.d", str(directory / "policy"))
     for name, text in {**STAND_INS, "prepare": script}.items():
         if apt or not name.startswith("apt"):
-            (folder / name).write_text(f"#!/bin/sh\n{text}\n")
-            (folder / name).chmod(0o755)
+            (directory / name).write_text(f"#!/bin/sh\n{text}\n")
+            (directory / name).chmod(0o755)
     for name, versions in {"offered": {**offered, "*": "9:9"}, "installed": installed or {}, "calls": {}}.items():
-        (folder / name).write_text("".join(f"{package} {version}\n" for package, version in versions.items()))
-    done = subprocess.run([folder / "prepare", "build", "test"], env={"PATH": str(folder), "HOME": str(folder)},
+        (directory / name).write_text("".join(f"{package} {version}\n" for package, version in versions.items()))
+    done = subprocess.run([directory / "prepare", "build", "test"], env={"PATH": str(directory), "HOME": str(directory)},
                           capture_output=True, text=True, check=False)
-    return done, set((folder / "calls").read_text().split())
+    return done, set((directory / "calls").read_text().split())
 
 
 @pytest.mark.parametrize("offered, chosen", [

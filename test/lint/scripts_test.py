@@ -6,8 +6,8 @@ import subprocess
 import tree
 
 PYTHON = tree.scripts(".py", "python3")
-# The flake8 checks that are not a matter of taste. One-line functions are allowed.
-TASTE = "E731,W503,W504"
+# These flake8 checks are a matter of taste. One-line functions are allowed.
+IGNORED_RULES = "E731,W503,W504"
 # Disabled shellcheck checks: sourced system files are absent here; single quotes hold what another shell expands; and
 # in "A && B || C", C is meant to run if either fails.
 MEANT = "SC1091,SC2016,SC2015"
@@ -20,7 +20,7 @@ def complaints(*command, **environment):
 
 def test_python_passes_flake8():
     assert PYTHON and complaints("/usr/bin/python3", "-m", "flake8", "--isolated", "--max-line-length=140",
-                                 f"--extend-ignore={TASTE}", *PYTHON) == ""
+                                 f"--extend-ignore={IGNORED_RULES}", *PYTHON) == ""
 
 
 def test_python_outside_the_tests_passes_mypy():

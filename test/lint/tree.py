@@ -5,7 +5,7 @@ import re
 import subprocess
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-FOLDERS = ("daemon", "parser", "vrrp", "netlink", "checkers")
+DIRECTORIES = ("daemon", "parser", "vrrp", "netlink", "checkers")
 CPP = (".cpp", ".hpp")
 
 

@@ -2,7 +2,7 @@
 
 A root is bootstrapped once, from the mirror that this machine's apt uses, into the cache of test/vm. Nothing is
 installed on the machine itself and no architecture is added to it. Commands run in namespaces of their own and
-see the sources, read-only, as /source and a build folder as /build.
+see the sources, read-only, as /source and a build directory as /build.
 """
 
 import os
@@ -64,7 +64,7 @@ def mirror():
     raise machine.Unavailable("apt's sources name no mirror of Debian")
 
 
-def bootstrap(folder, packages, architecture, variant):
+def bootstrap(directory, packages, architecture, variant):
     native = machine.output_of("dpkg", "--print-architecture").strip()
     # mmdebstrap does not read this machine's configuration of apt.
     proxies = [f"--aptopt={line}" for line in machine.output_of("apt-config", "dump").splitlines()
@@ -72,9 +72,9 @@ def bootstrap(folder, packages, architecture, variant):
     machine.output_of("mmdebstrap", "--quiet", "--mode=root", f"--variant={variant}", *proxies,
                       f"--architectures={','.join(dict.fromkeys((native, architecture or native)))}",
                       "--dpkgopt=force-unsafe-io", f"--include={','.join(packages)}",
-                      SUITE, folder, f"deb {mirror()} {SUITE} main")
+                      SUITE, directory, f"deb {mirror()} {SUITE} main")
     for name in ("source", "build", "dev", "proc", "tmp", "run"):
-        (folder / name).mkdir(exist_ok=True)
+        (directory / name).mkdir(exist_ok=True)
 
 
 def packages_for(architecture):
@@ -93,20 +93,20 @@ class Root:
             raise machine.Unavailable("a Debian 13 root needs root and mmdebstrap (contrib/prepare portability)")
         self.build, self.architecture = build, architecture
         packages = [*packages_for(architecture), *programs]
-        self.place = machine.CACHE / f"root-{SUITE}-{machine.hash_of(packages):x}"
-        with machine.obtaining("Debian 13 root"), machine.made_once(self.place) as folder:
-            if folder:
+        self.path = machine.CACHE / f"root-{SUITE}-{machine.hash_of(packages):x}"
+        with machine.unavailable_on_error("Debian 13 root"), machine.cached_directory(self.path) as directory:
+            if directory:
                 print("bootstrapping a Debian 13 root, once", flush=True)
-                bootstrap(folder, packages, architecture, "minbase" if programs else "extract")
+                bootstrap(directory, packages, architecture, "minbase" if programs else "extract")
 
     def run(self, *command, **options):
         """Returns the finished process; all that it printed is in its stdout, unless `options` say otherwise."""
-        return subprocess.run([*NAMESPACES, "sh", "-ec", ENTER, "enter", self.place, SOURCE, self.build, *command],
+        return subprocess.run([*NAMESPACES, "sh", "-ec", ENTER, "enter", self.path, SOURCE, self.build, *command],
                               stdin=subprocess.DEVNULL, text=True, errors="replace", check=False,
                               **{"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, **options})
 
     def configure(self, *options):
-        """Whether Meson has configured the build folder; its words are printed if it has not."""
+        """Whether Meson has configured the build directory; its words are printed if it has not."""
         self.build.mkdir(parents=True, exist_ok=True)
         if self.architecture:
             (self.build / "cross.ini").write_text(CROSS_FILE.format(*TARGETS[self.architecture]))
@@ -117,7 +117,7 @@ class Root:
         return done.returncode == 0
 
 
-def conclude(check):
+def run_and_report(check):
     """Calls `check`, prints its Count or why it cannot run here, and returns the exit status."""
     try:
         count = check()

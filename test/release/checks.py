@@ -1,4 +1,4 @@
-"""What the programs of this folder share: running commands, skipping, and counting results."""
+"""What the programs of this directory share: running commands, skipping, and counting results."""
 
 import pathlib
 import shutil

@@ -62,7 +62,7 @@ def copy_libraries(work, machine, root):
     (root / "lib").symlink_to("lib64")
 
 
-def furnish(root):
+def populate_root(root):
     put(root / "etc/passwd", "root:x:0:0::/root:/bin/sh\nnobody:x:65534:65534::/:/bin/false\n")
     put(root / "etc/group", "root:x:0:\nnobody:x:65534:\n")
     put(root / "etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n")
@@ -86,12 +86,12 @@ def serve(listener, context):
 
 
 @contextlib.contextmanager
-def tls_server(namespace, folder):
+def tls_server(namespace, directory):
     """Yields the port of a server on the namespace's loopback."""
     run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=test",
-        "-keyout", "key", "-out", "certificate", cwd=folder)
+        "-keyout", "key", "-out", "certificate", cwd=directory)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(folder / "certificate", folder / "key")
+    context.load_cert_chain(directory / "certificate", directory / "key")
     with namespace.network():
         listener = socket.create_server(("127.0.0.1", 0))
     with listener:
@@ -150,18 +150,18 @@ def the_check_script_restarts_the_daemon_when_nginx_stops(article):
     assert "restart keepalived" in article.b.monitor_log()
 
 
-def ssl_get_judges_a_page_by_digest_and_regex(article, folder):
-    with tls_server(article.a.namespace, folder) as port:
+def ssl_get_checks_a_page_by_digest_and_regex(article, directory):
+    with tls_server(article.a.namespace, directory) as port:
         for wanted, verdict in ((f"digest {DIGEST}", "up"), ('regex "serial [0-9]{4}"', "up"), ('regex "serial [a-z]+"', "down")):
             article.a.namespace.write("/run/try.conf", SERVICE.format(port=port, wanted=wanted))
             output = ctl(article.a, "try", "/run/try.conf", "192.0.2.1:443", f"127.0.0.1:{port}", check=False)
             assert "through TLS" in output and "200 OK" in output and output.endswith(f": {verdict}\n"), output
 
 
-def check_pair(tally, root, folder):
-    furnish(root)
-    put(folder / "init", INIT_SCRIPT)
-    with Laboratory() as lab, contextlib.closing(Article(lab, "/bin/false", folder / "init")) as article:
+def check_pair(tally, root, directory):
+    populate_root(root)
+    put(directory / "init", INIT_SCRIPT)
+    with Laboratory() as lab, contextlib.closing(Article(lab, "/bin/false", directory / "init")) as article:
         lab.watch.report = lambda: "\n".join(f"{one.name}: {line}" for one in (article.a, article.b) for line in one.words())
         for balancer in (article.a, article.b):
             shutil.copytree(root, balancer.namespace.path(INSIDE), symlinks=True)
@@ -170,4 +170,4 @@ def check_pair(tally, root, folder):
         for check in (the_article_s_pair_serves_its_address, the_daemon_has_loaded_glibc_2_17, a_reload_adds_an_instance_with_ah,
                       failover_moves_both_addresses, the_check_script_restarts_the_daemon_when_nginx_stops):
             tally.check(check, article)
-        tally.check(ssl_get_judges_a_page_by_digest_and_regex, article, folder)
+        tally.check(ssl_get_checks_a_page_by_digest_and_regex, article, directory)

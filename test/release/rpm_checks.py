@@ -69,14 +69,14 @@ def the_rpm_uses_only_features_of_rhel_7(package):
     assert {name for name in requirements(package) if name.startswith(("rpmlib(", "("))} <= OLD_FEATURES
 
 
-def make_repository(folder, package):
+def make_repository(directory, package):
     """keepalived, and a package that claims to provide the libraries."""
     provides = "\n".join(f"Provides: {name}" for name in requirements(package) if not name.startswith("rpmlib("))
     for name, text in (("keepalived", KEEPALIVED), ("libraries", HEAD.format("libraries", provides) + "%files\n")):
-        put(folder / f"{name}.spec", text)
-        run("rpmbuild", "-bb", "--define", f"_topdir {folder}", "--define", f"_dbpath {folder}/database", folder / f"{name}.spec")
-    run("createrepo_c", folder / "RPMS")
-    return folder / "RPMS"
+        put(directory / f"{name}.spec", text)
+        run("rpmbuild", "-bb", "--define", f"_topdir {directory}", "--define", f"_dbpath {directory}/database", directory / f"{name}.spec")
+    run("createrepo_c", directory / "RPMS")
+    return directory / "RPMS"
 
 
 class Host:
@@ -116,7 +116,7 @@ class Host:
         assert not list(self.root.glob("run/sempervivum*"))
 
 
-def replacing_and_giving_way_keep_a_running_service_and_its_files(host, package):
+def switching_packages_keeps_a_running_service_and_its_files(host, package):
     host.start_service()
     host.dnf("install", "--allowerasing", package)
     host.expect(ours=True, service=True)
@@ -126,7 +126,7 @@ def replacing_and_giving_way_keep_a_running_service_and_its_files(host, package)
     host.expect(ours=False, service=True)
 
 
-def replacing_and_giving_way_start_no_stopped_service(host, package):
+def switching_packages_starts_no_stopped_service(host, package):
     host.dnf("install", "--allowerasing", package)
     host.expect(ours=True, service=False)
     host.dnf("install", "--allowerasing", "keepalived")
@@ -141,8 +141,8 @@ def removal_stops_the_service_and_keeps_the_configuration(host, package):
     assert [(host.root / name).read_text() for name in SETTINGS] == ["edited\n"] * 2
 
 
-def check_transactions(tally, package, folder):
-    repository = make_repository(folder / "repository", package)
-    for check in (replacing_and_giving_way_keep_a_running_service_and_its_files, replacing_and_giving_way_start_no_stopped_service,
+def check_transactions(tally, package, directory):
+    repository = make_repository(directory / "repository", package)
+    for check in (switching_packages_keeps_a_running_service_and_its_files, switching_packages_starts_no_stopped_service,
                   removal_stops_the_service_and_keeps_the_configuration):
-        tally.check(check, Host(folder / check.__name__, repository), package)
+        tally.check(check, Host(directory / check.__name__, repository), package)

@@ -121,10 +121,10 @@ def test_overlapping_virtual_server_groups_keep_each_others_real_servers(balance
 PAGE = b"HTTP/1.0 200 OK\r\nContent-Type: text/plain\r\n\r\nfine\n"
 
 
-def secretly(folder):
+def serve_tls_with_reset(directory):
     """Answers through TLS and ends with a reset."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(folder / "cert", folder / "key")
+    context.load_cert_chain(directory / "cert", directory / "key")
 
     def answer(connection):
         # What waits for a farewell to what went before would go with the reset.
@@ -142,7 +142,7 @@ def test_ssl_get_accepts_a_response_that_ends_with_a_tcp_reset_unless_tls_compli
     for name in ("key", "cert"):
         (tmp_path / name).write_bytes(balancer.node.namespace.path(f"/tmp/{name}").read_bytes())
     for number in (1, 2):
-        balancer.serve(f"127.0.1.{number}", secretly(tmp_path))
+        balancer.serve(f"127.0.1.{number}", serve_tls_with_reset(tmp_path))
     check = "SSL_GET {{\n url {{\n path /\n {} }}\n connect_timeout 3\n retry 0\n }}"
     balancer.start(service("192.0.2.1 80", check.format(""), ONE, more=" alpha") +
                    service("192.0.2.2 80", check.format("tls_compliant\n"), TWO, more=" alpha"))
@@ -232,12 +232,12 @@ def test_a_stop_restores_the_ipvs_timeouts(balancer, servers, options):
     assert balancer.kernel.timeouts == before
 
 
-TELLING = 'global_defs {\n script_user root\n}\n'
+SCRIPT_USER = 'global_defs {\n script_user root\n}\n'
 QUORUM = ' quorum_up "/usr/bin/touch /run/lab/up"\n quorum_down "/usr/bin/touch /run/lab/down"'
 
 
 def test_a_stop_that_keeps_the_table_runs_no_omega_script(balancer, servers):
-    daemon = balancer.start(TELLING + service("192.0.2.1 80", tcp(), ONE, more=" omega\n" + QUORUM), (*CHECKERS, "--dont-release-ipvs"))
+    daemon = balancer.start(SCRIPT_USER + service("192.0.2.1 80", tcp(), ONE, more=" omega\n" + QUORUM), (*CHECKERS, "--dont-release-ipvs"))
     balancer.watch.until(balancer.node.namespace.path("/run/lab/up").exists, 10, "quorum_up")
     daemon.stop()
     balancer.stays({ONE: 1}, 0.5)

@@ -19,8 +19,8 @@ VIP = "tcp 192.0.2.1:80"
 class Balancer:
     """A node with a table, real servers and the daemon."""
 
-    def __init__(self, lab, binary, folder, binds=None):
-        self.kernel = IpvsStandIn(folder)
+    def __init__(self, lab, binary, directory, binds=None):
+        self.kernel = IpvsStandIn(directory)
         self.node = lab.node("a", binary, binds={**(binds or {}), LIBRARY: self.kernel.environment["LD_PRELOAD"],
                                                  KERNEL: self.kernel.environment["IPVS_STAND_IN"]})
         self.watch = lab.watch

@@ -25,7 +25,7 @@ class Wire:
         self._namespace.run("sh", "-c", "kill -INT $(pgrep -x tcpdump)")
         self._process.communicate(timeout=10)
 
-    def judge(self):
+    def dissect(self):
         """Returns the version and the warnings that tshark reports for each packet."""
         fields = ("-T", "fields", "-e", "bfd.version", "-e", "_ws.expert.message")
         shown = subprocess.run(["tshark", "-n", "-r", self._namespace.path(FILE), *fields], check=True,
@@ -33,8 +33,8 @@ class Wire:
         return shown.stdout.splitlines()
 
 
-class Meeting:
-    """Our daemon and a neighbour; a new `scene` begins where both logs are now."""
+class Peering:
+    """Our daemon and a neighbour; a new `mark_logs` begins where both logs are now."""
 
     def __init__(self, lab, binaries, kind, addresses):
         self.lab = lab
@@ -48,7 +48,7 @@ class Meeting:
                                    config.block("virtual_ipaddress", "10.9.0.100/24"))
         return config.whole(config.bfd_session(self.other, f"source_ip {self.own}", *lines, interval=interval), tracking)
 
-    def scene(self):
+    def mark_logs(self):
         self._known = {id(log): len(log) for log in (self.ours.daemon.log, self.neighbour.log)}
 
     def logged(self, log, words):
@@ -66,56 +66,56 @@ class Meeting:
 
 @pytest.fixture(params=[(kind, family) for kind in available() for family in ADDRESSES],
                 ids=lambda one: f"{one[0].__name__}-{one[1]}")
-def meeting(request, lab, binaries):
+def peering(request, lab, binaries):
     kind, family = request.param
-    made, wire = Meeting(lab, binaries, kind, ADDRESSES[family]), Wire(lab)
+    made, wire = Peering(lab, binaries, kind, ADDRESSES[family]), Wire(lab)
     yield made
     wire.close()
-    assert set(wire.judge()) == {"1\t"}
+    assert set(wire.dissect()) == {"1\t"}
 
 
-def test_both_ends_agree_on_session_up_and_down(meeting):
-    ours, neighbour = meeting.ours, meeting.neighbour
-    ours.start(meeting.text())
-    neighbour.start(meeting.session)
-    meeting.wait_up()
+def test_both_ends_agree_on_session_up_and_down(peering):
+    ours, neighbour = peering.ours, peering.neighbour
+    ours.start(peering.text())
+    neighbour.start(peering.session)
+    peering.wait_up()
 
-    meeting.scene()
-    neighbour.change(Session(meeting.other, meeting.own, interval=200))
-    meeting.wait("Detection time is 600000 us")
-    ours.reload(meeting.text(interval=400))
-    meeting.wait("Detection time is 1200000 us")
-    assert not meeting.logged(ours.daemon.log, "Entering Down") and not meeting.logged(neighbour.log, neighbour.DOWN)
+    peering.mark_logs()
+    neighbour.change(Session(peering.other, peering.own, interval=200))
+    peering.wait("Detection time is 600000 us")
+    ours.reload(peering.text(interval=400))
+    peering.wait("Detection time is 1200000 us")
+    assert not peering.logged(ours.daemon.log, "Entering Down") and not peering.logged(neighbour.log, neighbour.DOWN)
 
-    meeting.scene()
+    peering.mark_logs()
     ours.cut()
-    meeting.wait("(b1) Expired after", neighbour.DOWN)
-    meeting.scene()
+    peering.wait("(b1) Expired after", neighbour.DOWN)
+    peering.mark_logs()
     ours.reconnect()
-    meeting.wait("(b1) Entering Up state", neighbour.UP)
+    peering.wait("(b1) Entering Up state", neighbour.UP)
 
-    meeting.scene()
+    peering.mark_logs()
     neighbour.kill()
-    meeting.wait("(b1) Expired after")
+    peering.wait("(b1) Expired after")
 
 
 @pytest.mark.parametrize("passive", ("ours", "theirs"))
-def test_either_end_may_be_passive_or_shut_down(meeting, passive):
-    ours, neighbour = meeting.ours, meeting.neighbour
-    session = Session(meeting.other, meeting.own, passive=passive == "theirs")
-    ours.start(meeting.text(*["passive"] * (passive == "ours")))
+def test_either_end_may_be_passive_or_shut_down(peering, passive):
+    ours, neighbour = peering.ours, peering.neighbour
+    session = Session(peering.other, peering.own, passive=passive == "theirs")
+    ours.start(peering.text(*["passive"] * (passive == "ours")))
     neighbour.start(session)
-    meeting.wait_up()
+    peering.wait_up()
     ours.wait_holds("10.9.0.100")
 
-    meeting.scene()
+    peering.mark_logs()
     neighbour.switch_off(session)
-    meeting.wait(f"(b1) Entering Down state (Local diagnostic - {neighbour.FAREWELL}")
+    peering.wait(f"(b1) Entering Down state (Local diagnostic - {neighbour.FAREWELL}")
     # A silent neighbour may be gone, whatever state it sent last.
-    meeting.wait("Tracked BFD instance b1 is DOWN")
+    peering.wait("Tracked BFD instance b1 is DOWN")
     neighbour.switch_on(session)
-    meeting.wait("(b1) Entering Up state", neighbour.UP)
+    peering.wait("(b1) Entering Up state", neighbour.UP)
 
-    meeting.scene()
+    peering.mark_logs()
     ours.daemon.kill()
-    meeting.lab.watch.until(lambda: meeting.logged(neighbour.log, neighbour.DOWN), 20, "the neighbour's word on our end")
+    peering.lab.watch.until(lambda: peering.logged(neighbour.log, neighbour.DOWN), 20, "the neighbour's word on our end")

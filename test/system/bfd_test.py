@@ -9,12 +9,12 @@ from lab.config import bfd_session as session
 from lab.daemon import OPTIONS
 
 
-def follower(*track, lines=(), priority=100):
+def tracking_instance(*track, lines=(), priority=100):
     return config.instance(f"priority {priority}", "advert_int 0.1", *lines, config.block("track_bfd", *track),
                            config.block("virtual_ipaddress", "10.9.0.100/24"))
 
 
-def up(node, within=10):
+def wait_session_up(node, within=10):
     node.daemon.wait_logged(r"\(b1\) Entering Up state", within)
 
 
@@ -34,8 +34,8 @@ def test_a_bfd_session_is_up_until_the_neighbour_is_gone(lab, binaries, other, a
     a, b = pair(lab, binaries, other)
     a.start(config.whole(session(addresses[1], f"source_ip {addresses[0]}", *lines)))
     b.start(config.whole(session(addresses[0], f"source_ip {addresses[1]}", *lines)))
-    up(a)
-    up(b)
+    wait_session_up(a)
+    wait_session_up(b)
     b.daemon.kill()
     a.daemon.wait_logged(r"\(b1\) Expired after \d+ ms \(\d+ usec overdue\)")
     a.daemon.wait_logged(r"\(b1\) Entering Down state \(Local diagnostic - Control Detection Time Expired")
@@ -45,7 +45,7 @@ def test_a_bfd_session_is_up_until_the_neighbour_is_gone(lab, binaries, other, a
                                                   ("b1 weight 20 reverse", 100, 80), ("b1 weight -20 reverse", 120, 100)))
 def test_a_weighted_track_bfd_changes_the_priority_with_the_session_state(lab, binaries, track, before, after):
     a, b = pair(lab, binaries)
-    a.start(config.whole(session("10.9.0.2"), follower(track)))
+    a.start(config.whole(session("10.9.0.2"), tracking_instance(track)))
     last = lambda: lab.capture.adverts()[-1:]
     lab.watch.until(lambda: [advert.priority for advert in last()] == [before], 10, "the first priority")
     b.start(config.whole(session("10.9.0.1")))
@@ -54,7 +54,7 @@ def test_a_weighted_track_bfd_changes_the_priority_with_the_session_state(lab, b
 
 def test_losing_an_unweighted_bfd_session_is_a_fault(lab, binaries):
     a, b = pair(lab, binaries)
-    a.start(config.whole(session("10.9.0.2"), follower("b1")))
+    a.start(config.whole(session("10.9.0.2"), tracking_instance("b1")))
     a.daemon.wait_state("FAULT")
     b.start(config.whole(session("10.9.0.1")))
     a.daemon.wait_state("MASTER")
@@ -66,7 +66,7 @@ def test_losing_an_unweighted_bfd_session_is_a_fault(lab, binaries):
 @pytest.mark.parametrize("kind", ("vrrp", "bfd"))
 def test_a_crash_of_a_child_process_is_not_treated_as_a_lost_bfd_session(lab, binaries, kind):
     a, b = pair(lab, binaries, "ours")
-    a.start(config.whole(session("10.9.0.2"), follower("b1")))
+    a.start(config.whole(session("10.9.0.2"), tracking_instance("b1")))
     b.start(config.whole(session("10.9.0.1")))
     a.wait_holds("10.9.0.100")
     known = len(a.daemon.log)
@@ -84,7 +84,7 @@ def test_losing_the_bfd_session_to_the_master_speeds_up_the_takeover(lab, binari
     a.start(config.whole(session("10.9.0.2", interval=20), instance(254 - 1, "fast_takeover"), version=2))
     b.start(config.whole(session("10.9.0.1", interval=20), instance(254), version=2))
     b.wait_holds("10.9.0.100")
-    up(a)
+    wait_session_up(a)
     a.daemon.wait_state("BACKUP")
     lab.wait_adverts(2, "b")
     b.cut()
@@ -97,7 +97,7 @@ def test_a_bfd_port_in_use_is_not_fatal(lab, binaries):
     holder = a.run("sh", "-c", "python3 -c 'import signal,socket; s=socket.socket(socket.AF_INET, socket.SOCK_DGRAM); "
                    "s.bind((\"\", 3784)); print(1, flush=True); signal.pause()' >/dev/null 2>&1 & echo $!")
     lab.watch.until(lambda: ":3784" in a.run("ss", "-lun"), 10, "somebody at the port")
-    a.start(config.whole(session("10.9.0.2"), follower("b1")))
+    a.start(config.whole(session("10.9.0.2"), tracking_instance("b1")))
     a.daemon.wait_logged("BFD cannot listen on port 3784")
     a.wait_holds("10.9.0.100")
     a.run("kill", holder.strip())
@@ -105,14 +105,14 @@ def test_a_bfd_port_in_use_is_not_fatal(lab, binaries):
 
 def test_tracked_sessions_count_as_up_when_bfd_is_disabled(lab, binaries):
     a, _ = pair(lab, binaries)
-    a.start(config.whole(session("10.9.0.2"), follower("b1")), options=(*OPTIONS, "--no_bfd"))
+    a.start(config.whole(session("10.9.0.2"), tracking_instance("b1")), options=(*OPTIONS, "--no_bfd"))
     a.daemon.wait_logged("BFD is switched off")
     a.wait_holds("10.9.0.100")
 
 
 def test_bfd_sessions_appear_in_the_dumps(lab, binaries):
     a, b = pair(lab, binaries)
-    a.start(config.whole(session("10.9.0.2"), follower("b1 weight 20")))
+    a.start(config.whole(session("10.9.0.2"), tracking_instance("b1 weight 20")))
     b.start(config.whole(session("10.9.0.1")))
     a.daemon.wait_logged("Tracked BFD instance b1 is UP")
     a.daemon.signal(signal.SIGUSR1)
@@ -127,7 +127,7 @@ def test_bfd_sessions_appear_in_the_dumps(lab, binaries):
 def tracking_pair(lab, binaries):
     """Node a is master as long as its session with node b is up."""
     a, b = pair(lab, binaries, "ours")
-    a.start(config.whole(session("10.9.0.2"), follower("b1")))
+    a.start(config.whole(session("10.9.0.2"), tracking_instance("b1")))
     b.start(config.whole(session("10.9.0.1")))
     a.wait_holds("10.9.0.100")
     a.daemon.wait_state("MASTER")
@@ -153,7 +153,7 @@ def test_a_bfd_session_removed_by_a_reload_causes_no_fault_on_the_neighbour(lab,
 @pytest.mark.parametrize("options", ((), ("--handover=1",)), ids=("plain", "no successor"))
 def test_the_bfd_neighbour_treats_a_stopped_daemon_as_a_failure(lab, binaries, tracker, options):
     a, b = lab.node("a", binaries[tracker]), lab.node("b", binaries["ours"])
-    a.start(config.whole(session("10.9.0.2"), follower("b1")))
+    a.start(config.whole(session("10.9.0.2"), tracking_instance("b1")))
     b.start(config.whole(session("10.9.0.1")), options=(*OPTIONS, *options))
     a.wait_holds("10.9.0.100")
     b.daemon.stop()
@@ -161,22 +161,22 @@ def test_the_bfd_neighbour_treats_a_stopped_daemon_as_a_failure(lab, binaries, t
     assert not a.daemon.logged("Administratively Down")
 
 
-def leave_for_a_successor(node):
+def begin_handover(node):
     node.daemon.signal(signal.SIGTERM)
     node.daemon.wait_parent_exit()
     return node.daemon
 
 
-@pytest.mark.parametrize("routers", ("", follower("b1", priority=50)), ids=("BFD alone", "with VRRP"))
+@pytest.mark.parametrize("routers", ("", tracking_instance("b1", priority=50)), ids=("BFD alone", "with VRRP"))
 def test_neither_bfd_end_treats_a_handover_as_a_failure(lab, binaries, routers):
     a, b = pair(lab, binaries, "ours")
     text = config.whole(session("10.9.0.1", interval=200), routers)
-    a.start(config.whole(session("10.9.0.2", interval=200), follower("b1")))
+    a.start(config.whole(session("10.9.0.2", interval=200), tracking_instance("b1")))
     b.start(text, options=(*OPTIONS, "--handover=20"))
     a.daemon.wait_state("MASTER")
-    up(b)
+    wait_session_up(b)
     states = a.daemon.states()
-    old = leave_for_a_successor(b)
+    old = begin_handover(b)
     lab.wait_adverts(15, "a")
     b.start(text)
     old.wait_exit()
@@ -190,17 +190,17 @@ def test_keepalived_can_start_while_the_bfd_process_waits_for_a_successor(lab, b
     a, b = pair(lab, binaries, "ours")
     a.start(config.whole(session("10.9.0.2")))
     b.start(config.whole(session("10.9.0.1")), options=(*OPTIONS, "--handover=20"))
-    up(b)
-    old = leave_for_a_successor(b)
+    wait_session_up(b)
+    old = begin_handover(b)
     b.start(config.whole(session("10.9.0.1")), binary=binaries["keepalived"])
     old.wait_exit()
-    up(b)
+    wait_session_up(b)
     assert b.daemon.exit_code is None
 
 
 def test_a_session_keeps_its_state_when_a_reload_changes_its_source(lab, binaries):
     a, _, states = tracking_pair(lab, binaries)
-    a.reload(config.whole(session("10.9.0.2", "source_ip 10.9.0.1"), follower("b1")))
+    a.reload(config.whole(session("10.9.0.2", "source_ip 10.9.0.1"), tracking_instance("b1")))
     lab.watch.until(lambda: times_up(a) == 2, 10, "the new session is up")
     lab.wait_adverts(3)
     assert a.daemon.states() == states
@@ -212,7 +212,7 @@ def test_a_session_begins_when_a_reload_removes_passive(lab, binaries):
     b.start(config.whole(session("10.9.0.1", "passive")))
     a.daemon.wait_logged("Startup complete")
     a.reload(config.whole(session("10.9.0.2")))
-    up(a)
+    wait_session_up(a)
 
 
 def test_a_link_local_session_follows_a_recreated_interface(lab, binaries):
@@ -225,7 +225,7 @@ def test_a_link_local_session_follows_a_recreated_interface(lab, binaries):
     make_link()
     a.start(config.whole(session("fe80::2%one", "source_ip fe80::1"),
                          session("fe80::1%two", "source_ip fe80::2", name="b2")))
-    up(a)
+    wait_session_up(a)
     a.run("ip", "link", "delete", "one")
     a.daemon.wait_logged(r"\(b1\) Entering Down state")
     make_link()
@@ -237,7 +237,7 @@ def test_more_sessions_than_the_soft_limit_of_open_files_come_up(lab, binaries):
     silent = (session(f"10.9.0.{number}", name=f"silent{number}") for number in range(100, 200))
     a.start(config.whole(*silent, session("10.9.0.2")), prefix=("prlimit", "--nofile=64:1024"))
     b.start(config.whole(session("10.9.0.1")))
-    up(a)
+    wait_session_up(a)
 
 
 def test_losing_the_bfd_session_of_one_member_speeds_up_the_takeover_of_its_sync_group(lab, binaries):
@@ -254,7 +254,7 @@ def test_losing_the_bfd_session_of_one_member_speeds_up_the_takeover_of_its_sync
     b.start(group(2, 254))
     b.wait_holds("10.9.1.100", within=15)
     a.start(group(1, 253, "fast_takeover"))
-    up(a)
+    wait_session_up(a)
     lab.wait_adverts(4, "b")
     b.cut()
     a.wait_holds("10.9.1.100", within=2)
@@ -262,8 +262,8 @@ def test_losing_the_bfd_session_of_one_member_speeds_up_the_takeover_of_its_sync
 
 def test_the_neighbour_does_not_notice_a_restart_of_the_bfd_process(lab, binaries):
     a, b = pair(lab, binaries, "ours")
-    a.start(config.whole(session("10.9.0.2", multiplier=20), follower("b1")))
-    b.start(config.whole(session("10.9.0.1", multiplier=20), follower("b1", priority=50)))
+    a.start(config.whole(session("10.9.0.2", multiplier=20), tracking_instance("b1")))
+    b.start(config.whole(session("10.9.0.1", multiplier=20), tracking_instance("b1", priority=50)))
     a.wait_holds("10.9.0.100")
     b.daemon.wait_logged("Tracked BFD instance b1 is UP")
     b.run("kill", "-KILL", child(b, "bfd"))
@@ -274,7 +274,7 @@ def test_the_neighbour_does_not_notice_a_restart_of_the_bfd_process(lab, binarie
 
 def test_the_bfd_neighbour_treats_a_killed_parent_process_as_a_failure(lab, binaries):
     a, b, _ = tracking_pair(lab, binaries)
-    up(b)
+    wait_session_up(b)
     b.run("kill", "-KILL", child(b, "keepalived"))
     a.daemon.wait_logged(r"\(b1\) Expired after")
     a.wait_lacks("10.9.0.100")

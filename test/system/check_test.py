@@ -213,7 +213,7 @@ def test_colours_are_used_on_terminals_or_on_request(binaries, ours, tmp_path):
     assert "\x1b[" in ours("--check", "--color", "-f", conf).stdout
 
 
-def once(pairs):
+def reject_duplicate_keys(pairs):
     """An object whose keys are all different."""
     made = dict(pairs)
     assert len(made) == len(pairs), [key for key, _ in pairs]
@@ -225,7 +225,7 @@ def test_every_configuration_dump_is_valid_json_and_can_be_read_back(ours, tmp_p
         return subprocess.run([ours.binary, style, "-f", conf], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
                               timeout=60, check=False).stdout
     for conf in sorted((ROOT / "test/corpus/own").glob("*.conf")):
-        json.loads(dumped("--dump-config=json", conf), object_pairs_hook=once)
+        json.loads(dumped("--dump-config=json", conf), object_pairs_hook=reject_duplicate_keys)
     # The corpus tests cover reading a dump back; this test checks that the command prints it.
     again = tmp_path / "again.conf"
     again.write_bytes(dumped("--dump-config", ARTICLE))
@@ -233,7 +233,7 @@ def test_every_configuration_dump_is_valid_json_and_can_be_read_back(ours, tmp_p
 
 
 def test_the_schema_is_json_and_describes_each_keyword(ours):
-    schema = json.loads(ours("--dump-schema").stdout, object_pairs_hook=once)
+    schema = json.loads(ours("--dump-schema").stdout, object_pairs_hook=reject_duplicate_keys)
     keywords = {(place["path"], row["name"]): row for place in schema["places"] for row in place["keywords"]}
     assert schema["version"] == 1 and len(keywords) > 500
     assert all(row["help"] for row in keywords.values())
@@ -275,17 +275,17 @@ def test_names_of_routing_tables_come_from_the_configured_directories(ours, tmp_
                     "static_rules {\n from 192.0.2.0/24 table ours preference 5\n"
                     " from 192.0.2.0/24 table theirs preference 6\n}\n")
     assert re.findall(r"no routing table `(\w+)`", ours("--check", "-f", conf).stdout) == ["ours", "theirs"]
-    for folder, line in (("usr", "77 theirs"), ("etc", "78 ours")):
-        (tmp_path / folder).mkdir()
-        (tmp_path / folder / "rt_tables").write_text(line + "\n")
+    for directory, line in (("usr", "77 theirs"), ("etc", "78 ours")):
+        (tmp_path / directory).mkdir()
+        (tmp_path / directory / "rt_tables").write_text(line + "\n")
     assert "no routing table" not in ours("--check", "-f", conf).stdout
 
 
 def test_hostile_includes_are_reported_and_skipped(ours, tmp_path):
     os.mkfifo(tmp_path / "fifo")
-    (tmp_path / "folder").mkdir()
+    (tmp_path / "directory").mkdir()
     conf = tmp_path / "keepalived.conf"
-    conf.write_text("include fifo\ninclude folder\ninclude /dev/zero\ninclude keepalived.conf\nnonsense\n")
+    conf.write_text("include fifo\ninclude directory\ninclude /dev/zero\ninclude keepalived.conf\nnonsense\n")
     done = ours("--check", "-f", conf)
     assert done.returncode == 1
     assert re.findall(r"\[([\w-]+)\]$", done.stdout, re.M) == ["include-skipped"] * 3 + ["include-too-deep",

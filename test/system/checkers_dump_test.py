@@ -20,15 +20,15 @@ def dump(node):
     file = node.namespace.path(FILE)
     file.unlink(missing_ok=True)
     node.daemon.signal(signal.SIGUSR1)
-    node.lab.watch.until(lambda: file.exists() and dumps.is_whole(FILE, file.read_text()), 20, f"{FILE} written")
+    node.lab.watch.until(lambda: file.exists() and dumps.is_complete(FILE, file.read_text()), 20, f"{FILE} written")
     return dumps.masked(file.read_text())
 
 
-def settled_dump(binary, folder):
+def settled_dump(binary, directory):
     """The dump once every check has run."""
-    folder.mkdir()
+    directory.mkdir()
     with Laboratory() as lab:
-        balancer = Balancer(lab, binary, folder)
+        balancer = Balancer(lab, binary, directory)
         node = balancer.node
         balancer.serve("127.0.1.1", b"HTTP/1.0 200 OK\r\n\r\nis ok\n")
         node.namespace.write("/run/lab/load", "-2\n")

@@ -6,7 +6,7 @@ import re
 import signal
 import time
 
-from cluster_setups import NUMBER, PRIORITIES, SERVICE, TROUBLE, gate
+from cluster_setups import NUMBER, PRIORITIES, SERVICE, TROUBLE, bfd_neighbour
 from keepalivedctl import CTL
 
 SERVICE_PID = "/run/lab/service.pid"
@@ -72,7 +72,7 @@ class Cluster:
     def begin(self):
         """Starts all nodes healthy, with the first as master."""
         for name, machine in self.gates.items():
-            machine.start(gate(self.nodes[name].number))
+            machine.start(bfd_neighbour(self.nodes[name].number))
         first, *others = self.nodes
         self.start(first)
         self.wait({first})

@@ -39,7 +39,7 @@ def gateway(number):
 PROCESS = config.block("vrrp_track_process service", f"process {pathlib.Path(SERVICE).name}")
 
 
-def watchful(number, *processes):
+def with_all_trackers(number, *processes):
     """Tracks everything except scripts. Its BFD neighbour is a separate machine."""
     objects = (config.block("track_file number", f"file {NUMBER}", "weight -120"),
                config.bfd_session(f"10.9.0.{number + 2}", f"source_ip 10.9.0.{number}", interval=PACE))
@@ -48,13 +48,13 @@ def watchful(number, *processes):
     return config.whole(PROCESS, *objects, config.pair_instance(UNICAST, number, PRIORITIES[number - 1], *tracks))
 
 
-def swift(number):
+def with_fast_takeover(number):
     """Each is the other one's BFD neighbour."""
     session = config.bfd_session(f"10.9.0.{3 - number}", f"source_ip 10.9.0.{number}", name="other", interval=PACE)
     return config.whole(session, config.pair_instance(SLOW, number, PRIORITIES[number - 1], "fast_takeover"))
 
 
-def gate(number):
+def bfd_neighbour(number):
     """The neighbour of node `number`."""
     return config.whole(config.bfd_session(f"10.9.0.{number}", f"source_ip 10.9.0.{number + 2}", interval=PACE))
 
@@ -94,7 +94,7 @@ SETUPS = {
     "three": Setup(lambda number: checked(FAST, number, ("weight -120",)), events_of(
         "a", *checks("a", "b"), rest=("a is cut off", "a and b die", "a dies, and chk fails on b",
                                       "chk fails on a, and b dies", "chk fails on a, and chk fails on b")), nodes="abc"),
-    "watchful": Setup(watchful, events_of(
+    "watchful": Setup(with_all_trackers, events_of(
         "a", "a's link fails", "a's d0 fails", "b's d0 fails as well", "service ends on a", "service ends on b as well",
         "number says 1 on a", "number says 1 on b as well", "b1 is down on a", "b1 is down on b as well", rest=PARTING),
         processes=("service",)),
@@ -103,7 +103,7 @@ SETUPS = {
     "gateway": Setup(gateway, events_of("a", "a's eth0 fails", "a's eth1 fails", rest=PARTING),
                      addresses=((ADDRESS, "eth0"), (OUTER_ADDRESS, "eth1"))),
     # Ours alone has fast_takeover.
-    "swift": Setup(swift, events_of("a", "a's link fails", rest=PARTING), SLOW, kinds=("ours",)),
+    "swift": Setup(with_fast_takeover, events_of("a", "a's link fails", rest=PARTING), SLOW, kinds=("ours",)),
     # The current master stays master, so the forecast has events for both nodes.
     "nopreempt": Setup(lambda number: checked(FAST, number, (), "nopreempt"),
                        (*events_of("a", *checks("a", "b"), rest=PARTING), *events_of("b", *checks("b", "a")))),

@@ -154,30 +154,30 @@ CHECK = config.block("vrrp_script chk", 'script "/usr/bin/true"', "interval 1", 
 TRACKED = config.block("track_script", "chk")
 
 
-def quick(*lines, addresses=(ADDRESS, SECOND), **how):
+def fast_instance(*lines, addresses=(ADDRESS, SECOND), **how):
     return config.instance("advert_int 0.1", *lines, config.block("virtual_ipaddress", *(f"{one}/24" for one in addresses)),
                            **how)
 
 
 def two_instances(priority):
-    return [quick("version 3", f"priority {priority}", addresses=(address,), name=f"VI_{vrid}", vrid=vrid)
+    return [fast_instance("version 3", f"priority {priority}", addresses=(address,), name=f"VI_{vrid}", vrid=vrid)
             for address, vrid in ((ADDRESS, 51), (SECOND, 52))]
 
 
-BACKUP = quick("version 3", "priority 150")
+BACKUP = fast_instance("version 3", "priority 150")
 # What is wrong in one node's file, the other one's, and who has ADDRESS and who SECOND then, beside keepalived what
 # differs there: it takes no advert with other addresses, and no block for closed where the next one begins.
 MISTAKES = {
-    "unknown-keyword": (quick("version 3", "prioritty 200"), BACKUP, "2 2"),
-    "misplaced-keyword": (quick("vrrp_version 3", "priority 200"), BACKUP, "12 12"),
-    "bad-word": (quick("version v3", "priority 200"), BACKUP, "12 12"),
-    "out-of-range": (quick("version 3", "priority 300"), BACKUP, "2 2"),
-    "missing-parameter": (quick("version 3", "priority"), BACKUP, "2 2"),
-    "bad-address": (quick("version 3", "priority 200").replace(SECOND, SECOND + "0"), BACKUP, "1 ", "12 2"),
-    "unknown-tracked-object": (quick("version 3", TRACKED), BACKUP, "2 2"),
-    "defined-later": (quick("version 3", TRACKED) + CHECK, BACKUP, "2 2"),
-    "extra-close-brace": (quick("version 3", "}", "priority 200"), BACKUP, "2 2"),
-    "extra-open-brace": (quick("version 3", "priority 200").replace(ADDRESS, "{" + ADDRESS + "}"), BACKUP, "1 ", "12 2"),
+    "unknown-keyword": (fast_instance("version 3", "prioritty 200"), BACKUP, "2 2"),
+    "misplaced-keyword": (fast_instance("vrrp_version 3", "priority 200"), BACKUP, "12 12"),
+    "bad-word": (fast_instance("version v3", "priority 200"), BACKUP, "12 12"),
+    "out-of-range": (fast_instance("version 3", "priority 300"), BACKUP, "2 2"),
+    "missing-parameter": (fast_instance("version 3", "priority"), BACKUP, "2 2"),
+    "bad-address": (fast_instance("version 3", "priority 200").replace(SECOND, SECOND + "0"), BACKUP, "1 ", "12 2"),
+    "unknown-tracked-object": (fast_instance("version 3", TRACKED), BACKUP, "2 2"),
+    "defined-later": (fast_instance("version 3", TRACKED) + CHECK, BACKUP, "2 2"),
+    "extra-close-brace": (fast_instance("version 3", "}", "priority 200"), BACKUP, "2 2"),
+    "extra-open-brace": (fast_instance("version 3", "priority 200").replace(ADDRESS, "{" + ADDRESS + "}"), BACKUP, "1 ", "12 2"),
     "missing-close-brace": ("".join(two_instances(200)).replace("}\n}\nvrrp_instance", "}\nvrrp_instance"),
                             "".join(two_instances(150)), "1 1", "12 12"),
 }

@@ -47,7 +47,7 @@ def test_a_second_master_is_reported_once_in_the_log_and_the_fifo_and_counted(no
     assert count_logged() == reader.lines.count(SECOND) == 1 and how in node.daemon.logged("split brain")
     node.lab.wait_adverts(5, "a")  # a pause of more than a master down interval
     raw_sender.send(frame(theirs))
-    node.lab.watch.until(lambda: count_logged() == 2, 5, "said again")
+    node.lab.watch.until(lambda: count_logged() == 2, 5, "logged again")
     counted = counters(node)
     assert (counted["Second masters"], counted["Adverts of second masters"]) == (2, 6)
     assert node.daemon.states() == ["BACKUP", "MASTER"]

@@ -22,7 +22,7 @@ def text(second_vrid=66, *globals_):
         globals_=("enable_dbus", *globals_))
 
 
-class Stand:
+class BusNode:
     """A node with a bus and a daemon on it, and a second interface."""
 
     def __init__(self, lab, binary, name="a"):
@@ -42,36 +42,36 @@ class Stand:
     def wait_signal(self, signal, count=1):
         self.node.lab.watch.until(lambda: self.bus.signals.count(signal) >= count, 15, f"signal {signal}")
 
-    def heard(self, path):
+    def signals_of(self, path):
         return [(member, data) for where, member, data in self.bus.signals if where == path]
 
 
 @pytest.fixture
-def stand(lab, binaries):
-    stand = Stand(lab, binaries["ours"])
-    yield stand
-    stand.bus.close()
+def bus_node(lab, binaries):
+    bus_node = BusNode(lab, binaries["ours"])
+    yield bus_node
+    bus_node.bus.close()
 
 
-def live(stand):
+def observe_run(bus_node):
     """Runs the daemon through everything that clients can observe, and returns their observations."""
-    stand.start()
-    seen = {"tree": [path for path in stand.bus.tree() if path.startswith("/org")],
-            "members": {path: stand.bus.members(path) for path in (GENERAL, FIRST, SIXTH)},
-            "master": stand.bus.properties(FIRST)}
-    stand.node.run("ip", "link", "set", "eth0", "down")
-    stand.wait_signal((FIRST, "VrrpStatusChange", [3]))
-    seen["fault"] = stand.bus.properties(FIRST)
-    stand.node.run("ip", "link", "set", "eth0", "up")
-    stand.wait_signal((FIRST, "VrrpStatusChange", [2]), 2)
-    stand.node.namespace.write("/run/lab/keepalived.conf", text(67))
-    stand.bus.call(GENERAL, OURS, "ReloadConfig")
-    stand.wait_signal((SIXTH.replace("66", "67"), "VrrpStatusChange", [2]))
-    seen["tree after reload"] = [path for path in stand.bus.tree() if path.startswith("/org")]
-    stand.node.daemon.stop()
-    stand.wait_signal((GENERAL, "VrrpStopped", []))
+    bus_node.start()
+    seen = {"tree": [path for path in bus_node.bus.tree() if path.startswith("/org")],
+            "members": {path: bus_node.bus.members(path) for path in (GENERAL, FIRST, SIXTH)},
+            "master": bus_node.bus.properties(FIRST)}
+    bus_node.node.run("ip", "link", "set", "eth0", "down")
+    bus_node.wait_signal((FIRST, "VrrpStatusChange", [3]))
+    seen["fault"] = bus_node.bus.properties(FIRST)
+    bus_node.node.run("ip", "link", "set", "eth0", "up")
+    bus_node.wait_signal((FIRST, "VrrpStatusChange", [2]), 2)
+    bus_node.node.namespace.write("/run/lab/keepalived.conf", text(67))
+    bus_node.bus.call(GENERAL, OURS, "ReloadConfig")
+    bus_node.wait_signal((SIXTH.replace("66", "67"), "VrrpStatusChange", [2]))
+    seen["tree after reload"] = [path for path in bus_node.bus.tree() if path.startswith("/org")]
+    bus_node.node.daemon.stop()
+    bus_node.wait_signal((GENERAL, "VrrpStopped", []))
     for path in (GENERAL, FIRST, SIXTH, SIXTH.replace("66", "67")):
-        seen[f"signals of {path}"] = stand.heard(path)
+        seen[f"signals of {path}"] = bus_node.signals_of(path)
     return seen
 
 
@@ -89,11 +89,11 @@ def test_dbus_objects_properties_and_signals_match_keepalived(binaries):
     seen = {}
     for kind in ("keepalived", "ours"):
         with Laboratory() as lab:
-            stand = Stand(lab, binaries[kind])
+            bus_node = BusNode(lab, binaries[kind])
             try:
-                seen[kind] = live(stand)
+                seen[kind] = observe_run(bus_node)
             finally:
-                stand.bus.close()
+                bus_node.bus.close()
     name = (INSTANCE, "property", "Name")
     for path in (FIRST, SIXTH):
         # 2.2.7 declares the property as "s" and sends "(s)"; later versions and ours declare what they send.
@@ -103,68 +103,68 @@ def test_dbus_objects_properties_and_signals_match_keepalived(binaries):
     assert seen["ours"] == seen["keepalived"]
 
 
-def test_a_garp_can_be_requested_over_dbus(stand):
-    stand.start()
-    before = len(stand.node.lab.capture.announcements("10.9.0.100"))
-    stand.bus.call(FIRST, INSTANCE, "SendGarp")
-    stand.node.lab.watch.until(lambda: len(stand.node.lab.capture.announcements("10.9.0.100")) > before, 5, "a gratuitous ARP")
+def test_a_garp_can_be_requested_over_dbus(bus_node):
+    bus_node.start()
+    before = len(bus_node.node.lab.capture.announcements("10.9.0.100"))
+    bus_node.bus.call(FIRST, INSTANCE, "SendGarp")
+    bus_node.node.lab.watch.until(lambda: len(bus_node.node.lab.capture.announcements("10.9.0.100")) > before, 5, "a gratuitous ARP")
 
 
-def test_a_backup_sends_no_garp_on_request(stand, binaries):
-    lab, path = stand.node.lab, stand.node.namespace.path("/tmp/keepalived.data")
-    stand.start()
+def test_a_backup_sends_no_garp_on_request(bus_node, binaries):
+    lab, path = bus_node.node.lab, bus_node.node.namespace.path("/tmp/keepalived.data")
+    bus_node.start()
     rival = lab.node("b", binaries["ours"])
     rival.start(text().replace("priority 100", "priority 200").replace("eth0.7", "eth0").replace("enable_dbus", ""))
-    stand.wait_signal((FIRST, "VrrpStatusChange", [1]), 2)
+    bus_node.wait_signal((FIRST, "VrrpStatusChange", [1]), 2)
     lab.wait_adverts(len(lab.capture.adverts()) + 2)
-    since = len(lab.capture.announcements(node=stand.node.name))
-    stand.bus.call(FIRST, INSTANCE, "SendGarp")
+    since = len(lab.capture.announcements(node=bus_node.node.name))
+    bus_node.bus.call(FIRST, INSTANCE, "SendGarp")
     # Requests are processed in order.
-    stand.bus.call(GENERAL, OURS, "PrintData")
+    bus_node.bus.call(GENERAL, OURS, "PrintData")
     lab.watch.until(path.exists, 5, "the data")
     lab.wait_adverts(len(lab.capture.adverts()) + 2)
-    assert len(lab.capture.announcements(node=stand.node.name)) == since
+    assert len(lab.capture.announcements(node=bus_node.node.name)) == since
 
 
 @pytest.mark.parametrize("method, file", (("PrintData", "data"), ("PrintStats", "stats"), ("PrintStatsClear", "stats")))
-def test_dumps_can_be_requested_over_dbus(stand, method, file):
-    stand.start()
-    stand.bus.call(GENERAL, OURS, method)
-    path = stand.node.namespace.path(f"/tmp/keepalived.{file}")
-    stand.node.lab.watch.until(path.exists, 5, f"{path} written")
+def test_dumps_can_be_requested_over_dbus(bus_node, method, file):
+    bus_node.start()
+    bus_node.bus.call(GENERAL, OURS, method)
+    path = bus_node.node.namespace.path(f"/tmp/keepalived.{file}")
+    bus_node.node.lab.watch.until(path.exists, 5, f"{path} written")
 
 
-def test_unprivileged_users_have_read_only_access(stand):
-    stand.start()
+def test_unprivileged_users_have_read_only_access(bus_node):
+    bus_node.start()
     stranger = ("setpriv", "--reuid=65534", "--clear-groups", "busctl")
-    shown = stand.node.run(*stranger, "get-property", "org.keepalived.Vrrp1", FIRST, INSTANCE, "State")
+    shown = bus_node.node.run(*stranger, "get-property", "org.keepalived.Vrrp1", FIRST, INSTANCE, "State")
     assert shown == '(us) 2 "Master"\n'
-    refused = stand.node.run(*stranger, "call", "org.keepalived.Vrrp1", GENERAL, OURS, "ReloadConfig", check=False)
+    refused = bus_node.node.run(*stranger, "call", "org.keepalived.Vrrp1", GENERAL, OURS, "ReloadConfig", check=False)
     assert "denied" in refused or "rejected" in refused
 
 
-def test_a_late_or_lost_bus_does_not_disturb_the_daemon(stand):
-    stand.bus.close()
-    stand.node.namespace.path("/run/dbus/system_bus_socket").unlink(missing_ok=True)
-    stand.node.start(text())
-    stand.node.wait_holds("10.9.0.100")
-    stand.node.daemon.wait_logged("DBus: cannot offer org.keepalived.Vrrp1")
-    stand.bus = Bus(stand.node, POLICY)
-    stand.node.lab.watch.until(lambda: FIRST in stand.bus.tree(), 15, "the service is on the bus")
-    assert stand.bus.properties(FIRST)["State"]["data"] == [2, "Master"]
-    stand.bus.close()
-    stand.node.lab.watch.until(lambda: sum("DBus: cannot offer" in line for line in stand.node.daemon.log) == 2, 15,
-                               "the second outage is logged too")
+def test_a_late_or_lost_bus_does_not_disturb_the_daemon(bus_node):
+    bus_node.bus.close()
+    bus_node.node.namespace.path("/run/dbus/system_bus_socket").unlink(missing_ok=True)
+    bus_node.node.start(text())
+    bus_node.node.wait_holds("10.9.0.100")
+    bus_node.node.daemon.wait_logged("DBus: cannot offer org.keepalived.Vrrp1")
+    bus_node.bus = Bus(bus_node.node, POLICY)
+    bus_node.node.lab.watch.until(lambda: FIRST in bus_node.bus.tree(), 15, "the service is on the bus")
+    assert bus_node.bus.properties(FIRST)["State"]["data"] == [2, "Master"]
+    bus_node.bus.close()
+    bus_node.node.lab.watch.until(lambda: sum("DBus: cannot offer" in line for line in bus_node.node.daemon.log) == 2, 15,
+                                  "the second outage is logged too")
 
 
 def test_the_dbus_service_name_and_object_paths_follow_the_configuration(lab, binaries):
-    stand = Stand(lab, binaries["ours"])
-    stand.bus.close()
-    stand.bus = Bus(stand.node, POLICY.replace("org.keepalived.Vrrp1", "org.example.Router"))
+    bus_node = BusNode(lab, binaries["ours"])
+    bus_node.bus.close()
+    bus_node.bus = Bus(bus_node.node, POLICY.replace("org.keepalived.Vrrp1", "org.example.Router"))
     configuration = "instance east-1\n" + text(66, "dbus_service_name org.example.Router")
-    stand.node.start(configuration)
+    bus_node.node.start(configuration)
     path = f"{ROOT}/east_1/Instance/eth0/51/IPv4"
-    stand.wait_signal((path, "VrrpStatusChange", [2]))
-    assert path in stand.bus.tree("org.example.Router")
-    assert f"{ROOT}/east_1/Vrrp" in stand.bus.tree("org.example.Router")
-    stand.bus.close()
+    bus_node.wait_signal((path, "VrrpStatusChange", [2]))
+    assert path in bus_node.bus.tree("org.example.Router")
+    assert f"{ROOT}/east_1/Vrrp" in bus_node.bus.tree("org.example.Router")
+    bus_node.bus.close()

@@ -33,7 +33,7 @@ def director(*settings, servers=(ONE, TWO), more=""):
     return config.whole(router, service("192.0.2.1 80", tcp(), *servers, more=more), globals_=settings)
 
 
-def leave(balancer):
+def begin_handover(balancer):
     old = balancer.node.daemon
     old.wait_logged("Startup complete")
     old.signal(signal.SIGTERM)
@@ -42,7 +42,7 @@ def leave(balancer):
 
 
 def restart(balancer, text, options=HANDOVER):
-    old = leave(balancer)
+    old = begin_handover(balancer)
     new = balancer.start(text or balancer.node.namespace.path("/run/lab/keepalived.conf").read_text(), options)
     new.wait_logged("Startup complete", 20)
     old.wait_exit(20)
@@ -91,7 +91,7 @@ def test_the_successors_configuration_is_applied_as_a_reload(balancer):
 def test_the_ipvs_table_is_flushed_after_vrrp_stops_if_a_handover_has_no_successor(balancer):
     balancer.start(director(SYNC_ALONE), (*WHOLE, "--handover=1"))
     balancer.node.wait_holds(config.V3.virtual_address)
-    old = leave(balancer)
+    old = begin_handover(balancer)
     balancer.wait(None)
     old.wait_exit()
     assert not balancer.node.holds(config.V3.virtual_address)
@@ -102,7 +102,7 @@ def test_the_ipvs_table_stays_for_a_successor_without_handover_support(balancer,
     text = service("192.0.2.1 80", tcp(), ONE, TWO)
     balancer.start(text, (*CHECKERS, "--handover=20"))
     balancer.wait(BOTH)
-    old = leave(balancer)
+    old = begin_handover(balancer)
     new = balancer.start(text, (*OPTIONS, "--no-syslog", "-C"), binary=binaries["keepalived"])
     old.wait_logged("Another process has the IPVS table now")
     old.wait_exit()

@@ -40,12 +40,12 @@ def doctor(node):
     return status, [finding["name"] for finding in report["findings"] if finding["source"] == "network"], report
 
 
-def drop_adverts(place, hook, family="inet"):
-    place.run("nft", f"add table {family} site; add chain {family} site rules {{ type filter hook {hook} priority 0; }}; "
-                     f"add rule {family} site rules meta l4proto 112 drop")
+def drop_adverts(host, hook, family="inet"):
+    host.run("nft", f"add table {family} site; add chain {family} site rules {{ type filter hook {hook} priority 0; }}; "
+                    f"add rule {family} site rules meta l4proto 112 drop")
 
 
-class Site:
+class FaultyPair:
     """Node `a` has the higher priority. Each method sets a fault up, and returns the node on which it shows."""
 
     def __init__(self, lab, binaries, protocol, lines, kinds=("ours", "ours")):

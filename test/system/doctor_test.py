@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from doctor_setups import MODES, V4, V6, Site, case, ctl, doctor, drop_adverts, with_ctl
+from doctor_setups import MODES, V4, V6, FaultyPair, case, ctl, doctor, drop_adverts, with_ctl
 from lab import config
 from lab.daemon import CONFIG
 from reload_walks import WALKS
@@ -25,7 +25,7 @@ QUICK = {("filtered-here", "ipv4"), ("address-in-use", "ipv6"), ("not-heard-ther
 @pytest.mark.parametrize("cause, mode", [case(cause, mode, quick=(cause, mode) in QUICK, name=f"{cause}-{mode}")
                                          for cause in CAUSES for mode in MODES if cause != "rp-filter" or mode in ("ipv4", "unicast")])
 def test_doctor_names_each_network_fault(lab, binaries, cause, mode):
-    asked = getattr(Site(lab, binaries, *MODES[mode]), cause.replace("-", "_"))()
+    asked = getattr(FaultyPair(lab, binaries, *MODES[mode]), cause.replace("-", "_"))()
     status, names, report = doctor(asked)
     if cause == "vrid-in-use" and MODES[mode][0].unicast:
         cause = "vips-differ"  # A listed peer is no other cluster.
@@ -53,21 +53,21 @@ def test_rp_filter_is_named_on_the_vmac_of_a_vip_with_another_interface(node):
 
 
 def test_doctor_first_blames_a_vip_in_two_instances_when_two_nodes_hold_it(lab, binaries):
-    site = Site(lab, binaries, V4, ())
-    for node, priorities in ((site.a, (200, 100)), (site.b, (100, 200))):
+    pair = FaultyPair(lab, binaries, V4, ())
+    for node, priorities in ((pair.a, (200, 100)), (pair.b, (100, 200))):
         first, second = (config.pair_instance(V4, node.number, priority) for priority in priorities)
         node.start(config.whole(first, second.replace("VI_1", "VI_2").replace("virtual_router_id 51", "virtual_router_id 52")))
-    site.a.daemon.wait_state("MASTER")
-    lab.watch.until(lambda: site.b.daemon.states("VI_2")[-1:] == ["MASTER"] and site.b.daemon.states()[-1:] == ["BACKUP"]
-                    and site.a.daemon.states("VI_2")[-1:] == ["BACKUP"], 10, "each node is master of one instance")
-    site.b.wait_holds(V4.virtual_address)
-    assert [one["name"] for one in doctor(site.b)[2]["findings"]][:2] == ["repeated-address", "other-vrid"]
+    pair.a.daemon.wait_state("MASTER")
+    lab.watch.until(lambda: pair.b.daemon.states("VI_2")[-1:] == ["MASTER"] and pair.b.daemon.states()[-1:] == ["BACKUP"]
+                    and pair.a.daemon.states("VI_2")[-1:] == ["BACKUP"], 10, "each node is master of one instance")
+    pair.b.wait_holds(V4.virtual_address)
+    assert [one["name"] for one in doctor(pair.b)[2]["findings"]][:2] == ["repeated-address", "other-vrid"]
 
 
 def test_a_vip_that_is_listed_twice_is_not_blamed_for_two_masters(lab, binaries):
-    site = Site(lab, binaries, V4, (config.block("virtual_ipaddress_excluded", "10.9.0.150", "10.9.0.150"),))
-    site.filtered_here()
-    levels = {one["name"]: one["level"] for one in doctor(site.a)[2]["findings"]}
+    pair = FaultyPair(lab, binaries, V4, (config.block("virtual_ipaddress_excluded", "10.9.0.150", "10.9.0.150"),))
+    pair.filtered_here()
+    levels = {one["name"]: one["level"] for one in doctor(pair.a)[2]["findings"]}
     assert (levels["not-heard-there"], levels["repeated-address"]) == ("error", "warning")
 
 
@@ -93,17 +93,17 @@ VARIANTS = {"plain": (), "vmac": ("use_vmac",), "xmit_base": ("use_vmac", "vmac_
          name=f"{protocol.name}-{variant}-{kinds[0]}")
     for protocol in config.PROTOCOLS for variant, lines in VARIANTS.items() for kinds in (("ours", "keepalived"), ("keepalived", "ours"))])
 def test_doctor_finds_nothing_on_a_healthy_pair(lab, binaries, protocol, lines, kinds):
-    site = Site(lab, binaries, protocol, lines, kinds)
-    site.start(b_is="BACKUP")
-    site.a.wait_holds(protocol.virtual_address)
-    assert doctor(site.a)[:2] == (0, [])
-    status, names, report = doctor(site.b)
+    pair = FaultyPair(lab, binaries, protocol, lines, kinds)
+    pair.start(b_is="BACKUP")
+    pair.a.wait_holds(protocol.virtual_address)
+    assert doctor(pair.a)[:2] == (0, [])
+    status, names, report = doctor(pair.b)
     assert (status, report["findings"]) == (0, [])
     assert ["no_accept" in note["text"] for note in report["notes"] if note["instance"]] == [True] * ("no_accept" in lines)
     assert [(router["from"], router["priority"], router["instance"]) for router in report["routers"]] == [
         (protocol.address(1), 200, "VI_1")]
-    assert ctl(site.a if kinds[0] == "ours" else site.b, "health")[0] == 0
-    assert not site.a.daemon.logged("split brain|as well") and site.b.daemon.states() == ["BACKUP"]
+    assert ctl(pair.a if kinds[0] == "ours" else pair.b, "health")[0] == 0
+    assert not pair.a.daemon.logged("split brain|as well") and pair.b.daemon.states() == ["BACKUP"]
 
 
 @pytest.mark.long
@@ -119,9 +119,9 @@ def test_doctor_reports_no_false_finding_on_a_single_node_with_any_configuration
 
 
 def test_doctor_lists_the_vrrp_routers_on_the_link_without_a_local_daemon(lab, binaries):
-    site = Site(lab, binaries, V4, ())
-    site.start(b_is=None)
-    status, text = ctl(site.b, "doctor", CONFIG)
+    pair = FaultyPair(lab, binaries, V4, ())
+    pair.start(b_is=None)
+    status, text = ctl(pair.b, "doctor", CONFIG)
     assert status == 0 and [line.split() for line in text.splitlines()[:2]] == [
         "INTERFACE VRID FROM PRIORITY VERSION EVERY ADDRESSES INSTANCE".split(), "eth0 51 10.9.0.1 200 3 0.1 s 10.9.0.100 VI_1".split()]
     assert "warning: keepalived does not run on this host [not-running]" in text and not lab.capture.adverts(node="b")
@@ -153,19 +153,19 @@ def test_doctor_finds_the_configuration_on_keepaliveds_command_line(lab, binarie
 @pytest.mark.parametrize("mode", [case(mode, quick=mode == "ipv6", name=mode) for mode in MODES])
 def test_both_daemons_log_the_packet_filter_as_the_cause(lab, binaries, mode):
     """`b` examines itself because it has taken over, and `a` because `b` has announced its VIP."""
-    site = Site(lab, binaries, *MODES[mode])
-    site.start(b_is="BACKUP")
+    pair = FaultyPair(lab, binaries, *MODES[mode])
+    pair.start(b_is="BACKUP")
     lab.wait_adverts(25, "a")
-    for node in (site.a, site.b):
+    for node in (pair.a, pair.b):
         drop_adverts(node, "input")
-    for node in (site.a, site.b):
+    for node in (pair.a, pair.b):
         node.daemon.wait_logged(r"split brain: \S+ is master as well \(its adverts reach eth0, and this host's packet filter drops them\)")
         status, text = ctl(node, "health")
         assert status == 2 and "packet filter" in text.splitlines()[0]
-    assert "[filtered-here]" in ctl(site.b)[1]
-    site.b.run("nft", "delete table inet site")
-    site.b.daemon.wait_state("BACKUP")
-    lab.watch.until(lambda: json.loads(ctl(site.b, "--json")[1])["instances"][0]["findings"] == [], 5, "the finding ends with mastership")
+    assert "[filtered-here]" in ctl(pair.b)[1]
+    pair.b.run("nft", "delete table inet site")
+    pair.b.daemon.wait_state("BACKUP")
+    lab.watch.until(lambda: json.loads(ctl(pair.b, "--json")[1])["instances"][0]["findings"] == [], 5, "the finding ends with mastership")
 
 
 @pytest.mark.long

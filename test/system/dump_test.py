@@ -30,7 +30,7 @@ def dumped(node, files=FILES):
 
 def wait_file(node, path):
     file = node.namespace.path(path)
-    node.lab.watch.poll(lambda: file.exists() and dumps.is_whole(path, file.read_text()), 10, f"{path} written", 0.02)
+    node.lab.watch.poll(lambda: file.exists() and dumps.is_complete(path, file.read_text()), 10, f"{path} written", 0.02)
     return file.read_text()
 
 
@@ -149,7 +149,7 @@ def test_asking_for_the_status_adds_no_process_called_keepalived(node, binaries,
     node.wait_holds(ADDRESS)
     assert "VI_1" in Operator(binaries["ours"], tmp_path).ask(node)[1]
     # A side process, such as the one that compares the configuration with its files, may not have ended yet.
-    node.lab.watch.poll(lambda: len(children(node.daemon.pid)) == 2, 5, "only the lasting processes are left")
+    node.lab.watch.poll(lambda: len(children(node.daemon.pid)) == 2, 5, "only the permanent processes are left")
     names = [pathlib.Path(f"/proc/{pid}/comm").read_text().strip() for pid in children(node.daemon.pid)]
     assert sorted(names) == ["keepalived", "vrrp_status"]
 

@@ -28,13 +28,13 @@ def anonymous_memory(daemon):
 
 def reload_times(node, count):
     """`count` reloads, each after the one before has completed. The processes that read the file must be gone then."""
-    lasting = node.daemon.processes()[1:]
+    long_lived = node.daemon.processes()[1:]
     for _ in range(count):
         before = node.daemon.log.count("Reload complete")
         node.daemon.reload()
         node.lab.watch.until(lambda: node.daemon.log.count("Reload complete") > before, 10, "reload")
         node.daemon.log[:] = ["(VI_1) Entering MASTER STATE"]
-    node.lab.watch.poll(lambda: children(node.daemon.pid) == lasting, 5, "the end of the last reader")
+    node.lab.watch.poll(lambda: children(node.daemon.pid) == long_lived, 5, "the end of the last reader")
 
 
 @pytest.mark.alone

@@ -18,7 +18,7 @@ PIECES = (b"\xfc", b"\xe5\x8c", b"\xed\xa0\x80", b"\x9b", b"\xc2\x9b", b"\x1b[2J
 CONTROL = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 
 
-def drawn(chance):
+def random_text(chance):
     return b"a" + b"".join(chance.sample(PIECES, 6)) + b"z"
 
 
@@ -36,11 +36,11 @@ def test_special_characters_are_escaped_in_every_output_format(lab, binaries, tm
     check = "HTTP_GET {\n url {\n path /URL\n status_code 200\n }\n retry 0\n warmup 0\n }"
     text = config.whole(config.instance("advert_int 0.1", "no_such_keyword # COMMENT", config.block("virtual_ipaddress", "10.9.0.100"),
                                         name="NAME"), service("192.0.2.1 80", check, "127.0.1.1:8001")).encode()
-    text = re.sub(b"NAME|COMMENT|URL", lambda _: drawn(chance), text)
+    text = re.sub(b"NAME|COMMENT|URL", lambda _: random_text(chance), text)
     balancer = Balancer(lab, binaries["ours"], tmp_path)
     try:
         node, program = balancer.node, Operator(binaries["ours"], tmp_path).program
-        balancer.serve("127.0.1.1", b"HTTP/1.0 500 %s\r\nX: %s\r\n\r\n%s" % (drawn(chance), drawn(chance), drawn(chance)))
+        balancer.serve("127.0.1.1", b"HTTP/1.0 500 %s\r\nX: %s\r\n\r\n%s" % (random_text(chance), random_text(chance), random_text(chance)))
         file = tmp_path / "lb1.conf"
         file.write_bytes(text)
         balancer.start(text.decode(errors="surrogateescape"), OPTIONS)

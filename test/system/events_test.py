@@ -30,7 +30,7 @@ def texts(node, kind):
     return [one["text"] for one in events(node) if one["kind"] == kind]
 
 
-class Follower:
+class Subscriber:
     """keepalivedctl events -f, line by line."""
 
     def __init__(self, lab, node, *words):
@@ -61,7 +61,7 @@ def test_takeover_and_failback_are_reported_with_their_reasons(lab, node, peer):
     started(node).wait_state("MASTER")
     rival = peer.start(config.pair(config.V3, 2, 250))
     rival.wait_state("MASTER")
-    lab.watch.until(lambda: "lost" in ctl(node, "events", "-n", "1")[1], 10, "the end of mastership is told")
+    lab.watch.until(lambda: "lost" in ctl(node, "events", "-n", "1")[1], 10, "the end of mastership is reported")
     status, output, _ = ctl(node, "events", user=1000)
     assert status == 0
     assert re.search(r"^\d\d:\d\d:\d\d\.\d{3}  VI_1  BACKUP -> MASTER  master is silent: taking over with priority 200$",
@@ -75,35 +75,35 @@ def test_takeover_and_failback_are_reported_with_their_reasons(lab, node, peer):
 def test_event_subscribers_receive_checks_reloads_and_child_restarts(lab, node):
     text = config.whole(CHECK, config.pair_instance(config.V3, 1, 200, config.block("track_script", "chk")))
     daemon = started(node, text)
-    follower = Follower(lab, node)
+    subscriber = Subscriber(lab, node)
     try:
-        follower.wait(r"chk +check +fails: exit status 1$")
+        subscriber.wait(r"chk +check +fails: exit status 1$")
         daemon.reload()
-        follower.wait(r"- +reload +reloaded$")
+        subscriber.wait(r"- +reload +reloaded$")
         os.kill(daemon.child(), signal.SIGKILL)
-        follower.wait(r"vrrp +process +\S")
-        before = len(follower.lines)
-        lab.watch.until(lambda: any("-> MASTER" in line for line in follower.lines[before:]), 10,
-                        "the new child's events go to the same follower")
+        subscriber.wait(r"vrrp +process +\S")
+        before = len(subscriber.lines)
+        lab.watch.until(lambda: any("-> MASTER" in line for line in subscriber.lines[before:]), 10,
+                        "the new child's events go to the same subscriber")
         assert any("reloaded" in one for one in texts(node, "reload"))
         assert SECRET not in ctl(node, "events", "--json")[1]
     finally:
-        follower.end()
+        subscriber.end()
 
 
 def test_an_event_subscriber_continues_after_a_daemon_restart(lab, node):
     daemon = started(node)
     daemon.wait_state("MASTER")
-    follower = Follower(lab, node, "--json")
+    subscriber = Subscriber(lab, node, "--json")
     try:
-        follower.wait("-> MASTER|\"to\":\"MASTER\"")
+        subscriber.wait("-> MASTER|\"to\":\"MASTER\"")
         daemon.stop()
-        before = len(follower.lines)
+        before = len(subscriber.lines)
         started(node).wait_state("MASTER")
-        lab.watch.until(lambda: any('"to":"MASTER"' in line for line in follower.lines[before:]), 10,
+        lab.watch.until(lambda: any('"to":"MASTER"' in line for line in subscriber.lines[before:]), 10,
                         "the next daemon's events are followed")
     finally:
-        follower.end()
+        subscriber.end()
 
 
 def test_a_thousand_event_subscribers_that_never_read_do_not_disturb_the_daemon(lab, node):

@@ -8,7 +8,7 @@ import struct
 
 import pytest
 
-from doctor_setups import MODES, V4, V6, Site, case, ctl, doctor, drop_adverts, with_ctl
+from doctor_setups import MODES, V4, V6, FaultyPair, case, ctl, doctor, drop_adverts, with_ctl
 from lab import config
 from lab.capture import ETH_P_ALL, PACKET_IGNORE_OUTGOING, SOL_PACKET, SO_TIMESTAMPNS
 from lab.daemon import OPTIONS
@@ -142,17 +142,17 @@ def test_a_host_that_announces_the_vip_with_an_arp_reply_is_a_second_master(lab,
 @pytest.mark.parametrize("mode", [case(mode, quick=mode.startswith("vmac"), name=mode) for mode in MODES])
 def test_a_hairpin_switch_port_is_not_reported_as_a_second_master(lab, binaries, mode):
     protocol, lines = MODES[mode]
-    site = Site(lab, binaries, protocol, (*lines, "garp_master_refresh 1"))
+    pair = FaultyPair(lab, binaries, protocol, (*lines, "garp_master_refresh 1"))
     reflect(lab, "a")
     port = Port(lab, "a", [protocol.virtual_address])
-    site.start(b_is="BACKUP")
+    pair.start(b_is="BACKUP")
     lab.watch.until(port.probes, 10, "the examination")
     lab.watch.observe(EXAMINED)
     probes = len(port.probes())
     lab.watch.observe(EXAMINED)
     assert len(port.probes()) == probes, "its own announcements cause no further examination"
-    assert findings(site.a) == [] and not site.a.daemon.logged("split brain|as well")
-    status, names, report = doctor(site.a)
+    assert findings(pair.a) == [] and not pair.a.daemon.logged("split brain|as well")
+    status, names, report = doctor(pair.a)
     assert (status, names, report["routers"]) == (0, [], [])
 
 
@@ -161,37 +161,37 @@ def test_a_hairpin_switch_port_is_not_reported_as_a_second_master(lab, binaries,
     for mode in MODES for reflects in (False, True)])
 def test_two_masters_are_critical_if_the_network_drops_adverts(lab, binaries, mode, reflects):
     protocol, lines = MODES[mode]
-    site = Site(lab, binaries, protocol, (*lines, "garp_master_refresh 2"))
+    pair = FaultyPair(lab, binaries, protocol, (*lines, "garp_master_refresh 2"))
     for name in "ab" * reflects:
         reflect(lab, name)
-    site.address_in_use()
-    wait_critical(lab, site.a, site.b)
-    assert doctor(site.a)[:2] == (1, ["address-in-use"])
+    pair.address_in_use()
+    wait_critical(lab, pair.a, pair.b)
+    assert doctor(pair.a)[:2] == (1, ["address-in-use"])
 
 
-def listing_both(site, host):
+def listing_both(pair, host):
     """The file of `host`, with the same unicast_peer list on both nodes."""
-    other = site.protocol.address(3 - host.number)
-    return site.text(host).replace(f"{other}\n", f"{other}\n{site.protocol.address(host.number)}\n")
+    other = pair.protocol.address(3 - host.number)
+    return pair.text(host).replace(f"{other}\n", f"{other}\n{pair.protocol.address(host.number)}\n")
 
 
 @pytest.mark.parametrize("mode", ("unicast", "unicast6"))
 def test_a_split_brain_is_found_although_unicast_peer_lists_the_local_address(lab, binaries, mode):
-    site = Site(lab, binaries, MODES[mode][0], ("garp_master_refresh 2",))
+    pair = FaultyPair(lab, binaries, MODES[mode][0], ("garp_master_refresh 2",))
     drop_adverts(lab.network.namespace, "forward", "bridge")
-    for host in (site.a, site.b):
-        host.start(listing_both(site, host))
-    wait_critical(lab, site.a, site.b)
-    assert doctor(site.a)[:2] == (1, ["address-in-use"])
+    for host in (pair.a, pair.b):
+        host.start(listing_both(pair, host))
+    wait_critical(lab, pair.a, pair.b)
+    assert doctor(pair.a)[:2] == (1, ["address-in-use"])
 
 
 @pytest.mark.parametrize("mode", ("unicast", "unicast6"))
 def test_the_local_address_in_unicast_peer_causes_no_finding_while_the_peer_is_down(lab, binaries, mode):
-    site = Site(lab, binaries, MODES[mode][0], ())
-    site.b.cut()
-    site.a.start(listing_both(site, site.a))
-    site.a.wait_holds(site.protocol.virtual_address)
-    assert doctor(site.a)[:2] == (0, [])
+    pair = FaultyPair(lab, binaries, MODES[mode][0], ())
+    pair.b.cut()
+    pair.a.start(listing_both(pair, pair.a))
+    pair.a.wait_holds(pair.protocol.virtual_address)
+    assert doctor(pair.a)[:2] == (0, [])
 
 
 def paced(addresses, interval, *lines):
@@ -254,11 +254,11 @@ def test_duplicate_address_probes_are_sent_although_garp_refreshes_fill_the_queu
 
 
 def test_a_packet_filter_is_found_while_garps_fill_the_queue(lab, binaries):
-    site = Site(lab, binaries, V4, ("garp_master_repeat 250",))
-    drop_adverts(site.a, "input")
-    site.a.start(site.text(site.a).replace("router_id lab", "router_id lab\n vrrp_garp_interval 0.2"))
-    site.b.start(site.text(site.b).replace("priority 100", "priority 250"))
-    wait_critical(lab, site.a)
+    pair = FaultyPair(lab, binaries, V4, ("garp_master_repeat 250",))
+    drop_adverts(pair.a, "input")
+    pair.a.start(pair.text(pair.a).replace("router_id lab", "router_id lab\n vrrp_garp_interval 0.2"))
+    pair.b.start(pair.text(pair.b).replace("priority 100", "priority 250"))
+    wait_critical(lab, pair.a)
 
 
 def test_the_network_examination_can_be_disabled(lab, node):

@@ -17,7 +17,7 @@ FAST = config.V3
 ADDRESS = PLAIN.virtual_address
 MAINTENANCE, HELD = "/var/lib/keepalived/maintenance", "/run/keepalived/held"
 # The longest permitted outage while the VIP moves.
-MOMENT = 0.05
+MAX_OUTAGE = 0.05
 # An interval and a second, and what a command needs.
 BACK = 2.5
 FEW_CAPABILITIES = ("setpriv", "--bounding-set=-all,+net_admin,+net_raw")
@@ -37,7 +37,7 @@ def ctl(node, *words):
     return Command(node, *words).result()
 
 
-def begin(lab, node, successor, protocol=FAST, *lines):
+def start_pair(lab, node, successor, protocol=FAST, *lines):
     """The node is master, the other one its backup."""
     node.start(config.pair(protocol, node.number, 200, *lines))
     node.wait_holds(protocol.virtual_address)
@@ -67,9 +67,9 @@ def move_under_probes(lab, node, successor, *words):
 
 
 def test_a_manual_failover_causes_no_outage_and_failback_works(lab, node, successor, slack):
-    begin(lab, node, successor, PLAIN)
+    start_pair(lab, node, successor, PLAIN)
     waited, (status, text) = move_under_probes(lab, node, successor, "failover")
-    assert waited < MOMENT * slack < PLAIN.skew(100)
+    assert waited < MAX_OUTAGE * slack < PLAIN.skew(100)
     assert status == 0 and re.match(r"VI_1: 10\.9\.0\.2 is master now \(100\), after \d\.\d\d s\n$", text)
     # The node has the higher priority, but is held as backup now.
     lab.wait_adverts(4, successor.name)
@@ -79,12 +79,12 @@ def test_a_manual_failover_causes_no_outage_and_failback_works(lab, node, succes
 
 
 def test_a_manual_failover_moves_a_vmac_without_an_outage(lab, node, peer, slack):
-    begin(lab, node, peer, PLAIN, "use_vmac")
-    assert move_under_probes(lab, node, peer, "maintenance", "on")[0] < MOMENT * slack
+    start_pair(lab, node, peer, PLAIN, "use_vmac")
+    assert move_under_probes(lab, node, peer, "maintenance", "on")[0] < MAX_OUTAGE * slack
 
 
 def test_the_master_keeps_the_vip_if_no_peer_takes_over(lab, node, peer, slack):
-    begin(lab, node, peer, PLAIN)
+    start_pair(lab, node, peer, PLAIN)
     peer.daemon.kill()
     before, resigned = len(node.addresses.changes), lab.capture.adverts()[-1].stamp
     status, text = ctl(node, "failover", "VI_1")
@@ -95,7 +95,7 @@ def test_the_master_keeps_the_vip_if_no_peer_takes_over(lab, node, peer, slack):
 
 
 def test_two_concurrent_failover_commands_get_the_same_result(lab, node, successor):
-    begin(lab, node, successor)
+    start_pair(lab, node, successor)
     both = [Command(node, "failover") for _ in range(2)]
     assert all(status == 0 and "10.9.0.2 is master" in text for status, text in (one.result() for one in both))
     successor.daemon.wait_state("MASTER")
@@ -116,7 +116,7 @@ def test_a_killed_client_and_a_reload_do_not_disturb_a_master_that_waits_to_fail
 
 
 def test_a_manual_failover_persists_across_a_crash_until_a_reload_removes_the_instance(lab, node, peer):
-    begin(lab, node, peer)
+    start_pair(lab, node, peer)
     assert ctl(node, "failover")[0] == 0
     os.kill(node.daemon.child(), signal.SIGKILL)
     node.daemon.wait_logged("Respawning")
@@ -173,7 +173,7 @@ def test_maintenance_can_be_set_while_the_daemon_is_stopped_and_survives_a_resta
 
 
 def test_timed_maintenance_moves_the_vip_first_and_expires(lab, node, successor):
-    begin(lab, node, successor)
+    start_pair(lab, node, successor)
     status, text = ctl(node, "maintenance", "on", "--for=5s")
     assert status == 0 and "10.9.0.2 is master now (100)" in text
     node.daemon.wait_state("FAULT")

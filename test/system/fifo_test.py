@@ -20,7 +20,7 @@ while read -r line; do echo "$$ $line" >> {RECORD}; done < "${{@: -1}}"
 """
 
 
-def telling(*globals_, lines=(), blocks=(), priority=100):
+def with_fifo(*globals_, lines=(), blocks=(), priority=100):
     return config.whole(*blocks, config.pair_instance(config.V3, 1, priority, *lines),
                         globals_=("script_user root", *globals_))
 
@@ -39,7 +39,7 @@ def instance(*states, priority=100):
 
 
 def test_every_state_change_writes_a_line_to_the_fifo(subject):
-    subject.start(telling(f"notify_fifo {FIFO}", f"vrrp_notify_fifo {OWN_FIFO}"))
+    subject.start(with_fifo(f"notify_fifo {FIFO}", f"vrrp_notify_fifo {OWN_FIFO}"))
     readers = [read_from(subject, path) for path in (FIFO, OWN_FIFO)]
     readers[0].wait_lines(2)
     subject.cut()
@@ -54,7 +54,7 @@ def test_every_state_change_writes_a_line_to_the_fifo(subject):
 
 def test_priority_changes_are_written_if_configured(subject):
     track = config.block("track_script", "chk")
-    subject.start(telling(f"notify_fifo {FIFO}", "vrrp_notify_priority_changes", lines=(track,), blocks=(CHECK,)))
+    subject.start(with_fifo(f"notify_fifo {FIFO}", "vrrp_notify_priority_changes", lines=(track,), blocks=(CHECK,)))
     reader = read_from(subject)
     subject.wait_holds(ADDRESS)
     subject.namespace.path("/run/lab/healthy").touch()
@@ -64,7 +64,7 @@ def test_priority_changes_are_written_if_configured(subject):
 
 def test_a_lower_priority_advert_received_by_the_master_is_written(subject, lab, binaries):
     rival = lab.node("rival", binaries["ours"])
-    subject.start(telling(f"notify_fifo {FIFO}", priority=200))
+    subject.start(with_fifo(f"notify_fifo {FIFO}", priority=200))
     reader = read_from(subject)
     subject.wait_holds(ADDRESS)
     rival.start(config.pair(config.V3, 2, 255))
@@ -75,7 +75,7 @@ def test_a_lower_priority_advert_received_by_the_master_is_written(subject, lab,
 
 
 def test_a_fifo_has_its_configured_owner_and_is_removed_at_stop(subject):
-    subject.start(telling(f"notify_fifo {FIFO} daemon", f"vrrp_notify_fifo {OWN_FIFO} daemon mail"))
+    subject.start(with_fifo(f"notify_fifo {FIFO} daemon", f"vrrp_notify_fifo {OWN_FIFO} daemon mail"))
     subject.wait_holds(ADDRESS)
     made, own = (os.stat(subject.namespace.path(path)) for path in (FIFO, OWN_FIFO))
     assert stat.S_ISFIFO(made.st_mode) and stat.S_IMODE(made.st_mode) == 0o600
@@ -86,7 +86,7 @@ def test_a_fifo_has_its_configured_owner_and_is_removed_at_stop(subject):
 
 def test_an_existing_fifo_is_kept(subject):
     os.mkfifo(subject.namespace.path(FIFO).parent / "early.fifo")
-    subject.start(telling("notify_fifo /run/lab/early.fifo"))
+    subject.start(with_fifo("notify_fifo /run/lab/early.fifo"))
     subject.wait_holds(ADDRESS)
     subject.daemon.stop()
     assert exists(subject, "/run/lab/early.fifo")
@@ -96,7 +96,7 @@ def test_a_file_that_is_not_a_fifo_is_not_written_to(node):
     """keepalived 2.2.7 writes to whatever is there; 2.4.0 and later do not."""
     node.namespace.write("/run/lab/file", "precious")
     node.run("ln", "-s", "/run/lab/file", "/run/lab/link")
-    node.start(telling("notify_fifo /run/lab/file", "vrrp_notify_fifo /run/lab/link"))
+    node.start(with_fifo("notify_fifo /run/lab/file", "vrrp_notify_fifo /run/lab/link"))
     node.wait_holds(ADDRESS)
     node.daemon.wait_logged("Cannot use notify FIFO /run/lab/file")
     node.daemon.wait_logged("Cannot use notify FIFO /run/lab/link")
@@ -111,7 +111,7 @@ def recorded(node):
 
 def test_a_script_reads_the_fifo(subject):
     subject.namespace.write(READER, READING, mode=0o755)
-    subject.start(telling(f"notify_fifo {FIFO}", f'notify_fifo_script "{READER} some words"'))
+    subject.start(with_fifo(f"notify_fifo {FIFO}", f'notify_fifo_script "{READER} some words"'))
     subject.lab.watch.until(lambda: len(recorded(subject)) >= 3, 5, "three lines read")
     process = recorded(subject)[0].split()[0]
     assert recorded(subject) == [f"{process} {line}"
@@ -124,7 +124,7 @@ def test_a_script_reads_the_fifo(subject):
 def test_a_reload_restarts_the_fifo_script_and_does_not_disturb_other_readers(node):
     """keepalived closes and reopens its FIFOs as well."""
     node.namespace.write(READER, READING, mode=0o755)
-    text = telling(f"notify_fifo {FIFO}", f"vrrp_notify_fifo {OWN_FIFO}", f'vrrp_notify_fifo_script "{READER}"')
+    text = with_fifo(f"notify_fifo {FIFO}", f"vrrp_notify_fifo {OWN_FIFO}", f'vrrp_notify_fifo_script "{READER}"')
     node.start(text)
     reader = read_from(node)
     node.wait_holds(ADDRESS)
@@ -137,7 +137,7 @@ def test_a_reload_restarts_the_fifo_script_and_does_not_disturb_other_readers(no
 
 def test_lines_of_a_reload_reach_the_new_script_although_the_old_one_ignores_sigterm(node):
     node.namespace.write(READER, READING.replace("\n", "\ntrap '' TERM\n", 1), mode=0o755)
-    text = telling(f"notify_fifo {FIFO}", f'notify_fifo_script "{READER}"', "fifo_write_vrrp_states_on_reload")
+    text = with_fifo(f"notify_fifo {FIFO}", f'notify_fifo_script "{READER}"', "fifo_write_vrrp_states_on_reload")
     node.start(text)
     node.lab.watch.until(lambda: any("MASTER" in line for line in recorded(node)), 10, "the first script reads")
     node.reload(text)
@@ -146,7 +146,7 @@ def test_lines_of_a_reload_reach_the_new_script_although_the_old_one_ignores_sig
 
 
 def test_a_reload_writes_unchanged_states_only_if_configured(subject):
-    text = telling(f"notify_fifo {FIFO}", "fifo_write_vrrp_states_on_reload")
+    text = with_fifo(f"notify_fifo {FIFO}", "fifo_write_vrrp_states_on_reload")
     subject.start(text)
     subject.wait_holds(ADDRESS)
     reader = read_from(subject)
@@ -158,7 +158,7 @@ def test_a_deleted_instance_is_reported(node):
     """keepalived writes the line too, but to a FIFO that it has just closed."""
     other = config.instance("priority 100", "advert_int 0.1", "notify_deleted", name="VI_2", vrid=52) \
         .replace("}\n", config.block("virtual_ipaddress", "10.9.0.102/24") + "}\n")
-    kept = telling(f"notify_fifo {FIFO}", "fifo_write_vrrp_states_on_reload")
+    kept = with_fifo(f"notify_fifo {FIFO}", "fifo_write_vrrp_states_on_reload")
     node.start(kept + other)
     reader = read_from(node)
     reader.wait_line('INSTANCE "VI_2" MASTER 100')
@@ -180,7 +180,7 @@ def test_a_fifo_that_nobody_reads_delays_nothing(node, slack):
     node.run("ip", "link", "set", "track0", "up")
     node.run("ip", "link", "set", "track1", "up")
     track = config.block("track_interface", "track0 weight -20")
-    node.start(telling(f"notify_fifo {FIFO}", "vrrp_notify_priority_changes", lines=(track,), priority=150))
+    node.start(with_fifo(f"notify_fifo {FIFO}", "vrrp_notify_priority_changes", lines=(track,), priority=150))
     node.wait_holds(ADDRESS)
     node.lab.capture.clear()
     flap(node, 1500)

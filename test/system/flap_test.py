@@ -14,11 +14,11 @@ from lab import config
 from lab.line_reader import LineReader
 
 NAMES, FLAPS = tuple(f"VI_{number}" for number in range(8)), 125
-TURN, FIFO, SCRIPT, TOLD = "/run/lab/turn", "/run/lab/fifo", "/run/lab/slow.sh", "/run/lab/told"
+TURN, FIFO, SCRIPT, CALLS = "/run/lab/turn", "/run/lab/fifo", "/run/lab/slow.sh", "/run/lab/told"
 SLOW = f"""#!/bin/bash
-echo "begin $*" >> {TOLD}
+echo "begin $*" >> {CALLS}
 read -t 0.02 nothing <> /run/lab/never
-echo "end $*" >> {TOLD}
+echo "end $*" >> {CALLS}
 """
 FIFO_LINE = re.compile(r'INSTANCE "(\w+)" (\w+) (\d+)')
 # A master that was stalled long enough for a peer to take over listens first.
@@ -44,9 +44,9 @@ def in_fifo(reader):
     return events
 
 
-def told(node):
+def script_calls(node):
     """(begin or end, event) of the scripts of each instance, as they themselves wrote it down."""
-    path = node.namespace.path(TOLD)
+    path = node.namespace.path(CALLS)
     steps = {name: [] for name in NAMES}
     for line in path.read_text().splitlines() if path.exists() else []:
         edge, _, name, state, priority = line.split()
@@ -54,7 +54,7 @@ def told(node):
     return steps
 
 
-def misplaced(events):
+def impossible_transitions(events):
     """The pairs of neighbours that cannot follow one another."""
     return [pair for pair in zip(events, events[1:])
             if pair[1].state not in MAY_FOLLOW[pair[0].state] or pair[1].priority < pair[0].priority]
@@ -86,9 +86,9 @@ def test_a_thousand_flaps_are_notified_in_order_and_end_with_the_current_state(n
         wait_all(node, reader, {"BACKUP", "MASTER"} if cut_short else {"MASTER"}, {turn, turn - 1})
     wait_silence(node)
     events = in_fifo(reader)
-    for name, steps in told(node).items():
+    for name, steps in script_calls(node).items():
         begun = [event for edge, event in steps if edge == "begin"]
-        assert misplaced(events[name]) == [] and len(events[name]) > 2 * FLAPS
+        assert impossible_transitions(events[name]) == [] and len(events[name]) > 2 * FLAPS
         assert [(edge, event) for event in begun for edge in ("begin", "end")] == steps, "none overlap"
         assert is_part_of(begun, events[name]) and begun[-1] == events[name][-1] == Event("MASTER", 1 + FLAPS)
         assert node.daemon.states(name)[-1] == "MASTER"
@@ -106,4 +106,4 @@ def wait_all(node, reader, states, turns):
 def wait_silence(node):
     """Waits until the last event's scripts have ended."""
     last = ("end", Event("MASTER", 1 + FLAPS))
-    node.lab.watch.until(lambda: all(steps[-1:] == [last] for steps in told(node).values()), 30, "the last scripts")
+    node.lab.watch.until(lambda: all(steps[-1:] == [last] for steps in script_calls(node).values()), 30, "the last scripts")

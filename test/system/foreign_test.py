@@ -33,13 +33,13 @@ def virtual_links(node):
             if link.get("linkinfo", {}).get("info_kind") in ("macvlan", "ipvlan")}
 
 
-def own(node):
+def secondary_flags(node):
     """How the host's own address stands in its network."""
     return [entry.get("secondary", False) for entry in node.addresses.details("eth0") if entry["local"] == "10.9.0.1"]
 
 
-def wait_own_first(node):
-    node.lab.watch.until(lambda: own(node) == [False], 5, f"the own address is there and the first: {own(node)}")
+def wait_own_address_primary(node):
+    node.lab.watch.until(lambda: secondary_flags(node) == [False], 5, f"the own address is there and the first: {secondary_flags(node)}")
 
 
 # Virtual links.
@@ -108,7 +108,7 @@ def test_an_address_left_by_a_killed_daemon_is_removed_if_no_longer_configured(n
     node.start(text.replace("10.9.0.100", "10.9.0.101"))
     node.wait_holds("10.9.0.101")
     node.wait_lacks("10.9.0.100")
-    wait_own_first(node)
+    wait_own_address_primary(node)
 
 
 @pytest.mark.parametrize("edit", [("eth0", "eth7"), ("vrrp_instance", "includem /nowhere\nvrrp_instance")], ids=["interface", "file"])
@@ -136,9 +136,9 @@ def test_removing_a_stale_primary_vip_keeps_the_hosts_secondary_address(node):
     node.start(config.whole(instance()))
     node.daemon.wait_state("MASTER")
     node.wait_holds("10.9.0.100")
-    wait_own_first(node)
+    wait_own_address_primary(node)
     node.daemon.stop()
-    assert own(node) == [False] and not node.holds("10.9.0.100")
+    assert secondary_flags(node) == [False] and not node.holds("10.9.0.100")
     assert node.run("sysctl", "-n", "net.ipv4.conf.eth0.promote_secondaries") == "0\n"
 
 
@@ -156,10 +156,10 @@ def test_the_hosts_address_becomes_primary_again_after_it_is_deleted_and_added(n
     node.start(config.whole(instance("dont_track_primary")))
     node.wait_holds("10.9.0.100")
     node.run("sh", "-c", "ip address delete 10.9.0.1/24 dev eth0; ip address add 10.9.0.1/24 dev eth0")
-    wait_own_first(node)
+    wait_own_address_primary(node)
     node.wait_holds("10.9.0.100")
     node.daemon.stop()
-    assert own(node) == [False]
+    assert secondary_flags(node) == [False]
 
 
 def test_the_owner_always_keeps_its_address(node):
@@ -167,7 +167,7 @@ def test_the_owner_always_keeps_its_address(node):
     node.daemon.wait_state("MASTER")
     node.lab.wait_adverts(2)
     node.daemon.stop()
-    assert own(node) == [False]
+    assert secondary_flags(node) == [False]
     assert not [change for change in node.addresses.changes if change.address == "10.9.0.1" and not change.added]
 
 
@@ -178,7 +178,7 @@ def test_a_reload_that_removes_the_owner_instance_keeps_the_hosts_address(node, 
     node.reload(config.whole(*after, instance(vrid=52, name="VI_2")))
     node.daemon.wait_logged("Reload complete")
     node.daemon.stop()
-    assert own(node) == [False]
+    assert secondary_flags(node) == [False]
     assert not [change for change in node.addresses.changes if change.address == "10.9.0.1" and not change.added]
 
 
@@ -189,7 +189,7 @@ def test_an_owner_restores_its_removed_address_and_becomes_master_again(node):
     node.daemon.wait_logged("removed by another process: restoring it")
     node.daemon.wait_states(["MASTER", "FAULT", "MASTER"])
     node.daemon.stop()
-    assert own(node) == [False]
+    assert secondary_flags(node) == [False]
 
 
 def test_the_acting_master_detects_that_the_owner_is_back(lab, node, binaries):

@@ -174,9 +174,9 @@ def test_a_handover_keeps_the_order_of_short_notify_scripts(lab, node):
     new.wait_logged("Starting VRRP child process")
     node.namespace.path("/run/go").touch()
     new.wait_logged("resumed as MASTER")
-    told = node.namespace.path("/run/told")
-    lab.watch.poll(lambda: told.exists() and len(told.read_text().split()) == 2, 10, "both scripts have ended", 0.05)
-    assert told.read_text().split() == ["BACKUP", "MASTER"]
+    notified = node.namespace.path("/run/told")
+    lab.watch.poll(lambda: notified.exists() and len(notified.read_text().split()) == 2, 10, "both scripts have ended", 0.05)
+    assert notified.read_text().split() == ["BACKUP", "MASTER"]
     new.stop_without_successor()
 
 

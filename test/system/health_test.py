@@ -21,11 +21,11 @@ YES, NO = 0, 1
 class HealthProbe:
     """A node whose health is checked."""
 
-    def __init__(self, node, binary, folder):
-        self.node, self._operator, self._folder = node, Operator(binary, folder), folder
+    def __init__(self, node, binary, directory):
+        self.node, self._operator, self._directory = node, Operator(binary, directory), directory
 
     def reports_everywhere(self, kind):
-        assert_health_agrees(self._operator, self.node, kind, self._folder)
+        assert_health_agrees(self._operator, self.node, kind, self._directory)
 
     def state(self):
         """Returns the exit status of `health`, `health live` and `health ready`, and the output of the first."""

@@ -39,8 +39,8 @@ def run(*command):
 class Installation:
     """The service's files of a build that is configured and not compiled."""
 
-    def __init__(self, folder, prefix):
-        self.prefix, self.build, self.root = prefix, folder / "build", folder / "root"
+    def __init__(self, directory, prefix):
+        self.prefix, self.build, self.root = prefix, directory / "build", directory / "root"
         run("meson", "setup", self.build, ROOT, f"--prefix={prefix}", "--unity=on", "-Dtests=disabled", "-Dsysv=enabled",
             "-Ddbus=enabled")
         self.install(self.root)
@@ -173,6 +173,6 @@ def test_a_second_installation_keeps_what_was_edited_and_restores_what_is_missin
 
 def test_the_dbus_policy_is_installed_where_the_system_bus_reads_it(installed):
     bus = pathlib.Path("/usr/share/dbus-1/system.conf")
-    folders = {bus.parent / element.text for element in xml.etree.ElementTree.parse(bus).iter("includedir")}
+    directories = {bus.parent / element.text for element in xml.etree.ElementTree.parse(bus).iter("includedir")}
     (policy,) = installed.root.rglob("org.keepalived.Vrrp1.conf")
-    assert "/" / policy.parent.relative_to(installed.root) in folders
+    assert "/" / policy.parent.relative_to(installed.root) in directories

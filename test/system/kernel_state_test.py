@@ -38,7 +38,7 @@ CASES = {
 }
 
 
-class Look:
+class ObservedRun:
     """One run of a daemon on node `a`, seen from the kernel."""
 
     def __init__(self, lab, node, rival, case, slack):
@@ -73,7 +73,7 @@ class Look:
         self.rule()
         self.node.wait_lacks(self.address, 10 * self.slack)
 
-    def live(self, binary):
+    def snapshots(self, binary):
         """Returns the kernel snapshots of one run, by the name of the step."""
         before = self.snapshot()
         self.rule()
@@ -106,9 +106,9 @@ def without_mark_of_2_3(snapshot):
 
 @pytest.mark.parametrize("case", CASES.values(), ids=CASES)
 def test_the_kernel_state_matches_keepalived_in_every_state(lab, binaries, slack, case):
-    look = Look(lab, lab.node("a", binaries["ours"]), lab.node("b", binaries["ours"]), case, slack)
-    lab.watch.until(lambda: "tentative" not in look.node.run("ip", "address"), 5, "usable addresses")
-    theirs, ours = look.live(binaries["keepalived"]), look.live(BINARY)
+    observed = ObservedRun(lab, lab.node("a", binaries["ours"]), lab.node("b", binaries["ours"]), case, slack)
+    lab.watch.until(lambda: "tentative" not in observed.node.run("ip", "address"), 5, "usable addresses")
+    theirs, ours = observed.snapshots(binaries["keepalived"]), observed.snapshots(BINARY)
     for moment, snapshot in theirs.items():
         expected = without_mark_of_2_3(snapshot)
         assert ours[moment] == expected, f"{moment}: {difference(ours[moment], expected)}"

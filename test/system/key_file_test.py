@@ -36,7 +36,7 @@ def outcome(node, *words):
     return done.returncode, done.stdout + done.stderr
 
 
-def begin(node, peer, content=KEY, mode=0o600, inline=KEY, **how):
+def start_pair(node, peer, content=KEY, mode=0o600, inline=KEY, **how):
     """The node is master with its key in a file, and the peer follows it."""
     node.namespace.write(KEY_FILE, content, mode)
     node.start(text(1, 200), **how)
@@ -55,7 +55,7 @@ def assert_peer_still_follows(node, peer):
     (KEY, 0o640, KEY),
 ), ids=("hexadecimal", "CR LF", "readable by the group"))
 def test_a_key_file_is_read_as_keepalived_reads_it(node, peer, content, mode, inline):
-    begin(node, peer, content, mode, inline)
+    start_pair(node, peer, content, mode, inline)
     assert bool(node.daemon.logged("accessible to group or others")) == (mode != 0o600)
 
 
@@ -91,7 +91,7 @@ def test_an_instance_without_its_key_is_in_fault_until_a_reload_finds_it(lab, no
 
 
 def test_a_reload_that_would_lose_the_active_key_is_refused(node, peer):
-    begin(node, peer)
+    start_pair(node, peer)
     node.namespace.path(KEY_FILE).unlink()
     for words in (("reload", "--dry-run"), ("reload", "--force")):
         status, output = outcome(node, CTL, *words)
@@ -118,7 +118,7 @@ def test_a_key_that_the_startup_script_fetches_is_used(node):
 
 
 def test_a_reload_applies_a_changed_key_file(node, peer):
-    begin(node, peer)
+    start_pair(node, peer)
     node.namespace.write(KEY_FILE, KEY.upper(), 0o600)
     node.reload()
     peer.daemon.wait_logged("wrong HMAC")
@@ -138,7 +138,7 @@ def test_a_respawned_process_has_the_key_of_the_last_reload(node, peer):
 
 def test_a_handover_keeps_the_key(node, peer):
     options = (*OPTIONS, "--handover=3")
-    begin(node, peer, options=options)
+    start_pair(node, peer, options=options)
     node.daemon.signal(signal.SIGTERM)
     node.daemon.wait_parent_exit()
     node.start(text(1, 199), options=options).wait_logged("Taking over from process")
@@ -146,7 +146,7 @@ def test_a_handover_keeps_the_key(node, peer):
 
 
 def test_a_key_file_that_is_busy_delays_only_the_reload(node, peer):
-    begin(node, peer)
+    start_pair(node, peer)
     with node.namespace.lease(KEY_FILE):
         node.reload()
         node.daemon.wait_logged(f"read {KEY_FILE}")

@@ -53,7 +53,7 @@ def test_a_route_is_added_when_its_gateway_becomes_reachable(node, options):
     node.daemon.wait_logged("cannot set route 10.20.0.0/16")
     node.run("ip", "address", "add", "10.8.0.2/24", "dev", "eth0")
     wait_route(node, "10.20.0.0/16")
-    assert sum("cannot set route" in line for line in node.daemon.log) == 1, "said once"
+    assert sum("cannot set route" in line for line in node.daemon.log) == 1, "logged once"
 
 
 def test_a_route_is_added_when_a_foreign_route_reaches_its_gateway(node):

@@ -8,17 +8,17 @@ from lab import config, keepalived, oracle
 from lab.mail_server import MailServer
 
 ADDRESS = config.V3.virtual_address
-POST = ("script_user root", "smtp_server 127.0.0.1 2525", "notification_email_from lab@example.org",
-        "smtp_helo_name a.example.org", config.block("notification_email", "one@example.org", "two@example.org"))
+MAIL_SETTINGS = ("script_user root", "smtp_server 127.0.0.1 2525", "notification_email_from lab@example.org",
+                 "smtp_helo_name a.example.org", config.block("notification_email", "one@example.org", "two@example.org"))
 DATE = re.compile(r"Date: \w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d [+-]\d{4}")
 OWNS, OWNS_NOT = ("=> VRRP Instance is %s owning VRRP VIPs <=" % word for word in ("now", "no longer"))
 
 
-def writing(*lines, globals_=(), priority=100):
-    return config.whole(config.pair_instance(config.V3, 1, priority, *lines), globals_=(*POST, *globals_))
+def with_mail(*lines, globals_=(), priority=100):
+    return config.whole(config.pair_instance(config.V3, 1, priority, *lines), globals_=(*MAIL_SETTINGS, *globals_))
 
 
-def wire_up(node):
+def prepare_network(node):
     node.run("ip", "link", "set", "lo", "up")
 
 
@@ -28,7 +28,7 @@ def server(lab, request):
     made = []
 
     def make(node, **how):
-        wire_up(node)
+        prepare_network(node)
         made.append(MailServer(node.namespace, lab.watch, **how))
         return made[-1]
     yield make
@@ -41,14 +41,14 @@ def test_mails_are_what_keepalived_sends(request, subject, server, binaries):
     if request.node.callspec.params["subject"] == "keepalived" and keepalived.is_2_3(binaries):
         # It folds the header after each address.
         recipients = ["To: one@example.org,", " two@example.org"]
-    post = server(subject)
-    subject.start(writing("smtp_alert"))
-    post.wait_mails(2)
+    mail_server = server(subject)
+    subject.start(with_mail("smtp_alert"))
+    mail_server.wait_mails(2)
     subject.cut()
-    post.wait_mails(3)
-    assert post.mails[0].envelope == ["HELO a.example.org", "MAIL FROM:<lab@example.org>",
-                                      "RCPT TO:<one@example.org>", "RCPT TO:<two@example.org>"]
-    for mail, (state, body) in zip(post.mails, (("BACKUP", OWNS_NOT), ("MASTER", OWNS), ("FAULT", OWNS_NOT))):
+    mail_server.wait_mails(3)
+    assert mail_server.mails[0].envelope == ["HELO a.example.org", "MAIL FROM:<lab@example.org>",
+                                             "RCPT TO:<one@example.org>", "RCPT TO:<two@example.org>"]
+    for mail, (state, body) in zip(mail_server.mails, (("BACKUP", OWNS_NOT), ("MASTER", OWNS), ("FAULT", OWNS_NOT))):
         assert DATE.fullmatch(mail.lines[0])
         assert mail.lines[1:] == ["From: lab@example.org", f"Subject: [lab] VRRP Instance VI_1 - Entering {state} state",
                                   "X-Mailer: Keepalived", *recipients, "", body, ""]
@@ -63,66 +63,66 @@ def test_mails_are_what_keepalived_sends(request, subject, server, binaries):
     ((), (), 0),
 ))
 def test_the_most_specific_setting_decides_whether_mail_is_sent(subject, server, lines, globals_, count):
-    post = server(subject)
-    subject.start(writing(*lines, globals_=globals_))
+    mail_server = server(subject)
+    subject.start(with_mail(*lines, globals_=globals_))
     subject.wait_holds(ADDRESS)
-    post.wait_mails(count)
+    mail_server.wait_mails(count)
     subject.lab.watch.observe(0.3)
-    assert len(post.mails) == count
+    assert len(mail_server.mails) == count
 
 
 def test_no_email_faults_suppresses_mails_about_faults(subject, server):
-    post = server(subject)
-    subject.start(writing("smtp_alert", globals_=("no_email_faults",)))
-    post.wait_mails(2)
+    mail_server = server(subject)
+    subject.start(with_mail("smtp_alert", globals_=("no_email_faults",)))
+    mail_server.wait_mails(2)
     subject.cut()
     subject.daemon.wait_state("FAULT")
     subject.reconnect()
-    post.wait_mails(4)
-    assert not any("FAULT" in subject_ for subject_ in post.subjects())
+    mail_server.wait_mails(4)
+    assert not any("FAULT" in subject_ for subject_ in mail_server.subjects())
 
 
 def test_a_refused_recipient_does_not_keep_the_others_from_their_mail(node, server):
-    post = server(node, refused=("one@",))
-    node.start(writing("smtp_alert"))
-    post.wait_mails(2)
+    mail_server = server(node, refused=("one@",))
+    node.start(with_mail("smtp_alert"))
+    mail_server.wait_mails(2)
 
 
 def test_mails_arrive_in_the_order_of_events(node, server):
-    post = server(node)
-    node.start(writing("smtp_alert", priority=config.OWNER))
-    post.wait_mails(1)
+    mail_server = server(node)
+    node.start(with_mail("smtp_alert", priority=config.OWNER))
+    mail_server.wait_mails(1)
     for _ in range(5):
         node.cut()
         node.daemon.wait_state("FAULT")
         node.reconnect()
         node.daemon.wait_state("MASTER")
-    post.wait_mails(11)
-    states = [subject_.split()[-2] for subject_ in post.subjects()]
+    mail_server.wait_mails(11)
+    states = [subject_.split()[-2] for subject_ in mail_server.subjects()]
     assert states == ["MASTER", *["FAULT", "MASTER"] * 5]
 
 
 @pytest.mark.alone
 def test_a_mail_server_that_hangs_delays_no_advert(node, server, slack):
-    post = server(node, mute=True)
-    node.start(writing("smtp_alert", globals_=("smtp_connect_timeout 1",), priority=150))
+    mail_server = server(node, mute=True)
+    node.start(with_mail("smtp_alert", globals_=("smtp_connect_timeout 1",), priority=150))
     node.wait_holds(ADDRESS)
-    node.lab.watch.until(lambda: post.connections >= 2, 10, "a second connection")
+    node.lab.watch.until(lambda: mail_server.connections >= 2, 10, "a second connection")
     assert oracle.worst_lateness(node.lab.capture.adverts(), 0.1) < 0.005 * slack
     node.daemon.wait_logged(r"Cannot send mail through \[127.0.0.1\]:2525: timeout \(smtp_connect_timeout\)")
 
 
 def test_a_stop_opens_no_smtp_connection(node, server):
-    post = server(node)
-    node.start(writing("smtp_alert"))
-    post.wait_mails(2)
+    mail_server = server(node)
+    node.start(with_mail("smtp_alert"))
+    mail_server.wait_mails(2)
     node.daemon.stop()
     node.lab.watch.drain()
-    assert post.connections == 2
+    assert mail_server.connections == 2
 
 
 def test_an_unreachable_mail_server_is_reported(node):
-    wire_up(node)
-    node.start(writing("smtp_alert"))
+    prepare_network(node)
+    node.start(with_mail("smtp_alert"))
     node.daemon.wait_logged(r"Cannot send mail through \[127.0.0.1\]:2525: Connection refused")
     node.wait_holds(ADDRESS)

@@ -4,7 +4,7 @@ import pytest
 
 from lab import config
 
-ROOM = "exceeds maximum/space available in packet"
+TOO_MANY = "exceeds maximum/space available in packet"
 FAMILIES = {
     "IPv4, more than the count can say": ("10.8.{}.{}/32", 300, 1500),
     "IPv4, more than a small packet holds": ("10.8.{}.{}/32", 240, 900),
@@ -42,7 +42,7 @@ def test_a_peer_stays_backup_when_the_master_has_more_vips_than_fit_in_an_advert
     backup.daemon.wait_state("BACKUP")
     lab.watch.observe(5)
     assert backup.daemon.states() == ["BACKUP"] and master.daemon.states()[-1] == "MASTER"
-    assert sum(ROOM in line for line in master.daemon.log) == 1
+    assert sum(TOO_MANY in line for line in master.daemon.log) == 1
 
 
 @pytest.mark.ours

@@ -15,7 +15,7 @@ echo "begin $@" >> {LOG}
 read -t 0.3 nothing <> /run/lab/never
 echo "end $@" >> {LOG}
 """
-LASTING = f"""#!/bin/sh
+LONG_RUNNING = f"""#!/bin/sh
 trap 'echo terminated >> {LOG}; exit' TERM
 sleep 777 &
 echo started >> {LOG}
@@ -62,7 +62,7 @@ def test_scripts_receive_the_effective_priority(subject):
     chk = config.block("vrrp_script chk", 'script "/usr/bin/true"', "weight 20")
     own = config.pair_instance(config.V3, 1, 100, GENERAL, config.block("track_script", "chk"))
     subject.start(config.whole(chk, own, globals_=("script_user root",)))
-    subject.lab.watch.until(lambda: "INSTANCE VI_1 MASTER 120" in notified(subject), 5, "priority 120 told")
+    subject.lab.watch.until(lambda: "INSTANCE VI_1 MASTER 120" in notified(subject), 5, "priority 120 is notified")
 
 
 @pytest.mark.known_problem("order")
@@ -118,11 +118,11 @@ def test_a_script_user_may_be_a_number(node):
     wait_for(node, "65534")
 
 
-def start_lasting(node, *lines, options=OPTIONS):
+def start_long_running(node, *lines, options=OPTIONS):
     """notify_master starts a service in the background, and stays in the foreground itself."""
     node.namespace.write(SCRIPT, RECORD, mode=0o755)
-    node.namespace.write("/run/lab/lasting", LASTING, mode=0o755)
-    node.start(notifying("notify_master /run/lab/lasting", *lines), options=options)
+    node.namespace.write("/run/lab/long-running", LONG_RUNNING, mode=0o755)
+    node.start(notifying("notify_master /run/lab/long-running", *lines), options=options)
     wait_for(node, "started")
     node.lab.wait_adverts(5, node.name)
 
@@ -131,25 +131,25 @@ def wait_for(node, line):
     node.lab.watch.poll(lambda: line in notified(node), 10, f"the notification {line}")
 
 
-def runs(node, command):
+def is_running(node, command):
     return any(line.endswith(command) for line in node.run("ps", "-e", "-o", "args").splitlines())
 
 
 def test_a_long_running_notify_script_does_not_block_the_generic_one(subject):
-    start_lasting(subject, GENERAL)
+    start_long_running(subject, GENERAL)
     wait_for(subject, "INSTANCE VI_1 MASTER 100")
 
 
 @pytest.mark.parametrize("end", ("stop", "kill"))
 def test_a_long_running_notify_script_gets_sigterm_at_exit_but_its_children_do_not(subject, end):
-    start_lasting(subject)
+    start_long_running(subject)
     getattr(subject.daemon, end)()
     wait_for(subject, "terminated")
-    assert runs(subject, "sleep 777")
+    assert is_running(subject, "sleep 777")
 
 
 def test_notify_stop_runs_before_a_long_running_script_is_signalled(subject):
-    start_lasting(subject, f'notify_stop "{SCRIPT} stop"')
+    start_long_running(subject, f'notify_stop "{SCRIPT} stop"')
     subject.daemon.stop()
     wait_for(subject, "terminated")
     assert notified(subject) == ["started", "stop", "terminated"]
@@ -157,7 +157,7 @@ def test_notify_stop_runs_before_a_long_running_script_is_signalled(subject):
 
 def test_a_notify_script_still_queued_at_the_stop_finishes_before_notify_stop(node):
     node.namespace.write("/run/lab/demote", f"#!/bin/sh\nsleep 1.2\necho demoted >> {LOG}\n", mode=0o755)
-    start_lasting(node, "notify_fault /run/lab/demote", f'notify_stop "{SCRIPT} stop"')
+    start_long_running(node, "notify_fault /run/lab/demote", f'notify_stop "{SCRIPT} stop"')
     node.cut()
     node.daemon.wait_state("FAULT")
     node.daemon.stop()
@@ -167,7 +167,7 @@ def test_a_notify_script_still_queued_at_the_stop_finishes_before_notify_stop(no
 
 def test_a_stop_skips_the_scripts_of_a_flap_queued_behind_a_long_running_script(node):
     """With --dont-release-vrrp the node keeps its VIP, and the script of FAULT would stop its service."""
-    start_lasting(node, f'notify_fault "{SCRIPT} fault"', options=(*OPTIONS, "--dont-release-vrrp"))
+    start_long_running(node, f'notify_fault "{SCRIPT} fault"', options=(*OPTIONS, "--dont-release-vrrp"))
     node.cut()
     node.daemon.wait_state("FAULT")
     node.reconnect()
@@ -190,18 +190,18 @@ def test_a_stop_script_may_outlive_the_daemon(node):
 
 def test_a_long_running_notify_script_survives_a_handover(node):
     options = (*OPTIONS, "--handover=10")
-    start_lasting(node, options=options)
+    start_long_running(node, options=options)
     old = node.daemon
     old.signal(15)
     old.wait_parent_exit()
-    node.start(notifying("notify_master /run/lab/lasting"), options=(*OPTIONS, "--handover=1"))
+    node.start(notifying("notify_master /run/lab/long-running"), options=(*OPTIONS, "--handover=1"))
     old.wait_logged("Handed over to process")
     old.wait_exit()
     node.lab.wait_adverts(3, node.name)
-    assert notified(node) == ["started"] and runs(node, "/run/lab/lasting")
+    assert notified(node) == ["started"] and is_running(node, "/run/lab/long-running")
 
 
 def test_a_long_running_notify_script_is_signalled_if_a_handover_has_no_successor(node):
-    start_lasting(node, options=(*OPTIONS, "--handover=1"))
+    start_long_running(node, options=(*OPTIONS, "--handover=1"))
     node.daemon.stop_without_successor()
     wait_for(node, "terminated")

@@ -11,7 +11,7 @@ from lab.operator_view import Operator
 from script_setups import ADDRESS, HEALTHY, set_health, tracking, wait_priority
 
 CHECK, RUNS = "/run/lab/check", "/run/lab/runs"
-VERDICT = f"echo >> {RUNS}\ntest -e {HEALTHY}\n"
+CHECK_BODY = f"echo >> {RUNS}\ntest -e {HEALTHY}\n"
 ROOT = ("script_user root",)
 ONCE = "mkdir /run/lab/once &&"
 
@@ -93,14 +93,14 @@ def health(node, binaries, tmp_path):
 def test_the_exit_status_of_a_misbehaving_script_counts(subject, name):
     set_health(subject, True)
     subject.namespace.write("/run/lab/interpreter", '#!/bin/sh\nexec /bin/sh "$1"\n', mode=0o755)
-    start(subject, ODD[name] + VERDICT, "weight -20")
+    start(subject, ODD[name] + CHECK_BODY, "weight -20")
     assert_result_counts(subject)
 
 
 @pytest.mark.parametrize("name", WITHOUT_SHEBANG)
 def test_a_script_without_a_shebang_is_run_by_the_shell(node, name):
     set_health(node, True)
-    start(node, WITHOUT_SHEBANG[name] + VERDICT, "weight -20")
+    start(node, WITHOUT_SHEBANG[name] + CHECK_BODY, "weight -20")
     assert_result_counts(node)
     assert node.daemon.logged(f"Please add a #! shebang to script {CHECK}")
     assert "script-without-shebang" in check(node, "--check")[1]
@@ -181,7 +181,7 @@ def test_health_warns_of_a_broken_script_until_it_runs_again(node, health, binar
 
 def test_a_misc_check_runs_without_a_shebang_and_keeps_its_servers_when_it_breaks(lab, binaries, tmp_path):
     balancer = Balancer(lab, binaries["ours"], tmp_path)
-    balancer.node.namespace.write(CHECK, VERDICT, mode=0o755)
+    balancer.node.namespace.write(CHECK, CHECK_BODY, mode=0o755)
     set_health(balancer.node, True)
     balancer.start(service("192.0.2.1 80", f"MISC_CHECK {{\n misc_path {CHECK}\n }}", ONE, TWO, more=" alpha"))
     balancer.wait(BOTH)

@@ -5,7 +5,7 @@ import json
 import subprocess
 
 import pytest
-from outages import CTL, SECOND_VIP, VERSION_2, VIP, WAYS, Pair, password
+from outages import CTL, SECOND_VIP, VERSION_2, VIP, OUTAGES, Pair, password
 
 from lab.daemon import CONFIG
 
@@ -39,26 +39,26 @@ def doctors(pair):
         return list(pool.map(examine, pair.nodes))
 
 
-@pytest.mark.parametrize("name", WAYS)
+@pytest.mark.parametrize("name", OUTAGES)
 def test_health_and_doctor_explain_the_outage(pair, name):
-    way, watch = WAYS[name], pair.lab.watch
-    way.arrange(pair)
-    watch.poll(pair.is_split if way.splits else lambda: not pair.answers(), 15, "the harm")
-    if way.is_known:
+    outage, watch = OUTAGES[name], pair.lab.watch
+    outage.arrange(pair)
+    watch.poll(pair.is_split if outage.splits else lambda: not pair.answers(), 15, "the harm")
+    if outage.is_known:
         watch.poll(lambda: any(ctl(node, "health")[0] != 0 for node in pair.nodes), 15, "health is not OK on a node")
     results = doctors(pair)
     reports = [report for _, report in results]
     shown = json.dumps(reports, indent=1)
-    assert [[one["name"] for one in report["findings"]] for report in reports] == [way.on_a, way.on_b], shown
-    assert way.says in shown.replace('\\"', '"')
+    assert [[one["name"] for one in report["findings"]] for report in reports] == [outage.on_a, outage.on_b], shown
+    assert outage.expected_text in shown.replace('\\"', '"')
     for status, report in results:
         assert (status == 1) == any(one["level"] == "error" for one in report["findings"])
         assert all("cannot be seen from this host" in one["help"] for one in report["findings"] if one["name"] in UNSEEN)
-    assert pair.is_split() if way.splits else not pair.answers()
+    assert pair.is_split() if outage.splits else not pair.answers()
 
 
 def test_health_is_expected_to_detect_at_least_thirty_of_the_outage_scenarios():
-    assert sum(way.is_known for way in WAYS.values()) >= 30
+    assert sum(outage.is_known for outage in OUTAGES.values()) >= 30
 
 
 def test_health_and_doctor_find_nothing_on_the_pair_without_a_fault(pair):

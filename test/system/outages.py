@@ -96,9 +96,9 @@ class Pair:
         self.stop_service(*list(self._services))
 
 
-def drop(place, hook, match="meta l4proto 112", family="inet"):
-    place.run("nft", f"add table {family} site; add chain {family} site {hook} {{ type filter hook {hook} priority 0; }}; "
-                     f"add rule {family} site {hook} {match} drop")
+def drop(host, hook, match="meta l4proto 112", family="inet"):
+    host.run("nft", f"add table {family} site; add chain {family} site {hook} {{ type filter hook {hook} priority 0; }}; "
+                    f"add rule {family} site {hook} {match} drop")
 
 
 def switch_drops(pair, match):
@@ -110,45 +110,45 @@ def password(word):
 
 
 @dataclasses.dataclass(frozen=True)
-class Way:
+class Outage:
     arrange: Callable[[Pair], None]
     # The names of doctor's findings on each node, in their order.
     on_a: list[str]
     on_b: list[str]
     # A text in the output of one node.
-    says: str
+    expected_text: str
     # Both nodes have the VIP; otherwise the client gets no answer.
     splits: bool
     # False if nothing that the daemons know shows the outage, so that `health` stays OK.
     is_known: bool
 
 
-WAYS = {}
+OUTAGES = {}
 
 
-def way(a="", b="", says="", splits=False, is_known=True):
+def outage(a="", b="", expected_text="", splits=False, is_known=True):
     def register(arrange):
-        WAYS[arrange.__name__] = Way(arrange, a.split(), b.split(), says, splits, is_known)
+        OUTAGES[arrange.__name__] = Outage(arrange, a.split(), b.split(), expected_text, splits, is_known)
     return register
 
 
 # The configuration.
 
-@way(a="unknown-keyword no-vip", b="vips-differ", says="did you mean `virtual_ipaddress`")
+@outage(a="unknown-keyword no-vip", b="vips-differ", expected_text="did you mean `virtual_ipaddress`")
 def misspelt_address_block(pair):
     pair.edit(None, *VERSION_2)
     pair.edit(pair.a, "virtual_ipaddress", "virtual_ipadress")
     pair.start()
 
 
-@way(a="no-virtual-address no-vip", b="vips-differ", says="there is no virtual address")
+@outage(a="no-virtual-address no-vip", b="vips-differ", expected_text="there is no virtual address")
 def empty_address_block(pair):
     pair.edit(None, *VERSION_2)
     pair.edit(pair.a, f"{VIP}/24", "")
     pair.start()
 
 
-@way(a="bad-address", b="vips-differ", says=f"does not advertise {SECOND_VIP}")
+@outage(a="bad-address", b="vips-differ", expected_text=f"does not advertise {SECOND_VIP}")
 def mistyped_second_vip(pair):
     pair.edit(pair.a, f"{VIP}/24", f"{VIP}/24\n10.9.0.1O1/24")
     pair.edit(pair.b, f"{VIP}/24", f"{VIP}/24\n{SECOND_VIP}/24")
@@ -156,32 +156,32 @@ def mistyped_second_vip(pair):
     pair.start()
 
 
-@way(b="vips-differ", says=f"does not advertise {SECOND_VIP}")
+@outage(b="vips-differ", expected_text=f"does not advertise {SECOND_VIP}")
 def vip_added_on_one_node(pair):
     pair.edit(pair.b, f"{VIP}/24", f"{VIP}/24\n{SECOND_VIP}/24")
     pair.address = SECOND_VIP
     pair.start()
 
 
-@way(b="vrid-in-use", says="uses VRID 51 on eth0 for 10.9.0.200")
+@outage(b="vrid-in-use", expected_text="uses VRID 51 on eth0 for 10.9.0.200")
 def vrid_of_another_cluster(pair):
     pair.edit(pair.a, VIP, "10.9.0.200")
     pair.start()
 
 
-@way(a="strict-unreachable", b="strict-unreachable", says="remove vrrp_strict")
+@outage(a="strict-unreachable", b="strict-unreachable", expected_text="remove vrrp_strict")
 def strict_mode(pair):
     pair.edit(None, "script_user", "vrrp_strict\nscript_user")
     pair.start()
 
 
-@way(a="other-vrid", b="other-vrid", says="with VRID 52, and ours is 51", splits=True)
+@outage(a="other-vrid", b="other-vrid", expected_text="with VRID 52, and ours is 51", splits=True)
 def different_vrids(pair):
     pair.edit(pair.b, "id 51", "id 52")
     pair.start("MASTER", "MASTER")
 
 
-@way(a="advert-refused", b="advert-refused", says="wrong password", splits=True)
+@outage(a="advert-refused", b="advert-refused", expected_text="wrong password", splits=True)
 def different_passwords(pair):
     pair.edit(None, *VERSION_2)
     pair.add(pair.a, password("one"))
@@ -189,7 +189,7 @@ def different_passwords(pair):
     pair.start(None, None)
 
 
-@way(a="advert-refused", b="advert-refused unknown-keyword", says="did you mean `authentication`", splits=True)
+@outage(a="advert-refused", b="advert-refused unknown-keyword", expected_text="did you mean `authentication`", splits=True)
 def misspelt_authentication(pair):
     pair.edit(None, *VERSION_2)
     pair.add(None, password("one"))
@@ -197,40 +197,40 @@ def misspelt_authentication(pair):
     pair.start(None, None)
 
 
-@way(a="advert-refused", b="advert-refused", says="wrong VRRP version", splits=True)
+@outage(a="advert-refused", b="advert-refused", expected_text="wrong VRRP version", splits=True)
 def different_versions(pair):
     pair.edit(pair.a, *VERSION_2)
     pair.edit(pair.b, *VERSION_2[2:])
     pair.start(None, None)
 
 
-@way(a="advert-refused", b="advert-refused", says="advertisement interval mismatch", splits=True)
+@outage(a="advert-refused", b="advert-refused", expected_text="advertisement interval mismatch", splits=True)
 def different_intervals(pair):
     pair.edit(None, *VERSION_2)
     pair.edit(pair.a, "advert_int 1", "advert_int 2")
     pair.start(None, None)
 
 
-@way(a="advert-refused", b="advert-refused", says="multicast/unicast mismatch", splits=True)
+@outage(a="advert-refused", b="advert-refused", expected_text="multicast/unicast mismatch", splits=True)
 def unicast_on_one_node(pair):
     pair.unicast(pair.b, 2, 1)
     pair.start("MASTER", "MASTER")
 
 
-@way(a="advert-refused", b="advert-refused", says="multicast group 224.0.0.19", splits=True)
+@outage(a="advert-refused", b="advert-refused", expected_text="multicast group 224.0.0.19", splits=True)
 def different_multicast_groups(pair):
     pair.add(pair.b, "mcast_dst_ip 224.0.0.19")
     pair.start("MASTER", "MASTER")
 
 
-@way(a="peer-not-listed", b="address-in-use", says="write 10.9.0.2 into unicast_peer", splits=True)
+@outage(a="peer-not-listed", b="address-in-use", expected_text="write 10.9.0.2 into unicast_peer", splits=True)
 def mistyped_unicast_peer(pair):
     pair.unicast(pair.a, 1, 22)
     pair.unicast(pair.b, 2, 1)
     pair.start("MASTER", "MASTER")
 
 
-@way(a="fault no-master", b="foreign-source fault no-master", says="source address 10.9.0.1 is not on this host")
+@outage(a="fault no-master", b="foreign-source fault no-master", expected_text="source address 10.9.0.1 is not on this host")
 def copied_unicast_source(pair):
     pair.unicast(pair.a, 1, 2)
     pair.unicast(pair.b, 1, 2)
@@ -239,14 +239,14 @@ def copied_unicast_source(pair):
     pair.a.daemon.wait_state("FAULT")
 
 
-@way(a="source-in-use", b="source-in-use", says="set mcast_src_ip to this host's own address", splits=True)
+@outage(a="source-in-use", b="source-in-use", expected_text="set mcast_src_ip to this host's own address", splits=True)
 def copied_multicast_source(pair):
     pair.add(None, "mcast_src_ip 10.9.0.1")
     pair.edit(pair.b, "priority 100", "priority 200")
     pair.start("MASTER", "MASTER")
 
 
-@way(a="fault no-master", b="fault no-master", says="tracked interface down (eth1)")
+@outage(a="fault no-master", b="fault no-master", expected_text="tracked interface down (eth1)")
 def tracked_interface_that_is_down(pair):
     for node in pair.nodes:
         node.run("ip", "link", "add", "eth1", "type", "veth", "peer", "far")
@@ -254,27 +254,27 @@ def tracked_interface_that_is_down(pair):
     pair.start("FAULT", "FAULT")
 
 
-@way(a="fault", b="fault", says="interface missing (ens3)")
+@outage(a="fault", b="fault", expected_text="interface missing (ens3)")
 def interface_of_another_host(pair):
     pair.edit(None, "eth0", "ens3", "script_user", "dynamic_interfaces\nscript_user")
     pair.start("FAULT", "FAULT")
 
 
-@way(a="other-subnet", b="address-in-use", says="write interface eth0", splits=True)
+@outage(a="other-subnet", b="address-in-use", expected_text="write interface eth0", splits=True)
 def wrong_interface_on_one_node(pair):
     pair.a.run("sh", "-ec", "ip link add eth1 up type veth peer far; ip link set far up; ip address add 192.0.2.1/24 dev eth1")
     pair.edit(pair.a, "eth0", "eth1")
     pair.start("MASTER", "MASTER")
 
 
-@way(a="unknown-keyword unused-script", says="did you mean `track_script`")
+@outage(a="unknown-keyword unused-script", expected_text="did you mean `track_script`")
 def misspelt_track_script(pair):
     pair.edit(pair.a, "track_script", "track_scirpt")
     pair.start()
     pair.stop_service(pair.a)
 
 
-@way(a="weight-ignored check-dropped", says="is ignored altogether")
+@outage(a="weight-ignored check-dropped", expected_text="is ignored altogether")
 def weight_in_a_sync_group(pair):
     second = config.instance("advert_int 0.3", config.block("virtual_ipaddress", SECOND_VIP), name="VI_2", vrid=52)
     pair.files[pair.a] += second + config.block("vrrp_sync_group G", config.block("group", "VI_1", "VI_2"))
@@ -283,14 +283,14 @@ def weight_in_a_sync_group(pair):
     pair.stop_service(pair.a)
 
 
-@way(a="check-fails", says="a peer takes over only with a priority above 130")
+@outage(a="check-fails", expected_text="a peer takes over only with a priority above 130")
 def weight_that_is_too_small(pair):
     pair.edit(None, "timeout 10", "timeout 10\nweight -20")
     pair.start()
     pair.stop_service(pair.a)
 
 
-@way(a="check-fails", says="this node has nopreempt")
+@outage(a="check-fails", expected_text="this node has nopreempt")
 def weight_with_nopreempt(pair):
     pair.edit(None, "timeout 10", "timeout 10\nweight -60")
     pair.add(None, "nopreempt")
@@ -298,7 +298,7 @@ def weight_with_nopreempt(pair):
     pair.stop_service(pair.a)
 
 
-@way(a="file-changed", b="file-changed", says="newer than what runs")
+@outage(a="file-changed", b="file-changed", expected_text="newer than what runs")
 def new_vip_without_a_reload(pair):
     pair.start()
     pair.edit(None, VIP, SECOND_VIP)
@@ -307,7 +307,7 @@ def new_vip_without_a_reload(pair):
         node.namespace.write("/run/lab/keepalived.conf", pair.files[node])
 
 
-@way(a="reload-refused file-changed", says="the last reload was refused")
+@outage(a="reload-refused file-changed", expected_text="the last reload was refused")
 def new_vip_in_a_refused_reload(pair):
     pair.start()
     pair.edit(pair.a, VIP, SECOND_VIP, "virtual_router_id 51", "")
@@ -318,14 +318,14 @@ def new_vip_in_a_refused_reload(pair):
 
 # The scripts.
 
-@way(a="fault no-master", b="fault no-master", says="exit status 127")
+@outage(a="fault no-master", b="fault no-master", expected_text="exit status 127")
 def check_calls_a_missing_program(pair):
     for node in pair.nodes:
         pair.script(node, "#!/bin/sh\nno-such-program\n")
     pair.start("FAULT", "FAULT")
 
 
-@way(a="fault no-master", b="fault no-master", says="timed out")
+@outage(a="fault no-master", b="fault no-master", expected_text="timed out")
 def check_hangs(pair):
     pair.edit(None, "timeout 10", "timeout 0.3")
     for node in pair.nodes:
@@ -333,7 +333,7 @@ def check_hangs(pair):
     pair.start("FAULT", "FAULT")
 
 
-@way(a="fault no-master", b="fault no-master", says="keepalivedctl try web")
+@outage(a="fault no-master", b="fault no-master", expected_text="keepalivedctl try web")
 def check_needs_root(pair):
     pair.edit(None, "script_user root", "script_user nobody")
     for node in pair.nodes:
@@ -341,34 +341,34 @@ def check_needs_root(pair):
     pair.start("FAULT", "FAULT")
 
 
-@way(a="shell-syntax fault no-master", b="shell-syntax fault no-master", says="shell")
+@outage(a="shell-syntax fault no-master", b="shell-syntax fault no-master", expected_text="shell")
 def check_with_a_pipeline(pair):
     pair.edit(None, CHECK, "/usr/bin/ss -tln | grep -q :80")
     pair.start("FAULT", "FAULT")
 
 
-@way(a="script-not-found check-dropped", says="is configured but not tracked")
+@outage(a="script-not-found check-dropped", expected_text="is configured but not tracked")
 def check_is_missing(pair):
     pair.a.namespace.path(CHECK).unlink()
     pair.start()
     pair.stop_service(pair.a)
 
 
-@way(a="interpreter-not-found check-dropped", says="CR LF")
+@outage(a="interpreter-not-found check-dropped", expected_text="CR LF")
 def check_with_windows_line_ends(pair):
     pair.script(pair.a, "#!/bin/sh\r\nexit 1\r\n")
     pair.start()
     pair.stop_service(pair.a)
 
 
-@way(a="script-unsafe check-dropped", says="is configured but not tracked")
+@outage(a="script-unsafe check-dropped", expected_text="is configured but not tracked")
 def check_that_others_may_write(pair):
     pair.a.namespace.path(CHECK).chmod(0o777)
     pair.start()
     pair.stop_service(pair.a)
 
 
-@way(a="notify-failed", says="exit status 3")
+@outage(a="notify-failed", expected_text="exit status 3")
 def notify_master_fails_to_start_the_service(pair):
     pair.script(pair.a, "#!/bin/sh\nexit 3\n", NOTIFY)
     pair.script(pair.a, "#!/bin/sh\n")
@@ -379,26 +379,26 @@ def notify_master_fails_to_start_the_service(pair):
 
 # The packet filter.
 
-@way(a="not-heard-there", b="filtered-here", says="nft insert rule inet site input", splits=True)
+@outage(a="not-heard-there", b="filtered-here", expected_text="nft insert rule inet site input", splits=True)
 def input_filter(pair):
     drop(pair.b, "input")
     pair.start("MASTER", "MASTER")
 
 
-@way(a="adverts-do-not-leave", b="address-in-use", says="through the output filter", splits=True)
+@outage(a="adverts-do-not-leave", b="address-in-use", expected_text="through the output filter", splits=True)
 def output_filter(pair):
     drop(pair.a, "output")
     pair.start("MASTER", "MASTER")
 
 
-@way(a="not-heard-there", b="rp-filter", says="the route to 10.9.0.1 leaves by eth1", splits=True)
+@outage(a="not-heard-there", b="rp-filter", expected_text="the route to 10.9.0.1 leaves by eth1", splits=True)
 def reverse_path_filter(pair):
     pair.b.run("sh", "-ec", "echo 1 > /proc/sys/net/ipv4/conf/all/rp_filter; ip link add eth1 up type veth peer name far;"
                             "ip link set far up; ip route add 10.9.0.1 dev eth1")
     pair.start("MASTER", "MASTER")
 
 
-@way(a="not-heard-there", b="rp-filter", says="net/ipv4/conf/vrrp.51/rp_filter=0", splits=True)
+@outage(a="not-heard-there", b="rp-filter", expected_text="net/ipv4/conf/vrrp.51/rp_filter=0", splits=True)
 def reverse_path_filter_with_a_vmac(pair):
     pair.add(None, "use_vmac")
     pair.start()
@@ -406,7 +406,7 @@ def reverse_path_filter_with_a_vmac(pair):
     pair.b.daemon.wait_state("MASTER")
 
 
-@way(says="whether this host's packet filter lets clients reach those ports", is_known=False)
+@outage(expected_text="whether this host's packet filter lets clients reach those ports", is_known=False)
 def filter_in_front_of_the_service(pair):
     drop(pair.a, "input", "iifname eth0 tcp dport 80")
     pair.start()
@@ -414,13 +414,13 @@ def filter_in_front_of_the_service(pair):
 
 # The network.
 
-@way(a="address-in-use", b="address-in-use", says="a switch drops multicast", splits=True)
+@outage(a="address-in-use", b="address-in-use", expected_text="a switch drops multicast", splits=True)
 def switch_drops_multicast(pair):
     switch_drops(pair, "ip protocol 112")
     pair.start("MASTER", "MASTER")
 
 
-@way(a="address-in-use", b="address-in-use", says="the network drops IP protocol 112", splits=True)
+@outage(a="address-in-use", b="address-in-use", expected_text="the network drops IP protocol 112", splits=True)
 def security_group_drops_unicast(pair):
     switch_drops(pair, "ip protocol 112")
     pair.unicast(pair.a, 1, 2)
@@ -428,7 +428,7 @@ def security_group_drops_unicast(pair):
     pair.start("MASTER", "MASTER")
 
 
-@way(a="fault", b="fault", says="interface down (eth0)")
+@outage(a="fault", b="fault", expected_text="interface down (eth0)")
 def switch_is_off(pair):
     pair.start()
     for node in pair.nodes:
@@ -436,13 +436,13 @@ def switch_is_off(pair):
         node.daemon.wait_state("FAULT")
 
 
-@way(a="address-in-use", b="stray-vip", says="this host is not master, and has the VIP", splits=True)
+@outage(a="address-in-use", b="stray-vip", expected_text="this host is not master, and has the VIP", splits=True)
 def vip_is_a_static_address_of_the_backup(pair):
     pair.start()
     pair.b.run("ip", "address", "add", f"{VIP}/24", "dev", "eth0")
 
 
-@way(b="vip-unanswered", says="the network drops ARP", is_known=False)
+@outage(b="vip-unanswered", expected_text="the network drops ARP", is_known=False)
 def port_security_drops_the_vip(pair):
     switch_drops(pair, f"arp saddr ip {VIP}")
     pair.start()
@@ -450,7 +450,7 @@ def port_security_drops_the_vip(pair):
 
 # The service, the daemon and the operator.
 
-@way(a="fault no-master", b="fault no-master", says="tracked script failed (web)")
+@outage(a="fault no-master", b="fault no-master", expected_text="tracked script failed (web)")
 def service_is_down_on_both(pair):
     pair.start()
     pair.stop_service(*pair.nodes)
@@ -458,7 +458,7 @@ def service_is_down_on_both(pair):
         node.daemon.wait_state("FAULT")
 
 
-@way(a="maintenance no-master", b="fault no-master", says="keepalivedctl maintenance off")
+@outage(a="maintenance no-master", b="fault no-master", expected_text="keepalivedctl maintenance off")
 def forgotten_maintenance(pair):
     pair.start()
     pair.a.run(CTL, "maintenance", "on", "--force")
@@ -466,21 +466,21 @@ def forgotten_maintenance(pair):
     pair.b.daemon.wait_state("FAULT")
 
 
-@way(a="fault no-master", b="not-running no-master", says="keepalived does not run on this host")
+@outage(a="fault no-master", b="not-running no-master", expected_text="keepalived does not run on this host")
 def backup_was_never_started(pair):
     pair.b.namespace.write("/run/lab/keepalived.conf", pair.files[pair.b])
     pair.stop_service(pair.a)
     pair.start("FAULT")
 
 
-@way(a="adverts-do-not-leave not-running", b="address-in-use", says="remove the address that it has left behind", splits=True)
+@outage(a="adverts-do-not-leave not-running", b="address-in-use", expected_text="remove the address that it has left behind", splits=True)
 def killed_master_leaves_the_vip(pair):
     pair.start()
     pair.a.daemon.kill()
     pair.b.daemon.wait_state("MASTER")
 
 
-@way(a="process-hangs process-hangs", b="address-in-use", says="has not answered", splits=True)
+@outage(a="process-hangs process-hangs", b="address-in-use", expected_text="has not answered", splits=True)
 def frozen_master_keeps_the_vip(pair):
     pair.start()
     pair.a.run(CTL, "health")
@@ -489,7 +489,7 @@ def frozen_master_keeps_the_vip(pair):
     pair.b.daemon.wait_state("MASTER")
 
 
-@way(a="listens-elsewhere", says="TCP port 80 is open at 10.9.0.1", is_known=False)
+@outage(a="listens-elsewhere", expected_text="TCP port 80 is open at 10.9.0.1", is_known=False)
 def service_listens_on_the_own_address(pair):
     pair.stop_service(pair.a)
     pair.serve(pair.a, "10.9.0.1")
@@ -497,7 +497,7 @@ def service_listens_on_the_own_address(pair):
     pair.start()
 
 
-@way(says=f"which no check tracks; TCP ports open at {VIP}: none", is_known=False)
+@outage(expected_text=f"which no check tracks; TCP ports open at {VIP}: none", is_known=False)
 def service_dies_without_a_check(pair):
     pair.edit(None, "    track_script {\n        web\n    }\n", "", FILE[FILE.index("vrrp_script"):FILE.index("vrrp_instance")], "")
     pair.start()

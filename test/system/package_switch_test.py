@@ -60,10 +60,10 @@ def put(path, text, mode=0o644):
     path.chmod(mode)
 
 
-def make_ours(folder):
+def make_ours(directory):
     """debian/rules without the build: the files, then debhelper's steps that make the scripts."""
-    shutil.copytree(ROOT / "contrib/debian", folder / "debian")
-    tree = folder / "debian/sempervivum"
+    shutil.copytree(ROOT / "contrib/debian", directory / "debian")
+    tree = directory / "debian/sempervivum"
     put(tree / "usr/sbin/keepalived", "#!/bin/sh\n", 0o755)
     put(tree / "etc/init.d/keepalived", (ROOT / "contrib/sysv/keepalived").read_text(), 0o755)
     for name in ("keepalived", "sempervivum"):
@@ -71,14 +71,14 @@ def make_ours(folder):
     unit = (ROOT / "contrib/systemd/keepalived.service.in").read_text()
     put(tree / "lib/systemd/system/keepalived.service", unit.replace("@sysconfdir@", "/etc").replace("@sbindir@", "/usr/sbin"))
     for step in (["dh_installinit", "--name=keepalived", "--onlyscripts"], ["dh_installsystemd", "--name=keepalived"],
-                 ["dh_installdeb"], ["dh_gencontrol"], ["dh_builddeb", "--destdir=" + str(folder)]):
-        run(*step, cwd=folder)
-    next(folder.glob("sempervivum_*.deb")).rename(folder / "sempervivum.deb")
+                 ["dh_installdeb"], ["dh_gencontrol"], ["dh_builddeb", "--destdir=" + str(directory)]):
+        run(*step, cwd=directory)
+    next(directory.glob("sempervivum_*.deb")).rename(directory / "sempervivum.deb")
 
 
-def make_debians(folder):
+def make_debians(directory):
     """The installed package, packed again."""
-    tree = folder / "keepalived"
+    tree = directory / "keepalived"
     for name in run("dpkg-query", "-L", "keepalived").split("\n"):
         source = pathlib.Path(name or "/")
         if source.is_file():
@@ -91,15 +91,15 @@ def make_debians(folder):
             shutil.copy2(INFO / f"keepalived.{part}", control / part)
     version = run("dpkg-query", "-W", "-f", "${Version}", "keepalived")
     put(control / "control", f"Package: keepalived\nVersion: {version}\nArchitecture: all\nMaintainer: nobody\nDescription: none\n")
-    run("dpkg-deb", "--root-owner-group", "-b", tree, folder / "keepalived.deb")
+    run("dpkg-deb", "--root-owner-group", "-b", tree, directory / "keepalived.deb")
 
 
 @pytest.fixture(scope="module")
 def packages(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("packages")
-    make_ours(folder)
-    make_debians(folder)
-    return folder
+    directory = tmp_path_factory.mktemp("packages")
+    make_ours(directory)
+    make_debians(directory)
+    return directory
 
 
 def after(packages, tmp_path, steps):

@@ -7,7 +7,7 @@ master; two masters would show as an alternation.
 import pytest
 
 from lab import oracle
-from pairs import HIGH, LOW, ROOM, Pair, every_pair
+from pairs import HIGH, LOW, MARGIN, Pair, every_pair
 
 
 @pytest.fixture
@@ -37,7 +37,7 @@ def test_a_master_fails_over_when_stopped_and_preempts_when_restarted(pair):
     resigned = [advert for advert in pair.adverts(pair.high) if advert.priority == 0]
     taken = pair.adverts(pair.low)[0]
     assert len(resigned) == 1
-    assert 0 <= taken.stamp - resigned[0].stamp - pair.protocol.skew(LOW) < ROOM * pair.slack
+    assert 0 <= taken.stamp - resigned[0].stamp - pair.protocol.skew(LOW) < MARGIN * pair.slack
     pair.start(pair.high)
     pair.settle(pair.high, pair.low)
     assert pair.masters() == ["high", "low", "high"]
@@ -107,5 +107,5 @@ def test_preempt_delay_defers_preemption(pair):
     pair.settle(pair.high, pair.low)
     taken = oracle.master_terms(pair.adverts())[-1]
     assert pair.masters() == ["high", "low", "high"]
-    longest = delay + pair.protocol.interval + pair.protocol.master_down(HIGH) + ROOM * pair.slack
+    longest = delay + pair.protocol.interval + pair.protocol.master_down(HIGH) + MARGIN * pair.slack
     assert delay <= taken.first - first_seen < longest

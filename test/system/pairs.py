@@ -10,7 +10,7 @@ HIGH, LOW = 200, 100
 PAIRINGS = (("ours", "keepalived"), ("keepalived", "ours"), ("ours", "ours"))
 CONTROL = ("keepalived", "keepalived")
 # Allowance for process start, scheduling and the test's own work, on top of the protocol's times.
-ROOM = 0.25
+MARGIN = 0.25
 
 
 def every_pair(protocols=config.PROTOCOLS):
@@ -66,4 +66,4 @@ class Pair:
         return self.lab.capture.adverts(node=node and node.name)
 
     def longest_silence_allowed(self):
-        return self.protocol.master_down(LOW) + ROOM * self.slack
+        return self.protocol.master_down(LOW) + MARGIN * self.slack

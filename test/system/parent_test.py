@@ -18,19 +18,19 @@ FILL_DISK = "mount -o remount,size=1m /run && ! cat /dev/zero > /run/full"
 USE_UP_INODES = "mount -o remount,nr_inodes=64 /run && mkdir /run/full && ! touch $(seq -f /run/full/%g 64)"
 
 # Executes the daemon with a pending signal, as if it had arrived right after the start.
-HASTY = """
+SIGNAL_AT_START = """
 import os, signal, sys
 number = int(sys.argv[1])
 signal.pthread_sigmask(signal.SIG_BLOCK, {number})
 os.kill(os.getpid(), number)
 os.execv(sys.argv[2], sys.argv[2:])
 """
-POST = ("smtp_server mail.lab 2525", "smtp_alert", "notification_email_from lab@example.org",
-        config.block("notification_email", "one@example.org"))
+MAIL_SETTINGS = ("smtp_server mail.lab 2525", "smtp_alert", "notification_email_from lab@example.org",
+                 config.block("notification_email", "one@example.org"))
 
 
-def hasty(number):
-    return "/usr/bin/python3", "-c", HASTY, str(int(number))
+def signal_at_start(number):
+    return "/usr/bin/python3", "-c", SIGNAL_AT_START, str(int(number))
 
 
 def with_address(last, *lines, globals_=()):
@@ -41,13 +41,13 @@ def with_address(last, *lines, globals_=()):
 
 @pytest.mark.parametrize("number", (signal.SIGHUP, signal.SIGUSR1, signal.SIGUSR2))
 def test_a_signal_right_after_the_start_does_not_end_the_daemon(node, number):
-    daemon = node.start(CONFIG, prefix=hasty(number))
+    daemon = node.start(CONFIG, prefix=signal_at_start(number))
     node.wait_holds(ADDRESS)
     assert daemon.stop() == 0
 
 
 def test_a_daemon_stopped_right_after_the_start_exits_cleanly(node):
-    daemon = node.start(CONFIG, prefix=hasty(signal.SIGTERM))
+    daemon = node.start(CONFIG, prefix=signal_at_start(signal.SIGTERM))
     assert daemon.wait_exit() == 0
     assert daemon.logged("^Stopped Keepalived")
     assert not node.holds(ADDRESS)
@@ -188,7 +188,7 @@ def test_an_alias_or_altname_is_not_accepted_as_an_interface(node, name):
 
 
 @pytest.fixture
-def office(lab, binaries):
+def dns_node(lab, binaries):
     """A node whose name servers can be changed; whatever it sends to them gets lost."""
     node = lab.node("a", binaries["ours"], layers=("/etc",))
     node.run("ip", "link", "set", "lo", "up")
@@ -198,27 +198,27 @@ def office(lab, binaries):
     return node
 
 
-def test_neither_start_nor_reload_nor_stop_waits_for_name_servers(office):
-    office.namespace.write("/etc/hosts", "127.0.0.1 localhost\n")
-    daemon = office.start(with_address(101, globals_=POST))
-    office.wait_holds("10.9.0.101", within=3)
-    office.reload(with_address(102, globals_=POST))
-    office.wait_holds("10.9.0.102", within=3)
+def test_neither_start_nor_reload_nor_stop_waits_for_name_servers(dns_node):
+    dns_node.namespace.write("/etc/hosts", "127.0.0.1 localhost\n")
+    daemon = dns_node.start(with_address(101, globals_=MAIL_SETTINGS))
+    dns_node.wait_holds("10.9.0.101", within=3)
+    dns_node.reload(with_address(102, globals_=MAIL_SETTINGS))
+    dns_node.wait_holds("10.9.0.102", within=3)
     assert daemon.stop(within=3) == 0
 
 
-def test_a_mail_server_keeps_its_last_address_when_name_servers_stop_answering(office):
-    office.namespace.write("/etc/hosts", "127.0.0.1 localhost mail.lab\n")
-    post = MailServer(office.namespace, office.lab.watch)
+def test_a_mail_server_keeps_its_last_address_when_name_servers_stop_answering(dns_node):
+    dns_node.namespace.write("/etc/hosts", "127.0.0.1 localhost mail.lab\n")
+    post = MailServer(dns_node.namespace, dns_node.lab.watch)
     try:
-        daemon = office.start(with_address(101, globals_=POST))
+        daemon = dns_node.start(with_address(101, globals_=MAIL_SETTINGS))
         post.wait_mails(1)
-        office.namespace.write("/etc/hosts", "127.0.0.1 localhost\n")
-        office.reload(with_address(102, globals_=POST))
+        dns_node.namespace.write("/etc/hosts", "127.0.0.1 localhost\n")
+        dns_node.reload(with_address(102, globals_=MAIL_SETTINGS))
         daemon.wait_logged("Reload complete")
         for _ in range(2):
             known = len(post.mails)
-            os.kill(office.daemon.child(), signal.SIGKILL)
+            os.kill(dns_node.daemon.child(), signal.SIGKILL)
             post.wait_mails(known + 1)
     finally:
         post.close()
@@ -241,29 +241,29 @@ def give_full_name(node):
     node.namespace.write("/etc/hosts", f"127.0.0.1 localhost\n10.9.0.1 lb1.example.net {name}\n")
 
 
-def test_the_first_mail_has_the_full_host_name(office):
-    give_full_name(office)
-    assert first_mail(office) == ["HELO lb1.example.net", "MAIL FROM:<root@lb1.example.net>", "[lb1.example.net]"]
+def test_the_first_mail_has_the_full_host_name(dns_node):
+    give_full_name(dns_node)
+    assert first_mail(dns_node) == ["HELO lb1.example.net", "MAIL FROM:<root@lb1.example.net>", "[lb1.example.net]"]
 
 
 @pytest.mark.parametrize("sources, within", (("files", 5), ("files dns", 15)), ids=("unknown", "no answer"))
-def test_mails_have_the_short_host_name_if_the_full_one_is_not_found(office, sources, within):
-    office.namespace.write("/etc/hosts", "127.0.0.1 localhost\n")
-    office.namespace.write("/etc/nsswitch.conf", f"passwd: files\ngroup: files\nhosts: {sources}\n")
-    office.namespace.write("/etc/resolv.conf", "nameserver 10.9.0.53\noptions timeout:30\n")
-    name = office.run("uname", "-n").strip()
-    assert first_mail(office, within) == [f"HELO {name}", f"MAIL FROM:<root@{name}>", f"[{name}]"]
+def test_mails_have_the_short_host_name_if_the_full_one_is_not_found(dns_node, sources, within):
+    dns_node.namespace.write("/etc/hosts", "127.0.0.1 localhost\n")
+    dns_node.namespace.write("/etc/nsswitch.conf", f"passwd: files\ngroup: files\nhosts: {sources}\n")
+    dns_node.namespace.write("/etc/resolv.conf", "nameserver 10.9.0.53\noptions timeout:30\n")
+    name = dns_node.run("uname", "-n").strip()
+    assert first_mail(dns_node, within) == [f"HELO {name}", f"MAIL FROM:<root@{name}>", f"[{name}]"]
 
 
-def test_router_id_defaults_to_the_full_host_name(office):
-    give_full_name(office)
-    daemon = office.start(CONFIG.replace("router_id lab", ""))
+def test_router_id_defaults_to_the_full_host_name(dns_node):
+    give_full_name(dns_node)
+    daemon = dns_node.start(CONFIG.replace("router_id lab", ""))
     daemon.wait_logged("Startup complete")
 
     def dumps_full_name():
         daemon.signal(signal.SIGUSR1)
-        return " Router ID = lb1.example.net\n" in office.run("cat", "/tmp/keepalived.data", check=False)
-    office.lab.watch.poll(dumps_full_name, 10, "the full name in the dump")
+        return " Router ID = lb1.example.net\n" in dns_node.run("cat", "/tmp/keepalived.data", check=False)
+    dns_node.lab.watch.poll(dumps_full_name, 10, "the full name in the dump")
 
 
 def test_dbus_clients_that_cache_properties_are_notified_of_changes(node):

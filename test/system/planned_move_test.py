@@ -17,7 +17,7 @@ STOP = 'notify_stop "/usr/bin/true"'
 # Longer than any takeover, but short enough not to delay a stop.
 HOLD = 1.05
 # The longest permitted outage while the VIP moves.
-MOMENT = 0.05
+MAX_OUTAGE = 0.05
 
 
 @pytest.fixture(params=("ours", "keepalived"))
@@ -26,7 +26,7 @@ def successor(request, lab, node, binaries):
     return lab.node("b", binaries[request.param])
 
 
-def begin(lab, node, successor, protocol, *lines, options=OPTIONS):
+def start_pair(lab, node, successor, protocol, *lines, options=OPTIONS):
     """The node is master, the other one its backup."""
     node.start(config.pair(protocol, node.number, 200, *lines), options=options)
     node.wait_holds(protocol.virtual_address)
@@ -52,25 +52,25 @@ def stop_under_probes(lab, node, successor, protocol):
 
 @pytest.mark.parametrize("protocol", (PLAIN, LATEST), ids=("v2", "v3"))
 def test_a_stop_moves_the_vip_without_an_outage(lab, node, successor, protocol, slack):
-    begin(lab, node, successor, protocol)
-    assert stop_under_probes(lab, node, successor, protocol) < MOMENT * slack < protocol.skew(100)
+    start_pair(lab, node, successor, protocol)
+    assert stop_under_probes(lab, node, successor, protocol) < MAX_OUTAGE * slack < protocol.skew(100)
 
 
 def test_a_stop_moves_a_vmac_without_an_outage(lab, node, successor, slack):
-    begin(lab, node, successor, PLAIN, VMAC)
-    assert stop_under_probes(lab, node, successor, PLAIN) < MOMENT * slack
+    start_pair(lab, node, successor, PLAIN, VMAC)
+    assert stop_under_probes(lab, node, successor, PLAIN) < MAX_OUTAGE * slack
 
 
 def test_with_notify_stop_the_vip_is_released_before_the_peer_takes_over(lab, node, peer):
-    begin(lab, node, peer, PLAIN, STOP)
+    start_pair(lab, node, peer, PLAIN, STOP)
     node.daemon.signal(15)
     node.wait_lacks(PLAIN.virtual_address)
     assert not peer.holds(PLAIN.virtual_address)
 
 
 def test_hold_addresses_always_holds_the_vip_in_spite_of_notify_stop(lab, node, peer, slack):
-    begin(lab, node, peer, PLAIN, STOP, options=(*OPTIONS, "--hold-addresses=always"))
-    assert stop_under_probes(lab, node, peer, PLAIN) < MOMENT * slack
+    start_pair(lab, node, peer, PLAIN, STOP, options=(*OPTIONS, "--hold-addresses=always"))
+    assert stop_under_probes(lab, node, peer, PLAIN) < MAX_OUTAGE * slack
 
 
 def test_the_daemon_stops_even_if_no_peer_takes_over(lab, node, slack):

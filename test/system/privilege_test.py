@@ -12,7 +12,7 @@ ADDRESS = config.V3.virtual_address
 CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID = 0, 1, 3, 5, 6, 7
 NET_BIND_SERVICE, NET_ADMIN, NET_RAW, IPC_LOCK, SYS_PTRACE, SYS_NICE = 10, 12, 13, 14, 19, 23
 VRRP = {CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID, NET_ADMIN, NET_RAW, IPC_LOCK, SYS_PTRACE, SYS_NICE}
-BARE = ("setpriv", "--bounding-set", "-all,+net_admin,+net_raw", "--inh-caps", "-all")
+MINIMAL_CAPABILITIES = ("setpriv", "--bounding-set", "-all,+net_admin,+net_raw", "--inh-caps", "-all")
 SHOW = "#!/bin/sh\ngrep -e CapEff -e NoNewPrivs /proc/self/status > /run/lab/seen.new\nmv /run/lab/seen.new /run/lab/seen\n"
 
 
@@ -61,7 +61,7 @@ def test_scripts_gain_no_privileges_if_so_configured(node):
 
 
 def test_the_daemon_runs_with_only_net_admin_and_net_raw(node):
-    seen = seen_by_script(node, prefix=BARE)
+    seen = seen_by_script(node, prefix=MINIMAL_CAPABILITIES)
     node.wait_holds(ADDRESS)
     assert effective(seen) == {NET_ADMIN, NET_RAW}
     assert node.daemon.stop() == 0
@@ -69,7 +69,7 @@ def test_the_daemon_runs_with_only_net_admin_and_net_raw(node):
 
 
 def test_the_daemon_runs_as_pid_1_of_a_container(node):
-    alone = ("unshare", "--pid", "--fork", "--mount-proc", "--kill-child=TERM", *BARE)
+    alone = ("unshare", "--pid", "--fork", "--mount-proc", "--kill-child=TERM", *MINIMAL_CAPABILITIES)
     seen_by_script(node, prefix=alone, options=("--dont-fork", "--log-console", "--log-detail", "--no-syslog"))
     node.wait_holds(ADDRESS)
     daemon = node.daemon

@@ -43,7 +43,7 @@ def expressions(panels):
 
 
 @pytest.fixture
-def site(lab, binaries, tmp_path):
+def monitored_pair(lab, binaries, tmp_path):
     """A pair with its metrics served, and a Prometheus beside it."""
     with contextlib.ExitStack() as stack:
         program = Operator(binaries["ours"], tmp_path).program
@@ -62,11 +62,11 @@ def site(lab, binaries, tmp_path):
         yield nodes, prometheus
 
 
-def test_dashboard_queries_return_data_and_alerts_fire_on_a_real_pair(lab, site):
-    (one, other), prometheus = site
+def test_dashboard_queries_return_data_and_alerts_fire_on_a_real_pair(lab, monitored_pair):
+    (one, other), prometheus = monitored_pair
 
-    def wait(look, what):
-        lab.watch.poll(look, 30, what)
+    def wait(predicate, what):
+        lab.watch.poll(predicate, 30, what)
 
     def wait_firing(*names):
         wait(lambda: prometheus.firing() == set(names), f"{names} fire, not {prometheus.firing()}")
@@ -89,4 +89,4 @@ def test_dashboard_queries_return_data_and_alerts_fire_on_a_real_pair(lab, site)
         node.run("ip", "link", "set", "eth1", "down")
     wait_firing("KeepalivedSecondMaster", "KeepalivedFault", "KeepalivedNoMaster")
     one.daemon.stop()
-    wait(lambda: "KeepalivedDown" in prometheus.firing(), "the end of a daemon is told")
+    wait(lambda: "KeepalivedDown" in prometheus.firing(), "the end of a daemon is reported")

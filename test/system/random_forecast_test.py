@@ -21,7 +21,7 @@ QUICK_SEEDS, SEEDS = 1, 200
 
 
 @dataclasses.dataclass
-class Drawn:
+class RandomSetup:
     files: list
     addresses: list
     # Whether the check counts as trouble when it succeeds.
@@ -45,7 +45,7 @@ def draw(seed):
                                      config.block("virtual_ipaddress", f"{address}/24"), name=f"VI_{index + 1}", vrid=51 + index)
                      for index, address in enumerate(addresses)]
         files.append(config.whole(check, *instances, *[group] * (len(addresses) - 1), globals_=("script_user root",)))
-    return Drawn(files, addresses, reverse)
+    return RandomSetup(files, addresses, reverse)
 
 
 class RandomCluster(Cluster):

@@ -15,7 +15,7 @@ def saved(node):
     return node.run("sh", "-c", "ls -t /tmp/saved/*").split()
 
 
-def meant(node, path):
+def dumped_config(node, path):
     return node.run(BINARY, "--dump-config", "-f", path)
 
 
@@ -24,7 +24,7 @@ def test_a_reload_saves_a_copy_of_the_configuration_and_removes_the_reload_file(
     node.start(conf(100))
     node.daemon.wait_logged("Startup complete")
     first, = saved(node)
-    assert meant(node, first) == meant(node, CONFIG) and "priority 100" in node.run("cat", first)
+    assert dumped_config(node, first) == dumped_config(node, CONFIG) and "priority 100" in node.run("cat", first)
     assert node.run("stat", "-c", "%a", "/tmp/saved", first).split() == ["700", "600"]
     assert "reloading" not in node.run("ls", "/tmp")
     node.run("touch", "/tmp/reloading")
@@ -33,15 +33,15 @@ def test_a_reload_saves_a_copy_of_the_configuration_and_removes_the_reload_file(
     assert "reloading" not in node.run("ls", "/tmp")
     second, = set(saved(node)) - {first}
     assert first.endswith(".0") and second == first[:-1] + "1"
-    assert meant(node, second) == meant(node, CONFIG) and "priority 90" in node.run("cat", second)
+    assert dumped_config(node, second) == dumped_config(node, CONFIG) and "priority 90" in node.run("cat", second)
 
 
-def written(node, path, text):
+def write_in_place(node, path, text):
     """In place, as `echo TIME > FILE` does."""
     node.run("sh", "-c", f"printf %s '{text}' > {path}")
 
 
-def soon(node, seconds):
+def time_in(node, seconds):
     return node.run("date", "-d", f"+{seconds} seconds", "+%Y-%m-%d %H:%M:%S").strip()
 
 
@@ -50,17 +50,17 @@ def test_a_reload_happens_at_the_time_in_reload_time_file(node):
     text = config.whole(config.instance(config.block("virtual_ipaddress", "10.9.0.100/24")), globals_=files)
     node.start(text)
     node.daemon.wait_logged("Startup complete")
-    written(node, "/tmp/when", "nonsense")
+    write_in_place(node, "/tmp/when", "nonsense")
     node.daemon.wait_logged("Invalid reload time 'nonsense' specified - ignoring")
-    written(node, "/tmp/when", "1999-01-01 00:00:00")
+    write_in_place(node, "/tmp/when", "1999-01-01 00:00:00")
     node.daemon.wait_logged("Reload date/time is in the past - ignoring")
-    written(node, "/tmp/when", (tomorrow := soon(node, 86400)))
+    write_in_place(node, "/tmp/when", (tomorrow := time_in(node, 86400)))
     node.daemon.wait_logged(f"Scheduling reload for {tomorrow}")
-    written(node, "/tmp/when", (moment := soon(node, 2)))
+    write_in_place(node, "/tmp/when", (moment := time_in(node, 2)))
     node.daemon.wait_logged(f"Reload time updated from {tomorrow} to {moment}")
     node.daemon.wait_logged("Reload complete")
     assert "when" not in node.run("ls", "/tmp")
-    written(node, "/tmp/when", (later := soon(node, 3600)))
+    write_in_place(node, "/tmp/when", (later := time_in(node, 3600)))
     node.daemon.wait_logged(f"Scheduling reload for {later}")
     node.run("rm", "/tmp/when")
     node.daemon.wait_logged(f"Cancelling reload scheduled for {later}")
@@ -69,10 +69,10 @@ def test_a_reload_happens_at_the_time_in_reload_time_file(node):
 def test_with_reload_repeat_a_time_of_day_repeats_daily(node):
     files = ("reload_time_file /tmp/when", "reload_repeat")
     text = config.whole(config.instance(config.block("virtual_ipaddress", "10.9.0.100/24")), globals_=files)
-    at = soon(node, 3).split()[1]
+    at = time_in(node, 3).split()[1]
     node.namespace.write("/tmp/when", at)
     node.start(text)
     node.daemon.wait_logged(rf"Scheduling reload for \S+ {at}")
     node.daemon.wait_logged("Reload complete")
-    node.daemon.wait_logged(f"Scheduling reload for {soon(node, 86400).split()[0]} {at}")
+    node.daemon.wait_logged(f"Scheduling reload for {time_in(node, 86400).split()[0]} {at}")
     assert "when" in node.run("ls", "/tmp")

@@ -27,7 +27,7 @@ def wait_settled(node, text):
         entered = {match["instance"]: match["state"] for match in map(ENTERING.search, node.daemon.log) if match}
         return all(entered.get(name) in SETTLED for name in kernel.instances(text))
     node.lab.watch.until(found, 10, "all instances master or faulty")
-    next_adverts(node, all_heard(node, text))
+    next_adverts(node, all_masters_advertised(node, text))
     snapshots = [kernel.state(node)]
 
     def stays():
@@ -49,7 +49,7 @@ def next_adverts(node, enough):
     return found()
 
 
-def all_heard(node, text):
+def all_masters_advertised(node, text):
     """A predicate: every master whose adverts can be seen has sent one, to each of its peers."""
     masters = {int(vrid) for name, interface, vrid in HEAD.findall(text)
                if interface == "eth0" and node.daemon.states(name)[-1:] == ["MASTER"]}
@@ -57,15 +57,15 @@ def all_heard(node, text):
     return lambda found: {vrid for vrid, _ in found} >= masters and (not masters or len(found) >= peers)
 
 
-def reference(node, text):
+def state_after_start(node, text):
     """Returns the state after a start, and checks that a reload of the same file changes nothing and is silent."""
     node.start(text)
     snapshot = wait_settled(node, text)
-    heard = all_heard(node, text)
-    adverts = next_adverts(node, heard)
+    advertised = all_masters_advertised(node, text)
+    adverts = next_adverts(node, advertised)
     events = kernel.Events(node, node.lab.watch)
     reload(node, text)
-    assert next_adverts(node, heard) == adverts
+    assert next_adverts(node, advertised) == adverts
     assert events.count == 0 and node.lab.capture.announcements() == []
     assert kernel.difference(kernel.state(node), snapshot) == {}
     events.close()
@@ -73,7 +73,7 @@ def reference(node, text):
     return snapshot, adverts
 
 
-def arrive(node, text, wanted):
+def reload_and_wait_for(node, text, wanted):
     """Reloads, and waits for what a start would have brought about."""
     snapshot, adverts = wanted
     reload(node, text)
@@ -89,14 +89,14 @@ def test_a_reload_produces_the_same_kernel_state_as_a_fresh_start(host, subject)
     clean = kernel.state(host)
     after_start = []
     for text in texts:
-        after_start.append(reference(host, text))
+        after_start.append(state_after_start(host, text))
         assert kernel.difference(kernel.state(host), clean) == {}, text
     host.start(texts[0])
     wait_settled(host, texts[0])
     processes = host.daemon.processes()
     for at in range(1, len(texts)):
         for step in (at, (at + 1) % len(texts), 0):
-            arrive(host, texts[step], after_start[step])
+            reload_and_wait_for(host, texts[step], after_start[step])
     assert host.daemon.processes() == processes, "nothing had to be restarted"
     assert not host.daemon.logged("removed by another process|cannot (set|remove)")
     assert host.daemon.stop() == 0

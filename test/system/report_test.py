@@ -74,14 +74,14 @@ def test_a_recorded_run_of_a_pair_replays(lab, binaries, node, other):
     lab.wait_master("b")
     rival.daemon.stop()
     lab.wait_master("a")
-    lab.watch.until(lambda: '"to":"MASTER"' in ctl(node, "events", "--json", "-n", "1")[1], 10, "the last take-over is told")
-    told = moves(one["event"] for one in report(node)["event"])
+    lab.watch.until(lambda: '"to":"MASTER"' in ctl(node, "events", "--json", "-n", "1")[1], 10, "the last take-over is reported")
+    reported = moves(one["event"] for one in report(node)["event"])
     done = replay(binaries, node, "--json")
     assert (done.returncode, done.stderr) == (0, "")
     again = moves(map(json.loads, done.stdout.splitlines()))
     assert [one["to"] for one in again][:6] == ["BACKUP", "MASTER"] * 3
-    assert [(one["name"], one["text"]) for one in again] == [(one["name"], one["text"]) for one in told]
-    assert max(abs(one["at"] - then["at"]) for one, then in zip(again, told)) < 0.001
+    assert [(one["name"], one["text"]) for one in again] == [(one["name"], one["text"]) for one in reported]
+    assert max(abs(one["at"] - then["at"]) for one, then in zip(again, reported)) < 0.001
     shown = replay(binaries, node).stdout
     assert "VI_1  MASTER -> BACKUP  lost to 10.9.0.2: priority 250 > 200\n" in shown
     assert "VI_1  BACKUP -> MASTER  master is silent: taking over with priority 200\n" in shown
@@ -89,7 +89,7 @@ def test_a_recorded_run_of_a_pair_replays(lab, binaries, node, other):
 
 def test_a_report_has_everything_but_secrets_and_is_private(lab, node):
     started(node, config.pair(config.PROTOCOLS[0], 1, 200, NOTIFY).replace("auth_pass 1234", f"auth_pass {SECRET}"))
-    lab.watch.until(lambda: ctl(node, "events", "--json", "-n", "1")[1], 10, "the first event is told")
+    lab.watch.until(lambda: ctl(node, "events", "--json", "-n", "1")[1], 10, "the first event is reported")
     assert ctl(node, "report", FILE, user=1000)[0] == 1
     found = report(node)
     assert {"config", "link", "status", "event", "input"} <= set(found)

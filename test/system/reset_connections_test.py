@@ -37,7 +37,7 @@ def can_destroy_sockets(node):
         return struct.unpack_from("i", diag.recv(4096), 16)[0] == -errno.ENOENT
 
 
-class Site:
+class ServedPair:
     """A master with a service on a dual-stack socket, its backup, and a client."""
 
     def __init__(self, lab, binaries, sockets):
@@ -78,7 +78,7 @@ class Site:
 
         def senders():
             found = []
-            while ended([tap]):
+            while count_closed([tap]):
                 frame, (_, _, direction, *_) = tap.recvfrom(128)
                 answers_garp = frame[21] == ARP_REPLY and frame[38:42] == frame[28:32]
                 if direction == socket.PACKET_OUTGOING and frame[12:14] == b"\x08\x06" and not answers_garp:
@@ -94,7 +94,7 @@ class Site:
         return VIP not in routes and self.master.run(*ARP_SETTINGS).split() == ["0", "0"]
 
 
-def ended(sockets):
+def count_closed(sockets):
     """Returns how many of the sockets are readable. An idle connection is readable only when it has ended."""
     poller = select.poll()
     for one in sockets:
@@ -103,11 +103,11 @@ def ended(sockets):
 
 
 @pytest.fixture
-def site(lab, binaries):
+def pair(lab, binaries):
     limits = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (max(limits[0], 4096), limits[1]))
     with contextlib.ExitStack() as sockets:
-        made = Site(lab, binaries, sockets)
+        made = ServedPair(lab, binaries, sockets)
         if not can_destroy_sockets(made.master):
             pytest.skip("the kernel has no SOCK_DESTROY")
         made.master.run("sysctl", "-w", "net.ipv4.conf.all.arp_announce=0", "net.ipv4.conf.all.arp_ignore=0")
@@ -118,110 +118,110 @@ def site(lab, binaries):
 @pytest.mark.alone
 @pytest.mark.parametrize("protocol, lines", ((IPV4, ()), (IPV6, ()), (IPV4, ("use_vmac",))),
                          ids=("ipv4", "ipv6", "vmac"))
-def test_a_failover_resets_a_thousand_idle_connections_within_a_second(site, protocol, lines, slack):
-    site.start(protocol, *lines)
+def test_a_failover_resets_a_thousand_idle_connections_within_a_second(pair, protocol, lines, slack):
+    pair.start(protocol, *lines)
     vip = protocol.virtual_address
-    idle = site.connect(vip, 999) + site.connect(vip, node=site.master)
-    others = site.connect("10.9.0.1") + site.connect("fd00:9::1")
+    idle = pair.connect(vip, 999) + pair.connect(vip, node=pair.master)
+    others = pair.connect("10.9.0.1") + pair.connect("fd00:9::1")
     # The old master has to ask for the client's MAC address, and must not do so in the name of the VIP.
-    site.master.run("ip", "neigh", "flush", "all")
-    arp_senders = site.tap_arp()
+    pair.master.run("ip", "neigh", "flush", "all")
+    arp_senders = pair.tap_arp()
     begun = time.monotonic()
-    text = site.ctl("failover")
-    site.lab.watch.poll(lambda: ended(idle) == 1000, 5, "all clients are reset", pause=0.01)
+    text = pair.ctl("failover")
+    pair.lab.watch.poll(lambda: count_closed(idle) == 1000, 5, "all clients are reset", pause=0.01)
     measured = time.monotonic() - begun
     assert re.fullmatch(r"VI_1: \S+ is master now \(100\), after \S+ s; 1000 connections were reset\n", text)
     assert idle[0].getsockopt(socket.SOL_SOCKET, socket.SO_ERROR) == errno.ECONNRESET
-    assert ended(others) == 0 and VIP not in arp_senders() and site.is_restored()
-    site.master.daemon.wait_logged(rf"\(VI_1\) reset 1000 connections to {vip}, which is at {protocol.address(2)} now")
-    assert re.search(r'^keepalived_connections_reset_total\{iname="VI_1".*\} 1000$', site.ctl("metrics"), re.MULTILINE)
+    assert count_closed(others) == 0 and VIP not in arp_senders() and pair.is_restored()
+    pair.master.daemon.wait_logged(rf"\(VI_1\) reset 1000 connections to {vip}, which is at {protocol.address(2)} now")
+    assert re.search(r'^keepalived_connections_reset_total\{iname="VI_1".*\} 1000$', pair.ctl("metrics"), re.MULTILINE)
     assert measured < 1 * slack
 
 
-def test_maintenance_resets_excluded_vips_but_not_an_address_that_the_host_still_has(site):
-    site.master.run("ip", "address", "add", f"{VIP}/32", "dev", "lo")
-    site.start(IPV4, config.block("virtual_ipaddress_excluded", "10.9.0.101/24"))
-    kept, moved = site.connect(), site.connect("10.9.0.101", 2)
-    assert json.loads(site.ctl("--json", "maintenance", "on"))["outcomes"][0]["reset"] == 2
-    assert (ended(kept), ended(moved)) == (0, 2)
+def test_maintenance_resets_excluded_vips_but_not_an_address_that_the_host_still_has(pair):
+    pair.master.run("ip", "address", "add", f"{VIP}/32", "dev", "lo")
+    pair.start(IPV4, config.block("virtual_ipaddress_excluded", "10.9.0.101/24"))
+    kept, moved = pair.connect(), pair.connect("10.9.0.101", 2)
+    assert json.loads(pair.ctl("--json", "maintenance", "on"))["outcomes"][0]["reset"] == 2
+    assert (count_closed(kept), count_closed(moved)) == (0, 2)
 
 
 @pytest.mark.parametrize("protocol, words", ((IPV4, "maintenance on"), (IPV6, "failover")), ids=("ipv4", "ipv6"))
-def test_the_ssh_session_that_runs_the_command_is_not_reset(site, protocol, words):
-    site.start(protocol)
+def test_the_ssh_session_that_runs_the_command_is_not_reset(pair, protocol, words):
+    pair.start(protocol)
     vip = protocol.virtual_address
-    login, other = site.connect(vip, 2)
+    login, other = pair.connect(vip, 2)
     variable = "SSH_CONNECTION={} {} {} {}".format(*login.getsockname()[:2], vip, PORT)
     # Like sudo, `env -i` keeps the variable from the command.
-    text = site.master.run("env", variable, "sh", "-c", f"env -i {CTL} {words} && echo next")
+    text = pair.master.run("env", variable, "sh", "-c", f"env -i {CTL} {words} && echo next")
     assert text.splitlines()[0].endswith("; 1 connection was reset") and text.endswith("\nnext\n")
-    site.lab.watch.poll(lambda: ended([other]), 5, "the other client is reset")
-    assert f":{login.getsockname()[1]}" in site.master.run("ss", "-Htn", "state", "established")
+    pair.lab.watch.poll(lambda: count_closed([other]), 5, "the other client is reset")
+    assert f":{login.getsockname()[1]}" in pair.master.run("ss", "-Htn", "state", "established")
 
 
 @pytest.mark.parametrize("protocol, vip, client", ((IPV4, "192.0.2.100", "192.0.2.3/24"), (IPV6, "fd00:7::100", "fd00:7::3/64")),
                          ids=("ipv4", "ipv6"))
-def test_a_client_without_a_route_is_not_reported_as_reset(site, protocol, vip, client):
-    site.client.run("ip", "address", "add", client, "dev", "eth0", *(("nodad",) if protocol is IPV6 else ()))
-    site.start(protocol, config.block("virtual_ipaddress_excluded", f"{vip}/{client.split('/')[1]}"))
-    stranded, reached = site.connect(vip, 2), site.connect(protocol.virtual_address)
-    (outcome,) = json.loads(site.ctl("--json", "failover"))["outcomes"]
+def test_a_client_without_a_route_is_not_reported_as_reset(pair, protocol, vip, client):
+    pair.client.run("ip", "address", "add", client, "dev", "eth0", *(("nodad",) if protocol is IPV6 else ()))
+    pair.start(protocol, config.block("virtual_ipaddress_excluded", f"{vip}/{client.split('/')[1]}"))
+    stranded, reached = pair.connect(vip, 2), pair.connect(protocol.virtual_address)
+    (outcome,) = json.loads(pair.ctl("--json", "failover"))["outcomes"]
     assert (outcome["reset"], outcome["not_reset"]) == (1, 2)
-    site.master.daemon.wait_logged(f"ended 2 connections to {vip} on this host only")
-    site.lab.watch.poll(lambda: ended(reached), 5, "the client with a route is reset")
-    assert ended(stranded) == 0
-    assert re.search(r"^keepalived_connections_reset_total.* 1$", site.ctl("metrics"), re.MULTILINE)
+    pair.master.daemon.wait_logged(f"ended 2 connections to {vip} on this host only")
+    pair.lab.watch.poll(lambda: count_closed(reached), 5, "the client with a route is reset")
+    assert count_closed(stranded) == 0
+    assert re.search(r"^keepalived_connections_reset_total.* 1$", pair.ctl("metrics"), re.MULTILINE)
 
 
-def test_reset_connections_always_also_resets_at_a_stop(site):
-    site.start(options=ALWAYS)
-    idle = site.connect()
-    assert site.master.daemon.stop() == 0
-    assert ended(idle) == 1 and site.is_restored()
+def test_reset_connections_always_also_resets_at_a_stop(pair):
+    pair.start(options=ALWAYS)
+    idle = pair.connect()
+    assert pair.master.daemon.stop() == 0
+    assert count_closed(idle) == 1 and pair.is_restored()
 
 
-def test_a_kernel_without_sock_destroy_is_logged_once_and_the_vip_moves(site):
-    site.start(kernel="no-sock-destroy")
-    idle = site.connect()
+def test_a_kernel_without_sock_destroy_is_logged_once_and_the_vip_moves(pair):
+    pair.start(kernel="no-sock-destroy")
+    idle = pair.connect()
     for _ in range(2):
-        assert re.fullmatch(r"VI_1: \S+ is master now \(100\), after \S+ s\n", site.ctl("failover"))
-        site.ctl("failover", "--back")
-        site.backup.wait_lacks(VIP)
-    assert site.master.daemon.stop() == 0
-    (line,) = (line for line in site.master.daemon.log if "Cannot reset connections" in line)
+        assert re.fullmatch(r"VI_1: \S+ is master now \(100\), after \S+ s\n", pair.ctl("failover"))
+        pair.ctl("failover", "--back")
+        pair.backup.wait_lacks(VIP)
+    assert pair.master.daemon.stop() == 0
+    (line,) = (line for line in pair.master.daemon.log if "Cannot reset connections" in line)
     assert "SOCK_DESTROY" in line and "Operation not supported" in line
-    assert ended(idle) == 0
+    assert count_closed(idle) == 0
 
 
-def test_with_read_only_sysctls_only_clients_on_the_host_are_reset(site):
-    site.master.run("mount", "--bind", "-o", "ro", "/proc/sys", "/proc/sys")
-    site.start()
-    remote, local = site.connect(), site.connect(node=site.master)
-    assert "; 1 connection was reset; 1 connection was ended on this host only" in site.ctl("failover")
-    site.master.daemon.wait_logged("clients on other hosts get no reset: .*arp_announce: Read-only file system")
-    assert (ended(remote), ended(local)) == (0, 1) and site.is_restored()
+def test_with_read_only_sysctls_only_clients_on_the_host_are_reset(pair):
+    pair.master.run("mount", "--bind", "-o", "ro", "/proc/sys", "/proc/sys")
+    pair.start()
+    remote, local = pair.connect(), pair.connect(node=pair.master)
+    assert "; 1 connection was reset; 1 connection was ended on this host only" in pair.ctl("failover")
+    pair.master.daemon.wait_logged("clients on other hosts get no reset: .*arp_announce: Read-only file system")
+    assert (count_closed(remote), count_closed(local)) == (0, 1) and pair.is_restored()
 
 
-def test_a_process_killed_during_a_reset_attracts_no_client_and_its_successor_cleans_up(site):
-    master = site.master
+def test_a_process_killed_during_a_reset_attracts_no_client_and_its_successor_cleans_up(pair):
+    master = pair.master
     master.run("ip", "link", "add", "eth1", "link", "eth0", "up", "type", "macvlan")
     master.run("ip", "address", "add", "10.9.0.77/32", "dev", "eth1")
     master.run("ip", "route", "add", "local", "10.9.0.200", "dev", "lo", "table", "local", "protocol", "18")
-    site.start(kernel="fatal-sock-destroy", options=ALWAYS)
-    site.connect(count=old_kernel.FATAL_SOCKETS)
+    pair.start(kernel="fatal-sock-destroy", options=ALWAYS)
+    pair.connect(count=old_kernel.FATAL_SOCKETS)
     # The parent would start the next VRRP process at once.
     master.daemon.signal(signal.SIGSTOP)
     try:
-        site.backup.reload(config.pair(IPV4, 2, 250))
+        pair.backup.reload(config.pair(IPV4, 2, 250))
         master.wait_lacks(VIP)
-        site.lab.watch.poll(lambda: VIP in master.run("ip", "route", "show", "table", "local"), 10, "the local route")
-        arp_senders = site.tap_arp()
-        site.client.run("ip", "neigh", "flush", "all")
+        pair.lab.watch.poll(lambda: VIP in master.run("ip", "route", "show", "table", "local"), 10, "the local route")
+        arp_senders = pair.tap_arp()
+        pair.client.run("ip", "neigh", "flush", "all")
         with pytest.raises(ConnectionRefusedError):
-            site.connect()
-        assert VIP not in arp_senders() and not site.is_restored()
+            pair.connect()
+        assert VIP not in arp_senders() and not pair.is_restored()
     finally:
         master.daemon.thaw()
     master.daemon.wait_logged(f"Removed the local route to {VIP}")
-    site.lab.watch.poll(site.is_restored, 10, "the route is removed and the sysctls are restored")
+    pair.lab.watch.poll(pair.is_restored, 10, "the route is removed and the sysctls are restored")
     assert "10.9.0.200" in master.run("ip", "route", "show", "table", "local")

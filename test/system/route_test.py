@@ -157,7 +157,7 @@ def test_what_a_killed_daemon_left_behind_is_removed_at_start(node):
     assert present(node) != before
     node.start(with_lines("virtual_routes", ("10.20.0.0/16 via 10.9.0.3",), 51).replace("priority 100", "priority 50"))
     node.daemon.wait_state("BACKUP")
-    node.lab.watch.until(lambda: present(node) == before, 3, "the routes of the last life are gone")
+    node.lab.watch.until(lambda: present(node) == before, 3, "the routes of the previous run are gone")
 
 
 def test_promote_secondaries_is_set_while_the_daemon_runs(subject):

@@ -34,7 +34,7 @@ def balancing(balancer):
     return balancer
 
 
-def say(balancer, *words, **how):
+def server_command(balancer, *words, **how):
     return ctl(balancer.node, "server", *words, **how)
 
 
@@ -52,7 +52,7 @@ def shown(balancer, server=ONE):
 
 
 def test_a_real_server_stays_drained_until_the_ready_command(balancing):
-    assert say(balancing, "drain", SERVICE, ONE) == (0, f"[127.0.1.1]:tcp:8001 of {NAME}: drain\n", "")
+    assert server_command(balancing, "drain", SERVICE, ONE) == (0, f"[127.0.1.1]:tcp:8001 of {NAME}: drain\n", "")
     assert balancing.kernel.servers("tcp 192.0.2.1:80") == DRAINED
     assert re.search(r" drain +0 .*keepalivedctl, root", shown(balancing))
     status, output, _ = ctl(balancing.node, "health")
@@ -64,22 +64,22 @@ def test_a_real_server_stays_drained_until_the_ready_command(balancing):
     balancing.node.daemon.stop()
     balancing.start(TEXT)
     balancing.wait(DRAINED)
-    assert say(balancing, "ready", SERVICE, ONE)[0] == 0
+    assert server_command(balancing, "ready", SERVICE, ONE)[0] == 0
     assert balancing.kernel.servers("tcp 192.0.2.1:80") == BOTH
 
 
 def test_a_real_server_set_to_off_leaves_ipvs_but_is_still_checked(balancing):
-    assert say(balancing, "off", SERVICE, "127.0.1.1")[0] == 0
+    assert server_command(balancing, "off", SERVICE, "127.0.1.1")[0] == 0
     assert balancing.kernel.servers("tcp 192.0.2.1:80") == {TWO: 1}
     assert " off " in shown(balancing)
     balancing.reload(TEXT.replace("retry 0", "retry 1"))
     balancing.stays({TWO: 1}, 1)
-    assert say(balancing, "ready", SERVICE, ONE)[0] == 0
+    assert server_command(balancing, "ready", SERVICE, ONE)[0] == 0
     assert balancing.kernel.servers("tcp 192.0.2.1:80") == BOTH
 
 
 def test_a_reload_that_removes_a_server_drops_its_override(balancing):
-    assert say(balancing, "drain", SERVICE, ONE)[0] == 0
+    assert server_command(balancing, "drain", SERVICE, ONE)[0] == 0
     balancing.reload(service("192.0.2.1 80", tcp(), TWO, more=" alpha"))
     balancing.wait({TWO: 1})
     balancing.reload(TEXT)
@@ -87,16 +87,16 @@ def test_a_reload_that_removes_a_server_drops_its_override(balancing):
 
 
 def test_concurrent_commands_cannot_drain_the_last_real_server_without_force(balancing):
-    orders = [subprocess.Popen(balancing.node.namespace.command(CTL, "server", "drain", SERVICE, one),
-                               stderr=subprocess.PIPE, text=True) for one in (ONE, TWO)]
-    output = [order.communicate(timeout=30)[1] for order in orders]
-    assert sorted(order.returncode for order in orders) == [0, 1]
+    commands = [subprocess.Popen(balancing.node.namespace.command(CTL, "server", "drain", SERVICE, one),
+                                 stderr=subprocess.PIPE, text=True) for one in (ONE, TWO)]
+    output = [command.communicate(timeout=30)[1] for command in commands]
+    assert sorted(command.returncode for command in commands) == [0, 1]
     assert f"{NAME} would lose its quorum without" in "".join(output)
     assert sorted(balancing.kernel.servers("tcp 192.0.2.1:80").values()) == [0, 1]
     for one in (ONE, TWO):
-        assert say(balancing, "drain", SERVICE, one, "--force")[0] == 0
+        assert server_command(balancing, "drain", SERVICE, one, "--force")[0] == 0
     assert balancing.kernel.servers("tcp 192.0.2.1:80") == {ONE: 0, TWO: 0}
-    assert "already, by root" in say(balancing, "drain", SERVICE, ONE)[1]
+    assert "already, by root" in server_command(balancing, "drain", SERVICE, ONE)[1]
 
 
 @pytest.mark.parametrize("words, status, why", (
@@ -107,15 +107,16 @@ def test_concurrent_commands_cannot_drain_the_last_real_server_without_force(bal
     (("drain", SERVICE), 2, "server needs drain|off|ready SERVICE SERVER"),
     (("drain", SERVICE, ONE, "--wait=soon"), 2, "--wait takes a time such as 5m, not 'soon'")))
 def test_an_invalid_command_changes_nothing(balancing, words, status, why):
-    done = say(balancing, *words)
+    done = server_command(balancing, *words)
     assert done[0] == status and why in done[2]
     assert balancing.kernel.servers("tcp 192.0.2.1:80") == BOTH
 
 
 def test_missing_permission_and_a_missing_daemon_are_reported(balancing):
-    assert say(balancing, "drain", SERVICE, ONE, user=1000)[::2] == (1, "keepalivedctl: permission denied: this command requires root\n")
+    status, _, error = server_command(balancing, "drain", SERVICE, ONE, user=1000)
+    assert (status, error) == (1, "keepalivedctl: permission denied: this command requires root\n")
     balancing.node.daemon.stop()
-    assert say(balancing, "drain", SERVICE, ONE)[::2] == (3, "keepalivedctl: keepalived is not running\n")
+    assert server_command(balancing, "drain", SERVICE, ONE)[::2] == (3, "keepalivedctl: keepalived is not running\n")
 
 
 def test_debians_keepalived_accepts_no_commands(lab, binaries):
@@ -129,17 +130,17 @@ def test_a_command_that_expires_in_a_hung_process_is_not_executed(balancing):
     child = balancing.node.daemon.child("Healthcheck")
     os.kill(child, signal.SIGSTOP)
     try:
-        status, _, error = say(balancing, "drain", SERVICE, ONE)
+        status, _, error = server_command(balancing, "drain", SERVICE, ONE)
     finally:
         os.kill(child, signal.SIGCONT)
     assert status == 3 and "does not answer" in error
-    assert say(balancing, "ready", SERVICE, ONE)[0] == 0
+    assert server_command(balancing, "ready", SERVICE, ONE)[0] == 0
     assert balancing.kernel.servers("tcp 192.0.2.1:80") == BOTH
 
 
 def test_drain_with_wait_returns_when_no_connection_is_active(balancing):
     balancing.kernel.active[ONE] = 2
-    status, _, error = say(balancing, "drain", SERVICE, ONE, "--wait=1s")
+    status, _, error = server_command(balancing, "drain", SERVICE, ONE, "--wait=1s")
     assert (status, error) == (1, "keepalivedctl: 2 connections are still active\n")
     process = waiting(balancing, "drain", SERVICE, ONE, "--wait")
     balancing.reload(TEXT.replace("retry 0", "retry 1"))
@@ -166,21 +167,21 @@ def test_a_client_that_dies_while_it_waits_changes_nothing(balancing):
     process.communicate(timeout=30)
     balancing.stays(DRAINED, 1)
     other = waiting(balancing, "drain", SERVICE, ONE, "--wait")
-    assert say(balancing, "ready", SERVICE, ONE)[0] == 0
+    assert server_command(balancing, "ready", SERVICE, ONE)[0] == 0
     assert "set the server to ready" in other.communicate(timeout=30)[1]
     assert other.returncode == 1
 
 
 def test_json_output_has_the_same_result(balancing):
-    status, output, _ = say(balancing, "drain", SERVICE, ONE, "--json")
-    told = json.loads(output)
-    assert status == 0 and (told["service"], told["state"], told["by"], told["changed"]) == (NAME, "drain", "root", True)
+    status, output, _ = server_command(balancing, "drain", SERVICE, ONE, "--json")
+    result = json.loads(output)
+    assert status == 0 and (result["service"], result["state"], result["by"], result["changed"]) == (NAME, "drain", "root", True)
     (listed,) = json.loads(ctl(balancing.node, "servers", "--json")[1])
     assert [server.get("order", {}).get("state") for server in listed["servers"]] == ["drain", None]
 
 
 def test_an_override_ends_with_the_last_virtual_server(balancing):
-    assert say(balancing, "off", SERVICE, ONE)[0] == 0
+    assert server_command(balancing, "off", SERVICE, ONE)[0] == 0
     balancing.reload("global_defs {\n router_id idle\n}\n")
     balancing.wait(None)
     balancing.reload(TEXT)

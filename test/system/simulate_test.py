@@ -17,15 +17,15 @@ from keepalivedctl import ctl_beside
 from lab import config
 
 # Allowance for delays that a forecast omits: scheduling, adding an address, reading the clock.
-ROOM = 0.1
+MARGIN = 0.1
 
 
 @functools.cache
 def forecasts_by_event(daemon, name):
     """Returns the forecast by event."""
     setup = SETUPS[name]
-    with tempfile.TemporaryDirectory() as folder:
-        files = [pathlib.Path(folder) / f"{node}.conf" for node in setup.nodes]
+    with tempfile.TemporaryDirectory() as directory:
+        files = [pathlib.Path(directory) / f"{node}.conf" for node in setup.nodes]
         for number, file in enumerate(files, 1):
             file.write_text(setup.file(number))
         forecast = json.loads(subprocess.run([ctl_beside(daemon), "simulate", "--json", *files], check=True, capture_output=True).stdout)
@@ -73,7 +73,7 @@ def compare(seen, forecast, slack):
         if span is None:
             assert took is None, column
         elif column != "nobody" or not forecast["nobody_until_mended"]:
-            assert span[0] - ROOM * slack <= took <= span[1] + seen.leeway + ROOM * slack, column
+            assert span[0] - MARGIN * slack <= took <= span[1] + seen.leeway + MARGIN * slack, column
 
 
 @pytest.mark.parametrize("name", SETUPS)

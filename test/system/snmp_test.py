@@ -43,7 +43,7 @@ RECIPIENTS = {"1.3.5.1.2.1": 'STRING: "a@example.org"', "1.3.5.1.2.2": 'STRING: 
 ROUTE_IS_SET = {"2.7.1.14.1.2": "INTEGER: 1"}
 
 
-def live(lab, binary, text, addresses):
+def observe_run(lab, binary, text, addresses):
     """Returns the values while all instances are master, and the traps of a whole run."""
     node = lab.node("a", binary, layers=("/var/lib",))
     node.run("ip", "link", "set", "lo", "up")
@@ -73,7 +73,7 @@ def test_snmp_values_and_traps_match_keepalived(binaries, text, addresses):
     seen = {}
     for kind in ("keepalived", "ours"):
         with Laboratory() as lab:
-            seen[kind] = live(lab, binaries[kind], text, addresses)
+            seen[kind] = observe_run(lab, binaries[kind], text, addresses)
     if keepalived.is_2_3(binaries):
         walks = seen["keepalived"][0]
         walks[KEEPALIVED] = {name: value for name, value in walks[KEEPALIVED].items() if not re.match(ADDED_BY_2_3, name)}

@@ -13,7 +13,7 @@ MASTER_DOWN = dataclasses.replace(config.V3, interval=INTERVAL).master_down(1)
 
 
 @dataclasses.dataclass(frozen=True)
-class Way:
+class SourceSetup:
     """A way to give a node its source address. "{}" stands for the number of the node."""
 
     source: str
@@ -24,11 +24,11 @@ class Way:
         node.run("ip", self.kind, verb, *self.arguments.format(node.number).split())
 
 
-ADDRESS = Way("10.8.{}.2", "address", "10.8.{}.2/32 dev eth0")
-ROUTE = Way("10.8.{}.2", "route", "local 10.8.{}.2 dev eth0")
-LOOPBACK = Way("10.8.{}.2", "address", "10.8.{}.1/24 dev lo")
-ROUTE6 = Way("fd00:8::{}", "route", "local fd00:8::{} dev lo")
-ROUTED = pytest.mark.parametrize("way", (ROUTE, LOOPBACK, ROUTE6), ids=("local route", "network on lo", "IPv6"))
+ADDRESS = SourceSetup("10.8.{}.2", "address", "10.8.{}.2/32 dev eth0")
+ROUTE = SourceSetup("10.8.{}.2", "route", "local 10.8.{}.2 dev eth0")
+LOOPBACK = SourceSetup("10.8.{}.2", "address", "10.8.{}.1/24 dev lo")
+ROUTE6 = SourceSetup("fd00:8::{}", "route", "local fd00:8::{} dev lo")
+ROUTED = pytest.mark.parametrize("setup", (ROUTE, LOOPBACK, ROUTE6), ids=("local route", "network on lo", "IPv6"))
 
 
 @pytest.fixture
@@ -37,26 +37,26 @@ def peer(lab, node, binaries):
     return lab.node("b", binaries["ours"])
 
 
-def protocol_of(way):
-    return dataclasses.replace(config.V3, family=6 if ":" in way.source else 4, interval=INTERVAL)
+def protocol_of(setup):
+    return dataclasses.replace(config.V3, family=6 if ":" in setup.source else 4, interval=INTERVAL)
 
 
-def text(node, way, *lines, static=False):
-    own, other = way.source.format(node.number), way.source.format(3 - node.number)
+def text(node, setup, *lines, static=False):
+    own, other = setup.source.format(node.number), setup.source.format(3 - node.number)
     unicast = (f"unicast_src_ip {own}", config.block("unicast_peer", other))
     return config.whole(config.block("static_ipaddress", f"{own}/32 dev eth0") * static,
-                        config.pair_instance(protocol_of(way), node.number, 100, "nopreempt", *unicast, *lines))
+                        config.pair_instance(protocol_of(setup), node.number, 100, "nopreempt", *unicast, *lines))
 
 
-def start_pair(node, peer, way, static=False):
+def start_pair(node, peer, setup, static=False):
     """Makes `node` the master and `peer` its backup."""
     for one in (node, peer):
         other = 3 - one.number
-        one.run("ip", "route", "add", way.source.format(other), "via", protocol_of(way).address(other), "dev", "eth0")
+        one.run("ip", "route", "add", setup.source.format(other), "via", protocol_of(setup).address(other), "dev", "eth0")
         if not static:
-            way.change(one, "add")
-    node.start(text(node, way, static=static)).wait_state("MASTER")
-    peer.start(text(peer, way, static=static)).wait_state("BACKUP")
+            setup.change(one, "add")
+    node.start(text(node, setup, static=static)).wait_state("MASTER")
+    peer.start(text(peer, setup, static=static)).wait_state("BACKUP")
     node.lab.wait_adverts(2, node.name)
 
 
@@ -71,27 +71,27 @@ def check(node, content):
 
 
 @ROUTED
-def test_a_pair_runs_with_sources_that_are_local_by_a_route(node, peer, way):
-    start_pair(node, peer, way)
+def test_a_pair_runs_with_sources_that_are_local_by_a_route(node, peer, setup):
+    start_pair(node, peer, setup)
     assert_roles_stay(node, peer)
-    assert {advert.source for advert in node.lab.capture.adverts()} == {way.source.format(1)}
+    assert {advert.source for advert in node.lab.capture.adverts()} == {setup.source.format(1)}
 
 
 @ROUTED
 @pytest.mark.parametrize("lines", ((), ("track_src_ip",)), ids=("plain", "tracked"))
-def test_an_instance_is_in_fault_while_its_source_has_no_local_route(node, way, lines):
-    node.start(text(node, way, *lines)).wait_state("FAULT")
-    way.change(node, "add")
+def test_an_instance_is_in_fault_while_its_source_has_no_local_route(node, setup, lines):
+    node.start(text(node, setup, *lines)).wait_state("FAULT")
+    setup.change(node, "add")
     node.daemon.wait_states(["FAULT", "BACKUP", "MASTER"], within=10)
-    way.change(node, "delete")
+    setup.change(node, "delete")
     node.daemon.wait_state("FAULT")
 
 
 @ROUTED
-def test_check_accepts_a_source_that_is_local_by_a_route(node, way):
-    assert "foreign-source" in check(node, text(node, way))
-    way.change(node, "add")
-    assert "foreign-source" not in check(node, text(node, way))
+def test_check_accepts_a_source_that_is_local_by_a_route(node, setup):
+    assert "foreign-source" in check(node, text(node, setup))
+    setup.change(node, "add")
+    assert "foreign-source" not in check(node, text(node, setup))
 
 
 def test_check_accepts_a_static_address_as_the_source(node):
@@ -114,20 +114,20 @@ def test_a_short_loss_of_the_source_changes_no_state(node, peer, static):
     assert_roles_stay(node, peer)
 
 
-@pytest.mark.parametrize("way", (ADDRESS, ROUTE), ids=("address", "local route"))
-def test_a_master_that_stays_without_its_source_resigns_before_the_takeover(node, peer, way):
-    start_pair(node, peer, way)
-    way.change(node, "delete")
+@pytest.mark.parametrize("setup", (ADDRESS, ROUTE), ids=("address", "local route"))
+def test_a_master_that_stays_without_its_source_resigns_before_the_takeover(node, peer, setup):
+    start_pair(node, peer, setup)
+    setup.change(node, "delete")
     peer.wait_holds(VIP)
     node.lab.watch.drain()
     assert not node.holds(VIP)
     node.daemon.wait_states(["BACKUP", "MASTER", "FAULT"])
 
 
-@pytest.mark.parametrize("way", (ADDRESS, ROUTE), ids=("address", "local route"))
-def test_a_backup_that_stays_without_its_source_does_not_take_over(node, peer, way):
-    start_pair(node, peer, way)
-    way.change(peer, "delete")
+@pytest.mark.parametrize("setup", (ADDRESS, ROUTE), ids=("address", "local route"))
+def test_a_backup_that_stays_without_its_source_does_not_take_over(node, peer, setup):
+    start_pair(node, peer, setup)
+    setup.change(peer, "delete")
     peer.daemon.wait_state("FAULT")
     assert (node.daemon.states(), peer.daemon.states()) == (["BACKUP", "MASTER"], ["BACKUP", "FAULT"])
 

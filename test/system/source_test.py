@@ -95,7 +95,7 @@ def test_the_garp_for_the_source_address_does_not_delay_the_first_vip(node):
 # A static address as the source.
 
 @pytest.fixture
-def bare(lab, binaries):
+def addressless(lab, binaries):
     """A node whose interface has no IPv4 address."""
     return lab.node("a", binaries["ours"], addresses=())
 
@@ -115,59 +115,59 @@ def wait_source(node, address):
 @pytest.mark.parametrize("lines", ((), ("use_vmac",), (config.block("unicast_peer", "10.9.0.2"),),
                                    ("unicast_src_ip 10.9.0.1", config.block("unicast_peer", "10.9.0.2"))),
                          ids=("multicast", "VMAC", "unicast", "unicast_src_ip"))
-def test_a_static_address_is_the_source_of_an_interface_without_another(bare, lines):
-    bare.run("ip", "neighbour", "add", "10.9.0.2", "lladdr", "02:00:00:00:00:02", "dev", "eth0", "nud", "permanent")
-    daemon = bare.start(with_static("10.9.0.1", *lines))
-    wait_source(bare, "10.9.0.1")
+def test_a_static_address_is_the_source_of_an_interface_without_another(addressless, lines):
+    addressless.run("ip", "neighbour", "add", "10.9.0.2", "lladdr", "02:00:00:00:00:02", "dev", "eth0", "nud", "permanent")
+    daemon = addressless.start(with_static("10.9.0.1", *lines))
+    wait_source(addressless, "10.9.0.1")
     daemon.wait_states(["BACKUP", "MASTER"])
     daemon.stop()
-    assert "10.9.0." not in bare.run("ip", "address")
+    assert "10.9.0." not in addressless.run("ip", "address")
 
 
-def test_a_static_link_local_address_is_the_source_of_ipv6_adverts(bare):
-    bare.run("sh", "-ec", "sysctl -qw net.ipv6.conf.eth0.addr_gen_mode=1; ip -6 address flush dev eth0")
-    bare.start(config.whole(config.block("static_ipaddress", "fe80::1/64 dev eth0"),
-                            config.pair_instance(config.PROTOCOLS[2], 1, 100)))
-    wait_source(bare, "fe80::1")
+def test_a_static_link_local_address_is_the_source_of_ipv6_adverts(addressless):
+    addressless.run("sh", "-ec", "sysctl -qw net.ipv6.conf.eth0.addr_gen_mode=1; ip -6 address flush dev eth0")
+    addressless.start(config.whole(config.block("static_ipaddress", "fe80::1/64 dev eth0"),
+                                   config.pair_instance(config.PROTOCOLS[2], 1, 100)))
+    wait_source(addressless, "fe80::1")
 
 
-def test_a_static_source_follows_reloads(bare):
-    daemon = bare.start(config.pair(config.V3, 1, 100))
+def test_a_static_source_follows_reloads(addressless):
+    daemon = addressless.start(config.pair(config.V3, 1, 100))
     daemon.wait_state("FAULT")
     for count, address in enumerate(("10.9.0.1", "10.9.0.1", "10.9.0.7"), 1):
-        bare.reload(with_static(address))
-        bare.lab.watch.until(lambda: sum("Reload complete" in line for line in daemon.log) == count, 10, "the reload")
-        wait_source(bare, address)
+        addressless.reload(with_static(address))
+        addressless.lab.watch.until(lambda: sum("Reload complete" in line for line in daemon.log) == count, 10, "the reload")
+        wait_source(addressless, address)
     daemon.wait_states(["FAULT", "BACKUP", "MASTER"])
-    bare.reload(config.pair(config.V3, 1, 100))
+    addressless.reload(config.pair(config.V3, 1, 100))
     daemon.wait_state("FAULT")
 
 
 @pytest.mark.parametrize("how", ("stop", "kill", "handover"))
-def test_a_static_source_works_after_a_restart(bare, how):
-    bare.start(with_static(), options=HANDOVER if how == "handover" else OPTIONS).wait_state("MASTER")
+def test_a_static_source_works_after_a_restart(addressless, how):
+    addressless.start(with_static(), options=HANDOVER if how == "handover" else OPTIONS).wait_state("MASTER")
     if how == "handover":
-        hand_over(bare, with_static())
+        hand_over(addressless, with_static())
     else:
-        getattr(bare.daemon, how)()
-        bare.start(with_static()).wait_state("MASTER")
-    wait_source(bare, "10.9.0.1")
-    bare.wait_holds(VIP)
-    assert "FAULT" not in bare.daemon.states()
+        getattr(addressless.daemon, how)()
+        addressless.start(with_static()).wait_state("MASTER")
+    wait_source(addressless, "10.9.0.1")
+    addressless.wait_holds(VIP)
+    assert "FAULT" not in addressless.daemon.states()
 
 
 @pytest.mark.parametrize("option", ("", "track_group TG"))
-def test_a_static_source_that_is_removed_comes_back(bare, option):
-    bare.start(with_static(option=option)).wait_state("MASTER")
-    bare.run("ip", "address", "flush", "dev", "eth0")
-    bare.lab.watch.drain()
-    bare.wait_holds("10.9.0.1")
-    wait_source(bare, "10.9.0.1")
-    bare.wait_holds(VIP)
+def test_a_static_source_that_is_removed_comes_back(addressless, option):
+    addressless.start(with_static(option=option)).wait_state("MASTER")
+    addressless.run("ip", "address", "flush", "dev", "eth0")
+    addressless.lab.watch.drain()
+    addressless.wait_holds("10.9.0.1")
+    wait_source(addressless, "10.9.0.1")
+    addressless.wait_holds(VIP)
 
 
-def test_the_hosts_own_address_is_preferred_to_a_static_one(bare):
-    bare.start(with_static("10.9.1.1"))
-    wait_source(bare, "10.9.1.1")
-    bare.run("ip", "address", "add", "10.9.0.1/24", "dev", "eth0")
-    wait_source(bare, "10.9.0.1")
+def test_the_hosts_own_address_is_preferred_to_a_static_one(addressless):
+    addressless.start(with_static("10.9.1.1"))
+    wait_source(addressless, "10.9.1.1")
+    addressless.run("ip", "address", "add", "10.9.0.1/24", "dev", "eth0")
+    wait_source(addressless, "10.9.0.1")

@@ -69,7 +69,7 @@ def test_a_backup_shows_its_master_and_its_failing_checks(lab, node, peer):
     lab.wait_master("b")
     started(node, config.whole(CHECK, config.pair_instance(config.V3, 1, 100, config.block("track_script", "chk"))))
     lab.watch.until(lambda: all(text in ctl(node)[1] for text in ("chk fails", "(250)")), 10,
-                    "the check's failure and the master are told")
+                    "the check's failure and the master are reported")
     status, output, _ = ctl(node, "show", "VI_1")
     assert status == 0
     assert re.search(r"BACKUP +80 \(100-20\) .* 10\.9\.0\.2 \(250\) .* 10\.9\.0\.2 \d\.\ds ago", output)
@@ -188,7 +188,7 @@ def test_a_reload_waits_for_its_result_and_prints_it(lab, node):
     started(node).wait_state("MASTER")
     node.namespace.write("/run/lab/keepalived.conf", config.pair(config.V3, 1, 210))
     assert ctl(node, "reload") == (0, "reloaded\n", "")
-    lab.watch.until(lambda: page(node)["instances"][0]["priority"]["base"] == 210, 5, "the new priority is told")
+    lab.watch.until(lambda: page(node)["instances"][0]["priority"]["base"] == 210, 5, "the new priority is reported")
     node.namespace.write("/run/lab/keepalived.conf", MASTER.replace("priority 200", "priority much"))
     status, _, error = ctl(node, "reload")
     assert status == 1 and "much" in error and "refused: the configuration that ran before still runs" in error

@@ -28,30 +28,30 @@ class Manager:
     """Receives the daemon's notifications in place of systemd."""
 
     def __init__(self, node):
-        self.heard = []
+        self.messages = []
         self._socket = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
         self._socket.bind(str(node.namespace.path("/run/lab/notify")))
         self._watch = node.lab.watch
         self._watch.add(self._socket, self._read)
 
     def _read(self):
-        self.heard.append(self._socket.recv(4096).decode())
+        self.messages.append(self._socket.recv(4096).decode())
         return True
 
     def wait(self, beginnings):
         """Waits for exactly the messages with these prefixes; the status line may come in any order."""
-        self._watch.until(lambda: [text for text in self._firsts() if not text.startswith("STATUS=")] == beginnings, 5,
+        self._watch.until(lambda: [text for text in self._first_lines() if not text.startswith("STATUS=")] == beginnings, 5,
                           f"notifications {beginnings}")
-        self.heard.clear()
+        self.messages.clear()
 
     def wait_status(self, text):
-        self._watch.until(lambda: f"STATUS={text}" in self._firsts(), 5, f"the status {text}")
+        self._watch.until(lambda: f"STATUS={text}" in self._first_lines(), 5, f"the status {text}")
 
-    def _firsts(self):
-        return [text.split("\n")[0] for text in self.heard]
+    def _first_lines(self):
+        return [text.split("\n")[0] for text in self.messages]
 
-    def wait_heard(self, first, count):
-        self._watch.until(lambda: self._firsts().count(first) >= count, 5, f"{first}, {count} times")
+    def wait_message(self, first, count):
+        self._watch.until(lambda: self._first_lines().count(first) >= count, 5, f"{first}, {count} times")
 
     def close(self):
         self._watch.remove(self._socket)
@@ -90,13 +90,13 @@ def test_a_child_that_does_not_stop_is_killed_after_the_timeout(node):
 
 
 def test_sigint_stops_unless_it_is_to_be_ignored(node):
-    patient = node.start(CONFIG, options=(*OPTIONS, "--ignore-sigint"))
-    patient.wait_state("MASTER")
-    for process in (patient.pid, patient.child()):
+    ignoring = node.start(CONFIG, options=(*OPTIONS, "--ignore-sigint"))
+    ignoring.wait_state("MASTER")
+    for process in (ignoring.pid, ignoring.child()):
         os.kill(process, signal.SIGINT)
     node.reload()
-    patient.wait_logged("Reload complete")
-    assert patient.stop() == 0
+    ignoring.wait_logged("Reload complete")
+    assert ignoring.stop() == 0
     ready = node.start(CONFIG)
     ready.wait_state("MASTER")
     ready.signal(signal.SIGINT)
@@ -132,7 +132,7 @@ def test_the_watchdog_is_fed_and_the_children_are_monitored(node, manager):
     prefix = ("env", "NOTIFY_SOCKET=/run/lab/notify", "WATCHDOG_USEC=900000")
     daemon = node.start(CONFIG, prefix=prefix)
     manager.wait_status("1 MASTER")
-    manager.wait_heard("WATCHDOG=1", 3)
+    manager.wait_message("WATCHDOG=1", 3)
     hung = daemon.child()
     os.kill(hung, signal.SIGSTOP)
     daemon.wait_logged(r"VRRP child process\(\d+\) has not answered for 0.9 s: killed")

@@ -1,4 +1,4 @@
-"""Tests that measure time, on a machine whose host takes the processor away now and then.
+"""Tests that measure time, on a machine whose host takes the CPU away now and then.
 
 A timed test states its limit as `assert measured < limit`, in seconds. If that assertion fails by no
 more than the time that the host has stolen meanwhile, the test runs again, a few times. Any other

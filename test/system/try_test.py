@@ -20,7 +20,7 @@ def balancer(lab, binaries, tmp_path):
     made.kernel.close()
 
 
-def attempt(balancer, check, *words, before="", wanted=SERVICE):
+def try_check(balancer, check, *words, before="", wanted=SERVICE):
     """No daemon runs."""
     balancer.node.namespace.write(FILE, before + service("192.0.2.1 80", check, SERVER))
     return ctl(balancer.node, "try", FILE, wanted, SERVER, *words)
@@ -34,7 +34,7 @@ def mail_server(connection):
 
 def test_try_shows_the_http_request_and_response_without_secrets(balancer):
     balancer.serve("127.0.1.1", PAGE)
-    status, output, _ = attempt(balancer, "HTTP_GET {\n url {\n path /health?token=sesame\n status_code 200\n }\n retry 2\n }")
+    status, output, _ = try_check(balancer, "HTTP_GET {\n url {\n path /health?token=sesame\n status_code 200\n }\n retry 2\n }")
     assert status == 1
     assert "  > GET /health?... HTTP/1.0\n" in output and "  < HTTP/1.0 503 Sorry\n" in output and "  < later\n" in output
     assert "fails after 0." in output and "503" in output and "3 in a row take the server down" in output
@@ -43,19 +43,19 @@ def test_try_shows_the_http_request_and_response_without_secrets(balancer):
 
 def test_try_shows_the_smtp_dialogue(balancer):
     balancer.serve("127.0.1.1", mail_server)
-    status, output, _ = attempt(balancer, "SMTP_CHECK {\n helo_name me.example\n }")
+    status, output, _ = try_check(balancer, "SMTP_CHECK {\n helo_name me.example\n }")
     assert status == 0
     assert output.index("  < 220 mail.example\n") < output.index("  > HELO me.example\n") < output.index("  < 250 well\n")
     assert "succeeds after" in output
 
 
 def test_try_reports_the_result_of_a_tcp_check(balancer):
-    status, output, _ = attempt(balancer, "TCP_CHECK {\n connect_timeout 2\n }")
+    status, output, _ = try_check(balancer, "TCP_CHECK {\n connect_timeout 2\n }")
     assert status == 1 and "connects to 127.0.1.1:8001, 2 s for each step\n" in output and "Connection refused" in output
     balancer.serve("127.0.1.1")
-    status, output, _ = attempt(balancer, "TCP_CHECK {\n connect_timeout 2\n }", "--json")
-    told = json.loads(output)
-    assert status == 0 and told["up"] and [check["ok"] for check in told["checks"]] == [True]
+    status, output, _ = try_check(balancer, "TCP_CHECK {\n connect_timeout 2\n }", "--json")
+    result = json.loads(output)
+    assert status == 0 and result["up"] and [check["ok"] for check in result["checks"]] == [True]
 
 
 def test_try_shows_the_size_of_datagrams_but_not_their_content(balancer):
@@ -63,9 +63,9 @@ def test_try_shows_the_size_of_datagrams_but_not_their_content(balancer):
         server = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
     server.bind(("127.0.1.1", 8001))
     with server:
-        status, output, _ = attempt(balancer, "UDP_CHECK {\n payload 736573616d65\n connect_timeout 1\n }")
+        status, output, _ = try_check(balancer, "UDP_CHECK {\n payload 736573616d65\n connect_timeout 1\n }")
     assert status == 0 and "  > 6 bytes\n" in output and "sesame" not in output
-    status, output, _ = attempt(balancer, "DNS_CHECK {\n type SOA\n name example.org\n connect_timeout 1\n }")
+    status, output, _ = try_check(balancer, "DNS_CHECK {\n type SOA\n name example.org\n connect_timeout 1\n }")
     assert status == 1 and "asks for example.org at 127.0.1.1:8001" in output and "fails after" in output
 
 
@@ -79,7 +79,7 @@ def test_try_shows_the_size_of_datagrams_but_not_their_content(balancer):
     ("BFD_CHECK {\n name b\n }", "bfd_instance b {\n neighbor_ip 192.0.2.9\n source_ip 192.0.2.8\n}\n", 3,
      ("follows the BFD session b\n", "cannot be tried: only the daemon runs the BFD session", "nothing could be tried\n"))))
 def test_try_reports_the_result_of_every_other_check_type(balancer, check, before, status, words):
-    done = attempt(balancer, check, before=before)
+    done = try_check(balancer, check, before=before)
     assert done[0] == status and all(word in done[1] for word in words) and "sesame" not in done[1]
 
 
@@ -88,21 +88,21 @@ def test_try_reports_the_result_of_every_other_check_type(balancer, check, befor
 def test_try_reads_a_tracked_file_without_a_number_as_0(balancer, path, weight, status):
     balancer.node.run("mkfifo", "/run/lab/fifo")
     before = f"track_file f {{\n file {path}\n weight {weight}\n}}\n"
-    assert attempt(balancer, "FILE_CHECK {\n track_file f\n }", before=before)[0] == status
+    assert try_check(balancer, "FILE_CHECK {\n track_file f\n }", before=before)[0] == status
 
 
 def test_a_servers_control_characters_do_not_reach_the_terminal(balancer):
     balancer.serve("127.0.1.1", "HTTP/1.0 200 OK\r\n\r\nred\x9b31m\n".encode())
-    output = attempt(balancer, "HTTP_GET {\n url {\n path /\n regex red\n }\n }")[1]
+    output = try_check(balancer, "HTTP_GET {\n url {\n path /\n regex red\n }\n }")[1]
     assert "  < red" in output and "31m\n" in output and "\x9b" not in output
 
 
 def test_try_reports_a_server_without_a_check_as_up(balancer):
-    assert "has no check: it is always up" in attempt(balancer, "weight 2")[1]
+    assert "has no check: it is always up" in try_check(balancer, "weight 2")[1]
 
 
 def test_try_reports_an_unknown_server(balancer):
-    status, _, error = attempt(balancer, "TCP_CHECK {\n }", wanted="192.0.2.1:81")
+    status, _, error = try_check(balancer, "TCP_CHECK {\n }", wanted="192.0.2.1:81")
     assert (status, error) == (2, "keepalivedctl: no virtual server matches 192.0.2.1:81: did you mean 192.0.2.1:80?\n")
     assert ctl(balancer.node, "try", "/none.conf", SERVICE, SERVER)[0] == 1
     assert ctl(balancer.node, "try", FILE)[0] == 2

@@ -26,12 +26,12 @@ def instance(number, priority, *lines, name="VI_1", address="10.9.0.100/24", int
                         f"priority {priority}", *lines, config.block("virtual_ipaddress", address))
 
 
-def wait_shown(lab, look, text):
+def wait_shown(lab, query, text):
     """Waits for this output; on a timeout, reports the actual output."""
     seen = [""]
 
     def shown():
-        seen[0] = masked(look()[1])
+        seen[0] = masked(query()[1])
         return seen[0] == text
     try:
         lab.watch.poll(shown, 15, "the expected text")

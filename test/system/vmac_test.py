@@ -39,15 +39,15 @@ def snapshot(node):
     own = f"10.9.0.{node.number}", f"fe80::{node.number}", f"fd00:9::{node.number}"
     found = [entry for entry in addresses(node) if not any(f'"{one}"' in entry for one in own[:1] + own[2:])]
     # Ours lets the host's own addresses survive a virtual one before them.
-    told = [line for line in settings(node) if "eth0.promote_secondaries" not in line]
-    return links(node), sorted(entry.replace(f'"{own[1]}"', '"own"') for entry in found), told
+    sysctls = [line for line in settings(node) if "eth0.promote_secondaries" not in line]
+    return links(node), sorted(entry.replace(f'"{own[1]}"', '"own"') for entry in found), sysctls
 
 
-def as_2_2_sets(told):
+def as_2_2_sets(sysctls):
     """keepalived 2.3 sets arp_ignore on the VMACs of IPv6 too; 2.2.7 and ours set it only on those of IPv4, which
     are the ones with accept_local."""
     return [line.replace("= 1", "= 0") if ".vrrp" in line and "arp_ignore" in line
-            and line.replace("arp_ignore", "accept_local") not in told else line for line in told]
+            and line.replace("arp_ignore", "accept_local") not in sysctls else line for line in sysctls]
 
 
 def masters(node, count):
@@ -180,20 +180,20 @@ def test_a_backup_sends_nothing_from_its_vmac(lab, binaries):
     master.start(config.whole(instance("use_vmac", priority=200)))
     master.wait_holds("10.9.0.100")
     with backup.namespace.network():
-        ear = socket.socket(socket.AF_PACKET, socket.SOCK_RAW | socket.SOCK_NONBLOCK, socket.htons(0x0003))
-    ear.bind(("eth0", 0))
+        listener = socket.socket(socket.AF_PACKET, socket.SOCK_RAW | socket.SOCK_NONBLOCK, socket.htons(0x0003))
+    listener.bind(("eth0", 0))
     reports = []
 
-    def hear():
-        frame, where = ear.recvfrom(2048)
+    def receive():
+        frame, where = listener.recvfrom(2048)
         if where[2] == socket.PACKET_OUTGOING and frame[12:14] == b"\x08\x00" and frame[23] == socket.IPPROTO_IGMP:
             reports.append(frame[6:12].hex(":"))
         return True
-    lab.watch.add(ear, hear)
+    lab.watch.add(listener, receive)
     backup.start(config.whole(instance("use_vmac")))
     lab.watch.until(lambda: reports, 15, "a report of the group")
-    lab.watch.remove(ear)
-    ear.close()
+    lab.watch.remove(listener)
+    listener.close()
     assert not [mac for mac in reports if mac.startswith("00:00:5e")]
 
 

@@ -4,7 +4,7 @@ import contextlib
 import socket
 import struct
 
-from capsule import at_the_wire
+from sandbox import in_peer_namespace
 
 PORT, SOURCE_PORT, HOST = 3784, 49152, "10.9.0.1"
 PACKET = struct.Struct("!BBBBIIIII")
@@ -17,7 +17,7 @@ NEXT = {DOWN: (DOWN, INIT, UP, DOWN), INIT: (DOWN, INIT, UP, UP), UP: (DOWN, DOW
 
 class BfdNeighbour:
     def __init__(self) -> None:
-        with at_the_wire():
+        with in_peer_namespace():
             self.listener, self._sender = (socket.socket(socket.AF_INET, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK) for _ in range(2))
         self.listener.bind(("", PORT))
         self._sender.bind(("", SOURCE_PORT))
@@ -25,7 +25,7 @@ class BfdNeighbour:
         self.silent = False
         self.state, self._theirs, self._due, self._expires = DOWN, 0, 0.0, 0.0
 
-    def hear(self, now: float) -> bool:
+    def receive(self, now: float) -> bool:
         """Takes one packet, and returns whether the state has changed."""
         _, flags, multiplier, _, theirs, _, interval, *_ = PACKET.unpack_from(self.listener.recv(256))
         if self.silent:
@@ -37,7 +37,7 @@ class BfdNeighbour:
             self._send(FINAL)
         return self.state != before
 
-    def speak(self, now: float) -> None:
+    def send(self, now: float) -> None:
         """The session ends when the detection time has passed without a packet (section 6.8.4)."""
         if self.silent or now >= self._expires:
             self.state, self._theirs = DOWN, 0

@@ -10,7 +10,7 @@ import re
 from configuration import Line, instances, parse, sync_instance
 from generate import Case
 from host import Checkpoint, head
-from rules import broken
+from rules import violations
 
 TABLE = pathlib.Path(__file__).with_name("differences.tsv")
 OURS, THEIRS, RULE = "ours", "keepalived", "RULE"
@@ -57,8 +57,8 @@ def explanations() -> list[Explanation]:
         return [Explanation(name, whose, re.compile(line), re.compile(run, re.S), reason) for name, whose, line, run, reason in rows]
 
 
-def judge(case: Case, ours: list[Checkpoint], theirs: list[Checkpoint], bare: list[Checkpoint],
-          known: list[Explanation]) -> list[Finding]:
+def evaluate(case: Case, ours: list[Checkpoint], theirs: list[Checkpoint], bare: list[Checkpoint],
+             known: list[Explanation]) -> list[Finding]:
     """Checks the rules, then compares with keepalived as long as that obeys the rules and runs the same file."""
     found = []
     comparable = True
@@ -66,23 +66,23 @@ def judge(case: Case, ours: list[Checkpoint], theirs: list[Checkpoint], bare: li
     excused: set[str] = set()
     for step, (here, there, host) in enumerate(zip(ours, theirs, bare)):
         run = "\n".join([*case.options, case.configuration, here.configuration, *map(str, case.events[:step + 1])])
-        moved = belongings(here, there)
+        moved = differing_instances_pattern(here, there)
         is_known = lambda whose, text: explained(whose, text, run, moved, known)
-        say = lambda whose, text: found.append(
+        report = lambda whose, text: found.append(
             Finding(step, here.event, f"{whose} {text}" if whose == RULE else f"only {whose}: {text}"))
         for one in {head(line) for line in there.called}:
             called[one] = {line for line in there.called if head(line) == one}
-        for text in broken(here, host):
+        for text in violations(here, host):
             if not is_known(RULE, text):
-                say(RULE, text)
+                report(RULE, text)
         if comparable and there.runs and not here.runs and not is_known(THEIRS, "runs"):
-            say(THEIRS, "runs")
+            report(THEIRS, "runs")
         if comparable and there.runs and here.refusal and not there.refusal and not is_known(OURS, here.refusal):
-            say(OURS, here.refusal)
+            report(OURS, here.refusal)
         # keepalived's parent goes on while its child crashes again and again, and then there is nothing to compare with.
         comparable = comparable and not (there.crash and is_known(THEIRS, there.crash))
         comparable = comparable and here.runs == there.runs and here.configuration == there.configuration
-        comparable = comparable and not any("in settings" not in text for text in broken(there, host))
+        comparable = comparable and not any("in settings" not in text for text in violations(there, host))
         # An explained difference stays explained for as long as it lasts.
         now = different(here, there, called)
         # A dump repeats every other difference.
@@ -90,7 +90,7 @@ def judge(case: Case, ours: list[Checkpoint], theirs: list[Checkpoint], bare: li
         excused = {whose + text for whose, text in now if whose + text in excused or is_known(whose, text)}
         for whose, text in now:
             if (comparable or TEST in text) and whose + text not in excused:
-                say(whose, text)
+                report(whose, text)
     return found
 
 
@@ -126,7 +126,7 @@ def different_dumps(here: Checkpoint, there: Checkpoint) -> list[tuple[str, str]
     return found
 
 
-def belongings(here: Checkpoint, there: Checkpoint) -> re.Pattern[str] | None:
+def differing_instances_pattern(here: Checkpoint, there: Checkpoint) -> re.Pattern[str] | None:
     """Returns a pattern for the lines about instances whose states differ between the hosts."""
     root = parse(here.configuration) if here.configuration else Line("")
     moved = {one.name: one for one in instances(root) if here.states.get(one.name) != there.states.get(one.name)}

@@ -9,9 +9,9 @@ from events import Event
 from generate import Case
 
 
-def cases(folder: pathlib.Path, seeds: Iterable[int]) -> Iterator[Case]:
+def cases(directory: pathlib.Path, seeds: Iterable[int]) -> Iterator[Case]:
     """One for each file that has an instance."""
-    files = sorted(path for path in folder.rglob("*") if path.is_file())
+    files = sorted(path for path in directory.rglob("*") if path.is_file())
     for seed, path in zip(seeds, files):
         text = path.read_text(errors="replace")
         source = random.Random(seed)

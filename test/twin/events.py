@@ -6,7 +6,7 @@ import signal
 from collections.abc import Callable
 
 from configuration import Instance, instances, parse
-from host import CHILD_PID, INTERFACES, PARENT_PID, ROUTE, Host, balances
+from host import CHILD_PID, INTERFACES, PARENT_PID, ROUTE, Host, has_virtual_servers
 
 # A script runs once a second, and its failure must be seen.
 SCRIPT = 1.4
@@ -39,7 +39,7 @@ class Event:
         KINDS[self.kind].act(host, *self.arguments)
 
     def quiet(self, host: Host) -> float:
-        return host.horizon() + KINDS[self.kind].extra
+        return host.settle_time() + KINDS[self.kind].extra
 
 
 KINDS: dict[str, Kind] = {}
@@ -92,14 +92,14 @@ def kill_the_child(host: Host) -> None:
     """The restart of a child is delayed more each time that it is killed."""
     host.signal(signal.SIGKILL, CHILD_PID)
     if host.pid is not None:
-        host.until_told(6)
+        host.wait_notified(6)
 
 
 @kind(1)
 def kill_the_parent_and_start(host: Host) -> None:
     host.signal(signal.SIGKILL)
     host.until(lambda: host.pid is None, 3)
-    host.rest(0.3)
+    host.wait_idle(0.3)
     host.start()
 
 
@@ -115,7 +115,7 @@ def reload(host: Host, text: str, _edit: str) -> None:
 
 
 @kind(2, lambda source, _: (source.choice((0.1, 0.6, 1.5)),))
-def stand_still(host: Host, seconds: float) -> None:
+def freeze(host: Host, seconds: float) -> None:
     """Suspends the whole daemon, as the migration of a virtual machine does."""
     for process in (PARENT_PID, CHILD_PID):
         host.signal(signal.SIGSTOP, process)
@@ -168,7 +168,7 @@ def link_made_again(host: Host, name: str) -> None:
 @kind(1, interface)
 def link_renamed_and_back(host: Host, name: str) -> None:
     host.ip(f"link set {name} down", f"link set {name} name other", "link set other up")
-    host.rest(0.2)
+    host.wait_idle(0.2)
     host.ip("link set other down", f"link set other name {name}", *host.own_settings(name))
 
 
@@ -254,7 +254,7 @@ def virtual_rules_removed(host: Host) -> None:
 
 
 @kind(1)
-def network_beside(host: Host) -> None:
+def add_gateway_network(host: Host) -> None:
     """Makes the gateway of rejected routes reachable."""
     host.ip("addr add 10.7.0.1/24 dev eth1")
 
@@ -290,7 +290,7 @@ def checks_hang(host: Host) -> None:
 
 
 @kind(3, lambda source, _: (source.choice((0, 0, 1, 5, 60, -60)),))
-def tracked_file_says(host: Host, value: int) -> None:
+def tracked_file_written(host: Host, value: int) -> None:
     host.write("tracked/file", f"{value}\n")
 
 
@@ -300,7 +300,7 @@ def tracked_file_removed(host: Host) -> None:
 
 
 @kind(1)
-def tracked_folder_made_anew(host: Host) -> None:
+def tracked_directory_recreated(host: Host) -> None:
     host.move("tracked", "gone")
     host.write("tracked/file", "0\n")
 
@@ -331,12 +331,12 @@ def another_router(host: Host, number: int, priority: int) -> None:
 
 
 @kind(2, rival)
-def another_router_that_is_deaf(host: Host, number: int, priority: int) -> None:
+def another_router_that_receives_nothing(host: Host, number: int, priority: int) -> None:
     host.add_rival(number, priority, False, True)
 
 
 @kind(1, rival)
-def another_router_that_is_not_heard(host: Host, number: int, priority: int) -> None:
+def another_router_whose_adverts_are_lost(host: Host, number: int, priority: int) -> None:
     host.add_rival(number, priority, True, False)
 
 
@@ -348,7 +348,7 @@ def the_other_router_is_gone(host: Host, number: int) -> None:
 def draw(source: random.Random, text: str) -> Event:
     """Any event that makes sense with this configuration, but for edits."""
     found = instances(parse(text))
-    weights = WITH_SERVERS if balances(text) else {name: one.weight for name, one in KINDS.items() if one.weight}
+    weights = WITH_SERVERS if has_virtual_servers(text) else {name: one.weight for name, one in KINDS.items() if one.weight}
     while True:
         name = source.choices(list(weights), list(weights.values()))[0]
         arguments = KINDS[name].draw(source, found)

@@ -16,7 +16,7 @@ from typing import Any
 import events
 from configuration import Line, block, parse, render
 from events import Event
-from host import FIFO, INTERFACES, PLACE, own_addresses
+from host import FIFO, INTERFACES, RUN_DIRECTORY, own_addresses
 
 RARE = 3
 PER_MILLE = 1000
@@ -104,7 +104,7 @@ class Generator:
         lines += self._options(source, "vrrp_instance")
         lines += virtual_link(source, number) if rare(0.25) else []
         lines += unicast(source, family, subnet) if rare(0.15) else []
-        lines += notices(source, NAMES[number])
+        lines += notify_lines(source, NAMES[number])
         lines += tracked(source)
         lines += routes(source, link) if rare(0.25) and family == 4 else []
         lines.append(block("virtual_ipaddress", *(own if owner and rare(0.4) else addresses(source, family, subnet, number))))
@@ -178,9 +178,9 @@ def allowed(entry: dict[str, Any]) -> tuple[str, ...]:
 
 
 def trackers() -> list[Line]:
-    return [block("vrrp_script check", f'script "{PLACE}/check"', "interval 1", "fall 1", "rise 1"),
-            block("vrrp_script weighing", f'script "{PLACE}/check"', "interval 1", "weight -60"),
-            block("vrrp_track_file file", f"file {PLACE}/tracked/file")]
+    return [block("vrrp_script check", f'script "{RUN_DIRECTORY}/check"', "interval 1", "fall 1", "rise 1"),
+            block("vrrp_script weighing", f'script "{RUN_DIRECTORY}/check"', "interval 1", "weight -60"),
+            block("vrrp_track_file file", f"file {RUN_DIRECTORY}/tracked/file")]
 
 
 def fixtures(source: random.Random) -> list[Line]:
@@ -197,7 +197,7 @@ def fixtures(source: random.Random) -> list[Line]:
 def groups(source: random.Random, count: int) -> list[Line]:
     if count < 2 or source.random() > 0.2:
         return []
-    return [block("vrrp_sync_group G", block("group", *NAMES[:count]), f'notify "{PLACE}/tell group"')]
+    return [block("vrrp_sync_group G", block("group", *NAMES[:count]), f'notify "{RUN_DIRECTORY}/tell group"')]
 
 
 def without_member(line: Line, name: str) -> Line | None:
@@ -223,10 +223,10 @@ def unicast(source: random.Random, family: int, subnet: int) -> list[str | Line]
     return [f"unicast_src_ip {prefix}1", *lines] if source.random() < 0.7 else lines
 
 
-def notices(source: random.Random, name: str) -> list[str | Line]:
-    found: list[str | Line] = [f'notify "{PLACE}/tell all"'] if source.random() < 0.3 else []
+def notify_lines(source: random.Random, name: str) -> list[str | Line]:
+    found: list[str | Line] = [f'notify "{RUN_DIRECTORY}/tell all"'] if source.random() < 0.3 else []
     if source.random() < 0.3:
-        found += [f'notify_{state} "{PLACE}/tell own INSTANCE {name} {state}"' for state in ("master", "backup", "fault")]
+        found += [f'notify_{state} "{RUN_DIRECTORY}/tell own INSTANCE {name} {state}"' for state in ("master", "backup", "fault")]
     return found
 
 

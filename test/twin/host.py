@@ -1,6 +1,6 @@
 """One host, with or without a daemon, and its observable state.
 
-Everything here runs within the machine's namespaces (`capsule`), in one process
+Everything here runs within the machine's namespaces (`sandbox`), in one process
 with one loop; the machine's cables end in a second network, where `rival` speaks.
 """
 
@@ -19,18 +19,18 @@ from collections.abc import Callable, Iterable
 
 import rtnetlink
 from bfd_neighbour import BfdNeighbour
-from capsule import at_the_wire, set_sysctl
+from sandbox import in_peer_namespace, set_sysctl
 from configuration import Instance, instances, parse
 from ipvs import Table
 from real_servers import RealServers
 from rival import GROUP4, GROUP6, Rival, open_port
-from scripts import CALLS, PLACE, SCRIPTS, sleepers
+from scripts import CALLS, RUN_DIRECTORY, SCRIPTS, sleepers
 
 from lab import dumps
 from lab.packets import Advert, decode
 
-FILE, LOG, FIFO = (f"{PLACE}/{name}" for name in ("keepalived.conf", "log", "fifo"))
-PARENT_PID, CHILD_PID, CHECKERS_PID = (f"{PLACE}/{name}.pid" for name in ("parent", "vrrp", "checkers"))
+FILE, LOG, FIFO = (f"{RUN_DIRECTORY}/{name}" for name in ("keepalived.conf", "log", "fifo"))
+PARENT_PID, CHILD_PID, CHECKERS_PID = (f"{RUN_DIRECTORY}/{name}.pid" for name in ("parent", "vrrp", "checkers"))
 OPTIONS = ("-n", "-l", "-D", "-G", "-f", FILE, "-p", PARENT_PID, "-r", CHILD_PID, "-c", CHECKERS_PID)
 INTERFACES = {"eth0": 9, "eth1": 8}
 CUT_OFF, CUT_OFF_OF_TWO_MASTERS = 12.0, 3.0
@@ -56,7 +56,7 @@ def own_addresses(name: str) -> tuple[str, str]:
 
 @dataclasses.dataclass
 class Checkpoint:
-    """The settled state after `event`. `speaking` are the sources of adverts, and `rivals` the masters among other
+    """The settled state after `event`. `advertisers` are the sources of adverts, and `rivals` the masters among other
     routers, both by (VRID, family); `lonely` are the routers with packet loss in either direction. `states` are the
     instances' states as the daemon reports them. `called` are the scripts since the event, unordered, because
     keepalived runs them concurrently. `again` describes how a replay differed from the run. `refusal` is the log line
@@ -64,7 +64,7 @@ class Checkpoint:
 
     event: str
     lines: dict[str, list[str]]
-    speaking: dict[tuple[int, int], str]
+    advertisers: dict[tuple[int, int], str]
     rivals: set[tuple[int, int]]
     lonely: set[tuple[int, int]]
     configuration: str
@@ -93,7 +93,7 @@ class Host:
         self.pid: int | None = None
         self.ended: list[str] = []
         self.last: dict[tuple[int, int], tuple[float, Advert, str]] = {}
-        self.told: dict[str, list[str]] = {FIFO: [], CALLS: []}
+        self.notifications: dict[str, list[str]] = {FIFO: [], CALLS: []}
         self._seen_calls = 0
         self._exit_codes: dict[int, int] = {}
         self._touched = self._rested_at = time.monotonic()
@@ -102,49 +102,49 @@ class Host:
         self._netlink, self._monitor = rtnetlink.open_socket(), rtnetlink.open_monitor()
         self._poll = select.epoll()
         self._readers: dict[int, Callable[[], None]] = {}
-        self._furnish()
+        self._create_links()
 
     # The machine.
 
-    def _furnish(self) -> None:
-        pathlib.Path(PLACE).mkdir()
+    def _create_links(self) -> None:
+        pathlib.Path(RUN_DIRECTORY).mkdir()
         for name, script in SCRIPTS.items():
             self.write(name, *script.for_daemon(self._is_ours))
         self.write("tracked/file", "0\n")
         for path in (FIFO, CALLS):
             os.mkfifo(path)
             pipe = os.open(path, os.O_RDWR | os.O_NONBLOCK)
-            self._read_with(pipe, lambda path=path, pipe=pipe: self._hear_lines(path, pipe))
-        self._read_with(self._monitor.fileno(), self._hear_kernel)
+            self._read_with(pipe, lambda path=path, pipe=pipe: self._on_lines(path, pipe))
+        self._read_with(self._monitor.fileno(), self._on_netlink)
         self.ip("link set lo up")
         for name in INTERFACES:
             self.plug(name)
 
     def write(self, name: str, text: str, mode: int = 0o644) -> None:
-        path = pathlib.Path(PLACE, name)
+        path = pathlib.Path(RUN_DIRECTORY, name)
         path.parent.mkdir(exist_ok=True)
         path.write_text(text)
         path.chmod(mode)
 
     def remove(self, name: str) -> None:
-        pathlib.Path(PLACE, name).unlink(missing_ok=True)
+        pathlib.Path(RUN_DIRECTORY, name).unlink(missing_ok=True)
 
     def move(self, name: str, target: str) -> None:
-        source = pathlib.Path(PLACE, name)
+        source = pathlib.Path(RUN_DIRECTORY, name)
         if source.exists():
-            shutil.rmtree(pathlib.Path(PLACE, target), ignore_errors=True)
-            source.rename(pathlib.Path(PLACE, target))
+            shutil.rmtree(pathlib.Path(RUN_DIRECTORY, target), ignore_errors=True)
+            source.rename(pathlib.Path(RUN_DIRECTORY, target))
 
     def plug(self, name: str) -> None:
         """A cable and, at this end, the interface as the machine's own configuration has it."""
         number = INTERFACES[name]
         port = f"p{number}"
         self.ip(f"link add {name} address 02:00:00:00:01:0{number} type veth peer name {port} netns wire")
-        with at_the_wire():
+        with in_peer_namespace():
             self.ip(f"addr add 10.{number}.0.2/24 dev {port}", f"addr add fd00:{number}::2/64 dev {port} nodad",
                     f"link set {port} up")
             self._ports[port] = open_port(port)
-        self._read_with(self._ports[port].fileno(), lambda: self._hear_wire(port))
+        self._read_with(self._ports[port].fileno(), lambda: self._on_frames(port))
         self.ip(*self.own_settings(name))
 
     @staticmethod
@@ -167,7 +167,7 @@ class Host:
                        stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
     def at_the_far_end(self, *lines: str) -> None:
-        with at_the_wire():
+        with in_peer_namespace():
             self.ip(*lines)
 
     @staticmethod
@@ -179,17 +179,17 @@ class Host:
     def configure(self, text: str) -> None:
         self.file = text
         self.write("keepalived.conf", text if self._is_ours else OWN_KEYWORDS.sub("", text))
-        if (balances(text) or "lvs_sync_daemon" in text) and not self.table:
-            self.table = Table(PLACE)
-        if balances(text) and not self.servers:
+        if (has_virtual_servers(text) or "lvs_sync_daemon" in text) and not self.table:
+            self.table = Table(RUN_DIRECTORY)
+        if has_virtual_servers(text) and not self.servers:
             self.servers = RealServers(self._read_with, self._forget)
         if "bfd_instance" in text and not self.neighbour:
             self.neighbour = BfdNeighbour()
-            self._read_with(self.neighbour.listener.fileno(), self._hear_bfd)
+            self._read_with(self.neighbour.listener.fileno(), self._on_bfd)
         if self.pid is None:
-            self._adopt(text)
+            self._update_rivals(text)
 
-    def _adopt(self, text: str) -> None:
+    def _update_rivals(self, text: str) -> None:
         """Other routers follow an edit, unless it moves the instance."""
         self.configuration, self.instances = text, instances(parse(text))
         now = {one.vrid: one for one in self.instances}
@@ -197,16 +197,16 @@ class Host:
 
     def reload(self) -> None:
         self._before_reload = self.configuration, len(read(LOG))
-        self._adopt(self.file)
+        self._update_rivals(self.file)
         self.signal(signal.SIGHUP)
 
-    def _note_refusal(self) -> str:
+    def _record_refusal(self) -> str:
         """A daemon may refuse a reload if the file has errors. Returns its log line about that."""
         before, self._before_reload = self._before_reload, None
         refusal = before and re.search("Reload refused.*", read(LOG)[before[1]:])
         if not before or not refusal:
             return ""
-        self._adopt(before[0])
+        self._update_rivals(before[0])
         return refusal[0]
 
     def dumps(self) -> dict[str, str]:
@@ -216,7 +216,7 @@ class Host:
             pathlib.Path(path).unlink(missing_ok=True)
         for number in dumps.SIGNALS:
             self.signal(number)
-        self.until(lambda: all(dumps.is_whole(path, read(path)) for path in paths), 3 * self.timeout)
+        self.until(lambda: all(dumps.is_complete(path, read(path)) for path in paths), 3 * self.timeout)
         return {path: dumps.masked(read(path)) for path in paths}
 
     def test(self) -> None:
@@ -229,17 +229,17 @@ class Host:
     def start(self) -> None:
         if self.binary is None or self.pid is not None:
             return
-        self._adopt(self.file)
+        self._update_rivals(self.file)
         output = [(os.POSIX_SPAWN_OPEN, 1, LOG, os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o644), (os.POSIX_SPAWN_DUP2, 1, 2)]
         environment = {"PATH": os.environ["PATH"], **(self.table.environment if self.table else {})}
         options = [self.binary, *self._options, *([] if self.servers else ["-P"])]
         self.pid = os.posix_spawn(self.binary, options, environment, file_actions=output)
-        self.until_told(3)
+        self.wait_notified(3)
 
-    def until_told(self, within: float) -> None:
+    def wait_notified(self, within: float) -> None:
         """Whether a new process has reported all instances."""
-        heard = len(self.told[FIFO])
-        self.until(lambda: self.pid is None or len(self.told[FIFO]) >= heard + len(self.instances), within * self.timeout)
+        before = len(self.notifications[FIFO])
+        self.until(lambda: self.pid is None or len(self.notifications[FIFO]) >= before + len(self.instances), within * self.timeout)
 
     def signal(self, number: int, to: str = PARENT_PID) -> None:
         """Signals the process of that pid file."""
@@ -278,7 +278,7 @@ class Host:
 
     def run(self, *command: str) -> subprocess.CompletedProcess[str]:
         """Runs a command while the other routers and the BFD neighbour go on sending."""
-        paths = {number: f"{PLACE}/output{number}" for number in (1, 2)}
+        paths = {number: f"{RUN_DIRECTORY}/output{number}" for number in (1, 2)}
         output = [(os.POSIX_SPAWN_OPEN, number, path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o644) for number, path in paths.items()]
         pid = os.posix_spawn(command[0], command, os.environ, file_actions=output)
         self.until(lambda: pid in self._exit_codes, CUT_OFF * self.timeout)
@@ -286,12 +286,12 @@ class Host:
             return subprocess.CompletedProcess(command, 1, "", f"{command[0]} does not end")
         return subprocess.CompletedProcess(command, self._exit_codes.pop(pid), read(paths[1]), read(paths[2]))
 
-    def rest(self, quiet: float) -> None:
-        """Waits until nothing has happened for `quiet` seconds, and takes the picture of the kernel for a checkpoint.
+    def wait_idle(self, quiet: float) -> None:
+        """Waits until nothing has happened for `quiet` seconds, and takes a snapshot of the kernel for a checkpoint.
 
         On a busy machine the daemon may still be waiting for the CPU, and this process may have kept the other routers
         from sending. The wait begins anew after such a delay."""
-        never = any(not (one.hears and one.is_heard) for one in self.rivals)
+        never = any(not (one.receives and one.is_heard) for one in self.rivals)
         limit = (max(CUT_OFF_OF_TWO_MASTERS, 2 * quiet) if never else CUT_OFF) * self.timeout
         begin = delayed = now = self._touched = time.monotonic()
         rests_at = lambda: min(delayed + limit, max(self._touched, delayed) + quiet * self.timeout)
@@ -308,17 +308,17 @@ class Host:
                     return
             self._step(rests_at())
 
-    def _told_state(self, key: tuple[int, int]) -> str | None:
+    def _notified_state(self, key: tuple[int, int]) -> str | None:
         """Returns the state that the daemon has reported for the instance with that VRID and family."""
-        told = states(last_words(self.told[FIFO]))
-        return next((told.get(one.name) for one in self.instances if (one.vrid, one.family) == key), None)
+        notified = states(last_notifications(self.notifications[FIFO]))
+        return next((notified.get(one.name) for one in self.instances if (one.vrid, one.family) == key), None)
 
     def _master_silent_since(self, now: float) -> float:
         """Returns when a master last stopped counting as sending, or 0. After a stall ours listens before it sends again."""
         ends = {key: stamp + CURRENT * advert.interval * self.timeout for key, (stamp, advert, _) in self.last.items()}
-        return max((end for key, end in ends.items() if end <= now and self._told_state(key) == "MASTER"), default=0.0)
+        return max((end for key, end in ends.items() if end <= now and self._notified_state(key) == "MASTER"), default=0.0)
 
-    def horizon(self) -> float:
+    def settle_time(self) -> float:
         """Slightly longer than the longest master down interval, and than an advert counts as current."""
         held_back = 1.0 if "vrrp_startup_delay" in self.configuration else 0.0
         longest = max((max(one.down_interval, CURRENT * one.interval) for one in self.instances), default=0.1)
@@ -329,9 +329,9 @@ class Host:
         self._read(0)
         now = time.monotonic()
         for rival in self.rivals:
-            self._let_speak(rival, now)
+            self._run_rivals(rival, now)
         if self.neighbour:
-            self.neighbour.speak(now)
+            self.neighbour.send(now)
         next_time = min([end, now + 0.1, *(rival.deadline for rival in self.rivals)])
         self._read(max(0.001, next_time - now))
         self._reap()
@@ -341,7 +341,7 @@ class Host:
             if descriptor in self._readers:
                 self._readers[descriptor]()
 
-    def _let_speak(self, rival: Rival, now: float) -> None:
+    def _run_rivals(self, rival: Rival, now: float) -> None:
         before, frame = rival.master, rival.due(now)
         port = self._ports.get(f"p{INTERFACES.get(rival.instance.interface, 9)}")
         if frame and port:
@@ -372,7 +372,7 @@ class Host:
         self._poll.unregister(descriptor)
         self._readers.pop(descriptor)
 
-    def _hear_kernel(self) -> None:
+    def _on_netlink(self) -> None:
         try:
             while self._monitor.recv(1 << 16):
                 self._touched = time.monotonic()
@@ -381,64 +381,64 @@ class Host:
         except OSError:  # overrun: something has changed, and that is all we ask
             self._touched = time.monotonic()
 
-    def _hear_bfd(self) -> None:
-        if self.neighbour and self.neighbour.hear(time.monotonic()):
+    def _on_bfd(self) -> None:
+        if self.neighbour and self.neighbour.receive(time.monotonic()):
             self._touched = time.monotonic()
 
-    def _hear_lines(self, path: str, pipe: int) -> None:
-        self.told[path] += os.read(pipe, 1 << 16).decode(errors="replace").splitlines()
+    def _on_lines(self, path: str, pipe: int) -> None:
+        self.notifications[path] += os.read(pipe, 1 << 16).decode(errors="replace").splitlines()
         self._touched = time.monotonic()
 
-    def _hear_wire(self, port: str) -> None:
+    def _on_frames(self, port: str) -> None:
         try:
             while True:
                 frame = self._ports[port].recv(4096)
                 advert = decode(frame, time.monotonic(), port)
                 if isinstance(advert, Advert):
-                    self._hear_advert(advert, frame[6:12].hex(":"))
+                    self._on_advert(advert, frame[6:12].hex(":"))
         except OSError:  # none left, or the cable is out
             return
 
-    def _hear_advert(self, advert: Advert, sender: str) -> None:
+    def _on_advert(self, advert: Advert, sender: str) -> None:
         key = advert.vrid, 6 if ":" in advert.source else 4
         before = self.last.get(key)
         self.last[key] = advert.stamp, advert, sender
         if before is None or dataclasses.replace(before[1], stamp=advert.stamp) != advert or before[2] != sender:
             self._touched = advert.stamp
         # The loser of a split brain sends one more advert if the winner announces nothing, and a Rival never does.
-        if self._told_state(key) not in ("MASTER", None):
+        if self._notified_state(key) not in ("MASTER", None):
             self._touched = advert.stamp
         for rival in self.rivals:
             if rival.instance.family == key[1]:
-                rival.hear(advert, advert.stamp)
+                rival.receive(advert, advert.stamp)
 
     # The checkpoint.
 
-    def speaking(self) -> dict[tuple[int, int], tuple[Advert, str]]:
-        """Returns the senders of adverts at the end of the last rest()."""
+    def advertisers(self) -> dict[tuple[int, int], tuple[Advert, str]]:
+        """Returns the senders of adverts at the end of the last wait_idle()."""
         return {key: (advert, sender) for key, (stamp, advert, sender) in self.last.items()
                 if advert.priority and self._rested_at - stamp < CURRENT * advert.interval * self.timeout}
 
     def checkpoint(self, event: str) -> Checkpoint:
-        """Must follow a rest()."""
-        refusal = self._note_refusal()
-        speaking = self.speaking()
+        """Must follow a wait_idle()."""
+        refusal = self._record_refusal()
+        advertisers = self.advertisers()
         lines = dict(self._snapshot)
         lines["table"] = self.table.lines() if self.table else []
-        lines["adverts"] = sorted(advert_line(advert, sender) for advert, sender in speaking.values())
-        lines["told"] = last_words(self.told[FIFO])
-        lines["scripts"] = last_words(self.told[CALLS])
+        lines["adverts"] = sorted(advert_line(advert, sender) for advert, sender in advertisers.values())
+        lines["told"] = last_notifications(self.notifications[FIFO])
+        lines["scripts"] = last_notifications(self.notifications[CALLS])
         lines["process"] = self.ended
         lines["left running"] = sleepers() if self.pid is None else []
-        called, self._seen_calls = self.told[CALLS][self._seen_calls:], len(self.told[CALLS])
+        called, self._seen_calls = self.notifications[CALLS][self._seen_calls:], len(self.notifications[CALLS])
         self.ended = []
         who = lambda rivals: {(one.instance.vrid, one.instance.family) for one in rivals}
-        return Checkpoint(event, lines, {key: advert.source for key, (advert, _) in speaking.items()},
+        return Checkpoint(event, lines, {key: advert.source for key, (advert, _) in advertisers.items()},
                           who(one for one in self.rivals if one.master),
-                          who(one for one in self.rivals if not (one.hears and one.is_heard)), self.configuration,
+                          who(one for one in self.rivals if not (one.receives and one.is_heard)), self.configuration,
                           self.pid is not None, states(lines["told"]), called, refusal, first_crash(read(LOG)))
 
-    def add_rival(self, number: int, priority: int, hears: bool, is_heard: bool) -> None:
+    def add_rival(self, number: int, priority: int, receives: bool, is_heard: bool) -> None:
         """Another router for the instance of that number; one at a time for each."""
         one = self.instances[number % len(self.instances)]
         self.remove_rival(number)
@@ -447,7 +447,7 @@ class Host:
         group = GROUP4 if one.family == 4 else GROUP6
         own = f"10.{subnet}.0.1" if one.family == 4 else f"fd00:{subnet}::1"
         target = (one.source or own) if one.peers else group
-        rival = Rival(one, priority, one.peers[0] if one.peers else source, target, hears, is_heard)
+        rival = Rival(one, priority, one.peers[0] if one.peers else source, target, receives, is_heard)
         rival.begin(time.monotonic())
         self.rivals.append(rival)
 
@@ -480,7 +480,7 @@ def first_crash(log: str) -> str:
     return f"crashes after '{before.splitlines()[-2].partition(': ')[2]}'" if found else ""
 
 
-def balances(text: str) -> bool:
+def has_virtual_servers(text: str) -> bool:
     return "virtual_server " in text
 
 
@@ -489,8 +489,8 @@ def advert_line(advert: Advert, sender: str) -> str:
             f"({sender}) to {advert.destination} on {advert.node}: {' '.join(advert.addresses)}")
 
 
-def states(told: list[str]) -> dict[str, str]:
-    return {words[1].strip('"'): words[2] for words in map(str.split, told) if words[0] == "INSTANCE"}
+def states(notified: list[str]) -> dict[str, str]:
+    return {words[1].strip('"'): words[2] for words in map(str.split, notified) if words[0] == "INSTANCE"}
 
 
 def head(line: str) -> str:
@@ -499,7 +499,7 @@ def head(line: str) -> str:
     return found[0] if found else line
 
 
-def last_words(lines: Iterable[str]) -> list[str]:
+def last_notifications(lines: Iterable[str]) -> list[str]:
     """Returns the last state that each script reported for each instance or group."""
     found: dict[str, str] = {}
     for line in lines:

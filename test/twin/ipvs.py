@@ -23,9 +23,9 @@ ROLES = {1: "master", 2: "backup"}
 
 @functools.cache
 def library() -> bytes:
-    """Call this once before the capsules are created; they inherit the result."""
-    with tempfile.TemporaryDirectory() as folder:
-        target = pathlib.Path(folder, LIBRARY)
+    """Call this once before the sandboxes are created; they inherit the result."""
+    with tempfile.TemporaryDirectory() as directory:
+        target = pathlib.Path(directory, LIBRARY)
         subprocess.run(["cc", "-shared", "-fPIC", "-o", target, SOURCE, "-ldl"], check=True)
         return target.read_bytes()
 
@@ -33,9 +33,9 @@ def library() -> bytes:
 class WithSyncDaemons(IpvsStandIn):
     """Also keeps the kernel's two threads for connection synchronisation, by their roles."""
 
-    def __init__(self, folder: str) -> None:
+    def __init__(self, directory: str) -> None:
         self.sync_daemons: dict[int, dict[int, bytes]] = {}
-        super().__init__(folder)
+        super().__init__(directory)
 
     def _carry_out(self, command: int, data: dict[int, bytes]) -> list[tuple[int, dict[int, bytes]]]:
         if command == GET_DAEMON:
@@ -52,9 +52,9 @@ class WithSyncDaemons(IpvsStandIn):
 
 
 class Table:
-    def __init__(self, folder: str) -> None:
-        pathlib.Path(folder, LIBRARY).write_bytes(library())
-        self._kernel = WithSyncDaemons(folder)
+    def __init__(self, directory: str) -> None:
+        pathlib.Path(directory, LIBRARY).write_bytes(library())
+        self._kernel = WithSyncDaemons(directory)
         self.environment: dict[str, str] = self._kernel.environment
 
     def lines(self) -> list[str]:

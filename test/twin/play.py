@@ -4,17 +4,17 @@ import dataclasses
 import pathlib
 import signal
 
-from capsule import Capsule
-from compare import Explanation, Finding, judge
+from sandbox import Sandbox
+from compare import Explanation, Finding, evaluate
 from events import Event
 from generate import Case
-from host import LOG, Checkpoint, Host, balances, read
+from host import LOG, Checkpoint, Host, has_virtual_servers, read
 from replayed import difference
 
 END = Event("stop")
 # Dumps are compared until the first event that is not one of these. keepalived's dump keeps traces of what else
 # has happened, such as interfaces that are gone.
-UNEVENTFUL = ("start", "stop", "restart", "reload", "checks", "tracked file says", "bfd")
+UNEVENTFUL = ("start", "stop", "restart", "reload", "checks", "tracked file written", "bfd")
 
 
 def play(case: Case, binary: str | None, timeout: float) -> tuple[list[Checkpoint], str]:
@@ -24,11 +24,11 @@ def play(case: Case, binary: str | None, timeout: float) -> tuple[list[Checkpoin
     host.configure(case.configuration)
     host.test()
     found = []
-    compares_dumps = binary is not None and not balances(case.configuration)
+    compares_dumps = binary is not None and not has_virtual_servers(case.configuration)
     for event in (*case.events, END):
         again = difference(host, binary) if binary and event is END and host.pid is not None else ""
         event.happen(host)
-        host.rest(event.quiet(host) if binary and host.pid is not None else 0.02)
+        host.wait_idle(event.quiet(host) if binary and host.pid is not None else 0.02)
         checkpoint = host.checkpoint(str(event))
         compares_dumps = compares_dumps and event.kind.startswith(UNEVENTFUL)
         found.append(dataclasses.replace(checkpoint, again=again, dumps=host.dumps() if compares_dumps and checkpoint.runs else {}))
@@ -37,7 +37,7 @@ def play(case: Case, binary: str | None, timeout: float) -> tuple[list[Checkpoin
 
 def run(case: Case, binaries: tuple[str, str], known: list[Explanation], timeout: float = 1.0) -> tuple[list[Finding], list[str]]:
     """Runs all three hosts at once; returns the differences and the logs."""
-    capsules = [Capsule(lambda binary=binary: play(case, binary, timeout), pathlib.Path(binary).parent if binary else None)
-                for binary in (*binaries, None)]
-    (ours, log), (theirs, their_log), (bare, _) = (capsule.result() for capsule in capsules)
-    return judge(case, ours, theirs, bare, known), [log, their_log]
+    sandboxes = [Sandbox(lambda binary=binary: play(case, binary, timeout), pathlib.Path(binary).parent if binary else None)
+                 for binary in (*binaries, None)]
+    (ours, log), (theirs, their_log), (bare, _) = (sandbox.result() for sandbox in sandboxes)
+    return evaluate(case, ours, theirs, bare, known), [log, their_log]

@@ -6,16 +6,16 @@ import struct
 import subprocess
 from collections.abc import Callable
 
-from capsule import at_the_wire
+from sandbox import in_peer_namespace
 
 # By their ports. Each has an address of its own, for without NAT all have the service's port.
 ADDRESSES = {8001: "10.9.0.11", 8002: "10.9.0.12", 8003: "10.9.0.13"}
 SORRY = "10.9.0.19 8009"
 HEAD = b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n"
-WELL = "well"
+HEALTHY = "well"
 # None means no response, with the connection left open.
 ANSWERS: dict[str, bytes | None] = {
-    WELL: HEAD + b"\r\nok",
+    HEALTHY: HEAD + b"\r\nok",
     "with an error": b"HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n",
     "with another page": HEAD + b"\r\nno",
     "with a line that is no header": HEAD + b"nonsense\r\n\r\nok",
@@ -38,11 +38,11 @@ class RealServers:
         self._read_with, self._forget = read_with, forget
         self._listeners: dict[int, socket.socket] = {}
         self._manners: dict[int, str] = {}
-        with at_the_wire():
+        with in_peer_namespace():
             commands = ["link set lo up", *(f"addr add {address}/32 dev lo" for address in ADDRESSES.values())]
             subprocess.run(["ip", "-batch", "-"], input="\n".join(commands), text=True, check=True)
         for port in ADDRESSES:
-            self.behave(port, WELL)
+            self.behave(port, HEALTHY)
 
     def behave(self, port: int, manner: str) -> None:
         self._manners[port] = manner
@@ -52,7 +52,7 @@ class RealServers:
             self._listen(port)
 
     def _listen(self, port: int) -> None:
-        with at_the_wire():
+        with in_peer_namespace():
             listener = socket.create_server((ADDRESSES[port], port), backlog=64)
         listener.setblocking(False)
         self._listeners[port] = listener

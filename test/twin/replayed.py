@@ -5,9 +5,9 @@ import json
 import operator
 import pathlib
 
-from host import PARENT_PID, PLACE, Host, read
+from host import PARENT_PID, RUN_DIRECTORY, Host, read
 
-REPORT, SOCKET = f"{PLACE}/report", PARENT_PID.replace(".pid", ".sock")
+REPORT, SOCKET = f"{RUN_DIRECTORY}/report", PARENT_PID.replace(".pid", ".sock")
 # A report's times are rounded.
 ROUNDING = 0.001
 
@@ -27,9 +27,9 @@ def difference(host: Host, binary: str) -> str:
     done = host.run(program, "simulate", f"--replay={REPORT}", "--json")
     if kept.returncode or done.returncode:
         return (kept.stderr or done.stderr).strip()
-    told = moves([line["event"] for line in map(json.loads, read(REPORT).splitlines()) if line.get("kind") == "event"])
+    reported = moves([line["event"] for line in map(json.loads, read(REPORT).splitlines()) if line.get("kind") == "event"])
     for name, again in moves(list(map(json.loads, done.stdout.splitlines()))).items():
-        first = told.get(name, [])[-len(again):]
+        first = reported.get(name, [])[-len(again):]
         same = [one["text"] == other["text"] and abs(one["at"] - other["at"]) < ROUNDING for one, other in zip(first, again)]
         if len(first) < len(again) or not all(same):
             return f"{name} decided {[one['text'] for one in first]}, and again {[one['text'] for one in again]}"

@@ -7,7 +7,7 @@ import re
 from compare import Finding
 from generate import Case
 
-MOST, WIDTH, ALIKE = 12, 180, 4
+MAX_LINES, WIDTH, ALIKE = 12, 180, 4
 
 
 def describe(case: Case, found: list[Finding]) -> str:
@@ -18,8 +18,8 @@ def describe(case: Case, found: list[Finding]) -> str:
         if event.kind == "reload":
             lines += changes(text, str(event.arguments[0]))
             text = str(event.arguments[0])
-    lines += [f"  {len(case.events)}. stop", "", *map(str, found[:MOST])]
-    lines += [f"… and {len(found) - MOST} more"] if len(found) > MOST else []
+    lines += [f"  {len(case.events)}. stop", "", *map(str, found[:MAX_LINES])]
+    lines += [f"… and {len(found) - MAX_LINES} more"] if len(found) > MAX_LINES else []
     return "\n".join(line if len(line) <= WIDTH or "\n" in line else line[:WIDTH] + " …" for line in lines) + "\n"
 
 

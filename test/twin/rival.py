@@ -31,13 +31,13 @@ def packed(one: str) -> bytes:
 
 @dataclasses.dataclass
 class Rival:
-    """`hears` and `is_heard` may be switched off: packets lost one way."""
+    """`receives` and `is_heard` may be switched off: packets lost one way."""
 
     instance: Instance
     priority: int
     source: str
     destination: str
-    hears: bool = True
+    receives: bool = True
     is_heard: bool = True
     master: bool = False
     deadline: float = 0.0
@@ -53,9 +53,9 @@ class Rival:
         self.instance = instance
         return True
 
-    def hear(self, advert: Advert, now: float) -> None:
+    def receive(self, advert: Advert, now: float) -> None:
         """RFC 9568 section 6.4, with preemption."""
-        if not self.hears or advert.vrid != self.instance.vrid or advert.version != self.instance.version:
+        if not self.receives or advert.vrid != self.instance.vrid or advert.version != self.instance.version:
             return
         stronger = (advert.priority, packed(advert.source)) > (self.priority, packed(self.source))
         if self.master and stronger:

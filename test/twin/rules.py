@@ -14,10 +14,10 @@ from host import INTERFACES, Checkpoint, own_addresses
 KERNEL = ("links", "settings", "addresses", "first", "routes", "rules", "table")
 OWN = {address.split("/")[0] for name in INTERFACES for address in own_addresses(name)}
 # The position of an address among the others is checked by "first".
-PLACE = re.compile(r" secondary| deprecated| flags \S+")
+ADDRESS_FLAGS = re.compile(r" secondary| deprecated| flags \S+")
 
 
-def broken(here: Checkpoint, bare: Checkpoint) -> Iterator[str]:
+def violations(here: Checkpoint, bare: Checkpoint) -> Iterator[str]:
     dead = {line.split()[0] for one in (here, bare) for line in one.lines["links"] if "no-carrier" in line}
     here, bare = without_link_local(here, dead), without_link_local(bare, dead)
     found = instances(parse(here.configuration)) if here.configuration else []
@@ -32,7 +32,7 @@ def broken(here: Checkpoint, bare: Checkpoint) -> Iterator[str]:
             yield from addresses_of(one, here, found)
             yield from source_of(one, here, bare)
         yield from fault_without_reason(here, found)
-        yield from nobody_answers(here, found)
+        yield from unanswered_vips(here, found)
         yield from sync_daemons(here)
     else:
         yield from left_behind(here, bare, virtual)
@@ -47,9 +47,9 @@ def without_link_local(one: Checkpoint, links: set[str]) -> Checkpoint:
 
 def own_things_gone(here: Checkpoint, bare: Checkpoint) -> Iterator[str]:
     """Addresses only: links and routes follow from them and from what is asked of the host."""
-    there = {PLACE.sub("", line) for line in here.lines["addresses"]}
+    there = {ADDRESS_FLAGS.sub("", line) for line in here.lines["addresses"]}
     for line in bare.lines["addresses"]:
-        if PLACE.sub("", line) not in there:
+        if ADDRESS_FLAGS.sub("", line) not in there:
             yield f"the host's own address is gone: {line}"
 
 
@@ -59,7 +59,7 @@ def address_of(line: str) -> str:
 
 def two_masters(here: Checkpoint, found: list[Instance]) -> Iterator[str]:
     known = {(one.vrid, one.family) for one in found}
-    for vrid, family in sorted(here.speaking.keys() & here.rivals & known - here.lonely):
+    for vrid, family in sorted(here.advertisers.keys() & here.rivals & known - here.lonely):
         yield f"two masters: VRID {vrid}, IPv{family}"
 
 
@@ -100,9 +100,9 @@ def is_up(one: Instance, here: Checkpoint) -> bool:
 
 def source_of(one: Instance, here: Checkpoint, bare: Checkpoint) -> Iterator[str]:
     """A master with carrier sends adverts, from an address that belongs to the host."""
-    source = here.speaking.get((one.vrid, one.family))
+    source = here.advertisers.get((one.vrid, one.family))
     master = here.states.get(one.name) == "MASTER"
-    is_heard = not one.peers or (is_whole(here) and all(peer in neighbours(one.interface) for peer in one.peers))
+    is_heard = not one.peers or (is_intact(here) and all(peer in neighbours(one.interface) for peer in one.peers))
     if source is None and master and is_up(one, here) and is_heard:
         yield f"{one.name} says it is master, and sends no adverts"
     if source is not None and not master:
@@ -121,21 +121,21 @@ def neighbours(name: str) -> list[str]:
 
 def fault_without_reason(here: Checkpoint, found: list[Instance]) -> Iterator[str]:
     """No instance is in FAULT if the host is intact and neither it nor a member of its group tracks anything else."""
-    if is_whole(here) and "unicast_fault_no_peer" not in here.configuration:
+    if is_intact(here) and "unicast_fault_no_peer" not in here.configuration:
         yield from (f"{one.name} is in fault for no reason" for one in found
-                    if here.states.get(one.name) == "FAULT" and is_well(here, found if has_group(here) else [one]))
+                    if here.states.get(one.name) == "FAULT" and can_be_master(here, found if has_group(here) else [one]))
 
 
 def has_group(here: Checkpoint) -> bool:
     return "vrrp_sync_group" in here.configuration
 
 
-def is_well(here: Checkpoint, found: list[Instance]) -> bool:
+def can_be_master(here: Checkpoint, found: list[Instance]) -> bool:
     held = {address_of(line) for line in here.lines["addresses"]}
     return all(not one.tracks and is_up(one, here) and (not one.source or one.source in held) for one in found)
 
 
-def is_whole(here: Checkpoint) -> bool:
+def is_intact(here: Checkpoint) -> bool:
     """The host's links and own addresses are as they were made."""
     there = {" ".join(line.split()[:2]) for line in here.lines["addresses"]}
     up = {line.split()[0] for line in here.lines["links"] if " up mtu" in line and "no-carrier" not in line}
@@ -144,9 +144,9 @@ def is_whole(here: Checkpoint) -> bool:
     return all(map(is_good, INTERFACES)) and no_ipv6.isdisjoint(INTERFACES)
 
 
-def nobody_answers(here: Checkpoint, found: list[Instance]) -> Iterator[str]:
+def unanswered_vips(here: Checkpoint, found: list[Instance]) -> Iterator[str]:
     """In a settled state every backup has a master, unless its sync group has a reason to wait for a member."""
-    if has_group(here) and (here.rivals or here.lonely or not is_whole(here) or not is_well(here, found)):
+    if has_group(here) and (here.rivals or here.lonely or not is_intact(here) or not can_be_master(here, found)):
         return
     for one in found:
         router = one.vrid, one.family

@@ -3,13 +3,13 @@
 import dataclasses
 import pathlib
 
-PLACE = "/run/t"
-CALLS = f"{PLACE}/calls"
+RUN_DIRECTORY = "/run/t"
+CALLS = f"{RUN_DIRECTORY}/calls"
 SHEBANG = "#!/bin/sh\n"
-CHECK = f"[ -e {PLACE}/hang ] && exec sleep 60\n[ ! -e {PLACE}/bad ]\n"
-TELL = f'echo "$*" >{CALLS}\n'
+CHECK = f"[ -e {RUN_DIRECTORY}/hang ] && exec sleep 60\n[ ! -e {RUN_DIRECTORY}/bad ]\n"
+NOTIFY = f'echo "$*" >{CALLS}\n'
 # The arguments of `sleep` by which the processes of notify scripts are recognised.
-SLEEPERS = {"7001": "a lasting notify script", "7002": "the service of a notify script"}
+SLEEPERS = {"7001": "a long-running notify script", "7002": "the service of a notify script"}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -38,8 +38,8 @@ def forms_of(name: str, body: str) -> dict[str, Script]:
             f"{name}-noisy": Script(f"{SHEBANG}cat\nhead -c 1M /dev/zero\nsleep 1 &\nexec <&- 2>&-\n{body}")}
 
 
-CHECKS, TELLS = forms_of("check", CHECK), forms_of("tell", TELL)
-SCRIPTS = {**CHECKS, **TELLS,
+CHECKS, NOTIFY_SCRIPTS = forms_of("check", CHECK), forms_of("tell", NOTIFY)
+SCRIPTS = {**CHECKS, **NOTIFY_SCRIPTS,
            "lasting": Script(f"{SHEBANG}exec sleep 7001\n"),
            "starter": Script(f"{SHEBANG}sleep 7002 &\n")}
 

@@ -6,14 +6,14 @@ import signal
 from configuration import Instance
 from events import WITH_SERVERS, kind
 from host import CHECKERS_PID, Host
-from real_servers import ADDRESSES, MANNERS, REFUSES, WELL
+from real_servers import ADDRESSES, MANNERS, REFUSES, HEALTHY
 
 # A silent server costs the whole connect_timeout, twice.
 SILENCE = 0.5
 
 
 def server(source: random.Random, _: list[Instance]) -> tuple[object, ...]:
-    return source.choice(list(ADDRESSES)), source.choice((WELL, WELL, REFUSES, REFUSES, *MANNERS))
+    return source.choice(list(ADDRESSES)), source.choice((HEALTHY, HEALTHY, REFUSES, REFUSES, *MANNERS))
 
 
 @kind(0, server, extra=SILENCE)
@@ -29,9 +29,9 @@ def all_servers_fail(host: Host) -> None:
 
 
 @kind(0, extra=SILENCE)
-def all_servers_are_well(host: Host) -> None:
+def all_servers_recover(host: Host) -> None:
     for port in ADDRESSES:
-        server_answers(host, port, WELL)
+        server_answers(host, port, HEALTHY)
 
 
 @kind(0, extra=SILENCE)
@@ -40,7 +40,7 @@ def kill_the_checkers(host: Host) -> None:
 
 
 WITH_SERVERS.update({
-    "server answers": 30, "all servers fail": 5, "all servers are well": 8, "kill the checkers": 5, "restart": 4,
+    "server answers": 30, "all servers fail": 5, "all servers recover": 8, "kill the checkers": 5, "restart": 4,
     "kill everything and start": 3, "kill the child": 1, "reload unchanged": 5, "stop": 2, "checks fail": 4, "checks succeed": 5,
-    "another router": 3, "the other router is gone": 3, "link flaps": 1, "virtual address removed": 1, "stand still": 1,
+    "another router": 3, "the other router is gone": 3, "link flaps": 1, "virtual address removed": 1, "freeze": 1,
 })

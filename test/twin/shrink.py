@@ -32,24 +32,24 @@ def shrink(case: Case, wanted: str, trials: Trials) -> Case:
         half = len(cuts) // 2
         return together(together(case, cuts[:half]), cuts[half:]) if half else case
 
-    for cuts in (events_away, blocks_away, lines_away):
+    for cuts in (without_events, without_blocks, without_lines):
         case = together(case, good(case, list(cuts(case))))
     return case
 
 
-def events_away(case: Case) -> Iterator[Cut]:
+def without_events(case: Case) -> Iterator[Cut]:
     def without(gone: Event) -> Cut:
         return lambda one: dataclasses.replace(one, events=tuple(event for event in one.events if event is not gone))
     return map(without, case.events)
 
 
-def blocks_away(case: Case) -> Iterator[Cut]:
+def without_blocks(case: Case) -> Iterator[Cut]:
     """Whole instances, scripts, groups."""
     return (with_texts(lambda root, gone=line.words: drop(root, lambda one: one.words == gone))
             for line in parse(case.configuration).inside or [])
 
 
-def lines_away(case: Case) -> Iterator[Cut]:
+def without_lines(case: Case) -> Iterator[Cut]:
     for outer in parse(case.configuration).inside or []:
         for line in outer.inside or []:
             yield with_texts(lambda root, head=outer.words, gone=line.text(): drop_inside(root, head, gone))

@@ -5,7 +5,7 @@ import random
 import server_events  # noqa: F401: its events may be drawn
 from configuration import Line, block, parse, render
 from generate import Generator, trackers
-from host import FIFO, PLACE
+from host import FIFO, RUN_DIRECTORY
 from real_servers import ADDRESSES, SORRY
 
 GROUP = "SHOP"
@@ -15,7 +15,7 @@ TIMES = ("delay_loop 0.5", "connect_timeout 0.4", "retry 1", "delay_before_retry
 SETTINGS = (
     ("lb_algo", 1000, ("rr", "wrr", "wlc", "sh")), ("lb_kind", 1000, ("NAT", "DR", "TUN")), ("protocol", 900, ("TCP",)),
     ("alpha", 250, ("",)), ("omega", 200, ("",)), ("quorum", 250, ("1", "2", "3")), ("hysteresis", 150, ("1",)),
-    ("quorum_up", 300, (f'"{PLACE}/tell own VS {{}} up"',)), ("quorum_down", 300, (f'"{PLACE}/tell own VS {{}} down"',)),
+    ("quorum_up", 300, (f'"{RUN_DIRECTORY}/tell own VS {{}} up"',)), ("quorum_down", 300, (f'"{RUN_DIRECTORY}/tell own VS {{}} down"',)),
     ("persistence_timeout", 150, ("50", "360")), ("persistence_granularity", 50, ("255.255.255.0",)), ("ops", 40, ("",)),
     ("inhibit_on_failure", 80, ("",)), ("ha_suspend", 40, ("",)), ("virtualhost", 50, ("example.org",)),
     ("sorry_server", 300, (SORRY, f"{ADDRESSES[8001]} 8001")), ("sorry_server_inhibit", 60, ("",)),
@@ -23,7 +23,7 @@ SETTINGS = (
 OF_A_SERVER = (
     ("weight", 400, ("0", "1", "3", "100")), ("inhibit_on_failure", 150, ("",)), ("lb_kind", 60, ("NAT", "TUN")),
     ("uthreshold", 60, ("100",)), ("lthreshold", 60, ("50",)), ("alpha", 60, ("",)),
-    ("notify_up", 250, (f'"{PLACE}/tell own RS {{}} up"',)), ("notify_down", 250, (f'"{PLACE}/tell own RS {{}} down"',)),
+    ("notify_up", 250, (f'"{RUN_DIRECTORY}/tell own RS {{}} up"',)), ("notify_down", 250, (f'"{RUN_DIRECTORY}/tell own RS {{}} down"',)),
 )
 
 
@@ -67,7 +67,7 @@ def check(source: random.Random) -> list[Line]:
     """A server sometimes has no check, and is then always up."""
     page = block("url", "path /", *source.choice((("status_code 200",), (), ("digest 444bcb3a3fcf8389296c49467f27e1d6",))))
     return [source.choice((block("TCP_CHECK", "connect_timeout 0.4"), block("HTTP_GET", page, "connect_timeout 0.4"),
-                           block("HTTP_GET", page), block("MISC_CHECK", f'misc_path "{PLACE}/check"', "misc_timeout 1")))
+                           block("HTTP_GET", page), block("MISC_CHECK", f'misc_path "{RUN_DIRECTORY}/check"', "misc_timeout 1")))
             ] if source.random() < 0.9 else []
 
 

@@ -12,12 +12,12 @@ import sys
 import tempfile
 import time
 
-from real_servers import KINDS, Site, configuration
+from real_servers import KINDS, RealServers, configuration
 
 MODULES = ("ip_vs", "ip_vs_rr")
 DEADLINE = 120
 # A second more than the longest way to a verdict: one retry, a second apart.
-CALM = 4
+QUIET_SECONDS = 4
 # No verdict changes after this time.
 SILENCE = 30
 
@@ -25,24 +25,24 @@ SILENCE = 30
 class Side:
     """One daemon and its servers."""
 
-    def __init__(self, folder, daemon):
-        self.folder, self.daemon = folder, daemon
-        folder.mkdir()
-        self.site = Site(folder)
+    def __init__(self, directory, daemon):
+        self.directory, self.daemon = directory, daemon
+        directory.mkdir()
+        self.servers = RealServers(directory)
         self.process = None
 
     def start(self):
-        self.site.start()
-        config = self.folder / "keepalived.conf"
-        config.write_text(configuration(self.folder))
+        self.servers.start()
+        config = self.directory / "keepalived.conf"
+        config.write_text(configuration(self.directory))
         pids = [f"--{kind}={config}.{kind}" for kind in ("pid", "vrrp_pid", "checkers_pid")]
-        with self.site.space.network(), open(self.folder / "log", "w") as log:
+        with self.servers.space.network(), open(self.directory / "log", "w") as log:
             self.process = subprocess.Popen([self.daemon, "-n", "-l", "-D", "-G", "-C", *pids, "-f", str(config)],
                                             stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT)
 
     def up(self):
         """The kinds whose server is in the table."""
-        with self.site.space.network():
+        with self.servers.space.network():
             table = pathlib.Path("/proc/thread-self/net/ip_vs").read_text().splitlines()[3:]
         services, found = {kind.number: kind.name for kind in KINDS}, set()
         for line in table:
@@ -53,13 +53,13 @@ class Side:
         return found
 
     def words(self, name):
-        path = self.folder / name
-        return path.read_text(errors="replace").replace(str(self.folder), "/FOLDER").splitlines() if path.exists() else []
+        path = self.directory / name
+        return path.read_text(errors="replace").replace(str(self.directory), "/FOLDER").splitlines() if path.exists() else []
 
     def stop(self):
         self.process.terminate()
         self.process.wait(60)
-        self.site.stop()
+        self.servers.stop()
 
 
 def settle(sides, expected):
@@ -71,7 +71,7 @@ def settle(sides, expected):
         if now != size:
             size, changed = now, time.monotonic()
         quiet = time.monotonic() - changed
-        if quiet > SILENCE or (quiet > CALM and all(side.up() == expected for side in sides)):
+        if quiet > SILENCE or (quiet > QUIET_SECONDS and all(side.up() == expected for side in sides)):
             break
         time.sleep(0.1)
     return [sorted(side.up()) for side in sides]
@@ -87,12 +87,12 @@ def main():
     daemon, keepalived, output = sys.argv[1:]
     subprocess.run(["modprobe", "-a", *MODULES], check=False)
     everything = {kind.name for kind in KINDS}
-    with tempfile.TemporaryDirectory() as folder:
-        sides = [Side(pathlib.Path(folder) / name, binary) for name, binary in (("theirs", keepalived), ("ours", daemon))]
+    with tempfile.TemporaryDirectory() as directory:
+        sides = [Side(pathlib.Path(directory) / name, binary) for name, binary in (("theirs", keepalived), ("ours", daemon))]
         verdicts = {}
         for event, expected in (("start", everything), *(("fail", set()), ("recover", everything)) * 2):
             for side in sides:
-                getattr(side if event == "start" else side.site, event)()
+                getattr(side if event == "start" else side.servers, event)()
             verdicts[f"{event} {len(verdicts)}"] = settle(sides, expected)
             record(output, sides, verdicts)
             print(event, *(len(names) for names in list(verdicts.values())[-1]), flush=True)

@@ -3,7 +3,7 @@ lacks (IPVS, a systemd of our own).
 
 Everything needed is fetched from Debian once (`apt-get download`, nothing is installed)
 into CACHE. The guest sees its root read-only under an overlay in memory, so that whatever
-a command changes is gone afterwards, but for the shared folder. There is no network
+a command changes is gone afterwards, but for the shared directory. There is no network
 device but lo. KVM is used where it can boot this kernel, else emulation: slow, and timers
 run late, so compare within one run and wait for events.
 """
@@ -32,8 +32,8 @@ KERNEL_LINE = ("console=ttyS0", "panic=-1", "oops=panic", "mitigations=off", "no
 # On the way from the initramfs to the root.
 FIRST_MODULES = ("virtio_pci", "virtio_console", "virtio_rng", "9pnet_virtio", "9p", "overlay")
 # Of the kernel's modules: what tests of a network daemon can ask for.
-MODULE_FOLDERS = ("net", "lib", "crypto", "arch", "fs/9p", "fs/netfs", "fs/fscache", "fs/overlayfs", "fs/nls",
-                  "drivers/net", "drivers/virtio", "drivers/char", "drivers/block", "drivers/vhost")
+MODULE_DIRECTORIES = ("net", "lib", "crypto", "arch", "fs/9p", "fs/netfs", "fs/fscache", "fs/overlayfs", "fs/nls",
+                      "drivers/net", "drivers/virtio", "drivers/char", "drivers/block", "drivers/vhost")
 ROOT_PACKAGES = ("systemd", "systemd-sysv", "init-system-helpers", "dbus", "iproute2", "procps", "kmod", "curl",
                  "nginx-light", "psmisc", "netbase", "libstdc++6", "python3-minimal")
 SUITE = "bookworm"
@@ -55,7 +55,7 @@ def output_of(*command, **options):
 
 
 @contextlib.contextmanager
-def obtaining(what):
+def unavailable_on_error(what):
     """A failure in this context makes the machine unavailable, with a one-line reason."""
     try:
         yield
@@ -65,64 +65,64 @@ def obtaining(what):
         raise Unavailable(f"no {what}: {' '.join(details.split()[-30:])}") from error
 
 
-def fetch(folder, *packages):
+def fetch(directory, *packages):
     """Downloads packages; refreshes the lists if they are missing or old. Raises Unavailable."""
     apt = ["apt-get", "-qq", "-o", "APT::Sandbox::User=root", "-o", "Acquire::http::Timeout=20"]
     command = [*apt, "download", *packages]
-    if subprocess.run(command, cwd=folder, capture_output=True, check=False).returncode == 0:
+    if subprocess.run(command, cwd=directory, capture_output=True, check=False).returncode == 0:
         return
-    with obtaining(" ".join(packages)):
+    with unavailable_on_error(" ".join(packages)):
         subprocess.run([*apt, "update"], check=True, capture_output=True)
-        subprocess.run(command, cwd=folder, check=True, capture_output=True)
+        subprocess.run(command, cwd=directory, check=True, capture_output=True)
 
 
 @contextlib.contextmanager
-def made_once(place):
-    """Yields a folder to fill, or None when `place` is there; moves it into place when complete."""
+def cached_directory(path):
+    """Yields a directory to fill, or None when `path` is there; moves it into place when complete."""
     CACHE.mkdir(parents=True, exist_ok=True)
     with (CACHE / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if place.exists():
+        if path.exists():
             yield None
             return
         fresh = pathlib.Path(tempfile.mkdtemp(dir=CACHE))
         try:
             yield fresh
             fresh.chmod(0o755)
-            fresh.rename(place)
+            fresh.rename(path)
         finally:
             shutil.rmtree(fresh, ignore_errors=True)
 
 
 def kernel():
-    """A folder with vmlinux, lib/modules and a static busybox."""
-    place = CACHE / "kernel"
-    with obtaining("kernel"), made_once(place) as folder:
-        if folder:
-            make_kernel(folder)
-    return place
+    """A directory with vmlinux, lib/modules and a static busybox."""
+    path = CACHE / "kernel"
+    with unavailable_on_error("kernel"), cached_directory(path) as directory:
+        if directory:
+            make_kernel(directory)
+    return path
 
 
-def make_kernel(folder):
+def make_kernel(directory):
     print("fetching Debian's kernel, once (70 MB)", flush=True)
-    fetch(folder, "linux-image-amd64", "busybox-static")
-    fetch(folder, output_of("dpkg-deb", "-f", next(folder.glob("linux-*.deb")), "Depends").split()[0])
-    for archive in folder.glob("*.deb"):
-        subprocess.run(["dpkg-deb", "-x", archive, folder / "all"], check=True)
+    fetch(directory, "linux-image-amd64", "busybox-static")
+    fetch(directory, output_of("dpkg-deb", "-f", next(directory.glob("linux-*.deb")), "Depends").split()[0])
+    for archive in directory.glob("*.deb"):
+        subprocess.run(["dpkg-deb", "-x", archive, directory / "all"], check=True)
         archive.unlink()
-    version = next((folder / "all/lib/modules").iterdir()).name
-    modules = folder / "lib/modules" / version
+    version = next((directory / "all/lib/modules").iterdir()).name
+    modules = directory / "lib/modules" / version
     modules.mkdir(parents=True)
     for name in ("modules.builtin", "modules.builtin.modinfo", "modules.order"):
-        shutil.copy(folder / "all/lib/modules" / version / name, modules)
-    for name in MODULE_FOLDERS:
-        source = folder / "all/lib/modules" / version / "kernel" / name
+        shutil.copy(directory / "all/lib/modules" / version / name, modules)
+    for name in MODULE_DIRECTORIES:
+        source = directory / "all/lib/modules" / version / "kernel" / name
         if source.is_dir():
             shutil.copytree(source, modules / "kernel" / name, ignore=shutil.ignore_patterns("wireless", "ethernet"))
-    subprocess.run(["depmod", "-b", folder, version], check=True, capture_output=True)
-    shutil.copy(folder / "all/bin/busybox", folder / "busybox")
-    (folder / "vmlinux").write_bytes(unpacked(next((folder / "all/boot").glob("vmlinuz*"))))
-    shutil.rmtree(folder / "all")
+    subprocess.run(["depmod", "-b", directory, version], check=True, capture_output=True)
+    shutil.copy(directory / "all/bin/busybox", directory / "busybox")
+    (directory / "vmlinux").write_bytes(unpacked(next((directory / "all/boot").glob("vmlinuz*"))))
+    shutil.rmtree(directory / "all")
 
 
 def unpacked(image):
@@ -139,15 +139,15 @@ def unpacked(image):
 def initramfs():
     """busybox, guest_init and the first modules in the order they load."""
     source = kernel()
-    place = CACHE / f"initramfs-{zlib.crc32((HERE / 'guest_init').read_bytes()):x}"
-    with obtaining("initramfs"), made_once(place) as folder:
-        if folder:
-            make_initramfs(source, folder)
-    return place / "image"
+    path = CACHE / f"initramfs-{zlib.crc32((HERE / 'guest_init').read_bytes()):x}"
+    with unavailable_on_error("initramfs"), cached_directory(path) as directory:
+        if directory:
+            make_initramfs(source, directory)
+    return path / "image"
 
 
-def make_initramfs(source, folder):
-    root = folder / "root"
+def make_initramfs(source, directory):
+    root = directory / "root"
     (root / "bin").mkdir(parents=True)
     (root / "modules").mkdir()
     shutil.copy(source / "busybox", root / "bin/busybox")
@@ -165,26 +165,26 @@ def make_initramfs(source, folder):
     names = output_of("find", ".", cwd=root)
     archive = subprocess.run([source / "busybox", "cpio", "-o", "-H", "newc"], input=names.encode(), cwd=root,
                              capture_output=True, check=True).stdout
-    (folder / "image").write_bytes(archive)
+    (directory / "image").write_bytes(archive)
     shutil.rmtree(root)
 
 
 def debian_root(extra=()):
     """A minimal Debian with systemd and these packages besides; one for each set."""
     packages = sorted({*ROOT_PACKAGES, *extra})
-    place = CACHE / f"root-{SUITE}-{hash_of(packages):x}"
-    with obtaining("Debian root"), made_once(place) as folder:
-        if folder:
+    path = CACHE / f"root-{SUITE}-{hash_of(packages):x}"
+    with unavailable_on_error("Debian root"), cached_directory(path) as directory:
+        if directory:
             print("building a Debian root, once (75 MB)", flush=True)
-            make_root(folder, packages)
-    return place
+            make_root(directory, packages)
+    return path
 
 
 def hash_of(words):
     return zlib.crc32(" ".join(words).encode())
 
 
-def make_root(folder, packages):
+def make_root(directory, packages):
     tool = pathlib.Path(tempfile.mkdtemp(dir=CACHE))
     try:
         fetch(tool, "mmdebstrap")
@@ -193,7 +193,7 @@ def make_root(folder, packages):
         subprocess.run(
             ["mmdebstrap", "--quiet", "--mode=root", "--variant=minbase", f"--include={','.join(packages)}", *exclude,
              "--customize-hook=echo 11111111111111111111111111111111 >$1/etc/machine-id; echo vm >$1/etc/hostname",
-             SUITE, folder],
+             SUITE, directory],
             check=True, capture_output=True, env={**os.environ, "PATH": f"{tool}/usr/bin:{os.environ['PATH']}"})
     finally:
         shutil.rmtree(tool)
@@ -201,11 +201,11 @@ def make_root(folder, packages):
 
 def package(name):
     """Debian's package of that name, as a file."""
-    place = CACHE / f"package-{name}"
-    with obtaining(name), made_once(place) as folder:
-        if folder:
-            fetch(folder, name)
-    return next(place.glob("*.deb"))
+    path = CACHE / f"package-{name}"
+    with unavailable_on_error(name), cached_directory(path) as directory:
+        if directory:
+            fetch(directory, name)
+    return next(path.glob("*.deb"))
 
 
 def require_qemu():
@@ -274,21 +274,21 @@ def run_machine(job, command, limit):
     try:
         qemu.wait(limit)
     except subprocess.TimeoutExpired:
-        print(last_words(job), file=sys.stderr)
+        print(log_tail(job), file=sys.stderr)
         return EXIT_TIMEOUT
     finally:
         qemu.kill()
         qemu.wait()
     status = job / "guest/status"
     if not status.is_file():
-        raise Broken(last_words(job))
+        raise Broken(log_tail(job))
     return int(status.read_text())
 
 
-def last_words(job):
+def log_tail(job):
     kernel_log = (job / "kernel.log").read_text(errors="replace").splitlines()
     return "\n".join([*kernel_log[-60:], (job / "qemu.log").read_text()])
 
 
-def command_line(words, folder):
-    return f"cd {shlex.quote(str(folder))} && exec {shlex.join(words)}"
+def command_line(words, directory):
+    return f"cd {shlex.quote(str(directory))} && exec {shlex.join(words)}"

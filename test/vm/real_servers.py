@@ -60,21 +60,21 @@ KINDS = tuple(Kind(name, number, port, check, *more) for number, (name, port, ch
 TIMES = "connect_timeout 15\n retry 1\n delay_before_retry 1\n delay_loop 1"
 
 
-def configuration(folder):
+def configuration(directory):
     blocks = []
     for kind in KINDS:
-        check = kind.check.replace("%s", TIMES).replace("FOLDER", str(folder)).replace("SUM", digest(folder))
-        scripts = "".join(f' {event} "{folder}/told {event} {kind.number}"\n' for event in ("notify_up", "notify_down"))
-        quorum = "".join(f' {event} "{folder}/told {event} {kind.number}"\n' for event in ("quorum_up", "quorum_down"))
+        check = kind.check.replace("%s", TIMES).replace("FOLDER", str(directory)).replace("SUM", digest(directory))
+        scripts = "".join(f' {event} "{directory}/told {event} {kind.number}"\n' for event in ("notify_up", "notify_down"))
+        quorum = "".join(f' {event} "{directory}/told {event} {kind.number}"\n' for event in ("quorum_up", "quorum_down"))
         blocks.append(f"virtual_server 192.0.2.{kind.number} 80 {{\n lb_algo rr\n lb_kind NAT\n protocol TCP\n warmup 0\n{quorum}"
                       f" real_server {kind.server} {kind.port} {{\n{scripts} {check}\n }}\n}}\n")
-    return (f"global_defs {{\n script_user root\n lvs_notify_fifo {folder}/fifo\n}}\n"
-            f"track_file number {{\n file {folder}/number\n weight 1\n}}\n" + "".join(blocks))
+    return (f"global_defs {{\n script_user root\n lvs_notify_fifo {directory}/fifo\n}}\n"
+            f"track_file number {{\n file {directory}/number\n weight 1\n}}\n" + "".join(blocks))
 
 
-def digest(folder):
+def digest(directory):
     """Of the page, as genhash has it."""
-    return subprocess.run(["md5sum", folder / "www/page"], stdout=subprocess.PIPE, text=True, check=True).stdout[:32]
+    return subprocess.run(["md5sum", directory / "www/page"], stdout=subprocess.PIPE, text=True, check=True).stdout[:32]
 
 
 NGINX = """
@@ -111,11 +111,11 @@ def close(listener):
     listener.close()
 
 
-class Site:
-    """The servers of one namespace; `folder` is where everything of theirs lies."""
+class RealServers:
+    """The servers of one namespace; `directory` is where everything of theirs lies."""
 
-    def __init__(self, folder):
-        self.folder = folder
+    def __init__(self, directory):
+        self.directory = directory
         self.space = Space(commands=["ip addr add 10.99.0.1/32 dev lo"])
         self.processes = {}
         self.sockets = []
@@ -124,32 +124,32 @@ class Site:
     def start(self):
         self.space.ready()
         for name in ("www", "empty"):
-            (self.folder / name).mkdir()
-        (self.folder / "empty/changing").write_text("not this one\n")
-        self.script("told", f'echo "$@" >>{self.folder}/scripts\n')
-        self.script("misc", f'exit $(cat {self.folder}/status)\n')
+            (self.directory / name).mkdir()
+        (self.directory / "empty/changing").write_text("not this one\n")
+        self.script("told", f'echo "$@" >>{self.directory}/scripts\n')
+        self.script("misc", f'exit $(cat {self.directory}/status)\n')
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes",
-                        "-days", "1", "-subj", "/CN=test", "-keyout", self.folder / "key.pem", "-out",
-                        self.folder / "cert.pem"], check=True, capture_output=True)
-        self.web("nginx", SERVER.format(self.folder, WEB, "_", "www") +
-                 SERVER.format(self.folder, f"{TLS} ssl default_server", "other.example", "empty")
-                 .replace("root", "location = /page { root %s/www; } root" % self.folder) +
-                 SERVER.format(self.folder, f"{TLS} ssl", "named.example", "www"))
+                        "-days", "1", "-subj", "/CN=test", "-keyout", self.directory / "key.pem", "-out",
+                        self.directory / "cert.pem"], check=True, capture_output=True)
+        self.web("nginx", SERVER.format(self.directory, WEB, "_", "www") +
+                 SERVER.format(self.directory, f"{TLS} ssl default_server", "other.example", "empty")
+                 .replace("root", "location = /page { root %s/www; } root" % self.directory) +
+                 SERVER.format(self.directory, f"{TLS} ssl", "named.example", "www"))
         self.follow_fifo()
         self.recover()
 
     def script(self, name, text):
-        path = self.folder / name
+        path = self.directory / name
         path.write_text("#!/bin/sh\n" + text)
         path.chmod(0o755)
 
     def follow_fifo(self):
-        os.mkfifo(self.folder / "fifo")
-        self.run("cat", "sh", "-c", f"exec cat <>{self.folder}/fifo >{self.folder}/fifo_lines")
+        os.mkfifo(self.directory / "fifo")
+        self.run("cat", "sh", "-c", f"exec cat <>{self.directory}/fifo >{self.directory}/fifo_lines")
 
     def web(self, name, servers):
-        config = self.folder / f"{name}.conf"
-        config.write_text(NGINX.format(self.folder, servers).replace("nginx.pid", f"{name}.pid"))
+        config = self.directory / f"{name}.conf"
+        config.write_text(NGINX.format(self.directory, servers).replace("nginx.pid", f"{name}.pid"))
         self.run(name, "nginx", "-c", str(config))
 
     def run(self, name, *command):
@@ -177,13 +177,13 @@ class Site:
             self.put(f"www/{name}", PAGE)
         self.put("status", "0\n")
         self.put("number", "0\n")
-        self.web("nginx2", SERVER.format(self.folder, WEB + 1, "_", "www"))
+        self.web("nginx2", SERVER.format(self.directory, WEB + 1, "_", "www"))
         with self.space.network():
             # Its thread begins where this one is.
             self.mail = Controller(Sink(), hostname=number["SMTP"], port=MAIL, ready_timeout=TIMEOUT)
             self.mail.start()
         self.run("dns", "dnsmasq", "--keep-in-foreground", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--user=root",
-                 f"--pid-file={self.folder}/dns.pid", f"--port={NAMES}", "--bind-interfaces",
+                 f"--pid-file={self.directory}/dns.pid", f"--port={NAMES}", "--bind-interfaces",
                  f"--listen-address={number['DNS']}", "--address=/www.example/192.0.2.99")
         for name in ("TCP", "two checks"):
             self.listen(socket.SOCK_STREAM, number[name], PLAIN)
@@ -194,9 +194,9 @@ class Site:
         self.wait_for("nginx2", "127.0.1.1", WEB + 1)
 
     def put(self, name, text):
-        fresh = self.folder / f"{name}.fresh"
+        fresh = self.directory / f"{name}.fresh"
         fresh.write_text(text)
-        fresh.rename(self.folder / name)
+        fresh.rename(self.directory / name)
 
     def wait_for(self, name, address, port):
         """Waits until the server accepts connections, so that no further check fails."""
@@ -209,7 +209,7 @@ class Site:
         raise RuntimeError(f"{name} does not listen")
 
     def fail(self):
-        (self.folder / "www/page").unlink()
+        (self.directory / "www/page").unlink()
         self.put("www/changing", "out of order\n")
         self.put("status", "3\n")
         self.put("number", "1\n")

@@ -49,26 +49,26 @@ virtual_server %s 80 {
 """
 
 
-class Scene:
+class Director:
     """A namespace with a daemon in it; IPVS may be in another one."""
 
-    def __init__(self, folder, binary, ipvs=None):
-        self.folder, self.binary = folder, binary
+    def __init__(self, directory, binary, ipvs=None):
+        self.directory, self.binary = directory, binary
         self.space = Space(commands=OUTSIDE)
         self.space.ready()
         self.ipvs = ipvs or self.space
         self.process = None
 
     def start(self, text, *options):
-        config = self.folder / "conf"
+        config = self.directory / "conf"
         config.write_text("global_defs {\n script_user root\n router_id R\n" + text)
         pids = [f"--{kind}={config}.{kind}" for kind in ("pid", "vrrp_pid", "checkers_pid")]
-        with self.space.network(), (self.folder / "log").open("a") as log:
+        with self.space.network(), (self.directory / "log").open("a") as log:
             self.process = subprocess.Popen([self.binary, "-n", "-l", "-D", "-G", *pids, *options, "-f", str(config)],
                                             stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT)
 
     def reload(self, text):
-        (self.folder / "conf").write_text("global_defs {\n script_user root\n router_id R\n" + text)
+        (self.directory / "conf").write_text("global_defs {\n script_user root\n router_id R\n" + text)
         self.process.send_signal(signal.SIGHUP)
 
     def stop(self):
@@ -149,7 +149,7 @@ def suspension(scene):
 
 
 def until_suspended(scene):
-    scene.until(lambda: (scene.folder / "log").read_text().count("Suspending healthchecker"), lambda count: count > 1)
+    scene.until(lambda: (scene.directory / "log").read_text().count("Suspending healthchecker"), lambda count: count > 1)
 
 
 def other_namespace(scene):
@@ -193,13 +193,13 @@ def away():
     subprocess.run(["ip", "netns", "del", "away"], check=True)
 
 
-def play(scene_function, folder, binary):
+def play(scene_function, directory, binary):
     with contextlib.ExitStack() as stack:
         ipvs = stack.enter_context(away()) if scene_function is other_namespace else None
-        scene = Scene(folder, binary, ipvs)
+        scene = Director(directory, binary, ipvs)
         stack.callback(scene.close)
         found = dict(scene_function(scene))
-    return {"seen": found, "log": (folder / "log").read_text().splitlines()}
+    return {"seen": found, "log": (directory / "log").read_text().splitlines()}
 
 
 def main():
@@ -207,8 +207,8 @@ def main():
     subprocess.run(["modprobe", "-a", *MODULES], check=False)
     result = {}
     for scene in SCENES:
-        with tempfile.TemporaryDirectory() as folder:
-            result[scene.__name__] = play(scene, pathlib.Path(folder), binary)
+        with tempfile.TemporaryDirectory() as directory:
+            result[scene.__name__] = play(scene, pathlib.Path(directory), binary)
         print(scene.__name__, flush=True)
     pathlib.Path(output).write_text(json.dumps(result))
 

@@ -184,7 +184,7 @@ CONNECTIONS = "3.3.1.27.1"
 WATCHED = ("3.4.1.6", "3.4.1.7", "3.3.1.23", "3.3.1.27")
 
 
-class Here:
+class LocalNode:
     """This machine as a node of the laboratory, as far as Snmp needs one."""
 
     class Machine:
@@ -204,7 +204,7 @@ class Here:
 
     class Lab:
         def __init__(self):
-            self.watch = Ticking()
+            self.watch = PollingWatch()
 
     def __init__(self):
         self.namespace, self.lab = self.Machine(), self.Lab()
@@ -214,7 +214,7 @@ class Here:
         return subprocess.run(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=check, timeout=120).stdout
 
 
-class Ticking(Watch):
+class PollingWatch(Watch):
     """There is no source of events here but the clock."""
 
     def until(self, predicate, within, what):
@@ -245,12 +245,12 @@ class Servers:
             self._open.pop(address).close()
 
 
-class Life:
+class DaemonRun:
     """One daemon from start to stop, with its SNMP values and traps."""
 
-    def __init__(self, folder, binary):
-        self.folder, self.binary = folder, binary
-        self.here = Here()
+    def __init__(self, directory, binary):
+        self.directory, self.binary = directory, binary
+        self.here = LocalNode()
         self.snmp = Snmp(self.here)
         self.servers = Servers()
         self.seen = {}
@@ -276,32 +276,32 @@ class Life:
         print(what, flush=True)
 
     def run(self):
-        config = self.folder / "conf"
+        config = self.directory / "conf"
         config.write_text(CONFIGURATION)
         pids = [f"--{kind}={config}.{kind}" for kind in ("pid", "vrrp_pid", "checkers_pid")]
-        with (self.folder / "log").open("w") as log:
+        with (self.directory / "log").open("w") as log:
             process = subprocess.Popen([self.binary, "-n", "-l", "-D", *pids, "-f", str(config)],
                                        stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT)
         try:
             self.events()
             process.send_signal(signal.SIGTERM)
             process.wait(TIMEOUT)
-            self.calm()
+            self.wait_traps_end()
         finally:
             process.kill()
             process.wait()
-            self.seen["log"] = (self.folder / "log").read_text().splitlines()
-            self.seen["traps"] = sorted([kind, sorted(self.told(number, values))]
+            self.seen["log"] = (self.directory / "log").read_text().splitlines()
+            self.seen["traps"] = sorted([kind, sorted(self.trap_values(number, values))]
                                         for number, (kind, values) in enumerate(self.snmp.traps))
             self.snmp.close()
             self.servers.stop(*list(self.servers._open))
         return self.seen
 
-    def told(self, number, values):
+    def trap_values(self, number, values):
         """Returns a trap's values. During the start, the number of servers that are up depends on timing."""
         return [item for item in values.items() if number >= self.begun or not item[0].startswith(UP)]
 
-    def calm(self):
+    def wait_traps_end(self):
         """Waits until no trap has arrived for a while, because the last one is not marked."""
         count, since = -1, time.monotonic()
         while time.monotonic() - since < 3:
@@ -319,7 +319,7 @@ class Life:
         gone = {place for places in GONE.values() for place in places}
         self.wait("nobody", lambda seen: all(states(seen).get(place) == ("2" if place in gone else "1") for place in PLACES))
         self.one_by_one(self.servers.start, "1")
-        self.calm()
+        self.wait_traps_end()
         self.begun = len(self.snmp.traps)
         self.until("start", lambda seen: all_are("1", seen) and seen.get(f"{QUORUM}.1") == "INTEGER: 1")
         for _ in range(REQUESTS):
@@ -350,16 +350,16 @@ def main():
     output, *binaries = sys.argv[1:]
     subprocess.run(["modprobe", "-a", *MODULES], check=False)
     subprocess.run("; ".join(INTERFACES), shell=True, check=True)
-    lives = []
+    runs = []
     for binary in binaries:
-        with tempfile.TemporaryDirectory() as folder:
+        with tempfile.TemporaryDirectory() as directory:
             try:
-                life = Life(pathlib.Path(folder), binary)
-                lives.append(life.run())
+                daemon_run = DaemonRun(pathlib.Path(directory), binary)
+                runs.append(daemon_run.run())
             finally:
-                pathlib.Path(output).write_text(json.dumps([*lives, life.seen]))
+                pathlib.Path(output).write_text(json.dumps([*runs, daemon_run.seen]))
         subprocess.run(["ipvsadm", "-C"], check=False)
-    pathlib.Path(output).write_text(json.dumps(lives))
+    pathlib.Path(output).write_text(json.dumps(runs))
 
 
 if __name__ == "__main__":

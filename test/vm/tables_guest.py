@@ -21,20 +21,20 @@ from space import Space
 MODULES = ("ip_vs", "ip_vs_rr", "ip_vs_wrr", "ip_vs_lc", "ip_vs_wlc", "ip_vs_lblc", "ip_vs_lblcr", "ip_vs_sh", "ip_vs_mh",
            "ip_vs_dh", "ip_vs_fo", "ip_vs_ovf", "ip_vs_sed", "ip_vs_nq", "ip_vs_pe_sip")
 DEADLINE = 60
-CALM = 5
+QUIET_SECONDS = 5
 
 
-class Stage:
+class DaemonRun:
     """One configuration, one daemon."""
 
-    def __init__(self, service, folder, daemon):
+    def __init__(self, service, directory, daemon):
         self.service, self.daemon = service, daemon
-        self.config = folder / (service.name.replace(" ", "_").replace(",", "") + ".conf")
+        self.config = directory / (service.name.replace(" ", "_").replace(",", "") + ".conf")
         self.addresses = (*SERVERS6, NEWCOMER6) if service.six else (*SERVERS, NEWCOMER)
         self.space = Space(self.addresses if service.six else ())
         self.listeners = {}
         self.process = None
-        self.tables, self.glances = {}, {}
+        self.tables, self.quick_tables = {}, {}
 
     def open(self, addresses):
         """Real servers that accept."""
@@ -70,7 +70,7 @@ class Stage:
     def stop(self):
         self.process.terminate()
 
-    def glance(self):
+    def quick_table(self):
         """The table as the kernel shows it at once, without everything that is in it."""
         with self.space.network():
             return sorted(pathlib.Path("/proc/thread-self/net/ip_vs").read_text().splitlines()[3:])
@@ -86,10 +86,10 @@ class Stage:
         self.space.close()
 
 
-def accept_all(stages):
+def accept_all(daemon_runs):
     """Takes what waits at the listeners, so that none of them fills up."""
-    for stage in stages:
-        for listener in stage.listeners.values():
+    for daemon_run in daemon_runs:
+        for listener in daemon_run.listeners.values():
             listener.setblocking(False)
             try:
                 while True:
@@ -98,42 +98,42 @@ def accept_all(stages):
                 pass
 
 
-def settle(stages, event, before, expected):
+def settle(daemon_runs, event, before, expected):
     """Waits until every table is as expected or, without an expectation, has changed and settled. Then reads the
     complete tables."""
     begin = time.monotonic()
-    seen = {stage.service.name: (None, begin) for stage in stages}
-    waiting = list(stages)
+    seen = {daemon_run.service.name: (None, begin) for daemon_run in daemon_runs}
+    waiting = list(daemon_runs)
     while waiting and time.monotonic() - begin < DEADLINE:
-        accept_all(stages)
-        for stage in list(waiting):
-            name, glance = stage.service.name, stage.glance()
-            if glance != seen[name][0]:
-                seen[name] = (glance, time.monotonic())
-            calm = glance != before.get(name) and time.monotonic() - seen[name][1] > CALM
-            if (glance == expected[name]["glances"][event]) if expected else calm:
-                waiting.remove(stage)
+        accept_all(daemon_runs)
+        for daemon_run in list(waiting):
+            name, quick_table = daemon_run.service.name, daemon_run.quick_table()
+            if quick_table != seen[name][0]:
+                seen[name] = (quick_table, time.monotonic())
+            is_stable = quick_table != before.get(name) and time.monotonic() - seen[name][1] > QUIET_SECONDS
+            if (quick_table == expected[name]["glances"][event]) if expected else is_stable:
+                waiting.remove(daemon_run)
         time.sleep(0.05)
-    for stage in stages:
-        stage.glances[event] = stage.glance()
-        stage.tables[event] = stage.table()
-    return {stage.service.name: stage.glances[event] for stage in stages}
+    for daemon_run in daemon_runs:
+        daemon_run.quick_tables[event] = daemon_run.quick_table()
+        daemon_run.tables[event] = daemon_run.table()
+    return {daemon_run.service.name: daemon_run.quick_tables[event] for daemon_run in daemon_runs}
 
 
 def run(daemon, expected):
-    with tempfile.TemporaryDirectory() as folder:
-        stages = [Stage(service, pathlib.Path(folder), daemon) for service in SERVICES]
-        glances = {service.name: [] for service in SERVICES}
+    with tempfile.TemporaryDirectory() as directory:
+        daemon_runs = [DaemonRun(service, pathlib.Path(directory), daemon) for service in SERVICES]
+        quick_tables = {service.name: [] for service in SERVICES}
         for event in ("start", "fail", "recover", "reload", "stop"):
-            for stage in stages:
-                getattr(stage, event)()
-            glances = settle(stages, event, glances, expected)
+            for daemon_run in daemon_runs:
+                getattr(daemon_run, event)()
+            quick_tables = settle(daemon_runs, event, quick_tables, expected)
             print(event, flush=True)
-        for stage in stages:
-            stage.end()
-        logs = {stage.service.name: pathlib.Path(f"{stage.config}.log").read_text() for stage in stages}
-        return {stage.service.name: {**stage.tables, "glances": stage.glances, "log": logs[stage.service.name]}
-                for stage in stages}
+        for daemon_run in daemon_runs:
+            daemon_run.end()
+        logs = {daemon_run.service.name: pathlib.Path(f"{daemon_run.config}.log").read_text() for daemon_run in daemon_runs}
+        return {daemon_run.service.name: {**daemon_run.tables, "glances": daemon_run.quick_tables, "log": logs[daemon_run.service.name]}
+                for daemon_run in daemon_runs}
 
 
 def main():

@@ -55,18 +55,18 @@ http {{
 class Server:
     """One nginx in a namespace of its own."""
 
-    def __init__(self, address, folder):
-        self.address, self.folder = address, folder
-        folder.mkdir()
+    def __init__(self, address, directory):
+        self.address, self.directory = address, directory
+        directory.mkdir()
         for name in ("page", "slow"):
-            (folder / name).write_text(BODY)
-        (folder / "conf").write_text(NGINX.format(folder, address, SLOW))
+            (directory / name).write_text(BODY)
+        (directory / "conf").write_text(NGINX.format(directory, address, SLOW))
         self.space = Space(commands=SERVER)
         self.process = None
 
     def start(self):
         with self.space.network():
-            self.process = subprocess.Popen(["nginx", "-c", str(self.folder / "conf")], stdin=subprocess.DEVNULL)
+            self.process = subprocess.Popen(["nginx", "-c", str(self.directory / "conf")], stdin=subprocess.DEVNULL)
 
     def kill(self):
         self.process.kill()
@@ -153,7 +153,7 @@ class Client(threading.Thread):
         return {(method, server) for begin, _, method, server in self.requests if begin >= since}
 
 
-class Talkers(threading.Thread):
+class BusyConnections(threading.Thread):
     """Connections that send header lines all the time, so that a gap in the table would reset them."""
 
     def __init__(self, space, address, count):
@@ -210,9 +210,9 @@ def configuration(servers, weights=None):
 class Director:
     """Our daemon, and the kernel's table."""
 
-    def __init__(self, space, binary, folder, options=("-C",)):
+    def __init__(self, space, binary, directory, options=("-C",)):
         self.space, self.binary, self.options = space, binary, options
-        self.config, self.log = folder / "conf", folder / "log"
+        self.config, self.log = directory / "conf", directory / "log"
         self.process = None
 
     def start(self, text):
@@ -229,7 +229,7 @@ class Director:
         self.process.send_signal(signal.SIGHUP)
         wait(lambda: self.log.read_text().count("Reload complete") > count_before, "the reload")
 
-    def order(self, state, server):
+    def server_command(self, state, server):
         """`keepalivedctl server` for that server of every service: the exit statuses."""
         command = [pathlib.Path(self.binary).parent / "ctl/keepalivedctl", "-s", f"{self.config}.sock", "server", state]
         return [subprocess.run([*command, f"{address}:80", f"{server}:80"], stdout=subprocess.DEVNULL, check=False).returncode
@@ -277,7 +277,7 @@ def wait(condition, what):
         time.sleep(0.05)
 
 
-class Show:
+class Results:
     """Counts and prints what was shown."""
 
     def __init__(self):
@@ -289,13 +289,13 @@ class Show:
         print(f"{'passed' if good else 'FAILED'}  {what}{': ' if detail else ''}{detail}", flush=True)
 
 
-def through_all(show, client, since, servers, what):
+def wait_all_servers_used(results, client, since, servers, what):
     """Waits until every method has used every server since then; none may have failed."""
     wanted = {(method, server) for method in client.methods for server in servers}
     wait(lambda: wanted <= client.served(since), f"requests to {servers}")
     failed = client.failed(since)
     count = sum(request[0] >= since for request in client.requests)
-    show(what, not failed, f"{count} requests, {len(failed)} failed")
+    results(what, not failed, f"{count} requests, {len(failed)} failed")
 
 
 def downloads(client, director):
@@ -305,63 +305,64 @@ def downloads(client, director):
     return slow
 
 
-def show_left_alone(show, client, since):
+def check_undisturbed(results, client, since):
     late = [f"{method} {begin - since:.2f} s later" for begin, _, method, server in client.requests
             if server == SERVERS[0] and begin > since]
-    show("it gets no new connection", not late, ", ".join(late))
+    results("it gets no new connection", not late, ", ".join(late))
 
 
-def orders(show, client, director):
+def check_overrides(results, client, director):
     """Checks the overrides of `keepalivedctl server` on a server with downloads in progress."""
     director.reload(configuration(SERVERS))
     director.wait_servers(*SERVERS)
-    ordered_at = time.monotonic()
+    commanded_at = time.monotonic()
     slow = downloads(client, director)
-    drained = director.order("drain", SERVERS[0])
+    drained = director.server_command("drain", SERVERS[0])
     drained_at = time.monotonic()
-    show("an order drains a server", drained == [0, 0, 0] and {weight for weight, _ in director.weights()[SERVERS[0]]} == {0})
+    results("a command drains a server", drained == [0, 0, 0] and {weight for weight, _ in director.weights()[SERVERS[0]]} == {0})
     ended = [one.result(TIMEOUT) for one in slow]
-    show("downloads from it are finished", None not in ended and SERVERS[0] in ended,
-         f"{ended.count(SERVERS[0])} of {len(ended)} from it")
-    show_left_alone(show, client, drained_at)
-    switched_off = director.order("off", SERVERS[0])
-    show("a command takes it out of the table", switched_off == [0, 0, 0] and set(director.weights()) == set(SERVERS[1:]))
-    given = [director.order(state, server) for state, server in (("drain", SERVERS[1]), ("drain", SERVERS[2]), ("off", SERVERS[2]))]
-    show("the last server cannot be drained nor taken out", given == [[0, 0, 0], [1, 1, 1], [1, 1, 1]], str(given))
-    show("it keeps its weight", {weight for weight, _ in director.weights()[SERVERS[2]]} == {1})
-    ready = [director.order("ready", server) for server in SERVERS[:2]]
-    show("an order brings them back", ready == [[0, 0, 0]] * 2 and set(director.weights()) == set(SERVERS))
-    through_all(show, client, time.monotonic(), SERVERS, "all servers answer again")
-    show("nothing has failed through orders", not client.failed(ordered_at))
+    results("downloads from it are finished", None not in ended and SERVERS[0] in ended,
+            f"{ended.count(SERVERS[0])} of {len(ended)} from it")
+    check_undisturbed(results, client, drained_at)
+    switched_off = director.server_command("off", SERVERS[0])
+    results("a command takes it out of the table", switched_off == [0, 0, 0] and set(director.weights()) == set(SERVERS[1:]))
+    given = [director.server_command(state, server)
+             for state, server in (("drain", SERVERS[1]), ("drain", SERVERS[2]), ("off", SERVERS[2]))]
+    results("the last server cannot be drained nor taken out", given == [[0, 0, 0], [1, 1, 1], [1, 1, 1]], str(given))
+    results("it keeps its weight", {weight for weight, _ in director.weights()[SERVERS[2]]} == {1})
+    ready = [director.server_command("ready", server) for server in SERVERS[:2]]
+    results("a command brings them back", ready == [[0, 0, 0]] * 2 and set(director.weights()) == set(SERVERS))
+    wait_all_servers_used(results, client, time.monotonic(), SERVERS, "all servers answer again")
+    results("nothing has failed because of the commands", not client.failed(commanded_at))
 
 
-def scenes(show, client, director, servers):
+def scenes(results, client, director, servers):
     begin = time.monotonic()
-    through_all(show, client, begin, SERVERS, "all servers answer through NAT, DR and TUN")
+    wait_all_servers_used(results, client, begin, SERVERS, "all servers answer through NAT, DR and TUN")
 
     killed_at = time.monotonic()
     servers[0].kill()
     director.wait_servers(*SERVERS[1:])
     removed_at = time.monotonic()
-    through_all(show, client, removed_at, SERVERS[1:], "after a killed server has left the table nothing fails")
+    wait_all_servers_used(results, client, removed_at, SERVERS[1:], "after a killed server has left the table nothing fails")
     lost = [request for request in client.failed(killed_at - 20)]
     outside = [request for request in lost if not (request[1] >= killed_at and request[0] <= removed_at)]
-    show("what failed was sent to it before it left", not outside, f"{len(lost)} failed in {removed_at - killed_at:.1f} s")
+    results("what failed was sent to it before it left", not outside, f"{len(lost)} failed in {removed_at - killed_at:.1f} s")
 
     returned_at = time.monotonic()
     servers[0].start()
     director.wait_servers(*SERVERS)
-    through_all(show, client, returned_at, SERVERS, "nothing fails when it returns")
+    wait_all_servers_used(results, client, returned_at, SERVERS, "nothing fails when it returns")
 
     reloaded_at = time.monotonic()
     slow = downloads(client, director)
     before = director.activations()
     director.reload(configuration(SERVERS))
     director.reload(configuration(SERVERS, {SERVERS[1]: 2}))
-    show("a reload activates new checks only", director.activations() == before > 0)
+    results("a reload activates new checks only", director.activations() == before > 0)
     ended = [one.result(TIMEOUT) for one in slow]
-    show("downloads survive reloads", None not in ended, f"{len(ended)} downloads")
-    through_all(show, client, reloaded_at, SERVERS, "nothing fails through reloads")
+    results("downloads survive reloads", None not in ended, f"{len(ended)} downloads")
+    wait_all_servers_used(results, client, reloaded_at, SERVERS, "nothing fails through reloads")
 
     drained_at = time.monotonic()
     slow = downloads(client, director)
@@ -369,14 +370,14 @@ def scenes(show, client, director, servers):
     wait(lambda: {weight for weight, _ in director.weights()[SERVERS[0]]} == {0}, "weight 0")
     gone_at = time.monotonic()
     ended = [one.result(TIMEOUT) for one in slow]
-    show("downloads from a server that a reload removed are finished", None not in ended and SERVERS[0] in ended,
-         f"{ended.count(SERVERS[0])} of {len(ended)} from it")
-    through_all(show, client, drained_at, SERVERS[1:], "nothing fails while it drains")
-    show_left_alone(show, client, gone_at)
+    results("downloads from a server that a reload removed are finished", None not in ended and SERVERS[0] in ended,
+            f"{ended.count(SERVERS[0])} of {len(ended)} from it")
+    wait_all_servers_used(results, client, drained_at, SERVERS[1:], "nothing fails while it drains")
+    check_undisturbed(results, client, gone_at)
     director.wait_servers(*SERVERS[1:])
-    show("it leaves the table when its time is over", time.monotonic() - gone_at > DRAIN / 2)
-    through_all(show, client, drained_at, SERVERS[1:], "nothing fails afterwards")
-    orders(show, client, director)
+    results("it leaves the table when its time is over", time.monotonic() - gone_at > DRAIN / 2)
+    wait_all_servers_used(results, client, drained_at, SERVERS[1:], "nothing fails afterwards")
+    check_overrides(results, client, director)
 
 
 def sync_threads():
@@ -389,76 +390,77 @@ def sync_threads():
     return found
 
 
-def handovers(show, client, directors):
+def handovers(results, client, directors):
     begin = time.monotonic()
-    through_all(show, client, begin, SERVERS, "all servers answer through a pair of directors")
+    wait_all_servers_used(results, client, begin, SERVERS, "all servers answer through a pair of directors")
     threads = sync_threads()
     counts = [(one.logged("Gained quorum"), one.logged("Entering")) for one in directors]
-    talkers = Talkers(client.space, PAIR["DR"][0], 6)
-    talkers.start()
+    connections = BusyConnections(client.space, PAIR["DR"][0], 6)
+    connections.start()
     for director in (*directors, directors[0]):
         director.restart()
-        through_all(show, client, time.monotonic(), SERVERS, f"all servers answer after the handover of {director.log.parent.name}")
-    whole = talkers.finish()
-    show("no connection is broken by handovers", whole == 6, f"{6 - whole} of 6 broken")
-    through_all(show, client, begin, SERVERS, "no new connection is refused")
-    show("the sync daemons are the same", sync_threads() == threads and sorted(threads.values()) == ["ipvs-b", "ipvs-m"],
-         str(threads))
-    show("no quorum is gained again, and the master stays",
-         [(one.logged("Gained quorum"), one.logged("Entering")) for one in directors] == counts)
+        wait_all_servers_used(results, client, time.monotonic(), SERVERS,
+                              f"all servers answer after the handover of {director.log.parent.name}")
+    whole = connections.finish()
+    results("no connection is broken by handovers", whole == 6, f"{6 - whole} of 6 broken")
+    wait_all_servers_used(results, client, begin, SERVERS, "no new connection is refused")
+    results("the sync daemons are the same", sync_threads() == threads and sorted(threads.values()) == ["ipvs-b", "ipvs-m"],
+            str(threads))
+    results("no quorum is gained again, and the master stays",
+            [(one.logged("Gained quorum"), one.logged("Entering")) for one in directors] == counts)
 
 
 @contextlib.contextmanager
-def running(show, client, directors):
+def running(results, client, directors):
     """Ends the client and the daemons afterwards, and shows their logs if something has failed."""
     try:
         yield
     except RuntimeError as why:
-        show(str(why), False)
+        results(str(why), False)
     finally:
         client.ending = True
         if client.is_alive():
             client.join(60)
         for director in directors:
             director.stop()
-            if show.failed:
+            if results.failed:
                 print(director.log.read_text())
 
 
-def one_director(show, director, space, servers):
+def one_director(results, director, space, servers):
     client = Client(space, METHODS)
     director.start(configuration(SERVERS))
-    with running(show, client, [director]):
+    with running(results, client, [director]):
         director.wait_servers(*SERVERS)
         client.start()
-        scenes(show, client, director, servers)
+        scenes(results, client, director, servers)
 
 
-def two_directors(show, wires, space, folder):
+def two_directors(results, wires, space, directory):
     directors = []
     for name, address in (("master", "10.1.0.3"), ("backup", "10.1.0.4")):
-        (folder / name).mkdir()
-        directors.append(Director(Space(), sys.argv[1], folder / name, (f"--handover={TIMEOUT}",)))
+        (directory / name).mkdir()
+        directors.append(Director(Space(), sys.argv[1], directory / name, (f"--handover={TIMEOUT}",)))
         directors[-1].space.ready()
         wires.to_bridge(directors[-1].space, address)
     for director, priority in zip(directors, (200, 50)):
         director.start(pair_configuration(priority))
     client = Client(space, PAIR)
-    with running(show, client, directors):
+    with running(results, client, directors):
         for director in directors:
             director.wait_servers(*SERVERS)
         wait(lambda: directors[0].logged("setting VIPs") and "ipvs-m" in sync_threads().values(), "master")
         client.start()
-        handovers(show, client, directors)
+        handovers(results, client, directors)
 
 
 def main():
     subprocess.run(["modprobe", "-a", *MODULES], check=False)
-    show = Show()
-    with tempfile.TemporaryDirectory() as folder:
-        folder = pathlib.Path(folder)
+    results = Results()
+    with tempfile.TemporaryDirectory() as directory:
+        directory = pathlib.Path(directory)
         front, back = Space(commands=DIRECTOR), Space()
-        servers = [Server(address, folder / address) for address in SERVERS]
+        servers = [Server(address, directory / address) for address in SERVERS]
         for space in (front, back, *(server.space for server in servers)):
             space.ready()
         wires = Wires(front)
@@ -469,14 +471,14 @@ def main():
         wires.to_client(back)
         try:
             if sys.argv[2] != "handover":
-                one_director(show, Director(front, sys.argv[1], folder), back, servers)
+                one_director(results, Director(front, sys.argv[1], directory), back, servers)
             if sys.argv[2] != "servers":
-                two_directors(show, wires, back, folder)
+                two_directors(results, wires, back, directory)
         finally:
             for server in servers:
                 server.kill()
-    print(f"{show.passed} passed, {show.failed} failed")
-    sys.exit(1 if show.failed else 0)
+    print(f"{results.passed} passed, {results.failed} failed")
+    sys.exit(1 if results.failed else 0)
 
 
 if __name__ == "__main__":

@@ -22,13 +22,13 @@ LIBC = ctypes.CDLL(None, use_errno=True)
 WIRE = "wire"
 
 
-def demand(result: int) -> None:
+def check_errno(result: int) -> None:
     if result != 0:
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
 
 
 def mount(source: str, target: str, kind: str, flags: int = 0) -> None:
-    demand(LIBC.mount(source.encode(), target.encode(), kind.encode(), flags, None))
+    check_errno(LIBC.mount(source.encode(), target.encode(), kind.encode(), flags, None))
 
 
 def end_with_parent() -> None:
@@ -36,8 +36,8 @@ def end_with_parent() -> None:
     LIBC.prctl(DIE_WITH_PARENT, signal.SIGKILL)
 
 
-class Capsule:
-    """`source` is readable when `result()` will not block. The folder `kept` is there even if it lies in /tmp."""
+class Sandbox:
+    """`source` is readable when `result()` will not block. The directory `kept` is there even if it lies in /tmp."""
 
     def __init__(self, work: Callable[[], Any], kept: pathlib.Path | None = None) -> None:
         self.source, sink = os.pipe()
@@ -70,7 +70,7 @@ def leave(work: Callable[[], None]) -> None:
 
 def enter(work: Callable[[], Any], kept: pathlib.Path | None, sink: int) -> None:
     end_with_parent()
-    demand(LIBC.unshare(NEW_ALL))
+    check_errno(LIBC.unshare(NEW_ALL))
     first = os.fork()
     if first == 0:
         end_with_parent()
@@ -81,44 +81,44 @@ def enter(work: Callable[[], Any], kept: pathlib.Path | None, sink: int) -> None
 
 def answer(work: Callable[[], Any], kept: pathlib.Path | None, sink: int) -> None:
     try:
-        settle_in(kept)
+        isolate(kept)
         found = (True, work())
-    except BaseException:  # noqa: B902: told to whoever asked
+    except BaseException:  # noqa: B902: passed on to the caller
         found = (False, traceback.format_exc())
     with open(sink, "wb") as target:
         pickle.dump(found, target)
 
 
-def cover(folder: str, kept: pathlib.Path | None) -> None:
+def mount_empty(directory: str, kept: pathlib.Path | None) -> None:
     """With an empty one, but for `kept`."""
-    if kept is None or pathlib.Path(folder) not in kept.parents:
-        return mount("tmpfs", folder, "tmpfs")
+    if kept is None or pathlib.Path(directory) not in kept.parents:
+        return mount("tmpfs", directory, "tmpfs")
     held = os.open(kept, os.O_PATH)
-    mount("tmpfs", folder, "tmpfs")
+    mount("tmpfs", directory, "tmpfs")
     kept.mkdir(parents=True)
     mount(f"/proc/self/fd/{held}", str(kept), "none", BIND)
     os.close(held)
 
 
-def settle_in(kept: pathlib.Path | None) -> None:
+def isolate(kept: pathlib.Path | None) -> None:
     """Files and processes of its own, and a second network: the other end of the cables."""
     mount("none", "/", "none", RECURSIVE_PRIVATE)
     mount("proc", "/proc", "proc")
-    for folder in ("/run", "/tmp"):
-        cover(folder, kept)
-    quiet()
+    for directory in ("/run", "/tmp"):
+        mount_empty(directory, kept)
+    disable_dad()
     own = os.open("/proc/self/ns/net", os.O_RDONLY)
-    demand(LIBC.unshare(NEW_NET))
-    quiet()
-    place = pathlib.Path("/run/netns", WIRE)
-    place.parent.mkdir()
-    place.touch()
-    mount("/proc/self/ns/net", str(place), "none", BIND)
-    demand(LIBC.setns(own, NEW_NET))
+    check_errno(LIBC.unshare(NEW_NET))
+    disable_dad()
+    path = pathlib.Path("/run/netns", WIRE)
+    path.parent.mkdir()
+    path.touch()
+    mount("/proc/self/ns/net", str(path), "none", BIND)
+    check_errno(LIBC.setns(own, NEW_NET))
     os.close(own)
 
 
-def quiet() -> None:
+def disable_dad() -> None:
     """Disables duplicate address detection, so that addresses are usable at once."""
     for kind in ("all", "default"):
         for name in ("accept_dad", "accept_ra"):
@@ -131,11 +131,11 @@ def set_sysctl(name: str, value: int) -> None:
 
 
 @contextlib.contextmanager
-def at_the_wire() -> Iterator[None]:
+def in_peer_namespace() -> Iterator[None]:
     """Within this context, new sockets and processes belong to the other end of the cables."""
     with open("/proc/self/ns/net") as own, open(f"/run/netns/{WIRE}") as other:
-        demand(LIBC.setns(other.fileno(), NEW_NET))
+        check_errno(LIBC.setns(other.fileno(), NEW_NET))
         try:
             yield
         finally:
-            demand(LIBC.setns(own.fileno(), NEW_NET))
+            check_errno(LIBC.setns(own.fileno(), NEW_NET))

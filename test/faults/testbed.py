@@ -20,14 +20,14 @@ MAIN = f"{FILES}/main.conf"
 QUIET = (*OPTIONS, "--no-syslog")
 PID_FILES = {"parent": "keepalived", "vrrp": "vrrp", "checkers": "checkers", "bfd": "bfd"}
 STATUS_PROCESS = "vrrp_status"
-# keepalivedctl's words that set and clear each order.
-ORDERS = {
+# keepalivedctl's words that set and clear each override.
+COMMANDS = {
     "held": (("failover",), ("failover", "--back")),
     "maintenance": (("maintenance", "on"), ("maintenance", "off")),
     "drained": tuple(("server", verb, scenarios.SERVICE, scenarios.STEADY_SERVER) for verb in ("drain", "ready")),
 }
 # It may have inherited a lowered limit of descriptors.
-NOTIFY_SCRIPT = f'#!/bin/sh\nulimit -S -n 256\necho "$2 $3" >> {scenarios.TOLD}\n'
+NOTIFY_SCRIPT = f'#!/bin/sh\nulimit -S -n 256\necho "$2 $3" >> {scenarios.NOTIFIED}\n'
 COMMAND_LIMIT = 30
 # It changes when the link is replaced.
 PORT_INDEX = re.compile(r'"link_index": \d+, ')
@@ -37,17 +37,17 @@ def descendants(pid):
     return [one for child in children(pid) for one in (child, *descendants(child))]
 
 
-class Stage:
-    """`folder` is an outer directory for this stage alone, and already has the library of the IPVS stand-in."""
+class Testbed:
+    """`directory` is an outer directory for this testbed alone, and already has the library of the IPVS stand-in."""
 
-    def __init__(self, lab, scenario, binary, folder, options=()):
-        self.lab, self.scenario, self.folder = lab, scenario, folder
+    def __init__(self, lab, scenario, binary, directory, options=()):
+        self.lab, self.scenario, self.directory = lab, scenario, directory
         self.situation = Situation(running=False, peer="absent")
         # Each command of keepalivedctl, with its exit status and output.
         self.commands = []
         self._lease = None
         self._binary, self._options, self._listeners = binary, (*QUIET, *options), {}
-        self._table = IpvsStandIn(folder) if scenario.director else None
+        self._table = IpvsStandIn(directory) if scenario.director else None
         binds = {CTL: binary.parent / "ctl/keepalivedctl"}
         if self._table:
             binds |= {LIBRARY: self._table.environment["LD_PRELOAD"], KERNEL: self._table.environment["IPVS_STAND_IN"]}
@@ -55,7 +55,7 @@ class Stage:
         self._configure_link()
         self.a.run("sh", "-c", f"mkdir {FILES} && mount -t tmpfs -o mode=755 tmpfs {FILES}")
         self.a.namespace.write(scenarios.NOTIFY, NOTIFY_SCRIPT, 0o755)
-        self.a.namespace.write(scenarios.TOLD, "".join(f"{router.name} STOP\n" for router in scenario.routers if scenario.paired))
+        self.a.namespace.write(scenarios.NOTIFIED, "".join(f"{router.name} STOP\n" for router in scenario.routers if scenario.paired))
         self.a.namespace.write(scenarios.TRACKED, "0\n")
         for server in scenario.checks:
             self._serve(server, True)
@@ -70,7 +70,7 @@ class Stage:
         was, self.situation = self.situation, wanted
         changed = {name for name, value in vars(wanted).items() if value != getattr(was, name)}
         self._move_surroundings(changed, wanted)
-        commands = [words[not getattr(wanted, name)] for name, words in ORDERS.items() if name in changed]
+        commands = [words[not getattr(wanted, name)] for name, words in COMMANDS.items() if name in changed]
         if "running" in changed and self._lease:
             self._lease.close()
             self._lease = None
@@ -99,7 +99,7 @@ class Stage:
 
     def ask(self, *words):
         """Runs keepalivedctl, which suffers no failure itself, and returns its exit status."""
-        with open(self.folder / "answer", "w+") as answer:
+        with open(self.directory / "answer", "w+") as answer:
             process = subprocess.Popen(self.a.namespace.command(CTL, *words), stdin=subprocess.DEVNULL, stdout=answer, stderr=answer)
             self.lab.watch.poll(lambda: process.poll() is not None, COMMAND_LIMIT, f"keepalivedctl {' '.join(words)} ends", 0.02)
             answer.seek(0)
@@ -115,8 +115,8 @@ class Stage:
         """What can be seen without starting a program, in the words of Scenario.facts()."""
         watched = {*self.scenario.vips, *scenarios.ADDED_ROUTER.vips, scenarios.ADDED_VIP, scenarios.MARKER}
         found = {f"{node.name} holds {vip}" for node in (self.a, self.b) for vip in node.addresses.held & watched}
-        told = dict(line.split() for line in self.a.namespace.path(scenarios.TOLD).read_text().splitlines())
-        found |= {f"{router.name} was told {told[router.name]}" for router in self.scenario.routers if router.name in told}
+        notified = dict(line.split() for line in self.a.namespace.path(scenarios.NOTIFIED).read_text().splitlines())
+        found |= {f"{router.name} was notified of {notified[router.name]}" for router in self.scenario.routers if router.name in notified}
         for key, (_, servers) in (self._table.snapshot() if self._table else {}).items():
             service = f"IPVS has {key.removeprefix('tcp ')}"
             found |= {service, *(f"{service} > {name} weight {number(server[WEIGHT])}" for name, server in servers.items())}
@@ -141,7 +141,7 @@ class Stage:
         below = [pid for root in (*parents, self.a.namespace.pid) for pid in descendants(root)]
         return list(filter(is_daemon, (*parents, *below)))
 
-    def lasting_processes(self):
+    def daemon_processes(self):
         """The parent, its children and their predecessors, without those that are about to become scripts."""
         found = self.processes()
         children_of_others = {child for pid in found if pid != self.a.daemon.pid for child in children(pid)}
@@ -194,7 +194,7 @@ class Stage:
 
     def _serve(self, server, listening):
         if listening:
-            self._listeners[server] = Server(self.a.namespace, server, self.scenario.checks[server], self.folder)
+            self._listeners[server] = Server(self.a.namespace, server, self.scenario.checks[server], self.directory)
         else:
             self._listeners.pop(server).close()
 
