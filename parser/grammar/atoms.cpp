@@ -49,7 +49,7 @@ auto into(std::string_view &text) {
   return [&text](auto &context) { text = view(x3::_attr(context)); };
 }
 
-/// [-+] DIGITS [. DIGITS], with at least one digit on either side of the point.
+/// [-+] DIGITS [. DIGITS], with a digit on at least one side of the point.
 struct DecimalText {
   bool negative = false;
   std::string_view whole;

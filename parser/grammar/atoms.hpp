@@ -1,7 +1,7 @@
 /// Parses single values: numbers, booleans and addresses.
 ///
-/// Each function reads a whole word. A number is decimal and has no suffix. Trailing text is distinguished from "not a
-/// number", because keepalived accepts it except with `-t`.
+/// Each function reads a whole word. A number has no suffix, and is decimal unless its function says otherwise.
+/// Trailing text is distinguished from "not a number", because keepalived accepts it except with `-t`.
 #pragma once
 
 #include <cstdint>

@@ -14,7 +14,7 @@ namespace sempervivum::parser::grammar {
 struct Token {
   enum class Kind : std::uint8_t { statement, open_brace, close_brace };
   Kind kind = Kind::statement;
-  /// Index into Source::lines().
+  /// The index of the logical line in Source::lines(), which is not a line number of a file.
   std::uint32_t line = 0;
 };
 

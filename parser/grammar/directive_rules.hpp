@@ -26,8 +26,8 @@ const auto conditional =
     >> -field<&Conditional::negated>['^'] >> field<&Conditional::config_id>[*non_blank]
     >> *blank >> field<&Conditional::rest>[remainder];
 
-// A definition gives a parameter a value. No blank may precede the `=`. Parameters in the value are substituted where
-// it is used.
+// A definition gives a parameter a value. No blank may precede the `=`. The definition holds for all later lines and
+// files, until the next one of that name. Parameters in the value are substituted at each use, not at the definition.
 //
 //     $IF=eth0
 
@@ -36,8 +36,9 @@ const auto name = char_("a-zA-Z_") >> *char_("a-zA-Z0-9_");
 const auto definition =
     '$' >> field<&Definition::name>[name] >> '=' >> *blank >> field<&Definition::value>[remainder];
 
-// A parameter may be used anywhere in a line, also in quotes, except in the id of a conditional. One with several lines
-// can only be used at the end of a line. Any other `$` is an ordinary character.
+// `${NAME}` may be used anywhere in a line, also in quotes, except in the id of a conditional. `$NAME` must be followed
+// by a blank, a comma, a `)` or the end of the line, so `$IF:1` and `"$IF"` are ordinary text. So is an undefined
+// parameter. A parameter with several lines can only be used at the end of a line.
 //
 //     interface $IF
 //     label ${IF}:1
@@ -73,9 +74,11 @@ const auto first_unresolved_use =
 
 // A repetition yields the rest of its line once for each value. Its variables are parameters.
 //
-//     ~SEQ(VARIABLE, [START, [STEP,]] END) TEXT       START and STEP default to 1; ~SEQx yields hexadecimal values
-//     ~LST(VARIABLE, VALUE, ...) TEXT
-//     ~LST({VARIABLE, ...}, {VALUE, ...}, ...) TEXT
+//     ~SEQ(VARIABLE, [START, [STEP,]] END) TEXT       ~SEQ(I, 2, 2, 6) eth$I             yields eth2, eth4, eth6
+//     ~LST(VARIABLE, VALUE, ...) TEXT                 ~LST(I, a, b) eth$I                yields etha, ethb
+//     ~LST({VARIABLE, ...}, {VALUE, ...}, ...) TEXT   ~LST({A, B}, {1, 2}, {3}) ${A}x$B  yields 1x2, 3x
+//
+// START defaults to 1, and STEP to 1 or -1, whichever leads to END. ~SEQx yields hexadecimal values without a prefix.
 
 const x3::symbols<RepetitionKind> repetition_keyword{
     {"~SEQ", RepetitionKind::sequence},
@@ -92,15 +95,15 @@ const auto repetition =
 
 // The arguments are parsed after their parameters are substituted. A comma in braces does not separate them.
 
-const auto in_arguments = char_ - (')' >> eoi);
+const auto argument_character = char_ - (')' >> eoi);
 
 const x3::rule<struct InBraces> in_braces = "braces";
-const auto in_braces_def = '{' >> nested[*(in_braces | (in_arguments - '}'))] >> -lit('}');
+const auto in_braces_def = '{' >> nested[*(in_braces | (argument_character - '}'))] >> -lit('}');
 BOOST_SPIRIT_DEFINE(in_braces)
 
 const auto repetition_header =
     field<&RepetitionHeader::kind>[repetition_keyword]
-    >> '(' >> field<&RepetitionHeader::arguments>[*(in_braces | (in_arguments - ','))] % ',' >> ')';
+    >> '(' >> field<&RepetitionHeader::arguments>[*(in_braces | (argument_character - ','))] % ',' >> ')';
 
 const auto tuple = '{' >> field<&Tuple::elements>[*(in_braces | ~char_(",}"))] % ',' >> '}' >> eoi;
 
@@ -113,7 +116,8 @@ const auto sequence_number =
     >> eoi;
 
 // An include yields the lines of all files that match a shell pattern. The pattern extends to the end of the line. The
-// last letter of the keyword selects which problems are errors rather than warnings.
+// last letter of the keyword selects which problems are errors rather than warnings. A relative pattern begins in the
+// directory of the including file.
 //
 //     include /etc/keepalived/conf.d/*.conf
 

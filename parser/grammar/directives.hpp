@@ -123,7 +123,7 @@ struct IncludeChecks {
 struct Include {
   IncludeChecks checks;
   std::string_view pattern;
-  /// The pattern was in quotes, which keepalived treats as part of it.
+  /// The pattern was in quotes. They are removed and reported, because keepalived takes them for a part of it.
   bool quoted = false;
 };
 

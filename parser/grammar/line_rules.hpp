@@ -9,13 +9,15 @@ namespace sempervivum::parser::grammar::rules {
 
 // A file consists of lines. A NUL byte hides the rest of its line.
 
-const auto in_line = ~char_('\n');
+const auto line_character = ~char_('\n');
 
 const auto physical_line =
-    field<&PhysicalLine::text>[*(in_line - '\0')]
-    >> *lit('\0') >> -field<&PhysicalLine::has_text_after_nul>[+in_line]
+    field<&PhysicalLine::text>[*(line_character - '\0')]
+    >> *lit('\0') >> -field<&PhysicalLine::has_text_after_nul>[+line_character]
     >> -lit('\n') >> field<&PhysicalLine::rest>[remainder];
 
+// A line consists of code and a comment.
+//
 // A comment begins with `#` or `!`, also in the middle of a word, and ends with its line. Neither sign begins a comment
 // in double quotes or after a backslash. Outside quotes that backslash is dropped.
 //
@@ -33,7 +35,7 @@ const auto code_and_comment =
     >> -(comment_sign >> remainder);
 
 // A backslash at the end of a line, or before its comment, continues the definition of a parameter in the next line.
-// It does not continue any other statement.
+// It does not continue any other statement, and stays a part of that.
 //
 //     $VIPS= 192.0.2.1 \      # the value has two lines
 //            192.0.2.2
@@ -60,7 +62,8 @@ const auto next_placeholder =
 const auto placeholder_name = field<&Text::text>[*~char_("|('\":=")];
 
 // A line holds any number of statements and braces. A statement ends at the next brace or with its line; there is no
-// semicolon. The braces in double quotes, in `${NAME}` and in placeholders belong to the statement.
+// semicolon. The braces in double quotes, in `${NAME}` and in placeholders belong to the statement. Single quotes do
+// not protect a brace. Unlike in the rule for comments, a `\"` ends the double quotes here.
 //
 //     virtual_ipaddress { 192.0.2.1 dev ${IF} }      is a statement, a brace, a statement and a brace
 

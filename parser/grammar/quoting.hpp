@@ -12,7 +12,7 @@ std::string quote_command(const std::vector<std::string> &argv);
 /// The inverse of split_escaped(): returns one word in double quotes.
 std::string quote_text(std::string_view text);
 
-/// Returns a word for an ordinary keyword, in double quotes if it needs them.
+/// Returns a word for an ordinary keyword, in double quotes if it needs them. Such a word holds no double quote.
 std::string quote_word(std::string_view word);
 
 }  // namespace sempervivum::parser

@@ -30,9 +30,9 @@ const auto next_word =
 
 const auto keyword = bare_word | open_quoted_word;
 
-// A keyword that takes a command or a regular expression splits its statement as a shell does: single and double quotes
-// group, also within a word, and a backslash begins an escape. The word that holds a command is then split a second
-// time by the same rule, which yields the program and its arguments.
+// A keyword that takes a command or a regular expression splits its statement by another rule: single and double quotes
+// group, also within a word, and a backslash begins an escape, even in single quotes. The word that holds a command is
+// then split a second time by this rule, which yields the program and its arguments.
 //
 //     script "/bin/sh -c 'test -e /run/x'" USER GROUP
 
