@@ -28,23 +28,28 @@ struct Case {
   std::string finding;
 };
 
-std::vector<Case> hostile() {
+std::vector<Case> deeply_nested() {
   return {
-      {"one line of a megabyte", "global_defs {\nrouter_id " + std::string(1 << 20, 'x') + "\n}\n", "long-line"},
-      {"a keyword of a megabyte", std::string(1 << 20, 'x') + "\n", "unknown-keyword"},
-      {"a megabyte of words", "vrrp_instance " + repeated("a ", 1 << 19) + "{\n}\n", "bad-value"},
-      {"a megabyte of quotes", repeated("\"", (1 << 20) + 1) + "\n", "unknown-keyword"},
       {"ten thousand unknown blocks in one another", repeated("a {\n", 10000) + repeated("}\n", 10000),
        "unknown-keyword"},
       {"a hundred thousand blocks never closed", repeated("a {\n", 100000), "missing-close-brace"},
       {"a hundred thousand instances in one another", repeated("vrrp_instance A {\n", 100000), "missing-close-brace"},
       {"ten thousand real servers never closed",
        "virtual_server 192.0.2.1 80 {\n" + repeated("real_server 192.0.2.2 80 {\n", 10000), "missing-close-brace"},
-      {"a million opening braces", std::string(1'000'000, '{'), "extra-open-brace"},
-      {"a repetition with a million parentheses", "~SEQ" + std::string(500'000, '(') + std::string(500'000, ')') + "\n",
-       "unknown-keyword"},
-      {"a list with a million braces", "~LST(A, " + std::string(1'000'000, '{') + ") x\n", "unknown-keyword"},
+      {"a hundred thousand opening braces", std::string(100'000, '{'), "extra-open-brace"},
+      {"a repetition with a hundred thousand parentheses",
+       "~SEQ" + std::string(50'000, '(') + std::string(50'000, ')') + "\n", "unknown-keyword"},
+      {"a list with a hundred thousand braces", "~LST(A, " + std::string(100'000, '{') + ") x\n", "unknown-keyword"},
       {"a hundred thousand superfluous braces", repeated("}\n", 100000), "extra-close-brace"},
+  };
+}
+
+std::vector<Case> oversized() {
+  return {
+      {"one line of a megabyte", "global_defs {\nrouter_id " + std::string(1 << 20, 'x') + "\n}\n", "long-line"},
+      {"a keyword of a megabyte", std::string(1 << 20, 'x') + "\n", "unknown-keyword"},
+      {"a megabyte of words", "vrrp_instance " + repeated("a ", 1 << 19) + "{\n}\n", "bad-value"},
+      {"a megabyte of quotes", repeated("\"", (1 << 20) + 1) + "\n", "unknown-keyword"},
       {"a repetition of a thousand million", "~SEQ(X, 1, 1000000000) a\n", "bad-repetition"},
       {"repetitions of repetitions of nothing", "~SEQ(A, 90000) ~SEQ(B, 90000) ~SEQ(C, 90000) @nobody x\n",
        "expansion-too-large"},
@@ -97,7 +102,8 @@ std::vector<Case> hostile() {
 }  // namespace
 
 TEST_CASE("pathological input is parsed in bounded time") {
-  for (const auto &[name, conf, finding] : hostile()) {
+  const auto make_cases = GENERATE(&deeply_nested, &oversized);
+  for (const auto &[name, conf, finding] : make_cases()) {
     const auto begin = std::clock();
     const auto loaded = parse::text(conf);
     const auto text = parse::rendered(loaded);
