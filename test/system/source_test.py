@@ -74,14 +74,15 @@ def test_the_source_is_announced_at_the_end_of_the_startup_delay(node):
 
 
 def test_instances_that_share_a_source_address_do_not_each_queue_a_garp_for_it(node):
-    """An announcement for each instance would keep the VIPs waiting for 20 seconds."""
+    """An announcement for each instance would keep the VIPs waiting for 20 seconds. The instances start over several
+    turns of the event loop, and over more on a slow host; the startup delay makes their announcements due together."""
     instances = (config.instance("advert_int 0.1", config.block("unicast_peer", "10.9.0.2"),
                                  config.block("virtual_ipaddress", f"10.9.4.{vrid}/24"), name=f"VI_{vrid}", vrid=vrid)
                  for vrid in range(1, 41))
-    node.start(config.whole(*instances, globals_=("vrrp_garp_interval 0.5",)))
+    node.start(config.whole(*instances, globals_=("vrrp_garp_interval 0.5", "vrrp_startup_delay 3")))
     capture = node.lab.capture
     node.lab.watch.until(lambda: any(one.address.startswith("10.9.4.") for one in capture.announcements()), 10, "a VIP")
-    assert 1 <= len(announced(node)) <= 2
+    assert len(announced(node)) == 1
 
 
 def test_the_garp_for_the_source_address_does_not_delay_the_first_vip(node):
