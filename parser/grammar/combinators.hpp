@@ -1,4 +1,4 @@
-/// What the rules use besides X3's own parsers: field, remainder, enclosed and nested. README.md explains the notation.
+/// The parsers that the rules use besides X3's own. README.md explains the notation.
 #pragma once
 
 #include <boost/spirit/home/x3.hpp>
@@ -81,6 +81,21 @@ struct RemainderParser : Matcher<RemainderParser> {
 
 /// Matches all remaining text, as `*char_` does, but in constant time.
 inline constexpr RemainderParser remainder;
+
+struct ContainsParser : Matcher<ContainsParser> {
+  constexpr explicit ContainsParser(char byte) : wanted{byte} {}
+
+  bool parse(const char *&at, const char *end, const auto & /*context*/, auto & /*rule_value*/,
+             auto & /*attribute*/) const {
+    return std::string_view{at, end}.find(wanted) != std::string_view::npos;
+  }
+
+  char wanted;
+};
+
+/// Looks ahead for a byte, as `&x3::seek[byte]` does, but many times faster. The rules that search every line for
+/// something rare begin with it.
+constexpr ContainsParser contains(char byte) { return ContainsParser{byte}; }
 
 struct EnclosedParser : Matcher<EnclosedParser> {
   constexpr EnclosedParser(std::string_view opening, std::string_view closing) : open{opening}, close{closing} {}

@@ -50,7 +50,8 @@ const auto braced_use =
     >> -(+blank >> field<&ParameterUse::argument>[*~char_('}')]) >> '}';
 
 const auto next_use =
-    x3::seek[field<&ParameterUse::text>['$' >> (bare_use | braced_use)]] >> field<&ParameterUse::rest>[remainder];
+    contains('$') >> x3::seek[field<&ParameterUse::text>['$' >> (bare_use | braced_use)]]
+    >> field<&ParameterUse::rest>[remainder];
 
 // The built-in parameters are _INSTANCE (the config id), _PWD (the directory of the file), _HASH (`#`), _BANG (`!`),
 // and these two, which take an argument:
@@ -70,7 +71,7 @@ const auto unresolved_use =
     >> -field<&UnresolvedUse::is_shell_syntax>[~char_(" \t}")] >> *~char_('}') >> '}';
 
 const auto first_unresolved_use =
-    *(~char_('$') | ('$' >> !lit('{'))) >> field<&UnresolvedUse::text>[unresolved_use];
+    contains('$') >> *(~char_('$') | ('$' >> !lit('{'))) >> field<&UnresolvedUse::text>[unresolved_use];
 
 // A repetition yields the rest of its line once for each value. Its variables are parameters.
 //

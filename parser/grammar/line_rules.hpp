@@ -43,19 +43,19 @@ const auto code_and_comment =
 const auto continuation = field<&ContinuedLine::backslash>['\\'] >> *blank >> eoi;
 
 const auto continued_line =
-    -field<&ContinuedLine::may_be_definition>[&char_("$@")]
+    contains('\\') >> -field<&ContinuedLine::may_be_definition>[&char_("$@")]
     >> field<&ContinuedLine::text>[*(char_ - continuation)] >> continuation;
 
 // The placeholders of template engines are not part of the language. They are recognised so that their braces open no
 // block, and so that a template that was not rendered is reported. In quotes they may be meant for a called program.
 
-const auto placeholder = enclosed("{{", "}}") | enclosed("{%", "%}") | enclosed("{$", "}");
+const auto placeholder = &lit('{') >> (enclosed("{{", "}}") | enclosed("{%", "%}") | enclosed("{$", "}"));
 
 const auto escaped_quote = lit("\\\"");
 const auto quoted_text = '"' >> *(escaped_quote | ~char_('"')) >> -lit('"');
 
 const auto next_placeholder =
-    *(~char_("{\"\\") | escaped_quote | quoted_text | (char_ - placeholder))
+    contains('{') >> *(~char_("{\"\\") | escaped_quote | quoted_text | (char_ - placeholder))
     >> field<&Placeholder::text>[placeholder] >> field<&Placeholder::rest>[remainder];
 
 /// Filters and arguments may follow the name, as in `{{ pass | default('sesame') }}`.
