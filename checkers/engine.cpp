@@ -430,7 +430,7 @@ std::vector<std::string> Engine::shortages() const {
 // The state that is saved and restored for a handover.
 
 void Engine::prepare_hand_over(std::function<void()> done) {
-  scripts_.release();
+  scripts_.start_waiting_detached();
   when_settled(std::move(done));
 }
 
@@ -446,7 +446,7 @@ HandoverState Engine::hand_over() {
   if (const auto &timeouts = table_.original_timeouts())
     state.original_timeouts = {timeouts->tcp, timeouts->tcp_fin, timeouts->udp};
   halt();
-  scripts_.release();
+  scripts_.start_waiting_detached();
   // The successor changes ping_group_range again, and must find the host's own value.
   may_ping_.reset();
   return state;

@@ -25,8 +25,8 @@ std::size_t Batch::grow(std::size_t size) {
 }
 
 void Batch::open(std::uint16_t type, std::uint16_t flags, std::span<const std::byte> header) {
-  request_ = grow(sizeof(nlmsghdr) + header.size());
-  auto *message = mnl_nlmsg_put_header(buffer_.data() + request_);
+  request_offset_ = grow(sizeof(nlmsghdr) + header.size());
+  auto *message = mnl_nlmsg_put_header(buffer_.data() + request_offset_);
   message->nlmsg_type = type;
   message->nlmsg_flags = static_cast<std::uint16_t>(flags | NLM_F_REQUEST);
   auto *target = static_cast<std::byte *>(mnl_nlmsg_put_extra_header(message, header.size()));
@@ -36,7 +36,7 @@ void Batch::open(std::uint16_t type, std::uint16_t flags, std::span<const std::b
 
 void Batch::put(std::uint16_t attribute, std::span<const std::byte> value) {
   grow(sizeof(nlattr) + value.size());
-  mnl_attr_put(message_at(buffer_, request_), attribute, value.size(), value.data());
+  mnl_attr_put(message_at(buffer_, request_offset_), attribute, value.size(), value.data());
 }
 
 void Batch::put_text(std::uint16_t attribute, std::string_view text) {
@@ -45,7 +45,7 @@ void Batch::put_text(std::uint16_t attribute, std::string_view text) {
   const nlattr header{static_cast<std::uint16_t>(sizeof(nlattr) + text.size() + 1), attribute};
   std::ranges::copy(std::as_bytes(std::span{&header, 1}), target);
   std::ranges::copy(std::as_bytes(std::span{text}), target + sizeof(nlattr));
-  message_at(buffer_, request_)->nlmsg_len = static_cast<std::uint32_t>(buffer_.size() - request_);
+  message_at(buffer_, request_offset_)->nlmsg_len = static_cast<std::uint32_t>(buffer_.size() - request_offset_);
 }
 
 Batch::Nest Batch::nest(std::uint16_t attribute) {
@@ -61,7 +61,7 @@ Batch::Nest Batch::nest_unmarked(std::uint16_t attribute) {
 Batch::Nest Batch::append(std::span<const std::byte> record) {
   const auto offset = grow(record.size());
   std::ranges::copy(record, buffer_.data() + offset);
-  message_at(buffer_, request_)->nlmsg_len = static_cast<std::uint32_t>(buffer_.size() - request_);
+  message_at(buffer_, request_offset_)->nlmsg_len = static_cast<std::uint32_t>(buffer_.size() - request_offset_);
   return {*this, offset};
 }
 
@@ -98,7 +98,7 @@ Batch::Slice Batch::slice(std::size_t offset, std::size_t limit) {
 
 void Batch::clear() {
   buffer_.clear();
-  request_ = 0;
+  request_offset_ = 0;
   count_ = 0;
 }
 

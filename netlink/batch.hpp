@@ -85,7 +85,7 @@ class Batch {
   std::size_t grow(std::size_t size);
 
   std::vector<std::byte> buffer_;
-  std::size_t request_ = 0;  // offset of the open request
+  std::size_t request_offset_ = 0;  // of the open request
   std::size_t count_ = 0;
 };
 

@@ -202,7 +202,7 @@ void ChildProcess::hand_over(ControlMessage message) {
                                       [this] { return engine_.hand_over(); },
                                       [this](pid_t successor) {
                                         log_.info("Handed over to process {}", successor);
-                                        runner_.untie();
+                                        runner_.let_scripts_outlive_process();
                                         io_.stop();
                                       },
                                       [this, path = pid_file_.path(), delay] { on_unclaimed(path, delay); }};
@@ -241,7 +241,7 @@ void ChildProcess::release_table(const std::string &pid_path) {
   stopping_ = true;
   // The other process has read the table from the kernel, and needs no state.
   std::ignore = engine_.hand_over();
-  runner_.untie();
+  runner_.let_scripts_outlive_process();
   io_.stop();
 }
 

@@ -65,7 +65,7 @@ class NotifyScripts::Queue {
   base::Instant waiting_since{};
   /// When a script of the current event was last started.
   base::Instant started_at{};
-  /// The current event is `awaited_if_late`, and has started after hurry().
+  /// The current event is `awaited_if_late`, and has started after limit_waits().
   bool is_late = false;
   Alarm wait_timer;
 };
@@ -109,7 +109,7 @@ void NotifyScripts::log_wait(const Queue &queue) const {
             base::in_seconds(limits_.max_wait - run_time));
 }
 
-void NotifyScripts::hurry(base::Duration wait, base::Duration late_wait) {
+void NotifyScripts::limit_waits(base::Duration wait, base::Duration late_wait) {
   failures_.on_stop();
   limits_.max_wait = std::min(limits_.max_wait, wait);
   const auto now = base::Clock::now();
@@ -125,7 +125,7 @@ bool NotifyScripts::awaits_late_script(base::Instant now) const {
   return now < late_waits_end_ && std::ranges::any_of(queues_, [](const auto &entry) { return entry.second->is_late; });
 }
 
-void NotifyScripts::release() {
+void NotifyScripts::start_waiting_detached() {
   postponed_.clear();
   retry_.reset();
   for (const auto &[subject, queue] : std::exchange(queues_, {})) {
@@ -140,7 +140,7 @@ void NotifyScripts::release() {
 
 void NotifyScripts::close() {
   failures_.on_stop();
-  release();
+  start_waiting_detached();
   closed_ = true;
 }
 

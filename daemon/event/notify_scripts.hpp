@@ -50,7 +50,7 @@ class NotifyScripts {
   /// What happens to a script that still runs when the process ends.
   enum class AtExit : std::uint8_t {
     signalled,
-    /// It is signalled too. If it starts only after hurry(), it first gets more time for its work.
+    /// It is signalled too. If it starts only after limit_waits(), it first gets more time for its work.
     awaited_if_late,
     continues,
   };
@@ -69,14 +69,14 @@ class NotifyScripts {
   void submit(const std::string &subject, Commands commands, AtExit at_exit = AtExit::signalled,
               Role role = Role::unknown);
   /// At shutdown, ends all waits within `wait`, or within `late_wait` for a script that is `awaited_if_late`. Skips
-  /// a backlog as release() does, and also its events of a master.
-  void hurry(base::Duration wait, base::Duration late_wait);
+  /// a backlog as start_waiting_detached() does, and also its events of a master.
+  void limit_waits(base::Duration wait, base::Duration late_wait);
   /// Returns whether such a script is running, and its time is not over.
   bool awaits_late_script(base::Instant now) const;
   /// Starts the waiting scripts at once. They continue after the process has ended. If there is a backlog (an event has
   /// waited for `outdated_after`), the events of earlier states are skipped.
-  void release();
-  /// Calls release(), and makes submit() start its scripts in the same way from now on.
+  void start_waiting_detached();
+  /// Calls start_waiting_detached(), and makes submit() start its scripts in the same way from now on.
   void close();
 
   /// Returns whether a script waits for an earlier one, or for resources.
@@ -129,7 +129,7 @@ class NotifyScripts {
   /// The number of running scripts, including those that are no longer waited for.
   std::size_t running_ = 0;
   base::Instant busy_until_ = base::Instant::min();
-  /// Set by hurry().
+  /// Set by limit_waits().
   base::Instant waits_end_ = base::Instant::max();
   base::Instant late_waits_end_ = base::Instant::max();
   /// The subjects that wait for `retry_`, in the order of their failures.

@@ -19,7 +19,8 @@ bool Deadline::is_armed() const { return timers_.queue_.is_armed(slot_); }
 
 base::Instant Deadline::when() const { return timers_.queue_.deadline(slot_); }
 
-Timers::Timers(boost::asio::io_context &io, std::size_t max_per_turn) : timer_{io}, max_per_turn_{max_per_turn} {}
+Timers::Timers(boost::asio::io_context &io, std::size_t max_per_turn)
+    : wakeup_timer_{io}, max_per_turn_{max_per_turn} {}
 
 DeadlineQueue::Key Timers::add(Deadline &deadline) {
   if (free_slots_.empty()) {
@@ -43,8 +44,8 @@ void Timers::schedule() {
   const auto next = queue_.next();
   if (!next || (armed_for_ && *next >= *armed_for_)) return;
   armed_for_ = next;
-  timer_.expires_at(*next);
-  timer_.async_wait([this](const boost::system::error_code &error) {
+  wakeup_timer_.expires_at(*next);
+  wakeup_timer_.async_wait([this](const boost::system::error_code &error) {
     if (!error) fire();
   });
 }

@@ -85,13 +85,13 @@ class Timers {
   using LoopTimer = boost::asio::basic_waitable_timer<base::Clock, boost::asio::wait_traits<base::Clock>,
                                                       boost::asio::io_context::executor_type>;
 
-  LoopTimer timer_;
+  LoopTimer wakeup_timer_;
   std::size_t max_per_turn_;
   DeadlineQueue queue_;
   /// Indexed by slot.
   std::vector<Deadline *> deadlines_;
   std::vector<DeadlineQueue::Key> free_slots_;
-  /// The time for which `timer_` is armed. Later deadlines need no system call.
+  /// The time for which `wakeup_timer_` is armed. Later deadlines need no system call.
   std::optional<base::Instant> armed_for_;
   std::function<void()> after_wakeup_;
 };

@@ -41,7 +41,7 @@ OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, Op
       override_store_{io, log, sockets_.control.path},
       files_{io, options, [this] { send_own_status(); }},
       report_writer_{io, configurations, events_},
-      status_service_{io, log, [this](const std::string &what) { request_status(what); }},
+      status_service_{io, log, [this](const std::string &what) { on_status_request(what); }},
       control_service_{io, log,
                        [this, reload = std::move(request_reload)](ReloadRule rule, ControlService::Reloaded done) {
                          waiting_for_next_.push_back(std::move(done));
@@ -120,8 +120,8 @@ void OperatorApi::begin_preview(const HttpRequest &request, const vrrp::RunningR
 }
 
 /// The status process is untrusted, so its requests are validated and rate-limited.
-void OperatorApi::request_status(const std::string &what) {
-  if (what.starts_with(events_name)) return request_events(std::string_view{what}.substr(events_name.size()));
+void OperatorApi::on_status_request(const std::string &what) {
+  if (what.starts_with(events_name)) return on_events_request(std::string_view{what}.substr(events_name.size()));
   if (!what.empty() && what != json_dump_name) return;
   const auto now = base::Clock::now();
   if (now - status_requested_at_ < min_request_interval && what.empty()) return;
@@ -230,7 +230,7 @@ void OperatorApi::add_event(EventKind kind, const std::string &name, const std::
   send_new_events();
 }
 
-void OperatorApi::request_events(std::string_view after) {
+void OperatorApi::on_events_request(std::string_view after) {
   awaited_after_ = base::leading_number<EventHistory::Id>(after);
   // A status process that has just started needs an answer even if there are no events.
   if (after.empty() && events_.last() == 0) status_service_.pass_on(events_name, {});

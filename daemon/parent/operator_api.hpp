@@ -67,7 +67,7 @@ class OperatorApi {
     std::size_t skipped_errors = 0;
   };
 
-  void request_status(const std::string &what);
+  void on_status_request(const std::string &what);
   void on_status(Child &child, const std::string &what, std::string report);
   std::vector<Problem> problems_with(const Child &child) const;
   void send_own_status();
@@ -79,7 +79,7 @@ class OperatorApi {
   void begin_preview(const HttpRequest &request, const vrrp::RunningResults &results,
                      const HttpServer::Respond &respond);
   /// `after` is the id of the last event that the status process has. If it is empty, the answer is sent at once.
-  void request_events(std::string_view after);
+  void on_events_request(std::string_view after);
   void send_new_events();
 
   boost::asio::io_context &io_;

@@ -126,7 +126,7 @@ ExitStatusOrChildRole Supervisor::run() {
     run_loop();
   }
   if (!role) {
-    clean_up_after_crash();
+    clean_up_after_vrrp_crash();
     return status_;
   }
   role->configuration->sessions = sessions_;
@@ -148,7 +148,7 @@ void Supervisor::run_loop() {
 
 /// Removes the links, static resources, filter rules, sysctls and pid file of a crashed VRRP process. Its VIPs are gone
 /// already.
-void Supervisor::clean_up_after_crash() {
+void Supervisor::clean_up_after_vrrp_crash() {
   if (!guard_.has_crashed()) return;
   vrrp::clean_up(log_, saved_settings_path(options_, running().config.process), vrrp::firewall_table(running().config));
   if (const auto pid_file = child_pid_path(ChildKind::vrrp, options_, running().config.process); !is_running(pid_file))

@@ -51,7 +51,7 @@ class Supervisor {
   VipGuard::Callbacks guard_callbacks();
   Reload::Callbacks reload_callbacks();
   void run_loop();
-  void clean_up_after_crash();
+  void clean_up_after_vrrp_crash();
   void dump();
   void take_last_messages(Child &child);
   void start_children();

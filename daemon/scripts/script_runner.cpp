@@ -111,7 +111,7 @@ void ScriptRunner::run_tied(const base::Command &command, Done done) {
   run->start = starter_.start(request_for(command, run->timeout), on_started(run));
 }
 
-void ScriptRunner::untie() {
+void ScriptRunner::let_scripts_outlive_process() {
   for (auto &run : runs_) {
     run.is_tied = false;
     run.crash_signal.reset();

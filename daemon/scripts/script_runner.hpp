@@ -54,7 +54,7 @@ class ScriptRunner final : public base::ScriptRunner {
   /// Like run(), with other standard streams than /dev/null. The result does not change unrunnable().
   void run_redirected(const base::Command &command, base::Duration timeout, Redirections streams, Done done);
   /// Lets the scripts of run_tied() outlive this process, whose instances another one continues.
-  void untie();
+  void let_scripts_outlive_process();
 
   UnrunnableScripts &unrunnable() { return unrunnable_; }
 

@@ -282,7 +282,7 @@ def test_rp_filter_of_all_is_moved_to_each_interface_while_vmacs_exist(node):
     assert [read(name) for name in ("all", "eth0")] == ["1", "0"]
 
 
-def test_an_ipv6_vmac_ignores_router_advertisements(node):
+def test_an_ipv6_vmac_has_accept_ra_off(node):
     node.run("sysctl", "-q", "-w", "net.ipv6.conf.default.accept_ra=1")
     node.start(config.whole(CASES["IPv6"][0]))
     node.wait_holds("fd00:9::100")

@@ -91,7 +91,7 @@ TEST_CASE("a notify script that is terminated after its state has ended does not
   FailuresFixture fixture;
   fixture.submit({"/master"}, Role::active);
   SECTION("a later state") { fixture.submit({}, Role::inactive); }
-  SECTION("the end of the process") { fixture.scripts.hurry(1h, 1h); }
+  SECTION("the end of the process") { fixture.scripts.limit_waits(1h, 1h); }
   fixture.runner.end(GENERATE(base::RunResult{Kind::signalled, SIGTERM}, base::RunResult{Kind::exited, 128 + SIGTERM}));
   CHECK(fixture.book.lines.empty());
   CHECK(fixture.scripts.failures().empty());

@@ -149,11 +149,11 @@ TEST_CASE(
   fixture.notify_scripts.submit("master without a script", {}, {}, active);
   fixture.runner.started.clear();
   SECTION("handover") {
-    fixture.notify_scripts.release();
+    fixture.notify_scripts.start_waiting_detached();
     CHECK(fixture.runner.started == Started{"/backup", "/master", "/lower_priority"});
   }
   SECTION("stop") {
-    fixture.notify_scripts.hurry(1h, 1h);
+    fixture.notify_scripts.limit_waits(1h, 1h);
     while (fixture.runner.running() > 0) fixture.runner.end();
     CHECK(fixture.runner.started == Started{"/backup"});
     CHECK(fixture.notify_scripts.idle());
@@ -194,7 +194,7 @@ TEST_CASE("an event that has waited for ten seconds is reported") {
 TEST_CASE("when the process is about to exit, all queued events start in order") {
   ScriptsFixture fixture;
   for (const auto *path : {"/master", "/backup", "/stop"}) fixture.submit("VI_1", path);
-  fixture.notify_scripts.hurry(1ms, 1h);
+  fixture.notify_scripts.limit_waits(1ms, 1h);
   while (fixture.runner.running() < 3) REQUIRE(fixture.io.run_one_for(10s) == 1);
   CHECK(fixture.runner.started == Started{"/master", "/backup", "/stop"});
 }
@@ -204,7 +204,7 @@ TEST_CASE("when the process is about to exit, the stop script waits for a script
   fixture.submit("VI_1", "/master");
   fixture.notify_scripts.submit("VI_1", {command("/backup")}, event::NotifyScripts::AtExit::awaited_if_late);
   fixture.submit("VI_1", "/stop");
-  fixture.notify_scripts.hurry(1ms, 1h);
+  fixture.notify_scripts.limit_waits(1ms, 1h);
   while (fixture.runner.running() < 2) REQUIRE(fixture.io.run_one_for(10s) == 1);
   fixture.io.poll();
   CHECK(fixture.runner.started == Started{"/master", "/backup"});
@@ -219,7 +219,7 @@ TEST_CASE("at shutdown each queued script is started once") {
   ScriptsFixture fixture;
   fixture.notify_scripts.submit("server", {command("/up"), command("/any")});
   fixture.submit("server", "/down");
-  fixture.notify_scripts.release();
+  fixture.notify_scripts.start_waiting_detached();
   CHECK(fixture.runner.running() == 3);
   while (fixture.runner.running() > 0) fixture.runner.end();
   CHECK(fixture.runner.started == Started{"/up", "/any", "/down"});

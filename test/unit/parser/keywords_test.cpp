@@ -164,7 +164,7 @@ TEST_CASE("every keyword is accepted with a value it can take, and reads back fr
     }
 }
 
-TEST_CASE("every keyword with limits rejects values outside them") {
+TEST_CASE("every keyword with a maximum rejects a value above it") {
   for (const auto *place : all_keyword_tables())
     for (const auto &row : place->rows) {
       if (row.shape != Shape::value || row.positional || describe_range(row.takes).empty()) continue;

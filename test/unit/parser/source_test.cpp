@@ -138,6 +138,7 @@ TEST_CASE("every expansion is bounded") {
 
 TEST_CASE("a line ends at a NUL byte, a long one does not end early") {
   CHECK(parse::findings(parse::text(std::string{"#\0b\n", 4})) == Lines{"nul-byte", "empty-file"});
+  CHECK(parse::text(std::string{"global_defs {\nrouter_id a"} + '\0' + "b\n}\n").config.global.router_id == "a");
   const auto loaded = parse::text("global_defs {\nrouter_id " + std::string(2000, 'x') + "\n}\n");
   CHECK(parse::findings(loaded) == Lines{"long-line"});
   CHECK(loaded.config.global.router_id->size() == 2000);
