@@ -91,20 +91,29 @@ const auto in_parentheses_def = '(' >> nested[*(in_parentheses | ~char_("()"))] 
 BOOST_SPIRIT_DEFINE(in_parentheses)
 
 const auto repetition =
-    field<&Repetition::header>[repetition_keyword >> (in_parentheses | field<&Repetition::is_unclosed>['('])]
+    field<&Repetition::header>[repetition_keyword >> *blank >> (in_parentheses | field<&Repetition::is_unclosed>['('])]
     >> *blank >> field<&Repetition::body>[remainder];
 
-// The arguments are parsed after their parameters are substituted. A comma in braces does not separate them.
+// The arguments are parsed after their parameters are substituted. Commas separate those of ~LST, except in braces.
+// Commas or blanks separate those of ~SEQ.
 
-const auto argument_character = char_ - (')' >> eoi);
+const auto last_parenthesis = ')' >> eoi;
+const auto argument_character = char_ - last_parenthesis;
 
 const x3::rule<struct InBraces> in_braces = "braces";
 const auto in_braces_def = '{' >> nested[*(in_braces | (argument_character - '}'))] >> -lit('}');
 BOOST_SPIRIT_DEFINE(in_braces)
 
+const auto list_arguments = field<&RepetitionHeader::arguments>[*(in_braces | (argument_character - ','))] % ',';
+
+const auto sequence_separator = (*blank >> ',' >> *blank) | (+blank >> !last_parenthesis);
+const auto sequence_arguments =
+    *blank >> field<&RepetitionHeader::arguments>[*(argument_character - ',' - blank)] % sequence_separator >> *blank;
+
+const auto opening = field<&RepetitionHeader::kind>[repetition_keyword] >> *blank >> '(';
+
 const auto repetition_header =
-    field<&RepetitionHeader::kind>[repetition_keyword]
-    >> '(' >> field<&RepetitionHeader::arguments>[*(in_braces | (argument_character - ','))] % ',' >> ')';
+    ((&lit("~LST") >> opening >> list_arguments) | (opening >> sequence_arguments)) >> last_parenthesis;
 
 const auto tuple = '{' >> field<&Tuple::elements>[*(in_braces | ~char_(",}"))] % ',' >> '}' >> eoi;
 

@@ -67,7 +67,7 @@ base::Expected<RepetitionValues, Failure> evaluate_list(const Pieces &arguments)
   RepetitionValues result;
   for (const auto name : elements_of(arguments.front())) result.variables.emplace_back(name);
   for (std::size_t i = 1; i < arguments.size(); ++i) {
-    const auto values = result.variables.size() > 1 ? elements_of(arguments[i]) : Pieces{arguments[i]};
+    const auto values = elements_of(arguments[i]);
     if (values.size() > result.variables.size())
       return base::unexpected(fmt::format("`{}` has more values than there are variables", arguments[i]));
     auto &round = result.rounds.emplace_back(values.begin(), values.end());
