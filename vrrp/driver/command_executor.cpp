@@ -166,11 +166,9 @@ CommandExecutor::Instances CommandExecutor::chosen(const OperatorCommand &comman
 
 void CommandExecutor::execute(OperatorCommand command, Done done, Instant now) {
   auto &pending = pending_.emplace_back(Pending{std::move(command), std::move(done), now, {}, {}});
-  if (pending.command.kind == OperatorCommand::Kind::end_maintenance)
-    end_maintenance(pending, now);
-  else if (pending.command.kind == OperatorCommand::Kind::back)
+  if (pending.command.kind == OperatorCommand::Kind::back)
     for (auto *instance : chosen(pending.command)) fail_back(pending, *instance, now);
-  else
+  else if (pending.command.kind != OperatorCommand::Kind::end_maintenance)
     for (auto *instance : chosen(pending.command)) begin(pending, *instance, now);
   publish(now);
   poll(now);
@@ -210,7 +208,14 @@ void CommandExecutor::fail_back(Pending &pending, InstanceDriver &instance, Inst
   pending.instances.push_back({.instance = name, .begun = now});
 }
 
-void CommandExecutor::end_maintenance(Pending &pending, Instant now) {
+/// Returns false while an earlier `maintenance on` is under way, which would otherwise outlast this command.
+bool CommandExecutor::end_maintenance(Pending &pending, Instant now) {
+  const auto begins_maintenance = [](const Pending &it) {
+    return it.command.kind == OperatorCommand::Kind::maintenance;
+  };
+  if (std::any_of(pending_.data(), &pending, begins_maintenance)) return false;
+  // A router that has just left for maintenance is in FAULT, and recovers only by a change of its health.
+  publish(now);
   const bool whole = pending.command.names.empty();
   for (auto *instance : chosen(pending.command)) {
     const auto &name = instance->plan().name;
@@ -224,6 +229,7 @@ void CommandExecutor::end_maintenance(Pending &pending, Instant now) {
   }
   if (whole) overrides_.end_maintenance({});
   publish(now);
+  return true;
 }
 
 void CommandExecutor::poll(Instant now) {
@@ -243,6 +249,7 @@ void CommandExecutor::poll(Instant now) {
 
 /// Returns whether the command is complete.
 bool CommandExecutor::advance(Pending &pending, Instant now) {
+  if (pending.command.kind == OperatorCommand::Kind::end_maintenance) return end_maintenance(pending, now);
   const InstancesByName all{callbacks_.instances()};
   for (auto &waiting : pending.instances) {
     if (waiting.reported) continue;
@@ -269,6 +276,7 @@ Outcome CommandExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDr
   const auto &name = waiting.instance;
   const auto &router = instance.router();
   const auto after = base::in_seconds(now - *waiting.begun);
+  if (router.in_graceful_stop()) return {name, false, "the daemon is stopping, which releases the VIPs"};
   if (kind == OperatorCommand::Kind::back) return {name, true, describe_failback(router)};
   if (waiting.was_master && instance.refused_successor()) waiting.rejected = *instance.refused_successor();
   if (kind == OperatorCommand::Kind::failover && !waiting.rejected) check_successor(pending, instance, now);

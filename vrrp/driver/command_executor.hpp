@@ -123,7 +123,7 @@ class CommandExecutor {
   void begin(Pending &pending, InstanceDriver &instance, base::Instant now);
   void switch_over(const Pending &pending, Waiting &waiting, InstanceDriver &instance, base::Instant now);
   void fail_back(Pending &pending, InstanceDriver &instance, base::Instant now);
-  void end_maintenance(Pending &pending, base::Instant now);
+  bool end_maintenance(Pending &pending, base::Instant now);
   bool advance(Pending &pending, base::Instant now);
   Outcome conclude(Pending &pending, Waiting &waiting, InstanceDriver &instance, base::Instant now);
   void check_successor(Pending &pending, InstanceDriver &instance, base::Instant now);

@@ -173,6 +173,30 @@ TEST_CASE("a named maintenance outlasts a timed one of the whole node, in either
   CHECK(fixture.master_at_rest() == 0U);
 }
 
+TEST_CASE("maintenance off ends a maintenance that is still beginning") {
+  ClusterFixture fixture{{plain(150), plain(100)}};
+  const auto node = GENERATE(std::size_t{0}, std::size_t{1});
+  fixture.cluster.act(node, [](simulation::Node &it, base::Instant now) {
+    it.execute(
+        {.kind = Command::maintenance}, [](const std::vector<vrrp::Outcome> &) {}, now);
+  });
+  CHECK(fixture.execute(node, {.kind = Command::end_maintenance}).text == "back in service");
+  CHECK(fixture.master_at_rest() == 0U);
+  CHECK(fixture.cluster.node(1).state(0) == State::backup);
+}
+
+TEST_CASE("a failover that a stop interrupts does not claim that the VIPs are kept") {
+  ClusterFixture fixture{{plain(150), plain(100)}};
+  std::vector<vrrp::Outcome> answer;
+  fixture.cluster.act(0, [&](simulation::Node &it, base::Instant now) {
+    it.execute(
+        {}, [&](const std::vector<vrrp::Outcome> &outcomes) { answer = outcomes; }, now);
+  });
+  REQUIRE(fixture.master_after(Failure::stops, 0) == 1U);
+  CHECK(answer.at(0).text == "the daemon is stopping, which releases the VIPs");
+  CHECK_FALSE(answer.at(0).no_successor);
+}
+
 TEST_CASE("maintenance is refused on a backup whose master has just died") {
   ClusterFixture fixture{{plain(150), plain(100)}};
   fixture.cluster.inject({Failure::dies, 0});
