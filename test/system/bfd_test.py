@@ -186,6 +186,17 @@ def test_neither_bfd_end_treats_a_handover_as_a_failure(lab, binaries, routers):
     assert "FAULT" not in b.daemon.states()
 
 
+def test_a_handover_logs_no_change_of_priority_for_a_session_that_is_up(lab, binaries):
+    a, b = pair(lab, binaries, "ours")
+    text = config.whole(session("10.9.0.1"), tracking_instance("b1 weight 10"))
+    a.start(config.whole(session("10.9.0.2")))
+    b.start(text, options=(*OPTIONS, "--handover=20")).wait_logged("Changing effective priority from 100 to 110")
+    old = begin_handover(b)
+    b.start(text).wait_logged("with priority 110 after a handover")
+    old.wait_exit()
+    assert not b.daemon.logged("Changing effective priority from 0")
+
+
 def test_keepalived_can_start_while_the_bfd_process_waits_for_a_successor(lab, binaries):
     a, b = pair(lab, binaries, "ours")
     a.start(config.whole(session("10.9.0.2")))

@@ -24,9 +24,7 @@ void Trackers::report_bfd(const std::string &session, bool good) {
   if (std::exchange(sessions_[session], good) != good) changed_(TrackKind::bfd, session);
 }
 
-void Trackers::restore_bfd(const std::string &session, bool good) {
-  if (!sessions_.contains(session)) report_bfd(session, good);
-}
+void Trackers::restore_bfd(const std::string &session, bool good) { sessions_.try_emplace(session, good); }
 
 bool Trackers::is_session_up(const std::string &name) const {
   const auto at = sessions_.find(name);

@@ -78,7 +78,8 @@ class Trackers {
 
   const ProcessMonitor &processes() const { return processes_; }
   const FileMonitor &files() const { return files_; }
-  /// Takes the verdict of the predecessor in a handover, unless BFD has reported a newer one.
+  /// Takes the verdict of the predecessor in a handover, unless BFD has reported a newer one. It reports no change,
+  /// because the instances have not been given their first health yet.
   void restore_bfd(const std::string &session, bool good);
   bool is_session_up(const std::string &name) const;
   bool is_up(const netlink::Link &link) const { return delays_.is_up(link); }
