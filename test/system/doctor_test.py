@@ -85,6 +85,18 @@ def test_a_vip_that_keeps_moving_is_reported_between_the_moves(node):
     assert "5 times" in finding["text"] and "eth0" in finding["help"]
 
 
+def test_a_move_for_maintenance_is_not_explained_by_the_end_of_an_earlier_fault(node):
+    node.start(config.pair(V4, 1, 200)).wait_state("MASTER")
+    for _ in range(2):
+        assert ctl(node, "maintenance", "on", "--force")[0] == 0
+        node.daemon.wait_state("FAULT")
+        assert ctl(node, "maintenance", "off")[0] == 0
+        node.daemon.wait_state("MASTER")
+    node.wait_holds(V4.virtual_address)
+    (finding,) = (one for one in doctor(node)[2]["findings"] if one["name"] == "vip-moves")
+    assert "maintenance" in finding["help"] and "fault cleared" not in finding["help"]
+
+
 VARIANTS = {"plain": (), "vmac": ("use_vmac",), "xmit_base": ("use_vmac", "vmac_xmit_base"), "no_accept": ("no_accept",)}
 
 
