@@ -222,7 +222,7 @@ void ChildProcess::hand_over(ControlMessage message) {
 }
 
 void ChildProcess::on_unclaimed(const std::string &pid_path, base::Duration delay) {
-  log_.info("No new process took over: stopping");
+  log_.info("No new process took over from the {} process: stopping it", traits(kind_).name);
   if (kind_ != ChildKind::checkers) return stop();
   if (is_running(pid_path)) return release_table(pid_path);
   lifeline_.call_after(release_timer_, delay, [this, pid_path] { release_table(pid_path); });
