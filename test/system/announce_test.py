@@ -180,5 +180,6 @@ def test_logging_the_announcements_of_many_vips_delays_no_advert(node, slack):
 
 def test_an_address_owner_repeats_its_first_garps_twice(node):
     node.start(config.pair(config.PROTOCOLS[0], 1, config.OWNER, "garp_master_delay 0"))
+    node.lab.watch.until(lambda: len(node.lab.capture.announcements(ADDRESS)) >= 15, 10, "three bursts")
     node.lab.wait_adverts(2)
     assert len(node.lab.capture.announcements(ADDRESS)) == 15

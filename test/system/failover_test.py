@@ -204,7 +204,9 @@ def test_maintenance_refuses_a_successor_whose_check_fails(lab, node, successor)
     assert status == 1 and "the checks of 10.9.0.2 seem to fail (priority 40)" in output and "--force" in output
     successor.daemon.wait_states(["BACKUP", "MASTER", "BACKUP"])
     lab.wait_adverts(5, node.name)
-    assert lab.capture.announcements(ADDRESS)[-1].node == node.name
+    # A burst and its early repeat. Whether the successor's own burst has ended by then depends on the load.
+    taken_over = next(advert.stamp for advert in lab.capture.adverts() if advert.node == successor.name)
+    assert sum(one.stamp > taken_over for one in lab.capture.announcements(ADDRESS, node=node.name)) >= 10
     assert node.daemon.states() == ["BACKUP", "MASTER"] and ctl(node, "health")[0] == 0
     assert ctl(node, "maintenance", "on", "--force")[0] == 0
     successor.wait_holds(ADDRESS)
