@@ -27,14 +27,25 @@ std::string own_interface_advice(const VrrpInstance &instance) {
              : fmt::format("remove {}: an instance always tracks its own interface", what);
 }
 
+/// Returns the lowest ID that no instance has.
+unsigned unused_router_id(const Config &config) {
+  std::bitset<256> used;
+  for (const auto &instance : config.instances)
+    if (instance.virtual_router_id) used.set(instance.virtual_router_id->value());
+  unsigned id = 1;
+  while (id + 1 < used.size() && used.test(id)) ++id;
+  return id;
+}
+
 class InstanceCheck {
  public:
   InstanceCheck(const Config &config, const VrrpInstance &instance, const SettingLocator &locator,
                 const HostFacts *host, Diagnostics &diagnostics)
       : config_{config}, instance_{instance}, locator_{locator}, host_{host}, diagnostics_{diagnostics} {}
 
-  void run() {
-    identity();
+  /// `unused_id` is suggested if the instance has no VRID.
+  void run(unsigned unused_id) {
+    identity(unused_id);
     loopback();
     version();
     interval();
@@ -55,21 +66,11 @@ class InstanceCheck {
                      std::move(help));
   }
 
-  /// Returns the lowest ID that no instance has.
-  unsigned unused_router_id() const {
-    std::bitset<256> used;
-    for (const auto &other : config_.instances)
-      if (other.virtual_router_id) used.set(other.virtual_router_id->value());
-    unsigned id = 1;
-    while (id + 1 < used.size() && used.test(id)) ++id;
-    return id;
-  }
-
-  void identity() {
+  void identity(unsigned unused_id) {
     if (!instance_.virtual_router_id)
-      missing(FindingId::no_virtual_router_id, "virtual_router_id", "the virtual router ID is not set",
-              fmt::format("add a line such as `virtual_router_id {}`, with the same ID (1..255) on all nodes",
-                          unused_router_id()));
+      missing(
+          FindingId::no_virtual_router_id, "virtual_router_id", "the virtual router ID is not set",
+          fmt::format("add a line such as `virtual_router_id {}`, with the same ID (1..255) on all nodes", unused_id));
     if (!instance_.interface && !instance_.unicast_src_ip)
       missing(FindingId::no_interface, "interface", "no interface is named", "add a line such as `interface eth0`");
   }
@@ -347,7 +348,9 @@ bool is_already_reported(const Config &config, const VrrpInstance &instance, std
 
 void check_instances(const Config &config, const SettingLocator &locator, const HostFacts *host,
                      Diagnostics &diagnostics) {
-  for (const auto &instance : config.instances) InstanceCheck{config, instance, locator, host, diagnostics}.run();
+  const auto unused_id = unused_router_id(config);
+  for (const auto &instance : config.instances)
+    InstanceCheck{config, instance, locator, host, diagnostics}.run(unused_id);
 }
 
 void check_vrids(const Config &config, Diagnostics &diagnostics) {
