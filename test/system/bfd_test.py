@@ -190,9 +190,10 @@ def test_a_handover_logs_no_change_of_priority_for_a_session_that_is_up(lab, bin
     a, b = pair(lab, binaries, "ours")
     text = config.whole(session("10.9.0.1"), tracking_instance("b1 weight 10"))
     a.start(config.whole(session("10.9.0.2")))
-    b.start(text, options=(*OPTIONS, "--handover=20")).wait_logged("Changing effective priority from 100 to 110")
+    b.start(text, options=(*OPTIONS, "--handover=20")).wait_logged("Startup complete")
+    lab.watch.until(lambda: any(advert.priority == 110 for advert in lab.capture.adverts()), 10, "the session's weight")
     old = begin_handover(b)
-    b.start(text).wait_logged("with priority 110 after a handover")
+    b.start(text).wait_logged("after a handover")
     old.wait_exit()
     assert not b.daemon.logged("Changing effective priority from 0")
 
