@@ -120,7 +120,7 @@ std::optional<Cause> moving_vip(const vrrp::ExaminedInstance &instance, const In
   for (const auto &event : evidence.events) {
     if (event.name != status.name || now - event.at > period) continue;
     if (event.kind == daemon::EventKind::fault) fault = event.text;
-    // That text says that the fault has cleared, and explains no later move.
+    // When an instance leaves FAULT, its last fault event is "fault cleared", which explains no later move.
     if (event.from == vrrp::State::fault && event.to != vrrp::State::fault) fault = {};
     const bool left = event.from == vrrp::State::master;
     if (left == (event.to == vrrp::State::master)) continue;
