@@ -139,13 +139,16 @@ daemon_dep = declare_dependency(
   include_directories: include_roots['daemon'],
   dependencies: [vrrp_dep, checkers_dep, bfd_dep, parser_dep, netlink_dep, event_dep, base_dep, boost, threads, install_paths])
 
-# Resolve all symbols at startup, not during the first takeover.
-start_args = ['-Wl,-z,now', '-Wl,-z,relro']
+commit_header = vcs_tag(
+  command: [find_program('../contrib/commit')],
+  input: 'options/commit.hpp.in',
+  output: 'commit.hpp',
+  fallback: 'unknown')
 
-keepalived = executable('keepalived', 'main.cpp',
+keepalived = executable('keepalived', 'main.cpp', commit_header,
+  include_directories: include_directories('.'),
   implicit_include_directories: false,
   dependencies: [daemon_dep],
-  link_args: start_args,
   install: true,
   install_dir: get_option('sbindir'))
 

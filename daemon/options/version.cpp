@@ -49,14 +49,14 @@ std::string kernel_line() {
   return fmt::format("{} {} {}", system.sysname, system.release, system.version);
 }
 
-std::string version_text() {
+std::string version_text(std::string_view commit) {
   return fmt::format(
       "{}\n\n"
       "A replacement for keepalived {} under the GNU General Public License, version 2 or later.\n\n"
-      "Built with {}\nRunning on {}\n\n"
+      "Commit: {}\nBuilt with {}\nRunning on {}\n\n"
       "configure options: {}\n\n"
       "Config options:  {}\n",
-      product_line(), compatible_version, compiler, kernel_line(), configure_options, features);
+      product_line(), compatible_version, commit, compiler, kernel_line(), configure_options, features);
 }
 
 }  // namespace sempervivum::daemon

@@ -10,16 +10,16 @@ namespace sempervivum::daemon {
 /// -v` use this number to decide which features they can use.
 inline constexpr std::string_view compatible_version = "2.2.7";
 
-/// "Keepalived v2.2.7 (Sempervivum-0.1.0)": three words, because programs take the version up to the last blank.
+/// "Keepalived v2.2.7 (Sempervivum-VERSION)": three words, because programs take the version up to the last blank.
 std::string product_line();
 
-/// Returns Sempervivum's version: "0.1.0".
+/// Returns Sempervivum's version, which meson.build declares.
 std::string_view own_version();
 
 /// "Linux 6.1.0 #1 SMP ..." of the running kernel.
 std::string kernel_line();
 
-/// Returns the lines that -v prints: the product, the build and the system.
-std::string version_text();
+/// Returns the lines that -v prints: the product, the commit, the build and the system.
+std::string version_text(std::string_view commit);
 
 }  // namespace sempervivum::daemon

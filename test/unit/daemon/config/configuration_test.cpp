@@ -73,10 +73,14 @@ TEST_CASE("only host names are resolved, and the last answer is kept when DNS fa
 }
 
 TEST_CASE("the version output has what monitoring tools expect from keepalived") {
-  const auto text = version_text();
+  const auto text = version_text("0123abc");
   for (const auto *part :
        {"Keepalived v2.2.7 (", "\nconfigure options: ", "--enable-json", "\nConfig options:  ", " JSON"})
     CHECK(text.find(part) != std::string::npos);
+}
+
+TEST_CASE("the version output names the commit on a line of its own") {
+  CHECK(version_text("0123abc").find("\nCommit: 0123abc\n") != std::string::npos);
 }
 
 }  // namespace configuration_test
