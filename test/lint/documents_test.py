@@ -14,7 +14,7 @@ LINK = re.compile(r"\[[^\]]+\]\(([^)\s]+)\)")
 def links(document):
     """Where a document's links lead, relative to the root."""
     targets = (target.partition("#")[0] for line in tree.lines(document) for target in LINK.findall(line))
-    return [(tree.ROOT / document).parent / target for target in targets if "://" not in target]
+    return [(tree.ROOT / document).parent / target for target in targets if target and "://" not in target]
 
 
 def test_every_path_in_a_document_exists():
@@ -29,6 +29,19 @@ def test_every_path_in_a_document_exists():
 def test_every_link_target_exists():
     followed = [(document, target) for document in DOCUMENTS for target in links(document)]
     assert followed and [(str(document), str(target)) for document, target in followed if not target.exists()] == []
+
+
+def anchors(path):
+    headings = re.findall(r"^#+ (.*)", path.read_text(), re.MULTILINE)
+    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
+
+
+def test_every_linked_section_exists():
+    sections = [(document, *target.split("#")) for document in DOCUMENTS for line in tree.lines(document)
+                for target in LINK.findall(line) if "#" in target and "://" not in target]
+    missing = [(str(document), page, anchor) for document, page, anchor in sections
+               if anchor not in anchors((tree.ROOT / document).parent / (page or document.name))]
+    assert sections and missing == []
 
 
 def test_every_page_is_linked_and_installed_and_links_only_to_installed_files():

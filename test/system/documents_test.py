@@ -49,3 +49,20 @@ def test_keepalivedctl_accepts_the_options_of_every_example(run):
     for words in commands:
         # Options are read in order, so this one is reported only if all others are right. It prevents any action.
         assert "there is no option --stop-here" in run([*words, "--stop-here"]).stderr, words
+
+
+@pytest.mark.parametrize("row, edits, options", [
+    ("no `weight`", {}, []),
+    ("`weight -60`", {"nopreempt": "", "fall 2": "fall 2\nweight -60", "priority 100": "@lb1 priority 150\n@lb2 priority 100"}, []),
+    ("`--fast-failover`", {"fall 2": "fall 1"}, ["--fast-failover"]),
+    ("`--fast-failover`", {}, ["--fast-failover"])])
+def test_the_recommended_settings_have_the_outage_that_simulate_forecasts(run, tmp_path, row, edits, options):
+    page = (ROOT / "contrib/docs/getting-started.md").read_text()
+    configuration = re.search(r"^    global_defs.*?\n(?=\S)", page, re.MULTILINE | re.DOTALL)[0]
+    for old, new in edits.items():
+        configuration = configuration.replace(old, new)
+    (tmp_path / "pair.conf").write_text(configuration)
+    forecast = run(["keepalivedctl", "simulate", *options, "pair.conf@lb1", "pair.conf@lb2"]).stdout
+    outage = re.search(r"^web fails on lb1 +lb2 +\S+ s +(\S+ s)", forecast, re.MULTILINE)[1]
+    (advice,) = [line for line in (ROOT / "contrib/docs/operations.md").read_text().splitlines() if line.startswith(f"| {row}")]
+    assert f" {outage}" in advice
