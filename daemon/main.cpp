@@ -8,10 +8,10 @@
 #include <new>
 #include <span>
 
-#include "commit.hpp"
 #include "daemon/config/check_report.hpp"
 #include "daemon/config/file_check.hpp"
 #include "daemon/ctl/command_names.hpp"
+#include "daemon/options/commit.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/options.hpp"
 #include "daemon/options/stray_arguments.hpp"
@@ -60,7 +60,7 @@ int perform(const Options &options, std::span<char *const> argv) {
   if (options.action != Action::run) sempervivum::event::unblock_signals();
   switch (options.action) {
     case Action::print_usage: print(stderr, usage_text()); return exit_ok;
-    case Action::print_version: print(stderr, version_text(source_commit)); return exit_ok;
+    case Action::print_version: print(stderr, version_text(source_commit())); return exit_ok;
     case Action::print_signal: print(stdout, std::to_string(options.signal) + "\n"); return exit_ok;
     case Action::check: return run_check(options);
     case Action::config_test: return run_config_test(options);

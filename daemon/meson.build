@@ -139,14 +139,15 @@ daemon_dep = declare_dependency(
   include_directories: include_roots['daemon'],
   dependencies: [vrrp_dep, checkers_dep, bfd_dep, parser_dep, netlink_dep, event_dep, base_dep, boost, threads, install_paths])
 
-commit_header = vcs_tag(
+commit_source = vcs_tag(
   command: [find_program('../contrib/commit')],
-  input: 'options/commit.hpp.in',
-  output: 'commit.hpp',
+  input: 'options/commit.cpp.in',
+  output: 'commit.cpp',
   fallback: 'unknown')
 
-keepalived = executable('keepalived', 'main.cpp', commit_header,
-  include_directories: include_directories('.'),
+# In a unity build, main.cpp would be compiled again after each commit.
+keepalived = executable('keepalived', 'main.cpp', commit_source,
+  override_options: ['unity=off'],
   implicit_include_directories: false,
   dependencies: [daemon_dep],
   install: true,

@@ -8,13 +8,15 @@ import re
 from counts import Count
 
 OUTPUT = re.compile(r" -MD -MQ \S+ -MF \S+ -o \S+ -c ")
+# Only a build makes this file.
+GENERATED = "daemon/commit.cpp"
 
 
 def check_build(build, run):
     """Counts each file as a test. `run` executes a shell command in `build`, and returns its CompletedProcess."""
     def compile_one(entry):
         return run(OUTPUT.sub(" -fsyntax-only -fdiagnostics-color=never ", entry["command"]))
-    entries = json.loads((build / "compile_commands.json").read_text())
+    entries = [entry for entry in json.loads((build / "compile_commands.json").read_text()) if entry["file"] != GENERATED]
     count = Count()
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         for number, (entry, done) in enumerate(zip(entries, pool.map(compile_one, entries)), 1):
