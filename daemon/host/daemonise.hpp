@@ -6,6 +6,8 @@
 
 #include <sys/types.h>
 
+#include <functional>
+
 #include "base/expected.hpp"
 #include "base/fd.hpp"
 
@@ -22,18 +24,20 @@ class Launcher {
  public:
   /// For a daemon that stays in the foreground, where no process waits.
   Launcher() = default;
-  explicit Launcher(base::UniqueFd pipe) : pipe_{std::move(pipe)} {}
+  explicit Launcher(base::UniqueFd socket) : socket_{std::move(socket)} {}
 
   /// Lets the launcher exit with `status`. If this object is destroyed first, the launcher exits with 1.
   void release(int status);
 
  private:
-  base::UniqueFd pipe_;
+  base::UniqueFd socket_;
 };
 
 /// Puts the process into the background: a new session, no controlling terminal, and / as working directory. Returns
 /// only in the daemon. The standard streams stay open until detach_streams().
-base::SystemResult<Launcher> go_to_background();
+///
+/// The launching process calls `announce` with the daemon's pid, and the daemon waits for that.
+base::SystemResult<Launcher> go_to_background(const std::function<void(pid_t daemon)> &announce);
 
 /// Points the standard streams at /dev/null.
 void detach_streams();

@@ -59,6 +59,10 @@ ServiceManager::ServiceManager(std::string path)
   if (path_.front() == '@') path_.front() = '\0';
 }
 
+void ServiceManager::continues_as(pid_t process) {
+  if (getppid() == 1) notify(fmt::format("MAINPID={}", process));
+}
+
 void ServiceManager::ready() { notify(fmt::format("READY=1\nMAINPID={}", getpid())); }
 
 void ServiceManager::reloading() { notify(fmt::format("RELOADING=1\nMONOTONIC_USEC={}", monotonic_microseconds())); }

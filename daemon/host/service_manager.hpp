@@ -5,6 +5,8 @@
 /// libsystemd is not used, because loading it would add noticeably to the startup time.
 #pragma once
 
+#include <sys/types.h>
+
 #include <deque>
 #include <functional>
 #include <string>
@@ -25,6 +27,10 @@ class ServiceManager {
   /// send notifications in the daemon's name.
   static ServiceManager from_environment();
 
+  /// Reports that another process is the main process from now on. A unit of Type=notify needs this if its command
+  /// lacks --dont-fork. Nothing is sent unless systemd has started this process itself, because the environment may
+  /// otherwise be that of another service.
+  void continues_as(pid_t process);
   /// Reports that the startup or a reload is complete.
   void ready();
   void reloading();

@@ -169,7 +169,7 @@ class Parent {
   }
 
   bool go_to_background() {
-    auto launcher = daemon::go_to_background();
+    auto launcher = daemon::go_to_background([this](pid_t daemon) { manager_.continues_as(daemon); });
     if (!launcher) {
       log_.error("Cannot go to the background: {}", launcher.error().message());
       return false;

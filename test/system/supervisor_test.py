@@ -7,7 +7,7 @@ import socket
 import pytest
 
 from lab import config
-from lab.daemon import OPTIONS
+from lab.daemon import BINARY, OPTIONS
 
 ADDRESS = config.V3.virtual_address
 INSTANCE = config.pair_instance(config.V3, 1, 100)
@@ -126,6 +126,17 @@ def test_the_service_manager_is_notified(node, manager):
     manager.wait(["RELOADING=1", "READY=1"])
     assert daemon.stop() == 0
     manager.wait(["STOPPING=1"])
+
+
+@pytest.mark.parametrize("started_by_systemd", (True, False))
+def test_a_daemon_that_forks_names_its_pid_only_if_systemd_has_started_it(node, manager, started_by_systemd):
+    node.namespace.write("/run/lab/forking.conf", CONFIG)
+    command = f"NOTIFY_SOCKET=/run/lab/notify {BINARY} -f /run/lab/forking.conf"
+    # Like systemd, this shell is process 1. It exits, and takes the daemon with it, when the daemon is master.
+    script = f"""{command if started_by_systemd else f"sh -c '{command}; exit'"}
+                 until ip address | grep -q {ADDRESS}/; do sleep 0.05; done; cat /run/keepalived.pid"""
+    pid = node.run("timeout", "20", "unshare", "--pid", "--fork", "--mount-proc", "--kill-child", "sh", "-c", script).strip()
+    manager.wait([f"MAINPID={pid}", "READY=1"] if started_by_systemd else ["READY=1"])
 
 
 def test_the_watchdog_is_fed_and_the_children_are_monitored(node, manager):
