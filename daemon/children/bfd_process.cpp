@@ -78,7 +78,7 @@ std::vector<Problem> BfdProcess::problems() {
 void BfdProcess::dump(DumpKind kind) {
   if (kind != DumpKind::data || configuration_ == nullptr) return;
   log_.info(messages::printing_bfd, getpid());
-  dumps_.write(dump_path(kind, "_bfd", options_, configuration_->config), dump_text(vrrp::DumpTarget::file));
+  parent_.write_dump(dump_text(vrrp::DumpTarget::file));
 }
 
 std::string BfdProcess::dump_text(vrrp::DumpTarget target) const {

@@ -41,7 +41,6 @@ class BfdProcess final : public Engine {
   ParentCallbacks parent_;
   bfd::Engine engine_;
   const Configuration *configuration_ = nullptr;
-  DumpWriter dumps_{io_, log_};
 };
 
 }  // namespace sempervivum::daemon

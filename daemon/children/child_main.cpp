@@ -1,5 +1,6 @@
 #include "daemon/children/child_main.hpp"
 
+#include <sys/prctl.h>
 #include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
@@ -68,6 +69,13 @@ void write_pid_file_again(PidFile &pid_file, base::Retry &retry) {
     retry.schedule();
 }
 
+/// The BFD process parses packets from any host, and runs no scripts. The parent writes its files (parent/bfd_files).
+base::SystemResult<void> leave_root(const Options &options, const parser::ProcessSettings &settings) {
+  auto changed = change_user(privilege_set(ChildKind::bfd, settings));
+  if (options.core_dump) prctl(PR_SET_DUMPABLE, 1);
+  return changed;
+}
+
 int run_logged(const Options &options, ChildRole role, Logging &logging) {
   const auto log = logging.log();
   // The start looks up interfaces and reads files. During a shortage they would seem to be missing.
@@ -80,11 +88,14 @@ int run_logged(const Options &options, ChildRole role, Logging &logging) {
   // Another process holds the pid file. Other errors, such as a full disk, must not prevent a child's restart.
   if (!written && written.error().code == EWOULDBLOCK) return exit_fatal;
   auto pid_file = written ? std::move(*written) : PidFile::missing(path);
+  if (role.kind == ChildKind::bfd)
+    if (const auto left = leave_root(options, configuration->config.process); !left)
+      return cannot_run(log, left.error());
   // Only this thread uses the descriptors. Other threads only post, or write to an eventfd.
   boost::asio::io_context io{BOOST_ASIO_CONCURRENCY_HINT_UNSAFE_IO};
   if (const auto prepared = base::prepare_loop(io); !prepared) return cannot_run(log, prepared.error());
   base::Retry pid_file_retry{io, [&] { write_pid_file_again(pid_file, pid_file_retry); }};
-  if (!written) pid_file_retry.schedule();
+  if (!written && role.kind != ChildKind::bfd) pid_file_retry.schedule();
   std::optional<SyslogPump> pump;
   if (auto *syslog = logging.syslog()) pump.emplace(io, *syslog);
   ScriptRunner runner{io, ScriptRunner::ExitDetection::pidfd, log};
@@ -118,7 +129,9 @@ int run_child(const Options &options, ChildRole role) {
   const auto &config = role.configuration->config;
   name_child(role.kind, config.global);
   if (role.kind == ChildKind::vrrp) role.process_events = open_process_events();
-  keep_privileges(privilege_set(role.kind, config.process));
+  const bool is_bfd = role.kind == ChildKind::bfd;
+  keep_privileges(privilege_set(role.kind, config.process) | (is_bfd ? privileges_to_leave_root() : 0));
+  if (is_bfd) forbid_new_privileges();
   if (role.kind == ChildKind::checkers) share_heap();
   int status = exit_ok;
   {

@@ -69,6 +69,7 @@ ParentCallbacks ChildProcess::parent_callbacks() {
       .report_session = [this](const SessionReport &report) { publish(report); },
       .store_overrides =
           [this](const std::string &overrides) { channel_.send_latest({.kind = Kind::overrides, .body = overrides}); },
+      .write_dump = [this](std::string text) { channel_.send_latest({.kind = Kind::dump, .body = std::move(text)}); },
       .send_events =
           [this](const std::string &bytes) {
             if (handover_server_) return true;

@@ -47,6 +47,8 @@ struct ParentCallbacks {
   std::function<void(const SessionReport &report)> report_session;
   /// Sends the holds and the maintenance, which the parent stores (api/override_files.hpp).
   std::function<void(const std::string &overrides)> store_overrides;
+  /// Sends the text of a dump, for a process that may not write the file itself.
+  std::function<void(std::string text)> write_dump;
   /// Sends events for the history.
   EventSender::Send send_events;
 };

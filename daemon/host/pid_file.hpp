@@ -5,6 +5,7 @@
 #pragma once
 
 #include <sys/types.h>
+#include <unistd.h>
 
 #include <chrono>
 #include <string>
@@ -24,12 +25,12 @@ class PidFile {
   PidFile &operator=(const PidFile &) = delete;
   ~PidFile() { remove(); }
 
-  /// Writes this process's pid, replacing an older one. Fails with EWOULDBLOCK
-  /// if another process holds the lock. Creates missing directories (0755).
-  static base::SystemResult<PidFile> write(const std::string &path);
+  /// Writes the pid, replacing an older one. Fails with EWOULDBLOCK if another process holds the lock. Creates missing
+  /// directories (0755).
+  static base::SystemResult<PidFile> write(const std::string &path, pid_t pid = getpid());
   /// The two steps of write(), for a caller that keeps the lock even if the disk is full.
   static base::SystemResult<PidFile> lock(const std::string &path);
-  base::SystemResult<void> write_pid() const;
+  base::SystemResult<void> write_pid(pid_t pid = getpid()) const;
   /// Returns a PidFile that only records the path, for a file that could not be written.
   static PidFile missing(std::string path) { return PidFile{std::move(path), {}, 0}; }
   const std::string &path() const { return path_; }
@@ -46,6 +47,9 @@ class PidFile {
 /// Waits until the process that holds the lock on `path`, if any, has exited. After `limit` it counts as hung and is
 /// killed. This blocks, so call it before the protocol starts.
 void wait_for_predecessor(const std::string &path, std::chrono::milliseconds limit);
+
+/// Removes the file if it names that process.
+void remove_pid_file_of(pid_t pid, const std::string &path);
 
 /// Returns whether a process holds the lock. keepalived takes none of this kind.
 bool is_locked(const std::string &path);

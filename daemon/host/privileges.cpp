@@ -1,10 +1,15 @@
 #include "daemon/host/privileges.hpp"
 
+#include <grp.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include <array>
+#include <cerrno>
+#include <tuple>
+
+#include "daemon/host/account.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -61,7 +66,7 @@ std::vector<Privilege> privileges(ChildKind kind) {
 std::uint64_t privilege_set(ChildKind kind, const parser::ProcessSettings &settings) {
   std::uint64_t set = 0;
   for (const auto &privilege : privileges(kind)) set |= bit(privilege.capability);
-  if (settings.net_namespace_ipvs) set |= bit(CAP_SYS_ADMIN);
+  if (settings.net_namespace_ipvs && kind != ChildKind::bfd) set |= bit(CAP_SYS_ADMIN);
   return set;
 }
 
@@ -79,11 +84,34 @@ void keep_privileges(std::uint64_t set) {
   if (!own.known) return;
   for (std::size_t half = 0; half < own.halves.size(); ++half) {
     const auto kept = static_cast<std::uint32_t>(set >> 32U * half);
-    own.halves[half].effective &= kept;
     own.halves[half].permitted &= kept;
+    own.halves[half].effective = own.halves[half].permitted;
     own.halves[half].inheritable &= kept;
   }
   syscall(SYS_capset, &own.header, own.halves.data());
+}
+
+std::uint64_t privileges_to_leave_root() {
+  constexpr auto needed = bit(CAP_SETUID) | bit(CAP_SETGID) | bit(CAP_KILL);
+  return geteuid() == 0 && (Capabilities{}.halves[0].effective & needed) == needed ? needed : 0;
+}
+
+base::SystemResult<void> change_user(std::uint64_t set) {
+  if (geteuid() == 0) {
+    const auto [user, group] = unprivileged_account();
+    int death_signal = 0;
+    prctl(PR_GET_PDEATHSIG, &death_signal);
+    // These calls fail without CAP_SETGID, and the process then keeps its groups.
+    std::ignore = setgroups(0, nullptr);
+    std::ignore = setresgid(group, group, group);
+    prctl(PR_SET_KEEPCAPS, 1);
+    if (setresuid(user, user, user) != 0 && errno != EPERM && errno != EINVAL)
+      return base::unexpected(base::SystemError{errno, "change the user"});
+    prctl(PR_SET_KEEPCAPS, 0);
+    prctl(PR_SET_PDEATHSIG, death_signal);
+  }
+  keep_privileges(set);
+  return {};
 }
 
 void forbid_new_privileges() { prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); }

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/expected.hpp"
 #include "daemon/options/child.hpp"
 #include "parser/model/global.hpp"
 
@@ -32,6 +33,16 @@ std::uint64_t privilege_set(ChildKind kind, const parser::ProcessSettings &setti
 /// Drops all capabilities outside `set`, for the calling thread and the threads that it starts later. It never adds
 /// any.
 void keep_privileges(std::uint64_t set);
+
+/// Returns the capabilities that a child needs for change_user(), or 0 if this process is not root or lacks one of
+/// them. CAP_KILL is among them, because a parent without it could not stop a child of another user.
+std::uint64_t privileges_to_leave_root();
+
+/// Changes from root to the unprivileged account (account.hpp), and keeps only the capabilities in `set`. The other
+/// threads lose all capabilities. The parent-death signal stays, and the process is no longer dumpable.
+///
+/// Root without CAP_SETUID, or in a user namespace without that account, stays root. That is not an error.
+base::SystemResult<void> change_user(std::uint64_t set);
 
 /// Returns the essential capabilities that the daemon lacks, such as "CAP_NET_ADMIN and CAP_NET_RAW", or an empty
 /// string.

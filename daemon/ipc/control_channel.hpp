@@ -15,6 +15,7 @@
 /// - `reloaded`: the text is empty once the configuration is applied, and otherwise says why it is refused.
 /// - `reload_postponed`: the text names a shortage. The parent sends the configuration again later.
 /// - `session`: a SessionReport of the BFD process.
+/// - `dump`: the body is the BFD process's dump, which the parent writes to its file.
 /// - `overrides`: the body has the VRRP process's holds and maintenance, whenever they change.
 /// - `events`: see ipc/events.hpp.
 ///
@@ -71,7 +72,8 @@ struct ControlMessage {
     body_part,
     reload_postponed,
     problems,
-    decommission
+    decommission,
+    dump
   };
   Kind kind = Kind::started;
   /// At most 4096 bytes.

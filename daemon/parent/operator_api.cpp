@@ -81,7 +81,8 @@ void OperatorApi::on_message(Child &child, ControlMessage message) {
     case ControlMessage::Kind::command_reply: return commands_.on_reply(message);
     case ControlMessage::Kind::overrides:
       // They arrive before the answer to the command that has changed them.
-      return override_store_.keep(std::move(message.body));
+      if (child.kind != ChildKind::bfd) override_store_.keep(std::move(message.body));
+      return;
     default: return;
   }
 }

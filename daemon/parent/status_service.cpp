@@ -1,7 +1,6 @@
 #include "daemon/parent/status_service.hpp"
 
 #include <fcntl.h>
-#include <grp.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <unistd.h>
@@ -9,7 +8,6 @@
 #include <array>
 #include <boost/asio/post.hpp>
 #include <cerrno>
-#include <tuple>
 #include <utility>
 
 #include "daemon/host/privileges.hpp"
@@ -18,29 +16,16 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// The kernel's overflow uid. A fixed number avoids a name service lookup.
-constexpr uid_t nobody = 65534;
 /// The delay before the next start if the status process exited immediately.
 constexpr std::chrono::seconds restart_pause{1};
 /// The time for the reply to a heartbeat request. A process that is starting has to be loaded from the disk first.
 constexpr std::chrono::seconds heartbeat_timeout{3};
 constexpr std::chrono::seconds first_heartbeat_timeout{6};
 
-/// Root without CAP_SETUID, as in a container, cannot change its user. It then stays root, without capabilities.
-void drop_all_privileges() {
-  if (geteuid() == 0) {
-    // These calls fail without CAP_SETGID, and the process then keeps its groups.
-    std::ignore = setgroups(0, nullptr);
-    std::ignore = setresgid(nobody, nobody, nobody);
-    if (setresuid(nobody, nobody, nobody) != 0 && errno != EPERM && errno != EINVAL) _exit(1);
-  }
-  keep_privileges(0);
-  forbid_new_privileges();
-}
-
 /// Runs in the forked process until the exec. It runs no destructors of the parent's objects.
 [[noreturn]] void exec_status_server(base::Fd listener, base::Fd channel, pid_t parent) {
-  drop_all_privileges();
+  if (!change_user(0)) _exit(1);
+  forbid_new_privileges();
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent) _exit(1);
   fcntl(listener.number(), F_SETFD, 0);
@@ -115,7 +100,7 @@ void StatusService::start() {
 /// The next connection starts a new status process.
 void StatusService::end() {
   const bool at_once = !has_sent_message_ && base::Clock::now() - started_ < restart_pause;
-  if (at_once) log_.warning("The status process exited immediately; check that user nobody may execute this program");
+  if (at_once) log_.warning("The status process exited immediately; check that every user may execute this program");
   listener_->cancel();
   // The channel must not be destroyed from its own callback.
   boost::asio::post(io_, lifeline_.guard([this, at_once] {

@@ -1,8 +1,8 @@
 /// The parent's side of status.sock. The parent listens, and the status process serves the clients.
 ///
 /// The status process starts at the first connection (status/status_server.hpp). It accepts connections itself and runs
-/// as user nobody, without capabilities and without a copy of the parent's memory. The parent forwards its requests to
-/// the children, and passes their replies back unread.
+/// as the user of host/account.hpp, without capabilities and without a copy of the parent's memory. The parent forwards
+/// its requests to the children, and passes their replies back unread.
 ///
 /// When a client connects, the parent asks the status process whether it is alive, and replaces it if it does not
 /// reply.

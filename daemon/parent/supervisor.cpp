@@ -23,14 +23,13 @@
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
+#include "daemon/parent/dump_job.hpp"
 #include "vrrp/kernel/clean_up.hpp"
 
 namespace sempervivum::daemon {
 namespace {
 
 constexpr int beats_per_watchdog = 3;
-/// Limits the wait for a disk that hangs.
-constexpr std::chrono::seconds disk_timeout{30};
 
 template <class T>
 T value_or_throw(base::SystemResult<T> result) {
@@ -38,11 +37,9 @@ T value_or_throw(base::SystemResult<T> result) {
   if constexpr (!std::is_void_v<T>) return std::move(*result);
 }
 
-/// Writes keepalived_parent.data, and returns an error message or an empty string.
-std::string write_parent_dump(const Options &options, const Configuration &configuration) {
-  const auto written = write_dump(dump_path(DumpKind::data, "_parent", options, configuration.config),
-                                  parent_dump(configuration, options));
-  return written ? std::string{} : written.error().message();
+base::SystemResult<void> write_parent_dump(const Options &options, const Configuration &configuration) {
+  return write_dump(dump_path(DumpKind::data, "_parent", options, configuration.config),
+                    parent_dump(configuration, options));
 }
 
 std::string remove_server_overrides(const Options &options, const Configuration &configuration) {
@@ -82,11 +79,8 @@ Supervisor::Supervisor(const Options &options, OperatorSockets sockets, base::Lo
                  guard_,
                  std::move(preview),
                  [this](ReloadRule rule) { reload_.request(rule); }},
-      dump_job_{io_, disk_timeout, [this] { return write_parent_dump(options_, running()); },
-                [log](const std::optional<std::string> &error) {
-                  if (error != "") log.error("{}", error.value_or("The parent's dump was not written in time"));
-                }},
-      overrides_removal_{io_, disk_timeout, [this] { return remove_server_overrides(options_, running()); },
+      dump_job_{make_dump_job(io_, log, [this] { return write_parent_dump(options_, running()); })},
+      overrides_removal_{io_, hung_disk_timeout, [this] { return remove_server_overrides(options_, running()); },
                          [](const std::optional<std::string> &) {}} {
   if (syslog != nullptr) syslog_pump_.emplace(io_, *syslog);
   manager_.when_unsent([this] { manager_retry_.schedule(); });
@@ -221,6 +215,7 @@ void Supervisor::on_death(Child &child, int wait_status) {
   child.channel.reset();
   child.timer.cancel();
   operators_.on_death(child);
+  if (child.kind == ChildKind::bfd) bfd_files_.on_gone(pid);
   const auto death = classify_exit(pid, wait_status);
   if (child.kind == ChildKind::vrrp && !death.text.empty()) guard_.on_crash();
   if (!death.text.empty()) child.crashed_with.insert({child.configuration, configurations_.upcoming()});
@@ -253,6 +248,7 @@ void Supervisor::on_message(Child &child, ControlMessage message) {
       child.crashed_with.clear();
       child.start_retry.reset();
       if (child.kind == ChildKind::vrrp) guard_.on_started();
+      if (child.kind == ChildKind::bfd) bfd_files_.on_started(child.pid);
       child.configuration->has_run = true;
       announce_start();
       // A child that was started with an older configuration has yet to answer the reload.
@@ -265,10 +261,12 @@ void Supervisor::on_message(Child &child, ControlMessage message) {
     case ControlMessage::Kind::handed_over:
       if (!children_.is_stopping()) return;
       log_.info("{} child process({}) keeps running for a handover", child.facts().name, child.pid);
+      if (child.kind == ChildKind::bfd) bfd_files_.on_gone(child.pid);
       child.pid = 0;
       if (child.kind == ChildKind::vrrp) guard_.on_handover();
       return exit_if_alone();
     case ControlMessage::Kind::session: return on_bfd_report(message);
+    case ControlMessage::Kind::dump: return bfd_files_.write_dump(std::move(message.body));
     default: return operators_.on_message(child, std::move(message));
   }
 }

@@ -18,6 +18,7 @@
 #include "daemon/host/service_manager.hpp"
 #include "daemon/ipc/side_job.hpp"
 #include "daemon/log/syslog_sink.hpp"
+#include "daemon/parent/bfd_files.hpp"
 #include "daemon/parent/children.hpp"
 #include "daemon/parent/operator_api.hpp"
 #include "daemon/parent/reload.hpp"
@@ -84,6 +85,7 @@ class Supervisor {
   boost::asio::steady_timer watchdog_timer_{io_};
   boost::asio::steady_timer trim_timer_{io_};
 
+  BfdFiles bfd_files_{io_, options_, log_, configurations_};
   SideJob dump_job_;
   SideJob overrides_removal_;
   base::Retry manager_retry_{io_, [this] { manager_.flush(); }};

@@ -109,6 +109,8 @@ bool is_status_server(std::span<char *const> argv) {
 }
 
 int run_status_server(std::span<char *const> argv) {
+  // Other processes of the same user must not trace this one.
+  prctl(PR_SET_DUMPABLE, 0);
   ignore_dump_signals();
   event::unblock_signals();
   prctl(PR_SET_NAME, status_server_name);

@@ -1,8 +1,8 @@
 /// The status process, which serves queries on status.sock.
 ///
-/// It parses untrusted input. So it is started by exec, which leaves none of the parent's memory in it, and runs as the
-/// user nobody without capabilities (parent/status_service.hpp). It starts with the first connection, and exits after a
-/// minute without requests or when the parent exits.
+/// It parses untrusted input. So it is started by exec, which leaves none of the parent's memory in it, and runs as
+/// an unprivileged user without capabilities (parent/status_service.hpp). It starts with the first connection, and
+/// exits after a minute without requests or when the parent exits.
 #pragma once
 
 #include <span>

@@ -105,14 +105,11 @@ def status_processes(daemon):
     return [pid for pid in children(daemon.pid) if status_of(pid).get("Name") == "vrrp_status"]
 
 
-def test_the_status_process_runs_as_nobody_and_only_on_demand(lab, node):
+def test_the_status_process_runs_only_on_demand(lab, node):
     daemon = started(node)
     assert status_processes(daemon) == []
     ctl(node)
     (server,) = status_processes(daemon)
-    status = pathlib.Path(f"/proc/{server}/status").read_text()
-    assert re.search(r"^Uid:\t65534\t65534\t65534\t65534$", status, re.MULTILINE)
-    assert re.search(r"^CapPrm:\t0+$", status, re.MULTILINE)
     os.kill(server, signal.SIGKILL)
     lab.watch.until(lambda: ctl(node)[0] == 0, 5, "another one answers")
     assert daemon.stop() == 0

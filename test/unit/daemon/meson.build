@@ -4,6 +4,7 @@ unit_tests += {'daemon': {
     'config/configuration_test.cpp',
     'dbus/bus_names_test.cpp',
     'dump/dump_test.cpp',
+    'host/account_test.cpp',
     'host/pid_file_test.cpp',
     'host/privileges_test.cpp',
     'host/service_manager_test.cpp',
