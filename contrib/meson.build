@@ -77,7 +77,7 @@ install_data('samples/both-at-work.conf', 'samples/ipv6.conf', 'samples/load-bal
 if netsnmp.found()
   foreach module : ['KEEPALIVED-MIB', 'VRRP-MIB', 'VRRPv3-MIB']
     custom_target(module,
-      command: [find_program('mib/generate'), '@INPUT@', module],
+      command: [find_program('python3'), files('mib/generate'), '@INPUT@', module],
       input: 'mib/objects.tsv',
       output: module + '.txt',
       capture: true,

@@ -1,6 +1,6 @@
 """Checks of a finished RPM: its format, and what dnf makes of it in a scratch root.
 
-The root has BusyBox as its shell and mocks of systemctl and semodule. keepalived's package is a dummy with
+The root has BusyBox as its shell and mocks of systemctl, semodule, groupadd and useradd. keepalived's package is a dummy with
 the file names and the service handling of the real one.
 """
 
@@ -34,6 +34,7 @@ case $1 in
   -r) rm "/state/$2.pp" ;;
 esac
 """
+ADD_NAME = '#!/bin/sh\nfor name; do :; done\necho "$name:" >>/etc/{}\n'
 HEAD = "Name: {}\nVersion: 2.2.8\nRelease: 1\nSummary: dummy\nLicense: none\nBuildArch: noarch\n{}\n%description\ndummy\n"
 KEEPALIVED = HEAD.format("keepalived", "") + """
 %install
@@ -86,11 +87,13 @@ class Host:
         self.root, self.repository = root, repository
         put(root / "bin/systemctl", SYSTEMCTL, 0o755)
         put(root / "bin/semodule", SEMODULE, 0o755)
+        put(root / "bin/groupadd", ADD_NAME.format("group"), 0o755)
+        put(root / "bin/useradd", ADD_NAME.format("passwd"), 0o755)
         put(root / "dnf.conf", "[main]\n")
         for name in ("etc/selinux/config", "dev/null", "run/utmp", "state/made"):
             put(root / name, "")
         shutil.copy(shutil.which("busybox"), root / "bin")
-        for name in ("sh", "cp", "rm"):
+        for name in ("sh", "cp", "rm", "grep"):
             (root / "bin" / name).symlink_to("busybox")
         self.dnf("install", "libraries", "keepalived")
         for name in SETTINGS:
@@ -114,6 +117,7 @@ class Host:
         assert [(self.root / "state" / name).exists() for name in ("enabled", "running")] == [service] * 2
         assert not service or (self.root / "state/running").read_bytes() == program
         assert not list(self.root.glob("run/sempervivum*"))
+        assert [(self.root / name).read_text() for name in ("etc/passwd", "etc/group")] == ["sempervivum:\n"] * 2
 
 
 def switching_packages_keeps_a_running_service_and_its_files(host, package):
