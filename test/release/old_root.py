@@ -56,9 +56,9 @@ SERVICE = """virtual_server 192.0.2.1 443 {{
 
 def copy_libraries(work, machine, root):
     """glibc from the toolchain's sysroot, and Debian's libmnl, which itself needs no later glibc."""
-    shutil.copytree(work / f"conda/{machine}-conda-linux-gnu/sysroot/lib64", root / "lib64", symlinks=True,
+    shutil.copytree(work / f"toolchain-{machine}/{machine}-conda-linux-gnu/sysroot/lib64", root / "lib64", symlinks=True,
                     ignore=lambda _, names: [name for name in names if not re.match(r"ld-|lib(c|m|dl|rt|pthread|nss_files)[-.]", name)])
-    shutil.copy(work / machine / f"libraries/usr/lib/{machine}-linux-gnu/libmnl.so.0", root / "lib64")
+    shutil.copy(work / machine / "libraries/libmnl.so.0", root / "lib64")
     (root / "lib").symlink_to("lib64")
 
 
