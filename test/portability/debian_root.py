@@ -54,7 +54,7 @@ def mirror():
     """Where this machine's apt fetches its own release of Debian."""
     system = platform.freedesktop_os_release()
     if system["ID"] != "debian":
-        raise machine.Unavailable("this system is not Debian, so its apt knows no mirror of Debian 13")
+        raise machine.Unavailable("this system is not Debian, so its apt knows no mirror of Debian")
     listed = machine.output_of("apt-get", "indextargets", "--no-release-info", "--format", "$(RELEASE) $(COMPONENT) $(REPO_URI)")
     releases = (system.get("VERSION_CODENAME"), "stable", "oldstable", "testing", "sid", "unstable")
     for release in releases:
@@ -64,7 +64,7 @@ def mirror():
     raise machine.Unavailable("apt's sources name no mirror of Debian")
 
 
-def bootstrap(directory, packages, architecture, variant):
+def bootstrap(directory, packages, architecture, variant, suite=SUITE):
     native = machine.output_of("dpkg", "--print-architecture").strip()
     # mmdebstrap does not read this machine's configuration of apt.
     proxies = [f"--aptopt={line}" for line in machine.output_of("apt-config", "dump").splitlines()
@@ -72,7 +72,7 @@ def bootstrap(directory, packages, architecture, variant):
     machine.output_of("mmdebstrap", "--quiet", "--mode=root", f"--variant={variant}", *proxies,
                       f"--architectures={','.join(dict.fromkeys((native, architecture or native)))}",
                       "--dpkgopt=force-unsafe-io", f"--include={','.join(packages)}",
-                      SUITE, directory, f"deb {mirror()} {SUITE} main")
+                      suite, directory, f"deb {mirror()} {suite} main")
     for name in ("source", "build", "dev", "proc", "tmp", "run"):
         (directory / name).mkdir(exist_ok=True)
 

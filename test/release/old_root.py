@@ -1,4 +1,4 @@
-"""The article's pair with the x86-64 release, in a root that has glibc 2.17, libmnl and no other library.
+"""The article's pair with the x86-64 release, in the root of an old system.
 
 The daemon and keepalivedctl run in that root. The article's check script needs bash, ps and nginx, so the root's
 /bin/bash is a few lines for BusyBox that start the real one in the machine's own root.
@@ -16,6 +16,7 @@ from checks import put, run
 from lab.article import INTERFACE, VIRTUAL_ADDRESS, Article
 from lab.laboratory import Laboratory
 
+PROGRAMS = ("busybox", "nginx", "curl", "tcpdump", "openssl")
 INSIDE = "/tmp/root"
 SHARED = ("/proc", "/run", "/dev", "/etc/keepalived", "/usr/local")
 CONFIG = "/etc/keepalived/keepalived.conf"
@@ -120,10 +121,10 @@ def the_article_s_pair_serves_its_address(article):
     assert not article.b.node.holds(VIRTUAL_ADDRESS)
 
 
-def the_daemon_has_loaded_glibc_2_17(article):
+def the_daemon_has_loaded_the_old_glibc(article, glibc):
     pid = article.a.namespace.path("/run/vrrp.pid").read_text().strip()
     loaded = set(re.findall(r"/\S+\.so\S*", article.a.namespace.run("cat", f"/proc/{pid}/maps")))
-    assert f"{INSIDE}/lib64/libc-2.17.so" in loaded and all(name.startswith(INSIDE) for name in loaded), loaded
+    assert any(name.endswith(f"/libc-{glibc}.so") for name in loaded) and all(name.startswith(INSIDE) for name in loaded), loaded
 
 
 def a_reload_adds_an_instance_with_ah(article):
@@ -158,16 +159,29 @@ def ssl_get_checks_a_page_by_digest_and_regex(article, directory):
             assert "through TLS" in output and "200 OK" in output and output.endswith(f": {verdict}\n"), output
 
 
-def check_pair(tally, root, directory):
+def mount_root(namespace, root, system):
+    """Gives a node its own copy of `root`, as a layer over `system` if there is one."""
+    shutil.copytree(root, namespace.path("/tmp/files"), symlinks=True)
+    namespace.run("mkdir", INSIDE, "/tmp/work")
+    if system:
+        namespace.run("mount", "-t", "overlay", "-o", f"lowerdir={system},upperdir=/tmp/files,workdir=/tmp/work", "overlay", INSIDE)
+    else:
+        namespace.run("mount", "--bind", "/tmp/files", INSIDE)
+    for name in SHARED:
+        namespace.run("mount", "--rbind", name, INSIDE + name)
+
+
+def check_pair(tally, root, directory, glibc, system=None):
+    """`root` has the programs. The libraries, with this version of glibc, are in `root` too or in the directory `system`."""
     populate_root(root)
     put(directory / "init", INIT_SCRIPT)
     with Laboratory() as lab, contextlib.closing(Article(lab, "/bin/false", directory / "init")) as article:
         lab.watch.report = lambda: "\n".join(f"{one.name}: {line}" for one in (article.a, article.b) for line in one.words())
         for balancer in (article.a, article.b):
-            shutil.copytree(root, balancer.namespace.path(INSIDE), symlinks=True)
-            for name in SHARED:
-                balancer.namespace.run("mount", "--rbind", name, INSIDE + name)
-        for check in (the_article_s_pair_serves_its_address, the_daemon_has_loaded_glibc_2_17, a_reload_adds_an_instance_with_ah,
-                      failover_moves_both_addresses, the_check_script_restarts_the_daemon_when_nginx_stops):
+            mount_root(balancer.namespace, root, system)
+        tally.check(the_article_s_pair_serves_its_address, article)
+        tally.check(the_daemon_has_loaded_the_old_glibc, article, glibc)
+        for check in (a_reload_adds_an_instance_with_ah, failover_moves_both_addresses,
+                      the_check_script_restarts_the_daemon_when_nginx_stops):
             tally.check(check, article)
         tally.check(ssl_get_checks_a_page_by_digest_and_regex, article, directory)
