@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "completions.hpp"
+#include "daemon/ctl/command_names.hpp"
 #include "daemon/ctl/commands.hpp"
 #include "daemon/host/privileges.hpp"
 #include "daemon/options/options.hpp"
@@ -23,11 +24,16 @@
 namespace sempervivum::manual {
 namespace {
 
+/// Whether `text` begins with a keyword, or with commands as in "maintenance on: ...". These keep their lower case.
+bool begins_with_name(std::string_view text) {
+  if (text.substr(0, text.find(' ')).find_first_of("_:") != std::string_view::npos) return true;
+  return text.find(": ") != std::string_view::npos && ctl::is_command(text.substr(0, text.find_first_of(" ,")));
+}
+
 /// Returns a tagged paragraph. `text` is a phrase as in --help, and becomes a sentence.
 std::string paragraph(std::string_view tag, std::string_view text) {
   auto body = troff(text);
-  const bool begins_with_keyword = text.substr(0, text.find(' ')).find_first_of("_:") != std::string_view::npos;
-  if (!begins_with_keyword && body.front() >= 'a' && body.front() <= 'z')
+  if (!begins_with_name(text) && body.front() >= 'a' && body.front() <= 'z')
     body.front() = static_cast<char>(body.front() - 'a' + 'A');
   return fmt::format(".TP\n{}\n{}{}\n", tag, body, body.ends_with('.') ? "" : ".");
 }
