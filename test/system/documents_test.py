@@ -14,7 +14,7 @@ from lab.operator_view import Operator
 ROOT = project_root()
 DOCUMENTS = [ROOT / "README.md", *sorted((ROOT / "contrib/docs").glob("*.md"))]
 # A prompt with a command, and the indented lines that follow it.
-EXAMPLE = re.compile(r"^    [$#] (keepalived.*)\n((?:    (?![$#] ).*\n)*)", re.MULTILINE)
+EXAMPLE = re.compile(r"^    (?:lb\d)?[$#] (keepalived.*)\n((?:    (?!(?:lb\d)?[$#] ).*\n)*)", re.MULTILINE)
 
 
 def examples():

@@ -1,4 +1,4 @@
-"""What keepalivedctl thinks of a node's health: each row of the table in contrib/docs/keepalivedctl.md.
+"""What keepalivedctl thinks of a node's health: each problem under HEALTH in keepalivedctl(1).
 
 A daemon that hangs or is not there: status_test.py; a check with a weight that fails: view_test.py.
 """

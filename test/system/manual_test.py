@@ -7,6 +7,8 @@ import subprocess
 
 import pytest
 
+from lab.laboratory import project_root
+
 
 @pytest.fixture
 def build(binaries):
@@ -37,6 +39,19 @@ def test_the_manuals_contain_no_unexpanded_placeholder(build):
         assert re.findall(r"@[A-Z_]+@", page(build, name)) == []
     assert ".B CAP_NET_ADMIN" in page(build, "keepalived.8")
     assert "--use-virtualhost" in page(build, "genhash.1")
+
+
+def test_the_sections_that_the_guides_and_the_manuals_name_exist(build):
+    texts = [page(build, "keepalivedctl.1"), page(build, "keepalived.8")]
+    named = {name for text in texts for name in re.findall(r"see\s+([A-Z][A-Z\s]+[A-Z])\b", text)}
+    named |= set(re.findall(r"\| ([A-Z][A-Z ]+) \|$", (project_root() / "contrib/docs/operations.md").read_text(), re.MULTILINE))
+    sections = set(re.findall(r'^\.SH "?([A-Z ]+)', texts[1], re.MULTILINE))
+    assert len(named) >= 6 and {" ".join(name.split()) for name in named} <= sections
+
+
+def test_the_name_of_a_command_keeps_its_lower_case_in_the_options(build):
+    manual = page(build, "keepalivedctl.1")
+    assert "\nshow, status, health: " in manual and "\nmaintenance on: " in manual
 
 
 def test_the_manual_has_every_keyword_and_finding(build, binaries):
