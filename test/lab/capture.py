@@ -10,10 +10,10 @@ import struct
 import subprocess
 
 from .packets import Advert, Announcement, Echo, decode
+from .sockets import enlarge_receive_buffer
 
 SO_TIMESTAMPNS = 35
 SO_ATTACH_FILTER = 26
-SO_RCVBUFFORCE = 33
 SOL_PACKET = 263
 PACKET_IGNORE_OUTGOING = 23
 ETH_P_ALL = 3
@@ -32,7 +32,7 @@ class Capture:
                                          socket.htons(ETH_P_ALL))
         self._socket.setsockopt(SOL_PACKET, PACKET_IGNORE_OUTGOING, 1)
         self._socket.setsockopt(socket.SOL_SOCKET, SO_TIMESTAMPNS, 1)
-        self._socket.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, BUFFER)
+        enlarge_receive_buffer(self._socket, BUFFER)
         attach_filter(self._socket, compile_filter(namespace))
         watch.add(self._socket, self._read)
 

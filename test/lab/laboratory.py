@@ -69,9 +69,11 @@ class Node:
 
 
 class Laboratory:
-    """The end of its `with` block always closes it and stops everything that runs in it."""
+    """The end of its `with` block always closes it and stops everything that runs in it.
+    Every node gets `binds`, which are those of Namespace."""
 
-    def __init__(self):
+    def __init__(self, binds=None):
+        self._binds = binds or {}
         self.watch = Watch()
         self.watch.report = self.report
         self.network = Network()
@@ -81,7 +83,7 @@ class Laboratory:
     def node(self, name, daemon=None, addresses=None, interface="eth0", binds=None, layers=()):
         """Adds a node; `daemon` is the outer path of the binary it starts."""
         number = len(self.nodes) + 1
-        binds = {**({BINARY: daemon} if daemon else {}), **(binds or {})}
+        binds = {**self._binds, **({BINARY: daemon} if daemon else {}), **(binds or {})}
         if addresses is None:
             addresses = (f"10.9.0.{number}/24", f"fe80::{number}/64", f"fd00:9::{number}/64")
         self.nodes[name] = Node(self, number, name, interface, addresses, binds, layers)

@@ -18,15 +18,18 @@ for order in "$@"; do
     *) layer "$order" ;;
   esac || exit 1
 done
-for directory in /tmp /dev; do mount -t tmpfs tmpfs $directory || exit 1; done
+# A device is bound only in a user namespace, which allows no mknod. A change of its mode would reach the host's.
+mkdir /run/dev && mount -t tmpfs -o mode=755 tmpfs /run/dev || exit 1
+device() {
+  mknod -m 666 "/run/dev/$1" c "$2" "$3" 2>/dev/null || place "/run/dev/$1" "/dev/$1" || exit 1
+}
+device null 1 3; device zero 1 5; device full 1 7; device random 1 8; device urandom 1 9; device tty 5 0
+mount --no-mtab --move /run/dev /dev && rmdir /run/dev && mount -t tmpfs tmpfs /tmp || exit 1
 chmod 1777 /tmp
 mkdir /dev/shm
-for device in null:3 zero:5 full:7 random:8 urandom:9; do
-  mknod -m 666 /dev/${device%:*} c 1 ${device#*:}
-done
-mknod -m 666 /dev/tty c 5 0
 ln -s /proc/self/fd /dev/fd
-echo 512 > /proc/sys/net/unix/max_dgram_qlen # as systemd sets it, for /dev/log
+# This is systemd's value, for /dev/log. Some kernels hide the setting in a user namespace.
+[ ! -e /proc/sys/net/unix/max_dgram_qlen ] || echo 512 > /proc/sys/net/unix/max_dgram_qlen
 ip link set lo up
 for kind in all default; do
   echo 0 > /proc/sys/net/ipv6/conf/$kind/accept_dad

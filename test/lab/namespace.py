@@ -34,7 +34,7 @@ class Namespace:
              "/bin/sh", FIRST_PROCESS, name, *layers, *pairs],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, cwd="/")
         if self._holder.stdout.readline() != b"ready\n":
-            raise RuntimeError(f"{name}: cannot make namespaces (root and CAP_SYS_ADMIN are needed)")
+            raise RuntimeError(f"{name}: cannot make namespaces; test/lab/probe names the cause")
         self.pid = only_child(self._holder.pid)
 
     def command(self, *arguments):

@@ -18,11 +18,16 @@ esac
 """
 
 
+def ctl_beside(daemon):
+    """Returns the path of the keepalivedctl that was built with this daemon."""
+    return pathlib.Path(daemon).resolve().parent / "ctl/keepalivedctl"
+
+
 class Operator:
     """Runs the keepalivedctl that was built with the daemon `binary`. `directory` gets what it needs."""
 
     def __init__(self, binary, directory):
-        self.program = pathlib.Path(binary).resolve().parent / "ctl/keepalivedctl"
+        self.program = ctl_beside(binary)
         self._directory = directory
 
     def ask(self, node, *words):

@@ -1,8 +1,15 @@
-"""What tests could leave behind on the machine they run on, outside their namespaces."""
+"""What tests leave behind outside the namespaces that they make.
+
+Other programs change the host's network and mounts at any time. So a command is run in a network and with mounts of its
+own, where every change is the command's: `traces.py COMMAND...` runs it there, prints the changes, and fails if there
+are any.
+"""
 
 import os
 import pathlib
+import signal
 import subprocess
+import sys
 
 MARK = "LABORATORY"
 SETTINGS = pathlib.Path("/proc/sys/net")
@@ -11,31 +18,45 @@ MOVING = ("nf_conntrack_count", "stable_secret", "ipv4/tcp_fastopen_key", "ipv4/
 KERNEL = ("core_pattern", "hostname", "domainname")
 
 
-def snapshot():
-    """{what: values} of the machine's network, mounts and named namespaces."""
-    named = pathlib.Path("/run/netns")
-    return {
-        "links": links(),
-        "settings": set(settings()),
-        "mounts": {line.split()[1] for line in pathlib.Path("/proc/self/mounts").read_text().splitlines()},
-        "namespaces": {path.name for path in named.iterdir()} if named.is_dir() else set(),
-    }
+def isolated(*command):
+    """Returns the command line that runs `command` in a network of its own and checks that it leaves no trace there."""
+    return ["unshare", "--net", "--mount", "--uts", sys.executable, "-I", "-B", __file__, *command]
 
 
 def links():
-    """Links and addresses, without lifetimes and counters."""
-    return set(subprocess.run(["ip", "-brief", "address"], check=True, stdout=subprocess.PIPE, text=True).stdout.splitlines())
+    """Links and addresses, without the fallback tunnels that a kernel module adds to every namespace when it is loaded."""
+    listed = subprocess.run(["ip", "-brief", "address"], check=True, stdout=subprocess.PIPE, text=True).stdout
+    return {line for line in listed.splitlines() if "@NONE " not in line}
+
+
+def mounts():
+    return {line.split()[1] for line in pathlib.Path("/proc/self/mounts").read_text().splitlines()}
 
 
 def settings():
-    yield from (f"kernel/{name}={pathlib.Path('/proc/sys/kernel', name).read_text().strip()}" for name in KERNEL)
+    """Returns {name: value}. The settings that belong to the host are read-only here, and are left out."""
+    found = {f"kernel/{name}": pathlib.Path("/proc/sys/kernel", name).read_text().strip() for name in KERNEL}
     for path in SETTINGS.rglob("*"):
         name = str(path.relative_to(SETTINGS))
-        if path.is_file() and path.stat().st_mode & 0o400 and not name.endswith(MOVING):
+        if path.is_file() and path.stat().st_mode & 0o600 == 0o600 and not name.endswith(MOVING):
             try:
-                yield f"{name}={path.read_text().strip()}"
+                found[name] = path.read_text().strip()
             except OSError:
                 continue
+    return found
+
+
+def run_and_compare(command):
+    """Returns the command's exit status, and a line for each change.
+
+    Mounts disappear when the host removes their mount points, and settings appear with kernel modules. Neither counts."""
+    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    old_links, old_mounts, old_settings = links(), mounts(), settings()
+    status = subprocess.run(command, check=False).returncode
+    changes = [f"link: {line}" for line in sorted(links() ^ old_links)]
+    changes += [f"mount: {path}" for path in sorted(mounts() - old_mounts)]
+    changes += [f"setting: {name}={value}" for name, value in settings().items() if old_settings.get(name, value) != value]
+    return status, changes
 
 
 def marked(environment, mark):
@@ -54,8 +75,13 @@ def left(mark):
             continue
 
 
-def difference(before, after):
-    """Readable lines; none if nothing has changed."""
-    return [f"{what}: {sign} {value}" for what in before
-            for sign, values in (("gone", before[what] - after[what]), ("new", after[what] - before[what]))
-            for value in sorted(values)]
+def main():
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
+    status, changes = run_and_compare(sys.argv[1:])
+    for change in changes:
+        print(f"changed outside the tests' namespaces: {change}")
+    return status or int(bool(changes))
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,10 +1,11 @@
 """A client that requests one page over and over, a connection for each.
 
-Run as `web_client.py ADDRESS PERIOD`, it writes a line for each request: when it was
+Run as `web_client.py ADDRESS PERIOD TIMEOUT`, it writes a line for each request: when it was
 made, when it ended, and the page's first line, or `-` if there was no answer.
 """
 
 import os
+import signal
 import socket
 import subprocess
 import sys
@@ -19,12 +20,12 @@ class WebClient:
     """Requests from `namespace` until closed; `requests` are (begin, end, page) tuples,
     the page being None for a lost one."""
 
-    def __init__(self, namespace, address, watch, period=PERIOD):
+    def __init__(self, namespace, address, watch, period=PERIOD, timeout=TIMEOUT):
         self.requests = []
         self._rest = b""
         self._watch = watch
         self._process = subprocess.Popen(
-            namespace.command_from_outside(sys.executable, "-u", __file__, address, period),
+            namespace.command_from_outside(sys.executable, "-u", __file__, address, period, timeout),
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE)
         watch.add(self._process.stdout, self._read)
 
@@ -57,10 +58,10 @@ def gaps(requests, longer_than):
     return found
 
 
-def fetch(address):
+def fetch(address, timeout):
     """The first line of the page, or "-"."""
     try:
-        with socket.create_connection((address, 80), timeout=TIMEOUT) as connection:
+        with socket.create_connection((address, 80), timeout=timeout) as connection:
             connection.sendall(REQUEST)
             answer = b"".join(iter(lambda: connection.recv(4096), b""))
     except OSError:
@@ -69,14 +70,16 @@ def fetch(address):
     return body.split(b"\n")[0].decode() if b" 200 " in head[:16] else "-"
 
 
-def request_for_ever(address, period):
+def request_for_ever(address, period, timeout):
     while True:
         begin = time.time()
-        page = fetch(address)
+        page = fetch(address, timeout)
         end = time.time()
         print(f"{begin:.6f} {end:.6f} {page}")
         time.sleep(max(0.0, begin + period - end))
 
 
 if __name__ == "__main__":
-    request_for_ever(sys.argv[1], float(sys.argv[2]))
+    # End silently when the reader is gone.
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)
+    request_for_ever(sys.argv[1], float(sys.argv[2]), float(sys.argv[3]))

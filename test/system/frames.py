@@ -8,12 +8,14 @@ from scapy.layers.vrrp import VRRP, VRRPv3
 
 MULTICAST = "224.0.0.18"
 MULTICAST_MAC = "01:00:5e:00:00:12"
+# Without it, scapy takes the MAC address of the host's default route, or zeros, which a bridge drops.
+SENDER_MAC = "02:00:00:00:01:03"
 SENDER = "10.9.0.3"
 ADDRESSES = ["10.9.0.100"]
 
 
 def frame(message, ttl=255, source=SENDER, destination=MULTICAST, **ip):
-    return Ether(dst=MULTICAST_MAC) / IP(src=source, dst=destination, ttl=ttl, proto=112, tos=0xC0, **ip) / message
+    return Ether(src=SENDER_MAC, dst=MULTICAST_MAC) / IP(src=source, dst=destination, ttl=ttl, proto=112, tos=0xC0, **ip) / message
 
 
 def advert3(**fields):
@@ -72,7 +74,7 @@ def hostile_v3():
         "no address announced": raw(fixed_checksum(with_byte(good, 3, 0))),
         "interval 0": raw(fixed_checksum(good[:4] + b"\0\0" + good[6:])),
         "empty": raw(b""),
-        "another protocol": Ether(dst=MULTICAST_MAC) / IP(src=SENDER, dst=MULTICAST, ttl=255) / ICMP(),
+        "another protocol": Ether(src=SENDER_MAC, dst=MULTICAST_MAC) / IP(src=SENDER, dst=MULTICAST, ttl=255) / ICMP(),
         "our own address as source": frame(advert3(), source="10.9.0.1"),
         "cut off within the IP header": Ether(bytes(frame(advert3()))[:30]),
         "IP header longer than the packet": frame(advert3(), ihl=15),
@@ -115,7 +117,7 @@ def noise(count, seed=7):
 def noise6(count, seed=8):
     source = random.Random(seed)
     for _ in range(count):
-        yield (Ether(dst="33:33:00:00:00:12") / IPv6(src="fe80::3", dst="ff02::12", hlim=255, nh=112) /
+        yield (Ether(src=SENDER_MAC, dst="33:33:00:00:00:12") / IPv6(src="fe80::3", dst="ff02::12", hlim=255, nh=112) /
                Raw(source.randbytes(source.randrange(0, 120))))
 
 

@@ -1,19 +1,15 @@
 """Runs keepalivedctl inside a node that has the program bound at CTL."""
 
 import os
-import pathlib
 import signal
 import subprocess
 
+from lab import operator_view
 from lab.namespace import children
 
 CTL = "/run/lab/keepalivedctl"
 SOCKET = "/run/keepalived/status.sock"
-
-
-def ctl_beside(daemon):
-    """Returns the path of the keepalivedctl that was built with this daemon."""
-    return pathlib.Path(daemon).resolve().parent / "ctl/keepalivedctl"
+ctl_beside = operator_view.ctl_beside
 
 
 def ctl(node, *words, user=0):

@@ -1,13 +1,49 @@
-"""A test changes nothing outside its namespaces, because the host's network is in use."""
+"""A test changes nothing outside its namespaces, and what other programs do on the host is not blamed on it."""
+
+import subprocess
+import sys
+
+import pytest
+from conftest import ROOT
 
 from lab import traces
+
+LABORATORY = """
 from lab.laboratory import Laboratory
+with Laboratory() as lab:
+    node = lab.node("a")
+    assert "disable_ipv6 = 1" in lab.network.namespace.run("sysctl", "net.ipv6.conf.all.disable_ipv6")
+    assert "disable_ipv6 = 0" in node.run("sysctl", "net.ipv6.conf.all.disable_ipv6")
+"""
+CHANGES = {
+    "link: one@two": "ip link add one type veth peer name two",
+    "mount: /run/netns/named": "mount -t tmpfs tmpfs /run; ip netns add named",
+    "setting: ipv4/ip_default_ttl=77": "sysctl -q net.ipv4.ip_default_ttl=77",
+}
 
 
-def test_the_test_laboratory_leaves_no_trace_on_the_host(binaries):
-    before = traces.snapshot()
-    with Laboratory() as lab:
-        node = lab.node("a", binaries["ours"])
-        assert "disable_ipv6 = 1" in lab.network.namespace.run("sysctl", "net.ipv6.conf.all.disable_ipv6")
-        assert "disable_ipv6 = 0" in node.run("sysctl", "net.ipv6.conf.all.disable_ipv6")
-    assert not traces.difference(before, traces.snapshot())
+def run_isolated(*command):
+    done = subprocess.run(traces.isolated(*command), cwd=ROOT / "test", stdout=subprocess.PIPE, text=True, check=False)
+    return done.returncode, done.stdout
+
+
+def test_the_test_laboratory_leaves_no_trace_on_the_host():
+    assert run_isolated(sys.executable, "-B", "-c", LABORATORY) == (0, "")
+
+
+@pytest.mark.parametrize("line", CHANGES)
+def test_a_change_by_the_command_is_a_failure(line):
+    status, output = run_isolated("sh", "-ec", CHANGES[line])
+    assert status == 1 and line in output
+
+
+def test_changes_by_other_programs_are_no_failure(node):
+    """The node plays the host."""
+    node.run("ip", "netns", "add", "earlier")
+    command = traces.isolated("sh", "-c", "echo started; cat")
+    command[command.index(traces.__file__)] = "/run/lab/traces.py"
+    node.namespace.write("/run/lab/traces.py", (ROOT / "test/lab/traces.py").read_text())
+    with subprocess.Popen(node.namespace.command(*command), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as run:
+        assert run.stdout.readline() == "started\n"
+        node.run("sh", "-ec", "; ".join(("ip netns delete earlier", *CHANGES.values())))
+        assert (run.communicate()[0], run.returncode) == ("", 0)
