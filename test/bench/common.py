@@ -11,6 +11,10 @@ import sys
 import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.append(str(ROOT / "test"))
+
+from lab import keepalived  # noqa: E402
+
 BUSY_LIMIT = 0.15
 # In seconds. No operator notices a smaller difference in a start, a reload or the time of an advert.
 NOTICEABLE = 0.005
@@ -23,7 +27,7 @@ def options(description, events, extend=lambda parser: None):
     """`extend` adds a bench's own options to the parser."""
     parser = argparse.ArgumentParser(description=description)
     parser.add_argument("--daemon", default=str(ROOT / "build/daemon/keepalived"), help="our daemon")
-    parser.add_argument("--keepalived", default="/usr/sbin/keepalived", help="the keepalived to compare with")
+    keepalived.add_option(parser)
     parser.add_argument("--events", type=int, default=events, help="how many events of each kind")
     parser.add_argument("--json", type=pathlib.Path, help="where the figures go")
     parser.add_argument("--anyway", action="store_true", help="measure although the machine is busy")

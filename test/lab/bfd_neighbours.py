@@ -6,7 +6,7 @@
 import dataclasses
 import pathlib
 
-from . import config
+from . import config, keepalived
 from .line_reader import LineReader
 
 LOG = "/run/log"
@@ -23,7 +23,7 @@ class Session:
 
 
 class Keepalived:
-    BINARY = "/usr/sbin/keepalived"
+    BINARY = keepalived.BINARY
     UP, DOWN = "Entering Up state", "Entering Down state"
     # Our diagnostic when this neighbour is switched off and just stops sending.
     FAREWELL = "Control Detection Time Expired"
@@ -154,4 +154,4 @@ protocol bfd bfd1 {{
 
 
 def available():
-    return [kind for kind in (Keepalived, Frr, Bird) if pathlib.Path(kind.BINARY).exists()]
+    return [Keepalived, *(kind for kind in (Frr, Bird) if pathlib.Path(kind.BINARY).exists())]

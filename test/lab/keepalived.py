@@ -1,8 +1,47 @@
-"""Which keepalived the tests run beside: Debian 12 has 2.2.7, and Debian 13 has 2.3.3."""
+"""The keepalived that the tests run beside: Debian 12 has 2.2.7, and Debian 13 has 2.3.3.
 
+Its package is unpacked into the cache of test/vm, because installing it would replace an installed Sempervivum.
+"""
+
+import argparse
 import functools
 import re
 import subprocess
+
+from vm import machine
+from vm.machine import Unavailable
+
+FILES = machine.CACHE / "keepalived"
+BINARY = FILES / "usr/sbin/keepalived"
+# Where every node of a system test has that program.
+IN_NODE = "/run/lab/reference/keepalived"
+
+
+def package():
+    """Returns the path of Debian's package, which is downloaded once. Raises Unavailable."""
+    return machine.package("keepalived")
+
+
+def unpack():
+    """Provides FILES. Raises Unavailable."""
+    if FILES.exists():
+        return
+    archive = package()
+    with machine.unavailable_on_error("keepalived"), machine.cached_directory(FILES) as directory:
+        if directory:
+            machine.output_of("dpkg-deb", "--extract", archive, directory)
+
+
+def add_option(parser):
+    """Adds --keepalived to an ArgumentParser. The default is unpacked only if it is used."""
+    def provided(path):
+        try:
+            if path == str(BINARY):
+                unpack()
+        except Unavailable as why:
+            raise argparse.ArgumentTypeError(str(why)) from why
+        return path
+    parser.add_argument("--keepalived", type=provided, default=str(BINARY), help="the keepalived to compare with; by default Debian's")
 
 
 @functools.cache

@@ -6,14 +6,35 @@ import subprocess
 import pytest
 import tree
 
-REAL = ("sh", "dpkg", "sed", "tr", "head", "sort", "mktemp", "rm", "dirname", "cat", "chmod")
+REAL = ("sh", "dpkg", "sed", "tr", "head", "sort", "mktemp", "rm", "dirname", "cat", "chmod", "grep", "xargs", "find", "fold",
+        "setsid", "mv", "ln", "mkdir", "touch", "echo")
 # A package that the file does not list has the version on its last line.
 LOOK_UP = 'version=$(sed -n -e "s/^$name //p" -e "s/^\\* //p" "$HOME/{}" | head -n 1)\n'
+# Installs the services nginx and old, and enables both. The second is an upgrade, whose link was there before.
+APT_GET = """echo "$@" >>"$HOME/calls"
+case "$*" in
+  *--simulate*) [ ! -e "$HOME/conflict" ] || exit 100; printf 'Inst nginx (2)\\nInst old [1] (2)\\n' ;;
+  *--download-only* | *update) ;;
+  *) "$HOME/policy"; echo $? >"$HOME/policy-status"
+     cd "$HOME/etc"
+     touch init.d/nginx ../lib/systemd/system/nginx.service
+     ln -s "$HOME/lib/systemd/system/nginx.service" systemd/system/multi-user.target.wants/
+     ln -s ../init.d/nginx rc2.d/S01nginx
+     [ ! -e "$HOME/broken" ] ;;
+esac"""
+DPKG_QUERY = """if [ "$1" = -L ]; then
+  shift
+  for name; do printf '%s\\n' "$HOME/lib/systemd/system/$name.service" "$HOME/etc/init.d/$name"; done
+  exit
+fi
+for name; do :; done
+""" + LOOK_UP.format("installed") + '[ -z "$version" ] || echo "install ok installed $version"'
+WANTS = "etc/systemd/system/multi-user.target.wants"
 STAND_INS = {
     "id": "echo 0",
-    "apt-get": 'echo "$@" >>"$HOME/calls"',
+    "apt-get": APT_GET,
     "apt-cache": "for name; do :; done\n" + LOOK_UP.format("offered") + 'echo "  Candidate: $version"',
-    "dpkg-query": "for name; do :; done\n" + LOOK_UP.format("installed") + '[ -z "$version" ] || echo "install ok installed $version"',
+    "dpkg-query": DPKG_QUERY,
     "progress": 'shift 2; exec "$@"',
 }
 NONE = "(none)"
@@ -22,18 +43,27 @@ DEBIAN_13 = {"libboost-dev": "1.83.0.2", "libboost1.81-dev": NONE, "clang-format
 UBUNTU_22 = {**DEBIAN_12, "libboost1.81-dev": NONE, "g++": "4:11.2.0-1ubuntu1", "meson": "0.61.2-1"}
 
 
-def prepare(directory, offered, installed=None, apt=True):
-    """Runs a copy for the groups build and test; returns the process and the words of its calls of apt-get."""
+def relocated(name):
+    """Returns the script with the machine's own paths moved below $HOME."""
+    text = (tree.ROOT / "contrib" / name).read_text().replace("/usr/sbin/policy-rc.d", "$HOME/policy")
+    return text.replace(" /etc/", " $HOME/etc/").replace(" /run/", " $HOME/run/").replace(":/usr/sbin:/sbin", "")
+
+
+def prepare(directory, offered, installed=None, apt=True, groups=("build", "test")):
+    """Runs a copy whose /etc is in `directory`; returns the process and the words of its calls of apt-get."""
     for name in REAL:
         (directory / name).symlink_to(shutil.which(name))
-    script = (tree.ROOT / "contrib/prepare").read_text().replace("/usr/sbin/policy-rc.d", str(directory / "policy"))
-    for name, text in {**STAND_INS, "prepare": script}.items():
-        if apt or not name.startswith("apt"):
+    for name in (WANTS, "etc/init.d", "etc/rc2.d", "lib/systemd/system"):
+        (directory / name).mkdir(parents=True)
+    (directory / "lib/systemd/system/old.service").touch()
+    (directory / WANTS / "old.service").symlink_to(directory / "lib/systemd/system/old.service")
+    for name, text in {**STAND_INS, **{name: relocated(name) for name in ("prepare", "apt-install")}}.items():
+        if apt or name not in ("apt-get", "apt-cache"):
             (directory / name).write_text(f"#!/bin/sh\n{text}\n")
             (directory / name).chmod(0o755)
     for name, versions in {"offered": {**offered, "*": "9:9"}, "installed": installed or {}, "calls": {}}.items():
         (directory / name).write_text("".join(f"{package} {version}\n" for package, version in versions.items()))
-    done = subprocess.run([directory / "prepare", "build", "test"], env={"PATH": str(directory), "HOME": str(directory)},
+    done = subprocess.run([directory / "prepare", *groups], env={"PATH": str(directory), "HOME": str(directory)},
                           capture_output=True, text=True, check=False)
     return done, set((directory / "calls").read_text().split())
 
@@ -60,4 +90,31 @@ def test_prepare_lists_the_requirements_and_points_to_the_release_if_it_cannot_i
     assert done.returncode == 1 and "install" not in words
     for line in ("g++ (12 or later)", "meson (1.0 or later)", "libboost-dev (1.81 or later) or libboost1.81-dev"):
         assert f"  {line}\n" in done.stderr
-    assert "release download" in done.stderr and "contrib/docs/install.md" in done.stderr
+    assert all(word in done.stderr for word in ("contrib/release", "micromamba", "contrib/docs/install.md"))
+
+
+def test_the_packages_for_a_release_can_be_installed_where_the_compiler_is_too_old(tmp_path):
+    done, words = prepare(tmp_path, UBUNTU_22, groups=("release",))
+    assert done.returncode == 0 and "libmnl-dev" in words
+
+
+@pytest.mark.parametrize("broken", [False, True], ids=["apt succeeds", "apt fails"])
+def test_prepare_neither_starts_nor_enables_a_new_service_and_keeps_the_others(tmp_path, broken):
+    if broken:
+        (tmp_path / "broken").touch()
+    done, _ = prepare(tmp_path, DEBIAN_12)
+    assert done.returncode == int(broken) and "left disabled: nginx.service\n" in done.stdout
+    assert (tmp_path / "policy-status").read_text() == "101\n" and not (tmp_path / "policy").exists()
+    assert [path.name for directory in (WANTS, "etc/rc2.d") for path in (tmp_path / directory).iterdir()] == ["old.service", "K01nginx"]
+
+
+def test_prepare_installs_no_keepalived_and_lets_apt_remove_nothing(tmp_path):
+    _, words = prepare(tmp_path, DEBIAN_12)
+    installations = [line.split() for line in (tmp_path / "calls").read_text().splitlines() if " install " in line]
+    assert "keepalived" not in words and installations and all("--no-remove" in call for call in installations)
+
+
+def test_prepare_installs_nothing_if_a_package_would_have_to_be_removed(tmp_path):
+    (tmp_path / "conflict").touch()
+    done, _ = prepare(tmp_path, DEBIAN_12)
+    assert done.returncode == 1 and "Nothing was installed" in done.stderr and not (tmp_path / "policy-status").exists()

@@ -4,15 +4,13 @@
 with start-stop-daemon; the restart must complete, or the machine is lost.
 """
 
-import pathlib
-
 import pytest
 from conftest import ROOT
 
-from lab import oracle
+from lab import keepalived, oracle
 from lab.article import INTERFACE, VIRTUAL_ADDRESS, Article
 
-INIT_SCRIPTS = {"ours": ROOT / "contrib/sysv/keepalived", "Debian's": pathlib.Path("/etc/init.d/keepalived")}
+INIT_SCRIPTS = {"ours": ROOT / "contrib/sysv/keepalived", "Debian's": keepalived.FILES / "etc/init.d/keepalived"}
 
 
 @pytest.fixture(params=INIT_SCRIPTS)

@@ -4,7 +4,7 @@ import signal
 
 import pytest
 
-from lab import config
+from lab import config, keepalived
 from lab.config import bfd_session as session
 from lab.daemon import OPTIONS
 
@@ -204,7 +204,7 @@ def test_keepalived_can_start_while_the_bfd_process_waits_for_a_successor(lab, b
     b.start(config.whole(session("10.9.0.1")), options=(*OPTIONS, "--handover=20"))
     wait_session_up(b)
     old = begin_handover(b)
-    b.start(config.whole(session("10.9.0.1")), binary=binaries["keepalived"])
+    b.start(config.whole(session("10.9.0.1")), binary=keepalived.IN_NODE)
     old.wait_exit()
     wait_session_up(b)
     assert b.daemon.exit_code is None

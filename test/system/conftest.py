@@ -11,23 +11,39 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "test"))
 
 from frames import Sender  # noqa: E402
+from lab import keepalived, rights  # noqa: E402
 from lab.laboratory import Laboratory  # noqa: E402
+
+# Why this machine cannot run the system tests, or None.
+OBSTACLE = pytest.StashKey()
 
 
 def pytest_addoption(parser):
     parser.addoption("--daemon", default=str(ROOT / "build/daemon/keepalived"), help="the daemon under test")
-    parser.addoption("--keepalived", default="/usr/sbin/keepalived", help="the keepalived binary for the interoperability tests")
+    parser.addoption("--keepalived", default=str(keepalived.BINARY), help="the keepalived binary for the interoperability tests")
     parser.addoption("--slack", type=float, default=1.0, help="the factor by which all time limits are multiplied")
     parser.addoption("--first-cases", action="store_true", help="run only the first case of each test")
 
 
 def pytest_configure(config):
+    config.stash[OBSTACLE] = find_obstacle()
+    if config.stash[OBSTACLE]:
+        return
     for option in ("--daemon", "--keepalived"):
         path = config.getoption(option)
         if not os.access(path, os.X_OK):
             pytest.exit(f"{option} {path}: not found; build it or run test/run", returncode=2)
-    if os.geteuid() != 0:
-        pytest.exit("system tests make network namespaces and need root", returncode=2)
+
+
+def find_obstacle():
+    """Unpacks Debian's keepalived if the tests can run here. Otherwise returns the reason why they cannot."""
+    if rights.obstacle():
+        return rights.obstacle()
+    try:
+        keepalived.unpack()
+    except keepalived.Unavailable as why:
+        return str(why)
+    return None
 
 
 def pytest_itemcollected(item):
@@ -40,6 +56,9 @@ def pytest_collection_modifyitems(config, items):
     if config.getoption("--first-cases"):
         first = {(item.path, item.originalname): item for item in reversed(items)}
         items[:] = [item for item in items if first[item.path, item.originalname] is item]
+    if config.stash[OBSTACLE]:
+        for item in items:
+            item.add_marker(pytest.mark.skip(config.stash[OBSTACLE]))
 
 
 @pytest.fixture
@@ -54,8 +73,8 @@ def slack(request):
 
 
 @pytest.fixture
-def lab():
-    with Laboratory() as laboratory:
+def lab(binaries):
+    with Laboratory({keepalived.IN_NODE: binaries["keepalived"]}) as laboratory:
         yield laboratory
 
 

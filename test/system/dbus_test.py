@@ -11,6 +11,10 @@ from lab.laboratory import Laboratory, project_root
 POLICY = (pathlib.Path(project_root()) / "contrib/dbus/org.keepalived.Vrrp1.conf").read_text()
 ROOT = "/org/keepalived/Vrrp1"
 GENERAL, FIRST, SIXTH = f"{ROOT}/Vrrp", f"{ROOT}/Instance/eth0/51/IPv4", f"{ROOT}/Instance/eth0_7/66/IPv6"
+# keepalived reads the descriptions of its interfaces from files.
+INTERFACE_FILES = {"layers": ("/usr/share",),
+                   "binds": {f"/{path}": keepalived.FILES / path for path in
+                             (f"usr/share/dbus-1/interfaces/org.keepalived.Vrrp1.{name}.xml" for name in ("Vrrp", "Instance"))}}
 OURS, INSTANCE = "org.keepalived.Vrrp1.Vrrp", "org.keepalived.Vrrp1.Instance"
 
 
@@ -25,8 +29,8 @@ def text(second_vrid=66, *globals_):
 class BusNode:
     """A node with a bus and a daemon on it, and a second interface."""
 
-    def __init__(self, lab, binary, name="a"):
-        self.node = lab.node(name, binary)
+    def __init__(self, lab, binary, name="a", **files):
+        self.node = lab.node(name, binary, **files)
         self.node.run("ip", "link", "add", "eth0.7", "type", "veth", "peer", "other")
         for link in ("other", "eth0.7"):
             self.node.run("ip", "link", "set", link, "up")
@@ -89,7 +93,7 @@ def test_dbus_objects_properties_and_signals_match_keepalived(binaries):
     seen = {}
     for kind in ("keepalived", "ours"):
         with Laboratory() as lab:
-            bus_node = BusNode(lab, binaries[kind])
+            bus_node = BusNode(lab, binaries[kind], **(INTERFACE_FILES if kind == "keepalived" else {}))
             try:
                 seen[kind] = observe_run(bus_node)
             finally:

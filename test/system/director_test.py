@@ -6,7 +6,7 @@ import signal
 import pytest
 
 from balancer import BOTH, CHECKERS, ONE, THREE, TWO, VIP, Balancer, service, tcp
-from lab import config
+from lab import config, keepalived
 from lab.daemon import OPTIONS
 
 WHOLE = (*OPTIONS, "--no-syslog")
@@ -103,7 +103,7 @@ def test_the_ipvs_table_stays_for_a_successor_without_handover_support(balancer,
     balancer.start(text, (*CHECKERS, "--handover=20"))
     balancer.wait(BOTH)
     old = begin_handover(balancer)
-    new = balancer.start(text, (*OPTIONS, "--no-syslog", "-C"), binary=binaries["keepalived"])
+    new = balancer.start(text, (*OPTIONS, "--no-syslog", "-C"), binary=keepalived.IN_NODE)
     old.wait_logged("Another process has the IPVS table now")
     old.wait_exit()
     assert balancer.kernel.servers(VIP) == BOTH

@@ -2,6 +2,7 @@
 
 import pytest
 
+from lab import keepalived
 from lab.daemon import BINARY
 
 CONFIG = """
@@ -47,7 +48,7 @@ def ask(node, binary, question):
 
 
 @pytest.mark.parametrize("question", QUESTIONS)
-def test_genhash_digests_match_keepalived(server, binaries, question):
-    theirs = ask(server, binaries["keepalived"], question)
+def test_genhash_digests_match_keepalived(server, question):
+    theirs = ask(server, keepalived.IN_NODE, question)
     assert ask(server, BINARY, question) == theirs
     assert len(theirs[0]) == 32

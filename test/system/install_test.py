@@ -173,6 +173,8 @@ def test_a_second_installation_keeps_what_was_edited_and_restores_what_is_missin
 
 def test_the_dbus_policy_is_installed_where_the_system_bus_reads_it(installed):
     bus = pathlib.Path("/usr/share/dbus-1/system.conf")
+    if not bus.exists():
+        pytest.skip("this machine has no system bus, and its package would enable a service")
     directories = {bus.parent / element.text for element in xml.etree.ElementTree.parse(bus).iter("includedir")}
     (policy,) = installed.root.rglob("org.keepalived.Vrrp1.conf")
     assert "/" / policy.parent.relative_to(installed.root) in directories

@@ -9,7 +9,7 @@ import json
 
 import pytest
 
-from lab import config, kernel
+from lab import config, keepalived, kernel
 from lab.daemon import BINARY
 
 LOW, HIGH = 100, 200
@@ -108,7 +108,7 @@ def without_mark_of_2_3(snapshot):
 def test_the_kernel_state_matches_keepalived_in_every_state(lab, binaries, slack, case):
     observed = ObservedRun(lab, lab.node("a", binaries["ours"]), lab.node("b", binaries["ours"]), case, slack)
     lab.watch.until(lambda: "tentative" not in observed.node.run("ip", "address"), 5, "usable addresses")
-    theirs, ours = observed.snapshots(binaries["keepalived"]), observed.snapshots(BINARY)
+    theirs, ours = observed.snapshots(keepalived.IN_NODE), observed.snapshots(BINARY)
     for moment, snapshot in theirs.items():
         expected = without_mark_of_2_3(snapshot)
         assert ours[moment] == expected, f"{moment}: {difference(ours[moment], expected)}"

@@ -1,6 +1,6 @@
 """Debian's packages: over Debian's keepalived, back, and the rest of either purged, the service stays enabled.
 
-Works on a copy of this machine's root, which has Debian's keepalived installed. What debhelper makes of
+Works on a copy of this machine's root, in which Debian's keepalived is installed anew. What debhelper makes of
 contrib/debian is installed with files that do nothing: the maintainer scripts are what is asked about.
 """
 
@@ -10,10 +10,12 @@ import subprocess
 
 import pytest
 
+from lab import keepalived
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-INFO = pathlib.Path("/var/lib/dpkg/info")
 pytestmark = pytest.mark.ours
 
+CHANGELOG = "sempervivum (1) unstable; urgency=medium\n\n  * Test.\n\n -- Test <root@localhost>  Thu, 01 Jan 2026 00:00:00 +0000\n"
 # Runs in namespaces of its own, with a tmpfs over which a copy of the root is laid. What the packages'
 # scripts do to processes, devices or the network reaches nothing of this machine.
 APART = ("unshare", "--mount", "--pid", "--net", "--ipc", "--uts", "--fork", "--kill-child")
@@ -36,6 +38,8 @@ BEGIN = r'''
 export DEBIAN_FRONTEND=noninteractive
 exec </dev/null
 printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d; chmod 755 /usr/sbin/policy-rc.d
+dpkg --force-depends --purge sempervivum keepalived
+dpkg --force-depends -i /tmp/keepalived.deb
 mkdir -p /etc/keepalived; echo 'global_defs { }' >/etc/keepalived/keepalived.conf
 look() {
   systemd=no; [ -L /etc/systemd/system/multi-user.target.wants/keepalived.service ] && systemd=yes
@@ -63,6 +67,7 @@ def put(path, text, mode=0o644):
 def make_ours(directory):
     """debian/rules without the build: the files, then debhelper's steps that make the scripts."""
     shutil.copytree(ROOT / "contrib/debian", directory / "debian")
+    put(directory / "debian/changelog", CHANGELOG)
     tree = directory / "debian/sempervivum"
     put(tree / "usr/sbin/keepalived", "#!/bin/sh\n", 0o755)
     put(tree / "etc/init.d/keepalived", (ROOT / "contrib/sysv/keepalived").read_text(), 0o755)
@@ -76,29 +81,11 @@ def make_ours(directory):
     next(directory.glob("sempervivum_*.deb")).rename(directory / "sempervivum.deb")
 
 
-def make_debians(directory):
-    """The installed package, packed again."""
-    tree = directory / "keepalived"
-    for name in run("dpkg-query", "-L", "keepalived").split("\n"):
-        source = pathlib.Path(name or "/")
-        if source.is_file():
-            (tree / name[1:]).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy2(source, tree / name[1:])
-    control = tree / "DEBIAN"
-    control.mkdir()
-    for part in ("conffiles", "preinst", "postinst", "prerm", "postrm"):
-        if (INFO / f"keepalived.{part}").exists():
-            shutil.copy2(INFO / f"keepalived.{part}", control / part)
-    version = run("dpkg-query", "-W", "-f", "${Version}", "keepalived")
-    put(control / "control", f"Package: keepalived\nVersion: {version}\nArchitecture: all\nMaintainer: nobody\nDescription: none\n")
-    run("dpkg-deb", "--root-owner-group", "-b", tree, directory / "keepalived.deb")
-
-
 @pytest.fixture(scope="module")
 def packages(tmp_path_factory):
     directory = tmp_path_factory.mktemp("packages")
     make_ours(directory)
-    make_debians(directory)
+    shutil.copy(keepalived.package(), directory / "keepalived.deb")
     return directory
 
 

@@ -140,7 +140,7 @@ def test_the_keepalived_json_format_matches_the_signal_dump(lab, binaries, opera
 
 def test_the_status_of_several_nodes_is_merged_into_one_view(lab, binaries, operator):
     ours = [lab.node(name, binaries["ours"], binds={"/run/lab/bin/keepalivedctl": operator.program}) for name in ("lb1", "lb2")]
-    old = lab.node("old", binaries["keepalived"])
+    old = lab.node("old", binaries["keepalived"], binds={"/run/lab/bin/keepalived": binaries["keepalived"]})
 
     def text(priority, password):
         secret = config.block("authentication", "auth_type PASS", f"auth_pass {password}")
