@@ -14,6 +14,7 @@ import pathlib
 import re
 import shlex
 import shutil
+import signal
 import subprocess
 import sys
 import time
@@ -21,7 +22,7 @@ import xml.etree.ElementTree
 
 import counts
 from counts import Count
-from lab import traces
+from lab import keepalived, rights, traces
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 LOGS = ROOT / "build" / "logs"
@@ -81,7 +82,8 @@ def run(step, command, build=RELEASE):
 
 def report(step, count, log, begin):
     """One line for a step, one for each reason to skip, and the end of its output if anything failed."""
-    print(f"{step:36} {count.passed:5} passed {count.failed:4} failed {time.monotonic() - begin:7.1f} s", flush=True)
+    result = f"{count.passed:5} passed {count.failed:4} failed" if count != Count() else "done"
+    print(f"{step:36} {result:>24} {time.monotonic() - begin:7.1f} s", flush=True)
     for reason in count.reasons():
         print(f"    {reason}", flush=True)
     if count.failed:
@@ -104,6 +106,13 @@ def step(name, command, counter=None, build=RELEASE):
     return report(name, count, log, begin)
 
 
+def namespace_step(name, command, counter=None):
+    """A step that makes namespaces. Where that is not allowed, it counts as one skipped test."""
+    if rights.obstacle():
+        return report(name, Count(skipped=(rights.obstacle(),)), None, time.monotonic())
+    return step(name, command, counter)
+
+
 def build_command(build, *targets, units=True):
     commands = [["ninja", "-C", build, *targets]]
     wanted = ("-Dwerror=true", f"-Dunit_tests={str(units).lower()}")
@@ -116,7 +125,7 @@ def build_command(build, *targets, units=True):
 
 def build_step(build, *targets, units=True):
     """Configures and builds all or some targets. Only a failure is counted."""
-    return step(f"build {build.name}", build_command(build, *targets, units=units), Count, build)
+    return step(f"compiling in {build.name}/", build_command(build, *targets, units=units), Count, build)
 
 
 @contextlib.contextmanager
@@ -153,8 +162,14 @@ def pytest_step(name, directory, *arguments, build=RELEASE, tests=()):
 
     def count():
         return counts.of_pytest(results) if results.is_file() else Count(0, 1)
-    return step(name, ["/usr/bin/python3", "-m", "pytest", "-v", *COUNTING, "-c", f"test/{directory}/pytest.ini",
-                       *(tests or [f"test/{directory}"]), f"--junitxml={results}", *arguments], count, build)
+    command = ["/usr/bin/python3", "-m", "pytest", "-v", *COUNTING, "-c", f"test/{directory}/pytest.ini",
+               *(tests or [f"test/{directory}"]), f"--junitxml={results}", *arguments]
+    if directory == "system" and not rights.obstacle():
+        # The isolated tests cannot download it. If this fails too, they are skipped with the reason.
+        with contextlib.suppress(keepalived.Unavailable):
+            keepalived.unpack()
+        command = traces.isolated(*command)
+    return step(name, command, count, build)
 
 
 def failed_tests(results):
@@ -206,10 +221,9 @@ def timed_step():
     return pytest_step(f"{RELEASE.name}: timed system tests", "system", "-m", "alone", *system_options(RELEASE))
 
 
-def trace_step(before):
-    """Checks that the machine's own network is unchanged and that no process is left."""
-    name, begin = "nothing outside the namespaces", time.monotonic()
-    found = [*traces.difference(before, traces.snapshot()), *traces.left(MARK)]
+def trace_step():
+    name, begin = "no process is left", time.monotonic()
+    found = list(traces.left(MARK))
     LOGS.mkdir(parents=True, exist_ok=True)
     log_of(name).write_text("\n".join(found))
     return report(name, Count(int(not found), int(bool(found))), log_of(name), begin)
@@ -245,9 +259,9 @@ def vm_step(name, command, *arguments):
     return counting_step(name, [ROOT / "test/vm" / command, *arguments])
 
 
-def counting_step(name, command):
+def counting_step(name, command, kind=namespace_step):
     """A program that ends with "N passed, N failed" and perhaps ", N skipped" and ", N repeated"."""
-    return step(name, command, lambda: counts.of_summary(log_of(name).read_text(errors="replace")))
+    return kind(name, command, lambda: counts.of_summary(log_of(name).read_text(errors="replace")))
 
 
 def portability_step(name, program, *arguments):
@@ -259,7 +273,7 @@ def rpm_step():
 
 
 def tidy_step(*arguments):
-    return counting_step("clang-tidy", [ROOT / "test/lint/tidy", *arguments])
+    return counting_step("clang-tidy", [ROOT / "test/lint/tidy", *arguments], step)
 
 
 def fuzz_steps():
@@ -282,7 +296,7 @@ def all_steps():
     with concurrent.futures.ThreadPoolExecutor(1, initializer=os.sched_setscheduler,
                                                initargs=(0, os.SCHED_IDLE, os.sched_param(0))) as background:
         syntax = background.submit(portability_step, "syntax on Debian 13", "syntax")
-        release = background.submit(counting_step, "syntax with the release's compiler", [ROOT / "test/release/syntax"])
+        release = background.submit(counting_step, "syntax with the release's compiler", [ROOT / "test/release/syntax"], step)
         yield from build_steps(SANITIZED, "--first-cases")
         yield tidy_step()
         yield twin_step(TWIN)
@@ -309,6 +323,9 @@ def long_steps():
     yield portability_step("unit tests on arm64", "arm64")
     yield rpm_step()
     yield counting_step("the release", [ROOT / "test/release/portable"])
+    yield counting_step("the release in a bare Debian 11", [ROOT / "test/release/bare"])
+    yield counting_step("upgrades under systemd", [ROOT / "test/release/upgrade", RELEASE])
+    yield counting_step("the container image", [ROOT / "test/release/container"])
     yield from fuzz_steps()
     yield step("the package from its source", [ROOT / "contrib/debian/build", LOGS / "package"])
     yield step("50,000 seeds", [RELEASE / "test/sim/sim", "--seeds", "50000"])
@@ -319,19 +336,27 @@ def long_steps():
     for machine in IN_MACHINES:
         yield vm_step(*machine)
     for bench in ("failover", "start", "reload", "config", "growth", "vips", "scale", "checkers", "bfd"):
-        yield step(f"bench {bench}", [ROOT / "test/bench" / bench])
+        yield namespace_step(f"bench {bench}", [ROOT / "test/bench" / bench])
+
+
+def on_interrupt(*_):
+    """The steps get Ctrl-C from the terminal too. An ordinary exit would first run the steps that are queued in threads."""
+    os.write(sys.stderr.fileno(), b"\ntest/run: interrupted\n")
+    os._exit(130)
 
 
 def main():
+    signal.signal(signal.SIGINT, on_interrupt)
+    sys.stdout.reconfigure(errors="backslashreplace")
     parser = argparse.ArgumentParser(prog="test/run")
     parser.add_argument("--all", action="store_true", help="also run the extended tests: sanitizers, timed tests, twin, virtual machine")
     parser.add_argument("--long", action="store_true", help="run everything: also Clang, fuzzers and full benches")
     options = parser.parse_args()
-    begin, before = time.monotonic(), traces.snapshot()
+    begin = time.monotonic()
     # The tests take longer to compile than the daemon, so if they are built only once, it is the stricter build.
     total = sum(quick_steps(units=not options.all, next_build=SANITIZED if options.all or options.long else None), Count())
     total += sum(long_steps() if options.long else all_steps() if options.all else (), Count())
-    total += trace_step(before)
+    total += trace_step()
     print(f"\nin {(time.monotonic() - begin) / 60:.1f} minutes, logs in {LOGS}")
     print(*total.reasons(), total, sep="\n")
     sys.exit(1 if total.failed else 0)

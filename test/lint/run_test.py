@@ -1,0 +1,65 @@
+"""How test/run behaves where it may not make namespaces, and when it is interrupted."""
+
+import os
+import shutil
+import signal
+import subprocess
+
+import pytest
+import tree
+
+# Root drops these capabilities. Any other user lacks them anyway.
+LACKING = ("-sys_admin,-net_admin", "-sys_admin", "-net_admin")
+RUNNER = "import pathlib, sys, runner; runner.LOGS = pathlib.Path(sys.argv.pop())\n"
+
+
+def without(capabilities):
+    return ["setpriv", "--inh-caps=-all", f"--bounding-set={capabilities}"] if os.geteuid() == 0 else []
+
+
+def runner_command(code, logs):
+    return ["/usr/bin/python3", "-B", "-c", RUNNER + code, logs]
+
+
+def script(path, text):
+    path.parent.mkdir(exist_ok=True)
+    path.write_text(f"#!/bin/sh\n{text}\n")
+    path.chmod(0o755)
+
+
+@pytest.mark.parametrize("capabilities", LACKING)
+def test_without_namespaces_the_packages_of_the_system_tests_are_not_installed(tmp_path, capabilities):
+    script(tmp_path / "contrib/prepare", 'echo "$@"; exit 9')
+    (tmp_path / "test").mkdir()
+    (tmp_path / "test/lab").symlink_to(tree.ROOT / "test/lab")
+    shutil.copy(tree.ROOT / "test/run", tmp_path / "test")
+    done = subprocess.run([*without(capabilities), tmp_path / "test/run"], stdout=subprocess.PIPE, text=True, check=False)
+    reason, *_, groups = done.stdout.splitlines()
+    assert (done.returncode, groups) == (9, "build check") and "docker run --cap-add SYS_ADMIN --cap-add NET_ADMIN" in reason
+
+
+def test_without_namespaces_the_steps_that_need_them_are_skipped_with_the_reason(tmp_path):
+    code = ('total = runner.twin_step(1) + runner.pytest_step("system", "system", tests=["test/system/article_test.py"])\n'
+            "print(*total.reasons(), total, sep='\\n')")
+    output = subprocess.run([*without(LACKING[0]), *runner_command(code, tmp_path)], cwd=tree.ROOT / "test", stdout=subprocess.PIPE,
+                            text=True, check=True).stdout
+    reason, total = output.splitlines()[-2:]
+    assert total.startswith("0 passed, 0 failed, ") and "skipped: No namespaces" in reason
+
+
+def test_ctrl_c_ends_the_run_with_one_line(tmp_path):
+    os.mkfifo(tmp_path / "started")
+    waiting = ["sh", "-c", f"exec sleep 600 >{tmp_path}/started"]
+    code = f"runner.quick_steps = lambda **_: [runner.step('waiting', {waiting})]; runner.main()"
+    with subprocess.Popen(runner_command(code, tmp_path), cwd=tree.ROOT / "test", stdout=subprocess.DEVNULL, stderr=subprocess.PIPE,
+                          text=True, start_new_session=True) as run, open(tmp_path / "started") as step:
+        os.killpg(run.pid, signal.SIGINT)
+        assert (run.communicate(timeout=60)[1], run.returncode) == ("\ntest/run: interrupted\n", 130)
+        assert step.read() == "", "the step has ended too"
+
+
+def test_progress_works_with_an_env_that_cannot_restore_signals(tmp_path):
+    script(tmp_path / "env", "exit 125")
+    done = subprocess.run([tree.ROOT / "contrib/progress", tmp_path / "log", "step", "sh", "-c", "echo output; exit 3"],
+                          env={"PATH": f"{tmp_path}:{os.environ['PATH']}"}, stdout=subprocess.PIPE, text=True, check=False)
+    assert (done.returncode, (tmp_path / "log").read_text()) == (3, "output\n") and "\033" not in done.stdout
