@@ -1,12 +1,12 @@
-"""A live failover of the setup in test/data/article: nginx stops on the master, and the VIP moves.
+"""Live failovers of the setup in test/data/article. contrib/demo runs it as `demo_live.py DAEMON`.
 
-It runs twice: without options, and with --fast-failover.
+First nginx stops on the master, then keepalivedctl moves the VIP back, and then nginx stops with --fast-failover.
 
 Everything is observed from outside the daemons: their states from syslog, the master
 from captured adverts, the VIP from netlink, and the requests from a web client.
 """
 
-import argparse
+import contextlib
 import pathlib
 import re
 import subprocess
@@ -20,6 +20,7 @@ sys.path.insert(0, str(ROOT / "test"))
 from demo_screen import Screen  # noqa: E402
 from lab.article import VIRTUAL_ADDRESS, Article, Balancer  # noqa: E402
 from lab.laboratory import Laboratory  # noqa: E402
+from lab.operator_view import ctl_beside  # noqa: E402
 from lab.watch import WaitTimeout  # noqa: E402
 from lab.web_client import WebClient, gaps  # noqa: E402
 
@@ -28,15 +29,11 @@ STATE_LABELS = {"MASTER": "MASTER", "BACKUP": "backup", "FAULT": "fault", "Stopp
 # The states of A and B, and the node that holds the VIP.
 Snapshot = tuple[str, str, str]
 FAST = "--fast-failover"
-MIN_OUTAGE = 0.1
+CTL = "/run/lab/keepalivedctl"
 MERGE_WINDOW = 0.03
-DIAGRAM = """
-  client ── .100 ──┬── A .10  priority 200 ──┬── web .13  weight 1
-                   └── B .11  priority 100 ──┴── web .14  weight 2
-
-  192.168.11.0/24 on enp0s3; keepalived.conf (nopreempt), ha_nginx.sh and
-  nginx.conf are a real setup, unchanged (test/data/article).
-"""
+# The client of the planned failover: the seconds between its requests, its timeout, and its requests before and after.
+# The timeout is long, so that an answer that a busy host delays is not taken for a lost one.
+PLANNED_PERIOD, PLANNED_TIMEOUT, PLANNED_REQUESTS = 0.02, 5, 50
 
 
 def state_of(balancer: Balancer) -> str:
@@ -56,6 +53,7 @@ class Show:
         self.shown: Snapshot | None = None  # the snapshot in the last row
         self.changed: float | None = None  # when the first change after that row was seen
         self.client: WebClient | None = None
+        self.failed = self.recovered = 0.0  # when nginx was stopped, and when requests were answered again
 
     def row(self, what: str) -> None:
         """Draws a row for an action or an observation of the demo."""
@@ -112,7 +110,7 @@ def describe(before: Snapshot, after: Snapshot) -> str:
     names = ("A", "B")
     changed = [became(name, old, new) for name, old, new in zip(names, before, after) if old != new]
     if before[2] != after[2]:
-        changed.append(f"{VIRTUAL_ADDRESS} is on {after[2]}" if after[2] != "–" else "no node holds the VIP")
+        changed.append(f"{after[2]} has the VIP" if after[2] != "–" else "no node holds the VIP")
     return ", ".join(changed)
 
 
@@ -136,107 +134,125 @@ def run_scenario(show: Show) -> None:
     show.row("a client sends requests continuously")
     show.wait(2)
     show.row("nginx -s stop, on A")
+    show.failed = time.time()
     a.stop_nginx()
     show.until(lambda: a.monitor_log(), 10, "the check script's log line")
     show.row("A's check script finds no nginx, starts it and calls service keepalived restart")
     show.until(lambda: b.node.holds(VIRTUAL_ADDRESS), 15, "the VIP on B")
     moved = time.time()
     show.until(lambda: show.answered_since(moved, 100), 10, "answers through B")
+    show.recovered = time.time()
     show.row("requests are answered again, through B")
     show.until(lambda: a.syslog.logged(r"Entering BACKUP STATE", 2), 15, "keepalived running again on A")
     show.wait(5)
-    show.row("A is healthy again; nopreempt: B keeps the VIP")
+    show.row("A is healthy again; B keeps the VIP")
 
 
-def summary(show: Show, finished: bool) -> bool:
-    """Prints the statistics and the results. Returns True if the failover went as the article describes."""
-    screen, requests = show.screen, show.client.requests if show.client else []
-    screen.rule()
-    if show.client:
-        screen.figure("requests", f"{len(requests):,}", show.tally())
-    for begin, end, _ in gaps(requests, MIN_OUTAGE):
-        screen.figure("outage", f"{(end - begin) * 1000:,.0f} ms", f"at {begin - show.begin:.2f} s: {reason(show, begin, end)}")
-    screen.line()
-    verdicts = list(evaluate(show, finished))
-    for good, text in verdicts:
-        screen.verdict(good, text)
-    return all(good for good, _ in verdicts)
+def outage(show: Show) -> float:
+    """Returns the seconds without an answer, between the stop of nginx and the recovery."""
+    found = gaps(show.client.requests if show.client else [], 0)
+    return sum(end - begin for begin, end, _ in found if end > show.failed and begin < show.recovered)
 
 
-def reason(show: Show, begin: float, end: float) -> str:
-    """Explains an outage by whether it was before, during or after the failover."""
-    first = min((advert.stamp for advert in show.lab.capture.adverts(node="B")), default=float("inf"))
-    if begin >= first:
-        return "a slow response on a busy host"
-    if show.fast:
-        return "port 80 is closed for 250 ms, then the check runs"
-    return "nginx is down until the next check (interval 2)" if end < first else "failover; B's skew time is 609 ms"
-
-
-def evaluate(show: Show, finished: bool) -> Iterator[tuple[bool, str]]:
+def evaluate(show: Show) -> Iterator[tuple[bool, str]]:
     a, b = show.balancers()
     taken = [advert.stamp for advert in show.lab.capture.adverts(node="B")]
-    moved = b.node.holds(VIRTUAL_ADDRESS) and not a.node.holds(VIRTUAL_ADDRESS)
-    yield bool(taken) and moved, f"{VIRTUAL_ADDRESS} moved from A to B"
     pages = {page for _, _, page in show.client.answered(taken[0])} if taken and show.client else set()
-    yield len(pages) == len(show.article.webs), "requests are answered again, by both web servers"
-    yield (a.syslog.logged(r"Entering BACKUP STATE", 2),
-           "the restart called from inside the check script completed: A runs again")
-    yield finished and moved, "nopreempt: A is healthy with priority 200, B keeps the VIP with 100"
+    yield len(pages) == len(show.article.webs), f"{VIRTUAL_ADDRESS} moved from A to B, and both web servers answer again"
+    kept = b.node.holds(VIRTUAL_ADDRESS) and not a.node.holds(VIRTUAL_ADDRESS)
+    yield kept, "nopreempt: A runs again with priority 200, B keeps the VIP with 100"
 
 
-def arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="contrib/demo", description=__doc__.splitlines()[0])
-    parser.add_argument("--plain", action="store_true", help="print no colours and no status line")
-    parser.add_argument("--daemon", default=str(ROOT / "build/daemon/keepalived"), metavar="PATH",
-                        help="run this keepalived binary instead of the built one")
-    return parser.parse_args()
-
-
-def knows_fast_failover(daemon: str) -> bool:
-    """keepalived, which --daemon may name, lacks the option."""
-    shown = subprocess.run([daemon, "--help"], capture_output=True, text=True, check=False)
-    return FAST in shown.stdout + shown.stderr
-
-
-def perform(daemon: str, screen: Screen, fast: bool) -> tuple[bool, float]:
-    """Runs the failover once. Returns whether it went as described, and the seconds without an answer."""
-    with Laboratory() as lab:
-        article = Article(lab, daemon, ROOT / "contrib/sysv/keepalived")
-        show = Show(lab, article, screen, fast)
-        screen.heading()
-        try:
-            run_scenario(show)
-            finished = True
-        except WaitTimeout as overdue:
-            show.row(str(overdue).splitlines()[0])
-            finished = False
-        good = summary(show, finished)
+def show_failure(show: Show) -> float:
+    """Stops nginx on the master, and returns the outage in seconds."""
+    show.screen.heading()
+    try:
+        run_scenario(show)
+    finally:
         if show.client:
             show.client.close()
-        article.close()
-    return good, sum(end - begin for begin, end, _ in gaps(show.client.requests if show.client else [], 0))
+    show.screen.rule()
+    seconds = outage(show)
+    cause = "port 80 is closed for 250 ms, then the check runs" if show.fast else "nginx is down until the next check (interval 2)"
+    show.screen.figure("outage", milliseconds(seconds), cause)
+    for good, text in evaluate(show):
+        conclude(show.screen, good, text)
+    return seconds
 
 
-def main() -> int:
-    options = arguments()
-    screen = Screen(options.plain)
-    screen.line()
-    screen.line(screen.paint("  Sempervivum: a live failover between two nodes", "head"))
-    screen.line(DIAGRAM)
-    screen.line()
-    good, outage = perform(options.daemon, screen, fast=False)
-    if not good or not knows_fast_failover(options.daemon):
-        return 0 if good else 1
-    screen.line()
-    screen.line(screen.paint(f'  The same failure and the same files, with SEMPERVIVUM_ARGS="{FAST}"', "head"))
-    screen.line()
-    good, fast_outage = perform(options.daemon, screen, fast=True)
-    screen.line()
-    screen.figure("no answer", f"{outage * 1000:,.0f} ms", "without options")
-    screen.figure("no answer", f"{fast_outage * 1000:,.0f} ms", f"with {FAST}")
-    return 0 if good else 1
+def show_planned_failover(show: Show) -> None:
+    """Moves the VIP from B back to A with keepalivedctl, while a client counts its requests."""
+    a, b = show.balancers()
+    watch = show.lab.watch
+    with contextlib.closing(WebClient(show.article.client.namespace, VIRTUAL_ADDRESS, watch, PLANNED_PERIOD, PLANNED_TIMEOUT)) as client:
+        watch.until(lambda: len(client.answered()) >= PLANNED_REQUESTS, 30, "answers through B")
+        for command in ("status", "failover"):
+            show.screen.command(f"B# keepalivedctl {command}", b.namespace.run(CTL, command))
+        a.node.wait_holds(VIRTUAL_ADDRESS)
+        b.node.wait_lacks(VIRTUAL_ADDRESS)
+        moved = time.time()
+        watch.until(lambda: len(client.answered(moved)) >= PLANNED_REQUESTS, 30, "answers through A")
+    show.screen.command("A# keepalivedctl status", a.namespace.run(CTL, "status"))
+    show.screen.line()
+    garp = show.lab.capture.announcements(VIRTUAL_ADDRESS, since=client.requests[0][0], node="A")[0]
+    conclude(show.screen, *evaluate_requests(client.requests, garp.stamp))
+
+
+def evaluate_requests(requests: list[tuple[float, float, str | None]], moved: float) -> tuple[bool, str]:
+    """No request may fail but one whose connection is open when the VIP moves, because the new master does not know it."""
+    failed = [(begin, end) for begin, end, page in requests if page is None]
+    text = f"the VIP moved from B to A: {len(requests):,} requests, {len(failed):,} lost"
+    if failed and all(begin <= moved <= end for begin, end in failed):
+        return True, f"{text}; its connection was open at that moment, and VRRP cannot move a connection"
+    return not failed, text
+
+
+def conclude(screen: Screen, good: bool, text: str) -> None:
+    """Draws a result, and ends the demo if it is bad."""
+    screen.verdict(good, text)
+    if not good:
+        sys.exit(1)
+
+
+def milliseconds(seconds: float) -> str:
+    return f"{seconds * 1000:,.0f} ms"
+
+
+@contextlib.contextmanager
+def running_pair(daemon: str, screen: Screen, fast: bool) -> Iterator[Show]:
+    ctl = ctl_beside(daemon)
+    with Laboratory({CTL: ctl} if ctl.is_file() else {}) as lab:
+        with contextlib.closing(Article(lab, daemon, ROOT / "contrib/sysv/keepalived")) as article:
+            yield Show(lab, article, screen, fast)
+
+
+def perform(daemon: str, screen: Screen) -> None:
+    screen.title("Sempervivum: live failovers between two nodes")
+    screen.diagram()
+    screen.title("1. nginx dies on the master")
+    with running_pair(daemon, screen, fast=False) as show:
+        usual = show_failure(show)
+        # --daemon may name keepalived, which has neither keepalivedctl nor the option.
+        if not ctl_beside(daemon).is_file():
+            return
+        screen.title("2. A planned failover, while a client sends requests")
+        show_planned_failover(show)
+    screen.title(f'3. nginx dies again: the same files, with SEMPERVIVUM_ARGS="{FAST}"')
+    with running_pair(daemon, screen, fast=True) as show:
+        show_failure(show)
+    screen.line(f"  Without the option the outage was {milliseconds(usual)}; it can last up to the interval.")
+    screen.next_steps(ctl_beside(daemon))
+
+
+def main(daemon: str) -> None:
+    screen = Screen()
+    try:
+        perform(daemon, screen)
+    except WaitTimeout as overdue:
+        conclude(screen, False, str(overdue).splitlines()[0])
+    except (RuntimeError, OSError, subprocess.SubprocessError) as error:
+        conclude(screen, False, f"the demo cannot go on: {error}")
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main(sys.argv[1])

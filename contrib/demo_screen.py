@@ -1,23 +1,43 @@
-"""Draws the demo's timeline in at most 80 columns, with or without colours."""
+"""Draws the demo in at most 80 columns. Only a terminal gets colours, and a poor encoding gets ASCII."""
 
+import os
+import pathlib
 import shutil
+import signal
 import sys
 import textwrap
 from collections.abc import Iterable
-from typing import TextIO
 
 WIDTH = 80
 COLUMNS = (10, 9, 9, 9)
 COLOURS = {"MASTER": "1;32", "backup": "36", "fault": "1;31", "stopped": "31", "–": "90",
            "lost": "1;31", "good": "1;32", "bad": "1;31", "dim": "90", "head": "1"}
 TEXT_WIDTH = WIDTH - sum(COLUMNS) - 2
+ASCII = str.maketrans("─┬└┴–✔✘", "-+++-+!")
+DIAGRAM = """\
+  client ── .100 ──┬── A .10  priority 200 ──┬── web .13  weight 1
+                   └── B .11  priority 100 ──┴── web .14  weight 2
+
+  192.168.11.0/24 on enp0s3; keepalived.conf (nopreempt), ha_nginx.sh and
+  nginx.conf are a real setup, unchanged (test/data/article)."""
+
+
+def can_encode(text: str) -> bool:
+    try:
+        text.encode(sys.stdout.encoding)
+    except UnicodeEncodeError:
+        return False
+    return True
 
 
 class Screen:
-    def __init__(self, plain: bool, out: TextIO = sys.stdout) -> None:
-        self._out = out
-        self._plain = plain
-        self._live = out.isatty() and not plain and shutil.get_terminal_size().columns >= WIDTH
+    def __init__(self) -> None:
+        # End silently if the reader goes away, as with `contrib/demo | head`.
+        signal.signal(signal.SIGPIPE, signal.SIG_DFL)
+        self._out = sys.stdout
+        self._plain = not self._out.isatty() or bool(os.environ.get("NO_COLOR")) or os.environ.get("TERM") == "dumb"
+        self._live = not self._plain and shutil.get_terminal_size().columns >= WIDTH
+        self._ascii = not can_encode("".join(map(chr, ASCII)))
         self._status_shown = False
 
     def paint(self, text: str, colour: str) -> str:
@@ -25,8 +45,30 @@ class Screen:
 
     def line(self, text: str = "") -> None:
         self._clear_status()
+        if self._ascii:
+            text = text.translate(ASCII).encode("ascii", "replace").decode()
         self._out.write(text.rstrip() + "\n")
         self._out.flush()
+
+    def title(self, text: str) -> None:
+        self.line()
+        self.line(self.paint(f"  {text}", "head"))
+        self.line()
+
+    def diagram(self) -> None:
+        self.line(DIAGRAM)
+
+    def command(self, typed: str, output: str) -> None:
+        """Draws a command and its output. The output is not indented, because its tables need the whole width."""
+        self.line(self.paint(typed, "head"))
+        for text in output.splitlines():
+            self.line(textwrap.fill(text, WIDTH, subsequent_indent="    ", break_on_hyphens=False))
+
+    def next_steps(self, ctl: pathlib.Path) -> None:
+        self.line()
+        self.line(self.paint("  Next: set up a pair with contrib/docs/getting-started.md, or check your files:", "head"))
+        program = min(str(ctl), os.path.join(".", os.path.relpath(ctl)), key=len)
+        self.line(f"  {program} check /etc/keepalived/keepalived.conf")
 
     def rule(self) -> None:
         self.line(self.paint("  " + "─" * (WIDTH - 2), "dim"))
@@ -56,7 +98,8 @@ class Screen:
         self.line(f"  {self.paint(name.ljust(10), 'dim')}{value:>9}  {text}")
 
     def verdict(self, good: bool, text: str) -> None:
-        self.line(f"  {self.paint('✔', 'good') if good else self.paint('✘', 'bad')} {text}")
+        wrapped = "\n    ".join(textwrap.wrap(text, WIDTH - 4))
+        self.line(f"  {self.paint('✔', 'good') if good else self.paint('✘', 'bad')} {wrapped}")
 
     def _clear_status(self) -> None:
         if self._status_shown:
