@@ -15,7 +15,6 @@ from lab import keepalived
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 pytestmark = pytest.mark.ours
 
-CHANGELOG = "sempervivum (1) unstable; urgency=medium\n\n  * Test.\n\n -- Test <root@localhost>  Thu, 01 Jan 2026 00:00:00 +0000\n"
 # Runs in namespaces of its own, with a tmpfs over which a copy of the root is laid. What the packages'
 # scripts do to processes, devices or the network reaches nothing of this machine.
 APART = ("unshare", "--mount", "--pid", "--net", "--ipc", "--uts", "--fork", "--kill-child")
@@ -65,26 +64,34 @@ def put(path, text, mode=0o644):
 
 
 def make_ours(directory):
-    """debian/rules without the build: the files, then debhelper's steps that make the scripts."""
-    shutil.copytree(ROOT / "contrib/debian", directory / "debian")
-    put(directory / "debian/changelog", CHANGELOG)
-    tree = directory / "debian/sempervivum"
+    tree = directory / "tree"
     put(tree / "usr/sbin/keepalived", "#!/bin/sh\n", 0o755)
     put(tree / "etc/init.d/keepalived", (ROOT / "contrib/sysv/keepalived").read_text(), 0o755)
+    put(tree / "etc/keepalived/keepalived.conf.sample", "\n")
     for name in ("keepalived", "sempervivum"):
         put(tree / "etc/default" / name, (ROOT / "contrib/default" / name).read_text())
-    unit = (ROOT / "contrib/systemd/keepalived.service.in").read_text()
-    put(tree / "lib/systemd/system/keepalived.service", unit.replace("@sysconfdir@", "/etc").replace("@sbindir@", "/usr/sbin"))
-    for step in (["dh_installinit", "--name=keepalived", "--onlyscripts"], ["dh_installsystemd", "--name=keepalived"],
-                 ["dh_installdeb"], ["dh_gencontrol"], ["dh_builddeb", "--destdir=" + str(directory)]):
-        run(*step, cwd=directory)
+    for unit in (ROOT / "contrib/systemd").glob("*.in"):
+        put(tree / "usr/lib/systemd/system" / unit.stem, unit.read_text().replace("@sysconfdir@", "/etc").replace("@sbindir@", "/usr/sbin"))
+    run(ROOT / "contrib/debian/build", "--tree", tree, run("dpkg", "--print-architecture").strip(), directory)
     next(directory.glob("sempervivum_*.deb")).rename(directory / "sempervivum.deb")
+
+
+def make_dummy(package, name, file, is_conffile):
+    """An earlier version of the package `name`, which has only this file."""
+    tree = package.with_suffix("")
+    put(tree / "DEBIAN/control", f"Package: {name}\nVersion: 0.1.0\nArchitecture: all\nMaintainer: nobody\nDescription: none\n")
+    put(tree / file[1:], "# earlier\n")
+    if is_conffile:
+        put(tree / "DEBIAN/conffiles", file + "\n")
+    run("dpkg-deb", "--root-owner-group", "--build", tree, package)
 
 
 @pytest.fixture(scope="module")
 def packages(tmp_path_factory):
     directory = tmp_path_factory.mktemp("packages")
     make_ours(directory)
+    make_dummy(directory / "earlier.deb", "sempervivum", "/etc/default/sempervivum", is_conffile=True)
+    make_dummy(directory / "debian13.deb", "keepalived", "/usr/lib/systemd/system/keepalived.service", is_conffile=False)
     shutil.copy(keepalived.package(), directory / "keepalived.deb")
     return directory
 
@@ -123,3 +130,32 @@ def test_an_edited_etc_default_file_is_kept_without_a_dpkg_prompt(packages, tmp_
     steps = """sed -i 's/ARGS=""/ARGS="-D"/' /etc/default/keepalived
     ours; grep -q '^DAEMON_ARGS="-D"' /etc/default/keepalived && look kept"""
     assert after(packages, tmp_path, steps) == [f"kept {BOTH}"]
+
+
+@pytest.mark.parametrize("change, kept", [
+    ("echo SEMPERVIVUM_ARGS=--handover >$file", "grep -qx SEMPERVIVUM_ARGS=--handover $file"),
+    ("rm $file", "[ ! -e $file ]"),
+])
+def test_an_upgrade_asks_nothing_about_a_file_that_was_a_conffile(packages, tmp_path, change, kept):
+    steps = f"""file=/etc/default/sempervivum; dpkg --purge keepalived; dpkg -i /tmp/earlier.deb; {change}
+    ours; {kept} && look kept"""
+    assert after(packages, tmp_path, steps) == [f"kept {BOTH}"]
+
+
+def test_dpkg_keeps_the_unit_when_it_removes_the_one_of_debian_13(packages, tmp_path):
+    steps = """dpkg --purge keepalived; dpkg -i /tmp/debian13.deb
+    ours; grep -q Sempervivum /lib/systemd/system/keepalived.service && look kept"""
+    assert after(packages, tmp_path, steps) == [f"kept {BOTH}"]
+
+
+def test_the_package_creates_the_user_and_the_file_for_its_options(packages, tmp_path):
+    steps = """sed -i /^sempervivum:/d /etc/passwd /etc/shadow /etc/group /etc/gshadow
+    ours; grep -q '^sempervivum:.*:/nonexistent:/usr/sbin/nologin$' /etc/passwd && look user
+    grep -q ^SEMPERVIVUM_ARGS= /etc/default/sempervivum && look file"""
+    assert after(packages, tmp_path, steps) == [f"user {BOTH}", f"file {BOTH}"]
+
+
+def test_the_installation_succeeds_if_the_user_cannot_be_created(packages, tmp_path):
+    steps = """sed -i /^sempervivum:/d /etc/passwd; ln -sf /bin/false /usr/sbin/useradd
+    ours 2>/tmp/errors; grep -q 'The user sempervivum was not created' /tmp/errors && look installed"""
+    assert after(packages, tmp_path, steps) == [f"installed {BOTH}"]
