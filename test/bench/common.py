@@ -18,6 +18,8 @@ from lab import keepalived  # noqa: E402
 BUSY_LIMIT = 0.15
 # In seconds. No operator notices a smaller difference in a start, a reload or the time of an advert.
 NOTICEABLE = 0.005
+# As a share of one CPU. No operator notices a smaller difference in load.
+NOTICEABLE_LOAD = 0.02
 KINDS = ("ours", "keepalived")
 # The daemon and the observers get a CPU each, so that they do not delay each other.
 DAEMON_CPU, OBSERVER_CPU = 0, 1
