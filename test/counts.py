@@ -24,10 +24,12 @@ class Count:
     skipped: tuple = ()
     # How often a test ran again because it had failed.
     repeated: int = 0
+    # The names of the failed tests, where they are known.
+    failures: tuple = dataclasses.field(default=(), compare=False)
 
     def __add__(self, other):
         return Count(self.passed + other.passed, self.failed + other.failed, self.skipped + other.skipped,
-                     self.repeated + other.repeated)
+                     self.repeated + other.repeated, self.failures + other.failures)
 
     def __str__(self):
         others = [f", {number} {word}" for number, word in ((len(self.skipped), "skipped"), (self.repeated, "repeated")) if number]
@@ -75,6 +77,8 @@ def of_meson(test):
     count = of_catch(output) or Count(passed=int(test["result"] == "OK"))
     if test["result"] != "OK" and count.failed == 0:
         count.failed = 1
+    if count.failed:
+        count.failures = (test["name"],)
     return count
 
 
@@ -85,7 +89,7 @@ def of_pytest(path):
         skipped = case.find("skipped")
         total.repeated += sum(int(one.get("value")) for one in case.iterfind("properties/property[@name='repeated']"))
         if any(case.find(tag) is not None for tag in ("failure", "error", "skipped[@type='pytest.xfail']")):
-            total += Count(0, 1)
+            total += Count(0, 1, failures=(f"{case.get('classname')}.py::{case.get('name')}",))
         else:
             total += Count(1, 0) if skipped is None else Count(skipped=(skipped.get("message") or NO_REASON,))
     return total

@@ -18,7 +18,6 @@ import signal
 import subprocess
 import sys
 import time
-import xml.etree.ElementTree
 
 import counts
 from counts import Count
@@ -89,6 +88,7 @@ def report(step, count, log, begin):
     if count.failed:
         print("\n".join("    " + line for line in log.read_text(errors="replace").splitlines()[-TAIL:]))
         print(f"    (all of it: {log})", flush=True)
+        count.failures = tuple(f"{step}: {name}" for name in count.failures) or (step,)
     return count
 
 
@@ -174,9 +174,7 @@ def pytest_step(name, directory, *arguments, build=RELEASE, tests=()):
 
 def failed_tests(results):
     """The names of those system tests that failed, as pytest takes them."""
-    cases = xml.etree.ElementTree.parse(results).getroot().iter("testcase")
-    return [f"test/system/{case.get('classname')}.py::{case.get('name')}" for case in cases
-            if case.find("failure") is not None or case.find("error") is not None]
+    return [f"test/system/{name}" for name in counts.of_pytest(results).failures]
 
 
 def system_step(name, options, build, *which, next_build=None):
@@ -358,7 +356,7 @@ def main():
     total += sum(long_steps() if options.long else all_steps() if options.all else (), Count())
     total += trace_step()
     print(f"\nin {(time.monotonic() - begin) / 60:.1f} minutes, logs in {LOGS}")
-    print(*total.reasons(), total, sep="\n")
+    print(*(f"failed: {name}" for name in total.failures[:TAIL]), *total.reasons(), total, sep="\n")
     sys.exit(1 if total.failed else 0)
 
 

@@ -75,7 +75,7 @@ def test_the_summary_line_of_a_test_program_is_parsed_with_its_skip_reasons():
     ("FAIL", '<OverallResultsCases successes="2" failures="0"/>', Count(2, 1)),
 ], ids=["passed", "timed out", "skipped", "cases", "crashed at its end"])
 def test_a_meson_test_is_counted_by_its_cases(result, output, count):
-    assert counts.of_meson({"result": result, "stdout": output}) == count
+    assert counts.of_meson({"name": "some", "result": result, "stdout": output}) == count
 
 
 def test_pytest_skips_count_as_skipped_and_xfails_as_failed(tmp_path):

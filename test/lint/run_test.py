@@ -1,4 +1,4 @@
-"""How test/run behaves where it may not make namespaces, and when it is interrupted."""
+"""How test/run behaves where it may not make namespaces, when a test fails, and when it is interrupted."""
 
 import os
 import shutil
@@ -45,6 +45,16 @@ def test_without_namespaces_the_steps_that_need_them_are_skipped_with_the_reason
                             text=True, check=True).stdout
     reason, total = output.splitlines()[-2:]
     assert total.startswith("0 passed, 0 failed, ") and "skipped: No namespaces" in reason
+
+
+def test_the_last_lines_name_what_has_failed(tmp_path):
+    (tmp_path / "some_test.py").write_text("def test_wrong():\n    assert False\n")
+    steps = f"runner.step('a program', ['false']), runner.pytest_step('cases', 'lint', tests=['{tmp_path}/some_test.py'])"
+    done = subprocess.run(runner_command(f"runner.quick_steps = lambda **_: [{steps}]; runner.main()", tmp_path), cwd=tree.ROOT / "test",
+                          stdout=subprocess.PIPE, text=True, check=False)
+    program, case, total = done.stdout.splitlines()[-3:]
+    assert (program, total) == ("failed: a program", "1 passed, 2 failed")
+    assert case.startswith("failed: cases: ") and case.endswith("::test_wrong")
 
 
 def test_ctrl_c_ends_the_run_with_one_line(tmp_path):
