@@ -1,4 +1,4 @@
-/// The requests and replies of the commands on control.sock (contrib/docs/keepalivedctl.md), for both ends.
+/// The requests and replies of the commands on control.sock (see keepalivedctl(1)), for both ends.
 ///
 /// The described members are JSON keys, which other releases read and write: add new ones at the end. A command that is
 /// refused before anything is done is answered in plain text.

@@ -1,4 +1,4 @@
-/// An event as GET /v1/events and reports list it (contrib/docs/keepalivedctl.md).
+/// An event as GET /v1/events and reports list it (see keepalivedctl(1)).
 #pragma once
 
 #include <cstdint>

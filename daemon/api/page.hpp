@@ -1,6 +1,6 @@
 /// The status page of a daemon (GET /v1/status).
 ///
-/// The described members are the JSON keys of contrib/docs/keepalivedctl.md, in their order: add new ones at the end.
+/// The described members are the JSON keys of keepalivedctl(1), in their order: add new ones at the end.
 /// Times are seconds since 1970, and durations are seconds.
 #pragma once
 

@@ -1,4 +1,4 @@
-/// Converts the recorded runs of routers to the lines of a report, and back (contrib/docs/keepalivedctl.md).
+/// Converts the recorded runs of routers to the lines of a report, and back (see keepalivedctl(1)).
 ///
 /// All times are nanoseconds since 1970. Unknown keys are skipped, and a missing key has the value of a newly created
 /// router. Pure.

@@ -1,6 +1,6 @@
 /// The status of one instance, as the status page, the metrics, keepalivedctl and SNMP read it.
 ///
-/// The described members are the JSON keys of contrib/docs/keepalivedctl.md, in their order: add new ones at the end.
+/// The described members are the JSON keys of keepalivedctl(1), in their order: add new ones at the end.
 /// Times are seconds since 1970, and durations are seconds. vrrp/dump/status.cpp fills the structs.
 #pragma once
 
