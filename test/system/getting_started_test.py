@@ -35,12 +35,12 @@ shift
 if [ "$action $1" = "enable --now" ]; then action=start; shift; fi
 for unit; do "/etc/init.d/$unit" "$action" </dev/null >/dev/null 2>&1; done
 """
+LISTEN = " ".join(re.findall(r"`(listen [^`]+)`", PAGE))
 NGINX = f"""pid /run/nginx.pid;
 events {{}}
 http {{
     server {{
-        listen 127.0.0.1:80;
-        listen {VIP}:80;
+        {LISTEN}
         return 200 $hostname;
     }}
 }}
