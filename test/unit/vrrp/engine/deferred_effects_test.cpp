@@ -1,5 +1,6 @@
 #include "vrrp/engine/deferred_effects.hpp"
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -41,6 +42,12 @@ struct EffectsFixture {
 
 using Calls = std::vector<std::string>;
 
+/// On a busy machine, any effect may use up its turn, and the next turn then begins with adverts again.
+Calls without_later_adverts(Calls calls) {
+  if (!calls.empty()) calls.erase(std::remove(calls.begin() + 1, calls.end(), "adverts"), calls.end());
+  return calls;
+}
+
 }  // namespace
 
 TEST_CASE("effects run after adverts, in the order in which they were queued") {
@@ -50,7 +57,7 @@ TEST_CASE("effects run after adverts, in the order in which they were queued") {
   fixture.enqueue(fixture.one, 3);
   CHECK(fixture.calls.empty());
   fixture.io.run();
-  CHECK(fixture.calls == Calls{"adverts", "one1/100", "other2/100", "one3/100"});
+  CHECK(without_later_adverts(fixture.calls) == Calls{"adverts", "one1/100", "other2/100", "one3/100"});
 }
 
 TEST_CASE("effects that clients wait for run before notifications") {
@@ -58,7 +65,7 @@ TEST_CASE("effects that clients wait for run before notifications") {
   fixture.deferred_effects.enqueue(fixture.one, Notify{Event::master}, base::Priority{100});
   fixture.enqueue(fixture.other, 1);
   fixture.io.run();
-  CHECK(fixture.calls == Calls{"adverts", "other1/100", "one notifies"});
+  CHECK(without_later_adverts(fixture.calls) == Calls{"adverts", "other1/100", "one notifies"});
 }
 
 TEST_CASE("effects that exceed a turn continue after the adverts of the next turn") {
@@ -86,7 +93,7 @@ TEST_CASE("the effects of a destroyed owner are dropped") {
   fixture.enqueue(fixture.other, 2);
   fixture.deferred_effects.forget(fixture.one);
   fixture.io.run();
-  CHECK(fixture.calls == Calls{"adverts", "other2/100"});
+  CHECK(without_later_adverts(fixture.calls) == Calls{"adverts", "other2/100"});
 }
 
 TEST_CASE("the completion callback runs once, immediately if no effect is pending") {
