@@ -64,9 +64,11 @@ def of_catch(output):
     totals = CATCH_TOTALS.search(output)
     if not totals:
         return None
-    passing = [case for case in output.split("<TestCase ")[1:] if '<OverallResult success="true"' in case]
+    cases = output.split('<TestCase name="')[1:]
+    passing = [case for case in cases if '<OverallResult success="true"' in case]
+    failures = tuple(html.unescape(case.partition('"')[0]) for case in cases if case not in passing)
     reasons = tuple(html.unescape(found[1]) for found in map(CATCH_SKIPPED.search, passing) if found)
-    return Count(int(totals[1]) - len(reasons), int(totals[2]), reasons)
+    return Count(int(totals[1]) - len(reasons), int(totals[2]), reasons, failures=failures)
 
 
 def of_meson(test):
@@ -78,7 +80,7 @@ def of_meson(test):
     if test["result"] != "OK" and count.failed == 0:
         count.failed = 1
     if count.failed:
-        count.failures = (test["name"],)
+        count.failures = count.failures or (test["name"],)
     return count
 
 

@@ -78,6 +78,11 @@ def test_a_meson_test_is_counted_by_its_cases(result, output, count):
     assert counts.of_meson({"name": "some", "result": result, "stdout": output}) == count
 
 
+def test_a_failed_meson_test_is_named_by_its_cases_if_it_has_any():
+    names = [counts.of_meson({"name": "some", "result": "FAIL", "stdout": output}).failures for output in (CATCH, "")]
+    assert names == [("c",), ("some",)]
+
+
 def test_pytest_skips_count_as_skipped_and_xfails_as_failed(tmp_path):
     (tmp_path / "test_some.py").write_text(PYTEST)
     subprocess.run([sys.executable, "-m", "pytest", "--junitxml=results.xml"], cwd=tmp_path, capture_output=True, check=False)
