@@ -35,8 +35,7 @@ std::string take_environment_variable(const char *name) {
   return text;
 }
 
-base::Duration watchdog_time(const std::string &microseconds, const std::string &pid) {
-  if (!pid.empty() && pid != std::to_string(getpid())) return base::Duration::zero();
+base::Duration watchdog_time(const std::string &microseconds) {
   const auto count = base::leading_number<std::uint64_t>(microseconds);
   return std::chrono::microseconds{std::min<std::uint64_t>(count, max_watchdog_period.count())};
 }
@@ -44,10 +43,11 @@ base::Duration watchdog_time(const std::string &microseconds, const std::string 
 }  // namespace
 
 ServiceManager ServiceManager::from_environment() {
-  for (const auto *name : {"LISTEN_PID", "LISTEN_FDS", "LISTEN_FDNAMES"}) unsetenv(name);
+  // WATCHDOG_PID may name a wrapper script. systemd still expects the heartbeat from this process, once it has become
+  // the main one.
+  for (const auto *name : {"LISTEN_PID", "LISTEN_FDS", "LISTEN_FDNAMES", "WATCHDOG_PID"}) unsetenv(name);
   const auto path = take_environment_variable("NOTIFY_SOCKET");
-  const auto watchdog =
-      watchdog_time(take_environment_variable("WATCHDOG_USEC"), take_environment_variable("WATCHDOG_PID"));
+  const auto watchdog = watchdog_time(take_environment_variable("WATCHDOG_USEC"));
   if (!path.starts_with('/') && !path.starts_with('@')) return {};
   ServiceManager manager{path};
   manager.watchdog_ = watchdog;

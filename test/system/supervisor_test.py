@@ -152,12 +152,11 @@ def test_the_watchdog_is_fed_and_the_children_are_monitored(node, manager):
     assert daemon.stop() == 0
 
 
-def test_a_watchdog_of_another_process_is_ignored(node, manager):
-    prefix = ("env", "NOTIFY_SOCKET=/run/lab/notify", "WATCHDOG_USEC=30000", "WATCHDOG_PID=1")
+def test_the_watchdog_is_fed_if_systemd_has_started_a_wrapper(node, manager):
+    prefix = ("env", "NOTIFY_SOCKET=/run/lab/notify", "WATCHDOG_USEC=30000000", "WATCHDOG_PID=1")
     daemon = node.start(CONFIG, prefix=prefix)
-    manager.wait_status("1 MASTER")
+    manager.wait_message("WATCHDOG=1", 15)
     assert daemon.stop() == 0
-    manager.wait(["READY=1", "STOPPING=1"])
 
 
 def test_scripts_cannot_notify_the_service_manager(node, manager):

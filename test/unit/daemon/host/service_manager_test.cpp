@@ -16,7 +16,6 @@ namespace {
 base::Duration watchdog(const char *microseconds) {
   setenv("NOTIFY_SOCKET", "@nobody-listens-here", 1);
   setenv("WATCHDOG_USEC", microseconds, 1);
-  unsetenv("WATCHDOG_PID");
   return daemon::ServiceManager::from_environment().watchdog();
 }
 
