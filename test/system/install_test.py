@@ -25,7 +25,8 @@ SYSTEMD_219 = {
     "Unit": {"Description", "Documentation", "After", "Wants", "ConditionFileNotEmpty"},
     "Service": {"Type", "EnvironmentFile", "ExecStart", "ExecReload", "KillMode", "Restart", "StartLimitInterval",
                 "WatchdogSec", "FileDescriptorStoreMax", "User", "NoNewPrivileges", "ProtectSystem", "ProtectHome",
-                "PrivateTmp", "PrivateDevices", "CapabilityBoundingSet", "RestrictAddressFamilies"},
+                "PrivateTmp", "PrivateDevices", "CapabilityBoundingSet", "RestrictAddressFamilies",
+                "SystemCallErrorNumber"},
     "Install": {"WantedBy"},
 }
 
