@@ -29,6 +29,7 @@ constexpr auto privilege_table = std::to_array<PrivilegeRow>({
     {for_vrrp, {CAP_NET_RAW, "CAP_NET_RAW", "adverts, gratuitous ARP, neighbour advertisements"}},
     {for_checkers, {CAP_NET_RAW, "CAP_NET_RAW", "PING_CHECK, and binding checks to interfaces"}},
     {for_checkers, {CAP_NET_BIND_SERVICE, "CAP_NET_BIND_SERVICE", "bind_port below 1024"}},
+    {for_bfd, {CAP_NET_BIND_SERVICE, "CAP_NET_BIND_SERVICE", "its ports, if ip_unprivileged_port_start is above them"}},
     {for_scripts, {CAP_SETUID, "CAP_SETUID", "running scripts as their user"}},
     {for_scripts, {CAP_SETGID, "CAP_SETGID", "running scripts with their group"}},
     {for_scripts, {CAP_KILL, "CAP_KILL", "ending scripts of other users"}},

@@ -15,8 +15,8 @@ pytestmark = pytest.mark.ours
 CONFIG = config.whole(config.bfd_session("10.9.0.2"))
 PID_FILE = "/run/bfd.pid"
 OWN, NOBODY = (991, 988), (65534, 65534)
-# CAP_NET_ADMIN, CAP_IPC_LOCK and CAP_SYS_NICE
-BFD_CAPABILITIES = 1 << 12 | 1 << 14 | 1 << 23
+# CAP_NET_BIND_SERVICE, CAP_NET_ADMIN, CAP_IPC_LOCK and CAP_SYS_NICE
+BFD_CAPABILITIES = 1 << 10 | 1 << 12 | 1 << 14 | 1 << 23
 
 
 @pytest.fixture
@@ -75,6 +75,12 @@ def test_the_bfd_process_stops_cleanly_if_it_may_not_change_its_user(node, lacki
     assert (ids_of(status), int(status["CapPrm"], 16), status["NoNewPrivs"]) == ((0, 0), BFD_CAPABILITIES, "1")
     assert daemon.stop() == 0
     assert not daemon.logged("did not stop")
+
+
+def test_the_bfd_process_listens_where_its_port_is_privileged(node):
+    node.run("sysctl", "-q", "-w", "net.ipv4.ip_unprivileged_port_start=5000")
+    started(node)
+    assert ":3784 " in node.run("ss", "-H", "-l", "-n", "-u")
 
 
 def test_a_reload_still_tunes_the_bfd_process(node):
