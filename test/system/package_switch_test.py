@@ -126,6 +126,12 @@ def test_a_disabled_service_stays_disabled_and_a_purge_leaves_nothing(packages, 
     assert after(packages, tmp_path, steps) == [f"tidied {none}", f"upgraded {none}", f"gone {none}"]
 
 
+def test_a_purge_after_a_rollback_ends_the_maintenance(packages, tmp_path):
+    steps = """ours; mkdir -p /var/lib/keepalived; touch /var/lib/keepalived/maintenance
+    debians; dpkg --purge sempervivum; [ -e /var/lib/keepalived ] || look ended"""
+    assert after(packages, tmp_path, steps) == [f"ended {BOTH}"]
+
+
 def test_an_edited_etc_default_file_is_kept_without_a_dpkg_prompt(packages, tmp_path):
     steps = """sed -i 's/ARGS=""/ARGS="-D"/' /etc/default/keepalived
     ours; grep -q '^DAEMON_ARGS="-D"' /etc/default/keepalived && look kept"""
