@@ -155,7 +155,7 @@ def test_the_watchdog_is_fed_and_the_children_are_monitored(node, manager):
 def test_the_watchdog_is_fed_if_systemd_has_started_a_wrapper(node, manager):
     prefix = ("env", "NOTIFY_SOCKET=/run/lab/notify", "WATCHDOG_USEC=30000000", "WATCHDOG_PID=1")
     daemon = node.start(CONFIG, prefix=prefix)
-    manager.wait_message("WATCHDOG=1", 15)
+    manager.wait_message("WATCHDOG=1", 1)
     assert daemon.stop() == 0
 
 
