@@ -20,8 +20,13 @@ constexpr int backlog = 64;
 
 base::SystemError error(const std::string &path, int code) { return {code, "listen at " + path}; }
 
+/// A filter of system calls may forbid chown, so it is called only if the group differs.
 bool set_socket_access(const std::string &path, const SocketSpec &spec) {
-  return chown(path.c_str(), static_cast<uid_t>(-1), spec.group) == 0 && chmod(path.c_str(), spec.mode) == 0;
+  struct stat info {};
+  const bool has_group =
+      spec.group == static_cast<gid_t>(-1) || (stat(path.c_str(), &info) == 0 && info.st_gid == spec.group);
+  if (!has_group && chown(path.c_str(), static_cast<uid_t>(-1), spec.group) != 0) return false;
+  return chmod(path.c_str(), spec.mode) == 0;
 }
 
 /// Returns 0 if the file does not exist.
