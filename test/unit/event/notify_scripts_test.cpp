@@ -188,7 +188,7 @@ TEST_CASE("an event that has waited for ten seconds is reported") {
   fixture.submit("VI_1", "/later");
   CHECK(fixture.notify_scripts.delays(base::Clock::now()).empty());
   CHECK_THAT(fixture.notify_scripts.delays(base::Clock::now() + 20s).at(0),
-             Catch::StartsWith("notify script /later of VI_1 waits for /stays"));
+             Catch::Matchers::StartsWith("notify script /later of VI_1 waits for /stays"));
 }
 
 TEST_CASE("when the process is about to exit, all queued events start in order") {

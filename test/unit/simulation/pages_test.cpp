@@ -51,11 +51,11 @@ TEST_CASE("the time on a master whose check fails is an outage") {
   CHECK(fails.no_master.max == base::Duration{0});
   CHECK_FALSE(fails.is_outage_endless);
   CHECK_FALSE(fails.has_split_brain());
-  CHECK_THAT(ctl::simulated_timeline(moves[0], fails), Catch::Contains("M!!!"));
+  CHECK_THAT(ctl::simulated_timeline(moves[0], fails), has_substring("M!!!"));
 
   const auto stays = forecast_all(tracked("weight 2", "200"), tracked("weight 2", "100"));
-  CHECK_THAT(line_of(ctl::simulated_table(stays), "chk fails on lb1"), Catch::Contains("until fixed"));
-  CHECK_THAT(ctl::simulated_svg(stays), Catch::Contains("class=\"endless\""));
+  CHECK_THAT(line_of(ctl::simulated_table(stays), "chk fails on lb1"), has_substring("until fixed"));
+  CHECK_THAT(ctl::simulated_svg(stays), has_substring("class=\"endless\""));
 }
 
 TEST_CASE("a key file is assumed to be usable, and a key that is too short is a fault") {

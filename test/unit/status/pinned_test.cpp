@@ -46,7 +46,7 @@ TEST_CASE("the metrics of a status page keep their names, labels and values") {
   const auto page = record::from_json<daemon::StatusPage>(normalized(data_file("status/lb1.json")));
   const auto metrics = "\n" + daemon::metrics_text(page.value());
   std::istringstream lines{data_file("status/lb1.metrics")};
-  for (std::string line; std::getline(lines, line);) CHECK_THAT(metrics, Catch::Contains("\n" + line + "\n"));
+  for (std::string line; std::getline(lines, line);) CHECK_THAT(metrics, has_substring("\n" + line + "\n"));
 }
 
 }  // namespace pinned_test

@@ -146,8 +146,8 @@ TEST_CASE("a takeover with --await-link and --fast-failover is reproduced from a
   REQUIRE(report);
   const auto text = to_text(replay(report->runs.at(0)), base::Instant{});
   CHECK(text == to_text(replay(recorder.record.runs().at(0)), epoch));
-  CHECK_THAT(text, Catch::Contains("preempts 10.0.0.7 at once: its priority fell from 150 to 90, ours is 100"));
-  CHECK_THAT(text, Catch::EndsWith("preempts 10.0.0.7: priority 90 < 100\n"));
+  CHECK_THAT(text, has_substring("preempts 10.0.0.7 at once: its priority fell from 150 to 90, ours is 100"));
+  CHECK_THAT(text, Catch::Matchers::EndsWith("preempts 10.0.0.7: priority 90 < 100\n"));
 }
 
 TEST_CASE("a report keeps both the preempt delay and the deadline of its timer") {

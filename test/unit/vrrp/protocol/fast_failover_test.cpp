@@ -75,7 +75,7 @@ TEST_CASE("a backup with scripts keeps its ordinary timer until they have passed
   CHECK(bench.due(Timer::master_down) == ordinary);
   CHECK(bench.run("wait 10; pass") == "master_down@538.086; fell_short_skew BACKUP>BACKUP");
   CHECK(bench.run("pass").empty());
-  CHECK_THAT(bench.run("expire master_down"), Catch::Contains("preempted BACKUP>MASTER"));
+  CHECK_THAT(bench.run("expire master_down"), has_substring("preempted BACKUP>MASTER"));
   CHECK(backup(true).run("hear 10.0.0.8 0") == "master_down@1109.38; checks_first BACKUP>BACKUP; run scripts");
   CHECK(due_after(backup(true), "hear 10.0.0.8 0; wait 200; pass") == 700);
   CHECK(due_after(backup(true), "hear 10.0.0.8 0; wait 700; pass") == 500 + skew);
