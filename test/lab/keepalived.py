@@ -8,6 +8,7 @@ import functools
 import re
 import subprocess
 
+from lab.namespace import BUILD_OPTIONS
 from vm import machine
 from vm.machine import Unavailable
 
@@ -30,6 +31,8 @@ def unpack():
     with machine.unavailable_on_error("keepalived"), machine.cached_directory(FILES) as directory:
         if directory:
             machine.output_of("dpkg-deb", "--extract", archive, directory)
+            for options in directory.glob(f"etc/keepalived/*{BUILD_OPTIONS}"):
+                options.rename(directory / "usr/sbin" / options.name)
 
 
 def add_option(parser):

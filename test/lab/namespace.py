@@ -19,6 +19,13 @@ GONE = (FileNotFoundError, ProcessLookupError)
 
 FIRST_PROCESS = pathlib.Path(__file__).with_name("machine.sh")
 NAMESPACES = ("--net", "--mount", "--uts", "--ipc", "--pid")
+# Debian 13's keepalived does not start without its build options. It finds them under its own path with this suffix.
+BUILD_OPTIONS = ".config-opts"
+
+
+def with_build_options(binds):
+    beside = {inside + BUILD_OPTIONS: f"{outer}{BUILD_OPTIONS}" for inside, outer in binds.items()}
+    return {**binds, **{inside: outer for inside, outer in beside.items() if os.path.exists(outer)}}
 
 
 class Namespace:
@@ -28,7 +35,7 @@ class Namespace:
 
     def __init__(self, name, binds=None, layers=()):
         self.name = name
-        pairs = [f"{inside}={os.path.abspath(outer)}" for inside, outer in (binds or {}).items()]
+        pairs = [f"{inside}={os.path.abspath(outer)}" for inside, outer in with_build_options(binds or {}).items()]
         self._holder = subprocess.Popen(
             ["unshare", *NAMESPACES, "--fork", "--mount-proc", "--kill-child",
              "/bin/sh", FIRST_PROCESS, name, *layers, *pairs],
