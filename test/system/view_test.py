@@ -7,7 +7,7 @@ import signal
 import pytest
 
 from balancer import Balancer, service, tcp
-from lab import config
+from lab import config, keepalived
 from lab.daemon import OPTIONS
 from lab.operator_view import Operator, masked
 
@@ -140,7 +140,10 @@ def test_the_keepalived_json_format_matches_the_signal_dump(lab, binaries, opera
 
 def test_the_status_of_several_nodes_is_merged_into_one_view(lab, binaries, operator):
     ours = [lab.node(name, binaries["ours"], binds={"/run/lab/bin/keepalivedctl": operator.program}) for name in ("lb1", "lb2")]
-    old = lab.node("old", binaries["keepalived"], binds={"/run/lab/bin/keepalived": binaries["keepalived"]})
+    old = lab.node("old", binaries["keepalived"])
+    # Debian 13's keepalived finds its build options only if it is called by its path.
+    old.run("mkdir", "/run/lab/bin")
+    old.namespace.write("/run/lab/bin/keepalived", f'#!/bin/sh\nexec {keepalived.IN_NODE} "$@"\n', 0o755)
 
     def text(priority, password):
         secret = config.block("authentication", "auth_type PASS", f"auth_pass {password}")
