@@ -299,7 +299,6 @@ def all_steps():
         yield tidy_step()
         yield twin_step(TWIN)
         yield faults_step("injected failures, a sample", "--sample", FAULTS)
-        # The machine's step configures the build for a Debian package, so the RPM comes first.
         yield rpm_step()
         yield vm_step(*IN_BRIEF)
         yield syntax.result()
