@@ -304,8 +304,11 @@ void Model::lose(const Packet &packet) {
   --losses_;
 }
 
+/// A master that has woken starts to listen at its next input, for a shorter time if its priority has risen.
 void Model::set_priority(std::size_t at, bool lowered) {
   nodes_[at].lowered = lowered;
+  for (auto &until : nodes_[at].listens_until)
+    if (until && !lowered) *until -= interval * weight / 256;
   drive(at, [&](SyncGroup &group, vrrp::GroupEffects &effects) {
     for (std::size_t member = 0; member < setup_->members; ++member)
       group.set_priority(member, base::Priority{priority_of(at)}, now_, effects);
@@ -328,9 +331,11 @@ void Model::wake(std::size_t at) {
   for (std::size_t member = 0; member < setup_->members; ++member) {
     const auto &router = node.routers[member];
     const bool silent = router.state() == State::master && now_ - node.last_sent[member] >= peer_down_interval;
-    auto &until = node.listens_until[member];
-    if (silent && router.priority() != base::owner_priority && (!until || now_ - *until >= interval))
-      until = now_ + router.master_down_interval();
+    // A master that is listening already starts again only if its timer is an interval late. That timer may be later
+    // than listens_until, which is a lower bound.
+    const bool overdue = now_ - router.deadline(Timer::advert).value_or(now_) >= interval;
+    if (silent && overdue && router.priority() != base::owner_priority)
+      node.listens_until[member] = now_ + router.master_down_interval();
   }
   for (std::size_t other = 0; other < nodes_.size(); ++other) lost_[at][other] = lost_[other][at] = true;
 }
