@@ -50,5 +50,5 @@ prepare_libraries() {
   use_header_only_libraries
   bundle gcc "$(conda_version "$work/toolchain-$machine" "gxx_impl_linux-${machine#x86_}")" \
     "GPL-3.0-or-later WITH GCC-exception-3.1" "Free Software Foundation, Inc." \
-    "$work/toolchain-$machine/share/licenses/libstdc++/RUNTIME.LIBRARY.EXCEPTION"
+    "$work/toolchain-$machine/share/licenses/gcc/RUNTIME.LIBRARY.EXCEPTION"
 }
