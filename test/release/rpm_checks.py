@@ -10,7 +10,7 @@ from checks import put, run
 
 PROGRAMS = ("rpm", "rpmbuild", "dnf", "createrepo_c", "busybox")
 # The features of rpm 4.11 that a package may ask for.
-OLD_FEATURES = {f"rpmlib({name})" for name in ("CompressedFileNames", "FileDigests", "PayloadFilesHavePrefix")}
+OLD_FEATURES = {f"rpmlib({name})" for name in ("CompressedFileNames", "FileDigests", "PayloadFilesHavePrefix", "TildeInVersions")}
 SETTINGS = ("etc/keepalived/keepalived.conf", "etc/sysconfig/keepalived")
 
 # /state/running has a copy of the program that the service was started with.
