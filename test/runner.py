@@ -329,7 +329,7 @@ def long_steps():
     yield step("all that can happen, deeper", [RELEASE / "test/sim/explore", "--deeper", "6"])
     yield step("long ways, 50,000", [RELEASE / "test/sim/explore", "--walks", "50000"])
     yield step("50,000 clusters from files", [RELEASE / "test/sim/clusters", "50000"])
-    yield pytest_step("a hundred handovers, every line of a forecast", "system", "-m", "long", f"--daemon={RELEASE}/daemon/keepalived")
+    yield pytest_step("long system tests", "system", "-n", WORKERS[RELEASE], "-m", "long", *system_options(RELEASE))
     for machine in IN_MACHINES:
         yield vm_step(*machine)
     for bench in ("failover", "start", "reload", "config", "growth", "vips", "scale", "checkers", "bfd"):

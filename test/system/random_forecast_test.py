@@ -99,7 +99,7 @@ class RandomCluster(Cluster):
             self.inject(words)
         result = self.at_rest()
         if event["lasts"]:
-            self.reconnect(event["happens"][0])
+            self.recover(event["happens"][0])
             if event["happens"][0].endswith("stands still"):
                 result = self.at_rest()
         return result
