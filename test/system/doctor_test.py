@@ -124,7 +124,9 @@ def test_doctor_reports_no_false_finding_on_a_single_node_with_any_configuration
     for text in texts:
         daemon = host.start(text)
         daemon.wait_logged("Entering (MASTER|FAULT) STATE")
-        assert set(doctor(host)[1]) <= ({"no-master"} if daemon.logged("Entering FAULT") else set()), text
+        # One configuration moves a VIP of eth0's subnet to lan1.
+        justified = {"no-master": daemon.logged("Entering FAULT"), "other-subnet": "10.9.0.101/24 dev lan1" in text}
+        assert all(map(justified.get, doctor(host)[1])), text
         kinds = {problem["kind"] for problem in json.loads(ctl(host, "health", "--json")[1])["problems"]}
         assert not kinds & {"no_vip", "vips_differ", "vip_blocked", "stray_vip", "lines_skipped"}, text
         assert daemon.stop() == 0 and not daemon.logged("split brain|as well"), text
