@@ -22,6 +22,8 @@ STATE = "STATE"
 # keepalived's dump marks a route so if it has missed the kernel's message about it: after a reload, if the kernel
 # refused it, or if another instance has it too.
 UNRECOGNISED = " [installed ifindex 0]"
+# A deleted link has the index 0 in keepalived. While one is in the dump, its name stands in the mark of such a route.
+DELETED_LINK = re.compile(r"Name = (\S+)\n +index = 0 \(deleted\)")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -75,12 +77,12 @@ def evaluate(case: Case, ours: list[Checkpoint], theirs: list[Checkpoint], bare:
         for text in violations(here, host):
             if not is_known(RULE, text):
                 report(RULE, text)
+        # keepalived's parent goes on while its child crashes again and again, and then there is nothing to compare with.
+        comparable = comparable and not (there.crash and is_known(THEIRS, there.crash))
         if comparable and there.runs and not here.runs and not is_known(THEIRS, "runs"):
             report(THEIRS, "runs")
         if comparable and there.runs and here.refusal and not there.refusal and not is_known(OURS, here.refusal):
             report(OURS, here.refusal)
-        # keepalived's parent goes on while its child crashes again and again, and then there is nothing to compare with.
-        comparable = comparable and not (there.crash and is_known(THEIRS, there.crash))
         comparable = comparable and here.runs == there.runs and here.configuration == there.configuration
         comparable = comparable and not any("in settings" not in text for text in violations(there, host))
         # An explained difference stays explained for as long as it lasts.
@@ -106,10 +108,16 @@ def different(here: Checkpoint, there: Checkpoint, called: dict[str, set[str]]) 
             if (what != "settings" or line.split()[0] in common) and (what != "scripts" or head(line) not in late)]
 
 
+def without_route_marks(dumps: dict[str, str]) -> dict[str, str]:
+    deleted = [name for text in dumps.values() for name in DELETED_LINK.findall(text)]
+    marks = "|".join(map(re.escape, [UNRECOGNISED, *(f" [dev {name}]" for name in deleted)]))
+    return {path: re.sub(marks, "", text) for path, text in dumps.items()}
+
+
 def dump_lines(path: str, text: str) -> list[str]:
     """Returns the lines of the dumps, each with its file and the object that it is about."""
     found, subject = [], ""
-    for line in re.sub(r',(?=\{?")', ",\n", text.replace(UNRECOGNISED, "")).split("\n"):
+    for line in re.sub(r',(?=\{?")', ",\n", text).split("\n"):
         if re.match(r' (VRRP [\w ]+|Name) = |VRRP Instance: |-+<|.*"iname"', line):
             subject = line.strip()
         found.append(f"{pathlib.Path(path).name}: {subject}: {line}")
@@ -118,8 +126,9 @@ def dump_lines(path: str, text: str) -> list[str]:
 
 def different_dumps(here: Checkpoint, there: Checkpoint) -> list[tuple[str, str]]:
     found = []
-    for path in sorted(here.dumps.keys() & there.dumps.keys()):
-        ours, theirs = dump_lines(path, here.dumps[path]), dump_lines(path, there.dumps[path])
+    our_dumps, their_dumps = without_route_marks(here.dumps), without_route_marks(there.dumps)
+    for path in sorted(our_dumps.keys() & their_dumps.keys()):
+        ours, theirs = dump_lines(path, our_dumps[path]), dump_lines(path, their_dumps[path])
         for change, begin, end, their_begin, their_end in difflib.SequenceMatcher(None, ours, theirs, False).get_opcodes():
             if change != "equal":
                 found += [*((OURS, line) for line in ours[begin:end]), *((THEIRS, line) for line in theirs[their_begin:their_end])]
