@@ -220,6 +220,15 @@ std::vector<std::string> Engine::shortages() const {
                       others > 0 ? fmt::format(" and {} more", others) : "")};
 }
 
+std::vector<std::string> Engine::unavailable_ports() const {
+  std::vector<std::string> texts;
+  for (const auto &local : ports_)
+    if (local->error != 0 && !base::is_shortage(local->error))
+      texts.push_back(fmt::format("BFD cannot listen on port {}: {}; its sessions count as up", local->port,
+                                  base::errno_text(local->error)));
+  return texts;
+}
+
 void Engine::receive(std::uint16_t port, const Arrival &arrival) {
   const auto packet = decode(arrival.datagram);
   if (!packet) return refuse(packet.error(), arrival);

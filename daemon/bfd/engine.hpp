@@ -67,6 +67,8 @@ class Engine {
   int listening_descriptor() const;
   /// Describes the sessions that a shortage keeps from sending or receiving, in one text at most.
   std::vector<std::string> shortages() const;
+  /// Describes each port that cannot be opened for another reason, such as a second BFD daemon.
+  std::vector<std::string> unavailable_ports() const;
 
  private:
   struct Running;

@@ -72,6 +72,7 @@ void BfdProcess::stop(std::function<void()> done) {
 std::vector<Problem> BfdProcess::problems() {
   std::vector<Problem> all;
   add_warnings(all, ProblemKind::shortage, engine_.shortages());
+  add_warnings(all, ProblemKind::shortage, engine_.unavailable_ports());
   return all;
 }
 

@@ -7,6 +7,8 @@ import pytest
 from lab import config, keepalived
 from lab.config import bfd_session as session
 from lab.daemon import OPTIONS
+from lab.health import assert_health_agrees
+from lab.operator_view import Operator
 
 
 def tracking_instance(*track, lines=(), priority=100):
@@ -92,7 +94,7 @@ def test_losing_the_bfd_session_to_the_master_speeds_up_the_takeover(lab, binari
     a.wait_holds("10.9.0.100", within=1)
 
 
-def test_a_bfd_port_in_use_is_not_fatal(lab, binaries):
+def test_a_bfd_port_in_use_is_not_fatal(lab, binaries, tmp_path):
     a, _ = pair(lab, binaries)
     holder = a.run("sh", "-c", "python3 -c 'import signal,socket; s=socket.socket(socket.AF_INET, socket.SOCK_DGRAM); "
                    "s.bind((\"\", 3784)); print(1, flush=True); signal.pause()' >/dev/null 2>&1 & echo $!")
@@ -100,7 +102,12 @@ def test_a_bfd_port_in_use_is_not_fatal(lab, binaries):
     a.start(config.whole(session("10.9.0.2"), tracking_instance("b1")))
     a.daemon.wait_logged("BFD cannot listen on port 3784")
     a.wait_holds("10.9.0.100")
+    operator = Operator(binaries["ours"], tmp_path)
+    problem = assert_health_agrees(operator, a, "shortage", tmp_path)
+    assert problem["text"] == "BFD cannot listen on port 3784: Address already in use; its sessions count as up"
     a.run("kill", holder.strip())
+    a.daemon.wait_logged("BFD is now listening on port 3784", 15)
+    lab.watch.poll(lambda: "cannot listen" not in operator.ask(a, "health")[1], 10, "the end of the warning")
 
 
 def test_tracked_sessions_count_as_up_when_bfd_is_disabled(lab, binaries):
