@@ -40,7 +40,7 @@ SETUP = {
                 "-Dcpp_link_args=-no-pie", *SANITIZERS, *UNITY),
     # File by file, as a developer builds.
     CLANG: (),
-    FUZZ: ("--buildtype=debugoptimized", "-Dfuzz=true", *SANITIZERS),
+    FUZZ: ("--buildtype=debugoptimized", "-Dfuzz=true", *SANITIZERS, *UNITY),
 }
 # Debian 13 has no Clang 16.
 CLANG_VERSION = 16 if shutil.which("clang++-16") else 19
