@@ -321,7 +321,9 @@ class Host:
     def settle_time(self) -> float:
         """Slightly longer than the longest master down interval, and than an advert counts as current."""
         held_back = 1.0 if "vrrp_startup_delay" in self.configuration else 0.0
-        longest = max((max(one.down_interval, CURRENT * one.interval) for one in self.instances), default=0.1)
+        # Weights may have lowered the priority, which lengthens the skew time.
+        lowered = [dataclasses.replace(one, priority=1) for one in self.instances]
+        longest = max((max(one.down_interval, CURRENT * one.interval) for one in lowered), default=0.1)
         return max(longest + held_back + 0.15, CHECKED if self.servers else 0, SESSION if self.neighbour else 0)
 
     def _step(self, end: float) -> None:
