@@ -24,7 +24,7 @@ MODES = {
 
 
 def with_ctl(lab, binaries, name, kind="ours"):
-    return lab.node(name, binaries[kind], binds={CTL: ctl_beside(binaries["ours"])})
+    return lab.node(name, binaries[kind], binds={CTL: ctl_beside(binaries["ours"])}, layers=("/var/lib",))
 
 
 def ctl(node, *words, before=()):

@@ -15,6 +15,18 @@ with Laboratory() as lab:
     assert "disable_ipv6 = 1" in lab.network.namespace.run("sysctl", "net.ipv6.conf.all.disable_ipv6")
     assert "disable_ipv6 = 0" in node.run("sysctl", "net.ipv6.conf.all.disable_ipv6")
 """
+# Gives the host a stored maintenance, in a layer below $1, and prints it after the command.
+IN_MAINTENANCE = """mount -t tmpfs tmpfs "$1"; mkdir "$1/upper" "$1/work"
+mount -t overlay -o "lowerdir=/var/lib,upperdir=$1/upper,workdir=$1/work" overlay /var/lib
+mkdir -p /var/lib/keepalived; echo stored > /var/lib/keepalived/maintenance
+shift; "$@"; cat /var/lib/keepalived/maintenance"""
+WRITING_NODES = """
+from lab.laboratory import Laboratory
+with Laboratory() as lab:
+    for node in (lab.node("a"), lab.node("b"), lab.node("c", layers=("/var/lib",))):
+        assert node.run("ls", "/var/lib/keepalived") == ""
+        node.namespace.write("/var/lib/keepalived/maintenance", "overwritten")
+"""
 CHANGES = {
     "link: one@two": "ip link add one type veth peer name two",
     "mount: /run/netns/named": "mount -t tmpfs tmpfs /run; ip netns add named",
@@ -29,6 +41,11 @@ def run_isolated(*command):
 
 def test_the_test_laboratory_leaves_no_trace_on_the_host():
     assert run_isolated(sys.executable, "-B", "-c", LABORATORY) == (0, "")
+
+
+def test_a_node_neither_sees_nor_changes_the_maintenance_of_the_host(tmp_path):
+    command = ["unshare", "--mount", "sh", "-ec", IN_MAINTENANCE, "sh", tmp_path, sys.executable, "-B", "-c", WRITING_NODES]
+    assert subprocess.run(command, cwd=ROOT / "test", stdout=subprocess.PIPE, text=True, check=True).stdout == "stored\n"
 
 
 @pytest.mark.parametrize("line", CHANGES)

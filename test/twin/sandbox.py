@@ -104,7 +104,7 @@ def isolate(kept: pathlib.Path | None) -> None:
     """Files and processes of its own, and a second network: the other end of the cables."""
     mount("none", "/", "none", RECURSIVE_PRIVATE)
     mount("proc", "/proc", "proc")
-    for directory in ("/run", "/tmp"):
+    for directory in filter(os.path.isdir, ("/run", "/tmp", "/var/lib/keepalived")):
         mount_empty(directory, kept)
     disable_dad()
     own = os.open("/proc/self/ns/net", os.O_RDONLY)
