@@ -157,7 +157,7 @@ class Sender {
   static void sleep_until(Clock::time_point when) {
     const auto since = when.time_since_epoch();
     const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(since);
-    const timespec time{seconds.count(), (since - seconds).count()};
+    const timespec time{seconds.count(), static_cast<long>((since - seconds).count())};
     clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &time, nullptr);
   }
 

@@ -23,7 +23,7 @@ bool Network::post(Packet packet, base::Instant now) {
   packet.sequence = sequence_++;
   packet.corrupted = happens(scenario_->packet_faults.corrupt);
   if (packet.corrupted) {
-    const auto bit = random_->below(packet.size * 8);
+    const auto bit = static_cast<std::size_t>(random_->below(packet.size * 8));
     packet.bytes[bit / 8] ^= std::byte{1} << bit % 8;
   }
   in_flight_.push_back(packet);

@@ -6,6 +6,7 @@
 #include <boost/asio/io_context.hpp>
 #include <chrono>
 #include <filesystem>
+#include <limits>
 
 #include "catch.hpp"
 #include "daemon/dbus/bus.hpp"
@@ -30,7 +31,7 @@ class NoThreads {
     pthread_getattr_default_np(&former_);
     pthread_attr_t attributes;
     pthread_attr_init(&attributes);
-    pthread_attr_setstacksize(&attributes, std::size_t{1} << 50);
+    pthread_attr_setstacksize(&attributes, std::numeric_limits<std::size_t>::max() / 4 * 3);
     pthread_setattr_default_np(&attributes);
     pthread_attr_destroy(&attributes);
   }

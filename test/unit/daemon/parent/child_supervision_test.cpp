@@ -30,9 +30,9 @@ struct ExitCase {
 
 TEST_CASE("the restart delay of a child grows up to a minute") {
   RespawnDelay delay;
-  std::vector<long> delays;
+  std::vector<std::chrono::seconds::rep> delays;
   for (int restart = 0; restart < 10; ++restart) delays.push_back(delay.next(59s).count());
-  CHECK(delays == std::vector<long>{0, 1, 2, 4, 8, 16, 32, 60, 60, 60});
+  CHECK(delays == decltype(delays){0, 1, 2, 4, 8, 16, 32, 60, 60, 60});
 }
 
 TEST_CASE("the restart delay is reset after a minute of running") {
