@@ -12,16 +12,20 @@ layer() {
 place() {
   mkdir -p "${1%/*}" && { [ -e "$1" ] || : > "$1"; } && mount --bind "$2" "$1"
 }
-# A node must neither read nor end the host's maintenance. A layer shows the host's files again, hence the second mount.
+# A node must neither read nor delete the host's stored maintenance.
 state=/var/lib/keepalived
-[ ! -d $state ] || mount -t tmpfs -o mode=755 tmpfs $state || exit 1
+hide_state() {
+  mount -t tmpfs -o mode=755 tmpfs $state || exit 1
+}
+[ ! -d $state ] || hide_state
 for order in "$@"; do
   case $order in
     *=*) place "${order%%=*}" "${order#*=}" ;;
     *) layer "$order" ;;
   esac || exit 1
 done
-[ -z "$(ls -A $state 2>/dev/null)" ] || mount -t tmpfs -o mode=755 tmpfs $state || exit 1
+# A layer over /var/lib shows the host's files again.
+[ -z "$(ls -A $state 2>/dev/null)" ] || hide_state
 # A device is bound only in a user namespace, which allows no mknod. A change of its mode would reach the host's.
 mkdir /run/dev && mount -t tmpfs -o mode=755 tmpfs /run/dev || exit 1
 device() {

@@ -15,11 +15,10 @@ with Laboratory() as lab:
     assert "disable_ipv6 = 1" in lab.network.namespace.run("sysctl", "net.ipv6.conf.all.disable_ipv6")
     assert "disable_ipv6 = 0" in node.run("sysctl", "net.ipv6.conf.all.disable_ipv6")
 """
-# Gives the host a stored maintenance, in a layer below $1, and prints it after the command.
-IN_MAINTENANCE = """mount -t tmpfs tmpfs "$1"; mkdir "$1/upper" "$1/work"
-mount -t overlay -o "lowerdir=/var/lib,upperdir=$1/upper,workdir=$1/work" overlay /var/lib
+# Gives the host a stored maintenance, and prints it after the command. The checkout may be below /var/lib.
+IN_MAINTENANCE = """mount -t tmpfs tmpfs /var/lib; mkdir -p "$PWD"; mount --no-canonicalize --bind . "$PWD"
 mkdir -p /var/lib/keepalived; echo stored > /var/lib/keepalived/maintenance
-shift; "$@"; cat /var/lib/keepalived/maintenance"""
+"$@"; cat /var/lib/keepalived/maintenance"""
 WRITING_NODES = """
 from lab.laboratory import Laboratory
 with Laboratory() as lab:
@@ -43,8 +42,8 @@ def test_the_test_laboratory_leaves_no_trace_on_the_host():
     assert run_isolated(sys.executable, "-B", "-c", LABORATORY) == (0, "")
 
 
-def test_a_node_neither_sees_nor_changes_the_maintenance_of_the_host(tmp_path):
-    command = ["unshare", "--mount", "sh", "-ec", IN_MAINTENANCE, "sh", tmp_path, sys.executable, "-B", "-c", WRITING_NODES]
+def test_a_node_neither_sees_nor_changes_the_maintenance_of_the_host():
+    command = ["unshare", "--mount", "sh", "-ec", IN_MAINTENANCE, "sh", sys.executable, "-B", "-c", WRITING_NODES]
     assert subprocess.run(command, cwd=ROOT / "test", stdout=subprocess.PIPE, text=True, check=True).stdout == "stored\n"
 
 
