@@ -122,6 +122,7 @@ void describe_config(Fields &fields, T &config, std::string_view preempt_delay_k
   fields("lower_priority_no_advert", config.lower_priority_no_advert);
   fields("higher_priority_send_advert", config.higher_priority_send_advert);
   fields("owner_ignore_adverts", config.owner_ignore_adverts);
+  fields("timer_expired_backup", config.timer_expired_backup);
   fields("rival_priority", config.rival_priority);
   fields("announce", config.announce);
   fields("stop_hold", config.stop_hold);
@@ -156,6 +157,7 @@ void describe_router(Fields &fields, T &router) {
   fields("master", router.master);
   for (std::size_t timer = 0; timer < timer_count; ++timer) fields(timer_names[timer], router.deadlines[timer]);
   fields("patience_ends", router.stall_deadline);
+  fields("successor", router.successor);
   fields("resigned", router.resigned);
   fields("may_preempt", router.may_preempt);
   fields("knows_peer", router.knows_peer);
@@ -192,6 +194,7 @@ void write_input(parser::JsonWriter &json, const RecordedInput &recorded, base::
   if (what == What::timer) fields("timer", timer_names[static_cast<std::size_t>(input.timer)]);
   if (what == What::advert || what == What::priority || what == What::source || what == What::refuse_successor)
     fields("advert", input.advert);
+  if (input.queued_for.count() > 0) fields("queued_for", input.queued_for);
   if (what == What::fault || what == What::yield) {
     const auto *reason = std::ranges::find(reasons, input.why, &Reason::why);
     fields("whose", reason == reasons.end() ? reasons.front().name : reason->name);
@@ -252,6 +255,7 @@ std::optional<RecordedInput> read_input(const json::object &line) {
   fields("yes", input.yes);
   fields("faulted", input.faulted);
   fields("advert", input.advert);
+  fields("queued_for", input.queued_for);
   fields("room", input.switchover);
   read_timer_and_reason(line, input);
   if (*what != RouterInput::What::reload) return fields.good() ? std::optional{recorded} : std::nullopt;

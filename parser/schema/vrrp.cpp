@@ -90,9 +90,9 @@ constexpr Binding notify_deleted{&read_notify_deleted, &write_notify_deleted};
 
 constexpr Keyword timer_expired_row =
     value("timer_expired_backup", maybe(integer(1, 254)), default_if_bare<&I::timer_expired_backup, std::uint8_t{254}>,
-          "Highest priority of the peers. If a master was stalled for so long that such a peer may have taken over, it "
-          "listens for adverts before it continues.",
-          "254", "2.2.8");
+          "With nopreempt: if a master was stalled for so long that a peer may have taken over, it listens for adverts "
+          "before it continues. The argument is the highest priority of the peers, or else 254.",
+          "off", "2.2.8");
 
 constexpr Keyword extra_if_row = options("garp_extra_if", object<&I::garp_extra_if>, extra_interfaces_line,
                                          "Sends periodic GARPs on VMACs, so that switches keep their MAC addresses.");

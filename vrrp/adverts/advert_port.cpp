@@ -169,7 +169,7 @@ void AdvertPort::receive(Bytes packet, const Arrival &arrival) {
   heard_.record(advert.sender, advert.priority, arrival.stamp, !theirs.has_same(ours));
   ++owner_.counters.adverts_received;
   if (advert.priority == base::resign_priority) ++owner_.counters.zero_priority_received;
-  owner_.listener.on_advert(advert, arrival.at);
+  owner_.listener.on_advert(advert, arrival);
 }
 
 /// Verifies and removes the authentication header, if there is one, and decodes the advert.

@@ -42,7 +42,7 @@ class AdvertPort final : private Endpoint::Subscriber {
     Listener &operator=(const Listener &) = delete;
     virtual ~Listener() = default;
 
-    virtual void on_advert(const HeardAdvert &advert, base::Instant at) = 0;
+    virtual void on_advert(const HeardAdvert &advert, const Arrival &arrival) = 0;
     /// Called for each rejected advert.
     /// `is_foreign`: the advert lists none of our VIPs, so it belongs to another cluster with the same VRID.
     virtual void on_rejected(RejectReason reason, const Arrival &arrival, bool is_foreign) = 0;

@@ -82,6 +82,7 @@ base::Instant ArrivalClock::arrival(std::chrono::nanoseconds stamp) const {
 void ArrivalClock::date(Arrival &one, msghdr &header) const {
   one.stamp = kernel_stamp(header).value_or(wall);
   one.at = arrival(one.stamp);
+  if (wall - one.stamp > oldest) one.queued_for = wall - one.stamp;
 }
 
 ArrivalClock ArrivalClock::read() {

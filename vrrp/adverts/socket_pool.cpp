@@ -116,6 +116,15 @@ void SocketPool::renew(base::InterfaceIndex link, base::Family family) {
     if (const auto shared = weak.lock(); shared && key.link == link && key.family == family) shared->outdated = true;
 }
 
+// A receiver may open or close sockets, so the list is copied first.
+void SocketPool::receive_backlog(base::Instant now) {
+  if (std::exchange(backlog_read_, now) == now) return;
+  std::vector<std::shared_ptr<SharedSocket>> open;
+  for (const auto &[key, weak] : sockets_)
+    if (auto shared = weak.lock()) open.push_back(std::move(shared));
+  for (const auto &shared : open) shared->socket->receive_backlog(now);
+}
+
 void SocketPool::dispatch_owner_advert(base::InterfaceIndex link, std::span<const std::byte> message,
                                        const Arrival &arrival) {
   std::vector<std::shared_ptr<SharedSocket>> concerned;

@@ -92,6 +92,8 @@ class SocketPool {
 
   /// Sends all queued adverts now.
   void flush() { outbox_.flush(); }
+  /// Calls AdvertSocket::receive_backlog for every socket, once for each `now`.
+  void receive_backlog(base::Instant now);
   base::SystemResult<std::unique_ptr<Endpoint>> join(const SocketKey &key, base::Vrid vrid,
                                                      Endpoint::Subscriber &subscriber);
   /// Dispatches an IPv4 advert that the kernel dropped before it reached the sockets on this link (owner_watch.hpp).
@@ -115,6 +117,7 @@ class SocketPool {
   Outbox outbox_;
   std::map<SocketKey, std::weak_ptr<SharedSocket>> sockets_;
   std::map<SocketKey, base::SystemError> refused_;
+  base::Instant backlog_read_{};
 };
 
 }  // namespace sempervivum::vrrp

@@ -61,7 +61,7 @@ void GroupDriver::pass_to_core(std::size_t member, const RouterInput &input) {
     case What::ready:
     case What::fault: return core_.set_health(member, members_[member]->member_health(), now, effects_);
     case What::priority: return core_.set_priority(member, input.advert.priority, now, effects_);
-    case What::advert: return core_.on_advert(member, input.advert, now, effects_);
+    case What::advert: return core_.on_advert(member, input.advert, now, effects_, input.queued_for);
     case What::timer: return core_.expire(member, input.timer, now, effects_);
     case What::master_lost: return core_.lose_master(now, effects_);
     case What::link_passes: return core_.set_link_passes(member, input.yes, now, effects_);

@@ -95,7 +95,7 @@ void InstanceDriver::reconfigure(InstancePlan plan, Instant now) {
   apply({.what = What::reload, .at = now, .config = std::make_shared<const RouterConfig>(router_config(plan_))});
 }
 
-void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now) {
+void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now, base::Duration queued_for) {
   on_any_advert(now);
   if (advert.priority == base::resign_priority) return apply({.what = What::advert, .at = now, .advert = advert});
   const bool differs = last_advert_ != advert;
@@ -103,7 +103,8 @@ void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now) {
   const bool refuses = refuses_successor(advert, now);
   if (refuses)
     for (auto *member : group_members_of(*this)) member->refused_successor_ = advert;
-  apply({.what = refuses ? What::refuse_successor : What::advert, .at = now, .advert = advert});
+  apply(
+      {.what = refuses ? What::refuse_successor : What::advert, .at = now, .advert = advert, .queued_for = queued_for});
   last_advert_ = advert;
   last_advert_at_ = now;
   if (advert.sender != router_.snapshot().own_address && reset_tracker_.on_master_advert(advert.sender, now))

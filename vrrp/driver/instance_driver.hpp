@@ -68,7 +68,7 @@ class InstanceDriver {
   void run_ungrouped(base::Instant now);
   void reconfigure(InstancePlan plan, base::Instant now);
 
-  void on_advert(const HeardAdvert &advert, base::Instant now);
+  void on_advert(const HeardAdvert &advert, base::Instant now, base::Duration queued_for = {});
   /// Takes an advert of the VRID, even one that is rejected, as proof that the link passes packets.
   void on_any_advert(base::Instant now);
   base::Instant link_proven_at() const { return link_proven_at_; }

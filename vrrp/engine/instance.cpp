@@ -21,6 +21,11 @@ bool joins_election(const Explain &decision) {
   return !takes_part(decision.from) && takes_part(decision.to) && decision.why != Why::inherited;
 }
 
+/// Returns whether the decision is logged only once a minute. With a short advert interval a busy host causes many.
+bool may_recur_quickly(const Explain &decision) {
+  return is_near_miss(decision.why) && decision.stall < std::chrono::seconds{1};
+}
+
 }  // namespace
 
 Instance::Instance(InstancePlan configured, const Dependencies &dependencies)
@@ -127,11 +132,15 @@ void Instance::record_lag(base::Duration lag) {
 
 void Instance::on_timer(Timer timer, base::Instant now) {
   if (timer == Timer::master_down) port_.receive_backlog(now);
+  // The other members of a sync group may have other sockets.
+  if (router().needs_queued_adverts(now)) dependencies_.sockets.receive_backlog(now);
   if (const auto due = router().deadline(timer)) record_lag(now - *due);
   expire(timer, now);
 }
 
-void Instance::on_advert(const HeardAdvert &advert, base::Instant now) { InstanceDriver::on_advert(advert, now); }
+void Instance::on_advert(const HeardAdvert &advert, const Arrival &arrival) {
+  InstanceDriver::on_advert(advert, arrival.at, arrival.queued_for);
+}
 
 // Records the input for reports.
 
@@ -279,7 +288,7 @@ std::vector<std::string> Instance::refusals() const {
 }
 
 void Instance::record_decision(const Explain &decision) {
-  if (decision.why != Why::priority_changed && decision.why != Why::near_failover) last_decision_ = decision;
+  if (decision.why != Why::priority_changed && !is_near_miss(decision.why)) last_decision_ = decision;
   if (decision.to == State::master && decision.from != State::master)
     mastered_by_ = decision.why == Why::master_left ? Why::master_resigned : decision.why;
 }
@@ -348,7 +357,7 @@ void Instance::perform(const Explain &decision, base::Priority) {
   if (decision.why == Why::priority_changed)
     dependencies_.notifier.notify_priority(plan().name, decision.to, decision.own_priority, plan().notify);
   dependencies_.state_counter.move(plan().name, decision.from, decision.to);
-  if (decision.why != Why::near_failover || incidents_.made().near_lines.admit(base::Clock::now()))
+  if (!may_recur_quickly(decision) || incidents_.made().near_lines.admit(base::Clock::now()))
     log_decision(dependencies_.log, plan().name, decision);
   if (decision.from == State::master && decision.to == State::init) dependencies_.listener.on_master_stopped();
   if (router().started() && !router().in_graceful_stop() && !router().in_switchover()) set_accept_local(true);

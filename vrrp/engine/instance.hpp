@@ -110,7 +110,7 @@ class Instance final : public InstanceDriver,
   double last_transition() const { return last_transition_; }
   /// Returns the reason of its last takeover, if any. Why::master_resigned stands for a takeover after a resignation.
   std::optional<Why> mastered_by() const { return mastered_by_; }
-  /// Returns the last decision other than a priority change or a near failover.
+  /// Returns the last decision other than a priority change or a near miss.
   const std::optional<Explain> &last_decision() const { return last_decision_; }
   /// Returns the other routers with its VRID, including those whose adverts are rejected.
   const HeardRouters &heard() const { return port_.heard(); }
@@ -180,7 +180,7 @@ class Instance final : public InstanceDriver,
   void on_reset_changed() override { dependencies_.listener.on_reset_changed(*this); }
   void on_timer(Timer timer, base::Instant now);
   void record_lag(base::Duration lag);
-  void on_advert(const HeardAdvert &advert, base::Instant now) override;
+  void on_advert(const HeardAdvert &advert, const Arrival &arrival) override;
   void on_rejected(RejectReason reason, const Arrival &arrival, bool is_foreign) override;
   void on_input(const Router &router, const RouterInput &input) override;
   void on_decision(const Explain &decision, base::Instant at) override;

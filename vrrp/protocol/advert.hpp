@@ -96,6 +96,8 @@ struct Arrival {
   bool authenticated = false;
   /// The best known time of arrival at this host. The protocol timers count from it.
   base::Instant at{};
+  /// How long before `at` the packet was queued, if the process was late in reading it. A clock step can falsify this.
+  base::Duration queued_for{};
   /// The kernel's timestamp, since 1970. It orders packets by arrival.
   std::chrono::nanoseconds stamp{0};
   /// The IPv4 header as received, which the authentication header covers; zeros for IPv6.

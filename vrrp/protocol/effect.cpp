@@ -36,17 +36,17 @@ constexpr std::array<ReasonRow, why_count> reason_rows{{
     {"recovered", "fault cleared: now backup with priority {own}"},
     {"yielded", "resigned as master: now backup with priority {own}"},
     {"stopped", "stopped"},
-    {"stalled", "process stalled, so a peer may be master: now backup with priority {own}"},
-    {"woke_late", "process stalled: reading queued adverts before taking over"},
+    {"stalled", "{stalled}, so a peer may be master: now backup with priority {own}"},
+    {"woke_late", "{stalled}: waiting for the master once more before taking over"},
     {"awaiting_group", "ready to take over with priority {own}: waiting for the rest of its sync group"},
     {"group_faulted", "cannot become master: a fault in its sync group"},
     {"group_left", "resigned with its sync group: now backup with priority {own}"},
     {"group_lost", "another member of its sync group lost the election: now backup with priority {own}"},
     {"inherited", "resumed as {state} with priority {own} after a handover"},
     {"near_failover", "near failover: one more missed advert from {sender} would have caused a takeover"},
-    {"stalled_alone", "process stalled, and no peer is known: keeping the VIPs and listening for another master"},
+    {"stalled_alone", "{stalled}, and no peer is known: keeping the VIPs and listening for another master"},
     {"no_other_master", "no advert from another master: staying master with priority {own}"},
-    {"stalled_owner", "process stalled: staying master as the address owner"},
+    {"stalled_owner", "{stalled}: staying master as the address owner"},
     {"awaiting_successor", "resigned: keeping the VIPs until a peer takes over"},
     {"stopped_for_successor", "stopped: {sender} has taken over with priority {their}"},
     {"stopped_without_successor", "stopped: no peer has taken over"},
@@ -61,7 +61,15 @@ constexpr std::array<ReasonRow, why_count> reason_rows{{
     {"fell_whole_skew",
      "preempts {sender} after the skew time: its priority fell from {former} to {their}, ours is {own}"},
     {"successor_fails", "stays master: the checks of {sender} seem to fail (priority {their})"},
+    {"stalled_master", "{stalled}: staying master"},
+    {"stalled_backup", "{stalled}: the adverts of {sender} arrived in time"},
 }};
+
+std::string stall_text(base::Duration length) {
+  const auto hundredths = std::chrono::floor<base::Centiseconds>(length);
+  if (hundredths.count() <= 0) return "process stalled";
+  return fmt::format("process stalled for at least {:.2f} s", base::in_seconds(hundredths));
+}
 
 }  // namespace
 
@@ -89,6 +97,7 @@ std::string format_decision(std::string_view text, const Explain &decision) {
   return fmt::format(fmt::runtime(text), fmt::arg("state", to_string(decision.to)), fmt::arg("sender", sender),
                      fmt::arg("own", decision.own_priority.value()), fmt::arg("their", decision.their_priority.value()),
                      fmt::arg("command", command), fmt::arg("former", decision.former_priority.value()),
+                     fmt::arg("stalled", stall_text(decision.stall)),
                      fmt::arg("wait", std::chrono::round<std::chrono::milliseconds>(decision.wait).count()));
 }
 

@@ -116,10 +116,18 @@ enum class Why : std::uint8_t {
   fell_whole_skew,      // the same among more than two routers: it waits the skew time
   // The end of a switchover for maintenance.
   successor_fails,  // master: the checks of this sender seem to fail, so it resumes its adverts
+  // Stalls that change no state.
+  stalled_master,  // master: no peer is known to have taken over
+  stalled_backup,  // backup: the adverts of its master were queued
 };
-inline constexpr std::size_t why_count = static_cast<std::size_t>(Why::successor_fails) + 1;
+inline constexpr std::size_t why_count = static_cast<std::size_t>(Why::stalled_backup) + 1;
 /// Returns the name under which events and reports store the reason, such as "master_silent".
 std::string_view reason_name(Why why);
+
+/// Returns whether the decision only reports that adverts were late. It does not explain the router's state.
+inline bool is_near_miss(Why why) {
+  return why == Why::near_failover || why == Why::stalled_master || why == Why::stalled_backup;
+}
 
 /// One decision. `sender` and `their_priority` are set where an advert caused it.
 struct Explain {
@@ -132,6 +140,8 @@ struct Explain {
   /// For a shortened wait: the master's priority before it fell, and the time from its advert to the takeover.
   base::Priority former_priority{};
   base::Duration wait{0};
+  /// For a stall: the shortest time that it can have lasted; 0 if that is unknown.
+  base::Duration stall{0};
 
   bool operator==(const Explain &) const = default;
 };
@@ -150,7 +160,8 @@ using Effects = std::vector<Effect>;
 
 /// Returns a text such as "lost to 10.0.0.8: priority 102 > 101".
 std::string to_string(const Explain &decision);
-/// Fills in {state}, {sender}, {own}, {their}, {former}, {wait} and {command}, the command that began a switchover.
+/// Fills in {state}, {sender}, {own}, {their}, {former}, {wait}, {stalled}, which is a clause about a stall, and
+/// {command}, the command that began a switchover.
 std::string format_decision(std::string_view text, const Explain &decision);
 
 }  // namespace sempervivum::vrrp

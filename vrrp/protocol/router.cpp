@@ -106,11 +106,11 @@ void Router::set_fault(bool faulted, Instant now, Effects &effects, Why why) {
   apply_flags({.now = now, .effects = effects, .why = why});
 }
 
-void Router::on_advert(const HeardAdvert &advert, Instant now, Effects &effects) {
-  Step step{.now = now, .effects = effects};
+void Router::on_advert(const HeardAdvert &advert, Instant now, Effects &effects, Duration queued_for) {
+  Step step{.now = now, .effects = effects, .queued_for = queued_for};
   if (is_routine(advert, now)) return arm(Timer::master_down, now + routine_->wait, step);
   if (!accepts_advert(advert)) return;
-  if (should_record(advert, now)) report({.what = What::advert, .at = now, .advert = advert});
+  if (should_record(advert, now)) report({.what = What::advert, .at = now, .advert = advert, .queued_for = queued_for});
   vars_.knows_peer = advert.priority != base::resign_priority;
   count_peer(advert);
   if (now < vars_.startup_delay_ends) return;
@@ -126,7 +126,7 @@ void Router::expire(Timer timer, Instant now, Effects &effects) {
   };
   auto &deadline = deadline_of(timer);
   if (deadline > now) return;
-  if (!is_steady_master(now)) report({.what = What::timer, .timer = timer, .at = now});
+  if (!is_steady_master(now) || has_missed_adverts(now)) report({.what = What::timer, .timer = timer, .at = now});
   const auto due = std::exchange(deadline, never);
   handle(inputs[static_cast<std::size_t>(timer)], {.now = now, .effects = effects, .due = due});
 }
@@ -335,6 +335,7 @@ void Router::leave_master(Step &step) {
 void Router::advertise(Step &step) {
   step.effects.push_back(SendAdvert{vars_.priority});
   vars_.stall_deadline = step.now + peer_down_interval();
+  vars_.successor.reset();
 }
 
 /// Returns the master down interval of the first peer that would take over from us.
@@ -371,7 +372,8 @@ void Router::explain(Step &step, Why why, State from) const {
                    .to = vars_.state,
                    .own_priority = vars_.priority,
                    .their_priority = {},
-                   .sender = std::nullopt};
+                   .sender = std::nullopt,
+                   .stall = step.stall};
   if (step.advert != nullptr) {
     decision.their_priority = step.advert->priority;
     decision.sender = step.advert->sender;

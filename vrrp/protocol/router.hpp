@@ -17,9 +17,9 @@
 /// leaving for a fault or a stop are: one SendAdvert{0}, RemoveAddresses, timers, Explain, Notify. A master that loses
 /// to a better one does not resign. A member of a sync group needs the group's permission (sync_group.hpp).
 ///
-/// A master that was not scheduled for too long listens before it advertises again (router_master.cpp). A backup whose
-/// master down timer fires an advert interval or more late waits its skew time once more, because adverts may be
-/// unread.
+/// A master that was not scheduled for too long steps down only if a queued advert shows that a peer has taken over
+/// (router_stall.cpp). A backup whose master down timer fires late waits its skew time once more, because its master
+/// may have been paused too.
 ///
 /// After a preemption or a resignation the previous master may still have the VIPs when we announce them. It then
 /// answers for them, with a VMAC even from our hardware address. So the announcements are repeated shortly afterwards.
@@ -80,9 +80,17 @@ class Router {
   /// reports the health with set_fault().
   void resume(const RouterState &before, base::Instant now, Effects &effects);
 
-  void on_advert(const HeardAdvert &advert, base::Instant now, Effects &effects);
+  /// `queued_for` is the time for which the advert has waited because the process did not run.
+  void on_advert(const HeardAdvert &advert, base::Instant now, Effects &effects, base::Duration queued_for = {});
   /// Handles an expired timer. One that has since been cancelled or re-armed is ignored.
+  /// If needs_queued_adverts(), the caller first passes the adverts that have arrived.
   void expire(Timer timer, base::Instant now, Effects &effects);
+
+  /// Returns whether it is a master whose next timer decides by the adverts that have arrived.
+  bool needs_queued_adverts(base::Instant now) const { return vars_.state == State::master && !is_steady_master(now); }
+  /// Returns whether it is a master that has stalled and has found the advert of a successor. Its next timer makes it
+  /// a backup.
+  bool is_replaced() const { return vars_.state == State::master && vars_.successor.has_value(); }
 
   /// BFD has lost the master: a backup takes over after its skew time, unless an advert arrives first.
   void lose_master(base::Instant now, Effects &effects);
@@ -204,11 +212,14 @@ class Router {
     base::Instant now;
     Effects &effects;
     const HeardAdvert *advert = nullptr;
+    base::Duration queued_for{};
     /// When the timer that fired was due.
     base::Instant due{};
     Event ending = Event::stop;
     /// For a fault or a yield: whether this router or its sync group is the cause.
     Why why = Why::faulted;
+    /// The length of a stall that the decision is to name.
+    base::Duration stall{};
   };
   /// The fast path: an advert equal to the master's previous one only restarts the master down timer with `wait`.
   struct Routine {
@@ -241,7 +252,6 @@ class Router {
   }
   void handle(Input input, Step step);
   Handler handler_of(Input input) const;
-  bool survives_stall(Input input, Step &step);
   void apply_flags(Step step);
   Input rank(const HeardAdvert &advert) const;
   bool accepts_advert(const HeardAdvert &advert) const;
@@ -262,9 +272,11 @@ class Router {
   void on_lower_priority(Step &step);
   void accept_master(Step &step);
   base::Duration near_failover_margin() const;
-  bool nearly_took_over(const Step &step) const;
+  bool nearly_took_over(base::Instant at) const;
+  void explain_near_failover(bool arrived_in_time, Step &step) const;
   bool is_routine(const HeardAdvert &advert, base::Instant now) const;
   void allow_preemption(Step &step);
+  base::Duration stall_threshold() const;
   void master_is_down(Step &step);
   void await_group(Step &step);
   void take_over(Step &step);
@@ -293,12 +305,22 @@ class Router {
   void announce_lower(Step &step);
   void step_down(Step &step);
   void fall_back(Step &step);
+  void resume_adverts(Step &step);
+
+  // After a stall.
+  bool listens_after_stall() const { return vars_.config.timer_expired_backup || vars_.config.revision < 2; }
+  base::Duration advert_delay(base::Instant now) const;
+  bool has_missed_adverts(base::Instant now) const;
+  bool survives_stall(Input input, Step &step);
+  bool survives_by_queued_adverts(Input input, Step &step);
+  bool survives_by_listening(Input input, Step &step);
+  void look_for_successor(const Step &step);
+  void follow_successor(Step &step);
+  void continue_after_stall(Step &step);
   void step_down_after_stall(Step &step);
   void listen_as_master(Step &step);
   void listen_until(base::Instant end, Step &step);
   void listen_for_successor(Step &step);
-  void resume_adverts(Step &step);
-  void announce_after_stall(Step &step);
 
   bool awaits_successor() const { return in_graceful_stop() || in_switchover(); }
   /// An advert that was in flight when we resigned does not prove a takeover.

@@ -53,7 +53,8 @@ void Router::on_lower_priority(Step &step) {
 
 void Router::accept_master(Step &step) {
   const bool is_new = !vars_.master || vars_.master->sender != step.advert->sender;
-  const bool was_near = !is_new && nearly_took_over(step);
+  const bool was_near = !is_new && nearly_took_over(step.now);
+  const bool arrived_in_time = !nearly_took_over(step.now - step.queued_for);
   learn_master(*step.advert);
   vars_.resigned = false;
   vars_.awaits_other = false;
@@ -63,7 +64,13 @@ void Router::accept_master(Step &step) {
   arm(Timer::master_down, step.now + master_down_interval(), step);
   routine_ = {master_down_interval(), near_failover_margin()};
   if (is_new) explain(step, Why::following, vars_.state);
-  if (was_near) explain(step, Why::near_failover, vars_.state);
+  if (was_near) explain_near_failover(arrived_in_time, step);
+}
+
+/// If the advert arrived in time, neither the master nor the network was late, but this process.
+void Router::explain_near_failover(bool arrived_in_time, Step &step) const {
+  if (arrived_in_time) step.stall = step.queued_for;
+  explain(step, arrived_in_time ? Why::stalled_backup : Why::near_failover, vars_.state);
 }
 
 /// Returns the remaining time below which an advert was the last one before a takeover, with half an interval of
@@ -73,10 +80,11 @@ Duration Router::near_failover_margin() const {
 }
 
 /// Returns whether the loss of this advert would have caused a takeover. That is reported (Why::near_failover) as a
-/// sign of an unreliable network or master.
-bool Router::nearly_took_over(const Step &step) const {
+/// sign of an unreliable network or master, unless Why::woke_late has already named our own stall.
+bool Router::nearly_took_over(Instant at) const {
+  if (vars_.resigned || (vars_.listened && vars_.config.revision >= 2)) return false;
   const auto due = deadline(Timer::master_down);
-  return due && !vars_.resigned && *due - step.now < near_failover_margin();
+  return due && *due - at < near_failover_margin();
 }
 
 bool Router::is_routine(const HeardAdvert &advert, Instant now) const {
@@ -100,10 +108,18 @@ void Router::set_link_passes(bool passes, Instant now, Effects &effects) {
   arm(Timer::master_down, now + master_down_interval(), step);
 }
 
+/// Returns the delay of the master down timer that counts as a stall. If the master was paused together with this node,
+/// it advertises in a moment. One that has resigned does not.
+Duration Router::stall_threshold() const {
+  if (vars_.resigned || vars_.config.revision < 2) return vars_.master_interval;
+  return std::min<Duration>(vars_.master_interval, std::chrono::milliseconds{250});
+}
+
 void Router::master_is_down(Step &step) {
   if (vars_.awaits_other || awaits_link()) return arm(Timer::master_down, step.now + master_down_interval(), step);
-  const bool late = step.now - step.due >= vars_.master_interval;
-  if (late && !std::exchange(vars_.listened, true)) {
+  const auto delay = step.now - step.due;
+  if (delay >= stall_threshold() && !std::exchange(vars_.listened, true)) {
+    step.stall = delay;
     arm(Timer::master_down, step.now + skew_time(), step);
     return explain(step, Why::woke_late, vars_.state);
   }

@@ -29,7 +29,9 @@ inline constexpr std::chrono::milliseconds default_stop_hold{1050};
 /// Counts the changes of the Router's rules, so that the report of an earlier release replays as it was decided.
 ///   1: a held backup waits longer than others, a takeover after a resignation is explained as one, and a
 ///      router in fault forgets its master.
-inline constexpr std::uint8_t current_revision = 1;
+///   2: a master listens after a stall only with timer_expired_backup, an owner waits as backup after a fault, and
+///      a repeated resignation is explained once.
+inline constexpr std::uint8_t current_revision = 2;
 
 struct RouterConfig {
   Version version = Version::v2;
@@ -42,7 +44,9 @@ struct RouterConfig {
   bool lower_priority_no_advert = false;     // lower_prio_no_advert
   bool higher_priority_send_advert = false;  // higher_prio_send_advert
   bool owner_ignore_adverts = false;         // only with priority 255
-  /// timer_expired_backup: the priority of the peer that would have taken over first.
+  /// After a stall a master listens before it advertises again (router_stall.cpp).
+  bool timer_expired_backup = false;
+  /// The argument of timer_expired_backup: the priority of the peer that would have taken over first.
   base::Priority rival_priority{254};
   AnnouncePolicy announce;
   /// The longest time for which a stopped master keeps its VIPs while it waits for a successor.

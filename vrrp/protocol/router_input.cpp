@@ -49,7 +49,7 @@ void dispatch(Router &router, const RouterInput &input, Effects &effects) {
     case What::priority: return router.set_priority(input.advert.priority, now, effects);
     case What::source: return router.set_own_address(input.advert.sender);
     case What::gate: return router.set_may_become_master(input.yes);
-    case What::advert: return router.on_advert(input.advert, now, effects);
+    case What::advert: return router.on_advert(input.advert, now, effects, input.queued_for);
     case What::timer: return router.expire(input.timer, now, effects);
     case What::master_lost: return router.lose_master(now, effects);
     case What::yield: return router.yield(now, effects, input.why);

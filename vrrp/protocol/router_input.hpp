@@ -59,6 +59,8 @@ struct RouterInput {
   base::Instant at{};
   /// The received advert, also for `refuse_successor`. The inputs `priority` and `source` store their value here too.
   HeardAdvert advert{};
+  /// For `advert`: how long it has waited in the socket's queue.
+  base::Duration queued_for{};
   /// For `reload`.
   std::shared_ptr<const RouterConfig> config{};
   /// For `begin_switchover`.

@@ -78,6 +78,10 @@ void Router::lose_election(Step &step) {
 }
 
 void Router::send_scheduled(Step &step) {
+  if (has_missed_adverts(step.now)) {
+    step.stall = advert_delay(step.now);
+    explain(step, Why::stalled_master, vars_.state);
+  }
   advertise(step);
   arm(Timer::advert, next_slot(step.due, vars_.config.advert_interval, step.now), step);
 }
@@ -114,62 +118,6 @@ void Router::fall_back(Step &step) {
   become_backup(step, Why::group_lost);
 }
 
-// After a stall.
-//
-// A peer may have taken over while the process was not scheduled. A master that has been silent for that long listens
-// for a master down interval before it advertises again:
-//   * If it knows a peer, it first becomes backup, without sending anything.
-//   * If it knows none (it has never received an advert, or the last was a resignation), it stays master and keeps its
-//     VIPs, so that a pause of the only router causes no outage. An advert of a peer, a fault, a yield or a stop makes
-//     it a backup as above.
-//   * An owner (priority 255) does not listen: it stays master and announces its VIPs again.
-
-/// Changes the state or phase of a master that has stalled, or that is still listening after a stall.
-/// Returns false if the input is to be dropped, because the master has just begun to listen.
-bool Router::survives_stall(Input input, Step &step) {
-  const bool stalled = step.now >= vars_.stall_deadline;
-  if (!stalled && !listens()) return true;
-  const bool disturbed =
-      input == Input::fault || input == Input::yield || input == Input::join_backup || input == Input::stop;
-  if (is_owner() && listens()) {
-    resume_adverts(step);
-  } else if (is_owner()) {
-    announce_after_stall(step);
-  } else if (vars_.knows_peer || disturbed) {
-    step_down_after_stall(step);
-  } else if (stalled) {
-    listen_as_master(step);
-    return false;
-  }
-  return true;
-}
-
-void Router::step_down_after_stall(Step &step) {
-  vars_.phase = MasterPhase::normal;
-  step.effects.push_back(RemoveAddresses{});
-  disarm_all(step);
-  Step own{.now = step.now, .effects = step.effects};
-  become_backup(own, Why::stalled);
-}
-
-/// Listens for as long as a backup would wait.
-void Router::listen_as_master(Step &step) {
-  vars_.phase = MasterPhase::listening;
-  disarm_all(step);
-  listen_until(step.now + master_down_interval(), step);
-  Step own{.now = step.now, .effects = step.effects};
-  explain(own, Why::stalled_alone, vars_.state);
-}
-
-/// If the timer fires an advert interval late, that is another stall.
-void Router::listen_until(Instant end, Step &step) {
-  arm(Timer::advert, end, step);
-  vars_.stall_deadline = end + vars_.config.advert_interval;
-}
-
-/// Another master has resigned. Its successor, if there is one, advertises within the skew time.
-void Router::listen_for_successor(Step &step) { listen_until(step.now + skew_time(), step); }
-
 void Router::resume_adverts(Step &step) {
   vars_.phase = MasterPhase::normal;
   advertise(step);
@@ -177,14 +125,6 @@ void Router::resume_adverts(Step &step) {
   arm(Timer::advert, step.now + vars_.config.advert_interval, step);
   arm_announcements(step, false);
   explain(step, Why::no_other_master, vars_.state);
-}
-
-/// Announces the VIPs of an owner after a stall, because a peer may have announced them meanwhile.
-void Router::announce_after_stall(Step &step) {
-  vars_.stall_deadline = step.now + peer_down_interval();
-  announce(vars_.config.announce.repeat, step);
-  schedule_garp_repeat(deadline_of(Timer::announce_again), step);
-  explain(step, Why::stalled_owner, vars_.state);
 }
 
 }  // namespace sempervivum::vrrp

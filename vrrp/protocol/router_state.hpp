@@ -16,7 +16,7 @@ inline constexpr auto never = base::Instant::max();
 /// The sub-states of master. In the other states the phase is always `normal`.
 enum class MasterPhase : std::uint8_t {
   normal,
-  /// After a stall: keeps the VIPs, and sends nothing until its advert timer expires.
+  /// After a stall, with timer_expired_backup: keeps the VIPs, and sends nothing until its advert timer expires.
   listening,
   /// Has resigned for a switchover, and keeps the VIPs until it hears the new master.
   switching_over,
@@ -67,6 +67,8 @@ struct RouterState {
   bool knows_peer = false;
   /// The earliest time at which a peer can take over from us. A master that reaches it has stalled.
   base::Instant stall_deadline{};
+  /// The peer that has taken over during a stall, by the queued adverts that have been read so far.
+  std::optional<HeardAdvert> successor{};
   base::Instant startup_delay_ends{};
   base::Instant link_blocked_at = never;
   /// While an early repeat of the announcements is pending: the time of the next regular burst, or `never`.

@@ -104,11 +104,11 @@ void Router::finish_switchover(Step &step, Why why) {
   step.effects.push_back(Notify{Event::fault});
 }
 
-/// If the timer fired an interval late, a new master's advert may be unread: listen first.
+/// If the timer fired an interval late, the process has stalled.
 void Router::stay_master_after_switchover(Step &step) {
   const bool late = step.now - step.due >= vars_.config.advert_interval;
   vars_.held = false;
-  if (late)
+  if (late && listens_after_stall())
     listen_as_master(step);
   else
     resume_adverts(step);

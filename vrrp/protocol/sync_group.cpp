@@ -61,17 +61,25 @@ void SyncGroup::start(Instant now, GroupEffects &effects) {
   notify_if_changed(before, mark, effects);
 }
 
-void SyncGroup::on_advert(std::size_t member, const HeardAdvert &advert, Instant now, GroupEffects &effects) {
+void SyncGroup::on_advert(std::size_t member, const HeardAdvert &advert, Instant now, GroupEffects &effects,
+                          base::Duration queued_for) {
   const auto before = members_[member].router->state();
   const auto mark = effects.size();
   const bool moves = in_switchover();
-  pass(member, effects, [&](Router &router, Effects &own) { router.on_advert(advert, now, own); });
+  pass(member, effects, [&](Router &router, Effects &own) { router.on_advert(advert, now, own, queued_for); });
   if (moves) return continue_switchover(mark, now, effects);
   follow(member, before, now, effects);
   share_announcement(member, mark, now, effects);
 }
 
+// After a stall no member may advertise if another one has found a successor, so that one's timer goes first.
 void SyncGroup::expire(std::size_t member, Timer timer, Instant now, GroupEffects &effects) {
+  for (std::size_t other = 0; other < members_.size(); ++other)
+    if (other != member && members_[other].router->is_replaced()) expire_one(other, Timer::advert, now, effects);
+  expire_one(member, timer, now, effects);
+}
+
+void SyncGroup::expire_one(std::size_t member, Timer timer, Instant now, GroupEffects &effects) {
   auto &router = *members_[member].router;
   const auto before = router.state();
   const auto mark = effects.size();

@@ -5,8 +5,8 @@
 ///   * A member whose master down timer has expired becomes master only if all others are ready to. Then it goes first,
 ///     and the others follow in list order. Until then it stays backup, and remains ready until it accepts a master.
 ///     Owners are ready from the start, so a group of owners becomes master at once.
-///   * A member that loses to a better master, or has stalled, takes all others to backup. They do not resign, because
-///     another node is master.
+///   * A member that loses to a better master, or steps down after a stall, takes all others to backup. They do not
+///     resign, because another node is master.
 ///   * A member that steps down or has a fault makes all others resign too. The group is in fault while any member has
 ///     a fault, and in init while any member waits for a tracker.
 ///   * If one member hears a lower priority master, all announce their VIPs.
@@ -62,7 +62,8 @@ class SyncGroup {
   void start(base::Instant now, GroupEffects &effects);
 
   // The inputs of Router, for one member.
-  void on_advert(std::size_t member, const HeardAdvert &advert, base::Instant now, GroupEffects &effects);
+  void on_advert(std::size_t member, const HeardAdvert &advert, base::Instant now, GroupEffects &effects,
+                 base::Duration queued_for = {});
   void expire(std::size_t member, Timer timer, base::Instant now, GroupEffects &effects);
   void lose_master(base::Instant now, GroupEffects &effects);
   void set_link_passes(std::size_t member, bool passes, base::Instant now, GroupEffects &effects);
@@ -95,6 +96,7 @@ class SyncGroup {
   void pass(std::size_t member, GroupEffects &effects, Input input);
   template <class Input>
   void pass_to_all(std::size_t first, GroupEffects &effects, Input input);
+  void expire_one(std::size_t member, Timer timer, base::Instant now, GroupEffects &effects);
   void follow(std::size_t leader, State before, base::Instant now, GroupEffects &effects);
   void share_announcement(std::size_t leader, std::size_t mark, base::Instant now, GroupEffects &effects);
   void bring_together(bool running_are_masters, base::Instant now, GroupEffects &effects);

@@ -199,7 +199,8 @@ void Node::execute(vrrp::OperatorCommand command, vrrp::CommandExecutor::Done do
 /// The adverts that arrived during the freeze are read before the timers fire.
 void Node::wake(Instant now) {
   if (!std::exchange(frozen_, false)) return;
-  for (const auto &[instance, advert] : std::exchange(backlog_, {})) on_advert(instance, advert, now);
+  for (const auto &[instance, advert, arrived] : std::exchange(backlog_, {}))
+    on_advert(instance, advert, now, now - arrived);
   update_health(now);
 }
 
@@ -250,9 +251,9 @@ void Node::set_session(const std::string &session, base::BfdEvent event, Instant
   });
 }
 
-void Node::on_advert(std::size_t instance, const vrrp::HeardAdvert &advert, Instant now) {
-  if (frozen_) return backlog_.push_back({instance, advert});
-  handle(now, [&] { instances_[instance].on_advert(advert, now); });
+void Node::on_advert(std::size_t instance, const vrrp::HeardAdvert &advert, Instant now, base::Duration queued_for) {
+  if (frozen_) return backlog_.push_back({instance, advert, now});
+  handle(now, [&] { instances_[instance].on_advert(advert, now, queued_for); });
 }
 
 void Node::set_fault(const vrrp::Fault &fault, bool there, Instant now) {

@@ -95,7 +95,8 @@ class Node {
   void set_file(const std::string &file, int number, base::Instant now);
   void set_process(const std::string &process, bool runs, base::Instant now);
   void set_session(const std::string &session, base::BfdEvent event, base::Instant now);
-  void on_advert(std::size_t instance, const vrrp::HeardAdvert &advert, base::Instant now);
+  void on_advert(std::size_t instance, const vrrp::HeardAdvert &advert, base::Instant now,
+                 base::Duration queued_for = {});
   /// Adds or removes a further fault of all instances. It survives a restart of the daemon.
   void set_fault(const vrrp::Fault &fault, bool there, base::Instant now);
   /// Passes any other input to a router.
@@ -153,6 +154,7 @@ class Node {
   struct Backlog {
     std::size_t instance;
     vrrp::HeardAdvert advert;
+    base::Instant arrived;
   };
 
   template <class Input>
