@@ -122,6 +122,7 @@ void describe_config(Fields &fields, T &config, std::string_view preempt_delay_k
   fields("lower_priority_no_advert", config.lower_priority_no_advert);
   fields("higher_priority_send_advert", config.higher_priority_send_advert);
   fields("owner_ignore_adverts", config.owner_ignore_adverts);
+  fields("owner_starts_as_backup", config.owner_starts_as_backup);
   fields("timer_expired_backup", config.timer_expired_backup);
   fields("rival_priority", config.rival_priority);
   fields("announce", config.announce);

@@ -125,8 +125,8 @@ constexpr std::uint8_t default_priority = 100;
 constexpr auto instance_rows = std::to_array<Keyword>({
     name_row<I>("Name of the instance."),
     value("state", choice(states), {&read_state, member<&I::state>.write},
-          "MASTER disables nopreempt and preempt_delay, and implies priority 255 if no priority is set. The priorities "
-          "decide which node becomes master.",
+          "MASTER disables nopreempt and preempt_delay, and implies priority 255 if no priority is set. With "
+          "priority 255 it makes the instance master at its start; otherwise the priorities decide in an election.",
           "(MASTER with priority 255, else BACKUP)"),
     value("interface", interface_name(), member<&I::interface>,
           "Interface for sending and receiving adverts; required unless unicast_src_ip is set."),

@@ -40,6 +40,8 @@ RouterConfig router_config(const parser::VrrpInstance &instance) {
       .lower_priority_no_advert = instance.lower_prio_no_advert.value(),
       .higher_priority_send_advert = instance.higher_prio_send_advert.value(),
       .owner_ignore_adverts = instance.owner_ignore_adverts.value(),
+      .owner_starts_as_backup =
+          instance.priority == base::owner_priority && instance.state == parser::InitialState::backup,
       .timer_expired_backup = instance.nopreempt && instance.timer_expired_backup.has_value(),
       .rival_priority = base::Priority{instance.timer_expired_backup.value_or(254)},
       .announce = announce_policy(instance),

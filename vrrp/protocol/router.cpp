@@ -89,7 +89,8 @@ void Router::start(bool ready, bool faulted, Instant now, Effects &effects) {
   vars_.started = true;
   vars_.ready = ready;
   vars_.faulted = faulted;
-  const bool at_once = ready && !faulted && is_owner() && vars_.may_become_master && now >= vars_.startup_delay_ends;
+  const bool at_once =
+      ready && !faulted && starts_as_master() && vars_.may_become_master && now >= vars_.startup_delay_ends;
   if (!at_once) effects.push_back(RemoveAddresses{});
   apply_flags({.now = now, .effects = effects});
 }
@@ -228,10 +229,16 @@ bool Router::should_record(const HeardAdvert &advert, Instant now) const {
 
 // Init and fault.
 
+/// After a fault an owner waits like any other router, so that a link or a service that flaps does not move the VIPs.
+bool Router::skips_election(State from) const {
+  return starts_as_master() && (from == State::init || vars_.config.revision < 2);
+}
+
 void Router::begin(Step &step) {
-  if (is_owner() && vars_.may_become_master && !in_startup_delay(step)) return become_master(step, Why::owner);
+  const bool at_once = skips_election(vars_.state) && !in_startup_delay(step);
+  if (at_once && vars_.may_become_master) return become_master(step, Why::owner);
   become_backup(step, vars_.state == State::init ? Why::started : Why::recovered);
-  vars_.wants_master = is_owner() && !in_startup_delay(step);
+  vars_.wants_master = at_once;
 }
 
 void Router::enter_fault(Step &step) {
@@ -289,14 +296,14 @@ void Router::become_backup(Step &step, Why why) {
   vars_.listened = false;
   vars_.may_preempt = false;
   vars_.preempting.reset();
-  arm(Timer::master_down, std::max(step.now, vars_.startup_delay_ends) + first_wait(step), step);
+  arm(Timer::master_down, std::max(step.now, vars_.startup_delay_ends) + first_wait(from, step), step);
   explain(step, why, from);
   step.effects.push_back(Notify{Event::backup});
 }
 
 /// Returns how long a new backup waits before it takes over.
-Duration Router::first_wait(const Step &step) const {
-  return is_owner() && in_startup_delay(step) ? vars_.config.advert_interval : master_down_interval();
+Duration Router::first_wait(State from, const Step &step) const {
+  return skips_election(from) && in_startup_delay(step) ? vars_.config.advert_interval : master_down_interval();
 }
 
 /// `after_another` is true if a previous master may keep the VIPs a little longer.

@@ -62,7 +62,7 @@ class Router {
   std::optional<base::Instant> renewed() const;
 
   /// Implements vrrp_startup_delay; call it before start(). Adverts are ignored until `end`. From then on a backup
-  /// waits its master down interval, and an owner one advert interval, before it becomes master.
+  /// waits its master down interval before it becomes master, or one advert interval if it starts_as_master().
   void set_startup_delay(base::Instant end) { vars_.startup_delay_ends = end; }
 
   /// Staggers the adverts of routers that become master together, so that one busy moment of the host cannot delay them
@@ -123,6 +123,8 @@ class Router {
   void set_may_become_master(bool open);
   /// Returns whether this backup would have taken over, and has accepted no master since.
   bool wants_master() const { return vars_.wants_master; }
+  /// Returns whether it is an owner that becomes master at its start without an election.
+  bool starts_as_master() const { return is_owner() && !vars_.config.owner_starts_as_backup; }
   bool started() const { return vars_.started; }
   /// Goes from backup to master with the group. Ignored in other states.
   void join_master(base::Instant now, Effects &effects);
@@ -257,7 +259,8 @@ class Router {
   bool accepts_advert(const HeardAdvert &advert) const;
   bool is_owner() const { return vars_.priority == base::owner_priority; }
   bool in_startup_delay(const Step &step) const { return step.now < vars_.startup_delay_ends; }
-  base::Duration first_wait(const Step &step) const;
+  bool skips_election(State from) const;
+  base::Duration first_wait(State from, const Step &step) const;
 
   // Init and fault.
   void begin(Step &step);

@@ -44,6 +44,8 @@ struct RouterConfig {
   bool lower_priority_no_advert = false;     // lower_prio_no_advert
   bool higher_priority_send_advert = false;  // higher_prio_send_advert
   bool owner_ignore_adverts = false;         // only with priority 255
+  /// Priority 255 with `state BACKUP`: the router waits at its start like any other.
+  bool owner_starts_as_backup = false;
   /// After a stall a master listens before it advertises again (router_stall.cpp).
   bool timer_expired_backup = false;
   /// The argument of timer_expired_backup: the priority of the peer that would have taken over first.

@@ -17,7 +17,7 @@ bool is_announcement(const GroupEffect &effect) { return std::holds_alternative<
 
 bool is_master(const SyncGroup::Member &member) { return member.router->state() == State::master; }
 
-bool is_owner(const SyncGroup::Member &member) { return member.router->priority() == base::owner_priority; }
+bool starts_as_master(const SyncGroup::Member &member) { return member.router->starts_as_master(); }
 
 }  // namespace
 
@@ -266,9 +266,9 @@ void SyncGroup::set_all_may_become_master(bool open) {
   for (const auto &member : members_) member.router->set_may_become_master(open);
 }
 
-/// A group of owners becomes master without waiting.
+/// At its start a group of owners becomes master without waiting.
 void SyncGroup::open_for_owners() {
-  if (std::ranges::all_of(members_, is_owner)) set_all_may_become_master(true);
+  if (std::ranges::all_of(members_, starts_as_master)) set_all_may_become_master(true);
 }
 
 /// Returns whether at least one member is running, and all running members are master.

@@ -4,7 +4,7 @@
 /// effects of all members in order. After each call all members are in the same state:
 ///   * A member whose master down timer has expired becomes master only if all others are ready to. Then it goes first,
 ///     and the others follow in list order. Until then it stays backup, and remains ready until it accepts a master.
-///     Owners are ready from the start, so a group of owners becomes master at once.
+///     Owners in `state MASTER` are ready from the start, so a group of them becomes master at once.
 ///   * A member that loses to a better master, or steps down after a stall, takes all others to backup. They do not
 ///     resign, because another node is master.
 ///   * A member that steps down or has a fault makes all others resign too. The group is in fault while any member has
