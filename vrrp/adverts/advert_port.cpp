@@ -115,9 +115,16 @@ Advert AdvertPort::own_advert(base::Priority priority) const {
   return advert_of(owner_.plan, packed_addresses_, priority);
 }
 
+// If a resignation is lost, nobody has the VIPs for a master down interval. keepalived too counts its copies as one.
 void AdvertPort::send(base::Priority priority) {
+  const bool resigns = priority == base::resign_priority;
+  if (!std::exchange(has_resigned_, resigns) && resigns) ++owner_.counters.zero_priority_sent;
+  send_once(priority);
+  if (resigns) send_once(priority);
+}
+
+void AdvertPort::send_once(base::Priority priority) {
   ++owner_.counters.adverts_sent;
-  if (priority == base::resign_priority) ++owner_.counters.zero_priority_sent;
   if (!endpoint_ || mute_ || owner_.plan.key_problem) return;
   auto advert = own_advert(priority);
   HmacTrailer trailer;

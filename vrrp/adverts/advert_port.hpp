@@ -69,7 +69,7 @@ class AdvertPort final : private Endpoint::Subscriber {
   /// Returns why the socket could not be opened, such as "eth0: join multicast group: No buffer space available". The
   /// text is empty if the port has a socket or has no interface.
   std::string socket_error() const { return socket_error_.value_or({}); }
-  /// Queues an advert, which is sent at the end of this turn of the event loop.
+  /// Queues an advert, which is sent at the end of this turn of the event loop. A resignation is sent twice.
   void send(base::Priority priority);
   /// Returns the last AH sequence number, or 0 without AH.
   std::uint32_t sequence() const { return header_ ? header_->sequence() : 0; }
@@ -104,6 +104,7 @@ class AdvertPort final : private Endpoint::Subscriber {
   bool has_peer(const base::IpAddress &sender) const override;
   bool sends_from(const base::IpAddress &address) const override { return address == source_; }
   Advert own_advert(base::Priority priority) const;
+  void send_once(base::Priority priority);
   void send_to(const base::IpAddress &destination, const Advert &advert);
   const base::IpAddress &checksum_destination(const base::IpAddress &destination) const;
   void report(const base::SystemResult<void> &sent) override;
@@ -125,6 +126,8 @@ class AdvertPort final : private Endpoint::Subscriber {
   /// A peer uses the checksum of keepalived before 1.3.6.
   bool old_checksum_ = false;
   bool mute_ = false;
+  /// The last advert was a resignation.
+  bool has_resigned_ = false;
   /// The VIPs in wire format.
   std::vector<std::byte> packed_addresses_;
   /// Allocated when the first packet is rejected.

@@ -152,11 +152,22 @@ void InstanceDriver::set_health(const Health &evaluated, Instant now) {
   if (router_.in_graceful_stop() && std::ranges::none_of(health.faults, blocks_adverts, &Fault::reason)) return;
   const auto before = std::exchange(health_, health);
   on_new_health(before);
+  repeat_lost_resignation(now);
   apply(priority_input(health.priority, now));
   const RouterInput fault{.what = What::fault, .yes = !health.faults.empty(), .at = now};
   if (group_ != nullptr) return apply(fault);
   if (before.faults.empty() != health.faults.empty()) apply(fault);
   if (health.ready && !before.ready) apply({.what = What::ready, .at = now});
+}
+
+/// A master that loses its link cannot resign. It does so when it can send again, if its peers are still waiting for
+/// its adverts. Later, a resignation would only restart their skew time.
+void InstanceDriver::repeat_lost_resignation(Instant now) {
+  const auto &faults = health_.faults;
+  if (std::ranges::count(faults, FaultReason::interface_down, &Fault::reason) > 0) has_lost_link_ = true;
+  if (std::ranges::any_of(faults, blocks_adverts, &Fault::reason) || !std::exchange(has_lost_link_, false)) return;
+  const bool is_awaited = now < router_.earliest_takeover() && last_advert_at_ < router_.last_advertised();
+  if (router_.state() == State::fault && is_awaited) on_effect(SendAdvert{base::resign_priority});
 }
 
 void InstanceDriver::yield(Instant now) { apply({.what = What::yield, .why = Why::yielded, .at = now}); }

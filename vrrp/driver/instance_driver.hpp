@@ -119,6 +119,7 @@ class InstanceDriver {
 
   Health without_dip(Health health) const;
   bool refuses_successor(const HeardAdvert &advert, base::Instant now);
+  void repeat_lost_resignation(base::Instant now);
   void pass_on(const Effect &effect);
 
   InstancePlan plan_;
@@ -132,6 +133,8 @@ class InstanceDriver {
   std::optional<HeardAdvert> last_advert_;
   base::Instant last_advert_at_{};
   bool watches_advert_ = false;
+  /// The link has been down since adverts could last be sent.
+  bool has_lost_link_ = false;
   PeerHealth peers_;
   base::Rare<HeardAdvert> refused_successor_;
   ResetTracker reset_tracker_;

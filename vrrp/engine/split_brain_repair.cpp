@@ -9,11 +9,12 @@ namespace {
 /// A router that becomes master announces its VIPs within this time of its first advert.
 constexpr auto announcement_window = std::chrono::milliseconds{250};
 
-/// Returns whether the instance took over from a silent master and has now lost to a better one.
+/// Returns whether the instance has lost to a better master. However it became master, that one may have been a master
+/// for some time too.
 bool may_end_split_brain(const Instance &instance) {
   const auto &last = instance.last_decision();
   const bool lost = last && (last->why == Why::higher_priority || last->why == Why::higher_address);
-  return lost && instance.mastered_by() == Why::master_silent && instance.router().state() == State::backup;
+  return lost && instance.router().state() == State::backup;
 }
 
 /// Returns whether clients depend on an announcement of the winner, and an advert of ours would cause one.

@@ -445,8 +445,7 @@ void Router::resume(const RouterState &before, base::Instant now, Effects &effec
 }
 
 std::optional<base::Instant> Router::renewed() const {
-  if (vars_.state == State::master && vars_.phase == MasterPhase::normal)
-    return vars_.stall_deadline - peer_down_interval();
+  if (vars_.state == State::master && vars_.phase == MasterPhase::normal) return last_advertised();
   const auto due = deadline(Timer::master_down);
   return vars_.state == State::backup && due ? std::optional{*due - down_wait()} : std::nullopt;
 }

@@ -181,6 +181,9 @@ class Router {
   }
   /// Returns the current master; nothing in the states master and fault, and before the first advert.
   const std::optional<HeardAdvert> &master() const { return vars_.master; }
+  /// Returns when it last advertised as master, and when a peer can take over because no further advert has come.
+  base::Instant last_advertised() const { return vars_.stall_deadline - peer_down_interval(); }
+  base::Instant earliest_takeover() const { return vars_.stall_deadline; }
   base::Duration skew_time() const;
   base::Duration master_down_interval() const;
 

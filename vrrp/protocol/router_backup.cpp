@@ -21,6 +21,7 @@ void Router::await_lost(Step &step) {
 void Router::wait_skew_time(Why why, Step &step) {
   // A repeated resignation must not undo the shorter wait.
   if (vars_.resigned && is_taking_over_early()) return;
+  const bool is_repeated = vars_.resigned && !vars_.master_lost && vars_.config.revision >= 2;
   vars_.resigned = true;
   vars_.master_lost = why == Why::master_lost;
   vars_.awaits_other = false;
@@ -29,7 +30,7 @@ void Router::wait_skew_time(Why why, Step &step) {
   vars_.preempting.reset();
   arm(Timer::master_down, step.now + skew_time(), step);
   if (vars_.config.fast_failover) return take_over_early_after_resignation(why, step);
-  explain(step, why, vars_.state);
+  if (!is_repeated) explain(step, why, vars_.state);
 }
 
 void Router::follow(Step &step) {

@@ -90,7 +90,7 @@ void Router::send_scheduled(Step &step) {
 /// advert corrects that, each burst is followed by another, ten times as long after our last advert.
 void Router::announce_again(Step &step) {
   announce(vars_.config.announce.repeat, step);
-  const auto spoke = vars_.stall_deadline - peer_down_interval();
+  const auto spoke = last_advertised();
   const auto later = spoke + 10 * (step.due - spoke);
   if (vars_.next_burst && later > step.now && later < std::min(deadline_of(Timer::advert), *vars_.next_burst))
     return arm(Timer::announce_again, later, step);

@@ -22,8 +22,7 @@ using base::Instant;
 
 /// Returns by how much the next advert is overdue, at least.
 Duration Router::advert_delay(Instant now) const {
-  const auto last_advert = vars_.stall_deadline - peer_down_interval();
-  return std::max(now - last_advert - vars_.config.advert_interval, Duration::zero());
+  return std::max(now - last_advertised() - vars_.config.advert_interval, Duration::zero());
 }
 
 /// A backup with the default down_timer_adverts reports a near failover from this delay on.
