@@ -166,7 +166,7 @@ void HealthCheck::master(const InstanceStatus &instance) {
 
 void HealthCheck::backup(const InstanceStatus &instance) {
   for (const auto &router : instance.heard)
-    if (router.other_vips && instance.master && instance.master->address == router.address)
+    if (router.other_vips && !router.rejected && instance.master && instance.master->address == router.address)
       warn(Kind::vips_differ, fmt::format("the master {} advertises other VIPs than {} has here",
                                           router.address.to_string(), instance.name));
   const auto &vip = instance.stray_vip;
@@ -184,6 +184,10 @@ bool HealthCheck::is_master_of(const base::IpAddress &address) const {
 void HealthCheck::recent_trouble(const InstanceStatus &instance) {
   const auto &name = instance.name;
   if (!instance.refused.empty()) warn(Kind::kernel_error, fmt::format("{}: {}", name, instance.refused.front()));
+  for (const auto &router : instance.heard)
+    if (router.is_foreign() && router.is_current(now_))
+      warn(Kind::vrid_in_use, fmt::format("{} ignores {}, which uses VRID {} for other VIPs", name,
+                                          router.address.to_string(), instance.vrid.value()));
   if (instance.second_master) return;
   if (is_recent(instance.second_master_at))
     warn(Kind::past_split_brain, fmt::format("{} had a second master within the hour", name));

@@ -60,12 +60,15 @@ base::Expected<void, std::string> examine_host(const parser::Config &config, Evi
 }
 
 vrrp::ReportedState reported_state(const vrrp::InstanceStatus &status, double now) {
-  constexpr double max_age = 60;
   vrrp::ReportedState reported{status.state, status.state == vrrp::State::backup && status.master};
   reported.is_starting = status.state == vrrp::State::init || (status.waits && status.state == vrrp::State::backup);
-  for (const auto &router : status.heard)
-    if (router.rejected && now - router.at.value_or(0) < max_age)
+  for (const auto &router : status.heard) {
+    if (!router.rejected || !router.is_current(now)) continue;
+    if (router.is_foreign())
+      reported.ignored.push_back(router.address);
+    else
       reported.rejected.emplace_back(router.address, *router.rejected);
+  }
   return reported;
 }
 

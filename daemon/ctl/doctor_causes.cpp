@@ -62,6 +62,9 @@ std::string_view help_for(ProblemKind kind) {
     case ProblemKind::check_dropped:
     case ProblemKind::script_unusable: return "correct the cause, and run keepalivedctl reload";
     case ProblemKind::no_vip: return "add a virtual_ipaddress block, or no_virtual_ipaddress if that is intended";
+    case ProblemKind::vrid_in_use:
+      return "if that is another cluster, give this one a free virtual_router_id\n"
+             "if it is a peer, write the same virtual_ipaddress on all nodes";
     case ProblemKind::past_split_brain:
     case ProblemKind::near_failover: return "keepalivedctl events shows what happened";
     case ProblemKind::quorum_lost:
@@ -228,6 +231,7 @@ class CauseList {
       case ProblemKind::kernel_error: return diagnosis.has(FindingKind::adverts_do_not_leave);
       case ProblemKind::vips_differ:
         return diagnosis.has(FindingKind::vips_differ) || diagnosis.has(FindingKind::vrid_in_use);
+      case ProblemKind::vrid_in_use: return diagnosis.has(FindingKind::vrid_in_use);
       case ProblemKind::stray_vip: return diagnosis.has(FindingKind::stray_vip);
       default: return false;
     }

@@ -36,6 +36,11 @@ void AdvertPort::apply_plan() {
     trailer_ = std::make_unique<HmacAuth>(*plan.hmac, plan.peers.size());
 }
 
+void AdvertPort::resume(std::uint32_t sequence, std::span<const base::IpAddress> members) {
+  if (header_) header_->resume(sequence);
+  for (const auto &member : members) members_.add(member);
+}
+
 // The socket.
 
 SocketKey AdvertPort::key(const Binding &binding) const {
@@ -171,6 +176,7 @@ void AdvertPort::receive(Bytes packet, const Arrival &arrival) {
   Mismatch found;
   if (const auto reason = validate(*opened, found))
     return reject(*reason, arrival, theirs.size() > 0 && ours.size() > 0 && !theirs.shares_any(ours));
+  if (!members_.admit(owner_.plan, arrival.source, theirs)) return ignore_foreign(theirs, arrival);
   log_differences(found, *opened);
   const HeardAdvert advert{arrival.source, opened->advert.priority, opened->advert.interval};
   heard_.record(advert.sender, advert.priority, arrival.stamp, !theirs.has_same(ours));
@@ -227,11 +233,23 @@ std::optional<RejectReason> AdvertPort::validate(const Opened &opened, Mismatch 
   return trailer_->verify(opened.message, opened.advert.trailer, opened.arrival.source, wall_time());
 }
 
-void AdvertPort::reject(RejectReason reason, const Arrival &arrival, bool is_foreign) {
+void AdvertPort::count_rejected(RejectReason reason, const Arrival &arrival, bool is_foreign) {
   owner_.counters.count(reason);
   owner_.listener.on_rejected(reason, arrival, is_foreign);
   if (reason != RejectReason::own_packet) heard_.record_rejected(arrival.source, reason, arrival.stamp);
   owner_.counters.last_rejected = reason;
+}
+
+void AdvertPort::ignore_foreign(const AddressList &vips, const Arrival &arrival) {
+  count_rejected(RejectReason::address_list, arrival, true);
+  if (admit(RejectReason::address_list, arrival))
+    owner_.log.warning("({}) ignoring the adverts of {}: it uses VRID {} for {}, and for none of our VIPs",
+                       owner_.plan.name, arrival.source.to_string(), owner_.plan.router.vrid.value(),
+                       vips[0].to_string());
+}
+
+void AdvertPort::reject(RejectReason reason, const Arrival &arrival, bool is_foreign) {
+  count_rejected(reason, arrival, is_foreign);
   const auto suppressed = admit(reason, arrival);
   if (!suppressed) return;
   const auto &words = describe(reason).text;

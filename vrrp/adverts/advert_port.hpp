@@ -1,7 +1,7 @@
 /// Sends and receives the adverts of one instance: encoding, authentication, validation and counters.
 ///
 /// An advert that passes all checks goes to the listener. A rejected advert is counted, and logged once a minute for
-/// each reason.
+/// each reason. So is an advert of another cluster with the same VRID (driver/cluster_members.hpp).
 ///
 /// The port is muted while its interface is down. The kernel would queue unicast adverts for address resolution and
 /// send them when the link is back, so peers would get stale adverts and even stale resignations. The port therefore
@@ -24,6 +24,7 @@
 #include "vrrp/adverts/socket_pool.hpp"
 #include "vrrp/auth/auth_ah.hpp"
 #include "vrrp/auth/auth_hmac.hpp"
+#include "vrrp/driver/cluster_members.hpp"
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/protocol/advert.hpp"
 #include "vrrp/protocol/counters.hpp"
@@ -73,9 +74,9 @@ class AdvertPort final : private Endpoint::Subscriber {
   void send(base::Priority priority);
   /// Returns the last AH sequence number, or 0 without AH.
   std::uint32_t sequence() const { return header_ ? header_->sequence() : 0; }
-  void resume(std::uint32_t sequence) {
-    if (header_) header_->resume(sequence);
-  }
+  const ClusterMembers &members() const { return members_; }
+  /// Continues from the state of a previous process.
+  void resume(std::uint32_t sequence, std::span<const base::IpAddress> members);
   /// See AdvertSocket::receive_backlog.
   void receive_backlog(base::Instant now) {
     if (endpoint_) endpoint_->receive_backlog(now);
@@ -115,6 +116,8 @@ class AdvertPort final : private Endpoint::Subscriber {
   Expectation expectation(const Arrival &arrival) const;
   std::optional<RejectReason> validate(const Opened &opened, Mismatch &found);
   void reject(RejectReason reason, const Arrival &arrival, bool is_foreign);
+  void ignore_foreign(const AddressList &vips, const Arrival &arrival);
+  void count_rejected(RejectReason reason, const Arrival &arrival, bool is_foreign);
   std::optional<std::uint64_t> admit(RejectReason reason, const Arrival &arrival);
   void log_differences(const Mismatch &found, const Opened &opened);
 
@@ -135,6 +138,7 @@ class AdvertPort final : private Endpoint::Subscriber {
   /// The last send error. It is logged once, until a send succeeds again.
   base::Rare<std::string> send_error_;
   HeardRouters heard_;
+  ClusterMembers members_;
   base::Rare<std::string> socket_error_;
   /// Declared last, because its destructor sends the queued adverts.
   std::unique_ptr<Endpoint> endpoint_;

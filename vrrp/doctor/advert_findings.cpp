@@ -83,6 +83,10 @@ bool is_delivered(const ExaminedInstance &instance, const Observation &seen, con
   return seen.delivered.contains({instance.link, router.arrival.source, router.vrid});
 }
 
+bool is_ignored(const ExaminedInstance &instance, const SeenRouter &router) {
+  return instance.reported && std::ranges::count(instance.reported->ignored, router.arrival.source) > 0;
+}
+
 /// Examines the adverts of one router.
 class RouterCheck {
  public:
@@ -157,11 +161,15 @@ class RouterCheck {
            "it " + what);
   }
 
+  /// A router that the daemon ignores explains no outage, unless both clusters use the virtual MAC of the VRID.
   void report_vrid_in_use() {
-    report(FindingKind::vrid_in_use,
-           fmt::format("{} uses VRID {} on {} for {}, and for none of our VIPs", sender_, router_.vrid.value(),
-                       router_.link_name, router_.addresses.front().to_string()),
-           free_vrid_help() + "\nif it is a peer, write the same virtual_ipaddress on all nodes");
+    const bool is_harmless = is_ignored(instance_, router_) && instance_.vmacs.empty();
+    result_.add({.kind = FindingKind::vrid_in_use,
+                 .is_error = !is_harmless,
+                 .other = sender_,
+                 .text = fmt::format("{} uses VRID {} on {} for {}, and for none of our VIPs", sender_,
+                                     router_.vrid.value(), router_.link_name, router_.addresses.front().to_string()),
+                 .help = free_vrid_help() + "\nif it is a peer, write the same virtual_ipaddress on all nodes"});
   }
 
   std::string free_vrid_help() const {
@@ -321,7 +329,8 @@ void check_routers(const ExaminedInstance &instance, const Observation &seen, Di
 
 const SeenRouter *heard_master(const ExaminedInstance &instance, const Observation &seen) {
   const auto found = std::ranges::find_if(seen.routers, [&](const SeenRouter &router) {
-    if (!is_on_link(instance, router) || router.impostor || is_own_address(instance, router.arrival.source))
+    if (!is_on_link(instance, router) || router.impostor || is_own_address(instance, router.arrival.source) ||
+        is_ignored(instance, router))
       return false;
     return shared_vip(instance.plan, router) || (has_same_vrid(instance, router) && is_addressed_to(instance, router));
   });

@@ -46,6 +46,8 @@ struct ReportedState {
   std::vector<std::pair<base::IpAddress, std::string>> rejected{};
   /// It waits for its startup delay, its first checks or its link.
   bool is_starting = false;
+  /// The routers of other clusters with the same VRID, whose adverts it ignores.
+  std::vector<base::IpAddress> ignored{};
 
   bool operator==(const ReportedState &) const = default;
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "vrrp/driver/cluster_members.hpp"
 #include "vrrp/driver/plan_advert.hpp"
 #include "vrrp/protocol/advert.hpp"
 
@@ -50,6 +51,11 @@ bool accepts_adverts_of(const AdvertEndpoint &listener, const AdvertEndpoint &sp
   std::array<std::byte, max_advert_size> packet;
   const auto size = write_advert(speaker, from.router.priority, arrival.destination, packet);
   return read_advert(listener, std::span{packet}.first(size), arrival).has_value();
+}
+
+bool is_foreign_to(const AdvertEndpoint &listener, const AdvertEndpoint &speaker) {
+  const auto vips = packed_addresses(speaker.plan);
+  return is_foreign_advert(listener.plan, speaker.source, {speaker.plan.family, vips});
 }
 
 }  // namespace sempervivum::vrrp

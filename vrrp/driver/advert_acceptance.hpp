@@ -25,5 +25,8 @@ std::optional<HeardAdvert> read_advert(const AdvertEndpoint &listener, std::span
 
 /// Returns whether an instance accepts the adverts of an instance on another node.
 bool accepts_adverts_of(const AdvertEndpoint &listener, const AdvertEndpoint &speaker);
+/// Returns whether an instance that has not heard the speaker before takes it for another cluster
+/// (cluster_members.hpp).
+bool is_foreign_to(const AdvertEndpoint &listener, const AdvertEndpoint &speaker);
 
 }  // namespace sempervivum::vrrp

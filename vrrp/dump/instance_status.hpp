@@ -107,8 +107,13 @@ struct HeardStatus {
   std::optional<base::Priority> priority{};
   /// The reason why the advert was dropped. It is text because another version may have other reasons.
   std::optional<std::string> rejected{};
-  /// The last accepted advert listed other VIPs than the instance has.
+  /// The last advert listed other VIPs than the instance has, and was accepted or was dropped for that reason.
   bool other_vips = false;
+
+  /// Returns whether it is a router of another cluster with the same VRID, which the instance ignores.
+  bool is_foreign() const { return rejected && other_vips; }
+  /// Returns whether it was heard within a minute before `now`.
+  bool is_current(double now) const { return now - at.value_or(0) < 60; }
 };
 BOOST_DESCRIBE_STRUCT(HeardStatus, (), (address, at, priority, rejected, other_vips))
 

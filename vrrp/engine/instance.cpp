@@ -60,7 +60,7 @@ void Instance::set_initial_health(const Health &health, base::Instant now) {
 
 // For a member of a sync group, the group applies the health afterwards.
 void Instance::resume(const HandoverState::Instance &before, base::Instant now) {
-  port_.resume(before.sequence);
+  port_.resume(before.sequence, before.members);
   InstanceDriver::resume(before.memory, now);
   if (before.entered.count() != 0 && router().state() == before.memory.state)
     last_transition_ = std::chrono::duration<double>{before.entered}.count();
@@ -93,7 +93,8 @@ HandoverState::Instance Instance::handover_record() const {
           .memory = router().snapshot(),
           .sequence = port_.sequence(),
           .unsent = burst_.unsent(),
-          .entered = std::chrono::round<std::chrono::microseconds>(std::chrono::duration<double>{last_transition_})};
+          .entered = std::chrono::round<std::chrono::microseconds>(std::chrono::duration<double>{last_transition_}),
+          .members = port_.members().all()};
 }
 
 void Instance::on_new_health(const Health &before) {

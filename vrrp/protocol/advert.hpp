@@ -104,8 +104,8 @@ struct Arrival {
   Ipv4Header ip_header{};
 };
 
-/// The reason why a packet was rejected. address_count and address_list are warnings only. The table in advert.cpp has
-/// the counter name and the log text of each.
+/// The reason why a packet was rejected. address_count and address_list are warnings only, unless the advert is of
+/// another cluster. The table in advert.cpp has the counter name and the log text of each.
 enum class RejectReason : std::uint8_t {
   truncated,  // shorter than its headers or than its address count needs
   length,     // longer than expected, beyond Ethernet padding
@@ -125,8 +125,8 @@ enum class RejectReason : std::uint8_t {
   auth_ext_invalid_hmac,
   auth_ext_stale,   // its time differs from ours by more than the window
   auth_ext_replay,  // not newer than the sender's last
-  address_count,    // warning only: the number of addresses differs from ours
-  address_list,     // warning only: one of our addresses is missing
+  address_count,    // the number of addresses differs from ours
+  address_list,     // one of our addresses is missing, or all of them
   family,           // not the instance's address family
   kind,             // multicast where unicast is configured, or the other way
   unicast_source,   // not a configured peer

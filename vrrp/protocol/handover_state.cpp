@@ -23,6 +23,7 @@ constexpr std::string_view session_mark = "session";
 constexpr std::string_view several_mark = "has heard several routers";
 constexpr std::string_view unsent_mark = "has yet to announce";
 constexpr std::string_view entered_mark = "entered its state";
+constexpr std::string_view members_mark = "has shared a VIP with";
 constexpr std::string_view end_mark = "end";
 
 class Writer {
@@ -129,27 +130,35 @@ HandoverState::Instance read_instance(Reader &in) {
 }
 
 /// An empty field ends the addresses.
-void write(Writer &out, const UnsentAnnouncements &unsent) {
-  out.number(unsent.rounds);
-  for (const auto &address : unsent.addresses) out.text(address.to_string());
+void write(Writer &out, const std::vector<base::IpAddress> &addresses) {
+  for (const auto &address : addresses) out.text(address.to_string());
   out.text("");
 }
+
+std::vector<base::IpAddress> read_addresses(Reader &in) {
+  std::vector<base::IpAddress> addresses;
+  while (const auto address = in.address()) addresses.push_back(*address);
+  return addresses;
+}
+
+void write(Writer &out, const UnsentAnnouncements &unsent) { write(out.number(unsent.rounds), unsent.addresses); }
 
 UnsentAnnouncements read_unsent(Reader &in) {
   UnsentAnnouncements unsent;
   unsent.rounds = static_cast<unsigned>(in.number(1, std::numeric_limits<unsigned>::max()));
-  while (const auto address = in.address()) unsent.addresses.push_back(*address);
+  unsent.addresses = read_addresses(in);
   return unsent;
 }
 
 /// Reads a record that adds to an instance that was read earlier. Returns false for any other record.
 bool read_instance_addition(Reader &in, std::string_view mark, HandoverState &handover_state) {
-  constexpr std::array marks{peer_mark, listening_mark, several_mark, unsent_mark, entered_mark};
+  constexpr std::array marks{peer_mark, listening_mark, several_mark, unsent_mark, entered_mark, members_mark};
   if (std::ranges::find(marks, mark) == marks.end()) return false;
   const auto name = in.text();
   const base::Vrid vrid{static_cast<std::uint8_t>(in.number(1, 255))};
   auto unsent = mark == unsent_mark ? read_unsent(in) : UnsentAnnouncements{};
   const std::chrono::microseconds entered{mark == entered_mark ? in.number() : 0};
+  auto members = mark == members_mark ? read_addresses(in) : std::vector<base::IpAddress>{};
   const auto whose = std::ranges::find_if(handover_state.instances,
                                           [&](const auto &one) { return one.name == name && one.vrid == vrid; });
   if (whose == handover_state.instances.end()) return in.good();
@@ -157,6 +166,7 @@ bool read_instance_addition(Reader &in, std::string_view mark, HandoverState &ha
   if (mark == several_mark) whose->memory.heard_several = true;
   if (mark == unsent_mark) whose->unsent = std::move(unsent);
   if (mark == entered_mark) whose->entered = entered;
+  if (mark == members_mark) whose->members = std::move(members);
   if (mark == listening_mark) whose->memory.phase = MasterPhase::listening;
   return in.good();
 }
@@ -183,7 +193,7 @@ bool read_record(Reader &in, HandoverState &handover_state) {
 }
 
 void write_instance_flags(Writer &out, const HandoverState::Instance &instance) {
-  const auto &[name, vrid, memory, sequence, unsent, entered] = instance;
+  const auto &[name, vrid, memory, sequence, unsent, entered, members] = instance;
   if (memory.knows_peer) out.text(peer_mark).text(name).number(vrid.value());
   if (memory.phase == MasterPhase::listening) out.text(listening_mark).text(name).number(vrid.value());
 }
@@ -223,6 +233,9 @@ std::string encode(const HandoverState &handover_state) {
   for (const auto &instance : handover_state.instances)
     if (instance.entered.count() != 0)
       out.text(entered_mark).text(instance.name).number(instance.vrid.value()).number(instance.entered.count());
+  for (const auto &instance : handover_state.instances)
+    if (!instance.members.empty())
+      write(out.text(members_mark).text(instance.name).number(instance.vrid.value()), instance.members);
   return out.text(end_mark).take();
 }
 

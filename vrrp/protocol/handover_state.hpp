@@ -34,6 +34,8 @@ struct HandoverState {
     UnsentAnnouncements unsent{};
     /// When the state was entered, since 1970. It is zero from a release that does not send it.
     std::chrono::microseconds entered{};
+    /// The routers that have advertised one of its VIPs (driver/cluster_members.hpp).
+    std::vector<base::IpAddress> members{};
   };
 
   std::vector<Instance> instances;

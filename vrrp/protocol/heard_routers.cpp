@@ -15,7 +15,10 @@ void HeardRouters::record(const base::IpAddress &sender, base::Priority priority
 }
 
 void HeardRouters::record_rejected(const base::IpAddress &sender, RejectReason reason, std::chrono::nanoseconds at) {
-  if (auto *router = find_or_add(sender, at)) router->rejected = reason;
+  auto *router = find_or_add(sender, at);
+  if (router == nullptr) return;
+  router->rejected = reason;
+  router->other_vips = reason == RejectReason::address_list;
 }
 
 /// Returns the sender's entry, adding it if necessary; null if the advert is older than the entry it would overwrite.

@@ -26,7 +26,7 @@ struct HeardRouter {
   std::optional<base::Priority> priority{};
   /// The reason why the last advert was rejected, if it was.
   std::optional<RejectReason> rejected{};
-  /// The last accepted advert listed other VIPs than ours.
+  /// The last advert listed other VIPs than ours, and was accepted or was rejected for that reason.
   bool other_vips = false;
 };
 

@@ -165,7 +165,7 @@ void find_receivers(ClusterPlan &plan) {
   for (const auto &router : plan.routers)
     for (const auto &from : router)
       for (const auto &to : router)
-        if (from != to && accepts_adverts_of(speaker(to), speaker(from)))
+        if (from != to && accepts_adverts_of(speaker(to), speaker(from)) && !is_foreign_to(speaker(to), speaker(from)))
           plan.receivers[from.node][from.instance].push_back(to);
 }
 
