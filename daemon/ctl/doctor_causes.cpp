@@ -23,8 +23,15 @@ using vrrp::InstanceStatus;
 constexpr std::uint16_t http_port = 80;
 constexpr std::uint16_t https_port = 443;
 
-Rank rank_of(const vrrp::DoctorFinding &finding) {
+/// A router that the daemon ignores explains no outage, unless both clusters use the virtual MAC of the VRID.
+bool is_harmless_router(const std::string &router, const vrrp::ExaminedInstance &instance) {
+  return instance.reported && instance.vmacs.empty() &&
+         std::ranges::count(instance.reported->ignored, router, &base::IpAddress::to_string) > 0;
+}
+
+Rank rank_of(const vrrp::DoctorFinding &finding, const vrrp::ExaminedInstance &instance) {
   switch (finding.kind) {
+    case FindingKind::vrid_in_use: return is_harmless_router(finding.other, instance) ? Rank::other : Rank::seen;
     case FindingKind::adverts_do_not_leave:
     case FindingKind::not_heard_there:
     case FindingKind::address_in_use:
@@ -158,7 +165,7 @@ class CauseList {
     for (const auto &finding : diagnosis.findings) {
       if (finding.kind == FindingKind::adverts_do_not_leave && daemon_hangs()) continue;
       add({std::string{to_string(finding.kind)}, finding.is_error ? FindingLevel::error : FindingLevel::warning, name,
-           finding.text, finding.help, CauseSource::network, rank_of(finding)});
+           finding.text, finding.help, CauseSource::network, rank_of(finding, instance)});
       if (is_about_adverts(finding.kind)) symptoms_.two_masters.insert(name);
       if (!instance.vrids_with_same_vip.empty() &&
           (finding.kind == FindingKind::other_vrid || finding.kind == FindingKind::address_in_use))

@@ -55,6 +55,16 @@ std::string list_of(const AddressSet &addresses) {
   return text;
 }
 
+/// Returns whether each instance takes the other for another cluster with the same VRID.
+bool are_strangers(const Member &one, const Member &other) {
+  const auto ignores = [](const VrrpInstance &listener, const VrrpInstance &speaker) {
+    const auto advertised = advertised_set(speaker);
+    return listener.unicast_peer.empty() && !advertised.empty() &&
+           without(advertised, address_set(listener)) == advertised;
+  };
+  return ignores(*one.instance, *other.instance) && ignores(*other.instance, *one.instance);
+}
+
 /// Returns the line that configures the address.
 SourceSpan span_of_address(const Member &member, const base::IpAddress &address) {
   for (const auto *one : all_addresses(*member.instance))
@@ -111,9 +121,15 @@ class AddressComparison {
                          lacking.name());
     };
     const bool both = !missing.empty() && !more.empty();
-    const auto message = both              ? gone(missing, other, member) + "; " + gone(more, member, other)
-                         : missing.empty() ? gone(more, member, other)
-                                           : gone(missing, other, member);
+    const auto message =
+        are_strangers(member, other) && both
+            ? fmt::format(
+                  "{} has {} and {} has {}: they share no VIP, so each ignores the other's adverts and "
+                  "becomes master",
+                  other.name(), list_of(missing), member.name(), list_of(more))
+        : both            ? gone(missing, other, member) + "; " + gone(more, member, other)
+        : missing.empty() ? gone(more, member, other)
+                          : gone(missing, other, member);
     const auto place = more.empty() ? member.at("virtual_ipaddress") : span_of_address(member, *more.begin());
     const auto there = missing.empty() ? other.at("virtual_ipaddress") : span_of_address(other, *missing.begin());
     const auto advice = both              ? std::string{"give all nodes the same virtual addresses"}

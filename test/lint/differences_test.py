@@ -1,4 +1,4 @@
-"""Each difference from keepalived in PAGE has a reason there, and tests that test/lint/differences.tsv names."""
+"""Each difference from keepalived in PAGE has a reason and a cost there, and tests that test/lint/differences.tsv names."""
 
 import pathlib
 
@@ -6,13 +6,18 @@ import tree
 
 PAGE = pathlib.Path("contrib/docs/differences.md")
 TESTS = pathlib.Path("test/lint/differences.tsv")
-HEAD = ["what", "keepalived", "Sempervivum", "why"]
+HEAD = ["what", "keepalived", "Sempervivum", "why", "who could be worse off"]
 
 
 def rows():
     """The cells of each row of the tables, without their heads."""
     cells = [[cell.strip() for cell in line.strip("|").split(" | ")] for line in tree.lines(PAGE) if line.startswith("| ")]
     return [row for row in cells if row != HEAD]
+
+
+def unnoticeable():
+    """The subject of each item in the list of differences that have no row."""
+    return {line.removeprefix("* ").partition(": ")[0] for line in tree.lines(PAGE) if line.startswith("* ")}
 
 
 def listed_tests():
@@ -26,12 +31,12 @@ def has_test(path, name):
     return wanted in (tree.ROOT / path).read_text()
 
 
-def test_every_documented_difference_from_keepalived_has_a_reason():
-    assert [row[0] for row in rows() if len(row) != 4 or not row[3].strip(" |")] == []
+def test_every_documented_difference_from_keepalived_has_a_reason_and_a_cost():
+    assert [row[0] for row in rows() if len(row) != len(HEAD) or not all(cell.strip(" |") for cell in row)] == []
 
 
 def test_the_list_of_tests_covers_exactly_the_documented_differences():
-    assert {row[0] for row in rows()} == {difference for difference, _, _ in listed_tests()}
+    assert {row[0] for row in rows()} | unnoticeable() == {difference for difference, _, _ in listed_tests()}
 
 
 def test_every_test_listed_for_a_difference_exists():

@@ -79,11 +79,19 @@ Setup to_walk(std::string name, std::size_t members, std::array<std::uint8_t, 3>
           .depth = moves};
 }
 
+Setup with_timer_expired_backup(Setup setup) {
+  setup.name += ", with timer_expired_backup";
+  setup.timer_expired_backup = true;
+  return setup;
+}
+
 const std::array walked{
     to_walk("three nodes", 1, {150, 120, 100}),
     to_walk("three equal nodes with a sync group of three", 3, {100, 100, 100}),
     to_walk("three nodes with a sync group of two", 2, {150, 120, 100}),
     to_walk("an owner and two others", 1, {255, 120, 100}),
+    with_timer_expired_backup(to_walk("three nodes", 1, {150, 120, 100})),
+    with_timer_expired_backup(to_walk("three nodes with a sync group of two", 2, {150, 120, 100})),
 };
 
 enum class Kind : std::uint8_t { ordinary, failure, repair };

@@ -36,8 +36,10 @@ base::IpAddress address_of(std::size_t node) {
   return base::IpAddress{base::Family::ipv4, bytes};
 }
 
-vrrp::RouterConfig config_of(std::uint8_t priority) {
+vrrp::RouterConfig config_of(std::uint8_t priority, bool timer_expired_backup) {
   vrrp::RouterConfig config;
+  config.revision = vrrp::current_revision;
+  config.timer_expired_backup = timer_expired_backup;
   config.version = vrrp::Version::v3;
   config.priority = base::Priority{priority};
   config.advert_interval = interval;
@@ -213,14 +215,27 @@ void Model::on_effect(std::size_t node, std::size_t member, const vrrp::Effect &
   if (advert == nullptr) return;
   if (now_ < nodes_[node].listens_until[member])
     throw Violation{fmt::format("node {} speaks before it has listened", node)};
+  if (advert->priority != base::resign_priority) check_advert(node, member);
+  nodes_[node].has_heard_peer[member] = false;
   nodes_[node].last_sent[member] = now_;
   for (std::size_t to = 0; to < nodes_.size(); ++to)
     if (to != node && nodes_[to].is_up()) in_flight_.push_back({node, to, member, advert->priority.value()});
 }
 
+void Model::check_advert(std::size_t node, std::size_t member) const {
+  const bool has_successor = nodes_[node].has_heard_peer[member] && nodes_[node].knows_peer[member];
+  if (!setup_->timer_expired_backup && !is_owner(node) && is_overdue(node, member) && has_successor)
+    throw Violation{fmt::format("node {} advertises after a stall although a peer has taken over", node)};
+}
+
+/// Returns whether the member has the VIPs, and has been silent for as long as its peers wait.
+bool Model::is_overdue(std::size_t node, std::size_t member) const {
+  return nodes_[node].has_addresses[member] && now_ - nodes_[node].last_sent[member] >= peer_down_interval;
+}
+
 void Model::boot(std::size_t at) {
   auto &node = nodes_[at];
-  const auto config = config_of(setup_->priorities[at]);
+  const auto config = config_of(setup_->priorities[at], setup_->timer_expired_backup);
   node.routers.assign(setup_->members, Router{config, address_of(at)});
   drive(at, [&](SyncGroup &group, vrrp::GroupEffects &effects) { group.start(now_, effects); });
 }
@@ -228,15 +243,15 @@ void Model::boot(std::size_t at) {
 void Model::expire(const Move &move) {
   now_ = std::max(now_, next_deadline());
   const bool keeps = is_master(move.which) && !may_give_up(move.which);
-  if (defect_ == Defect::yields_alone && nodes_[move.which].listens_until[move.member]) inject_false_peer(move);
+  if (defect_ == Defect::yields_alone && is_overdue(move.which, move.member)) inject_false_peer(move);
   fire(move);
   if (keeps && !is_master(move.which))
     throw Violation{fmt::format("node {} gives up its addresses although it knows of nobody", move.which)};
 }
 
 bool Model::may_give_up(std::size_t at) const {
-  return setup_->priorities[at] != base::owner_priority.value() &&
-         std::ranges::any_of(nodes_[at].knows_peer, std::identity{});
+  const auto &evidence = setup_->timer_expired_backup ? nodes_[at].knows_peer : nodes_[at].has_heard_peer;
+  return !is_owner(at) && std::ranges::any_of(evidence, std::identity{});
 }
 
 /// Injected flaw: the node receives an advert from a master that does not exist.
@@ -280,12 +295,13 @@ void Model::deliver(const Packet &packet) {
   const bool better = packet.priority > ours || (packet.priority == ours && sender > address_of(packet.to));
   const bool was_master = router.state() == State::master;
   const bool listened = was_master && nodes_[packet.to].listens_until[packet.member] > now_;
+  const bool decides_later = !setup_->timer_expired_backup && is_overdue(packet.to, packet.member);
   record_advert(packet);
   if (defect_ == Defect::ignores_higher && was_master && better) return;
   drive(packet.to, [&](SyncGroup &group, vrrp::GroupEffects &effects) {
     group.on_advert(packet.member, {sender, base::Priority{packet.priority}, interval}, now_, effects);
   });
-  if (was_master && better && router.state() == State::master)
+  if (was_master && better && !decides_later && router.state() == State::master)
     throw Violation{fmt::format("node {} stays master although {} says {}", packet.to, packet.from, packet.priority)};
   if (listened && packet.priority != 0 && router.state() == State::master)
     throw Violation{fmt::format("node {} listened, hears {} and stays master", packet.to, packet.from)};
@@ -295,6 +311,7 @@ void Model::deliver(const Packet &packet) {
 void Model::record_advert(const Packet &packet) {
   auto &node = nodes_[packet.to];
   node.knows_peer[packet.member] = packet.priority != 0;
+  if (packet.priority != 0) node.has_heard_peer[packet.member] = true;
   auto &until = node.listens_until[packet.member];
   if (until && packet.priority == 0) until = std::min(*until, now_ + node.routers[packet.member].skew_time());
 }
@@ -330,11 +347,10 @@ void Model::wake(std::size_t at) {
   in_flight_.insert(in_flight_.end(), backlog.begin(), backlog.end());
   for (std::size_t member = 0; member < setup_->members; ++member) {
     const auto &router = node.routers[member];
-    const bool silent = router.state() == State::master && now_ - node.last_sent[member] >= peer_down_interval;
     // A master that is listening already starts again only if its timer is an interval late. That timer may be later
     // than listens_until, which is a lower bound.
     const bool overdue = now_ - router.deadline(Timer::advert).value_or(now_) >= interval;
-    if (silent && overdue && router.priority() != base::owner_priority)
+    if (setup_->timer_expired_backup && is_overdue(at, member) && overdue && !is_owner(at))
       node.listens_until[member] = now_ + router.master_down_interval();
   }
   for (std::size_t other = 0; other < nodes_.size(); ++other) lost_[at][other] = lost_[other][at] = true;
@@ -346,7 +362,7 @@ bool Model::may_serve(std::size_t node) const {
 
 std::uint8_t Model::priority_of(std::size_t node) const {
   const auto configured = setup_->priorities[node];
-  const bool lowered = nodes_[node].lowered && configured != base::owner_priority.value();
+  const bool lowered = nodes_[node].lowered && !is_owner(node);
   return static_cast<std::uint8_t>(lowered ? configured - weight : configured);
 }
 
@@ -388,6 +404,7 @@ void Model::check_pairs() {
   for (std::size_t one = 0; one < nodes_.size(); ++one) {
     for (std::size_t other = one + 1; other < nodes_.size(); ++other) {
       const bool both = is_master(one) && is_master(other);
+      if (both && (is_overdue(one, 0) || is_overdue(other, 0))) lost_[one][other] = lost_[other][one] = true;
       if (both && !lost_[one][other])
         throw Violation{fmt::format("nodes {} and {} are both master, and nothing was lost", one, other)};
       if (!both) lost_[one][other] = lost_[other][one] = false;

@@ -8,12 +8,16 @@
 /// After every move these invariants must hold, or apply() throws Violation:
 ///   * all members of a node are in the same state;
 ///   * exactly the masters hold the VIPs;
-///   * a master that received an advert from a better one is no longer master;
+///   * a master that received an advert from a better one is no longer master, or has its timer to decide after a
+///   stall;
 ///   * with no packet in flight, two nodes are both master only if a packet between them was lost, or one of them
 ///     stalled, since they were last not both master;
-///   * a master that stalled for longer than its peers' timeout sends nothing until it has been backup or has listened
-///     as long as a backup, unless it is the address owner; any advert makes it backup;
-///   * no timer, however late, makes a master without a known peer release its VIPs.
+///   * a master that stalled for longer than its peers' timeout does not advertise once it has received an advert,
+///     unless it is the address owner;
+///   * with timer_expired_backup it sends nothing until it has been backup or has listened as long as a backup, and any
+///     advert makes it backup;
+///   * no timer, however late, makes a master release its VIPs unless it has received an advert since it sent its own,
+///     or with timer_expired_backup unless it knows a peer.
 /// At the end of a run, settle() lets time pass without failures. Then there must be exactly one master, and no other
 /// node may have a higher priority.
 #pragma once
@@ -52,6 +56,7 @@ struct Setup {
   unsigned stalls = 0;
   /// Moves in a run.
   unsigned depth = 0;
+  bool timer_expired_backup = false;
 };
 
 enum class MoveKind : std::uint8_t { deliver, lose, expire, crash, restart, lower, raise, fault, clear, stall, wake };
@@ -99,6 +104,8 @@ class Model {
     std::array<std::optional<base::Instant>, max_members> listens_until{};
     /// The last advert that it received did not have priority 0.
     std::array<bool, max_members> knows_peer{};
+    /// It has received an advert with another priority than 0 since it sent its own.
+    std::array<bool, max_members> has_heard_peer{};
     vrrp::State group = vrrp::State::init;
     bool lowered = false;
     /// Whether its process is stalled, and the packets that arrived meanwhile.
@@ -131,6 +138,9 @@ class Model {
   void wake(std::size_t node);
   std::uint8_t priority_of(std::size_t node) const;
   bool is_master(std::size_t node) const;
+  bool is_overdue(std::size_t node, std::size_t member) const;
+  bool is_owner(std::size_t node) const { return setup_->priorities[node] == base::owner_priority.value(); }
+  void check_advert(std::size_t node, std::size_t member) const;
   bool may_give_up(std::size_t node) const;
   bool may_serve(std::size_t node) const;
 

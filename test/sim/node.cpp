@@ -86,7 +86,9 @@ void Node::stop_gracefully(Instant now) {
   disturb(now);
   // Its priority 0 advert may overtake an advert that is still in flight, and then has no effect.
   const bool last_is_heard = now - last_sent_ > scenario_->bounds.delay;
-  process_->moves = is_master() && !router().listens() && last_is_heard;
+  // The last advert of a master that it has just preempted may be in flight too, and looks like that of a successor.
+  const bool is_undisputed = now - master_since_ > 2 * scenario_->bounds.delay;
+  process_->moves = is_master() && !router().listens() && last_is_heard && is_undisputed;
   resigned_at_ = now;
   dispatch({.what = defect_ == Defect::releases_early ? What::stop : What::stop_gracefully,
             .event = vrrp::Event::stop,
@@ -193,18 +195,35 @@ void Node::wake(Instant now) {
   if (stall.timers_first) fire_timers(now);
   for (const auto &packet : stall.backlog) receive(packet, now);
   if (!stall.timers_first) fire_timers(now);
-  if (stalled_as_master) check_woken(knew_peer);
+  if (stalled_as_master && config_.timer_expired_backup && router().priority() != base::owner_priority)
+    check_listening(knew_peer);
+  else if (stalled_as_master)
+    check_woken(stall, now);
   if (follows && holds_vips()) violate("takes over after a stall although it was told of a master");
 }
 
-/// `knew_peer` is the state before the node processed what it had missed.
-void Node::check_woken(bool knew_peer) const {
+void Node::check_woken(const Stall &stall, Instant now) const {
+  const auto is_recent_advert = [&](const Packet &packet) {
+    const auto advert = read(packet);
+    return advert && advert->priority != base::resign_priority && now - packet.arrives < advert->interval * 3 / 2;
+  };
   const bool owner = router().priority() == base::owner_priority;
-  if (!owner && !outbox_.empty()) violate("speaks after a stall before it has listened");
-  if (!owner && knows_peer_ && holds_vips()) violate("is master after a stall although it knows of a peer");
+  const bool alone = stall.timers_first ? stall.backlog.empty() : std::ranges::none_of(stall.backlog, is_recent_advert);
+  if (owner || alone) {
+    if (!holds_vips()) violate("gives up its addresses after a stall although nobody has taken them");
+    if (last_sent_ != now) violate("does not advertise after a stall");
+  } else if (!stall.timers_first && is_recent_advert(stall.backlog.back())) {
+    if (holds_vips()) violate("is master after a stall although a peer has taken over");
+    if (last_sent_ == now) violate("advertises after a stall although a peer has taken over");
+  }
+}
+
+/// `knew_peer` is the state before the node processed what it had missed.
+void Node::check_listening(bool knew_peer) const {
+  if (!outbox_.empty()) violate("speaks after a stall before it has listened");
+  if (knows_peer_ && holds_vips()) violate("is master after a stall although it knows of a peer");
   const bool alone = !knew_peer && !knows_peer_ && last_heard_ < changed_at_;
-  if ((owner || alone) && !holds_vips())
-    violate("gives up its addresses after a stall although nobody can have taken them");
+  if (alone && !holds_vips()) violate("gives up its addresses after a stall although nobody can have taken them");
 }
 
 /// Whether the last advert came from a master to follow.
@@ -254,7 +273,7 @@ bool Node::process(const Packet &packet, Instant now) {
   knows_peer_ = heard->priority != base::resign_priority;
   if (knows_peer_) last_heard_ = now;
   expect_takeover(*heard, now);
-  on_advert(*heard, now);
+  on_advert(*heard, now, now - packet.arrives);
   return takes_part() || holds_vips();
 }
 
@@ -279,12 +298,12 @@ void Node::on_resignation(Instant now) {
   expected_takeover_ = ExpectedTakeover{now, own_skew(interval), interval};
 }
 
-void Node::on_advert(vrrp::HeardAdvert advert, Instant now) {
+void Node::on_advert(vrrp::HeardAdvert advert, Instant now, base::Duration queued_for) {
   if (defect_ == Defect::tie_break && advert.priority == router().priority())
     advert.sender = base::IpAddress::any(address_.family());
   if (defect_ == Defect::ignores_higher && is_master() && advert.priority > router().priority()) return;
   if (defect_ == Defect::releases_late && in_graceful_stop()) return;
-  machine_->on_advert(0, advert, now);
+  machine_->on_advert(0, advert, now, queued_for);
   check_step(now, 0);
 }
 
@@ -334,7 +353,7 @@ void Node::check_step(Instant now, unsigned expected_resignations) {
   if (process_->state != from) entered(from, now);
   const bool resigned = std::exchange(process_->resigned, runs && has_resigned());
   if (resigned && !process_->resigned) changed_at_ = now;
-  check_contract(from, resignations, resigned ? 0 : expected_resignations);
+  check_contract(from, resignations, resigned ? 0 : expected_resignations, now);
   if (runs) return update_maintenance(now);
   if (process_->moves) moved_at_ = now;
   crash(now);
@@ -355,6 +374,7 @@ unsigned Node::send(State from, Instant now) {
 
 void Node::send(base::Priority priority, Instant now) {
   last_sent_ = now;
+  if (priority != base::resign_priority) last_advertised_ = now;
   if (!has_source_) violate("speaks without an address of its own");
   if (is_cut_off()) return;
   trace_->line(now, "{} sends {}", name_, priority.value());
@@ -381,7 +401,7 @@ bool Node::takes_part() const {
          (router().state() == State::backup || router().state() == State::master);
 }
 
-void Node::check_contract(State from, unsigned resignations, unsigned expected_resignations) {
+void Node::check_contract(State from, unsigned resignations, unsigned expected_resignations, Instant now) {
   unsigned transitions = 0;
   bool found_itself_stalled = false;
   for (; decision_count_ < machine_->decisions().size(); ++decision_count_) {
@@ -396,7 +416,8 @@ void Node::check_contract(State from, unsigned resignations, unsigned expected_r
   const bool left_master = from == State::master && state != State::master && !found_itself_stalled;
   if (transitions != (from != state ? 1U : 0U) && !found_itself_stalled)
     violate("does not explain a transition exactly once");
-  if (resignations != (left_master || process_->resigned ? expected_resignations : 0U))
+  const bool repeats = from == State::fault && resignations == 1 && now - last_advertised_ < scenario_->bounds.down;
+  if (!repeats && resignations != (left_master || process_->resigned ? expected_resignations : 0U))
     violate("resigns when it should not, or the other way");
   if (process_->has_addresses != (state == State::master))
     violate("holds addresses without being master, or the other way");

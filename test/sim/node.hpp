@@ -1,7 +1,8 @@
 /// One daemon of vrrp/simulation with one instance, and the real codec between it and the network.
 ///
 /// Its contract is checked after every input: it holds the VIPs exactly while master, explains each transition exactly
-/// once, sends exactly one priority 0 advert when it resigns, and arms only the timers of its state.
+/// once, sends exactly one priority 0 advert when it resigns, and arms only the timers of its state. It may repeat
+/// that advert when its link returns soon after it was master.
 ///
 /// A node that loses its own address resigns from that address, and one without an address sends nothing. A node that
 /// can neither receive nor send is not master and does not try to be.
@@ -14,9 +15,10 @@
 ///
 /// A stalled process neither participates nor counts as master; it can only crash or wake up. After it has woken and
 /// handled its timers and sockets, in either order:
-///   * a master that was silent for longer than its peers' timeout has sent nothing, unless it is the address owner,
-///     and is backup if it knows of a peer;
-///   * if it knows of none, or is the owner, it is still master and has kept the VIPs;
+///   * a master that was silent for longer than its peers' timeout is backup and has sent nothing, if it first read the
+///     recent advert of a peer. If no advert had queued, or it is the address owner, it has kept the VIPs and
+///     advertised;
+///   * with timer_expired_backup such a master has sent nothing, and has kept the VIPs only if it knows of no peer;
 ///   * a backup that is an advert interval late for the first time, and had a queued advert from a master that it
 ///     accepts, follows that master.
 #pragma once
@@ -157,7 +159,8 @@ class Node {
   bool process(const Packet &packet, base::Instant now);
   void wake(base::Instant now);
   void fire_timers(base::Instant now);
-  void check_woken(bool knew_peer) const;
+  void check_woken(const Stall &stall, base::Instant now) const;
+  void check_listening(bool knew_peer) const;
   bool has_master_advert(const std::vector<Packet> &backlog) const;
   vrrp::Arrival arrival(const Packet &packet) const;
   std::optional<vrrp::HeardAdvert> read(const Packet &packet) const;
@@ -171,7 +174,7 @@ class Node {
   void expect_takeover(const vrrp::HeardAdvert &advert, base::Instant now);
   base::Duration own_skew(base::Duration interval) const;
   void on_resignation(base::Instant now);
-  void on_advert(vrrp::HeardAdvert advert, base::Instant now);
+  void on_advert(vrrp::HeardAdvert advert, base::Instant now, base::Duration queued_for = {});
   void configure(const vrrp::RouterConfig &config);
   void changed(base::Instant now);
   void disturb(base::Instant now);
@@ -181,7 +184,7 @@ class Node {
   unsigned send(vrrp::State from, base::Instant now);
   void send(base::Priority priority, base::Instant now);
   void entered(vrrp::State from, base::Instant now);
-  void check_contract(vrrp::State from, unsigned resignations, unsigned expected_resignations);
+  void check_contract(vrrp::State from, unsigned resignations, unsigned expected_resignations, base::Instant now);
   void check_timers() const;
   [[noreturn]] void violate(std::string_view what) const;
 
@@ -207,6 +210,8 @@ class Node {
   std::size_t decision_count_ = 0;
   base::Instant master_since_{};
   base::Instant last_sent_{};
+  /// When it last sent an advert that was no resignation.
+  base::Instant last_advertised_{};
   base::Instant moved_at_ = base::Instant::min();
   base::Instant resigned_at_{};
   base::Instant last_listened_{};

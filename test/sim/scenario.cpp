@@ -64,6 +64,7 @@ class ScenarioBuilder {
   void write_round();
   void write_storm();
   void write_isolated_stall();
+  void write_common_stall();
   void write_disturbance(base::Instant from, Duration length);
   Disturbance partition(base::Instant at);
   Disturbance reload(base::Instant at, std::size_t node);
@@ -121,6 +122,8 @@ RouterConfig ScenarioBuilder::choose_config() {
   config.advert_interval = random_.pick<Duration>(intervals_);
   config.down_timer_adverts = random_.chance(800) ? 3 : random_.between(2U, 5U);
   config.nopreempt = random_.chance(250);
+  config.timer_expired_backup = config.nopreempt && random_.chance(500);
+  config.owner_starts_as_backup = random_.chance(300);
   config.preempt_delay = random_.chance(200) ? config.advert_interval * random_.between(1U, 5U) : 0s;
   config.lower_priority_no_advert = random_.chance(200);
   config.higher_priority_send_advert = random_.chance(200);
@@ -265,7 +268,13 @@ void ScenarioBuilder::end_storm() {
 }
 
 void ScenarioBuilder::write_round() {
-  random_.chance(200) ? write_isolated_stall() : write_storm();
+  const auto kind = random_.below(10);
+  if (kind < 2)
+    write_isolated_stall();
+  else if (kind < 3)
+    write_common_stall();
+  else
+    write_storm();
   end_storm();
   now_ += scenario_.bounds.settled() + 3 * scenario_.bounds.interval;
 }
@@ -281,6 +290,18 @@ void ScenarioBuilder::write_isolated_stall() {
     scenario_.disturbances.push_back(stall(now_, left));
     now_ += 2 * bounds.down + random_.between(Duration{0}, bounds.down);
   }
+}
+
+/// All nodes stall together, as on one hypervisor, and wake within an advert interval of one another.
+void ScenarioBuilder::write_common_stall() {
+  const auto &bounds = scenario_.bounds;
+  now_ += bounds.settled();
+  const auto length = stall(now_, 0).length;
+  for (std::size_t node = 0; node < scenario_.nodes.size(); ++node) {
+    auto &own = scenario_.disturbances.emplace_back(stall(now_, node));
+    own.length = length + random_.between(Duration{0}, bounds.interval);
+  }
+  now_ += length + bounds.interval;
 }
 
 void ScenarioBuilder::write_storm() {

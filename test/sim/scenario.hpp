@@ -4,7 +4,7 @@
 /// Nodes crash, restart, stop (also gracefully), reload, step down, fail over manually, enter maintenance, stall or are
 /// partitioned; they lose their link, own address, socket or script; and BFD reports their master gone, rightly or not.
 /// In a calm the network is whole and undisturbed for long enough to settle. Instead of a storm there may be a period
-/// in which one node is alone and stalls.
+/// in which one node is alone and stalls, or in which all nodes stall together.
 #pragma once
 
 #include <cstddef>

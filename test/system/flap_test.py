@@ -21,8 +21,7 @@ read -t 0.02 nothing <> /run/lab/never
 echo "end $*" >> {CALLS}
 """
 FIFO_LINE = re.compile(r'INSTANCE "(\w+)" (\w+) (\d+)')
-# A master that was stalled long enough for a peer to take over listens first.
-MAY_FOLLOW = {"BACKUP": ("MASTER", "FAULT"), "MASTER": ("FAULT", "BACKUP"), "FAULT": ("BACKUP",)}
+MAY_FOLLOW = {"BACKUP": ("MASTER", "FAULT"), "MASTER": ("FAULT",), "FAULT": ("BACKUP",)}
 
 Event = collections.namedtuple("Event", "state priority")
 

@@ -81,10 +81,9 @@ def test_a_flood_is_logged_at_a_limited_rate(node, raw_sender):
 def test_a_different_address_list_causes_no_split_brain(node, raw_sender):
     """Since 2.3.3 keepalived reports such an advert and yet uses it; 2.2.7 dropped it."""
     master_of(node, V3)
-    raw_sender.send(frame(advert3(addrlist=[f"10.9.7.{number}" for number in range(1, 200)])))
-    node.lab.wait_adverts(3, "a")
-    assert node.daemon.exit_code is None
-    assert node.daemon.states()[:2] == ["BACKUP", "MASTER"]
+    raw_sender.send(frame(advert3(addrlist=[*(f"10.9.7.{number}" for number in range(1, 200)), V3.virtual_address])))
+    node.daemon.wait_logged("lost to 10.9.0.3")
+    assert node.daemon.logged("the VIPs in the adverts from 10.9.0.3 differ from ours")
 
 
 def test_a_spoofed_priority_0_advert_does_not_displace_the_master(node, raw_sender):

@@ -64,17 +64,6 @@ def test_a_refused_start_runs_no_notify_script(node):
     assert not node.namespace.path("/run/lab/notified").exists()
 
 
-def test_an_owner_whose_fault_ends_is_master_at_once(node):
-    node.namespace.write("/run/lab/healthy", "")
-    script = config.block("vrrp_script chk", 'script "/usr/bin/test -e /run/lab/healthy"', "interval 0.2")
-    owner = config.pair_instance(config.V3, 1, config.OWNER, config.block("track_script", "chk"))
-    node.start(config.whole(script, owner, globals_=("script_user root",))).wait_state("MASTER")
-    node.run("rm", "/run/lab/healthy")
-    node.daemon.wait_state("FAULT")
-    node.namespace.write("/run/lab/healthy", "")
-    node.daemon.wait_states(["MASTER", "FAULT", "MASTER"])
-
-
 def test_a_missing_configuration_is_reported(node):
     daemon = node.start(CONFIG, options=("-f", "/run/lab/none.conf", "-n", "-l"))
     assert daemon.wait_exit() == 6

@@ -170,7 +170,7 @@ def test_adverts_may_be_ten_milliseconds_apart(pair):
 
 
 @pytest.mark.known_problem("stall")
-def test_a_stalled_master_listens_before_it_advertises_again(stalled):
+def test_a_stalled_master_yields_to_the_peer_that_has_taken_over(stalled):
     """The peer took over during the stall; with nopreempt it must stay master."""
     stalled.converge("nopreempt")
     child = stalled.high.daemon.child()

@@ -164,9 +164,12 @@ def vip_added_on_one_node(pair):
 
 
 @outage(b="vrid-in-use", expected_text="uses VRID 51 on eth0 for 10.9.0.200")
-def vrid_of_another_cluster(pair):
-    pair.edit(pair.a, VIP, "10.9.0.200")
+def only_vip_changed_on_the_master(pair):
     pair.start()
+    pair.b.daemon.wait_logged("follows")
+    pair.edit(pair.a, VIP, "10.9.0.200")
+    pair.a.reload(pair.files[pair.a])
+    pair.b.daemon.wait_logged("differ from ours")
 
 
 @outage(a="strict-unreachable", b="strict-unreachable", expected_text="remove vrrp_strict")

@@ -36,7 +36,7 @@ def test_a_master_fails_over_when_stopped_and_preempts_when_restarted(pair):
     pair.settle(pair.low, pair.high)
     resigned = [advert for advert in pair.adverts(pair.high) if advert.priority == 0]
     taken = pair.adverts(pair.low)[0]
-    assert len(resigned) == 1
+    assert len(resigned) == (2 if pair.kinds[0] == "ours" else 1)
     assert 0 <= taken.stamp - resigned[0].stamp - pair.protocol.skew(LOW) < MARGIN * pair.slack
     pair.start(pair.high)
     pair.settle(pair.high, pair.low)

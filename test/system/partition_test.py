@@ -43,6 +43,20 @@ def test_the_master_that_stays_announces_again_after_a_partition(lab, node, peer
 
 
 @FAMILIES
+def test_a_split_brain_is_repaired_if_the_loser_had_taken_over_after_a_resignation(lab, node, peer, protocol):
+    converge(node, peer, protocol)
+    assert node.daemon.stop() == 0
+    peer.daemon.wait_logged("master resigned: taking over")
+    drop_adverts(peer, "input", "output")
+    node.start(config.pair(protocol, node.number, 200, ONE_BURST)).wait_state("MASTER")
+    lab.wait_adverts(8, node.name)
+    healed = lab.capture.adverts()[-1].stamp
+    peer.run("nft", "delete table inet partition")
+    peer.daemon.wait_logged(PROMPT)
+    lab.watch.until(lambda: lab.capture.announcements(protocol.virtual_address, healed, node.name), 5, "an announcement")
+
+
+@FAMILIES
 def test_a_master_that_is_preempted_sends_no_further_advert(lab, node, peer, protocol):
     peer.start(config.pair(protocol, peer.number, 100))
     peer.wait_holds(protocol.virtual_address)

@@ -46,14 +46,14 @@ def test_an_unweighted_script_causes_a_fault_until_it_succeeds(subject):
     subject.daemon.wait_states(["BACKUP", "MASTER", "FAULT", "BACKUP", "MASTER"])
 
 
-def test_entering_fault_sends_exactly_one_priority_0_advert(node):
+def test_entering_fault_sends_two_priority_0_adverts(node):
     set_health(node, True)
     node.start(tracking())
     node.wait_holds(ADDRESS)
     set_health(node, False)
     node.daemon.wait_state("FAULT")
     node.lab.watch.observe(0.3)
-    assert [advert.priority for advert in node.lab.capture.adverts()].count(0) == 1
+    assert [advert.priority for advert in node.lab.capture.adverts()].count(0) == 2
 
 
 def recording(result):

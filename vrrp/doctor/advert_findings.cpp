@@ -161,15 +161,11 @@ class RouterCheck {
            "it " + what);
   }
 
-  /// A router that the daemon ignores explains no outage, unless both clusters use the virtual MAC of the VRID.
   void report_vrid_in_use() {
-    const bool is_harmless = is_ignored(instance_, router_) && instance_.vmacs.empty();
-    result_.add({.kind = FindingKind::vrid_in_use,
-                 .is_error = !is_harmless,
-                 .other = sender_,
-                 .text = fmt::format("{} uses VRID {} on {} for {}, and for none of our VIPs", sender_,
-                                     router_.vrid.value(), router_.link_name, router_.addresses.front().to_string()),
-                 .help = free_vrid_help() + "\nif it is a peer, write the same virtual_ipaddress on all nodes"});
+    report(FindingKind::vrid_in_use,
+           fmt::format("{} uses VRID {} on {} for {}, and for none of our VIPs", sender_, router_.vrid.value(),
+                       router_.link_name, router_.addresses.front().to_string()),
+           free_vrid_help() + "\nif it is a peer, write the same virtual_ipaddress on all nodes");
   }
 
   std::string free_vrid_help() const {

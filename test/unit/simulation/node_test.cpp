@@ -38,6 +38,32 @@ TEST_CASE("a node configured from a file takes over, and yields to a higher prio
   CHECK(to_string(node.decisions().back().explanation) == "lost to 10.0.0.8: priority 101 > 100");
 }
 
+TEST_CASE("a master that has lost its link resigns when it is back, if its peers still wait for it") {
+  const Files files{{instance("priority 100")}};
+  const auto plans = files.plans();
+  Node node{plans[0].nodes[0].plan, {own}};
+  node.start(start);
+  // Its last advert is sent after 3.61 s.
+  run(node, start + 4s);
+  node.set_link("eth0", false, start + 4s);
+  node.outbox().clear();
+  SECTION("in time") {
+    node.set_link("eth0", true, start + 6500ms);
+    REQUIRE(node.outbox().size() == 1);
+    CHECK(node.outbox().front().priority == base::resign_priority);
+    CHECK(node.state(0) == State::backup);
+  }
+  SECTION("not if that would delay the takeover") {
+    node.set_link("eth0", true, start + 6700ms);
+    CHECK(node.outbox().empty());
+  }
+  SECTION("not if it has heard the next master") {
+    node.on_advert(0, {.sender = other, .priority = base::Priority{90}, .interval = 1s}, start + 5s);
+    node.set_link("eth0", true, start + 5s);
+    CHECK(node.outbox().empty());
+  }
+}
+
 TEST_CASE("a failing check changes the priority after fall runs") {
   const Files files{{script("weight -20\n fall 2") + instance("priority 100\n track_script { chk }")}};
   const auto plans = files.plans();

@@ -92,6 +92,17 @@ TEST_CASE("a master without a VIP is critical unless that is intended") {
   CHECK(verdict(page).starts_with("live ready WARNING"));
 }
 
+TEST_CASE("an instance names another cluster with its VRID for a minute after its last advert") {
+  auto page =
+      page_of("MASTER", R"(,"heard":[{"address":"10.0.0.9","rejected":"address list mismatch","other_vips":true}])");
+  auto &instance = page.instances.front();
+  instance.vrid = base::Vrid{51};
+  instance.heard.at(0).at = test::now - 59;
+  CHECK(verdict(page) == "live ready WARNING: VI_1 ignores 10.0.0.9, which uses VRID 51 for other VIPs");
+  instance.heard.at(0).at = test::now - 61;
+  CHECK(verdict(page) == "live ready OK");
+}
+
 TEST_CASE("a backup warns of its master's other VIPs, and of a VIP that it has itself") {
   const std::string heard = hears_a_master;
   CHECK(verdict(page_of("BACKUP", heard + R"(,"heard":[{"address":"10.0.0.7","other_vips":true}])")) ==

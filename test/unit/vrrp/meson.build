@@ -14,6 +14,7 @@ unit_tests += {'vrrp_core': {
     'protocol/restore_limit_test.cpp',
     'protocol/router_bench.cpp',
     'protocol/router_reload_test.cpp',
+    'protocol/router_stall_test.cpp',
     'protocol/router_test.cpp',
     'protocol/router_timing_test.cpp',
     'protocol/script_phase_test.cpp',
@@ -46,6 +47,7 @@ unit_tests += {'vrrp_doctor': {
 unit_tests += {'vrrp': {
   'sources': files(
     'adverts/incoming_test.cpp',
+    'driver/cluster_members_test.cpp',
     'engine/deferred_effects_test.cpp',
     'engine/state_counter_test.cpp',
     'kernel/link_settings_test.cpp',

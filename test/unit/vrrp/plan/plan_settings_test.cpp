@@ -73,6 +73,7 @@ const std::vector<Row> rows{
      [](auto &plan) { return plan.router.rival_priority == base::Priority{7}; }},
     {"", "nopreempt\n thread_timer_expired 7",
      [](auto &plan) { return plan.router.rival_priority == base::Priority{7}; }},
+    {"", "nopreempt\n timer_expired_backup", [](auto &plan) { return plan.router.timer_expired_backup; }},
     {"", "native_ipv6", [](auto &) { return true; }},
 };
 

@@ -135,6 +135,15 @@ TEST_CASE("settings for rival masters and checksums reach the plan") {
   CHECK(plan.old_checksum == OldChecksum::never);
 }
 
+TEST_CASE("timer_expired_backup needs nopreempt") {
+  CHECK_FALSE(instance_of(one_address + "timer_expired_backup\n").router.timer_expired_backup);
+}
+
+TEST_CASE("priority 255 starts as backup only with state BACKUP") {
+  CHECK(instance_of(one_address + "priority 255\nstate BACKUP\n").router.owner_starts_as_backup);
+  CHECK_FALSE(instance_of(one_address + "priority 255\n").router.owner_starts_as_backup);
+}
+
 TEST_CASE("global delays reach the plan") {
   const auto plan = plan_of(
       "global_defs {\n vrrp_startup_delay 2.5\n vrrp_delay_after_boot 60\n log_unknown_vrids\n}\n"

@@ -55,6 +55,13 @@ TEST_CASE("the end of a switchover names the command") {
   CHECK(to_string(decision) == "maintenance on: 10.0.0.8 is master now with priority 102");
 }
 
+TEST_CASE("a stall is named with its length, if that is known") {
+  auto decision = because(Why::stalled_master);
+  CHECK(to_string(decision) == "process stalled: staying master");
+  decision.stall = std::chrono::milliseconds{4309};
+  CHECK(to_string(decision) == "process stalled for at least 4.30 s: staying master");
+}
+
 TEST_CASE("the stored names of the reasons do not change") {
   std::string names;
   for (std::size_t why = 0; why < why_count; ++why) names += std::string{reason_name(static_cast<Why>(why))} + " ";
@@ -64,7 +71,7 @@ TEST_CASE("the stored names of the reasons do not change") {
         "stalled woke_late awaiting_group group_faulted group_left group_lost inherited near_failover stalled_alone "
         "no_other_master stalled_owner awaiting_successor stopped_for_successor stopped_without_successor master_lost "
         "switched_over released_by_force master_left checks_first resigned_short_skew lost_short_skew fell_short_skew "
-        "fell_whole_skew successor_fails ");
+        "fell_whole_skew successor_fails stalled_master stalled_backup ");
 }
 
 TEST_CASE("every decision has a unique text with all placeholders filled in") {

@@ -163,7 +163,7 @@ void Bench::on_advert(const std::vector<std::string> &words) {
   const HeardAdvert advert{.sender = address(words.at(1)),
                            .priority = base::Priority{static_cast<std::uint8_t>(std::stoi(words.at(2)))},
                            .interval = duration(words.size() > 3 ? words[3] : "1000")};
-  router_.on_advert(advert, now_, effects_);
+  router_.on_advert(advert, now_, effects_, duration(words.size() > 4 ? words[4] : "0"));
 }
 
 }  // namespace sempervivum::vrrp::test

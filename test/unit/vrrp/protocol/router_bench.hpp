@@ -3,7 +3,7 @@
 ///
 /// Inputs, separated by "; ":
 ///     start | start unready | start faulted | ready | fault | clear
-///     hear ADDRESS PRIORITY [INTERVAL_MS]
+///     hear ADDRESS PRIORITY [INTERVAL_MS [QUEUED_FOR_MS]]
 ///     wait MS                  only moves the clock
 ///     expire TIMER [LATE_MS]   moves the clock to the timer's deadline, or later;
 ///                              adverts that are due before that are sent in time

@@ -2,34 +2,17 @@
 
 #include "catch.hpp"
 #include "router_bench.hpp"
+#include "router_rows.hpp"
 
 namespace router_test {
 
 using namespace sempervivum;
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
+using namespace sempervivum::vrrp::test::rows;
 
 namespace {
 
-struct Row {
-  const char *what;
-  Tweak tweak;
-  std::string_view given;
-  std::string_view input;
-  std::string_view expected;
-};
-
-void check(const Row &row) {
-  INFO(row.what);
-  Bench bench{row.tweak};
-  bench.run(row.given);
-  CHECK(bench.run(row.input) == row.expected);
-}
-
-constexpr std::string_view mastering = "start; expire master_down";
-
-void as_owner(RouterConfig &config) { config.priority = base::owner_priority; }
-void not_preempting(RouterConfig &config) { config.nopreempt = true; }
 void preempting_late(RouterConfig &config) { config.preempt_delay = std::chrono::seconds{10}; }
 
 // Priority 100, version 2: skew 156/256 s = 609.375 ms, master down interval 3609.375 ms.
@@ -42,6 +25,12 @@ const std::vector<Row> start_rows{
      "-addresses; master_down@3609.38; started INIT>BACKUP; notify backup"},
     {"an owner is master at once", as_owner, "", "start",
      "send 255; +addresses; announce 5; advert@1000; announce_again@20; owner INIT>MASTER; notify master"},
+    {"but not in state BACKUP",
+     [](RouterConfig &config) {
+       as_owner(config);
+       config.owner_starts_as_backup = true;
+     },
+     "", "start", "-addresses; master_down@3003.91; started INIT>BACKUP; notify backup"},
     {"a router whose script has not reported stays in init", {}, "", "start unready", "-addresses"},
     {"so does an owner", as_owner, "", "start unready", "-addresses"},
     {"it goes on when the script reports",
@@ -68,11 +57,11 @@ const std::vector<Row> backup_rows{
      "expire master_down",
      "send 100; +addresses; announce 5; advert@4609.38; announce_again@8609.38; master_silent BACKUP>MASTER; "
      "notify master"},
-    {"a late wake-up is no different",
+    {"a slightly late wake-up is no different",
      {},
      "start",
-     "expire master_down 500",
-     "send 100; +addresses; announce 5; advert@5109.38; announce_again@9109.38; master_silent BACKUP>MASTER; "
+     "expire master_down 200",
+     "send 100; +addresses; announce 5; advert@4809.38; announce_again@8809.38; master_silent BACKUP>MASTER; "
      "notify master"},
     {"a better master is followed",
      {},
@@ -118,7 +107,12 @@ const std::vector<Row> backup_rows{
      "start; hear 10.0.0.8 102; wait 1000",
      "hear 10.0.0.8 0",
      "master_down@1609.38; master_resigned BACKUP>BACKUP"},
-    {"so is one that BFD does not reach any more",
+    {"its second resignation is not reported again",
+     {},
+     "start; hear 10.0.0.8 102; wait 1000; hear 10.0.0.8 0",
+     "hear 10.0.0.8 0",
+     "master_down@1609.38"},
+    {"a master that BFD does not reach any more is replaced as quickly",
      {},
      "start; hear 10.0.0.8 102; wait 1000",
      "lose",
@@ -198,7 +192,7 @@ const std::vector<Row> preempt_delay_rows{
 const std::vector<Row> master_rows{
     {"adverts follow their schedule", {}, mastering, "expire advert", "send 100; advert@5609.38"},
     {"a late one does not move it", {}, mastering, "expire advert 300", "send 100; advert@5609.38"},
-    {"missed ones are left out, not made up for", {}, mastering, "expire advert 1500", "send 100; advert@6609.38"},
+    {"missed ones are left out, not made up for", {}, mastering, "expire advert 1400", "send 100; advert@6609.38"},
     {"a better rival wins without a reply",
      {},
      mastering,
@@ -268,125 +262,6 @@ const std::vector<Row> master_rows{
      "-addresses; -advert; -announce_again; master_down@3003.91; higher_address MASTER>BACKUP; notify backup"},
 };
 
-/// It has heard of a peer, which is silent now.
-constexpr std::string_view after_a_peer = "start; hear 10.0.0.8 102; expire master_down";
-
-const std::vector<Row> stall_rows{
-    {"a master that was silent for less than its peers' timeout continues",
-     {},
-     after_a_peer,
-     "expire advert 2007",
-     "send 100; advert@7609.38"},
-    {"one that was silent for longer listens first",
-     {},
-     after_a_peer,
-     "expire advert 2008",
-     "-addresses; -announce_again; master_down@10226.8; stalled MASTER>BACKUP; notify backup"},
-    {"whatever it hears of first",
-     {},
-     "start; expire master_down; wait 3008",
-     "hear 10.0.0.8 99",
-     "-addresses; -advert; -announce_again; master_down@10226.8; stalled MASTER>BACKUP; notify backup; "
-     "preempting BACKUP>BACKUP"},
-    {"a better master too",
-     {},
-     "start; expire master_down; wait 3008",
-     "hear 10.0.0.8 102",
-     "-addresses; -advert; -announce_again; master_down@10226.8; stalled MASTER>BACKUP; notify backup; "
-     "master_down@10226.8; following BACKUP>BACKUP"},
-    {"it stops without an advert",
-     {},
-     "start; expire master_down; wait 3008",
-     "stop",
-     "-addresses; -advert; -announce_again; master_down@10226.8; stalled MASTER>BACKUP; notify backup; "
-     "-master_down; stopped BACKUP>INIT; notify stop"},
-    {"and goes to fault without an advert",
-     {},
-     "start; expire master_down; wait 3008",
-     "fault",
-     "-addresses; -advert; -announce_again; master_down@10226.8; stalled MASTER>BACKUP; notify backup; "
-     "-master_down; faulted BACKUP>FAULT; notify fault"},
-    {"timer_expired_backup sets the assumed timeout of the peers",
-     [](RouterConfig &config) { config.rival_priority = base::Priority{100}; }, after_a_peer, "expire advert 2600",
-     "send 100; advert@7609.38"},
-    {"a reply to a rival counts as a sent advert",
-     {},
-     "start; expire master_down; wait 900; hear 10.0.0.8 99",
-     "expire advert 2500",
-     "send 100; advert@7609.38"},
-    {"alone it is master again after an election",
-     {},
-     "start; hear 10.0.0.8 102; expire master_down; expire advert 2008",
-     "expire master_down",
-     "send 100; +addresses; announce 5; advert@11226.8; announce_again@15226.8; master_silent BACKUP>MASTER; "
-     "notify master"},
-};
-
-// Master at 3609.38, awake again at 6617.38: it listens until 10226.8.
-constexpr std::string_view awake_alone = "start; expire master_down; expire advert 2008";
-
-const std::vector<Row> stall_without_peer_rows{
-    {"a master that knows of no peer listens with its addresses",
-     {},
-     mastering,
-     "expire advert 2008",
-     "-announce_again; advert@10226.8; stalled_alone MASTER>MASTER"},
-    {"nor is a peer known that has resigned",
-     {},
-     "start; hear 10.0.0.8 102; hear 10.0.0.8 0; expire master_down",
-     "expire advert 2008",
-     "-announce_again; advert@7226.75; stalled_alone MASTER>MASTER"},
-    {"it goes on when nobody was heard",
-     {},
-     awake_alone,
-     "expire advert",
-     "send 100; announce 5; advert@11226.8; announce_again@15226.8; no_other_master MASTER>MASTER"},
-    {"and is as it was before",
-     {},
-     "start; expire master_down; expire advert 2008; expire advert",
-     "expire advert",
-     "send 100; advert@12226.8"},
-    {"it follows a better one as a backup would",
-     {},
-     awake_alone,
-     "hear 10.0.0.8 102",
-     "-addresses; -advert; master_down@10226.8; stalled MASTER>BACKUP; notify backup; master_down@10226.8; "
-     "following BACKUP>BACKUP"},
-    {"and waits for its turn beside a lower one",
-     {},
-     awake_alone,
-     "hear 10.0.0.8 99",
-     "-addresses; -advert; master_down@10226.8; stalled MASTER>BACKUP; notify backup; preempting BACKUP>BACKUP"},
-    {"under nopreempt it follows that too", not_preempting, awake_alone, "hear 10.0.0.8 99",
-     "-addresses; -advert; master_down@10226.8; stalled MASTER>BACKUP; notify backup; master_down@10226.8; "
-     "following BACKUP>BACKUP"},
-    {"a resignation shortens the wait to the skew time", {}, awake_alone, "hear 10.0.0.8 0", "advert@7226.75"},
-    {"stopped while listening, it sends nothing",
-     {},
-     awake_alone,
-     "stop",
-     "-addresses; -advert; master_down@10226.8; stalled MASTER>BACKUP; notify backup; -master_down; "
-     "stopped BACKUP>INIT; notify stop"},
-    {"nor in a fault",
-     {},
-     awake_alone,
-     "fault",
-     "-addresses; -advert; master_down@10226.8; stalled MASTER>BACKUP; notify backup; -master_down; "
-     "faulted BACKUP>FAULT; notify fault"},
-    {"nor when it is to step down",
-     {},
-     awake_alone,
-     "yield",
-     "-addresses; -advert; master_down@10226.8; stalled MASTER>BACKUP; notify backup"},
-    {"a second stall makes it listen anew",
-     {},
-     awake_alone,
-     "expire advert 1000",
-     "advert@14836.1; stalled_alone MASTER>MASTER"},
-    {"an owner goes on, and announces what a peer may have announced", as_owner, "start", "expire advert 2008",
-     "announce 5; announce_again@3028; stalled_owner MASTER>MASTER; send 255; advert@4000"},
-};
-
 constexpr auto stopping = "start; expire master_down; stop_gracefully; wait 100";
 
 const std::vector<Row> graceful_stop_rows{
@@ -428,12 +303,6 @@ const std::vector<Row> graceful_stop_rows{
      "-addresses; -advert; stopped_for_successor MASTER>INIT; notify stop"},
     {"its priority does not matter any more", {}, stopping, "priority 50", ""},
     {"a backup ends at once", {}, "start", "stop_gracefully", "-master_down; stopped BACKUP>INIT; notify stop"},
-    {"and so does a master that listens after a stall",
-     {},
-     awake_alone,
-     "stop_gracefully",
-     "-addresses; -advert; master_down@10226.8; stalled MASTER>BACKUP; notify backup; -master_down; "
-     "stopped BACKUP>INIT; notify stop"},
 };
 
 void without_garp_repeat(RouterConfig &config) { config.announce.delay = base::Duration::zero(); }
@@ -518,8 +387,14 @@ const std::vector<Row> fault_rows{
      "start faulted; wait 1000",
      "clear",
      "master_down@4609.38; recovered FAULT>BACKUP; notify backup"},
-    {"an owner recovers to master", as_owner, "start faulted", "clear",
-     "send 255; +addresses; announce 5; advert@1000; announce_again@20; owner FAULT>MASTER; notify master"},
+    {"so does an owner", as_owner, "start faulted", "clear",
+     "master_down@3003.91; recovered FAULT>BACKUP; notify backup"},
+    {"which obeys preempt_delay",
+     [](RouterConfig &config) {
+       as_owner(config);
+       preempting_late(config);
+     },
+     "start faulted; clear", "hear 10.0.0.8 100", "preempt_delay@10000; master_down@3003.91; following BACKUP>BACKUP"},
     {"it stops without an advert", {}, "start faulted", "stop", "stopped FAULT>INIT; notify stop"},
     {"and stops once", {}, "start faulted; stop", "stop", ""},
 };
@@ -533,8 +408,6 @@ TEST_CASE("a backup handles adverts and timers") { check(GENERATE(from_range(bac
 TEST_CASE("a backup with preempt_delay waits before it preempts") { check(GENERATE(from_range(preempt_delay_rows))); }
 TEST_CASE("a master handles adverts and timers") { check(GENERATE(from_range(master_rows))); }
 TEST_CASE("a master announces its VIPs") { check(GENERATE(from_range(announce_rows))); }
-TEST_CASE("a router that has a peer recovers from a stall") { check(GENERATE(from_range(stall_rows))); }
-TEST_CASE("a master without a peer recovers from a stall") { check(GENERATE(from_range(stall_without_peer_rows))); }
 TEST_CASE("a new master repeats its GARPs after the former master has yielded") {
   check(GENERATE(from_range(garp_repeat_rows)));
 }

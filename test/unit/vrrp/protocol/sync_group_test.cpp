@@ -15,6 +15,7 @@ using namespace sempervivum::vrrp::test;
 namespace {
 
 void plain(RouterConfig &) {}
+void listening(RouterConfig &config) { config.timer_expired_backup = true; }
 void as_owner(RouterConfig &config) { config.priority = base::owner_priority; }
 
 struct Row {
@@ -35,6 +36,7 @@ void check(const Row &row) {
 }
 
 const std::vector<Tweak> pair{plain, plain};
+const std::vector<Tweak> listening_pair{listening, listening};
 constexpr std::string_view mastering = "start; expire a master_down; expire b master_down";
 
 const std::vector<Row> start_rows{
@@ -132,22 +134,29 @@ const std::vector<Row> master_rows{
      "b send 100; b +addresses; b master_silent BACKUP>MASTER; b notify master; a send 100; a +addresses; "
      "a master_silent BACKUP>MASTER; a notify master; group notify master",
      "MASTER MASTER"},
-    {"a stalled member that knows of a peer makes all backup, without adverts", pair,
-     "start; hear a 10.0.0.8 102; expire a master_down; expire b master_down; expire a master_down",
+    {"a member that has stalled stays master", pair, mastering, "expire a advert 3000",
+     "a stalled_master MASTER>MASTER; a send 100", "MASTER MASTER"},
+    {"but does not advertise if another member has found a successor", pair,
+     "start; expire a master_down; expire b master_down; wait 4000; hear b 10.0.0.8 102", "expire a advert",
+     "b -addresses; b stalled MASTER>BACKUP; b notify backup; b following BACKUP>BACKUP; a -addresses; "
+     "a group_lost MASTER>BACKUP; a notify backup; group notify backup",
+     "BACKUP BACKUP"},
+    {"with timer_expired_backup a stalled member that knows of a peer makes all backup, without adverts",
+     listening_pair, "start; hear a 10.0.0.8 102; expire a master_down; expire b master_down; expire a master_down",
      "expire a advert 3000",
      "a -addresses; a stalled MASTER>BACKUP; a notify backup; b -addresses; b stalled MASTER>BACKUP; "
      "b notify backup; group notify backup",
      "BACKUP BACKUP"},
-    {"one that knows of none listens as master", pair, mastering, "expire a advert 3000",
+    {"one that knows of none listens as master", listening_pair, mastering, "expire a advert 3000",
      "a stalled_alone MASTER>MASTER", "MASTER MASTER"},
-    {"with another that knows of one it is backup", pair,
+    {"with another that knows of one it is backup", listening_pair,
      "start; hear b 10.0.0.8 102; expire a master_down; expire b master_down; expire a master_down; "
      "expire a advert 3000",
      "expire b advert",
      "b -addresses; b stalled MASTER>BACKUP; b notify backup; a -addresses; a stalled MASTER>BACKUP; "
      "a notify backup; group notify backup",
      "BACKUP BACKUP"},
-    {"an advert for one member ends the listening of all", pair,
+    {"an advert for one member ends the listening of all", listening_pair,
      "start; expire a master_down; expire b master_down; expire a advert 3000; expire b advert", "hear b 10.0.0.8 102",
      "b -addresses; b stalled MASTER>BACKUP; b notify backup; b following BACKUP>BACKUP; a -addresses; "
      "a stalled MASTER>BACKUP; a notify backup; group notify backup",
@@ -170,13 +179,12 @@ const std::vector<Row> master_rows{
     {"a member that can no longer receive does not wait", pair,
      "start; expire a master_down; expire b master_down; stop_gracefully; wait 100", "fault b",
      "b -addresses; b stopped_without_successor MASTER>INIT; b notify stop", "MASTER INIT"},
-    {"all owners that recover are masters at once",
+    {"owners that recover wait as backups",
      {as_owner, as_owner},
      "start a faulted",
      "clear a",
-     "a send 255; a +addresses; a owner FAULT>MASTER; a notify master; b send 255; b +addresses; "
-     "b owner FAULT>MASTER; b notify master; group notify master",
-     "MASTER MASTER"},
+     "a recovered FAULT>BACKUP; a notify backup; b recovered FAULT>BACKUP; b notify backup; group notify backup",
+     "BACKUP BACKUP"},
 };
 
 std::size_t announcing_members(const GroupEffects &effects) {

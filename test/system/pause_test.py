@@ -1,0 +1,106 @@
+"""A pause of a node, as in a snapshot, moves a VIP only if a peer has taken over meanwhile."""
+
+import dataclasses
+import re
+
+import pytest
+from keepalivedctl import CTL, ctl, ctl_beside
+
+from lab import config
+
+# With this interval a busy machine does not look like a pause.
+PROTOCOL = dataclasses.replace(config.V3, interval=0.5)
+ADDRESS = PROTOCOL.virtual_address
+PAUSE = 3
+STALLED = r"process stalled for at least ([\d.]+) s"
+
+
+@pytest.fixture
+def nodes(lab, binaries):
+    return [lab.node(name, binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])}) for name in ("high", "low")]
+
+
+def converge(high, low, *lines):
+    high.start(config.pair(PROTOCOL, high.number, 150, *lines)).wait_state("MASTER")
+    low.start(config.pair(PROTOCOL, low.number, 50, *lines)).wait_logged("follows")
+
+
+def pause(*nodes):
+    """The nodes continue in this order."""
+    for node in nodes:
+        node.daemon.freeze()
+    nodes[0].lab.watch.observe(PAUSE)
+    for node in nodes:
+        node.daemon.thaw()
+
+
+def assert_stall_is_named(node, shortest):
+    node.daemon.wait_logged(STALLED)
+    assert float(re.search(STALLED, node.daemon.logged(STALLED))[1]) >= shortest
+    node.lab.watch.poll(lambda: re.search(STALLED, ctl(node, "events")[1]), 5, "the stall in the events")
+
+
+def test_the_last_node_keeps_its_vip_through_a_pause(lab, nodes):
+    high, low = nodes
+    converge(high, low)
+    high.daemon.kill()
+    low.wait_holds(ADDRESS)
+    changes = len(low.addresses.changes)
+    pause(low)
+    lab.wait_adverts(3, low.name)
+    assert low.daemon.states() == ["BACKUP", "MASTER"] and len(low.addresses.changes) == changes
+    assert_stall_is_named(low, PAUSE - 2 * PROTOCOL.interval)
+
+
+@pytest.mark.parametrize("order", (1, -1), ids=("master first", "backup first"))
+def test_a_pause_of_both_nodes_moves_no_vip(lab, nodes, order):
+    high, low = nodes
+    converge(high, low, "nopreempt")
+    pause(*nodes[::order])
+    lab.wait_adverts(5, high.name)
+    assert high.daemon.states() == ["BACKUP", "MASTER"] and low.daemon.states() == ["BACKUP"]
+
+
+@pytest.mark.known_problem("stall")
+def test_a_paused_master_yields_to_the_peer_that_has_taken_over(lab, nodes):
+    high, low = nodes
+    converge(high, low, "nopreempt")
+    high.daemon.freeze()
+    low.wait_holds(ADDRESS)
+    lab.wait_adverts(2, low.name)
+    lab.capture.clear()
+    high.daemon.thaw()
+    high.wait_lacks(ADDRESS)
+    lab.wait_adverts(5, low.name)
+    assert not lab.capture.adverts(node=high.name) and not lab.capture.announcements(node=high.name)
+    assert_stall_is_named(high, 3 * PROTOCOL.interval)
+
+
+@pytest.mark.parametrize("end", ("stop", "kill"))
+def test_a_paused_master_stays_if_its_successor_is_gone_again(lab, nodes, end):
+    high, low = nodes
+    converge(high, low, "nopreempt")
+    high.daemon.freeze()
+    low.wait_holds(ADDRESS)
+    getattr(low.daemon, end)()
+    lab.watch.observe(2 * PROTOCOL.interval)
+    high.daemon.thaw()
+    lab.wait_adverts(3, high.name)
+    assert high.daemon.states() == ["BACKUP", "MASTER"] and high.holds(ADDRESS)
+
+
+def test_with_timer_expired_backup_a_paused_master_listens_first(lab, nodes):
+    high, low = nodes
+    converge(high, low, "nopreempt", "timer_expired_backup")
+    high.daemon.kill()
+    low.wait_holds(ADDRESS)
+    pause(low)
+    low.daemon.wait_states(["BACKUP", "MASTER", "BACKUP", "MASTER"], 10)
+
+
+def test_a_paused_backup_names_its_own_stall(lab, nodes):
+    high, low = nodes
+    converge(high, low)
+    pause(low)
+    assert_stall_is_named(low, PAUSE - 2 * PROTOCOL.interval)
+    assert low.daemon.states() == ["BACKUP"] and not low.daemon.logged("near failover")

@@ -1,0 +1,71 @@
+"""Another cluster with the same VRID takes nothing from ours, and a peer with other VIPs stays a peer."""
+
+import json
+import signal
+
+import pytest
+from keepalivedctl import CTL, ctl, ctl_beside
+
+from lab import config
+from lab.daemon import OPTIONS
+
+PROTOCOL = config.V3
+ADDRESS, OTHER = PROTOCOL.virtual_address, "10.9.0.200"
+
+
+@pytest.fixture
+def nodes(lab, binaries):
+    return [lab.node(name, binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])}) for name in ("high", "low", "other")]
+
+
+def with_other_vip(number, priority, protocol=PROTOCOL):
+    return config.pair(protocol, number, priority).replace(ADDRESS, OTHER)
+
+
+@pytest.mark.parametrize("priority", (50, 200))
+def test_a_pair_fails_over_beside_another_cluster_with_its_vrid(nodes, priority):
+    high, low, other = nodes
+    other.start(with_other_vip(3, priority)).wait_state("MASTER")
+    high.start(config.pair(PROTOCOL, 1, 150, "nopreempt"))
+    high.wait_holds(ADDRESS)
+    low.start(config.pair(PROTOCOL, 2, 100, "nopreempt")).wait_logged("follows 10.9.0.1")
+    high.daemon.kill()
+    low.wait_holds(ADDRESS)
+    assert other.holds(OTHER) and not low.daemon.logged("split brain|follows 10.9.0.3")
+
+
+def test_the_log_health_and_doctor_name_the_other_router(lab, nodes):
+    high, _, other = nodes
+    other.start(with_other_vip(3, 200)).wait_state("MASTER")
+    high.start(config.pair(PROTOCOL, 1, 150)).wait_state("MASTER")
+    lab.wait_adverts(5, other.name)
+    assert sum(f"ignoring the adverts of 10.9.0.3: it uses VRID 51 for {OTHER}" in line for line in high.daemon.log) == 1
+    status, output, _ = ctl(high, "health")
+    assert status == 1 and "VI_1 ignores 10.9.0.3, which uses VRID 51 for other VIPs" in output
+    assert ctl(high, "health", "ready")[0] == 0
+    (instance,) = json.loads(ctl(high, "show", "--json")[1])["instances"]
+    assert instance["counters"]["rejected"]["address list mismatch"] >= 5
+    findings = json.loads(ctl(high, "doctor", "--json")[1])["findings"]
+    assert [one["name"] for one in findings] == ["vrid-in-use"] and "10.9.0.3" in findings[0]["text"]
+
+
+def test_a_peer_whose_only_vip_changes_is_still_followed_after_a_handover(lab, nodes):
+    high, low, _ = nodes
+    options = (*OPTIONS, "--handover")
+    high.start(config.pair(PROTOCOL, 1, 150)).wait_state("MASTER")
+    first = low.start(config.pair(PROTOCOL, 2, 100), options)
+    first.wait_logged("follows")
+    high.reload(with_other_vip(1, 150))
+    first.wait_logged("differ from ours")
+    first.signal(signal.SIGTERM)
+    first.wait_parent_exit()
+    low.start(config.pair(PROTOCOL, 2, 100), options).wait_logged("resumed as BACKUP")
+    low.daemon.wait_logged("differ from ours")
+    assert not first.logged("ignoring the adverts") and not low.daemon.logged("ignoring the adverts")
+
+
+def test_a_unicast_peer_is_followed_whatever_its_vips(nodes):
+    high, low, _ = nodes
+    unicast = config.PROTOCOLS[4]
+    high.start(with_other_vip(1, 150, unicast)).wait_state("MASTER")
+    low.start(config.pair(unicast, 2, 100)).wait_logged("follows 10.9.0.1")
