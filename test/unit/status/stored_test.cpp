@@ -25,10 +25,11 @@ TEST_CASE("the handover state of each release is read, and written as it was") {
   const auto text = data_file("stored/" + release + ".handover");
   const auto state = vrrp::decode_handover_state(text).value();
   REQUIRE(state.instances.size() == 2);
-  const auto &[name, vrid, master, sequence, unsent, entered] = state.instances[0];
+  const auto &[name, vrid, master, sequence, unsent, entered, members] = state.instances[0];
   CHECK((name == "WEB" && vrid.value() == 51 && sequence == 77));
   CHECK(unsent == vrrp::UnsentAnnouncements{});
   CHECK(entered.count() == 0);
+  CHECK(members.empty());
   CHECK(master.state == State::master);
   CHECK(master.deadlines[0] == base::Instant{1h + 1s});
   const auto &backup = state.instances[1].memory;
@@ -102,6 +103,16 @@ TEST_CASE("the report of each release replays, although its texts have been rewo
   REQUIRE(switchover != report.decisions.end());
   switchover->text = "stepped down of its own accord with priority 130";
   CHECK(ctl::replay_report(report).unreproduced.size() == 1);
+}
+
+TEST_CASE("a report of 8759a178 replays by that release's rules for a stall and for priority 255") {
+  std::istringstream input{data_file("stored/8759a178.report")};
+  const auto report = ctl::read_report(input).value();
+  CHECK(report.damaged == 0);
+  const auto result = ctl::replay_report(report);
+  CHECK(result.unreproduced.empty());
+  CHECK(std::ranges::count(result.decisions, "stalled_alone", &daemon::EventRecord::reason) >= 1);
+  CHECK(std::ranges::count(result.decisions, "owner", &daemon::EventRecord::reason) == 2);
 }
 
 TEST_CASE("a replay compares the name of a reason, and not its text") {
