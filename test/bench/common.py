@@ -26,11 +26,12 @@ DAEMON_CPU, OBSERVER_CPU = 0, 1
 
 
 def options(description, events, extend=lambda parser: None):
-    """`extend` adds a bench's own options to the parser."""
+    """`events` is None for a bench without --events. `extend` adds a bench's own options to the parser."""
     parser = argparse.ArgumentParser(description=description)
     parser.add_argument("--daemon", default=str(ROOT / "build/daemon/keepalived"), help="our daemon")
     keepalived.add_option(parser)
-    parser.add_argument("--events", type=int, default=events, help="how many events of each kind")
+    if events is not None:
+        parser.add_argument("--events", type=int, default=events, help="how many events of each kind")
     parser.add_argument("--json", type=pathlib.Path, help="where the figures go")
     parser.add_argument("--anyway", action="store_true", help="measure although the machine is busy")
     extend(parser)

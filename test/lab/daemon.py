@@ -6,7 +6,7 @@ import re
 import signal
 import subprocess
 
-from .namespace import children, signal_each, status_of
+from .namespace import children, descendants, signal_each, status_of
 
 BINARY = "/run/lab/keepalived"
 CONFIG = "/run/lab/keepalived.conf"
@@ -96,6 +96,14 @@ class Daemon:
         parent = self.pid
         if parent is not None:
             signal_each((parent,), number)
+
+    def signal_all(self, number):
+        """Signals the parent and everything below it, scripts too. `nsenter` suspends itself with the parent, so any
+        signal but SIGSTOP resumes it."""
+        if self.exit_code is None:
+            signal_each(descendants(self._process.pid), number)
+            if number != signal.SIGSTOP:
+                self._process.send_signal(signal.SIGCONT)
 
     def reload(self):
         self.signal(signal.SIGHUP)

@@ -62,11 +62,17 @@ def send(endpoint, request, address):
         pass  # no neighbour entry, or nobody there: the answer will be missing
 
 
-def probe(address, period):
+def open_socket(address):
+    """Returns a socket for requests to that address, and their ICMP type."""
     family, protocol, kind = ((socket.AF_INET6, socket.IPPROTO_ICMPV6, ECHO_REQUEST_6) if ":" in address else
                               (socket.AF_INET, socket.IPPROTO_ICMP, ECHO_REQUEST))
     endpoint = socket.socket(family, socket.SOCK_RAW, protocol)
     endpoint.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 0)
+    return endpoint, kind
+
+
+def probe(address, period):
+    endpoint, kind = open_socket(address)
     sequence, due = 0, time.monotonic()
     while True:
         send(endpoint, echo_request(sequence, kind), address)

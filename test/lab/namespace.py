@@ -96,8 +96,12 @@ class Namespace:
         with network_of(self.pid):
             yield
 
-    def close(self):
+    def end(self):
+        """Ends all processes in here, and does not wait for that. The first process must not be suspended."""
         self._holder.stdin.close()
+
+    def close(self):
+        self.end()
         self._holder.stdout.close()
         self._holder.wait(timeout=30)
 
@@ -126,6 +130,11 @@ def children(pid):
                 for child in (task / "children").read_text().split()]
     except GONE:
         return []
+
+
+def descendants(pid):
+    """The processes below `pid`, each before its children."""
+    return [one for child in children(pid) for one in (child, *descendants(child))]
 
 
 def status_of(pid):
