@@ -229,11 +229,13 @@ def trace_step():
 
 # The twin's cases: a quick selection, and the full set.
 TWIN, TWIN_LONG = 50, 2000
+# Its cases with virtual servers. They need no IPVS, because a stand-in replaces the kernel's table.
+TWIN_BALANCE = 100
 
 
-def twin_step(count):
-    return counting_step(f"beside keepalived, {count:,} seeds",
-                         [ROOT / "test/twin/twin", "--whole", "--jobs", "24", "--seeds", "0", str(count)])
+def twin_step(count, *options, name="beside keepalived"):
+    return counting_step(f"{name}, {count:,} seeds",
+                         [ROOT / "test/twin/twin", "--whole", "--jobs", "24", "--seeds", "0", str(count), *options])
 
 
 # How many combinations of test/faults take about two minutes.
@@ -310,6 +312,7 @@ def long_steps():
     yield from build_steps(SANITIZED)
     yield tidy_step("--all")
     yield twin_step(TWIN_LONG)
+    yield twin_step(TWIN_BALANCE, "--balance", name="virtual servers")
     yield faults_step("injected failures")
     built = build_step(CLANG)
     yield built
@@ -332,7 +335,7 @@ def long_steps():
     yield pytest_step("long system tests", "system", "-n", WORKERS[RELEASE], "-m", "long", *system_options(RELEASE))
     for machine in IN_MACHINES:
         yield vm_step(*machine)
-    for bench in ("failover", "start", "reload", "config", "growth", "vips", "scale", "checkers", "bfd"):
+    for bench in ("failover", "pairs", "start", "reload", "config", "growth", "vips", "scale", "checkers", "bfd"):
         yield namespace_step(f"bench {bench}", [ROOT / "test/bench" / bench])
 
 

@@ -1,24 +1,21 @@
 """Compares two runs of a case, using the table of intended differences."""
 
-import csv
-import dataclasses
 import difflib
 import ipaddress
 import pathlib
 import re
+from collections.abc import Callable
 
-from configuration import Line, instances, parse, sync_instance
+from configuration import instances, parse, sync_instance
 from generate import Case
 from host import Checkpoint, head
+from outcome import Finding, Outcome
 from rules import violations
+from table import OURS, RULE, STATE, THEIRS, UNREPORTED, Explanation, state_text
 
-TABLE = pathlib.Path(__file__).with_name("differences.tsv")
-OURS, THEIRS, RULE = "ours", "keepalived", "RULE"
 # The result of checking a file is compared regardless of which configuration runs.
 TEST = "-t ends with"
 POSSESSIONS = ("virtual_ipaddress", "virtual_ipaddress_excluded", "virtual_routes", "virtual_rules")
-# A value for `line` in the table. It matches only the lines of instances whose states differ.
-STATE = "STATE"
 # keepalived's dump marks a route so if it has missed the kernel's message about it: after a reload, if the kernel
 # refused it, or if another instance has it too.
 UNRECOGNISED = " [installed ifindex 0]"
@@ -26,74 +23,80 @@ UNRECOGNISED = " [installed ifindex 0]"
 DELETED_LINK = re.compile(r"Name = (\S+)\n +index = 0 \(deleted\)")
 
 
-@dataclasses.dataclass(frozen=True)
-class Explanation:
-    """`whose` line it is, or "any"; both patterns must be found."""
+class Excuses:
+    """Applies the table to the checkpoints of one run, in order. `used` names the rows that have excused something."""
 
-    name: str
-    whose: str
-    line: re.Pattern[str]
-    run: re.Pattern[str]
-    reason: str
+    def __init__(self, known: list[Explanation]) -> None:
+        self.used: set[str] = set()
+        self._known = known
+        self._run = ""
+        self._before: set[tuple[str, str]] = set()
+        self._now: set[tuple[str, str]] = set()
+
+    def advance(self, run: str) -> None:
+        """Begins the next checkpoint; `run` is the case up to it."""
+        self._run, self._before, self._now = run, self._now, set()
+
+    def has_row(self, whose: str, text: str) -> bool:
+        rows = {row.name for row in self._known if row.excuses(whose, text, self._run)}
+        self.used |= rows
+        return bool(rows)
+
+    def covers(self, whose: str, text: str, follows_from_state: bool = False) -> bool:
+        """An excused difference stays excused for as long as it lasts."""
+        if follows_from_state or (whose, text) in self._before or self.has_row(whose, text):
+            self._now.add((whose, text))
+        return (whose, text) in self._now
 
 
-@dataclasses.dataclass(frozen=True)
-class Finding:
-    """`kind` is what findings of one cause have in common."""
-
-    step: int
-    event: str
-    text: str
-
-    @property
-    def kind(self) -> str:
-        return re.sub(r"[0-9a-f:]*:[0-9a-f:]+|\d+(\.\d+)*", "N", self.text)
-
-    def __str__(self) -> str:
-        return f"{self.step}. {self.event}: {self.text}"
-
-
-def explanations() -> list[Explanation]:
-    with TABLE.open() as lines:
-        rows = csv.reader((line for line in lines if not line.startswith("#")), delimiter="\t", quoting=csv.QUOTE_NONE)
-        return [Explanation(name, whose, re.compile(line), re.compile(run, re.S), reason) for name, whose, line, run, reason in rows]
+def run_text(case: Case, step: int, configuration: str) -> str:
+    """Returns what a row's `run` is searched in: the options, the first and the running file, and the events so far."""
+    return "\n".join([*case.options, case.configuration, configuration, *map(str, case.events[:step + 1])])
 
 
 def evaluate(case: Case, ours: list[Checkpoint], theirs: list[Checkpoint], bare: list[Checkpoint],
-             known: list[Explanation]) -> list[Finding]:
+             known: list[Explanation]) -> Outcome:
     """Checks the rules, then compares with keepalived as long as that obeys the rules and runs the same file."""
     found = []
     comparable = True
     called: dict[str, set[str]] = {}
-    excused: set[str] = set()
+    excuses = Excuses(known)
     for step, (here, there, host) in enumerate(zip(ours, theirs, bare)):
-        run = "\n".join([*case.options, case.configuration, here.configuration, *map(str, case.events[:step + 1])])
-        moved = differing_instances_pattern(here, there)
-        is_known = lambda whose, text: explained(whose, text, run, moved, known)
+        excuses.advance(run_text(case, step, here.configuration))
         report = lambda whose, text: found.append(
-            Finding(step, here.event, f"{whose} {text}" if whose == RULE else f"only {whose}: {text}"))
+            Finding(step, here.event, f"{whose} {text}" if whose in (RULE, STATE) else f"only {whose}: {text}"))
         for one in {head(line) for line in there.called}:
             called[one] = {line for line in there.called if head(line) == one}
         for text in violations(here, host):
-            if not is_known(RULE, text):
+            if not excuses.has_row(RULE, text):
                 report(RULE, text)
         # keepalived's parent goes on while its child crashes again and again, and then there is nothing to compare with.
-        comparable = comparable and not (there.crash and is_known(THEIRS, there.crash))
-        if comparable and there.runs and not here.runs and not is_known(THEIRS, "runs"):
+        comparable = comparable and not (there.crash and excuses.has_row(THEIRS, there.crash))
+        if comparable and there.runs and not here.runs and not excuses.has_row(THEIRS, "runs"):
             report(THEIRS, "runs")
-        if comparable and there.runs and here.refusal and not there.refusal and not is_known(OURS, here.refusal):
+        if comparable and there.runs and here.refusal and not there.refusal and not excuses.has_row(OURS, here.refusal):
             report(OURS, here.refusal)
         comparable = comparable and here.runs == there.runs and here.configuration == there.configuration
         comparable = comparable and not any("in settings" not in text for text in violations(there, host))
-        # An explained difference stays explained for as long as it lasts.
+        states = different_states(here, there) if comparable else {}
+        excused = {name for name, text in states.items() if excuses.covers(STATE, text)}
+        for name in sorted(states.keys() - excused):
+            report(STATE, states[name])
+        follows_from_state = lines_about(excused, here.configuration)
         now = different(here, there, called)
         # A dump repeats every other difference.
         now += [] if any(TEST not in text for _, text in now) else different_dumps(here, there)
-        excused = {whose + text for whose, text in now if whose + text in excused or is_known(whose, text)}
         for whose, text in now:
-            if (comparable or TEST in text) and whose + text not in excused:
+            if (comparable or TEST in text) and not excuses.covers(whose, text, follows_from_state(text)):
                 report(whose, text)
-    return found
+    return Outcome(found, frozenset(excuses.used))
+
+
+def different_states(here: Checkpoint, there: Checkpoint) -> dict[str, str]:
+    """Describes the running instances whose states differ between the hosts, by name."""
+    names = [one.name for one in instances(parse(here.configuration))] if here.runs else []
+    pairs = {name: (there.states.get(name, UNREPORTED), here.states.get(name, UNREPORTED)) for name in names}
+    return {name: state_text(name, theirs, ours) for name, (theirs, ours) in pairs.items() if theirs != ours}
 
 
 def different(here: Checkpoint, there: Checkpoint, called: dict[str, set[str]]) -> list[tuple[str, str]]:
@@ -135,10 +138,10 @@ def different_dumps(here: Checkpoint, there: Checkpoint) -> list[tuple[str, str]
     return found
 
 
-def differing_instances_pattern(here: Checkpoint, there: Checkpoint) -> re.Pattern[str] | None:
-    """Returns a pattern for the lines about instances whose states differ between the hosts."""
-    root = parse(here.configuration) if here.configuration else Line("")
-    moved = {one.name: one for one in instances(root) if here.states.get(one.name) != there.states.get(one.name)}
+def lines_about(names: set[str], configuration: str) -> Callable[[str], bool]:
+    """Returns a test for the lines that depend on the states of these instances."""
+    root = parse(configuration)
+    moved = {one.name: one for one in instances(root) if one.name in names}
     words = [word for one in moved.values() for word in (
         f'INSTANCE "?{one.name}"? ', f"VRID {one.vrid} ", *(rf"[ :]{re.escape(address)}\b" for address, _ in one.addresses))]
     words += [rf"\b{re.escape(one.virtual_link)} " for one in moved.values() if one.virtual_link]
@@ -146,15 +149,10 @@ def differing_instances_pattern(here: Checkpoint, there: Checkpoint) -> re.Patte
              for name in POSSESSIONS for line in block.items(name)]
     words += [rf"\b{re.escape(network(found[0]))}" for line in items if (found := re.search(r"[0-9a-f.:]+/\d+", line))]
     words += ["^table: sync daemon "] if sync_instance(root) in moved else []
-    return re.compile("|".join([*words, "GROUP "])) if moved else None
+    words += ["GROUP "] if moved else []
+    return lambda line: any(re.search(word, line) for word in words)
 
 
 def network(text: str) -> str:
     """Returns the network of an address with a prefix length."""
     return str(ipaddress.ip_interface(text).network)
-
-
-def explained(whose: str, text: str, run: str, moved: re.Pattern[str] | None, known: list[Explanation]) -> bool:
-    """A broken rule is explained only by a row that is written for it."""
-    is_line = lambda one: moved is not None and moved.search(text) if one.line.pattern == STATE else one.line.search(text)
-    return any((one.whose == whose or (one.whose == "any" and whose != RULE)) and is_line(one) and one.run.search(run) for one in known)

@@ -5,11 +5,13 @@ import pathlib
 import signal
 
 from sandbox import Sandbox
-from compare import Explanation, Finding, evaluate
+from compare import evaluate
 from events import Event
 from generate import Case
 from host import LOG, Checkpoint, Host, has_virtual_servers, read
+from outcome import Outcome
 from replayed import difference
+from table import Explanation
 
 END = Event("stop")
 # Dumps are compared until the first event that is not one of these. keepalived's dump keeps traces of what else
@@ -35,8 +37,8 @@ def play(case: Case, binary: str | None, timeout: float) -> tuple[list[Checkpoin
     return found, read(LOG)
 
 
-def run(case: Case, binaries: tuple[str, str], known: list[Explanation], timeout: float = 1.0) -> tuple[list[Finding], list[str]]:
-    """Runs all three hosts at once; returns the differences and the logs."""
+def run(case: Case, binaries: tuple[str, str], known: list[Explanation], timeout: float = 1.0) -> tuple[Outcome, list[str]]:
+    """Runs all three hosts at once; returns the outcome and the logs."""
     sandboxes = [Sandbox(lambda binary=binary: play(case, binary, timeout), pathlib.Path(binary).parent if binary else None)
                  for binary in (*binaries, None)]
     (ours, log), (theirs, their_log), (bare, _) = (sandbox.result() for sandbox in sandboxes)
