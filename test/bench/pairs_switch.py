@@ -4,7 +4,9 @@ from lab import echo_client
 from lab.network import Network
 from pairs_config import CLIENT, VIP, address, with_prefix
 
-FILTER = "add table bridge site; add chain bridge site forward { type filter hook forward priority 0; }; flush chain bridge site forward"
+EMPTY_FILTER = ["add table bridge site",
+                *(f"add chain bridge site {hook} {{ type filter hook {hook} priority 0; }}" for hook in ("prerouting", "forward")),
+                "flush table bridge site"]
 # In seconds; longer than any run.
 NEIGHBOUR_LIFETIME = 3600
 
@@ -42,9 +44,14 @@ class Switch:
         """From now on drops the frames that these nftables expressions match, and no others."""
         if matches != self._dropped:
             self._dropped = matches
-            rules = "".join(f"; add rule bridge site forward {match} drop" for match in matches)
+            commands = "; ".join([*EMPTY_FILTER, *map(drop_rule, matches)])
             for network in self._networks:
-                network.namespace.run("nft", FILTER + rules)
+                network.namespace.run("nft", commands)
+
+
+def drop_rule(match):
+    """A frame that reaches nobody is dropped before the bridge learns from it. It would take a VMAC from the master."""
+    return f"add rule bridge site {'forward' if 'oifname' in match else 'prerouting'} {match} drop"
 
 
 def ports(prefix):
