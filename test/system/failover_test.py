@@ -62,7 +62,7 @@ def move_under_probes(lab, node, successor, *words):
         lab.watch.observe(0.3)
     finally:
         prober.close()
-    assert [advert.priority for advert in lab.capture.adverts(node=node.name, since=begun)].count(0) == 1
+    assert [advert.priority for advert in lab.capture.adverts(node=node.name, since=begun)].count(0) == 2
     return outage(lab.capture.echoes(), begun), output
 
 

@@ -3,6 +3,8 @@
 import os
 import signal
 
+import pytest
+
 from lab import config
 
 ADDRESS = config.V3.virtual_address
@@ -10,13 +12,14 @@ CONFIG = config.pair(config.V3, 1, 100)
 PID_FILES = ("/run/keepalived.pid", "/run/vrrp.pid")
 
 
-def test_sigterm_sends_one_priority_0_advert_removes_everything_and_exits_with_0(subject):
+@pytest.mark.parametrize("subject, resignations", (("ours", 2), ("keepalived", 1)), indirect=["subject"])
+def test_sigterm_resigns_removes_everything_and_exits_with_0(subject, resignations):
     before = subject.addresses.details()
     subject.start(CONFIG)
     subject.wait_holds(ADDRESS)
     assert all(subject.namespace.path(name).exists() for name in PID_FILES)
     assert subject.daemon.stop() == 0
-    assert [advert.priority for advert in subject.lab.capture.adverts()].count(0) == 1
+    assert [advert.priority for advert in subject.lab.capture.adverts()].count(0) == resignations
     assert subject.lab.capture.adverts()[-1].priority == 0
     assert subject.addresses.details() == before
     assert not any(subject.namespace.path(name).exists() for name in PID_FILES)

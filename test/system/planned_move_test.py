@@ -46,7 +46,7 @@ def stop_under_probes(lab, node, successor, protocol):
         lab.watch.observe(0.3)
     finally:
         prober.close()
-    assert [advert.priority for advert in lab.capture.adverts(node=node.name, since=begun)].count(0) == 1
+    assert [advert.priority for advert in lab.capture.adverts(node=node.name, since=begun)].count(0) == 2
     return outage(lab.capture.echoes(), begun)
 
 

@@ -100,7 +100,7 @@ def test_a_reload_adds_and_removes_an_instance(master):
     master.wait_holds(MORE)
     reload(master, config.whole(instance()))
     master.wait_lacks(MORE)
-    assert [advert.priority for advert in master.lab.capture.adverts(52)].count(0) == 1
+    assert [advert.priority for advert in master.lab.capture.adverts(52)].count(0) == 2
     assert 0 not in {advert.priority for advert in master.lab.capture.adverts(51)}
     assert (ADDRESS, False) not in changes(master)
 

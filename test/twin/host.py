@@ -314,7 +314,7 @@ class Host:
         return next((notified.get(one.name) for one in self.instances if (one.vrid, one.family) == key), None)
 
     def _master_silent_since(self, now: float) -> float:
-        """Returns when a master last stopped counting as sending, or 0. After a stall ours listens before it sends again."""
+        """Returns when a master last stopped counting as sending, or 0. A busy machine may have stalled it."""
         ends = {key: stamp + CURRENT * advert.interval * self.timeout for key, (stamp, advert, _) in self.last.items()}
         return max((end for key, end in ends.items() if end <= now and self._notified_state(key) == "MASTER"), default=0.0)
 
