@@ -5,7 +5,19 @@
 #include <fstream>
 #include <string>
 
+#include "base/text.hpp"
+
 namespace sempervivum::base {
+namespace {
+
+std::string process_status_field(pid_t pid, std::string_view label) {
+  std::ifstream file{fmt::format("/proc/{}/status", pid)};
+  for (std::string line; std::getline(file, line);)
+    if (line.starts_with(label)) return line.substr(label.size());
+  return {};
+}
+
+}  // namespace
 
 bool is_keepalived_program(std::string_view path) {
   const auto name = path.substr(path.rfind('/') + 1);
@@ -18,5 +30,9 @@ bool is_keepalived(pid_t pid) {
   std::string program;
   return pid > 0 && std::getline(file, program, '\0') && is_keepalived_program(program);
 }
+
+std::string process_name(pid_t pid) { return process_status_field(pid, "Name:\t"); }
+
+pid_t parent_process(pid_t pid) { return leading_number<pid_t>(process_status_field(pid, "PPid:\t")); }
 
 }  // namespace sempervivum::base

@@ -1,8 +1,9 @@
-/// Recognises the daemon behind a pid. A stale pid file may name any process.
+/// Identifies the process behind a pid. A stale pid file may name any process.
 #pragma once
 
 #include <sys/types.h>
 
+#include <string>
 #include <string_view>
 
 namespace sempervivum::base {
@@ -12,5 +13,11 @@ bool is_keepalived_program(std::string_view path);
 
 /// Looks at the first word of the process's command line, because process_name changes its comm.
 bool is_keepalived(pid_t pid);
+
+/// Returns the name that ps shows, which for a script is that of its file. It is empty if the process is gone.
+std::string process_name(pid_t pid);
+
+/// Returns 0 if the process is gone, or has no parent in this pid namespace.
+pid_t parent_process(pid_t pid);
 
 }  // namespace sempervivum::base

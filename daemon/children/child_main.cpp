@@ -82,7 +82,8 @@ int run_logged(const Options &options, ChildRole role, Logging &logging) {
   if (const auto probe = base::probe_for_shortage(); !probe) return cannot_run(log, probe.error());
   const auto configuration = role.configuration;
   const auto path = child_pid_path(role.kind, options, configuration->config.process);
-  wait_for_predecessor(path, predecessor_timeout);
+  if (const auto killed = wait_for_predecessor(path, predecessor_timeout))
+    log.warning("Process {} has outlived its daemon, and still holds {}: killed", *killed, path);
   auto written = PidFile::write(path);
   if (!written) log.error(messages::pid_file_failed, path, written.error().message());
   // Another process holds the pid file. Other errors, such as a full disk, must not prevent a child's restart.

@@ -87,6 +87,7 @@ void ChildProcess::publish(const SessionReport &report) {
 
 void ChildProcess::on_signal(const signalfd_siginfo &info) {
   const int number = static_cast<int>(info.ssi_signo);
+  if (number == SIGTERM && info.ssi_code == SI_QUEUE && info.ssi_int == stop_and_end_checks) ends_checks_ = true;
   if (number == SIGTERM || (number == SIGINT && !options_.ignore_sigint)) return stop();
   if (number == event::parent_death_signal()) return on_parent_gone();
   if (number == SIGXCPU) log_.warning("This process ran at realtime priority for longer than rlimit_rttime allows");
@@ -189,6 +190,7 @@ void ChildProcess::decommission() {
 /// Keeps running for a successor while the parent exits. The pid file is released so that the successor can write it.
 void ChildProcess::hand_over(ControlMessage message) {
   if (stopping_ || handover_server_) return;
+  ends_checks_ = static_cast<bool>(message.file);
   const auto limit = options_.handover.value_or(std::chrono::seconds{0});
   const auto delay =
       message.text == stops_after_vrrp ? vrrp::time_to_release(configuration_->config) : base::Duration{};
@@ -203,6 +205,7 @@ void ChildProcess::hand_over(ControlMessage message) {
                                       [this] { return engine_.hand_over(); },
                                       [this](pid_t successor) {
                                         log_.info("Handed over to process {}", successor);
+                                        if (ends_checks_) runner_.end_checks();
                                         runner_.let_scripts_outlive_process();
                                         io_.stop();
                                       },
@@ -249,6 +252,9 @@ void ChildProcess::release_table(const std::string &pid_path) {
 void ChildProcess::stop() {
   if (stopping_) return;
   stopping_ = true;
+  for (const auto &path : runner_.running_checks())
+    log_.info("Check script {} is running at the stop, and {}", path, ends_checks_ ? "is ended" : "may finish");
+  if (ends_checks_) runner_.end_checks();
   engine_.stop([this] { io_.stop(); });
 }
 

@@ -137,6 +137,8 @@ class ChildProcess {
   PidFile &pid_file_;
   const Options &options_;
   bool stopping_ = false;
+  /// systemd stops or restarts the daemon, so no check script has to survive this process.
+  bool ends_checks_ = false;
   event::SignalWatcher signals_;
   ControlChannel channel_;
   /// The BFD process publishes, and the others subscribe.

@@ -28,6 +28,8 @@ class ResolvedCommands {
   /// Returns nothing if the script must not run or was never added.
   std::optional<base::Command> find(const parser::Command &command, const std::optional<parser::Identity> &user) const;
 
+  bool empty() const { return entries_.empty(); }
+
   std::string serialise() const;
   static base::Expected<ResolvedCommands, std::string> deserialise(std::string_view bytes);
 

@@ -41,13 +41,6 @@ pid_t keepalived_in(const fs::path &pid_file) {
   return base::is_keepalived(pid) ? pid : 0;
 }
 
-pid_t parent_pid_of(pid_t process) {
-  std::ifstream file{fmt::format("/proc/{}/status", process)};
-  for (std::string line; std::getline(file, line);)
-    if (line.starts_with("PPid:")) return static_cast<pid_t>(std::strtol(line.c_str() + 5, nullptr, 10));
-  return 0;
-}
-
 /// Returns an empty path if permission is denied.
 fs::path proc_link(std::string_view process, std::string_view name) {
   std::error_code ignored;
@@ -59,7 +52,7 @@ std::vector<pid_t> keepalived_parents() {
   std::vector<pid_t> parents;
   for (const auto &entry : entries_of("/proc")) {
     const auto pid = static_cast<pid_t>(std::strtol(entry.filename().c_str(), nullptr, 10));
-    if (base::is_keepalived(pid) && !base::is_keepalived(parent_pid_of(pid))) parents.push_back(pid);
+    if (base::is_keepalived(pid) && !base::is_keepalived(base::parent_process(pid))) parents.push_back(pid);
   }
   return parents;
 }
@@ -140,7 +133,8 @@ std::vector<RunningDaemon> running_daemons() {
     const auto pid = keepalived_in(file);
     // /var/run is a link to /run, so one file can have two names.
     const bool known = std::ranges::find(daemons, pid, &RunningDaemon::pid) != daemons.end();
-    if (pid != 0 && !known && !base::is_keepalived(parent_pid_of(pid))) daemons.push_back({pid, sockets_of(file, pid)});
+    if (pid != 0 && !known && !base::is_keepalived(base::parent_process(pid)))
+      daemons.push_back({pid, sockets_of(file, pid)});
   }
   return daemons;
 }

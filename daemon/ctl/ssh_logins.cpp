@@ -7,6 +7,7 @@
 #include <set>
 #include <string_view>
 
+#include "base/process_identity.hpp"
 #include "base/text.hpp"
 #include "base/whole_file.hpp"
 #include "vrrp/protocol/ssh_login.hpp"
@@ -22,17 +23,11 @@ std::string record_after(std::string_view prefix, std::string_view records, char
   return {};
 }
 
-/// Returns 0 if the process has no parent in this pid namespace, or has ended.
-pid_t parent_process_of(pid_t process) {
-  const auto status = base::read_file(fmt::format("/proc/{}/status", process));
-  return base::parse_number<pid_t>(record_after("PPid:\t", status, '\n')).value_or(0);
-}
-
 }  // namespace
 
 std::string own_ssh_logins() {
   std::set<std::string> logins;
-  for (auto process = getpid(); process != 0; process = parent_process_of(process)) {
+  for (auto process = getpid(); process != 0; process = base::parent_process(process)) {
     const auto environment = base::read_file(fmt::format("/proc/{}/environ", process));
     // The value is written anew, so that nothing else in the variable can damage the request.
     for (const auto &login : vrrp::parse_ssh_logins(record_after("SSH_CONNECTION=", environment, '\0')))

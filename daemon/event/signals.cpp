@@ -24,7 +24,8 @@ int parent_death_signal() { return SIGRTMIN + 9; }
 sigset_t handled_signals() {
   sigset_t set;
   sigemptyset(&set);
-  for (const auto number : {SIGTERM, SIGINT, SIGHUP, SIGCHLD, SIGUSR1, SIGUSR2, SIGXCPU}) sigaddset(&set, number);
+  for (const auto number : {SIGTERM, SIGINT, SIGHUP, SIGCHLD, SIGUSR1, SIGUSR2, SIGURG, SIGXCPU})
+    sigaddset(&set, number);
   for (const auto number : {SIGRTMIN + 2, SIGRTMAX - 1, SIGRTMAX, parent_death_signal()}) sigaddset(&set, number);
   return set;
 }

@@ -15,8 +15,8 @@ namespace sempervivum::event {
 /// Returns the signal that a child gets when its parent dies. It may arrive before the parent's descriptors are closed.
 int parent_death_signal();
 
-/// Returns the signals that any of the daemon's processes handles: SIGTERM, SIGINT, SIGHUP, SIGCHLD, SIGXCPU, the
-/// dump signals and parent_death_signal().
+/// Returns the signals that any of the daemon's processes handles: SIGTERM, SIGINT, SIGHUP, SIGCHLD, SIGURG,
+/// SIGXCPU, the dump signals and parent_death_signal().
 sigset_t handled_signals();
 
 /// Blocks handled_signals() in this thread and the threads that it starts. A blocked signal stays pending until a

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <optional>
 #include <string>
 
 #include "base/expected.hpp"
@@ -45,8 +46,9 @@ class PidFile {
 };
 
 /// Waits until the process that holds the lock on `path`, if any, has exited. After `limit` it counts as hung and is
-/// killed. This blocks, so call it before the protocol starts.
-void wait_for_predecessor(const std::string &path, std::chrono::milliseconds limit);
+/// killed, unless it is the child of a running daemon. Returns the pid if it was killed. This blocks, so call it before
+/// the protocol starts.
+std::optional<pid_t> wait_for_predecessor(const std::string &path, std::chrono::milliseconds limit);
 
 /// Removes the file if it names that process.
 void remove_pid_file_of(pid_t pid, const std::string &path);
@@ -56,5 +58,8 @@ bool is_locked(const std::string &path);
 
 /// Returns whether the pid file at `path` names a running keepalived or Sempervivum process other than this one.
 bool is_running(const std::string &path);
+
+/// Returns whether the pid file at `path` names a child of a running daemon, and not one whose parent has died.
+bool is_child_of_running_daemon(const std::string &path);
 
 }  // namespace sempervivum::daemon

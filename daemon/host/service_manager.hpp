@@ -27,6 +27,8 @@ class ServiceManager {
   /// send notifications in the daemon's name.
   static ServiceManager from_environment();
 
+  bool is_present() const { return !path_.empty(); }
+
   /// Reports that another process is the main process from now on. A unit of Type=notify needs this if its command
   /// lacks --dont-fork. Nothing is sent unless systemd has started this process itself, because the environment may
   /// otherwise be that of another service.

@@ -37,6 +37,10 @@ std::string parent_pid_path(const Options &options, const parser::ProcessSetting
   return options.parent_pid_file ? *options.parent_pid_file : default_path("keepalived", options, settings);
 }
 
+std::string stop_marker_path(const Options &options, const parser::ProcessSettings &settings) {
+  return parent_pid_path(options, settings) + ".stopping";
+}
+
 std::string child_pid_path(ChildKind kind, const Options &options, const parser::ProcessSettings &settings) {
   const auto &given = options.*traits(kind).given_pid_file;
   return given ? *given : default_path(traits(kind).pid_file, options, settings);

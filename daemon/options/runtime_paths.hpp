@@ -22,6 +22,9 @@ std::array<std::string, 2> default_config_files(std::string_view program);
 /// /run/keepalived[/NETNS]/keepalived[_INSTANCE].pid.
 std::string parent_pid_path(const Options &options, const parser::ProcessSettings &settings);
 
+/// The file that a parent locks from the beginning of its stop until its exit, next to its pid file.
+std::string stop_marker_path(const Options &options, const parser::ProcessSettings &settings);
+
 /// Like parent_pid_path(), for a child and its own option.
 std::string child_pid_path(ChildKind kind, const Options &options, const parser::ProcessSettings &settings);
 

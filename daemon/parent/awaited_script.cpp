@@ -12,6 +12,7 @@
 
 #include "base/descriptor.hpp"
 #include "base/retry.hpp"
+#include "daemon/host/stop_signal.hpp"
 #include "daemon/scripts/script_runner.hpp"
 #include "event/signals.hpp"
 
@@ -53,11 +54,13 @@ Shortage run_and_wait(std::string_view what, const parser::OptionalCommand &scri
       io.stop();
     });
   };
+  const auto on_sigterm = [&io, log](const signalfd_siginfo &info) {
+    log_stop_signal(log, SIGTERM, static_cast<pid_t>(info.ssi_pid), info.ssi_uid);
+    io.stop();
+    kill(getpid(), SIGTERM);  // stays pending for the next watcher
+  };
   constexpr std::array end{SIGTERM};
-  const event::SignalWatcher sigterm_watcher{io, end, [&io](const signalfd_siginfo &) {
-                                               io.stop();
-                                               kill(getpid(), SIGTERM);  // stays pending for the next watcher
-                                             }};
+  const event::SignalWatcher sigterm_watcher{io, end, on_sigterm};
   start();
   io.run();
   return std::nullopt;

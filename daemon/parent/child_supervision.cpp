@@ -46,10 +46,9 @@ ChildDeath classify_exit(int pid, int wait_status) {
   return {fmt::format(messages::child_ended, pid, status), 0, status == exit_shortage};
 }
 
-Heartbeat::Action Heartbeat::beat(base::Instant now, base::Duration timeout) {
-  if (requested_at_) return now - *requested_at_ < timeout ? Action::nothing : Action::end;
-  requested_at_ = now;
-  return Action::send_request;
+Heartbeat::Action Heartbeat::beat() {
+  if (unanswered_beats_ == beats_per_timeout) return Action::end;
+  return ++unanswered_beats_ == 1 ? Action::send_request : Action::nothing;
 }
 
 }  // namespace sempervivum::daemon

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <chrono>
-#include <optional>
 #include <string>
 
 #include "base/clock.hpp"
@@ -34,19 +33,21 @@ ChildDeath classify_exit(int pid, int wait_status);
 
 /// Detects a child that hangs. Pure.
 ///
-/// The parent sends each child a heartbeat request at every watchdog tick. A child that has not replied for a whole
-/// watchdog period is killed, and then restarted like any child that dies.
+/// The parent sends each child a heartbeat request at every beat. A child that has not replied for several beats is
+/// killed, and then restarted like any child that dies. A pause of the whole machine counts as one beat.
 class Heartbeat {
  public:
   enum class Action : unsigned char { nothing, send_request, end };
 
-  /// Returns what the parent has to do with the child at this tick.
-  Action beat(base::Instant now, base::Duration timeout);
+  static constexpr int beats_per_timeout = 3;
+
+  /// Returns what the parent has to do with the child at this beat.
+  Action beat();
   /// Is called when the child has replied or has just been started.
-  void answered() { requested_at_.reset(); }
+  void answered() { unanswered_beats_ = 0; }
 
  private:
-  std::optional<base::Instant> requested_at_;
+  int unanswered_beats_ = 0;
 };
 
 }  // namespace sempervivum::daemon

@@ -18,6 +18,14 @@
 
 namespace sempervivum::daemon {
 
+bool needs_child(ChildKind kind, const parser::Config &config, const Options &options) {
+  if (kind == ChildKind::bfd) return options.run_bfd && !config.bfd_instances.empty();
+  if (kind == ChildKind::checkers) return needs_checkers(config, options);
+  const bool has_statics =
+      !config.static_addresses.empty() || !config.static_routes.empty() || !config.static_rules.empty();
+  return options.run_vrrp && (options.run_all || !config.instances.empty() || has_statics);
+}
+
 Children::Children(boost::asio::io_context &io, const Options &options, base::Log log,
                    const Configurations &configurations, OnMessage on_message, base::Fd lease)
     : io_{io},
@@ -28,7 +36,8 @@ Children::Children(boost::asio::io_context &io, const Options &options, base::Lo
       lease_{lease},
       vrrp_feed_{make_feed()},
       checkers_feed_{make_feed()},
-      stop_timer_{io} {
+      stop_timer_{io},
+      release_timer_{io} {
   for (const auto &row : child_table)
     all_.emplace_back(row.kind, io, [this, kind = row.kind] { spawn_if_missing((*this)[kind]); });
 }
@@ -42,12 +51,7 @@ Children::Feed Children::make_feed() {
 Child &Children::operator[](ChildKind kind) { return *std::ranges::find(all_, kind, &Child::kind); }
 
 bool Children::is_needed(ChildKind kind) const {
-  const auto &config = configurations_.upcoming()->config;
-  if (kind == ChildKind::bfd) return options_.run_bfd && !config.bfd_instances.empty();
-  if (kind == ChildKind::checkers) return needs_checkers(config, options_);
-  const bool has_statics =
-      !config.static_addresses.empty() || !config.static_routes.empty() || !config.static_rules.empty();
-  return options_.run_vrrp && (options_.run_all || !config.instances.empty() || has_statics);
+  return needs_child(kind, configurations_.upcoming()->config, options_);
 }
 
 void Children::warn_if_idle() const {
@@ -129,12 +133,12 @@ void Children::decommission(Child &child) {
   child.timer.cancel();
   if (!child.running() || std::exchange(child.decommissioned, true)) return;
   child.channel->send({ControlMessage::Kind::decommission});
-  lifeline_.call_after(child.timer, stop_timeout(), [this, &child] { kill_if_running(child); });
+  lifeline_.call_after(child.exit_timer, stop_timeout(), [this, &child] { kill_if_running(child); });
 }
 
 void Children::check_heartbeat(Child &child, base::Duration limit) {
   if (!child.running() || !child.started || stopping_) return;
-  switch (child.heartbeat.beat(base::Clock::now(), limit)) {
+  switch (child.heartbeat.beat()) {
     case Heartbeat::Action::nothing: return;
     case Heartbeat::Action::send_request: child.channel->send_latest({ControlMessage::Kind::ask}); return;
     case Heartbeat::Action::end: break;
@@ -145,28 +149,36 @@ void Children::check_heartbeat(Child &child, base::Duration limit) {
 
 /// VRRP stops first. IPVS must keep balancing while this node still answers for a VIP, and the BFD sessions must stay
 /// up while a peer takes over.
-void Children::stop(bool may_stay, base::Fd service_socket) {
+void Children::stop(StopRequest request, base::Fd service_socket) {
   stopping_ = true;
+  ends_checks_ = request.ends_checks;
   for (auto &child : all_) child.timer.cancel();
   lifeline_.call_after(stop_timer_, stop_timeout(), [this] {
     for (const auto &child : all_) kill_if_running(child);
   });
   auto &vrrp = (*this)[ChildKind::vrrp];
   auto &checkers = (*this)[ChildKind::checkers];
-  if (may_stay) hand_over(vrrp, {}, service_socket);
-  if (may_stay && (vrrp.stays || !vrrp.running())) {
+  if (request.may_stay) hand_over(vrrp, {}, service_socket);
+  if (request.may_stay && (vrrp.stays || !vrrp.running())) {
     hand_over(checkers, vrrp.stays ? stops_after_vrrp : "", service_socket);
     hand_over((*this)[ChildKind::bfd], {}, service_socket);
   }
   if (!vrrp.running() || vrrp.stays) return stop_others();
-  kill(vrrp.pid, SIGTERM);
-  lifeline_.call_after(checkers.timer, vrrp::time_to_release(configurations_.running().config),
+  terminate(vrrp);
+  lifeline_.call_after(release_timer_, vrrp::time_to_release(configurations_.running().config),
                        [this] { stop_others(); });
 }
 
 void Children::stop_others() {
   for (const auto &child : all_)
-    if (child.running() && child.kind != ChildKind::vrrp && !child.stays) kill(child.pid, SIGTERM);
+    if (child.running() && child.kind != ChildKind::vrrp && !child.stays) terminate(child);
+}
+
+void Children::terminate(const Child &child) const {
+  if (ends_checks_)
+    sigqueue(child.pid, SIGTERM, {.sival_int = stop_and_end_checks});
+  else
+    kill(child.pid, SIGTERM);
 }
 
 void Children::hand_over(Child &child, std::string_view text, base::Fd service_socket) const {

@@ -43,7 +43,7 @@ struct Configurations {
 
 struct Child {
   Child(ChildKind which, boost::asio::io_context &io, std::function<void()> start)
-      : kind{which}, timer{io}, start_retry{io, std::move(start)} {}
+      : kind{which}, timer{io}, exit_timer{io}, start_retry{io, std::move(start)} {}
 
   bool running() const { return pid != 0; }
   const ChildTraits &facts() const { return traits(kind); }
@@ -68,10 +68,22 @@ struct Child {
   Heartbeat heartbeat;
   /// The status reports that have not arrived, with the time of their request.
   std::map<std::string, base::Instant> reports_due;
-  /// Restarts it if it is not running. Kills it if it does not exit when decommissioned, or does not answer a reload.
+  /// Restarts it if it is not running. Kills it if it does not answer a reload.
   boost::asio::steady_timer timer;
+  /// Kills it if it does not exit when decommissioned. Only its death cancels this.
+  boost::asio::steady_timer exit_timer;
   /// Starts it again while the host is short of resources. That does not count for `delay`.
   base::Retry start_retry;
+};
+
+bool needs_child(ChildKind kind, const parser::Config &config, const Options &options);
+
+/// How the children are stopped.
+struct StopRequest {
+  /// With --handover they wait for a successor.
+  bool may_stay = false;
+  /// They end the check scripts that run, which could otherwise start the daemon again.
+  bool ends_checks = false;
 };
 
 class Children {
@@ -101,12 +113,13 @@ class Children {
   void respawn(Child &child, pid_t died);
   /// Stops a child that is no longer needed.
   void decommission(Child &child);
-  /// Asks the child whether it is alive, and kills it if it has not answered for `limit`.
+  /// Asks the child whether it is alive, and kills it if it has not answered for `limit`. Call it
+  /// Heartbeat::beats_per_timeout times in that time.
   void check_heartbeat(Child &child, base::Duration limit);
 
-  /// Stops all children, and kills those that remain after child_wait_time. With `may_stay` and --handover they wait
-  /// for a successor instead; `service_socket` tells them whether the service is stopped or restarted.
-  void stop(bool may_stay, base::Fd service_socket);
+  /// Stops all children, and kills those that remain after child_wait_time. `service_socket` tells those that wait
+  /// for a successor whether the service is stopped or restarted.
+  void stop(StopRequest request, base::Fd service_socket);
   /// Sends SIGTERM to all children except the VRRP process and those that stay.
   void stop_others();
 
@@ -122,6 +135,7 @@ class Children {
   void enter_child(const Child &child, base::UniqueFd control, pid_t parent);
   void attach(Child &child, base::UniqueFd control, pid_t pid);
   void hand_over(Child &child, std::string_view text, base::Fd service_socket) const;
+  void terminate(const Child &child) const;
   base::Duration stop_timeout() const;
   void kill_if_running(const Child &child);
 
@@ -137,7 +151,10 @@ class Children {
   std::deque<Child> all_;
   std::optional<ChildRole> role_;
   bool stopping_ = false;
+  bool ends_checks_ = false;
   boost::asio::steady_timer stop_timer_;
+  /// Stops the other children if the VRRP process takes too long to stop.
+  boost::asio::steady_timer release_timer_;
   base::Lifeline lifeline_;
 };
 

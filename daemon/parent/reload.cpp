@@ -145,7 +145,7 @@ void Reload::expect_answer(Child &child, int rounds) {
 
 void Reload::on_answer(Child &child, const std::string &failure) {
   if (!configurations_.candidate) return;
-  if (!child.decommissioned) child.timer.cancel();
+  child.timer.cancel();
   if (failure.empty())
     child.configuration = configurations_.candidate;
   else

@@ -4,10 +4,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <memory>
 #include <new>
 #include <optional>
 #include <system_error>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -97,6 +99,22 @@ void warn_if_threads_fail(base::Log log) {
               begun.error().message());
 }
 
+/// The pid files of the children count too, because a second start may lack the first one's -p, or have only that.
+bool is_another_daemon_running(const Options &options, const parser::Config &config) {
+  const auto is_taken = [&](const ChildTraits &child) {
+    return needs_child(child.kind, config, options) &&
+           is_child_of_running_daemon(child_pid_path(child.kind, options, config.process));
+  };
+  return is_running(parent_pid_path(options, config.process)) || std::ranges::any_of(child_table, is_taken);
+}
+
+/// The time that a daemon gets to begin its stop, if it has been signalled just before this start.
+constexpr std::chrono::milliseconds predecessor_reaction_time{300};
+/// This covers child_wait_time and a shutdown_script, and is less than systemd allows for a start.
+constexpr std::chrono::minutes predecessor_stop_timeout{1};
+/// Scripts run at each start, and may restart the daemon. This limits such a loop to one start a second.
+constexpr std::chrono::seconds min_lifetime_with_scripts{1};
+
 constexpr std::string_view parent_ident = "Keepalived";
 /// Limits the wait for the last log lines to reach a slow terminal or disk.
 constexpr std::chrono::milliseconds parent_log_drain_timeout{500};
@@ -122,6 +140,8 @@ class Parent {
       log_.info(messages::stopped, product_line());
       const bool drained = logging_.drain(parent_log_drain_timeout);
       launcher_.release(*status);
+      if (*status == exit_ok) std::this_thread::sleep_until(earliest_exit_);
+      stop_marker_ = {};
       if (!drained) _exit(*status);
     }
     return outcome;
@@ -163,6 +183,7 @@ class Parent {
 
   /// Without a configuration, only the options say where a predecessor's files are.
   void clean_up() {
+    if (is_child_of_running_daemon(child_pid_path(ChildKind::vrrp, options_, {}))) return;
     const auto space = network_namespace(options_, {});
     if (is_running(parent_pid_path(options_, {})) || (!space.empty() && !enter_network_namespace(space))) return;
     vrrp::clean_up(log_, saved_settings_path(options_, {}), vrrp::firewall_table({}));
@@ -181,17 +202,35 @@ class Parent {
   ExitStatusOrChildRole run_configured(const std::shared_ptr<Configuration> &configuration) {
     const auto &config = configuration->config;
     apply(config);
-    const auto path = parent_pid_path(options_, config.process);
-    if (is_running(path)) {
-      log_.info(messages::already_running);
-      return exit_ok;
-    }
-    if (const auto status = take_pid_file(path)) return *status;
+    if (const auto status = become_only_daemon(config)) return *status;
     if (const auto status = enter_namespace(config)) return *status;
     launcher_.release(exit_ok);
     start_delay_.on_detached();
     if (!options_.foreground) detach_streams();
     return run_supervised(configuration);
+  }
+
+  /// Waits for a predecessor that is stopping. Returns the exit status if the daemon cannot go on.
+  std::optional<int> become_only_daemon(const parser::Config &config) {
+    const auto marker = stop_marker_path(options_, config.process);
+    const auto runs = [&] { return is_another_daemon_running(options_, config); };
+    const auto stops = [&] { return is_locked(marker); };
+    if (!start_delay_.wait_while([&] { return runs() && !stops(); }, predecessor_reaction_time)) return exit_ok;
+    if (stops()) log_.info("Waiting for the previous daemon to stop");
+    if (!start_delay_.wait_while([&] { return runs() && stops(); }, predecessor_stop_timeout)) return exit_ok;
+    if (runs()) {
+      log_.info(messages::already_running);
+      return exit_ok;
+    }
+    if (const auto status = take_pid_file(parent_pid_path(options_, config.process))) return status;
+    // The predecessor may still wait for its earliest exit. With the pid file, this daemon can be stopped meanwhile.
+    if (!start_delay_.wait_while(stops, min_lifetime_with_scripts)) return exit_ok;
+    return std::nullopt;
+  }
+
+  /// Without the marker a successor is refused, as if this daemon were not stopping.
+  void mark_as_stopping(const parser::ProcessSettings &settings) {
+    if (auto marker = PidFile::lock(stop_marker_path(options_, settings))) stop_marker_ = std::move(*marker);
   }
 
   /// Returns the exit status if the daemon cannot go on. It does go on if the disk is too full for the pid.
@@ -218,6 +257,7 @@ class Parent {
   ExitStatusOrChildRole run_supervised(const std::shared_ptr<Configuration> &configuration) {
     const auto &global = configuration->config.global;
     const auto &commands = configuration->commands;
+    if (!commands.empty()) earliest_exit_ = base::Clock::now() + min_lifetime_with_scripts;
     keep_privileges(union_of_privileges(configuration->config.process));
     // A thread keeps the capabilities and the namespace that its creator had.
     logging_.start_relays();
@@ -237,7 +277,7 @@ class Parent {
                             if (!pid_file_.write_pid()) pid_retry.schedule();
                           }};
     if (lacks_pid_) pid_retry.schedule();
-    auto outcome = supervisor->run();
+    auto outcome = supervisor->run([&] { mark_as_stopping(supervisor->running().config.process); });
     if (std::holds_alternative<int>(outcome)) run_shutdown_script(supervisor->running());
     return outcome;
   }
@@ -310,6 +350,8 @@ class Parent {
   Launcher launcher_;
   PidFile pid_file_;
   bool lacks_pid_ = false;
+  PidFile stop_marker_;
+  base::Instant earliest_exit_;
 };
 
 }  // namespace

@@ -4,13 +4,14 @@
 
 #include <ctime>
 
-#include "base/clock.hpp"
+#include "daemon/host/stop_signal.hpp"
 
 namespace sempervivum::daemon {
 namespace {
 
 constexpr std::chrono::seconds start_retry_interval{1};
 constexpr std::chrono::seconds max_launcher_delay{30};
+constexpr std::chrono::milliseconds start_condition_interval{20};
 
 }  // namespace
 
@@ -28,13 +29,24 @@ bool StartDelay::repeat_while_short(const std::function<Shortage()> &step) const
   return true;
 }
 
-bool StartDelay::is_stopped_within(std::chrono::seconds time) const {
+bool StartDelay::wait_while(const std::function<bool()> &condition, base::Duration limit) const {
+  // This counts intervals, so a pause of the whole machine counts as one.
+  for (auto left = limit / start_condition_interval; left > 0 && condition(); --left)
+    if (is_stopped_within(start_condition_interval)) return false;
+  return true;
+}
+
+bool StartDelay::is_stopped_within(std::chrono::milliseconds time) const {
   sigset_t signals;
   sigemptyset(&signals);
   sigaddset(&signals, SIGTERM);
   if (!ignores_sigint_) sigaddset(&signals, SIGINT);
-  const timespec timeout{.tv_sec = static_cast<time_t>(time.count()), .tv_nsec = 0};
-  return sigtimedwait(&signals, nullptr, &timeout) > 0;
+  const timespec timeout{.tv_sec = static_cast<time_t>(time.count() / 1000),
+                         .tv_nsec = static_cast<long>(time.count() % 1000) * 1'000'000};
+  siginfo_t info{};
+  if (sigtimedwait(&signals, &info, &timeout) < 0) return false;
+  log_stop_signal(log_, info.si_signo, info.si_pid, info.si_uid);
+  return true;
 }
 
 }  // namespace sempervivum::daemon

@@ -1,5 +1,5 @@
-/// Delays the start of the daemon while the host is short of resources. Neither the systemd unit nor an init script
-/// starts a daemon again that has exited with an error.
+/// Delays the start of the daemon while the host is short of resources, or while its predecessor stops. Neither the
+/// systemd unit nor an init script starts a daemon again that has given up.
 ///
 /// Thread: the parent's main thread, before its event loop runs. SIGTERM and SIGINT must be blocked.
 #pragma once
@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include "base/clock.hpp"
 #include "base/expected.hpp"
 #include "base/log.hpp"
 #include "base/shortage.hpp"
@@ -31,11 +32,13 @@ class StartDelay {
   /// Repeats `step` every second while it meets a shortage. While a start command waits for the daemon, it gives up
   /// after 30 s, so that it does not hold up a boot. Returns false if a signal has asked the daemon to stop.
   [[nodiscard]] bool repeat_while_short(const std::function<Shortage()> &step) const;
+  /// Waits while `condition` holds, but no longer than `limit`. Returns false if a signal has asked the daemon to stop.
+  [[nodiscard]] bool wait_while(const std::function<bool()> &condition, base::Duration limit) const;
   /// The start command has returned.
   void on_detached() { has_launcher_ = false; }
 
  private:
-  bool is_stopped_within(std::chrono::seconds time) const;
+  bool is_stopped_within(std::chrono::milliseconds time) const;
 
   base::Log log_;
   bool ignores_sigint_;

@@ -3,11 +3,13 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/prctl.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <array>
 #include <boost/asio/post.hpp>
 #include <cerrno>
+#include <cstdlib>
 #include <utility>
 
 #include "daemon/host/privileges.hpp"
@@ -16,15 +18,18 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// The delay before the next start if the status process exited immediately.
+/// The delay after a start that has failed.
 constexpr std::chrono::seconds restart_pause{1};
+/// The first client waits for this many starts, in case the cause is a short lack of resources.
+constexpr int max_failed_starts = 3;
 /// The time for the reply to a heartbeat request. A process that is starting has to be loaded from the disk first.
 constexpr std::chrono::seconds heartbeat_timeout{3};
 constexpr std::chrono::seconds first_heartbeat_timeout{6};
 
 /// Runs in the forked process until the exec. It runs no destructors of the parent's objects.
 [[noreturn]] void exec_status_server(base::Fd listener, base::Fd channel, pid_t parent) {
-  if (!change_user(0)) _exit(1);
+  // The program may be executable only by root. The status process drops this capability before it reads anything.
+  if (!change_user(std::uint64_t{1} << CAP_DAC_OVERRIDE)) _exit(1);
   forbid_new_privileges();
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent) _exit(1);
@@ -34,8 +39,10 @@ constexpr std::chrono::seconds first_heartbeat_timeout{6};
   auto first = std::to_string(listener.number());
   auto second = std::to_string(channel.number());
   const std::array<char *, 4> arguments{name.data(), first.data(), second.data(), nullptr};
-  const std::array<char *, 1> no_environment{nullptr};
-  execve("/proc/self/exe", arguments.data(), no_environment.data());
+  const char *libraries = std::getenv("LD_LIBRARY_PATH");
+  auto variable = libraries == nullptr ? std::string{} : std::string{"LD_LIBRARY_PATH="} + libraries;
+  const std::array<char *, 2> environment{variable.empty() ? nullptr : variable.data(), nullptr};
+  execve("/proc/self/exe", arguments.data(), environment.data());
   _exit(1);
 }
 
@@ -69,11 +76,11 @@ void StatusService::on_client() {
 
 // Without CAP_KILL the process stays until it runs again, and then finds its channel closed.
 void StatusService::check_reply() {
-  if (server_ && !has_replied_) {
-    log_.warning("The status process({}) does not answer: replacing it", process_);
-    kill(process_, SIGKILL);
-    server_.reset();
-  }
+  if (!server_ || has_replied_) return wait();
+  kill(process_, SIGKILL);
+  server_.reset();
+  if (!has_sent_message_) return on_failed_start("it does not answer");
+  log_.warning("The status process({}) does not answer: replacing it", process_);
   wait();
 }
 
@@ -82,14 +89,11 @@ void StatusService::start() {
   const auto parent = getpid();
   process_ = ends ? fork() : -1;
   if (process_ == 0) exec_status_server(listener_->borrow(), ends->second.borrow(), parent);
-  if (process_ < 0) {
-    log_.warning("Cannot start the status process: {}", base::errno_text(ends ? errno : ends.error().code));
-    return lifeline_.call_after(timer_, restart_pause, [this] { wait(); });
-  }
-  started_ = base::Clock::now();
+  if (process_ < 0) return on_failed_start(base::errno_text(ends ? errno : ends.error().code));
   has_sent_message_ = false;
   const auto on_message = [this](const ControlMessage &message) {
     has_sent_message_ = has_replied_ = true;
+    failed_starts_ = 0;
     if (message.kind == ControlMessage::Kind::report_wanted) wanted_(message.text);
   };
   server_ = std::make_unique<ControlChannel>(
@@ -99,14 +103,23 @@ void StatusService::start() {
 
 /// The next connection starts a new status process.
 void StatusService::end() {
-  const bool at_once = !has_sent_message_ && base::Clock::now() - started_ < restart_pause;
-  if (at_once) log_.warning("The status process exited immediately; check that every user may execute this program");
   listener_->cancel();
   // The channel must not be destroyed from its own callback.
-  boost::asio::post(io_, lifeline_.guard([this, at_once] {
+  boost::asio::post(io_, lifeline_.guard([this] {
     server_.reset();
-    lifeline_.call_after(timer_, at_once ? restart_pause : std::chrono::seconds{0}, [this] { wait(); });
+    if (!has_sent_message_)
+      return on_failed_start("it has exited; it needs /proc, and libraries that every user may read");
+    lifeline_.call_after(timer_, std::chrono::seconds{0}, [this] { wait(); });
   }));
+}
+
+// A connection stays in the backlog until it is accepted, even if its client has gone.
+void StatusService::on_failed_start(std::string_view cause) {
+  if (failed_starts_ == 0) log_.warning("Cannot start the status process: {}", cause);
+  if (failed_starts_ < max_failed_starts) ++failed_starts_;
+  for (int count = 0; failed_starts_ == max_failed_starts && count < SOMAXCONN; ++count)
+    if (!base::UniqueFd{accept4(listener_->number(), nullptr, nullptr, SOCK_CLOEXEC)}) break;
+  lifeline_.call_after(timer_, restart_pause, [this] { wait(); });
 }
 
 // The status process may never read, so only the latest report of each name waits for it.

@@ -5,7 +5,8 @@
 /// its requests to the children, and passes their replies back unread.
 ///
 /// When a client connects, the parent asks the status process whether it is alive, and replaces it if it does not
-/// reply.
+/// reply. If it cannot be started several times in a row, the parent closes the connections that wait, and tries
+/// again only for a new one.
 ///
 /// Thread: that of the io_context.
 #pragma once
@@ -16,8 +17,8 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 
-#include "base/clock.hpp"
 #include "base/descriptor.hpp"
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
@@ -45,6 +46,7 @@ class StatusService {
   void start();
   void check_reply();
   void end();
+  void on_failed_start(std::string_view cause);
 
   boost::asio::io_context &io_;
   base::Log log_;
@@ -54,7 +56,8 @@ class StatusService {
   /// The channel to the status process, while that runs.
   std::unique_ptr<ControlChannel> server_;
   pid_t process_ = 0;
-  base::Instant started_{};
+  /// The starts that have failed since a status process last sent a message.
+  int failed_starts_ = 0;
   /// The status process has sent a message since its start, and since the last heartbeat request.
   bool has_sent_message_ = false;
   bool has_replied_ = false;

@@ -19,6 +19,7 @@
 #include "daemon/dump/global_dump.hpp"
 #include "daemon/host/heap.hpp"
 #include "daemon/host/pid_file.hpp"
+#include "daemon/host/stop_signal.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
@@ -29,7 +30,7 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr int beats_per_watchdog = 3;
+constexpr std::chrono::seconds default_heartbeat_timeout{30};
 
 template <class T>
 T value_or_throw(base::SystemResult<T> result) {
@@ -107,7 +108,8 @@ Reload::Callbacks Supervisor::reload_callbacks() {
           .ended = ended};
 }
 
-ExitStatusOrChildRole Supervisor::run() {
+ExitStatusOrChildRole Supervisor::run(std::function<void()> on_stop) {
+  on_stop_ = std::move(on_stop);
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   if (options_.handover) service_socket_ = manager_.store_socket();
   start_children();
@@ -181,10 +183,17 @@ void Supervisor::on_signal(const signalfd_siginfo &info) {
   if (number == SIGCHLD) return reap();
   if (number == SIGHUP) return reload_.request(ReloadRule::tolerant);
   if (number == SIGINT && options_.ignore_sigint) return;
-  if (number == SIGTERM || number == SIGINT) return stop(exit_ok);
+  if (number == SIGTERM || number == SIGINT) return on_stop_signal(info);
   if (number == SIGUSR1) dump();
   for (const auto &child : children_)
     if (child.running()) kill(child.pid, number);
+}
+
+void Supervisor::on_stop_signal(const signalfd_siginfo &info) {
+  if (children_.is_stopping()) return;
+  const auto sender = static_cast<pid_t>(info.ssi_pid);
+  log_stop_signal(log_, static_cast<int>(info.ssi_signo), sender, info.ssi_uid);
+  stop(exit_ok, {.may_stay = !is_final_stop_announced(), .ends_checks = is_systemd(sender)});
 }
 
 void Supervisor::dump() {
@@ -214,6 +223,7 @@ void Supervisor::on_death(Child &child, int wait_status) {
   const auto pid = std::exchange(child.pid, 0);
   child.channel.reset();
   child.timer.cancel();
+  child.exit_timer.cancel();
   operators_.on_death(child);
   if (child.kind == ChildKind::bfd) bfd_files_.on_gone(pid);
   const auto death = classify_exit(pid, wait_status);
@@ -232,10 +242,10 @@ void Supervisor::on_death(Child &child, int wait_status) {
                        death.text.empty() ? "has ended" : death.text);
   if (death.shortage && !child.started) return child.start_retry.schedule();
   if (options_.respawn && reload_.on_death(child, pid, death.permanent != 0)) return;
-  if (death.permanent != 0) return stop(death.permanent);
+  if (death.permanent != 0) return stop(death.permanent, {});
   if (!options_.respawn) {
     log_.error(messages::child_exiting, child.facts().name, pid);
-    return stop(exit_ok);
+    return stop(exit_ok, {.may_stay = true});
   }
   children_.respawn(child, pid);
 }
@@ -283,14 +293,15 @@ void Supervisor::on_bfd_report(const ControlMessage &message) {
 }
 
 void Supervisor::watchdog_tick() {
-  const auto period = manager_.watchdog();
-  if (period == base::Duration::zero()) return;
-  manager_.alive();
+  if (!manager_.is_present()) return;
+  const bool has_watchdog = manager_.watchdog() > base::Duration::zero();
+  const auto period = has_watchdog ? manager_.watchdog() : base::Duration{default_heartbeat_timeout};
+  if (has_watchdog) manager_.alive();
   for (auto &child : children_) children_.check_heartbeat(child, period);
-  lifeline_.call_after(watchdog_timer_, period / beats_per_watchdog, [this] { watchdog_tick(); });
+  lifeline_.call_after(watchdog_timer_, period / Heartbeat::beats_per_timeout, [this] { watchdog_tick(); });
 }
 
-void Supervisor::stop(int status) {
+void Supervisor::stop(int status, StopRequest request) {
   if (children_.is_stopping()) return;
   status_ = status;
   if (status == exit_ok)
@@ -300,7 +311,8 @@ void Supervisor::stop(int status) {
   manager_.stopping();
   reload_.abandon();
   operators_.stop();
-  children_.stop(status == exit_ok, service_socket_.borrow());
+  children_.stop(request, service_socket_.borrow());
+  on_stop_();
   exit_if_alone();
 }
 

@@ -1,8 +1,8 @@
 /// The main loop of the parent process. It handles signals, decides what happens when a child dies, and connects
 /// Children, Reload, VipGuard and OperatorApi. No shortage of resources ends the loop.
 ///
-/// Under a service manager's watchdog the parent reports three times per watchdog period that it is alive, and asks
-/// the children as often. A child that does not answer for a whole period is killed and restarted.
+/// Under a service manager, a child that does not answer for 30 s is killed and restarted. If the unit has a watchdog,
+/// its period applies instead, and the parent reports three times per period that it is alive.
 ///
 /// The parent is the subreaper of processes that scripts leave behind. It reaps them, but never waits for them or
 /// kills them.
@@ -39,7 +39,8 @@ class Supervisor {
 
   ~Supervisor() { manager_.when_unsent({}); }
 
-  ExitStatusOrChildRole run();
+  /// `on_stop` is called when the children have been asked to stop.
+  ExitStatusOrChildRole run(std::function<void()> on_stop);
   boost::asio::io_context &loop() { return io_; }
   /// Returns the configuration of the last accepted reload, or else that of the start.
   const Configuration &running() const { return configurations_.running(); }
@@ -64,7 +65,8 @@ class Supervisor {
   void on_message(Child &child, ControlMessage message);
   void on_bfd_report(const ControlMessage &message);
   void watchdog_tick();
-  void stop(int status);
+  void on_stop_signal(const signalfd_siginfo &info);
+  void stop(int status, StopRequest request);
   void exit_if_alone();
 
   const Options &options_;
@@ -89,6 +91,7 @@ class Supervisor {
   SideJob dump_job_;
   SideJob overrides_removal_;
   base::Retry manager_retry_{io_, [this] { manager_.flush(); }};
+  std::function<void()> on_stop_;
   bool has_checkers_ = false;
   bool announced_ = false;
   int status_ = 0;

@@ -17,7 +17,7 @@ using LeaseState = vrrp::Lease::State;
 
 /// How often the guard looks whether a stall has ended.
 constexpr std::chrono::seconds stall_check_interval{1};
-/// This gives a stalled process as long as the watchdog of the systemd unit does. A pause of the whole machine counts
+/// This gives a stalled process as long as the heartbeat under systemd does. A pause of the whole machine counts
 /// as one check.
 constexpr int stall_checks_before_kill = 30;
 /// The time for a restart after the crash of a process that had no master, but may have had a VIP yet to remove.

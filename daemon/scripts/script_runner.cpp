@@ -55,6 +55,8 @@ struct ScriptRunner::Run {
   Run(boost::asio::io_context &io, const base::Command &command, base::Duration its_timeout, Done callback)
       : script{command.path, command.user}, timeout{its_timeout}, done{std::move(callback)}, pidfd{io}, timer{io} {}
 
+  bool is_check() const { return timeout > base::Duration::zero(); }
+
   UnrunnableScripts::Script script;
   base::Duration timeout;
   /// Empty if the result is not needed, or has been reported.
@@ -118,6 +120,19 @@ void ScriptRunner::let_scripts_outlive_process() {
   }
 }
 
+void ScriptRunner::end_checks() {
+  ends_checks_ = true;
+  for (const auto &run : runs_)
+    if (run.is_check() && run.pid != 0) kill(-run.pid, SIGTERM);
+}
+
+std::set<std::string> ScriptRunner::running_checks() const {
+  std::set<std::string> paths;
+  for (const auto &run : runs_)
+    if (run.is_check()) paths.insert(run.script.first);
+  return paths;
+}
+
 void ScriptRunner::run_detached(const base::Command &command) {
   const auto run = runs_.emplace(runs_.end(), io_, command, base::Duration::zero(), nullptr);
   starter_.start_persistently(request_for(command, run->timeout), on_started(run));
@@ -128,10 +143,12 @@ StartRequest ScriptRunner::request_for(const base::Command &command, base::Durat
 }
 
 ScriptStarter::Started ScriptRunner::on_started(Position run) {
-  return lifeline_.guard([this, run](StartResult spawned) {
+  return [this, run, is_check = run->is_check(), exists = lifeline_.watch()](StartResult spawned) {
+    if (spawned && is_check && ends_checks_) kill(-spawned->pid, SIGTERM);
+    if (!exists()) return;
     if (spawned) return begin(run, std::move(*spawned));
     finish(run, {base::RunResult::Kind::not_started, spawned.error().code});
-  });
+  };
 }
 
 void ScriptRunner::begin(Position run, base::Spawned spawned) {
@@ -206,6 +223,7 @@ void ScriptRunner::finish(Position run, base::RunResult result) {
   if (run->timed_out && !has_survived_timeout(result, base::Clock::now() - *run->timed_out))
     result.kind = base::RunResult::Kind::timed_out;
   if (!run->is_redirected) unrunnable_.on_result(run->script, result);
+  if (ends_checks_ && run->is_check()) run->done = nullptr;
   const auto done = std::move(run->done);
   runs_.erase(run);
   if (done) done(result);

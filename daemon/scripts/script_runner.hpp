@@ -8,7 +8,7 @@
 /// timeout. A script whose exec hangs times out too. If even SIGKILL does not end it, its result is reported anyway.
 ///
 /// Only the scripts of run_tied() are signalled when the process ends: by the destructor, or after a crash by the
-/// kernel (crash_signal.hpp).
+/// kernel (crash_signal.hpp). In a child process the scripts with a timeout are the checks.
 ///
 /// A program that cannot be loaded exits with 126 or 127, or dies of SIGSEGV if memory runs out in the exec or in the
 /// dynamic loader. If the host is short of resources at that moment, the result is `not_started` with that errno.
@@ -20,6 +20,8 @@
 #include <list>
 #include <memory>
 #include <optional>
+#include <set>
+#include <string>
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
@@ -55,6 +57,11 @@ class ScriptRunner final : public base::ScriptRunner {
   void run_redirected(const base::Command &command, base::Duration timeout, Redirections streams, Done done);
   /// Lets the scripts of run_tied() outlive this process, whose instances another one continues.
   void let_scripts_outlive_process();
+  /// Sends SIGTERM to the process groups of the checks, also of those that have yet to start. No result of a check is
+  /// reported afterwards.
+  void end_checks();
+  /// Returns the paths of the checks that are running, each once.
+  std::set<std::string> running_checks() const;
 
   UnrunnableScripts &unrunnable() { return unrunnable_; }
 
@@ -85,6 +92,8 @@ class ScriptRunner final : public base::ScriptRunner {
   ExitDetection exit_detection_;
   base::Log log_;
   UnrunnableScripts unrunnable_;
+  /// The destructor of `starter_` still starts scripts, and reads this.
+  bool ends_checks_ = false;
   ScriptStarter starter_;
   std::list<Run> runs_;
   std::optional<event::SignalWatcher> sigchld_;

@@ -15,6 +15,7 @@
 #include "daemon/api/http_server.hpp"
 #include "daemon/api/report_names.hpp"
 #include "daemon/api/routes.hpp"
+#include "daemon/host/privileges.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/status/collector.hpp"
 #include "daemon/status/event_feed.hpp"
@@ -109,6 +110,7 @@ bool is_status_server(std::span<char *const> argv) {
 }
 
 int run_status_server(std::span<char *const> argv) {
+  keep_privileges(0);
   // Other processes of the same user must not trace this one.
   prctl(PR_SET_DUMPABLE, 0);
   ignore_dump_signals();

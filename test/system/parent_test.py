@@ -7,6 +7,7 @@ import subprocess
 
 import pytest
 
+from balancer import Balancer
 from lab import config
 from lab.daemon import OPTIONS
 from lab.mail_server import MailServer
@@ -122,6 +123,40 @@ def test_a_new_daemon_kills_the_hung_child_of_a_killed_parent(node):
     daemon.wait_parent_exit()
     node.start(CONFIG).wait_state("MASTER", within=20)
     assert not os.path.exists(f"/proc/{child}")
+    assert node.daemon.logged(r"^Process \d+ has outlived its daemon, and still holds /run/vrrp.pid: killed")
+
+
+def test_a_hung_child_that_is_no_longer_needed_is_killed_however_many_reloads_follow(node):
+    plain = "child_wait_time 3\n" + CONFIG
+    daemon = node.start(plain + config.bfd_session("10.9.0.2"))
+    daemon.wait_logged("Startup complete")
+    os.kill(daemon.child("BFD"), signal.SIGSTOP)
+    for count in (1, 2):
+        node.reload(plain)
+        node.lab.watch.until(lambda count=count: daemon.log.count("Reload complete") == count, 10, "the reload")
+    daemon.wait_logged(r"BFD child process\(\d+\) did not stop within 3 s: killed")
+
+
+@pytest.fixture
+def balancer(lab, binaries, tmp_path):
+    made = Balancer(lab, binaries["ours"], tmp_path)
+    yield made
+    made.kernel.close()
+
+
+def test_a_late_answer_to_a_reload_does_not_delay_the_stop_of_the_checkers(balancer):
+    node, daemon = balancer.node, balancer.start(CONFIG, options=(*OPTIONS, "--all"))
+    daemon.wait_logged("Startup complete")
+    vrrp, checkers = daemon.child(), daemon.child("Healthcheck")
+    os.kill(checkers, signal.SIGSTOP)
+    node.reload()
+    daemon.wait_logged("^Reloading$")
+    os.kill(vrrp, signal.SIGSTOP)
+    daemon.signal(signal.SIGTERM)
+    daemon.wait_logged("^Stopping")
+    os.kill(checkers, signal.SIGCONT)
+    assert daemon.wait_exit() == 0
+    assert not daemon.logged("Healthcheck child process.* did not stop")
 
 
 def test_a_crashed_child_is_restarted_although_the_disk_is_full(node):

@@ -116,6 +116,31 @@ def test_the_status_process_runs_only_on_demand(lab, node):
     assert not node.namespace.path(SOCKET).exists()
 
 
+def test_the_status_is_served_if_only_root_may_execute_the_program(node):
+    node.run("install", "-D", "--mode=700", BINARY, "/run/lab/private/keepalived")
+    daemon = node.start(config.pair(config.V3, 1, 100), binary="/run/lab/private/keepalived")
+    daemon.wait_state("MASTER")
+    assert "MASTER" in ctl(node)[1]
+    (server,) = status_processes(daemon)
+    assert int(status_of(server)["CapPrm"], 16) == 0
+
+
+def test_a_status_process_that_cannot_start_is_logged_once_and_tried_only_for_a_new_client(lab, node):
+    node.run("install", "-D", BINARY, "/run/lab/private/keepalived")
+    daemon = node.start(config.pair(config.V3, 1, 100), binary="/run/lab/private/keepalived")
+    daemon.wait_state("MASTER")
+    node.run("chmod", "644", "/run/lab/private/keepalived")
+    assert ctl(node, "health")[0] == 3
+
+    def backlogs():
+        return {line.split()[2] for line in node.run("ss", "-Hxl").splitlines()}
+
+    lab.watch.poll(lambda: backlogs() == {"0"}, 10, "no connection waits")
+    assert len([line for line in daemon.log if "status process" in line]) == 1
+    node.run("chmod", "755", "/run/lab/private/keepalived")
+    lab.watch.poll(lambda: "MASTER" in ctl(node)[1], 10, "an answer")
+
+
 def test_a_hung_process_is_reported(lab, node):
     daemon = started(node)
     daemon.wait_state("MASTER")

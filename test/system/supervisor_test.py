@@ -152,6 +152,16 @@ def test_the_watchdog_is_fed_and_the_children_are_monitored(node, manager):
     assert daemon.stop() == 0
 
 
+@pytest.mark.long
+def test_a_hung_child_is_replaced_under_a_service_manager_without_a_watchdog(node, manager):
+    daemon = node.start(CONFIG, prefix=("env", "NOTIFY_SOCKET=/run/lab/notify"))
+    manager.wait_status("1 MASTER")
+    os.kill(daemon.child(), signal.SIGSTOP)
+    daemon.wait_logged(r"VRRP child process\(\d+\) has not answered for 30 s: killed", within=60)
+    daemon.wait_states(["BACKUP", "MASTER"] * 2, within=10)
+    assert "WATCHDOG=1" not in manager.messages
+
+
 def test_the_watchdog_is_fed_if_systemd_has_started_a_wrapper(node, manager):
     prefix = ("env", "NOTIFY_SOCKET=/run/lab/notify", "WATCHDOG_USEC=30000000", "WATCHDOG_PID=1")
     daemon = node.start(CONFIG, prefix=prefix)

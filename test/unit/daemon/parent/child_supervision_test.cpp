@@ -99,20 +99,18 @@ TEST_CASE("syslog names include namespace and instance") {
 
 TEST_CASE("a child that responds is pinged again at the next interval") {
   Heartbeat heartbeat;
-  base::Instant now{};
   for (int beat = 0; beat < 5; ++beat) {
-    CHECK(heartbeat.beat(now += 10s, 30s) == Heartbeat::Action::send_request);
+    CHECK(heartbeat.beat() == Heartbeat::Action::send_request);
     heartbeat.answered();
   }
 }
 
-TEST_CASE("a child that does not respond gets the full timeout") {
+TEST_CASE("a child that does not respond gets three more beats, however far apart they are") {
   Heartbeat heartbeat;
-  const base::Instant begin{};
-  CHECK(heartbeat.beat(begin, 30s) == Heartbeat::Action::send_request);
-  CHECK(heartbeat.beat(begin + 10s, 30s) == Heartbeat::Action::nothing);
-  CHECK(heartbeat.beat(begin + 29s, 30s) == Heartbeat::Action::nothing);
-  CHECK(heartbeat.beat(begin + 30s, 30s) == Heartbeat::Action::end);
+  CHECK(heartbeat.beat() == Heartbeat::Action::send_request);
+  CHECK(heartbeat.beat() == Heartbeat::Action::nothing);
+  CHECK(heartbeat.beat() == Heartbeat::Action::nothing);
+  CHECK(heartbeat.beat() == Heartbeat::Action::end);
 }
 
 }  // namespace child_supervision_test
