@@ -7,6 +7,7 @@ import subprocess
 
 from checks import run
 from lab.namespace import signal_each
+from lab.user_manager import own_control_group, remove_control_group
 from systems import processes_named
 
 PROGRAMS = ("systemd-nspawn", "findmnt")
@@ -22,13 +23,6 @@ exec systemd-nspawn --quiet --boot --directory=/tmp/root --register=no --keep-un
 """
 POWER_OFF = signal.SIGRTMIN + 4
 ON_FAILURE = "trap '[ $? = 0 ] || journalctl --lines=30' EXIT; "
-
-
-def own_control_group():
-    """Returns the directory of this process in the unified hierarchy, or None if it cannot have subgroups."""
-    mounts = subprocess.run(["findmnt", "-n", "-t", "cgroup2", "-o", "TARGET"], capture_output=True, text=True, check=False).stdout.split()
-    own = pathlib.Path("/proc/self/cgroup").read_text().rpartition("0::")[2].strip()
-    return pathlib.Path(mounts[0] + own) if mounts and os.access(mounts[0] + own, os.W_OK) else None
 
 
 class SystemdHost:
@@ -64,5 +58,4 @@ class SystemdHost:
     def close(self):
         signal_each(filter(None, [self.first_process()]), POWER_OFF)
         self.process.wait(timeout=180)
-        for directory, _, _ in os.walk(self.group, topdown=False):
-            os.rmdir(directory)
+        remove_control_group(self.group)

@@ -22,9 +22,10 @@ ORDER = {"/usr": (ETC, LOCAL), "/usr/local": (LOCAL, ETC)}
 # Settings that systemd 219 (RHEL 7) knows, in the sections where it knows them. Look a new one up in that
 # version's src/core/load-fragment-gperf.gperf.m4 before adding it. systemd 239 (RHEL 8) knows them all.
 SYSTEMD_219 = {
-    "Unit": {"Description", "Documentation", "After", "Wants", "ConditionFileNotEmpty"},
-    "Service": {"Type", "EnvironmentFile", "ExecStart", "ExecReload", "KillMode", "Restart", "StartLimitInterval",
-                "WatchdogSec", "FileDescriptorStoreMax", "User", "NoNewPrivileges", "ProtectSystem", "ProtectHome",
+    "Unit": {"Description", "Documentation", "After", "Wants"},
+    "Service": {"Type", "EnvironmentFile", "ExecStart", "ExecReload", "ExecStop", "KillMode", "Restart", "RestartSec",
+                "RestartPreventExitStatus", "StartLimitInterval", "FileDescriptorStoreMax", "NotifyAccess",
+                "User", "NoNewPrivileges", "ProtectSystem", "ProtectHome",
                 "PrivateTmp", "PrivateDevices", "CapabilityBoundingSet", "RestrictAddressFamilies",
                 "SystemCallErrorNumber"},
     "Install": {"WantedBy"},
@@ -116,13 +117,17 @@ def test_a_shadowed_configuration_is_reported_unless_it_is_the_same_file_or_opti
     assert machine.run(daemon, "-t") == ""
 
 
-def test_the_systemd_unit_accepts_either_configuration_path_and_prefers_the_first_sysconfig_file(machine, installed):
-    conditions = [f"ConditionFileNotEmpty={value}" for value in installed.values("keepalived", "ConditionFileNotEmpty")]
+def test_the_conditions_of_the_debian_package_accept_either_configuration_path(machine):
+    conditions = re.findall(r"^Condition.*", (ROOT / "contrib/debian/conditions").read_text(), re.M)
     assert "Conditions failed" in machine.run("systemd-analyze", "condition", *conditions, check=False)
     for etc in (ETC, LOCAL):
         configure(machine, etc)
         assert "Conditions succeeded" in machine.run("systemd-analyze", "condition", *conditions)
         machine.run("rm", etc + CONFIG)
+
+
+def test_the_systemd_unit_has_no_condition_and_prefers_the_first_sysconfig_file(installed):
+    assert [name for _, name, _ in installed.settings("keepalived") if name.startswith("Condition")] == []
     files = [name for name in installed.values("keepalived", "EnvironmentFile") if "sysconfig" in name]
     assert files == [f"-{etc}/sysconfig/keepalived" for etc in reversed(ORDER[installed.prefix])]
 

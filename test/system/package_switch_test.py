@@ -154,6 +154,12 @@ def test_dpkg_keeps_the_unit_when_it_removes_the_one_of_debian_13(packages, tmp_
     assert after(packages, tmp_path, steps) == [f"kept {BOTH}"]
 
 
+def test_the_unit_of_the_package_waits_for_a_configuration(packages, tmp_path):
+    steps = """ours; cmp /lib/systemd/system/keepalived.service /usr/share/sempervivum/keepalived.service
+    sed '/^.Service.$/q' /lib/systemd/system/keepalived.service | grep -q ^ConditionFileNotEmpty= && look conditional"""
+    assert after(packages, tmp_path, steps) == [f"conditional {BOTH}"]
+
+
 def test_the_package_creates_the_user_and_the_file_for_its_options(packages, tmp_path):
     steps = """sed -i /^sempervivum:/d /etc/passwd /etc/shadow /etc/group /etc/gshadow
     ours; grep -q '^sempervivum:.*:/nonexistent:/usr/sbin/nologin$' /etc/passwd && look user
