@@ -153,6 +153,33 @@ TEST_CASE("a script left behind by its runner finishes, and its callback is not 
   CHECK_FALSE(called);
 }
 
+TEST_CASE("a check that is ended has no result, and other scripts go on") {
+  Loop loop;
+  std::optional<RunResult> check;
+  std::optional<RunResult> other;
+  loop.runner.run(shell("sleep 60"), 60s, [&check](const RunResult &end) { check = end; });
+  // Scripts start in order, so the check runs by now.
+  REQUIRE(loop.run(shell("exit 0"), 0s).ok());
+  loop.runner.run(shell("sleep 0.2"), 0s, [&other](const RunResult &end) { other = end; });
+  CHECK(loop.runner.running_checks() == std::set<std::string>{"/bin/sh"});
+  loop.runner.end_checks();
+  loop.wait_until([&loop] { return loop.runner.running() == 0; });
+  CHECK_FALSE(check);
+  CHECK((other && other->ok()));
+}
+
+TEST_CASE("a check that starts only when its runner is destroyed is ended too") {
+  const test::TemporaryDirectory directory;
+  const auto mark = directory.path("mark");
+  {
+    Loop loop;
+    loop.runner.run(shell("sleep 5; echo done > " + mark), 60s, [](const RunResult &) {});
+    loop.runner.end_checks();
+  }
+  while (wait(nullptr) > 0) continue;
+  CHECK_FALSE(std::ifstream{mark}.good());
+}
+
 TEST_CASE("scripts that hang in exec delay no other script, and time out") {
   const HangingScript hanging;
   Loop loop;
