@@ -52,6 +52,21 @@ def test_the_unit_has_no_watchdog_that_a_pause_could_trip(service):
     assert service.show("WatchdogUSec") == "0"
 
 
+def test_systemd_does_not_stop_the_service_if_a_child_is_killed_for_lack_of_memory(service):
+    service.start(PLAIN)
+    assert service.show("OOMPolicy") == "continue"
+
+
+def test_a_program_that_a_notify_script_has_started_outlives_the_stop(lab, node, service):
+    node.namespace.write("/run/lab/notify", "#!/bin/sh\nsetsid sleep 500 >/dev/null 2>&1 &\n", 0o755)
+    service.start(config.whole(config.pair_instance(config.V3, 1, 150, "notify_master /run/lab/notify"), globals_=("script_user root",)))
+    lab.watch.poll(lambda: node.run("pgrep", "-x", "sleep", check=False), 10, "the program")
+    service.request("stop")
+    (program,) = node.run("pgrep", "-x", "sleep", check=False).split()
+    assert service.show("ActiveState") == "inactive"
+    node.run("kill", program)
+
+
 @pytest.mark.parametrize("options", ("", "--handover"))
 def test_a_check_restarts_the_daemon_once_a_second_and_without_end(lab, node, service, options):
     text = with_check(node, f"[ ! -e /run/lab/dead ] || {RESTART}")
