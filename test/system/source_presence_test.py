@@ -78,11 +78,16 @@ def test_a_pair_runs_with_sources_that_are_local_by_a_route(node, peer, setup):
 
 
 @ROUTED
-@pytest.mark.parametrize("lines", ((), ("track_src_ip",)), ids=("plain", "tracked"))
-def test_an_instance_is_in_fault_while_its_source_has_no_local_route(node, setup, lines):
-    node.start(text(node, setup, *lines)).wait_state("FAULT")
+def test_an_instance_is_in_fault_until_its_source_has_a_local_route(node, setup):
+    node.start(text(node, setup)).wait_state("FAULT")
     setup.change(node, "add")
     node.daemon.wait_states(["FAULT", "BACKUP", "MASTER"], within=10)
+
+
+@ROUTED
+def test_track_src_ip_makes_the_loss_of_a_local_route_a_fault(node, setup):
+    setup.change(node, "add")
+    node.start(text(node, setup, "track_src_ip")).wait_state("MASTER")
     setup.change(node, "delete")
     node.daemon.wait_state("FAULT")
 
@@ -115,21 +120,26 @@ def test_a_short_loss_of_the_source_changes_no_state(node, peer, static):
 
 
 @pytest.mark.parametrize("setup", (ADDRESS, ROUTE), ids=("address", "local route"))
-def test_a_master_that_stays_without_its_source_resigns_before_the_takeover(node, peer, setup):
+def test_two_nodes_that_both_lose_their_source_keep_the_vip(node, peer, setup):
     start_pair(node, peer, setup)
-    setup.change(node, "delete")
-    peer.wait_holds(VIP)
-    node.lab.watch.drain()
-    assert not node.holds(VIP)
-    node.daemon.wait_states(["BACKUP", "MASTER", "FAULT"])
+    for one in (node, peer):
+        setup.change(one, "delete")
+    node.lab.watch.observe(2 * MASTER_DOWN)
+    assert "FAULT" not in node.daemon.states() + peer.daemon.states()
+    assert node.holds(VIP) or peer.holds(VIP)
+    for one in (node, peer):
+        setup.change(one, "add")
+    node.lab.watch.until(lambda: node.holds(VIP) != peer.holds(VIP), 10, "one master")
 
 
-@pytest.mark.parametrize("setup", (ADDRESS, ROUTE), ids=("address", "local route"))
-def test_a_backup_that_stays_without_its_source_does_not_take_over(node, peer, setup):
-    start_pair(node, peer, setup)
-    setup.change(peer, "delete")
-    peer.daemon.wait_state("FAULT")
-    assert (node.daemon.states(), peer.daemon.states()) == (["BACKUP", "MASTER"], ["BACKUP", "FAULT"])
+def test_a_node_without_its_source_recovers_from_another_fault(node):
+    ADDRESS.change(node, "add")
+    node.start(text(node, ADDRESS)).wait_state("MASTER")
+    ADDRESS.change(node, "delete")
+    node.cut()
+    node.daemon.wait_state("FAULT")
+    node.reconnect()
+    node.daemon.wait_states(["BACKUP", "MASTER", "FAULT", "BACKUP", "MASTER"], within=10)
 
 
 def test_track_src_ip_makes_a_short_loss_of_the_source_a_fault(node):

@@ -131,8 +131,8 @@ struct InstancePlan {
   InstanceKey key() const;
   /// Returns whether --await-link applies to the instance.
   bool awaits_link() const;
-  /// Returns whether the instance is in fault without its configured source address. Multicast adverts do not need it,
-  /// unless track_src_ip is set.
+  /// Returns whether the instance is in fault until it has its configured source address. Multicast adverts do not need
+  /// it, unless track_src_ip is set.
   bool needs_source() const { return source && (track_source || unicast()); }
   bool unicast() const { return !peers.empty(); }
   /// Inserts the rule after the others of its kind.

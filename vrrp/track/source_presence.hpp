@@ -1,8 +1,8 @@
 /// Decides whether the configured source address of an instance counts as present. Pure.
 ///
-/// The address is present while it is on an interface or local by a route. Without it a unicast instance receives no
-/// adverts. A short loss does no harm, so without track_src_ip a master or backup gets a grace period. That period ends
-/// before a master down timer can expire because of the loss, on this node or on a peer.
+/// The address is present while it is on an interface or local by a route. Without track_src_ip, one that has been
+/// present counts as present from then on, as in keepalived: if all nodes lose their addresses, as when DHCP leases run
+/// out, a fault would leave no master.
 #pragma once
 
 #include <cstdint>
@@ -27,16 +27,14 @@ class SourcePresence {
  public:
   /// Takes the current place of `plan.source`, and returns whether the address counts as present.
   bool observe(SourceLocation location, const InstancePlan &plan, const RouterState &router, base::Instant now);
-  /// Returns when observe() must be called again, because local routes change without a notification and a grace period
-  /// ends. It is empty while the address counts as missing, since the engine polls that fault.
+  /// Returns when observe() must be called again, because local routes change without a notification.
+  /// It is empty while the address counts as missing, since the engine polls that fault.
   std::optional<base::Instant> next_check() const { return next_check_; }
 
  private:
   std::optional<base::IpAddress> source_;
   SourceLocation location_ = SourceLocation::nowhere;
-  /// When the address was last found to be local by a route.
-  base::Instant routed_at_{};
-  base::Instant grace_ends_{};
+  bool has_been_present_ = false;
   std::optional<base::Instant> next_check_;
 };
 
