@@ -43,11 +43,11 @@ bool read_port(Arguments &arguments, ReadContext &reading, std::optional<std::ui
   return true;
 }
 
-bool read_mark(Arguments &arguments, ReadContext &reading, std::uint32_t &mark) {
+bool read_mark(Arguments &arguments, ReadContext &reading, std::int64_t lowest, std::uint32_t &mark) {
   const auto *word = next(arguments, reading, "a firewall mark");
   if (!word) return false;
-  const auto number = bounded(word->text, 0, 4294967295);
-  if (!number) return report_bad_value(*word, reading, "a firewall mark, 0 to 4294967295");
+  const auto number = bounded(word->text, lowest, 4294967295);
+  if (!number) return report_bad_value(*word, reading, fmt::format("a firewall mark, {} to 4294967295", lowest));
   mark = static_cast<std::uint32_t>(*number);
   return true;
 }
@@ -170,7 +170,8 @@ bool read_service(Arguments &arguments, ReadContext &reading, Service &service) 
   if (word && word->text == "fwmark") {
     arguments.take();
     service.kind = Service::Kind::fwmark;
-    return read_mark(arguments, reading, service.fwmark);
+    // IPVS takes the mark 0 for a service without a mark.
+    return read_mark(arguments, reading, 1, service.fwmark);
   }
   if (!word || word->text != "group") return read_value(arguments, reading, service);
   arguments.take();
@@ -197,7 +198,7 @@ bool read_value(Arguments &arguments, ReadContext &reading, GroupEntry &entry) {
   entry.text = word->text;
   if (word->text == "fwmark") {
     entry.kind = Service::Kind::fwmark;
-    if (!read_mark(arguments, reading, entry.fwmark)) return false;
+    if (!read_mark(arguments, reading, 0, entry.fwmark)) return false;
     entry.text = fmt::format("fwmark {}", entry.fwmark);
     const auto *family = arguments.take();
     if (!family) return true;

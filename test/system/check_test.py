@@ -41,6 +41,13 @@ def test_a_misspelt_keyword_is_located_and_the_right_one_suggested(ours, tmp_pat
     assert re.search(r"\bvirtual_router_id\b(?!d)", done.stdout)
 
 
+@pytest.mark.parametrize("mark, code", ((0, 5), (1, 0)))
+def test_config_test_refuses_the_firewall_mark_0_as_a_service(ours, tmp_path, mark, code):
+    file = tmp_path / "keepalived.conf"
+    file.write_text(f"virtual_server fwmark {mark} {{\n lb_algo rr\n lb_kind DR\n real_server 192.0.2.8 0 {{\n }}\n}}\n")
+    assert ours("-t", "-f", file).returncode == code
+
+
 def test_check_lists_every_error(ours, tmp_path):
     wrong = tmp_path / "keepalived.conf"
     wrong.write_text("vrrp_instance A {\n  statte BACKUP\n  priority 999\n  interfacee lo\n}\n")
