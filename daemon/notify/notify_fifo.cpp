@@ -142,7 +142,7 @@ NotifyFifo::~NotifyFifo() {
 
 base::SystemResult<base::UniqueFd> NotifyFifo::open() {
   const auto *path = settings_.path.c_str();
-  if (mkfifo(path, 0666) == 0)
+  if (mkfifo(path, 0644) == 0)
     created_ = true;
   else if (errno != EEXIST)
     return base::unexpected(fifo_error("create it"));

@@ -30,7 +30,7 @@ base::SystemResult<std::string> read_text_file(const std::string &path) {
 
 base::SystemResult<void> replace_text_file(const std::string &path, std::string_view text) {
   const auto fresh = path + ".new";
-  const base::UniqueFd file{::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666)};
+  const base::UniqueFd file{::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)};
   if (file && base::write_all(file.borrow(), text) && rename(fresh.c_str(), path.c_str()) == 0) return {};
   base::SystemError error{errno, "write " + path};
   unlink(fresh.c_str());

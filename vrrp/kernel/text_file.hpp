@@ -11,7 +11,7 @@ namespace sempervivum::vrrp {
 /// Fails only for a shortage. A file that cannot be read for another reason is empty.
 base::SystemResult<std::string> read_text_file(const std::string &path);
 
-/// Replaces the file atomically. Unlike base::replace_file() it does not wait for the disk.
+/// Replaces the file atomically by one of mode 0600. Unlike base::replace_file() it does not wait for the disk.
 base::SystemResult<void> replace_text_file(const std::string &path, std::string_view text);
 
 }  // namespace sempervivum::vrrp
