@@ -63,6 +63,19 @@ std::optional<InstancePlan> taken_over_part(const InstancePlan &instance, std::s
   return part;
 }
 
+bool is_on_network_of(const InstancePlan &instance, const netlink::Link &link, const netlink::LinkCache &link_cache) {
+  const auto &name = instance.base_interface.empty() ? instance.vrf : instance.base_interface;
+  if (name.empty()) return true;
+  const auto *own = link_cache.link(name);
+  if (own == nullptr) return false;
+  // A VMAC or an ipvlan shares the network of the link below it.
+  const auto lowest = [&link_cache](const netlink::Link &one) {
+    const auto *below = link_cache.link_below(one);
+    return below != nullptr ? below->index : one.index;
+  };
+  return lowest(link) == lowest(*own) || link_cache.vrf_of(link) == own->index;
+}
+
 TakeoverListener::TakeoverListener(boost::asio::io_context &io, std::vector<InstancePlan> instances, Callback callback)
     : io_{io}, callback_{std::move(callback)}, retry_{io, [this] { open_sockets(); }} {
   for (auto &instance : instances) {
@@ -74,13 +87,20 @@ TakeoverListener::TakeoverListener(boost::asio::io_context &io, std::vector<Inst
 }
 
 void TakeoverListener::open_sockets() {
+  if (!monitor_) {
+    auto opened = netlink::Monitor::open(io_);
+    if (!opened) return retry_.schedule();
+    monitor_ = std::move(*opened);
+  }
   for (auto &[family, socket] : sockets_) {
     if (socket) continue;
     const bool is_ipv4 = family == base::Family::ipv4;
     const auto filter = vrrp_or_ah_filter(is_ipv4 ? offsetof(iphdr, protocol) : offsetof(ip6_hdr, ip6_nxt));
-    auto opened = PacketSocket::open(
-        io_, is_ipv4 ? ETHERTYPE_IP : ETHERTYPE_IPV6, {}, filter,
-        [this, which = family](base::InterfaceIndex, std::span<const std::byte> packet) { on_packet(which, packet); });
+    auto opened =
+        PacketSocket::open(io_, is_ipv4 ? ETHERTYPE_IP : ETHERTYPE_IPV6, {}, filter,
+                           [this, which = family](base::InterfaceIndex link, std::span<const std::byte> packet) {
+                             on_packet(which, link, packet);
+                           });
     if (opened)
       socket = std::move(*opened);
     else
@@ -88,9 +108,13 @@ void TakeoverListener::open_sockets() {
   }
 }
 
-void TakeoverListener::on_packet(base::Family family, std::span<const std::byte> packet) {
+void TakeoverListener::on_packet(base::Family family, base::InterfaceIndex arrived_on,
+                                 std::span<const std::byte> packet) {
+  const auto *link = monitor_->link(arrived_on);
+  if (link == nullptr) return;
   const auto message = vrrp_message_in(family, packet);
   for (auto [at, end] = instances_.equal_range({family, claimed_vrid(message)}); at != end; ++at) {
+    if (!is_on_network_of(at->second.instance, *link, monitor_->link_cache())) continue;
     auto part = taken_over_part(at->second.instance, message);
     if (part && !std::exchange(at->second.heard, base::Clock::now())) callback_(std::move(*part));
   }

@@ -1,7 +1,7 @@
 /// Listens in the parent for the adverts that show that another node has taken over from a stalled VRRP process.
 ///
-/// It only looks at the VRID, the priority and the addresses, and verifies neither checksum nor authentication. The
-/// sockets of the stalled process keep the host in the multicast groups.
+/// It only looks at the interface, the VRID, the priority and the addresses, and verifies neither checksum nor
+/// authentication. The sockets of the stalled process keep the host in the multicast groups.
 ///
 /// Thread: that of the io_context.
 #pragma once
@@ -18,6 +18,7 @@
 
 #include "base/clock.hpp"
 #include "base/retry.hpp"
+#include "netlink/monitor.hpp"
 #include "vrrp/announce/packet_socket.hpp"
 #include "vrrp/plan/plan.hpp"
 
@@ -28,6 +29,10 @@ namespace sempervivum::vrrp {
 /// unless the sender is a master with the instance's VRID and one of its VIPs, or neither has any; otherwise it belongs
 /// to another cluster.
 std::optional<InstancePlan> taken_over_part(const InstancePlan &instance, std::span<const std::byte> message);
+
+/// Returns whether a packet that arrives on `link` comes from the instance's network. Routers on other networks may
+/// have the same VRID and the same VIP, such as fe80::1.
+bool is_on_network_of(const InstancePlan &instance, const netlink::Link &link, const netlink::LinkCache &link_cache);
 
 class TakeoverListener {
  public:
@@ -48,11 +53,12 @@ class TakeoverListener {
   };
 
   void open_sockets();
-  void on_packet(base::Family family, std::span<const std::byte> packet);
+  void on_packet(base::Family family, base::InterfaceIndex arrived_on, std::span<const std::byte> packet);
 
   boost::asio::io_context &io_;
   std::multimap<std::pair<base::Family, base::Vrid>, Watched> instances_;
   Callback callback_;
+  std::optional<netlink::Monitor> monitor_;
   std::map<base::Family, std::unique_ptr<PacketSocket>> sockets_;
   base::Retry retry_;
 };
