@@ -50,6 +50,18 @@ Parsed<void> read_information(Bytes value, Link &link) {
       data, [&link](const Attribute &attribute) { return read_detail(link.kind, attribute, link.detail); });
 }
 
+// In a reply IFLA_INET_CONF is an array of all settings, whose numbers begin with 1.
+Parsed<void> read_tag(Bytes families, std::uint32_t &tag) {
+  const auto read_settings = [&tag](const Attribute &attribute) -> Parsed<void> {
+    constexpr auto at = (static_cast<std::size_t>(Ipv4Setting::tag) - 1) * sizeof(std::uint32_t);
+    if (attribute.type != IFLA_INET_CONF || attribute.value.size() < at + sizeof tag) return {};
+    return read_into(attribute.value.subspan(at, sizeof tag), tag);
+  };
+  return for_each_attribute(families, [&](const Attribute &family) {
+    return family.type == AF_INET ? for_each_attribute(family.value, read_settings) : Parsed<void>{};
+  });
+}
+
 // A wireless event carries only the name of the link, so it is rejected.
 Parsed<void> read_attribute(const Attribute &attribute, Link &link) {
   switch (attribute.type) {
@@ -62,13 +74,14 @@ Parsed<void> read_attribute(const Attribute &attribute, Link &link) {
     case IFLA_LINK: return assign(read<std::uint32_t>(attribute.value), link.lower);
     case IFLA_GROUP: return read_into(attribute.value, link.group);
     case IFLA_LINKINFO: return read_information(attribute.value, link);
+    case IFLA_AF_SPEC: return read_tag(attribute.value, link.tag);
     case IFLA_WIRELESS: return base::unexpected(ParseError::wrong_type);
     default: return {};
   }
 }
 
 constexpr bool is(Ipv4Setting setting, int number) { return static_cast<int>(setting) == number; }
-static_assert(is(Ipv4Setting::rp_filter, IPV4_DEVCONF_RP_FILTER) &&
+static_assert(is(Ipv4Setting::rp_filter, IPV4_DEVCONF_RP_FILTER) && is(Ipv4Setting::tag, IPV4_DEVCONF_TAG) &&
               is(Ipv4Setting::arp_filter, IPV4_DEVCONF_ARPFILTER) &&
               is(Ipv4Setting::arp_ignore, IPV4_DEVCONF_ARP_IGNORE) &&
               is(Ipv4Setting::promote_secondaries, IPV4_DEVCONF_PROMOTE_SECONDARIES) &&

@@ -64,6 +64,8 @@ struct Link {
   std::uint32_t group = 0;
   /// By kind: MACVLAN_MODE_*, IPVLAN_MODE_*, or the table of a VRF; else 0.
   std::uint32_t detail = 0;
+  /// The sysctl net.ipv4.conf.NAME.tag: a number that the kernel only stores.
+  std::uint32_t tag = 0;
 
   bool has(LinkFlag flag) const { return (flags & static_cast<std::uint32_t>(flag)) != 0; }
   /// Whether the link is up for VRRP: administratively up and with carrier.
@@ -127,6 +129,7 @@ enum class AddressGeneration : std::uint8_t {
 /// netinet/ip.h.
 enum class Ipv4Setting : std::uint16_t {
   rp_filter = 8,
+  tag = 12,
   arp_filter = 13,
   arp_ignore = 19,
   promote_secondaries = 20,

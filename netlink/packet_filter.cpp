@@ -4,6 +4,7 @@
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netlink.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/socket_options.hpp"
@@ -155,7 +156,8 @@ void FilterTable::add_chain(const char *chain, std::uint32_t hook, std::int32_t 
   put_number(batch_, NFTA_HOOK_PRIORITY, static_cast<std::uint32_t>(priority));
 }
 
-void FilterTable::add_set(const char *set, FilterType type, const FilterElements &elements, std::uint32_t flags) {
+void FilterTable::add_set(const char *set, FilterType type, const FilterElements &elements, std::uint32_t flags,
+                          std::size_t capacity) {
   begin(NFT_MSG_NEWSET, NLM_F_CREATE, NFTA_SET_TABLE);
   batch_.put_text(NFTA_SET_NAME, set);
   put_number(batch_, NFTA_SET_ID, ++sets_);
@@ -167,16 +169,27 @@ void FilterTable::add_set(const char *set, FilterType type, const FilterElements
     put_number(batch_, NFTA_SET_DATA_LEN, type.length);
   }
   if (type.host_order) put_host_byte_order(batch_);
-  if (elements.size() > max_elements_without_size) {
+  if (const auto size = std::max(capacity, elements.size()); size > max_elements_without_size) {
     const auto description = batch_.nest(NFTA_SET_DESC);
-    put_number(batch_, NFTA_SET_DESC_SIZE, static_cast<std::uint32_t>(elements.size()));
+    put_number(batch_, NFTA_SET_DESC_SIZE, static_cast<std::uint32_t>(size));
   }
   add_elements(set, elements);
 }
 
 void FilterTable::add_elements(const char *set, const FilterElements &elements) {
+  put_elements(NFT_MSG_NEWSETELEM, NLM_F_CREATE, set, elements);
+}
+
+// The removal of a missing element would fail the transaction, so the elements are added first.
+void FilterTable::remove_elements(const char *set, const FilterElements &elements) {
+  add_elements(set, elements);
+  put_elements(NFT_MSG_DELSETELEM, 0, set, elements);
+}
+
+void FilterTable::put_elements(nf_tables_msg_types type, std::uint16_t flags, const char *set,
+                               const FilterElements &elements) {
   for (auto next = elements.begin(); next != elements.end();) {
-    begin(NFT_MSG_NEWSETELEM, NLM_F_CREATE, NFTA_SET_ELEM_LIST_TABLE);
+    begin(type, flags, NFTA_SET_ELEM_LIST_TABLE);
     batch_.put_text(NFTA_SET_ELEM_LIST_SET, set);
     const auto list = batch_.nest(NFTA_SET_ELEM_LIST_ELEMENTS);
     for (std::size_t count = 0; count < max_elements_per_request && next != elements.end(); ++count) {

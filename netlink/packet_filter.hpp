@@ -77,13 +77,19 @@ class FilterTable {
   void add_chain(const char *chain);
   /// Adds a base chain. `hook` is NF_INET_LOCAL_IN or the like.
   void add_chain(const char *chain, std::uint32_t hook, std::int32_t priority);
-  /// `flags` are NFT_SET_*. With NFT_SET_MAP the values have the type of the keys.
-  void add_set(const char *set, FilterType type, const FilterElements &elements, std::uint32_t flags = 0);
+  /// `flags` are NFT_SET_*. With NFT_SET_MAP the values have the type of the keys. A set that is to grow
+  /// needs its `capacity`.
+  void add_set(const char *set, FilterType type, const FilterElements &elements, std::uint32_t flags = 0,
+               std::size_t capacity = 0);
+  /// An element that the set has already is no error.
+  void add_elements(const char *set, const FilterElements &elements);
+  /// An element that the set lacks is no error.
+  void remove_elements(const char *set, const FilterElements &elements);
   FilterRule add_rule(const char *chain);
 
  private:
   void begin(nf_tables_msg_types type, std::uint16_t flags, std::uint16_t name_attribute);
-  void add_elements(const char *set, const FilterElements &elements);
+  void put_elements(nf_tables_msg_types type, std::uint16_t flags, const char *set, const FilterElements &elements);
 
   Batch &batch_;
   base::Family family_;

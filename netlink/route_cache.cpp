@@ -147,30 +147,32 @@ void RouteCache::remove(const Route &route, RouteChanges &changes) {
 }
 
 template <class Condition>
-void RouteCache::remove_if(RouteChanges &changes, Condition &&condition) {
+void RouteCache::remove_if(RouteChanges &changes, RouteRemoved::Cause cause, Condition &&condition) {
   std::erase_if(routes_, [&](auto &entry) {
     if (!condition(entry.second)) return false;
-    changes.emplace_back(RouteRemoved{std::move(entry.second.route)});
+    changes.emplace_back(RouteRemoved{std::move(entry.second.route), cause});
     return true;
   });
 }
 
 void RouteCache::remove_others(const Route &route, RouteChanges &changes) {
   const bool ours = route.protocol == protocol_;
-  remove_if(changes, [&, key = route.key()](const Known &known) {
+  remove_if(changes, RouteRemoved::Cause::replaced, [&, key = route.key()](const Known &known) {
     return known.route.key() == key && !(ours && is_same_route(known.route, route));
   });
 }
 
 void RouteCache::remove_routes_over(base::InterfaceIndex link, const LinkCache &link_cache, RouteChanges &changes) {
-  remove_if(changes, [&](const Known &known) { return is_lost(known.route, link, link_cache); });
+  remove_if(changes, RouteRemoved::Cause::dropped,
+            [&](const Known &known) { return is_lost(known.route, link, link_cache); });
 }
 
 void RouteCache::on_address_removed(const Address &address, const LinkCache &link_cache, RouteChanges &changes) {
   if (address.address.family() != base::Family::ipv4) return;
   if (!has_ipv4(link_cache, address.link)) remove_routes_over(address.link, link_cache, changes);
   if (is_local(address.address, link_cache)) return;
-  remove_if(changes, [&](const Known &known) { return known.route.preferred_source == address.address; });
+  remove_if(changes, RouteRemoved::Cause::dropped,
+            [&](const Known &known) { return known.route.preferred_source == address.address; });
 }
 
 void RouteCache::infer_removals(const Change &change, const LinkCache &link_cache, RouteChanges &changes) {
@@ -185,7 +187,7 @@ void RouteCache::infer_removals(const Change &change, const LinkCache &link_cach
 }
 
 void RouteCache::end_dump(RouteChanges &changes) {
-  remove_if(changes, [this](const Known &known) { return known.dump != dump_; });
+  remove_if(changes, RouteRemoved::Cause::deleted, [this](const Known &known) { return known.dump != dump_; });
   std::erase_if(rules_, [&](const auto &entry) {
     if (entry.second == dump_) return false;
     changes.emplace_back(RuleRemoved{entry.first});

@@ -30,7 +30,17 @@ struct RouteChanged {
   Route after;
 };
 struct RouteRemoved {
+  enum class Cause : std::uint8_t {
+    /// The kernel has reported the removal, or a dump lacks the route.
+    deleted,
+    /// Another route with the same key has taken its place.
+    replaced,
+    /// It has disappeared with a link or an address; see infer_removals().
+    dropped,
+  };
+
   Route route;
+  Cause cause = Cause::deleted;
 };
 struct RuleAdded {
   Rule rule;
@@ -82,7 +92,7 @@ class RouteCache {
   void remove(const Route &route, RouteChanges &changes);
   void remove_others(const Route &route, RouteChanges &changes);
   template <class Condition>
-  void remove_if(RouteChanges &changes, Condition &&condition);
+  void remove_if(RouteChanges &changes, RouteRemoved::Cause cause, Condition &&condition);
   void remove_routes_over(base::InterfaceIndex link, const LinkCache &link_cache, RouteChanges &changes);
   void on_address_removed(const Address &address, const LinkCache &link_cache, RouteChanges &changes);
 

@@ -188,7 +188,7 @@ void write_input(parser::JsonWriter &json, const RecordedInput &recorded, base::
   }
   const auto what = input.what;
   if (what == What::start || what == What::fault || what == What::gate || what == What::restore_hold ||
-      what == What::link_passes)
+      what == What::link_passes || what == What::yield)
     fields("yes", input.yes);
   if (what == What::begin_switchover) fields("room", input.switchover);
   if (what == What::start) fields("faulted", input.faulted);

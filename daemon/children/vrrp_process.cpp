@@ -71,8 +71,9 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
   const auto obstacle = why_unrunnable(configuration.config);
   if (!obstacle.empty()) {
     log_.error(messages::cannot_run, obstacle);
-    vrrp::clean_up(log_, saved_settings_path(options_, configuration.config.process),
-                   vrrp::firewall_table(configuration.config));
+    if (options_.release_vrrp)
+      vrrp::clean_up(log_, saved_settings_path(options_, configuration.config.process),
+                     vrrp::firewall_table(configuration.config));
     return exit_config;
   }
   if (const auto searched = find_predecessor(configuration); !searched) {

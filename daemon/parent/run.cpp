@@ -183,6 +183,7 @@ class Parent {
 
   /// Without a configuration, only the options say where a predecessor's files are.
   void clean_up() {
+    if (!options_.release_vrrp) return;
     if (is_child_of_running_daemon(child_pid_path(ChildKind::vrrp, options_, {}))) return;
     const auto space = network_namespace(options_, {});
     if (is_running(parent_pid_path(options_, {})) || (!space.empty() && !enter_network_namespace(space))) return;

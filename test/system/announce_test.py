@@ -160,6 +160,15 @@ def test_the_detailed_log_names_each_burst_and_each_announcement(subject, protoc
     assert log.count(f"(VI_1) Sending/queueing {burst} {place}") == 1
 
 
+def test_no_announcement_is_logged_for_a_vip_that_the_kernel_has_refused(node):
+    node.run("sysctl", "-qw", "net.ipv6.conf.eth0.disable_ipv6=1")
+    start(node, "garp_master_delay 0", "garp_master_repeat 3", config.block("virtual_ipaddress_excluded", "fd00:9::100/64"))
+    node.lab.watch.until(lambda: node.daemon.log.count(f"Sending gratuitous ARP on eth0 for {ADDRESS}") == 3, 10, "the GARPs")
+    assert not node.daemon.logged("Sending.*fd00:9::100")
+    node.run("sysctl", "-qw", "net.ipv6.conf.eth0.disable_ipv6=0")
+    node.daemon.wait_logged("Sending.*fd00:9::100")
+
+
 def test_announcements_are_logged_only_with_log_detail(node):
     node.start(config.pair(config.V3, 1, 100), options=("--dont-fork", "--log-console"))
     node.lab.wait_adverts(3)

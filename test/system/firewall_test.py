@@ -115,15 +115,42 @@ def test_the_iptables_keywords_install_nftables_rules(node):
     node.lab.watch.until(lambda: "10.9.0.100" in str(ruleset(node)), 3, "the rules")
 
 
-def test_packets_are_filtered_in_every_state(node):
-    node.start(config.whole(instance("no_accept")))
-    node.wait_holds("10.9.0.100")
-    node.lab.watch.until(lambda: "10.9.0.100" in str(ruleset(node)), 3, "the rules")
+@pytest.mark.parametrize("case", ("no_accept", "IPv6", "by name"))
+def test_the_sets_have_the_vips_only_while_the_instance_is_master(node, case):
+    node.run("sh", "-ec", "ip link add lan1 up type veth peer name lan2; ip link set lan2 up")
+    (text,), _ = CASES[case]
+    node.start(config.whole(text.replace("no_accept", "no_accept\n" + config.block("track_interface", "lan1"))))
+    masters(node, 1)
     as_master = ruleset(node)
-    node.cut()
-    node.wait_lacks("10.9.0.100")
-    node.daemon.wait_state("FAULT")
+    assert "elements" in str(as_master)
+    node.run("ip", "link", "set", "lan2", "down")
+    node.lab.watch.poll(lambda: not re.search(r"[.:]10[01]\b", node.run("nft", "list", "ruleset")), 3, "empty sets")
+    node.run("ip", "link", "set", "lan2", "up")
+    masters(node, 2)
     assert ruleset(node) == as_master
+
+
+def test_a_backup_answers_for_the_vip_on_its_loopback_interface(lab, binaries, subject):
+    peer = lab.node("b", binaries["keepalived"])
+    peer.start(config.whole(instance("no_accept", priority=200))).wait_state("MASTER")
+    subject.run("ip", "address", "add", "10.9.0.100/32", "dev", "lo")
+    subject.start(config.whole(instance("no_accept"))).wait_state("BACKUP")
+    assert answers(subject, "10.9.0.100")
+
+
+def test_a_reload_that_adds_no_accept_blocks_the_vip_of_a_master(node):
+    node.start(config.whole(instance()))
+    node.wait_holds("10.9.0.100")
+    node.reload(config.whole(instance("no_accept")))
+    wait_rule(node, "10.9.0.100")
+
+
+def test_a_takeover_restores_a_flushed_filter(node):
+    node.cut()
+    node.start(config.whole(instance("no_accept"))).wait_state("FAULT")
+    node.run("nft", "flush ruleset")
+    node.reconnect()
+    wait_rule(node, "10.9.0.100")
 
 
 def tables(node):
@@ -199,13 +226,10 @@ def test_a_recreated_vmac_is_filtered_again(node):
 
 
 def test_an_nftables_transaction_may_exceed_the_default_socket_buffer(node):
-    addresses = [f"fd00:7::{number:x}" for number in range(1, 10001)]
-    excluded = config.block("virtual_ipaddress_excluded", *addresses)
-    # Without carrier the instance stays in FAULT, which saves the time to add the addresses.
-    node.cut()
-    node.start(config.whole(instance("no_accept", excluded)))
-    node.daemon.wait_state("FAULT")
-    assert set(re.findall(r"fd00:7::\w+", node.run("nft", "list", "ruleset"))) == set(addresses)
+    addresses = [f"10.{128 + number // 256}.{number % 256}.1" for number in range(15000)]
+    node.start(config.whole(instance("no_accept", config.block("virtual_ipaddress_excluded", *addresses))))
+    node.daemon.wait_state("MASTER", 30)
+    assert set(re.findall(r"10\.1\d\d\.\d+\.1\b", node.run("nft", "list", "ruleset"))) == set(addresses)
 
 
 def start_with_old_nftables(lab, binary, directory, lacks):

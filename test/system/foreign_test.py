@@ -2,10 +2,12 @@
 
 import json
 import re
+import stat
 
 import pytest
 
 from lab import config
+from lab.daemon import OPTIONS
 
 
 def instance(*lines, address="10.9.0.100/24", priority=100, interface="eth0", **which):
@@ -126,6 +128,40 @@ def test_a_start_that_is_refused_removes_what_a_killed_daemon_left(node, edit):
     assert "172.16" not in node.run("ip", "route") + node.run("ip", "rule")
 
 
+@pytest.mark.parametrize("edit", [("eth0", "eth7"), ("vrrp_instance", "includem /nowhere\nvrrp_instance"),
+                                  ("10.9.0.100", "10.9.0.101")], ids=["interface", "file", "address"])
+@pytest.mark.parametrize("lines", ((), ("use_vmac",)), ids=("plain", "vmac"))
+def test_a_start_with_dont_release_vrrp_removes_no_leftover(node, lines, edit):
+    text, options = config.whole(instance(*lines)), (*OPTIONS, "--dont-release-vrrp")
+    node.start(text, options=options)
+    node.wait_holds("10.9.0.100")
+    node.daemon.stop()
+    node.start(text.replace(*edit), options=options)
+    node.lab.watch.until(lambda: node.daemon.exit_code is not None or "MASTER" in node.daemon.states(), 10, "the start")
+    assert " 10.9.0.100/" in node.run("ip", "-o", "address")
+
+
+@pytest.mark.parametrize("kind", ("address 00:00:5e:00:01:33 type macvlan mode private", "type macvlan mode private"),
+                         ids=("virtual MAC", "other MAC"))
+def test_an_administrators_link_survives_every_start(node, kind):
+    node.run("ip", "link", "add", "gw0", "link", "eth0", "up", *kind.split())
+    before, text = virtual_links(node), config.whole(instance(address="10.8.0.100/24 dev gw0"))
+    for after_kill in (text, text.replace("eth0", "eth7"), config.whole(instance())):
+        node.start(text).wait_state("MASTER")
+        node.wait_holds("10.8.0.100")
+        node.daemon.kill()
+        node.start(after_kill)
+        node.lab.watch.until(lambda: node.daemon.exit_code is not None or node.daemon.states(), 10, "the start")
+        if node.daemon.exit_code is None:
+            node.daemon.stop()
+        assert virtual_links(node) == before and "10.8.0.100" not in node.run("ip", "address")
+
+
+def test_the_file_of_original_sysctls_and_the_fifo_are_not_writable_by_others_with_umask_0(node):
+    node.start(config.whole(instance("use_vmac"), globals_=("umask 0", "notify_fifo /run/fifo"))).wait_state("MASTER")
+    assert [stat.S_IMODE(node.namespace.path(path).stat().st_mode) for path in ("/run/vrrp.pid.kept", "/run/fifo")] == [0o600, 0o644]
+
+
 # The host's own addresses.
 
 def test_removing_a_stale_primary_vip_keeps_the_hosts_secondary_address(node):
@@ -151,15 +187,45 @@ def test_a_vip_in_a_shared_network_sets_promote_secondaries_until_the_stop(node)
     assert node.run("sysctl", "-n", setting) == "0\n"
 
 
-def test_the_hosts_address_becomes_primary_again_after_it_is_deleted_and_added(node):
-    node.run("sysctl", "-q", "-w", "net.ipv4.conf.all.promote_secondaries=0", "net.ipv4.conf.eth0.promote_secondaries=0")
+def clear_promotion(node, interface="eth0"):
+    node.run("sysctl", "-q", "-w", "net.ipv4.conf.all.promote_secondaries=0", f"net.ipv4.conf.{interface}.promote_secondaries=0")
+
+
+def test_the_hosts_address_survives_the_vip_after_it_is_deleted_and_added(node):
+    clear_promotion(node)
     node.start(config.whole(instance("dont_track_primary")))
     node.wait_holds("10.9.0.100")
     node.run("sh", "-c", "ip address delete 10.9.0.1/24 dev eth0; ip address add 10.9.0.1/24 dev eth0")
-    wait_own_address_primary(node)
-    node.wait_holds("10.9.0.100")
     node.daemon.stop()
     assert secondary_flags(node) == [False]
+
+
+def start_with_lone_vip(node):
+    """The VIP 10.8.0.100 is the only address in its network."""
+    add_network(node, address="10.7.0.1/24")
+    clear_promotion(node, "lan1")
+    node.start(config.whole(instance(address="10.8.0.100/24 dev lan1")))
+    node.wait_holds("10.8.0.100")
+
+
+def test_an_address_behind_a_lone_vip_displaces_nothing_and_goes_with_the_vip(subject):
+    start_with_lone_vip(subject)
+    subject.run("ip", "address", "add", "10.8.0.101/24", "dev", "lan1")
+    subject.daemon.reload()
+    subject.lab.watch.observe(0.5)
+    assert not [change for change in subject.addresses.changes if change.address == "10.8.0.100" and not change.added]
+    subject.daemon.stop()
+    assert "10.8.0." not in subject.run("ip", "address")
+
+
+def test_an_address_that_the_host_gets_while_the_vip_is_away_is_protected(node):
+    start_with_lone_vip(node)
+    node.cut()
+    node.wait_lacks("10.8.0.100")
+    node.run("ip", "address", "add", "10.8.0.1/24", "dev", "lan1")
+    node.lab.watch.poll(lambda: node.run("sysctl", "-n", "net.ipv4.conf.lan1.promote_secondaries") == "1\n", 3, "the sysctl")
+    node.daemon.stop()
+    assert node.run("sysctl", "-n", "net.ipv4.conf.lan1.promote_secondaries") == "0\n"
 
 
 def test_the_owner_always_keeps_its_address(node):

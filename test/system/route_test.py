@@ -136,6 +136,36 @@ def test_a_route_that_needs_a_removed_address_comes_back_with_it(node):
     node.lab.watch.until(lambda: node.holds("10.9.0.100") and present(node) == before, 3, "address and route again")
 
 
+@pytest.mark.parametrize("block", ("virtual_routes", "static_routes"))
+def test_a_removed_route_without_an_interface_is_left_alone(node, block):
+    lines = config.block(block, "10.20.0.0/16 via 10.9.0.3", "10.21.0.0/16 via 10.9.0.3 dev eth0")
+    is_static = block == "static_routes"
+    node.start(config.whole(lines * is_static, config.pair_instance(config.V3, 1, 100, lines * (not is_static))))
+    node.lab.wait_adverts(2)
+    node.run("sh", "-ec", "ip route delete 10.20.0.0/16; ip route delete 10.21.0.0/16")
+    node.lab.watch.poll(lambda: "10.21.0.0" in node.run("ip", "route"), 3, "the route with an interface")
+    node.run("ip", "route", "add", "10.20.0.0/16", "via", "10.9.0.4")
+
+
+@pytest.mark.parametrize("lines", ((), ("notify_master /usr/bin/true",)), ids=("plain", "notified"))
+def test_a_route_that_a_script_replaces_stays_replaced(subject, lines):
+    subject.start(config.whole(config.pair_instance(config.V3, 1, 100, *lines, config.block(
+        "virtual_routes", "10.20.0.0/16 via 10.9.0.3 dev eth0")), globals_=("script_user root",)))
+    subject.lab.wait_adverts(2)
+    subject.run("ip", "route", "replace", "10.20.0.0/16", "via", "10.9.0.4")
+    subject.lab.watch.observe(0.5)
+    assert [route["gateway"] for route in routes(subject)] == ["10.9.0.4"]
+    assert subject.daemon.states() == ["BACKUP", "MASTER"]
+
+
+def test_a_route_without_an_interface_comes_back_with_the_last_address_of_its_link(node):
+    node.run("sh", "-ec", "ip link add lan1 up type veth peer name lan2; ip link set lan2 up")
+    master(node, config.block("virtual_ipaddress_excluded", "10.8.0.100/24 dev lan1"),
+           config.block("virtual_routes", "10.20.0.0/16 via 10.8.0.3"))
+    node.run("ip", "address", "delete", "10.8.0.100/24", "dev", "lan1")
+    node.lab.watch.poll(lambda: "10.20.0.0" in node.run("ip", "route"), 3, "the route again")
+
+
 def test_an_interface_that_a_route_needs_is_tracked(subject):
     subject.run("ip", "link", "add", "lan1", "type", "veth", "peer", "name", "lan2")
     for name in ("lan1", "lan2"):

@@ -153,6 +153,33 @@ def test_a_parent_that_exits_after_a_crash_removes_the_vip_unless_it_must_not(no
     assert (ADDRESS in node.run("ip", "-o", "address")) == stays
 
 
+def test_an_advert_on_another_network_takes_no_vip_from_a_stalled_master(lab, node, peer):
+    node.run("sh", "-ec", "ip link add lan1 up type veth peer name lan2; ip link set lan2 up; "
+                          "ip address add 10.8.0.1/24 dev lan1")
+    alone = config.pair_instance(config.V3, 1, 150).replace("eth0", "lan1").replace("VI_1", "VI_2")
+    peer.start(ALONE).wait_state("MASTER")
+    node.start(config.whole(config.pair_instance(config.V3, 1, 100), alone))
+    node.wait_holds(ADDRESS)
+    stalled = node.daemon.child()
+    os.kill(stalled, signal.SIGSTOP)
+    try:
+        lab.watch.observe(4 * config.V3.master_down(100))
+        assert ADDRESS in node.run("ip", "address", "show", "dev", "lan1")
+    finally:
+        os.kill(stalled, signal.SIGCONT)
+
+
+def test_the_only_address_of_an_owner_survives_a_crash_beside_a_second_vip(node):
+    node.run("sh", "-ec", "ip -4 address flush dev eth0; ip address add 10.9.0.1/32 dev eth0")
+    vips = config.block("virtual_ipaddress", "10.9.0.1/32", f"{ADDRESS}/32")
+    node.start(config.whole(config.instance("priority 255", "advert_int 0.1", vips, state="MASTER")),
+               options=(*OPTIONS, "--dont-respawn"))
+    node.wait_holds(ADDRESS)
+    os.kill(node.daemon.child(), signal.SIGKILL)
+    node.daemon.wait_exit()
+    assert [entry["local"] for entry in node.addresses.details("eth0") if entry["family"] == "inet"] == ["10.9.0.1"]
+
+
 def test_the_own_address_of_an_owner_survives_a_crash(node):
     text = config.whole(config.instance("priority 255", "advert_int 0.1", config.block("virtual_ipaddress", "10.9.0.1/24"),
                                         state="MASTER"))

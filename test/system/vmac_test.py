@@ -167,8 +167,10 @@ def test_a_killed_daemon_leaves_a_vmac_that_the_next_one_takes_over(running):
 
 
 def test_a_left_over_vmac_of_another_kind_is_replaced(node):
-    node.run("ip", "link", "add", "vrrp.51", "link", "eth0", "address", "00:00:5e:00:01:07", "type", "macvlan", "mode", "vepa")
-    node.start(config.whole(instance("use_vmac")))
+    node.start(config.whole(instance("use_vmac"))).wait_state("BACKUP")
+    node.daemon.kill()
+    node.run("ip", "link", "set", "vrrp.51", "address", "00:00:5e:00:01:07", "type", "macvlan", "mode", "vepa")
+    node.start(config.whole(instance("use_vmac"))).wait_state("MASTER")
     node.wait_holds("10.9.0.100")
     (vmac,) = [link for link in links(node) if link["ifname"] == "vrrp.51"]
     assert (vmac["address"], vmac["mode"]) == ("00:00:5e:00:01:33", "private")

@@ -14,8 +14,13 @@ constexpr std::size_t max_announcement_lines = 100000;
 
 }  // namespace
 
-AnnouncementLog::AnnouncementLog(boost::asio::io_context &io, base::Log log, const netlink::LinkCache &link_cache)
-    : log_{log}, link_cache_{link_cache}, write_later_{io, [this] { write_some(); }} {}
+AnnouncementLog::AnnouncementLog(boost::asio::io_context &io, base::Log log, const netlink::LinkCache &link_cache,
+                                 netlink::Socket &socket, IsRefused is_refused)
+    : log_{log},
+      link_cache_{link_cache},
+      socket_{socket},
+      is_refused_{std::move(is_refused)},
+      write_later_{io, [this] { await_replies(); }} {}
 
 void AnnouncementLog::on_burst(const std::string &instance, std::span<const Announcement> addresses) {
   if (!log_.detailed()) return;
@@ -34,6 +39,17 @@ void AnnouncementLog::add(Line line) {
   write_later_.ask();
 }
 
+// An empty batch is answered after those before it.
+void AnnouncementLog::await_replies() {
+  if (awaits_replies_ || lines_.empty()) return;
+  if (socket_.idle()) return write_some();
+  awaits_replies_ = true;
+  socket_.send({}, lifeline_.guard([this](auto) {
+    awaits_replies_ = false;
+    write_later_.ask();
+  }));
+}
+
 void AnnouncementLog::write_some() {
   const auto end = base::Clock::now() + logging_time_per_turn;
   do {
@@ -47,6 +63,7 @@ void AnnouncementLog::write_some() {
 void AnnouncementLog::write(const Line &line) const {
   const auto *link = link_cache_.link(line.link);
   const auto interface = link != nullptr ? link->name : std::to_string(line.link.value());
+  if (is_refused_({interface, netlink::plain_address(line.link, line.address, 0)})) return;
   const auto address = line.address.to_string();
   const bool ipv4 = line.address.family() == base::Family::ipv4;
   if (line.instance.empty())

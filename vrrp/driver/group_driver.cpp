@@ -67,7 +67,7 @@ void GroupDriver::pass_to_core(std::size_t member, const RouterInput &input) {
     case What::link_passes: return core_.set_link_passes(member, input.yes, now, effects_);
     case What::scripts_pass: return core_.confirm_scripts(member, now, effects_);
     case What::reclaim: return core_.reclaim(member, now, effects_);
-    case What::yield: return core_.yield(member, now, effects_);
+    case What::yield: return core_.yield(member, now, effects_, input.yes);
     case What::stop: return core_.stop(input.event, now, effects_);
     case What::stop_gracefully: return core_.stop_gracefully(input.event, now, effects_);
     case What::reload: return core_.reconfigure(member, *input.config, now, effects_);

@@ -170,7 +170,7 @@ void InstanceDriver::repeat_lost_resignation(Instant now) {
   if (router_.state() == State::fault && is_awaited) on_effect(SendAdvert{base::resign_priority});
 }
 
-void InstanceDriver::yield(Instant now) { apply({.what = What::yield, .why = Why::yielded, .at = now}); }
+void InstanceDriver::yield(Instant now) { apply({.what = What::yield, .yes = true, .why = Why::yielded, .at = now}); }
 
 void InstanceDriver::on_neighbour_lost(const base::IpAddress &neighbour, Instant now) {
   if (!plan_.fast_takeover || router_.state() != State::backup) return;

@@ -75,7 +75,7 @@ class InstanceDriver {
   void set_link_passes(bool passes, base::Instant now);
   void expire(Timer timer, base::Instant now);
   void set_health(const Health &evaluated, base::Instant now);
-  /// Steps down from master without a fault.
+  /// Steps down from master without a fault, and takes over again after its skew time unless a peer does.
   void yield(base::Instant now);
   /// BFD has lost this neighbour. With fast_takeover, a backup of that master waits only its skew time.
   void on_neighbour_lost(const base::IpAddress &neighbour, base::Instant now);

@@ -119,7 +119,7 @@ void add_options(WordJoiner &words, const PlannedRoute &planned, const parser::R
   const auto &route = planned.route;
   if (!planned.vrf.empty()) words.add("vrf {}", planned.vrf);
   if (planned.vrf.empty() && route.table != RT_TABLE_MAIN) words.add("table {}", route.table);
-  if (planned.track || line.protocol) words.add("proto {}", route.protocol);
+  if (!line.no_track || line.protocol) words.add("proto {}", route.protocol);
   if (line.scope) words.add("scope {}", route.scope);
   if (line.metric) words.add("metric {}", route.metric);
   if (line.onlink && route.family() == base::Family::ipv4) words.add("onlink");

@@ -10,12 +10,7 @@ namespace sempervivum::vrrp {
 namespace {
 
 bool is_filtered(const FirewallPlan &firewall, const base::IpAddress &address) {
-  const auto has = [&](const auto &addresses) { return std::ranges::find(addresses, address) != addresses.end(); };
-  const auto has_pair = [&](const LinkLocals &pairs) {
-    return std::ranges::any_of(pairs, [&](const auto &pair) { return pair.first == address; });
-  };
-  return has(firewall.addresses4) || has(firewall.addresses6) || has_pair(firewall.link_local) ||
-         has_pair(firewall.link_local_names);
+  return std::ranges::any_of(firewall.vips, [&](const auto &entry) { return entry.first.second.address == address; });
 }
 
 }  // namespace

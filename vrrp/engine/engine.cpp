@@ -103,6 +103,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
 }
 
 void Engine::connect_parts() {
+  if (options_.keep_addresses_at_stop) host_setup_.keep_leftovers();
   announcer_.on_sent([this](const Announcement &sent) { announcement_log_.on_sent(sent); });
   timers_.after_wakeup([this] {
     sockets_.flush();
@@ -201,6 +202,12 @@ void Engine::request_scripts(InstanceDriver &instance) {
   if (early_runner_) early_runner_->request(instance);
 }
 
+bool Engine::notifies_master(InstanceDriver &instance) const {
+  const auto has_script = [](const auto *subject) { return subject->plan().notify.has_master_script(); };
+  return plan_.has_notify_fifo || std::ranges::any_of(group_members_of(instance), has_script) ||
+         (instance.group() != nullptr && has_script(instance.group()));
+}
+
 void Engine::on_state_change(std::string_view instance, State state) {
   if (options_.follower) options_.follower(instance, state);
   lease_.on_change();
@@ -231,10 +238,17 @@ void Engine::on_interface_change(const netlink::Change &change) {
 void Engine::on_host_change(const netlink::Change &change) {
   const auto *address = netlink::changed_address(change);
   const bool is_own = address != nullptr && !own_.is_virtual(*address);
-  log_change(log_, change, monitor_.link_cache(), options_.log_addresses || (log_.detailed() && is_own));
+  log_link_change(log_, change, [this](const netlink::Link &link) { return uses(link); });
+  if (options_.log_addresses || (log_.detailed() && is_own)) log_address_change(log_, change, monitor_.link_cache());
   if (const auto *link = changed_link(change)) trackers_.on_link_state(*link, base::Clock::now());
   host_setup_.on_netlink_change(change);
   on_carrier_change(change);
+}
+
+bool Engine::uses(const netlink::Link &link) const {
+  const auto is_user = [&](const InstancePlan &plan) { return uses_interface(plan, link.name); };
+  return std::ranges::any_of(instances_, is_user, &Instance::plan) ||
+         (prepared_ && std::ranges::any_of(prepared_->instances, is_user));
 }
 
 void Engine::on_carrier_change(const netlink::Change &change) {

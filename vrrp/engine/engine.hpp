@@ -189,6 +189,7 @@ class Engine final : private Instance::Listener {
   bool watch_trackers(const TrackerPlan &plan, bool at_start);
   void on_interface_change(const netlink::Change &change);
   void on_host_change(const netlink::Change &change);
+  bool uses(const netlink::Link &link) const;
   void on_carrier_change(const netlink::Change &change);
   void report_link_wait(const std::string &instance, const std::string &text);
   void handle_interface_changes();
@@ -213,6 +214,7 @@ class Engine final : private Instance::Listener {
   }
   void on_reset_changed(const Instance &instance) override { resetter_.on_change(instance); }
   void request_scripts(InstanceDriver &instance) override;
+  bool notifies_master(InstanceDriver &instance) const override;
   void refresh(Instance &instance, base::Instant now) override;
 
   void on_announcement(base::InterfaceIndex link, const base::IpAddress &address, const base::HardwareAddress &sender);
@@ -236,7 +238,8 @@ class Engine final : private Instance::Listener {
   HostSetup host_setup_;
   NonlocalBind nonlocal_bind_;
   netlink::LocalRoutes local_routes_;
-  AnnouncementLog announcement_log_{io_, log_, monitor_.link_cache()};
+  AnnouncementLog announcement_log_{io_, log_, monitor_.link_cache(), socket_,
+                                    [this](const PlannedAddress &vip) { return reconciler_.is_refused(vip); }};
   Announcer announcer_;
   Pacer pacer_;
   SourceAnnouncer source_announcer_{timers_, announcer_, monitor_.link_cache(), log_};

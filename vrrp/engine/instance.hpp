@@ -65,6 +65,8 @@ class Instance final : public InstanceDriver,
     virtual void on_reset_changed(const Instance &instance) = 0;
     /// Carries out RunScripts.
     virtual void request_scripts(InstanceDriver &instance) = 0;
+    /// Returns whether a script runs or a FIFO gets a line when the instance, and with it its group, becomes master.
+    virtual bool notifies_master(InstanceDriver &instance) const = 0;
     /// Evaluates the health of an instance again.
     virtual void refresh(Instance &instance, base::Instant now) = 0;
   };

@@ -1,7 +1,8 @@
 /// Finds and removes the VIPs and virtual links that a killed daemon has left on this host.
 ///
-/// Virtual links are recognised by their MAC, and addresses by their protocol (IFA_PROTO). Another running daemon uses
-/// the same marks, so nothing counts as stale while any process has a VRRP socket in this network namespace.
+/// Virtual links are recognised by their tag (link_settings.hpp), and addresses by their protocol (IFA_PROTO). Another
+/// running daemon uses the same marks, so nothing counts as stale while any process has a VRRP socket in this network
+/// namespace.
 #pragma once
 
 #include <set>
@@ -24,8 +25,7 @@ struct StaleResources {
   bool empty() const { return links.empty() && addresses.empty(); }
 };
 
-/// Returns the macvlans with a standard virtual MAC, the virtual links with a marked address, and the marked addresses.
-/// It does not check whether they are in use.
+/// Returns the links and the addresses that have our marks. It does not check whether they are in use.
 StaleResources marked_as_virtual(const netlink::LinkCache &link_cache);
 
 /// Marks a raw socket as listen-only, so that a starting daemon does not mistake it for another daemon's socket. The

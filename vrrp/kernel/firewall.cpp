@@ -22,11 +22,16 @@ bool may_succeed_later(const base::SystemResult<void> &result) {
 }  // namespace
 
 Firewall::Firewall(boost::asio::io_context &io, const netlink::Monitor &monitor, base::Log log)
-    : monitor_{monitor}, log_{log}, flush_later_{io, [this] { flush(); }}, retry_{io, [this] { apply(); }} {}
+    : monitor_{monitor},
+      log_{log},
+      flush_later_{io, [this] { flush(); }},
+      unblock_later_{io, [this] { unblock_released(); }},
+      retry_{io, [this] { apply(); }} {}
 
 void Firewall::set_wanted(FirewallPlan plan) {
   if (plan == plan_ && generation_ && generation_ == socket_.generation()) return;
   plan_ = std::move(plan);
+  std::erase_if(requested_, [this](const FilteredVip &vip) { return !plan_.vips.contains(vip); });
   apply();
 }
 
@@ -54,10 +59,57 @@ bool Firewall::lacks_tables() const {
 }
 
 void Firewall::on_netlink_change(const netlink::Change &change) {
+  if (!blocked_.empty() && std::holds_alternative<netlink::AddressRemoved>(change)) unblock_later_.ask();
   const auto *added = std::get_if<netlink::LinkAdded>(&change);
   if (added == nullptr || has_new_interface_ || !plan_.needs_index_of(added->link.name)) return;
   has_new_interface_ = true;
   flush_later_.ask();
+}
+
+void Firewall::on_request(const Resources &removed, const Resources &added) {
+  if (plan_.vips.empty()) return;
+  for (const auto &planned : removed.addresses)
+    if (requested_.erase(filtered_vip(planned.interface, planned.address)) != 0) unblock_later_.ask();
+  FilteredVips fresh;
+  for (const auto &planned : added.addresses) {
+    const auto vip = plan_.vips.find(filtered_vip(planned.interface, planned.address));
+    if (vip == plan_.vips.end()) continue;
+    requested_.insert(vip->first);
+    if (blocked_.insert(*vip).second) fresh.insert(*vip);
+  }
+  if (fresh.empty()) return;
+  auto transaction = netlink::begin_filter_transaction();
+  block_vips(transaction, plan_.table, fresh, monitor_.link_cache());
+  change_sets(std::move(transaction));
+}
+
+// A VIP may be on its interface without a request: after a handover, or when a reload has added no_accept.
+bool Firewall::must_block(const FilteredVip &vip) const {
+  if (requested_.contains(vip)) return true;
+  auto [interface, key] = vip;
+  const auto *link = monitor_.link(interface.view());
+  if (link == nullptr) return false;
+  key.link = link->index;
+  return monitor_.link_cache().address(key) != nullptr;
+}
+
+void Firewall::unblock_released() {
+  FilteredVips released;
+  for (const auto &entry : blocked_)
+    if (!must_block(entry.first)) released.insert(entry);
+  if (released.empty()) return;
+  for (const auto &[vip, set] : released) blocked_.erase(vip);
+  auto transaction = netlink::begin_filter_transaction();
+  unblock_vips(transaction, plan_.table, released, blocked_, monitor_.link_cache());
+  change_sets(std::move(transaction));
+}
+
+/// If the transaction fails, for example because another program has removed a table, the tables are made anew.
+void Firewall::change_sets(netlink::Batch transaction) {
+  if (families_.empty()) return;
+  const bool is_unchanged = generation_ && generation_ == socket_.generation();
+  if (!socket_.commit(std::move(transaction))) return apply();
+  if (is_unchanged) ++*generation_;
 }
 
 void Firewall::flush() {
@@ -68,6 +120,8 @@ void Firewall::apply() {
   has_new_interface_ = false;
   generation_.reset();
   families_.clear();
+  blocked_ = plan_.vips;
+  std::erase_if(blocked_, [this](const auto &entry) { return !must_block(entry.first); });
   const auto done = install();
   const bool repeats = may_succeed_later(done);
   if (!done && !(repeats && retry_.is_failing()))
@@ -109,7 +163,7 @@ base::SystemResult<void> Firewall::commit(VmacRules vmac_rules) {
       if (!exists) return base::unexpected(exists.error());
       if (*exists) netlink::FilterTable{batch, family, table}.remove();
     }
-  auto families = add_firewall_tables(batch, plan_, monitor_.link_cache(), vmac_rules);
+  auto families = add_firewall_tables(batch, plan_, blocked_, monitor_.link_cache(), vmac_rules);
   auto done = socket_.commit(std::move(batch));
   if (netlink::failed_transiently(done)) installed_tables_ = std::move(replaced);
   if (!done) return done;

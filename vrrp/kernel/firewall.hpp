@@ -1,8 +1,9 @@
 /// Keeps our nftables tables in line with the plan.
 ///
-/// Each change replaces the tables in one transaction, so no packet sees an intermediate state. That happens at start,
-/// at a reload and when an interface of the plan appears, but never during a failover. A transaction that fails for a
-/// shortage is repeated until it succeeds.
+/// The tables are replaced in one transaction, so no packet sees an intermediate state. That happens at start, at a
+/// reload and when an interface of the plan appears. A failover changes only the sets: a VIP enters its set before it
+/// is added to its interface, and leaves the set after it is gone from there. A transaction that fails for a shortage
+/// is repeated until it succeeds.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -19,6 +20,7 @@
 #include "netlink/monitor.hpp"
 #include "netlink/packet_filter.hpp"
 #include "vrrp/kernel/firewall_rules.hpp"
+#include "vrrp/plan/resources.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -33,6 +35,8 @@ class Firewall {
   void remove_stale(const std::string &table);
   /// Must be called for every change, because the sets hold interface indexes. They are updated in the next turn.
   void on_netlink_change(const netlink::Change &change);
+  /// Must be called before the kernel is asked to remove and add these resources.
+  void on_request(const Resources &removed, const Resources &added);
   /// Updates the sets now if an interface has appeared.
   void flush();
 
@@ -48,11 +52,18 @@ class Firewall {
   base::SystemResult<void> find_stale();
   base::SystemResult<void> install();
   base::SystemResult<void> commit(VmacRules vmac_rules);
+  bool must_block(const FilteredVip &vip) const;
+  void unblock_released();
+  void change_sets(netlink::Batch transaction);
 
   const netlink::Monitor &monitor_;
   base::Log log_;
   mutable netlink::FilterSocket socket_;
   FirewallPlan plan_;
+  /// The VIPs of plan_ that have been requested and not released since. The monitor may not know them yet.
+  std::set<FilteredVip> requested_;
+  /// The VIPs that the sets have.
+  FilteredVips blocked_;
   /// The names of the tables that we have installed, or may have if a reply was lost.
   std::set<std::string> installed_tables_;
   /// The families in which the commit of plan_ made a table; empty if it failed.
@@ -65,6 +76,7 @@ class Firewall {
   VmacRules vmac_rules_ = VmacRules::all;
   bool has_new_interface_ = false;
   event::OncePerTurn flush_later_;
+  event::OncePerTurn unblock_later_;
   base::Retry retry_;
 };
 

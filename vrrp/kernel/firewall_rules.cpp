@@ -5,6 +5,8 @@
 // The kernel's header must follow those of the C library.
 #include <linux/netfilter.h>
 
+#include <array>
+
 #include "netlink/packet_filter.hpp"
 
 namespace sempervivum::vrrp {
@@ -69,9 +71,36 @@ FilterValue address_value(const base::IpAddress &address) {
   return {reinterpret_cast<const char *>(address.bytes().data()), address.bytes().size()};
 }
 
-FilterElements address_elements(const std::vector<base::IpAddress> &addresses) {
+struct VipSetRow {
+  VipSet set;
+  base::Family family;
+  const char *name;
+  FilterType type;
+};
+constexpr VipSetRow ipv4_vips{VipSet::ipv4, base::Family::ipv4, vip_set, ipv4_addr_type};
+constexpr VipSetRow ipv6_vips{VipSet::ipv6, base::Family::ipv6, vip_set, ipv6_addr_type};
+constexpr VipSetRow vips_by_index{VipSet::link_local, base::Family::ipv6, "vips_link_local", ipv6_and_index_type};
+constexpr VipSetRow vips_by_name{VipSet::link_local_name, base::Family::ipv6, "vips_link_local_name",
+                                 ipv6_and_name_type};
+constexpr std::array vip_set_rows{ipv4_vips, ipv6_vips, vips_by_index, vips_by_name};
+
+std::optional<FilterValue> index_value(std::string_view interface, const netlink::LinkCache &links) {
+  const auto *link = links.link(interface);
+  if (link == nullptr) return std::nullopt;
+  return filter_value(static_cast<std::uint32_t>(link->index.value()));
+}
+
+/// Returns the elements for those of `vips` that belong into `set`.
+FilterElements vip_elements(VipSet set, const FilteredVips &vips, const netlink::LinkCache &links) {
   FilterElements elements;
-  for (const auto &address : addresses) elements.try_emplace(address_value(address));
+  for (const auto &[vip, its_set] : vips) {
+    if (its_set != set) continue;
+    const auto &[interface, key] = vip;
+    std::optional<FilterValue> suffix = FilterValue{};
+    if (set == VipSet::link_local) suffix = index_value(interface.view(), links);
+    if (set == VipSet::link_local_name) suffix = padded_to_16(interface.text());
+    if (suffix) elements.try_emplace(address_value(key.address) + *suffix);
+  }
   return elements;
 }
 
@@ -82,8 +111,9 @@ FilterRule &load_icmpv6_type(FilterRule &&rule) {
 /// Writes the table of one family.
 class FirewallTable {
  public:
-  FirewallTable(netlink::Batch &batch, base::Family family, const FirewallPlan &plan, const netlink::LinkCache &links)
-      : table_{batch, family, plan.table}, plan_{plan}, links_{links} {
+  FirewallTable(netlink::Batch &batch, base::Family family, const FirewallPlan &plan, const FilteredVips &blocked,
+                const netlink::LinkCache &links)
+      : table_{batch, family, plan.table}, plan_{plan}, blocked_{blocked}, links_{links} {
     table_.add();
     table_.add_chain(from_vip.chain, from_vip.hook, plan.priority);
   }
@@ -99,7 +129,7 @@ class FirewallTable {
     add_vmac_map(plan_.vmacs6);
     FilterElements vmacs;
     for (const auto &[vmac, base] : plan_.vmacs6)
-      if (const auto index = index_of(vmac)) vmacs.try_emplace(*index);
+      if (const auto index = index_value(vmac, links_)) vmacs.try_emplace(*index);
     table_.add_set("vmac_set", iface_index_type, vmacs);
 
     const auto icmpv6_from_macvlan = [rules](FilterRule &&rule, std::uint8_t type) -> FilterRule & {
@@ -115,7 +145,7 @@ class FirewallTable {
   }
 
   void filter_ipv4_vips() {
-    table_.add_set(vip_set, ipv4_addr_type, address_elements(plan_.addresses4));
+    add_vip_set(ipv4_vips);
     table_.add_chain(to_vip.chain, to_vip.hook, plan_.priority);
     for (const auto &direction : {to_vip, from_vip})
       drop(table_.add_rule(direction.chain).load(direction.ipv4_address).in_set(vip_set));
@@ -124,7 +154,7 @@ class FirewallTable {
   void filter_ipv6_vips() {
     const FilterElements discovery{{filter_value(neighbour_solicitation), {}}, {filter_value(neighbour_advert), {}}};
     table_.add_set("neighbor-discovery", icmpv6_type_type, discovery, NFT_SET_CONSTANT);
-    table_.add_set(vip_set, ipv6_addr_type, address_elements(plan_.addresses6));
+    add_vip_set(ipv6_vips);
     table_.add_chain(to_vip.chain, to_vip.hook, plan_.priority);
     for (const auto &direction : {to_vip, from_vip}) {
       table_.add_chain(direction.link_local_chain);
@@ -136,27 +166,25 @@ class FirewallTable {
           .verdict(NFT_GOTO, direction.link_local_chain);
       drop(table_.add_rule(direction.chain).load(direction.ipv6_address).in_set(vip_set));
     }
-    if (!plan_.link_local.empty() || plan_.link_local_names.empty()) filter_link_locals_by_index();
-    if (!plan_.link_local_names.empty()) filter_link_locals_by_name();
+    if (plan_.has(VipSet::link_local) || !plan_.has(VipSet::link_local_name)) filter_link_locals_by_index();
+    if (plan_.has(VipSet::link_local_name)) filter_link_locals_by_name();
   }
 
  private:
+  void add_vip_set(const VipSetRow &row) {
+    table_.add_set(row.name, row.type, vip_elements(row.set, blocked_, links_), 0, plan_.vips.size());
+  }
+
   void filter_link_locals_by_index() {
-    FilterElements elements;
-    for (const auto &[address, interface] : plan_.link_local)
-      if (const auto index = index_of(interface)) elements.try_emplace(address_value(address) + *index);
-    table_.add_set("vips_link_local", ipv6_and_index_type, elements);
+    add_vip_set(vips_by_index);
     for (const auto &direction : {to_vip, from_vip})
-      drop_link_locals(direction, direction.interface_index, "vips_link_local");
+      drop_link_locals(direction, direction.interface_index, vips_by_index.name);
   }
 
   void filter_link_locals_by_name() {
-    FilterElements elements;
-    for (const auto &[address, interface] : plan_.link_local_names)
-      elements.try_emplace(address_value(address) + padded_to_16(interface));
-    table_.add_set("vips_link_local_name", ipv6_and_name_type, elements);
+    add_vip_set(vips_by_name);
     for (const auto &direction : {to_vip, from_vip})
-      drop_link_locals(direction, direction.interface_name, "vips_link_local_name");
+      drop_link_locals(direction, direction.interface_name, vips_by_name.name);
   }
 
   void drop_link_locals(const FilterDirection &direction, nft_meta_keys interface, const char *set) {
@@ -167,8 +195,8 @@ class FirewallTable {
   void add_vmac_map(const std::map<std::string, std::string> &vmacs) {
     FilterElements elements;
     for (const auto &[vmac, base] : vmacs) {
-      const auto vmac_index = index_of(vmac);
-      const auto base_index = index_of(base);
+      const auto vmac_index = index_value(vmac, links_);
+      const auto base_index = index_value(base, links_);
       if (vmac_index && base_index) elements.try_emplace(*vmac_index, *base_index);
     }
     table_.add_set(vmac_map, iface_index_type, elements, NFT_SET_MAP);
@@ -183,36 +211,48 @@ class FirewallTable {
     rule.verdict(NF_DROP);
   }
 
-  std::optional<FilterValue> index_of(const std::string &interface) const {
-    const auto *link = links_.link(interface);
-    if (link == nullptr) return std::nullopt;
-    return filter_value(static_cast<std::uint32_t>(link->index.value()));
-  }
-
   netlink::FilterTable table_;
   const FirewallPlan &plan_;
+  const FilteredVips &blocked_;
   const netlink::LinkCache &links_;
 };
 
 }  // namespace
 
 std::vector<base::Family> add_firewall_tables(netlink::Batch &batch, const FirewallPlan &plan,
-                                              const netlink::LinkCache &links, VmacRules vmac_rules) {
+                                              const FilteredVips &blocked, const netlink::LinkCache &links,
+                                              VmacRules vmac_rules) {
   std::vector<base::Family> families;
   const bool has_vmacs4 = vmac_rules != VmacRules::none && !plan.vmacs4.empty();
-  if (has_vmacs4 || !plan.addresses4.empty()) {
-    FirewallTable table{batch, families.emplace_back(base::Family::ipv4), plan, links};
+  if (has_vmacs4 || plan.has(VipSet::ipv4)) {
+    FirewallTable table{batch, families.emplace_back(base::Family::ipv4), plan, blocked, links};
     if (has_vmacs4) table.filter_ipv4_vmacs(vmac_rules);
-    if (!plan.addresses4.empty()) table.filter_ipv4_vips();
+    if (plan.has(VipSet::ipv4)) table.filter_ipv4_vips();
   }
   const bool has_vmacs6 = vmac_rules != VmacRules::none && !plan.vmacs6.empty();
-  const bool has_vips6 = !plan.addresses6.empty() || !plan.link_local.empty() || !plan.link_local_names.empty();
+  const bool has_vips6 = plan.has(VipSet::ipv6) || plan.has(VipSet::link_local) || plan.has(VipSet::link_local_name);
   if (has_vmacs6 || has_vips6) {
-    FirewallTable table{batch, families.emplace_back(base::Family::ipv6), plan, links};
+    FirewallTable table{batch, families.emplace_back(base::Family::ipv6), plan, blocked, links};
     if (has_vmacs6) table.filter_ipv6_vmacs(vmac_rules);
     if (has_vips6) table.filter_ipv6_vips();
   }
   return families;
+}
+
+void block_vips(netlink::Batch &batch, const std::string &table, const FilteredVips &vips,
+                const netlink::LinkCache &links) {
+  for (const auto &row : vip_set_rows)
+    netlink::FilterTable{batch, row.family, table}.add_elements(row.name, vip_elements(row.set, vips, links));
+}
+
+void unblock_vips(netlink::Batch &batch, const std::string &table, const FilteredVips &vips,
+                  const FilteredVips &blocked, const netlink::LinkCache &links) {
+  for (const auto &row : vip_set_rows) {
+    auto elements = vip_elements(row.set, vips, links);
+    if (elements.empty()) continue;
+    for (const auto &[key, value] : vip_elements(row.set, blocked, links)) elements.erase(key);
+    netlink::FilterTable{batch, row.family, table}.remove_elements(row.name, elements);
+  }
 }
 
 }  // namespace sempervivum::vrrp

@@ -26,9 +26,17 @@ enum class VmacRules : std::uint8_t {
   none,
 };
 
-/// Elements that need the index of an interface that `links` does not have are left out. Returns the families
-/// that get a table.
+/// The sets get the VIPs of `blocked`. Elements that need the index of an interface that `links` does not have are left
+/// out. Returns the families that get a table.
 std::vector<base::Family> add_firewall_tables(netlink::Batch &batch, const FirewallPlan &plan,
-                                              const netlink::LinkCache &links, VmacRules vmac_rules);
+                                              const FilteredVips &blocked, const netlink::LinkCache &links,
+                                              VmacRules vmac_rules);
+
+/// Adds VIPs to the sets of existing tables.
+void block_vips(netlink::Batch &batch, const std::string &table, const FilteredVips &vips,
+                const netlink::LinkCache &links);
+/// Removes VIPs from the sets. An element stays if one of `blocked` has the same address.
+void unblock_vips(netlink::Batch &batch, const std::string &table, const FilteredVips &vips,
+                  const FilteredVips &blocked, const netlink::LinkCache &links);
 
 }  // namespace sempervivum::vrrp

@@ -34,7 +34,10 @@ HostSetup::HostSetup(boost::asio::io_context &io, netlink::Socket &socket, netli
       start_retry_{io, [this] { start(); }},
       release_retry_{io, [this] { continue_release(); }, max_release_delay},
       static_timeout_{timers, [this](base::Instant) { finish_preparing(); }},
-      check_static_later_{io, [this] { check_static_addresses(); }} {}
+      check_static_later_{io, [this] { check_static_addresses(); }} {
+  reconciler.before_request(lifeline_.guard(
+      [this](const Resources &removed, const Resources &added) { firewall_.on_request(removed, added); }));
+}
 
 void HostSetup::prepare(Plan &plan, std::function<void()> ready) {
   for (const auto &what : plan.left_out) log_.error("{}; left out", what);
@@ -62,11 +65,14 @@ base::SystemResult<void> HostSetup::remove_leftovers(Plan &plan) {
   const auto daemon_runs = find_vrrp_daemon();
   if (!daemon_runs) return base::unexpected(daemon_runs.error());
   const auto left = *daemon_runs ? StaleResources{} : marked_as_virtual(monitor_.link_cache());
-  if (auto removed = stale_addresses_.remove(left, plan, monitor_.link_cache()); !removed) return removed;
+  links_.recognise(left.links);
+  // A VIP on a link that only has the name of a planned one is stale too.
+  links_.resolve_name_conflicts(plan);
+  const auto unwanted = keeps_leftovers_ ? StaleResources{} : left;
+  if (auto removed = stale_addresses_.remove(unwanted, plan, monitor_.link_cache()); !removed) return removed;
   if (auto loaded = settings_.load_originals(); !loaded) return loaded;
   is_alone_at_start_ = !*daemon_runs;
-  links_.recognise(left.links);
-  stale_links_ = left.links;
+  stale_links_ = unwanted.links;
   if (plan.firewall.empty() && !*daemon_runs) firewall_.remove_stale(plan.firewall.table);
   return {};
 }
@@ -76,7 +82,8 @@ void HostSetup::apply_pending_plan() {
   links_.resolve_name_conflicts(plan);
   links_.remove_unplanned(std::exchange(stale_links_, {}), plan.links);
   settings_.share(shared_interfaces());
-  settings_.set_wanted(wanted_settings(plan), ipv4_vmacs(plan));
+  shared_networks_.set_plan(plan, monitor_.link_cache());
+  settings_.set_wanted(wanted_settings(plan, shared_networks_.interfaces()), ipv4_vmacs(plan));
   keep_own_addresses(plan);
   static_resources_.set_wanted(plan.static_resources);
   firewall_.set_wanted(plan.firewall);
@@ -147,6 +154,8 @@ std::set<std::string> HostSetup::shared_interfaces() const {
 
 void HostSetup::on_netlink_change(const netlink::Change &change) {
   if (const auto *added = std::get_if<netlink::LinkAdded>(&change)) settings_.renew(added->link.name);
+  if (shared_networks_.on_netlink_change(change, monitor_.link_cache()))
+    settings_.promote_secondaries(shared_networks_.interfaces());
   firewall_.on_netlink_change(change);
   links_.on_netlink_change(change);
   if (awaits_static_addresses_) check_static_later_.ask();

@@ -21,6 +21,7 @@
 #include "vrrp/kernel/firewall.hpp"
 #include "vrrp/kernel/interface_settings.hpp"
 #include "vrrp/kernel/reconciler.hpp"
+#include "vrrp/kernel/shared_networks.hpp"
 #include "vrrp/kernel/stale_addresses.hpp"
 #include "vrrp/kernel/virtual_links.hpp"
 #include "vrrp/plan/plan.hpp"
@@ -65,6 +66,8 @@ class HostSetup {
   HostSetup(boost::asio::io_context &io, netlink::Socket &socket, netlink::Monitor &monitor, Reconciler &reconciler,
             event::Timers &timers, base::Log log, std::string memory_file = {});
 
+  /// Makes prepare() leave the addresses and links of an earlier run, even if the plan lacks them (option -V).
+  void keep_leftovers() { keeps_leftovers_ = true; }
   /// Sets up what `plan` needs and then calls `ready`, at once if there is nothing to wait for. A later call replaces a
   /// pending one. A virtual link whose name is taken is renamed in `plan`. The first call also removes what a killed
   /// daemon has left, unless the plan has it; during a shortage it waits until that is possible. `plan` must stay valid
@@ -109,6 +112,7 @@ class HostSetup {
   bool begun_ = false;
   /// The first plan is being set up, and no other daemon runs, so those of its VIPs that exist are leftovers.
   bool is_alone_at_start_ = false;
+  bool keeps_leftovers_ = false;
   bool keeps_at_release_ = false;
   bool is_released_ = false;
   bool awaits_static_addresses_ = false;
@@ -120,6 +124,7 @@ class HostSetup {
   std::string start_failure_;
   std::set<base::InterfaceIndex> stale_links_;
   StaleAddresses stale_addresses_;
+  SharedNetworks shared_networks_;
   InterfaceSettings settings_;
   StaticResources static_resources_;
   VirtualLinks links_;

@@ -20,11 +20,10 @@ using WantedSettings = std::map<std::string, std::int64_t>;
 
 /// Returns the sysctls that the plan needs.
 ///
-/// promote_secondaries is set on each interface with an IPv4 address of ours that is not a /32, and where an instance
-/// configures it. Other addresses in that network, including the host's own, then survive the removal of the primary.
+/// promote_secondaries is set on the interfaces of `promoting` (shared_networks.hpp), and where an instance has it.
 /// The base of an IPv4 VMAC gets arp_ignore and arp_filter, so that it answers only for its own addresses.
 /// disable_local_igmp turns off IGMP reports for the groups 224.0.0.x.
-WantedSettings wanted_settings(const Plan &plan);
+WantedSettings wanted_settings(const Plan &plan, const std::set<base::InterfaceName> &promoting = {});
 /// Returns the names of the plan's IPv4 VMACs, which need rp_filter off.
 std::set<std::string> ipv4_vmacs(const Plan &plan);
 
@@ -43,6 +42,8 @@ class InterfaceSettings {
   /// each other interface. The kernel uses the higher of the two values, so this is the only way to turn the filter off
   /// on a VMAC.
   void set_wanted(WantedSettings wanted, std::set<std::string> vmacs);
+  /// Adds promote_secondaries of these interfaces to the wanted sysctls.
+  void promote_secondaries(const std::set<base::InterfaceName> &interfaces);
   /// Until unrestrict_arp(), each interface uses only its own addresses in ARP requests and replies. It applies to all
   /// interfaces, because any of them may be on the clients' segment. On failure nothing is changed.
   base::SystemResult<void> restrict_arp();

@@ -7,10 +7,12 @@ namespace sempervivum::vrrp {
 netlink::LinkSettings kind_settings(const VirtualLinkPlan &plan) {
   using enum netlink::Ipv4Setting;
   netlink::LinkSettings settings;
+  settings.ipv4 = {{tag, own_link_tag}};
   if (!std::holds_alternative<netlink::Macvlan>(plan.kind)) return settings;
   settings.addresses = netlink::AddressGeneration::none;
   if (plan.family == base::Family::ipv4)
-    settings.ipv4 = {{arp_ignore, 1}, {accept_local, 1}, {rp_filter, 0}, {promote_secondaries, 1}};
+    settings.ipv4.insert(settings.ipv4.end(),
+                         {{arp_ignore, 1}, {accept_local, 1}, {rp_filter, 0}, {promote_secondaries, 1}});
   return settings;
 }
 

@@ -49,8 +49,13 @@ struct OwnedResources::PendingRequest {
   std::function<void()> then;
 };
 
-OwnedResources::OwnedResources(Reconciler &reconciler, GiveUp give_up, Kind kind, Completed completed)
-    : reconciler_{reconciler}, give_up_{std::move(give_up)}, completed_{std::move(completed)}, kind_{kind} {}
+OwnedResources::OwnedResources(Reconciler &reconciler, GiveUp give_up, Kind kind, Completed completed,
+                               IsNotified is_notified)
+    : reconciler_{reconciler},
+      give_up_{std::move(give_up)},
+      completed_{std::move(completed)},
+      is_notified_{std::move(is_notified)},
+      kind_{kind} {}
 
 OwnedResources::~OwnedResources() {
   reconciler_.all_owned_.erase(this);
@@ -98,7 +103,7 @@ std::vector<std::string> OwnedResources::refusals() const {
   return all;
 }
 
-/// Returns whether a no_track resource must stay absent, which it must once it has been `removed` externally.
+/// Returns whether a resource must stay absent, which it must once it has been `removed` on purpose.
 bool OwnedResources::leaves_alone(const std::string &what, bool removed) {
   if (removed) absent_.made().left_alone.insert(what);
   return absent_ && absent_->left_alone.contains(what);
@@ -204,6 +209,12 @@ bool Reconciler::holds(const netlink::AddressKey &address) const {
   });
 }
 
+bool Reconciler::is_refused(const PlannedAddress &address) const {
+  return std::ranges::any_of(refused_, [&](const OwnedResources *owned) {
+    return owned->absent_ && owned->absent_->refused.contains(describe(address));
+  });
+}
+
 void Reconciler::exclude_kept(Resources &removed) const {
   if (kept_addresses_.empty()) return;
   std::erase_if(removed.addresses, [this](const PlannedAddress &planned) { return is_kept(planned); });
@@ -233,6 +244,7 @@ void Reconciler::follow_routes() {
 
 void Reconciler::send(OwnedResources &owned, ResourceBatch request, const std::string &owner, Extent extent) {
   if (request.batch.empty()) return;
+  if (before_request_) before_request_(request.subjects().removed(), request.subjects().added());
   expected_.expect(request.subjects().removed());
   if (const auto &removed = request.subjects().shared_removed())
     sent_removals_.push_back({owner, owned.kind_, removed});

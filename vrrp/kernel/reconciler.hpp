@@ -1,10 +1,14 @@
 /// Keeps the addresses, routes and rules of our masters in the kernel.
 ///
-/// Each instance has an `OwnedResources`. If a network manager or an operator deletes a resource that it holds,
-/// the resource is restored at once, without an election. If that happens too often (restore_limit.hpp), the instance
-/// is told to step down; keepalived steps down the first time. A no_track resource is not restored until the next
-/// reload. A resource that disappeared because its interface went down is restored when the interface comes up. Our own
-/// removals, and routes that disappear with an address, do not count.
+/// Each instance has an `OwnedResources`. If a network manager or an operator deletes a resource that it holds, the
+/// instance is told to step down, as in keepalived, so that its scripts can set up again what was lost with the
+/// resource. Where no script or FIFO is notified, the resource is restored at once instead, unless that happens too
+/// often (restore_limit.hpp). A no_track resource, and a route that another one has replaced, are not restored until
+/// the next reload. A resource that disappeared because its interface went down is restored when the interface comes
+/// up. Our own removals, and routes that disappear with an address, do not count.
+///
+/// If the host's own address is removed together with a VIP, the interface is probably being set up anew. The VIP then
+/// waits a moment for that address, because the first address of a network is the source of outgoing packets.
 ///
 /// A resource that the kernel refuses, or whose interface is missing, is retried when the host changes. Refused ones
 /// are also retried every few seconds, because not every change is reported (such as another program's route to a
@@ -12,9 +16,6 @@
 ///
 /// A removal that fails is repeated until the resource is gone or is wanted again, even if its `OwnedResources` has
 /// been destroyed.
-///
-/// The host's own addresses are kept primary in their networks, even if a VIP was added first, so that they remain the
-/// source of outgoing packets.
 ///
 /// All changes of one call are sent in one netlink batch. The kernel has applied a batch of ordinary size when the call
 /// returns; failures are logged later.
@@ -72,8 +73,10 @@ struct UnremovedVip {
 
 class OwnedResources {
  public:
-  /// Called when a resource is removed externally too often to keep restoring it.
+  /// Called when a resource is removed externally, and is not restored.
   using GiveUp = std::function<void(base::Instant now)>;
+  /// Returns whether a script or a FIFO would be notified if the owner became master again.
+  using IsNotified = std::function<bool()>;
 
   /// Whether the resources belong to a master or are static. It selects the log messages.
   enum class Kind : std::uint8_t { resource, static_resource };
@@ -81,7 +84,8 @@ class OwnedResources {
   /// Called when missing addresses have been added at last, so that they can be announced.
   using Completed = std::function<void()>;
 
-  OwnedResources(Reconciler &reconciler, GiveUp give_up, Kind kind = Kind::resource, Completed completed = {});
+  OwnedResources(Reconciler &reconciler, GiveUp give_up, Kind kind = Kind::resource, Completed completed = {},
+                 IsNotified is_notified = {});
   OwnedResources(const OwnedResources &) = delete;
   OwnedResources &operator=(const OwnedResources &) = delete;
   ~OwnedResources();
@@ -115,7 +119,7 @@ class OwnedResources {
     Resources unresolved;
     /// The errno of each resource that the kernel refused in the last request, keyed by describe().
     std::map<std::string, int> refused;
-    /// The describe() texts of the no_track resources that were removed externally.
+    /// The describe() texts of the no_track resources that were removed externally, and of replaced routes.
     std::set<std::string> left_alone;
   };
   void set_resolution(Resolution resolution);
@@ -130,6 +134,7 @@ class OwnedResources {
   Reconciler &reconciler_;
   GiveUp give_up_;
   Completed completed_;
+  IsNotified is_notified_;
   Kind kind_;
   bool restoring_ = true;
   const std::string *owner_ = nullptr;
@@ -144,6 +149,8 @@ class OwnedResources {
 
 class Reconciler {
  public:
+  using RequestObserver = std::function<void(const Resources &removed, const Resources &added)>;
+
   Reconciler(boost::asio::io_context &io, netlink::Socket &socket, netlink::Monitor &monitor, base::Log log);
   Reconciler(const Reconciler &) = delete;
   Reconciler &operator=(const Reconciler &) = delete;
@@ -170,6 +177,10 @@ class Reconciler {
   void remove(Resources resources, const std::string &owner);
   /// Returns whether any OwnedResources holds the address.
   bool holds(const netlink::AddressKey &address) const;
+  /// Returns whether the kernel has refused the address in its last reply.
+  bool is_refused(const PlannedAddress &address) const;
+  /// Sets the function that is called before each request of an OwnedResources is sent.
+  void before_request(RequestObserver observer) { before_request_ = std::move(observer); }
 
  private:
   friend class OwnedResources;
@@ -177,6 +188,8 @@ class Reconciler {
   /// The retry delay after a netlink notification, and the retry interval without one.
   static constexpr base::Duration soon = std::chrono::milliseconds{50};
   static constexpr base::Duration later = std::chrono::seconds{2};
+  /// How long a VIP waits for the host's address. keepalived's new election takes about as long.
+  static constexpr base::Duration host_address_wait = std::chrono::milliseconds{400};
 
   struct Removed {
     std::set<netlink::AddressKey> addresses{};
@@ -192,12 +205,12 @@ class Reconciler {
     Removed all{};
     /// The part of `all` that we have not caused.
     Removed by_others{};
+    /// The routes that another route has replaced.
+    Removed replaced{};
     /// An interface has come up, or a retry is due, so any resource may be missing.
     bool everything = false;
     /// Interface names now refer to other links.
     bool names = false;
-    /// The interfaces on which an address that is not ours was added as a secondary one.
-    std::set<base::InterfaceIndex> overtaken{};
 
     /// Returns whether the resource disappeared with an address, and was not deleted explicitly.
     bool explains(const PlannedRoute &planned) const;
@@ -243,6 +256,7 @@ class Reconciler {
   bool is_in_place(const Resources &held) const;
   void on_netlink_change(const netlink::Change &change);
   void on_netlink_change(const netlink::RouteChange &change);
+  void follow_host_addresses(const netlink::Change &change);
   void record_dropped_routes(const KernelChanges &gone);
   void restore_all();
   template <class Planned>
@@ -251,15 +265,15 @@ class Reconciler {
   Resources missing(OwnedResources &owned, const KernelChanges &gone) const;
   void restore(OwnedResources &owned, Resources missing, const KernelChanges &gone, base::Instant now);
   bool may_restore(OwnedResources &owned, const std::string &what, base::Instant now);
-  void compare_all();
+  bool awaits_host_address(const PlannedAddress &planned) const;
+  void compare_all(base::Duration pause = soon);
   void schedule_retry(base::Duration pause);
   void retry();
-  void make_host_address_primary(base::InterfaceIndex link);
-  std::set<netlink::AddressKey> held_on(base::InterfaceIndex link) const;
 
   netlink::Socket &socket_;
   netlink::Monitor &monitor_;
   base::Log log_;
+  RequestObserver before_request_;
   /// The OwnedResources that hold a resource or wait for an interface.
   std::set<OwnedResources *> all_owned_;
   std::uint64_t generation_ = 1;
@@ -272,10 +286,10 @@ class Reconciler {
   /// Held routes that the kernel has dropped with an address. It does not report that; the monitor
   /// finds it out later by reading all routes.
   std::set<netlink::RouteKey> dropped_routes_;
+  /// When the host last lost an IPv4 address of its own in a network, for `host_address_wait`.
+  std::map<std::pair<base::InterfaceIndex, netlink::Prefix>, base::Instant> host_addresses_lost_;
   /// The OwnedResources with a resource that the kernel has refused.
   std::set<OwnedResources *> refused_;
-  /// The interfaces on which a shortage has kept the host's own address from becoming primary.
-  std::set<base::InterfaceIndex> still_overtaken_;
   /// One entry for each unanswered request that removes something, oldest first.
   std::deque<Removal> sent_removals_;
   std::vector<Removal> failed_removals_;

@@ -1,9 +1,7 @@
 // Restores resources when the host changes; see reconciler.hpp.
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
-#include "netlink/sysctl.hpp"
 #include "vrrp/kernel/primary_address.hpp"
 #include "vrrp/kernel/reconciler.hpp"
 #include "vrrp/protocol/messages.hpp"
@@ -14,12 +12,6 @@ namespace {
 bool has_come_up(const netlink::Change &change) {
   const auto *changed = std::get_if<netlink::LinkChanged>(&change);
   return changed != nullptr && !changed->before.is_up() && changed->after.is_up();
-}
-
-/// Returns the address if the change adds a secondary address that is not ours, or else null.
-const netlink::Address *overtaken(const netlink::Change &change) {
-  const auto *added = std::get_if<netlink::AddressAdded>(&change);
-  return added != nullptr && is_foreign_secondary(added->address) ? &added->address : nullptr;
 }
 
 /// Returns the descriptions of the tracked resources that are among `removed`.
@@ -34,17 +26,6 @@ std::vector<std::string> tracked_among(const Resources &missing, const auto &rem
   return found;
 }
 
-/// Returns whether secondary addresses survive the removal of their primary.
-base::SystemResult<bool> promotes_secondaries(const std::string &interface) {
-  for (const auto &name : {std::string{"all"}, interface}) {
-    const auto value =
-        netlink::read_sysctl(netlink::interface_setting(base::Family::ipv4, name, "promote_secondaries"));
-    if (netlink::failed_transiently(value)) return base::unexpected(value.error());
-    if (value.value_or(0) != 0) return true;
-  }
-  return false;
-}
-
 }  // namespace
 
 void Reconciler::on_netlink_change(const netlink::Change &change) {
@@ -52,25 +33,27 @@ void Reconciler::on_netlink_change(const netlink::Change &change) {
   const auto *removed = std::get_if<netlink::AddressRemoved>(&change);
   const bool is_ours = removed != nullptr && expected_.take(removed->address);
   if (all_owned_.empty()) return;
+  if (!is_ours) follow_host_addresses(change);
   if (removed != nullptr) {
     gone_.all.addresses.insert(removed->address.key());
     if (!is_ours) gone_.by_others.addresses.insert(removed->address.key());
     return restore_later_.ask();
   }
   if (!refused_.empty()) schedule_retry(soon);
-  const auto *own = overtaken(change);
   const bool names = netlink::changes_names(change);
   const bool up = has_come_up(change);
-  if (own != nullptr) gone_.overtaken.insert(own->link);
   gone_.names |= names;
   gone_.everything |= up;
-  if (own != nullptr || names || up) restore_later_.ask();
+  if (names || up) restore_later_.ask();
 }
 
 void Reconciler::on_netlink_change(const netlink::RouteChange &change) {
   if (const auto *route = std::get_if<netlink::RouteRemoved>(&change)) {
     gone_.all.routes.insert(route->route.key());
-    if (!expected_.take(route->route)) gone_.by_others.routes.insert(route->route.key());
+    using enum netlink::RouteRemoved::Cause;
+    const bool is_ours = expected_.take(route->route);
+    if (!is_ours && route->cause == deleted) gone_.by_others.routes.insert(route->route.key());
+    if (!is_ours && route->cause == replaced) gone_.replaced.routes.insert(route->route.key());
   } else if (const auto *rule = std::get_if<netlink::RuleRemoved>(&change)) {
     gone_.all.rules.insert(rule->rule);
     if (!expected_.take(rule->rule)) gone_.by_others.rules.insert(rule->rule);
@@ -78,6 +61,20 @@ void Reconciler::on_netlink_change(const netlink::RouteChange &change) {
     return;
   }
   restore_later_.ask();
+}
+
+void Reconciler::follow_host_addresses(const netlink::Change &change) {
+  const auto *address = netlink::changed_address(change);
+  if (address == nullptr || address->address.family() != base::Family::ipv4 || is_marked_virtual(*address)) return;
+  const std::pair network{address->link, network_of(*address)};
+  if (std::holds_alternative<netlink::AddressRemoved>(change) && !holds(address->key()))
+    host_addresses_lost_[network] = base::Clock::now();
+  if (std::holds_alternative<netlink::AddressAdded>(change) && host_addresses_lost_.erase(network) != 0 && compares_)
+    schedule_retry(soon);
+}
+
+bool Reconciler::awaits_host_address(const PlannedAddress &planned) const {
+  return host_addresses_lost_.contains({planned.address.link, network_of(planned.address)});
 }
 
 // The kernel drops an IPv4 route with its source address.
@@ -97,6 +94,7 @@ void Reconciler::record_dropped_routes(const KernelChanges &gone) {
 void Reconciler::restore_all() {
   const auto now = base::Clock::now();
   auto gone = std::exchange(gone_, {});
+  std::erase_if(host_addresses_lost_, [now](const auto &entry) { return now - entry.second > host_address_wait; });
   record_dropped_routes(gone);
   for (const auto &route : gone.all.routes)
     if (dropped_routes_.erase(route) != 0) gone.by_others.routes.erase(route);
@@ -108,7 +106,6 @@ void Reconciler::restore_all() {
     auto lost = missing(*owned, gone);
     if (!lost.empty()) restore(*owned, std::move(lost), gone, now);
   }
-  for (const auto link : gone.overtaken) make_host_address_primary(link);
 }
 
 bool Reconciler::KernelChanges::explains(const PlannedRoute &planned) const {
@@ -124,9 +121,8 @@ void Reconciler::gather(OwnedResources &owned, const std::vector<Planned> &held,
   for (const auto &planned : held) {
     const bool has_gone = gone.all.has(planned);
     if ((!has_gone && !gone.everything) || is_present(planned) || !can_exist(planned)) continue;
-    if (!planned.track && owned.leaves_alone(describe(planned), gone.by_others.has(planned) && !gone.explains(planned)))
-      continue;
-    missing.push_back(planned);
+    const bool is_given_up = !planned.track && gone.by_others.has(planned) && !gone.explains(planned);
+    if (!owned.leaves_alone(describe(planned), is_given_up || gone.replaced.has(planned))) missing.push_back(planned);
   }
 }
 
@@ -140,11 +136,22 @@ Resources Reconciler::missing(OwnedResources &owned, const KernelChanges &gone) 
 }
 
 void Reconciler::restore(OwnedResources &owned, Resources missing, const KernelChanges &gone, base::Instant now) {
-  const auto may_put_back = [&](const std::string &what) { return may_restore(owned, what, now); };
-  if (!gone.everything && !std::ranges::all_of(tracked_among(missing, gone.by_others), may_put_back))
+  auto removed = tracked_among(missing, gone.by_others);
+  if (!removed.empty() && owned.is_notified_ && owned.is_notified_()) {
+    log_.warning("({}) {} was removed by another process: stepping down, so that MASTER is notified again",
+                 *owned.owner_, removed.front());
     return owned.give_up_(now);
-  send(owned, {nullptr, share(std::move(missing))}, *owned.owner_,
-       gone.everything ? Extent::all_missing : Extent::some);
+  }
+  if (gone.everything) return send(owned, {nullptr, share(std::move(missing))}, *owned.owner_, Extent::all_missing);
+  const auto repeated = std::erase_if(removed, [&](const auto &what) { return owned.limit(what).continues_last(now); });
+  if (!std::ranges::all_of(removed, [&](const auto &what) { return may_restore(owned, what, now); }))
+    return owned.give_up_(now);
+  const auto must_wait = [this](const PlannedAddress &planned) { return awaits_host_address(planned); };
+  if (owned.kind_ == OwnedResources::Kind::resource && std::ranges::any_of(missing.addresses, must_wait))
+    return compare_all(host_address_wait);
+  // A flush fails unless one of its rounds finds nothing, so what it removes again is restored after a pause.
+  if (repeated > 0) return compare_all();
+  send(owned, {nullptr, share(std::move(missing))}, *owned.owner_);
 }
 
 /// Counts and logs an external removal. Returns whether the resource is to be restored now.
@@ -182,14 +189,13 @@ void Reconciler::compare() {
   compare_all();
 }
 
-void Reconciler::compare_all() {
+void Reconciler::compare_all(base::Duration pause) {
   compares_ = true;
-  schedule_retry(soon);
+  schedule_retry(pause);
 }
 
 void Reconciler::repeat() {
   if (follow_error_) follow_routes();
-  for (const auto link : std::exchange(still_overtaken_, {})) make_host_address_primary(link);
   repeat_removals();
   end_retries_if_done();
 }
@@ -215,40 +221,6 @@ void Reconciler::retry() {
   const auto &due = std::exchange(compares_, false) ? all_owned_ : refused_;
   for (auto *owned : std::vector(due.begin(), due.end()))
     if (all_owned_.contains(owned)) owned->complete();
-}
-
-// The host's own addresses.
-
-std::set<netlink::AddressKey> Reconciler::held_on(base::InterfaceIndex link) const {
-  std::set<netlink::AddressKey> found;
-  for (const auto *owned : all_owned_)
-    for (const auto &planned : owned->held().addresses)
-      if (planned.address.link == link) found.insert(planned.address.key());
-  return found;
-}
-
-/// Makes the host's own address primary again, by removing and re-adding our addresses in one request.
-void Reconciler::make_host_address_primary(base::InterfaceIndex index) {
-  const auto *link = monitor_.link(index);
-  const auto networks = networks_with_primary_vip(index, held_on(index), monitor_.link_cache());
-  if (link == nullptr || networks.empty()) return;
-  const auto promotes = promotes_secondaries(link->name);
-  if (!promotes) {
-    still_overtaken_.insert(index);
-    return retry_.schedule();
-  }
-  if (!*promotes) return;
-  for (auto *owned : all_owned_) {
-    Resources moved;
-    std::ranges::copy_if(owned->held().addresses, std::back_inserter(moved.addresses), [&](const auto &planned) {
-      return planned.address.link == index && networks.contains(network_of(planned.address)) && is_present(planned);
-    });
-    for (const auto &planned : moved.addresses)
-      log_.info("({}) {} re-added, so that the host's own address is primary in that network", *owned->owner_,
-                describe(planned));
-    const auto both = share(std::move(moved));
-    if (both) send(*owned, {both, both}, *owned->owner_);
-  }
 }
 
 }  // namespace sempervivum::vrrp

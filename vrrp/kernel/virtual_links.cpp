@@ -25,11 +25,6 @@ base::InterfaceIndex lowest_link_index(const netlink::Link &base) {
   return base.kind == "macvlan" || base.kind == "ipvlan" ? base.lower : base.index;
 }
 
-/// Returns whether the link has the mode that keepalived uses. One with another mode was made by an administrator.
-bool has_keepalived_mode(const netlink::Link &link) {
-  return link.kind == netlink::Ipvlan::name || link.detail == netlink::Macvlan{}.mode;
-}
-
 /// Returns whether the existing link matches the plan.
 bool fits(const VirtualLinkPlan &plan, const netlink::Link &link, const netlink::Link &base) {
   const auto same_kind = [&link](const auto &kind) { return link.kind == kind.name && link.detail == kind.mode; };
@@ -119,7 +114,7 @@ void VirtualLinks::remove_unplanned(const std::set<base::InterfaceIndex> &left,
                                     const std::vector<VirtualLinkPlan> &plans) {
   for (const auto index : left) {
     const auto *link = monitor_.link(index);
-    if (link == nullptr || !has_keepalived_mode(*link)) continue;
+    if (link == nullptr) continue;
     if (std::ranges::find(plans, link->name, &VirtualLinkPlan::name) != plans.end()) continue;
     log_.info(messages::left_removed, "interface " + link->name);
     send_removal({.name = link->name, .index = index});

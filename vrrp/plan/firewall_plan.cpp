@@ -9,31 +9,40 @@ namespace {
 
 constexpr auto default_table = "keepalived";
 
+VipSet set_for(const base::IpAddress &address, bool by_name) {
+  if (address.family() == base::Family::ipv4) return VipSet::ipv4;
+  if (!address.is_link_local()) return VipSet::ipv6;
+  return by_name ? VipSet::link_local_name : VipSet::link_local;
+}
+
 /// With dont_track_primary the interface may be recreated, so it is matched by name unless nftables_ifindex is set.
 void add_addresses(const InstancePlan &instance, bool prefers_index, FirewallPlan &firewall) {
   const bool by_name = !instance.track_primary && !prefers_index;
-  for (const auto &planned : instance.resources().addresses) {
-    const auto &address = planned.address.address;
-    if (address.family() == base::Family::ipv4)
-      firewall.addresses4.push_back(address);
-    else if (address.is_link_local())
-      (by_name ? firewall.link_local_names : firewall.link_local).emplace_back(address, planned.interface.text());
-    else
-      firewall.addresses6.push_back(address);
-  }
+  for (const auto &planned : instance.resources().addresses)
+    firewall.vips.emplace(filtered_vip(planned.interface, planned.address), set_for(planned.address.address, by_name));
 }
 
 }  // namespace
 
-bool FirewallPlan::empty() const {
-  return vmacs4.empty() && vmacs6.empty() && addresses4.empty() && addresses6.empty() && link_local.empty() &&
-         link_local_names.empty();
+FilteredVip filtered_vip(const base::InterfaceName &interface, const netlink::Address &address) {
+  auto key = address.key();
+  key.link = {};
+  return {interface, key};
+}
+
+bool FirewallPlan::empty() const { return vmacs4.empty() && vmacs6.empty() && vips.empty(); }
+
+bool FirewallPlan::has(VipSet set) const {
+  return std::ranges::any_of(vips, [set](const auto &entry) { return entry.second == set; });
 }
 
 bool FirewallPlan::needs_index_of(const std::string &interface) const {
-  const auto is_on_it = [&](const auto &entry) { return entry.second == interface; };
-  return vmacs4.contains(interface) || vmacs6.contains(interface) || std::ranges::any_of(vmacs4, is_on_it) ||
-         std::ranges::any_of(vmacs6, is_on_it) || std::ranges::any_of(link_local, is_on_it);
+  const auto is_base = [&](const auto &entry) { return entry.second == interface; };
+  const auto is_on_it = [&](const auto &entry) {
+    return entry.second == VipSet::link_local && entry.first.first == interface;
+  };
+  return vmacs4.contains(interface) || vmacs6.contains(interface) || std::ranges::any_of(vmacs4, is_base) ||
+         std::ranges::any_of(vmacs6, is_base) || std::ranges::any_of(vips, is_on_it);
 }
 
 std::string firewall_table(const parser::Config &config) {

@@ -5,25 +5,32 @@
 /// its base interface, or a switch would learn the virtual MAC at a backup's port. Router solicitations of a VMAC are
 /// dropped.
 ///
-/// The rules are the same as keepalived's. keepalived has the VIPs in its tables only while it is master, but ours stay
-/// for the life of the instance. The effect is the same, because a backup has no VIPs, and a takeover needs no update.
+/// The rules are the same as keepalived's. The sets have a VIP only while this node holds it (firewall.hpp), because a
+/// backup may have the same address on another interface.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "base/address.hpp"
+#include "base/interface_name.hpp"
+#include "netlink/address.hpp"
 #include "parser/model/model.hpp"
 
 namespace sempervivum::vrrp {
 
 struct Plan;
 
-/// Link-local addresses with the names of their interfaces.
-using LinkLocals = std::vector<std::pair<base::IpAddress, std::string>>;
+/// The set that filters a VIP. A link-local one is matched together with the index or the name of its interface.
+enum class VipSet : std::uint8_t { ipv4, ipv6, link_local, link_local_name };
+
+/// A VIP by the name of its interface, and its key without a link index.
+using FilteredVip = std::pair<base::InterfaceName, netlink::AddressKey>;
+using FilteredVips = std::map<FilteredVip, VipSet>;
+
+FilteredVip filtered_vip(const base::InterfaceName &interface, const netlink::Address &address);
 
 struct FirewallPlan {
   std::string table;
@@ -34,13 +41,10 @@ struct FirewallPlan {
   /// The base interface of each VMAC, for each family.
   std::map<std::string, std::string> vmacs4{};
   std::map<std::string, std::string> vmacs6{};
-  std::vector<base::IpAddress> addresses4{};
-  std::vector<base::IpAddress> addresses6{};
-  LinkLocals link_local{};
-  /// The link-local VIPs that are matched by interface name instead of index.
-  LinkLocals link_local_names{};
+  FilteredVips vips{};
 
   bool empty() const;
+  bool has(VipSet set) const;
   /// Returns whether a set holds the index of this interface.
   bool needs_index_of(const std::string &interface) const;
   bool operator==(const FirewallPlan &) const = default;

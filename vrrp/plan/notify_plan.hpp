@@ -45,6 +45,8 @@ struct NotifyPlan {
   const base::Command *any() const;
   /// Returns whether a script runs at stop.
   bool has_stop_script() const { return of(Event::stop) != nullptr || any() != nullptr; }
+  /// Returns whether a script runs at a takeover.
+  bool has_master_script() const { return of(Event::master) != nullptr || any() != nullptr; }
   void set(Event event, std::optional<base::Command> command);
   void set_any(std::optional<base::Command> command);
   bool operator==(const NotifyPlan &) const = default;

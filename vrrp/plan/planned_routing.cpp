@@ -292,7 +292,6 @@ base::Expected<PlannedRoute, std::string> planned_route(const parser::Route &lin
   RouteNameResolver resolver{names};
   PlannedRoute planned;
   auto &route = planned.route;
-  planned.track = !line.no_track;
   planned.vrf = line.vrf.value_or("");
   route.destination = destination(line);
   if (line.from) route.source = to_prefix(*line.from);
@@ -300,13 +299,15 @@ base::Expected<PlannedRoute, std::string> planned_route(const parser::Route &lin
   planned.insert = insertion(line, route.type);
   route.table = resolver.number(Kind::table, line.table, RT_TABLE_MAIN);
   const auto protocol = resolver.octet(Kind::protocol, line.protocol, netlink::keepalived_protocol);
-  route.protocol = planned.track ? netlink::keepalived_protocol : protocol;
+  route.protocol = line.no_track ? protocol : netlink::keepalived_protocol;
   route.scope = resolver.octet(Kind::scope, line.scope, default_route_scope(route.type));
   route.tos = resolver.octet(Kind::dsfield, line.tos);
   route.metric = line.metric.value_or(0);
   route.preferred_source = line.src;
   if (!route.is_reject_type())
     for (const auto &hop : hops_of(line)) add_hop(hop, resolver, planned);
+  // As in keepalived 2.2.7, a route without an interface is not tracked. Scripts rely on that to change a gateway.
+  planned.track = !line.no_track && !std::ranges::all_of(planned.interfaces, &std::string::empty);
   set_metrics(line, route.metrics);
   set_features(line, resolver, route.metrics);
   route.expires = line.expires.value_or(0);

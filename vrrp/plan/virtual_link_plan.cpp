@@ -83,11 +83,6 @@ class Renaming {
   const std::string &after_;
 };
 
-bool has_address(const InstancePlan &instance, const base::IpAddress &address) {
-  const auto is_it = [&](const PlannedAddress &planned) { return planned.address.address == address; };
-  return std::ranges::any_of(instance.addresses, is_it) || std::ranges::any_of(instance.excluded, is_it);
-}
-
 void rename_in_filter(FirewallPlan &firewall, const InstancePlan &owner, const std::string &before,
                       const std::string &after) {
   for (auto *vmacs : {&firewall.vmacs4, &firewall.vmacs6})
@@ -95,9 +90,13 @@ void rename_in_filter(FirewallPlan &firewall, const InstancePlan &owner, const s
       entry.key() = after;
       vmacs->insert(std::move(entry));
     }
-  for (auto *addresses : {&firewall.link_local, &firewall.link_local_names})
-    for (auto &[address, interface] : *addresses)
-      if (interface == before && has_address(owner, address)) interface = after;
+  for (const auto &planned : owner.resources().addresses) {
+    if (planned.interface != after) continue;
+    if (auto entry = firewall.vips.extract(filtered_vip(before, planned.address))) {
+      entry.key().first = after;
+      firewall.vips.insert(std::move(entry));
+    }
+  }
 }
 
 }  // namespace

@@ -22,6 +22,11 @@ class RestoreLimit {
   static constexpr std::size_t limit = 3;
   static constexpr base::Duration window = std::chrono::seconds{10};
 
+  /// `ip address flush` repeats until nothing is left, so removals within this time are the work of one command.
+  static constexpr base::Duration moment = std::chrono::milliseconds{500};
+
+  /// Returns whether a removal at `now` is part of the last recorded one.
+  bool continues_last(base::Instant now) const { return removals_.back() && now - *removals_.back() < moment; }
   /// Records a removal at `now`. After `step_down` the count restarts.
   Restore removed(base::Instant now) {
     const auto oldest = removals_.front();

@@ -158,9 +158,12 @@ void Router::lose_master(Instant now, Effects &effects) {
   handle(Input::master_lost, {.now = now, .effects = effects});
 }
 
-void Router::yield(Instant now, Effects &effects, Why why) {
-  report({.what = What::yield, .why = why, .at = now});
-  handle(Input::yield, {.now = now, .effects = effects, .why = why});
+void Router::yield(Instant now, Effects &effects, Why why, bool returns_soon) {
+  report({.what = What::yield, .yes = returns_soon, .why = why, .at = now});
+  const bool was_steady = is_steady_master(now);
+  Step step{.now = now, .effects = effects, .why = why};
+  handle(Input::yield, step);
+  if (returns_soon && was_steady) arm(Timer::master_down, now + skew_time(), step);
 }
 
 void Router::join_master(Instant now, Effects &effects) {

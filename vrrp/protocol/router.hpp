@@ -113,8 +113,9 @@ class Router {
   void set_own_address(const base::IpAddress &address);
 
   /// Steps down from master without a fault: resigns, removes the VIPs and waits for a full election. Ignored in other
-  /// states. `why` is Why::yielded, or Why::group_left if another member stepped down.
-  void yield(base::Instant now, Effects &effects, Why why = Why::yielded);
+  /// states. `why` is Why::yielded, or Why::group_left if another member stepped down. With `returns_soon` it waits
+  /// only its skew time, as its backups do after the resignation, so that the best router is master again.
+  void yield(base::Instant now, Effects &effects, Why why = Why::yielded, bool returns_soon = false);
 
   // For sync groups.
 

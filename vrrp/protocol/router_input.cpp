@@ -52,7 +52,7 @@ void dispatch(Router &router, const RouterInput &input, Effects &effects) {
     case What::advert: return router.on_advert(input.advert, now, effects, input.queued_for);
     case What::timer: return router.expire(input.timer, now, effects);
     case What::master_lost: return router.lose_master(now, effects);
-    case What::yield: return router.yield(now, effects, input.why);
+    case What::yield: return router.yield(now, effects, input.why, input.yes);
     case What::join_master: return router.join_master(now, effects);
     case What::join_backup: return router.join_backup(now, effects);
     case What::join_announcement: return router.join_announcement(now, effects);

@@ -46,7 +46,7 @@ struct RouterInput {
   };
   What what = What::start;
   /// The flag of the input. `start`: the router is ready; `fault`: it has a fault; `gate`: it may become master;
-  /// `restore_hold`: it waits for another master; `link_passes`: the link passes packets.
+  /// `restore_hold`: it waits for another master; `link_passes`: the link passes packets; `yield`: it returns soon.
   bool yes = false;
   /// For `start`: whether the router has a fault.
   bool faulted = false;

@@ -121,9 +121,9 @@ void SyncGroup::set_health(std::size_t member, const MemberHealth &fresh, Instan
   if (before.ready != after.ready || before.faulted != after.faulted) apply_health(member, now, effects);
 }
 
-void SyncGroup::yield(std::size_t member, Instant now, GroupEffects &effects) {
+void SyncGroup::yield(std::size_t member, Instant now, GroupEffects &effects, bool returns_soon) {
   pass_to_all(member, effects, [&](Router &router, Effects &own, bool is_cause) {
-    router.yield(now, own, is_cause ? Why::yielded : Why::group_left);
+    router.yield(now, own, is_cause ? Why::yielded : Why::group_left, returns_soon);
   });
   state_ = members_.front().router->state();
 }

@@ -71,7 +71,7 @@ class SyncGroup {
   void reclaim(std::size_t member, base::Instant now, GroupEffects &effects);
   void set_priority(std::size_t member, base::Priority effective, base::Instant now, GroupEffects &effects);
   void set_health(std::size_t member, const MemberHealth &health, base::Instant now, GroupEffects &effects);
-  void yield(std::size_t member, base::Instant now, GroupEffects &effects);
+  void yield(std::size_t member, base::Instant now, GroupEffects &effects, bool returns_soon = false);
   void reconfigure(std::size_t member, const RouterConfig &config, base::Instant now, GroupEffects &effects);
 
   /// Stops all members, then the group. `event` is stop or deleted.

@@ -82,14 +82,26 @@ std::vector<std::string> changed_interfaces(const netlink::Change &change, const
   return before.name == after.name ? std::vector{after.name} : std::vector{before.name, after.name};
 }
 
-void log_change(const base::Log &log, const netlink::Change &change, const LinkCache &link_cache, bool log_addresses) {
-  if (const auto *removed = std::get_if<netlink::LinkRemoved>(&change))
+bool uses_interface(const InstancePlan &plan, const std::string &name) {
+  const auto is_on_it = [&](const PlannedAddress &vip) { return vip.interface == name; };
+  return plan.interface == name || plan.base_interface == name || plan.vrf == name ||
+         plan.tracks(TrackKind::interface, name) || std::ranges::any_of(plan.addresses, is_on_it) ||
+         std::ranges::any_of(plan.excluded, is_on_it);
+}
+
+void log_link_change(const base::Log &log, const netlink::Change &change,
+                     const std::function<bool(const Link &)> &is_used) {
+  const auto *removed = std::get_if<netlink::LinkRemoved>(&change);
+  if (removed != nullptr && (log.detailed() || is_used(removed->link)))
     log.info(messages::link_gone, removed->link.name);
   const auto *changed = std::get_if<netlink::LinkChanged>(&change);
-  if (changed != nullptr && changed->before.is_up() != changed->after.is_up())
+  if (changed != nullptr && changed->before.is_up() != changed->after.is_up() && is_used(changed->after))
     log.info(fmt::runtime(changed->after.is_up() ? messages::link_up : messages::link_down), changed->after.name);
+}
+
+void log_address_change(const base::Log &log, const netlink::Change &change, const LinkCache &link_cache) {
   const bool assigned = std::holds_alternative<netlink::AddressAdded>(change);
-  if (!log_addresses || (!assigned && !std::holds_alternative<netlink::AddressRemoved>(change))) return;
+  if (!assigned && !std::holds_alternative<netlink::AddressRemoved>(change)) return;
   // An address of a deleted link is logged only if its label still gives the name. The deletion is logged anyway.
   const auto &address = *changed_address(change);
   const auto *link = link_cache.link(address.link);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -48,9 +49,14 @@ std::optional<base::InterfaceIndex> link_without_groups(const netlink::Change &c
 /// Returns the names of the interfaces that a change affects. A rename has two.
 std::vector<std::string> changed_interfaces(const netlink::Change &change, const netlink::LinkCache &link_cache);
 
-/// Logs links that go up or down or are deleted. With `log_addresses` (-D or -a) it also logs address changes.
-void log_change(const base::Log &log, const netlink::Change &change, const netlink::LinkCache &link_cache,
-                bool log_addresses);
+/// Returns whether the instance runs on the interface, or tracks it, or has a VIP on it.
+bool uses_interface(const InstancePlan &plan, const std::string &name);
+
+/// Logs a link in use that goes up or down or is deleted. With -D it logs the deletion of any link.
+void log_link_change(const base::Log &log, const netlink::Change &change,
+                     const std::function<bool(const netlink::Link &)> &is_used);
+/// Logs an address that is added or removed.
+void log_address_change(const base::Log &log, const netlink::Change &change, const netlink::LinkCache &link_cache);
 
 /// Collects the interface changes since the last turn of the event loop, and tells which instances they affect. Pure.
 ///

@@ -52,6 +52,7 @@ unit_tests += {'vrrp': {
     'engine/state_counter_test.cpp',
     'kernel/link_settings_test.cpp',
     'kernel/primary_address_test.cpp',
+    'kernel/shared_networks_test.cpp',
     'kernel/stale_connections_test.cpp',
     'notify/notice_test.cpp',
     'notify/notifier_test.cpp',

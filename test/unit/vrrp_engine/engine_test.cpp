@@ -126,11 +126,12 @@ TEST_CASE("a VIP removed by another process is restored without an election, up 
     ip("addr del 192.0.2.101/24 dev lan0");
     REQUIRE(fixture.wait_line(line, times));
     REQUIRE(fixture.wait_for("192.0.2.101"));
+    fixture.io.run_for(vrrp::RestoreLimit::moment);
   }
   CHECK(fixture.book.count("(VI_1) Entering MASTER STATE") == 1);
   ip("addr del 192.0.2.101/24 dev lan0");
   CHECK(fixture.wait_line("(VI_1) Entering BACKUP STATE"));
-  CHECK(fixture.wait_without("192.0.2.100"));
+  CHECK(fixture.wait_line("(VI_1) Entering MASTER STATE", 2));
 }
 
 TEST_CASE("a link that goes down is a fault at once, which clears when it comes up") {

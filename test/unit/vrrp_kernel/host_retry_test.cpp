@@ -203,7 +203,8 @@ TEST_CASE("nftables rules are set after a shortage, and their removal by another
   vrrp::Firewall firewall{host.io, host.monitor, host.log};
   {
     const FailingCall failing{FailingCall::sendto, ENOBUFS};
-    firewall.set_wanted({.table = "ours", .addresses4 = {vip().address.address}});
+    firewall.set_wanted(
+        {.table = "ours", .vips = {{vrrp::filtered_vip(vip().interface, vip().address), vrrp::VipSet::ipv4}}});
     host.io.run_for(200ms);
     CHECK_FALSE(firewall.idle());
   }

@@ -53,13 +53,17 @@ TEST_CASE("a virtual link has the group of its base unless the configuration nam
   CHECK(changes({0, 9}, {0, 4}, 4) == "none");
 }
 
-TEST_CASE("an ipvlan with an address of the host does not count as a leftover of the daemon") {
+TEST_CASE("a link without our tag does not count as a leftover of the daemon, but the VIP on it does") {
   test::LinkCacheBuilder host;
   host.typed_link(2, "eth0", "ipvlan").address(2, "192.0.2.100", 24, IFA_F_PERMANENT, netlink::keepalived_protocol);
-  CHECK(marked_as_virtual(host.link_cache()).links.size() == 1);
-  host.address(2, "192.0.2.1", 24);
   CHECK(marked_as_virtual(host.link_cache()).links.empty());
   CHECK(marked_as_virtual(host.link_cache()).addresses.size() == 1);
+}
+
+TEST_CASE("every kind of virtual link gets our tag") {
+  VirtualLinkPlan plan{.owner = "VI_1", .name = "link0", .base = "eth0", .kind = netlink::Ipvlan{}};
+  if (GENERATE(false, true)) plan.kind = netlink::Macvlan{};
+  CHECK(kind_settings(plan).ipv4.front() == std::pair{netlink::Ipv4Setting::tag, own_link_tag});
 }
 
 }  // namespace link_settings_test

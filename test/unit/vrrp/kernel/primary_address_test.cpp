@@ -46,24 +46,6 @@ class InterfaceFixture {
 
 }  // namespace
 
-TEST_CASE("a VIP added before the host's own address displaces it as primary") {
-  InterfaceFixture fixture;
-  const auto first = fixture.add("192.0.2.100", 24, marked);
-  fixture.add_behind("192.0.2.1");
-  const auto other = fixture.add("198.51.100.100", 24, marked);
-  fixture.add_behind("198.51.100.101", marked);
-  CHECK(networks_with_primary_vip(fixture.link, {first, other}, fixture.link_cache) ==
-        std::set{netlink::Prefix{sempervivum::test::ip_address("192.0.2.0"), 24}});
-}
-
-TEST_CASE("a VIP added after the host's own address displaces nothing") {
-  InterfaceFixture fixture;
-  fixture.add("192.0.2.1", 24);
-  const auto behind = fixture.add_behind("192.0.2.100", marked);
-  const auto single = fixture.add("192.0.2.101", 32, marked);
-  CHECK(networks_with_primary_vip(fixture.link, {behind, single}, fixture.link_cache).empty());
-}
-
 TEST_CASE("the owner's address is the host's own unless a daemon has set it") {
   InterfaceFixture fixture;
   CHECK(fixture.is_own(fixture.add("192.0.2.1", 24)));
@@ -72,7 +54,11 @@ TEST_CASE("the owner's address is the host's own unless a daemon has set it") {
   CHECK_FALSE(fixture.is_own(fixture.add("192.0.2.103", 32)));
   CHECK(fixture.is_own(fixture.add("2001:db8::1", 64)));
   InterfaceFixture cloud;
-  CHECK(cloud.is_own(cloud.add("192.0.2.1", 32)));
+  const auto only = cloud.add("192.0.2.1", 32);
+  CHECK(cloud.is_own(only));
+  cloud.add("192.0.2.100", 32, marked);
+  CHECK_FALSE(cloud.is_own(cloud.add("192.0.2.101", 32)));
+  CHECK(cloud.is_own(only));
 }
 
 TEST_CASE("leftovers of a VRRP daemon are recognized by their marks") {

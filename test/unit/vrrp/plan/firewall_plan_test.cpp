@@ -22,6 +22,10 @@ FirewallPlan firewall_of(const std::string &lines, const std::string &global = "
   return make_plan(loaded.config, [](const auto &, const auto &) { return std::nullopt; }).firewall;
 }
 
+FilteredVip on_eth0(std::string_view address, std::uint8_t length) {
+  return filtered_vip("eth0", netlink::plain_address({}, ip_address(address), length));
+}
+
 }  // namespace
 
 TEST_CASE("packets to virtual addresses are dropped unless they are accepted") {
@@ -44,25 +48,24 @@ TEST_CASE("packets to virtual addresses are dropped unless they are accepted") {
   };
   for (const auto &[lines, global, dropped] : cases) {
     INFO(lines << " / " << global);
-    CHECK(firewall_of(lines, global).addresses4.empty() != dropped);
+    CHECK(firewall_of(lines, global).has(VipSet::ipv4) == dropped);
   }
 }
 
 TEST_CASE("the firewall plan separates addresses by family and scope") {
   const auto firewall =
       firewall_of("no_accept\n virtual_ipaddress_excluded {\n 192.0.2.9/24\n }", "", "fe80::100/64\n fd00::100/64");
-  CHECK(firewall.addresses4 == std::vector{ip_address("192.0.2.9")});
-  CHECK(firewall.addresses6 == std::vector{ip_address("fd00::100")});
-  CHECK(firewall.link_local == std::vector{std::pair{ip_address("fe80::100"), std::string{"eth0"}}});
+  CHECK(firewall.vips == FilteredVips{{on_eth0("192.0.2.9", 24), VipSet::ipv4},
+                                      {on_eth0("fd00::100", 64), VipSet::ipv6},
+                                      {on_eth0("fe80::100", 64), VipSet::link_local}});
 }
 
 TEST_CASE("a dynamic interface is matched by its name") {
   const auto *lines = "no_accept\n dont_track_primary";
   const auto named = firewall_of(lines, "", "fe80::100/64");
-  CHECK(named.link_local.empty());
-  CHECK(named.link_local_names == LinkLocals{{ip_address("fe80::100"), "eth0"}});
+  CHECK(named.vips == FilteredVips{{on_eth0("fe80::100", 64), VipSet::link_local_name}});
   CHECK_FALSE(named.needs_index_of("eth0"));
-  CHECK(firewall_of(lines, "nftables_ifindex", "fe80::100/64").link_local.size() == 1);
+  CHECK(firewall_of(lines, "nftables_ifindex", "fe80::100/64").needs_index_of("eth0"));
 }
 
 TEST_CASE("a virtual MAC needs filters of its own") {

@@ -48,7 +48,8 @@ TEST_CASE("unset route options have keepalived's defaults") {
   CHECK(found.route.metrics.empty());
   CHECK(found.insert == netlink::RouteInsert::prepend);
   CHECK(found.interfaces == std::vector<std::string>{""});
-  CHECK(found.track);
+  CHECK_FALSE(found.track);
+  CHECK(planned("10.20.0.0/16 via 10.9.0.3 dev eth0").track);
   CHECK(route("10.22.0.0/16 dev eth0").scope == RT_SCOPE_UNIVERSE);
 }
 

@@ -191,13 +191,6 @@ TEST_CASE("the base interface of an IPv4 VMAC answers ARP only for its own addre
   CHECK(wanted_settings(plan_of(instance("A", 51, "use_vmac", "fe80::1/64"))).empty());
 }
 
-TEST_CASE("removing a VIP must not remove other addresses of its network") {
-  const WantedSettings promoted{{"ipv4/conf/eth0/promote_secondaries", 1}};
-  CHECK(wanted_settings(plan_of(instance("A", 51, ""))) == promoted);
-  CHECK(wanted_settings(plan_of(instance("A", 51, "", "192.0.2.100/32"))).empty());
-  CHECK(wanted_settings(plan_of(instance("A", 51, "", "2001:db8::1/64"))).empty());
-}
-
 TEST_CASE("a link that conflicts with those of a new configuration is removed first") {
   const auto links = [](const std::string &lines) { return plan_of(instance("VI_1", 51, lines)).links; };
   const auto held = links("use_vmac").front();

@@ -32,6 +32,14 @@ TEST_CASE("an address is restored until it is removed three times in ten seconds
   CHECK(decisions({0, 6000, 12000, 18000, 24000}) == "bbbbb");
 }
 
+TEST_CASE("removals within half a second are the work of one command") {
+  RestoreLimit limit;
+  CHECK_FALSE(limit.continues_last(base::Instant{}));
+  limit.removed(base::Instant{});
+  CHECK(limit.continues_last(base::Instant{std::chrono::milliseconds{499}}));
+  CHECK_FALSE(limit.continues_last(base::Instant{std::chrono::milliseconds{500}}));
+}
+
 TEST_CASE("the count restarts after stepping down and after a reset") {
   CHECK(decisions({0, 1, 2, 3, 4, 5}) == "bbdbbd");
   RestoreLimit limit;
