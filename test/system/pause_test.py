@@ -1,10 +1,12 @@
 """A pause of a node, as in a snapshot, moves a VIP only if a peer has taken over meanwhile."""
 
 import dataclasses
+import os
 import re
+import signal
 
 import pytest
-from keepalivedctl import CTL, ctl, ctl_beside
+from keepalivedctl import CTL, Command, ctl, ctl_beside
 
 from lab import config
 
@@ -96,6 +98,21 @@ def test_with_timer_expired_backup_a_paused_master_listens_first(lab, nodes):
     low.wait_holds(ADDRESS)
     pause(low)
     low.daemon.wait_states(["BACKUP", "MASTER", "BACKUP", "MASTER"], 10)
+
+
+def test_maintenance_that_waits_for_a_stalled_master_still_needs_a_successor(lab, nodes):
+    high, _ = nodes
+    high.start(config.pair(PROTOCOL, high.number, 150)).wait_state("MASTER")
+    child = high.daemon.child()
+    os.kill(child, signal.SIGSTOP)
+    try:
+        lab.watch.observe(PAUSE)
+        command = Command(high, "maintenance", "on")
+        high.daemon.wait_logged("Maintenance on asked for")
+    finally:
+        os.kill(child, signal.SIGCONT)
+    assert command.result()[0] == 1
+    assert high.daemon.states() == ["BACKUP", "MASTER"] and high.holds(ADDRESS)
 
 
 def test_a_paused_backup_names_its_own_stall(lab, nodes):

@@ -62,7 +62,7 @@ constexpr std::array<ReasonRow, why_count> reason_rows{{
      "preempts {sender} after the skew time: its priority fell from {former} to {their}, ours is {own}"},
     {"successor_fails", "stays master: the checks of {sender} seem to fail (priority {their})"},
     {"stalled_master", "{stalled}: staying master"},
-    {"stalled_backup", "{stalled}: the adverts of {sender} arrived in time"},
+    {"stalled_backup", "{stalled}: an advert of {sender} was waiting to be read"},
 }};
 
 std::string stall_text(base::Duration length) {

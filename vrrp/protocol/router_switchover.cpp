@@ -27,8 +27,9 @@ void Router::begin_switchover(const Switchover &switchover, Instant now, Effects
   Step step{.now = now, .effects = effects, .why = Why::yielded};
   if (!switchover.for_fault) set_held(true, step);
   if (vars_.state == State::backup) return stop_preempting(step);
-  // A listening or stalled master cannot know whether a peer has the VIPs, so it does not keep them.
-  if (!is_steady_master(now)) return handle(Input::yield, step);
+  // A master that is to listen after a stall must not advertise again, so it does not keep the VIPs.
+  const bool may_advertise = vars_.state == State::master && !listens() && !listens_after_stall();
+  if (!is_steady_master(now) && !may_advertise) return handle(Input::yield, step);
   routine_.reset();
   effects.push_back(SendAdvert{base::resign_priority});
   disarm_all(step);
