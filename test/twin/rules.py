@@ -107,7 +107,8 @@ def source_of(one: Instance, here: Checkpoint, bare: Checkpoint) -> Iterator[str
         yield f"{one.name} says it is master, and sends no adverts"
     if source is not None and not master:
         yield f"{one.name} sends adverts as {here.states.get(one.name, 'nothing')}"
-    own = [address_of(line) for line in bare.lines["addresses"] if one.source or line.startswith(one.interface + " ")]
+    # As with keepalived, a configured source stays in use when it disappears from the host.
+    own = [one.source, *(address_of(line) for line in bare.lines["addresses"] if line.startswith(one.interface + " "))]
     static = {line.words.split("/")[0] for block in parse(here.configuration).all("static_ipaddress") for line in block.inside or []}
     own += (OWN | static).intersection(map(address_of, here.lines["addresses"]))
     if source is not None and one.family == 4 and not one.given_source and source not in own:

@@ -93,7 +93,7 @@ TEST_CASE("the option delays only the named instances, and only if there is a ho
   CHECK(Bench{"", AwaitLink::always}.run(10s) == 10s);
   CHECK(Bench{""}.run(10s) == master_after(0s));
   CHECK(Bench{"nopreempt", AwaitLink::off}.run(10s) == master_after(0s));
-  CHECK(Bench{"priority 255", AwaitLink::always}.run(10s) == 0s);
+  CHECK(Bench{"priority 255\n state MASTER", AwaitLink::always}.run(10s) == 0s);
   Bench alone;
   alone.targets.clear();
   CHECK(alone.run(10s) == master_after(0s));

@@ -94,7 +94,7 @@ TEST_CASE("a master without a VIP is critical unless that is intended") {
 
 TEST_CASE("an instance names another cluster with its VRID for a minute after its last advert") {
   auto page =
-      page_of("MASTER", R"(,"heard":[{"address":"10.0.0.9","rejected":"address list mismatch","other_vips":true}])");
+      page_of("MASTER", R"("heard":[{"address":"10.0.0.9","rejected":"address list mismatch","other_vips":true}])");
   auto &instance = page.instances.front();
   instance.vrid = base::Vrid{51};
   instance.heard.at(0).at = test::now - 59;

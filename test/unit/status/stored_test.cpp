@@ -111,8 +111,11 @@ TEST_CASE("a report of 8759a178 replays by that release's rules for a stall and 
   CHECK(report.damaged == 0);
   const auto result = ctl::replay_report(report);
   CHECK(result.unreproduced.empty());
-  CHECK(std::ranges::count(result.decisions, "stalled_alone", &daemon::EventRecord::reason) >= 1);
-  CHECK(std::ranges::count(result.decisions, "owner", &daemon::EventRecord::reason) == 2);
+  const auto count = [&](const std::string &reason) {
+    return std::ranges::count_if(result.decisions, [&](const auto &event) { return event.reason == reason; });
+  };
+  CHECK(count("stalled_alone") == 1);
+  CHECK(count("owner") == 2);
 }
 
 TEST_CASE("a replay compares the name of a reason, and not its text") {
