@@ -147,6 +147,16 @@ def test_a_removed_route_without_an_interface_is_left_alone(node, block):
     node.run("ip", "route", "add", "10.20.0.0/16", "via", "10.9.0.4")
 
 
+@pytest.mark.parametrize("order", (1, -1), ids=("route first", "route last"))
+def test_a_route_without_an_interface_returns_with_a_removed_vip(subject, order):
+    subject.start(config.pair(config.V3, 1, 100, config.block("virtual_routes", "10.20.0.0/16 via 10.9.0.3")))
+    subject.lab.watch.poll(lambda: routes(subject), 5, "the route")
+    removals = ("route delete 10.20.0.0/16", f"address delete {config.V3.virtual_address}/24 dev eth0")
+    subject.namespace.write("/run/lab/removals", "\n".join(removals[::order]) + "\n")
+    subject.run("ip", "-force", "-batch", "/run/lab/removals", check=False)
+    subject.lab.watch.poll(lambda: routes(subject), 5, "the route again")
+
+
 @pytest.mark.parametrize("lines", ((), ("notify_master /usr/bin/true",)), ids=("plain", "notified"))
 def test_a_route_that_a_script_replaces_stays_replaced(subject, lines):
     subject.start(config.whole(config.pair_instance(config.V3, 1, 100, *lines, config.block(

@@ -105,8 +105,14 @@ std::vector<std::string> OwnedResources::refusals() const {
 
 /// Returns whether a resource must stay absent, which it must once it has been `removed` on purpose.
 bool OwnedResources::leaves_alone(const std::string &what, bool removed) {
-  if (removed) absent_.made().left_alone.insert(what);
+  if (removed && base::Clock::now() >= absent_.made().restores_all_until) absent_->left_alone.insert(what);
   return absent_ && absent_->left_alone.contains(what);
+}
+
+/// Returns whether a resource had been left alone.
+bool OwnedResources::restore_all_until(base::Instant end) {
+  absent_.made().restores_all_until = end;
+  return !std::exchange(absent_->left_alone, {}).empty();
 }
 
 bool OwnedResources::hold(const Resources &wanted, const std::string &owner) {

@@ -4,8 +4,9 @@
 /// instance is told to step down, as in keepalived, so that its scripts can set up again what was lost with the
 /// resource. Where no script or FIFO is notified, the resource is restored at once instead, unless that happens too
 /// often (restore_limit.hpp). A no_track resource, and a route that another one has replaced, are not restored until
-/// the next reload. A resource that disappeared because its interface went down is restored when the interface comes
-/// up. Our own removals, and routes that disappear with an address, do not count.
+/// the next reload, or until a tracked resource is removed too. A resource that disappeared because its interface went
+/// down is restored when the interface comes up. Our own removals, and routes that disappear with an address, do not
+/// count.
 ///
 /// If the host's own address is removed together with a VIP, the interface is probably being set up anew. The VIP then
 /// waits a moment for that address, because the first address of a network is the source of outgoing packets.
@@ -121,6 +122,8 @@ class OwnedResources {
     std::map<std::string, int> refused;
     /// The describe() texts of the no_track resources that were removed externally, and of replaced routes.
     std::set<std::string> left_alone;
+    /// Until then no resource is left alone.
+    base::Instant restores_all_until{};
   };
   void set_resolution(Resolution resolution);
   const Resources &held() const { return contents(held_); }
@@ -128,6 +131,7 @@ class OwnedResources {
   bool waits() const { return absent_ && !absent_->unresolved.empty(); }
   bool is_refused(const std::string &what, int code) const;
   bool leaves_alone(const std::string &what, bool removed);
+  bool restore_all_until(base::Instant end);
   void forget_refusals();
   void follow_names();
 
@@ -188,8 +192,8 @@ class Reconciler {
   /// The retry delay after a netlink notification, and the retry interval without one.
   static constexpr base::Duration soon = std::chrono::milliseconds{50};
   static constexpr base::Duration later = std::chrono::seconds{2};
-  /// How long a VIP waits for the host's address. keepalived's new election takes about as long.
-  static constexpr base::Duration host_address_wait = std::chrono::milliseconds{400};
+  /// The usual length of keepalived's election after a removal. A VIP waits that long for the host's address.
+  static constexpr base::Duration election_time = std::chrono::milliseconds{400};
 
   struct Removed {
     std::set<netlink::AddressKey> addresses{};
@@ -286,7 +290,7 @@ class Reconciler {
   /// Held routes that the kernel has dropped with an address. It does not report that; the monitor
   /// finds it out later by reading all routes.
   std::set<netlink::RouteKey> dropped_routes_;
-  /// When the host last lost an IPv4 address of its own in a network, for `host_address_wait`.
+  /// When the host last lost an IPv4 address of its own in a network, for `election_time`.
   std::map<std::pair<base::InterfaceIndex, netlink::Prefix>, base::Instant> host_addresses_lost_;
   /// The OwnedResources with a resource that the kernel has refused.
   std::set<OwnedResources *> refused_;

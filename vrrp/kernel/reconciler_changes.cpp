@@ -94,7 +94,7 @@ void Reconciler::record_dropped_routes(const KernelChanges &gone) {
 void Reconciler::restore_all() {
   const auto now = base::Clock::now();
   auto gone = std::exchange(gone_, {});
-  std::erase_if(host_addresses_lost_, [now](const auto &entry) { return now - entry.second > host_address_wait; });
+  std::erase_if(host_addresses_lost_, [now](const auto &entry) { return now - entry.second > election_time; });
   record_dropped_routes(gone);
   for (const auto &route : gone.all.routes)
     if (dropped_routes_.erase(route) != 0) gone.by_others.routes.erase(route);
@@ -142,13 +142,16 @@ void Reconciler::restore(OwnedResources &owned, Resources missing, const KernelC
                  *owned.owner_, removed.front());
     return owned.give_up_(now);
   }
+  // The election of keepalived would set the untracked resources too, including those removed while it lasts.
+  const bool spares_election = !removed.empty() && owned.kind_ == OwnedResources::Kind::resource;
+  if (spares_election && owned.restore_all_until(now + election_time)) compare_all(election_time);
   if (gone.everything) return send(owned, {nullptr, share(std::move(missing))}, *owned.owner_, Extent::all_missing);
   const auto repeated = std::erase_if(removed, [&](const auto &what) { return owned.limit(what).continues_last(now); });
   if (!std::ranges::all_of(removed, [&](const auto &what) { return may_restore(owned, what, now); }))
     return owned.give_up_(now);
   const auto must_wait = [this](const PlannedAddress &planned) { return awaits_host_address(planned); };
   if (owned.kind_ == OwnedResources::Kind::resource && std::ranges::any_of(missing.addresses, must_wait))
-    return compare_all(host_address_wait);
+    return compare_all(election_time);
   // A flush fails unless one of its rounds finds nothing, so what it removes again is restored after a pause.
   if (repeated > 0) return compare_all();
   send(owned, {nullptr, share(std::move(missing))}, *owned.owner_);
