@@ -24,7 +24,7 @@ ORDER = {"/usr": (ETC, LOCAL), "/usr/local": (LOCAL, ETC)}
 SYSTEMD_219 = {
     "Unit": {"Description", "Documentation", "After", "Wants"},
     "Service": {"Type", "EnvironmentFile", "ExecStart", "ExecReload", "ExecStop", "KillMode", "Restart", "RestartSec",
-                "RestartPreventExitStatus", "StartLimitInterval", "FileDescriptorStoreMax", "NotifyAccess",
+                "RestartForceExitStatus", "StartLimitInterval", "FileDescriptorStoreMax", "NotifyAccess",
                 "User", "NoNewPrivileges", "ProtectSystem", "ProtectHome",
                 "PrivateTmp", "PrivateDevices", "CapabilityBoundingSet", "RestrictAddressFamilies",
                 "SystemCallErrorNumber"},

@@ -41,6 +41,13 @@ def test_a_daemon_that_is_killed_stays_down(lab, node, service):
     assert service.count_logged(STARTING) == 1
 
 
+def test_a_drop_in_can_restart_a_daemon_that_is_killed(lab, node, service):
+    node.namespace.write("/run/lab/units/keepalived.service.d/site.conf", "[Service]\nRestart=on-failure\n")
+    service.start(PLAIN)
+    node.run("kill", "-KILL", service.show("MainPID"))
+    lab.watch.poll(lambda: service.count_logged("Startup complete") == 2, 20, "a second start")
+
+
 def test_a_daemon_that_crashes_is_started_again(lab, node, service):
     service.start(PLAIN)
     node.run("kill", "-ABRT", service.show("MainPID"))
