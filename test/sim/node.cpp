@@ -282,6 +282,8 @@ void Node::expect_takeover(const vrrp::HeardAdvert &advert, Instant now) {
   const bool preempts = advert.priority < router().priority() && !config_.nopreempt && !router().is_held_backup();
   // A lower-priority advert during preempt_delay may set a shorter timeout than the previous one.
   if (preempts && config_.preempt_delay.count() > 0) return expected_takeover_.reset();
+  // A master that yields to a lower priority after a stall keeps no timeout from earlier adverts in its queue.
+  if (preempts && is_master()) return expected_takeover_.reset();
   if (preempts) return;
   const auto interval = config_.version == vrrp::Version::v3 ? advert.interval : config_.advert_interval;
   expected_takeover_ = ExpectedTakeover{now, interval * config_.down_timer_adverts + own_skew(interval), interval};
@@ -293,7 +295,8 @@ base::Duration Node::own_skew(base::Duration interval) const {
 }
 
 void Node::on_resignation(Instant now) {
-  if (!expected_takeover_) return;
+  // A resignation sets no timeout on a master, which may yield to a later advert in the same queue.
+  if (!expected_takeover_ || is_master()) return;
   const auto interval = expected_takeover_->interval;
   expected_takeover_ = ExpectedTakeover{now, own_skew(interval), interval};
 }
