@@ -240,7 +240,7 @@ def test_the_owner_always_keeps_its_address(node):
 @pytest.mark.parametrize("after", [(), (instance(address="10.9.0.101/24", priority=255),)], ids=["router", "address"])
 def test_a_reload_that_removes_the_owner_instance_keeps_the_hosts_address(node, after):
     node.start(config.whole(instance(address="10.9.0.1/24", priority=255), instance(vrid=52, name="VI_2")))
-    node.daemon.wait_states(["MASTER"])
+    node.daemon.wait_state("MASTER")
     node.reload(config.whole(*after, instance(vrid=52, name="VI_2")))
     node.daemon.wait_logged("Reload complete")
     node.daemon.stop()
@@ -253,7 +253,7 @@ def test_an_owner_restores_its_removed_address_and_becomes_master_again(node):
     node.daemon.wait_state("MASTER")
     node.run("ip", "address", "del", "10.9.0.1/24", "dev", "eth0")
     node.daemon.wait_logged("removed by another process: restoring it")
-    node.daemon.wait_states(["MASTER", "FAULT", "MASTER"])
+    node.daemon.wait_states(["BACKUP", "MASTER", "FAULT", "BACKUP", "MASTER"])
     node.daemon.stop()
     assert secondary_flags(node) == [False]
 

@@ -97,9 +97,9 @@ def test_mails_arrive_in_the_order_of_events(node, server):
         node.daemon.wait_state("FAULT")
         node.reconnect()
         node.daemon.wait_state("MASTER")
-    mail_server.wait_mails(11)
+    mail_server.wait_mails(16)
     states = [subject_.split()[-2] for subject_ in mail_server.subjects()]
-    assert states == ["MASTER", *["FAULT", "MASTER"] * 5]
+    assert states == ["MASTER", *["FAULT", "BACKUP", "MASTER"] * 5]
 
 
 @pytest.mark.alone

@@ -136,6 +136,7 @@ def test_a_status_process_that_cannot_start_is_logged_once_and_tried_only_for_a_
         return {line.split()[2] for line in node.run("ss", "-Hxl").splitlines()}
 
     lab.watch.poll(lambda: backlogs() == {"0"}, 10, "no connection waits")
+    daemon.wait_logged("Cannot start the status process")
     assert len([line for line in daemon.log if "status process" in line]) == 1
     node.run("chmod", "755", "/run/lab/private/keepalived")
     lab.watch.poll(lambda: "MASTER" in ctl(node)[1], 10, "an answer")
