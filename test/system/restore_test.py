@@ -56,10 +56,16 @@ def test_a_master_steps_down_if_its_vip_is_removed_three_times_in_ten_seconds(ma
     master.lab.watch.until(lambda: master.daemon.states()[2:] == ["BACKUP", "MASTER"], 5, "another election")
 
 
-def test_a_flush_succeeds_and_counts_as_one_removal(node):
+def start_with_vip_on_lan1(node, *own_addresses):
     node.run("sh", "-ec", "ip link add lan1 up type veth peer name lan2; ip link set lan2 up")
+    for address in own_addresses:
+        node.run("ip", "address", "add", address, "dev", "lan1")
     node.start(config.pair(config.V3, 1, 100, config.block("virtual_ipaddress_excluded", "10.8.0.100/24 dev lan1")))
     node.wait_holds("10.8.0.100")
+
+
+def test_a_flush_succeeds_and_counts_as_one_removal(node):
+    start_with_vip_on_lan1(node)
     node.run("sh", "-ec", "for round in 1 2 3 4; do ip -4 address flush dev lan1; done")
     node.lab.watch.drain()
     node.wait_holds("10.8.0.100")
@@ -68,9 +74,7 @@ def test_a_flush_succeeds_and_counts_as_one_removal(node):
 
 
 def test_a_flushed_interface_gets_the_hosts_address_back_as_its_primary_one(node):
-    node.run("sh", "-ec", "ip link add lan1 up type veth peer name lan2; ip link set lan2 up; ip address add 10.8.0.1/24 dev lan1")
-    node.start(config.pair(config.V3, 1, 100, config.block("virtual_ipaddress_excluded", "10.8.0.100/24 dev lan1")))
-    node.wait_holds("10.8.0.100")
+    start_with_vip_on_lan1(node, "10.8.0.1/24")
     node.run("sh", "-ec", "ip -4 address flush dev lan1; ip address add 10.8.0.1/24 dev lan1")
     node.lab.watch.drain()
     node.wait_holds("10.8.0.100")
