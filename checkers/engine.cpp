@@ -51,8 +51,8 @@ Engine::Engine(const Dependencies &dependencies, const Options &options, netlink
       options_{options},
       tools_{dependencies.loop, dependencies.runner, tls_},
       table_{dependencies.loop, std::move(table), std::move(ipvs_table), dependencies.log},
-      scripts_{dependencies.loop, dependencies.runner, timers_of(dependencies.loop),
-               dependencies.log,  {.max_waiting = 16}, notify_callbacks()},
+      scripts_{dependencies.loop, dependencies.runner,           timers_of(dependencies.loop),
+               dependencies.log,  {.wait = options.notify_wait}, notify_callbacks()},
       files_{dependencies.loop, dependencies.log, [this](const std::string &name) { on_file_changed(name); }},
       drained_{dependencies.loop},
       random_{std::random_device{}()} {}
@@ -296,13 +296,17 @@ void Engine::change(Service &service, CheckId id, bool up) {
 
 namespace {
 
+constexpr std::chrono::seconds default_notify_wait{2};
+
 /// Passes each effect to the component that executes it.
 struct EffectExecutor {
   const Engine::Dependencies &dependencies;
   event::NotifyScripts &scripts;
 
   void operator()(const WriteLog &effect) const { dependencies.log.write(effect.severity, "{}", effect.line); }
-  void operator()(const RunScript &effect) const { scripts.submit(effect.subject, {effect.command}); }
+  void operator()(const RunScript &effect) const {
+    scripts.submit(effect.subject, {effect.command}, default_notify_wait);
+  }
   void operator()(const WriteLine &effect) const { dependencies.messenger.write_line(effect.line); }
   void operator()(const SendMail &effect) const { dependencies.messenger.send(effect.mail); }
   void operator()(const ReportStateChange &effect) const {
@@ -363,7 +367,7 @@ void Engine::stop(std::function<void()> done) {
   halt();
   Effects effects;
   for (const auto &service : services_) service->virtual_server.stop(options_.keep_table_at_stop, effects);
-  scripts_.close();
+  scripts_.on_stop();
   apply_effects(effects);
   if (!options_.keep_table_at_stop && plan_) {
     if (plan_->flush_on_stop == parser::FlushOnStop::everything)
@@ -373,7 +377,7 @@ void Engine::stop(std::function<void()> done) {
   }
   // Also if the table is kept, because the next start would take the configured timeouts for the original ones.
   table_.set_timeouts({});
-  table_.when_complete(lifeline_.guard(std::move(done)));
+  table_.when_complete(lifeline_.guard([this, done = std::move(done)] { scripts_.when_settled(done); }));
 }
 
 // The resources that the checks need from the host, and their shortages.
@@ -419,7 +423,7 @@ std::vector<std::string> Engine::shortages() const {
       auto &affected = by_cause[{std::string{probe_name(check->plan().probe).log}, std::string{check->shortage()}}];
       if (affected.count++ == 0) affected.first_server = service->server_of(*check).name();
     }
-  auto texts = scripts_.shortages();
+  std::vector<std::string> texts;
   for (const auto &[cause, affected] : by_cause) {
     const auto more = affected.count > 1 ? fmt::format(" and {} more", affected.count - 1) : std::string{};
     texts.push_back(fmt::format("{} of {}{} cannot run: {}", cause.first, affected.first_server, more, cause.second));
@@ -428,11 +432,6 @@ std::vector<std::string> Engine::shortages() const {
 }
 
 // The state that is saved and restored for a handover.
-
-void Engine::prepare_hand_over(std::function<void()> done) {
-  scripts_.start_waiting_detached();
-  when_settled(std::move(done));
-}
 
 HandoverState Engine::hand_over() {
   HandoverState state{.sessions = {sessions_.begin(), sessions_.end()}};
@@ -446,7 +445,6 @@ HandoverState Engine::hand_over() {
   if (const auto &timeouts = table_.original_timeouts())
     state.original_timeouts = {timeouts->tcp, timeouts->tcp_fin, timeouts->udp};
   halt();
-  scripts_.start_waiting_detached();
   // The successor changes ping_group_range again, and must find the host's own value.
   may_ping_.reset();
   return state;

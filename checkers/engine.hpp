@@ -45,6 +45,8 @@ class Engine {
   struct Options {
     /// Option -I: leave the table unchanged at stop.
     bool keep_table_at_stop = false;
+    /// The option --notify-wait.
+    std::optional<base::Duration> notify_wait{};
   };
   struct Dependencies {
     boost::asio::io_context &loop;
@@ -86,20 +88,18 @@ class Engine {
   /// Calls `done` once the changes of start() or reload() are in the kernel's table.
   void when_settled(std::function<void()> done);
 
-  /// Calls `done` once pending table changes and queued scripts no longer need this process.
-  void prepare_hand_over(std::function<void()> done);
-  /// Stops all checks and leaves the table unchanged.
+  /// Stops all checks and leaves the table unchanged. Call it from when_settled().
   HandoverState hand_over();
 
   Status status() const;
   Details details() const;
-  /// Returns texts about the checks and notify scripts that wait for resources. Checks with the same kind and cause
-  /// share one: "TCP_CHECK of [10.0.0.1]:tcp:80 and 3 more cannot run: open a socket: Too many open files".
+  /// Returns texts about the checks that wait for resources. Those with the same kind and cause share one:
+  /// "TCP_CHECK of [10.0.0.1]:tcp:80 and 3 more cannot run: open a socket: Too many open files".
   std::vector<std::string> shortages() const;
   /// Describe the changes of the IPVS table, and the tracked files, that are being retried.
   std::vector<std::string> table_retries() const { return table_.retries(); }
   std::vector<std::string> file_retries() const { return files_.retries(); }
-  std::vector<std::string> failed_scripts() const { return scripts_.failures(); }
+  event::NotifyScripts &notify_scripts() { return scripts_; }
   /// Sets the weight of a server until the next reload. The indices are those of the plan.
   void set_weight(std::size_t service, std::size_t server, std::int32_t weight);
 

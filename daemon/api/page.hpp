@@ -26,7 +26,8 @@ BOOST_DEFINE_ENUM_CLASS(ProblemKind, other, process_hangs, waiting, reload_refus
                         maintenance, hold, fault, group_fault, check_fails, check_dropped, vip_missing, kernel_error,
                         split_brain, past_split_brain, near_failover, quorum_lost, server_down, server_override,
                         address_in_use, process_died, vip_left, shortage, filter_missing, script_unusable,
-                        script_delayed, notify_failed, no_vip, vips_differ, vip_blocked, stray_vip, vrid_in_use)
+                        script_delayed, notify_failed, no_vip, vips_differ, vip_blocked, stray_vip, vrid_in_use,
+                        script_overtaken)
 
 struct Problem {
   HealthLevel level = HealthLevel::warning;

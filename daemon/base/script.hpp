@@ -60,6 +60,7 @@ std::string why_not_run(const RunResult &result);
 class ScriptRunner {
  public:
   using Done = std::function<void(const RunResult &)>;
+  using Started = std::function<void(pid_t pid)>;
 
   /// The delay between SIGTERM and SIGKILL.
   static constexpr std::chrono::seconds kill_delay{2};
@@ -75,12 +76,13 @@ class ScriptRunner {
   /// script that is still running then may finish, within its own time limit.
   virtual void run(const Command &command, Duration timeout, Done done) = 0;
   /// Starts `command` without a timeout. When this process ends, the script gets SIGTERM, and its children do not.
-  virtual void run_tied(const Command &command, Done done) { run(command, Duration::zero(), std::move(done)); }
-  /// Starts `command` without a timeout or a result, for a process that is about to exit. A start that lacks resources
-  /// is repeated for as long as the runner exists.
-  virtual void run_detached(const Command &command) {
-    run(command, Duration::zero(), [](const RunResult &) {});
+  /// `started` is called from the event loop, before `done`, if the script gets a process.
+  virtual void run_tied(const Command &command, Started /*started*/, Done done) {
+    run(command, Duration::zero(), std::move(done));
   }
+  /// Treats a script that the predecessor has started as one of run_tied(). `ended` is called from the event loop when
+  /// there is no such process any more, or never by a runner that has no processes. The result cannot be known.
+  virtual void adopt(pid_t /*pid*/, std::function<void()> /*ended*/) {}
 };
 
 }  // namespace sempervivum::base

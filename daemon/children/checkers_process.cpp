@@ -78,6 +78,7 @@ int CheckersProcess::start(const Configuration &configuration, ParentCallbacks p
     return exit_status_for(engine.error().code);
   }
   engine_ = std::move(*engine);
+  if (*predecessor) engine_->notify_scripts().inherit((*predecessor)->take_notify_scripts());
   apply_configuration(configuration);
   overrides_file_ = ServerOverridesFile{server_overrides_path(options_, configuration.config.process)};
   engine_->set_stored_overrides(overrides_file_.read());
@@ -105,7 +106,7 @@ std::optional<checkers::HandoverState> CheckersProcess::take_over(HandoverClient
   return state;
 }
 
-void CheckersProcess::prepare_hand_over(const std::function<void()> &done) { engine_->prepare_hand_over(done); }
+void CheckersProcess::prepare_hand_over(const std::function<void()> &done) { engine_->when_settled(done); }
 
 std::string CheckersProcess::hand_over() {
   messenger_.keep_fifos();
@@ -125,7 +126,8 @@ base::SystemResult<std::unique_ptr<checkers::Engine>> CheckersProcess::open(cons
       [this](const std::string &subject, const std::string &text) {
         events_.add({.at = base::Clock::now(), .kind = EventKind::notify, .name = subject, .text = text});
       }};
-  const checkers::Engine::Options options{.keep_table_at_stop = !options_.release_ipvs};
+  const checkers::Engine::Options options{.keep_table_at_stop = !options_.release_ipvs,
+                                          .notify_wait = options_.notify_wait};
   return open_for_ipvs(config, [&] { return checkers::Engine::open(dependencies, options); });
 }
 
@@ -191,7 +193,6 @@ std::vector<Problem> CheckersProcess::problems() {
   add_warnings(all, ProblemKind::kernel_error, sync_.retries());
   add_warnings(all, ProblemKind::shortage, engine_->shortages());
   add_warnings(all, ProblemKind::shortage, engine_->file_retries());
-  add_warnings(all, ProblemKind::notify_failed, engine_->failed_scripts());
   return all;
 }
 

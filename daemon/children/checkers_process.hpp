@@ -41,6 +41,7 @@ class CheckersProcess final : public Engine {
   void stop(std::function<void()> done) override;
   void prepare_hand_over(const std::function<void()> &done) override;
   std::string hand_over() override;
+  event::NotifyScripts *notify_scripts() override { return engine_ ? &engine_->notify_scripts() : nullptr; }
   std::vector<Problem> problems() override;
   void dump(DumpKind kind) override;
   void report(const std::string &what, const ReportCallback &to) override;

@@ -19,6 +19,16 @@ std::vector<int> watched_signals() {
   return {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGXCPU, SIGRTMIN + 2, SIGRTMAX - 1, event::parent_death_signal()};
 }
 
+/// This is less than any child_wait_time.
+constexpr std::chrono::milliseconds awaited_script_interval{250};
+
+void add_notify_problems(std::vector<Problem> &problems, const event::NotifyScripts &scripts) {
+  add_warnings(problems, ProblemKind::shortage, scripts.shortages());
+  add_warnings(problems, ProblemKind::script_delayed, scripts.delays(base::Clock::now()));
+  add_warnings(problems, ProblemKind::notify_failed, scripts.failures().texts());
+  add_warnings(problems, ProblemKind::script_overtaken, scripts.failures().overtaken());
+}
+
 }  // namespace
 
 void add_warnings(std::vector<Problem> &problems, ProblemKind kind, std::vector<std::string> texts) {
@@ -150,6 +160,7 @@ void ChildProcess::update_names(const std::string &text) {
 void ChildProcess::report(const std::string &what) {
   if (what.empty()) {
     auto problems = engine_.problems();
+    if (const auto *scripts = engine_.notify_scripts()) add_notify_problems(problems, *scripts);
     add_warnings(problems, ProblemKind::script_unusable, runner_.unrunnable().texts());
     channel_.send_latest({.kind = ControlMessage::Kind::problems, .body = record::to_json(problems)});
   }
@@ -194,25 +205,7 @@ void ChildProcess::hand_over(ControlMessage message) {
   const auto limit = options_.handover.value_or(std::chrono::seconds{0});
   const auto delay =
       message.text == stops_after_vrrp ? vrrp::time_to_release(configuration_->config) : base::Duration{};
-  HandoverServer::Callbacks callbacks{[this](std::string snapshot, std::function<void(const std::string &)> done) {
-                                        reload(std::move(snapshot), {}, std::move(done));
-                                      },
-                                      [this](std::function<void()> ready) {
-                                        engine_.prepare_hand_over([this, ready = std::move(ready)] {
-                                          if (!stopping_) ready();
-                                        });
-                                      },
-                                      [this] { return engine_.hand_over(); },
-                                      [this](pid_t successor) {
-                                        log_.info("Handed over to process {}", successor);
-                                        if (ends_checks_) runner_.end_checks();
-                                        runner_.let_scripts_outlive_process();
-                                        io_.stop();
-                                      },
-                                      [this, path = pid_file_.path(), delay] { on_unclaimed(path, delay); }};
-  // A stopping VRRP process would remove the filter rules and sysctls of a successor that ran beside it.
-  callbacks.is_exclusive = kind_ == ChildKind::vrrp;
-  auto opened = HandoverServer::open(io_, pid_file_.path(), limit, std::move(message.file), std::move(callbacks));
+  auto opened = HandoverServer::open(io_, pid_file_.path(), limit, std::move(message.file), handover_callbacks(delay));
   if (!opened) {
     log_.error("Cannot wait for a handover: {}", opened.error().message());
     return stop();
@@ -223,6 +216,39 @@ void ChildProcess::hand_over(ControlMessage message) {
   pid_file_ = PidFile{};
   log_.info("Waiting up to {} s for a new process to take over", limit.count());
   channel_.send({ControlMessage::Kind::handed_over});
+}
+
+/// `delay` is the time for which the IPVS table stays if no successor comes.
+HandoverServer::Callbacks ChildProcess::handover_callbacks(base::Duration delay) {
+  HandoverServer::Callbacks callbacks;
+  callbacks.reload = [this](std::string snapshot, std::function<void(const std::string &)> done) {
+    reload(std::move(snapshot), {}, std::move(done));
+  };
+  callbacks.prepare = [this](std::function<void()> ready) {
+    engine_.prepare_hand_over([this, ready = std::move(ready)] {
+      if (!stopping_) ready();
+    });
+  };
+  callbacks.handover_state = [this] { return engine_.hand_over(); };
+  callbacks.notify_scripts = [this] {
+    const auto *scripts = engine_.notify_scripts();
+    return scripts == nullptr ? std::vector<event::NotifyEvent>{} : scripts->unfinished();
+  };
+  callbacks.end_waits = [this] { end_notify_waits(); };
+  callbacks.handed_over = [this](pid_t successor) {
+    log_.info("Handed over to process {}", successor);
+    if (ends_checks_) runner_.end_checks();
+    runner_.let_scripts_outlive_process();
+    io_.stop();
+  };
+  callbacks.unclaimed = [this, path = pid_file_.path(), delay] { on_unclaimed(path, delay); };
+  // A stopping VRRP process would remove the filter rules and sysctls of a successor that ran beside it.
+  callbacks.is_exclusive = kind_ == ChildKind::vrrp;
+  return callbacks;
+}
+
+void ChildProcess::end_notify_waits() {
+  if (auto *scripts = engine_.notify_scripts()) scripts->end_waits();
 }
 
 void ChildProcess::on_unclaimed(const std::string &pid_path, base::Duration delay) {
@@ -245,6 +271,7 @@ void ChildProcess::release_table(const std::string &pid_path) {
   stopping_ = true;
   // The other process has read the table from the kernel, and needs no state.
   std::ignore = engine_.hand_over();
+  end_notify_waits();
   runner_.let_scripts_outlive_process();
   io_.stop();
 }
@@ -256,6 +283,16 @@ void ChildProcess::stop() {
     log_.info("Check script {} is running at the stop, and {}", path, ends_checks_ ? "is ended" : "may finish");
   if (ends_checks_) runner_.end_checks();
   engine_.stop([this] { io_.stop(); });
+  report_awaited_script();
+}
+
+void ChildProcess::report_awaited_script() {
+  lifeline_.call_after(awaited_script_timer_, awaited_script_interval, [this] {
+    const auto *scripts = engine_.notify_scripts();
+    if (scripts != nullptr && scripts->is_script_awaited(base::Clock::now()))
+      channel_.send_latest({ControlMessage::Kind::awaits_script});
+    report_awaited_script();
+  });
 }
 
 }  // namespace sempervivum::daemon

@@ -32,6 +32,7 @@
 #include "daemon/options/options.hpp"
 #include "daemon/scripts/script_runner.hpp"
 #include "event/message_queue.hpp"
+#include "event/notify_scripts.hpp"
 #include "event/signals.hpp"
 
 namespace sempervivum::daemon {
@@ -80,6 +81,8 @@ class Engine {
   /// Returns the state that the successor needs, or an empty string if there is none. The engine changes nothing
   /// afterwards.
   virtual std::string hand_over() { return {}; }
+  /// Returns null for a process that runs no notify scripts.
+  virtual event::NotifyScripts *notify_scripts() { return nullptr; }
   /// Reports the status if `what` is empty, and otherwise the dump of that name. The event loop only copies data;
   /// another thread does the rest.
   virtual void report(const std::string &what, const ReportCallback &to) {
@@ -126,6 +129,9 @@ class ChildProcess {
   void release_table(const std::string &pid_path);
   void tune();
   void stop();
+  void end_notify_waits();
+  void report_awaited_script();
+  HandoverServer::Callbacks handover_callbacks(base::Duration delay);
 
   boost::asio::io_context &io_;
   base::Log log_;
@@ -151,6 +157,7 @@ class ChildProcess {
   base::Descriptor reports_ready_{io_, reports_->descriptor()};
   std::unique_ptr<HandoverServer> handover_server_;
   boost::asio::steady_timer release_timer_{io_};
+  boost::asio::steady_timer awaited_script_timer_{io_};
   base::Lifeline lifeline_;
 };
 

@@ -87,6 +87,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
       {.keep_addresses_at_stop = !options_.release_vrrp,
        .log_addresses = options_.log_addresses,
        .examines_masters = options_.examine_masters,
+       .notify_wait = options_.notify_wait,
        .late = [this](base::Duration lag) { auto_priority_->on_timer_lag(lag); },
        .command_buffer = buffers.cmd.value_or(0),
        .monitor_buffer = buffers.monitor.value_or(0),
@@ -150,20 +151,9 @@ std::optional<vrrp::HandoverState> VrrpProcess::inherit() {
   else
     log_.warning(messages::not_taken_over, handover_client_->predecessor());
   if (!handover_state) handover_client_->wait_for_exit();
+  engine_->notify_scripts().inherit(handover_client_->take_notify_scripts());
   handover_client_.reset();
   return handover_state;
-}
-
-// hand_over() starts all waiting notify scripts at once, which loses their order. They get half a second, because
-// the successor gives up on the handover after one second.
-void VrrpProcess::prepare_hand_over(const std::function<void()> &done) {
-  await_scripts(base::Clock::now() + std::chrono::milliseconds{500}, done);
-}
-
-void VrrpProcess::await_scripts(base::Instant deadline, const std::function<void()> &done) {
-  if (!engine_->has_waiting_scripts() || base::Clock::now() >= deadline) return done();
-  lifeline_.call_after(scripts_timer_, std::chrono::milliseconds{10},
-                       [this, deadline, done] { await_scripts(deadline, done); });
 }
 
 std::string VrrpProcess::hand_over() {
@@ -262,8 +252,6 @@ std::vector<Problem> VrrpProcess::problems() {
   add_warnings(all, ProblemKind::kernel_error, std::move(failures.host_changes));
   add_warnings(all, ProblemKind::kernel_error, sync_.retries());
   add_warnings(all, ProblemKind::shortage, std::move(failures.trackers_and_scripts));
-  add_warnings(all, ProblemKind::script_delayed, std::move(failures.delayed_scripts));
-  add_warnings(all, ProblemKind::notify_failed, std::move(failures.failed_scripts));
   if (failures.lacks_filter_tables)
     add_warnings(all, ProblemKind::filter_missing,
                  {"another program has removed our nftables rules; a reload restores them"});

@@ -12,7 +12,6 @@
 #include <set>
 #include <string>
 
-#include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "daemon/children/child_process.hpp"
 #include "daemon/children/script_trials.hpp"
@@ -46,8 +45,8 @@ class VrrpProcess final : public Engine {
   void on_bfd_report(const SessionReport &report) override;
   void stop(std::function<void()> done) override;
   void execute(const ControlCommand &command, const ReplyCallback &answer) override;
-  void prepare_hand_over(const std::function<void()> &done) override;
   std::string hand_over() override;
+  event::NotifyScripts *notify_scripts() override { return engine_ ? &engine_->notify_scripts() : nullptr; }
   void report(const std::string &what, const ReportCallback &to) override;
   std::vector<Problem> problems() override;
   void dump(DumpKind kind) override;
@@ -59,7 +58,6 @@ class VrrpProcess final : public Engine {
   VrrpObserver::Callbacks observer_callbacks();
   void answer(BusRequest request);
   base::SystemResult<void> find_predecessor(const Configuration &configuration);
-  void await_scripts(base::Instant deadline, const std::function<void()> &done);
   void trim_heap_later();
   void apply_known_sessions(const Configuration &configuration);
   std::optional<vrrp::HandoverState> inherit();
@@ -96,8 +94,6 @@ class VrrpProcess final : public Engine {
   DumpWriter dumps_{io_, log_};
   VrrpReporter reporter_{io_, [this] { return engine_->view(*indexed_config_); }};
   boost::asio::steady_timer trim_timer_{io_};
-  boost::asio::steady_timer scripts_timer_{io_};
-  base::Lifeline lifeline_;
 };
 
 }  // namespace sempervivum::daemon

@@ -20,13 +20,47 @@ std::string failure_cause(const base::RunResult &result) {
                      result.code);
 }
 
+std::string overtaken_text(base::Duration run_time) {
+  return fmt::format(
+      "ended after the script of a later state had started, and may have undone its work; it ran for {:.1f} s, and "
+      "--notify-wait={} would keep the order",
+      base::in_seconds(run_time), std::chrono::floor<std::chrono::seconds>(run_time).count() + 2);
+}
+
 }  // namespace
+
+bool has_run_to_its_end(const base::RunResult &result) {
+  return result.kind == base::RunResult::Kind::exited && !was_ended_by_signal(result);
+}
 
 NotifyFailures::Occasion NotifyFailures::on_event(const std::string &subject, bool keeps_state, bool has_scripts) {
   if (!has_scripts && !subjects_.contains(subject)) return {};
   auto &known = subjects_[subject];
-  if (!keeps_state) ++known.state;
+  if (!keeps_state) {
+    ++known.state;
+    known.overtaken.reset();
+  }
   return {known.state, keeps_state};
+}
+
+void NotifyFailures::on_inherited(const std::string &subject, Occasion occasion) {
+  auto &known = subjects_[subject];
+  known.state = std::max(known.state, occasion.state);
+}
+
+void NotifyFailures::on_start(const std::string &subject, Occasion occasion) {
+  auto &known = subjects_[subject];
+  if (occasion.keeps_state) return;
+  known.started = occasion.state;
+  known.overtaken.reset();
+}
+
+void NotifyFailures::on_completion(const std::string &subject, Occasion occasion, const base::Command &command,
+                                   base::Duration run_time) {
+  auto &known = subjects_[subject];
+  if (occasion.state >= known.started || is_stopping_) return;
+  log_.warning("({}) notify script {} {}", subject, command.path, overtaken_text(run_time));
+  if (callbacks_.is_configured(subject, command)) known.overtaken = Overtaken{command, run_time};
 }
 
 void NotifyFailures::on_result(const std::string &subject, Occasion occasion, const base::Command &command,
@@ -66,9 +100,21 @@ void NotifyFailures::report(const std::string &subject, const base::Command &com
 }
 
 void NotifyFailures::on_reload() {
-  for (auto &entry : subjects_)
-    std::erase_if(entry.second.failures,
-                  [&](const Failure &one) { return !callbacks_.is_configured(entry.first, one.command); });
+  for (auto &entry : subjects_) {
+    const auto is_removed = [&](const auto &one) { return !callbacks_.is_configured(entry.first, one.command); };
+    auto &subject = entry.second;
+    std::erase_if(subject.failures, is_removed);
+    if (subject.overtaken && is_removed(*subject.overtaken)) subject.overtaken.reset();
+  }
+}
+
+std::vector<std::string> NotifyFailures::overtaken() const {
+  std::vector<std::string> all;
+  for (const auto &[name, subject] : subjects_)
+    if (const auto &script = subject.overtaken)
+      all.push_back(
+          fmt::format("notify script {} of {} {}", script->command.path, name, overtaken_text(script->run_time)));
+  return all;
 }
 
 std::vector<std::string> NotifyFailures::texts() const {

@@ -1,14 +1,18 @@
-/// Reports the notify scripts that have failed, and remembers them for `keepalivedctl health`.
+/// Reports the notify scripts that have failed or were overtaken, and remembers them for `keepalivedctl health`.
 ///
 /// A failure lasts until a script of a later state of the same subject succeeds, or a reload removes the script. The
 /// success of another script of the same state does not end it, because that script has other work to do.
 ///
 /// A script that a signal ends after its state is over has not failed: it was meant to last as long as the state.
+///
+/// A script is overtaken if it ends after a script of a later state has started, whose work it may have undone. That
+/// lasts until the next change of state.
 #pragma once
 
-#include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -16,8 +20,12 @@
 #include "base/line_limit.hpp"
 #include "base/log.hpp"
 #include "base/script.hpp"
+#include "event/notify_event.hpp"
 
 namespace sempervivum::event {
+
+/// Returns false if the script could not be run, or a signal has ended it.
+bool has_run_to_its_end(const base::RunResult &result);
 
 class NotifyFailures {
  public:
@@ -29,18 +37,18 @@ class NotifyFailures {
     std::function<void(const std::string &subject, const std::string &text)> on_failure = [](const std::string &,
                                                                                              const std::string &) {};
   };
-  /// The event for which a script runs.
-  struct Occasion {
-    /// The number of the subject's state, which rises with each change.
-    std::size_t state = 0;
-    /// The event is not a change of state, so every advert may repeat it.
-    bool keeps_state = false;
-  };
+  using Occasion = NotifyOccasion;
 
   NotifyFailures(base::Log log, Callbacks callbacks) : log_{log}, callbacks_{std::move(callbacks)} {}
 
-  /// Records an event of `subject`. The result is for on_result().
+  /// Records an event of `subject`. The result is for the calls below.
   Occasion on_event(const std::string &subject, bool keeps_state, bool has_scripts);
+  /// Records an event that the predecessor has numbered.
+  void on_inherited(const std::string &subject, Occasion occasion);
+  void on_start(const std::string &subject, Occasion occasion);
+  /// Is called for a script that has run to its end, with any exit status.
+  void on_completion(const std::string &subject, Occasion occasion, const base::Command &command,
+                     base::Duration run_time);
   void on_result(const std::string &subject, Occasion occasion, const base::Command &command,
                  const base::RunResult &result);
   /// Forgets the scripts that are no longer configured.
@@ -50,19 +58,28 @@ class NotifyFailures {
 
   /// Returns a text for each failure: "notify script /bin/x of VI_1 failed: exit status 3".
   std::vector<std::string> texts() const;
+  /// Returns a text for each subject with an overtaken script.
+  std::vector<std::string> overtaken() const;
 
  private:
   struct Failure {
     base::Command command;
-    std::size_t state = 0;
+    std::uint64_t state = 0;
     base::RunResult result{};
     base::LineLimit repetitions{};
   };
+  struct Overtaken {
+    base::Command command;
+    base::Duration run_time{};
+  };
   struct Subject {
-    std::size_t state = 0;
+    std::uint64_t state = 0;
+    /// The latest state of which a script has started.
+    std::uint64_t started = 0;
     /// The latest state of which a script has succeeded.
-    std::size_t succeeded = 0;
+    std::uint64_t succeeded = 0;
     std::vector<Failure> failures{};
+    std::optional<Overtaken> overtaken{};
   };
 
   static void on_success(Subject &subject, Occasion occasion, const base::Command &command);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <set>
 #include <utility>
 
 #include "base/expected.hpp"
@@ -15,58 +16,51 @@ namespace {
 constexpr std::chrono::seconds slow_notify_script{1};
 /// An event that has waited for this long is a problem.
 constexpr std::chrono::seconds long_notify_wait{10};
+/// A script that has run for this long is taken to last as long as its state.
+constexpr std::chrono::seconds lasting_notify_script{60};
+/// In a longer queue the outdated events are skipped however young they are.
+constexpr std::size_t long_notify_queue = 64;
+
+const std::string &first_path(const NotifyEvent &event) { return event.scripts.front().command.path; }
+
+bool outdates(const NotifyEvent &later, const NotifyEvent &event) {
+  if (later.is_of_master != event.is_of_master) return event.is_of_master;
+  return std::ranges::equal(later.scripts, event.scripts, {}, &NotifyScript::command, &NotifyScript::command);
+}
+
+/// A script that had to wait itself has lost part of its lead over the next event, and could be overtaken where
+/// keepalived lets it finish. It gets that lead back, up to this time. By default that is four advert intervals, which
+/// covers the way from BACKUP to MASTER.
+base::Duration longest_lead(base::Duration wait) { return wait + wait / 3; }
 
 }  // namespace
 
-struct NotifyScripts::Script {
-  base::Command command;
-  AtExit at_exit = AtExit::signalled;
-  NotifyFailures::Occasion occasion{};
-  /// The number of its run, or 0 before its start.
-  std::size_t run = 0;
-  /// The errno that has kept it from starting, or 0.
-  int shortage = 0;
-  bool is_postponed = false;
-};
-
-struct NotifyScripts::Event {
-  std::vector<Script> scripts;
-  Role role = Role::unknown;
-  base::Instant submitted_at{};
-
-  const std::string &first_path() const { return scripts.front().command.path; }
-  bool repeats(const Event &other) const {
-    return std::ranges::equal(scripts, other.scripts, {}, &Script::command, &Script::command);
-  }
-};
-
-/// The scripts of one subject's current event that have not ended, and its waiting events.
+/// The events of one subject.
 class NotifyScripts::Queue {
  public:
   Queue(std::string name, Timers &timers, Alarm::Callback on_timeout)
       : subject{std::move(name)}, wait_timer{timers, std::move(on_timeout)} {}
 
-  void add(Commands commands, AtExit at_exit, NotifyFailures::Occasion occasion, std::size_t max_waiting) {
-    auto &event = waiting.emplace_back(Event{{}, role, base::Clock::now()});
-    for (auto &command : commands) event.scripts.push_back({std::move(command), at_exit, occasion});
-    if (waiting.size() <= max_waiting) return;
-    waiting.pop_front();
-    ++skipped;
+  bool has_postponed() const {
+    const auto has_one = [](const NotifyEvent &event) {
+      return std::ranges::any_of(event.scripts, &NotifyScript::is_postponed);
+    };
+    return std::ranges::any_of(started, has_one);
   }
 
-  bool has_postponed() const { return std::ranges::any_of(current, &Script::is_postponed); }
+  /// Returns the script with this number, which must not have ended, and its event.
+  auto find(std::size_t run) {
+    const auto has_it = [run](const NotifyEvent &event) {
+      return std::ranges::count(event.scripts, run, &NotifyScript::run) > 0;
+    };
+    const auto event = std::ranges::find_if(started, has_it);
+    return std::pair{event, std::ranges::find(event->scripts, run, &NotifyScript::run)};
+  }
 
   std::string subject;
-  Role role = Role::unknown;
-  std::vector<Script> current;
-  std::deque<Event> waiting;
-  std::size_t skipped = 0;
-  /// Since when there have been waiting events.
-  base::Instant waiting_since{};
-  /// When a script of the current event was last started.
-  base::Instant started_at{};
-  /// The current event is `awaited_if_late`, and has started after limit_waits().
-  bool is_late = false;
+  /// The events with a script that runs, or that waits for resources.
+  std::vector<NotifyEvent> started;
+  std::deque<NotifyEvent> waiting;
   Alarm wait_timer;
 };
 
@@ -81,208 +75,250 @@ NotifyScripts::NotifyScripts(boost::asio::io_context &io, base::ScriptRunner &ru
 
 NotifyScripts::~NotifyScripts() = default;
 
-void NotifyScripts::submit(const std::string &subject, Commands commands, AtExit at_exit, Role role) {
-  const bool keeps_state = role == Role::stays_active;
-  const auto occasion = failures_.on_event(subject, keeps_state, !commands.empty());
-  if (closed_)
-    for (const auto &command : commands) runner_.run_detached(command);
-  if (closed_ || (commands.empty() && !queues_.contains(subject))) return;
+NotifyScripts::Queue &NotifyScripts::queue_of(const std::string &subject) {
   auto &queue = queues_[subject];
-  if (!queue) {
-    auto on_timeout = [this, &queue](base::Instant) { stop_waiting(*queue); };
-    queue = std::make_unique<Queue>(subject, timers_, std::move(on_timeout));
-  }
-  queue->role = keeps_state ? Role::active : role;
-  if (commands.empty()) return;
-  if (queue->waiting.empty()) queue->waiting_since = base::Clock::now();
-  queue->add(std::move(commands), at_exit, occasion, limits_.max_waiting);
-  if (queue->current.empty()) return advance(*queue);
-  if (queue->waiting.size() == 1 && !is_stopping()) log_wait(*queue);
-  arm_wait_timer(*queue);
+  if (!queue) queue = std::make_unique<Queue>(subject, timers_, [this, &queue](auto now) { advance(*queue, now); });
+  return *queue;
 }
 
-void NotifyScripts::log_wait(const Queue &queue) const {
-  const auto run_time = base::Clock::now() - queue.started_at;
-  if (run_time < slow_notify_script || run_time >= limits_.max_wait) return;
-  log_.info("({}) notify script {} waits for {}, for {:.0f} s at most", queue.subject,
-            queue.waiting.front().first_path(), queue.current.front().command.path,
-            base::in_seconds(limits_.max_wait - run_time));
-}
+// The order of the events.
 
-void NotifyScripts::limit_waits(base::Duration wait, base::Duration late_wait) {
-  failures_.on_stop();
-  limits_.max_wait = std::min(limits_.max_wait, wait);
+void NotifyScripts::submit(const std::string &subject, Commands commands, base::Duration default_wait, Role role) {
+  const auto occasion = failures_.on_event(subject, role == Role::stays_active, !commands.empty());
+  if (commands.empty() && !queues_.contains(subject)) return;
   const auto now = base::Clock::now();
-  waits_end_ = now + wait;
-  late_waits_end_ = now + late_wait;
-  for (const auto &[subject, queue] : queues_) {
-    skip_backlog(*queue);
-    arm_wait_timer(*queue);
+  NotifyEvent event{.subject = subject,
+                    .occasion = occasion,
+                    .is_of_master = role != Role::inactive,
+                    .default_wait = default_wait,
+                    .happened = now};
+  for (auto &command : commands) event.scripts.push_back({std::move(command)});
+  auto &queue = queue_of(subject);
+  for (auto &earlier : queue.waiting) earlier.is_outdated = earlier.is_outdated || outdates(event, earlier);
+  if (event.scripts.empty()) return;
+  queue.waiting.push_back(std::move(event));
+  if (queue.waiting.size() == 1) log_wait(queue, now);
+  advance(queue, now);
+}
+
+/// Returns when the first waiting event stops waiting for the scripts that run.
+base::Instant NotifyScripts::start_time(const Queue &queue) const {
+  auto time = base::Instant::min();
+  for (const auto &event : queue.started) {
+    const auto wait = wait_of(event);
+    const auto lead = queue.waiting.front().happened - event.happened;
+    time = std::max(time, event.started.value() + std::clamp(lead, wait, longest_lead(wait)));
   }
+  return time;
 }
 
-bool NotifyScripts::awaits_late_script(base::Instant now) const {
-  return now < late_waits_end_ && std::ranges::any_of(queues_, [](const auto &entry) { return entry.second->is_late; });
+/// Starts the events that are due, and removes the queue if nothing is left.
+void NotifyScripts::advance(Queue &queue, base::Instant now) {
+  skip_outdated(queue, now);
+  while (!queue.waiting.empty() && !queue.has_postponed() && start_time(queue) <= now) start_next(queue, now);
+  if (queue.waiting.empty() || queue.has_postponed())
+    queue.wait_timer.cancel();
+  else
+    queue.wait_timer.arm(start_time(queue));
+  if (queue.waiting.empty() && queue.started.empty()) queues_.erase(queues_.find(queue.subject));
+  finish_if_settled(now);
 }
 
-void NotifyScripts::start_waiting_detached() {
-  postponed_.clear();
-  retry_.reset();
-  for (const auto &[subject, queue] : std::exchange(queues_, {})) {
-    for (const auto &script : queue->current)
-      if (script.is_postponed) runner_.run_detached(script.command);
-    skip_backlog(*queue);
-    skip_outdated(*queue);
-    for (const auto &event : queue->waiting)
-      for (const auto &script : event.scripts) runner_.run_detached(script.command);
-  }
-}
-
-void NotifyScripts::close() {
-  failures_.on_stop();
-  start_waiting_detached();
-  closed_ = true;
-}
-
-bool NotifyScripts::has_waiting() const {
-  return std::ranges::any_of(
-      queues_, [](const auto &entry) { return entry.second->has_postponed() || !entry.second->waiting.empty(); });
-}
-
-// The runner reports only the end of a script. A retry that has not failed within a second has started it.
-std::vector<std::string> NotifyScripts::shortages() const {
-  std::vector<std::string> texts;
-  const auto recently = base::Clock::now() - std::chrono::seconds{1};
-  for (const auto &[subject, queue] : queues_)
-    for (const auto &script : queue->current)
-      if (script.is_postponed || (script.shortage != 0 && queue->started_at > recently))
-        texts.push_back(fmt::format("notify script {} of {} cannot be started: {}", script.command.path, subject,
-                                    base::errno_text(script.shortage)));
-  return texts;
-}
-
-std::vector<std::string> NotifyScripts::delays(base::Instant now) const {
-  std::vector<std::string> texts;
-  for (const auto &[subject, queue] : queues_)
-    if (!queue->waiting.empty() && !queue->has_postponed() && now - queue->waiting_since >= long_notify_wait)
-      texts.push_back(fmt::format("notify script {} of {} waits for {}, which has run for {:.0f} s",
-                                  queue->waiting.front().first_path(), subject, queue->current.front().command.path,
-                                  base::in_seconds(now - queue->started_at)));
-  return texts;
-}
-
-/// Starts the next event's scripts, or removes the queue if there is none.
-void NotifyScripts::advance(Queue &queue) {
-  skip_outdated(queue);
-  if (queue.waiting.empty()) {
-    busy_until_ = base::Clock::now();
-    queues_.erase(queues_.find(queue.subject));
-    return;
-  }
-  if (queue.skipped > 0)
-    log_.warning("({}) notify scripts are slower than events: {} older ones were skipped", queue.subject,
-                 std::exchange(queue.skipped, 0));
-  queue.current = std::move(queue.waiting.front().scripts);
-  queue.waiting.pop_front();
-  queue.is_late = is_stopping() && queue.current.front().at_exit == AtExit::awaited_if_late;
-  for (auto &script : queue.current) start(queue, script);
-}
-
-void NotifyScripts::skip_outdated(Queue &queue) const {
-  const auto now = base::Clock::now();
-  for (auto event = queue.waiting.begin(); event != queue.waiting.end();) {
-    const auto repeats_it = [&](const Event &later) { return later.repeats(*event); };
-    const bool has_ended = event->role == Role::active && queue.role != Role::active;
-    const bool is_outdated = has_ended || std::any_of(event + 1, queue.waiting.end(), repeats_it);
-    if (is_outdated && now - event->submitted_at >= limits_.outdated_after) {
-      log_skipped(queue, *event);
-      event = queue.waiting.erase(event);
-    } else {
-      ++event;
-    }
-  }
-}
-
-void NotifyScripts::skip_backlog(Queue &queue) const {
-  auto &waiting = queue.waiting;
-  if (waiting.empty() || base::Clock::now() - waiting.front().submitted_at < limits_.outdated_after) return;
-  const auto is_present = [&](const Event &event) { return event.role == queue.role; };
-  const auto is_due = [&] {
-    if (queue.role != Role::active) return waiting.size() == 1 && is_present(waiting.front());
-    // A master has several kinds of events. A process that is stopping does not start a service.
-    return !is_stopping() && std::ranges::all_of(waiting, is_present);
+void NotifyScripts::skip_outdated(Queue &queue, base::Instant now) const {
+  const bool is_long = queue.waiting.size() > long_notify_queue;
+  const auto is_skipped = [&](const NotifyEvent &event) {
+    return event.is_outdated && (is_long || now - event.happened >= limits_.skipped_after);
   };
-  while (!waiting.empty() && !is_due()) {
-    log_skipped(queue, waiting.front());
-    waiting.pop_front();
-  }
+  std::set<std::string> logged;
+  for (const auto &event : queue.waiting)
+    if (is_skipped(event) && logged.insert(first_path(event)).second)
+      log_.info("({}) notify script {} is skipped: its state has ended while it waited", queue.subject,
+                first_path(event));
+  std::erase_if(queue.waiting, is_skipped);
 }
 
-void NotifyScripts::log_skipped(const Queue &queue, const Event &event) const {
-  log_.info("({}) notify script {} is skipped: its state has ended while it waited", queue.subject, event.first_path());
+void NotifyScripts::log_wait(const Queue &queue, base::Instant now) const {
+  if (start_time(queue) <= now || now - queue.started.back().started.value() < slow_notify_script) return;
+  log_.info("({}) notify script {} waits for {}, for {:.1f} s at most", queue.subject,
+            first_path(queue.waiting.front()), first_path(queue.started.back()),
+            base::in_seconds(start_time(queue) - now));
 }
 
-void NotifyScripts::start(Queue &queue, Script &script) {
+/// The scripts that still run are not ended, because they may be meant to keep running.
+void NotifyScripts::start_next(Queue &queue, base::Instant now) {
+  if (const auto due = start_time(queue); due > queue.waiting.front().happened)
+    log_.info("({}) notify script {} has run for {:.1f} s: the scripts of the next event start beside it",
+              queue.subject, first_path(queue.started.back()),
+              base::in_seconds(now - queue.started.back().started.value()));
+  auto &event = queue.started.emplace_back(std::move(queue.waiting.front()));
+  queue.waiting.pop_front();
+  event.started = now;
+  failures_.on_start(event.subject, event.occasion);
+  for (auto &script : event.scripts) start(event, script);
+}
+
+// The runs of the scripts.
+
+void NotifyScripts::start(const NotifyEvent &event, NotifyScript &script) {
   script.run = ++runs_;
   script.is_postponed = false;
-  ++running_;
-  queue.started_at = base::Clock::now();
-  arm_wait_timer(queue);
-  auto done = lifeline_.guard([this, subject = queue.subject, script](const base::RunResult &result) {
-    --running_;
-    failures_.on_result(subject, script.occasion, script.command, result);
-    finished(subject, script.run, script.command, result);
-    if (idle() && on_idle_) on_idle_();
-  });
-  if (script.at_exit != AtExit::continues) return runner_.run_tied(script.command, std::move(done));
-  runner_.run(script.command, base::Duration::zero(), std::move(done));
+  const auto on_pid = [this, subject = event.subject, run = script.run](pid_t pid) {
+    queues_.at(subject)->find(run).second->pid = pid;
+  };
+  const auto on_result = [this, subject = event.subject, run = script.run](const base::RunResult &result) {
+    on_end(subject, run, result);
+  };
+  runner_.run_tied(script.command, lifeline_.guard(on_pid), lifeline_.guard(on_result));
 }
 
-void NotifyScripts::finished(const std::string &subject, std::size_t run, const base::Command &command,
-                             const base::RunResult &result) {
-  const auto at = queues_.find(subject);
-  const bool is_awaited = at != queues_.end() && std::ranges::count(at->second->current, run, &Script::run) > 0;
-  if (!is_awaited) {
-    if (result.lacked_resources()) runner_.run_detached(command);
-    return;
-  }
-  auto &queue = *at->second;
-  const auto script = std::ranges::find(queue.current, run, &Script::run);
-  if (result.lacked_resources()) return postpone(queue, *script, result.code);
+/// `result` is empty for a script that the predecessor has started.
+void NotifyScripts::on_end(const std::string &subject, std::size_t run, const std::optional<base::RunResult> &result) {
+  auto &queue = *queues_.at(subject);
+  const auto [event, script] = queue.find(run);
+  if (result && result->lacked_resources()) return postpone(queue, *script, result->code);
   if (script->shortage != 0 && postponed_.empty()) retry_.reset();
-  queue.current.erase(script);
-  if (queue.current.empty()) advance(queue);
+  const auto now = base::Clock::now();
+  const auto started = event->started.value();
+  busy_until_ = std::max(busy_until_, std::min(now, started + lasting_notify_script));
+  if (result) failures_.on_result(subject, event->occasion, script->command, *result);
+  if (!result || has_run_to_its_end(*result))
+    failures_.on_completion(subject, event->occasion, script->command, now - started);
+  event->scripts.erase(script);
+  if (event->scripts.empty()) queue.started.erase(event);
+  advance(queue, now);
 }
 
-void NotifyScripts::postpone(Queue &queue, Script &script, int error) {
+void NotifyScripts::postpone(const Queue &queue, NotifyScript &script, int error) {
   if (std::exchange(script.shortage, error) == 0)
     log_.warning("({}) cannot run notify script {} for now: {}", queue.subject, script.command.path,
                  base::errno_text(error));
   if (!queue.has_postponed()) postponed_.push_back(queue.subject);
   script.is_postponed = true;
+  script.pid = 0;
   retry_.schedule();
 }
 
 void NotifyScripts::run_postponed() {
+  const auto now = base::Clock::now();
   for (const auto &subject : std::exchange(postponed_, {})) {
     auto &queue = *queues_.at(subject);
-    for (auto &script : queue.current)
-      if (script.is_postponed) start(queue, script);
+    for (auto &event : queue.started)
+      for (auto &script : event.scripts) {
+        if (!script.is_postponed) continue;
+        event.started = now;
+        start(event, script);
+      }
+    advance(queue, now);
   }
 }
 
-void NotifyScripts::arm_wait_timer(Queue &queue) const {
-  queue.wait_timer.arm(queue.is_late ? late_waits_end_ : std::min(queue.started_at + limits_.max_wait, waits_end_));
+// The exit.
+
+void NotifyScripts::when_settled(std::function<void()> done) {
+  on_settled_ = std::move(done);
+  finish_if_settled(base::Clock::now());
 }
 
-/// The running scripts are not ended, because they may be meant to keep running.
-void NotifyScripts::stop_waiting(Queue &queue) {
-  // At shutdown the last scripts stay in the queue, so that a start that lacks resources is tried again.
-  if (queue.has_postponed() || (is_stopping() && queue.waiting.empty())) return;
-  if (!queue.waiting.empty() && !is_stopping())
-    log_.warning("({}) notify script {} has run for {:g} s: the scripts of the next event start beside it",
-                 queue.subject, queue.current.front().command.path, base::in_seconds(limits_.max_wait));
-  advance(queue);
+void NotifyScripts::finish_if_settled(base::Instant now) {
+  if (!on_settled_) return;
+  for (const auto &[subject, queue] : queues_) {
+    if (!queue->waiting.empty() || queue->has_postponed()) return;
+    for (const auto &event : queue->started) {
+      const auto end = event.started.value() + std::max(wait_of(event), limits_.min_wait_at_exit);
+      if (now < end) return settle_timer_.arm(end);
+    }
+  }
+  settle_timer_.cancel();
+  std::exchange(on_settled_, nullptr)();
+}
+
+bool NotifyScripts::is_script_awaited(base::Instant now) const {
+  const auto is_awaited = [&](const NotifyEvent &event) {
+    return now < event.started.value() + std::max(longest_lead(wait_of(event)), limits_.min_wait_at_exit) &&
+           std::ranges::any_of(event.scripts, [](const NotifyScript &script) { return script.pid != 0; });
+  };
+  return std::ranges::any_of(queues_,
+                             [&](const auto &entry) { return std::ranges::any_of(entry.second->started, is_awaited); });
+}
+
+// The handover.
+
+std::vector<NotifyEvent> NotifyScripts::unfinished() const {
+  std::vector<NotifyEvent> events;
+  for (const auto &[subject, queue] : queues_) {
+    events.insert(events.end(), queue->started.begin(), queue->started.end());
+    events.insert(events.end(), queue->waiting.begin(), queue->waiting.end());
+  }
+  return events;
+}
+
+void NotifyScripts::inherit(std::vector<NotifyEvent> events) {
+  std::set<std::string> subjects;
+  for (auto &event : events) {
+    subjects.insert(event.subject);
+    auto &queue = queue_of(event.subject);
+    failures_.on_inherited(event.subject, event.occasion);
+    if (!event.started) {
+      queue.waiting.push_back(std::move(event));
+      continue;
+    }
+    failures_.on_start(event.subject, event.occasion);
+    auto &started = queue.started.emplace_back(std::move(event));
+    for (auto &script : started.scripts) adopt(started, script);
+  }
+  for (const auto &subject : subjects) advance(*queues_.at(subject), base::Clock::now());
+}
+
+void NotifyScripts::adopt(const NotifyEvent &event, NotifyScript &script) {
+  if (script.is_postponed) return start(event, script);
+  script.run = ++runs_;
+  runner_.adopt(script.pid, lifeline_.guard([this, subject = event.subject, run = script.run] {
+    on_end(subject, run, std::nullopt);
+  }));
+}
+
+void NotifyScripts::end_waits() {
+  limits_.wait = base::Duration::zero();
+  run_postponed();
+  const auto now = base::Clock::now();
+  for (auto next = queues_.begin(); next != queues_.end();) advance(*(next++)->second, now);
+}
+
+// What the status shows.
+
+base::Instant NotifyScripts::busy_until(base::Instant now) const {
+  auto until = busy_until_;
+  for (const auto &[subject, queue] : queues_) {
+    if (!queue->waiting.empty()) return now;
+    for (const auto &event : queue->started) until = std::max(until, event.started.value() + lasting_notify_script);
+  }
+  return std::min(until, now);
+}
+
+// A script may fail to load after it has got a pid. A retry that has not failed within a second has started it.
+std::vector<std::string> NotifyScripts::shortages() const {
+  std::vector<std::string> texts;
+  const auto recently = base::Clock::now() - std::chrono::seconds{1};
+  for (const auto &[subject, queue] : queues_)
+    for (const auto &event : queue->started)
+      for (const auto &script : event.scripts)
+        if (script.is_postponed || (script.shortage != 0 && event.started > recently))
+          texts.push_back(fmt::format("notify script {} of {} cannot be started: {}", script.command.path, subject,
+                                      base::errno_text(script.shortage)));
+  return texts;
+}
+
+std::vector<std::string> NotifyScripts::delays(base::Instant now) const {
+  std::vector<std::string> texts;
+  for (const auto &[subject, queue] : queues_) {
+    if (queue->waiting.empty() || queue->has_postponed()) continue;
+    const auto &next = queue->waiting.front();
+    const auto &running = queue->started.back();
+    if (now - next.happened >= long_notify_wait)
+      texts.push_back(fmt::format("notify script {} of {} waits for {}, which has run for {:.0f} s", first_path(next),
+                                  subject, first_path(running), base::in_seconds(now - running.started.value())));
+  }
+  return texts;
 }
 
 }  // namespace sempervivum::event

@@ -16,6 +16,7 @@
 /// - `reload_postponed`: the text names a shortage. The parent sends the configuration again later.
 /// - `session`: a SessionReport of the BFD process.
 /// - `dump`: the body is the BFD process's dump, which the parent writes to its file.
+/// - `awaits_script`: the child is stopping, and waits for a notify script. Its timeout starts again.
 /// - `overrides`: the body has the VRRP process's holds and maintenance, whenever they change.
 /// - `events`: see ipc/events.hpp.
 ///
@@ -26,7 +27,8 @@
 /// is empty for the status. The reply is `report`, with a body. A child's `problems` precede its status.
 ///
 /// In a handover the successor sends `reload` and `claim`. Its predecessor replies with `reloaded`, and with
-/// `handover_state`. Other releases know no bodies, so the snapshot and the state travel in memory files.
+/// `handover_state`. `notify_scripts` precedes that if the claim names their format (ipc/handover_scripts.hpp). Other
+/// releases know no bodies, so the snapshot, the scripts and the state travel in memory files.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -73,7 +75,9 @@ struct ControlMessage {
     reload_postponed,
     problems,
     decommission,
-    dump
+    dump,
+    notify_scripts,
+    awaits_script
   };
   Kind kind = Kind::started;
   /// At most 4096 bytes.

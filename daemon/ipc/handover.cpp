@@ -15,6 +15,7 @@
 #include "base/clock.hpp"
 #include "base/shortage.hpp"
 #include "daemon/host/pid_file.hpp"
+#include "daemon/ipc/handover_scripts.hpp"
 #include "daemon/ipc/handover_snapshot.hpp"
 
 namespace sempervivum::daemon {
@@ -114,7 +115,10 @@ void HandoverServer::accept() {
 }
 
 void HandoverServer::answer(const ControlMessage &message) {
-  if (message.kind == Kind::claim) return callbacks_.prepare(lifeline_.guard([this] { hand_over(); }));
+  if (message.kind == Kind::claim) {
+    const bool inherits_scripts = message.text == handover_scripts_format;
+    return callbacks_.prepare(lifeline_.guard([this, inherits_scripts] { hand_over(inherits_scripts); }));
+  }
   if (message.kind != Kind::reload) return;
   auto snapshot = decode_handover_snapshot(read_memory_file(message.file.borrow()).value_or(""));
   const auto done = [this](const std::string &refusal) {
@@ -126,13 +130,24 @@ void HandoverServer::answer(const ControlMessage &message) {
 }
 
 // The state bypasses the queue, because this process may exit only if the successor has it.
-void HandoverServer::hand_over() {
+void HandoverServer::hand_over(bool inherits_scripts) {
   auto file = memory_file("estate", {});
   if (!file || !write_memory_file(file->borrow(), callbacks_.handover_state())) return give_up();
+  pass_on_scripts(inherits_scripts);
   if (!send_message(connection_, {Kind::handover_state, {}, std::move(*file)})) return give_up();
   limit_.cancel();
   service_socket_.reset();
   callbacks_.handed_over(successor_);
+}
+
+void HandoverServer::pass_on_scripts(bool inherits_scripts) {
+  const auto events = callbacks_.notify_scripts();
+  if (events.empty()) return;
+  if (inherits_scripts) {
+    auto file = memory_file("notify scripts", encode_handover_scripts(events));
+    if (file && send_message(connection_, {Kind::notify_scripts, {}, std::move(*file)})) return;
+  }
+  callbacks_.end_waits();
 }
 
 /// No data is ever sent on this socket, so it becomes readable only when the service manager closes its end.
@@ -179,23 +194,25 @@ base::SystemResult<std::optional<HandoverClient>> HandoverClient::find(const std
   return HandoverClient{std::move(socket), who};
 }
 
-std::optional<ControlMessage> HandoverClient::await(Kind kind, std::chrono::milliseconds limit) {
-  auto message = receive_before(socket_.borrow(), base::Clock::now() + limit);
-  if (!message || message->kind != kind) return std::nullopt;
-  return std::move(*message);
-}
-
 bool HandoverClient::send_configuration(const std::string &snapshot) {
   auto file = memory_file("keepalived.conf", encode_handover_snapshot(snapshot));
   if (!file || !send_message(socket_.borrow(), {Kind::reload, {}, std::move(*file)})) return false;
-  const auto answer = await(Kind::reloaded, handover_reload_timeout);
-  return answer && answer->text.empty();
+  const auto answer = receive_before(socket_.borrow(), base::Clock::now() + handover_reload_timeout);
+  return answer && answer->kind == Kind::reloaded && answer->text.empty();
 }
 
 std::string HandoverClient::claim(std::chrono::seconds timeout) {
-  if (!send_message(socket_.borrow(), {Kind::claim})) return {};
-  const auto answer = await(Kind::handover_state, timeout);
-  if (!answer || !answer->file) return {};
+  if (!send_message(socket_.borrow(), {Kind::claim, std::string{handover_scripts_format}})) return {};
+  const auto end = base::Clock::now() + timeout;
+  auto answer = receive_before(socket_.borrow(), end);
+  std::string scripts;
+  if (answer && answer->kind == Kind::notify_scripts) {
+    scripts = read_memory_file(answer->file.borrow()).value_or(std::string{});
+    answer->file = {};
+    answer = receive_before(socket_.borrow(), end);
+  }
+  if (!answer || answer->kind != Kind::handover_state || !answer->file) return {};
+  notify_scripts_ = decode_handover_scripts(scripts);
   return read_memory_file(answer->file.borrow()).value_or(std::string{});
 }
 

@@ -21,6 +21,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/descriptor.hpp"
 #include "base/expected.hpp"
@@ -28,6 +29,7 @@
 #include "base/lifeline.hpp"
 #include "base/retry.hpp"
 #include "daemon/ipc/control_channel.hpp"
+#include "event/notify_event.hpp"
 
 namespace sempervivum::daemon {
 
@@ -42,6 +44,10 @@ class HandoverServer {
     std::function<void(std::function<void()> ready)> prepare;
     /// Returns the serialised state. The process exits once that has been sent.
     std::function<std::string()> handover_state;
+    /// Returns the notify scripts that run or wait.
+    std::function<std::vector<event::NotifyEvent>()> notify_scripts;
+    /// Starts those that wait, because the successor cannot inherit them.
+    std::function<void()> end_waits;
     std::function<void(pid_t successor)> handed_over;
     /// Is called if no successor takes over.
     std::function<void()> unclaimed;
@@ -64,7 +70,8 @@ class HandoverServer {
   void listen();
   void accept();
   void answer(const ControlMessage &message);
-  void hand_over();
+  void hand_over(bool inherits_scripts);
+  void pass_on_scripts(bool inherits_scripts);
   void watch_service_socket();
   void watch_pid_file(std::string path, bool was_taken);
   void give_up();
@@ -93,16 +100,18 @@ class HandoverClient {
   [[nodiscard]] bool send_configuration(const std::string &snapshot);
   /// Returns the handover state, or an empty string if the old process sent none. That process exits afterwards.
   std::string claim(std::chrono::seconds timeout = std::chrono::seconds{1});
+  /// Returns the notify scripts that have come with the state.
+  std::vector<event::NotifyEvent> take_notify_scripts() { return std::move(notify_scripts_); }
   /// Waits until the old process has exited. After 6 s it counts as hung, and is killed.
   void wait_for_exit();
   pid_t predecessor() const { return predecessor_; }
 
  private:
   HandoverClient(base::UniqueFd socket, pid_t predecessor) : socket_{std::move(socket)}, predecessor_{predecessor} {}
-  std::optional<ControlMessage> await(ControlMessage::Kind kind, std::chrono::milliseconds limit);
 
   base::UniqueFd socket_;
   pid_t predecessor_;
+  std::vector<event::NotifyEvent> notify_scripts_;
 };
 
 }  // namespace sempervivum::daemon

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/seconds.hpp"
 #include "base/text.hpp"
 #include "vrrp/protocol/fast_failover.hpp"
 
@@ -122,6 +123,12 @@ void apply_fast_failover(Parsed &parsed, Value value) {
     parsed.errors.push_back(fmt::format("--fast-failover takes {}, not '{}'", vrrp::fast_failover_values, value));
 }
 
+void apply_notify_wait(Parsed &parsed, Value value) {
+  parsed.options.notify_wait = base::parse_seconds(value, std::chrono::seconds{600});
+  if (!parsed.options.notify_wait)
+    parsed.errors.push_back(fmt::format("--notify-wait takes a number of seconds from 0 to 600, not '{}'", value));
+}
+
 void apply_color(Parsed &parsed, Value value) {
   if (value.empty() || value == "always")
     parsed.options.colours = true;
@@ -175,6 +182,10 @@ constexpr std::array table{
               "run the track scripts when a listening port has been closed for SECONDS (0.25), and take over early "
               "from a master that resigns or lowers its priority",
               apply_fast_failover},
+    OptionRow{0, "notify-wait", required, "SECONDS",
+              "how long the next notify script and the exit wait for a notify script (three advert intervals and at "
+              "most 3; for real and virtual servers 2); with 0 all start at once",
+              apply_notify_wait},
     OptionRow{0, "await-link", optional, "nopreempt|always",
               "after a start or a new carrier, become master only when the link passes packets (60 s at most): "
               "instances with nopreempt or preempt_delay, or all",

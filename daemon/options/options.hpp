@@ -70,6 +70,8 @@ struct Options {
   bool always_hold_addresses = false;
   /// --fast-failover: how long a port may be closed before the track scripts run.
   std::optional<base::Duration> fast_failover;
+  /// --notify-wait: how long a notify script is waited for.
+  std::optional<base::Duration> notify_wait;
   vrrp::ResetConnections reset_connections = vrrp::ResetConnections::automatic;
   vrrp::AwaitLink await_link = vrrp::AwaitLink::off;
   /// False with --no-examination: a master neither probes nor captures packets to look for a second master.

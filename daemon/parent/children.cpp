@@ -36,7 +36,6 @@ Children::Children(boost::asio::io_context &io, const Options &options, base::Lo
       lease_{lease},
       vrrp_feed_{make_feed()},
       checkers_feed_{make_feed()},
-      stop_timer_{io},
       release_timer_{io} {
   for (const auto &row : child_table)
     all_.emplace_back(row.kind, io, [this, kind = row.kind] { spawn_if_missing((*this)[kind]); });
@@ -133,6 +132,10 @@ void Children::decommission(Child &child) {
   child.timer.cancel();
   if (!child.running() || std::exchange(child.decommissioned, true)) return;
   child.channel->send({ControlMessage::Kind::decommission});
+  restart_stop_timeout(child);
+}
+
+void Children::restart_stop_timeout(Child &child) {
   lifeline_.call_after(child.exit_timer, stop_timeout(), [this, &child] { kill_if_running(child); });
 }
 
@@ -152,10 +155,10 @@ void Children::check_heartbeat(Child &child, base::Duration limit) {
 void Children::stop(StopRequest request, base::Fd service_socket) {
   stopping_ = true;
   ends_checks_ = request.ends_checks;
-  for (auto &child : all_) child.timer.cancel();
-  lifeline_.call_after(stop_timer_, stop_timeout(), [this] {
-    for (const auto &child : all_) kill_if_running(child);
-  });
+  for (auto &child : all_) {
+    child.timer.cancel();
+    restart_stop_timeout(child);
+  }
   auto &vrrp = (*this)[ChildKind::vrrp];
   auto &checkers = (*this)[ChildKind::checkers];
   if (request.may_stay) hand_over(vrrp, {}, service_socket);

@@ -70,7 +70,7 @@ struct Child {
   std::map<std::string, base::Instant> reports_due;
   /// Restarts it if it is not running. Kills it if it does not answer a reload.
   boost::asio::steady_timer timer;
-  /// Kills it if it does not exit when decommissioned. Only its death cancels this.
+  /// Kills it if it does not exit when stopped or decommissioned. Only its death cancels this.
   boost::asio::steady_timer exit_timer;
   /// Starts it again while the host is short of resources. That does not count for `delay`.
   base::Retry start_retry;
@@ -120,6 +120,8 @@ class Children {
   /// Stops all children, and kills those that remain after child_wait_time. `service_socket` tells those that wait
   /// for a successor whether the service is stopped or restarted.
   void stop(StopRequest request, base::Fd service_socket);
+  /// Kills a child that is stopping after child_wait_time from now.
+  void restart_stop_timeout(Child &child);
   /// Sends SIGTERM to all children except the VRRP process and those that stay.
   void stop_others();
 
@@ -152,7 +154,6 @@ class Children {
   std::optional<ChildRole> role_;
   bool stopping_ = false;
   bool ends_checks_ = false;
-  boost::asio::steady_timer stop_timer_;
   /// Stops the other children if the VRRP process takes too long to stop.
   boost::asio::steady_timer release_timer_;
   base::Lifeline lifeline_;

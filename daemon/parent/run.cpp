@@ -218,7 +218,9 @@ class Parent {
     const auto stops = [&] { return is_locked(marker); };
     if (!start_delay_.wait_while([&] { return runs() && !stops(); }, predecessor_reaction_time)) return exit_ok;
     if (stops()) log_.info("Waiting for the previous daemon to stop");
-    if (!start_delay_.wait_while([&] { return runs() && stops(); }, predecessor_stop_timeout)) return exit_ok;
+    // The stop scripts may wait for a script, and are then waited for.
+    const auto stop_timeout = predecessor_stop_timeout + 2 * options_.notify_wait.value_or(base::Duration{});
+    if (!start_delay_.wait_while([&] { return runs() && stops(); }, stop_timeout)) return exit_ok;
     if (runs()) {
       log_.info(messages::already_running);
       return exit_ok;

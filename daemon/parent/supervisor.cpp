@@ -268,6 +268,7 @@ void Supervisor::on_message(Child &child, ControlMessage message) {
     case ControlMessage::Kind::reload_postponed: return reload_.on_postponed(child, message.text);
     case ControlMessage::Kind::status: return manager_.status(message.text);
     case ControlMessage::Kind::alive: return child.heartbeat.answered();
+    case ControlMessage::Kind::awaits_script: return children_.restart_stop_timeout(child);
     case ControlMessage::Kind::handed_over:
       if (!children_.is_stopping()) return;
       log_.info("{} child process({}) keeps running for a handover", child.facts().name, child.pid);

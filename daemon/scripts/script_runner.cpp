@@ -1,12 +1,14 @@
 #include "daemon/scripts/script_runner.hpp"
 
 #include <signal.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <cerrno>
 #include <string_view>
 #include <system_error>
 #include <utility>
@@ -26,6 +28,9 @@ constexpr std::chrono::milliseconds overdue_start_interval{100};
 
 /// Most notify scripts have ended by then, and need no descriptors for a CrashSignal.
 constexpr std::chrono::milliseconds crash_signal_delay{250};
+
+/// How often an adopted script is looked for, if it has no pidfd.
+constexpr std::chrono::milliseconds adopted_script_interval{100};
 
 std::chrono::seconds max_script_lifetime(base::Duration timeout) {
   if (timeout == base::Duration::zero()) return std::chrono::seconds{0};
@@ -53,7 +58,12 @@ std::unique_ptr<base::Environment> script_environment() {
 
 struct ScriptRunner::Run {
   Run(boost::asio::io_context &io, const base::Command &command, base::Duration its_timeout, Done callback)
-      : script{command.path, command.user}, timeout{its_timeout}, done{std::move(callback)}, pidfd{io}, timer{io} {}
+      : script{command.path, command.user},
+        timeout{its_timeout},
+        done{std::move(callback)},
+        pidfd{io},
+        timer{io},
+        poll_timer{io} {}
 
   bool is_check() const { return timeout > base::Duration::zero(); }
 
@@ -61,6 +71,7 @@ struct ScriptRunner::Run {
   base::Duration timeout;
   /// Empty if the result is not needed, or has been reported.
   Done done;
+  Started started;
   ScriptStarter::Id start = 0;
   /// 0 until the exec has completed.
   pid_t pid = 0;
@@ -69,9 +80,12 @@ struct ScriptRunner::Run {
   bool by_shell = false;
   bool is_tied = false;
   bool is_redirected = false;
+  /// It is not a child of this process.
+  bool is_adopted = false;
   std::unique_ptr<CrashSignal> crash_signal;
   base::Descriptor pidfd;
   boost::asio::steady_timer timer;
+  boost::asio::steady_timer poll_timer;
   base::Lifeline lifeline;
 };
 
@@ -107,10 +121,31 @@ ScriptRunner::Position ScriptRunner::submit(const base::Command &command, base::
   return run;
 }
 
-void ScriptRunner::run_tied(const base::Command &command, Done done) {
+void ScriptRunner::run_tied(const base::Command &command, Started started, Done done) {
   const auto run = runs_.emplace(runs_.end(), io_, command, base::Duration::zero(), std::move(done));
   run->is_tied = true;
+  run->started = std::move(started);
   run->start = starter_.start(request_for(command, run->timeout), on_started(run));
+}
+
+void ScriptRunner::adopt(pid_t pid, std::function<void()> ended) {
+  if (pid <= 0) return boost::asio::post(io_, lifeline_.guard(std::move(ended)));
+  const auto run = runs_.emplace(runs_.end(), io_, base::Command{}, base::Duration::zero(),
+                                 [ended = std::move(ended)](const base::RunResult &) { ended(); });
+  run->pid = pid;
+  run->is_tied = true;
+  run->is_adopted = true;
+  if (base::UniqueFd pidfd{static_cast<int>(syscall(__NR_pidfd_open, pid, 0))}) run->pidfd.assign(std::move(pidfd));
+  arm_crash_signal(run);
+  watch_adopted(run);
+}
+
+void ScriptRunner::watch_adopted(Position run) {
+  if (run->pidfd.is_open()) return run->pidfd.when_readable([this, run] { finish(run, {}); });
+  run->lifeline.call_after(run->poll_timer, adopted_script_interval, [this, run] {
+    if (kill(run->pid, 0) != 0 && errno == ESRCH) return finish(run, {});
+    watch_adopted(run);
+  });
 }
 
 void ScriptRunner::let_scripts_outlive_process() {
@@ -131,11 +166,6 @@ std::set<std::string> ScriptRunner::running_checks() const {
   for (const auto &run : runs_)
     if (run.is_check()) paths.insert(run.script.first);
   return paths;
-}
-
-void ScriptRunner::run_detached(const base::Command &command) {
-  const auto run = runs_.emplace(runs_.end(), io_, command, base::Duration::zero(), nullptr);
-  starter_.start_persistently(request_for(command, run->timeout), on_started(run));
 }
 
 StartRequest ScriptRunner::request_for(const base::Command &command, base::Duration timeout) const {
@@ -161,6 +191,7 @@ void ScriptRunner::begin(Position run, base::Spawned spawned) {
     watch_sigchld();
   }
   if (run->is_tied) arm_crash_signal(run);
+  if (run->started) run->started(run->pid);
   // The time in the queue does not count.
   if (run->timeout > base::Duration::zero() && !run->timed_out) arm(run, run->timeout, SIGTERM);
 }
@@ -222,7 +253,7 @@ bool ScriptRunner::collect(Position run) {
 void ScriptRunner::finish(Position run, base::RunResult result) {
   if (run->timed_out && !has_survived_timeout(result, base::Clock::now() - *run->timed_out))
     result.kind = base::RunResult::Kind::timed_out;
-  if (!run->is_redirected) unrunnable_.on_result(run->script, result);
+  if (!run->is_redirected && !run->is_adopted) unrunnable_.on_result(run->script, result);
   if (ends_checks_ && run->is_check()) run->done = nullptr;
   const auto done = std::move(run->done);
   runs_.erase(run);
@@ -246,7 +277,7 @@ void ScriptRunner::watch_sigchld() {
 void ScriptRunner::collect_all() {
   for (auto run = runs_.begin(); run != runs_.end();) {
     const auto current = run++;
-    if (current->pid != 0 && !current->pidfd.is_open() && collect(current)) run = runs_.begin();
+    if (current->pid != 0 && !current->is_adopted && !current->pidfd.is_open() && collect(current)) run = runs_.begin();
   }
 }
 

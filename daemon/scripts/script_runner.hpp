@@ -51,8 +51,8 @@ class ScriptRunner final : public base::ScriptRunner {
   ~ScriptRunner() override;
 
   void run(const base::Command &command, base::Duration timeout, Done done) override;
-  void run_tied(const base::Command &command, Done done) override;
-  void run_detached(const base::Command &command) override;
+  void run_tied(const base::Command &command, Started started, Done done) override;
+  void adopt(pid_t pid, std::function<void()> ended) override;
   /// Like run(), with other standard streams than /dev/null. The result does not change unrunnable().
   void run_redirected(const base::Command &command, base::Duration timeout, Redirections streams, Done done);
   /// Lets the scripts of run_tied() outlive this process, whose instances another one continues.
@@ -80,6 +80,7 @@ class ScriptRunner final : public base::ScriptRunner {
   ScriptStarter::Started on_started(Position run);
   void begin(Position run, base::Spawned spawned);
   void watch(Position run);
+  void watch_adopted(Position run);
   void arm_crash_signal(Position run);
   void arm(Position run, base::Duration delay, int signal);
   void interrupt_start(Position run, int signal);

@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <boost/asio/post.hpp>
 #include <cerrno>
-#include <thread>
 #include <tuple>
 #include <utility>
 
@@ -35,9 +34,7 @@ bool ScriptStarter::Start::is_slow(base::Instant now) const {
 }
 
 ScriptStarter::ScriptStarter(boost::asio::io_context &io)
-    : io_{io}, context_{std::make_shared<StartContext>()}, done_{io}, slow_timer_{io}, retry_{io, [this] {
-                                                                                                update();
-                                                                                              }} {
+    : io_{io}, context_{std::make_shared<StartContext>()}, done_{io}, slow_timer_{io} {
   context_->environment = script_environment();
   // Each start tries again, and reports the error.
   std::ignore = context_->open();
@@ -55,10 +52,8 @@ void ScriptStarter::start_remaining() {
   const auto end = base::Clock::now() + starter_close_timeout;
   const auto may_end_soon = [](const Start &start) { return base::Clock::now() - start.began < hung_start; };
   while (base::Clock::now() < end) {
-    retry_.reset();
     advance();
     if (next_startable() == waiting_.end() && std::ranges::none_of(active_, may_end_soon)) return;
-    if (retry_.is_pending()) std::this_thread::sleep_for(base::Retry::first_delay);
     pollfd source{context_->done.number(), POLLIN, 0};
     poll(&source, 1, static_cast<int>(starter_poll_interval.count()));
     clear_eventfd(context_->done.borrow());
@@ -67,19 +62,11 @@ void ScriptStarter::start_remaining() {
 
 ScriptStarter::Id ScriptStarter::start(StartRequest request, Started started) {
   const auto id = ++last_id_;
-  submit({id, std::move(request), std::move(started)});
-  return id;
-}
-
-void ScriptStarter::start_persistently(StartRequest request, Started started) {
-  submit({++last_id_, std::move(request), std::move(started), true});
-}
-
-void ScriptStarter::submit(Start start) {
-  waiting_.push_back(std::move(start));
+  waiting_.push_back({id, std::move(request), std::move(started)});
   advance();
   wait();
   deliver_later();
+  return id;
 }
 
 bool ScriptStarter::interrupt(Id id, int signal) {
@@ -111,7 +98,7 @@ void ScriptStarter::update() {
 
 void ScriptStarter::advance() {
   collect_results();
-  while (!retry_.is_pending() && awaited_start(base::Clock::now()) == nullptr) {
+  while (awaited_start(base::Clock::now()) == nullptr) {
     const auto next = next_startable();
     if (next == waiting_.end()) return;
     begin(next);
@@ -181,10 +168,6 @@ bool ScriptStarter::threads_never_work(int error) {
 }
 
 void ScriptStarter::finish(Starts &list, Starts::iterator start, StartResult result) {
-  if (start->persistent && !result && base::is_shortage(result.error().code)) {
-    waiting_.splice(waiting_.begin(), list, start);
-    return retry_.schedule();
-  }
   start->result = std::move(result);
   finished_.splice(finished_.end(), list, start);
 }
@@ -197,7 +180,7 @@ void ScriptStarter::wait() {
     clear_eventfd(done_.borrow());
     update();
   });
-  if (slow_timer_armed_ || retry_.is_pending() || next_startable() == waiting_.end()) return;
+  if (slow_timer_armed_ || next_startable() == waiting_.end()) return;
   const auto now = base::Clock::now();
   const auto *awaited = awaited_start(now);
   const auto left = awaited == nullptr ? base::Duration::zero() : awaited->began + slow_exec - now;

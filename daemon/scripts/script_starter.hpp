@@ -26,7 +26,6 @@
 #include "base/descriptor.hpp"
 #include "base/lifeline.hpp"
 #include "base/process.hpp"
-#include "base/retry.hpp"
 #include "daemon/scripts/starter_thread.hpp"
 
 namespace sempervivum::daemon {
@@ -48,8 +47,6 @@ class ScriptStarter {
 
   /// `started` is called at most once, from the event loop or the destructor.
   Id start(StartRequest request, Started started);
-  /// Starts a program whose result nobody needs. After a shortage it tries again, and later starts wait for that.
-  void start_persistently(StartRequest request, Started started);
   /// Sends `signal` to a program whose exec hangs, or fails its start with ETIMEDOUT if it waits behind such an exec.
   /// Returns false, and does nothing, if the start is making progress or has ended.
   [[nodiscard]] bool interrupt(Id id, int signal);
@@ -61,7 +58,6 @@ class ScriptStarter {
     Id id;
     StartRequest request;
     Started started;
-    bool persistent = false;
     base::Instant began{};
     /// Another exec of the program was slow when this one began, so later starts do not wait for it.
     bool expected_slow = false;
@@ -72,7 +68,6 @@ class ScriptStarter {
   };
   using Starts = std::list<Start>;
 
-  void submit(Start start);
   void update();
   void advance();
   void collect_results();
@@ -102,7 +97,6 @@ class ScriptStarter {
   bool slow_timer_armed_ = false;
   bool probe_failed_ = false;
   std::optional<base::Instant> threads_fail_since_;
-  base::Retry retry_;
   base::Lifeline lifeline_;
 };
 

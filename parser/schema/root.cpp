@@ -20,7 +20,7 @@ constexpr auto root_rows = std::to_array<Keyword>({
                                  "Name of this keepalived, for pid files and the log."))),
     flag("use_pid_dir", member<&Config::process, &P::use_pid_dir>, "Puts the pid files into their own directory."),
     value("child_wait_time", exact(whole_seconds(0, uint32_limit)), member<&Config::process, &P::child_wait_time>,
-          "Timeout for the child processes to exit at shutdown.", "5"),
+          "Timeout for the child processes to exit at shutdown. The wait for notify scripts does not count.", "5"),
     needless(flag("linkbeat_use_polling", member<&Config::process, &P::linkbeat_use_polling>,
                   "Polls the link state of interfaces."),
              nothing_polled),

@@ -162,24 +162,6 @@ def test_a_handover_waits_for_a_slow_successor(lab, node):
     node.daemon.stop_without_successor()
 
 
-@pytest.mark.alone
-def test_a_handover_keeps_the_order_of_short_notify_scripts(lab, node):
-    """The script of BACKUP ends 0.1 s after the successor has started, and that of MASTER waits for it."""
-    node.namespace.write("/run/notify", '#!/bin/sh\n[ $3 != BACKUP ] || { until [ -e /run/go ]; do sleep 0.01; done; sleep 0.1; }\n'
-                         "echo $3 >> /run/told\n", 0o755)
-    text = whole(node, 200, lines=("notify /run/notify",))
-    node.start(text, options=HANDOVER)
-    node.wait_holds(ADDRESS)
-    _, new = restart(node, text)
-    new.wait_logged("Starting VRRP child process")
-    node.namespace.path("/run/go").touch()
-    new.wait_logged("resumed as MASTER")
-    notified = node.namespace.path("/run/told")
-    lab.watch.poll(lambda: notified.exists() and len(notified.read_text().split()) == 2, 10, "both scripts have ended", 0.05)
-    assert notified.read_text().split() == ["BACKUP", "MASTER"]
-    new.stop_without_successor()
-
-
 def test_stopping_the_systemd_service_ends_the_wait_for_a_successor(lab, node):
     """systemd keeps our socket across a restart and closes it at a stop."""
     manager = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)

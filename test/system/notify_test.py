@@ -24,6 +24,7 @@ wait
 ADDRESS = config.V3.virtual_address
 EACH_STATE = tuple(f'notify_{state} "{SCRIPT} {state} was entered"'
                    for state in ("backup", "master", "fault", "stop"))
+PATIENT = (*OPTIONS, "--notify-wait=60")
 GENERAL = f'notify "{SCRIPT}"'
 
 
@@ -69,7 +70,7 @@ def test_scripts_receive_the_effective_priority(subject):
 def test_a_notify_script_waits_for_the_previous_one(node):
     node.run("mkfifo", "/run/lab/never")
     node.namespace.write(SCRIPT, SLOW, mode=0o755)
-    node.start(notifying(*EACH_STATE, GENERAL))
+    node.start(notifying(*EACH_STATE, GENERAL), options=PATIENT)
     node.wait_holds(ADDRESS)
     node.cut()
     node.daemon.wait_state("FAULT")
@@ -86,7 +87,8 @@ def test_a_queued_notify_script_is_skipped_if_its_state_has_ended(node):
     node.run("mkfifo", "/run/lab/gate")
     node.namespace.write(SCRIPT, RECORD, mode=0o755)
     node.namespace.write("/run/lab/slow", "#!/bin/sh\nread line < /run/lab/gate\n", mode=0o755)
-    node.start(notifying("notify_backup /run/lab/slow", f'notify_master "{SCRIPT} master"', f'notify_fault "{SCRIPT} fault"'))
+    node.start(notifying("notify_backup /run/lab/slow", f'notify_master "{SCRIPT} master"', f'notify_fault "{SCRIPT} fault"'),
+               options=PATIENT)
     node.wait_holds(ADDRESS)
     node.lab.wait_adverts(15, node.name)
     node.cut()
@@ -157,35 +159,13 @@ def test_notify_stop_runs_before_a_long_running_script_is_signalled(subject):
 
 def test_a_notify_script_still_queued_at_the_stop_finishes_before_notify_stop(node):
     node.namespace.write("/run/lab/demote", f"#!/bin/sh\nsleep 1.2\necho demoted >> {LOG}\n", mode=0o755)
-    start_long_running(node, "notify_fault /run/lab/demote", f'notify_stop "{SCRIPT} stop"')
+    start_long_running(node, "notify_fault /run/lab/demote", f'notify_stop "{SCRIPT} stop"',
+                       options=(*OPTIONS, "--notify-wait=4"))
     node.cut()
     node.daemon.wait_state("FAULT")
     node.daemon.stop()
     wait_for(node, "terminated")
     assert notified(node) == ["started", "demoted", "stop", "terminated"]
-
-
-def test_a_stop_skips_the_scripts_of_a_flap_queued_behind_a_long_running_script(node):
-    """With --dont-release-vrrp the node keeps its VIP, and the script of FAULT would stop its service."""
-    start_long_running(node, f'notify_fault "{SCRIPT} fault"', options=(*OPTIONS, "--dont-release-vrrp"))
-    node.cut()
-    node.daemon.wait_state("FAULT")
-    node.reconnect()
-    node.wait_holds(ADDRESS)
-    node.lab.wait_adverts(15, node.name)
-    node.daemon.stop()
-    wait_for(node, "terminated")
-    assert notified(node) == ["started", "terminated"]
-
-
-def test_a_stop_script_may_outlive_the_daemon(node):
-    node.namespace.write(SCRIPT, f"#!/bin/sh\nread line < /run/lab/go\necho $line >> {LOG}\n", mode=0o755)
-    node.run("mkfifo", "/run/lab/go")
-    node.start(notifying(f"notify_stop {SCRIPT}"))
-    node.wait_holds(ADDRESS)
-    node.daemon.stop()
-    node.run("timeout", "5", "sh", "-c", "echo finished > /run/lab/go")
-    wait_for(node, "finished")
 
 
 def test_a_long_running_notify_script_survives_a_handover(node):
@@ -199,6 +179,8 @@ def test_a_long_running_notify_script_survives_a_handover(node):
     old.wait_exit()
     node.lab.wait_adverts(3, node.name)
     assert notified(node) == ["started"] and is_running(node, "/run/lab/long-running")
+    node.daemon.stop_without_successor()
+    wait_for(node, "terminated")
 
 
 def test_a_long_running_notify_script_is_signalled_if_a_handover_has_no_successor(node):

@@ -21,6 +21,17 @@ class FakeRunner final : public sempervivum::base::ScriptRunner {
     running_.push_back(std::move(done));
   }
 
+  /// The pid is the number of the start.
+  void run_tied(const Command &command, Started on_start, Done done) override {
+    run(command, {}, std::move(done));
+    on_start(static_cast<pid_t>(started.size()));
+  }
+
+  void adopt(pid_t pid, std::function<void()> ended) override {
+    adopted.push_back(pid);
+    running_.emplace_back([ended = std::move(ended)](const Result &) { ended(); });
+  }
+
   /// Ends the oldest run that is still in progress.
   void end(Result result = {}) {
     const auto done = std::move(running_.front());
@@ -31,6 +42,7 @@ class FakeRunner final : public sempervivum::base::ScriptRunner {
   std::size_t running() const { return running_.size(); }
 
   std::vector<std::string> started;
+  std::vector<pid_t> adopted;
 
  private:
   std::vector<Done> running_;

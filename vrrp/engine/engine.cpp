@@ -68,7 +68,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
       pacer_{timers_, announcer_, monitor_.link_cache()},
       prober_{{io, timers_, monitor_.link_cache(), own_, announcer_, log},
               [this](const auto &instance, const auto &text) { report_link_wait(instance, text); }},
-      notify_scripts_{io, runner, timers_, log, {}, notify_callbacks()},
+      notify_scripts_{io, runner, timers_, log, {.wait = options.notify_wait}, notify_callbacks()},
       notifier_{notify_scripts_, options.messenger, options.observer},
       state_counter_{io, options.report, [this](std::string_view name, State state) { on_state_change(name, state); }},
       instance_dependencies_{.io = io_,
@@ -317,17 +317,12 @@ void Engine::check_host_setup() {
   });
 }
 
-// What the engine and its notify scripts have failed to do.
+// What the engine has failed to do.
 
 Engine::Failures Engine::failures() const {
-  Failures found{reconciler_.unremoved_vips(),
-                 host_setup_.retries(),
-                 scripts_.shortages(),
-                 host_setup_.lacks_filter_tables(),
-                 notify_scripts_.delays(base::Clock::now()),
-                 notify_scripts_.failures()};
-  for (const auto &texts :
-       {notify_scripts_.shortages(), trackers_.files().retries(), trackers_.processes().shortages()})
+  Failures found{reconciler_.unremoved_vips(), host_setup_.retries(), scripts_.shortages(),
+                 host_setup_.lacks_filter_tables()};
+  for (const auto &texts : {trackers_.files().retries(), trackers_.processes().shortages()})
     found.trackers_and_scripts.insert(found.trackers_and_scripts.end(), texts.begin(), texts.end());
   return found;
 }

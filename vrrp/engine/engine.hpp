@@ -72,6 +72,8 @@ class Engine final : private Instance::Listener {
     bool log_addresses = false;
     /// False with --no-examination.
     bool examines_masters = true;
+    /// The option --notify-wait.
+    std::optional<base::Duration> notify_wait = {};
     /// Called with the lag of each timer that fires more than a millisecond late.
     std::function<void(base::Duration lag)> late = {};
     /// The netlink receive buffers in bytes. Values below our defaults are ignored.
@@ -104,14 +106,10 @@ class Engine final : private Instance::Listener {
   struct Failures {
     std::vector<UnremovedVip> unremoved_vips;
     std::vector<std::string> host_changes;
-    /// The scripts that cannot be started, and the tracked files that cannot be read.
+    /// The track scripts that cannot be started, and the tracked files that cannot be read.
     std::vector<std::string> trackers_and_scripts;
     /// Another program has removed our nftables tables. Only a reload restores them.
     bool lacks_filter_tables = false;
-    /// The notify scripts that have long been waiting for an earlier one.
-    std::vector<std::string> delayed_scripts{};
-    /// The notify scripts that have failed. They are not tried again.
-    std::vector<std::string> failed_scripts{};
   };
 
   /// Fails without CAP_NET_ADMIN or CAP_NET_RAW (EPERM), or when netlink does.
@@ -126,14 +124,14 @@ class Engine final : private Instance::Listener {
   void reload(Plan plan) { prepare(std::move(plan)); }
   /// Calls `done` when the latest plan is in force and the kernel has answered its changes, unless stop() comes first.
   void when_applied(std::function<void()> done);
-  bool has_waiting_scripts() const { return notify_scripts_.has_waiting(); }
+  event::NotifyScripts &notify_scripts() { return notify_scripts_; }
   /// Returns what the preview of a reload needs to know.
   RunningResults running_results() const;
   /// Returns nullptr if no instance has that name.
   const Instance *find(std::string_view instance) const;
   /// Resigns, removes the VIPs and runs the stop scripts. With Hold::unless_notified a master keeps its VIPs until a
   /// peer has them, unless scripts or FIFOs are notified of the stop: those may rely on running before the peer's.
-  /// `done` is called when the kernel has confirmed and the scripts have ended; the scripts get a second at most.
+  /// `done` is called when the kernel has confirmed and the scripts have ended or have had their time.
   void stop(Hold hold, std::function<void()> done);
   /// Returns the state for the successor. Each master first sends an advert, which gives the successor a full master
   /// down interval. The engine must not run afterwards, and its destructor leaves the kernel's state unchanged.
@@ -279,7 +277,7 @@ class Engine final : private Instance::Listener {
   /// Polls the faults that end without a notification (needs_polling()).
   event::Alarm fault_poll_;
   StopSequence stop_sequence_{
-      {io_, log_, timers_, instances_, groups_, resetter_, deferred_effects_, host_setup_, notify_scripts_},
+      {log_, timers_, instances_, groups_, resetter_, deferred_effects_, host_setup_, notify_scripts_},
       options_.keep_addresses_at_stop};
   SplitBrainRepair split_brain_repair_{{log_, timers_, instances_, announcement_listener_}};
   event::OncePerTurn handle_changes_soon_{io_, [this] { handle_interface_changes(); }};

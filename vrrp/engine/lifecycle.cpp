@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "vrrp/engine/engine.hpp"
-#include "vrrp/plan/stop_hold.hpp"
 #include "vrrp/protocol/messages.hpp"
 
 namespace sempervivum::vrrp {
@@ -274,8 +273,6 @@ HandoverState Engine::hand_over() {
   if (resetter_.is_running()) restart_peer_timers();
   resetter_.abort();
   deferred_effects_.finish();
-  // The successor does not know which notify scripts are still waiting.
-  notify_scripts_.start_waiting_detached();
   restart_peer_timers();
   HandoverState handover_state;
   handover_state.scripts = scripts_.verdicts();
@@ -313,7 +310,7 @@ void Engine::stop(Hold hold, std::function<void()> done) {
   hold = effective_hold(hold, plan_);
   early_runner_.reset();
   scripts_.stop();
-  notify_scripts_.limit_waits(stop_script_delay, plan_.late_script_time);
+  notify_scripts_.on_stop();
   examiner_.stop();
   // A master that keeps its VIPs must notice if its link goes down.
   if (!stop_sequence_.would_hold(hold) && !options_.log_addresses && !log_.detailed()) monitor_.stop_notifications();

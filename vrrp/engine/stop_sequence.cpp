@@ -8,16 +8,13 @@ namespace {
 
 /// After a successor's announcement, wait this long for its advert, which identifies it in the log.
 constexpr auto advert_grace = std::chrono::milliseconds{20};
-/// How long notify scripts may keep the process alive.
-constexpr auto stop_grace = std::chrono::seconds{1};
 
 }  // namespace
 
 StopSequence::StopSequence(const Dependencies &dependencies, bool keep_addresses)
     : dependencies_{dependencies},
       keep_addresses_{keep_addresses},
-      end_of_holds_{dependencies.timers, [this](base::Instant now) { end_announced_holds(now); }},
-      timeout_{dependencies.io} {}
+      end_of_holds_{dependencies.timers, [this](base::Instant now) { end_announced_holds(now); }} {}
 
 bool StopSequence::would_hold(Hold hold) const {
   const auto may_hold = [hold](const auto &instance) { return instance->may_stop_gracefully(hold); };
@@ -81,31 +78,10 @@ void StopSequence::clean_up_if_all_stopped() {
       lifeline_.guard([this] { dependencies_.deferred_effects.then(lifeline_.guard([this] { release_host(); })); }));
 }
 
+// Only the parent's timeout limits the netlink requests, so that no VIP is left behind however many there are.
 void StopSequence::release_host() {
-  const auto finish = lifeline_.guard([this] { finish_if_idle(); });
-  dependencies_.host_setup.release(keep_addresses_, finish);
-  dependencies_.notify_scripts.when_idle(finish);
-  arm_timeout();
-}
-
-void StopSequence::arm_timeout() {
-  lifeline_.call_after(timeout_, stop_grace, [this] { on_timeout(); });
-}
-
-// The timeout does not apply to netlink requests, so that no VIP is left behind however many there are, nor to scripts
-// that a shortage keeps from starting. The parent's timeout is the only limit for those.
-void StopSequence::on_timeout() {
-  if (!done_) return;
-  const auto &scripts = dependencies_.notify_scripts;
-  if (!dependencies_.host_setup.is_released() || !scripts.shortages().empty()) return arm_timeout();
-  if (scripts.has_waiting() || scripts.awaits_late_script(base::Clock::now())) return arm_timeout();
-  std::exchange(done_, nullptr)();
-}
-
-void StopSequence::finish_if_idle() {
-  if (!done_ || !dependencies_.host_setup.is_released() || !dependencies_.notify_scripts.idle()) return;
-  timeout_.cancel();
-  std::exchange(done_, nullptr)();
+  const auto await_scripts = [this] { dependencies_.notify_scripts.when_settled(std::exchange(done_, nullptr)); };
+  dependencies_.host_setup.release(keep_addresses_, lifeline_.guard(await_scripts));
 }
 
 }  // namespace sempervivum::vrrp

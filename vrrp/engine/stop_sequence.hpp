@@ -3,13 +3,11 @@
 /// 1. The instances and groups stop. A master that may stop gracefully keeps its VIPs until a successor advertises or
 ///    announces them.
 /// 2. The connections to the moved VIPs are reset, and the deferred effects run.
-/// 3. The changes to the host are undone, while the notify scripts get a second to end.
+/// 3. The changes to the host are undone, and the notify scripts end or run out of time.
 ///
 /// Thread: the protocol thread only.
 #pragma once
 
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
 #include <set>
@@ -35,7 +33,6 @@ class StopSequence {
  public:
   /// All members must outlive the StopSequence.
   struct Dependencies {
-    boost::asio::io_context &io;
     base::Log log;
     event::Timers &timers;
     const std::vector<std::unique_ptr<Instance>> &instances;
@@ -67,9 +64,6 @@ class StopSequence {
   void end_announced_holds(base::Instant now);
   void clean_up_if_all_stopped();
   void release_host();
-  void arm_timeout();
-  void on_timeout();
-  void finish_if_idle();
 
   Dependencies dependencies_;
   bool keep_addresses_;
@@ -78,7 +72,6 @@ class StopSequence {
   /// The VIPs that other hosts have announced during the first step, each with the name of its interface.
   std::set<std::pair<std::string, base::IpAddress>> announced_;
   event::Alarm end_of_holds_;
-  boost::asio::steady_timer timeout_;
   /// Guards the callbacks that the dependencies store.
   base::Lifeline lifeline_;
 };

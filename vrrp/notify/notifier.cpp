@@ -7,13 +7,6 @@
 namespace sempervivum::vrrp {
 namespace {
 
-/// The scripts of BACKUP and FAULT usually stop a service, which must not stay because they had to wait.
-event::NotifyScripts::AtExit at_exit(Event notified) {
-  using enum event::NotifyScripts::AtExit;
-  if (notified == Event::stop || notified == Event::deleted) return continues;
-  return notified == Event::backup || notified == Event::fault ? awaited_if_late : signalled;
-}
-
 event::NotifyScripts::Role role_after(Event notified) {
   using enum event::NotifyScripts::Role;
   if (keeps_state(notified)) return stays_active;
@@ -27,8 +20,7 @@ std::string queue_name(const Subject &subject) {
 }
 
 void Notifier::notify(const Notice &notice, const NotifyPlan &plan, const Instance *instance) {
-  scripts_.submit(queue_name(notice.subject), notify_commands(notice, plan), at_exit(notice.event),
-                  role_after(notice.event));
+  scripts_.submit(queue_name(notice.subject), notify_commands(notice, plan), plan.wait(), role_after(notice.event));
   messenger_.write_line(fifo_line(notice, plan));
   observer_.on_notice({notice.subject, reported(notice.event, plan), notice.priority}, instance);
   if (auto letter = mail(notice, plan)) messenger_.send(std::move(*letter));

@@ -26,6 +26,12 @@ struct Filler {
   }
 };
 
+/// A backup waits for more than three advert intervals, so the script of MASTER does not wait for that of BACKUP.
+void set_wait(NotifyPlan &plan, base::Duration advert_interval) {
+  constexpr base::Duration longest = std::chrono::seconds{3};
+  if (plan.scripts) plan.scripts->wait = std::min(3 * std::min(advert_interval, longest), longest);
+}
+
 bool can_send_mail(const parser::GlobalDefs &global) {
   return global.smtp_server && !global.notification_email.empty();
 }
@@ -80,15 +86,18 @@ NotifyPlan notify_plan(const parser::VrrpInstance &instance, const parser::Confi
   filler.set_all(instance.notify);
   if (instance.notify_deleted) filler.set(Event::deleted, instance.notify_deleted->command);
   filler.set(Event::master_rx_lower_priority, instance.notify_master_rx_lower_pri);
+  set_wait(plan, instance.advert_int.value());
   plan.reports_deleted = instance.notify_deleted.has_value();
   plan.notifies_priority = notifies_priority(instance, config);
   set_mail(plan, instance.smtp_alert, config.global);
   return plan;
 }
 
-NotifyPlan notify_plan(const parser::SyncGroup &group, const parser::Config &config, const CommandResolver &resolve) {
+NotifyPlan notify_plan(const parser::SyncGroup &group, base::Duration advert_interval, const parser::Config &config,
+                       const CommandResolver &resolve) {
   NotifyPlan plan;
   Filler{plan, resolve}.set_all(group.notify);
+  set_wait(plan, advert_interval);
   set_mail(plan, group.smtp_alert, config.global);
   return plan;
 }

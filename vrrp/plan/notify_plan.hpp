@@ -24,6 +24,8 @@ using CommandResolver =
 struct NotifyScriptsPlan {
   std::array<std::optional<base::Command>, event_count> by_event;
   std::optional<base::Command> any;
+  /// How long a script is waited for without the option --notify-wait.
+  base::Duration wait{};
 
   bool operator==(const NotifyScriptsPlan &) const = default;
 };
@@ -47,6 +49,7 @@ struct NotifyPlan {
   bool has_stop_script() const { return of(Event::stop) != nullptr || any() != nullptr; }
   /// Returns whether a script runs at a takeover.
   bool has_master_script() const { return of(Event::master) != nullptr || any() != nullptr; }
+  base::Duration wait() const { return scripts ? scripts->wait : base::Duration{}; }
   void set(Event event, std::optional<base::Command> command);
   void set_any(std::optional<base::Command> command);
   bool operator==(const NotifyPlan &) const = default;
@@ -54,6 +57,8 @@ struct NotifyPlan {
 
 NotifyPlan notify_plan(const parser::VrrpInstance &instance, const parser::Config &config,
                        const CommandResolver &resolve);
-NotifyPlan notify_plan(const parser::SyncGroup &group, const parser::Config &config, const CommandResolver &resolve);
+/// `advert_interval` is the shortest of the group's members.
+NotifyPlan notify_plan(const parser::SyncGroup &group, base::Duration advert_interval, const parser::Config &config,
+                       const CommandResolver &resolve);
 
 }  // namespace sempervivum::vrrp

@@ -130,7 +130,6 @@ class Planner {
     Plan plan;
     plan.static_resources = static_plans(config_, routes_);
     plan.has_notify_fifo = config_.global.notify_fifo.path || config_.global.vrrp_notify_fifo.path;
-    plan.late_script_time = late_script_time(config_);
     plan.repeats_states_at_reload = config_.global.fifo_write_vrrp_states_on_reload;
     for (const auto &instance : config_.instances) plan.instances.push_back(plan_instance(instance));
     for (const auto &group : config_.sync_groups) plan_group(group, plan);
@@ -268,8 +267,11 @@ class Planner {
   }
 
   void plan_group(const parser::SyncGroup &group, Plan &plan) {
-    GroupPlan planned{
-        .name = group.name, .members = membership_.members(group), .notify = notify_plan(group, config_, resolve_)};
+    GroupPlan planned{.name = group.name, .members = membership_.members(group)};
+    auto interval = base::Duration::max();
+    for (const auto member : planned.members)
+      interval = std::min<base::Duration>(interval, config_.instances[member].advert_int.value());
+    planned.notify = notify_plan(group, interval, config_, resolve_);
     if (!planned.members.empty()) plan.groups.push_back(std::move(planned));
   }
 

@@ -162,7 +162,7 @@ struct GroupPlan {
   /// Indices into the plan's instances, in the order of the group's list; an
   /// instance is in one group at most.
   std::vector<std::size_t> members;
-  NotifyPlan notify;
+  NotifyPlan notify{};
 
   bool operator==(const GroupPlan &) const = default;
 };
@@ -206,8 +206,6 @@ struct Plan {
   std::vector<std::string> remarks{};
   /// The value of the option --fast-failover, if it is given.
   std::optional<base::Duration> fast_failover{};
-  /// See late_script_time().
-  base::Duration late_script_time{0};
 
   bool operator==(const Plan &) const = default;
 };

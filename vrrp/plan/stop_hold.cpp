@@ -33,11 +33,6 @@ base::Duration stop_hold(const parser::VrrpInstance &instance, const parser::Con
                                     time_for_hold(config));
 }
 
-base::Duration late_script_time(const parser::Config &config) {
-  return std::clamp<base::Duration>(child_wait(config) - std::chrono::seconds{2}, stop_script_delay,
-                                    std::chrono::seconds{3});
-}
-
 base::Duration time_to_release(const parser::Config &config) {
   if (!has_time_to_hold(config)) return child_wait(config) / 2;
   base::Duration longest = default_stop_hold;

@@ -10,6 +10,7 @@ unit_tests += {'daemon': {
     'host/service_manager_test.cpp',
     'ipc/channel_test.cpp',
     'ipc/events_test.cpp',
+    'ipc/handover_scripts_test.cpp',
     'ipc/handover_snapshot_test.cpp',
     'ipc/side_process_test.cpp',
     'log/log_test.cpp',

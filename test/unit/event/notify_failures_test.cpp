@@ -39,7 +39,7 @@ struct FailuresFixture {
   void submit(const Texts &paths, Role role, const std::string &subject = "VI_1") {
     event::NotifyScripts::Commands commands;
     for (const auto &path : paths) commands.push_back({.path = path, .argv = {path}});
-    scripts.submit(subject, std::move(commands), {}, role);
+    scripts.submit(subject, std::move(commands), 1h, role);
   }
   void run(const std::string &path, Role role, base::RunResult result = {}) {
     submit({path}, role);
@@ -58,7 +58,7 @@ TEST_CASE("a notify script that fails is logged, and reported as an event and as
   fixture.run("/master", Role::active, result);
   CHECK(fixture.book.lines.size() == 1);
   CHECK(fixture.events == Texts{"VI_1: /master failed: " + cause});
-  CHECK(fixture.scripts.failures() == Texts{"notify script /master of VI_1 failed: " + cause});
+  CHECK(fixture.scripts.failures().texts() == Texts{"notify script /master of VI_1 failed: " + cause});
 }
 
 TEST_CASE("a notify failure is cleared only by a script for a later state of the same instance") {
@@ -70,20 +70,20 @@ TEST_CASE("a notify failure is cleared only by a script for a later state of the
   fixture.submit({"/master"}, Role::active, "VI_2");
   fixture.runner.end();
   fixture.submit({}, Role::inactive);
-  CHECK(fixture.scripts.failures().size() == 1);
+  CHECK(fixture.scripts.failures().texts().size() == 1);
   fixture.run("/fault", Role::inactive);
-  CHECK(fixture.scripts.failures().empty());
+  CHECK(fixture.scripts.failures().texts().empty());
 }
 
 TEST_CASE("a reload that removes a notify script clears its failure") {
   FailuresFixture fixture;
   fixture.run("/master", Role::active, status_3);
   fixture.scripts.on_reload();
-  CHECK(fixture.scripts.failures().size() == 1);
+  CHECK(fixture.scripts.failures().texts().size() == 1);
   fixture.removed = {"/master", "/deleted"};
   fixture.scripts.on_reload();
   fixture.run("/deleted", Role::inactive, status_3);
-  CHECK(fixture.scripts.failures().empty());
+  CHECK(fixture.scripts.failures().texts().empty());
   CHECK(fixture.book.has("(VI_1) notify script /deleted failed: exit status 3"));
 }
 
@@ -91,10 +91,10 @@ TEST_CASE("a notify script that is terminated after its state has ended does not
   FailuresFixture fixture;
   fixture.submit({"/master"}, Role::active);
   SECTION("a later state") { fixture.submit({}, Role::inactive); }
-  SECTION("the end of the process") { fixture.scripts.limit_waits(1h, 1h); }
+  SECTION("the end of the process") { fixture.scripts.on_stop(); }
   fixture.runner.end(GENERATE(base::RunResult{Kind::signalled, SIGTERM}, base::RunResult{Kind::exited, 128 + SIGTERM}));
   CHECK(fixture.book.lines.empty());
-  CHECK(fixture.scripts.failures().empty());
+  CHECK(fixture.scripts.failures().texts().empty());
 }
 
 TEST_CASE("a script that fails after a later state's script has succeeded is only logged") {
@@ -112,16 +112,53 @@ TEST_CASE("a script that fails at every advert is logged once, and its own succe
   for (int advert = 0; advert < 100; ++advert) fixture.run("/lower", Role::stays_active, status_3);
   CHECK(fixture.book.lines.size() == 1);
   CHECK(fixture.events.size() == 1);
-  CHECK(fixture.scripts.failures().size() == 1);
+  CHECK(fixture.scripts.failures().texts().size() == 1);
   fixture.run("/lower", Role::stays_active);
-  CHECK(fixture.scripts.failures().empty());
+  CHECK(fixture.scripts.failures().texts().empty());
 }
 
 TEST_CASE("a script that waits for resources has not failed") {
   FailuresFixture fixture;
   fixture.run("/master", Role::active, {Kind::not_started, EMFILE});
   CHECK(fixture.events.empty());
-  CHECK(fixture.scripts.failures().empty());
+  CHECK(fixture.scripts.failures().texts().empty());
+}
+
+TEST_CASE("a script that ends after a later state's has started is a problem until the next change of state") {
+  FailuresFixture fixture{{.wait = 0s}};
+  fixture.submit({"/backup"}, Role::inactive);
+  fixture.submit({"/master"}, Role::active);
+  CHECK(fixture.scripts.failures().overtaken().empty());
+  fixture.runner.end();
+  fixture.runner.end();
+  fixture.run("/lower", Role::stays_active);
+  REQUIRE(fixture.scripts.failures().overtaken().size() == 1);
+  CHECK_THAT(fixture.scripts.failures().overtaken()[0],
+             Catch::Matchers::StartsWith("notify script /backup of VI_1 ended after the script of a later state"));
+  CHECK(fixture.scripts.failures().overtaken()[0].find("--notify-wait=") != std::string::npos);
+  CHECK(fixture.book.lines.size() == 1);
+  CHECK(fixture.runner.started == Texts{"/backup", "/master", "/lower"});
+  SECTION("a change of state, also one without a script") { fixture.submit({}, Role::inactive); }
+  SECTION("a reload that removes the script") {
+    fixture.removed = {"/backup"};
+    fixture.scripts.on_reload();
+  }
+  CHECK(fixture.scripts.failures().overtaken().empty());
+}
+
+TEST_CASE("a script is not overtaken if a signal ends it, or if no script of a later state has started") {
+  FailuresFixture fixture{{.wait = 0s}};
+  fixture.submit({"/master"}, Role::active);
+  base::RunResult result;
+  SECTION("a signal") {
+    fixture.submit({"/backup"}, Role::inactive);
+    result = {Kind::signalled, SIGTERM};
+  }
+  SECTION("a state without a script") { fixture.submit({}, Role::inactive); }
+  SECTION("a script of the same state") { fixture.submit({"/lower"}, Role::stays_active); }
+  fixture.runner.end(result);
+  CHECK(fixture.scripts.failures().overtaken().empty());
+  CHECK(fixture.book.lines.empty());
 }
 
 }  // namespace notify_failures_test

@@ -10,6 +10,7 @@ namespace notify_scripts_test {
 using namespace sempervivum;
 using Started = std::vector<std::string>;
 using namespace std::chrono_literals;
+using Role = event::NotifyScripts::Role;
 
 namespace {
 
@@ -23,8 +24,24 @@ struct ScriptsFixture {
   test::LogBook book{};
   event::NotifyScripts notify_scripts{io, runner, timers, base::Log{book}, limits};
 
-  void submit(const std::string &subject, const std::string &path) { notify_scripts.submit(subject, {command(path)}); }
+  void submit(const std::string &subject, const std::string &path) { submit(subject, path, Role::inactive); }
+  void submit(const std::string &subject, const std::string &path, Role role) {
+    notify_scripts.submit(subject, {command(path)}, 1h, role);
+  }
+  bool idle() const { return notify_scripts.unfinished().empty(); }
 };
+
+/// Returns an event of VI_1 that has happened, and has started, so long ago.
+event::NotifyEvent past_event(const std::string &path, base::Duration happened, std::optional<base::Duration> started) {
+  const auto now = base::Clock::now();
+  event::NotifyEvent event{.subject = "VI_1", .scripts = {{command(path)}}, .default_wait = 30s};
+  event.happened = now - happened;
+  if (started) {
+    event.started = now - *started;
+    event.scripts.front().pid = 77;
+  }
+  return event;
+}
 
 }  // namespace
 
@@ -37,7 +54,7 @@ TEST_CASE("scripts of one instance run one after the other, in order") {
   fixture.runner.end({base::RunResult::Kind::exited, 1});
   fixture.runner.end({base::RunResult::Kind::signalled, 9});
   CHECK(fixture.runner.started.back() == "/fault");
-  CHECK(fixture.notify_scripts.idle());
+  CHECK(fixture.idle());
 }
 
 TEST_CASE("instances do not wait for each other") {
@@ -47,26 +64,14 @@ TEST_CASE("instances do not wait for each other") {
   CHECK(fixture.runner.running() == 2);
 }
 
-TEST_CASE("idle is reported once the last script has ended") {
-  ScriptsFixture fixture;
-  int told = 0;
-  fixture.notify_scripts.when_idle([&] { ++told; });
-  fixture.submit("VI_1", "/a");
-  fixture.submit("VI_1", "/b");
-  fixture.runner.end();
-  CHECK(told == 0);
-  fixture.runner.end();
-  CHECK(told == 1);
-}
-
 TEST_CASE("a result that arrives after the notifier is destroyed is discarded") {
   test::FakeRunner runner;
   {
     boost::asio::io_context io;
     event::Timers timers{io};
     event::NotifyScripts notify_scripts{io, runner, timers, base::Log{}};
-    notify_scripts.submit("VI_1", {command("/a")});
-    notify_scripts.submit("VI_1", {command("/b")});
+    notify_scripts.submit("VI_1", {command("/a")}, 1h);
+    notify_scripts.submit("VI_1", {command("/b")}, 1h);
   }
   runner.end();
   CHECK(runner.started == Started{"/a"});
@@ -84,7 +89,7 @@ TEST_CASE("a script that cannot be started is reported and the next one runs") {
 
 TEST_CASE("the scripts of one event start together, and the next event waits for all of them") {
   ScriptsFixture fixture;
-  fixture.notify_scripts.submit("VI_1", {command("/master"), command("/any")});
+  fixture.notify_scripts.submit("VI_1", {command("/master"), command("/any")}, 1h);
   fixture.submit("VI_1", "/backup");
   fixture.runner.end();
   CHECK(fixture.runner.started == Started{"/master", "/any"});
@@ -92,23 +97,23 @@ TEST_CASE("the scripts of one event start together, and the next event waits for
   CHECK(fixture.runner.started == Started{"/master", "/any", "/backup"});
 }
 
-TEST_CASE("when many events are queued the oldest are skipped, but never the last") {
-  ScriptsFixture fixture;
-  const auto events = fixture.limits.max_waiting + 10;
-  for (std::size_t event = 0; event <= events; ++event) fixture.submit("VI_1", "/" + std::to_string(event));
+TEST_CASE("a flood of events builds no backlog, and its last event runs") {
+  ScriptsFixture fixture{{.skipped_after = 1h}};
+  fixture.submit("VI_1", "/master", Role::active);
+  for (int advert = 0; advert < 1000; ++advert) fixture.submit("VI_1", "/lower", Role::stays_active);
+  fixture.submit("VI_1", "/backup");
+  CHECK(fixture.notify_scripts.unfinished().size() < 70);
+  CHECK(fixture.book.count("(VI_1) notify script /lower is skipped: its state has ended while it waited") < 20);
   while (fixture.runner.running() > 0) fixture.runner.end();
-  CHECK(fixture.runner.started.size() == fixture.limits.max_waiting + 1);
-  CHECK(fixture.runner.started[1] == "/11");
-  CHECK(fixture.runner.started.back() == "/" + std::to_string(events));
-  CHECK(fixture.book.lines.size() == 1);
+  CHECK(fixture.runner.started.back() == "/backup");
 }
 
 TEST_CASE("a queued event is skipped if it belongs to a former master state or a later event repeats it") {
   using enum event::NotifyScripts::Role;
   const bool has_waited = GENERATE(false, true);
-  ScriptsFixture fixture{{.outdated_after = has_waited ? 0h : 1h}};
+  ScriptsFixture fixture{{.skipped_after = has_waited ? 0h : 1h}};
   const auto submit = [&fixture](event::NotifyScripts::Commands commands, event::NotifyScripts::Role role) {
-    fixture.notify_scripts.submit("VI_1", std::move(commands), {}, role);
+    fixture.notify_scripts.submit("VI_1", std::move(commands), 1h, role);
   };
   submit({command("/slow")}, inactive);
   for (int flap = 0; flap < 2; ++flap) {
@@ -121,64 +126,65 @@ TEST_CASE("a queued event is skipped if it belongs to a former master state or a
   CHECK(fixture.runner.started == (has_waited
                                        ? Started{"/slow", "/backup"}
                                        : Started{"/slow", "/master", "/backup", "/master", "/backup", "/master"}));
-  CHECK(fixture.book.lines.size() == (has_waited ? 4 : 0));
-  CHECK(fixture.notify_scripts.idle());
+  CHECK(fixture.book.has("(VI_1) notify script /master is skipped: its state has ended while it waited") == has_waited);
+  CHECK(fixture.idle());
 }
 
 TEST_CASE("the script of BACKUP runs even if the subject has become master while it waited") {
   using enum event::NotifyScripts::Role;
-  ScriptsFixture fixture{{.outdated_after = 0h}};
-  fixture.notify_scripts.submit("VI_1", {command("/fault")}, {}, inactive);
-  fixture.notify_scripts.submit("VI_1", {command("/backup")}, {}, inactive);
+  ScriptsFixture fixture{{.skipped_after = 0h}};
+  fixture.submit("VI_1", "/fault");
+  fixture.submit("VI_1", "/backup");
   fixture.notify_scripts.submit("VI_1", {}, {}, active);
   fixture.runner.end();
   CHECK(fixture.runner.started == Started{"/fault", "/backup"});
 }
 
-TEST_CASE(
-    "of the queued scripts, a handover starts only those of the current state, and a stop skips those of MASTER") {
-  using enum event::NotifyScripts::Role;
-  ScriptsFixture fixture{{.outdated_after = 0h}};
-  for (const auto *subject : {"backup", "master", "master without a script"}) {
-    fixture.notify_scripts.submit(subject, {command("/slow")}, {}, active);
-    fixture.notify_scripts.submit(subject, {command("/fault")}, {}, inactive);
-    fixture.notify_scripts.submit(subject, {command("/backup")}, {}, inactive);
-  }
-  for (const auto *path : {"/master", "/lower_priority", "/lower_priority"})
-    fixture.notify_scripts.submit("master", {command(path)}, {}, active);
-  fixture.notify_scripts.submit("master without a script", {}, {}, active);
-  fixture.runner.started.clear();
-  SECTION("handover") {
-    fixture.notify_scripts.start_waiting_detached();
-    CHECK(fixture.runner.started == Started{"/backup", "/master", "/lower_priority"});
-  }
-  SECTION("stop") {
-    fixture.notify_scripts.limit_waits(1h, 1h);
-    while (fixture.runner.running() > 0) fixture.runner.end();
-    CHECK(fixture.runner.started == Started{"/backup"});
-    CHECK(fixture.notify_scripts.idle());
-  }
+TEST_CASE("a later event waits for a script until its time is over, counted from its start") {
+  ScriptsFixture fixture;
+  fixture.notify_scripts.submit("VI_1", {command("/stays")}, 200ms);
+  const auto started = fixture.notify_scripts.unfinished().at(0).started.value();
+  fixture.submit("VI_1", "/later");
+  while (fixture.runner.running() < 2) REQUIRE(fixture.io.run_one_for(10s) == 1);
+  CHECK(fixture.notify_scripts.unfinished().at(1).started.value() >= started + 200ms);
+  CHECK(fixture.runner.started == Started{"/stays", "/later"});
 }
 
-TEST_CASE("a later event waits for a long-running script only until the timeout") {
-  ScriptsFixture fixture{{.max_wait = 1ms}};
-  fixture.submit("VI_1", "/stays");
+TEST_CASE("a script that has run for its whole time delays nothing, and the option replaces that time") {
+  const auto wait = GENERATE(std::optional<base::Duration>{}, std::optional<base::Duration>{60s});
+  ScriptsFixture fixture{{.wait = wait}};
+  fixture.notify_scripts.inherit({past_event("/stays", 31s, 31s)});
   fixture.submit("VI_1", "/later");
-  CHECK(fixture.runner.started == Started{"/stays"});
-  fixture.io.run();
-  CHECK(fixture.runner.started == Started{"/stays", "/later"});
-  CHECK(fixture.book.lines.size() == 1);
+  CHECK(fixture.runner.started == (wait ? Started{} : Started{"/later"}));
 }
 
-TEST_CASE("a script that has run for the whole timeout delays nothing") {
-  ScriptsFixture fixture{{.max_wait = 1ms}};
-  fixture.submit("VI_1", "/stays");
-  fixture.io.run();
-  CHECK_FALSE(fixture.notify_scripts.idle());
-  CHECK(fixture.notify_scripts.busy_until(base::Instant::max()) <= base::Clock::now());
-  fixture.submit("VI_1", "/later");
-  CHECK(fixture.runner.started == Started{"/stays", "/later"});
+TEST_CASE("without a wait all scripts start at once") {
+  ScriptsFixture fixture{{.wait = 0s}};
+  for (const auto *path : {"/master", "/backup", "/master"}) fixture.submit("VI_1", path);
+  CHECK(fixture.runner.started == Started{"/master", "/backup", "/master"});
   CHECK(fixture.book.lines.empty());
+}
+
+TEST_CASE("a script that had to wait keeps its lead over the next event, up to a third of the wait") {
+  const auto is_waited_for = [](base::Duration happened, base::Duration started) {
+    ScriptsFixture fixture;
+    fixture.notify_scripts.inherit({past_event("/backup", happened, started)});
+    fixture.submit("VI_1", "/master");
+    return fixture.runner.started.empty();
+  };
+  CHECK_FALSE(is_waited_for(35s, 35s));
+  CHECK(is_waited_for(38s, 35s));
+  CHECK_FALSE(is_waited_for(60s, 41s));
+}
+
+TEST_CASE("a script keeps --fast-failover from acting for a minute, whatever the wait") {
+  ScriptsFixture fixture{{.wait = 0s}};
+  fixture.submit("VI_1", "/stays");
+  const auto started = fixture.notify_scripts.unfinished().at(0).started.value();
+  CHECK(fixture.notify_scripts.busy_until(started + 50s) == started + 50s);
+  CHECK(fixture.notify_scripts.busy_until(started + 70s) == started + 60s);
+  fixture.runner.end();
+  CHECK(fixture.notify_scripts.busy_until(started + 50s) <= base::Clock::now());
 }
 
 TEST_CASE("an event that has waited for ten seconds is reported") {
@@ -191,38 +197,56 @@ TEST_CASE("an event that has waited for ten seconds is reported") {
              Catch::Matchers::StartsWith("notify script /later of VI_1 waits for /stays"));
 }
 
-TEST_CASE("when the process is about to exit, all queued events start in order") {
+TEST_CASE("the exit waits for the queued scripts and the last one, but not for a script whose time is over") {
   ScriptsFixture fixture;
-  for (const auto *path : {"/master", "/backup", "/stop"}) fixture.submit("VI_1", path);
-  fixture.notify_scripts.limit_waits(1ms, 1h);
-  while (fixture.runner.running() < 3) REQUIRE(fixture.io.run_one_for(10s) == 1);
-  CHECK(fixture.runner.started == Started{"/master", "/backup", "/stop"});
-}
-
-TEST_CASE("when the process is about to exit, the stop script waits for a script that was itself delayed") {
-  ScriptsFixture fixture;
-  fixture.submit("VI_1", "/master");
-  fixture.notify_scripts.submit("VI_1", {command("/backup")}, event::NotifyScripts::AtExit::awaited_if_late);
+  auto lasting = past_event("/lasts", 1h, 1h);
+  lasting.subject = "VI_2";
+  fixture.submit("VI_1", "/backup");
   fixture.submit("VI_1", "/stop");
-  fixture.notify_scripts.limit_waits(1ms, 1h);
-  while (fixture.runner.running() < 2) REQUIRE(fixture.io.run_one_for(10s) == 1);
-  fixture.io.poll();
-  CHECK(fixture.runner.started == Started{"/master", "/backup"});
-  CHECK(fixture.notify_scripts.awaits_late_script(base::Clock::now()));
-  CHECK_FALSE(fixture.notify_scripts.awaits_late_script(base::Clock::now() + 2h));
+  bool is_settled = false;
+  fixture.notify_scripts.when_settled([&] { is_settled = true; });
   fixture.runner.end();
+  CHECK_FALSE(is_settled);
+  CHECK(fixture.notify_scripts.is_script_awaited(base::Clock::now()));
+  fixture.notify_scripts.inherit({lasting});
   fixture.runner.end();
-  CHECK(fixture.runner.started.back() == "/stop");
+  CHECK(is_settled);
+  CHECK_FALSE(fixture.notify_scripts.is_script_awaited(base::Clock::now()));
 }
 
-TEST_CASE("at shutdown each queued script is started once") {
+TEST_CASE("without a wait the exit still gives a script its least time") {
+  ScriptsFixture fixture{{.wait = 0s, .min_wait_at_exit = 100ms}};
+  const auto before = base::Clock::now();
+  fixture.submit("VI_1", "/stop");
+  bool is_settled = false;
+  fixture.notify_scripts.when_settled([&] { is_settled = true; });
+  while (!is_settled) REQUIRE(fixture.io.run_one_for(10s) == 1);
+  CHECK(base::Clock::now() >= before + 100ms);
+}
+
+TEST_CASE("a successor waits for the scripts of its predecessor, and runs those that waited") {
+  ScriptsFixture predecessor;
+  predecessor.submit("VI_1", "/fault");
+  predecessor.submit("VI_1", "/backup");
+  ScriptsFixture successor;
+  successor.notify_scripts.inherit(predecessor.notify_scripts.unfinished());
+  successor.submit("VI_1", "/master", Role::active);
+  CHECK(successor.runner.adopted == std::vector<pid_t>{1});
+  CHECK(successor.runner.started.empty());
+  while (successor.runner.running() > 0) successor.runner.end();
+  CHECK(successor.runner.started == Started{"/backup", "/master"});
+  CHECK(successor.book.lines.empty());
+}
+
+TEST_CASE("for a successor that cannot inherit them, the waiting scripts start at once, each once") {
   ScriptsFixture fixture;
-  fixture.notify_scripts.submit("server", {command("/up"), command("/any")});
-  fixture.submit("server", "/down");
-  fixture.notify_scripts.start_waiting_detached();
-  CHECK(fixture.runner.running() == 3);
+  fixture.submit("VI_1", "/postponed");
+  fixture.runner.end({base::RunResult::Kind::not_started, EAGAIN});
+  fixture.submit("VI_1", "/later");
+  for (const auto *path : {"/up", "/down"}) fixture.submit("server", path);
+  fixture.notify_scripts.end_waits();
   while (fixture.runner.running() > 0) fixture.runner.end();
-  CHECK(fixture.runner.started == Started{"/up", "/any", "/down"});
+  CHECK(fixture.runner.started == Started{"/postponed", "/up", "/postponed", "/later", "/down"});
 }
 
 TEST_CASE("a script that lacks resources is tried again before the later ones, and logged once") {
@@ -238,20 +262,9 @@ TEST_CASE("a script that lacks resources is tried again before the later ones, a
   fixture.runner.end();
   fixture.runner.end({base::RunResult::Kind::exited, 127});
   CHECK(fixture.runner.started == Started{"/master", "/master", "/master", "/fault"});
-  CHECK(fixture.notify_scripts.idle());
+  CHECK(fixture.idle());
   CHECK(fixture.book.lines == Started{"(VI_1) cannot run notify script /master for now: Too many open files",
                                       "(VI_1) notify script /fault failed: exit status 127"});
-}
-
-TEST_CASE("closing the queue also starts the scripts that lacked resources") {
-  ScriptsFixture fixture;
-  fixture.submit("VI_1", "/postponed");
-  fixture.submit("VI_2", "/starting");
-  fixture.runner.end({base::RunResult::Kind::not_started, EAGAIN});
-  fixture.notify_scripts.close();
-  fixture.runner.end({base::RunResult::Kind::not_started, EAGAIN});
-  fixture.submit("VI_1", "/stop");
-  CHECK(fixture.runner.started == Started{"/postponed", "/starting", "/postponed", "/starting", "/stop"});
 }
 
 }  // namespace notify_scripts_test

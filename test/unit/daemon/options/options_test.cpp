@@ -94,6 +94,8 @@ TEST_CASE("all invalid options are reported with keepalived's messages") {
       {{"--signum=FOO"}, {"Unknown sigfunc FOO"}},
       {{"--check=xml"}, {"Unknown style --check=xml"}},
       {{"--fast-failover=11"}, {"--fast-failover takes a number of seconds from 0 to 10, not '11'"}},
+      {{"--notify-wait=3s"}, {"--notify-wait takes a number of seconds from 0 to 600, not '3s'"}},
+      {{"--notify-wait"}, {"Missing parameter for option --notify-wait"}},
       {{"-T"}, {"--genhash has to be the first option"}},
   };
   for (const auto &wrong : cases) {

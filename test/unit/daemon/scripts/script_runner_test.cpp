@@ -229,17 +229,23 @@ TEST_CASE("a script that fails to load during a shortage counts as not started")
   CHECK(result->lacked_resources());
 }
 
-TEST_CASE("a detached script starts after a resource shortage, even if the event loop has ended") {
-  const test::TemporaryDirectory directory;
-  const auto mark = directory.path("mark");
+TEST_CASE("the end of a script that another process has started is noticed, also without a pidfd") {
+  Loop predecessor;
+  pid_t script = 0;
+  predecessor.runner.run_tied(shell("exec sleep 600"), [&script](pid_t pid) { script = pid; }, {});
+  predecessor.wait_until([&script] { return script != 0; });
+  Loop loop;
+  bool has_ended = false;
   {
-    Loop loop;
-    const test::WithoutDescriptors shortage;
-    loop.runner.run_detached(shell(": > " + mark));
-    loop.io.run_for(100ms);
+    std::optional<test::WithoutDescriptors> shortage;
+    if (GENERATE(false, true)) shortage.emplace();
+    loop.runner.adopt(script, [&has_ended] { has_ended = true; });
   }
-  while (wait(nullptr) > 0) continue;
-  CHECK(std::filesystem::exists(mark));
+  loop.io.poll();
+  CHECK_FALSE(has_ended);
+  kill(script, SIGKILL);
+  predecessor.wait_until([&predecessor] { return predecessor.runner.running() == 0; });
+  loop.wait_until([&has_ended] { return has_ended; });
 }
 
 }  // namespace script_runner_test

@@ -149,4 +149,17 @@ TEST_CASE("addresses that do not fit an advert become excluded ones") {
   CHECK(plan.remarks.size() == (room < 120 ? 1 : 0));
 }
 
+TEST_CASE("notify scripts are waited for during three advert intervals, and for three seconds at most") {
+  const auto instance = [](const std::string &name, const std::string &vrid, const std::string &interval) {
+    return "vrrp_instance " + name + " {\n version 3\n interface eth0\n virtual_router_id " + vrid + "\n advert_int " +
+           interval + "\n notify /bin/true\n virtual_ipaddress {\n 192.0.2." + vrid + "/24\n }\n}\n";
+  };
+  const auto loaded = parse::text(instance("SLOW", "1", "5") + instance("QUICK", "2", "0.2") +
+                                  "vrrp_sync_group G {\n group {\n SLOW\n QUICK\n }\n notify /bin/true\n}\n");
+  const auto plan = make_plan(loaded.config, [](const auto &, const auto &) { return test::command("/bin/true"); });
+  CHECK(plan.instances.at(0).notify.wait() == 3s);
+  CHECK(plan.instances.at(1).notify.wait() == 600ms);
+  CHECK(plan.groups.at(0).notify.wait() == 600ms);
+}
+
 }  // namespace plan_settings_test

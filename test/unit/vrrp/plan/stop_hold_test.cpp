@@ -25,13 +25,6 @@ TEST_CASE("the hold of a stopped master covers the skew time of any backup") {
   CHECK(hold("version 3\n advert_int 3") == 3050ms);
 }
 
-TEST_CASE("the stop scripts start before the parent would kill the process") {
-  const auto time = [](const std::string &root) { return vrrp::late_script_time(parse::text(root).config); };
-  CHECK(time("") == 3s);
-  CHECK(time("child_wait_time 3\n") == 1s);
-  CHECK(time("child_wait_time 1\n") == 500ms);
-}
-
 TEST_CASE("the hold ends before the parent would kill the process") {
   CHECK(hold("version 3\n advert_int 10") == 3950ms);
   CHECK(hold("version 3\n advert_int 10", "child_wait_time 20") == 10050ms);
