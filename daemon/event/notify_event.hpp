@@ -37,6 +37,8 @@ struct NotifyScript {
 struct NotifyEvent {
   /// An instance, a sync group, a real or a virtual server.
   std::string subject;
+  /// The subject whose queue it is in: its sync group, or else itself.
+  std::string queue{};
   /// The scripts that have not ended.
   std::vector<NotifyScript> scripts{};
   NotifyOccasion occasion{};

@@ -24,6 +24,7 @@ constexpr std::size_t long_notify_queue = 64;
 const std::string &first_path(const NotifyEvent &event) { return event.scripts.front().command.path; }
 
 bool outdates(const NotifyEvent &later, const NotifyEvent &event) {
+  if (later.subject != event.subject) return false;
   if (later.is_of_master != event.is_of_master) return event.is_of_master;
   return std::ranges::equal(later.scripts, event.scripts, {}, &NotifyScript::command, &NotifyScript::command);
 }
@@ -35,11 +36,11 @@ base::Duration longest_lead(base::Duration wait) { return wait + wait / 3; }
 
 }  // namespace
 
-/// The events of one subject.
+/// The events of one subject, or of a sync group and its members.
 class NotifyScripts::Queue {
  public:
-  Queue(std::string name, Timers &timers, Alarm::Callback on_timeout)
-      : subject{std::move(name)}, wait_timer{timers, std::move(on_timeout)} {}
+  Queue(std::string its_name, Timers &timers, Alarm::Callback on_timeout)
+      : name{std::move(its_name)}, wait_timer{timers, std::move(on_timeout)} {}
 
   bool has_postponed() const {
     const auto has_one = [](const NotifyEvent &event) {
@@ -57,7 +58,7 @@ class NotifyScripts::Queue {
     return std::pair{event, std::ranges::find(event->scripts, run, &NotifyScript::run)};
   }
 
-  std::string subject;
+  std::string name;
   /// The events with a script that runs, or that waits for resources.
   std::vector<NotifyEvent> started;
   std::deque<NotifyEvent> waiting;
@@ -75,25 +76,28 @@ NotifyScripts::NotifyScripts(boost::asio::io_context &io, base::ScriptRunner &ru
 
 NotifyScripts::~NotifyScripts() = default;
 
-NotifyScripts::Queue &NotifyScripts::queue_of(const std::string &subject) {
-  auto &queue = queues_[subject];
-  if (!queue) queue = std::make_unique<Queue>(subject, timers_, [this, &queue](auto now) { advance(*queue, now); });
+NotifyScripts::Queue &NotifyScripts::queue_of(const std::string &name) {
+  auto &queue = queues_[name];
+  if (!queue) queue = std::make_unique<Queue>(name, timers_, [this, &queue](auto now) { advance(*queue, now); });
   return *queue;
 }
 
 // The order of the events.
 
-void NotifyScripts::submit(const std::string &subject, Commands commands, base::Duration default_wait, Role role) {
+void NotifyScripts::submit(const std::string &subject, Commands commands, base::Duration default_wait, Role role,
+                           const std::string &group) {
   const auto occasion = failures_.on_event(subject, role == Role::stays_active, !commands.empty());
-  if (commands.empty() && !queues_.contains(subject)) return;
+  const auto &queue_name = group.empty() ? subject : group;
+  if (commands.empty() && !queues_.contains(queue_name)) return;
   const auto now = base::Clock::now();
   NotifyEvent event{.subject = subject,
+                    .queue = queue_name,
                     .occasion = occasion,
                     .is_of_master = role != Role::inactive,
                     .default_wait = default_wait,
                     .happened = now};
   for (auto &command : commands) event.scripts.push_back({std::move(command)});
-  auto &queue = queue_of(subject);
+  auto &queue = queue_of(queue_name);
   for (auto &earlier : queue.waiting) earlier.is_outdated = earlier.is_outdated || outdates(event, earlier);
   if (event.scripts.empty()) return;
   queue.waiting.push_back(std::move(event));
@@ -104,10 +108,12 @@ void NotifyScripts::submit(const std::string &subject, Commands commands, base::
 /// Returns when the first waiting event stops waiting for the scripts that run.
 base::Instant NotifyScripts::start_time(const Queue &queue) const {
   auto time = base::Instant::min();
+  const auto &next = queue.waiting.front();
   for (const auto &event : queue.started) {
     const auto wait = wait_of(event);
-    const auto lead = queue.waiting.front().happened - event.happened;
-    time = std::max(time, event.started.value() + std::clamp(lead, wait, longest_lead(wait)));
+    const auto shortest = event.subject == next.subject ? wait : base::Duration::zero();
+    const auto lead = std::clamp(next.happened - event.happened, shortest, longest_lead(wait));
+    time = std::max(time, event.started.value() + lead);
   }
   return time;
 }
@@ -120,7 +126,7 @@ void NotifyScripts::advance(Queue &queue, base::Instant now) {
     queue.wait_timer.cancel();
   else
     queue.wait_timer.arm(start_time(queue));
-  if (queue.waiting.empty() && queue.started.empty()) queues_.erase(queues_.find(queue.subject));
+  if (queue.waiting.empty() && queue.started.empty()) queues_.erase(queues_.find(queue.name));
   finish_if_settled(now);
 }
 
@@ -132,24 +138,26 @@ void NotifyScripts::skip_outdated(Queue &queue, base::Instant now) const {
   std::set<std::string> logged;
   for (const auto &event : queue.waiting)
     if (is_skipped(event) && logged.insert(first_path(event)).second)
-      log_.info("({}) notify script {} is skipped: its state has ended while it waited", queue.subject,
+      log_.info("({}) notify script {} is skipped: its state has ended while it waited", event.subject,
                 first_path(event));
   std::erase_if(queue.waiting, is_skipped);
 }
 
 void NotifyScripts::log_wait(const Queue &queue, base::Instant now) const {
   if (start_time(queue) <= now || now - queue.started.back().started.value() < slow_notify_script) return;
-  log_.info("({}) notify script {} waits for {}, for {:.1f} s at most", queue.subject,
+  log_.info("({}) notify script {} waits for {}, for {:.1f} s at most", queue.waiting.front().subject,
             first_path(queue.waiting.front()), first_path(queue.started.back()),
             base::in_seconds(start_time(queue) - now));
 }
 
 /// The scripts that still run are not ended, because they may be meant to keep running.
 void NotifyScripts::start_next(Queue &queue, base::Instant now) {
-  if (const auto due = start_time(queue); due > queue.waiting.front().happened)
-    log_.info("({}) notify script {} has run for {:.1f} s: the scripts of the next event start beside it",
-              queue.subject, first_path(queue.started.back()),
-              base::in_seconds(now - queue.started.back().started.value()));
+  const auto &next = queue.waiting.front();
+  for (const auto &earlier : queue.started)
+    if (const auto started = earlier.started.value();
+        earlier.subject == next.subject && started + wait_of(earlier) > next.happened)
+      log_.info("({}) notify script {} has run for {:.1f} s: the scripts of the next event start beside it",
+                earlier.subject, first_path(earlier), base::in_seconds(now - started));
   auto &event = queue.started.emplace_back(std::move(queue.waiting.front()));
   queue.waiting.pop_front();
   event.started = now;
@@ -162,37 +170,38 @@ void NotifyScripts::start_next(Queue &queue, base::Instant now) {
 void NotifyScripts::start(const NotifyEvent &event, NotifyScript &script) {
   script.run = ++runs_;
   script.is_postponed = false;
-  const auto on_pid = [this, subject = event.subject, run = script.run](pid_t pid) {
-    queues_.at(subject)->find(run).second->pid = pid;
+  const auto on_pid = [this, queue = event.queue, run = script.run](pid_t pid) {
+    queues_.at(queue)->find(run).second->pid = pid;
   };
-  const auto on_result = [this, subject = event.subject, run = script.run](const base::RunResult &result) {
-    on_end(subject, run, result);
+  const auto on_result = [this, queue = event.queue, run = script.run](const base::RunResult &result) {
+    on_end(queue, run, result);
   };
   runner_.run_tied(script.command, lifeline_.guard(on_pid), lifeline_.guard(on_result));
 }
 
 /// `result` is empty for a script that the predecessor has started.
-void NotifyScripts::on_end(const std::string &subject, std::size_t run, const std::optional<base::RunResult> &result) {
-  auto &queue = *queues_.at(subject);
+void NotifyScripts::on_end(const std::string &queue_name, std::size_t run,
+                           const std::optional<base::RunResult> &result) {
+  auto &queue = *queues_.at(queue_name);
   const auto [event, script] = queue.find(run);
-  if (result && result->lacked_resources()) return postpone(queue, *script, result->code);
+  if (result && result->lacked_resources()) return postpone(queue, *event, *script, result->code);
   if (script->shortage != 0 && postponed_.empty()) retry_.reset();
   const auto now = base::Clock::now();
   const auto started = event->started.value();
   busy_until_ = std::max(busy_until_, std::min(now, started + lasting_notify_script));
-  if (result) failures_.on_result(subject, event->occasion, script->command, *result);
+  if (result) failures_.on_result(event->subject, event->occasion, script->command, *result);
   if (!result || has_run_to_its_end(*result))
-    failures_.on_completion(subject, event->occasion, script->command, now - started);
+    failures_.on_completion(event->subject, event->occasion, script->command, now - started);
   event->scripts.erase(script);
   if (event->scripts.empty()) queue.started.erase(event);
   advance(queue, now);
 }
 
-void NotifyScripts::postpone(const Queue &queue, NotifyScript &script, int error) {
+void NotifyScripts::postpone(const Queue &queue, const NotifyEvent &event, NotifyScript &script, int error) {
   if (std::exchange(script.shortage, error) == 0)
-    log_.warning("({}) cannot run notify script {} for now: {}", queue.subject, script.command.path,
+    log_.warning("({}) cannot run notify script {} for now: {}", event.subject, script.command.path,
                  base::errno_text(error));
-  if (!queue.has_postponed()) postponed_.push_back(queue.subject);
+  if (!queue.has_postponed()) postponed_.push_back(queue.name);
   script.is_postponed = true;
   script.pid = 0;
   retry_.schedule();
@@ -200,8 +209,8 @@ void NotifyScripts::postpone(const Queue &queue, NotifyScript &script, int error
 
 void NotifyScripts::run_postponed() {
   const auto now = base::Clock::now();
-  for (const auto &subject : std::exchange(postponed_, {})) {
-    auto &queue = *queues_.at(subject);
+  for (const auto &name : std::exchange(postponed_, {})) {
+    auto &queue = *queues_.at(name);
     for (auto &event : queue.started)
       for (auto &script : event.scripts) {
         if (!script.is_postponed) continue;
@@ -221,7 +230,7 @@ void NotifyScripts::when_settled(std::function<void()> done) {
 
 void NotifyScripts::finish_if_settled(base::Instant now) {
   if (!on_settled_) return;
-  for (const auto &[subject, queue] : queues_) {
+  for (const auto &[name, queue] : queues_) {
     if (!queue->waiting.empty() || queue->has_postponed()) return;
     for (const auto &event : queue->started) {
       const auto end = event.started.value() + std::max(wait_of(event), limits_.min_wait_at_exit);
@@ -245,7 +254,7 @@ bool NotifyScripts::is_script_awaited(base::Instant now) const {
 
 std::vector<NotifyEvent> NotifyScripts::unfinished() const {
   std::vector<NotifyEvent> events;
-  for (const auto &[subject, queue] : queues_) {
+  for (const auto &[name, queue] : queues_) {
     events.insert(events.end(), queue->started.begin(), queue->started.end());
     events.insert(events.end(), queue->waiting.begin(), queue->waiting.end());
   }
@@ -253,10 +262,10 @@ std::vector<NotifyEvent> NotifyScripts::unfinished() const {
 }
 
 void NotifyScripts::inherit(std::vector<NotifyEvent> events) {
-  std::set<std::string> subjects;
+  std::set<std::string> names;
   for (auto &event : events) {
-    subjects.insert(event.subject);
-    auto &queue = queue_of(event.subject);
+    names.insert(event.queue);
+    auto &queue = queue_of(event.queue);
     failures_.on_inherited(event.subject, event.occasion);
     if (!event.started) {
       queue.waiting.push_back(std::move(event));
@@ -266,15 +275,14 @@ void NotifyScripts::inherit(std::vector<NotifyEvent> events) {
     auto &started = queue.started.emplace_back(std::move(event));
     for (auto &script : started.scripts) adopt(started, script);
   }
-  for (const auto &subject : subjects) advance(*queues_.at(subject), base::Clock::now());
+  for (const auto &name : names) advance(*queues_.at(name), base::Clock::now());
 }
 
 void NotifyScripts::adopt(const NotifyEvent &event, NotifyScript &script) {
   if (script.is_postponed) return start(event, script);
   script.run = ++runs_;
-  runner_.adopt(script.pid, lifeline_.guard([this, subject = event.subject, run = script.run] {
-    on_end(subject, run, std::nullopt);
-  }));
+  runner_.adopt(script.pid,
+                lifeline_.guard([this, queue = event.queue, run = script.run] { on_end(queue, run, std::nullopt); }));
 }
 
 void NotifyScripts::end_waits() {
@@ -288,7 +296,7 @@ void NotifyScripts::end_waits() {
 
 base::Instant NotifyScripts::busy_until(base::Instant now) const {
   auto until = busy_until_;
-  for (const auto &[subject, queue] : queues_) {
+  for (const auto &[name, queue] : queues_) {
     if (!queue->waiting.empty()) return now;
     for (const auto &event : queue->started) until = std::max(until, event.started.value() + lasting_notify_script);
   }
@@ -299,24 +307,24 @@ base::Instant NotifyScripts::busy_until(base::Instant now) const {
 std::vector<std::string> NotifyScripts::shortages() const {
   std::vector<std::string> texts;
   const auto recently = base::Clock::now() - std::chrono::seconds{1};
-  for (const auto &[subject, queue] : queues_)
+  for (const auto &[name, queue] : queues_)
     for (const auto &event : queue->started)
       for (const auto &script : event.scripts)
         if (script.is_postponed || (script.shortage != 0 && event.started > recently))
-          texts.push_back(fmt::format("notify script {} of {} cannot be started: {}", script.command.path, subject,
-                                      base::errno_text(script.shortage)));
+          texts.push_back(fmt::format("notify script {} of {} cannot be started: {}", script.command.path,
+                                      event.subject, base::errno_text(script.shortage)));
   return texts;
 }
 
 std::vector<std::string> NotifyScripts::delays(base::Instant now) const {
   std::vector<std::string> texts;
-  for (const auto &[subject, queue] : queues_) {
+  for (const auto &[name, queue] : queues_) {
     if (queue->waiting.empty() || queue->has_postponed()) continue;
     const auto &next = queue->waiting.front();
     const auto &running = queue->started.back();
     if (now - next.happened >= long_notify_wait)
       texts.push_back(fmt::format("notify script {} of {} waits for {}, which has run for {:.0f} s", first_path(next),
-                                  subject, first_path(running), base::in_seconds(now - running.started.value())));
+                                  next.subject, first_path(running), base::in_seconds(now - running.started.value())));
   }
   return texts;
 }

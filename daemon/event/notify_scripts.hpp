@@ -2,7 +2,10 @@
 ///
 /// The scripts of one event start together, and are waited for during a short time from their start: by the next event
 /// of the same subject, by the exit of the process, and by its successor after a handover. Then the next scripts start
-/// beside them, or the process exits and they get SIGTERM. Subjects do not wait for each other.
+/// beside them, or the process exits and they get SIGTERM.
+///
+/// Subjects do not wait for each other's scripts. But a sync group and its members share a queue, so that the delay of
+/// one script does not put it behind a later one of the others.
 ///
 /// An outdated event that has waited for a second is skipped, so that no backlog forms, and a late script of MASTER
 /// does not undo the peer's.
@@ -55,8 +58,9 @@ class NotifyScripts {
   ~NotifyScripts();
 
   /// Runs `commands` after everything already submitted for `subject`. A change of state without commands has to be
-  /// submitted too.
-  void submit(const std::string &subject, Commands commands, base::Duration default_wait, Role role = Role::inactive);
+  /// submitted too. `group` is the subject of the sync group, for one of its members.
+  void submit(const std::string &subject, Commands commands, base::Duration default_wait, Role role = Role::inactive,
+              const std::string &group = {});
 
   /// From now on a script that a signal ends has not failed.
   void on_stop() { failures_.on_stop(); }
@@ -65,7 +69,7 @@ class NotifyScripts {
   /// Returns whether the process of a script runs for which something may still wait.
   bool is_script_awaited(base::Instant now) const;
 
-  /// Returns the events whose scripts run or wait, those of each subject in their order.
+  /// Returns the events whose scripts run or wait, those of each queue in their order.
   std::vector<NotifyEvent> unfinished() const;
   /// Continues what unfinished() has returned in the predecessor. Call it before submit().
   void inherit(std::vector<NotifyEvent> events);
@@ -88,7 +92,7 @@ class NotifyScripts {
  private:
   class Queue;
 
-  Queue &queue_of(const std::string &subject);
+  Queue &queue_of(const std::string &name);
   base::Duration wait_of(const NotifyEvent &event) const { return limits_.wait.value_or(event.default_wait); }
   base::Instant start_time(const Queue &queue) const;
   void advance(Queue &queue, base::Instant now);
@@ -97,8 +101,8 @@ class NotifyScripts {
   void start_next(Queue &queue, base::Instant now);
   void start(const NotifyEvent &event, NotifyScript &script);
   void adopt(const NotifyEvent &event, NotifyScript &script);
-  void on_end(const std::string &subject, std::size_t run, const std::optional<base::RunResult> &result);
-  void postpone(const Queue &queue, NotifyScript &script, int error);
+  void on_end(const std::string &queue_name, std::size_t run, const std::optional<base::RunResult> &result);
+  void postpone(const Queue &queue, const NotifyEvent &event, NotifyScript &script, int error);
   void run_postponed();
   void finish_if_settled(base::Instant now);
 
@@ -107,13 +111,13 @@ class NotifyScripts {
   base::Log log_;
   NotifyLimits limits_;
   NotifyFailures failures_;
-  /// The subjects whose scripts run or wait.
+  /// The queues in which a script runs or waits.
   std::map<std::string, std::unique_ptr<Queue>> queues_;
   /// The number of the last run.
   std::size_t runs_ = 0;
   /// See busy_until(). It covers the scripts that have ended.
   base::Instant busy_until_ = base::Instant::min();
-  /// The subjects that wait for `retry_`, in the order of their failures.
+  /// The queues that wait for `retry_`, in the order of their failures.
   std::vector<std::string> postponed_;
   base::Retry retry_;
   std::function<void()> on_settled_;

@@ -280,7 +280,9 @@ void Instance::announce_extra() {
 }
 
 void Instance::perform(const Notify &effect, base::Priority priority) {
-  dependencies_.notifier.notify({{Subject::Kind::instance, plan().name}, effect.event, priority}, plan().notify, this);
+  const auto group_name = group() == nullptr ? std::string_view{} : group()->plan().name;
+  dependencies_.notifier.notify({{Subject::Kind::instance, plan().name}, effect.event, priority, group_name},
+                                plan().notify, this);
 }
 
 std::vector<std::string> Instance::refusals() const {

@@ -27,6 +27,8 @@ struct Notice {
   Event event = Event::backup;
   /// The effective priority; 0 for a group.
   base::Priority priority{0};
+  /// The sync group of an instance that has one.
+  std::string_view group{};
 };
 
 /// Returns whether the event is not a change of state.

@@ -20,7 +20,9 @@ std::string queue_name(const Subject &subject) {
 }
 
 void Notifier::notify(const Notice &notice, const NotifyPlan &plan, const Instance *instance) {
-  scripts_.submit(queue_name(notice.subject), notify_commands(notice, plan), plan.wait(), role_after(notice.event));
+  const auto group = notice.group.empty() ? std::string{} : queue_name({Subject::Kind::group, notice.group});
+  scripts_.submit(queue_name(notice.subject), notify_commands(notice, plan), plan.wait(), role_after(notice.event),
+                  group);
   messenger_.write_line(fifo_line(notice, plan));
   observer_.on_notice({notice.subject, reported(notice.event, plan), notice.priority}, instance);
   if (auto letter = mail(notice, plan)) messenger_.send(std::move(*letter));

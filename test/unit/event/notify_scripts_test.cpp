@@ -34,7 +34,7 @@ struct ScriptsFixture {
 /// Returns an event of VI_1 that has happened, and has started, so long ago.
 event::NotifyEvent past_event(const std::string &path, base::Duration happened, std::optional<base::Duration> started) {
   const auto now = base::Clock::now();
-  event::NotifyEvent event{.subject = "VI_1", .scripts = {{command(path)}}, .default_wait = 30s};
+  event::NotifyEvent event{.subject = "VI_1", .queue = "VI_1", .scripts = {{command(path)}}, .default_wait = 30s};
   event.happened = now - happened;
   if (started) {
     event.started = now - *started;
@@ -177,6 +177,21 @@ TEST_CASE("a script that had to wait keeps its lead over the next event, up to a
   CHECK_FALSE(is_waited_for(60s, 41s));
 }
 
+TEST_CASE("a sync group and its members do not wait for each other, but a delayed script is not passed") {
+  ScriptsFixture fixture;
+  const auto submit = [&fixture](const std::string &subject, const std::string &path, Role role) {
+    fixture.notify_scripts.submit(subject, {command(path)}, 1h, role, "group G");
+  };
+  submit("VI_1", "/fault", Role::inactive);
+  submit("VI_2", "/other", Role::inactive);
+  CHECK(fixture.runner.started == Started{"/fault", "/other"});
+  submit("VI_1", "/backup", Role::inactive);
+  submit("group G", "/master", Role::active);
+  CHECK(fixture.runner.running() == 2);
+  while (fixture.runner.running() > 0) fixture.runner.end();
+  CHECK(fixture.runner.started == Started{"/fault", "/other", "/backup", "/master"});
+}
+
 TEST_CASE("a script keeps --fast-failover from acting for a minute, whatever the wait") {
   ScriptsFixture fixture{{.wait = 0s}};
   fixture.submit("VI_1", "/stays");
@@ -201,6 +216,7 @@ TEST_CASE("the exit waits for the queued scripts and the last one, but not for a
   ScriptsFixture fixture;
   auto lasting = past_event("/lasts", 1h, 1h);
   lasting.subject = "VI_2";
+  lasting.queue = "VI_2";
   fixture.submit("VI_1", "/backup");
   fixture.submit("VI_1", "/stop");
   bool is_settled = false;

@@ -17,9 +17,11 @@ std::string stored_scripts() {
   const std::uint32_t yes = 1;
   const std::uint32_t one_script = 1;
   return daemon::ByteWriter{}
-      .put("VI_1", std::uint64_t{4}, no, yes, no, std::int64_t{3000}, std::int64_t{10}, std::int64_t{20}, one_script)
+      .put("VI_1", "group G")
+      .put(std::uint64_t{4}, no, yes, no, std::int64_t{3000}, std::int64_t{10}, std::int64_t{20}, one_script)
       .put("/bin/up", Words{"up", "\xb5"}, std::uint32_t{5}, std::uint32_t{6}, std::int32_t{77}, no)
-      .put("VI_1", std::uint64_t{5}, no, no, yes, std::int64_t{3000}, std::int64_t{30}, std::int64_t{0}, one_script)
+      .put("VI_1", "group G")
+      .put(std::uint64_t{5}, no, no, yes, std::int64_t{3000}, std::int64_t{30}, std::int64_t{0}, one_script)
       .put("/bin/down", Words{"down"}, std::uint32_t{0}, std::uint32_t{0}, std::int32_t{0}, no)
       .take();
 }
@@ -31,6 +33,7 @@ TEST_CASE("version 1 of the notify scripts of a handover is read, and written as
   REQUIRE(events.size() == 2);
   CHECK((events[0].subject == "VI_1" && events[0].occasion.state == 4 && events[0].is_of_master));
   CHECK((events[0].default_wait == 3us && events[0].happened == base::Instant{10ns}));
+  CHECK(events[0].queue == "group G");
   CHECK(events[0].started == base::Instant{20ns});
   CHECK(events[0].scripts.at(0).command == base::Command{"/bin/up", {"up", "\xb5"}, 5, 6});
   CHECK(events[0].scripts.at(0).pid == 77);
