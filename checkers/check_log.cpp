@@ -29,7 +29,7 @@ void log_misc_result(const MiscProbe &probe, const ProbeReport &report, const Ch
 
 /// Logs the error in the SMTP dialogue, or that the connection failed.
 void log_smtp_failure(const SmtpProbe &probe, const Outcome &outcome, Effects &effects) {
-  log(effects, messages::smtp_failed, outcome.in_dialogue ? std::string_view{outcome.why} : messages::smtp_unreachable,
+  log(effects, messages::smtp_failed, outcome.in_dialogue ? outcome.bare_reason() : messages::smtp_unreachable,
       probe.target.address.to_string(), probe.target.port);
 }
 
@@ -40,8 +40,8 @@ void log_failure_line(const CheckLocation &location, const Outcome &outcome, std
   const auto name = probe_name(probe).log;
   if (const auto *mail = std::get_if<SmtpProbe>(&probe)) return log_smtp_failure(*mail, outcome, effects);
   if (std::holds_alternative<DnsProbe>(probe)) {
-    if (retries) return log(effects, messages::dns_failed_after, location.server, outcome.why, *retries);
-    return log(effects, messages::dns_failed, location.server, outcome.why);
+    if (retries) return log(effects, messages::dns_failed_after, location.server, outcome.bare_reason(), *retries);
+    return log(effects, messages::dns_failed, location.server, outcome.bare_reason());
   }
   if (std::holds_alternative<PingProbe>(probe)) {
     if (retries) return log(effects, messages::host_failed_after, name, location.server, location.service, *retries);
@@ -54,8 +54,8 @@ void log_failure_line(const CheckLocation &location, const Outcome &outcome, std
 void log_failure(const ProbeReport &report, const CheckLocation &location, Effects &effects) {
   const auto &why = report.outcome.why;
   const auto retries = location.check.verdict.retry;
-  // The failure line of DNS_CHECK already contains the reason.
-  if (!std::holds_alternative<DnsProbe>(location.check.probe))
+  // The failure line of DNS_CHECK already contains the bare reason.
+  if (!std::holds_alternative<DnsProbe>(location.check.probe) || report.outcome.bare_reason() != why)
     log(effects, messages::probe_explained, probe_name(location.check.probe).log, location.server, location.service,
         why);
   const bool counted = retries != 0 && (!report.first || std::holds_alternative<HttpProbe>(location.check.probe));

@@ -76,7 +76,7 @@ base::Instant Checker::next_due(base::Duration delay, base::Instant now) const {
 }
 
 void Checker::pass(base::Instant) {
-  running_probe_ = std::make_unique<RunningProbe>(plan_, tools_, static_cast<ProbeListener &>(*this));
+  running_probe_ = std::make_unique<RunningProbe>(plan_, tools_, static_cast<ProbeListener &>(*this), verdict_.page());
 }
 
 void Checker::on_result(Outcome outcome, base::Instant now) {
@@ -88,17 +88,21 @@ void Checker::on_result(Outcome outcome, base::Instant now) {
 void Checker::finish(const Outcome &outcome, base::Instant now) {
   const bool tried = outcome.kind != Outcome::Kind::untried;
   const bool was_untried = std::exchange(last_untried_, !tried);
-  ProbeReport report{outcome, false, verdict_.up(), tried ? !verdict_.checked() : !was_untried};
+  ProbeReport report{outcome, false, verdict_.up(), !tried && !was_untried};
   auto next = plan_->verdict.delay_loop;
   if (tried) {
-    const auto decision = verdict_.record(
-        outcome.kind == Outcome::Kind::good ? CheckResult::success : CheckResult::failure, plan_->verdict);
+    const bool passed = outcome.kind == Outcome::Kind::good;
+    const bool was_checked = verdict_.checked();
+    const auto decision =
+        verdict_.record(passed ? CheckResult::success : CheckResult::failure, plan_->verdict, round_of(plan_->probe));
     report.changed = decision.changed;
     report.up = verdict_.up();
-    if (report.up && !outcome.script)
-      last_.reset();
-    else
+    report.first = !was_checked && verdict_.checked();
+    // A url that passes while the check stays down does not replace the reason.
+    if (outcome.script || (!report.up && !passed))
       last_.made() = outcome;
+    else if (report.up)
+      last_.reset();
     next = decision.next_check;
   }
   track_shortage(outcome);

@@ -34,11 +34,11 @@ struct ProbeReport {
   Outcome outcome;
   bool changed = false;
   bool up = true;
-  /// Whether this is the first result about the server. For a probe that could not run, whether it is the first such
-  /// probe in a row.
+  /// Whether this is the first result about the server (Verdict::checked()). For a probe that could not run, whether it
+  /// is the first such probe in a row.
   bool first = false;
 
-  /// Whether this is a repeated success, which needs no action.
+  /// Whether this is a repeated success or one in the middle of a round, which needs no action.
   bool is_repeated_success() const {
     return outcome.kind == Outcome::Kind::good && !changed && !first && !outcome.contribution;
   }
@@ -72,7 +72,7 @@ class Checker final : private ProbeListener, private event::Deadline {
   std::string_view failure() const {
     return last_ && !verdict_.up() ? std::string_view{last_->why} : std::string_view{};
   }
-  /// The last outcome of a script, or of a check that is down.
+  /// The last outcome of a script, or the last failure of a check that is down.
   const base::Rare<Outcome> &last_outcome() const { return last_; }
   /// Why the last probe lacked resources; empty if it did not.
   std::string_view shortage() const { return shortage_ ? std::string_view{shortage_->why} : std::string_view{}; }

@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <memory>
 #include <optional>
+#include <thread>
 #include <utility>
 
 #include "checkers/probes/ping_probe.hpp"
@@ -19,6 +20,8 @@ namespace {
 
 /// The limit for what one side sends in a row, because a page may be long.
 constexpr std::size_t max_recorded_bytes = std::size_t{16} * 1024;
+/// The pause between two urls, which a server's rate limit may need. The daemon's own is too long for an operator.
+constexpr base::Duration max_pause_between_pages = std::chrono::seconds{1};
 
 class Recorder final : public ProbeTrace {
  public:
@@ -53,12 +56,25 @@ class Listener final : public ProbeListener {
   boost::asio::io_context &loop_;
 };
 
-Outcome run(const CheckPlan &plan, const ProbeTools &tools) {
+Outcome run_probe(const CheckPlan &plan, const ProbeTools &tools, std::size_t page) {
   Listener listener{tools.loop};
   const std::shared_ptr<const CheckPlan> borrowed{std::shared_ptr<void>{}, &plan};
-  const RunningProbe running{borrowed, tools, listener};
+  const RunningProbe running{borrowed, tools, listener, page};
   tools.loop.run();
+  tools.loop.restart();
   return listener.result.value_or(untried("no answer"));
+}
+
+/// Runs the probes of one round until one does not pass, and adds the pauses between them to `paused`.
+Outcome run_round(const CheckPlan &plan, const ProbeTools &tools, base::Duration &paused) {
+  const auto pause = std::min(plan.verdict.delay_loop, max_pause_between_pages);
+  auto outcome = run_probe(plan, tools, 0);
+  for (std::size_t page = 1; page < round_of(plan.probe).size && outcome.kind == Outcome::Kind::good; ++page) {
+    std::this_thread::sleep_for(pause);
+    paused += pause;
+    outcome = run_probe(plan, tools, page);
+  }
+  return outcome;
 }
 
 /// Evaluates the tracked file. Like the daemon, it reads only the beginning and treats a missing file as 0.
@@ -81,6 +97,7 @@ Trial try_check(const CheckPlan &plan, base::ScriptRunner &runner, boost::asio::
   Trial trial;
   Recorder recorder{trial};
   const auto begin = base::Clock::now();
+  base::Duration paused{0};
   const bool pings = std::holds_alternative<PingProbe>(plan.probe);
   const auto permission = pings ? std::optional{PingPermission::get()} : std::nullopt;
   if (const auto *file = std::get_if<FileProbe>(&plan.probe))
@@ -88,9 +105,8 @@ Trial try_check(const CheckPlan &plan, base::ScriptRunner &runner, boost::asio::
   else if (std::holds_alternative<BfdProbe>(plan.probe))
     trial.outcome = untried("only the daemon runs the BFD session; see keepalivedctl servers for its result");
   else
-    trial.outcome = run(plan, {loop, runner, tls, &recorder});
-  loop.restart();
-  trial.taken = base::Clock::now() - begin;
+    trial.outcome = run_round(plan, {loop, runner, tls, &recorder}, paused);
+  trial.taken = base::Clock::now() - begin - paused;
   return trial;
 }
 

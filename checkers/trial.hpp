@@ -1,5 +1,5 @@
 /// Runs one check of a real server once and records the exchange (keepalivedctl try). It uses the same probe as the
-/// daemon.
+/// daemon, for each url in turn until one fails.
 #pragma once
 
 #include <string>
@@ -21,6 +21,7 @@ struct Trial {
   };
   std::vector<Line> dialogue;
   Outcome outcome;
+  /// Without the pauses between urls.
   base::Duration taken{0};
 };
 

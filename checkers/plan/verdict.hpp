@@ -3,8 +3,16 @@
 /// Until the first result the check has its assumed state. One success brings it up. A failure takes it down at once if
 /// nothing was known about the server, and otherwise only after retry + 1 consecutive failures. As in keepalived, the
 /// next probe is due after delay_before_retry while retries remain, and otherwise after delay_loop.
+///
+/// A web check with several urls is a round of probes, one for each url, which are scheduled as in keepalived:
+/// - A success leads to the next url, and a failure to the same one, so each url has its own retries.
+/// - Only the end of a round brings the check up. During the first round nothing is known about the server.
+/// - The url that took the check down is probed alone, after the longer of the two delays. When it passes, a new round
+///   begins.
+/// - With fast_recovery, the first round and the round of a check that is down do not pause after a success.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 
 #include "base/clock.hpp"
@@ -31,6 +39,13 @@ struct Assumption {
   bool operator==(const Assumption &) const = default;
 };
 
+/// The probes that must all pass for a check to come up.
+struct Round {
+  /// The number of urls; 1 for the other kinds of check.
+  std::size_t size = 1;
+  bool fast_recovery = false;
+};
+
 enum class CheckResult : std::uint8_t { success, failure };
 
 /// The consequence of one result.
@@ -47,23 +62,28 @@ class Verdict {
  public:
   explicit Verdict(const Assumption &assumed) : up_{assumed.up}, proven_{assumed.proven} {}
 
-  /// `config` may change at a reload; the state and the failure count are kept.
-  Decision record(CheckResult result, const VerdictConfig &config);
+  /// `config` may change at a reload; the state and the failure count are kept. `round` must not change.
+  Decision record(CheckResult result, const VerdictConfig &config, const Round &round = {});
 
   bool up() const { return up_; }
-  /// Whether any result has been recorded.
+  /// Whether a failure or a whole round of successes has been recorded.
   bool checked() const { return checked_; }
   /// Consecutive failures that have not yet taken the check down.
   unsigned failures() const { return failures_; }
+  /// The index of the url that the next probe fetches.
+  std::size_t page() const { return page_; }
 
  private:
-  Decision succeed(const VerdictConfig &config);
-  Decision fail(const VerdictConfig &config);
+  Decision succeed(const VerdictConfig &config, const Round &round);
+  Decision fail(const VerdictConfig &config, const Round &round);
 
   bool up_;
   bool proven_;
   bool checked_ = false;
+  /// The check has several urls, and the one that took it down has not passed since.
+  bool awaits_failed_page_ = false;
   unsigned failures_ = 0;
+  std::uint32_t page_ = 0;
 };
 
 }  // namespace sempervivum::checkers

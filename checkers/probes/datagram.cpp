@@ -20,15 +20,16 @@ std::string_view text_of(std::span<const std::byte> bytes) {
 
 }  // namespace
 
-std::optional<Outcome> Datagrams::send(std::span<const std::byte> payload) {
+std::optional<Outcome> Datagrams::send(std::span<const std::byte> payload, LocalConnectError local_error) {
   if (trace_ != nullptr) trace_->on_sent(text_of(payload));
   if (const auto ready = prepare(socket_, target_); !ready) return local_failure(ready.error());
   error_code error;
   socket_.connect({to_asio(target_.address, interface_of(target_)), target_.port}, error);
+  if (error && local_error == LocalConnectError::untried) return connect_failure(error.value());
   if (!error) socket_.non_blocking(true, error);
   if (!error) socket_.send(asio::buffer(payload.data(), payload.size()), 0, error);
   answer_end_ = std::min(end_, base::Clock::now() + target_.timeout);
-  if (error) return socket_failure(error, bad(error.message()));
+  if (error) return send_failure(error);
   return std::nullopt;
 }
 

@@ -4,6 +4,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/ip/udp.hpp>
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <vector>
@@ -18,8 +19,10 @@ class Datagrams {
   Datagrams(ProbeTools tools, const Target &target, base::Instant end, std::size_t buffer_size)
       : socket_{tools.loop}, target_{target}, end_{end}, buffer_(buffer_size), trace_{tools.trace} {}
 
+  /// How a local error of connect(2) counts. keepalived fails a UDP_CHECK for it, but not a DNS_CHECK.
+  enum class LocalConnectError : std::uint8_t { fails, untried };
   /// Returns an outcome only on failure.
-  std::optional<Outcome> send(std::span<const std::byte> payload);
+  std::optional<Outcome> send(std::span<const std::byte> payload, LocalConnectError local_error);
 
   struct Reply {
     /// The receive error, such as an ICMP port unreachable.

@@ -1,5 +1,7 @@
 #include "checkers/probes/deadline.hpp"
 
+#include <fmt/format.h>
+
 namespace sempervivum::checkers {
 namespace {
 
@@ -20,6 +22,12 @@ struct TimerService final : boost::asio::execution_context::service {
 
 event::Timers &timers_of(boost::asio::execution_context &loop) {
   return boost::asio::use_service<TimerService>(loop).timers;
+}
+
+Outcome Watchdog::timeout(std::string why) const {
+  if (!is_over(end_)) return timed_out(std::move(why), step_);
+  return untried(fmt::format("the server was still sending after {:.0f} s, which is the limit of a whole check",
+                             base::in_seconds(end_ - began_)));
 }
 
 }  // namespace sempervivum::checkers

@@ -8,8 +8,11 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/query.hpp>
 #include <functional>
+#include <string>
+#include <utility>
 
 #include "base/clock.hpp"
+#include "checkers/probes/probe.hpp"
 #include "event/timers.hpp"
 
 namespace sempervivum::checkers {
@@ -38,18 +41,29 @@ class Watchdog final : private event::Deadline {
         }},
         end_{end} {}
 
-  void allow(base::Duration step) { arm(std::min(base::Clock::now() + step, end_)); }
+  void allow(base::Duration step) {
+    step_ = step;
+    arm(std::min(base::Clock::now() + step, end_));
+  }
+  /// Sets what runs at a timeout while the socket is still open. It must not block.
+  void before_closing(std::function<void()> farewell) { farewell_ = std::move(farewell); }
   bool expired() const { return expired_; }
   base::Instant end() const { return end_; }
+  /// Returns the outcome of a timeout: a failure for a late step, and `untried` if the whole probe is out of time.
+  Outcome timeout(std::string why) const;
 
  private:
   void pass(base::Instant) override {
     expired_ = true;
+    if (farewell_) farewell_();
     close_();
   }
 
   std::function<void()> close_;
+  std::function<void()> farewell_;
+  base::Instant began_ = base::Clock::now();
   base::Instant end_;
+  base::Duration step_{0};
   bool expired_ = false;
 };
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <random>
 
 #include "checkers/probes/datagram.hpp"
@@ -57,6 +58,21 @@ std::uint16_t random_id() {
   return static_cast<std::uint16_t>(device());
 }
 
+/// By their RCODE (RFC 1035 section 4.1.1, RFC 2136 section 2.2).
+constexpr auto dns_code_names =
+    std::to_array<std::string_view>({"NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED", "YXDOMAIN",
+                                     "YXRRSET", "NXRRSET", "NOTAUTH", "NOTZONE"});
+
+Outcome dns_error(const DnsProbe &plan, unsigned code) {
+  auto outcome = bad(fmt::format("read error occurred. (rcode = {})", code));
+  if (code < dns_code_names.size())
+    outcome = explained(std::move(outcome), fmt::format("the server answers {}", dns_code_names[code]));
+  if (plan.name && *plan.name != root) return outcome;
+  return explained(std::move(outcome),
+                   fmt::format("the check asks for the root{}, so set `name` to a zone that the server has",
+                               plan.type == parser::DnsType::soa ? "'s SOA record" : ""));
+}
+
 }  // namespace
 
 std::optional<std::vector<std::byte>> encode_question(std::uint16_t id, std::string_view name, std::uint16_t type) {
@@ -84,17 +100,16 @@ Probing probe(const DnsProbe &plan, ProbeTools tools, base::Instant end) {
   const auto question = encode_question(id, plan.name ? *plan.name : root, static_cast<std::uint16_t>(plan.type));
   if (!question) co_return bad("invalid DNS name");
   Datagrams socket{tools, plan.target, end, max_dns_answer};
-  if (auto failed = socket.send(*question)) co_return *failed;
+  if (auto failed = socket.send(*question, Datagrams::LocalConnectError::untried)) co_return *failed;
   for (;;) {
     const auto reply = co_await socket.receive();
-    if (reply.timed_out) co_return bad("read timeout from socket.");
+    if (reply.timed_out) co_return timed_out("read timeout from socket.", plan.target.timeout);
     if (is_shortage(reply.error)) co_return postponed(reply.error.message());
     if (reply.error)
       co_return bad(fmt::format("failed to read socket; errno {} ({})", reply.error.value(), reply.error.message()));
     const auto answer = evaluate_dns_answer(reply.bytes, id);
     if (answer.kind == DnsAnswer::Kind::good) co_return good();
-    if (answer.kind == DnsAnswer::Kind::refused)
-      co_return bad(fmt::format("read error occurred. (rcode = {})", answer.code));
+    if (answer.kind == DnsAnswer::Kind::refused) co_return dns_error(plan, answer.code);
   }
 }
 

@@ -60,7 +60,27 @@ Outcome outcome_of(int code) {
   return base::is_shortage(code) ? postponed(base::errno_text(code)) : bad(base::errno_text(code));
 }
 
+bool is_unreachable(int code) {
+  return code == ENETUNREACH || code == EHOSTUNREACH || code == ENETDOWN || code == EHOSTDOWN || code == ECONNREFUSED ||
+         code == ECONNRESET || code == ECONNABORTED || code == ETIMEDOUT;
+}
+
+/// Only for the error of a call: one that arrives later can be EACCES too, from a router's ICMPv6 "prohibited".
+Outcome with_denial_hint(Outcome outcome, int code) {
+  if (code != EACCES && code != EPERM) return outcome;
+  return explained(std::move(outcome), "this host forbids it, by SELinux or by a local routing or firewall rule");
+}
+
 }  // namespace
+
+Outcome connect_failure(int code) {
+  if (is_unreachable(code) || base::is_shortage(code)) return outcome_of(code);
+  return with_denial_hint(local_failure({code, "connect"}), code);
+}
+
+Outcome send_failure(const error_code &error) {
+  return socket_failure(error, with_denial_hint(bad(error.message()), error.value()));
+}
 
 std::string interface_of(const Target &target) {
   return target.source ? target.source->interface : std::string {};
@@ -130,7 +150,7 @@ Attempt request_connection(const Target &target, FirstSender first) {
   if (first == FirstSender::ours) acknowledge_later(fd);
   const auto remote = endpoint_of(target.address, target, target.port);
   const int done = ::connect(fd, remote.data(), static_cast<socklen_t>(remote.size()));
-  if (done == 0 || errno != EINPROGRESS) attempt.ended = outcome_of(done == 0 ? 0 : errno);
+  if (done == 0 || errno != EINPROGRESS) attempt.ended = done == 0 ? good() : connect_failure(errno);
   return attempt;
 }
 
@@ -173,7 +193,7 @@ asio::awaitable<std::optional<Outcome>> connect(asio::ip::tcp::socket &socket, c
   if (attempt.ended) co_return std::nullopt;
   watchdog.allow(target.timeout);
   error = co_await wait_until_writable(socket);
-  if (watchdog.expired()) co_return bad("connection timeout");
+  if (watchdog.expired()) co_return watchdog.timeout("connection timeout");
   if (error) co_return socket_failure(error, bad(error.message()));
   auto outcome = outcome_of(pending_error(fd.number()));
   if (outcome.kind == Outcome::Kind::good) co_return std::nullopt;

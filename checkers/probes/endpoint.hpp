@@ -26,6 +26,15 @@ base::SystemResult<void> prepare(boost::asio::ip::udp::socket &socket, const Tar
 /// Applies only the mark and the interface, for sockets of other kinds.
 base::SystemResult<void> mark_socket(int fd, const Target &target);
 
+/// Returns the outcome for an error that connect(2) itself returns. As in keepalived, only an error that says the
+/// server cannot be reached is a failure. Any other, such as a denial or a lack of source ports, is local and so
+/// `untried`.
+Outcome connect_failure(int code);
+
+/// Returns the outcome for a datagram that could not be sent. As in keepalived, it is a failure even if this host
+/// forbids it. A shortage is postponed().
+Outcome send_failure(const boost::system::error_code &error);
+
 /// Which side sends data first. If we do, our first data also carries the final ACK of the handshake, which saves a
 /// packet.
 enum class FirstSender : std::uint8_t { either, ours };

@@ -1,6 +1,7 @@
 #include "checkers/probes/http_fetch.hpp"
 
 #include <fmt/format.h>
+#include <openssl/err.h>
 #include <openssl/ssl.h>
 
 #include <array>
@@ -38,6 +39,16 @@ struct Fetch {
   void begin_step() const { watchdog.allow(plan.target.timeout); }
 };
 
+Outcome handshake_failure(const error_code &error, const HttpPage &page) {
+  auto outcome = bad("SSL handshake/communication error: " + error.message());
+  const bool is_about_name = error.category() == asio::error::get_ssl_category() &&
+                             ERR_GET_REASON(static_cast<unsigned long>(error.value())) == SSL_R_TLSV1_UNRECOGNIZED_NAME;
+  if (!is_about_name) return outcome;
+  if (page.sni.empty())
+    return explained(std::move(outcome), "the check sends no name, so set enable_sni and virtualhost");
+  return explained(std::move(outcome), fmt::format("enable_sni or sni_name sends the name {}", page.sni));
+}
+
 asio::awaitable<Failed> tls_handshake(Fetch<TlsStream> fetch) {
   if (!fetch.page.sni.empty())
     SSL_ctrl(fetch.stream.native_handle(), SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
@@ -46,8 +57,8 @@ asio::awaitable<Failed> tls_handshake(Fetch<TlsStream> fetch) {
   fetch.begin_step();
   co_await fetch.stream.async_handshake(asio::ssl::stream_base::client,
                                         asio::redirect_error(asio::use_awaitable, error));
-  if (fetch.watchdog.expired()) co_return bad("Timeout SSL handshake");
-  if (error) co_return socket_failure(error, bad("SSL handshake/communication error: " + error.message()));
+  if (fetch.watchdog.expired()) co_return fetch.watchdog.timeout("Timeout SSL handshake");
+  if (error) co_return socket_failure(error, handshake_failure(error, fetch.page));
   co_return std::nullopt;
 }
 
@@ -57,18 +68,25 @@ asio::awaitable<Failed> send_http_request(Fetch<Stream> fetch) {
   error_code error;
   fetch.begin_step();
   co_await asio::async_write(fetch.stream, asio::buffer(request), asio::redirect_error(asio::use_awaitable, error));
-  if (fetch.watchdog.expired()) co_return bad("Timeout WEB write");
+  if (fetch.watchdog.expired()) co_return fetch.watchdog.timeout("Timeout WEB write");
   if (error) co_return socket_failure(error, bad("Cannot send get request: " + error.message()));
   co_return std::nullopt;
 }
 
 /// Whether the error only marks the end of the response. Many TLS servers close without close_notify or with a reset;
-/// the data received so far counts, unless tls_compliant is set.
+/// the data received so far counts.
 template <class Stream>
 bool is_end(const error_code &error, const Fetch<Stream> &fetch) {
-  if (error == asio::error::eof) return true;
-  if (!fetch.plan.tls || fetch.page.tls_compliant) return false;
+  if (error == asio::error::eof || fetch.reply.has_stated_length()) return true;
+  if (!fetch.plan.tls) return false;
   return error == asio::ssl::error::stream_truncated || fetch.reply.has_header();
+}
+
+/// A server may keep the connection open after a whole page.
+template <class Stream>
+Failed read_timeout(const Fetch<Stream> &fetch) {
+  if (fetch.reply.has_stated_length()) return std::nullopt;
+  return fetch.watchdog.timeout("Timeout WEB read");
 }
 
 template <class Stream>
@@ -76,12 +94,12 @@ asio::awaitable<Failed> read_http_response(Fetch<Stream> fetch) {
   std::array<char, http_read_size> bytes;
   auto state = HttpReply::State::more;
   while (state == HttpReply::State::more) {
-    if (is_over(fetch.watchdog.end())) co_return bad("Timeout WEB read");
+    if (is_over(fetch.watchdog.end())) co_return read_timeout(fetch);
     error_code error;
     fetch.begin_step();
     const auto size =
         co_await fetch.stream.async_read_some(asio::buffer(bytes), asio::redirect_error(asio::use_awaitable, error));
-    if (fetch.watchdog.expired()) co_return bad("Timeout WEB read");
+    if (fetch.watchdog.expired()) co_return read_timeout(fetch);
     if (is_shortage(error)) co_return postponed(error.message());
     if (size != 0) state = fetch.reply.feed({bytes.data(), size});
     if (error && is_end(error, fetch)) break;
@@ -90,11 +108,32 @@ asio::awaitable<Failed> read_http_response(Fetch<Stream> fetch) {
   co_return std::nullopt;
 }
 
+/// Sends close_notify without waiting for the server's. Its errors say nothing about the page.
+void send_close_notify(TlsStream &stream) {
+  error_code error;
+  stream.next_layer().non_blocking(true, error);
+  if (!error) stream.shutdown(error);
+}
+
+/// Reads the response and ends TLS with close_notify, also at a timeout. It then waits for the server's close_notify,
+/// which a closed socket would answer with a reset.
+asio::awaitable<Failed> read_and_close_tls(Fetch<TlsStream> fetch) {
+  fetch.watchdog.before_closing([&stream = fetch.stream] { send_close_notify(stream); });
+  auto failed = co_await read_http_response(fetch);
+  fetch.watchdog.before_closing({});
+  if (fetch.watchdog.expired()) co_return failed;
+  error_code ignored;
+  fetch.begin_step();
+  co_await fetch.stream.async_shutdown(asio::redirect_error(asio::use_awaitable, ignored));
+  co_return failed;
+}
+
 asio::awaitable<Failed> fetch_tls(Fetch<tcp::socket> plain, TlsContext &tls) {
   TlsStream stream{plain.stream, tls.get()};
   const Fetch<TlsStream> fetch{plain.plan, plain.page, plain.reply, stream, plain.watchdog};
   if (auto failed = co_await tls_handshake(fetch)) co_return failed;
   if (auto failed = co_await send_http_request(fetch)) co_return failed;
+  if (fetch.page.tls_compliant) co_return co_await read_and_close_tls(fetch);
   co_return co_await read_http_response(fetch);
 }
 

@@ -1,4 +1,4 @@
-// HTTP_GET and SSL_GET fetch each page in turn, and check its status, digest and regular expression.
+// HTTP_GET and SSL_GET fetch one page, and check its status, digest and regular expression.
 #include <fmt/format.h>
 
 #include <cstddef>
@@ -8,18 +8,16 @@
 
 namespace sempervivum::checkers {
 
-Probing probe(const HttpProbe &plan, ProbeTools tools, base::Instant end) {
-  for (const auto &page : plan.pages) {
-    if (tools.trace != nullptr) tools.trace->on_sent(http_request(page, plan.protocol));
-    HttpReply reply{page, false, tools.trace};
-    const auto failed = co_await fetch_page(plan, page, reply, tools, end);
-    auto outcome = failed ? *failed : reply.evaluate();
-    if (outcome.kind == Outcome::Kind::good) continue;
-    outcome.why += fmt::format(" (url {})", parser::masked_url(page.path));
-    outcome.page = static_cast<std::size_t>(&page - plan.pages.data());
-    co_return outcome;
-  }
-  co_return good();
+Probing probe(const HttpProbe &plan, std::size_t index, ProbeTools tools, base::Instant end) {
+  const auto &page = plan.pages.at(index);
+  if (tools.trace != nullptr) tools.trace->on_sent(http_request(page, plan.protocol));
+  HttpReply reply{page, false, tools.trace};
+  const auto failed = co_await fetch_page(plan, page, reply, tools, end);
+  auto outcome = failed ? *failed : reply.evaluate();
+  if (outcome.kind == Outcome::Kind::good) co_return outcome;
+  outcome.why += fmt::format(" (url {})", parser::masked_url(page.path));
+  outcome.page = index;
+  co_return outcome;
 }
 
 }  // namespace sempervivum::checkers

@@ -153,13 +153,13 @@ HttpReply::State HttpReply::take_header(std::string_view header) {
 }
 
 HttpReply::State HttpReply::feed_body(std::string_view bytes) {
-  if (length_)
-    bytes = bytes.substr(0, static_cast<std::size_t>(std::min<std::uint64_t>(bytes.size(), *length_ - received_)));
-  received_ += bytes.size();
-  if (digest_) digest_->add(bytes);
+  const std::uint64_t owed = length_ ? *length_ - std::min(*length_, received_) : bytes.size();
+  if (digest_) digest_->add(bytes.substr(0, static_cast<std::size_t>(std::min<std::uint64_t>(bytes.size(), owed))));
   if (search_) search_->add(bytes);
-  if (received_ > max_body_size) return refuse("the page is too long");
-  return length_ && received_ == *length_ ? State::complete : State::more;
+  received_ += bytes.size();
+  if (received_ > max_body_size)
+    return refuse(fmt::format("the page is too long: the limit is {} MiB", max_body_size >> 20));
+  return has_stated_length() && !search_ ? State::complete : State::more;
 }
 
 std::optional<Outcome> HttpReply::end() {

@@ -2,7 +2,8 @@
 ///
 /// The parser is lenient, because health pages often come from a shell script or a device's firmware. It requires only
 /// a status and the end of the header, and tolerates malformed fields, control characters and bare line feeds. The body
-/// ends with the connection, or after Content-Length bytes if that is unambiguous. Chunked encoding is not decoded,
+/// ends with the connection, or after Content-Length bytes if that is unambiguous. As in keepalived, a regular
+/// expression also sees what follows these bytes, because the length may be too short. Chunked encoding is not decoded,
 /// because keepalived's genhash digests the raw body. Interim responses (100, 103) are skipped unless their status is
 /// the expected one. Memory is limited to the header (`max_header_size`) and the part of the body that a regular
 /// expression needs (page_search.hpp).
@@ -72,6 +73,8 @@ class HttpReply {
 
   /// Whether the header of the final response is complete.
   bool has_header() const { return in_body_; }
+  /// Whether all that Content-Length announced has arrived, so that the server owes nothing more.
+  bool has_stated_length() const { return in_body_ && length_ && received_ >= *length_; }
   /// Marks the end of the input. Returns an outcome only if there was no valid response.
   std::optional<Outcome> end();
   /// Evaluates status, digest and regular expression after the end of the input.

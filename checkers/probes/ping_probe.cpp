@@ -81,7 +81,7 @@ std::optional<Outcome> send(datagram_protocol::socket &socket, const Target &tar
   socket.connect(endpoint_of(target.address, interface_of(target)), error);
   if (!error) socket.non_blocking(true, error);
   if (!error) socket.send(asio::buffer(request), 0, error);
-  if (error) return socket_failure(error, bad(error.message()));
+  if (error) return send_failure(error);
   return std::nullopt;
 }
 
@@ -142,7 +142,7 @@ Probing probe(const PingProbe &plan, ProbeTools tools, base::Instant end) {
     error_code error;
     const auto size =
         co_await socket.async_receive(asio::buffer(bytes), asio::redirect_error(asio::use_awaitable, error));
-    if (watchdog.expired()) co_return bad("timeout");
+    if (watchdog.expired()) co_return watchdog.timeout("timeout");
     if (error) co_return socket_failure(error, bad(error.message()));
     if (is_echo_reply(target.address.family(), std::span{bytes}.first(size), own_sequence)) co_return good();
   }

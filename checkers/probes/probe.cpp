@@ -1,5 +1,6 @@
 #include "checkers/probes/probe.hpp"
 
+#include <fmt/format.h>
 #include <openssl/err.h>
 
 #include <algorithm>
@@ -26,12 +27,24 @@ base::Duration timeout_of(const Probe &probe) {
       probe);
 }
 
-std::size_t steps_of(const Probe &probe) {
-  const auto *http = std::get_if<HttpProbe>(&probe);
-  return http != nullptr ? http->pages.size() : 1;
-}
+/// SMTP_CHECK connects, writes twice and reads three replies.
+constexpr int max_protocol_steps = 6;
+/// For an answer that arrives in many pieces.
+constexpr base::Duration slow_answer_allowance = std::chrono::minutes{1};
 
 }  // namespace
+
+Outcome explained(Outcome outcome, std::string_view text) {
+  outcome.explanation = std::min(outcome.explanation, outcome.why.size());
+  outcome.why += outcome.why.ends_with('.') ? " " : "; ";
+  outcome.why += text;
+  return outcome;
+}
+
+Outcome timed_out(std::string why, base::Duration limit) {
+  return explained(bad(std::move(why)),
+                   fmt::format("connect_timeout allows {:g} s for each step", base::in_seconds(limit)));
+}
 
 Outcome postponed(std::string why) {
   auto outcome = untried(std::move(why));
@@ -58,9 +71,13 @@ bool is_probed(const Probe &probe) {
   return !std::holds_alternative<FileProbe>(probe) && !std::holds_alternative<BfdProbe>(probe);
 }
 
+Round round_of(const Probe &probe) {
+  const auto *http = std::get_if<HttpProbe>(&probe);
+  return http != nullptr ? Round{http->pages.size(), http->fast_recovery} : Round{};
+}
+
 base::Duration probe_timeout(const CheckPlan &plan) {
-  const auto connect_and_answer = timeout_of(plan.probe) * 2 * static_cast<long>(steps_of(plan.probe));
-  return std::max<base::Duration>(plan.verdict.delay_loop, connect_and_answer);
+  return timeout_of(plan.probe) * max_protocol_steps + slow_answer_allowance;
 }
 
 namespace {
@@ -76,7 +93,7 @@ Outcome outcome_of(const std::exception_ptr &thrown, Outcome outcome) {
 }
 
 // The coroutine keeps the plan alive until it ends.
-Probing run(std::shared_ptr<const CheckPlan> plan, ProbeTools tools) {
+Probing run(std::shared_ptr<const CheckPlan> plan, ProbeTools tools, std::size_t page) {
   const auto end = base::Clock::now() + probe_timeout(*plan);
   const auto &probed = plan->probe;
   if (const auto *tcp = std::get_if<TcpProbe>(&probed)) co_return co_await probe(*tcp, tools, end);
@@ -84,15 +101,16 @@ Probing run(std::shared_ptr<const CheckPlan> plan, ProbeTools tools) {
   if (const auto *udp = std::get_if<UdpProbe>(&probed)) co_return co_await probe(*udp, tools, end);
   if (const auto *smtp = std::get_if<SmtpProbe>(&probed)) co_return co_await probe(*smtp, tools, end);
   if (const auto *dns = std::get_if<DnsProbe>(&probed)) co_return co_await probe(*dns, tools, end);
-  if (const auto *http = std::get_if<HttpProbe>(&probed)) co_return co_await probe(*http, tools, end);
+  if (const auto *http = std::get_if<HttpProbe>(&probed)) co_return co_await probe(*http, page, tools, end);
   if (const auto *misc = std::get_if<MiscProbe>(&probed)) co_return co_await probe(*misc, tools);
   co_return good();
 }
 
 }  // namespace
 
-RunningProbe::RunningProbe(std::shared_ptr<const CheckPlan> plan, ProbeTools tools, ProbeListener &asker) {
-  boost::asio::co_spawn(tools.loop, run(std::move(plan), tools),
+RunningProbe::RunningProbe(std::shared_ptr<const CheckPlan> plan, ProbeTools tools, ProbeListener &asker,
+                           std::size_t page) {
+  boost::asio::co_spawn(tools.loop, run(std::move(plan), tools, page),
                         lifeline_.guard([&asker](const std::exception_ptr &thrown, Outcome outcome) {
                           asker.on_result(outcome_of(thrown, std::move(outcome)), base::Clock::now());
                         }));

@@ -1,8 +1,8 @@
-/// A probe is one run of a check: connect, exchange data, return an outcome.
+/// A probe is one run of a check: connect, exchange data, return an outcome. A probe of a web check fetches one url.
 ///
 /// Each kind of probe is a coroutine, which RunningProbe starts. Each step that waits (connect, read, write) may take
-/// target.timeout, and the whole probe probe_timeout(). Whatever the server does, the outcome arrives within that time
-/// and memory is bounded. A probe keeps its plan alive.
+/// target.timeout. A server that is never late and never finishes has not failed, so that probe ends as `untried`
+/// after probe_timeout(). Whatever the server does, memory is bounded. A probe keeps its plan alive.
 ///
 /// Thread: that of the io_context. Nothing blocks.
 #pragma once
@@ -50,8 +50,8 @@ struct Outcome {
   enum class Kind : std::uint8_t {
     good,
     bad,
-    /// The probe could not run because of a local error, such as no socket or a missing source address. This says
-    /// nothing about the server.
+    /// The probe could not run because of a local error, such as no socket or a missing source address, or
+    /// it was given up. This says nothing about the server.
     untried,
   };
   Kind kind = Kind::good;
@@ -68,13 +68,21 @@ struct Outcome {
   bool in_dialogue = false;
   /// The probe is `untried` for lack of resources, so it is worth repeating soon.
   bool lacked_resources = false;
+  /// Where in `why` the text of explained() begins.
+  std::size_t explanation = std::string::npos;
 
+  /// `why` without its explanation, for the log lines whose wording is keepalived's.
+  std::string_view bare_reason() const { return std::string_view{why}.substr(0, explanation); }
   bool operator==(const Outcome &) const = default;
 };
 
 inline Outcome good() { return {}; }
 inline Outcome bad(std::string why) { return {Outcome::Kind::bad, std::move(why), {}}; }
 inline Outcome untried(std::string why) { return {Outcome::Kind::untried, std::move(why), {}}; }
+/// Returns the outcome with an explanation or a hint after its reason.
+Outcome explained(Outcome outcome, std::string_view text);
+/// Returns the failure of a step that was late, and names the limit.
+Outcome timed_out(std::string why, base::Duration limit);
 /// Returns the outcome of a probe that a shortage on this host has stopped.
 Outcome postponed(std::string why);
 /// Returns the outcome for a local error: postponed() for a shortage, and untried() otherwise.
@@ -110,13 +118,15 @@ Probing probe(const PingProbe &plan, ProbeTools tools, base::Instant end);
 Probing probe(const UdpProbe &plan, ProbeTools tools, base::Instant end);
 Probing probe(const SmtpProbe &plan, ProbeTools tools, base::Instant end);
 Probing probe(const DnsProbe &plan, ProbeTools tools, base::Instant end);
-Probing probe(const HttpProbe &plan, ProbeTools tools, base::Instant end);
+Probing probe(const HttpProbe &plan, std::size_t index, ProbeTools tools, base::Instant end);
 Probing probe(const MiscProbe &plan, ProbeTools tools);
 
 /// Whether the check runs probes. File and BFD checks are driven by events instead.
 bool is_probed(const Probe &probe);
 
-/// The timeout of a whole probe.
+Round round_of(const Probe &probe);
+
+/// The time after which a probe is given up. It is a minute more than all steps of the longest protocol may take.
 base::Duration probe_timeout(const CheckPlan &plan);
 
 /// Receives the outcome of a probe.
@@ -133,7 +143,8 @@ class ProbeListener {
 /// end and the outcome is discarded.
 class RunningProbe {
  public:
-  RunningProbe(std::shared_ptr<const CheckPlan> plan, ProbeTools tools, ProbeListener &asker);
+  /// `page` is the index of the url, for a web check.
+  RunningProbe(std::shared_ptr<const CheckPlan> plan, ProbeTools tools, ProbeListener &asker, std::size_t page = 0);
 
  private:
   base::Lifeline lifeline_;

@@ -27,11 +27,12 @@ bool is_continuation(std::string_view line) { return has_code(line) && line.size
 constexpr int greeting_code = 220;
 constexpr int helo_code = 250;
 
-Outcome dialogue_failure(std::string why) {
-  auto outcome = bad(std::move(why));
+Outcome in_dialogue(Outcome outcome) {
   outcome.in_dialogue = true;
   return outcome;
 }
+
+Outcome dialogue_failure(std::string why) { return in_dialogue(bad(std::move(why))); }
 
 class Dialogue {
  public:
@@ -44,7 +45,7 @@ class Dialogue {
     if (trace_ != nullptr) trace_->on_sent(line);
     watchdog_.allow(timeout_);
     co_await asio::async_write(socket_, asio::buffer(line), asio::redirect_error(asio::use_awaitable, error));
-    if (watchdog_.expired()) co_return dialogue_failure("Write timeout to server");
+    if (watchdog_.expired()) co_return in_dialogue(watchdog_.timeout("Write timeout to server"));
     if (error) co_return socket_failure(error, dialogue_failure("Write failure to server"));
     co_return std::nullopt;
   }
@@ -59,7 +60,7 @@ class Dialogue {
       watchdog_.allow(timeout_);
       const auto size =
           co_await socket_.async_read_some(asio::buffer(bytes), asio::redirect_error(asio::use_awaitable, error));
-      if (watchdog_.expired()) co_return dialogue_failure("Read timeout from server");
+      if (watchdog_.expired()) co_return in_dialogue(watchdog_.timeout("Read timeout from server"));
       if (error) co_return socket_failure(error, dialogue_failure("Read failure from server"));
       if (trace_ != nullptr) trace_->on_received({bytes.data(), size});
       state = reply.feed({bytes.data(), size});

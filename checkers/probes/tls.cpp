@@ -1,6 +1,7 @@
 #include "checkers/probes/tls.hpp"
 
 #include <fmt/format.h>
+#include <openssl/crypto.h>
 
 #include <cerrno>
 
@@ -38,6 +39,9 @@ Failure load(ssl::context &context, const parser::SslSettings &settings) {
 }
 
 }  // namespace
+
+// If OpenSSL cannot be initialised, making the context fails and reports it.
+TlsContext::TlsContext() { OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr); }
 
 ssl::context &TlsContext::get() {
   if (!context_) context_ = make_context();

@@ -1,7 +1,7 @@
 /// The TLS context that all SSL_GET checks share, with the CA, certificate and key of the SSL block.
 ///
 /// As in keepalived, the server's certificate is not verified: a check tests whether the service works, not its
-/// identity.
+/// identity. The host's openssl.cnf is not read either, so that its policy cannot fail a healthy server.
 #pragma once
 
 #include <boost/asio/ssl/context.hpp>
@@ -16,6 +16,9 @@ namespace sempervivum::checkers {
 
 class TlsContext {
  public:
+  /// It must be constructed before the process first uses OpenSSL, which would read openssl.cnf.
+  TlsContext();
+
   /// The context is created at the first use, because initialising OpenSSL takes time and memory.
   boost::asio::ssl::context &get();
 

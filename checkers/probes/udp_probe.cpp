@@ -33,9 +33,9 @@ Outcome evaluate_udp_reply(const UdpProbe &plan, std::span<const std::byte> repl
 
 Probing probe(const UdpProbe &plan, ProbeTools tools, base::Instant end) {
   Datagrams socket{tools, plan.target, end, std::size_t{plan.max_reply_length} + 1};
-  if (auto failed = socket.send(payload_of(plan))) co_return *failed;
+  if (auto failed = socket.send(payload_of(plan), Datagrams::LocalConnectError::fails)) co_return *failed;
   const auto reply = co_await socket.receive();
-  if (reply.timed_out) co_return plan.require_reply ? bad("no reply") : good();
+  if (reply.timed_out) co_return plan.require_reply ? timed_out("no reply", plan.target.timeout) : good();
   if (reply.error) co_return socket_failure(reply.error, bad(reply.error.message()));
   co_return plan.require_reply ? evaluate_udp_reply(plan, reply.bytes) : good();
 }

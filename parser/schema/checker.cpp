@@ -33,7 +33,7 @@ constexpr auto connection_rows = std::to_array<Keyword>({
     value("bind_if", interface_name(), member<To..., &K::bind_if>,
           "Interface to connect from; needed for link-local addresses."),
     value("connect_timeout", seconds(1, timer_limit_micro), member<To..., &K::timing, &T::connect_timeout>,
-          "Connection timeout.", "(the real server's)"),
+          "Timeout of each step: the connection, and each wait for data.", "(the real server's)"),
     value("fwmark", integer(0, uint32_limit, "MARK"), member<To..., &K::fwmark>,
           "Firewall mark of the check's packets."),
     value("retry", integer(0, uint32_limit), member<To..., &K::timing, &T::retry>,
@@ -168,7 +168,7 @@ constexpr auto ssl_url_rows =
     url_rows +
     std::to_array<Keyword>({
         value("tls_compliant", boolean(), member<&Url::tls_compliant>,
-              "The check fails if the server closes the connection without a TLS close_notify.", {}, "2.2.8"),
+              "Ends each connection with a TLS close_notify, so that the server logs no error.", {}, "2.2.8"),
         value("sni_name", word("HOST"), member<&Url::sni_name>, "Host name to send in the TLS SNI extension.",
               "(the check's)", "2.4.4"),
     });
@@ -185,20 +185,21 @@ constexpr auto common_http_rows =
         missing_not_fatal(value("http_protocol", choice(http_protocols), member<&H::http_protocol>,
                                 "HTTP version of the request; 1.0C adds the header Connection: close.", "1.0")),
         value("enable_sni", boolean(), member<&H::enable_sni>, "Sends the host name in the TLS SNI extension."),
-        needless(value("fast_recovery", boolean(), member<&H::fast_recovery>,
-                       "Does not pause between the URLs of a server that was down."),
-                 "checks never pause between their URLs"),
+        value("fast_recovery", boolean(), member<&H::fast_recovery>,
+              "Does not pause between the URLs at the start, or when a server that is down recovers."),
     });
 
 constexpr Keyword url_row(const KeywordTable &table) {
-  return block("url", object<&H::url>, table, "A URL to request, and the expected response.");
+  return block("url", object<&H::url>, table,
+               "A URL to request, and the expected response. Several are requested in turn, one for each delay_loop, "
+               "and each has its own retries.");
 }
 constexpr auto http_rows = common_http_rows + std::to_array<Keyword>({url_row(url_table)});
 constexpr auto ssl_get_rows =
     common_http_rows +
     std::to_array<Keyword>({
         value("tls_compliant", boolean(), member<&H::tls_compliant>,
-              "The check fails if the server closes the connection without a TLS close_notify.", {}, "2.2.8"),
+              "Ends each connection with a TLS close_notify, so that the server logs no error.", {}, "2.2.8"),
         value("sni_name", word("HOST"), member<&H::sni_name>, "Host name to send in the TLS SNI extension.",
               "(the virtualhost with enable_sni)", "2.4.4"),
         url_row(ssl_url_table),

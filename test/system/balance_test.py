@@ -4,7 +4,6 @@ the configuration, and a server's state follows its responses."""
 import os
 import signal
 import socket
-import ssl
 import struct
 
 import pytest
@@ -121,11 +120,8 @@ def test_overlapping_virtual_server_groups_keep_each_others_real_servers(balance
 PAGE = b"HTTP/1.0 200 OK\r\nContent-Type: text/plain\r\n\r\nfine\n"
 
 
-def serve_tls_with_reset(directory):
+def serve_tls_with_reset(context):
     """Answers through TLS and ends with a reset."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(directory / "cert", directory / "key")
-
     def answer(connection):
         # What waits for a farewell to what went before would go with the reset.
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
@@ -136,19 +132,14 @@ def serve_tls_with_reset(directory):
     return answer
 
 
-def test_ssl_get_accepts_a_response_that_ends_with_a_tcp_reset_unless_tls_compliant_is_set(balancer, tmp_path):
-    balancer.node.run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "/tmp/key", "-out", "/tmp/cert",
-                      "-subj", "/CN=a.example", "-days", "2")
-    for name in ("key", "cert"):
-        (tmp_path / name).write_bytes(balancer.node.namespace.path(f"/tmp/{name}").read_bytes())
+def test_ssl_get_accepts_a_response_that_ends_with_a_tcp_reset(balancer, tmp_path):
     for number in (1, 2):
-        balancer.serve(f"127.0.1.{number}", serve_tls_with_reset(tmp_path))
+        balancer.serve(f"127.0.1.{number}", serve_tls_with_reset(balancer.tls_context(tmp_path)))
     check = "SSL_GET {{\n url {{\n path /\n {} }}\n connect_timeout 3\n retry 0\n }}"
     balancer.start(service("192.0.2.1 80", check.format(""), ONE, more=" alpha") +
                    service("192.0.2.2 80", check.format("tls_compliant\n"), TWO, more=" alpha"))
     balancer.wait({ONE: 1})
-    balancer.node.daemon.wait_logged("Read error")
-    assert balancer.kernel.servers("tcp 192.0.2.2:80") == {}
+    balancer.wait({TWO: 1}, "tcp 192.0.2.2:80")
 
 
 def test_smtp_check_accepts_multiline_replies(balancer):

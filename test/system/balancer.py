@@ -3,6 +3,7 @@
 import contextlib
 import os
 import socket
+import ssl
 import threading
 
 from ipvs_stand_in import IpvsStandIn
@@ -31,6 +32,16 @@ class Balancer:
             listener = socket.create_server((address, port), backlog=64)
         threading.Thread(target=accept, args=(listener, answer), daemon=True).start()
         return listener
+
+    def tls_context(self, directory):
+        """A server's context with a new certificate, whose files are put into `directory`."""
+        self.node.run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "/tmp/key", "-out", "/tmp/cert",
+                      "-subj", "/CN=a.example", "-days", "2")
+        for name in ("key", "cert"):
+            (directory / name).write_bytes(self.node.namespace.path(f"/tmp/{name}").read_bytes())
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(directory / "cert", directory / "key")
+        return context
 
     def start(self, text, options=CHECKERS, **how):
         return self.node.start(text, options, prefix=PRELOADED, **how)

@@ -41,6 +41,15 @@ def test_try_shows_the_http_request_and_response_without_secrets(balancer):
     assert output.endswith("[127.0.1.1]:tcp:8001 of [192.0.2.1]:tcp:80: down\n") and "sesame" not in output
 
 
+def test_try_fetches_every_url(balancer):
+    def answer(connection):
+        connection.sendall(PAGE if b"/c" in connection.recv(4096) else b"HTTP/1.0 200 OK\r\n\r\n")
+    balancer.serve("127.0.1.1", answer)
+    status, output, _ = try_check(balancer, "HTTP_GET {\n" + "".join(f" url {{\n path /{name}\n }}\n" for name in "abc") + " }")
+    assert output.index("> GET /a ") < output.index("> GET /b ") < output.index("> GET /c ")
+    assert status == 1 and "503 (url /c)" in output
+
+
 def test_try_shows_the_smtp_dialogue(balancer):
     balancer.serve("127.0.1.1", mail_server)
     status, output, _ = try_check(balancer, "SMTP_CHECK {\n helo_name me.example\n }")

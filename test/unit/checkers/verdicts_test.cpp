@@ -166,6 +166,22 @@ TEST_CASE("a tracked file's value changes the server's weight or marks it down")
   CHECK(file_effect(-2147483648LL, {1, false}) == FileEffect{false, 0});
 }
 
+TEST_CASE("an explanation has a line of its own, and leaves keepalived's line as it is") {
+  const auto late = timed_out("read timeout from socket.", std::chrono::milliseconds{1500});
+  CHECK(lines_of({late, true, false, false}, check_of(DnsProbe{}, 2)) ==
+        std::vector<std::string>{"DNS_CHECK of service [192.0.2.10]:tcp:80 of VS [192.0.2.1]:tcp:80: read timeout from "
+                                 "socket. connect_timeout allows 1.5 s for each step",
+                                 "DNS_CHECK ([192.0.2.10]:tcp:80) read timeout from socket. after 2 retries"});
+  SmtpProbe mail;
+  mail.target.address = *base::IpAddress::parse("192.0.2.10");
+  mail.target.port = 25;
+  auto silent = timed_out("Read timeout from server", std::chrono::seconds{2});
+  silent.in_dialogue = true;
+  const auto lines = lines_of({silent, true, false, false}, check_of(mail, 1));
+  CHECK(lines.front().ends_with("Read timeout from server; connect_timeout allows 2 s for each step"));
+  CHECK(lines.back() == "SMTP_CHECK Read timeout from server [192.0.2.10]:25");
+}
+
 TEST_CASE("verdicts are logged with keepalived's messages") {
   const auto tcp = check_of(TcpProbe{}, 3);
   CHECK(lines_of({bad("x"), true, false, true}, tcp).back() == "TCP_CHECK on service [192.0.2.10]:tcp:80 failed.");

@@ -55,6 +55,42 @@ TEST_CASE("a check runs repeatedly and reports when its verdict changes") {
   CHECK(reports == 6);
 }
 
+TEST_CASE("a check keeps the reason of its failure until all its urls have passed") {
+  IN_NETWORK_NAMESPACE
+  sempervivum::test::ip("link set lo up");
+  ProbeFixture fixture;
+  std::string asked;
+  const Server server{fixture.loop, [&asked](tcp::socket &socket) -> asio::awaitable<void> {
+                        const auto request = co_await on_result(socket);
+                        asked += request.at(std::string_view{"GET /"}.size());
+                        const std::string status = asked.size() == 2 ? "503" : "200";
+                        co_await send_text(socket, "HTTP/1.0 " + status + " -\r\n\r\n");
+                      }};
+  HttpProbe probe;
+  probe.target = target(server.port());
+  for (const auto *path : {"/a", "/b"}) {
+    probe.pages.emplace_back().path = path;
+    probe.pages.back().statuses = {{200, 200}};
+  }
+  auto plan = std::make_shared<CheckPlan>(*plan_for(server.port(), 1));
+  plan->probe = probe;
+  std::vector<std::string> reasons;
+  std::string actions;
+  std::optional<Checker> checker;
+  ReportListener listener{[&](const ProbeReport &report) {
+    reasons.emplace_back(checker->failure());
+    actions += report.is_repeated_success() ? '.' : report.up ? 'U' : 'D';
+    if (reasons.size() == 5) checker->suspend();
+  }};
+  checker.emplace(fixture.tools, plan, Assumption{false}, listener, CheckId{});
+  checker->start(0ms);
+  REQUIRE(sempervivum::test::run_until(fixture.loop, [&] { return reasons.size() == 5; }));
+  const std::string why = "HTTP status code 503 (url /b)";
+  CHECK(asked == "abbab");
+  CHECK(actions == ".D..U");
+  CHECK(reasons == std::vector<std::string>{"", why, why, why, ""});
+}
+
 TEST_CASE("a suspended or destroyed check reports nothing more") {
   IN_NETWORK_NAMESPACE
   sempervivum::test::ip("link set lo up");

@@ -3,6 +3,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "checkers/probes/dns_probe.hpp"
+#include "checkers/probes/endpoint.hpp"
 #include "checkers/probes/http_reply.hpp"
 #include "checkers/probes/ping_probe.hpp"
 #include "servers.hpp"
@@ -43,14 +44,15 @@ asio::awaitable<void> hang(tcp::socket &socket) {
   for (;;) co_await on_result(socket);
 }
 
+asio::awaitable<void> send_after(tcp::socket &socket, base::Duration pause, std::string text) {
+  asio::steady_timer timer{socket.get_executor(), pause};
+  co_await timer.async_wait(asio::use_awaitable);
+  co_await send_text(socket, text);
+}
+
 asio::awaitable<void> trickle(tcp::socket &socket) {
-  asio::steady_timer timer{socket.get_executor()};
   co_await send_text(socket, "HTTP/1.0 200 OK\r\n\r\n");
-  for (;;) {
-    timer.expires_after(20ms);
-    co_await timer.async_wait(asio::use_awaitable);
-    co_await send_text(socket, "x");
-  }
+  for (;;) co_await send_after(socket, 20ms, "x");
 }
 
 asio::awaitable<void> flood(tcp::socket &socket) {
@@ -145,7 +147,7 @@ TEST_CASE("a slow connection is awaited until the timeout or until the probe is 
   std::array begun{fixture.begin(TcpProbe{target(opened.port())}, listeners[0]),
                    fixture.begin(TcpProbe{target(closed.port())}, listeners[1]),
                    fixture.begin(TcpProbe{target(opened.port())}, listeners[2])};
-  CHECK(fixture.run(TcpProbe{target(full.port(), soon)}) == bad("connection timeout"));
+  CHECK(fixture.run(TcpProbe{target(full.port(), soon)}) == timed_out("connection timeout", soon));
   for (const auto &listener : listeners) REQUIRE_FALSE(listener.heard);
   begun[2].reset();
   opened.acceptor.accept();
@@ -179,16 +181,101 @@ TEST_CASE("a page is fetched and evaluated") {
   CHECK(fixture.run(web(missing.port())) == bad("HTTP status code 404 (url /)"));
 }
 
-TEST_CASE("every URL must pass, and the first failure ends the check") {
+TEST_CASE("a probe fetches only the url that it is given") {
   ON_LOOPBACK;
   ProbeFixture fixture;
   Server fine{fixture.loop, answer("HTTP/1.1 200 OK\r\n\r\nhello")};
   auto probe = web(fine.port());
   probe.pages.push_back(probe.pages.front());
   probe.pages.back().digest = std::string(32, '0');
-  probe.pages.push_back(probe.pages.front());
-  CHECK(fixture.run(probe).kind == Kind::bad);
+  CHECK(fixture.run(probe, 0) == good());
+  const auto second = fixture.run(probe, 1);
+  CHECK(second.kind == Kind::bad);
+  CHECK(second.page == 1);
   CHECK(fine.served() == 2);
+}
+
+TEST_CASE("a slow server passes as long as no step is late") {
+  ON_LOOPBACK;
+  ProbeFixture fixture;
+  Server page{fixture.loop, [](tcp::socket &socket) -> asio::awaitable<void> {
+                co_await on_result(socket);
+                co_await send_text(socket, "HTTP/1.0 200 OK\r\n\r\n");
+                for (int piece = 0; piece < 12; ++piece) co_await send_after(socket, 100ms, "x");
+              }};
+  CHECK(fixture.run(web(page.port(), 500ms)) == good());
+  Server mail{fixture.loop, [](tcp::socket &socket) -> asio::awaitable<void> {
+                co_await send_after(socket, 700ms, "220 hi\r\n");
+                co_await on_result(socket);
+                co_await send_after(socket, 700ms, "250 ok\r\n");
+                co_await on_result(socket);
+                co_await send_after(socket, 700ms, "221 bye\r\n");
+              }};
+  CHECK(fixture.run(SmtpProbe{target(mail.port(), 1s), "me"}) == good());
+}
+
+TEST_CASE("an answer without end is given up, and is no verdict on the server") {
+  ON_LOOPBACK;
+  for (const auto handler : {trickle, flood, chunk_bomb}) {
+    ProbeFixture fixture;
+    Server server{fixture.loop, handler};
+    const auto plan = web(server.port());
+    std::optional<Outcome> heard;
+    asio::co_spawn(fixture.loop, probe(plan, 0, fixture.tools, base::Clock::now() + 100ms),
+                   [&heard](const std::exception_ptr &, Outcome outcome) { heard = std::move(outcome); });
+    REQUIRE(sempervivum::test::run_until(fixture.loop, [&] { return heard.has_value(); }));
+    CHECK(heard->kind == Kind::untried);
+    CHECK(heard->why.find("the limit of a whole check") != std::string::npos);
+    CheckPlan check;
+    check.probe = plan;
+    CHECK(probe_timeout(check) == 90s);
+  }
+}
+
+TEST_CASE("a server may keep the connection open after a page that a pattern is searched in") {
+  ON_LOOPBACK;
+  ProbeFixture fixture;
+  Server server{fixture.loop, [](tcp::socket &socket) -> asio::awaitable<void> {
+                  co_await on_result(socket);
+                  co_await send_text(socket, "HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nall");
+                  co_await send_after(socket, 20ms, " is well");
+                  co_await hang(socket);
+                }};
+  auto probe = web(server.port(), 500ms);
+  probe.pages.front().regex.made().text = "well";
+  CHECK(fixture.run(probe) == good());
+}
+
+TEST_CASE("a connect that this host forbids is no verdict, except for UDP_CHECK and PING_CHECK") {
+  ON_LOOPBACK;
+  sempervivum::test::ip("route add prohibit 192.0.2.1");
+  ProbeFixture fixture;
+  auto denied = web(80);
+  denied.target.address = *base::IpAddress::parse("192.0.2.1");
+  const auto permission = PingPermission::get();
+  UdpProbe datagram;
+  datagram.target = denied.target;
+  const std::pair<Probe, Kind> rows[] = {
+      {TcpProbe{denied.target}, Kind::untried},
+      {denied, Kind::untried},
+      {SmtpProbe{denied.target, "me"}, Kind::untried},
+      {DnsProbe{denied.target, parser::DnsType::soa, {}}, Kind::untried},
+      {datagram, Kind::bad},
+      {PingProbe{denied.target}, Kind::bad},
+  };
+  for (const auto &row : rows) {
+    const auto outcome = fixture.run(row.first);
+    CAPTURE(row.first.index(), outcome.why);
+    CHECK(outcome.kind == row.second);
+    CHECK(outcome.why.find("Permission denied; this host forbids it, by SELinux") != std::string::npos);
+  }
+}
+
+TEST_CASE("only an unreachable server makes an error of connect a failure") {
+  for (const int code : {EPERM, EADDRNOTAVAIL, EINVAL}) CHECK(connect_failure(code).kind == Kind::untried);
+  for (const int code : {ECONNREFUSED, EHOSTUNREACH, ENETDOWN}) CHECK(connect_failure(code).kind == Kind::bad);
+  CHECK(connect_failure(ENOBUFS).lacked_resources);
+  CHECK(send_failure({EPERM, boost::system::system_category()}).kind == Kind::bad);
 }
 
 TEST_CASE("a misbehaving web server yields a verdict within the timeout") {
@@ -197,14 +284,9 @@ TEST_CASE("a misbehaving web server yields a verdict within the timeout") {
     ConnectionHandler handler;
     std::string_view why;
     base::Duration timeout = 5s;
-    std::string_view or_why = why;
   };
   const Row rows[] = {
-      {hang, "Timeout WEB read", soon},
-      {trickle, "Timeout WEB read", soon},
-      // Either the timeout or the size limit ends it, whichever comes first.
-      {flood, "Timeout WEB read", soon, "the page is too long"},
-      {chunk_bomb, "Timeout WEB read", soon, "the page is too long"},
+      {hang, "Timeout WEB read; connect_timeout allows 0.1 s for each step", soon},
       {close_at_once, ""},
       {answer(""), "no data received"},
       {answer("HTTP/1.0 200"), "no complete HTTP header"},
@@ -219,7 +301,7 @@ TEST_CASE("a misbehaving web server yields a verdict within the timeout") {
     const auto outcome = fixture.run(web(server.port(), row.timeout));
     CHECK(outcome.kind == Kind::bad);
     CAPTURE(outcome.why);
-    CHECK((outcome.why.starts_with(row.why) || outcome.why.starts_with(row.or_why)));
+    CHECK(outcome.why.starts_with(row.why));
   }
 }
 
@@ -246,7 +328,7 @@ TEST_CASE("SMTP_CHECK sends HELO and QUIT") {
       {mail_server("220 hi\r\n", "250 ok\r\n"), good()},
       {mail_server("554 no\r\n", "250 ok\r\n"), bad("Bad greeting banner from server")},
       {mail_server("220 hi\r\n", "501 no\r\n"), bad("Bad HELO response from server")},
-      {hang, bad("Read timeout from server")},
+      {hang, timed_out("Read timeout from server", soon)},
   };
   for (const auto &row : rows) {
     CAPTURE(row.outcome.why);
@@ -276,12 +358,18 @@ TEST_CASE("a DNS check passes only if the response matches its query") {
     return fixture.run(DnsProbe{target(server.port(), timeout), parser::DnsType::a, std::string{"example.org"}});
   };
   CHECK(evaluated(with('\x81', '\x80', false), 5s) == good());
-  CHECK(evaluated(with('\x81', '\x83', false), 5s) == bad("read error occurred. (rcode = 3)"));
-  CHECK(evaluated(with('\x81', '\x80', true), soon) == bad("read timeout from socket."));
+  CHECK(evaluated(with('\x81', '\x83', false), 5s) ==
+        explained(bad("read error occurred. (rcode = 3)"), "the server answers NXDOMAIN"));
+  CHECK(evaluated(with('\x81', '\x80', true), soon) == timed_out("read timeout from socket.", soon));
   ProbeFixture fixture;
+  Responder refusing{fixture.loop, with('\x81', '\x85', false)};
+  const auto refused = fixture.run(DnsProbe{target(refusing.port()), parser::DnsType::soa, {}});
+  CHECK(refused.bare_reason() == "read error occurred. (rcode = 5)");
+  CHECK(refused.why.find("REFUSED; the check asks for the root's SOA record") != std::string::npos);
   CHECK(fixture.run(DnsProbe{target(1), parser::DnsType::a, std::string{"example.org"}}) ==
         bad("failed to read socket; errno 111 (Connection refused)"));
-  CHECK(evaluated([](const std::string &) { return std::string{}; }, soon) == bad("read timeout from socket."));
+  CHECK(evaluated([](const std::string &) { return std::string{}; }, soon) ==
+        timed_out("read timeout from socket.", soon));
 }
 
 TEST_CASE("UDP_CHECK passes unless it is rejected or a required reply is missing") {
@@ -293,7 +381,7 @@ TEST_CASE("UDP_CHECK passes unless it is rejected or a required reply is missing
   probe.target = target(silent.port(), soon);
   CHECK(fixture.run(probe) == good());
   probe.require_reply = true;
-  CHECK(fixture.run(probe) == bad("no reply"));
+  CHECK(fixture.run(probe) == timed_out("no reply", soon));
   probe.target = target(polite.port());
   CHECK(fixture.run(probe) == good());
   probe.reply = parser::BytePattern{"pang", std::string("\xff\xff\xff\xff")};

@@ -86,16 +86,16 @@ struct ProbeFixture {
 
   ProbeTools tools{loop, scripts, tls};
 
-  std::unique_ptr<RunningProbe> begin(Probe probe, ProbeListener &asker) {
+  std::unique_ptr<RunningProbe> begin(Probe probe, ProbeListener &asker, std::size_t page = 0) {
     auto plan = std::make_shared<CheckPlan>();
     plan->probe = std::move(probe);
-    plan->verdict.delay_loop = std::chrono::milliseconds{900};
-    return std::make_unique<RunningProbe>(plan, tools, asker);
+    plan->verdict.delay_loop = std::chrono::milliseconds{100};
+    return std::make_unique<RunningProbe>(plan, tools, asker, page);
   }
 
-  Outcome run(Probe probe) {
+  Outcome run(Probe probe, std::size_t page = 0) {
     Listener listener;
-    const auto running = begin(std::move(probe), listener);
+    const auto running = begin(std::move(probe), listener, page);
     REQUIRE(sempervivum::test::run_until(loop, [&] { return listener.heard.has_value(); }));
     return *listener.heard;
   }

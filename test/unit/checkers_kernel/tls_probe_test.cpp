@@ -108,6 +108,21 @@ TEST_CASE("the SNI name is sent as it was configured") {
   CHECK(tls.asked_for() == "inside.example");
 }
 
+TEST_CASE("a server that rejects the name yields a hint at enable_sni") {
+  ON_LOOPBACK;
+  ProbeFixture fixture;
+  Server server{fixture.loop, [](tcp::socket &socket) -> asio::awaitable<void> {
+                  const std::string unrecognized_name{"\x15\x03\x03\x00\x02\x02\x70", 7};
+                  co_await on_result(socket);
+                  co_await send_text(socket, unrecognized_name);
+                  co_await on_result(socket);
+                }};
+  auto probe = https_probe(server.port());
+  CHECK(fixture.run(probe).why.find("set enable_sni and virtualhost") != std::string::npos);
+  probe.pages.front().sni = "inside.example";
+  CHECK(fixture.run(probe).why.find("sends the name inside.example") != std::string::npos);
+}
+
 TEST_CASE("any garbage instead of TLS fails the check") {
   ON_LOOPBACK;
   const std::string pieces[] = {

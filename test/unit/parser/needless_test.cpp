@@ -37,8 +37,6 @@ const Names needless{
     "virtual_server/real_server/MISC_CHECK/bind_if",
     "virtual_server/real_server/MISC_CHECK/connect_timeout",
     "virtual_server/real_server/MISC_CHECK/fwmark",
-    "virtual_server/real_server/HTTP_GET/fast_recovery",
-    "virtual_server/real_server/SSL_GET/fast_recovery",
     "global_defs/random_seed",
     "global_defs/reload_check_config",
     "global_defs/tmp_config_directory",

@@ -106,6 +106,27 @@ TEST_CASE("a digest covers at most what Content-Length says") {
   CHECK(reply.evaluate() == good());
 }
 
+TEST_CASE("a pattern sees the whole page although Content-Length is too short") {
+  auto wanted = page_with([](HttpPage &it) {
+    it.digest = hello_digest;
+    it.regex.made().text = "o world";
+  });
+  const std::string answer = "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello world";
+  for (std::size_t piece = 1; piece <= answer.size(); ++piece) CHECK(evaluated(wanted, answer, piece) == good());
+  wanted.regex.made().no_match = true;
+  CHECK(evaluated(wanted, answer, 1) == bad("Regex match failed"));
+}
+
+TEST_CASE("a page beyond the size limit fails, and the message names the limit") {
+  const auto any = page();
+  HttpReply reply{any};
+  const std::string much(1 << 20, 'x');
+  auto state = reply.feed(hello);
+  for (int mebibytes = 0; mebibytes < 1024; ++mebibytes) state = reply.feed(much);
+  CHECK(state == HttpReply::State::wrong);
+  CHECK(reply.evaluate() == bad("the page is too long: the limit is 1024 MiB"));
+}
+
 TEST_CASE("a body shorter than Content-Length is evaluated as received") {
   const auto wanted = page_with([](HttpPage &it) { it.digest = hello_digest; });
   CHECK(evaluated(wanted, "HTTP/1.1 200 OK\r\nContent-Length: 50\r\n\r\nhello") == good());
