@@ -158,6 +158,17 @@ bool was_meant_as(const Outline::Line &line, const Finding &error, const Outline
   return wrong.keyword == lost.keyword;
 }
 
+/// Returns whether `fresh` has a vrrp_script that is new and that nothing tracks.
+bool has_new_untracked_script(const Config &running, const Config &fresh) {
+  std::set<std::string_view> known;
+  for (const auto &script : running.scripts) known.insert(script.name);
+  for (const auto &instance : fresh.instances)
+    for (const auto &track : instance.track_script) known.insert(track.name);
+  for (const auto &group : fresh.sync_groups)
+    for (const auto &track : group.track_script) known.insert(track.name);
+  return std::ranges::any_of(fresh.scripts, [&](const Script &script) { return !known.contains(script.name); });
+}
+
 /// The values of a setting are left out, because they may be secret.
 std::string describe_loss(const OutlineStatement &lost, const OutlineBlock &block) {
   const auto what = lost.keyword.empty() ? first_word(lost.values) : std::string_view{lost.keyword};
@@ -207,14 +218,17 @@ std::optional<std::string> find_reload_loss(const Loaded &running, const Loaded 
   const Outline before{running};
   const Outline after{fresh};
   const auto addresses = address_lines(fresh.config);
+  const bool may_be_renamed = has_new_untracked_script(running.config, fresh.config);
   for (const auto &error : fresh.diagnostics.findings()) {
     // A key that does not sign may be deleted before its line is.
     if (error.id == FindingId::hmac_key) continue;
     const auto *line = is_shown_error(error) ? after.wrong_line(error.span.line) : nullptr;
     const auto *old_block = line == nullptr ? nullptr : before.block(line->path);
     if (old_block == nullptr || old_block->wrong.contains(line->statement)) continue;
-    const bool keeps_its_address = addresses.contains(error.span.line) && !old_block->correct.contains(line->statement);
-    if (keeps_its_address) continue;
+    const bool is_unchanged = old_block->correct.contains(line->statement);
+    const bool keeps_its_address = addresses.contains(error.span.line) && !is_unchanged;
+    const bool names_removed_block = error.id == FindingId::unknown_tracked_object && is_unchanged && !may_be_renamed;
+    if (keeps_its_address || names_removed_block) continue;
     const auto &kept = after.block(line->path)->correct;
     for (const auto &lost : old_block->correct)
       if (!kept.contains(lost) && !is_routing_keyword(lost.keyword) && was_meant_as(*line, error, lost))

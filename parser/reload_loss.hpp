@@ -4,6 +4,9 @@
 /// running one has in the same block, and the dropped statement looks like its replacement: it has the same keyword, a
 /// misspelling of it, or the same values. An error in something new, in a route or in a rule is never a loss.
 ///
+/// A block such as a vrrp_script that is gone from the file was removed on purpose, even if an unchanged line still
+/// tracks it. But if a new vrrp_script is tracked by nothing, the block may have been renamed by mistake.
+///
 /// It is also a loss if an instance that runs would lack the active key of its auth_hmac. Other keys may go.
 #pragma once
 

@@ -97,6 +97,21 @@ TEST_CASE("an error that removes part of the running configuration counts as a l
   CHECK(found.find("sesame") == std::string::npos);
 }
 
+TEST_CASE("a block that is gone from the file is no loss, even if its name is still tracked") {
+  const auto [block, list] = GENERATE(table<std::string, std::string>({
+      {"vrrp_script gone {\n script /gone\n}\n", "track_script"},
+      {"track_file gone {\n file /gone\n}\n", "track_file"},
+      {"vrrp_track_process gone {\n process gone\n}\n", "track_process"},
+  }));
+  const auto tracking = [&list = list](const std::string &name) {
+    return parse::instance(list + " {\n " + name + "\n}");
+  };
+  CAPTURE(list);
+  CHECK(loss_of(block + tracking("gone"), tracking("gone")).empty());
+  CHECK_FALSE(loss_of(block + tracking("gone"), block + tracking("goen")).empty());
+  CHECK_FALSE(loss_of(block + tracking("gone"), "x" + block + tracking("gone")).empty());
+}
+
 TEST_CASE("an existing invalid line is not blamed for a later removal") {
   const auto before = edited(running, "10.9.0.101/24\n", "10.9.0.101/24\n    10.9.0.1000/24\n");
   CHECK(loss_of(before, edited(before, "    10.9.0.101/24\n", "")).empty());
