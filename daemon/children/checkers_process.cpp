@@ -28,6 +28,13 @@ constexpr std::chrono::seconds first_check_round{5};
 /// The predecessor first brings the kernel's table up to date, which may have thousands of entries.
 constexpr std::chrono::seconds table_claim_timeout{5};
 
+/// The engine's state, and what this process adds to it.
+struct CheckersHandover : checkers::HandoverState {
+  /// See ProbationRunner::on_probation().
+  std::vector<std::string> scripts_on_probation{};
+};
+BOOST_DESCRIBE_STRUCT(CheckersHandover, (checkers::HandoverState), (scripts_on_probation))
+
 std::set<netlink::IpvsServiceKey> services_of(const ConfigurationSet &configurations) {
   std::set<netlink::IpvsServiceKey> keys;
   for (const auto &configuration : configurations) {
@@ -51,7 +58,7 @@ CheckersProcess::CheckersProcess(boost::asio::io_context &io, base::Log log, bas
                                  Messenger &messenger, const Options &options, const ConfigurationSet &crashed_with)
     : io_{io},
       log_{log},
-      runner_{runner},
+      runner_{runner, log},
       messenger_{messenger},
       options_{options},
       former_services_{services_of(crashed_with)},
@@ -69,6 +76,7 @@ int CheckersProcess::start(const Configuration &configuration, ParentCallbacks p
     log_.error(messages::cannot_run, predecessor.error().message());
     return exit_shortage;
   }
+  runner_.configure(configuration.commands.probations());
   const auto inherited = *predecessor ? take_over(**predecessor, configuration) : std::nullopt;
   if (inherited) sync_.inherit();
   auto engine = open(configuration.config);
@@ -93,10 +101,11 @@ int CheckersProcess::start(const Configuration &configuration, ParentCallbacks p
 /// Waits until the predecessor has exited. The IPVS table must not be read before that.
 std::optional<checkers::HandoverState> CheckersProcess::take_over(HandoverClient &client,
                                                                   const Configuration &configuration) {
-  std::optional<checkers::HandoverState> state;
+  std::optional<CheckersHandover> state;
   if (client.send_configuration(configuration.snapshot))
-    state = record::from_json<checkers::HandoverState>(client.claim(table_claim_timeout));
+    state = record::from_json<CheckersHandover>(client.claim(table_claim_timeout));
   if (state && state->version != checkers::HandoverState::current_version) state.reset();
+  if (state) runner_.restore(state->scripts_on_probation);
   if (state)
     log_.info("Taking over from process {}: {} virtual servers keep their state", client.predecessor(),
               state->services.size());
@@ -110,7 +119,7 @@ void CheckersProcess::prepare_hand_over(const std::function<void()> &done) { eng
 
 std::string CheckersProcess::hand_over() {
   messenger_.keep_fifos();
-  return record::to_json(engine_->hand_over());
+  return record::to_json(CheckersHandover{engine_->hand_over(), runner_.on_probation()});
 }
 
 base::SystemResult<std::unique_ptr<checkers::Engine>> CheckersProcess::open(const parser::Config &config) {
@@ -150,6 +159,7 @@ void CheckersProcess::on_check_changed(const checkers::CheckLocation &location, 
 
 base::Expected<void, std::string> CheckersProcess::reload(const Configuration &configuration) {
   apply_configuration(configuration);
+  runner_.configure(configuration.commands.probations());
   engine_->reload(checkers_plan(configuration));
   log_configuration();
   save_overrides();
@@ -193,6 +203,7 @@ std::vector<Problem> CheckersProcess::problems() {
   add_warnings(all, ProblemKind::kernel_error, sync_.retries());
   add_warnings(all, ProblemKind::shortage, engine_->shortages());
   add_warnings(all, ProblemKind::shortage, engine_->file_retries());
+  add_warnings(all, ProblemKind::script_unusable, runner_.excuses());
   return all;
 }
 

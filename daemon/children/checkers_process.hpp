@@ -21,6 +21,7 @@
 #include "daemon/children/sync_daemon.hpp"
 #include "daemon/notify/messenger.hpp"
 #include "daemon/options/options.hpp"
+#include "daemon/scripts/probation_runner.hpp"
 
 namespace sempervivum::daemon {
 
@@ -60,7 +61,7 @@ class CheckersProcess final : public Engine {
 
   boost::asio::io_context &io_;
   base::Log log_;
-  base::ScriptRunner &runner_;
+  ProbationRunner runner_;
   Messenger &messenger_;
   const Options &options_;
   std::set<netlink::IpvsServiceKey> former_services_;

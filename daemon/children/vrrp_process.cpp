@@ -122,6 +122,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
   observer_.configure(configuration);
   set_up_sync(configuration);
   apply_known_sessions(configuration);
+  engine_->script_monitor().set_probations(configuration.commands.probations());
   engine_->start(with_options(plan(configuration), options_));
   trim_heap_later();
   return exit_ok;
@@ -172,6 +173,7 @@ base::Expected<void, std::string> VrrpProcess::reload(const Configuration &confi
   hold_ = hold_policy(configuration.config);
   observer_.configure(configuration);
   apply_known_sessions(configuration);
+  engine_->script_monitor().set_probations(configuration.commands.probations());
   engine_->reload(with_options(plan(configuration), options_));
   set_up_sync(configuration);
   trim_heap_later();
@@ -252,6 +254,7 @@ std::vector<Problem> VrrpProcess::problems() {
   add_warnings(all, ProblemKind::kernel_error, std::move(failures.host_changes));
   add_warnings(all, ProblemKind::kernel_error, sync_.retries());
   add_warnings(all, ProblemKind::shortage, std::move(failures.trackers_and_scripts));
+  add_warnings(all, ProblemKind::script_unusable, engine_->script_monitor().excuses());
   if (failures.lacks_filter_tables)
     add_warnings(all, ProblemKind::filter_missing,
                  {"another program has removed our nftables rules; a reload restores them"});

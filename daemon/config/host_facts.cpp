@@ -20,6 +20,7 @@
 
 #include "daemon/host/net_namespace.hpp"
 #include "daemon/options/runtime_paths.hpp"
+#include "daemon/scripts/interpreter.hpp"
 #include "daemon/scripts/script_security.hpp"
 
 namespace sempervivum::daemon {
@@ -185,7 +186,9 @@ parser::ScriptFacts ThisHost::script(const parser::Command &command, const parse
                                      const parser::GlobalDefs &global) const {
   const auto user = run_as != nullptr ? std::optional{*run_as} : std::nullopt;
   const auto checked = ScriptSecurity{system_, global}.check(command, user);
-  return {verdict_of(checked.problem), checked.reason, checked.interpreter};
+  const bool lacks_bash = checked.command && parser::is_redirection_command(command.argv) &&
+                          parser::opens_connection(command.argv) && shell_lacks_connections(system_);
+  return {verdict_of(checked.problem), checked.reason, checked.interpreter, checked.disabled_by_keepalived, lacks_bash};
 }
 
 }  // namespace sempervivum::daemon

@@ -12,6 +12,9 @@
 namespace sempervivum::daemon {
 namespace {
 
+/// The key of a command begins with the name of a user, which has no line feed.
+constexpr std::string_view probation_record = "\nprobation";
+
 std::string key_of(const parser::Command &command, const std::optional<parser::Identity> &user) {
   ByteWriter key;
   const auto &identity = command.run_as ? command.run_as : user;
@@ -42,6 +45,14 @@ std::string shown_name(const parser::Command &command, ScriptProblem problem) {
   return was_found ? command.argv.front() : parser::masked_program(command.argv.front());
 }
 
+std::optional<base::Probation> probation_of(const CheckedScript &checked) {
+  const auto &interpreter = checked.interpreter;
+  if (!checked.command || checked.disabled_by_keepalived || interpreter.obstacle.empty())
+    return checked.disabled_by_keepalived;
+  return base::Probation{base::Probation::Until::started, interpreter.obstacle,
+                         parser::interpreter_advice(interpreter, checked.command->argv.front())};
+}
+
 class CommandResolver {
  public:
   CommandResolver(const parser::Config &config, ScriptSecurity &security) : config_{config}, security_{security} {}
@@ -67,7 +78,7 @@ class CommandResolver {
  private:
   void resolve_script(const parser::Script &script) {
     if (!script.script) return;
-    const auto problem = resolve(*script.script, script.user, script.name);
+    const auto problem = resolve_check(*script.script, script.user, script.name);
     if (problem == ScriptProblem::not_found) add_message(messages::track_script_not_found, script.name);
     if (problem == ScriptProblem::no_identity) add_message(messages::track_script_no_user, script.name);
     if (problem == ScriptProblem::insecure && config_.global.enable_script_security)
@@ -86,13 +97,13 @@ class CommandResolver {
     for (const auto &server : service.real_server) {
       resolve(server.notify_up);
       resolve(server.notify_down);
-      for (const auto &check : server.misc_check) resolve_check(check);
+      for (const auto &check : server.misc_check) resolve_misc_check(check);
     }
   }
 
-  void resolve_check(const parser::MiscCheck &check) {
+  void resolve_misc_check(const parser::MiscCheck &check) {
     if (!check.misc_path) return;
-    const auto problem = resolve(*check.misc_path, check.user);
+    const auto problem = resolve_check(*check.misc_path, check.user, {});
     const auto name = shown_name(*check.misc_path, problem);
     if (problem == ScriptProblem::not_found) add_message(messages::misc_script_not_found, name);
     if (problem == ScriptProblem::no_identity) add_message(messages::misc_script_no_user, name);
@@ -100,19 +111,34 @@ class CommandResolver {
       add_message(messages::misc_script_insecure, name);
   }
 
+  /// A wrong text format does not pass by itself, so `health` reports such a script before it is needed.
   void resolve(const parser::OptionalCommand &command) {
-    if (command) resolve(*command, std::nullopt);
+    if (!command) return;
+    auto checked = security_.check(*command, std::nullopt);
+    if (checked.interpreter.kind == parser::InterpreterFacts::Kind::wrong_text_format) checked.command.reset();
+    add(*command, std::nullopt, std::move(checked), {});
   }
 
-  ScriptProblem resolve(const parser::Command &command, const std::optional<parser::Identity> &user,
-                        const std::string &tracker = {}) {
+  ScriptProblem resolve_check(const parser::Command &command, const std::optional<parser::Identity> &user,
+                              const std::string &tracker) {
     auto checked = security_.check(command, user);
+    const auto problem = checked.problem;
+    auto probation = probation_of(checked);
+    add(command, user, std::move(checked), tracker);
+    if (probation) result_.resolved.add_probation(command, user, std::move(*probation));
+    return problem;
+  }
+
+  void add(const parser::Command &command, const std::optional<parser::Identity> &user, CheckedScript checked,
+           const std::string &tracker) {
     if (!checked.command) record_unused(command, checked, tracker);
     for (auto &line : checked.lines) result_.lines.push_back(std::move(line));
+    if (const auto &obstacle = checked.interpreter.obstacle; !obstacle.empty())
+      result_.lines.push_back(fmt::format("Script {} {}: {}", command.argv.front(),
+                                          checked.command ? "cannot be run" : "is not used", obstacle));
     runs_ = runs_ || checked.command;
     insecure_ = insecure_ || checked.problem == ScriptProblem::insecure;
     result_.resolved.add(command, user, std::move(checked.command));
-    return checked.interpreter.obstacle.empty() ? checked.problem : ScriptProblem::not_found;
   }
 
   void record_unused(const parser::Command &command, const CheckedScript &checked, const std::string &tracker) {
@@ -146,6 +172,18 @@ void ResolvedCommands::add(const parser::Command &command, const std::optional<p
   entries_[key_of(command, user)] = std::move(resolved);
 }
 
+void ResolvedCommands::add_probation(const parser::Command &command, const std::optional<parser::Identity> &user,
+                                     base::Probation probation) {
+  probations_[key_of(command, user)] = std::move(probation);
+}
+
+base::Probations ResolvedCommands::probations() const {
+  base::Probations all;
+  for (const auto &[key, probation] : probations_)
+    if (const auto &command = entries_.at(key)) all.emplace(base::probation_key(*command), probation);
+  return all;
+}
+
 std::optional<base::Command> ResolvedCommands::find(const parser::Command &command,
                                                     const std::optional<parser::Identity> &user) const {
   const auto found = entries_.find(key_of(command, user));
@@ -153,10 +191,39 @@ std::optional<base::Command> ResolvedCommands::find(const parser::Command &comma
 }
 
 // Each entry is two strings: the key and the command. An empty command must not run.
+//
+// A predecessor in a handover runs this table for a moment, and may know no probations. It takes the record of one for
+// the key of a command that it never looks up. A check without an interpreter is hidden from it, because it would fail.
 std::string ResolvedCommands::serialise() const {
   ByteWriter out;
-  for (const auto &[key, command] : entries_) out.put(key, command ? bytes_of(*command) : "");
+  for (const auto &[key, command] : entries_) {
+    const auto found = command ? probations_.find(key) : probations_.end();
+    const auto *probation = found == probations_.end() ? nullptr : &found->second;
+    const bool lacks_interpreter = probation != nullptr && probation->until == base::Probation::Until::started;
+    out.put(key, command && !lacks_interpreter ? bytes_of(*command) : "");
+    if (probation == nullptr) continue;
+    ByteWriter record;
+    record.put(probation_record, key, bytes_of(*command), std::uint32_t{lacks_interpreter}, probation->why,
+               probation->advice);
+    out.put(record.take(), "");
+  }
   return out.take();
+}
+
+/// Returns false if the bytes are no record of a probation.
+bool ResolvedCommands::read_probation(std::string_view record) {
+  ByteReader in{record};
+  std::string_view mark;
+  std::string key;
+  std::string_view command;
+  std::uint32_t lacks_interpreter = 0;
+  base::Probation probation;
+  if (!in.read(mark) || mark != probation_record) return false;
+  if (!in.read(key, command, lacks_interpreter, probation.why, probation.advice)) return false;
+  if (lacks_interpreter != 0) probation.until = base::Probation::Until::started;
+  entries_[key] = read_command(command);
+  probations_[key] = std::move(probation);
+  return true;
 }
 
 base::Expected<ResolvedCommands, std::string> ResolvedCommands::deserialise(std::string_view bytes) {
@@ -168,7 +235,7 @@ base::Expected<ResolvedCommands, std::string> ResolvedCommands::deserialise(std:
     const bool complete = in.read(key, value);
     auto command = read_command(value);
     if (!complete || (!value.empty() && !command)) return base::unexpected(std::string{"a damaged list of commands"});
-    resolved.entries_[std::move(key)] = std::move(command);
+    if (!resolved.read_probation(key)) resolved.entries_[std::move(key)] = std::move(command);
   }
   return resolved;
 }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/expected.hpp"
+#include "base/probation.hpp"
 #include "base/script.hpp"
 #include "daemon/api/unused_script.hpp"
 #include "daemon/scripts/script_security.hpp"
@@ -24,9 +25,14 @@ class ResolvedCommands {
   /// `user` is the script's own `user` keyword. An empty `resolved` means that the script must not run.
   void add(const parser::Command &command, const std::optional<parser::Identity> &user,
            std::optional<base::Command> resolved);
+  /// Puts a check that was added on probation.
+  void add_probation(const parser::Command &command, const std::optional<parser::Identity> &user,
+                     base::Probation probation);
 
   /// Returns nothing if the script must not run or was never added.
   std::optional<base::Command> find(const parser::Command &command, const std::optional<parser::Identity> &user) const;
+
+  base::Probations probations() const;
 
   bool empty() const { return entries_.empty(); }
 
@@ -36,7 +42,11 @@ class ResolvedCommands {
   bool operator==(const ResolvedCommands &) const = default;
 
  private:
+  bool read_probation(std::string_view record);
+
   std::map<std::string, std::optional<base::Command>> entries_;
+  /// It has the keys of `entries_`.
+  std::map<std::string, base::Probation> probations_;
 };
 
 /// The result of checking which scripts of a configuration may run.

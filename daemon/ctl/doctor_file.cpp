@@ -63,6 +63,8 @@ Explains explained_by(FindingId id) {
     case FindingId::script_not_found:
     case FindingId::script_not_executable:
     case FindingId::interpreter_not_found:
+    case FindingId::script_disabled_by_keepalived:
+    case FindingId::redirection_needs_bash:
     case FindingId::script_unsafe: return Explains::broken_script;
     case FindingId::weight_ignored:
     case FindingId::defined_later:

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/escape.hpp"
+#include "base/script.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -63,6 +64,13 @@ Interpreter find_interpreter(const SystemView &system, const std::string &path) 
   if (const auto program = program_behind_env(*header); !program.empty() && is_absent_from_path(system, program))
     return missing_interpreter(program, "is not in PATH");
   return {};
+}
+
+bool shell_lacks_connections(const SystemView &system) {
+  const auto shell = system.real_path(base::fallback_shell);
+  if (!shell) return false;
+  const auto name = shell->substr(shell->rfind('/') + 1);
+  return name != "sh" && !name.starts_with("bash") && !name.starts_with("ksh");
 }
 
 }  // namespace sempervivum::daemon

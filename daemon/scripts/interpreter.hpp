@@ -11,4 +11,7 @@ namespace sempervivum::daemon {
 /// `path` is an executable file. A binary, and a file that cannot be read, have no problem.
 parser::InterpreterFacts find_interpreter(const SystemView &system, const std::string &path);
 
+/// Returns whether /bin/sh is known to lack the /dev/tcp and /dev/udp of bash and ksh.
+bool shell_lacks_connections(const SystemView &system);
+
 }  // namespace sempervivum::daemon

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/expected.hpp"
+#include "base/text.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/scripts/interpreter.hpp"
 #include "parser/schema/command_secrets.hpp"
@@ -82,13 +83,29 @@ bool runs_as_root(const FileFacts &file, const UserFacts &user) {
   return (file.owner == 0 && (file.mode & S_ISUID) != 0) || (file.group == 0 && (file.mode & S_ISGID) != 0);
 }
 
-/// The commands `< FILE` and `> FILE` test whether a file can be opened. They are run by the shell.
-bool is_redirection(const std::string &word) { return word.front() == '<' || word.front() == '>'; }
+/// keepalived runs a redirection only if its first word is `<` and an absolute path.
+bool is_keepaliveds_redirection(const std::string &word) {
+  const auto path = word.find_first_not_of(" \t", 1);
+  return word.front() == '<' && path != word.npos && word[path] == '/';
+}
+
+bool is_numeric_identity(const parser::Identity &identity) {
+  return base::parse_number<unsigned>(identity.user) || base::parse_number<unsigned>(identity.group.value_or(""));
+}
+
+std::string full_path_advice(const base::Command &command) {
+  const auto &name = command.argv.front();
+  auto advice = fmt::format("write {} in place of {}", command.path, name);
+  if (name == "killall" || name == "kill" || name == "pkill")
+    return advice + ", and name root or the service's user with `user`, because no other may signal the service";
+  return advice + fmt::format(", once the command works for uid {}; or name another user with `user` or `script_user`",
+                              command.user);
+}
 
 base::Command redirection(const parser::Command &command, const UserFacts &user) {
   std::string line = ":";
   for (const auto &word : command.argv) line.append(" ").append(word);
-  return {"/bin/sh", {"sh", "-c", std::move(line)}, user.user, user.group};
+  return {base::fallback_shell, {"sh", "-c", std::move(line)}, user.user, user.group};
 }
 
 void fail(CheckedScript &result, ScriptProblem problem, std::string reason, std::string line) {
@@ -110,33 +127,50 @@ std::string unsafe_component(const SystemView &system, const std::string &path) 
 
 CheckedScript ScriptSecurity::check(const parser::Command &command, const std::optional<parser::Identity> &user) {
   CheckedScript result;
-  const auto &name = command.argv.front();
   const auto run_as = identity(command, user, result);
   if (!run_as) return result;
-  if (!name.empty() && is_redirection(name)) {
-    result.command = redirection(command, *run_as);
-    return result;
-  }
-  const auto path = find(name, *run_as, result);
-  if (!path) return result;
-  const auto file = resolved_facts(*path);
-  if (!file) {
-    result.problem = ScriptProblem::not_found;
-    return result;
-  }
-  base::Command found{*path, command.argv, run_as->user, run_as->group};
-  if (may_run(found, *file, *run_as, result) && has_interpreter(found, result)) result.command = std::move(found);
+  result.command =
+      parser::is_redirection_command(command.argv) ? redirection(command, *run_as) : program(command, *run_as, result);
+  if (result.command) result.disabled_by_keepalived = why_keepalived_disables(command, user, *result.command);
   return result;
 }
 
-bool ScriptSecurity::has_interpreter(const base::Command &command, CheckedScript &result) const {
+std::optional<base::Command> ScriptSecurity::program(const parser::Command &command, const UserFacts &user,
+                                                     CheckedScript &result) const {
   const auto &name = command.argv.front();
-  result.interpreter = find_interpreter(system_, command.path);
+  const auto path = find(name, user, result);
+  if (!path) return std::nullopt;
+  const auto file = resolved_facts(*path);
+  if (!file) {
+    result.problem = ScriptProblem::not_found;
+    return std::nullopt;
+  }
+  base::Command found{*path, command.argv, user.user, user.group};
+  if (!may_run(found, *file, user, result)) return std::nullopt;
+  result.interpreter = find_interpreter(system_, found.path);
   if (result.interpreter.kind == parser::InterpreterFacts::Kind::unnamed)
     result.lines.push_back(fmt::format(messages::script_without_shebang, name));
-  if (result.interpreter.obstacle.empty()) return true;
-  result.lines.push_back(fmt::format("Script {} is not used: {}", name, result.interpreter.obstacle));
-  return false;
+  return found;
+}
+
+std::optional<base::Probation> ScriptSecurity::why_keepalived_disables(const parser::Command &command,
+                                                                       const std::optional<parser::Identity> &user,
+                                                                       const base::Command &found) const {
+  const auto &name = command.argv.front();
+  const bool is_redirection = parser::is_redirection_command(command.argv);
+  if (is_redirection && !is_keepaliveds_redirection(name))
+    return base::Probation{.why = "keepalived does not run a redirection unless it begins with `</`",
+                           .advice = parser::redirection_advice(command.argv)};
+  // keepalived's search of PATH fails once it has changed its user.
+  if (!is_redirection && name.find('/') == name.npos && found.user != system_.self().user)
+    return base::Probation{
+        .why = fmt::format("keepalived does not run `{}`, because it has no path and its user is not root", name),
+        .advice = full_path_advice(found)};
+  const auto &named = command.run_as ? command.run_as : user ? user : global_.script_user;
+  if (named && is_numeric_identity(*named))
+    return base::Probation{.why = "keepalived does not run a script whose user or group is a number",
+                           .advice = "write the name of the user and of the group"};
+  return std::nullopt;
 }
 
 /// Decides whether a program that was found may run.

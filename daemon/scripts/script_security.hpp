@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "base/probation.hpp"
 #include "base/script.hpp"
 #include "daemon/host/system_view.hpp"
 #include "parser/check/script_facts.hpp"
@@ -39,8 +40,10 @@ struct CheckedScript {
   std::string reason;
   /// The lines to log, in order.
   std::vector<std::string> lines;
-  /// A script without a usable interpreter has no `command`, whatever `problem` says.
+  /// An obstacle does not remove `command`, because it may be gone at the next run.
   parser::InterpreterFacts interpreter;
+  /// Set if the script may run here, although keepalived disables it.
+  std::optional<base::Probation> disabled_by_keepalived;
 };
 
 class ScriptSecurity {
@@ -57,7 +60,11 @@ class ScriptSecurity {
   UserFacts script_user(const std::optional<UserFacts> &known);
 
  private:
-  bool has_interpreter(const base::Command &command, CheckedScript &result) const;
+  std::optional<base::Command> program(const parser::Command &command, const UserFacts &user,
+                                       CheckedScript &result) const;
+  std::optional<base::Probation> why_keepalived_disables(const parser::Command &command,
+                                                         const std::optional<parser::Identity> &user,
+                                                         const base::Command &found) const;
   std::optional<UserFacts> identity(const parser::Command &command, const std::optional<parser::Identity> &user,
                                     CheckedScript &result);
   std::optional<UserFacts> default_identity(CheckedScript &result);

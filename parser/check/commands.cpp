@@ -1,4 +1,5 @@
-// Finds shell syntax in commands. It has no effect, because commands are executed without a shell.
+// Finds shell syntax in commands. It has no effect, because commands other than `< FILE` and `> FILE` are executed
+// without a shell.
 #include "parser/model/commands.hpp"
 
 #include <fmt/format.h>
@@ -11,6 +12,7 @@
 #include <string_view>
 
 #include "parser/check/checks.hpp"
+#include "parser/check/script_facts.hpp"
 #include "parser/schema/command_secrets.hpp"
 #include "parser/schema/secrets.hpp"
 #include "parser/schema/suggest.hpp"
@@ -53,7 +55,7 @@ bool is_shell_syntax(std::string_view word) {
 
 /// Returns the first word that is shell syntax, or null.
 const std::string *shell_word(const CommandLine &argv) {
-  if (std::ranges::any_of(argv, invokes_shell)) return nullptr;
+  if (is_redirection_command(argv) || std::ranges::any_of(argv, invokes_shell)) return nullptr;
   const auto found = std::ranges::find_if(argv, is_shell_syntax);
   if (found != argv.end()) return &*found;
   // A lone `;` is valid for find(1), where it ends -exec.
@@ -68,11 +70,15 @@ std::string_view syntax_of(std::string_view word) {
   return "a backquote";
 }
 
+bool names_connection(std::string_view word) {
+  return word.find("/dev/tcp/") != word.npos || word.find("/dev/udp/") != word.npos;
+}
+
 /// /bin/sh is dash on Debian, which reads `&>` as `&` and `>`, so that a check always succeeds.
 bool needs_bash(std::string_view word) {
   const auto has = [=](std::string_view part) { return word.find(part) != word.npos; };
-  return has("&>") || has("|&") || has("/dev/tcp/") || has("/dev/udp/") || has("<<<") || has("<(") || has(">&/") ||
-         word == ">&" || word == "[[" || word == "==" || word == "source";
+  return has("&>") || has("|&") || names_connection(word) || has("<<<") || has("<(") || has(">&/") || word == ">&" ||
+         word == "[[" || word == "==" || word == "source";
 }
 
 /// Whether the word means the same inside the two pairs of quotes of a proposed line.
@@ -149,6 +155,14 @@ void check_shell_syntax(const Command &command, CommandRole role, bool gets_argu
 }
 
 }  // namespace
+
+bool is_redirection_command(const CommandLine &argv) {
+  return argv.front().starts_with('<') || argv.front().starts_with('>');
+}
+
+bool opens_connection(const CommandLine &argv) { return std::ranges::any_of(argv, names_connection); }
+
+std::string redirection_advice(const CommandLine &argv) { return shell_advice(argv, false, true); }
 
 bool has_shell_syntax_as_user(const Command &command) {
   return command.run_as && (is_shell_syntax(command.run_as->user) || command.argv.back().ends_with('>'));

@@ -125,18 +125,33 @@ class HostCheck {
     return !is(given, global.notify_fifo.script) || !config_.instances.empty() || !config_.virtual_servers.empty();
   }
 
-  void interpreter(const Command &given, const InterpreterFacts &facts) {
-    using Kind = InterpreterFacts::Kind;
+  void interpreter(const Command &given, const InterpreterFacts &facts, CommandRole role) {
     const auto &name = given.argv.front();
-    if (facts.kind == Kind::unnamed)
+    if (facts.kind == InterpreterFacts::Kind::unnamed)
       diagnostics_.add(FindingId::script_without_shebang, given.span,
                        fmt::format("script {} does not begin with #!, so /bin/sh runs it", name),
                        "make `#!/bin/sh` or `#!/bin/bash` its first line, with nothing before it");
     if (facts.obstacle.empty()) return;
     diagnostics_.add(FindingId::interpreter_not_found, given.span,
-                     fmt::format("script {} is not used: {}", name, facts.obstacle),
-                     facts.kind == Kind::missing ? "install the interpreter, or correct the script's first line"
-                                                 : fmt::format("convert it with `dos2unix {}`", name));
+                     fmt::format("script {} cannot be run{}: {}", name,
+                                 role == CommandRole::notify ? "" : ", and counts as passing", facts.obstacle),
+                     interpreter_advice(facts, name));
+  }
+
+  /// Reports a command that runs, but is known to fail or has never been tried by keepalived.
+  void untried(const Command &given, const ScriptFacts &facts, CommandRole role) {
+    const auto &disabled = facts.disabled_by_keepalived;
+    const bool is_check = role != CommandRole::notify;
+    if (facts.lacks_bash)
+      diagnostics_.add(FindingId::redirection_needs_bash, given.span,
+                       fmt::format("/bin/sh runs this, and unlike bash it cannot connect, so it always fails{}",
+                                   disabled && is_check ? "; keepalived does not run it, so it counts as passing" : ""),
+                       redirection_advice(given.argv));
+    else if (disabled)
+      diagnostics_.add(FindingId::script_disabled_by_keepalived, given.span,
+                       fmt::format("{}; this daemon runs it{}", disabled->why,
+                                   is_check ? ", and counts it as passing until it has passed once" : ""),
+                       disabled->advice);
   }
 
   void command(const Command &given, const Identity *run_as, CommandRole role) {
@@ -146,7 +161,8 @@ class HostCheck {
         facts.verdict == Verdict::fine || (facts.verdict == Verdict::unsafe && !config_.global.enable_script_security);
     if (runnable_scripts_ == 0) first_script_ = given.span;
     runnable_scripts_ += (runs || facts.verdict == Verdict::not_executable) && would_run(given);
-    interpreter(given, facts.interpreter);
+    interpreter(given, facts.interpreter, role);
+    untried(given, facts, role);
     if (facts.verdict == Verdict::fine) return;
     // The first word after an unquoted command is read as a user name.
     const bool swallowed = facts.verdict == Verdict::unknown_user && given.run_as && given.argv.size() == 1;
@@ -361,6 +377,12 @@ class NetworkCheck {
 };
 
 }  // namespace
+
+std::string interpreter_advice(const InterpreterFacts &facts, std::string_view name) {
+  if (facts.kind == InterpreterFacts::Kind::missing)
+    return "install the interpreter, or correct the script's first line";
+  return fmt::format("convert it with `dos2unix {}`", name);
+}
 
 void check_host(const Config &config, const SettingLocator &locator, const HostFacts &host, Diagnostics &diagnostics) {
   HostCheck{config, locator, host, diagnostics}.run();

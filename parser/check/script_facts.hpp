@@ -2,7 +2,12 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/probation.hpp"
 
 namespace sempervivum::parser {
 
@@ -27,6 +32,20 @@ struct ScriptFacts {
   std::string reason;
   /// keepalived's own test does not look at this, so it is apart from the verdict.
   InterpreterFacts interpreter{};
+  /// Set if this daemon runs the command and keepalived does not.
+  std::optional<base::Probation> disabled_by_keepalived{};
+  /// The command is a redirection from /dev/tcp or /dev/udp, and this host's /bin/sh does not know these.
+  bool lacks_bash = false;
 };
+
+/// Returns how to remove the obstacle of the script `name`.
+std::string interpreter_advice(const InterpreterFacts &facts, std::string_view name);
+
+/// The commands `< FILE` and `> FILE` test whether a file can be opened. They are the only ones that /bin/sh runs.
+bool is_redirection_command(const std::vector<std::string> &argv);
+/// Returns whether a word names a network connection in the notation of bash.
+bool opens_connection(const std::vector<std::string> &argv);
+/// Returns what to write in place of a redirection command. The text shows no secret.
+std::string redirection_advice(const std::vector<std::string> &argv);
 
 }  // namespace sempervivum::parser

@@ -221,6 +221,8 @@ enum class FindingId : std::uint8_t {
   script_not_executable,
   script_without_shebang,
   interpreter_not_found,
+  script_disabled_by_keepalived,
+  redirection_needs_bash,
   script_unsafe,
   notify_unsafe,
   script_security_off,

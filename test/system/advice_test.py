@@ -1,7 +1,9 @@
 """Advice of --check that needs a real shell or a real host. test/data/advice has the other cases."""
 
+import os
 import re
 import shlex
+import socket
 import subprocess
 
 import pytest
@@ -91,6 +93,26 @@ def test_the_suggested_fix_for_a_script_name_makes_the_daemon_find_it(node):
     ):
         assert words in advice(findings(node, running(written, role)), kind)
         assert_sound(node, running(advised, role))
+
+
+def test_the_suggested_path_is_one_that_keepalived_runs(node):
+    words = advice(findings(node, running('"test -d /"\nuser nobody')), "script-disabled-by-keepalived")
+    path = re.match(r"write (\S+) in place of test", words)[1]
+    assert_sound(node, running(f'"{path} -d /"\nuser nobody'))
+    node.run(*AS_NOBODY, path, "-d", "/")
+
+
+@pytest.mark.parametrize("blank", ("", " "))
+def test_the_suggested_redirection_connects(node, blank):
+    if "bash" in os.path.realpath("/bin/sh"):
+        pytest.skip("/bin/sh is bash")
+    messages = findings(node, running(f'"<{blank}/dev/tcp/127.0.0.1/80"'))
+    assert "no shell runs this" not in messages
+    assert ("counts as passing" in messages) == bool(blank)
+    proposed = re.fullmatch(r'write "(.*)"', advice(messages, "redirection-needs-bash"))[1]
+    assert_sound(node, running(f'"{proposed}"'))
+    with node.namespace.network(), socket.create_server(("127.0.0.1", 80)):
+        node.run(*shlex.split(proposed))
 
 
 def test_the_suggested_command_protects_a_key_file(node):

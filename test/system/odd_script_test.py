@@ -9,6 +9,7 @@ from balancer import BOTH, ONE, TWO, Balancer, service
 from lab import config
 from lab.operator_view import Operator
 from script_setups import ADDRESS, HEALTHY, set_health, tracking, wait_priority
+from script_setups import script as script_block
 
 CHECK, RUNS = "/run/lab/check", "/run/lab/runs"
 CHECK_BODY = f"echo >> {RUNS}\ntest -e {HEALTHY}\n"
@@ -114,15 +115,37 @@ def test_a_notify_script_without_a_shebang_gets_its_name_and_arguments(node):
 
 
 @pytest.mark.parametrize("name", WITHOUT_INTERPRETER)
-def test_a_script_without_its_interpreter_is_not_tracked(node, health, name):
+def test_a_script_without_its_interpreter_counts_as_passing_until_it_can_be_run(node, health, name):
     script, cause = WITHOUT_INTERPRETER[name]
     node.namespace.write(CHECK, script, mode=0o755)
     node.start(tracking(command=CHECK, globals_=(*ROOT, "enable_script_security")))
     node.wait_holds(ADDRESS)
-    assert node.daemon.logged(f"Script {CHECK} is not used: {cause}")
-    assert f"chk is configured but not tracked: {CHECK}: {cause}" in health()
-    assert f"script {CHECK} is not used: {cause}" in check(node, "--check")[1]
+    assert node.daemon.logged(f"Script {CHECK} cannot be run: {cause}")
+    assert f"track script chk does not start, and counts as passing until it does: {cause}" in health()
+    assert f"script {CHECK} cannot be run, and counts as passing: {cause}" in check(node, "--check")[1]
     assert check(node, "-t")[0] == 0
+    node.namespace.write(CHECK, "#!/bin/sh\nexit 1\n", mode=0o755)
+    node.daemon.wait_state("FAULT")
+    node.lab.watch.poll(lambda: "counts as passing" not in health(), 10, "the end of the warning")
+
+
+def test_a_notify_script_runs_once_its_interpreter_has_appeared(subject):
+    set_health(subject, True)
+    subject.namespace.write(CHECK, f"#!/run/lab/late\necho >> {RUNS}\n", mode=0o755)
+    own = config.pair_instance(config.V3, 1, 100, config.block("track_script", "chk"), f"notify_fault {CHECK}")
+    subject.start(config.whole(script_block(), own, globals_=ROOT))
+    subject.wait_holds(ADDRESS)
+    subject.namespace.path("/run/lab/late").symlink_to("/bin/sh")
+    set_health(subject, False)
+    subject.lab.watch.poll(subject.namespace.path(RUNS).exists, 10, "the notification")
+
+
+def test_a_script_that_hangs_is_run_at_every_interval(node):
+    start(node, f"#!/bin/sh\ndate +%s.%N >> {RUNS}\nexec sleep 20\n")
+    path = node.namespace.path(RUNS)
+    node.lab.watch.poll(lambda: path.exists() and path.read_text().count("\n") >= 4, 15, "four runs")
+    starts = [float(line) for line in path.read_text().split()]
+    assert 2.5 < starts[3] - starts[0] < 4.5
 
 
 def test_health_warns_of_an_unusable_notify_script_until_a_reload_finds_it_repaired(node, health):

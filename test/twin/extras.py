@@ -81,10 +81,7 @@ def with_own_option(source: random.Random, case: Case) -> Case:
 
 
 def with_odd_scripts(source: random.Random, case: Case) -> Case:
-    """keepalived's stand-in for an unusable check is not tracked, so its `-t` misses a weight in a sync group or of an owner."""
-    ignores_weights = "vrrp_sync_group" in case.configuration or "priority 255" in case.configuration
-    checks = [name for name, script in CHECKS.items() if script.usable or not ignores_weights]
-    forms = {"check": source.choice(checks), "tell": source.choice(list(NOTIFY_SCRIPTS))}
+    forms = {"check": source.choice(list(CHECKS)), "tell": source.choice(list(NOTIFY_SCRIPTS))}
 
     def change(line: Line) -> None:
         for name, form in forms.items():

@@ -33,8 +33,8 @@ def forms_of(name: str, body: str) -> dict[str, Script]:
     return {name: Script(ordinary),
             f"{name}-without-shebang": Script(body, ordinary),
             f"{name}-behind-a-mark": Script("\ufeff" + ordinary, ordinary),
-            f"{name}-with-crlf": Script(ordinary.replace("\n", "\r\n"), usable=False),
-            f"{name}-without-interpreter": Script("#!/opt/missing\n" + body, usable=False),
+            f"{name}-with-crlf": Script(ordinary.replace("\n", "\r\n"), usable=body == CHECK),
+            f"{name}-without-interpreter": Script("#!/opt/missing\n" + body),
             f"{name}-noisy": Script(f"{SHEBANG}cat\nhead -c 1M /dev/zero\nsleep 1 &\nexec <&- 2>&-\n{body}")}
 
 

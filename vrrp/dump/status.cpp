@@ -46,7 +46,7 @@ TrackerStatus tracker_status(const Track &track, const ScriptMonitor &scripts) {
   if (track.reason != FaultReason::tracked_script_failed) return status;
   status.running = scripts.is_running(status.name);
   status.early_runs = scripts.early_runs(status.name);
-  if (const auto run = scripts.unrunnable(status.name)) status.cannot_run = base::why_not_run(*run);
+  status.cannot_run = scripts.why_unrunnable(status.name);
   if (const auto turn = scripts.turn(status.name)) {
     status.since = shown_time(turn->at);
     status.why = describe(turn->run);

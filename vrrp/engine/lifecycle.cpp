@@ -276,6 +276,7 @@ HandoverState Engine::hand_over() {
   restart_peer_timers();
   HandoverState handover_state;
   handover_state.scripts = scripts_.verdicts();
+  handover_state.scripts_on_probation = scripts_.on_probation();
   handover_state.settings = host_setup_.settings().originals();
   for (const auto &instance : instances_)
     if (instance->router().state() != State::init) handover_state.instances.push_back(instance->handover_record());
@@ -288,7 +289,7 @@ HandoverState Engine::hand_over() {
 
 /// Restores the last results of the trackers.
 void Engine::restore_trackers(const HandoverState &handover_state) {
-  scripts_.restore(handover_state.scripts);
+  scripts_.restore(handover_state.scripts, handover_state.scripts_on_probation);
   for (const auto &[session, up] : handover_state.sessions) trackers_.restore_bfd(session, up);
 }
 

@@ -24,6 +24,8 @@ constexpr std::string_view several_mark = "has heard several routers";
 constexpr std::string_view unsent_mark = "has yet to announce";
 constexpr std::string_view entered_mark = "entered its state";
 constexpr std::string_view members_mark = "has shared a VIP with";
+// It follows the records above, for the same reason.
+constexpr std::string_view probation_mark = "is on probation";
 constexpr std::string_view end_mark = "end";
 
 class Writer {
@@ -179,6 +181,10 @@ bool read_record(Reader &in, HandoverState &handover_state) {
     handover_state.sessions[name] = in.number(0, 1) == 1;
     return in.good();
   }
+  if (mark == probation_mark) {
+    handover_state.scripts_on_probation.emplace(in.text());
+    return in.good();
+  }
   if (mark == instance_mark) {
     handover_state.instances.push_back(read_instance(in));
     return in.good();
@@ -236,6 +242,7 @@ std::string encode(const HandoverState &handover_state) {
   for (const auto &instance : handover_state.instances)
     if (!instance.members.empty())
       write(out.text(members_mark).text(instance.name).number(instance.vrid.value()), instance.members);
+  for (const auto &name : handover_state.scripts_on_probation) out.text(probation_mark).text(name);
   return out.text(end_mark).take();
 }
 

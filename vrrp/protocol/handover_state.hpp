@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -47,6 +48,8 @@ struct HandoverState {
 
   /// Whether BFD sessions were up.
   std::map<std::string, bool> sessions{};
+  /// The scripts that are still on probation (base/probation.hpp).
+  std::set<std::string> scripts_on_probation{};
 
   const Instance *find(std::string_view name, base::Vrid vrid) const;
 };

@@ -59,7 +59,10 @@ std::vector<Track> tracks(const InstancePlan &plan, const std::function<bool(con
       tracks.push_back({reason, name, rule.weight, rule.reverse, verdict});
     };
     switch (rule.kind) {
-      case TrackKind::script: add(FaultReason::tracked_script_failed, results.script(name)); break;
+      case TrackKind::script:
+        add(FaultReason::tracked_script_failed,
+            rule.reverse && results.is_excused(name) ? Verdict::bad : results.script(name));
+        break;
       case TrackKind::interface:
         add(FaultReason::tracked_interface_down, is_link_up(name) ? Verdict::good : Verdict::bad);
         break;

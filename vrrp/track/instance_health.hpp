@@ -24,6 +24,8 @@ struct TrackerResults {
   std::function<Verdict(const std::string &session)> bfd = {};
   /// The result may differ from the kernel's state because of interface_up_down_delays.
   std::function<bool(const netlink::Link &link)> is_up = [](const netlink::Link &link) { return link.is_up(); };
+  /// Returns whether a script is good only because of its probation. It then counts as passing with `reverse` too.
+  std::function<bool(const std::string &script)> is_excused = [](const std::string &) { return false; };
 };
 
 /// The current state of the host.

@@ -59,7 +59,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
                    report({RunKind::timed_out, 0});
                  }},
         loan_limit_{monitor.timers_, [this](base::Instant) { return_turn(); }},
-        retry_{monitor.io_, [this] { run_again(); }} {}
+        retry_{monitor.io_, [this] { run_again(); }},
+        probation_{configured_probation()} {}
 
   const ScriptPlan &plan() const { return plan_; }
   Verdict verdict() const { return tracker_.verdict(); }
@@ -68,12 +69,26 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   const std::optional<VerdictChange> &turn() const { return turn_; }
   ScriptState state() const { return {tracker_.settled_verdict(), plan_.interval, result_from_, plan_.fall}; }
   std::uint64_t early_runs() const { return early_runs_; }
-  std::optional<base::RunResult> unrunnable() const {
-    return last_run_ && last_run_->is_unrunnable() ? last_run_ : std::nullopt;
-  }
   int shortage() const { return shortage_; }
+  bool is_on_probation() const { return probation_.has_value(); }
+  bool is_excused() const { return is_excused_; }
 
-  void restore(Verdict verdict) { tracker_.restore(verdict); }
+  std::optional<std::string> excuse() const {
+    if (!probation_ || !is_excused_) return std::nullopt;
+    return probation_->text("track script " + plan_.name);
+  }
+
+  std::optional<std::string> why_unrunnable() const {
+    if (probation_ && is_excused_) return probation_->why;
+    if (!last_run_ || !last_run_->is_unrunnable()) return std::nullopt;
+    return base::why_not_run(*last_run_);
+  }
+
+  void restore(Verdict verdict, bool was_on_probation) {
+    tracker_.restore(verdict);
+    if (!was_on_probation) probation_.reset();
+    is_excused_ = was_on_probation && verdict == Verdict::good;
+  }
 
   void begin(base::Duration second_run, base::Instant now) {
     run(now);
@@ -85,6 +100,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   void reconfigure(ScriptPlan plan) {
     const auto interval = std::exchange(plan_, std::move(plan)).interval;
     tracker_.set_limits(plan_.rise, plan_.fall);
+    if (probation_) probation_ = configured_probation();
     if (interval != plan_.interval) next_run_.arm(due_ += plan_.interval - interval);
     const bool ok = verdict() == Verdict::good;
     monitor_.log_.info(fmt::runtime(ok ? messages::script_carried_ok : messages::script_carried_failed), plan_.name);
@@ -103,6 +119,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     timeout_.cancel();
     retry_.reset();
     is_run_deferred_ = false;
+    was_run_skipped_ = false;
   }
 
   bool lend_turn(std::function<void()> begin) {
@@ -124,6 +141,11 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   }
 
  private:
+  std::optional<base::Probation> configured_probation() const {
+    const auto found = monitor_.probations_.find(base::probation_key(plan_.command));
+    return found == monitor_.probations_.end() ? std::nullopt : std::optional{found->second};
+  }
+
   void run_due(base::Instant now) {
     run(now);
     do due_ += plan_.interval;
@@ -139,6 +161,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   }
 
   void run(base::Instant now) {
+    was_run_skipped_ = running_;
     if (running_) return monitor_.log_.info(messages::script_skipped, plan_.name);
     is_run_deferred_ = loan_limit_.is_armed();
     if (is_run_deferred_) return;
@@ -150,8 +173,16 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
       const auto self = weak.lock();
       if (!self) return;
       self->ended(result);
-      if (!self->running_) self->start_borrower();
+      if (!self->running_) self->start_next(result);
     });
+  }
+
+  /// The default timeout is the interval, so a script that hangs would otherwise lose every second run.
+  void start_next(const base::RunResult &result) {
+    start_borrower();
+    const auto now = base::Clock::now();
+    const bool has_reached_timeout = result.kind == RunKind::timed_out || now - began_ >= plan_.timeout;
+    if (was_run_skipped_ && has_reached_timeout) run(now);
   }
 
   void ended(const base::RunResult &result) {
@@ -163,7 +194,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     if (result.is_unrunnable() && before != result)
       monitor_.log_.warning("Track script {0} checks nothing; 'keepalivedctl try {0}' shows why", plan_.name);
     if (result.is_unrunnable() && before && !before->is_unrunnable()) return;
-    report(result.is_unrunnable() ? base::RunResult{} : result);
+    report(result);
   }
 
   void postpone(int error) {
@@ -174,8 +205,11 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   }
 
   /// Counts each run once: at its end, or when it should have been killed if that comes first.
-  void report(const base::RunResult &result) {
+  void report(const base::RunResult &run) {
     if (std::exchange(reported_, true)) return;
+    const bool was_excused = is_excused_;
+    judge_probation(run);
+    const auto result = probation_ || run.is_unrunnable() ? base::RunResult{} : run;
     retry_.reset();
     if (std::exchange(shortage_, 0) != 0) monitor_.log_.info("Track script {} runs again", plan_.name);
     if (result.kind == RunKind::exited && result.code != std::exchange(last_status_, result.code)) {
@@ -185,8 +219,25 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
                               describe(result));
     }
     result_from_ = began_;
-    if (tracker_.report(result.ok())) report_change(result);
+    const bool has_changed = tracker_.report(result.ok());
+    // Until `fall` is reached, the verdict is still the one that the probation gave.
+    is_excused_ = probation_ || (was_excused && !result.ok() && !has_changed);
+    if (has_changed)
+      report_change(result);
+    else if (is_excused_ != was_excused)
+      monitor_.changed_(plan_.name);
     if (monitor_.on_result_) monitor_.on_result_();
+  }
+
+  /// Ends the probation, unless it excuses the run.
+  void judge_probation(const base::RunResult &run) {
+    if (!probation_) return;
+    if (!probation_->excuses(run)) {
+      if (is_excused_) monitor_.log_.info("Track script {} works, and its failures count from now on", plan_.name);
+      probation_.reset();
+    } else if (!is_excused_) {
+      monitor_.log_.warning("{}", probation_->text("Track script " + plan_.name));
+    }
   }
 
   void report_change(const base::RunResult &result) {
@@ -203,6 +254,9 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   /// It is armed while the turn is lent.
   event::Alarm loan_limit_;
   base::Retry retry_;
+  /// It is empty once the probation has ended.
+  std::optional<base::Probation> probation_;
+  bool is_excused_ = false;
   /// The errno that kept the last run from starting, or 0.
   int shortage_ = 0;
   base::Instant due_;
@@ -211,6 +265,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   std::uint64_t early_runs_ = 0;
   bool running_ = false;
   bool reported_ = false;
+  /// A run became due during the present one.
+  bool was_run_skipped_ = false;
   /// Starts the try that waits for the ordinary run to end.
   std::function<void()> borrower_;
   /// An ordinary run became due during a try, and starts when that has ended.
@@ -240,10 +296,11 @@ void ScriptMonitor::watch(const std::vector<ScriptPlan> &scripts, base::Instant 
     auto watched = std::make_shared<Watched>(*this, plan);
     watched_.emplace(plan.name, watched);
     if (const auto known_as = restored_verdicts_.find(plan.name); known_as != restored_verdicts_.end())
-      watched->restore(known_as->second);
+      watched->restore(known_as->second, restored_probations_.contains(plan.name));
     watched->begin(second_run_offset(at, scripts.size(), plan.interval), now);
   }
   restored_verdicts_.clear();
+  restored_probations_.clear();
   for (const auto &[name, removed] : before)
     if (removed) removed->start_borrower();
 }
@@ -252,6 +309,18 @@ std::map<std::string, Verdict> ScriptMonitor::verdicts() const {
   std::map<std::string, Verdict> found;
   for (const auto &[name, watched] : watched_) found.emplace(name, watched->verdict());
   return found;
+}
+
+void ScriptMonitor::restore(std::map<std::string, Verdict> verdicts, std::set<std::string> on_probation) {
+  restored_verdicts_ = std::move(verdicts);
+  restored_probations_ = std::move(on_probation);
+}
+
+std::set<std::string> ScriptMonitor::on_probation() const {
+  std::set<std::string> names;
+  for (const auto &[name, watched] : watched_)
+    if (watched->is_on_probation()) names.insert(name);
+  return names;
 }
 
 void ScriptMonitor::run_now(const std::string &script, base::Instant now) {
@@ -306,9 +375,21 @@ std::vector<std::string> ScriptMonitor::shortages() const {
   return texts;
 }
 
-std::optional<base::RunResult> ScriptMonitor::unrunnable(const std::string &script) const {
+bool ScriptMonitor::is_excused(const std::string &script) const {
+  if (const auto at = watched_.find(script); at != watched_.end()) return at->second->is_excused();
+  return restored_probations_.contains(script) && verdict(script) == Verdict::good;
+}
+
+std::optional<std::string> ScriptMonitor::why_unrunnable(const std::string &script) const {
   const auto at = watched_.find(script);
-  return at == watched_.end() ? std::nullopt : at->second->unrunnable();
+  return at == watched_.end() ? std::nullopt : at->second->why_unrunnable();
+}
+
+std::vector<std::string> ScriptMonitor::excuses() const {
+  std::vector<std::string> texts;
+  for (const auto &[name, watched] : watched_)
+    if (auto text = watched->excuse()) texts.push_back(std::move(*text));
+  return texts;
 }
 
 std::optional<VerdictChange> ScriptMonitor::turn(const std::string &script) const {

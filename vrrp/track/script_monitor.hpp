@@ -2,10 +2,12 @@
 ///
 /// Each script runs at once and then on a fixed schedule, regardless of how long its runs take. The phases are spread
 /// (script_phase.hpp), so that scripts with the same interval do not start together. A run is skipped if the previous
-/// one has not ended. A script that survives the SIGTERM of its timeout may still exit with a result. The run fails
-/// when SIGKILL is due, however long the script then takes to end.
+/// one has not ended. If that one reaches its timeout, the skipped run starts as soon as it has ended. A script that
+/// survives the SIGTERM of its timeout may still exit with a result. The run fails when SIGKILL is due, however long
+/// the script then takes to end.
 ///
 /// A script that cannot be executed counts as successful, but the first such run after an ordinary one has no result.
+/// So does a script on probation (base/probation.hpp). A probation that has ended does not return at a reload.
 ///
 /// A run that cannot be started for lack of resources has no result. The script keeps its verdict, and the run is
 /// repeated within a second or two, however long the interval is.
@@ -18,12 +20,14 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "base/clock.hpp"
 #include "base/log.hpp"
+#include "base/probation.hpp"
 #include "base/script.hpp"
 #include "event/timers.hpp"
 #include "vrrp/driver/early_callbacks.hpp"
@@ -56,8 +60,12 @@ class ScriptMonitor {
   /// Replaces the set of scripts. A script with an unchanged name and command keeps its verdict, its schedule and its
   /// running process.
   void watch(const std::vector<ScriptPlan> &scripts, base::Instant now);
-  /// Takes the verdicts of the predecessor in a handover. Call it before the first watch().
-  void restore(std::map<std::string, Verdict> verdicts) { restored_verdicts_ = std::move(verdicts); }
+  /// Sets the probations that the next watch() applies.
+  void set_probations(base::Probations probations) { probations_ = std::move(probations); }
+  /// Takes the predecessor's verdicts() and on_probation() in a handover. Call it before the first watch().
+  void restore(std::map<std::string, Verdict> verdicts, std::set<std::string> on_probation);
+  /// Returns the names of the scripts whose probation has not ended.
+  std::set<std::string> on_probation() const;
   /// Returns the verdicts of the watched scripts.
   std::map<std::string, Verdict> verdicts() const;
   /// Runs a script ahead of its schedule, which begins anew. Does nothing if it is running or not watched.
@@ -82,8 +90,12 @@ class ScriptMonitor {
   std::uint64_t early_runs(const std::string &script) const;
   /// Returns nothing until a run in this process has changed the verdict.
   std::optional<VerdictChange> turn(const std::string &script) const;
-  /// Returns the last run if it could not be executed.
-  std::optional<base::RunResult> unrunnable(const std::string &script) const;
+  /// Returns whether the script is good only because of its probation.
+  bool is_excused(const std::string &script) const;
+  /// Returns why the last run counted as successful although it has checked nothing.
+  std::optional<std::string> why_unrunnable(const std::string &script) const;
+  /// Returns a text for each script that has failed during its probation, which has not ended.
+  std::vector<std::string> excuses() const;
   /// Returns a text for each script whose last run lacked resources: "track script chk cannot be started: Too many
   /// open files".
   std::vector<std::string> shortages() const;
@@ -99,6 +111,8 @@ class ScriptMonitor {
   std::function<void()> on_result_;
   std::map<std::string, std::shared_ptr<Watched>> watched_;
   std::map<std::string, Verdict> restored_verdicts_;
+  std::set<std::string> restored_probations_;
+  base::Probations probations_;
 };
 
 }  // namespace sempervivum::vrrp

@@ -50,6 +50,9 @@ class FakeHost final : public HostFacts {
     if (name == "/plain") return {Verdict::not_executable, "it is not executable for its user"};
     if (name == "/bare") return {Verdict::fine, "", {InterpreterFacts::Kind::unnamed}};
     if (name == "/old") return {Verdict::fine, "", {InterpreterFacts::Kind::missing, "its interpreter is missing"}};
+    if (name == "dormant")
+      return {Verdict::fine, "", {}, sempervivum::base::Probation{.why = "keepalived does not run it"}};
+    if (name.starts_with("</dev/tcp/")) return {Verdict::fine, "", {}, {}, true};
     return {};
   }
 };

@@ -231,6 +231,8 @@ const std::multimap<std::string_view, std::string> examples{
     {"script-not-executable", script("", "/plain") + parse::instance(tracking)},
     {"script-without-shebang", script("", "/bare") + parse::instance(tracking)},
     {"interpreter-not-found", script("", "/old") + parse::instance(tracking)},
+    {"script-disabled-by-keepalived", script("", "dormant") + parse::instance(tracking)},
+    {"redirection-needs-bash", script("", "</dev/tcp/127.0.0.1/80") + parse::instance(tracking)},
     {"script-unsafe", script("", "/unsafe") + parse::instance(tracking)},
     {"notify-unsafe", parse::instance("notify /unsafe")},
     {"script-security-off", script("") + parse::instance(tracking)},

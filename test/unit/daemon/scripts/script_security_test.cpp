@@ -263,6 +263,39 @@ TEST_CASE("a redirection is handed to the shell") {
   CHECK(checked.command == base::Command{"/bin/sh", {"sh", "-c", ": < /etc/passwd"}, 0, 0});
 }
 
+TEST_CASE("the commands that keepalived disables are recognised") {
+  const auto [argv, user, advice] = GENERATE(table<Lines, const char *, const char *>({
+      {{"true"}, "root", ""},
+      {{"/bin/true"}, "nobody", ""},
+      {{"</etc/passwd"}, "nobody", ""},
+      {{"true"}, "nobody", "write /usr/bin/true in place of true"},
+      {{"/bin/true"}, "65534", "write the name of the user"},
+      {{"<", "/dev/tcp/127.0.0.1/80"}, "root", "write \"/bin/bash -c '< /dev/tcp/127.0.0.1/80'\""},
+      {{">/run/flag"}, "root", "write \"/bin/sh -c '>/run/flag'\""},
+      {{"<flag"}, "root", "/bin/sh"},
+  }));
+  CAPTURE(argv, user);
+  Case test;
+  test.system.users["65534"] = nobody;
+  const auto checked = ScriptSecurity{test.system, test.global}.check(command(argv), identity(user));
+  CHECK(checked.command);
+  REQUIRE(checked.disabled_by_keepalived.has_value() == (*advice != 0));
+  if (checked.disabled_by_keepalived) CHECK(checked.disabled_by_keepalived->advice.find(advice) != std::string::npos);
+}
+
+TEST_CASE("probations survive serialization") {
+  ResolvedCommands book;
+  const auto one = command({"/opt/check"});
+  const base::Command resolved{"/opt/check", one.argv, 1, 2};
+  const base::Probation probation{GENERATE(base::Probation::Until::passed, base::Probation::Until::started), "a", "b"};
+  book.add(one, {}, resolved);
+  book.add_probation(one, {}, probation);
+  const auto read = ResolvedCommands::deserialise(book.serialise());
+  REQUIRE(read);
+  CHECK(*read == book);
+  CHECK(read->probations() == base::Probations{{base::probation_key(resolved), probation}});
+}
+
 TEST_CASE("the table of commands survives serialization") {
   ResolvedCommands book;
   const auto one = command({"/opt/check", "a b", ""});

@@ -119,6 +119,16 @@ TEST_CASE("the members of a cluster follow the records that older releases read"
   CHECK(decode_handover_state(text).value().instances[0].members == written.instances[0].members);
 }
 
+TEST_CASE("the scripts on probation follow the records that older releases read") {
+  auto written = handover_state();
+  written.instances[0].members = {other};
+  const auto old = encode(written);
+  written.scripts_on_probation = {"one", "two"};
+  const auto text = encode(written);
+  CHECK(text.starts_with(old.substr(0, old.size() - std::string_view{"end"}.size() - 1)));
+  CHECK(decode_handover_state(text).value().scripts_on_probation == written.scripts_on_probation);
+}
+
 TEST_CASE("incomplete handover state is rejected") {
   const auto whole = encode(handover_state());
   for (std::size_t size = 0; size < whole.size(); ++size) CHECK_FALSE(decode_handover_state(whole.substr(0, size)));

@@ -38,6 +38,18 @@ struct Bench {
   }
 };
 
+base::Probations probation_of(const vrrp::ScriptPlan &plan,
+                              base::Probation::Until until = base::Probation::Until::passed) {
+  return {{base::probation_key(plan.command), {until, "cause", "advice"}}};
+}
+
+/// Ends the present run of `chk`, and starts the next.
+Verdict verdict_after_run(Bench &bench, const base::RunResult &result) {
+  bench.runner.end(result);
+  bench.monitor.run_now("chk", base::Clock::now());
+  return bench.monitor.verdict("chk");
+}
+
 }  // namespace
 
 TEST_CASE("a script runs at once and its verdict is unknown until it ends") {
@@ -89,6 +101,92 @@ TEST_CASE("a script that is still running is not started again") {
   const auto skipped = "Track script slow is already running, expect idle - skipping run";
   REQUIRE(bench.wait_for([&] { return bench.book.count(skipped) >= 2; }));
   CHECK(bench.runner.started.size() == 1);
+}
+
+TEST_CASE("one skipped run starts as soon as a run that timed out has ended, unless the monitor is stopped") {
+  Bench bench;
+  const auto kind = GENERATE(Kind::timed_out, Kind::exited);
+  const bool is_stopped = GENERATE(false, true);
+  bench.watch({script("slow")});
+  const auto skipped = "Track script slow is already running, expect idle - skipping run";
+  REQUIRE(bench.wait_for([&] { return bench.book.count(skipped) >= 2; }));
+  if (is_stopped) bench.monitor.stop();
+  bench.runner.end({kind, 0});
+  REQUIRE(bench.runner.running() == (kind == Kind::timed_out && !is_stopped ? 1 : 0));
+  if (bench.runner.running() == 1) bench.runner.end({Kind::timed_out, 0});
+  CHECK(bench.runner.running() == 0);
+}
+
+TEST_CASE("a try that waits for a run that times out goes before the skipped run") {
+  Bench bench;
+  bench.watch({script("slow")});
+  bool has_begun = false;
+  REQUIRE(bench.monitor.lend_turn("slow", [&] { has_begun = true; }));
+  REQUIRE(bench.wait_for([&] { return !bench.book.lines.empty(); }));
+  bench.runner.end({Kind::timed_out, 0});
+  CHECK(has_begun);
+  CHECK(bench.runner.running() == 0);
+  bench.monitor.return_turn("slow");
+  CHECK(bench.runner.running() == 1);
+}
+
+TEST_CASE("a script on probation counts as passing until it has passed, and a reload does not renew that") {
+  Bench bench;
+  auto plan = script("chk", 1h);
+  plan.init_fail = GENERATE(false, true);
+  bench.monitor.set_probations(probation_of(plan));
+  bench.watch({plan});
+  CHECK(bench.monitor.excuses().empty());
+  CHECK(verdict_after_run(bench, {Kind::exited, 1}) == Verdict::good);
+  bench.watch({plan});
+  CHECK(verdict_after_run(bench, {Kind::timed_out, 0}) == Verdict::good);
+  CHECK(bench.monitor.is_excused("chk"));
+  CHECK(
+      bench.monitor.excuses() ==
+      std::vector<std::string>{"track script chk has never passed, and counts as passing until it has: cause; advice"});
+  CHECK(verdict_after_run(bench, {}) == Verdict::good);
+  CHECK(bench.changed.size() == 2);
+  CHECK_FALSE(bench.monitor.is_excused("chk"));
+  CHECK(bench.monitor.excuses().empty());
+  bench.watch({plan});
+  CHECK(verdict_after_run(bench, {Kind::exited, 1}) == Verdict::bad);
+}
+
+TEST_CASE("a probation ends at a reload that has removed its cause") {
+  Bench bench;
+  const auto plan = script("chk", 1h);
+  bench.monitor.set_probations(probation_of(plan));
+  bench.watch({plan});
+  CHECK(verdict_after_run(bench, {Kind::exited, 1}) == Verdict::good);
+  bench.monitor.set_probations({});
+  bench.watch({plan});
+  CHECK(verdict_after_run(bench, {Kind::exited, 1}) == Verdict::bad);
+}
+
+TEST_CASE("the first run with its interpreter counts for a script, even if it fails") {
+  Bench bench;
+  auto plan = script("chk", 1h);
+  plan.fall = 2;
+  bench.monitor.set_probations(probation_of(plan, base::Probation::Until::started));
+  bench.watch({plan});
+  CHECK(verdict_after_run(bench, {Kind::not_started, ENOENT}) == Verdict::good);
+  CHECK(verdict_after_run(bench, {Kind::exited, 127}) == Verdict::good);
+  CHECK(verdict_after_run(bench, {Kind::exited, 1}) == Verdict::good);
+  CHECK(bench.monitor.is_excused("chk"));
+  CHECK(verdict_after_run(bench, {Kind::exited, 127}) == Verdict::bad);
+  CHECK_FALSE(bench.monitor.is_excused("chk"));
+}
+
+TEST_CASE("after a handover a script is on probation only if it was before") {
+  Bench bench;
+  const auto plan = script("chk", 1h);
+  const auto before = GENERATE(std::set<std::string>{}, std::set<std::string>{"chk"});
+  bench.monitor.set_probations(probation_of(plan));
+  bench.monitor.restore({{"chk", Verdict::good}}, before);
+  CHECK(bench.monitor.is_excused("chk") == !before.empty());
+  bench.watch({plan});
+  CHECK(bench.monitor.on_probation() == before);
+  CHECK(verdict_after_run(bench, {Kind::exited, 1}) == (before.empty() ? Verdict::bad : Verdict::good));
 }
 
 TEST_CASE("a run that does not end fails once, when it should have been killed") {

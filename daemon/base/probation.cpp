@@ -1,0 +1,27 @@
+#include "base/probation.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/escape.hpp"
+
+namespace sempervivum::base {
+
+bool Probation::excuses(const RunResult &run) const {
+  if (until == Until::passed) return !run.ok();
+  constexpr RunResult not_found_by_env{RunResult::Kind::exited, 127};
+  return run.is_unrunnable() || run == not_found_by_env;
+}
+
+std::string Probation::text(std::string_view subject) const {
+  return fmt::format("{} {}, and counts as passing until it {}: {}; {}", subject,
+                     until == Until::passed ? "has never passed" : "does not start",
+                     until == Until::passed ? "has" : "does", why, advice);
+}
+
+std::string probation_key(const Command &command) {
+  return for_terminal(
+      fmt::format("{}:{}\n{}\n{}", command.user, command.group, command.path, fmt::join(command.argv, "\n")));
+}
+
+}  // namespace sempervivum::base
