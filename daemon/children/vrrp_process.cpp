@@ -59,6 +59,12 @@ vrrp::Plan with_options(vrrp::Plan plan, const Options &options) {
   return plan;
 }
 
+/// Removes what a killed process has left, although this one does not start.
+void clean_up_after_refusal(base::Log log, const Options &options, const parser::Config &config) {
+  if (!options.release_vrrp) return;
+  vrrp::clean_up(log, saved_settings_path(options, config.process), vrrp::firewall_table(config));
+}
+
 }  // namespace
 
 VrrpProcess::VrrpProcess(boost::asio::io_context &io, base::Log log, ScriptRunner &runner, Messenger &messenger,
@@ -71,9 +77,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
   const auto obstacle = why_unrunnable(configuration.config);
   if (!obstacle.empty()) {
     log_.error(messages::cannot_run, obstacle);
-    if (options_.release_vrrp)
-      vrrp::clean_up(log_, saved_settings_path(options_, configuration.config.process),
-                     vrrp::firewall_table(configuration.config));
+    clean_up_after_refusal(log_, options_, configuration.config);
     return exit_config;
   }
   if (const auto searched = find_predecessor(configuration); !searched) {

@@ -357,7 +357,7 @@ def check_is_missing(pair):
     pair.stop_service(pair.a)
 
 
-@outage(a="interpreter-not-found script-unusable", expected_text="CR LF")
+@outage(a="interpreter-not-found script-unusable script-unusable", expected_text="CR LF")
 def check_with_windows_line_ends(pair):
     pair.script(pair.a, "#!/bin/sh\r\nexit 1\r\n")
     pair.start()

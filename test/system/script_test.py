@@ -102,9 +102,8 @@ def processes(node):
 def test_a_hanging_script_is_killed_with_its_process_group_and_counts_as_failed(subject):
     hanging = f'"{config.SHELL} -c \'sleep 1234 & sleep 4321\'"'
     set_health(subject, True)
-    subject.start(tracking("timeout 1", "weight -20", command=hanging))
+    subject.start(tracking("interval 30", "timeout 1", "weight -20", command=hanging))
     wait_priority(subject, 80)
-    subject.daemon.stop()
     subject.lab.watch.until(lambda: not [line for line in processes(subject) if "sleep" in line], 5,
                             "the end of the script's processes")
 
