@@ -1,6 +1,7 @@
-// Finds the settings that limit the option --fast-failover.
+// Finds the settings that limit the option --fast-failover, and the instances that it can harm.
 #include <fmt/format.h>
 
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -13,6 +14,28 @@
 
 namespace sempervivum::parser {
 namespace {
+
+bool has_notify_script(const NotifyScripts &scripts) { return scripts != NotifyScripts{}; }
+
+/// A backup's notify_master may rely on the skew time, in which the old master's script releases a resource. And each
+/// needless failover costs the time of the scripts.
+void report_notify_scripts(const Config &config, Diagnostics &diagnostics) {
+  std::map<std::string_view, std::string_view> notifying_group_of;
+  for (const auto &group : config.sync_groups)
+    if (has_notify_script(group.notify))
+      for (const auto &member : group.group) notifying_group_of.emplace(member.name, group.name);
+  for (const auto &instance : config.instances) {
+    const auto group = notifying_group_of.find(instance.name);
+    const bool has_own = has_notify_script(instance.notify);
+    if (!has_own && group == notifying_group_of.end()) continue;
+    diagnostics.add(
+        FindingId::fast_failover_with_notify, instance.span,
+        fmt::format("({}) {} has notify scripts: with --fast-failover a short restart of the service runs them, and "
+                    "those of the new master may start before those of the old one have ended",
+                    instance.name, has_own ? "the instance" : fmt::format("its sync group {}", group->second)),
+        "use --fast-failover only for stateless services without notify scripts");
+  }
+}
 
 class FastFailoverCheck {
  public:
@@ -72,6 +95,7 @@ void check_fast_failover(const Config &config, const SettingLocator &locator, Di
   const TrackedObjects objects{config};
   for (const auto &instance : config.instances) limits.check(instance, objects.of(instance));
   for (const auto &script : config.scripts) limits.check(script);
+  report_notify_scripts(config, diagnostics);
 }
 
 }  // namespace sempervivum::parser

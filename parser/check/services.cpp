@@ -45,6 +45,8 @@ class ServiceCheck {
     if (server_.real_server.empty()) return add(FindingId::no_real_servers, "has no real servers and is ignored");
     settings();
     flags();
+    drain();
+    granularity();
     method(server_.lb_kind, server_.span, "lb_kind");
     std::int64_t total = 0;
     for (const auto &real : server_.real_server) total += real_server(real);
@@ -154,6 +156,31 @@ class ServiceCheck {
       add(FindingId::service_conflict, "has the flag hashed, which needs the scheduler sh or mh");
     if (by_address_ && server_.ip_family && *server_.ip_family != server_.service.address.family())
       add(FindingId::service_conflict, "has an ip_family that does not match its address");
+  }
+
+  /// A server drains with weight 0. The hashing schedulers still choose it, and then refuse the client.
+  void drain() {
+    if (server_.drain_timeout.value_or(base::Duration{}) == base::Duration{}) return;
+    const auto &flags = server_.flags;
+    // flag-1 is the kernel's name for both fallback flags.
+    std::string help;
+    if (server_.lb_algo == Scheduler::sh && !flags.sh_fallback && !flags.flag_1)
+      help = "add `sh-fallback` below `lb_algo`";
+    if (server_.lb_algo == Scheduler::mh && !flags.mh_fallback && !flags.flag_1)
+      help = "add `mh-fallback` below `lb_algo`";
+    if (server_.lb_algo == Scheduler::dh) help = "remove `drain_timeout`: the scheduler dh has no fallback";
+    if (help.empty()) return;
+    add_at(FindingId::drain_refuses_clients, "drain_timeout",
+           "has a scheduler that refuses the new connections of a server's clients while that server drains",
+           std::move(help));
+  }
+
+  void granularity() {
+    if (server_.service.kind != Service::Kind::group || !server_.persistence_granularity) return;
+    add_at(
+        FindingId::group_granularity, "persistence_granularity",
+        "sends all clients of one such network to one server; keepalived ignores persistence_granularity for a group",
+        "remove it to keep the persistence for each client");
   }
 
   void method(const std::optional<ForwardingMethod> &method, const SourceSpan &block, std::string_view keyword) {

@@ -70,6 +70,7 @@ enum class FindingId : std::uint8_t {
   nothing_configured,
   empty_file,
   long_line,
+  read_otherwise,
   // blocks
   unknown_keyword,
   missing_open_brace,
@@ -124,6 +125,7 @@ enum class FindingId : std::uint8_t {
   weight_ignored,
   small_weight,
   fast_failover_limited,
+  fast_failover_with_notify,
   address_family,
   repeated_address,
   too_many_addresses,
@@ -176,6 +178,8 @@ enum class FindingId : std::uint8_t {
   incomplete_check,
   empty_group,
   unchecked_real_server,
+  drain_refuses_clients,
+  group_granularity,
   // cross checks: the rest
   incomplete_bfd,
   bfd_hops,

@@ -142,14 +142,15 @@ PrefixText read_prefix(std::string_view word) {
   std::string_view address;
   std::string_view length_text;
   const auto address_part = x3::raw[+x3::char_("0-9a-fA-F.:")][into(address)];
-  const auto length_part = '/' >> x3::raw[+~x3::char_('/')][into(length_text)];
+  const auto length_part = '/' >> x3::raw[*x3::char_][into(length_text)];
   if (!matches(word, address_part >> -length_part)) return {};
   PrefixText prefix;
   prefix.address = base::IpAddress::parse(address);
-  if (!prefix.address || length_text.empty()) return prefix;
+  if (!prefix.address || address.size() == word.size()) return prefix;
   const auto length = read_integer(length_text);
   const auto max_length = base::full_prefix(prefix.address->family());
-  prefix.bad_length = length.quality != Number::Quality::good || length.value < 0 || length.value > max_length;
+  prefix.bad_length = length.quality == Number::Quality::none || length.value < 0 || length.value > max_length;
+  prefix.has_trailing_text = length.quality == Number::Quality::trailing_text;
   if (!prefix.bad_length) prefix.length = static_cast<std::uint8_t>(length.value);
   return prefix;
 }

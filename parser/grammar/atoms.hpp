@@ -37,7 +37,10 @@ std::optional<bool> read_boolean(std::string_view word);
 struct PrefixText {
   std::optional<base::IpAddress> address;
   std::optional<std::uint8_t> length;
+  /// The length is no number within the family's range, and `length` is not set.
   bool bad_length = false;
+  /// Other text follows the digits of the length.
+  bool has_trailing_text = false;
 };
 PrefixText read_prefix(std::string_view word);
 

@@ -127,7 +127,7 @@ const auto sequence_number =
 
 // An include yields the lines of all files that match a shell pattern. The pattern extends to the end of the line. The
 // last letter of the keyword selects which problems are errors rather than warnings. A relative pattern begins in the
-// directory of the including file.
+// directory of the including file. Quotes are a part of the pattern.
 //
 //     include /etc/keepalived/conf.d/*.conf
 
@@ -139,12 +139,7 @@ const x3::symbols<IncludeChecks> include_keyword{
     {"includeb", {.read = true, .brace_match = true}},
     {"includea", IncludeChecks::all()}};
 
-const auto last_quote = '"' >> eoi;
-const auto quoted_pattern = '"' >> field<&Include::pattern>[*(char_ - last_quote)] >> last_quote;
-
-const auto include =
-    field<&Include::checks>[include_keyword] >> +blank
-    >> (field<&Include::quoted>[quoted_pattern] | field<&Include::pattern>[remainder]);
+const auto include = field<&Include::checks>[include_keyword] >> +blank >> field<&Include::pattern>[remainder];
 
 // The statement `include_check` selects these checks for the includes after it. A name with a sign is added or removed;
 // a first name without a sign replaces the checks. No name means all of them.

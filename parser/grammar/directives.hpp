@@ -123,8 +123,6 @@ struct IncludeChecks {
 struct Include {
   IncludeChecks checks;
   std::string_view pattern;
-  /// The pattern was in quotes. They are removed and reported, because keepalived takes them for a part of it.
-  bool quoted = false;
 };
 
 std::optional<Include> parse_include(std::string_view line);

@@ -174,7 +174,24 @@ EscapedWords split_escaped(std::string_view statement) {
     split.words.push_back({std::move(text), {begin, at}, static_cast<std::uint32_t>(begin - statement.data())});
   }
   split.unterminated = unmatched_offset(statement, {at, end});
+  std::string tail;
+  split.is_closed_by_end = split.unterminated && rules::x3::parse(at, end, rules::quoted_to_end, tail);
+  if (!split.is_closed_by_end) return split;
+  const bool continues_word =
+      !split.words.empty() && split.words.back().offset + split.words.back().written.size() == *split.unterminated;
+  if (!continues_word) split.words.push_back({{}, {}, *split.unterminated});
+  auto &last = split.words.back();
+  last.text += tail;
+  last.written = statement.substr(last.offset);
   return split;
+}
+
+std::string without_grouping_quotes(std::string_view written) {
+  namespace rules = grammar::rules;
+  const auto unquoted = grammar::match_always<rules::UnquotedParts>(rules::unquoted_parts, written);
+  std::string text;
+  for (const auto part : unquoted.parts) text += part;
+  return text;
 }
 
 std::optional<std::vector<std::string>> split_command(std::string_view command) {

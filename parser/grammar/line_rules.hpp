@@ -19,10 +19,12 @@ const auto physical_line =
 // A line consists of code and a comment.
 //
 // A comment begins with `#` or `!`, also in the middle of a word, and ends with its line. Neither sign begins a comment
-// in double quotes or after a backslash. Outside quotes that backslash is dropped.
+// in double quotes. In a line of a file `\#` and `\!` begin a comment too, because keepalived removes comments twice.
+// Only if a parameter yields the sign does the backslash protect it; that backslash is dropped.
 //
 //     priority 100  # a comment
-//     auth_pass a\#b
+//     auth_pass a\#b              the password is a
+//     auth_pass a\${_HASH}b       the password is a#b
 
 const auto comment_sign = char_("#!");
 const auto escape = '\\' >> -char_;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "parser/grammar/combinators.hpp"
 #include "parser/grammar/words.hpp"
@@ -15,6 +16,10 @@ struct NextWord {
   std::string_view text;
   bool quoted = false;
   std::string_view rest;
+};
+
+struct UnquotedParts {
+  std::vector<std::string_view> parts;
 };
 
 // Blanks separate words. Double quotes group them, and a quote after other text begins a new word. Single quotes and
@@ -60,6 +65,26 @@ const auto unquoted = +(escaped_byte | (non_blank - char_("\"'\\")));
 const x3::rule<struct ShellWord, std::string> shell_word = "word of a command";
 const auto shell_word_def = +(double_quoted | single_quoted | unquoted);
 BOOST_SPIRIT_DEFINE(shell_word)
+
+// The end of the text closes a quote if it directly follows that quote or an escape. The word is then used.
+//
+//     script "/bin/check""
+
+const auto double_quoted_to_end = '"' >> *(escaped_byte | (~char_("\"\\") >> !eoi)) >> eoi;
+const auto single_quoted_to_end = '\'' >> *(escaped_byte | (~char_("'\\") >> !eoi)) >> eoi;
+
+const x3::rule<struct QuotedToEnd, std::string> quoted_to_end = "quote that the end closes";
+const auto quoted_to_end_def = double_quoted_to_end | single_quoted_to_end;
+BOOST_SPIRIT_DEFINE(quoted_to_end)
+
+// keepalived 2.3.2 and later only remove the quotes in the first step, and leave the escapes to the second.
+
+const auto kept_escape = '\\' >> char_;
+
+const auto unquoted_parts =
+    *(('"' >> field<&UnquotedParts::parts>[*(kept_escape | ~char_('"'))] >> -lit('"'))
+      | ('\'' >> field<&UnquotedParts::parts>[*(kept_escape | ~char_('\''))] >> -lit('\''))
+      | field<&UnquotedParts::parts>[+(kept_escape | ~char_("\"'"))]);
 
 }  // namespace sempervivum::parser::grammar::rules
 // clang-format on

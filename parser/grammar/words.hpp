@@ -41,12 +41,17 @@ struct EscapedWords {
   std::vector<EscapedWord> words;
   /// Offset of an unclosed quote or a lone backslash.
   std::optional<std::uint32_t> unterminated;
+  /// The end of the text closes that quote, so `words` is complete.
+  bool is_closed_by_end = false;
 };
 
 /// Splits the statement of a keyword that takes a command or a pattern. Single and double quotes group, also within a
 /// word. The escapes \xHH, \0 to \377, \cX, \a \b \E \f \n \r \t \v are resolved; any other escaped character is
 /// literal.
 EscapedWords split_escaped(std::string_view statement);
+
+/// Returns EscapedWord::written without its quotes, but with its escapes.
+std::string without_grouping_quotes(std::string_view written);
 
 /// Splits a command line, which is one word from split_escaped(), a second time by the same rules. So `"sh -c \"a b\""`
 /// has the arguments sh, -c and `a b`. Returns nullopt if a quote is never closed.

@@ -46,7 +46,7 @@ constexpr auto address_rows = std::to_array<Keyword>({
     flag("noprefixroute", member<&V::noprefixroute>, "Does not create a prefix route for the address."),
     flag("autojoin", member<&V::autojoin>, "Joins the multicast group of the address."),
     flag("no_track", member<&V::no_track>, "Does not restore it if it is deleted, and does not track its interface."),
-    value("preferred_lft", number_or(lifetimes, 0, lifetime_forever), member<&V::preferred_lft>,
+    value("preferred_lft", number_or(lifetimes, 0, lifetime_forever), lenient_member<&V::preferred_lft>,
           "Preferred lifetime. 0 deprecates the address, so that it is not chosen as a source address.",
           "(forever; 0 for an IPv6 /128)"),
     flag("use_vmac", member<&V::use_vmac>, "Puts the address on a VMAC of its interface."),
@@ -131,9 +131,9 @@ constexpr auto peer_rows = std::to_array<Keyword>({
 
 constexpr auto delay_rows = std::to_array<Keyword>({
     positional(value("INTERFACE", interface_name(), member<&InterfaceDelay::interface>, "The interface.")),
-    positional(value("DOWN_DELAY", seconds(0, 255'000'000), member<&InterfaceDelay::down>,
+    positional(value("DOWN_DELAY", exact(seconds(0, 255'000'000)), member<&InterfaceDelay::down>,
                      "How long the interface must be down to count as down.")),
-    positional(value("UP_DELAY", maybe(seconds(0, 255'000'000)), final_value<&InterfaceDelay::up>,
+    positional(value("UP_DELAY", exact(maybe(seconds(0, 255'000'000))), final_value<&InterfaceDelay::up>,
                      "How long the interface must be up to count as up.", "0")),
 });
 

@@ -52,6 +52,9 @@ struct Argument {
   /// Disables lenient parsing. An address or number must be the whole word; otherwise "/LENGTH" or "-LAST" after an
   /// address is ignored, and a malformed number is read as its leading digits, or 0. A byte pattern may not have
   /// wildcards. An empty command or path is an error instead of being ignored.
+  ///
+  /// keepalived takes the digits of a time such as `2s` for microseconds. So a time is exact if that is below its
+  /// range, or is as good as its default of 0.
   bool exact = false;
   /// A weight that overrides another one, so that `noreverse` may follow it.
   bool overrides = false;

@@ -114,7 +114,7 @@ class Builder {
     reading_.lenient = false;
     if (!good) return;
     report_extra_words(arguments, statement);
-    if (words_.unterminated && has_command_quoting(statement))
+    if (words_.unterminated && has_command_quoting(statement) && !split_escaped(text(statement)).unterminated)
       reading_.report_finding(FindingId::odd_quotes, {statement.line, *words_.unterminated, 1},
                               "keepalived 2.2.7 complains about this quote: the line has an odd number of quotes",
                               "write a quote that is meant as a character as `\\\\x22`");
@@ -165,9 +165,11 @@ class Builder {
   void options(void *parent, const BoundStatement &statement) {
     auto arguments = arguments_of(statement, true);
     const auto &keyword = *statement.keyword;
+    // A refused line does not take back an earlier one.
+    const bool is_new = keyword.opens.repeats || !keyword.opens.at(parent, 0);
     void *object = keyword.opens.open(parent, span(statement));
-    if (!line(*keyword.inside, object, arguments, keyword) || incomplete(keyword, object, arguments))
-      keyword.opens.discard(parent);
+    const bool good = line(*keyword.inside, object, arguments, keyword) && !incomplete(keyword, object, arguments);
+    if (!good && is_new) keyword.opens.discard(parent);
   }
 
   /// Reports and returns whether a required part of the line is missing.

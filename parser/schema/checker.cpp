@@ -157,9 +157,9 @@ constexpr auto url_rows = std::to_array<Keyword>({
     flag("regex_no_match", member<&Url::regex_no_match>, "The response must not match the pattern."),
     silent(value("regex_options", words("OPTION ..."), member<&Url::regex_options>,
                  "Options of the pattern, such as caseless, dotall, multiline, ungreedy, utf.")),
-    silent(value("regex_min_offset", integer(0, uint32_limit, "BYTES"), member<&Url::regex_min_offset>,
+    silent(value("regex_min_offset", exact(integer(0, uint32_limit, "BYTES")), member<&Url::regex_min_offset>,
                  "The match must not begin before this offset.")),
-    silent(value("regex_max_offset", integer(0, uint32_limit, "BYTES"), member<&Url::regex_max_offset>,
+    silent(value("regex_max_offset", exact(integer(0, uint32_limit, "BYTES")), member<&Url::regex_max_offset>,
                  "The match must not begin after this offset.")),
     needless(silent(options("regex_stack", parent_object, stack_line, "Stack of the pattern matcher, in bytes.")),
              "patterns are matched within fixed limits, without a separate stack"),
@@ -178,7 +178,7 @@ constexpr KeywordTable ssl_url_table{"virtual_server/real_server/SSL_GET/url", s
 constexpr auto common_http_rows =
     connection_rows<&H::connection> +
     std::to_array<Keyword>({
-        deprecated_alias("nb_get_retry", value("retry", exact(integer(0, uint32_limit)),
+        deprecated_alias("nb_get_retry", value("retry", integer(0, uint32_limit),
                                                member<&H::connection, &K::timing, &T::retry>, "The same as retry.")),
         missing_not_fatal(value("virtualhost", word("HOST"), member<&H::virtualhost>, "Value of the Host header.",
                                 "(the real server's)")),

@@ -142,6 +142,15 @@ using detail::member_of;
 template <auto... Path>
 inline constexpr Binding member{&detail::read_member<Path...>, &detail::write_member<Path...>};
 
+/// A number on a line of options that may have trailing text, like the value of a whole statement.
+template <auto... Path>
+inline constexpr Binding lenient_member{[](void *object, Arguments &arguments, ReadContext &reading) {
+                                          auto lenient = reading;
+                                          lenient.lenient = true;
+                                          return detail::read_member<Path...>(object, arguments, lenient);
+                                        },
+                                        &detail::write_member<Path...>};
+
 /// Words collected in a vector of strings or Named.
 template <auto... Path>
 inline constexpr Binding word_list{&detail::append_word<Path...>, &detail::write_words<Path...>};

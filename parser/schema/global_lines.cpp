@@ -54,7 +54,8 @@ ValueError validate_smtp_host(const std::string &host, std::string_view) {
 constexpr auto smtp_server_rows = std::to_array<Keyword>({
     positional(
         value("HOST", word("HOST"), checked<&G::smtp_server, validate_smtp_host>, "Name or address of the server.")),
-    positional(value("PORT", maybe(integer(1, 65535)), member<&G::smtp_server_port>, "Port of the server.", "25")),
+    positional(
+        value("PORT", maybe(integer(1, 65535)), lenient_member<&G::smtp_server_port>, "Port of the server.", "25")),
 });
 
 constexpr auto fifo_rows = std::to_array<Keyword>({

@@ -45,7 +45,7 @@ constexpr auto ssl_rows = std::to_array<Keyword>({
 // bfd_instance.
 
 constexpr Argument milliseconds(std::int64_t min) {
-  return {Argument::Kind::decimal, "MILLISECONDS", min * 1000, 4'294'967'000, 3};
+  return exact({Argument::Kind::decimal, "MILLISECONDS", min * 1000, 4'294'967'000, 3});
 }
 /// Reads milliseconds with three places as microseconds. The generic reader would treat the decimal as seconds.
 template <auto Member>
@@ -84,7 +84,7 @@ constexpr Keyword neighbor_row =
     value("neighbor_ip", address(), neighbor,
           "Address of the neighbour; required. Give a link-local address with its interface: fe80::1%eth0.");
 constexpr Keyword ttl_row =
-    value("ttl", integer(1, 255, "TTL"), member<&B::ttl>,
+    value("ttl", exact(integer(1, 255, "TTL")), member<&B::ttl>,
           "TTL or hop limit of sent packets. Received packets must have at least this value minus max_hops.",
           "(255; 64 is accepted from an IPv6 neighbour)");
 
@@ -96,12 +96,12 @@ constexpr auto bfd_rows = std::to_array<Keyword>({
     value("min_rx", milliseconds(1), milli<&B::min_rx>, "Required minimum receive interval.", "10"),
     value("min_tx", milliseconds(1), milli<&B::min_tx>, "Desired minimum transmit interval.", "10"),
     value("idle_tx", milliseconds(1000), milli<&B::idle_tx>, "Transmit interval while the session is down.", "1000"),
-    value("multiplier", integer(1, 255), member<&B::multiplier>,
+    value("multiplier", exact(integer(1, 255)), member<&B::multiplier>,
           "Number of missed packets after which the session is down.", "5"),
     flag("passive", member<&B::passive>, "Waits for the neighbour to start the session."),
     ttl_row,
     alias("hoplimit", ttl_row),
-    value("max_hops", integer(-1, 255), member<&B::max_hops>,
+    value("max_hops", exact(integer(-1, 255)), member<&B::max_hops>,
           "Maximum number of hops of a received packet; -1 disables the check.", "0"),
     value("multihop", boolean(), member<&B::multihop>, "Uses multihop BFD (RFC 5883).", "false", "2.2.8"),
     value("weight", weight(253), member<&B::weight>,

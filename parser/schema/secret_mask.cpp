@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "parser/grammar/characters.hpp"
+#include "parser/grammar/lines.hpp"
 #include "parser/grammar/words.hpp"
 #include "parser/schema/secrets.hpp"
 
@@ -88,14 +89,26 @@ SecretMask::MaskedLine::MaskedLine(std::string_view clear, std::string masked) :
 
 SecretMask::SecretMask(const Source &source, const Diagnostics &diagnostics) : source_{source} {
   if (diagnostics.empty()) return;
-  for (const auto &finding : diagnostics.findings())
+  for (const auto &finding : diagnostics.findings()) {
     if (finding.id == FindingId::unknown_keyword) unknown_.emplace(finding.span.line, finding.meant);
+    if (finding.id == FindingId::comment_in_value) mask_cut_definition(finding.span);
+  }
   find_stray_secrets(diagnostics);
   for (std::uint32_t line = 0; line < source.lines().size(); ++line) {
     const auto pieces = source.pieces(source.lines()[line]);
     const bool is_as_written = pieces.size() == 1 && pieces.front().expansion == Piece::no_expansion;
     if (!is_as_written || unknown_.contains(line)) note_origins(line);
   }
+}
+
+/// A parameter with a comment sign in its value is likely a password, even if this node does not use it.
+void SecretMask::mask_cut_definition(const SourceSpan &sign) {
+  const auto &line = source_.lines()[sign.line];
+  if (!line.hidden) return;
+  const auto position = source_.pieces(line).front().position;
+  const auto before = source_.file_line(position).substr(0, position.column - 1);
+  if (const auto equals = before.find('=', before.find('$')); equals != before.npos)
+    stray_offsets_.try_emplace({position.file, position.line}, equals + 1);
 }
 
 /// A word that resembles a keyword stays visible, unless it is inside a command whose quote is still open.
@@ -155,8 +168,14 @@ std::string SecretMask::mask_statement(std::uint32_t line) const {
 void SecretMask::note_origins(std::uint32_t line) {
   const auto &clear = source_.lines()[line];
   const auto masked = mask_statement(line);
-  if (masked == clear.text) return;
   const auto pieces = source_.pieces(clear);
+  // After a misspelt keyword, too, a secret may continue beyond a brace or a comment sign.
+  if (const auto unknown = unknown_.find(line); unknown != unknown_.end() && may_hold_secret(unknown->second)) {
+    const auto &last = pieces.back();
+    stray_offsets_.try_emplace({last.position.file, last.position.line},
+                               last.position.column - 1 + clear.text.size() - last.offset);
+  }
+  if (masked == clear.text) return;
   for (std::size_t index = 0; index < pieces.size(); ++index) {
     const auto &piece = pieces[index];
     const auto end = index + 1 < pieces.size() ? pieces[index + 1].offset : masked.size();
@@ -183,6 +202,8 @@ const SecretMask::MaskedLine &SecretMask::masked_file_line(const Position &posit
   if (const auto origins = origins_.find(key); origins != origins_.end()) {
     for (const auto &[offset, length] : origins->second) mask_origin(masked, offset, length);
     mask_lists(masked, clear);
+    // The secret of a definition may continue in its comment.
+    mask_rest(masked, grammar::parse_code(clear).text.size() + 1);
   }
   if (const auto stray = stray_offsets_.find(key); stray != stray_offsets_.end()) mask_rest(masked, stray->second);
   return file_lines_.try_emplace(key, clear, std::move(masked)).first->second;

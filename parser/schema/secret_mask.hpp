@@ -44,6 +44,7 @@ class SecretMask {
   bool follows_definition(std::uint32_t line) const;
   std::string mask_statement(std::uint32_t line) const;
   void note_origins(std::uint32_t line);
+  void mask_cut_definition(const SourceSpan &sign);
   const MaskedLine &masked_statement(std::uint32_t line);
   const MaskedLine &masked_file_line(const Position &position);
 
@@ -51,7 +52,7 @@ class SecretMask {
   /// The statements with an unknown keyword, and the keyword that was probably meant.
   std::map<std::uint32_t, std::string_view> unknown_;
   std::set<std::uint32_t> stray_secrets_;
-  /// Where the first of those begins in its physical line.
+  /// From where on a physical line is masked whole, as from the first of those.
   std::map<FileLine, std::size_t> stray_offsets_;
   /// Offset and length of the secrets that cannot be recognised from their physical line alone.
   std::map<FileLine, std::set<std::pair<std::size_t, std::size_t>>> origins_;

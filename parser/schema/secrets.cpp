@@ -180,7 +180,10 @@ class LineMasker {
     switch (values.part) {
       case Secret::nothing: break;
       case Secret::value: mask({values.begins_with_id ? after_id(range) : range.begin, range.end}); break;
-      case Secret::arguments: mask_arguments(range, values.public_words_after); break;
+      case Secret::arguments:
+        mask_arguments(range, values.public_words_after);
+        mask_rest_of_command(range.end);
+        return line_.size();
       case Secret::query:
         for (const auto &secret : url_secrets(range.of(line_))) mask({begin + secret.begin, begin + secret.end});
     }
@@ -272,6 +275,14 @@ class LineMasker {
       is_text = false;
       words.forget_program();
     }
+  }
+
+  /// The author may have meant a brace or a comment as a part of the command. Only the braces and the comment sign
+  /// stay, because they may be the mistake.
+  void mask_rest_of_command(std::size_t begin) {
+    for (auto word = word_from(begin + 1, line_.size()); word.begin < word.end;
+         word = word_from(word.end, line_.size()))
+      if (word.of(line_).find_first_not_of("{}#!") != line_.npos) mask(word);
   }
 
   /// Double quotes stay, because findings point at them.

@@ -135,7 +135,7 @@ constexpr auto track_process_rows = std::to_array<Keyword>({
           "How parameters are compared. Without a value they must match exactly. With partial, more parameters may "
           "follow. With initial, the last one may also be longer."),
     missing_not_fatal(
-        value("weight", exact(weight(254)), first_weight<&TrackProcess::weight, 0>,
+        value("weight", weight(254), first_weight<&TrackProcess::weight, 0>,
               "A positive weight is added to the priority while the process runs, a negative one while it does not. "
               "With 0, a missing process causes FAULT state.",
               "0")),
@@ -143,10 +143,11 @@ constexpr auto track_process_rows = std::to_array<Keyword>({
           "Minimum number of matching processes.", "1"),
     value("quorum_max", integer(0, 65535), {&read_quorum, member<&TrackProcess::quorum_max>.write},
           "Maximum number of matching processes. 0 without quorum means that none may run.", "(no limit)"),
-    zero_is_default(value("delay", seconds(1, 3'600'000'000), both_delays, "Sets fork_delay and terminate_delay.")),
-    zero_is_default(value("terminate_delay", seconds(1, 3'600'000'000), member<&TrackProcess::terminate_delay>,
+    zero_is_default(
+        value("delay", exact(seconds(1, 3'600'000'000)), both_delays, "Sets fork_delay and terminate_delay.")),
+    zero_is_default(value("terminate_delay", exact(seconds(1, 3'600'000'000)), member<&TrackProcess::terminate_delay>,
                           "Delay before the loss of the quorum takes effect.")),
-    zero_is_default(value("fork_delay", seconds(1, 3'600'000'000), member<&TrackProcess::fork_delay>,
+    zero_is_default(value("fork_delay", exact(seconds(1, 3'600'000'000)), member<&TrackProcess::fork_delay>,
                           "Delay before a regained quorum takes effect.")),
     flag("full_command", member<&TrackProcess::full_command>, "Compares the whole command line instead of the name."),
 });
@@ -163,9 +164,9 @@ bool read_interface(void *object, Arguments &arguments, ReadContext &reading) {
 constexpr Binding one_interface{&read_interface, &write_nothing};
 
 constexpr auto garp_group_rows = std::to_array<Keyword>({
-    value("garp_interval", seconds(0, int32_limit), member<&GarpGroup::garp_interval>,
+    value("garp_interval", exact(seconds(0, int32_limit)), member<&GarpGroup::garp_interval>,
           "Interval between GARPs, across all interfaces of the group."),
-    value("gna_interval", seconds(0, int32_limit), member<&GarpGroup::gna_interval>,
+    value("gna_interval", exact(seconds(0, int32_limit)), member<&GarpGroup::gna_interval>,
           "Interval between unsolicited neighbour advertisements, across all interfaces of the group."),
     value("interface", interface_name(), one_interface, "An interface of the group."),
     non_empty(

@@ -17,14 +17,20 @@ namespace {
 
 using Kind = Argument::Kind;
 
-/// Whether a malformed number is accepted as its leading digits, or as 0 if it has none. keepalived does this except
-/// with -t.
+/// Whether a malformed number is accepted as its leading digits, or as 0 if it has none.
 bool accepts_malformed(const Number &number, const Word &word, const ReadContext &reading) {
   const auto &takes = reading.keyword->takes;
   const bool lenient = reading.lenient || takes.kind == Kind::decimal || takes.kind == Kind::weight;
   const bool too_large = number.quality == Number::Quality::none && word.text.find_first_of("0123456789") == 0;
   const bool in_range = number.value >= takes.min && number.value <= takes.max;
-  return lenient && in_range && !too_large && !takes.exact && !reading.testing;
+  return lenient && in_range && !too_large && !takes.exact;
+}
+
+/// Returns what keepalived makes of a fractional time with trailing text, to which it adds no decimal places.
+std::string_view keepalived_time_unit(const Argument &takes) {
+  if (takes.kind != Kind::decimal || takes.places == 0) return {};
+  return takes.places == 3 ? "; keepalived 2.4.3 takes the digits for milliseconds"
+                           : "; keepalived takes the digits for microseconds";
 }
 
 /// Reports a malformed number, and returns whether the value may be used.
@@ -43,15 +49,14 @@ bool acceptable(const Number &number, const Word &word, const ReadContext &readi
                            fmt::format("at most {} decimal places", takes.places));
     return true;
   }
-  if (accepts_malformed(number, word, reading)) {
-    reading.report_finding(FindingId::lenient_number, word.span,
-                           fmt::format("`{}` is taken as {}", word.text, write_decimal(number.value, takes.places)),
-                           number_advice(word.text, takes, "write the number alone; `-t` refuses this"));
+  if (accepts_malformed(number, word, reading) &&
+      accept_leading_digits(word, write_decimal(number.value, takes.places), reading))
     return true;
-  }
+  const bool has_unit = takes.kind == Kind::decimal && number.quality == Quality::trailing_text && takes.exact;
+  auto help = has_unit ? "write the number alone; this value is not used" : fmt::format("expected {}", describe(takes));
   reading.report_finding(FindingId::bad_number, word.span,
                          fmt::format("`{}` is not a valid number for `{}`", word.text, reading.name()),
-                         number_advice(word.text, takes, fmt::format("expected {}", describe(takes))));
+                         number_advice(word.text, takes, std::move(help)));
   return false;
 }
 
@@ -130,6 +135,15 @@ void report_tolerated_word(const Word &word, std::string_view meant, const ReadC
                          fmt::format("write `{}`", meant));
 }
 
+bool accept_leading_digits(const Word &word, std::string_view value, const ReadContext &reading) {
+  if (reading.testing) return false;
+  const auto &takes = reading.keyword->takes;
+  reading.report_finding(FindingId::lenient_number, word.span,
+                         fmt::format("`{}` is taken as {}{}", word.text, value, keepalived_time_unit(takes)),
+                         number_advice(word.text, takes, "write the number alone; `-t` refuses this"));
+  return true;
+}
+
 SourceSpan Arguments::last_span() const {
   if (words_.empty()) return {line_, 0, static_cast<std::uint32_t>(statement_.size())};
   return words_[at_ == 0 ? 0 : at_ - 1].span;
@@ -146,7 +160,8 @@ std::optional<std::int64_t> read_number(Arguments &arguments, ReadContext &readi
   const auto &takes = reading.keyword->takes;
   for (const auto &choice : takes.choices)
     if (choice.word == word->text) return choice.value;
-  if (takes.kind == Kind::decimal) return read_bounded(*word, read_decimal(word->text, takes.places), reading);
+  if (takes.kind == Kind::decimal && takes.places > 0)
+    return read_bounded(*word, read_decimal(word->text, takes.places), reading);
   if (takes.kind == Kind::c_integer) return read_bounded(*word, read_c_integer(word->text), reading);
   return read_bounded(*word, read_integer(word->text), reading);
 }
@@ -266,7 +281,10 @@ bool read_value(Arguments &arguments, ReadContext &reading, Prefix &value) {
     return false;
   }
   value = {*prefix.address, prefix.length};
-  if (!prefix.bad_length) return true;
+  if (!prefix.bad_length && !prefix.has_trailing_text) return true;
+  if (!prefix.bad_length &&
+      accept_leading_digits(*word, fmt::format("{}/{}", value.address.to_string(), *value.length), reading))
+    return true;
   value.length = base::full_prefix(prefix.address->family());
   auto help = netmask_advice(word->text, word->text.substr(word->text.find('/') + 1));
   if (help.empty()) help = value_advice(word->text, fmt::format("at most {}", *value.length));

@@ -99,6 +99,10 @@ void report_default_value(const Word &word, const ReadContext &reading);
 /// Reports a word that is none of the choices, but has the effect of the choice `meant` that it stands for.
 void report_tolerated_word(const Word &word, std::string_view meant, const ReadContext &reading);
 
+/// Reports a number with trailing text whose leading digits, `value`, are used. Returns false and reports nothing with
+/// -t, which refuses such a number.
+bool accept_leading_digits(const Word &word, std::string_view value, const ReadContext &reading);
+
 /// Reads a number within the row's limits.
 std::optional<std::int64_t> read_number(Arguments &arguments, ReadContext &reading);
 std::optional<std::int64_t> read_choice(Arguments &arguments, ReadContext &reading);

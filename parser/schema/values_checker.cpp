@@ -34,10 +34,20 @@ std::optional<std::int64_t> bounded(std::string_view text, std::int64_t min, std
   return number.value;
 }
 
+/// Like bounded(), but also accepts digits with trailing text.
+std::optional<std::int64_t> leniently_bounded(const Word &word, std::int64_t min, std::int64_t max,
+                                              const ReadContext &reading) {
+  const auto number = read_integer(word.text);
+  if (number.quality != Quality::trailing_text) return bounded(word.text, min, max);
+  const bool in_range = number.value > 0 && number.value <= max;
+  if (!in_range || !accept_leading_digits(word, std::to_string(number.value), reading)) return std::nullopt;
+  return number.value;
+}
+
 bool read_port(Arguments &arguments, ReadContext &reading, std::optional<std::uint16_t> &port) {
   const auto *word = arguments.take();
   if (!word) return true;
-  const auto number = bounded(word->text, 0, 65535);
+  const auto number = leniently_bounded(*word, 0, 65535, reading);
   if (!number) return report_bad_value(*word, reading, "a port, 0 to 65535");
   port = static_cast<std::uint16_t>(*number);
   return true;
@@ -46,7 +56,7 @@ bool read_port(Arguments &arguments, ReadContext &reading, std::optional<std::ui
 bool read_mark(Arguments &arguments, ReadContext &reading, std::int64_t lowest, std::uint32_t &mark) {
   const auto *word = next(arguments, reading, "a firewall mark");
   if (!word) return false;
-  const auto number = bounded(word->text, lowest, 4294967295);
+  const auto number = leniently_bounded(*word, lowest, 4294967295, reading);
   if (!number) return report_bad_value(*word, reading, fmt::format("a firewall mark, {} to 4294967295", lowest));
   mark = static_cast<std::uint32_t>(*number);
   return true;
@@ -77,34 +87,33 @@ bool has_host_bits(const base::IpAddress &address, unsigned length) {
   return false;
 }
 
-std::optional<base::IpAddress> range_end(const base::IpAddress &first, std::string_view text) {
+/// Reads `text`, which is the part of `word` after its dash.
+std::optional<base::IpAddress> range_end(const base::IpAddress &first, std::string_view text, const Word &word,
+                                         const ReadContext &reading) {
   if (const auto address = base::IpAddress::parse(text)) return address;
   const bool ipv6 = first.family() == base::Family::ipv6;
-  std::int64_t tail = 0;
-  if (ipv6) {
-    const auto number = read_c_integer(fmt::format("0x{}", text));
-    if (number.quality != Quality::good || number.value > 0xffff) return std::nullopt;
-    tail = number.value;
-  } else {
-    const auto number = bounded(text, 0, 255);
-    if (!number) return std::nullopt;
-    tail = *number;
-  }
-  return with_tail(first, tail);
+  if (text.find(ipv6 ? ':' : '.') != text.npos) return std::nullopt;
+  const auto tail = ipv6 ? read_c_integer(fmt::format("0x{}", text)) : read_integer(text);
+  if (tail.quality == Quality::none || tail.value < 0 || tail.value > (ipv6 ? 0xffff : 0xff)) return std::nullopt;
+  const auto last = with_tail(first, tail.value);
+  if (tail.quality == Quality::good) return last;
+  const auto range = fmt::format("{}-{}", first.to_string(), last.to_string());
+  return first < last && accept_leading_digits(word, range, reading) ? std::optional{last} : std::nullopt;
 }
 
-bool read_span(std::string_view text, GroupEntry &entry) {
+bool read_span(const Word &word, const ReadContext &reading, GroupEntry &entry) {
+  const auto text = word.text;
   const auto dash = text.find('-');
   if (dash == std::string_view::npos) {
     const auto prefix = read_prefix(text);
-    if (!prefix.address || prefix.bad_length || prefix.length == 0) return false;
+    if (!prefix.address || prefix.bad_length || prefix.has_trailing_text || prefix.length == 0) return false;
     if (prefix.length && has_host_bits(*prefix.address, *prefix.length)) return false;
     entry.first = *prefix.address;
     entry.last = prefix.length ? last_of(entry.first, *prefix.length) : entry.first;
     return true;
   }
   const auto first = base::IpAddress::parse(text.substr(0, dash));
-  const auto last = first ? range_end(*first, text.substr(dash + 1)) : std::nullopt;
+  const auto last = first ? range_end(*first, text.substr(dash + 1), word, reading) : std::nullopt;
   if (!last || last->family() != first->family() || *last < *first) return false;
   entry.first = *first;
   entry.last = *last;
@@ -207,7 +216,7 @@ bool read_value(Arguments &arguments, ReadContext &reading, GroupEntry &entry) {
     entry.text += fmt::format(" {}", family->text);
     return true;
   }
-  if (!read_span(word->text, entry)) return report_bad_value(*word, reading, "an address, a range or a prefix");
+  if (!read_span(*word, reading, entry)) return report_bad_value(*word, reading, "an address, a range or a prefix");
   const auto dash = word->text.find('-');
   if (dash != std::string_view::npos && entry.first == entry.last &&
       !base::IpAddress::parse(word->text.substr(dash + 1)))

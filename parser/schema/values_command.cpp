@@ -42,15 +42,44 @@ void read_run_as(const EscapedWords &split, const Arguments &arguments, const Re
                          quoting_advice(reading.name(), whole));
 }
 
-/// keepalived releases after 2.2.7 resolve the escapes of a command only once. A command that parses only that way is
-/// assumed to be written for them.
-std::optional<std::vector<std::string>> split_once(const EscapedWord &word, SourceSpan span,
-                                                   const ReadContext &reading) {
-  if (word.written.size() < 2 || word.written.front() != word.written.back()) return std::nullopt;
-  auto argv = split_command(word.written.substr(1, word.written.size() - 2));
-  if (argv)
+/// keepalived complains only about an odd number of double quotes.
+void report_stray_quote(char quote, SourceSpan span, const ReadContext &reading) {
+  reading.report_finding(quote == '"' ? FindingId::odd_quotes : FindingId::ignored_value, span,
+                         "a quote at the end is never closed, and is ignored", "remove the quote, or close it");
+}
+
+/// Returns the text with `\x22` for each `\\x22`, and likewise for `\\x27`. The findings and the dump write quotes that
+/// way, so it is known what they mean.
+std::string with_quotes_escaped_once(std::string text) {
+  for (const std::string_view twice : {R"(\\x22)", R"(\\x27)"})
+    for (auto at = text.find(twice); at != text.npos; at = text.find(twice, at + 1)) text[at] = '\0';
+  std::erase(text, '\0');
+  return text;
+}
+
+/// keepalived 2.2.7 resolves the escapes of a command twice, and 2.3.2 and later once. The older reading is used,
+/// unless only the newer one closes all quotes.
+std::optional<std::vector<std::string>> split_arguments(const EscapedWord &word, SourceSpan span,
+                                                        const ReadContext &reading) {
+  const auto for_newer = without_grouping_quotes(word.written);
+  if (auto older = split_command(word.text)) {
+    if (for_newer != word.text && older != split_command(with_quotes_escaped_once(for_newer)))
+      reading.report_finding(FindingId::read_otherwise, span,
+                             "the backslashes of this command are resolved twice, as by keepalived 2.2.7; 2.3.2 and "
+                             "later resolve them once, and pass other arguments",
+                             "move the command into a script, and name that script here");
+    return older;
+  }
+  if (auto newer = split_command(for_newer)) {
     reading.report_finding(FindingId::odd_quotes, span, "keepalived 2.2.7 finds a quote here that is never closed",
                            "write a quote that is meant as a character as `\\\\x22` or `\\\\x27`");
+    return newer;
+  }
+  auto split = split_escaped(word.text);
+  if (!split.is_closed_by_end) return std::nullopt;
+  report_stray_quote(word.text[*split.unterminated], span, reading);
+  std::vector<std::string> argv;
+  for (auto &one : split.words) argv.push_back(std::move(one.text));
   return argv;
 }
 
@@ -60,8 +89,13 @@ std::optional<EscapedWords> read_escaped(Arguments &arguments, const ReadContext
   auto split = split_escaped(arguments.statement());
   arguments.take_all();
   if (!split.unterminated) return split;
-  reading.report_finding(FindingId::bad_command, {arguments.line(), *split.unterminated, 1},
-                         "this quote is never closed; the statement is ignored", "close it on the same line");
+  const SourceSpan quote{arguments.line(), *split.unterminated, 1};
+  if (split.is_closed_by_end) {
+    report_stray_quote(arguments.statement()[quote.offset], quote, reading);
+    return split;
+  }
+  reading.report_finding(FindingId::bad_command, quote, "this quote is never closed; the statement is ignored",
+                         "close it on the same line");
   return std::nullopt;
 }
 
@@ -71,8 +105,7 @@ bool read_value(Arguments &arguments, ReadContext &reading, Command &value) {
   if (split->words.size() < 2) return require(arguments, reading) != nullptr;
   const auto &word = split->words[1];
   const auto span = span_of(word, arguments);
-  auto argv = split_command(word.text);
-  if (!argv) argv = split_once(word, span, reading);
+  auto argv = split_arguments(word, span, reading);
   if (!argv || argv->empty()) {
     const auto &takes = reading.keyword->takes;
     const bool is_empty_notify = argv && takes.max > 0 && !takes.exact;

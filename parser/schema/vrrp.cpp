@@ -88,11 +88,11 @@ bool write_notify_deleted(const void *object, const Keyword &keyword, std::strin
 }
 constexpr Binding notify_deleted{&read_notify_deleted, &write_notify_deleted};
 
-constexpr Keyword timer_expired_row =
-    value("timer_expired_backup", maybe(integer(1, 254)), default_if_bare<&I::timer_expired_backup, std::uint8_t{254}>,
-          "With nopreempt: if a master was stalled for so long that a peer may have taken over, it listens for adverts "
-          "before it continues. The argument is the highest priority of the peers, or else 254.",
-          "off", "2.2.8");
+constexpr Keyword timer_expired_row = value(
+    "timer_expired_backup", exact(maybe(integer(1, 254))), default_if_bare<&I::timer_expired_backup, std::uint8_t{254}>,
+    "With nopreempt: if a master was stalled for so long that a peer may have taken over, it listens for adverts "
+    "before it continues. The argument is the highest priority of the peers, or else 254.",
+    "off", "2.2.8");
 
 constexpr Keyword extra_if_row = options("garp_extra_if", object<&I::garp_extra_if>, extra_interfaces_line,
                                          "Sends periodic GARPs on VMACs, so that switches keep their MAC addresses.");
@@ -135,15 +135,15 @@ constexpr auto instance_rows = std::to_array<Keyword>({
     value("priority", exact(integer(1, 255)), reset_on_error<&I::priority, default_priority>,
           "The node with the highest priority becomes master. 255 is reserved for the address owner.",
           "(100; 255 with state MASTER)"),
-    value("version", choice(versions), version, "VRRP version; IPv6 needs 3.", "(vrrp_version; 3 for IPv6)"),
-    value("advert_int", seconds(10'000, 255'000'000), member<&I::advert_int>,
+    value("version", versions, version, "VRRP version; IPv6 needs 3.", "(vrrp_version; 3 for IPv6)"),
+    value("advert_int", exact(seconds(10'000, 255'000'000)), member<&I::advert_int>,
           "Interval between adverts. Version 2 takes whole seconds, version 3 hundredths up to 40.95.", "1"),
     flag("nopreempt", exclusive_flag<&I::nopreempt, &I::preempt>,
          "Disables preemption: this node does not take over from a master with a lower priority, so there is no "
          "automatic failback."),
     flag("preempt", exclusive_flag<&I::preempt, &I::nopreempt>,
          "Takes over from a master with a lower priority. This is the default, and the opposite of nopreempt."),
-    value("preempt_delay", seconds(0, 1'000'000'000), member<&I::preempt_delay>,
+    value("preempt_delay", exact(seconds(0, 1'000'000'000)), member<&I::preempt_delay>,
           "Delay before taking over from a master with a lower priority.", "0"),
 
     items("virtual_ipaddress", object<&I::virtual_ipaddress>, virtual_address_table,

@@ -126,11 +126,11 @@ constexpr auto key_rows = std::to_array<Keyword>({
 constexpr KeywordTable key_line{"vrrp_instance/auth_hmac/key (line)", key_rows, "key"};
 constexpr auto hmac_rows = std::to_array<Keyword>({
     since("2.4.0", options("key", object<&A::key>, key_line, "One of several keys.")),
-    value("active_key", integer(1, 255, "ID"), member<&A::active_key>,
+    value("active_key", exact(integer(1, 255, "ID")), member<&A::active_key>,
           "ID of the key that signs outgoing adverts. If that key cannot be used, the instance is in FAULT.", {},
           "2.4.0"),
-    value("time_window", whole_seconds(1, 300), member<&A::time_window>, "Maximum clock difference between the nodes.",
-          "(three times advert_int, within 5..300)", "2.4.0"),
+    value("time_window", exact(whole_seconds(1, 300)), member<&A::time_window>,
+          "Maximum clock difference between the nodes.", "(three times advert_int, within 5..300)", "2.4.0"),
     value("anti_replay", choice(anti_replays), member<&A::anti_replay>,
           "Replay protection. monotonic rejects an advert that is not newer than the last one; time also rejects one "
           "outside time_window.",

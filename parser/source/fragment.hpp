@@ -28,6 +28,7 @@ class FragmentBuilder {
  public:
   void append(const Fragment &part);
   std::size_t size() const { return text_.size(); }
+  std::string_view text() const { return text_; }
   Fragment finish(Source &source) &&;
 
  private:
@@ -37,7 +38,7 @@ class FragmentBuilder {
 
 Fragment trimmed(const Fragment &fragment);
 
-/// Strips the comment, the backslashes of `\#` and `\!`, and the outer blanks.
+/// Strips the comment, the backslashes of `\#` and `\!`, and the outer blanks from the result of a substitution.
 Fragment without_comment(const Fragment &fragment, Source &source);
 
 }  // namespace sempervivum::parser

@@ -66,15 +66,8 @@ std::vector<std::string> IncludeProblems::matches(std::string_view written, cons
     return {};
   }
   auto found = files.glob(pattern);
-  const bool wildcard = size.wildcard_levels.value > 0;
   if (found.empty()) {
-    const bool lacks_alternative = checks_.brace_match && size.choices.value > 0;
-    const bool is_error = lacks_alternative || (wildcard ? checks_.wildcard_match : checks_.match);
-    reports_
-        .add(is_error ? FindingId::include_unreadable : FindingId::include_no_match, line_,
-             wildcard ? fmt::format("No config files matched '{}'.", written)
-                      : FileFailure{FileFailure::Kind::missing, ENOENT}.message(std::string{written}))
-        .help = fmt::format("looked for {}", pattern);
+    no_match(written, pattern, size);
   } else if (checks_.brace_match) {
     for (const auto &alternative : brace_alternatives(pattern))
       if (files.glob(alternative).empty())
@@ -84,11 +77,26 @@ std::vector<std::string> IncludeProblems::matches(std::string_view written, cons
   return found;
 }
 
-void IncludeProblems::quoted() {
+void IncludeProblems::no_match(std::string_view written, const std::string &pattern, const grammar::PatternSize &size) {
+  const bool wildcard = size.wildcard_levels.value > 0;
+  const bool lacks_alternative = checks_.brace_match && size.choices.value > 0;
+  const bool is_error = lacks_alternative || (wildcard ? checks_.wildcard_match : checks_.match);
+  const bool quoted = written.starts_with('"') && written.ends_with('"');
+  auto &finding =
+      quoted && !is_error
+          ? reports_.add(FindingId::quoted_include, line_, "nothing is included: the quotes are a part of the name")
+          : reports_.add(is_error ? FindingId::include_unreadable : FindingId::include_no_match, line_,
+                         wildcard ? fmt::format("No config files matched '{}'.", written)
+                                  : FileFailure{FileFailure::Kind::missing, ENOENT}.message(std::string{written}));
+  finding.help =
+      quoted ? "remove the quotes: the name extends to the end of the line" : fmt::format("looked for {}", pattern);
+}
+
+void IncludeProblems::repeated(const std::string &path) {
   reports_
-      .add(FindingId::quoted_include, line_,
-           "keepalived treats the quotes as part of the name and does not find the file")
-      .help = "remove the quotes: the name extends to the end of the line";
+      .add(FindingId::read_otherwise, line_,
+           fmt::format("{} is read with each value of the repetition; keepalived uses the last value every time", path))
+      .help = "put the text of the file into a parameter, and repeat that";
 }
 
 void IncludeProblems::unreadable(const std::string &path, const FileFailure &failure) {

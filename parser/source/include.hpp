@@ -29,12 +29,15 @@ class IncludeProblems {
 
   /// Returns the paths to read. A relative pattern is resolved against `directory`.
   std::vector<std::string> matches(std::string_view written, const std::string &directory, FileReader &files);
-  void quoted();
+  /// Reports a file that a repetition includes more than once.
+  void repeated(const std::string &path);
   void unreadable(const std::string &path, const FileFailure &failure);
   void loop(const std::string &path);
   void too_deep(const std::string &path, unsigned limit);
 
  private:
+  void no_match(std::string_view written, const std::string &pattern, const grammar::PatternSize &size);
+
   IncludeChecks checks_;
   const Fragment &line_;
   const TextReports &reports_;

@@ -70,14 +70,22 @@ std::optional<Substituted> Parameters::one_pass(const Fragment &line) {
   FragmentBuilder out;
   Substituted result;
   std::size_t copied = 0;
+  bool begins_line = true;
   for (auto use = grammar::find_parameter_use(line.text); use; use = grammar::find_parameter_use(use->rest)) {
     const auto at = offset_in(line.text, use->text);
-    out.append(line.sub(copied, at - copied));
+    const auto before = line.sub(copied, at - copied);
+    begins_line = begins_line && without_outer_blanks(before.text).empty();
+    out.append(before);
     copied = at;
+    const auto value_begin = out.size();
     if (!replace(line, *use, out, result.rest)) continue;
     copied += use->text.size();
     result.changed = true;
     if (out.size() > max_line) return std::nullopt;
+    const auto value = without_outer_blanks(out.text().substr(value_begin));
+    // The value is a repetition, or the next pass may turn it into one.
+    if (begins_line && (value.starts_with('~') || value.starts_with('$'))) break;
+    begins_line = begins_line && value.empty();
   }
   if (!result.changed) return Substituted{line, {}, false};
   out.append(line.sub(copied));
@@ -86,6 +94,7 @@ std::optional<Substituted> Parameters::one_pass(const Fragment &line) {
 }
 
 std::optional<Substituted> Parameters::substitute(const Fragment &line) {
+  const auto begins_with_tilde = [](const Fragment &text) { return without_outer_blanks(text.text).starts_with('~'); };
   Substituted whole{line, {}, false};
   for (unsigned pass = 0; grammar::find_parameter_use(whole.line.text); ++pass) {
     if (pass == max_passes) {
@@ -102,7 +111,7 @@ std::optional<Substituted> Parameters::substitute(const Fragment &line) {
     if (!next->changed) break;
     next->rest.insert(next->rest.end(), whole.rest.begin(), whole.rest.end());
     whole = std::move(*next);
-    if (!whole.rest.empty()) break;
+    if (!whole.rest.empty() || (begins_with_tilde(whole.line) && !begins_with_tilde(line))) break;
   }
   return whole;
 }

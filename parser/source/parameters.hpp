@@ -51,7 +51,9 @@ class Parameters {
   /// Sets the value of `${_PWD}`.
   void set_directory(std::string directory) { directory_ = std::move(directory); }
 
-  /// Substitutes all known parameters. Reports an error and returns nullopt if the result is too large or recursive.
+  /// Substitutes all known parameters. It stops after a value that puts a `~` at the beginning of the line, because a
+  /// repetition has yet to define its variables. Reports an error and returns nullopt if the result is too large or
+  /// recursive.
   std::optional<Substituted> substitute(const Fragment &line);
 
  private:

@@ -31,7 +31,9 @@ base::Expected<Range, Failure> evaluate_range(const Pieces &arguments) {
     const auto number = grammar::parse_sequence_number(argument);
     if (!number) return base::unexpected(fmt::format("`{}` is not a number", argument));
     const auto value = number->negative ? -number->magnitude : number->magnitude;
-    if (value > INT32_MAX || value < INT32_MIN) return base::unexpected(fmt::format("`{}` is too large", argument));
+    if (value > INT32_MAX || value < INT32_MIN)
+      return base::unexpected(
+          fmt::format("`{}` is too large: the limits are {} and {}", argument, INT32_MIN, INT32_MAX));
     numbers.push_back(value);
   }
   Range range;

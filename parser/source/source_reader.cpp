@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -114,12 +116,26 @@ class SourceReader {
     if (line.text.size() > keepalived_max_line)
       reports_.add(FindingId::long_line, line.sub(0, 1),
                    fmt::format("keepalived splits or ignores lines longer than {} characters", keepalived_max_line));
-    const auto code = without_comment(line, source_);
+    const auto code = code_of_file_line(line);
     const auto continued = grammar::parse_continued_line(code.text);
     current_line_ = line.text;
     code_continues_ = continued.has_value();
     if (open_definition_) return continue_definition(code);
     statement(continued && !continued->may_be_definition ? with_backslash_joined(code, *continued) : code, depth);
+  }
+
+  /// Returns the line up to its comment, which also begins at `\#` and `\!`.
+  Fragment code_of_file_line(const Fragment &line) {
+    const auto code = grammar::parse_code(line.text);
+    if (!code.after_escapes.empty()) report_cut_value(line.sub(code.text.size(), 2));
+    return line.part(without_outer_blanks(code.text));
+  }
+
+  /// The message quotes only the sign, because the text around it may be a password.
+  void report_cut_value(const Fragment &sign) {
+    reports_
+        .add(FindingId::comment_in_value, sign, fmt::format("the value ends here: `{}` begins a comment", sign.text))
+        .help = "put the value in double quotes, without a backslash, if the rest belongs to it";
   }
 
   /// Outside a definition a trailing backslash does not continue the line. It is joined to the preceding word.
@@ -202,10 +218,11 @@ class SourceReader {
     return stopped_;
   }
 
-  void stop(const Fragment &line, std::string message) {
+  void stop(const Fragment &line, std::string_view limit) {
     if (std::exchange(stopped_, true)) return;
     diagnostics_.keep_only_next();
-    reports_.add(FindingId::expansion_too_large, line, std::move(message)).help = "nothing is read from here on";
+    // The daemon logs only the message.
+    reports_.add(FindingId::expansion_too_large, line, fmt::format("{}; nothing is read from here on", limit));
   }
 
   /// Processes a line that a parameter or a repetition generated.
@@ -215,7 +232,17 @@ class SourceReader {
   }
 
   void expanded(const Substituted &result, unsigned depth) {
-    generated(without_comment(result.line, source_), depth);
+    const auto code = grammar::parse_code(result.line.text).text;
+    const auto comment = result.line.sub(code.size(), 1);
+    if (!code.empty() && !is_blank(code.back()) && (comment.text == "#" || comment.text == "!"))
+      report_cut_value(comment);
+    const auto first = without_comment(result.line, source_);
+    if (const auto repetition = grammar::parse_repetition(first.text); repetition && !repetition->is_unclosed)
+      reports_
+          .add(FindingId::read_otherwise, first.part(repetition->header),
+               "keepalived 2.4.3 refuses a repetition at the beginning of a parameter; it is read as by 2.2.7")
+          .help = "write the repetition where the parameter is used";
+    generated(first, depth);
     for (const auto &line : result.rest) generated(without_comment(line, source_), depth);
   }
 
@@ -231,11 +258,14 @@ class SourceReader {
     const auto body = line.part(repetition.body);
     rounds_ += values->rounds.size();
     if (exceeds_limits(line, depth)) return;
+    const bool is_outermost = !repeated_includes_;
+    if (is_outermost) repeated_includes_.emplace();
     for (const auto &round : values->rounds) {
-      if (stopped_) return;
+      if (stopped_) break;
       for (std::size_t i = 0; i < round.size(); ++i) define_variable(values->variables[i], round[i], line);
       generated(body, depth);
     }
+    if (is_outermost) repeated_includes_.reset();
   }
 
   void define_variable(const std::string &name, const std::string &value, const Fragment &where) {
@@ -247,7 +277,6 @@ class SourceReader {
   void include_files(const grammar::Include &include, const Fragment &line, unsigned depth) {
     const auto checks = checks_;
     IncludeProblems problems{include.checks | checks, line, reports_};
-    if (include.quoted) problems.quoted();
     for (const auto &path : problems.matches(include.pattern, directory_, files_)) {
       if (stopped_) return;
       include_file(path, problems, line, depth);
@@ -265,9 +294,12 @@ class SourceReader {
     if (source_.files().size() >= max_files) return stop(line, fmt::format("more than {} files are read", max_files));
     if (file_bytes_ + text->size() > max_bytes)
       return stop(line, fmt::format("the files have more than {} MiB together", max_bytes >> 20U));
+    if (repeated_includes_ && ++(*repeated_includes_)[path] == 2) problems.repeated(path);
+    auto includes_of_this_file = std::exchange(repeated_includes_, std::nullopt);
     open_files_.push_back(path);
     read_text(path, std::move(*text), line.position(), depth + 1);
     open_files_.pop_back();
+    repeated_includes_ = std::move(includes_of_this_file);
   }
 
   void emit(const Fragment &part) {
@@ -289,6 +321,8 @@ class SourceReader {
   std::string directory_;
   /// The include stack; the file being read is last.
   std::vector<std::string> open_files_;
+  /// Set during a repetition: how often it has included each file.
+  std::optional<std::map<std::string, std::size_t>> repeated_includes_;
   /// The total number of iterations of all repetitions.
   std::size_t rounds_ = 0;
   std::size_t repeated_bytes_ = 0;

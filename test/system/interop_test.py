@@ -1,5 +1,5 @@
 """Beside keepalived in both roles, what pair_test.py does not try for every protocol:
-owners, weights, priorities changed by reload. kernel_state_test.py compares what the kernel has."""
+owners, weights, priorities changed by reload, odd lines. kernel_state_test.py compares what the kernel has."""
 
 import pytest
 
@@ -74,3 +74,22 @@ def test_a_priority_changed_by_reload_moves_mastership(pair):
     pair.high.reload(config.pair(pair.protocol, pair.high.number, HIGH))
     pair.settle(pair.high, pair.low)
     assert pair.masters() == ["high", "low", "high"]
+
+
+ODD_LINES = {
+    "interval-with-a-unit": ("advert_int 2s",),
+    "escaped-comment-sign": (config.block("authentication", "auth_type PASS", r"auth_pass ab\#cd"),),
+    "version-with-a-semicolon": ("version 3;",),
+}
+
+
+@pytest.mark.parametrize("lines", ODD_LINES.values(), ids=ODD_LINES)
+def test_a_mixed_pair_agrees_on_an_odd_line(lab, binaries, lines):
+    high, low = lab.node("high", binaries["keepalived"]), lab.node("low", binaries["ours"])
+    for node, priority in ((high, HIGH), (low, LOW)):
+        node.start(config.block("vrrp_instance VI_1", "interface eth0", "virtual_router_id 51", f"priority {priority}",
+                                *lines, config.block("virtual_ipaddress", config.V3.virtual_address)))
+    high.wait_holds(config.V3.virtual_address, 10)
+    # A node that drops these adverts would be master by the last of them.
+    lab.wait_adverts(6, within=15)
+    assert low.daemon.states() == ["BACKUP"]

@@ -167,7 +167,7 @@ Outcome check(const Files &files, const Entry &entry, const std::string &executa
     LoadOptions options;
     options.source.file = "main.conf";
     options.host = files.size() == 1 ? &host : nullptr;
-    options.fast_failover = entry.head.text == "fast-failover-limited";
+    options.fast_failover = entry.head.text.starts_with("fast-failover-");
     const auto loaded = load(options, reader);
     outcome.add(loaded.diagnostics, loaded.source);
     outcome.dumps.push_back(std::regex_replace('\n' + dump_text(loaded.config), std::regex{"\n +"}, "\n"));

@@ -51,6 +51,12 @@ const std::multimap<std::string_view, std::string> examples{
     {"byte-order-mark", "\xef\xbb\xbf# saved by another editor\n"},
     {"utf-16", std::string{"\xff\xfe#\0\n\0", 6}},
     {"old-line-ends", "# one\r# two\r"},
+    {"read-otherwise", script("", R"("/x a\\b")")},
+    {"drain-refuses-clients", service("lb_algo sh\ndrain_timeout 5")},
+    {"drain-refuses-clients", service("lb_algo mh\nmh-port\ndrain_timeout 5")},
+    {"drain-refuses-clients", service("lb_algo dh\nflag-1\ndrain_timeout 5")},
+    {"group-granularity",
+     "virtual_server group g {\n persistence_granularity 24\n real_server 192.0.2.8 80 {\n }\n}\n"},
     {"quoted-include", "include \"folder\"\n"},
     {"unfilled-placeholder", parse::instance("priority {{ priority }}")},
     {"unfilled-placeholder", parse::instance("virtual_ipaddress {\n {$VIP}/24\n}")},
@@ -298,6 +304,12 @@ const std::multimap<std::string_view, std::string> good{
     {"foreign-service-address", parse::instance("virtual_ipaddress {\n 192.0.2.7/24\n}") + service("")},
     {"foreign-service-address", parse::instance("") + changed(service(""), "192.0.2.7", "192.0.2.1")},
     {"small-weight", parse::instance(tracking + "state MASTER\npriority 200") + script("weight 2")},
+    {"drain-refuses-clients", service("lb_algo sh\nsh-fallback\ndrain_timeout 5")},
+    {"drain-refuses-clients", service("lb_algo mh\nmh-fallback\ndrain_timeout 5")},
+    {"drain-refuses-clients", service("lb_algo sh\nflag-1\ndrain_timeout 5")},
+    {"drain-refuses-clients", service("lb_algo sh\ndrain_timeout 0")},
+    {"drain-refuses-clients", service("drain_timeout 5")},
+    {"group-granularity", service("persistence_granularity 255.255.255.0")},
     {"nul-byte", std::string{"# a\n\0\0\0", 7}},
     {"unused-script", "\xef\xbb\xbf" + script("") + parse::instance(tracking)},
     {"weight-without-effect", script("weight 5") + parse::instance(tracking) +
@@ -319,7 +331,8 @@ const std::multimap<std::string_view, std::string> good{
 }  // namespace
 
 TEST_CASE("every kind of finding is reported for its example") {
-  std::set<std::string_view> found{"file-unreadable", "several-files", "fast-failover-limited"};
+  std::set<std::string_view> found{"file-unreadable", "several-files", "fast-failover-limited",
+                                   "fast-failover-with-notify"};
   CHECK(parse::found(check("", "other.conf"), "file-unreadable"));
   CHECK(parse::found(check("", "*.conf"), "several-files"));
   CHECK(parse::found(check(parse::instance(""), "main.conf", true), "fast-failover-limited"));
@@ -355,6 +368,23 @@ TEST_CASE("what limits --fast-failover is reported only with that option") {
   CHECK_FALSE(
       limited(script("interval 60") + parse::instance(tracking + "preempt_delay 5\nunicast_peer {\n 192.0.2.5\n}")));
   CHECK_FALSE(limited(script("fall 2")));
+}
+
+TEST_CASE("--fast-failover warns of an instance whose notify scripts are its own or its sync group's") {
+  const auto warnings = [](const std::string &conf) {
+    CHECK_FALSE(parse::found(check(conf), "fast-failover-with-notify"));
+    return std::ranges::count(parse::findings(check(conf, "main.conf", true)), "fast-failover-with-notify");
+  };
+  const auto group = [](const std::string &more) {
+    return "vrrp_sync_group G {\n group {\n A\n B\n }\n" + more + "\n}\n";
+  };
+  const auto three = parse::instance("", "A") + parse::instance("", "B") + parse::instance("", "C");
+  for (const std::string keyword : {"notify", "notify_master", "notify_backup", "notify_fault", "notify_stop"}) {
+    CAPTURE(keyword);
+    CHECK(warnings(parse::instance(keyword + " /x")) == 1);
+    CHECK(warnings(group(keyword + " /x") + three) == 2);
+  }
+  CHECK(warnings(group("") + three) == 0);
 }
 
 TEST_CASE("similar valid configurations do not cause the finding") {

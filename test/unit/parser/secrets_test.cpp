@@ -167,6 +167,22 @@ TEST_CASE("no finding shows a secret, whatever keyword holds it and whatever is 
     }
 }
 
+TEST_CASE("a command is masked to the end of its line, and so is a password that a comment cuts") {
+  const auto line =
+      GENERATE(as<std::string>{}, "notify_master '/bin/echo --channel #ops --token sesame'",
+               "notify_master /bin/sh -c 'test -e /run/x || { mysql -psesame ; }'",
+               "notify_master /bin/sh -c 'if ! mysql sesame; then exit; fi'", "notify_master /bin/a b } sesame",
+               "notify_master /bin/a b \\#ops sesame", "notfy_master '/bin/echo #ops --token sesame'",
+               "notfy_master /bin/sh -c 'true || { mysql -psesame ; }'",
+               "$C=/bin/a 'word #ops --token sesame\nnotify_master $C", "authentication {\nauth_pass ab\\#sesame\n}",
+               "@other $P=sesame\\#sesame", "$P=sesame${_HASH}sesame\nauthentication {\nauth_pass $P\n}");
+  const auto loaded = parse::text(parse::instance(line));
+  const auto text = all_findings(loaded);
+  CAPTURE(line, parse::rendered(loaded));
+  CHECK_FALSE(parse::findings(loaded).empty());
+  CHECK(text.find("esame") == std::string::npos);
+}
+
 TEST_CASE("messages do not quote a secret, in any form of output") {
   const auto password = [](const std::string &line) { return parse::instance("authentication {\n" + line + "\n}"); };
   const auto script = [](const std::string &line) {
@@ -309,7 +325,8 @@ TEST_CASE("values that are not secret stay visible") {
   CHECK(masked_line("authentication { auth_pass sesame }") == "authentication { auth_pass ****** }");
   CHECK(masked_line("key 12 sesame") == "key 12 ******");
   CHECK(masked_line(R"(notify "/bin/a -v x >/dev/null" root adm # why)") ==
-        R"(notify "/bin/a -v * >/dev/null" root adm # why)");
+        R"(notify "/bin/a -v * >/dev/null" root adm # ***)");
+  CHECK(masked_line("vrrp_script s { script /bin/a }") == "vrrp_script s { script /bin/a }");
   CHECK(masked_line("path http://u:p@host/a?b=c") == "path http://***@host/a?***");
   CHECK(masked_line("ca /etc/key/password.pem") == "ca /etc/key/password.pem");
   CHECK(masked_unknown_statement("priorty 100", "priority") == "priorty 100");

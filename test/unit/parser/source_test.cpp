@@ -10,7 +10,7 @@ namespace source_test {
 using namespace sempervivum::parser;
 using Lines = std::vector<std::string>;
 
-TEST_CASE("comments are removed, and quotes and escapes protect comment characters") {
+TEST_CASE("comments are removed, and quotes protect comment characters") {
   struct Case {
     std::string text;
     Lines lines;
@@ -20,7 +20,11 @@ TEST_CASE("comments are removed, and quotes and escapes protect comment characte
       {"a b # c", {"a b"}},
       {"a!b", {"a"}},
       {"a \"b # ! c\" d", {"a \"b # ! c\" d"}},
-      {"a \\# \\! b", {"a # ! b"}},
+      {"a \\# \\! b", {"a"}},
+      {"a\\!b", {"a"}},
+      {"a \"b\\#c\"", {"a \"b\\#c\""}},
+      {"$P=b\\#c\na \"${P}\"", {"a \"b\""}},
+      {"a b\\${_HASH}c", {"a b#c"}},
       {"a \\b", {"a \\b"}},
       {"  a  \r", {"a"}},
       {"\xef\xbc\x8c # \xe4\xb8\xad", {"\xef\xbc\x8c"}},
@@ -111,6 +115,12 @@ TEST_CASE("repetitions are expanded") {
       {"~LST({N}, {x}, {y}) a $N", {"a x", "a y"}},
       {"~LST(N, {x}, y) a $N", {"a x", "a y"}},
       {"~LST({A,B}, {1,2}, {3}) a $A b${B}", {"a 1 b2", "a 3 b"}},
+      {"$R=~SEQ(N, 2)\n$R a ${N}\n$R b ${N}", {"a 1", "a 2", "b 1", "b 2"}},
+      {"$R=~LST(N, x, y)\n$S=$R\n$E=\n$R a $N\n$E $S b $N", {"a x", "a y", "b x", "b y"}},
+      {"$R=~SEQ(N, 2)\n$B=i ${N} \\\nj ${N}\n$R $B", {"i 1", "j 1", "i 2", "j 2"}},
+      {"$R=~SEQ(N, $LAST)\n$LAST=2\n$R $R a $N", {"a 1", "a 2", "a 1", "a 2"}},
+      {"$A=2\n$B=3\n~SEQ(N, $A, $B) a $N", {"a 2", "a 3"}},
+      {"$H=~user\n$X=5\n$H $X $H", {"~user 5 ~user"}},
       {"$B=i ${N} \\\nj ${N}\n~SEQ(N, 2) $B", {"i 1", "j 1", "i 2", "j 2"}},
   }));
   CHECK(parse::lines(text) == lines);
