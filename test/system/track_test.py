@@ -202,11 +202,11 @@ def test_a_vmac_uses_the_up_down_delays_of_its_base_interface(subject):
     subject.daemon.wait_state("FAULT")
 
 
-def test_a_tracked_interface_that_does_not_exist_is_a_fault_until_it_appears(subject):
-    subject.start(config.pair(config.V3, 1, 100, config.block("track_interface", "d0")))
-    subject.daemon.wait_state("FAULT")
-    subject.run("sh", "-ec", "ip link add d0 type veth peer name d1; ip link set d0 up; ip link set d1 up")
-    subject.wait_holds(ADDRESS)
+def test_a_tracked_interface_that_does_not_exist_is_a_fault_until_it_appears(node):
+    node.start(config.pair(config.V3, 1, 100, config.block("track_interface", "d0")))
+    node.daemon.wait_state("FAULT")
+    node.run("sh", "-ec", "ip link add d0 type veth peer name d1; ip link set d0 up; ip link set d1 up")
+    node.wait_holds(ADDRESS)
 
 
 def test_a_unicast_node_that_leaves_fault_announces_its_own_address(subject):
