@@ -70,12 +70,16 @@ void Engine::start(Plan plan, const std::optional<HandoverState> &inherited) {
   for (std::size_t index = 0; index < plan_->services.size(); ++index) services_.push_back(make_service(plan_, index));
   share_entries();
   Effects effects;
+  std::set<netlink::IpvsServiceKey> enforced;
   for (std::size_t index = 0; index < services_.size(); ++index) {
+    auto &service = *services_[index];
     const bool is_known = inherited && index < inherited->services.size();
-    if (is_known && restore(*services_[index], inherited->services[index])) continue;
-    begin(services_[index]->virtual_server, effects);
+    const bool is_restored = is_known && restore(service, inherited->services[index]);
+    if (!is_restored) begin(service.virtual_server, table_.table_at_start(), effects);
+    if (is_restored && !inherited->services[index].unsettled) continue;
+    for (const auto &entry : service.plan().entries) enforced.insert(entry.key);
   }
-  table_.update_and_prune(desired_table());
+  table_.start(desired_table(), enforced);
   apply_effects(effects);
   arm_drain_timer();
   // The checks start afterwards, because thousands of them would slow down filling the table.
@@ -84,14 +88,14 @@ void Engine::start(Plan plan, const std::optional<HandoverState> &inherited) {
   }));
 }
 
-void Engine::begin(VirtualServer &virtual_server, Effects &effects) {
-  virtual_server.init_from_table(table_.cached_table());
+void Engine::begin(VirtualServer &virtual_server, const netlink::IpvsTableState &table, Effects &effects) {
+  virtual_server.init_from_table(table);
   preset_verdicts(virtual_server);
   virtual_server.start(effects);
 }
 
 void Engine::when_settled(std::function<void()> done) {
-  // Wait twice: renew_table() sends its changes only after the earlier requests are answered.
+  // Wait twice: a reload or a command sends its changes only after the earlier requests are answered.
   table_.drain(lifeline_.guard([this, done = std::move(done)] { table_.drain(lifeline_.guard(done)); }));
 }
 
@@ -151,6 +155,7 @@ void Engine::reload(Plan plan) {
   for (std::size_t index = 0; index < before.size(); ++index)
     if (!kept.contains(index)) before[index]->virtual_server.remove(effects);
   const auto now = base::Clock::now();
+  const auto known_table = kept.contains(Predecessor::none) ? table_.known_table() : netlink::IpvsTableState{};
   std::vector<Service *> old_services;
   for (std::size_t index = 0; index < origins.size(); ++index) {
     auto &virtual_server = services_.emplace_back(make_service(plan_, index))->virtual_server;
@@ -159,23 +164,14 @@ void Engine::reload(Plan plan) {
     if (old != nullptr)
       virtual_server.succeed(old->virtual_server, now, effects);
     else
-      begin(virtual_server, effects);
+      begin(virtual_server, known_table, effects);
   }
   share_entries();
-  renew_table();
+  table_.reload(desired_table());
   apply_effects(effects);
   scripts_.on_reload();
   start_checks(old_services);
   arm_drain_timer();
-}
-
-// Pending changes must reach the kernel before the table is read.
-void Engine::renew_table() {
-  table_.drain(lifeline_.guard([this] {
-    if (stage_ == Stage::stopped) return;
-    table_.reread_table();
-    table_.update_and_prune(desired_table());
-  }));
 }
 
 // All draining servers share one timer, because they are few and rare.
@@ -373,7 +369,7 @@ void Engine::stop(std::function<void()> done) {
     if (plan_->flush_on_stop == parser::FlushOnStop::everything)
       table_.flush();
     else
-      table_.update_and_prune({});
+      table_.remove_services();
   }
   // Also if the table is kept, because the next start would take the configured timeouts for the original ones.
   table_.set_timeouts({});
@@ -437,6 +433,7 @@ HandoverState Engine::hand_over() {
   HandoverState state{.sessions = {sessions_.begin(), sessions_.end()}};
   for (const auto &service : services_) {
     auto &servers = state.services.emplace_back(service->virtual_server.state()).servers;
+    state.services.back().unsettled = !is_settled(*service);
     for (std::size_t server = 0; server < service->changed_at.size(); ++server)
       servers[server].since = std::chrono::nanoseconds{service->changed_at[server].time_since_epoch()}.count();
     for (const auto &check : service->checks)
@@ -450,6 +447,12 @@ HandoverState Engine::hand_over() {
   return state;
 }
 
+bool Engine::is_settled(const Service &service) const {
+  return !marked_.contains(service.plan().given) &&
+         std::ranges::all_of(service.plan().entries,
+                             [this](const auto &entry) { return table_.is_settled(entry.key); });
+}
+
 void Engine::restore_settings(const HandoverState &state) {
   sessions_.insert(state.sessions.begin(), state.sessions.end());
   if (const auto &timeouts = state.original_timeouts; timeouts.size() == 3)
@@ -457,7 +460,7 @@ void Engine::restore_settings(const HandoverState &state) {
 }
 
 bool Engine::restore(Service &service, const SavedService &state) {
-  if (!service.virtual_server.restore(state, table_.cached_table())) return false;
+  if (!service.virtual_server.restore(state, table_.table_at_start())) return false;
   for (const auto &server : state.servers) service.changed_at.emplace_back(std::chrono::nanoseconds{server.since});
   return true;
 }

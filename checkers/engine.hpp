@@ -1,8 +1,8 @@
 /// Runs the virtual servers and their checks, and maintains the kernel's IPVS table.
 ///
 /// start() assumes that servers already in the table are up, adds the configured ones and starts the checks. reload()
-/// keeps the state of every server and changes only the entries that differ, including those that other programs have
-/// changed. stop() sends the notifications and removes our services.
+/// keeps the state of every server and changes only the entries in which the two plans differ, so that the changes of
+/// other programs stay. stop() sends the notifications and removes our services.
 ///
 /// Thread: that of the io_context. It blocks only to read the IPVS table.
 #pragma once
@@ -68,7 +68,7 @@ class Engine {
   };
   /// Why a command was rejected.
   struct Refusal {
-    /// True if the names do not identify a server; false if the command would lose the quorum.
+    /// True if the names do not identify a server; false if the command would harm the service.
     bool unknown = false;
     std::string why;
   };
@@ -106,7 +106,8 @@ class Engine {
   /// Restores the stored overrides. Call it before start().
   void set_stored_overrides(RealServerOverrides overrides) { overrides_ = std::move(overrides); }
   const RealServerOverrides &overrides() const { return overrides_; }
-  /// Executes an operator's command for a real server. With `forced` it does so even if the quorum is lost.
+  /// Executes an operator's command for a real server. With `forced` it does so even if the quorum is lost or
+  /// clients are refused. The command also undoes what another program has done to that server.
   base::Expected<OverrideResult, Refusal> execute(const RealServerOverride &requested, bool forced);
 
   /// Records the state of a BFD session. It may be called before start().
@@ -142,17 +143,18 @@ class Engine {
   event::NotifyFailures::Callbacks notify_callbacks();
   void mark(Service &service);
   void update_marked();
+  void enforce_server(const Service &service, std::size_t server);
   void arm_drain_timer();
   void remove_drained();
-  /// Starts a new service.
-  void begin(VirtualServer &virtual_server, Effects &effects);
+  /// Starts a new service, whose servers may be in `table` already.
+  void begin(VirtualServer &virtual_server, const netlink::IpvsTableState &table, Effects &effects);
   bool restore(Service &service, const SavedService &state);
+  bool is_settled(const Service &service) const;
   void restore_settings(const HandoverState &state);
   /// Stops all checks.
   void halt();
   void restore_overrides(VirtualServer &virtual_server) const;
   void share_entries();
-  void renew_table();
   netlink::IpvsTableState desired_table() const;
   void apply_settings(const Plan &plan);
   void configure_tls();

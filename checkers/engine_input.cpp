@@ -18,6 +18,17 @@ bool is_local_address(const base::IpAddress &address, const netlink::LinkCache &
   return found;
 }
 
+std::string drain_refusal(const ServicePlan &service, const std::string &server) {
+  const auto &scheduler = service.entries.front().scheduler;
+  const auto fallback =
+      scheduler == "dh" ? "" : fmt::format("add {}-fallback to the virtual_server and reload, ", scheduler);
+  return fmt::format(
+      "the scheduler {} of {} would refuse the clients of {} while it drains; {}use 'server off' without --wait, or "
+      "use "
+      "--force to proceed anyway",
+      scheduler, service.name, server, fallback);
+}
+
 }  // namespace
 
 /// A file that cannot be tracked has no effect on its servers.
@@ -137,16 +148,31 @@ base::Expected<Engine::OverrideResult, Engine::Refusal> Engine::execute(const Re
                                    resolved.service, resolved.server)});
   const auto *before = overrides_.find(resolved.service, resolved.server);
   // A repeated command keeps the author and time of the first.
-  if ((before == nullptr ? AdminState::ready : before->state) == requested.state)
-    return OverrideResult{*location, false};
+  const bool changes = (before == nullptr ? AdminState::ready : before->state) != requested.state;
+  if (changes && requested.state == AdminState::drain && !forced &&
+      service.virtual_server.refuses_clients_at_weight_0())
+    return base::unexpected(Refusal{false, drain_refusal(service.plan(), resolved.server)});
   Effects effects;
-  log(effects, "Service {} of VS {}: set to {} by {}", resolved.server, resolved.service, to_string(requested.state),
-      requested.by);
-  service.virtual_server.set_state(location->server, requested.state, effects);
-  overrides_.take(std::move(resolved));
-  mark(service);
+  if (changes) {
+    log(effects, "Service {} of VS {}: set to {} by {}", resolved.server, resolved.service, to_string(requested.state),
+        requested.by);
+    service.virtual_server.set_state(location->server, requested.state, effects);
+    overrides_.take(std::move(resolved));
+    mark(service);
+  }
+  enforce_server(service, location->server);
   apply_effects(effects);
-  return OverrideResult{*location, true};
+  return OverrideResult{*location, changes};
+}
+
+void Engine::enforce_server(const Service &service, std::size_t server) {
+  if (stage_ == Stage::stopped) return;
+  update_marked();
+  const auto &destination = service.plan().servers[server].destination;
+  TableScope scope;
+  for (const auto &entry : service.plan().entries)
+    scope[entry.key].widen(destination_for(destination, entry.key).key, ServerExtent::presence);
+  table_.enforce(scope);
 }
 
 }  // namespace sempervivum::checkers

@@ -44,7 +44,7 @@ Details Engine::details() const {
 }
 
 Status Engine::status() const {
-  Status status{.plan = plan_, .services = {}};
+  Status status{.plan = plan_, .services = {}, .written = table_.settled_table()};
   for (const auto &service : services_) {
     auto &added = status.services.emplace_back(service->status());
     for (std::size_t server = 0; !overrides_.all().empty() && server < added.servers.size(); ++server)

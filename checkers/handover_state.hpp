@@ -48,8 +48,10 @@ struct SavedService {
   bool quorum = true;
   std::vector<SavedServer> servers{};
   std::vector<SavedDrain> draining{};
+  /// A change of the service may not have reached the kernel, so the successor must make its entries match.
+  bool unsettled = false;
 };
-BOOST_DESCRIBE_STRUCT(SavedService, (), (name, quorum, servers, draining))
+BOOST_DESCRIBE_STRUCT(SavedService, (), (name, quorum, servers, draining, unsettled))
 
 struct HandoverState {
   static constexpr unsigned current_version = 1;

@@ -4,13 +4,10 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <iterator>
-#include <memory>
 #include <optional>
 #include <utility>
 
 #include "checkers/plan/messages.hpp"
-#include "checkers/reconcile.hpp"
 
 namespace sempervivum::checkers {
 namespace {
@@ -38,8 +35,9 @@ std::string describe_ipvs(const IpvsChange &change) {
   return service;
 }
 
-/// Whether another program has already made this removal.
+/// Whether another program has already made this change. A server that it has added keeps its weight, as in keepalived.
 bool is_done_already(const IpvsChange &change, int error) {
+  if (change.kind == Kind::add_destination) return error == EEXIST;
   if (change.kind == Kind::remove_service) return error == ESRCH;
   return change.kind == Kind::remove_destination && error == ENOENT;
 }
@@ -52,7 +50,6 @@ bool lacks_service(const IpvsChange &change, int error) {
 /// Returns the change to try instead when another program has added or removed the same object.
 std::optional<Kind> fallback_change(const IpvsChange &change, int error) {
   if (change.kind == Kind::add_service && error == EEXIST) return Kind::set_service;
-  if (change.kind == Kind::add_destination && error == EEXIST) return Kind::set_destination;
   if (change.kind == Kind::set_destination && error == ENOENT) return Kind::add_destination;
   return std::nullopt;
 }
@@ -61,91 +58,153 @@ std::optional<Kind> fallback_change(const IpvsChange &change, int error) {
 
 IpvsUpdater::IpvsUpdater(boost::asio::io_context &io, netlink::IpvsTable table, netlink::IpvsTableState ipvs_table,
                          base::Log log)
-    : table_{std::move(table)}, actual_{std::move(ipvs_table)}, log_{log}, retry_{io, [this] { repeat(); }} {
+    : table_{std::move(table)}, at_start_{std::move(ipvs_table)}, log_{log}, retry_{io, [this] { repeat(); }} {
   table_.on_stall([log](const base::SystemError &error) {
     log.error(messages::ipvs_failed, error.action, base::errno_text(error.code));
   });
 }
 
-void IpvsUpdater::update(netlink::IpvsTableState desired) {
-  auto changes = reconcile(desired, actual_, {});
-  record_desired(std::move(desired));
-  send_changes(std::move(changes));
-}
-
-void IpvsUpdater::update_and_prune(netlink::IpvsTableState desired) {
-  auto changes = reconcile(desired, actual_, ours_);
-  for (const auto &key : std::exchange(ours_, {}))
-    if (!desired.contains(key)) actual_.erase(key);
-  record_desired(std::move(desired));
-  send_changes(std::move(changes));
-}
-
-/// Records `desired` as the state of the table, and its services as ours.
-void IpvsUpdater::record_desired(netlink::IpvsTableState &&desired) {
-  for (auto &[key, entry] : desired) {
-    ours_.insert(key);
-    actual_.insert_or_assign(key, std::move(entry));
+void IpvsUpdater::start(netlink::IpvsTableState desired, const std::set<netlink::IpvsServiceKey> &enforced) {
+  const auto actual = std::exchange(at_start_, {});
+  wanted_ = std::move(desired);
+  TableScope scope;
+  for (const auto &key : std::exchange(former_, {})) scope.try_emplace(key);
+  for (const auto &[key, entry] : wanted_) {
+    const auto found = actual.find(key);
+    const auto *before = found == actual.end() ? nullptr : &found->second;
+    scope[key] = enforced.contains(key) ? differences(before, entry) : ServiceScope{};
   }
+  send_within(std::move(scope), actual);
 }
 
-void IpvsUpdater::reread_table() {
-  if (auto ipvs_table = table_.read())
-    actual_ = std::move(*ipvs_table);
-  else if (must_repeat("read the table", ipvs_table.error().code, ipvs_table.error().message()))
-    doubts_ours_ = true;
+// The table is not read, because a check changes its verdict far more often than another program changes the table.
+void IpvsUpdater::update(netlink::IpvsTableState desired) {
+  netlink::IpvsTableState before;
+  for (const auto &[key, entry] : desired) before.insert(wanted_.extract(key));
+  auto scope = differences(before, desired);
+  wanted_.merge(desired);
+  // The changes must not overtake those of a waiting comparison, because the order of additions matters.
+  bool compares = comparison_waits_;
+  for (auto &[key, service] : scope) {
+    const auto refused = refused_.extract(key);
+    if (refused.empty()) continue;
+    service.widen(refused.mapped());
+    compares = true;
+  }
+  if (compares) return enforce(scope);
+  send_within(std::move(scope), before);
 }
 
-void IpvsUpdater::send_changes(std::vector<IpvsChange> changes, bool is_repair) {
-  if (changes.empty()) return;
-  auto held = std::make_shared<const std::vector<IpvsChange>>(std::move(changes));
-  table_.apply(*held, [this, held, is_repair](std::span<const netlink::RequestError> errors) {
-    handle_errors(*held, errors, is_repair);
-    check_complete();
+void IpvsUpdater::reload(netlink::IpvsTableState desired) {
+  auto scope = differences(wanted_, desired);
+  for (const auto &[key, service] : std::exchange(refused_, {})) scope[key].widen(service);
+  wanted_ = std::move(desired);
+  enforce(scope);
+}
+
+void IpvsUpdater::enforce(const TableScope &scope) {
+  for (const auto &[key, service] : scope) doubtful_[key].widen(service);
+  compare_doubtful();
+}
+
+void IpvsUpdater::remove_services() {
+  const auto before = std::exchange(wanted_, {});
+  send_within(differences(before, wanted_), before);
+}
+
+netlink::IpvsTableState IpvsUpdater::known_table() {
+  auto known = wanted_;
+  if (auto actual = table_.read()) known.merge(*actual);
+  return known;
+}
+
+bool IpvsUpdater::is_settled(const netlink::IpvsServiceKey &key) const {
+  return !doubts_flush_ && !doubtful_.contains(key) && !refused_.contains(key) &&
+         std::ranges::none_of(unanswered_, [&key](const Batch &batch) { return batch.scope.contains(key); });
+}
+
+netlink::IpvsTableState IpvsUpdater::settled_table() const {
+  netlink::IpvsTableState settled;
+  for (const auto &service : wanted_)
+    if (is_settled(service.first)) settled.insert(settled.end(), service);
+  return settled;
+}
+
+void IpvsUpdater::send_within(TableScope scope, const netlink::IpvsTableState &actual, bool is_repair) {
+  Batch batch{reconcile_within(scope, wanted_, actual), {}, is_repair};
+  for (const auto &change : batch.changes) {
+    const auto &key = change.service.key;
+    if (batch.scope.contains(key)) continue;
+    auto &service = batch.scope.insert(scope.extract(key)).position->second;
+    if (change.kind != Kind::add_service) continue;
+    if (!service.settings) log_.warning("IPVS: restoring service {}, which the table lacks", describe_ipvs(key));
+    service = differences(nullptr, wanted_.at(key));
+  }
+  send(std::move(batch));
+}
+
+void IpvsUpdater::send(Batch batch) {
+  if (batch.changes.empty()) return;
+  const auto sent = unanswered_.insert(unanswered_.end(), std::move(batch));
+  table_.apply(sent->changes, [this, sent](std::span<const netlink::RequestError> errors) {
+    handle_errors(*sent, errors);
+    unanswered_.erase(sent);
+    on_answered();
   });
 }
 
-// Overwrites entries that other programs have added meanwhile, and restores those that they have removed.
-void IpvsUpdater::handle_errors(std::span<const IpvsChange> changes, std::span<const netlink::RequestError> errors,
-                                bool is_repair) {
-  netlink::IpvsTableState lost;
-  std::vector<IpvsChange> again;
+void IpvsUpdater::handle_errors(const Batch &batch, std::span<const netlink::RequestError> errors) {
+  Batch repair{.changes = {}, .scope = {}, .is_repair = true};
+  std::set<netlink::IpvsServiceKey> compared;
   for (const auto &error : errors) {
-    const auto &change = changes[error.index];
-    const auto known = actual_.find(change.service.key);
+    const auto &change = batch.changes[error.index];
+    const auto &key = change.service.key;
     // One failure causes others in the same service, and the comparison covers them all.
-    if (is_done_already(change, error.code) || doubtful_.contains(change.service.key)) continue;
-    if (netlink::is_transient(error.code)) {
-      if (must_repeat(describe_ipvs(change), error.code, error.message())) doubtful_.insert(change.service.key);
-      continue;
+    if (is_done_already(change, error.code) || compared.contains(key)) continue;
+    const auto fallback = fallback_change(change, error.code);
+    const bool is_lost = lacks_service(change, error.code) && !refused_.contains(key);
+    if (doubtful_.contains(key) || netlink::is_transient(error.code) || (batch.is_repair && (is_lost || fallback))) {
+      if (!doubtful_.contains(key)) report_retry(describe_ipvs(change), error.message());
+      compared.insert(key);
+    } else if (is_lost) {
+      compared.insert(key);
+      comparison_waits_ = true;
+    } else if (fallback) {
+      repair.changes.push_back({*fallback, change.service, change.destination});
+      repair.scope.try_emplace(key, batch.scope.at(key));
+    } else {
+      give_up(batch, error);
     }
-    if (lacks_service(change, error.code) && known == actual_.end()) continue;
-    if (const auto kind = fallback_change(change, error.code); kind && !is_repair)
-      again.push_back({*kind, change.service, change.destination});
-    else if (lacks_service(change, error.code) && !is_repair)
-      lost.insert(*known);
-    else
-      give_up(change, error);
   }
-  std::ranges::move(reconcile(lost, {}, {}), std::back_inserter(again));
-  send_changes(std::move(again), true);
+  for (const auto &key : compared) doubtful_[key].widen(batch.scope.at(key));
+  send(std::move(repair));
 }
 
-// A failed addition is dropped from the cache, so that the next update tries it again.
-void IpvsUpdater::give_up(const IpvsChange &change, const netlink::RequestError &error) {
-  log_.error(messages::ipvs_failed, describe_ipvs(change), error.message());
-  if (change.kind == Kind::add_service) actual_.erase(change.service.key);
-  const auto found = actual_.find(change.service.key);
-  if (change.kind == Kind::add_destination && found != actual_.end())
-    found->second.destinations.erase(change.destination);
+// If the kernel has refused a service, that explains the failures of its servers, which are therefore not logged.
+void IpvsUpdater::give_up(const Batch &batch, const netlink::RequestError &error) {
+  const auto &change = batch.changes[error.index];
+  if (!lacks_service(change, error.code)) log_.error(messages::ipvs_failed, describe_ipvs(change), error.message());
+  const auto &scope = batch.scope.at(change.service.key);
+  auto &refused = refused_[change.service.key];
+  if (change.kind == Kind::add_service || change.kind == Kind::set_service) refused.settings = true;
+  if (const auto server = scope.servers.find(change.destination.key); server != scope.servers.end())
+    refused.widen(server->first, server->second);
+}
+
+void IpvsUpdater::on_answered() {
+  if (comparison_waits_) compare_doubtful();
+  check_complete();
 }
 
 void IpvsUpdater::flush() {
-  actual_.clear();
-  ours_.clear();
-  table_.flush([this](std::span<const netlink::RequestError> errors) {
+  at_start_.clear();
+  former_.clear();
+  wanted_.clear();
+  const auto sent = unanswered_.emplace(unanswered_.end());
+  table_.flush([this, sent](std::span<const netlink::RequestError> errors) {
     for (const auto &error : errors) doubts_flush_ |= must_repeat("flush the table", error.code, error.message());
-    check_complete();
+    unanswered_.erase(sent);
+    on_answered();
   });
 }
 
@@ -185,46 +244,41 @@ void IpvsUpdater::drain(std::function<void()> done) {
 
 // Retries.
 
-/// Logs a failure, unless it continues a transient one. If it is transient, schedules a retry and returns true.
+/// Logs a failure. If it is transient, schedules a retry and returns true.
 bool IpvsUpdater::must_repeat(std::string action, int code, const std::string &why) {
-  const bool is_transient = netlink::is_transient(code);
-  if (!is_transient || !retry_.is_failing()) log_.error(messages::ipvs_failed, action, why);
-  if (!is_transient) return false;
-  if (!retry_.is_failing()) failure_ = std::move(action) + ": " + why;
-  retry_.schedule();
-  return true;
+  if (netlink::is_transient(code)) {
+    report_retry(std::move(action), why);
+    return true;
+  }
+  log_.error(messages::ipvs_failed, action, why);
+  return false;
 }
 
-// Pending changes must reach the kernel before the table is read.
+/// Schedules a retry, and logs the failure unless it continues an earlier one.
+void IpvsUpdater::report_retry(std::string action, const std::string &why) {
+  if (!retry_.is_failing()) {
+    log_.error(messages::ipvs_failed, action, why);
+    failure_ = std::move(action) + ": " + why;
+  }
+  retry_.schedule();
+}
+
 void IpvsUpdater::repeat() {
-  if (!table_.idle()) return drain([this] { compare_doubtful(); });
+  if (doubts_timeouts_) send_timeouts();
   compare_doubtful();
   check_complete();
 }
 
+// Pending changes must reach the kernel before the table is read.
 void IpvsUpdater::compare_doubtful() {
-  if (!table_.idle()) return retry_.schedule();
-  if (doubts_timeouts_) send_timeouts();
-  if (doubtful_.empty() && !doubts_ours_ && !doubts_flush_) return;
-  const auto table = table_.read();
-  if (!table && must_repeat("read the table", table.error().code, table.error().message())) return;
-  auto doubtful = std::exchange(doubtful_, {});
-  if (std::exchange(doubts_ours_, false)) doubtful.insert(ours_.begin(), ours_.end());
-  const bool flushes = std::exchange(doubts_flush_, false);
-  if (!table) return;
-  if (flushes)
-    for (const auto &[key, entry] : *table) doubtful.insert(key);
-  netlink::IpvsTableState desired;
-  std::set<netlink::IpvsServiceKey> removed;
-  for (const auto &key : doubtful) {
-    if (!ours_.contains(key)) {
-      removed.insert(key);
-      actual_.erase(key);
-    } else if (const auto known = actual_.find(key); known != actual_.end()) {
-      desired.insert(*known);
-    }
-  }
-  send_changes(reconcile(desired, *table, removed), true);
+  comparison_waits_ = !unanswered_.empty();
+  if (comparison_waits_ || (doubtful_.empty() && !doubts_flush_)) return;
+  const auto actual = table_.read();
+  if (!actual) return report_retry("read the table", actual.error().message());
+  auto scope = std::exchange(doubtful_, {});
+  if (std::exchange(doubts_flush_, false))
+    for (const auto &[key, service] : differences(*actual, wanted_)) scope[key].widen(service);
+  send_within(std::move(scope), *actual, true);
 }
 
 void IpvsUpdater::when_complete(std::function<void()> done) {

@@ -1,14 +1,17 @@
-/// Keeps the IPVS table in the state that the virtual servers require. It caches the table and sends only differences.
-/// An entry that another program has removed is restored when a request fails because of it.
+/// Writes the changes of the virtual servers to the IPVS table. It remembers what they have wanted so far and sends
+/// only the differences, so servers, weights and settings that another program has changed stay as they are. A service
+/// that another program has removed is restored by a reload, and when a request fails because of it.
 ///
-/// If a request fails for a shortage or its reply is lost, the table is read again and the services concerned are
-/// compared with it, until they agree. Such a failure is logged once.
+/// If a request fails for a shortage or its reply is lost, the table is read again and compared in the scope of that
+/// change, until they agree. Such a failure is logged once. A change that the kernel refuses is tried again with the
+/// next update of its service, and at a reload.
 ///
 /// Thread: that of the io_context.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
 #include <functional>
+#include <list>
 #include <optional>
 #include <set>
 #include <span>
@@ -18,6 +21,7 @@
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "base/retry.hpp"
+#include "checkers/table_scope.hpp"
 #include "netlink/ipvs_table.hpp"
 
 namespace sempervivum::checkers {
@@ -27,18 +31,28 @@ class IpvsUpdater {
   /// `ipvs_table` is the current table.
   IpvsUpdater(boost::asio::io_context &io, netlink::IpvsTable table, netlink::IpvsTableState ipvs_table, base::Log log);
 
-  /// Adds or updates the services in `desired`, and leaves all others unchanged.
+  /// Makes start() remove those of the services that it is not given.
+  void mark_as_ours(std::set<netlink::IpvsServiceKey> keys) { former_.merge(keys); }
+  /// The table that the constructor got. It is empty after flush() and start().
+  const netlink::IpvsTableState &table_at_start() const { return at_start_; }
+  /// Makes the `enforced` services match `desired` entirely. The other services are only added if they are missing.
+  void start(netlink::IpvsTableState desired, const std::set<netlink::IpvsServiceKey> &enforced);
+
+  /// Applies what has changed in the services of `desired`, and leaves all others unchanged.
   void update(netlink::IpvsTableState desired);
-  /// Adds or updates the services in `desired`, and removes our other services.
-  void update_and_prune(netlink::IpvsTableState desired);
+  /// Like update(), but also restores missing services, and removes our services that `desired` lacks.
+  void reload(netlink::IpvsTableState desired);
+  /// Undoes the changes of other programs within the scope.
+  void enforce(const TableScope &scope);
+  /// Removes our services.
+  void remove_services();
 
-  /// Counts the services as ours, although this object has not added them.
-  void mark_as_ours(std::set<netlink::IpvsServiceKey> keys) { ours_.merge(keys); }
-
-  /// Reads the table again, because other programs may have changed it.
-  void reread_table();
-  /// The cached table.
-  const netlink::IpvsTableState &cached_table() const { return actual_; }
+  /// Returns our services as they are wanted, and the kernel's other services if the table can be read.
+  netlink::IpvsTableState known_table();
+  /// Whether the kernel has accepted every change of the service.
+  bool is_settled(const netlink::IpvsServiceKey &key) const;
+  /// Returns the services that are settled, as they are wanted.
+  netlink::IpvsTableState settled_table() const;
 
   void flush();
   /// A timeout of 0 that an earlier call had set returns to the kernel's original value.
@@ -55,31 +69,45 @@ class IpvsUpdater {
   std::vector<std::string> retries() const;
 
  private:
-  void record_desired(netlink::IpvsTableState &&desired);
-  /// Sends the changes and tries to repair failures, unless the changes are themselves a repair.
-  void send_changes(std::vector<netlink::IpvsChange> changes, bool is_repair = false);
-  void handle_errors(std::span<const netlink::IpvsChange> changes, std::span<const netlink::RequestError> errors,
-                     bool is_repair);
-  void give_up(const netlink::IpvsChange &change, const netlink::RequestError &error);
+  struct Batch {
+    std::vector<netlink::IpvsChange> changes;
+    /// What must be compared if a change fails.
+    TableScope scope;
+    /// The batch follows a failure or a comparison. If the table is again not as expected, the next attempt waits.
+    bool is_repair = false;
+  };
+
+  void send_within(TableScope scope, const netlink::IpvsTableState &actual, bool is_repair = false);
+  void send(Batch batch);
+  void handle_errors(const Batch &batch, std::span<const netlink::RequestError> errors);
+  void give_up(const Batch &batch, const netlink::RequestError &error);
+  void on_answered();
   void send_timeouts();
   [[nodiscard]] bool must_repeat(std::string action, int code, const std::string &why);
+  void report_retry(std::string action, const std::string &why);
   void repeat();
   void compare_doubtful();
   void check_complete();
-  bool has_doubts() const { return !doubtful_.empty() || doubts_ours_ || doubts_flush_ || doubts_timeouts_; }
+  bool has_doubts() const { return !doubtful_.empty() || doubts_flush_ || doubts_timeouts_; }
 
   netlink::IpvsTable table_;
-  netlink::IpvsTableState actual_;
-  std::set<netlink::IpvsServiceKey> ours_;
+  netlink::IpvsTableState at_start_;
+  std::set<netlink::IpvsServiceKey> former_;
+  /// Our services, as the virtual servers last wanted them.
+  netlink::IpvsTableState wanted_;
+  /// The batches that the kernel has not answered yet. A flush counts as an empty one.
+  std::list<Batch> unanswered_;
   netlink::IpvsTimeouts configured_timeouts_;
   /// The kernel's values before the first timeout was configured.
   std::optional<netlink::IpvsTimeouts> original_timeouts_;
   /// The timeouts that may differ from the original ones are not 0 here.
   netlink::IpvsTimeouts changed_timeouts_;
-  /// The services whose entries may differ from the cache. Those that are not ours must be removed.
-  std::set<netlink::IpvsServiceKey> doubtful_;
-  /// All our services are doubtful.
-  bool doubts_ours_ = false;
+  /// Where the kernel's table must still be compared with `wanted_`.
+  TableScope doubtful_;
+  /// That comparison is made as soon as all batches are answered.
+  bool comparison_waits_ = false;
+  /// The changes that the kernel has refused.
+  TableScope refused_;
   /// All services in the kernel are doubtful.
   bool doubts_flush_ = false;
   bool doubts_timeouts_ = false;

@@ -38,7 +38,8 @@ std::size_t max_additions(const IpvsTableState &desired) {
 
 void compare(const IpvsEntry &desired, const IpvsEntry &actual, Steps &steps) {
   const auto &service = desired.service;
-  for (const auto &destination : desired.destinations) {
+  for (const auto &key : desired.order) {
+    const auto &destination = *desired.destinations.find(key);
     const auto found = actual.destinations.find(destination);
     if (found == actual.destinations.end())
       steps.first.push_back({Kind::add_destination, service, destination});

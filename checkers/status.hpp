@@ -11,6 +11,7 @@
 #include "base/rare.hpp"
 #include "checkers/plan/plan.hpp"
 #include "checkers/server_overrides.hpp"
+#include "netlink/ipvs_table.hpp"
 
 namespace sempervivum::checkers {
 
@@ -37,6 +38,8 @@ struct ServiceStatus {
 struct Status {
   std::shared_ptr<const Plan> plan;
   std::vector<ServiceStatus> services;
+  /// What the daemon has put into the IPVS table. It lacks the services whose changes are pending or have failed.
+  netlink::IpvsTableState written{};
 };
 
 }  // namespace sempervivum::checkers

@@ -14,11 +14,13 @@ namespace {
 
 constexpr std::uint32_t sorry_weight = 1;
 
+bool hashes(const netlink::IpvsService &service) {
+  return service.scheduler == "sh" || service.scheduler == "mh" || service.scheduler == "dh";
+}
+
 /// Persistence and hashing choose a server even if its weight is 0, so a dead one has to leave the table.
 bool binds_clients(const netlink::IpvsService &service) {
-  const auto &scheduler = service.scheduler;
-  return (service.flags & netlink::IpvsService::persistent) != 0 || scheduler == "sh" || scheduler == "mh" ||
-         scheduler == "dh";
+  return (service.flags & netlink::IpvsService::persistent) != 0 || hashes(service);
 }
 
 void run(Effects &effects, const std::string &subject, const base::Rare<base::Command> &command) {
@@ -174,6 +176,12 @@ bool VirtualServer::depends_on(std::size_t server) const {
   return quorum_ && alive(server) && is_below_quorum(live_weight() - weight(server));
 }
 
+// The first scheduler flag is sh-fallback and mh-fallback. dh has no such flag.
+bool VirtualServer::refuses_clients_at_weight_0() const {
+  const auto &entry = plan_->entries.front();
+  return hashes(entry) && (entry.scheduler == "dh" || (entry.flags & netlink::IpvsService::scheduler_1) == 0);
+}
+
 std::int64_t VirtualServer::live_weight() const {
   std::int64_t sum = 0;
   for (std::size_t index = 0; index < servers_.size(); ++index)
@@ -224,8 +232,12 @@ void VirtualServer::fill(const netlink::IpvsService &entry, netlink::IpvsEntry &
     wanted.push_back(destination_for(planned, entry.key));
     wanted.back().weight = weight;
   };
-  // The first of equal destinations wins, because a real server may also be the sorry server.
-  if (sorry_is_active()) put(plan_->sorry->destination, sorry_weight);
+  const auto is_active_sorry = [&](const netlink::IpvsDestination &planned) {
+    return sorry_is_active() &&
+           destination_for(planned, entry.key).key == destination_for(plan_->sorry->destination, entry.key).key;
+  };
+  // The order is keepalived's: the real servers as in the file, then the sorry server. A real server may also be the
+  // sorry server, and the first of equal destinations wins.
   for (std::size_t index = 0; index < servers_.size(); ++index) {
     const auto &server = plan_->servers[index];
     const auto state = servers_[index].state;
@@ -233,9 +245,12 @@ void VirtualServer::fill(const netlink::IpvsService &entry, netlink::IpvsEntry &
     if (state == AdminState::off) continue;
     if (alive && !sorry_is_active())
       put(server.destination, static_cast<std::uint32_t>(weight(index)));
+    else if (stays_in_table(index) && is_active_sorry(server.destination))
+      put(plan_->sorry->destination, sorry_weight);
     else if (stays_in_table(index))
       put(server.destination, 0);
   }
+  if (sorry_is_active()) put(plan_->sorry->destination, sorry_weight);
   if (plan_->sorry && plan_->sorry->inhibit) put(plan_->sorry->destination, 0);
   for (const auto &server : draining_) put(server.destination, 0);
   target.put(std::move(wanted));

@@ -74,6 +74,8 @@ class VirtualServer {
   void restore_override(std::size_t server, AdminState state) { servers_[server].state = state; }
   /// Whether the quorum would be lost without this server's weight.
   bool depends_on(std::size_t server) const;
+  /// Whether the scheduler refuses the clients of a server with weight 0, instead of choosing another server.
+  bool refuses_clients_at_weight_0() const;
 
   /// Handles the shutdown of the daemon. The scripts of `omega` run unless the service stays in the IPVS table.
   void stop(bool keeps_table, Effects &effects);

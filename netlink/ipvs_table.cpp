@@ -3,6 +3,7 @@
 #include <linux/netlink.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace sempervivum::netlink {
@@ -15,12 +16,17 @@ constexpr std::size_t slice = std::size_t{16} * 1024;
 }  // namespace
 
 void IpvsEntry::put(Destinations::sequence_type more) {
+  order.reserve(order.size() + more.size());
+  for (const auto &destination : more) order.push_back(destination.key);
   more.insert(more.begin(), destinations.begin(), destinations.end());
   if (!std::ranges::is_sorted(more, IpvsOrder{})) std::ranges::stable_sort(more, IpvsOrder{});
   const auto first_of_each =
       std::unique(more.begin(), more.end(), [](const auto &left, const auto &right) { return left.key == right.key; });
   more.erase(first_of_each, more.end());
   destinations.adopt_sequence(boost::container::ordered_unique_range, std::move(more));
+  if (order.size() == destinations.size()) return;
+  std::set<IpvsDestinationKey> seen;
+  std::erase_if(order, [&seen](const IpvsDestinationKey &key) { return !seen.insert(key).second; });
 }
 
 base::SystemResult<IpvsTable> IpvsTable::open(boost::asio::io_context &loop) {

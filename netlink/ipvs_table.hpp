@@ -13,6 +13,7 @@
 #include <optional>
 #include <span>
 #include <utility>
+#include <vector>
 
 #include "base/expected.hpp"
 #include "netlink/ipvs.hpp"
@@ -42,11 +43,17 @@ struct IpvsEntry {
 
   IpvsService service;
   Destinations destinations;
+  /// The keys of the destinations, in the order in which put() got them. They must enter the kernel in this order,
+  /// because the choice of the schedulers sh, dh and fo depends on it.
+  std::vector<IpvsDestinationKey> order;
 
   /// Adds destinations. Of several with the same key the first is kept.
   void put(Destinations::sequence_type more);
 
-  bool operator==(const IpvsEntry &) const = default;
+  /// Ignores the order, because the kernel cannot change it without removing destinations.
+  bool operator==(const IpvsEntry &other) const {
+    return service == other.service && destinations == other.destinations;
+  }
 };
 using IpvsTableState = std::map<IpvsServiceKey, IpvsEntry>;
 

@@ -49,6 +49,17 @@ struct ServerOverride {
 };
 BOOST_DESCRIBE_STRUCT(ServerOverride, (), (state, by, at))
 
+enum class ForeignChangeKind : std::uint8_t { added, removed, weight };
+BOOST_DESCRIBE_ENUM(ForeignChangeKind, added, removed, weight)
+
+/// What another program, such as ipvsadm, has done to a server in the kernel's table.
+struct ForeignChange {
+  ForeignChangeKind change = ForeignChangeKind::weight;
+  /// The weight in the kernel; 0 for a removed server.
+  std::uint32_t weight = 0;
+};
+BOOST_DESCRIBE_STRUCT(ForeignChange, (), (change, weight))
+
 struct ServerReport {
   /// The name in the log: "[10.0.1.11]:tcp:443".
   std::string server{};
@@ -65,10 +76,11 @@ struct ServerReport {
   std::optional<double> since{};
   std::string why{};
   Omittable<ServerOverride> order{};
+  Omittable<ForeignChange> foreign{};
 };
 BOOST_DESCRIBE_STRUCT(ServerReport, (),
                       (server, state, weight, failed_checks, active, inactive, persistent, connections, in_table,
-                       received_packets, sent_packets, received_bytes, sent_bytes, title, since, why, order))
+                       received_packets, sent_packets, received_bytes, sent_bytes, title, since, why, order, foreign))
 
 struct ServiceReport {
   std::string service{};
@@ -79,8 +91,13 @@ struct ServiceReport {
   std::int64_t needs = 1;
   Omittable<std::string> scheduler{};
   Omittable<std::string> protocol{};
+  /// True if another program has removed the service, or an address of its group, from the kernel's table.
+  Omittable<bool> missing{};
+  /// The entries that another program has changed and that are not among `servers`.
+  Omittable<std::vector<ServerReport>> foreign_servers{};
 };
-BOOST_DESCRIBE_STRUCT(ServiceReport, (), (service, quorum, servers, title, needs, scheduler, protocol))
+BOOST_DESCRIBE_STRUCT(ServiceReport, (),
+                      (service, quorum, servers, title, needs, scheduler, protocol, missing, foreign_servers))
 
 struct ProcessReport {
   /// "vrrp", "checkers", "bfd" or "parent".

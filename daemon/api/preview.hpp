@@ -59,8 +59,10 @@ struct ServicePreview {
   std::vector<std::string> settings{};
   std::vector<ServerPreview> servers{};
   std::vector<std::string> scripts{};
+  /// True if the kernel's table lacks the service, so that the reload adds it again.
+  record::Omittable<bool> restored{};
 };
-BOOST_DESCRIBE_STRUCT(ServicePreview, (), (service, change, loses_quorum, settings, servers, scripts))
+BOOST_DESCRIBE_STRUCT(ServicePreview, (), (service, change, loses_quorum, settings, servers, scripts, restored))
 
 struct ReloadPreview {
   /// Whether the reload would be accepted. If not, `why` has the reason and `changes` is empty.

@@ -2,10 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <set>
 #include <utility>
 #include <vector>
 
 #include "base/wall_time.hpp"
+#include "checkers/foreign_changes.hpp"
 #include "checkers/plan/names.hpp"
 #include "checkers/plan/server_choice.hpp"
 #include "daemon/api/page.hpp"
@@ -71,12 +73,67 @@ ServiceReport service_report(const checkers::ServicePlan &plan, const checkers::
   return report;
 }
 
+/// Of the changes in several entries of a group, the first is shown.
+void mark_foreign(ServerReport &report, const checkers::ForeignServerChange &change) {
+  using Kind = checkers::ForeignServerChange::Kind;
+  if (report.foreign) return;
+  auto kind = ForeignChangeKind::weight;
+  auto deed = fmt::format("has set weight {}", change.weight);
+  if (change.kind == Kind::added) {
+    kind = ForeignChangeKind::added;
+    deed = "has added it to IPVS";
+  } else if (change.kind == Kind::removed) {
+    kind = ForeignChangeKind::removed;
+    deed = "has removed it from IPVS";
+  }
+  report.foreign = ForeignChange{kind, change.weight};
+  report.why = fmt::format("another program {}{}{}", deed, report.why.empty() ? "" : "; ", report.why);
+}
+
+/// Describes an entry that is no real server of the configuration. No check tells its state, so the table does.
+ServerReport foreign_server_report(const checkers::ServicePlan &service, const netlink::IpvsDestinationKey &key,
+                                   const checkers::ForeignServerChange &change,
+                                   const IpvsStatisticsCache &statistics_cache) {
+  checkers::ServerPlan plan;
+  plan.destination.key = key;
+  plan.protocol = service.servers.front().protocol;
+  auto report = server_report(service, plan, {.weight = static_cast<std::int32_t>(change.weight)}, &statistics_cache);
+  if (change.kind == checkers::ForeignServerChange::Kind::removed) report.state = ServerState::off;
+  mark_foreign(report, change);
+  return report;
+}
+
+void add_foreign_changes(ServiceReport &report, const checkers::ServicePlan &plan,
+                         const checkers::ForeignChanges &changes, const IpvsStatisticsCache &statistics_cache) {
+  std::set<netlink::IpvsDestinationKey> listed;
+  for (const auto &entry : plan.entries) {
+    const auto found = changes.find(entry.key);
+    if (found == changes.end()) continue;
+    if (found->second.is_missing) report.missing = true;
+    auto servers = found->second.servers;
+    for (std::size_t at = 0; at < report.servers.size(); ++at) {
+      const auto change = servers.extract(checkers::destination_for(plan.servers[at].destination, entry.key).key);
+      if (!change.empty()) mark_foreign(report.servers[at], change.mapped());
+    }
+    for (const auto &[key, change] : servers) {
+      if (!listed.insert(key).second) continue;
+      if (!report.foreign_servers) report.foreign_servers.emplace();
+      report.foreign_servers->push_back(foreign_server_report(plan, key, change, statistics_cache));
+    }
+  }
+}
+
 std::string services_json(const checkers::Status &status, IpvsStatisticsCache *statistics_cache) {
   if (statistics_cache != nullptr)
     statistics_cache->refresh(base::Clock::now(), base::Duration::zero(), base::Duration::zero());
   std::vector<ServiceReport> all;
   for (std::size_t at = 0; at < status.services.size(); ++at)
     all.push_back(service_report(status.plan->services[at], status.services[at], statistics_cache));
+  if (statistics_cache != nullptr && statistics_cache->table()) {
+    const auto changes = checkers::foreign_changes(status.written, *statistics_cache->table());
+    for (std::size_t at = 0; at < all.size(); ++at)
+      add_foreign_changes(all[at], status.plan->services[at], changes, *statistics_cache);
+  }
   return record::to_json(all);
 }
 

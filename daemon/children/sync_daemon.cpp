@@ -73,6 +73,7 @@ void SyncDaemon::configure(const parser::Config &config, const StateOf &state_of
 /// If a reload moves the daemons to another process, that process stops them. Doing so here could stop its new ones.
 void SyncDaemon::release(bool to_other_process) {
   inherits_ = false;
+  open_error_.clear();
   if (to_other_process) {
     running_.clear();
     in_doubt_ = false;
@@ -89,8 +90,9 @@ bool SyncDaemon::open() {
     return false;
   }
   unopened_.reset();
+  open_error_ = opened ? "" : opened.error().message();
   if (!opened) {
-    log_.error(messages::sync_failed, opened.error().message());
+    log_.error(messages::sync_failed, open_error_);
     return false;
   }
   kernel_.emplace(std::move(*opened));
@@ -166,6 +168,7 @@ void SyncDaemon::stop(std::function<void()> done) {
 std::vector<std::string> SyncDaemon::retries() const {
   if (const auto stall = kernel_ ? kernel_->stall() : std::nullopt) return {"lvs_sync_daemon: " + stall->message()};
   if (retry_.is_failing()) return {"lvs_sync_daemon: " + failure_};
+  if (!open_error_.empty()) return {"lvs_sync_daemon: " + open_error_};
   return {};
 }
 

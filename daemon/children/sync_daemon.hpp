@@ -66,7 +66,7 @@ class SyncDaemon {
   void on_instance_state(std::string_view instance, vrrp::State state);
   /// Stops the daemons. `done` is called once the kernel has confirmed that, or at once if none runs.
   void stop(std::function<void()> done = {});
-  /// Describes the change that is being retried, if there is one.
+  /// Describes the change that is being retried, or why IPVS cannot be opened.
   std::vector<std::string> retries() const;
 
  private:
@@ -93,6 +93,8 @@ class SyncDaemon {
   std::vector<netlink::IpvsSyncDaemon> wanted_;
   std::vector<netlink::IpvsSyncDaemon> running_;
   std::string failure_;
+  /// Why IPVS cannot be opened. The next reload tries again.
+  std::string open_error_;
   std::function<void()> stopped_;
   event::OncePerTurn change_later_;
   base::Retry retry_;

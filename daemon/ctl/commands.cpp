@@ -159,7 +159,7 @@ constexpr std::array option_table{
     Option{'N', "dry-run", none, "", "reload: show what would change, and change nothing", set<&Invocation::dry_run>},
     Option{'F', "force", none, "",
            "reload: skip wrong lines, as SIGHUP does; failover, maintenance: even if no peer takes over; "
-           "server: even if the quorum is lost",
+           "server: even if the quorum is lost or clients are refused",
            set<&Invocation::force>},
     Option{'B', "back", none, "", "failover: allow this node to become master again", set<&Invocation::back>},
     Option{'T', "for", required, "TIME", "maintenance on: end it after TIME, such as 2h", choose_duration},

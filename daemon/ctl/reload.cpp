@@ -73,13 +73,18 @@ int dry_run(const Invocation &invocation) {
   daemon::ReloadPreview preview;
   record::read(*reply, preview);
   const auto status = preview.ok ? exit_yes : exit_no;
+  const auto page = preview.ok ? current_page(invocation) : daemon::StatusPage{};
+  const bool is_amended = add_restored_services(preview, page);
   if (invocation.format != Format::text) {
-    print_json(*reply);
+    if (is_amended)
+      print(record::to_json(preview));
+    else
+      print_json(*reply);
     return status;
   }
   print_error(preview.findings);
   if (!preview.ok) return fail_with(status, preview.why);
-  print(preview_text(preview, current_page(invocation)));
+  print(preview_text(preview, page));
   return status;
 }
 

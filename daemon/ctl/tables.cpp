@@ -166,6 +166,18 @@ std::string count_or_none(const std::optional<Number> &count) {
   return count ? std::to_string(*count) : "-";
 }
 
+/// Returns the configured servers, and then those that another program has added.
+std::vector<ServerReport> listed_servers(const daemon::ServiceReport &service) {
+  auto servers = service.servers;
+  if (const auto &more = service.foreign_servers) servers.insert(servers.end(), more->begin(), more->end());
+  return servers;
+}
+
+/// The weight that another program has set is the one in force.
+std::int64_t shown_weight(const ServerReport &server) {
+  return server.foreign ? std::int64_t{server.foreign->weight} : std::int64_t{server.weight};
+}
+
 /// "10.0.0.100:443 tcp wrr", with the sums of the servers that are not down.
 Row service_row(const daemon::ServiceReport &service) {
   auto name = service.title.empty() ? service.service : service.title;
@@ -173,18 +185,19 @@ Row service_row(const daemon::ServiceReport &service) {
     if (!word.empty() && word != "none") name += " " + word;
   std::optional<std::int64_t> weight;
   std::optional<std::uint64_t> active;
-  for (const auto &server : service.servers) {
-    const bool down = server.state == daemon::ServerState::down;
-    weight = weight.value_or(0) + (down ? 0 : server.weight);
+  for (const auto &server : listed_servers(service)) {
+    const bool down = server.state == daemon::ServerState::down && !server.foreign;
+    weight = weight.value_or(0) + (down ? 0 : shown_weight(server));
     if (server.active) active = active.value_or(0) + (down ? 0 : *server.active);
   }
   return {{name, service.quorum ? "up" : "down", count_or_none(weight), count_or_none(active), "",
-           fmt::format("quorum {}{}", service.needs, service.quorum ? "" : " is lost")}};
+           fmt::format("quorum {}{}", service.needs, service.quorum ? "" : " is lost") +
+               (service.missing.value_or(false) ? "; another program has removed the service from IPVS" : "")}};
 }
 
 Row server_row(const ServerReport &server, double now, bool raw) {
   const auto &title = server.title.empty() ? server.server : server.title;
-  return {{raw ? server.server : "  " + title, record::to_text(server.state), std::to_string(server.weight),
+  return {{raw ? server.server : "  " + title, record::to_text(server.state), std::to_string(shown_weight(server)),
            count_or_none(server.active), since(server.since, now, raw), server.why}};
 }
 
@@ -274,7 +287,7 @@ std::string server_table(const daemon::StatusPage &page, const TableStyle &style
   if (!style.csv) rows.push_back(server_headings);
   for (const auto &service : page.services) {
     if (!style.csv) rows.push_back(service_row(service));
-    for (const auto &server : service.servers) {
+    for (const auto &server : listed_servers(service)) {
       auto row = server_row(server, now, style.csv);
       if (style.csv) row.cells.insert(row.cells.begin(), service.service);
       rows.push_back(std::move(row));

@@ -59,19 +59,34 @@ void IpvsStatisticsCache::refresh(base::Instant now, base::Duration services, ba
 // Statistics that cannot be read are shown as zero.
 void IpvsStatisticsCache::read_services() {
   services_.clear();
+  table_.reset();
   const auto reports = reader_.services();
   if (!reports) return;
-  for (const auto &report : *reports) services_[report.service.key] = report.statistics;
+  table_.emplace();
+  for (const auto &report : *reports) {
+    services_[report.service.key] = report.statistics;
+    (*table_)[report.service.key].service = report.service;
+  }
 }
 
 void IpvsStatisticsCache::read_destinations() {
   destinations_.clear();
   for (const auto &[service, statistics] : services_) {
     const auto reports = reader_.destinations(service);
-    if (!reports) continue;
-    for (const auto &report : *reports)
+    if (!reports) {
+      table_.reset();
+      continue;
+    }
+    netlink::IpvsEntry::Destinations::sequence_type found;
+    for (const auto &report : *reports) {
+      found.push_back(report.destination);
       destinations_[{service, report.destination.key}] = {report.statistics, report.active_connections,
                                                           report.inactive_connections, report.persistent_connections};
+    }
+    if (!table_) continue;
+    auto &entry = table_->at(service);
+    entry = {entry.service, {}, {}};
+    entry.put(std::move(found));
   }
 }
 

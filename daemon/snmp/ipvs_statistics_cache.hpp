@@ -14,6 +14,7 @@
 #include "daemon/snmp/snmp_value.hpp"
 #include "netlink/ipvs.hpp"
 #include "netlink/ipvs_reader.hpp"
+#include "netlink/ipvs_table.hpp"
 
 namespace sempervivum::daemon {
 
@@ -37,6 +38,8 @@ class IpvsStatisticsCache {
   /// Returns the sum over all IPVS entries of the service. An entry that the kernel lacks counts as zero.
   netlink::IpvsStatistics of(const checkers::ServicePlan &service) const;
   DestinationStatistics of(const checkers::ServicePlan &service, const netlink::IpvsDestination &destination) const;
+  /// The table as it was last read; nothing if a part of it could not be read.
+  const std::optional<netlink::IpvsTableState> &table() const { return table_; }
 
  private:
   void read_services();
@@ -47,6 +50,7 @@ class IpvsStatisticsCache {
   std::optional<base::Instant> destinations_read_;
   std::map<netlink::IpvsServiceKey, netlink::IpvsStatistics> services_;
   std::map<std::pair<netlink::IpvsServiceKey, netlink::IpvsDestinationKey>, DestinationStatistics> destinations_;
+  std::optional<netlink::IpvsTableState> table_;
 };
 
 /// The first column number of each series of statistics. The virtual server table and the real server table have the

@@ -81,18 +81,6 @@ def test_healthy_servers_stay_in_ipvs_during_a_restart_that_keeps_the_table(bala
     balancer.stays(BOTH, 3)
 
 
-def test_a_reload_makes_the_ipvs_table_match_the_configuration(balancer, servers):
-    text = service("192.0.2.1 80", tcp(), ONE, TWO)
-    balancer.start(text)
-    balancer.wait(BOTH)
-    balancer.kernel.ipvsadm("-a", "-t", "192.0.2.1:80", "-r", THREE, "-m")
-    balancer.reload(text)
-    balancer.wait(BOTH)
-    balancer.kernel.ipvsadm("-D", "-t", "192.0.2.1:80")
-    balancer.reload(text)
-    balancer.wait(BOTH)
-
-
 def test_an_externally_deleted_service_is_restored_with_its_next_server(balancer, servers):
     servers[0].shutdown(socket.SHUT_RDWR)
     servers[0].close()

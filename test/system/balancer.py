@@ -1,12 +1,14 @@
 """A director with a stand-in for the IPVS table, and its real servers."""
 
 import contextlib
+import errno
 import os
 import socket
 import ssl
+import struct
 import threading
 
-from ipvs_stand_in import IpvsStandIn
+from ipvs_stand_in import ERROR, FAMILY, IpvsStandIn, message
 from lab.daemon import OPTIONS
 
 LIBRARY, KERNEL = "/run/ipvs.so", "/run/ipvs"
@@ -62,6 +64,27 @@ class Balancer:
         self.node.reload(text)
         self.watch.until(lambda: len([line for line in self.node.daemon.log if "Reload complete" in line]) > before, 10,
                          "the reload is complete")
+
+
+class Shortage:
+    """Makes the stand-in refuse commands."""
+
+    def __init__(self, balancer, error=errno.ENOMEM):
+        self.watch, self.commands, self.refused, self._error = balancer.watch, set(), 0, error
+        self._answer, balancer.kernel._answer = balancer.kernel._answer, self._refuse
+
+    def _refuse(self, kind, flags, sequence, request):
+        if kind != FAMILY or request[16] not in self.commands:
+            return self._answer(kind, flags, sequence, request)
+        self.refused += 1
+        return [message(ERROR, 0, sequence, struct.pack("=i", -self._error) + request[:16])]
+
+    def begin(self, commands):
+        self.commands, self.refused = commands, 0
+
+    def end_after(self, refusals):
+        self.watch.poll(lambda: self.refused >= refusals, 10, "the request is repeated")
+        self.commands = set()
 
 
 def accept(listener, answer):

@@ -1,38 +1,15 @@
 """IPVS changes that the kernel answers with ENOMEM are repeated until they hold."""
 
-import errno
 import signal
-import struct
 
 import pytest
 
 import ipvs_stand_in as ipvs
-from balancer import BOTH, ONE, TWO, VIP, Balancer, service, tcp
+from balancer import BOTH, ONE, TWO, VIP, Balancer, Shortage, service, tcp
 
 READS = {ipvs.GET_SERVICE, ipvs.GET_DEST, ipvs.GET_CONFIG}
 CHANGES = set(range(ipvs.NEW_SERVICE, ipvs.FLUSH + 1)) - READS
 OTHER = "tcp 192.0.2.2:80"
-
-
-class Shortage:
-    """Makes the stand-in refuse commands."""
-
-    def __init__(self, balancer):
-        self.watch, self.commands, self.refused = balancer.watch, set(), 0
-        self._answer, balancer.kernel._answer = balancer.kernel._answer, self._refuse
-
-    def _refuse(self, kind, flags, sequence, request):
-        if kind != ipvs.FAMILY or request[16] not in self.commands:
-            return self._answer(kind, flags, sequence, request)
-        self.refused += 1
-        return [ipvs.message(ipvs.ERROR, 0, sequence, struct.pack("=i", -errno.ENOMEM) + request[:16])]
-
-    def begin(self, commands):
-        self.commands, self.refused = commands, 0
-
-    def end_after(self, refusals):
-        self.watch.poll(lambda: self.refused >= refusals, 10, "the request is repeated")
-        self.commands = set()
 
 
 @pytest.fixture

@@ -5,6 +5,7 @@ import signal
 
 import pytest
 
+from keepalivedctl import CTL, ctl, ctl_beside
 from lab import config
 
 ADDRESS = config.V3.virtual_address
@@ -113,11 +114,14 @@ def test_it_daemonizes_and_the_starting_process_exits_with_0(subject):
     subject.lab.watch.until(lambda: not subject.namespace.path("/run/keepalived.pid").exists(), 5, "the end")
 
 
-def test_without_ipvs_vrrp_runs_without_the_sync_daemon(node):
-    """The log line is expected only on a kernel without IPVS."""
+def test_without_ipvs_vrrp_runs_without_the_sync_daemon(lab, binaries):
+    """The log line and the warning are expected only on a kernel without IPVS."""
+    node = lab.node("a", binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])})
     text = config.whole(config.pair_instance(config.V3, 1, 100), globals_=("lvs_sync_daemon eth0 VI_1",))
     node.start(text)
     node.wait_holds(ADDRESS)
     if not node.namespace.path("/proc/net/ip_vs").exists():
         node.daemon.wait_logged("IPVS: lvs_sync_daemon: ")
+        status, output, _ = ctl(node, "health")
+        assert status == 1 and "lvs_sync_daemon: " in output
     node.daemon.wait_state("MASTER")

@@ -99,6 +99,20 @@ def test_concurrent_commands_cannot_drain_the_last_real_server_without_force(bal
     assert "already, by root" in server_command(balancing, "drain", SERVICE, ONE)[1]
 
 
+@pytest.mark.parametrize("scheduler, cure", [("sh", "add sh-fallback"), ("mh", "add mh-fallback"), ("dh", "drains; use 'server off'")])
+def test_a_drain_that_would_refuse_clients_needs_force(balancer, scheduler, cure):
+    balancer.start(TEXT.replace("lb_algo rr", f"lb_algo {scheduler}"))
+    balancer.wait(BOTH)
+    for words in (("drain", SERVICE, ONE), ("off", SERVICE, ONE, "--wait=5")):
+        status, _, why = server_command(balancer, *words)
+        assert status == 1 and cure in why and "--force" in why
+    assert balancer.kernel.servers("tcp 192.0.2.1:80") == BOTH
+    assert server_command(balancer, "drain", SERVICE, ONE, "--force")[0] == 0
+    assert balancer.kernel.servers("tcp 192.0.2.1:80") == DRAINED
+    assert server_command(balancer, "off", SERVICE, ONE)[0] == 0
+    assert balancer.kernel.servers("tcp 192.0.2.1:80") == {TWO: 1}
+
+
 @pytest.mark.parametrize("words, status, why", (
     (("drain", "192.0.2.1:81", ONE), 2, "no virtual server matches 192.0.2.1:81: did you mean 192.0.2.1:80?"),
     (("drain", SERVICE, "127.0.1.1:8002"), 2, "did you mean 127.0.1.1:8001?"),

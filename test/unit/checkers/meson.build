@@ -12,6 +12,7 @@ unit_tests += {'checkers': {
     'reconcile_test.cpp',
     'reload_preview_test.cpp',
     'server_overrides_test.cpp',
+    'table_scope_test.cpp',
     'verdicts_test.cpp',
     'virtual_server_reload_test.cpp',
     'virtual_server_test.cpp',
