@@ -68,7 +68,7 @@ def test_a_reload_applies_only_the_difference_between_the_files(balancer):
 
 def test_servers_marks_the_changes_of_another_program(balancer):
     start_and_edit(balancer)
-    rows = ctl(balancer.node, "servers")[1].splitlines()[1:]
+    rows = ctl(balancer.node, "servers")[1].partition("WHY\n")[2].splitlines()
     expected = (r"tcp rr +up +6 ", rf"{ONE} +up +0 .*another program has set weight 0$",
                 rf"{TWO} +up +0 .*another program has removed it from IPVS$", rf"{THREE} +up +1 +0 +\S+$",
                 rf"{SPARE} +up +5 .*another program has added it to IPVS$")
