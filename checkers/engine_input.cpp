@@ -97,8 +97,8 @@ void Engine::review_local_addresses() {
 }
 
 void Engine::review_local_addresses(Service &service) {
-  const bool here = std::ranges::any_of(service.plan().entries, [this](const auto &entry) {
-    return entry.key.fwmark == 0 && is_local_address(entry.key.address, host_->link_cache());
+  const bool here = std::ranges::any_of(service.plan().addresses(), [this](const auto &key) {
+    return is_local_address(key.address, host_->link_cache());
   });
   if (here != service.suspended) return;
   service.suspended = !here;

@@ -97,6 +97,7 @@ void IpvsUpdater::update(netlink::IpvsTableState desired) {
 
 void IpvsUpdater::reload(netlink::IpvsTableState desired) {
   auto scope = differences(wanted_, desired);
+  for (const auto &key : std::exchange(former_, {})) scope.try_emplace(key);
   for (const auto &[key, service] : std::exchange(refused_, {})) scope[key].widen(service);
   wanted_ = std::move(desired);
   enforce(scope);

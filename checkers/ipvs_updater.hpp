@@ -31,7 +31,7 @@ class IpvsUpdater {
   /// `ipvs_table` is the current table.
   IpvsUpdater(boost::asio::io_context &io, netlink::IpvsTable table, netlink::IpvsTableState ipvs_table, base::Log log);
 
-  /// Makes start() remove those of the services that it is not given.
+  /// Makes start() or reload() remove those of the services that it is not given.
   void mark_as_ours(std::set<netlink::IpvsServiceKey> keys) { former_.merge(keys); }
   /// The table that the constructor got. It is empty after flush() and start().
   const netlink::IpvsTableState &table_at_start() const { return at_start_; }

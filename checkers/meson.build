@@ -4,6 +4,7 @@ openssl = dependency('openssl', version: '>=3.0', include_type: 'system')
 pcre2 = dependency('libpcre2-8', include_type: 'system')
 
 checkers_lib = static_library('checkers',
+  'plan/group_marks.cpp',
   'plan/names.cpp',
   'plan/plan.cpp',
   'plan/plan_check.cpp',

@@ -51,21 +51,43 @@ class FilterExpression {
   Batch::Nest arguments_;
 };
 
+/// Replaces the key in a register by its value.
+void put_map_lookup(Batch &batch, const char *map, nft_registers key) {
+  const FilterExpression lookup{batch, "lookup"};
+  batch.put_text(NFTA_LOOKUP_SET, map);
+  put_number(batch, NFTA_LOOKUP_SREG, key);
+  put_number(batch, NFTA_LOOKUP_DREG, key);
+}
+
 /// nft(8) reads the byte order of keys (type 0) and values (type 1) from a set's user data. Each record has a type,
 /// a length and a value, where 1 means the host's order.
-void put_host_byte_order(Batch &batch) {
+void put_host_byte_order(Batch &batch, FilterType key, FilterType value) {
   const auto host_order = filter_value(std::uint32_t{1});
-  const auto records = FilterValue{'\0', '\4'} + host_order + FilterValue{'\1', '\4'} + host_order;
-  batch.put(NFTA_SET_USERDATA, std::as_bytes(std::span{records}));
+  FilterValue records;
+  if (key.host_order) records += FilterValue{'\0', '\4'} + host_order;
+  if (value.host_order) records += FilterValue{'\1', '\4'} + host_order;
+  if (!records.empty()) batch.put(NFTA_SET_USERDATA, std::as_bytes(std::span{records}));
 }
 
 void ignore_reply(const Message &) {}
 
+/// Returns the value of the first attribute of that type, or no bytes.
+Bytes filter_attribute(Bytes attributes, std::uint16_t type) {
+  while (const auto attribute = take_attribute(attributes))
+    if (attribute->type == type) return attribute->value;
+  return {};
+}
+
+FilterValue read_filter_value(Bytes element, std::uint16_t type) {
+  const auto value = filter_attribute(filter_attribute(element, type), NFTA_DATA_VALUE);
+  return {reinterpret_cast<const char *>(value.data()), value.size()};
+}
+
 }  // namespace
 
-FilterRule &FilterRule::load(const PacketField &field) {
+FilterRule &FilterRule::load(const PacketField &field, nft_registers target) {
   const FilterExpression payload{batch_, "payload"};
-  put_number(batch_, NFTA_PAYLOAD_DREG, NFT_REG_1);
+  put_number(batch_, NFTA_PAYLOAD_DREG, target);
   put_number(batch_, NFTA_PAYLOAD_BASE, field.header);
   put_number(batch_, NFTA_PAYLOAD_OFFSET, field.offset);
   put_number(batch_, NFTA_PAYLOAD_LEN, field.length);
@@ -104,13 +126,16 @@ FilterRule &FilterRule::in_set(const char *set) {
   return *this;
 }
 
+FilterRule &FilterRule::set_mark(const char *map) {
+  put_map_lookup(batch_, map, NFT_REG_1);
+  const FilterExpression meta{batch_, "meta"};
+  put_number(batch_, NFTA_META_KEY, NFT_META_MARK);
+  put_number(batch_, NFTA_META_SREG, NFT_REG_1);
+  return *this;
+}
+
 FilterRule &FilterRule::duplicate(const char *map) {
-  {
-    const FilterExpression lookup{batch_, "lookup"};
-    batch_.put_text(NFTA_LOOKUP_SET, map);
-    put_number(batch_, NFTA_LOOKUP_SREG, NFT_REG_2);
-    put_number(batch_, NFTA_LOOKUP_DREG, NFT_REG_2);
-  }
+  put_map_lookup(batch_, map, NFT_REG_2);
   const FilterExpression dup{batch_, "dup"};
   put_number(batch_, NFTA_DUP_SREG_ADDR, NFT_REG_1);
   put_number(batch_, NFTA_DUP_SREG_DEV, NFT_REG_2);
@@ -158,22 +183,31 @@ void FilterTable::add_chain(const char *chain, std::uint32_t hook, std::int32_t 
 
 void FilterTable::add_set(const char *set, FilterType type, const FilterElements &elements, std::uint32_t flags,
                           std::size_t capacity) {
+  begin_set(set, type, type, flags, std::max(capacity, elements.size()));
+  add_elements(set, elements);
+}
+
+void FilterTable::add_map(const char *map, FilterType key, FilterType value, const FilterElements &elements) {
+  begin_set(map, key, value, NFT_SET_MAP, elements.size());
+  add_elements(map, elements);
+}
+
+void FilterTable::begin_set(const char *set, FilterType key, FilterType value, std::uint32_t flags, std::size_t size) {
   begin(NFT_MSG_NEWSET, NLM_F_CREATE, NFTA_SET_TABLE);
   batch_.put_text(NFTA_SET_NAME, set);
   put_number(batch_, NFTA_SET_ID, ++sets_);
   put_number(batch_, NFTA_SET_FLAGS, flags);
-  put_number(batch_, NFTA_SET_KEY_TYPE, type.id);
-  put_number(batch_, NFTA_SET_KEY_LEN, type.length);
+  put_number(batch_, NFTA_SET_KEY_TYPE, key.id);
+  put_number(batch_, NFTA_SET_KEY_LEN, key.length);
   if ((flags & NFT_SET_MAP) != 0) {
-    put_number(batch_, NFTA_SET_DATA_TYPE, type.id);
-    put_number(batch_, NFTA_SET_DATA_LEN, type.length);
+    put_number(batch_, NFTA_SET_DATA_TYPE, value.id);
+    put_number(batch_, NFTA_SET_DATA_LEN, value.length);
   }
-  if (type.host_order) put_host_byte_order(batch_);
-  if (const auto size = std::max(capacity, elements.size()); size > max_elements_without_size) {
+  put_host_byte_order(batch_, key, value);
+  if (size > max_elements_without_size) {
     const auto description = batch_.nest(NFTA_SET_DESC);
     put_number(batch_, NFTA_SET_DESC_SIZE, static_cast<std::uint32_t>(size));
   }
-  add_elements(set, elements);
 }
 
 void FilterTable::add_elements(const char *set, const FilterElements &elements) {
@@ -251,18 +285,41 @@ base::SystemResult<bool> FilterSocket::has_set(base::Family family, const std::s
   return exists(std::move(query));
 }
 
+base::SystemResult<FilterElements> FilterSocket::elements(base::Family family, const std::string &table,
+                                                          const char *set) {
+  Batch query;
+  begin_filter_request(query, NFT_MSG_GETSETELEM, NLM_F_DUMP, base::socket_family(family));
+  query.put_text(NFTA_SET_ELEM_LIST_TABLE, table);
+  query.put_text(NFTA_SET_ELEM_LIST_SET, set);
+  FilterElements found;
+  const auto done = request(std::move(query), [&found](const Message &reply) {
+    auto attributes = reply.payload;
+    if (!take<nfgenmsg>(attributes)) return;
+    auto list = filter_attribute(attributes, NFTA_SET_ELEM_LIST_ELEMENTS);
+    while (const auto element = take_attribute(list))
+      found.try_emplace(read_filter_value(element->value, NFTA_SET_ELEM_KEY),
+                        read_filter_value(element->value, NFTA_SET_ELEM_DATA));
+  });
+  if (failed_transiently(done)) return base::unexpected(done.error());
+  return found;
+}
+
 base::SystemResult<bool> FilterSocket::exists(Batch query) {
   const auto found = request(std::move(query), ignore_reply);
   if (failed_transiently(found)) return base::unexpected(found.error());
   return found.has_value();
 }
 
+base::SystemResult<void> FilterSocket::open() {
+  if (channel_) return {};
+  auto opened = Channel::open(NETLINK_NETFILTER, filter_reply_buffer);
+  if (!opened) return base::unexpected(opened.error());
+  channel_ = std::move(*opened);
+  return {};
+}
+
 base::SystemResult<void> FilterSocket::request(Batch batch, const std::function<void(const Message &)> &visit) {
-  if (!channel_) {
-    auto opened = Channel::open(NETLINK_NETFILTER, filter_reply_buffer);
-    if (!opened) return base::unexpected(opened.error());
-    channel_ = std::move(*opened);
-  }
+  if (auto opened = open(); !opened) return opened;
   // A transaction must be one datagram, however long it is.
   base::set_send_buffer(channel_->fd(), batch.bytes().size());
   return request_and_wait(*channel_, std::move(batch), visit);

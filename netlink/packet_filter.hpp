@@ -1,4 +1,4 @@
-/// The kernel's packet filter (nf_tables): the tables, sets, chains and expressions that VRRP needs.
+/// The kernel's packet filter (nf_tables): the tables, sets, chains and expressions that the daemon needs.
 ///
 ///     auto batch = begin_filter_transaction();
 ///     FilterTable table{batch, base::Family::ipv4, "keepalived"};
@@ -49,15 +49,17 @@ class FilterRule {
  public:
   explicit FilterRule(Batch &batch) : batch_{batch}, expressions_{batch.nest(NFTA_RULE_EXPRESSIONS)} {}
 
-  FilterRule &load(const PacketField &field);
+  FilterRule &load(const PacketField &field, nft_registers target = NFT_REG_1);
   FilterRule &load(nft_meta_keys key, nft_registers target = NFT_REG_1);
   FilterRule &mask(const FilterValue &bits);
   FilterRule &equals(const FilterValue &value);
   FilterRule &in_set(const char *set);
   /// Sends a copy to the address in NFT_REG_1, through the interface that `map` has for NFT_REG_2.
   FilterRule &duplicate(const char *map);
+  /// Gives the packet the firewall mark that `map` has for the key. The rule ends here if it has none.
+  FilterRule &set_mark(const char *map);
   FilterRule &count();
-  /// `code` is NF_DROP, NF_ACCEPT, or NFT_GOTO with a chain.
+  /// `code` is NF_DROP, NF_ACCEPT, NFT_RETURN, or NFT_GOTO with a chain.
   void verdict(std::int32_t code, const char *chain = nullptr);
 
  private:
@@ -81,6 +83,7 @@ class FilterTable {
   /// needs its `capacity`.
   void add_set(const char *set, FilterType type, const FilterElements &elements, std::uint32_t flags = 0,
                std::size_t capacity = 0);
+  void add_map(const char *map, FilterType key, FilterType value, const FilterElements &elements);
   /// An element that the set has already is no error.
   void add_elements(const char *set, const FilterElements &elements);
   /// An element that the set lacks is no error.
@@ -89,6 +92,7 @@ class FilterTable {
 
  private:
   void begin(nf_tables_msg_types type, std::uint16_t flags, std::uint16_t name_attribute);
+  void begin_set(const char *set, FilterType key, FilterType value, std::uint32_t flags, std::size_t size);
   void put_elements(nf_tables_msg_types type, std::uint16_t flags, const char *set, const FilterElements &elements);
 
   Batch &batch_;
@@ -104,6 +108,9 @@ Batch begin_filter_transaction();
 /// It is opened at the first use and stays open, because closing it soon after a commit waits for an RCU grace period.
 class FilterSocket {
  public:
+  /// Opens the socket now, in the present network namespace.
+  base::SystemResult<void> open();
+  bool is_open() const { return channel_.has_value(); }
   /// Carries out all of the transaction or none of it.
   base::SystemResult<void> commit(Batch transaction);
   /// Returns a number that each commit in this network namespace increments, or nothing if the kernel has none.
@@ -111,6 +118,8 @@ class FilterSocket {
   /// These fail only with transient errors (transient.hpp). A kernel without nf_tables has no table.
   base::SystemResult<bool> has_table(base::Family family, const std::string &table);
   base::SystemResult<bool> has_set(base::Family family, const std::string &table, const char *set);
+  /// A set that does not exist has no elements.
+  base::SystemResult<FilterElements> elements(base::Family family, const std::string &table, const char *set);
 
  private:
   base::SystemResult<bool> exists(Batch query);

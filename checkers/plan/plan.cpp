@@ -319,6 +319,13 @@ Plan make_plan(const parser::Config &config, const ResolveCommand &resolve) {
 
 std::string ServerPlan::name() const { return address_name(destination.key.address, protocol, destination.key.port); }
 
+std::vector<IpvsServiceKey> ServicePlan::addresses() const {
+  auto keys = marked;
+  for (const auto &entry : entries)
+    if (entry.key.fwmark == 0) keys.push_back(entry.key);
+  return keys;
+}
+
 netlink::IpvsDestination destination_for(const netlink::IpvsDestination &destination,
                                          const netlink::IpvsServiceKey &entry) {
   auto copy = destination;

@@ -205,6 +205,8 @@ struct ServicePlan {
   std::string name;
   /// The IPVS services: one for an address or a mark, or one for each member of a group.
   std::vector<netlink::IpvsService> entries;
+  /// With nftables_ipvs, the members of a group. `entries` then has their mark for each family (group_marks.hpp).
+  std::vector<netlink::IpvsServiceKey> marked;
   std::uint32_t quorum = 1;
   std::uint32_t hysteresis = 0;
   bool alpha = false;
@@ -219,6 +221,8 @@ struct ServicePlan {
   std::optional<SorryPlan> sorry;
   std::vector<ServerPlan> servers;
 
+  /// The addresses and ports at which clients reach the service, as far as they are known.
+  std::vector<netlink::IpvsServiceKey> addresses() const;
   bool operator==(const ServicePlan &) const = default;
 };
 

@@ -62,6 +62,7 @@ CheckersProcess::CheckersProcess(boost::asio::io_context &io, base::Log log, bas
       messenger_{messenger},
       options_{options},
       former_services_{services_of(crashed_with)},
+      follows_crash_{!crashed_with.empty()},
       trim_timer_{io},
       observer_{io, log, options,
                 CheckersObserver::Callbacks{[this] { return engine_->status(); },
@@ -71,7 +72,8 @@ CheckersProcess::CheckersProcess(boost::asio::io_context &io, base::Log log, bas
 
 int CheckersProcess::start(const Configuration &configuration, ParentCallbacks parent) {
   events_.send_with(std::move(parent.send_events));
-  auto predecessor = HandoverClient::find(child_pid_path(ChildKind::checkers, options_, configuration.config.process));
+  pid_file_ = child_pid_path(ChildKind::checkers, options_, configuration.config.process);
+  auto predecessor = HandoverClient::find(pid_file_);
   if (!predecessor) {
     log_.error(messages::cannot_run, predecessor.error().message());
     return exit_shortage;
@@ -91,7 +93,9 @@ int CheckersProcess::start(const Configuration &configuration, ParentCallbacks p
   overrides_file_ = ServerOverridesFile{server_overrides_path(options_, configuration.config.process)};
   engine_->set_stored_overrides(overrides_file_.read());
   engine_->inherit_services(std::exchange(former_services_, {}));
-  engine_->start(checkers_plan(configuration), inherited);
+  auto plan = marker_.start(configuration.config, checkers_plan(configuration), inherited || follows_crash_);
+  engine_->inherit_services(marker_.take_former_services());
+  engine_->start(std::move(plan), inherited);
   log_configuration();
   save_overrides();
   trim_heap_later();
@@ -101,6 +105,7 @@ int CheckersProcess::start(const Configuration &configuration, ParentCallbacks p
 /// Waits until the predecessor has exited. The IPVS table must not be read before that.
 std::optional<checkers::HandoverState> CheckersProcess::take_over(HandoverClient &client,
                                                                   const Configuration &configuration) {
+  const auto announcement = announce_mark_support(pid_file_);
   std::optional<CheckersHandover> state;
   if (client.send_configuration(configuration.snapshot))
     state = record::from_json<CheckersHandover>(client.claim(table_claim_timeout));
@@ -115,10 +120,19 @@ std::optional<checkers::HandoverState> CheckersProcess::take_over(HandoverClient
   return state;
 }
 
-void CheckersProcess::prepare_hand_over(const std::function<void()> &done) { engine_->when_settled(done); }
+void CheckersProcess::prepare_hand_over(const std::function<void()> &done) {
+  if (!marker_.has_marks() || !successor_lacks_mark_support(pid_file_)) return engine_->when_settled(done);
+  log_.warning("The new process does not support nftables_ipvs: each entry of a group becomes a separate IPVS service");
+  marker_.halt();
+  run_without_marks();
+  engine_->when_settled([this, done] { marker_.remove(done); });
+}
+
+void CheckersProcess::run_without_marks() { engine_->reload(checkers_plan(*configuration_)); }
 
 std::string CheckersProcess::hand_over() {
   messenger_.keep_fifos();
+  marker_.halt();
   return record::to_json(CheckersHandover{engine_->hand_over(), runner_.on_probation()});
 }
 
@@ -160,7 +174,9 @@ void CheckersProcess::on_check_changed(const checkers::CheckLocation &location, 
 base::Expected<void, std::string> CheckersProcess::reload(const Configuration &configuration) {
   apply_configuration(configuration);
   runner_.configure(configuration.commands.probations());
-  engine_->reload(checkers_plan(configuration));
+  auto plan = marker_.reload(configuration.config, checkers_plan(configuration));
+  engine_->inherit_services(marker_.take_former_services());
+  engine_->reload(std::move(plan));
   log_configuration();
   save_overrides();
   trim_heap_later();
@@ -201,6 +217,7 @@ std::vector<Problem> CheckersProcess::problems() {
   std::vector<Problem> all;
   add_warnings(all, ProblemKind::kernel_error, engine_->table_retries());
   add_warnings(all, ProblemKind::kernel_error, sync_.retries());
+  add_warnings(all, ProblemKind::kernel_error, marker_.failures());
   add_warnings(all, ProblemKind::shortage, engine_->shortages());
   add_warnings(all, ProblemKind::shortage, engine_->file_retries());
   add_warnings(all, ProblemKind::script_unusable, runner_.excuses());
@@ -248,10 +265,15 @@ void CheckersProcess::on_bfd_report(const SessionReport &report) {
 
 void CheckersProcess::stop(std::function<void()> done) {
   trim_timer_.cancel();
-  const auto one_has_stopped = [running = std::make_shared<int>(2), done = std::move(done)] {
+  const auto one_has_stopped = [running = std::make_shared<int>(3), done = std::move(done)] {
     if (--*running == 0) done();
   };
   sync_.stop(one_has_stopped);
+  marker_.halt();
+  if (options_.release_ipvs)
+    marker_.remove(one_has_stopped);
+  else
+    one_has_stopped();
   if (engine_) return engine_->stop(one_has_stopped);
   boost::asio::post(io_, one_has_stopped);
 }

@@ -17,6 +17,7 @@
 #include "daemon/children/checkers_observer.hpp"
 #include "daemon/children/checkers_reporter.hpp"
 #include "daemon/children/child_process.hpp"
+#include "daemon/children/group_marker.hpp"
 #include "daemon/children/server_commands.hpp"
 #include "daemon/children/sync_daemon.hpp"
 #include "daemon/notify/messenger.hpp"
@@ -58,6 +59,7 @@ class CheckersProcess final : public Engine {
   void log_configuration() const;
   void trim_heap_later();
   void save_overrides();
+  void run_without_marks();
 
   boost::asio::io_context &io_;
   base::Log log_;
@@ -65,11 +67,14 @@ class CheckersProcess final : public Engine {
   Messenger &messenger_;
   const Options &options_;
   std::set<netlink::IpvsServiceKey> former_services_;
+  bool follows_crash_;
+  std::string pid_file_;
   boost::asio::steady_timer trim_timer_;
   EventSender events_{io_};
   CheckersObserver observer_;
   CheckersReporter reporter_;
   SyncDaemon sync_{io_, log_, ChildKind::checkers, options_};
+  GroupMarker marker_{io_, log_, [this] { run_without_marks(); }};
   DumpWriter dumps_{io_, log_};
   ServerOverridesFile overrides_file_;
   base::Retry save_retry_{io_, [this] { save_overrides(); }};

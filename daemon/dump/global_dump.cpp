@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "checkers/plan/group_marks.hpp"
 #include "daemon/host/daemonise.hpp"
 #include "daemon/host/smtp_defaults.hpp"
 #include "daemon/options/child.hpp"
@@ -234,10 +235,10 @@ class GlobalPage {
       page_.line(" nftables base chain priority = {}", given.nftables_priority.value_or(-1));
       page_.line(" nftables {}force use ifindex for link local IPv6", given.nftables_ifindex ? "" : "don't ");
     }
-    if (const auto &table = given.nftables_ipvs) {
-      page_.line(" ipvs nftables table name = {}", table->empty() ? "keepalived_ipvs" : *table);
-      page_.line(" ipvs nftables base chain priority = {}", given.nftables_ipvs_priority.value_or(-1));
-      page_.line(" ipvs nftables start fwmark = {}", given.nftables_ipvs_start_fwmark.value_or(1000));
+    if (const auto marks = checkers::mark_settings(config_); marks.enabled) {
+      page_.line(" ipvs nftables table name = {}", marks.table);
+      page_.line(" ipvs nftables base chain priority = {}", marks.priority);
+      page_.line(" ipvs nftables start fwmark = {}", marks.first_mark);
     }
     page_.line(" nftables {} counters", given.nftables_counters ? "with" : "without");
     // We do not use libnftnl. The line is printed so that the following lines keep their positions.

@@ -51,6 +51,8 @@ class TopologyPage {
     /// By the protocol's number, and for marks by the family.
     std::map<int, std::size_t> by_protocol;
     std::map<base::Family, std::size_t> by_family;
+    /// The marks of nftables_ipvs, by the protocol's number.
+    std::map<int, std::uint32_t> marks;
     bool reloaded = false;
   };
 
@@ -72,6 +74,7 @@ class TopologyPage {
       const auto &shown = details_.services[index];
       if (by_address != plan.entries.end()) use.by_protocol[by_address->key.protocol] += shown.destinations;
       use.by_family[plan.entries.front().key.family] += shown.destinations;
+      if (!plan.marked.empty()) use.marks[plan.marked.front().protocol] = plan.entries.front().key.fwmark;
       use.reloaded = use.reloaded || shown.reloaded;
     }
     return use;
@@ -88,6 +91,9 @@ class TopologyPage {
     page_.line(" Virtual Server Group = {}, IPv4 = {}, IPv6 = {}", group.name, has(base::Family::ipv4),
                has(base::Family::ipv6));
     auto use = use_of(group);
+    if (!use.marks.empty())
+      page_.line("  Fwmark TCP: {} UDP: {} SCTP: {}", use.marks[IPPROTO_TCP], use.marks[IPPROTO_UDP],
+                 use.marks[IPPROTO_SCTP]);
     for (const auto &entry : group.entries)
       if (!is_mark(entry)) write_range(entry, use);
     for (const auto &entry : group.entries)

@@ -80,9 +80,24 @@ constexpr Keyword rttime(std::string_view name) {
                "(no limit)");
 }
 
-constexpr Keyword needless_fwmark_row(Keyword row) {
-  return needless(row, "each address of a group is a separate IPVS service");
+/// In keepalived the keyword resets its two settings. A peer with connection sync must arrive at the same marks.
+bool read_ipvs_table(void *object, Arguments &arguments, ReadContext &reading) {
+  if (!member<&G::firewall, &W::nftables_ipvs>.read(object, arguments, reading)) return false;
+  const auto reset = [&](auto &setting, std::string_view name) {
+    if (!setting) return;
+    setting.reset();
+    reading.report_finding(FindingId::needless_setting,
+                           {arguments.line(), 0, static_cast<std::uint32_t>(reading.keyword->name.size())},
+                           fmt::format("`nftables_ipvs` resets the `{}` before it to its default", name),
+                           fmt::format("remove `{}`, or move it below this line", name));
+  };
+  auto &firewall = static_cast<G *>(object)->firewall;
+  reset(firewall.nftables_ipvs_priority, "nftables_ipvs_priority");
+  reset(firewall.nftables_ipvs_start_fwmark, "nftables_ipvs_start_fwmark");
+  return true;
 }
+constexpr Binding ipvs_table_binding{read_ipvs_table, member<&G::firewall, &W::nftables_ipvs>.write};
+
 constexpr std::string_view big_buffers = "the buffers hold 1 MiB, and after an overflow the state is read again";
 constexpr std::string_view always_forced = "the kernel's limit does not apply to root";
 constexpr Keyword buffers(std::string_view name, Binding fills) {
@@ -238,14 +253,18 @@ constexpr auto global_rows = std::to_array<Keyword>({
           member<&G::firewall, &W::nftables_priority>, "Priority of the chains in the nftables table.", "-1"),
     flag("nftables_ifindex", member<&G::firewall, &W::nftables_ifindex>,
          "The nftables rules match interfaces by index instead of by name."),
-    once(needless_fwmark_row(value("nftables_ipvs", table_name, member<&G::firewall, &W::nftables_ipvs>,
-                                   "Firewall marks for services are set in this nftables table.", "keepalived_ipvs"))),
-    needless_fwmark_row(value("nftables_ipvs_priority", exact(integer(-int32_limit - 1, int32_limit)),
-                              member<&G::firewall, &W::nftables_ipvs_priority>,
-                              "Priority of the chains in the nftables table.", "-1")),
-    needless_fwmark_row(value("nftables_ipvs_start_fwmark", exact(integer(1, uint32_limit, "MARK")),
-                              member<&G::firewall, &W::nftables_ipvs_start_fwmark>, "First firewall mark to use.",
-                              "1000")),
+    once(value("nftables_ipvs", table_name, ipvs_table_binding,
+               "Each virtual_server_group without an fwmark entry becomes one IPVS service, with persistence across "
+               "its addresses and ports. This nftables table sets the firewall marks.",
+               "keepalived_ipvs")),
+    value("nftables_ipvs_priority", exact(integer(-int32_limit - 1, int32_limit)),
+          member<&G::firewall, &W::nftables_ipvs_priority>,
+          "Priority of the chain that sets the marks. IPVS sees them only if it is below 99. Write it after "
+          "nftables_ipvs.",
+          "-1"),
+    value("nftables_ipvs_start_fwmark", exact(integer(1, uint32_limit, "MARK")),
+          member<&G::firewall, &W::nftables_ipvs_start_fwmark>,
+          "The firewall mark of the first group. Write it after nftables_ipvs.", "1000"),
     flag("nftables_counters", member<&G::firewall, &W::nftables_counters>,
          "Adds packet counters to the nftables rules."),
 

@@ -1,7 +1,7 @@
 """In the machine: a director, three real servers and a client in network namespaces, and
 requests through IPVS while servers come and go; see traffic.
 
-    traffic_guest.py DAEMON servers|handover|all
+    traffic_guest.py DAEMON servers|group|handover|all
 """
 
 import asyncio
@@ -24,6 +24,8 @@ SERVERS = ("10.1.0.11", "10.1.0.12", "10.1.0.13")
 METHODS = {"NAT": ("10.2.0.100", "10.2.0.2"), "DR": ("10.1.0.100", "10.1.0.2"), "TUN": ("10.1.0.101", "10.1.0.2")}
 # The address that a pair of directors shares, and the client's.
 PAIR = {"DR": ("10.1.0.102", "10.1.0.2")}
+# The address of a group with nftables_ipvs, and the client's.
+GROUP = {"NAT": METHODS["NAT"]}
 BODY = "x" * 20000
 TIMEOUT = 120
 REQUEST = b"GET /%s HTTP/1.0\r\n\r\n"
@@ -47,7 +49,7 @@ http {{
   access_log off; client_header_timeout 600; large_client_header_buffers 8 32k;
   client_body_temp_path {0}/body; proxy_temp_path {0}/proxy; fastcgi_temp_path {0}/fast;
   uwsgi_temp_path {0}/uwsgi; scgi_temp_path {0}/scgi; default_type text/plain;
-  server {{ listen 80; root {0}; add_header Server-Name {1}; location /slow {{ limit_rate {2}; }} }}
+  server {{ listen 80; listen 443; root {0}; add_header Server-Name {1}; location /slow {{ limit_rate {2}; }} }}
 }}
 """
 
@@ -436,6 +438,56 @@ def one_director(results, director, space, servers):
         scenes(results, client, director, servers)
 
 
+def group_configuration(*names):
+    """The group web has the ports 80 and 443. The others only take marks."""
+    servers = "".join(f" real_server {server} {{\n }}\n" for server in SERVERS)
+    text = "global_defs {\n nftables_ipvs\n}\n"
+    for name in names:
+        ports = (80, 443) if name == "web" else (8000 + len(name),)
+        text += (f"virtual_server_group {name} {{\n" + "".join(f" {GROUP['NAT'][0]} {port}\n" for port in ports) + "}\n"
+                 f"virtual_server group {name} {{\n lb_algo rr\n lb_kind NAT\n protocol TCP\n persistence_timeout 600\n"
+                 f"{servers}}}\n")
+    return text
+
+
+def servers_of(space, clients, port):
+    """Returns the server that each client address reaches at this port of the group."""
+    found = {}
+    for client in clients:
+        with space.network(), socket.create_connection((GROUP["NAT"][0], port), TIMEOUT, (client, 0)) as connection:
+            connection.sendall(REQUEST % b"page")
+            with connection.makefile("rb") as answer:
+                found[client] = answer.read().split(b"Server-Name: ")[1].split(b"\r\n")[0].decode()
+    return found
+
+
+def marked_group(results, front, back, directory):
+    directory.mkdir()
+    clients = [f"10.2.0.{number}" for number in range(10, 16)]
+    run(back, "; ".join(f"ip addr add {client}/24 dev eth1" for client in clients))
+    director, client = Director(front, sys.argv[1], directory, ("-C", f"--handover={TIMEOUT}")), Client(back, GROUP)
+    director.start(group_configuration("first", "web"))
+    with running(results, client, [director]):
+        wait(lambda: director.logged("Startup complete"), "start")
+        chosen = servers_of(back, clients, 80)
+        results("the clients of a group reach one server on both ports",
+                servers_of(back, clients[::-1], 443) == chosen and set(chosen.values()) == set(SERVERS), str(chosen))
+        connections = BusyConnections(back, GROUP["NAT"][0], 4)
+        connections.start()
+        client.start()
+        for names in (("web", "first"), ("second", "web"), ("web",)) * 3:
+            director.reload(group_configuration(*names))
+        # The successor has no --handover, so that its stop removes the group.
+        director.stop()
+        director.options = ("-C",)
+        director.start(director.config.read_text())
+        wait(lambda: director.logged("Handed over to process") and director.logged("Startup complete") == 2, "handover")
+        results("they stay there through reloads and a handover", servers_of(back, clients[::-1], 443) == chosen)
+        results("no connection to the group is broken", connections.finish() == 4)
+        results("no request to the group has failed", client.requests and not client.failed(0),
+                f"{len(client.requests)} requests, {len(client.failed(0))} failed")
+
+
 def two_directors(results, wires, space, directory):
     directors = []
     for name, address in (("master", "10.1.0.3"), ("backup", "10.1.0.4")):
@@ -470,9 +522,11 @@ def main():
         wires.to_bridge(back, "10.1.0.2")
         wires.to_client(back)
         try:
-            if sys.argv[2] != "handover":
+            if sys.argv[2] in ("servers", "all"):
                 one_director(results, Director(front, sys.argv[1], directory), back, servers)
-            if sys.argv[2] != "servers":
+            if sys.argv[2] in ("group", "all"):
+                marked_group(results, front, back, directory / "group")
+            if sys.argv[2] in ("handover", "all"):
                 two_directors(results, wires, back, directory)
         finally:
             for server in servers:

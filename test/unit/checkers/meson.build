@@ -1,6 +1,7 @@
 unit_tests += {'checkers': {
   'sources': files(
     'check_schedule_test.cpp',
+    'plan/group_marks_test.cpp',
     'plan/plan_test.cpp',
     'plan/succession_test.cpp',
     'plan/verdict_test.cpp',

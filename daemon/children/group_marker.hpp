@@ -1,0 +1,94 @@
+/// nftables_ipvs: owns the nftables tables that mark the packets of groups, and adapts the checkers' plan to them.
+///
+/// The tables are replaced in one transaction at a start and a reload, and when another program has removed them. A
+/// failure is repeated until it succeeds. Only if the kernel refuses the first tables, as one without nf_tables does,
+/// the groups keep a service for each entry until the next reload.
+///
+/// Thread: that of the io_context. The calls to the kernel block.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/fd.hpp"
+#include "base/lifeline.hpp"
+#include "base/log.hpp"
+#include "base/retry.hpp"
+#include "checkers/plan/group_marks.hpp"
+
+namespace sempervivum::daemon {
+
+class GroupMarker {
+ public:
+  /// `on_refused` is called from the event loop if the kernel refuses the tables after a plan with marks was returned.
+  GroupMarker(boost::asio::io_context &io, base::Log log, std::function<void()> on_refused);
+
+  /// Like reload(), but first looks for the tables of an earlier process. With `keeps_marks` their marks stay in use.
+  checkers::Plan start(const parser::Config &config, checkers::Plan plan, bool keeps_marks);
+  /// Installs the rules for a result of make_plan(), and returns the plan to run.
+  checkers::Plan reload(const parser::Config &config, checkers::Plan plan);
+  /// Returns, once, the IPVS services that an earlier process may have had for the groups.
+  std::set<netlink::IpvsServiceKey> take_former_services() { return std::exchange(former_services_, {}); }
+
+  /// Leaves the tables as they are from now on.
+  void halt();
+  /// Removes the tables, and then calls `done`, at once or from the event loop.
+  void remove(std::function<void()> done);
+
+  bool has_marks() const { return !rules_.marks.empty(); }
+  /// Describes the failure that is being retried, or the refusal.
+  std::vector<std::string> failures() const;
+
+ private:
+  /// What is needed to look for the tables of an earlier process.
+  struct Search {
+    std::string table;
+    /// The addresses that we serve. Without marks of our own, a table is ours only if it marks one of them.
+    std::set<netlink::IpvsServiceKey> addresses;
+  };
+
+  base::SystemResult<void> connect();
+  base::SystemResult<void> find_former();
+  base::SystemResult<void> commit();
+  /// Returns false if the groups must do without marks.
+  [[nodiscard]] bool install();
+  void repeat();
+  void watch();
+  bool lacks_tables();
+
+  base::Log log_;
+  std::function<void()> on_refused_;
+  std::function<void()> on_removed_;
+  std::optional<std::string> ipvs_namespace_;
+  netlink::FilterSocket socket_;
+  checkers::GroupMarks marks_;
+  netlink::MarkRules rules_;
+  /// Set until the kernel has answered.
+  std::optional<Search> search_;
+  std::set<netlink::IpvsServiceKey> former_services_;
+  /// The names of our tables in the kernel, including those that a transaction with a lost reply may have made.
+  std::set<std::string> tables_;
+  /// The generation of the ruleset that the commit of `rules_` made; nothing if it failed.
+  std::optional<std::uint32_t> generation_;
+  /// The kernel has accepted tables of this process.
+  bool has_worked_ = false;
+  std::string failure_;
+  boost::asio::steady_timer watch_timer_;
+  base::Retry retry_;
+  base::Lifeline lifeline_;
+};
+
+/// Older releases know nothing of the marks, and would leave their services in use without checks. So a successor that
+/// takes the marks over keeps the returned socket open during the handover, and its predecessor looks for it.
+base::UniqueFd announce_mark_support(const std::string &pid_file);
+/// Returns false if a shortage leaves the answer unknown.
+bool successor_lacks_mark_support(const std::string &pid_file);
+
+}  // namespace sempervivum::daemon

@@ -1,0 +1,269 @@
+"""nftables_ipvs: the marks that the kernel gives to packets, and the services for them in a stand-in for IPVS."""
+
+import json
+import os
+import pathlib
+import signal
+import socket
+import subprocess
+
+import pytest
+
+import strace
+from balancer import BOTH, CHECKERS, ONE, PRELOADED, TWO, Balancer, service, tcp
+from ipvs_stand_in import DEL_SERVICE
+from keepalivedctl import CTL, ctl, ctl_beside
+from lab import config, dumps, keepalived
+
+HANDOVER = (*CHECKERS, "--handover=20")
+PORTS = (80, 443, 22)
+GROUPS = {"web": ("127.0.2.1-3 80", "127.0.2.1 443"), "mail": ("127.0.3.1 80",), "new": ("127.0.4.1 80",)}
+DUMP = "/tmp/keepalived_check.data"
+
+
+class Director(Balancer):
+    """A node whose listeners tell which mark a connection came with."""
+
+    def __init__(self, lab, binary, directory):
+        old_nftables = directory / "old_nftables.so"
+        source = pathlib.Path(__file__).with_name("old_nftables.c")
+        subprocess.run(["cc", "-shared", "-fPIC", "-o", old_nftables, source, "-ldl"], check=True)
+        super().__init__(lab, binary, directory, {CTL: ctl_beside(binary), "/run/old_nftables.so": str(old_nftables)})
+        self.node.run("sh", "-c", "echo 1 >/proc/sys/net/ipv4/tcp_fwmark_accept")
+        self.servers = [self.serve("127.0.1.1"), self.serve("127.0.1.2")]
+        with self.node.namespace.network():
+            self.listeners = {port: socket.create_server(("::", port), family=socket.AF_INET6, dualstack_ipv6=True)
+                              for port in PORTS}
+
+    def mark(self, address, port=80):
+        with self.node.namespace.network(), socket.create_connection((address, port), 5):
+            with self.listeners[port].accept()[0] as accepted:
+                return accepted.getsockopt(socket.SOL_SOCKET, socket.SO_MARK)
+
+    def marks(self):
+        """The marks of the groups web, mail and new."""
+        return [self.mark(f"127.0.{number}.1") for number in (2, 3, 4)]
+
+    def run(self, text, options=CHECKERS, **how):
+        daemon = self.start(text, options, **how)
+        daemon.wait_logged("Startup complete", 20)
+        return daemon
+
+    def tables(self):
+        return self.node.run("nft", "list", "tables").splitlines()
+
+    def wait_services(self, *wanted):
+        self.watch.until(lambda: set(self.kernel.snapshot()) == set(wanted), 10, f"the services {wanted}")
+
+    def close(self):
+        for listener in (*self.servers, *self.listeners.values()):
+            listener.close()
+        self.kernel.close()
+
+
+@pytest.fixture
+def director(lab, binaries, tmp_path):
+    made = Director(lab, binaries["ours"], tmp_path)
+    yield made
+    made.close()
+
+
+def group(name, *entries, more=""):
+    return config.block(f"virtual_server_group {name}", *entries) + "\n" + service(f"group {name}", tcp(), ONE, TWO, more=more)
+
+
+def file(*names, more="", settings=("nftables_ipvs",)):
+    return config.block("global_defs", *settings) + "\n" + "".join(group(name, *GROUPS[name]) for name in names) + more
+
+
+def renumbered(director, options=CHECKERS):
+    """Leaves a daemon whose marks are not those of a start: mail has 1001, and new has 1002."""
+    daemon = director.run(file("web", "mail"), options)
+    director.reload(file("new", "mail"))
+    director.wait_services("fwmark 1001", "fwmark 1002")
+    return daemon
+
+
+def test_marks_services_and_dump_are_those_of_keepalived(director, binaries):
+    director.node.run("ip", "address", "add", "2001:db8::1/128", "dev", "lo", "nodad")
+    text = file("mail", "web", settings=("nftables_ipvs_priority 7", "nftables_ipvs own", "nftables_ipvs_start_fwmark 70000"),
+                more=group("given", "127.0.5.1 80", "fwmark 9") + service("group web", tcp(), ONE, more=" protocol UDP") +
+                group("both", "127.0.4.1 80", "2001:db8::1 443", more=" lb_kind TUN\n persistence_timeout 50"))
+    seen = []
+    for how in ({"binary": keepalived.IN_NODE}, {}):
+        daemon = director.run(text, (*CHECKERS[:-1], "-C"), **how)
+        director.wait({"127.0.1.1:0": 1, "127.0.1.2:0": 1}, "fwmark 70003 inet6")
+        path = director.node.namespace.path(DUMP)
+        path.unlink(missing_ok=True)
+        daemon.signal(signal.SIGUSR1)
+        director.watch.until(lambda: path.exists() and dumps.is_complete(DUMP, path.read_text()), 20, "the dump")
+        chains = json.loads(director.node.run("nft", "-j", "list", "chains"))["nftables"][1:]
+        seen.append((director.marks(), director.mark("127.0.2.3"), director.mark("127.0.2.1", 443),
+                     director.mark("127.0.2.2", 443), director.mark("127.0.5.1"), director.mark("2001:db8::1", 443),
+                     sorted(director.kernel.ipvsadm("-Sn").splitlines()),
+                     sorted([one["chain"][key] for key in ("family", "table", "hook", "prio")] for one in chains),
+                     [line for line in path.read_text().splitlines() if "Fwmark " in line or "ipvs nftables" in line]))
+        daemon.stop()
+        assert not director.tables() and not director.kernel.snapshot()
+    assert seen[1] == seen[0]
+    assert seen[1][:6] == ([70001, 70000, 70003], 70001, 70001, 0, 0, 70003)
+
+
+def test_port_0_is_every_port_that_has_no_service_of_its_own(director):
+    director.run(file("web", more=group("all", "127.0.2.1") + service("127.0.2.1 22", tcp(), ONE)))
+    assert [director.mark("127.0.2.1", port) for port in PORTS] == [1000, 1000, 0]
+    director.reload(file(more=group("all", "127.0.2.1")))
+    assert [director.mark("127.0.2.1", port) for port in PORTS] == [1001, 1001, 1001]
+
+
+def test_a_large_range_is_one_service_and_keeps_its_mark_through_a_crash(director):
+    daemon = director.run(file("web"))
+    director.reload(file(more=group("wide", "127.8.0.0/16 80")))
+    os.kill(daemon.child("Healthcheck"), signal.SIGKILL)
+    director.watch.until(lambda: sum("Gained quorum" in line for line in daemon.log) == 3, 60, "a new checker process")
+    assert director.mark("127.8.255.254") == 1001
+    director.wait_services("fwmark 1001")
+
+
+def test_a_reload_keeps_the_marks_of_the_groups_that_stay(director):
+    director.run(file("web", "mail"))
+    director.reload(file("new", "mail", "web"))
+    assert director.marks() == [1000, 1001, 1002]
+    director.kernel.changes.clear()
+    director.reload(file("mail", "new", more=group("web", "127.0.2.9 22")))
+    assert director.marks() == [0, 1001, 1002] and director.mark("127.0.2.9", 22) == 1000
+    assert not director.kernel.changes
+    director.reload(file("mail", settings=("nftables_ipvs other",)))
+    assert director.marks() == [0, 1001, 0] and director.tables() == ["table ip other"]
+    director.wait_services("fwmark 1001")
+    director.reload(file("mail", settings=()))
+    director.wait_services("tcp 127.0.3.1:80")
+    assert not director.tables()
+
+
+def test_a_reload_without_a_change_leaves_the_counters(director):
+    text = file("web", settings=("nftables_ipvs", "nftables_counters"))
+    director.run(text)
+    assert director.marks() == [1000, 0, 0]
+    director.reload(text)
+    rules = director.node.run("nft", "list", "ruleset")
+    assert "127.0.2.1 . 443 : 0x000003e8" in rules and "counter packets" in rules and "packets 0" not in rules
+
+
+def test_dont_release_ipvs_leaves_the_marks(director):
+    director.run(file("web"), (*CHECKERS, "--dont-release-ipvs")).stop()
+    assert director.marks() == [1000, 0, 0] and director.kernel.servers("fwmark 1000") == BOTH
+
+
+def test_a_new_checker_process_keeps_the_marks(director):
+    daemon = renumbered(director)
+    os.kill(daemon.child("Healthcheck"), signal.SIGKILL)
+    director.watch.until(lambda: sum("Gained quorum" in line for line in daemon.log) == 5, 20, "a new checker process")
+    director.stays(BOTH, 0.5, "fwmark 1002")
+    assert director.marks() == [0, 1001, 1002]
+
+
+@pytest.mark.parametrize("how", [{}, {"binary": keepalived.IN_NODE}], ids=["ours", "keepalived"])
+@pytest.mark.parametrize("settings, marks, name", [(("nftables_ipvs",), [0, 1000, 0], "fwmark 1000"),
+                                                   ((), [0, 0, 0], "tcp 127.0.3.1:80")])
+def test_a_start_removes_what_a_killed_daemon_has_left(director, how, settings, marks, name):
+    killed = director.run(file("web", "mail"), (*CHECKERS[:-1], "-C"), **how)
+    director.wait(BOTH, "fwmark 1001")
+    killed.kill()
+    director.run(file("mail", settings=settings))
+    director.wait_services(name)
+    assert director.marks() == marks
+
+
+def test_the_table_of_another_daemon_is_left_alone(director):
+    director.run(file("web"), (*CHECKERS, "--dont-release-ipvs")).stop()
+    director.run(file("mail", settings=())).stop()
+    assert director.marks() == [1000, 0, 0] and director.kernel.servers("fwmark 1000") == BOTH
+
+
+def test_keepalived_can_start_over_our_table(director):
+    director.run(file("web", "mail")).kill()
+    daemon = director.run(file("mail", "web"), (*CHECKERS[:-1], "-C"), binary=keepalived.IN_NODE)
+    director.watch.until(lambda: director.marks() == [1001, 1000, 0], 10, "keepalived's marks")
+    daemon.stop()
+
+
+def test_a_start_replaces_a_service_for_each_entry(director):
+    director.run(file("web", settings=())).kill()
+    director.run(file("web"))
+    director.wait_services("fwmark 1000")
+
+
+def test_a_handover_keeps_the_marks_and_changes_no_service(director):
+    old = renumbered(director, HANDOVER)
+    old.signal(signal.SIGTERM)
+    old.wait_parent_exit()
+    director.kernel.changes.clear()
+    new = director.run(file("new", "mail"))
+    old.wait_exit()
+    assert new.logged("Taking over") and director.marks() == [0, 1001, 1002]
+    assert not director.kernel.changes
+    new.stop()
+    assert not director.tables()
+
+
+def test_a_successor_that_does_not_announce_marks_gets_a_service_for_each_entry(director, tmp_path):
+    old = director.run(file("mail"), HANDOVER)
+    checker = old.child("Healthcheck")
+    old.signal(signal.SIGTERM)
+    old.wait_parent_exit()
+    director.kernel.changes.clear()
+    # The predecessor gets the answer that an earlier release would cause.
+    with strace.attached(checker, "-o", tmp_path / "trace", "-e", "inject=connect:error=ECONNREFUSED"):
+        director.run(file("mail"))
+    old.wait_exit()
+    assert old.logged("does not support nftables_ipvs")
+    director.wait_services("fwmark 1000")
+    assert director.kernel.changes.count(DEL_SERVICE) == 2, "the mark's service gave way to the entry's, and returned"
+
+
+def test_a_flushed_ruleset_is_restored(director):
+    daemon = director.run(file("web"))
+    for _ in range(2):
+        director.node.run("nft", "flush", "ruleset")
+        director.watch.until(lambda: director.marks() == [1000, 0, 0], 10, "the marks")
+    daemon.wait_logged("Another program has removed the nftables table keepalived_ipvs")
+
+
+def test_a_shortage_is_reported_and_the_rules_follow(director, tmp_path):
+    daemon = director.run(file("web"))
+    with strace.attached(daemon.child("Healthcheck"), "-o", tmp_path / "trace", "-e", "inject=sendto:error=ENOMEM"):
+        director.node.run("nft", "flush", "ruleset")
+        director.node.reload(file("web", "mail"))
+        daemon.wait_logged("Cannot set the nftables rules of nftables_ipvs: .*Cannot allocate memory")
+        director.watch.until(lambda: "rules of nftables_ipvs" in ctl(director.node, "health")[1], 20, "a warning")
+    director.watch.until(lambda: director.marks() == [1000, 1001, 0], 10, "the marks")
+    director.watch.until(lambda: ctl(director.node, "health")[0] == 0, 20, "good health")
+    assert sum("Cannot set the nftables rules" in line for line in daemon.log) == 1
+
+
+def test_without_nftables_each_entry_is_a_service(director):
+    prefix = (*PRELOADED, f"{PRELOADED[1]} /run/old_nftables.so", "NFTABLES_LACKS=lookup")
+    daemon = director.node.start(file("mail"), CHECKERS, prefix=prefix)
+    director.wait(BOTH, "tcp 127.0.3.1:80")
+    daemon.wait_logged("Cannot set the nftables rules of nftables_ipvs.*separate IPVS service")
+    director.watch.until(lambda: "separate IPVS service" in ctl(director.node, "health")[1], 20, "a warning")
+    assert daemon.stop() == 0 and not director.tables()
+
+
+def test_a_server_is_drained_by_the_name_or_an_address_of_its_group(director):
+    director.run(file("web"))
+    assert ctl(director.node, "server", "drain", "127.0.2.1:443", ONE)[0] == 0
+    assert director.kernel.servers("fwmark 1000") == {ONE: 0, TWO: 1}
+    director.kernel.active[TWO] = 17
+    assert '"active":17' in ctl(director.node, "--json", "servers")[1].replace(" ", "")
+    assert ctl(director.node, "server", "ready", "web", ONE)[0] == 0
+    assert director.kernel.servers("fwmark 1000") == BOTH
+
+
+def test_ha_suspend_follows_the_addresses_of_the_group(director):
+    daemon = director.run(file(more=group("far", "192.0.2.1 80", more=" ha_suspend")))
+    daemon.wait_logged("Suspending healthchecker")
+    director.servers[0].shutdown(socket.SHUT_RDWR)
+    director.node.run("ip", "address", "add", "192.0.2.1/32", "dev", "eth0")
+    director.wait({TWO: 1}, "fwmark 1000")
