@@ -72,8 +72,7 @@ CheckersProcess::CheckersProcess(boost::asio::io_context &io, base::Log log, bas
 
 int CheckersProcess::start(const Configuration &configuration, ParentCallbacks parent) {
   events_.send_with(std::move(parent.send_events));
-  pid_file_ = child_pid_path(ChildKind::checkers, options_, configuration.config.process);
-  auto predecessor = HandoverClient::find(pid_file_);
+  auto predecessor = HandoverClient::find(child_pid_path(ChildKind::checkers, options_, configuration.config.process));
   if (!predecessor) {
     log_.error(messages::cannot_run, predecessor.error().message());
     return exit_shortage;
@@ -105,7 +104,6 @@ int CheckersProcess::start(const Configuration &configuration, ParentCallbacks p
 /// Waits until the predecessor has exited. The IPVS table must not be read before that.
 std::optional<checkers::HandoverState> CheckersProcess::take_over(HandoverClient &client,
                                                                   const Configuration &configuration) {
-  const auto announcement = announce_mark_support(pid_file_);
   std::optional<CheckersHandover> state;
   if (client.send_configuration(configuration.snapshot))
     state = record::from_json<CheckersHandover>(client.claim(table_claim_timeout));
@@ -120,8 +118,9 @@ std::optional<checkers::HandoverState> CheckersProcess::take_over(HandoverClient
   return state;
 }
 
-void CheckersProcess::prepare_hand_over(const std::function<void()> &done) {
-  if (!marker_.has_marks() || !successor_lacks_mark_support(pid_file_)) return engine_->when_settled(done);
+// An older release knows nothing of the marks, and would leave their services in use without checks.
+void CheckersProcess::prepare_hand_over(Successor successor, const std::function<void()> &done) {
+  if (!marker_.has_marks() || successor == Successor::current) return engine_->when_settled(done);
   log_.warning("The new process does not support nftables_ipvs: each entry of a group becomes a separate IPVS service");
   marker_.halt();
   run_without_marks();

@@ -41,7 +41,7 @@ class CheckersProcess final : public Engine {
   void update_names(const Configuration &configuration) override;
   void on_bfd_report(const SessionReport &report) override;
   void stop(std::function<void()> done) override;
-  void prepare_hand_over(const std::function<void()> &done) override;
+  void prepare_hand_over(Successor successor, const std::function<void()> &done) override;
   std::string hand_over() override;
   event::NotifyScripts *notify_scripts() override { return engine_ ? &engine_->notify_scripts() : nullptr; }
   std::vector<Problem> problems() override;
@@ -68,7 +68,6 @@ class CheckersProcess final : public Engine {
   const Options &options_;
   std::set<netlink::IpvsServiceKey> former_services_;
   bool follows_crash_;
-  std::string pid_file_;
   boost::asio::steady_timer trim_timer_;
   EventSender events_{io_};
   CheckersObserver observer_;

@@ -224,8 +224,8 @@ HandoverServer::Callbacks ChildProcess::handover_callbacks(base::Duration delay)
   callbacks.reload = [this](std::string snapshot, std::function<void(const std::string &)> done) {
     reload(std::move(snapshot), {}, std::move(done));
   };
-  callbacks.prepare = [this](std::function<void()> ready) {
-    engine_.prepare_hand_over([this, ready = std::move(ready)] {
+  callbacks.prepare = [this](Successor successor, std::function<void()> ready) {
+    engine_.prepare_hand_over(successor, [this, ready = std::move(ready)] {
       if (!stopping_) ready();
     });
   };

@@ -1,11 +1,7 @@
 #include "daemon/children/group_marker.hpp"
 
-#include <sys/socket.h>
-#include <sys/un.h>
-
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <chrono>
 
 #include "daemon/host/net_namespace.hpp"
@@ -16,14 +12,6 @@ namespace {
 
 /// Without the tables no packet reaches a group, so their removal must not wait for an operator.
 constexpr std::chrono::seconds mark_table_watch_interval{1};
-
-/// An abstract address, which is private to the network namespace. Its name is part of the handover's protocol.
-sockaddr_un mark_support_address(const std::string &pid_file) {
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  ("sempervivum-marks:" + pid_file).copy(address.sun_path + 1, sizeof address.sun_path - 1);
-  return address;
-}
 
 }  // namespace
 
@@ -152,21 +140,6 @@ void GroupMarker::remove(std::function<void()> done) {
 std::vector<std::string> GroupMarker::failures() const {
   if (failure_.empty()) return {};
   return {failure_};
-}
-
-base::UniqueFd announce_mark_support(const std::string &pid_file) {
-  base::UniqueFd announcement{socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
-  const auto address = mark_support_address(pid_file);
-  if (!announcement || bind(announcement.number(), reinterpret_cast<const sockaddr *>(&address), sizeof address) != 0)
-    return {};
-  return announcement;
-}
-
-bool successor_lacks_mark_support(const std::string &pid_file) {
-  const base::UniqueFd probe{socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
-  const auto address = mark_support_address(pid_file);
-  return probe && connect(probe.number(), reinterpret_cast<const sockaddr *>(&address), sizeof address) != 0 &&
-         errno == ECONNREFUSED;
 }
 
 }  // namespace sempervivum::daemon

@@ -17,7 +17,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/fd.hpp"
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "base/retry.hpp"
@@ -84,11 +83,5 @@ class GroupMarker {
   base::Retry retry_;
   base::Lifeline lifeline_;
 };
-
-/// Older releases know nothing of the marks, and would leave their services in use without checks. So a successor that
-/// takes the marks over keeps the returned socket open during the handover, and its predecessor looks for it.
-base::UniqueFd announce_mark_support(const std::string &pid_file);
-/// Returns false if a shortage leaves the answer unknown.
-bool successor_lacks_mark_support(const std::string &pid_file);
 
 }  // namespace sempervivum::daemon

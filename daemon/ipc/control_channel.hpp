@@ -27,7 +27,7 @@
 /// is empty for the status. The reply is `report`, with a body. A child's `problems` precede its status.
 ///
 /// In a handover the successor sends `reload` and `claim`. Its predecessor replies with `reloaded`, and with
-/// `handover_state`. `notify_scripts` precedes that if the claim names their format (ipc/handover_scripts.hpp). Other
+/// `handover_state`. `notify_scripts` precedes that if the claim asks for them (ipc/handover_scripts.hpp). Other
 /// releases know no bodies, so the snapshot, the scripts and the state travel in memory files.
 #pragma once
 

@@ -23,6 +23,8 @@ namespace {
 
 using Kind = ControlMessage::Kind;
 
+/// The text of a claim. Older releases send none, and ignore it.
+constexpr std::string_view current_claim = "takes notify scripts and marks";
 constexpr std::chrono::seconds handover_reload_timeout{5};
 constexpr std::chrono::seconds pid_file_interval{1};
 constexpr std::chrono::seconds predecessor_exit_timeout{6};
@@ -116,8 +118,8 @@ void HandoverServer::accept() {
 
 void HandoverServer::answer(const ControlMessage &message) {
   if (message.kind == Kind::claim) {
-    const bool inherits_scripts = message.text == handover_scripts_format;
-    return callbacks_.prepare(lifeline_.guard([this, inherits_scripts] { hand_over(inherits_scripts); }));
+    const auto successor = message.text == current_claim ? Successor::current : Successor::older;
+    return callbacks_.prepare(successor, lifeline_.guard([this, successor] { hand_over(successor); }));
   }
   if (message.kind != Kind::reload) return;
   auto snapshot = decode_handover_snapshot(read_memory_file(message.file.borrow()).value_or(""));
@@ -130,20 +132,20 @@ void HandoverServer::answer(const ControlMessage &message) {
 }
 
 // The state bypasses the queue, because this process may exit only if the successor has it.
-void HandoverServer::hand_over(bool inherits_scripts) {
+void HandoverServer::hand_over(Successor successor) {
   auto file = memory_file("estate", {});
   if (!file || !write_memory_file(file->borrow(), callbacks_.handover_state())) return give_up();
-  pass_on_scripts(inherits_scripts);
+  pass_on_scripts(successor);
   if (!send_message(connection_, {Kind::handover_state, {}, std::move(*file)})) return give_up();
   limit_.cancel();
   service_socket_.reset();
   callbacks_.handed_over(successor_);
 }
 
-void HandoverServer::pass_on_scripts(bool inherits_scripts) {
+void HandoverServer::pass_on_scripts(Successor successor) {
   const auto events = callbacks_.notify_scripts();
   if (events.empty()) return;
-  if (inherits_scripts) {
+  if (successor == Successor::current) {
     auto file = memory_file("notify scripts", encode_handover_scripts(events));
     if (file && send_message(connection_, {Kind::notify_scripts, {}, std::move(*file)})) return;
   }
@@ -202,7 +204,7 @@ bool HandoverClient::send_configuration(const std::string &snapshot) {
 }
 
 std::string HandoverClient::claim(std::chrono::seconds timeout) {
-  if (!send_message(socket_.borrow(), {Kind::claim, std::string{handover_scripts_format}})) return {};
+  if (!send_message(socket_.borrow(), {Kind::claim, std::string{current_claim}})) return {};
   const auto end = base::Clock::now() + timeout;
   auto answer = receive_before(socket_.borrow(), end);
   std::string scripts;

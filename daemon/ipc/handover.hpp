@@ -33,6 +33,13 @@
 
 namespace sempervivum::daemon {
 
+/// What a successor understands, according to the text of its claim.
+enum class Successor : unsigned char {
+  /// A release before 0.3.0, which takes over neither notify scripts nor the marks of nftables_ipvs.
+  older,
+  current,
+};
+
 /// Runs in the old process and waits for a successor.
 class HandoverServer {
  public:
@@ -41,7 +48,7 @@ class HandoverServer {
     /// cannot.
     std::function<void(std::string snapshot, std::function<void(const std::string &refusal)> done)> reload;
     /// Calls `ready`, at once or later, when the state can be handed over.
-    std::function<void(std::function<void()> ready)> prepare;
+    std::function<void(Successor successor, std::function<void()> ready)> prepare;
     /// Returns the serialised state. The process exits once that has been sent.
     std::function<std::string()> handover_state;
     /// Returns the notify scripts that run or wait.
@@ -70,8 +77,8 @@ class HandoverServer {
   void listen();
   void accept();
   void answer(const ControlMessage &message);
-  void hand_over(bool inherits_scripts);
-  void pass_on_scripts(bool inherits_scripts);
+  void hand_over(Successor successor);
+  void pass_on_scripts(Successor successor);
   void watch_service_socket();
   void watch_pid_file(std::string path, bool was_taken);
   void give_up();

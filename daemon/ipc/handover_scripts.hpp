@@ -11,9 +11,6 @@
 
 namespace sempervivum::daemon {
 
-/// A successor that reads this format says so in the text of its claim.
-inline constexpr std::string_view handover_scripts_format = "notify scripts 1";
-
 std::string encode_handover_scripts(const std::vector<event::NotifyEvent> &events);
 
 /// Returns the events up to the first one that is damaged.
