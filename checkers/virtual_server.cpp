@@ -465,7 +465,7 @@ void VirtualServer::succeed(const VirtualServer &before, base::Instant now, Effe
     const auto &gone = before.plan_->servers[index];
     before.report_server_removed(gone, before.servers_[index].alive, effects);
     const bool used = before.servers_[index].alive && before.servers_[index].state != AdminState::off;
-    if (used && plan_->drain > base::Duration::zero()) {
+    if (used && drains_removed_servers()) {
       draining_.push_back({gone.name(), gone.destination, now + plan_->drain});
       log(effects, "Draining service {} of VS {}", gone.name(), plan_->name);
     }
@@ -482,8 +482,12 @@ bool VirtualServer::configures(const netlink::IpvsDestinationKey &key) const {
   return std::ranges::any_of(plan_->servers, [&](const auto &server) { return server.destination.key == key; });
 }
 
+bool VirtualServer::drains_removed_servers() const {
+  return plan_->drain > base::Duration::zero() && !refuses_clients_at_weight_0();
+}
+
 void VirtualServer::inherit_draining(const VirtualServer &before) {
-  if (plan_->drain == base::Duration::zero()) return;
+  if (!drains_removed_servers()) return;
   std::ranges::copy_if(before.draining_, std::back_inserter(draining_),
                        [this](const Draining &server) { return !configures(server.destination.key); });
 }

@@ -150,6 +150,7 @@ class VirtualServer {
   void set_alive(Server &server, bool alive);
   void on_weight_changed(std::size_t server, std::int32_t before, Effects &effects);
   void report_state_change(std::optional<std::size_t> server, bool up, bool stopping, Effects &effects) const;
+  bool drains_removed_servers() const;
   void inherit_draining(const VirtualServer &before);
   bool configures(const netlink::IpvsDestinationKey &key) const;
   void report_server_change(std::size_t index, Effects &effects) const;

@@ -171,7 +171,7 @@ class ServiceCheck {
     if (server_.lb_algo == Scheduler::dh) help = "remove `drain_timeout`: the scheduler dh has no fallback";
     if (help.empty()) return;
     add_at(FindingId::drain_refuses_clients, "drain_timeout",
-           "has a scheduler that refuses the new connections of a server's clients while that server drains",
+           "has a scheduler that would refuse the clients of a draining server, so drain_timeout has no effect",
            std::move(help));
   }
 

@@ -209,7 +209,7 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {unchecked_real_server, "unchecked-real-server", note, C::none, false,
      "A real server without a health check; it gets connections also while it is down."},
     {drain_refuses_clients, "drain-refuses-clients", warning, C::none, false,
-     "A drain_timeout with a hashing scheduler that refuses the clients of a server while it drains."},
+     "A drain_timeout that has no effect, because a hashing scheduler would refuse the clients of a draining server."},
     {group_granularity, "group-granularity", note, C::none, false,
      "A persistence_granularity for a virtual_server_group, which keepalived ignores."},
     {incomplete_bfd, "incomplete-bfd", error, C::general, false, "A bfd_instance that lacks a required setting."},

@@ -211,7 +211,9 @@ constexpr auto virtual_rows = std::to_array<Keyword>({
           "Clients within a network of this size count as one client for persistence."),
     value("protocol", any_case(protocols), member<&Virtual::protocol>, "The service's protocol.", "UDP"),
     value("drain_timeout", seconds(0, delay_limit_micro), member<&Virtual::drain_timeout>,
-          "A real server that a reload removes keeps its connections, and gets no new ones, for this long.", "0", ""),
+          "A real server that a reload removes keeps its connections, and gets no new ones, for this long. It has no "
+          "effect with dh, nor with sh or mh without their fallback flag.",
+          "0", ""),
     flag("ha_suspend", member<&Virtual::ha_suspend>, "Suspends the checks while the VIP is not on this node."),
     value("smtp_alert", boolean(), member<&Virtual::smtp_alert>, "Sends email when quorum is gained or lost.",
           "(smtp_alert_checker, else smtp_alert, else false)"),

@@ -48,6 +48,16 @@ TEST_CASE("a reload keeps the state of unchanged checks, and reports removed ser
   CHECK(table_of(after_reload) == Lines{service_line, " -a 127.0.0.1:3 -m -w 1", " -a 127.0.0.1:4 -m -w 1"});
 }
 
+TEST_CASE("a server that a reload removes does not drain if the scheduler would refuse its clients") {
+  const std::string fallback = GENERATE("", " sh-fallback\n");
+  const auto kept = head + " lb_algo sh\n drain_timeout 30\n" + fallback + " real_server 127.0.0.1 1 {\n }\n";
+  VirtualServer first{only_service(kept + " real_server 127.0.0.1 2 {\n }\n}\n"), {}};
+  start(first);
+  VirtualServer second{only_service(kept + "}\n"), {}};
+  succeed(second, first);
+  CHECK(second.next_drain_expiry().has_value() == !fallback.empty());
+}
+
 TEST_CASE("a server that a reload removes drains for its time, unless it returns or was down") {
   const auto servers = [&](std::initializer_list<int> ports) {
     auto text = head + " drain_timeout 30\n";
