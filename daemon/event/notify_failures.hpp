@@ -55,6 +55,7 @@ class NotifyFailures {
   void on_reload();
   /// From now on all states are over. A service manager may signal the scripts together with the daemon.
   void on_stop() { is_stopping_ = true; }
+  bool is_stopping() const { return is_stopping_; }
 
   /// Returns a text for each failure: "notify script /bin/x of VI_1 failed: exit status 3".
   std::vector<std::string> texts() const;

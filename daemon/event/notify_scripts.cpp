@@ -18,6 +18,8 @@ constexpr std::chrono::seconds slow_notify_script{1};
 constexpr std::chrono::seconds long_notify_wait{10};
 /// A script that has run for this long is taken to last as long as its state.
 constexpr std::chrono::seconds lasting_notify_script{60};
+/// How long a script of MASTER may hold back a stop script by default. A backup takes over in about that time.
+constexpr std::chrono::milliseconds master_wait_at_stop{500};
 /// In a longer queue the outdated events are skipped however young they are.
 constexpr std::size_t long_notify_queue = 64;
 
@@ -33,6 +35,11 @@ bool outdates(const NotifyEvent &later, const NotifyEvent &event) {
 /// keepalived lets it finish. It gets that lead back, up to this time. By default that is four advert intervals, which
 /// covers the way from BACKUP to MASTER.
 base::Duration longest_lead(base::Duration wait) { return wait + wait / 3; }
+
+void shorten_wait_for_stop(NotifyEvent &event, base::Instant now) {
+  if (event.is_of_master)
+    event.default_wait = std::min(event.default_wait, now - event.started.value_or(now) + master_wait_at_stop);
+}
 
 }  // namespace
 
@@ -100,6 +107,10 @@ void NotifyScripts::submit(const std::string &subject, Commands commands, base::
   auto &queue = queue_of(queue_name);
   for (auto &earlier : queue.waiting) earlier.is_outdated = earlier.is_outdated || outdates(event, earlier);
   if (event.scripts.empty()) return;
+  if (failures_.is_stopping()) {
+    for (auto &earlier : queue.started) shorten_wait_for_stop(earlier, now);
+    for (auto &earlier : queue.waiting) shorten_wait_for_stop(earlier, now);
+  }
   queue.waiting.push_back(std::move(event));
   if (queue.waiting.size() == 1) log_wait(queue, now);
   advance(queue, now);

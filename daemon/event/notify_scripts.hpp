@@ -62,7 +62,8 @@ class NotifyScripts {
   void submit(const std::string &subject, Commands commands, base::Duration default_wait, Role role = Role::inactive,
               const std::string &group = {});
 
-  /// From now on a script that a signal ends has not failed.
+  /// From now on a script that a signal ends has not failed. Without the option, a script of MASTER holds back a stop
+  /// script for half a second at most, because the peer's scripts may need what the stop script releases.
   void on_stop() { failures_.on_stop(); }
   /// Calls `done` once, possibly at once, when every script has started, and has ended or has had its time.
   void when_settled(std::function<void()> done);

@@ -230,6 +230,24 @@ TEST_CASE("the exit waits for the queued scripts and the last one, but not for a
   CHECK_FALSE(fixture.notify_scripts.is_script_awaited(base::Clock::now()));
 }
 
+TEST_CASE("only the option lets a script of MASTER hold back a stop script for its whole time") {
+  const auto wait = GENERATE(std::optional<base::Duration>{}, std::optional<base::Duration>{1h});
+  ScriptsFixture fixture{{.wait = wait}};
+  fixture.submit("VI_1", "/master", Role::active);
+  fixture.submit("VI_2", "/backup");
+  fixture.notify_scripts.on_stop();
+  fixture.submit("VI_1", "/stop 1");
+  fixture.submit("VI_2", "/stop 2");
+  CHECK(fixture.runner.running() == 2);
+  if (wait) {
+    fixture.io.run_for(700ms);
+    CHECK(fixture.runner.running() == 2);
+  } else {
+    while (fixture.runner.running() == 2) REQUIRE(fixture.io.run_one_for(10s) == 1);
+    CHECK(fixture.runner.started == Started{"/master", "/backup", "/stop 1"});
+  }
+}
+
 TEST_CASE("without a wait the exit still gives a script its least time") {
   ScriptsFixture fixture{{.wait = 0s, .min_wait_at_exit = 100ms}};
   const auto before = base::Clock::now();
