@@ -135,6 +135,10 @@ HttpReply::State HttpReply::feed_header(std::string_view bytes) {
       return State::more;
     }
     if (take_header(bytes.substr(0, *size)) == State::wrong) return State::wrong;
+    if (in_body_ && page_.regex && bytes.size() > *size) {
+      search_with_header_ = PageSearch{*page_.regex};
+      search_with_header_->add(bytes);
+    }
     bytes.remove_prefix(*size);
     known = 0;
   }
@@ -181,7 +185,13 @@ Outcome HttpReply::evaluate_body() {
   if (!page_.digest.empty()) {
     if (const auto sum = digest(); sum != page_.digest) return bad("MD5 digest " + sum);
   }
-  return search_ ? search_->evaluate() : good();
+  return search_ ? evaluate_pattern() : good();
+}
+
+Outcome HttpReply::evaluate_pattern() {
+  auto in_body = search_->evaluate();
+  const auto without_match = page_.regex->no_match ? Outcome::Kind::good : Outcome::Kind::bad;
+  return in_body.kind == without_match && search_with_header_ ? search_with_header_->evaluate() : in_body;
 }
 
 }  // namespace sempervivum::checkers

@@ -90,6 +90,7 @@ class HttpReply {
   State feed_body(std::string_view bytes);
   State refuse(std::string why);
   Outcome evaluate_body();
+  Outcome evaluate_pattern();
 
   const HttpPage &page_;
   ProbeTrace *trace_;
@@ -101,6 +102,8 @@ class HttpReply {
   std::uint64_t received_ = 0;
   std::optional<Md5> digest_;
   base::Rare<PageSearch> search_;
+  /// keepalived searches the header too if the first bytes of the body arrive with it, as they do for a small page.
+  base::Rare<PageSearch> search_with_header_;
   std::string error_;
 };
 

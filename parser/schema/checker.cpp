@@ -153,7 +153,9 @@ constexpr auto url_rows = std::to_array<Keyword>({
           "HTTP status codes that count as success.", "200-299"),
     missing_not_fatal(
         value("virtualhost", word("HOST"), member<&Url::virtualhost>, "Value of the Host header.", "(the check's)")),
-    silent(value("regex", text_pattern(), pattern, "PCRE2 pattern that the response must match.")),
+    silent(value(
+        "regex", text_pattern(), pattern,
+        "PCRE2 pattern that the page must match. The header is searched too if the page begins in the same read.")),
     flag("regex_no_match", member<&Url::regex_no_match>, "The response must not match the pattern."),
     silent(value("regex_options", words("OPTION ..."), member<&Url::regex_options>,
                  "Options of the pattern, such as caseless, dotall, multiline, ungreedy, utf.")),

@@ -117,6 +117,16 @@ TEST_CASE("a pattern sees the whole page although Content-Length is too short") 
   CHECK(evaluated(wanted, answer, 1) == bad("Regex match failed"));
 }
 
+TEST_CASE("a pattern sees the header if the page arrives with it, and still matches the page alone") {
+  const std::string answer = "HTTP/1.1 200 OK\r\nX-Role: primary\r\n\r\nup";
+  auto wanted = page_with([](HttpPage &it) { it.regex.made().text = "X-Role: primary"; });
+  CHECK(evaluated(wanted, answer, answer.size()) == good());
+  CHECK(evaluated(wanted, answer, 1) == bad("Regex match failed"));
+  wanted.regex.made().no_match = true;
+  CHECK(evaluated(wanted, answer, answer.size()) == bad("Regex match failed"));
+  CHECK(evaluated(page_with([](HttpPage &it) { it.regex.made().text = "^up"; }), answer, answer.size()) == good());
+}
+
 TEST_CASE("a page beyond the size limit fails, and the message names the limit") {
   const auto any = page();
   HttpReply reply{any};
@@ -155,7 +165,9 @@ TEST_CASE("a regex is matched only within its offsets") {
   };
   CHECK(found(0, {}));
   CHECK(found(3, {}));
-  CHECK_FALSE(found(4, {}));
+  // The page is searched with its header too, as by keepalived.
+  CHECK(found(hello.size() - 2, {}));
+  CHECK_FALSE(found(hello.size() - 1, {}));
   CHECK_FALSE(found(99, {}));
   CHECK(found(0, 2));
   CHECK_FALSE(found(0, 1));
