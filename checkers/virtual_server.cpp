@@ -87,7 +87,7 @@ void VirtualServer::preset(CheckId id, bool up, const Contribution &contribution
 
 void VirtualServer::start(Effects &effects) {
   for (std::size_t index = 0; index < servers_.size(); ++index)
-    if (settings_.notify_at_start) notify_server(plan_->servers[index], servers_[index].alive, effects);
+    if (settings_.notify_at_start && servers_[index].alive) notify_server(plan_->servers[index], true, effects);
   if (enough()) return gain_quorum(Occasion::start, effects);
   quorum_ = false;
   // Nothing went down, so the missing quorum is reported only if a sorry server takes over.

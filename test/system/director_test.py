@@ -65,8 +65,8 @@ def test_a_handover_changes_nothing_in_the_kernel_and_notifies_nobody(balancer, 
 
         def has_all_first_lines():
             lines.extend(fifo.read() or b"")
-            return lines.count(b"RS [") == 6 and b"VS [192.0.2.1]:tcp:80 UP" in lines
-        balancer.watch.until(has_all_first_lines, 10, "the initial state and the first result of each server")
+            return lines.count(b"RS [") == 3 and b"VS [192.0.2.1]:tcp:80 UP" in lines
+        balancer.watch.until(has_all_first_lines, 10, "the first result of each server")
         balancer.kernel.changes.clear()
         new = restart(balancer, text)
         assert new.logged("Taking over from process .*: 1 virtual servers")
