@@ -288,8 +288,7 @@ std::string key_of(const VirtualServer &server) {
   const auto protocol = static_cast<int>(server.protocol.value_or(Protocol::udp));
   if (server.service.kind == Service::Kind::fwmark)
     return fmt::format("{} {}", name_of(server.service), static_cast<int>(mark_family(server)));
-  return server.service.kind == Service::Kind::address ? fmt::format("{} {}", name_of(server.service), protocol)
-                                                       : name_of(server.service);
+  return fmt::format("{} {}", name_of(server.service), protocol);
 }
 
 void check_service_group(const VirtualServerGroup &group, Diagnostics &diagnostics) {

@@ -309,6 +309,7 @@ const std::multimap<std::string_view, std::string> good{
     {"drain-refuses-clients", service("lb_algo sh\nflag-1\ndrain_timeout 5")},
     {"drain-refuses-clients", service("lb_algo sh\ndrain_timeout 0")},
     {"drain-refuses-clients", service("drain_timeout 5")},
+    {"repeated-service", "virtual_server group g {\n protocol TCP\n}\nvirtual_server group g {\n protocol UDP\n}\n"},
     {"group-granularity", service("persistence_granularity 255.255.255.0")},
     {"nul-byte", std::string{"# a\n\0\0\0", 7}},
     {"unused-script", "\xef\xbb\xbf" + script("") + parse::instance(tracking)},
