@@ -93,9 +93,18 @@ bool is_numeric_identity(const parser::Identity &identity) {
   return base::parse_number<unsigned>(identity.user) || base::parse_number<unsigned>(identity.group.value_or(""));
 }
 
-std::string full_path_advice(const base::Command &command) {
+/// Returns the name in PATH that leads to the program. Many programs act by their name: pidof is a link to killall5.
+std::string unresolved_path(const base::Command &command, const SystemView &system) {
+  for (const auto &directory : system.search_path()) {
+    auto path = fmt::format("{}/{}", directory, command.argv.front());
+    if (system.real_path(path) == command.path) return path;
+  }
+  return command.path;
+}
+
+std::string full_path_advice(const base::Command &command, const SystemView &system) {
   const auto &name = command.argv.front();
-  auto advice = fmt::format("write {} in place of {}", command.path, name);
+  auto advice = fmt::format("write {} in place of {}", unresolved_path(command, system), name);
   if (name == "killall" || name == "kill" || name == "pkill")
     return advice + ", and name root or the service's user with `user`, because no other may signal the service";
   return advice + fmt::format(", once the command works for uid {}; or name another user with `user` or `script_user`",
@@ -165,7 +174,7 @@ std::optional<base::Probation> ScriptSecurity::why_keepalived_disables(const par
   if (!is_redirection && name.find('/') == name.npos && found.user != system_.self().user)
     return base::Probation{
         .why = fmt::format("keepalived does not run `{}`, because it has no path and its user is not root", name),
-        .advice = full_path_advice(found)};
+        .advice = full_path_advice(found, system_)};
   const auto &named = command.run_as ? command.run_as : user ? user : global_.script_user;
   if (named && is_numeric_identity(*named))
     return base::Probation{.why = "keepalived does not run a script whose user or group is a number",

@@ -53,7 +53,8 @@ bool acceptable(const Number &number, const Word &word, const ReadContext &readi
       accept_leading_digits(word, write_decimal(number.value, takes.places), reading))
     return true;
   const bool has_unit = takes.kind == Kind::decimal && number.quality == Quality::trailing_text && takes.exact;
-  auto help = has_unit ? "write the number alone; this value is not used" : fmt::format("expected {}", describe(takes));
+  auto help = has_unit ? "write the number alone, on all nodes at the same time; this value is not used"
+                       : fmt::format("expected {}", describe(takes));
   reading.report_finding(FindingId::bad_number, word.span,
                          fmt::format("`{}` is not a valid number for `{}`", word.text, reading.name()),
                          number_advice(word.text, takes, std::move(help)));

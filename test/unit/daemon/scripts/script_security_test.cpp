@@ -268,7 +268,7 @@ TEST_CASE("the commands that keepalived disables are recognised") {
       {{"true"}, "root", ""},
       {{"/bin/true"}, "nobody", ""},
       {{"</etc/passwd"}, "nobody", ""},
-      {{"true"}, "nobody", "write /usr/bin/true in place of true"},
+      {{"true"}, "nobody", "write /bin/true in place of true"},
       {{"/bin/true"}, "65534", "write the name of the user"},
       {{"<", "/dev/tcp/127.0.0.1/80"}, "root", "write \"/bin/bash -c '< /dev/tcp/127.0.0.1/80'\""},
       {{">/run/flag"}, "root", "write \"/bin/sh -c '>/run/flag'\""},
