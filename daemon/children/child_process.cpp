@@ -104,8 +104,11 @@ void ChildProcess::on_signal(const signalfd_siginfo &info) {
   if (const auto kind = dump_of_signal(number)) engine_.dump(*kind);
 }
 
+// The next daemon kills a child without a parent after a few seconds, so the stop scripts must not wait.
 void ChildProcess::on_parent_gone() {
-  if (!handover_server_) stop();
+  if (handover_server_) return;
+  end_notify_waits();
+  stop();
 }
 
 void ChildProcess::on_message(ControlMessage message) {

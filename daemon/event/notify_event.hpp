@@ -26,6 +26,8 @@ struct NotifyScript {
   base::Command command;
   /// 0 until its exec has completed.
   pid_t pid = 0;
+  /// When this process learned the pid. On a busy host with many scripts that is long after the start of the event.
+  base::Instant spawned{};
   /// The number of its run in this process, or 0 before its start.
   std::size_t run = 0;
   /// The errno that has kept it from starting, or 0.
@@ -43,8 +45,8 @@ struct NotifyEvent {
   std::vector<NotifyScript> scripts{};
   NotifyOccasion occasion{};
   bool is_of_master = false;
-  /// A later event has the same commands, or has ended the state of a master.
-  bool is_outdated = false;
+  /// A later event has the same commands.
+  bool is_repeated = false;
   /// How long its scripts are waited for without the option --notify-wait.
   base::Duration default_wait{};
   base::Instant happened{};

@@ -22,9 +22,9 @@ std::string failure_cause(const base::RunResult &result) {
 
 std::string overtaken_text(base::Duration run_time) {
   return fmt::format(
-      "ended after the script of a later state had started, and may have undone its work; it ran for {:.1f} s, and "
-      "--notify-wait={} would keep the order",
-      base::in_seconds(run_time), std::chrono::floor<std::chrono::seconds>(run_time).count() + 2);
+      "ended after the script of a later state had started, and may have undone its work; it ran for {:.1f} s, so a "
+      "longer --notify-wait keeps the order, unless the script is meant to last as long as its state",
+      base::in_seconds(run_time));
 }
 
 }  // namespace

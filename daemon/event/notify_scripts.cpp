@@ -20,15 +20,14 @@ constexpr std::chrono::seconds long_notify_wait{10};
 constexpr std::chrono::seconds lasting_notify_script{60};
 /// How long a script of MASTER may hold back a stop script by default. A backup takes over in about that time.
 constexpr std::chrono::milliseconds master_wait_at_stop{500};
-/// In a longer queue the outdated events are skipped however young they are.
+/// In a longer queue the repeated events are skipped however young they are.
 constexpr std::size_t long_notify_queue = 64;
 
 const std::string &first_path(const NotifyEvent &event) { return event.scripts.front().command.path; }
 
-bool outdates(const NotifyEvent &later, const NotifyEvent &event) {
-  if (later.subject != event.subject) return false;
-  if (later.is_of_master != event.is_of_master) return event.is_of_master;
-  return std::ranges::equal(later.scripts, event.scripts, {}, &NotifyScript::command, &NotifyScript::command);
+bool are_same(const NotifyEvent &one, const NotifyEvent &other) {
+  return one.subject == other.subject && one.is_of_master == other.is_of_master &&
+         std::ranges::equal(one.scripts, other.scripts, {}, &NotifyScript::command, &NotifyScript::command);
 }
 
 /// A script that had to wait itself has lost part of its lead over the next event, and could be overtaken where
@@ -38,7 +37,7 @@ base::Duration longest_lead(base::Duration wait) { return wait + wait / 3; }
 
 void shorten_wait_for_stop(NotifyEvent &event, base::Instant now) {
   if (event.is_of_master)
-    event.default_wait = std::min(event.default_wait, now - event.started.value_or(now) + master_wait_at_stop);
+    event.default_wait = std::min(event.default_wait, now - event.started.value() + master_wait_at_stop);
 }
 
 }  // namespace
@@ -105,12 +104,11 @@ void NotifyScripts::submit(const std::string &subject, Commands commands, base::
                     .happened = now};
   for (auto &command : commands) event.scripts.push_back({std::move(command)});
   auto &queue = queue_of(queue_name);
-  for (auto &earlier : queue.waiting) earlier.is_outdated = earlier.is_outdated || outdates(event, earlier);
-  if (event.scripts.empty()) return;
-  if (failures_.is_stopping()) {
+  if (!event.is_of_master) skip_master_events(queue, subject);
+  for (auto &earlier : queue.waiting) earlier.is_repeated = earlier.is_repeated || are_same(event, earlier);
+  if (event.scripts.empty()) return advance(queue, now);
+  if (failures_.is_stopping())
     for (auto &earlier : queue.started) shorten_wait_for_stop(earlier, now);
-    for (auto &earlier : queue.waiting) shorten_wait_for_stop(earlier, now);
-  }
   queue.waiting.push_back(std::move(event));
   if (queue.waiting.size() == 1) log_wait(queue, now);
   advance(queue, now);
@@ -131,7 +129,7 @@ base::Instant NotifyScripts::start_time(const Queue &queue) const {
 
 /// Starts the events that are due, and removes the queue if nothing is left.
 void NotifyScripts::advance(Queue &queue, base::Instant now) {
-  skip_outdated(queue, now);
+  skip_repeated(queue, now);
   while (!queue.waiting.empty() && !queue.has_postponed() && start_time(queue) <= now) start_next(queue, now);
   if (queue.waiting.empty() || queue.has_postponed())
     queue.wait_timer.cancel();
@@ -141,16 +139,32 @@ void NotifyScripts::advance(Queue &queue, base::Instant now) {
   finish_if_settled(now);
 }
 
-void NotifyScripts::skip_outdated(Queue &queue, base::Instant now) const {
+void NotifyScripts::skip_master_events(Queue &queue, const std::string &subject) const {
+  const auto has_ended = [&](const NotifyEvent &event) { return event.is_of_master && event.subject == subject; };
+  skip(queue, has_ended, "its state has ended while it waited");
+}
+
+void NotifyScripts::skip_repeated(Queue &queue, base::Instant now) const {
   const bool is_long = queue.waiting.size() > long_notify_queue;
-  const auto is_skipped = [&](const NotifyEvent &event) {
-    return event.is_outdated && (is_long || now - event.happened >= limits_.skipped_after);
+  const auto is_old = [&](const NotifyEvent &event) {
+    return is_long || now - event.happened >= limits_.skipped_after;
   };
+  skip(
+      queue, [&](const NotifyEvent &event) { return event.is_repeated && is_old(event); }, "it is queued again");
+  // Once the way back of a flap is skipped, the script that still runs would follow itself.
+  if (queue.waiting.size() < 2 || queue.started.empty()) return;
+  const auto &next = queue.waiting.front();
+  if (next.subject != queue.waiting[1].subject || !is_old(next) || !are_same(next, queue.started.back())) return;
+  log_.info("({}) notify script {} is skipped: it is still running", next.subject, first_path(next));
+  queue.waiting.pop_front();
+}
+
+void NotifyScripts::skip(Queue &queue, const std::function<bool(const NotifyEvent &)> &is_skipped,
+                         std::string_view why) const {
   std::set<std::string> logged;
   for (const auto &event : queue.waiting)
     if (is_skipped(event) && logged.insert(first_path(event)).second)
-      log_.info("({}) notify script {} is skipped: its state has ended while it waited", event.subject,
-                first_path(event));
+      log_.info("({}) notify script {} is skipped: {}", event.subject, first_path(event), why);
   std::erase_if(queue.waiting, is_skipped);
 }
 
@@ -182,7 +196,10 @@ void NotifyScripts::start(const NotifyEvent &event, NotifyScript &script) {
   script.run = ++runs_;
   script.is_postponed = false;
   const auto on_pid = [this, queue = event.queue, run = script.run](pid_t pid) {
-    queues_.at(queue)->find(run).second->pid = pid;
+    auto &spawned = *queues_.at(queue)->find(run).second;
+    spawned.pid = pid;
+    spawned.spawned = base::Clock::now();
+    last_spawn_ = spawned.spawned;
   };
   const auto on_result = [this, queue = event.queue, run = script.run](const base::RunResult &result) {
     on_end(queue, run, result);
@@ -239,22 +256,28 @@ void NotifyScripts::when_settled(std::function<void()> done) {
   finish_if_settled(base::Clock::now());
 }
 
+/// A script without a process is waited for as long as others get theirs, because it is in the same line.
+base::Instant NotifyScripts::earliest_exit(const NotifyEvent &event) const {
+  auto start = event.started.value();
+  for (const auto &script : event.scripts) start = std::max(start, script.pid == 0 ? last_spawn_ : script.spawned);
+  return start + std::max(wait_of(event), limits_.min_wait_at_exit);
+}
+
 void NotifyScripts::finish_if_settled(base::Instant now) {
   if (!on_settled_) return;
   for (const auto &[name, queue] : queues_) {
     if (!queue->waiting.empty() || queue->has_postponed()) return;
-    for (const auto &event : queue->started) {
-      const auto end = event.started.value() + std::max(wait_of(event), limits_.min_wait_at_exit);
-      if (now < end) return settle_timer_.arm(end);
-    }
+    for (const auto &event : queue->started)
+      if (const auto end = earliest_exit(event); now < end) return settle_timer_.arm(end);
   }
   settle_timer_.cancel();
   std::exchange(on_settled_, nullptr)();
 }
 
 bool NotifyScripts::is_script_awaited(base::Instant now) const {
+  if (now < last_spawn_ + limits_.min_wait_at_exit && !retry_.is_failing()) return true;
   const auto is_awaited = [&](const NotifyEvent &event) {
-    return now < event.started.value() + std::max(longest_lead(wait_of(event)), limits_.min_wait_at_exit) &&
+    return now < std::max(event.started.value() + longest_lead(wait_of(event)), earliest_exit(event)) &&
            std::ranges::any_of(event.scripts, [](const NotifyScript &script) { return script.pid != 0; });
   };
   return std::ranges::any_of(queues_,

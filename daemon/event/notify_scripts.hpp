@@ -7,8 +7,8 @@
 /// Subjects do not wait for each other's scripts. But a sync group and its members share a queue, so that the delay of
 /// one script does not put it behind a later one of the others.
 ///
-/// An outdated event that has waited for a second is skipped, so that no backlog forms, and a late script of MASTER
-/// does not undo the peer's.
+/// A waiting event of a master is skipped when that state ends, because it would undo the peer's scripts. Any other is
+/// skipped if it has waited for a second and is repeated, so that flaps build no backlog.
 ///
 /// A script that cannot be started for lack of resources is tried again, and the later events of its subject wait.
 ///
@@ -22,6 +22,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/lifeline.hpp"
@@ -37,7 +38,7 @@ namespace sempervivum::event {
 struct NotifyLimits {
   /// The option --notify-wait, which replaces the default of every event.
   std::optional<base::Duration> wait{};
-  /// An event that has waited for less is not skipped, so quick scripts see every event.
+  /// A repeated event that has waited for less is not skipped, so quick scripts see every event.
   base::Duration skipped_after = std::chrono::seconds{1};
   /// The exit waits at least this long for a script, as keepalived does.
   base::Duration min_wait_at_exit = std::chrono::seconds{1};
@@ -67,14 +68,14 @@ class NotifyScripts {
   void on_stop() { failures_.on_stop(); }
   /// Calls `done` once, possibly at once, when every script has started, and has ended or has had its time.
   void when_settled(std::function<void()> done);
-  /// Returns whether the process of a script runs for which something may still wait.
+  /// Returns whether scripts are being started, or one runs for which something may still wait.
   bool is_script_awaited(base::Instant now) const;
 
   /// Returns the events whose scripts run or wait, those of each queue in their order.
   std::vector<NotifyEvent> unfinished() const;
   /// Continues what unfinished() has returned in the predecessor. Call it before submit().
   void inherit(std::vector<NotifyEvent> events);
-  /// Starts the waiting scripts at once, and all later ones too. That is for a successor that cannot inherit them.
+  /// Starts the waiting scripts at once, and all later ones too. That is for a process without time to spare.
   void end_waits();
 
   /// Returns the last time up to `now` at which a script was waiting, or running in its first minute.
@@ -95,9 +96,12 @@ class NotifyScripts {
 
   Queue &queue_of(const std::string &name);
   base::Duration wait_of(const NotifyEvent &event) const { return limits_.wait.value_or(event.default_wait); }
+  base::Instant earliest_exit(const NotifyEvent &event) const;
   base::Instant start_time(const Queue &queue) const;
   void advance(Queue &queue, base::Instant now);
-  void skip_outdated(Queue &queue, base::Instant now) const;
+  void skip_master_events(Queue &queue, const std::string &subject) const;
+  void skip_repeated(Queue &queue, base::Instant now) const;
+  void skip(Queue &queue, const std::function<bool(const NotifyEvent &)> &is_skipped, std::string_view why) const;
   void log_wait(const Queue &queue, base::Instant now) const;
   void start_next(Queue &queue, base::Instant now);
   void start(const NotifyEvent &event, NotifyScript &script);
@@ -118,6 +122,8 @@ class NotifyScripts {
   std::size_t runs_ = 0;
   /// See busy_until(). It covers the scripts that have ended.
   base::Instant busy_until_ = base::Instant::min();
+  /// When a script last got its process.
+  base::Instant last_spawn_ = base::Instant::min();
   /// The queues that wait for `retry_`, in the order of their failures.
   std::vector<std::string> postponed_;
   base::Retry retry_;

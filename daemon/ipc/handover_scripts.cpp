@@ -15,7 +15,7 @@ std::uint32_t as_number(bool flag) { return flag ? 1 : 0; }
 
 void write_notify_event(ByteWriter &out, const event::NotifyEvent &event) {
   out.put(event.subject, event.queue, event.occasion.state, as_number(event.occasion.keeps_state),
-          as_number(event.is_of_master), as_number(event.is_outdated), in_nanoseconds(event.default_wait),
+          as_number(event.is_of_master), as_number(event.is_repeated), in_nanoseconds(event.default_wait),
           in_nanoseconds(event.happened.time_since_epoch()),
           in_nanoseconds(event.started.value_or(base::Instant{}).time_since_epoch()),
           static_cast<std::uint32_t>(event.scripts.size()));
@@ -39,17 +39,17 @@ std::optional<event::NotifyEvent> read_notify_event(ByteReader &in) {
   event::NotifyEvent event;
   std::uint32_t keeps_state = 0;
   std::uint32_t is_of_master = 0;
-  std::uint32_t is_outdated = 0;
+  std::uint32_t is_repeated = 0;
   std::int64_t wait = 0;
   std::int64_t happened = 0;
   std::int64_t started = 0;
   std::uint32_t scripts = 0;
   const bool is_whole = in.read(event.subject, event.queue, event.occasion.state, keeps_state, is_of_master,
-                                is_outdated, wait, happened, started, scripts);
+                                is_repeated, wait, happened, started, scripts);
   if (!is_whole || scripts == 0 || wait < 0) return std::nullopt;
   event.occasion.keeps_state = keeps_state != 0;
   event.is_of_master = is_of_master != 0;
-  event.is_outdated = is_outdated != 0;
+  event.is_repeated = is_repeated != 0;
   event.default_wait = std::chrono::nanoseconds{wait};
   event.happened = base::Instant{std::chrono::nanoseconds{happened}};
   if (started != 0) event.started = base::Instant{std::chrono::nanoseconds{started}};

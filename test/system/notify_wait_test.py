@@ -73,7 +73,7 @@ def test_by_default_notify_master_does_not_wait_for_a_slow_notify_backup(node):
     wait_health(node, "OK")
     release(node, "backup")
     node.daemon.wait_logged("notify script /run/lab/gated ended after the script of a later state had started")
-    wait_health(node, "--notify-wait=")
+    wait_health(node, "--notify-wait")
     assert steps(node) == ["backup begins", "master begins", "master ends", "backup ends"]
     node.cut()
     wait_health(node, "interface down")
@@ -129,6 +129,14 @@ def test_the_wait_for_a_stop_script_does_not_count_for_child_wait_time(lab, node
     release(node, "stop")
     assert node.daemon.wait_exit() == 0
     assert steps(node) == ["stop begins", "stop ends"] and not node.daemon.logged("did not stop within")
+
+
+def test_a_child_whose_parent_is_killed_runs_its_stop_script_at_once(node):
+    node.start(gated(node, "master", "stop", held=["master"]), options=PATIENT)
+    wait_step(node, "master begins")
+    node.daemon.signal(signal.SIGKILL)
+    wait_step(node, "stop ends")
+    wait_step(node, "master is terminated")
 
 
 def hand_over(node, start):

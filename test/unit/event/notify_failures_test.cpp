@@ -135,7 +135,7 @@ TEST_CASE("a script that ends after a later state's has started is a problem unt
   REQUIRE(fixture.scripts.failures().overtaken().size() == 1);
   CHECK_THAT(fixture.scripts.failures().overtaken()[0],
              Catch::Matchers::StartsWith("notify script /backup of VI_1 ended after the script of a later state"));
-  CHECK(fixture.scripts.failures().overtaken()[0].find("--notify-wait=") != std::string::npos);
+  CHECK(fixture.scripts.failures().overtaken()[0].find("--notify-wait") != std::string::npos);
   CHECK(fixture.book.lines.size() == 1);
   CHECK(fixture.runner.started == Texts{"/backup", "/master", "/lower"});
   SECTION("a change of state, also one without a script") { fixture.submit({}, Role::inactive); }

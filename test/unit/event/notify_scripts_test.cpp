@@ -101,33 +101,31 @@ TEST_CASE("a flood of events builds no backlog, and its last event runs") {
   ScriptsFixture fixture{{.skipped_after = 1h}};
   fixture.submit("VI_1", "/master", Role::active);
   for (int advert = 0; advert < 1000; ++advert) fixture.submit("VI_1", "/lower", Role::stays_active);
-  fixture.submit("VI_1", "/backup");
   CHECK(fixture.notify_scripts.unfinished().size() < 70);
-  CHECK(fixture.book.count("(VI_1) notify script /lower is skipped: its state has ended while it waited") < 20);
+  fixture.submit("VI_1", "/backup");
+  CHECK(fixture.book.count("(VI_1) notify script /lower is skipped: it is queued again") < 20);
   while (fixture.runner.running() > 0) fixture.runner.end();
   CHECK(fixture.runner.started.back() == "/backup");
 }
 
-TEST_CASE("a queued event is skipped if it belongs to a former master state or a later event repeats it") {
-  using enum event::NotifyScripts::Role;
+TEST_CASE("a queued script of MASTER is skipped as soon as that state ends, also for a state without a script") {
+  ScriptsFixture fixture{{.skipped_after = 1h}};
+  fixture.submit("VI_1", "/backup");
+  fixture.submit("VI_1", "/master", Role::active);
+  fixture.notify_scripts.submit("VI_1", {}, {}, Role::inactive);
+  fixture.runner.end();
+  CHECK(fixture.runner.started == Started{"/backup"});
+  CHECK(fixture.book.lines == Started{"(VI_1) notify script /master is skipped: its state has ended while it waited"});
+  CHECK(fixture.idle());
+}
+
+TEST_CASE("of a flap behind a slow script only the last event runs, and quick scripts see every event") {
   const bool has_waited = GENERATE(false, true);
   ScriptsFixture fixture{{.skipped_after = has_waited ? 0h : 1h}};
-  const auto submit = [&fixture](event::NotifyScripts::Commands commands, event::NotifyScripts::Role role) {
-    fixture.notify_scripts.submit("VI_1", std::move(commands), 1h, role);
-  };
-  submit({command("/slow")}, inactive);
-  for (int flap = 0; flap < 2; ++flap) {
-    submit({command("/master")}, active);
-    submit({command("/backup")}, inactive);
-  }
-  submit({command("/master")}, active);
-  submit({}, inactive);
+  const Started events{"/down", "/up", "/down", "/up"};
+  for (const auto &path : events) fixture.submit("server", path);
   while (fixture.runner.running() > 0) fixture.runner.end();
-  CHECK(fixture.runner.started == (has_waited
-                                       ? Started{"/slow", "/backup"}
-                                       : Started{"/slow", "/master", "/backup", "/master", "/backup", "/master"}));
-  CHECK(fixture.book.has("(VI_1) notify script /master is skipped: its state has ended while it waited") == has_waited);
-  CHECK(fixture.idle());
+  CHECK(fixture.runner.started == (has_waited ? Started{"/down", "/up"} : events));
 }
 
 TEST_CASE("the script of BACKUP runs even if the subject has become master while it waited") {
@@ -227,7 +225,21 @@ TEST_CASE("the exit waits for the queued scripts and the last one, but not for a
   fixture.notify_scripts.inherit({lasting});
   fixture.runner.end();
   CHECK(is_settled);
-  CHECK_FALSE(fixture.notify_scripts.is_script_awaited(base::Clock::now()));
+  CHECK_FALSE(fixture.notify_scripts.is_script_awaited(base::Clock::now() + 1s));
+}
+
+TEST_CASE("the exit waits for a script that has yet to get a process, while others get theirs") {
+  ScriptsFixture fixture;
+  fixture.submit("other", "/down");
+  fixture.runner.end();
+  auto in_line = past_event("/down", 1h, 1h);
+  in_line.scripts.front().pid = 0;
+  fixture.notify_scripts.inherit({in_line});
+  bool is_settled = false;
+  fixture.notify_scripts.when_settled([&] { is_settled = true; });
+  CHECK_FALSE(is_settled);
+  fixture.runner.end();
+  CHECK(is_settled);
 }
 
 TEST_CASE("only the option lets a script of MASTER hold back a stop script for its whole time") {

@@ -37,7 +37,7 @@ TEST_CASE("version 1 of the notify scripts of a handover is read, and written as
   CHECK(events[0].started == base::Instant{20ns});
   CHECK(events[0].scripts.at(0).command == base::Command{"/bin/up", {"up", "\xb5"}, 5, 6});
   CHECK(events[0].scripts.at(0).pid == 77);
-  CHECK((events[1].is_outdated && !events[1].started));
+  CHECK((events[1].is_repeated && !events[1].started));
   CHECK(daemon::encode_handover_scripts(events) == stored_scripts());
 }
 
