@@ -158,7 +158,7 @@ constexpr auto global_rows = std::to_array<Keyword>({
           "as a different kind of interface."),
     missing_not_fatal(value("default_interface", interface_name(), member<&G::default_interface>,
                             "Interface for static addresses that have no dev option.", "eth0")),
-    value("vrrp_version", versions, member<&G::vrrp_version>, "Default VRRP version of instances.", "2"),
+    value("vrrp_version", choice(versions), member<&G::vrrp_version>, "Default VRRP version of instances.", "2"),
     value("vrrp_mcast_group4", address(), checked<&G::vrrp_mcast_group4, validate_multicast<base::Family::ipv4>>,
           "Multicast group of IPv4 adverts.", "224.0.0.18"),
     value("vrrp_mcast_group6", address(), checked<&G::vrrp_mcast_group6, validate_multicast<base::Family::ipv6>>,

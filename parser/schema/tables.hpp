@@ -220,7 +220,7 @@ constexpr Binding checked{[](void *object, Arguments &arguments, ReadContext &re
                           },
                           member<Member>.write};
 
-inline constexpr Argument versions = integer(2, 3, "VERSION");
+inline constexpr auto versions = std::to_array<Choice>({{"2", 2}, {"3", 3}});
 inline constexpr std::string_view nothing_polled = "the kernel reports link state changes; nothing is polled";
 
 inline constexpr std::int64_t uint32_limit = 4294967295;

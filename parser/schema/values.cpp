@@ -178,6 +178,10 @@ std::optional<std::int64_t> read_choice(Arguments &arguments, ReadContext &readi
                             : choice.word == text || (takes.any_case && equals_ignoring_case(choice.word, text)))
       return choice.value;
   if (!word) return std::nullopt;
+  // keepalived reads a choice of numbers as a number, which text may follow.
+  const auto digits = text.substr(0, text.find_first_not_of("0123456789"));
+  for (const auto &choice : takes.choices)
+    if (!digits.empty() && choice.word == digits && accept_leading_digits(*word, digits, reading)) return choice.value;
   const auto all = words_of(takes.choices);
   const auto by_default = (reading.keyword->positional && reading.owner ? reading.owner : reading.keyword)->otherwise;
   if (equals_ignoring_case(text, by_default) && std::ranges::find(all, by_default) != all.end()) {

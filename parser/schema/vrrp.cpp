@@ -135,7 +135,7 @@ constexpr auto instance_rows = std::to_array<Keyword>({
     value("priority", exact(integer(1, 255)), reset_on_error<&I::priority, default_priority>,
           "The node with the highest priority becomes master. 255 is reserved for the address owner.",
           "(100; 255 with state MASTER)"),
-    value("version", versions, version, "VRRP version; IPv6 needs 3.", "(vrrp_version; 3 for IPv6)"),
+    value("version", choice(versions), version, "VRRP version; IPv6 needs 3.", "(vrrp_version; 3 for IPv6)"),
     value("advert_int", exact(seconds(10'000, 255'000'000)), member<&I::advert_int>,
           "Interval between adverts. Version 2 takes whole seconds, version 3 hundredths up to 40.95.", "1"),
     flag("nopreempt", exclusive_flag<&I::nopreempt, &I::preempt>,
