@@ -258,7 +258,7 @@ def test_a_damaged_maintenance_file_and_a_full_disk_are_reported(node):
     node.run("sh", "-c", "head -c 8192 /dev/zero > /var/lib/keepalived/full || true")
     status, text = ctl(node, "maintenance", "on", "--force")
     assert status == 0 and "this will be forgotten at a restart" in text
-    assert node.daemon.logged("will be forgotten at a restart: .*No space left")
+    node.daemon.wait_logged("will be forgotten at a restart: .*No space left")
 
 
 def test_a_sync_group_moves_as_a_whole(lab, node, successor):

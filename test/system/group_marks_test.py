@@ -9,9 +9,9 @@ import subprocess
 
 import pytest
 
+import older_successor
 import strace
 from balancer import BOTH, CHECKERS, ONE, PRELOADED, TWO, Balancer, service, tcp
-from ipvs_stand_in import DEL_SERVICE
 from keepalivedctl import CTL, ctl, ctl_beside
 from lab import config, dumps, keepalived
 
@@ -207,19 +207,14 @@ def test_a_handover_keeps_the_marks_and_changes_no_service(director):
     assert not director.tables()
 
 
-def test_a_successor_that_does_not_announce_marks_gets_a_service_for_each_entry(director, tmp_path):
+def test_a_successor_of_an_older_release_gets_a_service_for_each_entry(director):
     old = director.run(file("mail"), HANDOVER)
-    checker = old.child("Healthcheck")
     old.signal(signal.SIGTERM)
     old.wait_parent_exit()
-    director.kernel.changes.clear()
-    # The predecessor gets the answer that an earlier release would cause.
-    with strace.attached(checker, "-o", tmp_path / "trace", "-e", "inject=connect:error=ECONNREFUSED"):
-        director.run(file("mail"))
+    older_successor.claim(director.node)
     old.wait_exit()
-    assert old.logged("does not support nftables_ipvs")
-    director.wait_services("fwmark 1000")
-    assert director.kernel.changes.count(DEL_SERVICE) == 2, "the mark's service gave way to the entry's, and returned"
+    assert old.logged("does not support nftables_ipvs") and not director.tables()
+    director.wait_services("tcp 127.0.3.1:80")
 
 
 def test_a_flushed_ruleset_is_restored(director):

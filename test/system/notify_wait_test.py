@@ -6,6 +6,7 @@ import time
 
 import pytest
 
+import older_successor
 from balancer import CHECKERS, ONE, Balancer, service, tcp
 from keepalivedctl import CTL, ctl_beside
 from lab import config
@@ -159,6 +160,16 @@ def test_a_successor_waits_for_a_script_of_its_predecessor_and_runs_the_one_that
     release(node, "backup")
     wait_step(node, "master ends")
     assert steps(node) == ["backup begins", "backup ends", "master begins", "master ends"]
+
+
+def test_for_a_successor_of_an_older_release_a_waiting_script_starts_at_once(node):
+    node.start(gated(node, "backup", "master", held=["backup"]), options=(*PATIENT, "--handover=20"))
+    node.wait_holds(ADDRESS)
+    node.daemon.signal(signal.SIGTERM)
+    node.daemon.wait_parent_exit()
+    older_successor.claim(node)
+    wait_step(node, "master ends")
+    assert steps(node) == ["backup begins", "master begins", "master ends"]
 
 
 def director(balancer):
