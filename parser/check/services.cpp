@@ -291,7 +291,16 @@ std::string key_of(const VirtualServer &server) {
   return fmt::format("{} {}", name_of(server.service), protocol);
 }
 
+void check_range_size(const GroupEntry &entry, Diagnostics &diagnostics) {
+  if (entry.kind == Service::Kind::fwmark) return;
+  const auto network = [](const base::IpAddress &address) { return address.bytes().first(address.bytes().size() - 2); };
+  if (!std::ranges::equal(network(entry.first), network(entry.last)))
+    diagnostics.add(FindingId::ignored_value, entry.span, "only the first 65,536 addresses of this range are served",
+                    "mark its packets with a firewall rule, and use `virtual_server fwmark`");
+}
+
 void check_service_group(const VirtualServerGroup &group, Diagnostics &diagnostics) {
+  for (const auto &entry : group.entries) check_range_size(entry, diagnostics);
   if (group.entries.empty())
     diagnostics.add(FindingId::empty_group, group.span,
                     fmt::format("virtual_server_group {} has no entries and is ignored", group.name));

@@ -216,4 +216,14 @@ TEST_CASE("the message of a limit names it, and says if it ends the reading") {
   CHECK_THAT(parse::rendered(parse::text("~SEQ(I, 1, 1000000000000) a")), has_substring("2147483647"));
 }
 
+TEST_CASE("a range of a group is reported if only a part of it is served") {
+  const auto is_reported = [](const std::string &entry) {
+    return parse::found(parse::text("virtual_server_group g {\n " + entry + " 80\n}\n"), "ignored-value");
+  };
+  CHECK(is_reported("10.48.0.0/15"));
+  CHECK(is_reported("2001:db8::/64"));
+  CHECK_FALSE(is_reported("10.48.0.0/16"));
+  CHECK_FALSE(is_reported("10.48.0.1"));
+}
+
 }  // namespace odd_lines_test
