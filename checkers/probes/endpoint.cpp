@@ -174,6 +174,7 @@ asio::awaitable<error_code> wait_until_writable(asio::ip::tcp::socket &socket) {
     socket.cancel();
   };
   auto token = asio::redirect_error(asio::use_awaitable, error);
+  // NOLINTNEXTLINE(clang-analyzer-core.NullDereference): the analyzer misses the coroutine frame's set-up
   co_await asio::async_initiate<decltype(token), void(error_code)>(start, token);
   co_return shortage ? shortage : error;
 }

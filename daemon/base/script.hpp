@@ -77,12 +77,12 @@ class ScriptRunner {
   virtual void run(const Command &command, Duration timeout, Done done) = 0;
   /// Starts `command` without a timeout. When this process ends, the script gets SIGTERM, and its children do not.
   /// `started` is called from the event loop, before `done`, if the script gets a process.
-  virtual void run_tied(const Command &command, Started /*started*/, Done done) {
+  virtual void run_tied(const Command &command, Started /*started*/, Done done) {  // NOLINT: an override keeps it
     run(command, Duration::zero(), std::move(done));
   }
   /// Treats a script that the predecessor has started as one of run_tied(). `ended` is called from the event loop when
   /// there is no such process any more, or never by a runner that has no processes. The result cannot be known.
-  virtual void adopt(pid_t /*pid*/, std::function<void()> /*ended*/) {}
+  virtual void adopt(pid_t /*pid*/, std::function<void()> /*ended*/) {}  // NOLINT: an override keeps it
 };
 
 }  // namespace sempervivum::base
