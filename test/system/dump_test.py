@@ -171,6 +171,8 @@ def test_passwords_are_masked(node):
 def test_statistics_count_and_can_be_cleared(subject):
     subject.start(config.pair(config.V3, 1, 100))
     subject.wait_holds(ADDRESS)
+    # The VIP comes before the counter rises.
+    subject.lab.wait_adverts(3, subject.name)
     subject.daemon.signal(CLEAR_SIGNAL)
     assert re.search(r"Became master: 1\n", wait_file(subject, FILES[2]))
     subject.namespace.path(FILES[2]).unlink()
