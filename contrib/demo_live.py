@@ -1,6 +1,7 @@
-"""Live failovers of the setup in test/data/article. contrib/demo runs it as `demo_live.py DAEMON`.
+"""Live failovers with the file of getting-started.md. contrib/demo runs it as `demo_live.py DAEMON`.
 
-First nginx stops on the master, then keepalivedctl moves the VIP back, and then nginx stops with --fast-failover.
+The machines are those of test/data/article. First nginx stops on the master and doctor names the cause, then
+keepalivedctl moves the VIP back, and then nginx stops with --fast-failover.
 
 Everything is observed from outside the daemons: their states from syslog, the master
 from captured adverts, the VIP from netlink, and the requests from a web client.
@@ -17,20 +18,25 @@ from collections.abc import Callable, Iterator
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "test"))
 
+from demo_forecast import configuration, show_forecasts  # noqa: E402
 from demo_screen import Screen  # noqa: E402
+from lab import rights  # noqa: E402
 from lab.article import VIRTUAL_ADDRESS, Article, Balancer  # noqa: E402
 from lab.laboratory import Laboratory  # noqa: E402
 from lab.operator_view import ctl_beside  # noqa: E402
 from lab.watch import WaitTimeout  # noqa: E402
-from lab.web_client import WebClient, gaps  # noqa: E402
+from lab.web_client import WebClient  # noqa: E402
 
-STATE = re.compile(r"Entering (MASTER|BACKUP|FAULT) STATE|^(Stopped)")
-STATE_LABELS = {"MASTER": "MASTER", "BACKUP": "backup", "FAULT": "fault", "Stopped": "stopped"}
+STATE = re.compile(r"Entering (MASTER|BACKUP|FAULT) STATE")
+STATE_LABELS = {"MASTER": "MASTER", "BACKUP": "backup", "FAULT": "fault"}
+STATE_PHRASES = {"fault": "in fault: its check fails"}
 # The states of A and B, and the node that holds the VIP.
 Snapshot = tuple[str, str, str]
 FAST = "--fast-failover"
 CTL = "/run/lab/keepalivedctl"
 MERGE_WINDOW = 0.03
+# So many lost requests in a row are an outage, and not a delay of this machine.
+LOST_IN_A_ROW = 20
 # The client of the planned failover: the seconds between its requests, its timeout, and its requests before and after.
 # The timeout is long, so that an answer that a busy host delays is not taken for a lost one.
 PLANNED_PERIOD, PLANNED_TIMEOUT, PLANNED_REQUESTS = 0.02, 5, 50
@@ -40,7 +46,7 @@ def state_of(balancer: Balancer) -> str:
     """Returns the state that the daemon last logged."""
     for _, text in reversed(balancer.syslog.lines):
         if match := STATE.search(text):
-            return STATE_LABELS[match[1] or match[2]]
+            return STATE_LABELS[match[1]]
     return "–"
 
 
@@ -53,12 +59,25 @@ class Show:
         self.shown: Snapshot | None = None  # the snapshot in the last row
         self.changed: float | None = None  # when the first change after that row was seen
         self.client: WebClient | None = None
-        self.failed = self.recovered = 0.0  # when nginx was stopped, and when requests were answered again
+        self.failed = self.recovered = 0.0  # the last answer before the outage, and the first one after it
 
-    def row(self, what: str) -> None:
-        """Draws a row for an action or an observation of the demo."""
+    def row(self, what: str, moment: float | None = None) -> None:
+        """Draws a row for an action or an observation of the demo, which has happened now or at `moment`."""
         self.draw_changes(settled=True)
-        self._draw(time.time(), self.now(), what)
+        self._draw(moment or time.time(), self.now(), what)
+
+    def begin_outage(self, what: str) -> None:
+        """Waits until requests fail, and draws a row with the time of the last answer, before any later change."""
+        assert self.client and self.shown
+        requests = self.client.requests
+        self.lab.watch.until(lambda: not any(page for _, _, page in requests[-LOST_IN_A_ROW:]), 10, "lost requests")
+        self.failed = self.client.answered()[-1][1]
+        self._draw(self.failed, self.shown, what)
+
+    def end_of_outage(self) -> float | None:
+        """Returns when the first answer after the outage has come."""
+        answers = self.client.answered(self.failed) if self.client and self.failed else []
+        return answers[0][1] if answers else None
 
     def _draw(self, moment: float, seen: Snapshot, what: str) -> None:
         self.shown, self.changed = seen, None
@@ -77,13 +96,14 @@ class Show:
         def poll() -> object:
             self.draw_changes()
             return predicate()
-        self.lab.watch.until(poll, within, what)
+        self.lab.watch.poll(poll, within, what, pause=0.005)
 
     def draw_changes(self, settled: bool = False) -> None:
         """Draws one row for all changes within MERGE_WINDOW, with the time of the first."""
         seen, now = self.now(), time.time()
         if self.shown is not None and seen != self.shown:
-            self.changed = self.changed or now
+            # A change that ends the outage may be noticed only after the answer that it has caused.
+            self.changed = self.changed or self.end_of_outage() or now
             if settled or now - self.changed > MERGE_WINDOW:
                 self._draw(self.changed, seen, describe(self.shown, seen))
         if self.client:
@@ -108,59 +128,41 @@ class Show:
 def describe(before: Snapshot, after: Snapshot) -> str:
     """Describes the difference between two snapshots."""
     names = ("A", "B")
-    changed = [became(name, old, new) for name, old, new in zip(names, before, after) if old != new]
+    changed = [f"{name} is {STATE_PHRASES.get(new, new)}" for name, old, new in zip(names, before, after) if old != new]
     if before[2] != after[2]:
         changed.append(f"{after[2]} has the VIP" if after[2] != "–" else "no node holds the VIP")
     return ", ".join(changed)
 
 
-def became(name: str, old: str, new: str) -> str:
-    if new == "stopped":
-        return f"{name} has stopped"
-    return f"{name} runs again, as {new}" if old == "stopped" else f"{name} is {new}"
+def start(show: Show, balancer: Balancer) -> None:
+    text = configuration()
+    # In a user namespace no other user exists, and curl does not belong to root.
+    if rights.has_one_user():
+        text = text[text.index("vrrp_script"):]
+    balancer.namespace.write("/etc/keepalived/keepalived.conf", text)
+    balancer.namespace.write("/etc/default/sempervivum", f'SEMPERVIVUM_ARGS="{FAST if show.fast else ""}"\n')
+    show.row(f"service keepalived start, on {balancer.name}")
+    balancer.service("start")
 
 
 def run_scenario(show: Show) -> None:
     """Runs the failover. Raises WaitTimeout if a step times out."""
-    article, (a, b) = show.article, show.balancers()
-    show.row("service keepalived start, on A and B")
-    show.shown = None
-    article.start(FAST if show.fast else "")
-    show.until(lambda: show.now()[:2] == ("backup", "backup"), 10, "both daemons up")
-    show.row("both begin as backup and listen")
-    show.until(lambda: a.node.holds(VIRTUAL_ADDRESS), 15, "the VIP on A")
-    show.client = WebClient(article.client.namespace, VIRTUAL_ADDRESS, show.lab.watch)
+    a, b = show.balancers()
+    start(show, a)
+    show.until(lambda: show.now() == ("MASTER", "–", "A"), 20, "the VIP on A")
+    start(show, b)
+    show.until(lambda: show.now()[1] == "backup", 10, "B as backup")
+    show.client = WebClient(show.article.client.namespace, VIRTUAL_ADDRESS, show.lab.watch)
     show.until(lambda: show.answered_since(0, 1), 5, "a first answer")
     show.row("a client sends requests continuously")
-    show.wait(2)
-    show.row("nginx -s stop, on A")
-    show.failed = time.time()
+    # nginx then stops about midway between two checks.
+    show.wait(3)
     a.stop_nginx()
-    show.until(lambda: a.monitor_log(), 10, "the check script's log line")
-    show.row("A's check script finds no nginx, starts it and calls service keepalived restart")
-    show.until(lambda: b.node.holds(VIRTUAL_ADDRESS), 15, "the VIP on B")
-    moved = time.time()
-    show.until(lambda: show.answered_since(moved, 100), 10, "answers through B")
-    show.recovered = time.time()
-    show.row("requests are answered again, through B")
-    show.until(lambda: a.syslog.logged(r"Entering BACKUP STATE", 2), 15, "keepalived running again on A")
-    show.wait(5)
-    show.row("A is healthy again; B keeps the VIP")
-
-
-def outage(show: Show) -> float:
-    """Returns the seconds without an answer, between the stop of nginx and the recovery."""
-    found = gaps(show.client.requests if show.client else [], 0)
-    return sum(end - begin for begin, end, _ in found if end > show.failed and begin < show.recovered)
-
-
-def evaluate(show: Show) -> Iterator[tuple[bool, str]]:
-    a, b = show.balancers()
-    taken = [advert.stamp for advert in show.lab.capture.adverts(node="B")]
-    pages = {page for _, _, page in show.client.answered(taken[0])} if taken and show.client else set()
-    yield len(pages) == len(show.article.webs), f"{VIRTUAL_ADDRESS} moved from A to B, and both web servers answer again"
-    kept = b.node.holds(VIRTUAL_ADDRESS) and not a.node.holds(VIRTUAL_ADDRESS)
-    yield kept, "nopreempt: A runs again with priority 200, B keeps the VIP with 100"
+    show.begin_outage("nginx stops on A: the last answer")
+    show.until(lambda: show.end_of_outage() and show.now() == ("fault", "MASTER", "B"), 20, "an answer through B")
+    show.recovered = show.end_of_outage() or 0
+    show.row("the first answer through B", show.recovered)
+    show.until(lambda: show.answered_since(show.recovered, 100), 10, "more answers through B")
 
 
 def show_failure(show: Show) -> float:
@@ -172,12 +174,24 @@ def show_failure(show: Show) -> float:
         if show.client:
             show.client.close()
     show.screen.rule()
-    seconds = outage(show)
-    cause = "port 80 is closed for 250 ms, then the check runs" if show.fast else "nginx is down until the next check (interval 2)"
+    seconds = show.recovered - show.failed
+    cause = "port 80 is closed for 250 ms, then the check runs" if show.fast else "the wait for A's next check, and 0.6 s for B"
     show.screen.figure("outage", milliseconds(seconds), cause)
-    for good, text in evaluate(show):
-        conclude(show.screen, good, text)
+    pages = {page for _, _, page in show.client.answered(show.recovered)} if show.client else set()
+    conclude(show.screen, len(pages) == len(show.article.webs), f"{VIRTUAL_ADDRESS} moved from A to B, and both web servers answer again")
     return seconds
+
+
+def show_repair(show: Show) -> None:
+    """Asks doctor for the cause on A, and starts its nginx again."""
+    a, _ = show.balancers()
+    found = a.namespace.run(CTL, "doctor", check=False)
+    show.screen.command("A# keepalivedctl doctor", found)
+    conclude(show.screen, "tracked script failed (web)" in found, "doctor names the check that fails")
+    show.screen.command("A# nginx", "")
+    a.start_nginx()
+    show.lab.watch.poll(lambda: "ready to take over" in a.namespace.run(CTL, "health", check=False), 20, "A as a ready backup")
+    conclude(show.screen, show.now() == ("backup", "MASTER", "B"), "nopreempt: A is healthy again, and B keeps the VIP")
 
 
 def show_planned_failover(show: Show) -> None:
@@ -229,19 +243,24 @@ def running_pair(daemon: str, screen: Screen, fast: bool) -> Iterator[Show]:
 def perform(daemon: str, screen: Screen) -> None:
     screen.title("Sempervivum: live failovers between two nodes")
     screen.diagram()
-    screen.title("1. nginx dies on the master")
+    # --daemon may name keepalived, which has neither keepalivedctl nor the option.
+    ctl = ctl_beside(daemon)
+    if ctl.is_file() and not show_forecasts(screen, ctl):
+        sys.exit(1)
+    screen.part("nginx dies on the master")
     with running_pair(daemon, screen, fast=False) as show:
         usual = show_failure(show)
-        # --daemon may name keepalived, which has neither keepalivedctl nor the option.
-        if not ctl_beside(daemon).is_file():
+        if not ctl.is_file():
             return
-        screen.title("2. A planned failover, while a client sends requests")
+        screen.part("Why the VIP has left A")
+        show_repair(show)
+        screen.part("A planned failover, while a client sends requests")
         show_planned_failover(show)
-    screen.title(f'3. nginx dies again: the same files, with SEMPERVIVUM_ARGS="{FAST}"')
+    screen.part(f'nginx dies again: the same file, with SEMPERVIVUM_ARGS="{FAST}"')
     with running_pair(daemon, screen, fast=True) as show:
         show_failure(show)
-    screen.line(f"  Without the option the outage was {milliseconds(usual)}; it can last up to the interval.")
-    screen.next_steps(ctl_beside(daemon))
+    screen.line(f"  Without the option the outage was {milliseconds(usual)}; part 2 has its range.")
+    screen.next_steps(ctl)
 
 
 def main(daemon: str) -> None:

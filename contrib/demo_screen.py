@@ -10,16 +10,16 @@ from collections.abc import Iterable
 
 WIDTH = 80
 COLUMNS = (10, 9, 9, 9)
-COLOURS = {"MASTER": "1;32", "backup": "36", "fault": "1;31", "stopped": "31", "–": "90",
+COLOURS = {"MASTER": "1;32", "backup": "36", "fault": "1;31", "–": "90",
            "lost": "1;31", "good": "1;32", "bad": "1;31", "dim": "90", "head": "1"}
 TEXT_WIDTH = WIDTH - sum(COLUMNS) - 2
 ASCII = str.maketrans("─┬└┴–✔✘", "-+++-+!")
 DIAGRAM = """\
-  client ── .100 ──┬── A .10  priority 200 ──┬── web .13  weight 1
-                   └── B .11  priority 100 ──┴── web .14  weight 2
+  client ── VIP .100 ──┬── A .10  nginx ──┬── web .13
+                       └── B .11  nginx ──┴── web .14
 
-  192.168.11.0/24 on enp0s3; keepalived.conf (nopreempt), ha_nginx.sh and
-  nginx.conf are a real setup, unchanged (test/data/article)."""
+  The network is 192.168.11.0/24. A and B have the file of getting-started.md,
+  with `fall 1`: a check every 2 s, no weight, and nopreempt."""
 
 
 def can_encode(text: str) -> bool:
@@ -39,6 +39,7 @@ class Screen:
         self._live = not self._plain and shutil.get_terminal_size().columns >= WIDTH
         self._ascii = not can_encode("".join(map(chr, ASCII)))
         self._status_shown = False
+        self._parts = 0
 
     def paint(self, text: str, colour: str) -> str:
         return text if self._plain or colour not in COLOURS else f"\033[{COLOURS[colour]}m{text}\033[0m"
@@ -54,6 +55,11 @@ class Screen:
         self.line()
         self.line(self.paint(f"  {text}", "head"))
         self.line()
+
+    def part(self, text: str) -> None:
+        """Draws a numbered title."""
+        self._parts += 1
+        self.title(f"{self._parts}. {text}")
 
     def diagram(self) -> None:
         self.line(DIAGRAM)

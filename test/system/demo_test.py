@@ -34,7 +34,7 @@ def without(*capabilities):
 @pytest.fixture
 def start(tmp_path, binaries):
     """Returns a function that starts the demo, with a prefix that takes rights away."""
-    for name in ("test/lab", "test/data/article", "contrib/sysv"):
+    for name in ("test/lab", "test/data/article", "contrib/sysv", "contrib/samples"):
         shutil.copytree(ROOT / name, tmp_path / name)
     for source in ROOT.glob("contrib/demo*"):
         shutil.copy(source, tmp_path / "contrib")
@@ -64,8 +64,13 @@ def test_an_ordinary_user_sees_the_whole_demo(start):
         pytest.skip("this machine gives an ordinary user no user namespace")
     output = output_of(start(USER, PYTHONIOENCODING="latin-1"))
     assert output.isascii() and "?" not in output
-    _, failure, planned, fast = re.split(r"(?m)^  \d\. ", output)
-    assert all(len(part.splitlines()) <= 24 for part in (failure, planned)), output
+    _, check, forecast, failure, doctor, planned, fast = re.split(r"(?m)^  \d\. ", output)
+    assert all(len(part.splitlines()) <= 24 for part in (check, forecast, failure, planned)), output
+    assert "[check-without-failover]" in check and "web fails on A" in forecast and "A# keepalivedctl doctor" in doctor
+    for timeline in (failure, fast):
+        last, first = map(float, re.findall(r"([\d.]+) s .* the (?:last|first) answer", timeline))
+        outage = int(re.search(r"outage +([\d,]+) ms", timeline)[1].replace(",", ""))
+        assert outage / 1000 == pytest.approx(first - last, abs=0.011), timeline
     assert [len(re.findall(r"(?m)^  outage +[\d,]+ ms", part)) for part in (failure, planned, fast)] == [1, 0, 1]
     assert re.findall(r"outage +([\d,]+ ms)", failure) == re.findall(r"outage was ([\d,]+ ms)", fast)
     assert re.search(r"keepalivedctl status\nB: OK.*keepalivedctl failover\n.*192.168.11.10 is master now.* requests, ", planned, re.S)
@@ -76,7 +81,7 @@ def test_an_ordinary_user_sees_the_whole_demo(start):
 def test_without_namespaces_the_demo_names_the_docker_options_and_shows_check_and_simulate(start, lacking):
     first, *rest = output_of(start(without(*lacking))).splitlines()
     assert first.endswith(DOCKER_OPTIONS) and "getting-started.md" in rest[-2]
-    for shown in ("keepalived --check A.conf B.conf", "[check-without-failover]", "keepalivedctl simulate A.conf B.conf", "A dies"):
+    for shown in ("keepalivedctl check A.conf B.conf", "[check-without-failover]", "keepalivedctl simulate A.conf B.conf", "A dies"):
         assert any(shown in line for line in rest)
 
 
