@@ -68,6 +68,16 @@ def test_ctrl_c_ends_the_run_with_one_line(tmp_path):
         assert step.read() == "", "the step has ended too"
 
 
+@pytest.mark.parametrize("line, shown", [("[3/9] Compiling a file with a very long name", "3 of 9"), ("Linking", "Linking"),
+                                         ("[gw8] Python 3.11.2 (main, Apr 28 2025, 14:11:48)", "s")])
+def test_progress_shows_a_counter_or_a_whole_line(tmp_path, line, shown):
+    # The step ends when the second line of progress has been printed.
+    step = f"echo '{line}'; until [ $(wc -l <progress) -ge 2 ]; do sleep 0.1; done"
+    with (tmp_path / "progress").open("w") as output:
+        subprocess.run([tree.ROOT / "contrib/progress", "log", "step", "sh", "-c", step], cwd=tmp_path, stdout=output, check=True)
+    assert (tmp_path / "progress").read_text().splitlines()[1].rstrip().endswith(f" {shown}")
+
+
 def test_progress_works_with_an_env_that_cannot_restore_signals(tmp_path):
     script(tmp_path / "env", "exit 125")
     done = subprocess.run([tree.ROOT / "contrib/progress", tmp_path / "log", "step", "sh", "-c", "echo output; exit 3"],
