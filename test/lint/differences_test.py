@@ -1,4 +1,4 @@
-"""Each difference from keepalived in PAGE has a reason and a cost there, and tests that test/lint/differences.tsv names."""
+"""Each difference from keepalived in PAGE has tests that test/lint/differences.tsv names, and each row a reason and a cost."""
 
 import pathlib
 
@@ -16,7 +16,7 @@ def rows():
 
 
 def unnoticeable():
-    """The subject of each item in the list of differences that have no row."""
+    """The subject of each item in the lists of differences that have no known cost, and so no row."""
     return {line.removeprefix("* ").partition(": ")[0] for line in tree.lines(PAGE) if line.startswith("* ")}
 
 
