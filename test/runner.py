@@ -210,7 +210,7 @@ def build_steps(build, *options, units=True, next_build=None):
 
 
 def quick_steps(units, next_build):
-    yield pytest_step("house rules", "lint")
+    yield pytest_step("linters", "lint")
     yield from build_steps(RELEASE, units=units, next_build=next_build)
 
 
@@ -247,7 +247,8 @@ def faults_step(name, *arguments):
 
 
 # Name and program of each test in a virtual machine.
-IN_MACHINES = (("traffic through IPVS", "traffic"), ("IPVS tables beside keepalived's", "tables"),
+IN_MACHINES = (("traffic through IPVS", "traffic"), ("the guide for a first director", "director"),
+               ("IPVS tables beside keepalived's", "tables"),
                ("every check beside keepalived's", "checks"), ("VRRP's roles beside keepalived's", "roles"),
                ("SNMP of load balancing beside keepalived's", "snmp"),
                ("the package on a whole machine", "service", "--build", RELEASE))
