@@ -77,6 +77,7 @@ def test_prepare_installs_the_package_alternative_that_is_available_and_new_enou
     assert done.returncode == 0, done.stderr
     assert words & {"catch2", "libboost1.81-dev", *DEBIAN_12, *DEBIAN_13} == chosen
     assert not (tmp_path / "policy").exists()
+    assert done.stdout.split().count("prometheus") == 1
 
 
 def test_prepare_installs_nothing_if_only_an_unavailable_optional_package_is_missing(tmp_path):
@@ -96,6 +97,8 @@ def test_prepare_lists_the_requirements_and_points_to_the_release_if_it_cannot_i
 def test_the_packages_for_a_release_can_be_installed_where_the_compiler_is_too_old(tmp_path):
     done, words = prepare(tmp_path, UBUNTU_22, groups=("release",))
     assert done.returncode == 0 and "libmnl-dev" in words
+    (documented,) = [line.split() for line in tree.lines("contrib/docs/install.md") if "apt install libmnl-dev" in line]
+    assert {word for word in words if word.startswith("lib")} <= set(documented)
 
 
 @pytest.mark.parametrize("broken", [False, True], ids=["apt succeeds", "apt fails"])

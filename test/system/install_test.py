@@ -10,7 +10,7 @@ import xml.etree.ElementTree
 import pytest
 from conftest import ROOT
 
-from lab import config
+from lab import config, guide
 from lab.operator_view import Operator
 
 pytestmark = pytest.mark.ours
@@ -19,6 +19,7 @@ CONFIG = "/keepalived/keepalived.conf"
 ETC, LOCAL = "/etc", "/usr/local/etc"
 # The order in which keepalived searches if it is built with this prefix; under /usr it has only the first.
 ORDER = {"/usr": (ETC, LOCAL), "/usr/local": (LOCAL, ETC)}
+AS_RELEASED = pytest.mark.parametrize("installed", ["/usr"], indirect=True)
 # Settings that systemd 219 (RHEL 7) knows, in the sections where it knows them. Look a new one up in that
 # version's src/core/load-fragment-gperf.gperf.m4 before adding it. systemd 239 (RHEL 8) knows them all.
 SYSTEMD_219 = {
@@ -156,6 +157,48 @@ def test_the_metrics_service_is_not_root_and_reads_the_status_socket(lab, machin
                              "--no-new-privs", "--bounding-set=-all", *shlex.split(command))
     lab.watch.poll(lambda: "\nkeepalived_up 1\n" in machine.run("curl", "-s", "http://127.0.0.1:9165/metrics", check=False),
                    10, "the metrics of a running daemon")
+
+
+@pytest.fixture
+def downloaded(lab, binaries, installed, tmp_path):
+    """A host without keepalived, with a tarball of the programs and the service's files in /tmp."""
+    tree = tmp_path / "sempervivum-1"
+    installed.install(tree)
+    for program, place in ((binaries["ours"], "usr/sbin"), (Operator(binaries["ours"], tmp_path).program, "usr/bin")):
+        run("install", "-D", "-t", tree / place, program)
+    node = guide.plain_host(lab, "a", "10.9.0.1/24")
+    node.run("sh", "-c", "rm -rf /etc/keepalived /usr/sbin/keepalived /usr/bin/keepalivedctl /usr/lib/systemd/system/keepalived*; "
+             "sed -i /^sempervivum:/d /etc/passwd /etc/group /etc/shadow /etc/gshadow")
+    run("tar", "-C", tmp_path, "-I", "gzip -1", "-cf", node.namespace.path("/tmp/sempervivum-1-linux-x86_64.tar.gz"), tree.name)
+    return node
+
+
+def follow_tarball_section(node, number):
+    section = guide.page("install.md").split("## The tarball")[1]
+    node.run("sh", "-ec", "cd /tmp\n" + guide.blocks(section)[number])
+    assert "sempervivum" in node.run("id", "sempervivum")
+
+
+@AS_RELEASED
+def test_the_commands_for_the_tarball_give_a_new_host_its_services(downloaded, installed):
+    follow_tarball_section(downloaded, 0)
+    downloaded.run("systemd-analyze", "verify", "--man=no", "keepalived.service", "keepalived-metrics.service")
+    address = configure(downloaded, ETC)
+    downloaded.namespace.launch(installed.values("keepalived", "ExecStart")[0].split()[0])
+    downloaded.wait_holds(address)
+    assert address in downloaded.run("/usr/bin/keepalivedctl")
+
+
+@AS_RELEASED
+def test_the_commands_for_the_tarball_replace_a_daemon_in_usr_local(downloaded):
+    downloaded.namespace.write("/usr/local/sbin/keepalived", "the old daemon", 0o755)
+    downloaded.namespace.write("/etc/init.d/keepalived", "#!/bin/sh\nexec /usr/local/sbin/keepalived\n", 0o755)
+    address = configure(downloaded, LOCAL)
+    follow_tarball_section(downloaded, 1)
+    downloaded.wait_holds(address)
+    assert address in downloaded.run("/usr/local/bin/keepalivedctl")
+    downloaded.run("systemd-analyze", "verify", "--man=no", "keepalived-metrics.service")
+    assert downloaded.run("cat", "/usr/local/sbin/keepalived.old") == "the old daemon"
 
 
 def test_a_second_installation_keeps_what_was_edited_and_restores_what_is_missing(installed, tmp_path):
