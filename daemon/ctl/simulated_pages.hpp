@@ -35,7 +35,7 @@ std::string title_of(const simulation::ClusterForecast &cluster);
 std::string failover_order(const simulation::ClusterForecast &cluster);
 
 struct ForecastText {
-  /// "lb2", "lb2, lb1", "both", "nobody", "lb1 stays"
+  /// "lb2", "lb2, then lb1", "both", "nobody", "lb1 stays"
   std::string masters;
   /// "2.6-3.7 s", or "-"
   std::string after;
@@ -59,9 +59,10 @@ inline constexpr double seconds_before_event = 1;
 std::vector<std::vector<Span>> spans_of(const simulation::ClusterPlan &plan, const simulation::Timeline &timeline);
 /// Returns the second since the event from which a check of the node fails, which is at least -`seconds_before_event`.
 std::optional<double> fails_from(const simulation::Timeline &timeline, std::size_t node);
-/// The state of a span in which a node has the VIPs while its check fails. JSON does not use it.
+/// The states of spans in which a node is master or backup while its check fails. JSON does not use them.
 inline constexpr std::string_view failing_master = "FAILING";
-/// Returns spans_of(), with the state `failing_master` where it applies.
+inline constexpr std::string_view failing_backup = "FAILING_BACKUP";
+/// Returns spans_of(), with the states `failing_master` and `failing_backup` where they apply.
 std::vector<std::vector<Span>> drawn_spans(const simulation::ClusterPlan &plan, const simulation::Timeline &timeline);
 
 }  // namespace sempervivum::ctl

@@ -39,10 +39,10 @@ struct Colour {
 constexpr std::array colours{Colour{".paper", "fill", "#fff", "#11161d"},
                              Colour{"text", "fill", "#1d2733", "#e7ecf2"},
                              Colour{".soft,.small", "fill", "#5f6b7a", "#9aa7b6"},
-                             Colour{".bad,.none,.FAILING,.endless", "fill", "#c62f2f", "#ff7b72"},
+                             Colour{".bad,.none,.FAILING,.FAILING_BACKUP,.endless", "fill", "#c62f2f", "#ff7b72"},
                              Colour{".two,.both", "fill", "#8a4fc9", "#c79bf5"},
                              Colour{".MASTER,.early", "fill", "#2463c4", "#6ba4f5"},
-                             Colour{".BACKUP,.INIT", "fill", "#c3d0e0", "#3d4c5f"},
+                             Colour{".BACKUP,.INIT", "fill", "#9a9a9a", "#737373"},
                              Colour{".FAULT", "fill", "#d97a1a", "#f0a050"},
                              Colour{".grid", "stroke", "#e3e8ee", "#28313c"},
                              Colour{".now", "stroke", "#1d2733", "#e7ecf2"},
@@ -150,21 +150,20 @@ std::string bands(const Spans &spans, const Scale &scale, double top, double hei
   return drawn;
 }
 
-/// Draws a node's states: those of a master and FAULT at the full height of the lane, the others as thin lines.
-std::string lane(const std::vector<Span> &spans, const Scale &scale, double top) {
+/// Draws a state from `left` on: that of a master and FAULT at the full height of the lane, the others as thin lines.
+std::string shape_of(std::string_view state, double left, double length, double top) {
   constexpr double thin_height = 4;
+  const double middle = top + lane_height / 2;
+  if (state == "gone") return line(left, middle, left + length, middle, "gone");
+  if (state == "BACKUP" || state == "INIT" || state == failing_backup)
+    return bar(left, middle - thin_height / 2, length, thin_height, state);
+  return bar(left, top, length, lane_height, state);
+}
+
+std::string lane(const std::vector<Span> &spans, const Scale &scale, double top) {
   std::string drawn;
-  for (const auto &span : spans) {
-    const double from = scale.at(span.from);
-    const double length = scale.at(span.to) - from;
-    const double middle = top + lane_height / 2;
-    if (span.state == "gone")
-      drawn += line(from, middle, from + length, middle, "gone");
-    else if (span.state == "MASTER" || span.state == "FAULT" || span.state == failing_master)
-      drawn += bar(from, top, length, lane_height, span.state);
-    else
-      drawn += bar(from, middle - thin_height / 2, length, thin_height, span.state);
-  }
+  for (const auto &span : spans)
+    drawn += shape_of(span.state, scale.at(span.from), scale.at(span.to) - scale.at(span.from), top);
   return drawn;
 }
 
@@ -187,6 +186,14 @@ std::string earliest(const Forecast &forecast, const Spans &spans, const Scale &
   return {};
 }
 
+/// Marks the moment at which an event of limited length is over.
+std::string end_of_event(const Forecast &forecast, const Scale &scale, double top, double height) {
+  if (!forecast.worst.over_at) return {};
+  const double x = scale.at(base::in_seconds(*forecast.worst.over_at - forecast.worst.event_at));
+  return line(x, top - 2, x, top + height + 2, "now") +
+         text(x, top - 5, "small middle", forecast.scenario.is_partition ? "the partition ends" : "the event ends");
+}
+
 struct Caption {
   std::string_view kind;
   std::string label;
@@ -196,10 +203,11 @@ std::vector<Caption> captions(const ClusterForecast &cluster, const Forecast &fo
   const auto label = text_of(cluster, forecast);
   std::vector<Caption> all;
   if (!forecast.moves())
-    all.push_back({forecast.is_failure ? "bad" : "soft", label.masters});
+    all.push_back({forecast.is_failure ? "bad" : "soft", label.masters + " master"});
+  else if (label.after == "-")
+    all.push_back({"soft", "master: " + label.masters});
   else
-    all.push_back(
-        {"soft", label.after == "-" ? label.masters : fmt::format("{} after {}", label.masters, label.after)});
+    all.push_back({"soft", fmt::format("master after {}: {}", label.after, label.masters)});
   if (!label.remark.empty()) all.push_back({"bad small", label.remark.substr(label.remark.find(": ") + 2)});
   if (label.outage != "-") all.push_back({"bad", fmt::format("outage: {}", label.outage)});
   if (label.split_brain != "-") all.push_back({"two", fmt::format("split brain: {}", label.split_brain)});
@@ -266,7 +274,8 @@ class Drawing {
     const auto spans = extended_to(timeline, scale.end);
     if (is_long) {
       body_ += axis(scale, y_ + 8);
-      y_ += 16;
+      // The label of the event's end stands between the axis and the lanes.
+      y_ += 28;
     }
     const auto labels = captions(cluster, forecast);
     const double lanes = static_cast<double>(spans.size()) * lane_pitch;
@@ -279,6 +288,7 @@ class Drawing {
       body_ += text(left_ - 8, top + 10, "small end", plan.nodes[node].name) + lane(spans[node], scale, top);
     }
     body_ += line(scale.at(0), y_ - 2, scale.at(0), y_ + lanes + 2, "now");
+    body_ += end_of_event(forecast, scale, y_, lanes);
     body_ += text(margin, y_ + 13, "event", title_of(plan, forecast.scenario));
     for (std::size_t at = 0; at < labels.size(); ++at)
       body_ += text(margin, y_ + 13 + static_cast<double>(at + 1) * text_pitch, labels[at].kind, labels[at].label);
@@ -291,13 +301,19 @@ class Drawing {
       std::string_view label;
     };
     double x = margin;
-    for (const auto &[kind, label] : {Entry{"MASTER", "master"}, Entry{"early", "master, depending on timing"},
-                                      Entry{failing_master, "master, check fails"}, Entry{"BACKUP", "backup"},
-                                      Entry{"FAULT", "fault"}, Entry{"none", "outage"}, Entry{"both", "split brain"}}) {
-      body_ += bar(x, y_, 16, lane_height, kind) + text(x + 22, y_ + 10, "small", label);
-      x += 42 + width_of(label, small_character);
+    for (const auto &[kind, label] :
+         {Entry{"MASTER", "master"}, Entry{"early", "master, depending on timing"},
+          Entry{failing_master, "master, check fails"}, Entry{"BACKUP", "backup"},
+          Entry{failing_backup, "backup, check fails"}, Entry{"FAULT", "fault"}, Entry{"gone", "not running"},
+          Entry{"none", "outage"}, Entry{"both", "split brain"}}) {
+      const double width = 22 + width_of(label, small_character);
+      if (x + width > right_) {
+        x = margin;
+        y_ += lane_pitch;
+      }
+      body_ += shape_of(kind, x, 16, y_) + text(x + 22, y_ + 10, "small", label);
+      x += width + 20;
     }
-    right_ = std::max(right_, x - margin);
     y_ += 30;
     body_ += text(margin, y_, "small", not_simulated);
     y_ += margin;

@@ -43,7 +43,7 @@ std::string names_of(const ClusterPlan &plan, const Holders &holders) {
 
 std::string names_of(const ClusterPlan &plan, const simulation::Succession &succession) {
   std::string names;
-  for (const auto &holders : succession) names += (names.empty() ? "" : ", ") + names_of(plan, holders);
+  for (const auto &holders : succession) names += (names.empty() ? "" : ", then ") + names_of(plan, holders);
   return names;
 }
 
@@ -129,7 +129,7 @@ ForecastText text_of(const ClusterForecast &cluster, const Forecast &forecast) {
                      .split_brain = forecast.has_split_brain() ? brief(forecast.two) : "-",
                      .remark = {}};
   if (forecast.may_end_with(2))
-    words.split_brain = forecast.worst.over_at ? fmt::format("until < {:.1f} s after it ends",
+    words.split_brain = forecast.worst.over_at ? fmt::format("{} + {:.1f} s", until_fixed,
                                                              std::ceil(base::in_seconds(forecast.two.max) * 10) / 10)
                                                : std::string{until_fixed};
   if (!forecast.moves() && forecast.is_failure) words.remark = why_no_failover(plan, forecast);

@@ -28,9 +28,16 @@ double last_change(const ClusterPlan &plan, const Timeline &timeline) {
   return base::in_seconds(last - timeline.event_at);
 }
 
+/// Returns the state that is drawn while a check of the node fails.
+std::string_view with_failing_check(std::string_view state) {
+  if (state == "MASTER") return failing_master;
+  return state == "BACKUP" ? failing_backup : state;
+}
+
 char mark_of(std::string_view state) {
   if (state == "gone") return 'x';
   if (state == failing_master) return '!';
+  if (state == failing_backup) return '?';
   return state == "BACKUP" ? 'b' : state.front();
 }
 
@@ -132,9 +139,10 @@ std::vector<std::vector<Span>> drawn_spans(const ClusterPlan &plan, const Timeli
     const auto failure = fails_from(timeline, node);
     if (!failure) continue;
     for (const auto &span : std::exchange(all[node], {})) {
-      const double healthy_to = span.state == "MASTER" ? std::clamp(*failure, span.from, span.to) : span.to;
+      const auto failing = with_failing_check(span.state);
+      const double healthy_to = failing == span.state ? span.to : std::clamp(*failure, span.from, span.to);
       if (healthy_to > span.from) all[node].push_back({span.state, span.from, healthy_to});
-      if (healthy_to < span.to) all[node].push_back({failing_master, healthy_to, span.to});
+      if (healthy_to < span.to) all[node].push_back({failing, healthy_to, span.to});
     }
   }
   return all;
@@ -152,7 +160,8 @@ std::string simulated_timeline(const simulation::ClusterForecast &cluster, const
   for (const auto &ref : plan.routers.front())
     text += fmt::format("{:{}}  {}{}\n", plan.nodes[ref.node].name, widest, lanes.lane(spans[ref.node]),
                         forecast.is_outage_endless ? "..." : "");
-  text += "\nM master  ! master whose check fails  b backup  F fault  I waits for its first checks  x gone\n\n";
+  text += "\nM master  ! master whose check fails  b backup  ? backup whose check fails\n";
+  text += "F fault  I waits for its first checks  x not running\n\n";
   for (const auto &[at, line] : lines_of(plan, forecast.worst))
     text += fmt::format("{:7.3f} s  {}\n", base::in_seconds(at - forecast.worst.event_at), line);
   const auto words = text_of(cluster, forecast);

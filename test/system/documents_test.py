@@ -8,6 +8,7 @@ import subprocess
 
 import pytest
 
+from lab import guide
 from lab.laboratory import project_root
 from lab.operator_view import Operator
 
@@ -40,7 +41,8 @@ def test_the_examples_with_the_sample_files_print_what_is_shown(run):
     assert len(shown) >= 3
     for words, printed in shown:
         done = run(words)
-        assert done.returncode in (0, 1) and printed in done.stdout, (words, done.stdout)
+        # A page may break a long line at a blank, and indents the rest by four.
+        assert done.returncode in (0, 1) and re.sub(r"\n {4}(?=\S)", " ", printed) in done.stdout, (words, done.stdout)
 
 
 def test_keepalivedctl_accepts_the_options_of_every_example(run):
@@ -53,16 +55,19 @@ def test_keepalivedctl_accepts_the_options_of_every_example(run):
 
 @pytest.mark.parametrize("row, edits, options", [
     ("no `weight`", {}, []),
-    ("`weight -60`", {"nopreempt": "", "fall 2": "fall 2\nweight -60", "priority 100": "@lb1 priority 150\n@lb2 priority 100"}, []),
-    ("`--fast-failover`", {"fall 2": "fall 1"}, ["--fast-failover"]),
+    ("`weight -60`", {"nopreempt": "", "interval 2": "interval 2\nweight -60", "priority 100": "@lb1 priority 150\n@lb2 priority 100"}, []),
     ("`--fast-failover`", {}, ["--fast-failover"])])
 def test_the_recommended_settings_have_the_outage_that_simulate_forecasts(run, tmp_path, row, edits, options):
-    page = (ROOT / "contrib/docs/getting-started.md").read_text()
-    configuration = re.search(r"^    global_defs.*?\n(?=\S)", page, re.MULTILINE | re.DOTALL)[0]
-    for old, new in edits.items():
-        configuration = configuration.replace(old, new)
-    (tmp_path / "pair.conf").write_text(configuration)
-    forecast = run(["keepalivedctl", "simulate", *options, "pair.conf@lb1", "pair.conf@lb2"]).stdout
-    outage = re.search(r"^web fails on lb1 +lb2 +\S+ s +(\S+ s)", forecast, re.MULTILINE)[1]
-    (advice,) = [line for line in (ROOT / "contrib/docs/operations.md").read_text().splitlines() if line.startswith(f"| {row}")]
-    assert f" {outage}" in advice
+    def outage(fall):
+        configuration = guide.first_file().replace("fall 2", f"fall {fall}")
+        for old, new in edits.items():
+            configuration = configuration.replace(old, new)
+        (tmp_path / "pair.conf").write_text(configuration)
+        forecast = run(["keepalivedctl", "simulate", *options, "pair.conf@lb1", "pair.conf@lb2"]).stdout
+        return re.search(r"^web fails on lb1 +lb2 +\S+ s +(\S+)-(\S+) s", forecast, re.MULTILINE).groups()
+
+    page = guide.page("operations.md")
+    (advice,) = [line for line in page.splitlines() if line.startswith(f"| {row}")]
+    shortest, longest = outage(fall=1)
+    assert f" {shortest}-{longest} s" in advice or f" about {float(longest):.1f} s" in advice
+    assert "`fall 2` adds 2 s" in page and float(outage(fall=2)[1]) == pytest.approx(float(longest) + 2, abs=0.1)

@@ -218,6 +218,7 @@ std::string title_of(const ClusterPlan &plan, const Scenario &scenario) {
   const auto &event = scenario.event.front();
   const auto &node = plan.nodes[event.node].name;
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(scenario.length).count();
+  if (event.kind == Kind::stops) return "keepalived stops on " + node;
   if (event.kind == Kind::manual_failover) return "manual failover on " + node;
   if (event.kind == Kind::freezes) return fmt::format("{} freezes for {} s", node, seconds);
   if (event.kind == Kind::cut_off && plan.nodes.size() == 2) return "network partition";

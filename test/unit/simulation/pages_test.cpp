@@ -33,8 +33,8 @@ std::string line_of(const std::string &table, const std::string &event) {
 TEST_CASE("the table of a pair shows masters and times") {
   const auto table = ctl::simulated_table(forecast_all(tracked("weight -20", "100"), tracked("weight -20", "90")));
   CHECK(table.starts_with("10.0.0.51 (VI_1): lb1, then lb2\n"));
-  CHECK(line_of(table, "lb1 dies") == "lb1 dies                  lb2         2.6-3.7 s  2.6-3.7 s    -");
-  CHECK(line_of(table, "lb1 comes back") == "lb1 comes back            lb1         3.6 s      -            -");
+  CHECK(line_of(table, "lb1 dies") == "lb1 dies                  lb2            2.6-3.7 s  2.6-3.7 s    -");
+  CHECK(line_of(table, "lb1 comes back") == "lb1 comes back            lb1            3.6 s      -            -");
   CHECK(table.ends_with("\n\n" + std::string{ctl::not_simulated} + "\n"));
 }
 
@@ -56,6 +56,22 @@ TEST_CASE("the time on a master whose check fails is an outage") {
   const auto stays = forecast_all(tracked("weight 2", "200"), tracked("weight 2", "100"));
   CHECK_THAT(line_of(ctl::simulated_table(stays), "chk fails on lb1"), has_substring("until fixed"));
   CHECK_THAT(ctl::simulated_svg(stays), has_substring("class=\"endless\""));
+}
+
+TEST_CASE("a backup whose check fails is not drawn as a healthy one") {
+  const auto all = forecast_all(tracked("weight 2", "200"), tracked("weight 2", "100"));
+  const auto &both = *std::ranges::find(all[0].forecasts, "chk fails on lb2 as well",
+                                        [](const auto &one) { return one.scenario.name; });
+  CHECK(ctl::drawn_spans(all[0].plan, both.worst)[1].back().state == ctl::failing_backup);
+  CHECK(ctl::spans_of(all[0].plan, both.worst)[1].back().state == "BACKUP");
+  CHECK_THAT(ctl::simulated_timeline(all[0], both), has_substring("b???"));
+}
+
+TEST_CASE("the SVG says who is master when, and marks the end of a partition") {
+  const auto svg = ctl::simulated_svg(forecast_all(instance("priority 100"), instance("priority 90")));
+  for (const std::string label :
+       {"keepalived stops on lb1", "master after 2.6-3.7 s: lb2, then lb1", "the partition ends", "not running"})
+    CHECK_THAT(svg, has_substring(">" + label + "<"));
 }
 
 TEST_CASE("a key file is assumed to be usable, and a key that is too short is a fault") {
