@@ -189,7 +189,10 @@ constexpr auto instance_rows = std::to_array<Keyword>({
     value("skip_check_adv_addr", boolean(), member<&I::skip_check_adv_addr>,
           "Does not check the VIPs in an advert that has the same sender as the previous one.",
           "(vrrp_skip_check_adv_addr)"),
-    value("strict_mode", boolean(), member<&I::strict_mode>, "Strict adherence to the VRRP standard.", "(vrrp_strict)"),
+    value("strict_mode", boolean(), member<&I::strict_mode>,
+          "Enforces the VRRP standard. The VIPs then stop answering, also to ping, unless the instance has priority "
+          "255, or version 3 and accept.",
+          "(vrrp_strict)"),
     flag("native_ipv6", member<&I::native_ipv6>, "Uses IPv6 even if the instance has no IPv6 address."),
 
     items("track_interface", object<&I::track_interface>, track_interface_line,
