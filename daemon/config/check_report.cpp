@@ -104,6 +104,13 @@ std::optional<int> check_cluster(const Options &options, PipedFiles &reader) {
 
 }  // namespace
 
+int check_nodes(std::span<const parser::Loaded> loaded, std::span<const std::string> names, const Options &options) {
+  std::vector<parser::NodeFile> nodes;
+  for (std::size_t at = 0; at < loaded.size(); ++at) nodes.push_back({names[at], &loaded[at]});
+  const auto comparison = parser::compare_nodes(nodes);
+  return report_findings(loaded, comparison ? &*comparison : nullptr, options);
+}
+
 int run_check(const Options &options) {
   auto all = options;
   if (all.files_to_check.empty()) all.files_to_check.push_back(options.config_file);

@@ -1,7 +1,11 @@
 /// `keepalived --check` and `keepalivedctl check`. They need no root and change nothing.
 #pragma once
 
+#include <span>
+#include <string>
+
 #include "daemon/options/options.hpp"
+#include "parser/load.hpp"
 
 namespace sempervivum::daemon {
 
@@ -12,5 +16,8 @@ namespace sempervivum::daemon {
 /// checked against this host. FILE@ID is FILE as the node with that config id reads it. A file that the command line
 /// names may be a pipe.
 int run_check(const Options &options);
+
+/// Does the same for the configurations of a cluster's nodes that are loaded already. `names` has one for each.
+int check_nodes(std::span<const parser::Loaded> loaded, std::span<const std::string> names, const Options &options);
 
 }  // namespace sempervivum::daemon

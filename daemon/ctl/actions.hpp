@@ -10,9 +10,12 @@ int unknown_name(int status, std::string_view name);
 
 int show(const Invocation &invocation);
 int health(const Invocation &invocation);
-/// `show` and `health` with --hosts.
+/// `show`, `health`, `events`, `check` and `doctor` with --hosts.
 int show_hosts(const Invocation &invocation);
 int health_of_hosts(const Invocation &invocation);
+int events_of_hosts(const Invocation &invocation);
+int check_hosts(const Invocation &invocation);
+int doctor_of_hosts(const Invocation &invocation);
 int master(const Invocation &invocation);
 int servers(const Invocation &invocation);
 int metrics(const Invocation &invocation);

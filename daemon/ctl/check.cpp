@@ -9,6 +9,7 @@
 namespace sempervivum::ctl {
 
 int check(const Invocation &invocation) {
+  if (!invocation.hosts.empty()) return check_hosts(invocation);
   daemon::Options options;
   options.files_to_check = invocation.arguments;
   options.style = invocation.format == Format::text ? daemon::Style::text : daemon::Style::json;

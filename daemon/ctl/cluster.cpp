@@ -209,7 +209,7 @@ void evaluate_vip(const Views &views, SharedAddress &address) {
   Views masters;
   std::ranges::copy_if(views, std::back_inserter(masters), &View::is_master);
   const auto silent = nodes_without_instance(views, false);
-  const auto lacking = nodes_without_instance(views, true);
+  const auto &lacking = address.lacking;
   const auto conclude_with = [&](HealthLevel level, std::string verdict) {
     address.level = level;
     address.verdict = address.problem = std::move(verdict);
@@ -242,6 +242,7 @@ SharedAddress to_shared_address(const Address &address) {
     if (view.instance != nullptr)
       role = SharedAddress::Role{view.instance->state, view.instance->priority.effective, view.instance->vrid};
   }
+  found.lacking = nodes_without_instance(address.views, true);
   evaluate_vip(address.views, found);
   return found;
 }

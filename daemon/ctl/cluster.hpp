@@ -41,6 +41,8 @@ struct SharedAddress {
   std::string problem{};
   /// The nodes' problems that `problem` quotes: "lb1: chk fails".
   std::vector<std::string> quoted{};
+  /// The nodes that answer and do not have the VIP in their configuration.
+  std::vector<std::string> lacking{};
 };
 
 /// Returns every VIP that any of the nodes has, in the order of their configurations.

@@ -28,7 +28,7 @@ constexpr std::array command_table{
             master, "j"},
     Command{Group::query, "servers", "", 0, 0, "show virtual servers and their real servers", servers, "jca"},
     Command{Group::query, "metrics", "", 0, 0, "print Prometheus metrics, or serve them with --listen", metrics, "l"},
-    Command{Group::query, "events", "", 0, 0, "show recent events and their causes", events, "jcnf"},
+    Command{Group::query, "events", "", 0, 0, "show recent events and their causes", events, "jcnfH"},
     Command{Group::control, "reload", "[--dry-run [FILE]]", 0, 1,
             "reload the configuration and report the result; requires root", reload, "jNF"},
     Command{Group::control, "failover", "[NAME...]", 0, any,
@@ -41,13 +41,13 @@ constexpr std::array command_table{
             "drain, disable or re-enable a real server; requires root", server, "jwF"},
     Command{Group::diagnose, "check", "[FILE...]", 0, any,
             "check the daemon's configuration or each FILE, and compare the FILEs of a cluster's nodes; starts nothing",
-            check, "jQ"},
+            check, "jQH"},
     Command{Group::diagnose, "try", "SCRIPT | FILE SERVICE SERVER", 1, 3,
             "have the daemon run the vrrp_script with this name once, and show its output; requires root. With three "
             "arguments, run the checks of a real server once and show requests and replies",
             trial, "j"},
     Command{Group::diagnose, "doctor", "[FILE]", 0, 1,
-            "find out why the VIP or the service is lost, or why there are two masters; requires root", doctor, "j"},
+            "find out why the VIP or the service is lost, or why there are two masters; requires root", doctor, "jH"},
     Command{Group::diagnose, "simulate", "FILE...", 0, any,
             "forecast each failure of the cluster that has these files, or replay a report", simulate, "jregLQ"},
     Command{Group::other, "report", "[FILE]", 0, 1, "write a support report without secrets; requires root", report,
@@ -91,7 +91,7 @@ std::string choose_hosts(Invocation &invocation, std::string_view value) {
     const auto host = value.substr(begin, end - begin);
     // ssh would read a leading dash as an option.
     if (host.empty() || host.front() == '-') return fmt::format("--hosts takes HOST,..., not '{}'", value);
-    invocation.hosts.emplace_back(host);
+    if (std::ranges::count(invocation.hosts, host) == 0) invocation.hosts.emplace_back(host);
     begin = end + 1;
   }
   return {};
@@ -137,8 +137,8 @@ constexpr std::array option_table{
     Option{'a', "all", none, "", "show all rows", set_style<&TableStyle::all>},
     Option{'s', "socket", required, "SOCKET", "use the daemon that has this socket", store_value<&Invocation::socket>,
            "a path"},
-    Option{'H', "hosts", required, "HOST,...", "show, status, health: query these nodes by ssh and compare them",
-           choose_hosts},
+    Option{'H', "hosts", required, "HOST,...",
+           "show, status, health, events, check, doctor: query these nodes by ssh and compare them", choose_hosts},
     Option{'l', "listen", required, "[ADDRESS:]PORT",
            "metrics: serve them on this port, with /livez, /readyz and /master/NAME", store_value<&Invocation::listen>,
            "a port"},
@@ -182,6 +182,15 @@ Parsed help_about(std::span<const std::string> words) {
   return command == command_table.end() ? unknown_command(words.front()) : Parsed{.text = usage_text(*command)};
 }
 
+/// Returns the part of the command line that cannot be combined with --hosts, or an empty string.
+std::string refused_with_hosts(const Command &command, const Invocation &invocation,
+                               const std::vector<std::string> &arguments) {
+  if (invocation.hosts.empty() || command.run == show) return {};
+  if (!command.takes('H')) return std::string{command.name};
+  if (!arguments.empty()) return fmt::format("{} {}", command.name, arguments.front());
+  return invocation.follow && command.takes('f') ? fmt::format("{} --follow", command.name) : "";
+}
+
 /// Selects the command and checks its arguments and options. `words` are the arguments that are not options.
 Parsed select_command(Invocation invocation, std::vector<std::string> words, std::span<const Option *const> given) {
   if (words.empty()) words.emplace_back(command_table.front().name);
@@ -193,10 +202,9 @@ Parsed select_command(Invocation invocation, std::vector<std::string> words, std
     return usage_error(fmt::format("{} needs {}", command->name, command->arguments));
   if (words.size() > command->max_arguments)
     return usage_error(fmt::format("{} does not take '{}'", command->name, words[command->max_arguments]));
-  const bool supports_hosts = command->run == show || (command->run == health && words.empty());
-  if (!invocation.hosts.empty() && !supports_hosts)
-    return usage_error(fmt::format("{0} does not support --hosts; run: ssh {1} keepalivedctl {0}", command->name,
-                                   invocation.hosts[0]));
+  if (const auto command_line = refused_with_hosts(*command, invocation, words); !command_line.empty())
+    return usage_error(
+        fmt::format("{0} does not support --hosts; run: ssh {1} keepalivedctl {0}", command_line, invocation.hosts[0]));
   for (const auto *option : given)
     if (!command->takes(option->letter))
       return usage_error(fmt::format("{} does not take the option --{}", command->name, option->name));

@@ -20,11 +20,7 @@ DaemonConfig default_daemon_config(std::string config_id) {
 }
 
 base::Expected<DaemonConfig, std::string> config_by_command_line(pid_t process) {
-  auto words = command_line_of(process);
-  std::vector<char *> argv;
-  argv.reserve(words.size());
-  for (auto &word : words) argv.push_back(word.data());
-  const auto options = argv.empty() ? daemon::Options{} : daemon::parse_options(argv).options;
+  const auto options = options_of_daemon(command_line_of(process));
   if (!options.config_file_given) return default_daemon_config(options.config_id);
   if (std::filesystem::path{options.config_file}.is_absolute())
     return DaemonConfig{options.config_file, options.config_id};
@@ -34,6 +30,13 @@ base::Expected<DaemonConfig, std::string> config_by_command_line(pid_t process) 
 }
 
 }  // namespace
+
+daemon::Options options_of_daemon(std::vector<std::string> words) {
+  std::vector<char *> argv;
+  argv.reserve(words.size());
+  for (auto &word : words) argv.push_back(word.data());
+  return argv.empty() ? daemon::Options{} : daemon::parse_options(argv).options;
+}
 
 base::Expected<DaemonConfig, std::string> config_of_daemon(const daemon::DaemonReport &report, pid_t process) {
   if (report.config_file) return DaemonConfig{*report.config_file, report.config_id.value_or("")};

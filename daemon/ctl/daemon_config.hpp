@@ -4,9 +4,11 @@
 #include <sys/types.h>
 
 #include <string>
+#include <vector>
 
 #include "base/expected.hpp"
 #include "daemon/api/page.hpp"
+#include "daemon/options/options.hpp"
 
 namespace sempervivum::ctl {
 
@@ -17,6 +19,9 @@ struct DaemonConfig {
   /// Says why `file` may not be the one that the user means, or is empty.
   std::string warning{};
 };
+
+/// Reads the command line of a daemon, which begins with its program. An empty one gives the defaults.
+daemon::Options options_of_daemon(std::vector<std::string> words);
 
 /// Returns the file that a daemon reports, or else the one that the command line of `process` names. Without either it
 /// is the default file. The error is a message for the user.

@@ -126,6 +126,7 @@ base::Expected<DoctorReport, std::string> examine_node(const Invocation &invocat
 }  // namespace
 
 int doctor(const Invocation &invocation) {
+  if (!invocation.hosts.empty()) return doctor_of_hosts(invocation);
   const auto report = examine_node(invocation);
   if (!report) return fail_with(exit_no_answer, report.error());
   print(invocation.format == Format::text ? to_text(*report) : record::to_json(*report));

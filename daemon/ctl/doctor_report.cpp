@@ -144,9 +144,11 @@ bool DoctorReport::has_error() const {
 DoctorReport doctor_report(const Evidence &evidence) {
   DoctorReport report{
       .routers = heard_routers(evidence), .seconds = base::in_seconds(evidence.seen.duration), .file = evidence.file};
+  auto &adverts = report.instances.emplace();
   std::vector<vrrp::Diagnosis> diagnoses;
   for (const auto &instance : evidence.instances) {
     const auto &diagnosis = diagnoses.emplace_back(vrrp::diagnose(instance, evidence.seen));
+    adverts.push_back(advert_report(instance, diagnosis.examined, evidence));
     add_notes(instance.plan, diagnosis, report);
     ++(diagnosis.examined ? report.examined_instances : report.skipped_instances);
     report.is_master = report.is_master || vrrp::sent_adverts(instance, evidence.seen) > 0;
@@ -160,21 +162,24 @@ DoctorReport doctor_report(const Evidence &evidence) {
     report.not_examined.push_back(
         fmt::format("the adverts and VIPs of {} instance{}; see the notes", count, count == 1 ? "" : "s"));
   describe_service(evidence, report);
-  report.not_examined.emplace_back("the other nodes and their files: run keepalivedctl doctor there");
-  report.not_examined.emplace_back("what the network drops, for example by a cloud's source address check");
+  report.not_examined.emplace_back(other_nodes_limit);
+  report.not_examined.emplace_back(network_limit);
   return report;
+}
+
+std::string to_text(const Cause &cause, const std::string &prefix) {
+  const auto first = fmt::format("{}: {} [{}]", record::to_text(cause.level), cause.text, cause.name);
+  auto text = base::for_terminal(prefixed(prefix, prefixed(cause.instance, first))) + "\n";
+  std::istringstream lines{cause.help};
+  for (std::string line; std::getline(lines, line);) text += base::for_terminal("  help: " + line) + "\n";
+  return text;
 }
 
 std::string to_text(const DoctorReport &report) {
   auto text = heading(report);
   const auto add_line = [&text](const std::string &line) { text += base::for_terminal(line) + "\n"; };
-  for (const auto &cause : report.findings) {
-    add_line(
-        prefixed(cause.instance, fmt::format("{}: {} [{}]", record::to_text(cause.level), cause.text, cause.name)));
-    std::istringstream lines{cause.help};
-    for (std::string line; std::getline(lines, line);) add_line("  help: " + line);
-  }
-  for (const auto &[instance, note] : report.notes) add_line(prefixed(instance, "note: " + note));
+  for (const auto &cause : report.findings) text += to_text(cause);
+  for (const auto &note : report.notes) add_line(prefixed(note.instance, "note: " + note.text));
   if (!report.findings.empty() || !report.notes.empty()) text += "\n";
   const bool is_well = report.findings.empty() && report.skipped_instances == 0 && report.examined_instances > 0;
   add_line(is_well ? fmt::format("nothing wrong was seen in {:.1f} s in:", report.seconds) : "examined:");

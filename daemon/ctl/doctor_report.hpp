@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/describe.hpp"
+#include "daemon/ctl/doctor_adverts.hpp"
 #include "daemon/ctl/doctor_causes.hpp"
 
 namespace sempervivum::ctl {
@@ -29,8 +30,12 @@ BOOST_DESCRIBE_STRUCT(DoctorRouter, (), (interface, vrid, from, priority, versio
 struct DoctorNote {
   std::string instance;
   std::string text;
+  /// A name that scripts can rely on. Only some notes have one.
+  record::Omittable<std::string> name{};
+  /// It may explain an outage, so the report does not say that nothing is wrong.
+  bool may_explain = false;
 };
-BOOST_DESCRIBE_STRUCT(DoctorNote, (), (instance, text))
+BOOST_DESCRIBE_STRUCT(DoctorNote, (), (instance, text, name, may_explain))
 
 struct DoctorReport {
   std::vector<DoctorRouter> routers{};
@@ -41,6 +46,8 @@ struct DoctorReport {
   std::string file{};
   std::vector<std::string> examined{};
   std::vector<std::string> not_examined{};
+  /// Earlier releases do not write it.
+  std::optional<std::vector<AdvertReport>> instances{};
   /// This host has sent adverts.
   bool is_master = false;
   /// The number of instances whose adverts were examined, and of those that were not.
@@ -49,9 +56,16 @@ struct DoctorReport {
 
   bool has_error() const;
 };
-BOOST_DESCRIBE_STRUCT(DoctorReport, (), (routers, findings, notes, seconds, file, examined, not_examined))
+BOOST_DESCRIBE_STRUCT(DoctorReport, (), (routers, findings, notes, seconds, file, examined, not_examined, instances))
+
+/// The entries of DoctorReport::not_examined that do not hold when several nodes are examined.
+inline constexpr const char *other_nodes_limit =
+    "the other nodes and their files: run keepalivedctl -H HOST,... doctor";
+inline constexpr const char *network_limit = "what the network drops, for example by a cloud's source address check";
 
 DoctorReport doctor_report(const Evidence &evidence);
 std::string to_text(const DoctorReport &report);
+/// Returns the lines of a finding and of its help. `prefix` precedes the first.
+std::string to_text(const Cause &cause, const std::string &prefix = {});
 
 }  // namespace sempervivum::ctl

@@ -119,6 +119,7 @@ int follow(const std::string &path, Printer &printer) {
 }  // namespace
 
 int events(const Invocation &invocation) {
+  if (!invocation.hosts.empty()) return events_of_hosts(invocation);
   const auto socket = status_socket(invocation.socket);
   const auto reply = send_request({.socket = socket, .target = "/v1/events"});
   if (reply.kind != Reply::Kind::answered) return fail_with(exit_no_answer, why_no_reply(reply, socket));

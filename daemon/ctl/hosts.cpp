@@ -1,4 +1,4 @@
-// keepalivedctl -H: queries several nodes and shows them together.
+// keepalivedctl -H show and -H health: queries several nodes and shows them together.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -7,15 +7,10 @@
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/cluster.hpp"
-#include "daemon/ctl/remote.hpp"
+#include "daemon/ctl/node_survey.hpp"
 
 namespace sempervivum::ctl {
 namespace {
-
-constexpr std::chrono::seconds ssh_timeout{5};
-/// A shell's exit status for "command not found".
-constexpr int no_such_program = 127;
-constexpr const char *no_keepalivedctl = "it has no keepalivedctl";
 
 /// Signals keepalived to write its JSON dump, and prints the file once it stops growing. The signal requires root.
 constexpr const char *dump_script = R"sh(pid=$(cat /run/keepalived.pid) || exit
@@ -32,57 +27,23 @@ done
 echo "keepalived has written no $file" >&2
 exit 1)sh";
 
-std::string last_line(std::string text) {
-  while (text.ends_with('\n') || text.ends_with('\r')) text.pop_back();
-  return text.substr(text.rfind('\n') + 1);
-}
-
-std::string failure_reason(const RemoteRun &run) {
-  if (run.status == -1) return fmt::format("timeout after {} s", ssh_timeout.count());
-  // keepalivedctl gives its reason in the first line; ssh gives it in the last.
-  const auto message = run.error.empty() ? run.output.substr(0, run.output.find('\n')) : last_line(run.error);
-  return message.empty() ? fmt::format("exit status {}", run.status) : message;
-}
-
-/// `read` parses the remote output into a status page.
-template <class Read>
-NodeAnswer answer_of(const RemoteRun &run, Read read) {
-  NodeAnswer answer{run.host};
-  if (run.status == 0) answer.page = read(run.output);
-  if (!answer.page) answer.why = run.status == 0 ? "its output is not a status page" : failure_reason(run);
-  return answer;
-}
-
-std::string status_command(const Invocation &invocation) {
-  if (invocation.socket.empty()) return "keepalivedctl show --json";
-  return fmt::format("keepalivedctl -s {} show --json", shell_quoted(invocation.socket));
-}
-
-/// The remote user must be root, or allowed to use sudo without a password.
-std::string dump_command() {
-  const auto script = shell_quoted(dump_script);
-  return fmt::format("if [ \"$(id -u)\" = 0 ]; then sh -c {0}; else sudo -n sh -c {0}; fi", script);
-}
-
-/// Whether the host was reached but has no keepalivedctl, or a daemon that keepalivedctl cannot query.
-bool may_be_keepalived(const RemoteRun &run) { return run.status == exit_no_answer || run.status == no_such_program; }
-
 std::vector<NodeAnswer> ask_hosts(const Invocation &invocation) {
-  std::vector<NodeAnswer> answers;
-  std::vector<std::string> others;
-  for (const auto &run : run_on(invocation.hosts, status_command(invocation), ssh_timeout)) {
-    answers.push_back(answer_of(run, record::from_json<daemon::StatusPage>));
-    if (run.status == no_such_program) answers.back().why = no_keepalivedctl;
+  auto nodes = survey(invocation);
+  const auto dumps = run_on_some(nodes, ssh_timeout, [&](const SurveyedNode &node) {
     // The dump comes from the system's daemon, so it is no fallback for a daemon that -s selects.
-    if (invocation.socket.empty() && may_be_keepalived(run)) others.push_back(run.host);
-  }
-  for (const auto &run : run_on(others, dump_command(), ssh_timeout)) {
-    auto answer = answer_of(run, page_from_dump);
-    auto &entry = *std::ranges::find(answers, run.host, &NodeAnswer::host);
+    const bool may_be_keepalived = node.is_reached && !node.page && invocation.socket.empty();
+    return may_be_keepalived ? as_root("sh -c " + shell_quoted(dump_script)) : "";
+  });
+  std::vector<NodeAnswer> answers;
+  for (std::size_t at = 0; at < nodes.size(); ++at) {
+    auto &answer = answers.emplace_back(NodeAnswer{nodes[at].host.name, std::move(nodes[at].page), nodes[at].why});
+    const auto &dump = dumps[at];
+    if (!dump) continue;
+    if (dump->status == 0) answer.page = page_from_dump(dump->output);
     if (answer.page)
-      entry = std::move(answer);
-    else if (entry.why == no_keepalivedctl)
-      entry.why += ", and " + answer.why;
+      answer.why.clear();
+    else if (!nodes[at].has_keepalivedctl)
+      answer.why += ", and " + (dump->status == 0 ? "its output is not a status page" : dump->failure_reason());
   }
   return answers;
 }

@@ -1,6 +1,7 @@
 #include "daemon/ctl/remote.hpp"
 
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <signal.h>
 #include <spawn.h>
 #include <sys/wait.h>
@@ -11,6 +12,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/read.hpp>
+#include <filesystem>
 #include <memory>
 #include <system_error>
 
@@ -37,17 +39,28 @@ Pipe make_pipe() {
   return {base::UniqueFd{ends[0]}, base::UniqueFd{ends[1]}};
 }
 
-/// Runs one ssh process and collects its output.
+std::vector<std::string> words_of(const RemoteCommand &command) {
+  if (command.host.is_local) return {"/bin/sh", "-c", command.line};
+  return {"ssh", "-o", "BatchMode=yes", "-T", "--", command.host.name, command.line};
+}
+
+std::string last_line(std::string text) {
+  while (text.ends_with('\n') || text.ends_with('\r')) text.pop_back();
+  return text.substr(text.rfind('\n') + 1);
+}
+
+/// Runs one ssh process, or a shell for this host, and collects its output.
 class SshCall {
  public:
-  SshCall(boost::asio::io_context &io, RemoteRun &run, const std::string &command)
+  SshCall(boost::asio::io_context &io, RemoteRun &run, const RemoteCommand &command)
       : run_{run}, output_{io}, error_{io}, output_buffer_{run.output, max_remote_output}, error_buffer_{run.error} {
     auto output = make_pipe();
     auto error = make_pipe();
-    const auto failed = start(command, output.writer.number(), error.writer.number());
+    auto words = words_of(command);
+    const auto failed = start(words, output.writer.number(), error.writer.number());
     if (failed != 0) {
       run.status = unreachable;
-      run.error = "cannot run ssh: " + base::errno_text(failed);
+      run.error = fmt::format("cannot run {}: {}", words.front(), base::errno_text(failed));
       return;
     }
     listen(output_, output_buffer_, std::move(output.reader));
@@ -68,16 +81,15 @@ class SshCall {
  private:
   using Buffer = boost::asio::dynamic_string_buffer<char, std::char_traits<char>, std::allocator<char>>;
 
-  int start(const std::string &command, int output, int error) {
+  int start(std::vector<std::string> &words, int output, int error) {
     posix_spawn_file_actions_t files{};
     posix_spawn_file_actions_init(&files);
     posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
     posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO);
     posix_spawn_file_actions_adddup2(&files, error, STDERR_FILENO);
-    std::array<std::string, 7> words{"ssh", "-o", "BatchMode=yes", "-T", "--", run_.host, command};
-    std::array<char *, words.size() + 1> argv{};
+    std::vector<char *> argv(words.size() + 1);
     for (std::size_t at = 0; at < words.size(); ++at) argv[at] = words[at].data();
-    const int failed = posix_spawnp(&process_, "ssh", &files, nullptr, argv.data(), environ);
+    const int failed = posix_spawnp(&process_, argv.front(), &files, nullptr, argv.data(), environ);
     posix_spawn_file_actions_destroy(&files);
     if (failed != 0) process_ = 0;
     return failed;
@@ -86,7 +98,12 @@ class SshCall {
   void listen(stream_descriptor &stream, Buffer &buffer, base::UniqueFd reader) {
     stream.assign(reader.release());
     ++open_;
-    boost::asio::async_read(stream, buffer, [this](const boost::system::error_code &, std::size_t) { --open_; });
+    const auto until_the_end = [this](const boost::system::error_code &error, std::size_t read) {
+      if (run_.answered_at == 0 && !run_.output.empty()) run_.answered_at = base::seconds_since_1970();
+      return boost::asio::transfer_all()(error, read);
+    };
+    boost::asio::async_read(stream, buffer, until_the_end,
+                            [this](const boost::system::error_code &, std::size_t) { --open_; });
   }
 
   RemoteRun &run_;
@@ -101,13 +118,26 @@ class SshCall {
 
 }  // namespace
 
-std::vector<RemoteRun> run_on(const std::vector<std::string> &hosts, const std::string &command, base::Duration limit) {
-  std::vector<RemoteRun> runs;
-  for (const auto &host : hosts) runs.push_back({host});
+std::string Host::keepalivedctl() const {
+  std::error_code error;
+  const auto program = std::filesystem::read_symlink("/proc/self/exe", error);
+  return is_local && !error ? shell_quoted(program) : "keepalivedctl";
+}
+
+std::string RemoteRun::failure_reason() const {
+  if (status == -1) return fmt::format("timeout after {:g} s", base::in_seconds(limit));
+  // keepalivedctl gives its reason in the first line of its output; ssh gives it in the last.
+  const auto message = error.empty() ? output.substr(0, output.find('\n')) : last_line(error);
+  return message.empty() ? fmt::format("exit status {}", status) : message;
+}
+
+std::vector<RemoteRun> run_on(const std::vector<RemoteCommand> &commands, base::Duration limit) {
+  std::vector<RemoteRun> runs(commands.size(), RemoteRun{.limit = limit});
   boost::asio::io_context io{1};
   std::vector<std::unique_ptr<SshCall>> calls;
   calls.reserve(runs.size());
-  for (auto &run : runs) calls.push_back(std::make_unique<SshCall>(io, run, command));
+  for (std::size_t at = 0; at < runs.size(); ++at)
+    calls.push_back(std::make_unique<SshCall>(io, runs[at], commands[at]));
   io.run_for(limit);
   calls.clear();
   return runs;
@@ -117,6 +147,10 @@ std::string shell_quoted(const std::string &word) {
   std::string text{"'"};
   for (const char one : word) text += one == '\'' ? std::string{"'\\''"} : std::string{one};
   return text + "'";
+}
+
+std::string as_root(const std::string &command) {
+  return fmt::format("if [ \"$(id -u)\" = 0 ]; then {0}; else sudo -n {0}; fi", command);
 }
 
 }  // namespace sempervivum::ctl

@@ -8,20 +8,45 @@
 
 namespace sempervivum::ctl {
 
+struct Host {
+  /// The name as given to --hosts.
+  std::string name;
+  /// It is this host, whose commands run without ssh.
+  bool is_local = false;
+
+  /// Returns the shell word that runs keepalivedctl there. On this host it is the running program.
+  std::string keepalivedctl() const;
+};
+
+struct RemoteCommand {
+  Host host;
+  /// A command line for a POSIX shell.
+  std::string line;
+};
+
 struct RemoteRun {
-  std::string host;
   /// The command's exit status; 255 if ssh could not reach the host, -1 after a timeout.
   int status = -1;
   std::string output = {};
   /// The text of standard error.
   std::string error = {};
+  /// The time limit that it had.
+  base::Duration limit{};
+  /// When the first output arrived, in seconds since 1970 by this host's clock.
+  double answered_at = 0;
+
+  /// Returns why the command has failed, in one line.
+  std::string failure_reason() const;
 };
 
-/// Runs `command` in a shell on all hosts in parallel. An ssh that has not finished after `limit` is killed. It never
-/// prompts for a password.
-std::vector<RemoteRun> run_on(const std::vector<std::string> &hosts, const std::string &command, base::Duration limit);
+/// Runs all commands in parallel, and returns their results in the same order. One that has not finished after `limit`
+/// is killed. ssh never prompts for a password.
+std::vector<RemoteRun> run_on(const std::vector<RemoteCommand> &commands, base::Duration limit);
 
 /// Quotes a word for a POSIX shell.
 std::string shell_quoted(const std::string &word);
+
+/// Returns a command line that runs a simple command as root. Any other user must be allowed sudo without a password.
+std::string as_root(const std::string &command);
 
 }  // namespace sempervivum::ctl

@@ -20,17 +20,6 @@ void set_check(IncludeChecks &checks, std::string_view name, bool value) {
   if (name == "brace_match") checks.brace_match = value;
 }
 
-/// Expands the first brace expression of the pattern.
-std::vector<std::string> brace_alternatives(const std::string &pattern) {
-  const auto choice = grammar::parse_first_choice(pattern);
-  if (!choice) return {pattern};
-  std::vector<std::string> all;
-  all.reserve(choice->alternatives.size());
-  for (const auto alternative : choice->alternatives)
-    all.push_back(fmt::format("{}{}{}", choice->before, alternative, choice->after));
-  return all;
-}
-
 /// Returns a message if the pattern exceeds one of the limits that bound the time of a glob.
 std::optional<std::string> exceeded_limit(const grammar::PatternSize &size) {
   if (size.wildcard_levels.value > max_wildcard_levels)
@@ -43,6 +32,16 @@ std::optional<std::string> exceeded_limit(const grammar::PatternSize &size) {
 }
 
 }  // namespace
+
+std::vector<std::string> brace_alternatives(const std::string &pattern) {
+  const auto choice = grammar::parse_first_choice(pattern);
+  if (!choice) return {pattern};
+  std::vector<std::string> all;
+  all.reserve(choice->alternatives.size());
+  for (const auto alternative : choice->alternatives)
+    all.push_back(fmt::format("{}{}{}", choice->before, alternative, choice->after));
+  return all;
+}
 
 IncludeChecks apply_include_check(const grammar::IncludeCheckList &list, IncludeChecks before) {
   if (list.changes.empty()) return IncludeChecks::all();

@@ -18,6 +18,9 @@ inline constexpr std::size_t max_wildcard_levels = 5;
 
 using grammar::IncludeChecks;
 
+/// Expands the first brace expression of the pattern. A pattern without one is returned as it is.
+std::vector<std::string> brace_alternatives(const std::string &pattern);
+
 /// Returns the checks in force after an `include_check` statement.
 IncludeChecks apply_include_check(const grammar::IncludeCheckList &list, IncludeChecks before);
 

@@ -103,6 +103,10 @@ std::uint32_t Source::add_file(SourceFile file) {
   return static_cast<std::uint32_t>(files_.size() - 1);
 }
 
+void Source::set_host(std::string_view host) {
+  for (auto &file : files_) file.name = std::string{host} + ":" + file.name;
+}
+
 std::uint32_t Source::add_expansion(Expansion expansion) {
   expansions_.push_back(std::move(expansion));
   return static_cast<std::uint32_t>(expansions_.size() - 1);

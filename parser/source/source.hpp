@@ -114,6 +114,8 @@ class Source {
   /// The total size of the texts passed to keep().
   std::size_t kept_bytes() const { return kept_bytes_; }
   std::uint32_t add_file(SourceFile file);
+  /// Renames each file to "HOST:NAME", for a configuration that was read from another host.
+  void set_host(std::string_view host);
   std::uint32_t add_expansion(Expansion expansion);
   /// Reserves memory for about `count` more lines.
   void reserve_lines(std::size_t count);

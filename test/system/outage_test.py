@@ -7,6 +7,7 @@ import subprocess
 import pytest
 from outages import CTL, SECOND_VIP, VERSION_2, VIP, OUTAGES, Pair, password
 
+from lab import ssh_site
 from lab.daemon import CONFIG
 
 # These findings name a symptom whose cause is elsewhere.
@@ -55,6 +56,37 @@ def test_health_and_doctor_explain_the_outage(pair, name):
         assert (status == 1) == any(one["level"] == "error" for one in report["findings"])
         assert all("cannot be seen from this host" in one["help"] for one in report["findings"] if one["name"] in UNSEEN)
     assert pair.is_split() if outage.splits else not pair.answers()
+
+
+@pytest.mark.skipif(bool(ssh_site.obstacle()), reason=str(ssh_site.obstacle()))
+@pytest.mark.parametrize("name", OUTAGES)
+def test_doctor_on_both_nodes_names_the_cause_between_them_and_no_other(pair, name):
+    """The operator types on node `b`, which has no sshd."""
+    outage, watch = OUTAGES[name], pair.lab.watch
+    site = ssh_site.SshSite(pair.b, [pair.a])
+    outage.arrange(pair)
+    watch.poll(pair.is_split if outage.splits else lambda: not pair.answers(), 15, "the harm")
+    if outage.is_known:
+        watch.poll(lambda: any(ctl(node, "health")[0] != 0 for node in pair.nodes), 15, "health is not OK on a node")
+    for node in pair.nodes:
+        if not node.daemons or node.daemon.exit_code is not None:
+            node.namespace.write("/etc/keepalived/keepalived.conf", pair.files[node])
+    status, text, errors = site.ctl("a,b", "doctor", "--json")
+    report = json.loads(text)
+    shown = json.dumps(report, indent=1)
+    assert not errors and all(node["report"] for node in report["nodes"]), shown
+
+    def names(node):
+        return sorted(one["finding"]["name"] for one in report["findings"] if one["node"] == node)
+    assert names("") == sorted(outage.between), shown
+    for node, own in (("a", outage.on_a), ("b", outage.on_b)):
+        assert [one for one in names(node) if one not in UNSEEN] == sorted(one for one in own if one not in UNSEEN), shown
+    assert "cannot be seen from this host: run" not in json.dumps(report["findings"]), shown
+    assert status == any(one["finding"]["level"] == "error" for one in report["findings"])
+
+
+def test_at_least_six_causes_lie_between_the_nodes():
+    assert len({name for outage in OUTAGES.values() for name in outage.between} - {"no-master"}) >= 6
 
 
 def test_health_is_expected_to_detect_at_least_thirty_of_the_outage_scenarios():

@@ -44,7 +44,7 @@ class Pair:
     def __init__(self, lab, daemon):
         self.lab = lab
         binds = {CTL: ctl_beside(daemon)}
-        self.a, self.b = self.nodes = [lab.node(name, daemon, binds=binds, layers=("/var/lib",)) for name in "ab"]
+        self.a, self.b = self.nodes = [lab.node(name, daemon, binds=binds, layers=("/var/lib", "/etc")) for name in "ab"]
         self.client = lab.node("client")
         self.files = {self.a: FILE.replace("PRIORITY", "150"), self.b: FILE.replace("PRIORITY", "100")}
         self.address = VIP
@@ -121,34 +121,38 @@ class Outage:
     splits: bool
     # False if nothing that the daemons know shows the outage, so that `health` stays OK.
     is_known: bool
+    # The names of the findings of `-H doctor` that lie between the nodes.
+    between: list[str]
 
 
 OUTAGES = {}
 
 
-def outage(a="", b="", expected_text="", splits=False, is_known=True):
+def outage(a="", b="", expected_text="", splits=False, is_known=True, between=""):
     def register(arrange):
-        OUTAGES[arrange.__name__] = Outage(arrange, a.split(), b.split(), expected_text, splits, is_known)
+        OUTAGES[arrange.__name__] = Outage(arrange, a.split(), b.split(), expected_text, splits, is_known, between.split())
     return register
 
 
 # The configuration.
 
-@outage(a="unknown-keyword no-vip", b="vips-differ", expected_text="did you mean `virtual_ipaddress`")
+@outage(a="unknown-keyword no-vip", b="vips-differ", expected_text="did you mean `virtual_ipaddress`",
+        between="not-configured")
 def misspelt_address_block(pair):
     pair.edit(None, *VERSION_2)
     pair.edit(pair.a, "virtual_ipaddress", "virtual_ipadress")
     pair.start()
 
 
-@outage(a="no-virtual-address no-vip", b="vips-differ", expected_text="there is no virtual address")
+@outage(a="no-virtual-address no-vip", b="vips-differ", expected_text="there is no virtual address",
+        between="not-configured")
 def empty_address_block(pair):
     pair.edit(None, *VERSION_2)
     pair.edit(pair.a, f"{VIP}/24", "")
     pair.start()
 
 
-@outage(a="bad-address", b="vips-differ", expected_text=f"does not advertise {SECOND_VIP}")
+@outage(a="bad-address", b="vips-differ", expected_text=f"does not advertise {SECOND_VIP}", between="not-configured")
 def mistyped_second_vip(pair):
     pair.edit(pair.a, f"{VIP}/24", f"{VIP}/24\n10.9.0.1O1/24")
     pair.edit(pair.b, f"{VIP}/24", f"{VIP}/24\n{SECOND_VIP}/24")
@@ -156,14 +160,15 @@ def mistyped_second_vip(pair):
     pair.start()
 
 
-@outage(b="vips-differ", expected_text=f"does not advertise {SECOND_VIP}")
+@outage(b="vips-differ", expected_text=f"does not advertise {SECOND_VIP}", between="not-configured")
 def vip_added_on_one_node(pair):
     pair.edit(pair.b, f"{VIP}/24", f"{VIP}/24\n{SECOND_VIP}/24")
     pair.address = SECOND_VIP
     pair.start()
 
 
-@outage(b="vrid-in-use", expected_text="uses VRID 51 on eth0 for 10.9.0.200")
+@outage(b="vrid-in-use", expected_text="uses VRID 51 on eth0 for 10.9.0.200",
+        between="not-configured not-configured")
 def only_vip_changed_on_the_master(pair):
     pair.start()
     pair.b.daemon.wait_logged("follows")
@@ -226,14 +231,16 @@ def different_multicast_groups(pair):
     pair.start("MASTER", "MASTER")
 
 
-@outage(a="peer-not-listed", b="address-in-use", expected_text="write 10.9.0.2 into unicast_peer", splits=True)
+@outage(a="peer-not-listed", b="address-in-use", expected_text="write 10.9.0.2 into unicast_peer", splits=True,
+        between="wrong-unicast-peer")
 def mistyped_unicast_peer(pair):
     pair.unicast(pair.a, 1, 22)
     pair.unicast(pair.b, 2, 1)
     pair.start("MASTER", "MASTER")
 
 
-@outage(a="fault no-master", b="foreign-source fault no-master", expected_text="source address 10.9.0.1 is not on this host")
+@outage(a="fault no-master", b="foreign-source fault no-master", expected_text="source address 10.9.0.1 is not on this host",
+        between="no-master")
 def copied_unicast_source(pair):
     pair.unicast(pair.a, 1, 2)
     pair.unicast(pair.b, 1, 2)
@@ -249,7 +256,7 @@ def copied_multicast_source(pair):
     pair.start("MASTER", "MASTER")
 
 
-@outage(a="fault no-master", b="fault no-master", expected_text="tracked interface down (eth1)")
+@outage(a="fault no-master", b="fault no-master", expected_text="tracked interface down (eth1)", between="no-master")
 def tracked_interface_that_is_down(pair):
     for node in pair.nodes:
         node.run("ip", "link", "add", "eth1", "type", "veth", "peer", "far")
@@ -263,7 +270,8 @@ def interface_of_another_host(pair):
     pair.start("FAULT", "FAULT")
 
 
-@outage(a="other-subnet", b="address-in-use", expected_text="write interface eth0", splits=True)
+@outage(a="other-subnet", b="address-in-use", expected_text="write interface eth0", splits=True,
+        between="wrong-interface wrong-interface")
 def wrong_interface_on_one_node(pair):
     pair.a.run("sh", "-ec", "ip link add eth1 up type veth peer far; ip link set far up; ip address add 192.0.2.1/24 dev eth1")
     pair.edit(pair.a, "eth0", "eth1")
@@ -277,7 +285,7 @@ def misspelt_track_script(pair):
     pair.stop_service(pair.a)
 
 
-@outage(a="weight-ignored check-dropped", expected_text="is ignored altogether")
+@outage(a="weight-ignored check-dropped", expected_text="is ignored altogether", between="not-configured")
 def weight_in_a_sync_group(pair):
     second = config.instance("advert_int 0.3", config.block("virtual_ipaddress", SECOND_VIP), name="VI_2", vrid=52)
     pair.files[pair.a] += second + config.block("vrrp_sync_group G", config.block("group", "VI_1", "VI_2"))
@@ -286,14 +294,14 @@ def weight_in_a_sync_group(pair):
     pair.stop_service(pair.a)
 
 
-@outage(a="check-fails", expected_text="a peer takes over only with a priority above 130")
+@outage(a="check-fails", expected_text="a peer takes over only with a priority above 130", between="vip-stays")
 def weight_that_is_too_small(pair):
     pair.edit(None, "timeout 10", "timeout 10\nweight -20")
     pair.start()
     pair.stop_service(pair.a)
 
 
-@outage(a="check-fails", expected_text="this node has nopreempt")
+@outage(a="check-fails", expected_text="this node has nopreempt", between="vip-stays")
 def weight_with_nopreempt(pair):
     pair.edit(None, "timeout 10", "timeout 10\nweight -60")
     pair.add(None, "nopreempt")
@@ -321,14 +329,14 @@ def new_vip_in_a_refused_reload(pair):
 
 # The scripts.
 
-@outage(a="fault no-master", b="fault no-master", expected_text="exit status 127")
+@outage(a="fault no-master", b="fault no-master", expected_text="exit status 127", between="no-master")
 def check_calls_a_missing_program(pair):
     for node in pair.nodes:
         pair.script(node, "#!/bin/sh\nno-such-program\n")
     pair.start("FAULT", "FAULT")
 
 
-@outage(a="fault no-master", b="fault no-master", expected_text="timed out")
+@outage(a="fault no-master", b="fault no-master", expected_text="timed out", between="no-master")
 def check_hangs(pair):
     pair.edit(None, "timeout 10", "timeout 0.3")
     for node in pair.nodes:
@@ -336,7 +344,7 @@ def check_hangs(pair):
     pair.start("FAULT", "FAULT")
 
 
-@outage(a="fault no-master", b="fault no-master", expected_text="keepalivedctl try web")
+@outage(a="fault no-master", b="fault no-master", expected_text="keepalivedctl try web", between="no-master")
 def check_needs_root(pair):
     pair.edit(None, "script_user root", "script_user nobody")
     for node in pair.nodes:
@@ -344,7 +352,8 @@ def check_needs_root(pair):
     pair.start("FAULT", "FAULT")
 
 
-@outage(a="shell-syntax fault no-master", b="shell-syntax fault no-master", expected_text="shell")
+@outage(a="shell-syntax fault no-master", b="shell-syntax fault no-master", expected_text="shell",
+        between="no-master")
 def check_with_a_pipeline(pair):
     pair.edit(None, CHECK, "/usr/bin/ss -tln | grep -q :80")
     pair.start("FAULT", "FAULT")
@@ -417,17 +426,46 @@ def filter_in_front_of_the_service(pair):
 
 # The network.
 
-@outage(a="address-in-use", b="address-in-use", expected_text="a switch drops multicast", splits=True)
+@outage(a="address-in-use", b="address-in-use", expected_text="a switch drops multicast", splits=True,
+        between="network-drops-adverts network-drops-adverts")
 def switch_drops_multicast(pair):
     switch_drops(pair, "ip protocol 112")
     pair.start("MASTER", "MASTER")
 
 
-@outage(a="address-in-use", b="address-in-use", expected_text="the network drops IP protocol 112", splits=True)
+@outage(a="address-in-use", b="address-in-use", expected_text="the network drops IP protocol 112", splits=True,
+        between="network-drops-adverts network-drops-adverts")
 def security_group_drops_unicast(pair):
     switch_drops(pair, "ip protocol 112")
     pair.unicast(pair.a, 1, 2)
     pair.unicast(pair.b, 2, 1)
+    pair.start("MASTER", "MASTER")
+
+
+@outage(a="not-heard-there", b="address-in-use", expected_text="keeps advertising", splits=True, between="network-drops-adverts")
+def switch_drops_the_adverts_of_one_node(pair):
+    switch_drops(pair, "ip saddr 10.9.0.1 ip protocol 112")
+    pair.start("MASTER", "MASTER")
+
+
+@outage(expected_text="the other nodes", splits=True, is_known=False, between="network-is-split network-is-split")
+def nodes_are_in_different_vlans(pair):
+    pair.lab.network.partition(pair.b)
+    pair.start("MASTER", "MASTER")
+
+
+@outage(expected_text="no advert is sent", splits=True, is_known=False, between="peer-unreachable peer-unreachable")
+def unicast_peers_are_in_different_vlans(pair):
+    pair.lab.network.partition(pair.b)
+    pair.unicast(pair.a, 1, 2)
+    pair.unicast(pair.b, 2, 1)
+    pair.start("MASTER", "MASTER")
+
+
+@outage(a="advert-refused", b="address-in-use", expected_text="multicast group 224.0.0.19", splits=True, between="other-destination")
+def switch_forwards_only_the_groups_that_a_node_has_joined(pair):
+    switch_drops(pair, "ip daddr 224.0.0.18")
+    pair.add(pair.b, "mcast_dst_ip 224.0.0.19")
     pair.start("MASTER", "MASTER")
 
 
@@ -445,7 +483,7 @@ def vip_is_a_static_address_of_the_backup(pair):
     pair.b.run("ip", "address", "add", f"{VIP}/24", "dev", "eth0")
 
 
-@outage(b="vip-unanswered", expected_text="the network drops ARP", is_known=False)
+@outage(b="vip-unanswered", expected_text="the network drops ARP", is_known=False, between="vip-is-filtered")
 def port_security_drops_the_vip(pair):
     switch_drops(pair, f"arp saddr ip {VIP}")
     pair.start()
@@ -453,7 +491,7 @@ def port_security_drops_the_vip(pair):
 
 # The service, the daemon and the operator.
 
-@outage(a="fault no-master", b="fault no-master", expected_text="tracked script failed (web)")
+@outage(a="fault no-master", b="fault no-master", expected_text="tracked script failed (web)", between="no-master")
 def service_is_down_on_both(pair):
     pair.start()
     pair.stop_service(*pair.nodes)
@@ -461,7 +499,8 @@ def service_is_down_on_both(pair):
         node.daemon.wait_state("FAULT")
 
 
-@outage(a="maintenance no-master", b="fault no-master", expected_text="keepalivedctl maintenance off")
+@outage(a="maintenance no-master", b="fault no-master", expected_text="keepalivedctl maintenance off",
+        between="no-master")
 def forgotten_maintenance(pair):
     pair.start()
     pair.a.run(CTL, "maintenance", "on", "--force")
@@ -469,7 +508,8 @@ def forgotten_maintenance(pair):
     pair.b.daemon.wait_state("FAULT")
 
 
-@outage(a="fault no-master", b="not-running no-master", expected_text="keepalived does not run on this host")
+@outage(a="fault no-master", b="not-running no-master", expected_text="keepalived does not run on this host",
+        between="no-master")
 def backup_was_never_started(pair):
     pair.b.namespace.write("/run/lab/keepalived.conf", pair.files[pair.b])
     pair.stop_service(pair.a)

@@ -68,6 +68,10 @@ TEST_CASE("each mistake on the command line is named") {
   CHECK(complaint({"-H", "-oProxyCommand=x"}) == "keepalivedctl: --hosts takes HOST,..., not '-oProxyCommand=x'");
   CHECK(complaint({"-H", "lb1,lb2", "reload"}) ==
         "keepalivedctl: reload does not support --hosts; run: ssh lb1 keepalivedctl reload");
+  CHECK(complaint({"-H", "lb1,lb2", "events", "-f"}) ==
+        "keepalivedctl: events --follow does not support --hosts; run: ssh lb1 keepalivedctl events --follow");
+  CHECK(complaint({"-H", "lb1,lb2", "check", "x.conf"}) ==
+        "keepalivedctl: check x.conf does not support --hosts; run: ssh lb1 keepalivedctl check x.conf");
 }
 
 TEST_CASE("wrong usage of health is UNKNOWN to monitoring, not CRITICAL") {

@@ -8,6 +8,7 @@ unit_tests += {'status': {
     'control_records_test.cpp',
     'daemons_test.cpp',
     'health_test.cpp',
+    'hosts_test.cpp',
     'http_server_test.cpp',
     'metrics_test.cpp',
     'override_files_test.cpp',

@@ -1,0 +1,165 @@
+"""`keepalivedctl -H` with check, events and doctor, over OpenSSH. The operator types on lb1, which has no sshd."""
+
+import csv
+import json
+import re
+
+import pytest
+from doctor_setups import MODES
+
+from lab import config, keepalived, ssh_site
+from lab.daemon import CONFIG, OPTIONS
+from lab.operator_view import ctl_beside
+
+pytestmark = pytest.mark.skipif(bool(ssh_site.obstacle()), reason=str(ssh_site.obstacle()))
+CTL = f"{ssh_site.BIN}/keepalivedctl"
+VIP = "10.9.0.100"
+FILE = """global_defs {
+    vrrp_version 3
+}
+vrrp_instance VI_1 {
+    state BACKUP
+    interface eth0
+    virtual_router_id 51
+    advert_int 0.3
+    @lb1 priority 150
+    @^lb1 priority 100
+    virtual_ipaddress {
+        10.9.0.100/24
+    }
+}
+"""
+
+
+class Cluster(ssh_site.SshSite):
+    def __init__(self, lab, binaries, *kinds):
+        """A node of the kind "keepalived" has no keepalivedctl."""
+        ours = {CTL: ctl_beside(binaries["ours"])}
+        self.nodes = [lab.node(f"lb{number}", binaries[kind], binds=ours if kind == "ours" else {}, layers=("/etc", "/var/lib"))
+                      for number, kind in enumerate(kinds, 1)]
+        super().__init__(self.nodes[0], self.nodes[1:])
+
+    def start(self, *texts):
+        for node, text in zip(self.nodes, texts or [FILE] * len(self.nodes)):
+            node.start(text, OPTIONS).wait_state("MASTER" if node is self.origin else "BACKUP")
+
+    def rewrite_answers(self, node, script):
+        """Passes the output of the node's keepalivedctl through sed."""
+        node.run("sh", "-ec", f"touch {CTL}.real; mount --bind {CTL} {CTL}.real; umount {CTL}")
+        node.namespace.write(CTL, f'#!/bin/sh\n{CTL}.real "$@" | sed -E \'{script}\'\n', 0o755)
+
+
+@pytest.fixture
+def pair(lab, binaries):
+    return Cluster(lab, binaries, "ours", "ours")
+
+
+def test_check_passes_one_file_that_each_node_reads_with_its_own_id(pair):
+    pair.start()
+    status, text, remarks = pair.ctl("lb1,lb2", "check")
+    assert (status, re.findall(r"\[[a-z-]+\]", text), remarks) == (0, ["[nothing-tracked]"], "")
+
+
+def test_check_compares_nested_includes_under_the_names_of_the_hosts(pair):
+    for node, vrid in zip(pair.nodes, (52, 53)):
+        node.namespace.write("/run/lab/conf.d/a b.conf", "include ../more/{x,y}.inc\n")
+        node.namespace.write("/run/lab/more/y.inc", config.instance("advert_int 0.3", config.block("virtual_ipaddress", "10.9.0.101"),
+                                                                    name="VI_2", vrid=vrid))
+    pair.start(*[FILE + "include conf.d/*.conf\n"] * 2)
+    status, text, _ = pair.ctl("lb1,root@lb2", "check")
+    assert status == 1 and re.search(r"^lb2:/run/lab/conf.d/../more/y.inc:\d+:\d+: error: ", text, re.MULTILINE), text
+    assert "virtual_router_id 53, but 52 on lb1" in text, text
+    status, text, _ = pair.ctl("lb1,lb2", "check", "--json")
+    assert status == 1 and "lb1:/run/lab/conf.d/../more/y.inc" in text
+
+
+def test_check_fails_for_a_script_that_only_the_other_host_lacks(pair):
+    pair.start()
+    pair.origin.namespace.write("/run/lab/check", "#!/bin/sh\n", 0o755)
+    text = FILE.replace("vrrp_version 3", "vrrp_version 3\nscript_user root\nenable_script_security")
+    text = config.block("vrrp_script web", "script /run/lab/check") + text.replace("state BACKUP", "track_script {\nweb\n}")
+    for node in pair.nodes:
+        node.namespace.write(CONFIG, text)
+    status, _, remarks = pair.ctl("lb1,lb2", "check")
+    assert status == 1 and "check on lb2 says" in remarks and "/run/lab/check" in remarks and "on lb1" not in remarks, remarks
+
+
+def test_check_reads_the_default_file_of_a_node_whose_daemon_is_stopped(pair):
+    pair.start(FILE)
+    pair.nodes[1].namespace.write("/etc/keepalived/keepalived.conf", FILE.replace("id 51", "id 52"))
+    status, text, remarks = pair.ctl("lb1,lb2", "check")
+    assert status == 1 and "lb2:/etc/keepalived/keepalived.conf" in text and "keepalived is not running" in remarks
+
+
+def test_events_are_merged_by_time(pair):
+    pair.start()
+    pair.origin.run(CTL, "failover")
+    status, text, remarks = pair.ctl("lb1,lb2", "events")
+    assert (status, remarks) == (0, "")
+    moves = re.findall(r"^[\d:.]+  (lb\d)  VI_1 +(BACKUP -> MASTER|MASTER -> BACKUP)", text, re.MULTILINE)
+    assert moves == [("lb1", "BACKUP -> MASTER"), ("lb2", "BACKUP -> MASTER"), ("lb1", "MASTER -> BACKUP")], text
+    events = [json.loads(line) for line in pair.ctl("lb1,lb2", "events", "--json")[1].splitlines()]
+    assert {event["node"] for event in events} == {"lb1", "lb2"} and list(events[0])[:2] == ["id", "at"]
+    rows = list(csv.reader(pair.ctl("lb1,lb2", "events", "--csv", "-n", "2")[1].splitlines()))
+    assert [(row[5], row[6]) for row in rows] == [(event["text"], event["node"]) for event in events[-2:]]
+
+
+def test_events_warn_of_clocks_that_differ(pair):
+    pair.start()
+    pair.rewrite_answers(pair.nodes[1], r's/"time":[0-9.]+/"time":1000/')
+    status, text, remarks = pair.ctl("lb1,lb2", "events")
+    assert status == 0 and "lb2" in text and re.fullmatch(r"warning: the clock of lb1 is \w+ ahead of that of lb2, .*\n", remarks)
+
+
+@pytest.mark.parametrize("command", ["check", "events", "doctor"])
+def test_nodes_that_are_away_or_run_another_program_are_named_and_the_others_shown(lab, binaries, command):
+    cluster = Cluster(lab, binaries, "ours", "ours", "keepalived")
+    cluster.start(FILE, FILE, FILE.replace("priority 100", "priority 50\nnopremept"))
+    cluster.rewrite_answers(cluster.nodes[1], r's/"daemon":\{"version":"[^"]*"/"daemon":{"version":"0.0.9"/')
+    status, text, remarks = cluster.ctl("lb1,lb2,lb3,away", command)
+    both = text + remarks
+    assert "lb2 runs an older release (0.0.9)" in both and "lb3 runs keepalived" in both, both
+    assert "away cannot be reached: ssh: connect to host" in both and "nothing wrong" not in both, both
+    shown = {"check": f"lb3:{CONFIG}", "events": "lb1  VI_1", "doctor": "lb1: the daemon's health"}[command]
+    assert status == (1 if command == "check" else 3) and all(word in text for word in shown.split(": ")), both
+
+
+@pytest.mark.parametrize("mode", MODES)
+def test_doctor_finds_nothing_between_three_healthy_nodes(lab, binaries, mode):
+    protocol, lines = MODES[mode]
+    count = 2 if protocol.unicast else 3
+    cluster = Cluster(lab, binaries, *["ours"] * count)
+    cluster.start(*(config.pair(protocol, node.number, 200 - 50 * node.number, *lines) for node in cluster.nodes))
+    for node in cluster.nodes[1:]:
+        node.daemon.wait_logged("follows")
+    hosts = ",".join(node.name for node in cluster.nodes)
+    status, text, _ = cluster.ctl(hosts, "doctor", "--json")
+    assert (status, json.loads(text)["findings"]) == (0, []), text
+    assert cluster.ctl(hosts, "health")[0] == 0
+
+
+def test_doctor_joins_a_node_that_runs_keepalived_and_has_keepalivedctl(lab, binaries):
+    cluster = Cluster(lab, binaries, "ours", "ours")
+    other = cluster.nodes[1]
+    cluster.start(FILE)
+    lab.network.namespace.run("nft", "add table bridge site; add chain bridge site c { type filter hook forward priority 0; }; "
+                                     "add rule bridge site c ip protocol 112 drop")
+    other.start(FILE, OPTIONS, binary=keepalived.IN_NODE).wait_state("MASTER")
+    status, text, _ = cluster.ctl("lb1,lb2", "doctor")
+    assert status == 1 and "lb2 runs keepalived\n" in text, text
+    assert "VI_1: error: lb1 sends adverts, and none reaches lb2's eth0: the network between them drops them" in text
+    assert "address-in-use" not in text and "run keepalivedctl doctor" not in text
+
+
+def test_doctor_says_that_a_third_host_with_the_vip_is_none_of_the_nodes(lab, pair):
+    pair.start()
+    lab.node("printer").run("ip", "address", "add", f"{VIP}/24", "dev", "eth0")
+    status, text, _ = pair.ctl("lb1,lb2", "doctor")
+    assert status == 1 and re.search(r"lb1: VI_1: error: .*\[address-in-use\]\n  help: it is none of these nodes", text), text
+
+
+@pytest.mark.parametrize("name", ["lb1", "root@lb1", "localhost", "10.9.0.1"])
+def test_this_host_needs_no_ssh(pair, name):
+    pair.start()
+    status, text, _ = pair.ctl(f"{name},lb2", "health")
+    assert (status, text) == (0, "OK, 1 address has one master\n")
