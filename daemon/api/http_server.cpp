@@ -72,7 +72,7 @@ bool is_protocol_error(const boost::system::error_code &error) {
 }  // namespace
 
 HttpAnswer method_not_allowed(const std::string &allowed) {
-  return {.status = 405, .body = "the method must be " + allowed + "\n", .allow = allowed};
+  return {.status = 405, .body = "the method must be " + allowed + "\n", .headers = {{"Allow", allowed}}};
 }
 
 class HttpServer::Session : public std::enable_shared_from_this<Session> {
@@ -131,7 +131,7 @@ class HttpServer::Session : public std::enable_shared_from_this<Session> {
     response_.set(http::field::content_type, answer.type);
     response_.set(http::field::cache_control, "no-store");
     response_.body() = std::move(answer.body);
-    if (!answer.allow.empty()) response_.set(http::field::allow, answer.allow);
+    for (const auto &[name, value] : answer.headers) response_.set(name, value);
     if (!answer.stream) response_.prepare_payload();
     if (is_head()) {
       response_.body().clear();

@@ -50,8 +50,8 @@ struct HttpAnswer {
   std::string type = "text/plain; charset=utf-8";
   /// If set, the answer is a stream: this callback receives the non-blocking connection after the body is sent.
   std::function<void(base::UniqueFd connection)> stream{};
-  /// The value of the Allow header, if there is one.
-  std::string allow{};
+  /// Further headers, by name.
+  std::map<std::string, std::string> headers{};
 };
 
 HttpAnswer method_not_allowed(const std::string &allowed);

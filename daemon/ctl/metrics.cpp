@@ -7,11 +7,14 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <cstdio>
 
+#include "base/host_name.hpp"
 #include "base/text.hpp"
 #include "daemon/api/http_server.hpp"
 #include "daemon/api/routes.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
+#include "daemon/ctl/event_lines.hpp"
+#include "daemon/ctl/web_page.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -27,7 +30,6 @@ daemon::HttpAnswer answer_without_daemon(bool wants_metrics) {
 }
 
 daemon::HttpAnswer forward_to_daemon(const std::string &socket, const daemon::HttpRequest &request) {
-  if (request.method != "GET") return daemon::method_not_allowed("GET, HEAD");
   const auto *route = daemon::find_route(request.target);
   if (route == nullptr || !route->over_tcp) return {404, "there is no such page\n"};
   const bool wants_metrics = route->path == metrics_path;
@@ -35,6 +37,45 @@ daemon::HttpAnswer forward_to_daemon(const std::string &socket, const daemon::Ht
   if (reply.kind != Reply::Kind::answered) return answer_without_daemon(wants_metrics);
   return {reply.status, std::move(reply.body), wants_metrics ? daemon::metrics_type : "text/plain"};
 }
+
+/// Answers the requests that arrive over TCP.
+class Exporter {
+ public:
+  daemon::HttpAnswer answer(const std::string &socket, const daemon::HttpRequest &request) {
+    if (request.method != "GET") return daemon::method_not_allowed("GET, HEAD");
+    const bool wants_page = request.target == "/" || request.target.starts_with("/?");
+    return wants_page ? web_page(socket) : forward_to_daemon(socket, request);
+  }
+
+ private:
+  /// A parent that hangs sends no events, and the page must still tell of it.
+  static constexpr std::chrono::milliseconds events_timeout{500};
+
+  /// The daemon repeats its status for up to a second, so the page is rendered only when a reply has changed.
+  daemon::HttpAnswer web_page(const std::string &socket) {
+    auto status = send_request({.socket = socket, .target = "/v1/status"});
+    if (status.status != 200) return page_without_daemon(status.kind);
+    auto events = send_request({.socket = socket, .target = "/v1/events", .limit = events_timeout});
+    if (events.status != 200) events.body.clear();
+    if (last_ && last_->status == status.body && last_->events == events.body) return last_->page;
+    const auto page = record::from_json<daemon::StatusPage>(status.body);
+    if (!page) return page_without_daemon(status.kind);
+    auto rendered = web::render_page(*page, parse_events(events.body));
+    last_ = Rendered{std::move(status.body), std::move(events.body), std::move(rendered)};
+    return last_->page;
+  }
+
+  static daemon::HttpAnswer page_without_daemon(Reply::Kind reply) {
+    return web::render_absence(base::short_host_name(), reply, base::seconds_since_1970());
+  }
+
+  struct Rendered {
+    std::string status;
+    std::string events;
+    daemon::HttpAnswer page;
+  };
+  std::optional<Rendered> last_;
+};
 
 /// Parses "9165", ":9165", "10.0.0.1:9165" or "[::1]:9165". Returns nothing for any other form.
 std::optional<tcp::endpoint> endpoint(std::string_view text) {
@@ -70,12 +111,13 @@ int serve(const Invocation &invocation) {
   if (error == boost::asio::error::address_family_not_supported && wanted->address().is_unspecified())
     error = listen_at(acceptor, {tcp::v4(), wanted->port()});
   if (error) return fail_with(exit_no, fmt::format("cannot listen at {}: {}", invocation.listen, error.message()));
+  Exporter exporter;
   const daemon::HttpServer server{io,
                                   base::UniqueFd{acceptor.release()},
                                   {.connections = 128, .time = std::chrono::seconds{5}},
-                                  [&invocation](const daemon::HttpRequest &request, const auto &respond) {
+                                  [&](const daemon::HttpRequest &request, const auto &respond) {
                                     // The daemon may start later, so look for its socket each time.
-                                    respond(forward_to_daemon(status_socket(invocation.socket), request));
+                                    respond(exporter.answer(status_socket(invocation.socket), request));
                                   }};
   io.run();
   return exit_yes;

@@ -22,6 +22,8 @@ unit_tests += {'status': {
     'status_page_test.cpp',
     'stored_test.cpp',
     'tables_test.cpp',
+    'web_history_test.cpp',
+    'web_page_test.cpp',
   ),
   'dependencies': [ctl_dep, daemon_dep, status_data],
 }}
