@@ -336,7 +336,7 @@ def long_steps():
     yield pytest_step("long system tests", "system", "-n", WORKERS[RELEASE], "-m", "long", *system_options(RELEASE))
     for machine in IN_MACHINES:
         yield vm_step(*machine)
-    for bench in ("failover", "pairs", "start", "reload", "config", "growth", "vips", "scale", "checkers", "bfd"):
+    for bench in ("failover", "pairs", "start", "reload", "config", "growth", "vips", "scale", "checkers", "bfd", "page"):
         yield namespace_step(f"bench {bench}", [ROOT / "test/bench" / bench])
 
 
