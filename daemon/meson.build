@@ -12,6 +12,15 @@ subdir('dbus')
 subdir('snmp')
 subdir('api')
 
+# The optional features, for --version and --check.
+built_in = []
+if libsystemd.found()
+  built_in += '-DSEMPERVIVUM_DBUS'
+endif
+if netsnmp.found()
+  built_in += '-DSEMPERVIVUM_SNMP'
+endif
+
 # What keepalivedctl needs too: the daemon's options, network namespaces, and the check of a file.
 shared_host_lib = static_library('shared_host',
   'options/options.cpp',
@@ -24,19 +33,10 @@ shared_host_lib = static_library('shared_host',
   'config/file_check.cpp',
   'config/host_facts.cpp',
   'config/piped_files.cpp',
-  cpp_args: '-DSEMPERVIVUM_VERSION="' + meson.project_version() + '"',
+  cpp_args: ['-DSEMPERVIVUM_VERSION="' + meson.project_version() + '"'] + built_in,
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
   dependencies: [vrrp_core_dep, parser_dep, netlink_dep, base_dep, boost, fmt, install_paths])
-
-# The optional features that --version lists.
-built_in = []
-if libsystemd.found()
-  built_in += '-DSEMPERVIVUM_DBUS'
-endif
-if netsnmp.found()
-  built_in += '-DSEMPERVIVUM_SNMP'
-endif
 
 daemon_lib = static_library('daemon',
   'options/stray_arguments.cpp',
@@ -72,6 +72,7 @@ daemon_lib = static_library('daemon',
   'scripts/unrunnable_scripts.cpp',
   'config/configuration.cpp',
   'config/host_files.cpp',
+  'config/lost_check.cpp',
   'config/resolved_commands.cpp',
   'config/resolved_names.cpp',
   'config/session_report.cpp',

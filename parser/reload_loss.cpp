@@ -210,7 +210,23 @@ std::optional<std::string> find_lost_key(const Loaded &running, const Loaded &fr
   return std::nullopt;
 }
 
+std::size_t files_with_statements(const Source &source) {
+  std::set<std::uint32_t> files;
+  for (const auto &line : source.lines())
+    if (const auto pieces = source.pieces(line); !line.hidden && !pieces.empty())
+      files.insert(pieces.front().position.file);
+  return files.size();
+}
+
+bool is_idle(const Config &config) { return configures_nothing(config) && config.bfd_instances.empty(); }
+
 }  // namespace
+
+bool has_become_empty(const Loaded &running, const Loaded &fresh) {
+  const auto files = files_with_statements(fresh.source);
+  return is_idle(fresh.config) && files < files_with_statements(running.source) &&
+         (files == 0 || !is_idle(running.config));
+}
 
 std::optional<std::string> find_reload_loss(const Loaded &running, const Loaded &fresh) {
   if (auto damage = find_damage(running.diagnostics, fresh.diagnostics)) return damage;

@@ -21,4 +21,7 @@ namespace sempervivum::parser {
 /// 7 of keepalived.conf would remove `priority` of `vrrp_instance VI_1`". Both must be loaded with their key files.
 std::optional<std::string> find_reload_loss(const Loaded &running, const Loaded &fresh);
 
+/// Returns whether `fresh` configures nothing because a file has lost all its statements, or is no longer included.
+bool has_become_empty(const Loaded &running, const Loaded &fresh);
+
 }  // namespace sempervivum::parser

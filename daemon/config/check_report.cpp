@@ -15,6 +15,7 @@
 
 #include "base/escape.hpp"
 #include "base/fd.hpp"
+#include "base/host_name.hpp"
 #include "base/whole_file.hpp"
 #include "daemon/config/file_check.hpp"
 #include "daemon/config/piped_files.hpp"
@@ -84,22 +85,30 @@ std::vector<parser::Loaded> check_each(const Options &options, CheckScope scope,
   return loaded;
 }
 
-/// Checks each file and then compares them. If they are not the files of one cluster, it prints and returns nothing.
-std::optional<int> check_cluster(const Options &options, PipedFiles &reader) {
+/// Checks each file and then compares them. Files that form no cluster are checked against this host instead.
+int check_cluster(const Options &options, PipedFiles &reader) {
   const auto &files = options.files_to_check;
   auto loaded = check_each(options, CheckScope::any_host, reader);
-  auto names = parser::node_names(files);
-  // The node of /dev/fd/63 would be called "63", which reads like a priority.
-  for (std::size_t at = 0; at < files.size(); ++at)
-    if (reader.is_pipe(files[at])) names[at] = files[at];
+  const auto names = parser::node_names(files, parser::config_id_of(base::host_name()));
   std::vector<parser::NodeFile> nodes;
   for (std::size_t at = 0; at < files.size(); ++at)
     if (std::ranges::find(files, files[at]) == files.begin() + static_cast<std::ptrdiff_t>(at))
       nodes.push_back({names[at], &loaded[at]});
   const auto comparison = parser::compare_nodes(nodes);
-  if (!comparison) return std::nullopt;
+  if (!comparison) {
+    const auto note = parser::unrelated_nodes(nodes);
+    return report_findings(check_each(options, CheckScope::this_host, reader), nodes.size() > 1 ? &note : nullptr,
+                           options);
+  }
   parser::hide_shared_findings(loaded);
   return report_findings(loaded, &*comparison, options);
+}
+
+/// Returns why warnings make the file unfit for this host, or an empty string.
+std::string why_unfit(const parser::Diagnostics &diagnostics) {
+  if (const auto kinds = parser::config_test_failures(diagnostics))
+    return fmt::format("`keepalived -t` fails on this host{}{}", kinds->empty() ? "" : ": ", fmt::join(*kinds, ", "));
+  return diagnostics.seen(parser::FindingId::feature_missing) ? "this build lacks a configured feature" : "";
 }
 
 }  // namespace
@@ -107,8 +116,22 @@ std::optional<int> check_cluster(const Options &options, PipedFiles &reader) {
 int check_nodes(std::span<const parser::Loaded> loaded, std::span<const std::string> names, const Options &options) {
   std::vector<parser::NodeFile> nodes;
   for (std::size_t at = 0; at < loaded.size(); ++at) nodes.push_back({names[at], &loaded[at]});
-  const auto comparison = parser::compare_nodes(nodes);
+  auto comparison = parser::compare_nodes(nodes);
+  if (!comparison && nodes.size() > 1) comparison = parser::unrelated_nodes(nodes);
   return report_findings(loaded, comparison ? &*comparison : nullptr, options);
+}
+
+int run_host_check(const Options &options) {
+  auto own = options;
+  own.files_to_check = {options.config_file};
+  PipedFiles reader;
+  const auto loaded = check_each(own, CheckScope::this_host, reader);
+  if (const auto status = report_findings(loaded, nullptr, own); status != exit_ok) return status;
+  const auto why = why_unfit(loaded.front().diagnostics);
+  if (why.empty()) return exit_ok;
+  // The exit status is the verdict, also if the reader has closed the pipe.
+  std::ignore = base::write_all(base::Fd{STDERR_FILENO}, fmt::format("the check fails, because {}\n", why));
+  return exit_fatal;
 }
 
 int run_check(const Options &options) {
@@ -117,7 +140,7 @@ int run_check(const Options &options) {
   PipedFiles reader;
   if (options.config_file_given || !options.files_to_check.empty())
     for (const auto &argument : all.files_to_check) reader.add(parser::parse_node_argument(argument).file);
-  if (const auto status = all.files_to_check.size() > 1 ? check_cluster(all, reader) : std::nullopt) return *status;
+  if (all.files_to_check.size() > 1) return check_cluster(all, reader);
   return report_findings(check_each(all, CheckScope::this_host, reader), nullptr, all);
 }
 

@@ -20,4 +20,8 @@ int run_check(const Options &options);
 /// Does the same for the configurations of a cluster's nodes that are loaded already. `names` has one for each.
 int check_nodes(std::span<const parser::Loaded> loaded, std::span<const std::string> names, const Options &options);
 
+/// Like run_check(), for the file of this host's daemon and with that daemon's options. It also returns 1 if `-t` fails
+/// here or the build lacks a configured feature, and says so on stderr if no error explains the status.
+int run_host_check(const Options &options);
+
 }  // namespace sempervivum::daemon

@@ -6,11 +6,14 @@
 #include <algorithm>
 #include <iterator>
 #include <memory>
+#include <set>
 #include <utility>
 
 #include "base/shortage.hpp"
 #include "base/text.hpp"
+#include "daemon/api/preview.hpp"
 #include "daemon/config/file_check.hpp"
+#include "daemon/config/lost_check.hpp"
 #include "daemon/config/resolved_commands.hpp"
 #include "daemon/host/system_view.hpp"
 #include "daemon/ipc/byte_stream.hpp"
@@ -86,11 +89,25 @@ std::vector<std::string> error_messages_of(const parser::Diagnostics &diagnostic
   return texts;
 }
 
-/// The running configuration is parsed again from its snapshot, which is needed only for a file with errors.
-std::string loss_by_errors(const Configuration &running, const parser::Loaded &fresh) {
+std::string describe_first_new_error(const Configuration &running, const parser::Loaded &fresh) {
+  std::multiset<std::string_view> known{running.errors.begin(), running.errors.end()};
+  for (const auto &finding : fresh.diagnostics.findings()) {
+    if (finding.implied || finding.kind().severity != parser::Severity::error) continue;
+    if (known.extract(finding.message)) continue;
+    if (!finding.span.is_set()) return std::string{finding.kind().name};
+    return fmt::format("{} in line {}", finding.kind().name, fresh.source.outermost(finding.span).line);
+  }
+  return {};
+}
+
+/// The running configuration is parsed again from its snapshot, which is needed only for a file that has errors or
+/// configures nothing.
+void find_losses_in_text(const Configuration &running, const parser::Loaded &fresh, LoadedConfiguration &loaded) {
   const auto source = source_of(running);
-  if (fresh.valid() || source.empty()) return {};
-  return parser::find_reload_loss(parser::load_snapshot(source, {}, &running.files.keys), fresh).value_or("");
+  if (source.empty() || (fresh.valid() && !parser::configures_nothing(fresh.config))) return;
+  const auto before = parser::load_snapshot(source, {}, &running.files.keys);
+  if (!fresh.valid()) loaded.loss = parser::find_reload_loss(before, fresh).value_or("");
+  if (parser::has_become_empty(before, fresh)) loaded.silent_loss = "is empty";
 }
 
 std::vector<std::string> script_changes(const std::vector<UnusedScript> &before,
@@ -124,8 +141,9 @@ LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles
   // A missing file would be reported twice: as the first line and as a finding.
   if (loaded.lines.size() > 1 && loaded.lines[1].text == loaded.lines[0].text)
     loaded.lines.erase(loaded.lines.begin() + 1);
+  if (running != nullptr) loaded.first_new_error = describe_first_new_error(*running, parsed);
   if (loaded.exit_status != exit_ok) return loaded;
-  if (running != nullptr) loaded.loss = loss_by_errors(*running, parsed);
+  if (running != nullptr) find_losses_in_text(*running, parsed, loaded);
   const ThisSystem system;
   ScriptSecurity security{system, parsed.config.global};
   auto survey = resolve_commands(parsed.config, security);
@@ -145,6 +163,8 @@ LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles
   loaded.configuration->files = std::move(host_files);
   loaded.configuration->digest = digest_of(parsed.source);
   loaded.configuration->random_seed = reading.built_ins.random_seed;
+  if (const auto lost = running != nullptr ? find_lost_check(*running, *loaded.configuration, options) : std::nullopt)
+    loaded.silent_loss = "would lose " + *lost;
   return loaded;
 }
 
@@ -243,19 +263,26 @@ std::size_t count_new_errors(std::vector<std::string> before, std::vector<std::s
   return fresh.size();
 }
 
-std::string reason_to_refuse(const Configuration &running, const LoadedConfiguration &loaded, ReloadRule rule) {
-  const auto refusal = [](std::size_t count) {
-    return fmt::format("Reload refused: the new configuration has {} error{}; the running one stays", count,
-                       count == 1 ? "" : "s");
+std::optional<ReloadRefusal> reason_to_refuse(const Configuration &running, const LoadedConfiguration &loaded,
+                                              ReloadRule rule) {
+  const auto refusal = [](const std::string &cause, std::string_view rest) {
+    return ReloadRefusal{fmt::format("{}{}{}", reload_refusal_prefix, cause, rest), cause};
   };
-  if (loaded.exit_status != 0 || !loaded.configuration) return refusal(1);
+  const auto for_errors = [&](std::size_t count, std::string_view rest) {
+    auto result = refusal(fmt::format("the new configuration has {} error{}", count, count == 1 ? "" : "s"),
+                          fmt::format("; the running one stays{}", rest));
+    if (!loaded.first_new_error.empty()) result.cause += fmt::format(" ({})", loaded.first_new_error);
+    return result;
+  };
+  if (loaded.exit_status != 0 || !loaded.configuration) return for_errors(1, "");
   const auto count = count_new_errors(running.errors, loaded.configuration->errors);
-  if (count > 0 && !loaded.loss.empty()) return fmt::format("{}, because {}", refusal(count), loaded.loss);
+  if (count > 0 && !loaded.loss.empty()) return for_errors(count, ", because " + loaded.loss);
   if (const auto *fixed = fixed_setting(running.config.process, loaded.configuration->config.process))
-    return fmt::format("Reload refused: {} can only be changed by a restart", fixed);
-  if (count > 0 && rule == ReloadRule::strict)
-    return refusal(count) + ". With --force the wrong lines are skipped and the rest is applied";
-  return {};
+    return refusal(fmt::format("{} can only be changed by a restart", fixed), "");
+  if (rule == ReloadRule::tolerant) return std::nullopt;
+  if (count > 0) return for_errors(count, ". With --force the wrong lines are skipped and the rest is applied");
+  if (loaded.silent_loss.empty()) return std::nullopt;
+  return refusal("the new configuration " + loaded.silent_loss, "; the running one stays. With --force it is applied");
 }
 
 }  // namespace sempervivum::daemon

@@ -63,6 +63,10 @@ struct LoadedConfiguration {
   /// Names a shortage of the host that may have hidden files, scripts or users. Nothing else is set then, and the
   /// caller must read again later.
   std::string shortage{};
+  /// Describes a loss that no error causes: "is empty" or "would lose the check chk of VI_1". It is empty without one.
+  std::string silent_loss{};
+  /// The kind and line of the first error that the running configuration does not have: "bad-number in line 7".
+  std::string first_new_error{};
 };
 
 /// Returns the input for parser::load_snapshot(), which contains secrets. It is empty if the snapshot is damaged.
@@ -95,16 +99,24 @@ base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::s
 /// Returns the number of errors that are in `after` but not in `before`.
 std::size_t count_new_errors(std::vector<std::string> before, std::vector<std::string> after);
 
-/// Which new errors make a reload fail.
+/// What makes a reload fail.
 enum class ReloadRule : std::uint8_t {
-  /// Any new error. This suits an operator, who sees the reply and can correct the file.
+  /// Any new error, and a silent loss. This suits an operator, who sees the reply and can correct the file.
   strict,
   /// Only errors that would remove something that runs. A program that sends SIGHUP never learns of a refusal, so all
   /// its later changes would be lost too.
   tolerant,
 };
 
-/// Returns the log line that says why a reload is refused, or an empty string. A child may still refuse the reload.
-std::string reason_to_refuse(const Configuration &running, const LoadedConfiguration &loaded, ReloadRule rule);
+struct ReloadRefusal {
+  /// The line for the log and for root, which may quote the configuration.
+  std::string line;
+  /// The cause for the event history, which any user may read.
+  std::string cause;
+};
+
+/// Returns why a reload is refused, if it is. A child may still refuse the reload.
+std::optional<ReloadRefusal> reason_to_refuse(const Configuration &running, const LoadedConfiguration &loaded,
+                                              ReloadRule rule);
 
 }  // namespace sempervivum::daemon

@@ -55,13 +55,16 @@ parser::Loaded check_file(const Options &options, CheckScope scope, parser::File
   const ThisHost host;
   const bool testing = scope == CheckScope::config_test;
   const bool is_local = scope != CheckScope::any_host;
-  return parser::load({.source = source_options(options),
-                       .testing = testing,
-                       .host = is_local ? &host : nullptr,
-                       .net_namespace = options.net_namespace,
-                       .fast_failover = options.fast_failover && !testing,
-                       .reads_key_files = is_local},
-                      files);
+  auto loaded = parser::load({.source = source_options(options),
+                              .testing = testing,
+                              .host = is_local ? &host : nullptr,
+                              .net_namespace = options.net_namespace,
+                              .fast_failover = options.fast_failover && !testing,
+                              .reads_key_files = is_local},
+                             files);
+  if (is_local && options.snmp && !host.is_built_with(parser::Feature::snmp))
+    parser::report_missing_feature(parser::Feature::snmp, "--snmp", {}, loaded.diagnostics);
+  return loaded;
 }
 
 parser::Loaded check_file(const std::string &file, const std::string &config_id) {

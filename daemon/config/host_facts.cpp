@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include <array>
+#include <cerrno>
 #include <filesystem>
 #include <fstream>
 #include <string_view>
@@ -74,9 +75,26 @@ std::multimap<base::IpAddress, std::string> own_addresses() {
   return addresses;
 }
 
+/// Returns whether the path leads through a directory that this process, unlike the daemon, may not search.
+bool is_hidden(const SystemView &system, const std::string &path) {
+  if (system.self().user == 0 || !path.starts_with('/')) return false;
+  const auto resolved = system.real_path(path);
+  return !resolved && resolved.error() == EACCES;
+}
+
 }  // namespace
 
 ThisHost::ThisHost() : socket_{socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)} {}
+
+bool ThisHost::is_built_with([[maybe_unused]] parser::Feature feature) const {
+#ifndef SEMPERVIVUM_SNMP
+  if (feature == parser::Feature::snmp) return false;
+#endif
+#ifndef SEMPERVIVUM_DBUS
+  if (feature == parser::Feature::dbus) return false;
+#endif
+  return true;
+}
 
 bool ThisHost::group_exists(const std::string &name) const { return getgrnam(name.c_str()) != nullptr; }
 
@@ -186,6 +204,8 @@ parser::ScriptFacts ThisHost::script(const parser::Command &command, const parse
                                      const parser::GlobalDefs &global) const {
   const auto user = run_as != nullptr ? std::optional{*run_as} : std::nullopt;
   const auto checked = ScriptSecurity{system_, global}.check(command, user);
+  if (checked.problem == ScriptProblem::not_found && is_hidden(system_, command.argv.front()))
+    return {Verdict::hidden, checked.reason};
   const bool lacks_bash = checked.command && parser::is_redirection_command(command.argv) &&
                           parser::opens_connection(command.argv) && shell_lacks_connections(system_);
   return {verdict_of(checked.problem), checked.reason, checked.interpreter, checked.disabled_by_keepalived, lacks_bash};

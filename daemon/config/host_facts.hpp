@@ -20,6 +20,7 @@ class ThisHost final : public parser::HostFacts {
   /// Interfaces and addresses are looked up in the current network namespace.
   ThisHost();
 
+  bool is_built_with(parser::Feature feature) const override;
   bool user_exists(const std::string &name) const override;
   bool group_exists(const std::string &name) const override;
   bool routing_name_exists(const parser::FileSettings &files, parser::RoutingNameKind kind,

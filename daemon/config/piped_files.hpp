@@ -16,7 +16,6 @@ class PipedFiles final : public parser::FileReader {
   /// If `path` is a pipe, reads it to its end and keeps the text, because a file may be loaded several times. An empty
   /// pipe is unreadable: the command that feeds it has probably failed.
   void add(const std::string &path);
-  bool is_pipe(const std::string &path) const { return pipes_.contains(path); }
 
   base::Expected<std::string, parser::FileFailure> read(const std::string &path) override;
   parser::KeyFile read_key(const std::string &path) override { return disk_.read_key(path); }

@@ -1,10 +1,11 @@
-// keepalivedctl check: what `keepalived --check` does. It runs no other program, so it cannot start a daemon.
+// keepalivedctl check. It runs no other program, so it cannot start a daemon.
 #include <signal.h>
 
 #include "daemon/config/check_report.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/daemon_config.hpp"
+#include "daemon/ctl/daemons.hpp"
 
 namespace sempervivum::ctl {
 
@@ -14,16 +15,19 @@ int check(const Invocation &invocation) {
   options.files_to_check = invocation.arguments;
   options.style = invocation.format == Format::text ? daemon::Style::text : daemon::Style::json;
   options.fast_failover = invocation.fast_failover;
-  if (invocation.arguments.empty()) {
-    const auto config = daemon_config(invocation.socket);
-    if (!config) return fail_with(exit_usage, config.error());
-    if (!config->warning.empty()) print_error(config->warning + "\n");
-    options.config_file = config->file;
-    options.config_id = config->config_id;
-  }
   // The exit status is the verdict, also if the reader has closed the pipe.
   signal(SIGPIPE, SIG_IGN);
-  return daemon::run_check(options);
+  if (!invocation.arguments.empty()) return daemon::run_check(options);
+  const auto config = daemon_config(invocation.socket);
+  if (!config) return fail_with(exit_usage, config.error());
+  if (!config->warning.empty()) print_error(config->warning + "\n");
+  options.config_file = config->file;
+  options.config_id = config->config_id;
+  const auto running = options_of_daemon(command_line_of(daemon_pid_for(status_socket(invocation.socket))));
+  options.net_namespace = running.net_namespace;
+  options.all_config = running.all_config;
+  options.snmp = running.snmp;
+  return daemon::run_host_check(options);
 }
 
 }  // namespace sempervivum::ctl

@@ -5,7 +5,10 @@
 #include <cstdio>
 #include <filesystem>
 #include <optional>
+#include <string>
+#include <string_view>
 #include <system_error>
+#include <vector>
 
 #include "base/expected.hpp"
 #include "base/process_identity.hpp"
@@ -32,7 +35,35 @@ int signal_instead(pid_t process) {
   return exit_yes;
 }
 
-int print_result(const Invocation &invocation, const Reply &reply) {
+/// The findings only explain a refusal that is known, so they are not worth a long wait.
+constexpr std::chrono::seconds findings_timeout{10};
+
+/// Returns the findings that a dry run prints for the refusal `why`. The text is empty if a dry run ends otherwise.
+std::string findings_of_refusal(const std::string &socket, bool force, const std::string &why) {
+  const auto reply = send_request({.socket = socket,
+                                   .target = std::string{daemon::dry_run_path},
+                                   .method = "POST",
+                                   .limit = findings_timeout,
+                                   .body = daemon::request_body(daemon::DryRunRequest{.force = force})});
+  const auto preview = record::from_json<daemon::ReloadPreview>(reply.body);
+  return preview && preview->why == why ? preview->findings : std::string{};
+}
+
+/// The last of the daemon's `problems` is the reason. A service manager gets them as they were logged.
+void print_refusal(std::vector<std::string> problems, const std::string &socket, bool force) {
+  if (!problems.empty() && !service_pid()) {
+    if (const auto findings = findings_of_refusal(socket, force, problems.back()); !findings.empty()) {
+      print_error(findings);
+      problems.erase(problems.begin(), problems.end() - 1);
+    }
+    if (auto &why = problems.back(); why.starts_with(daemon::reload_refusal_prefix))
+      why.erase(0, daemon::reload_refusal_prefix.size());
+  }
+  for (const auto &problem : problems) print_error(problem + "\n");
+  print_error("refused: the configuration that ran before still runs\n");
+}
+
+int print_result(const Invocation &invocation, const Reply &reply, const std::string &socket) {
   const auto result = record::from_json<daemon::ReloadReply>(reply.body);
   if (!result) return fail_with(exit_no, reply.body);
   const bool accepted = result->ok;
@@ -40,12 +71,13 @@ int print_result(const Invocation &invocation, const Reply &reply) {
     print(reply.body);
     return accepted ? exit_yes : exit_no;
   }
+  if (!accepted) {
+    print_refusal(result->problems, socket, invocation.force);
+    return exit_no;
+  }
   for (const auto &problem : result->problems) print_error(problem + "\n");
-  if (accepted)
-    print("reloaded\n");
-  else
-    print_error("refused: the configuration that ran before still runs\n");
-  return accepted ? exit_yes : exit_no;
+  print("reloaded\n");
+  return exit_yes;
 }
 
 /// Longer than the daemon's timeout for disks and name services.
@@ -122,7 +154,7 @@ int reload(const Invocation &invocation) {
                                .body = daemon::request_body(daemon::ReloadRequest{invocation.force})};
   const auto reply = service ? send_after_probe(question, service_probe_timeout) : send_after_probe(question);
   switch (reply.kind) {
-    case Reply::Kind::answered: return print_result(invocation, reply);
+    case Reply::Kind::answered: return print_result(invocation, reply, socket);
     case Reply::Kind::hung:
     case Reply::Kind::forbidden: return report_undelivered(reply, socket);
     case Reply::Kind::timed_out:

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <vector>
 
+#include "base/host_name.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/config_file.hpp"
@@ -36,10 +37,17 @@ void print_key_assumption(const std::vector<parser::Loaded> &nodes) {
       "read its key is in FAULT, which `keepalived --check` on its node shows\n");
 }
 
+void print_pair_hint(const std::string &argument) {
+  print_error(fmt::format(
+      "keepalivedctl: one file is forecast as a lone node; for a pair, name both files, or {0}@lb1 {0}@lb2 if they "
+      "share this one\n",
+      parser::parse_node_argument(argument).file));
+}
+
 std::vector<ClusterForecast> forecast_clusters(const Invocation &invocation,
                                                const std::vector<parser::Loaded> &loaded) {
   const auto &files = invocation.arguments;
-  const auto names = parser::node_names(files);
+  const auto names = parser::node_names(files, parser::config_id_of(base::host_name()));
   std::vector<parser::NodeFile> nodes;
   for (std::size_t at = 0; at < files.size(); ++at) nodes.push_back({names[at], &loaded[at]});
   auto plans = simulation::cluster_plans(nodes);
@@ -95,6 +103,7 @@ int simulate(const Invocation &invocation) {
   print_key_assumption(loaded);
   auto clusters = forecast_clusters(invocation, loaded);
   if (clusters.empty()) return fail_with(exit_no, "these files share no virtual router");
+  if (loaded.size() == 1) print_pair_hint(invocation.arguments.front());
   if (!invocation.event.empty() && !select_event(clusters, invocation.event)) return exit_usage;
   if (!invocation.svg_file.empty()) return write_svg(clusters, invocation.svg_file) ? exit_yes : exit_no;
   if (invocation.format != Format::text)

@@ -28,6 +28,8 @@ struct ReloadResult {
   bool taken = false;
   /// The warnings and errors that were logged during the reload.
   std::vector<std::string> problems;
+  /// Why it is not running. Unlike the problems, this does not quote the configuration.
+  std::string cause;
 };
 
 class ControlService {

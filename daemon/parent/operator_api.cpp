@@ -220,8 +220,7 @@ void OperatorApi::on_reload_end(const ReloadResult &result, std::size_t skipped_
     reloads_.succeeded_at = reloads_.read_at;
     files_.reset();
   }
-  // The problems quote the configuration, which other users must not see.
-  add_event(EventKind::reload, {}, result.taken ? "reloaded" : "refused: the log says why");
+  add_event(EventKind::reload, {}, result.taken ? "reloaded" : "refused: " + result.cause);
   status_service_.pass_on(outdated_name, {});
   for (const auto &done : std::exchange(waiting_, {})) done(result);
 }

@@ -50,6 +50,7 @@ void Reload::request(ReloadRule rule) {
 
 void Reload::begin(ReloadRule rule) {
   rule_ = rule;
+  failure_.reset();
   is_delay_reported_ = false;
   log_.info(messages::reloading);
   manager_.reloading();
@@ -69,24 +70,30 @@ void Reload::abandon() {
   queued_rule_.reset();
   if (!was_pending) return;
   log_.warning("The reload is cancelled, because the daemon stops");
-  callbacks_.ended(false);
+  callbacks_.ended("the daemon stops");
 }
 
-void Reload::finish(bool succeeded) {
+void Reload::record_failure(const std::string &cause) {
+  log_.error(messages::reload_failed, cause);
+  if (!failure_) failure_ = cause;
+}
+
+void Reload::finish() {
   manager_.ready();
-  callbacks_.ended(succeeded);
+  callbacks_.ended(failure_);
   if (const auto rule = std::exchange(queued_rule_, std::nullopt)) begin(*rule);
 }
 
 void Reload::on_loaded(ConfigReading::Result loaded) {
   if (!loaded) {
-    log_.error(messages::reload_failed, loaded.error());
-    return finish(false);
+    record_failure(loaded.error());
+    return finish();
   }
   for (const auto &line : loaded->lines) log_.write(line.severity, "{}", line.text);
-  if (const auto reason = reason_to_refuse(configurations_.running(), *loaded, rule_); !reason.empty()) {
-    log_.error("{}", reason);
-    return finish(false);
+  if (const auto refusal = reason_to_refuse(configurations_.running(), *loaded, rule_)) {
+    log_.error("{}", refusal->line);
+    failure_ = refusal->cause;
+    return finish();
   }
   configurations_.candidate = std::move(loaded->configuration);
   distribute();
@@ -149,7 +156,7 @@ void Reload::on_answer(Child &child, const std::string &failure) {
   if (failure.empty())
     child.configuration = configurations_.candidate;
   else
-    log_.error(messages::reload_failed, failure);
+    record_failure(failure);
   progress_.answer(child.kind, failure.empty());
   conclude();
 }
@@ -166,8 +173,7 @@ bool Reload::on_death(Child &child, pid_t died, bool permanent) {
     children_.spawn(child);
     return true;
   }
-  log_.error(messages::reload_failed,
-             fmt::format("the {} child process exits when it runs the new configuration", child.facts().name));
+  record_failure(fmt::format("the {} child process exits when it runs the new configuration", child.facts().name));
   conclude();
   return true;
 }
@@ -184,11 +190,13 @@ void Reload::accept_candidate() {
   configurations_.accepted = std::exchange(configurations_.candidate, nullptr);
   configurations_.accepted->has_run = true;
   callbacks_.settled();
-  const bool succeeded = !std::exchange(rolling_back_, false);
-  if (succeeded) log_.info(messages::reload_complete);
+  if (!std::exchange(rolling_back_, false)) {
+    failure_.reset();
+    log_.info(messages::reload_complete);
+  }
   clock_.follow(configurations_.running().config.global.files);
   distribute_names();
-  finish(succeeded);
+  finish();
 }
 
 /// Sends the resolved host names to the children.

@@ -33,7 +33,8 @@ class Reload {
     std::function<void(const std::string &cause)> delayed;
     /// All children run the accepted configuration again, which is the new one or the old one.
     std::function<void()> settled;
-    std::function<void(bool succeeded)> ended;
+    /// `failure` is empty if the reload has succeeded. Any user may read it.
+    std::function<void(const std::optional<std::string> &failure)> ended;
   };
 
   /// What is logged to `transcript` during a reload is also sent to the client that requested it.
@@ -66,7 +67,8 @@ class Reload {
   void expect_answer(Child &child, int rounds);
   void conclude();
   void accept_candidate();
-  void finish(bool succeeded);
+  void record_failure(const std::string &cause);
+  void finish();
   void distribute_names();
 
   base::Log log_;
@@ -78,6 +80,8 @@ class Reload {
   HostNameResolver names_;
   ConfigReading reading_;
   ReloadProgress progress_;
+  /// The first reason why the current reload fails.
+  std::optional<std::string> failure_;
   bool rolling_back_ = false;
   bool is_delay_reported_ = false;
   ReloadRule rule_ = ReloadRule::tolerant;

@@ -127,8 +127,8 @@ std::string reload_preview(const Options &options, const Configuration &running,
   auto chosen = options;
   if (!file.empty()) chosen.config_file = file;
   const auto loaded = load_configuration(chosen, {}, &running);
-  auto why = reason_to_refuse(running, loaded, rule);
-  if (why.empty()) why = missing_interface(running.config, loaded.configuration->config);
+  const auto refusal = reason_to_refuse(running, loaded, rule);
+  const auto why = refusal ? refusal->line : missing_interface(running.config, loaded.configuration->config);
   ReloadPreview preview{.ok = why.empty(), .file = chosen.config_file, .why = why, .findings = findings_of(chosen)};
   if (preview.ok) compare(running, *loaded.configuration, results, preview);
   return record::to_json(preview);

@@ -99,8 +99,8 @@ Reload::Callbacks Supervisor::reload_callbacks() {
     transcript_.begin();
     operators_.on_reload_begin();
   };
-  const auto ended = [this](bool succeeded) {
-    operators_.on_reload_end({succeeded, transcript_.end()}, reload_.skipped_errors());
+  const auto ended = [this](const std::optional<std::string> &failure) {
+    operators_.on_reload_end({!failure, transcript_.end(), failure.value_or("")}, reload_.skipped_errors());
   };
   return {.began = began,
           .delayed = [this](const std::string &cause) { operators_.on_reload_delayed(cause); },

@@ -29,6 +29,9 @@ struct LinkFacts {
 /// `unknown` also stands for a path that this user has no permission to examine.
 enum class PathKind : std::uint8_t { unknown, missing, directory, regular, other };
 
+/// The parts of the daemon that a build may lack.
+enum class Feature : std::uint8_t { snmp, dbus };
+
 /// Queries about the local host; daemon/config/host_facts implements them. Without it the host checks are skipped.
 class HostFacts {
  public:
@@ -37,6 +40,7 @@ class HostFacts {
   HostFacts &operator=(const HostFacts &) = delete;
   virtual ~HostFacts() = default;
 
+  virtual bool is_built_with(Feature) const { return true; }
   virtual bool user_exists(const std::string &) const { return true; }
   virtual bool group_exists(const std::string &) const { return true; }
   /// Whether iproute2's files in iproute_usr_dir and iproute_etc_dir define this name from a route or rule.
@@ -111,8 +115,16 @@ void check_link_kinds(const Config &config, const SettingLocator &locator, const
                       Diagnostics &diagnostics);
 /// Files and directories, and the owners of FIFOs.
 void check_paths(const Config &config, const SettingLocator &locator, const HostFacts &host, Diagnostics &diagnostics);
+/// Reports that `setting`, a keyword or an option, enables a feature that the build lacks.
+void report_missing_feature(Feature feature, std::string_view setting, SourceSpan span, Diagnostics &diagnostics);
+/// Keywords that enable a feature that the build lacks.
+void check_features(const Config &config, const SettingLocator &locator, const HostFacts &host,
+                    Diagnostics &diagnostics);
 /// Users and scripts.
 void check_host(const Config &config, const SettingLocator &locator, const HostFacts &host, Diagnostics &diagnostics);
+
+/// Whether there is no instance, no virtual server, and no static address, route or rule.
+bool configures_nothing(const Config &config);
 
 /// Runs all of the above; `host` may be null. Interfaces and addresses are those of `net_namespace`, if it is given.
 void check_config(const Config &config, const Source &source, const HostFacts *host,

@@ -20,6 +20,7 @@ void check_on_host(const Config &config, const SettingLocator &locator, const Ho
                     "interfaces are not checked: permission denied for the network namespace", "run this as root");
   }
   check_paths(config, locator, host, diagnostics);
+  check_features(config, locator, host, diagnostics);
   check_host(config, locator, host, diagnostics);
 }
 
@@ -27,12 +28,12 @@ bool is_empty(const Source &source) {
   return !source.files().empty() && std::ranges::all_of(source.lines(), &Source::Line::hidden);
 }
 
+}  // namespace
+
 bool configures_nothing(const Config &config) {
   return config.instances.empty() && config.virtual_servers.empty() && config.static_addresses.empty() &&
          config.static_routes.empty() && config.static_rules.empty();
 }
-
-}  // namespace
 
 void check_config(const Config &config, const Source &source, const HostFacts *host,
                   const std::optional<std::string> &net_namespace, Diagnostics &diagnostics) {

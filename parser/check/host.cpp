@@ -23,6 +23,7 @@ FindingId finding_for(Verdict verdict, CommandRole role, bool own_user) {
   switch (verdict) {
     case Verdict::unsafe: return tracker ? FindingId::script_unsafe : FindingId::notify_unsafe;
     case Verdict::not_executable: return FindingId::script_not_executable;
+    case Verdict::hidden: return tracker ? FindingId::hidden_script : FindingId::notify_not_found;
     case Verdict::unknown_user:
       if (role != CommandRole::notify || !own_user) return FindingId::unknown_user;
       break;
@@ -36,6 +37,7 @@ std::string_view missing_program_advice(std::string_view program) {
   if (is_assignment(program)) return "no shell runs the command: write /usr/bin/env before the assignment";
   if (find_where(is_blank, program) != program.npos)
     return "the inner quotes make all words in them the name of one file: correct that name, or remove them";
+  if (program.starts_with('/')) return "correct the path, or install the script where its user can reach it";
   return "use the full path, and quote the command together with its arguments";
 }
 
@@ -48,6 +50,7 @@ std::string_view advice(Verdict verdict, const Command &command) {
     case Verdict::unsafe:
       return "the script and all its parent directories must be owned by root and not writable by others";
     case Verdict::unknown_user: return "name an existing user with `user` or `script_user`";
+    case Verdict::hidden: return "run the check as root";
     case Verdict::fine: break;
   }
   return {};
@@ -166,11 +169,12 @@ class HostCheck {
     if (facts.verdict == Verdict::fine) return;
     // The first word after an unquoted command is read as a user name.
     const bool swallowed = facts.verdict == Verdict::unknown_user && given.run_as && given.argv.size() == 1;
-    const bool was_found = facts.verdict != Verdict::not_found && facts.verdict != Verdict::unknown_user;
+    const bool was_found = facts.verdict == Verdict::unsafe || facts.verdict == Verdict::not_executable;
+    const auto *unusable = facts.verdict == Verdict::hidden ? "not checked" : "not used";
     auto &finding = diagnostics_.add(
         finding_for(facts.verdict, role, run_as != nullptr && !is_start_or_stop(given)), given.span,
         fmt::format("script {} is {}: {}", was_found ? given.argv.front() : masked_program(given.argv.front()),
-                    runs ? "not safe" : "not used", facts.reason),
+                    runs ? "not safe" : unusable, facts.reason),
         swallowed ? std::string{"the word after the command is read as a user name: put the command "
                                 "and its arguments in quotes"}
                   : std::string{advice(facts.verdict, given)});

@@ -26,7 +26,8 @@ struct InterpreterFacts {
 };
 
 struct ScriptFacts {
-  enum class Verdict : std::uint8_t { fine, not_found, not_executable, unsafe, unknown_user };
+  /// A script is `hidden` if the user who asks may not search its directory.
+  enum class Verdict : std::uint8_t { fine, not_found, not_executable, unsafe, unknown_user, hidden };
   Verdict verdict = Verdict::fine;
   /// The cause: "/opt/x is writable by group users".
   std::string reason;

@@ -1,6 +1,10 @@
 #include "parser/cluster/cluster.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <set>
 #include <string>
@@ -34,6 +38,20 @@ std::string ancestor_name(std::string_view file, unsigned level) {
   return std::string{file.substr(file.rfind('/') + 1)};
 }
 
+bool is_descriptor(std::string_view file) {
+  return file.find('@') == file.npos &&
+         (file == "/dev/stdin" || file.starts_with("/dev/fd/") || file.starts_with("/proc/self/fd/"));
+}
+
+/// Returns the stem of a file, unless that is the same on every node.
+std::string own_name(std::string_view file, const std::string &this_host) {
+  static constexpr std::array<std::string_view, 6> usual{"keepalived", "etc", "local", "usr", ".", ".."};
+  auto name = stem_of(file);
+  if (name != usual.front()) return name;
+  for (unsigned level = 1; std::ranges::count(usual, name) > 0; ++level) name = ancestor_name(file, level);
+  return name.empty() ? this_host : name;
+}
+
 bool are_distinct(const std::vector<std::string> &names) {
   const std::set<std::string_view> set{names.begin(), names.end()};
   return set.size() == names.size() && !set.contains("");
@@ -50,14 +68,36 @@ Key key_of(const Finding &finding, const Source &source, std::string message) {
   return {finding.id, source.files()[file].name, line, column, std::move(message)};
 }
 
+/// Each file is named with its first VIP, so that a mistyped one stands out.
+void report_unrelated(std::span<const NodeFile> files, bool are_all, Diagnostics &diagnostics) {
+  constexpr std::size_t shown = 5;
+  std::vector<std::string> names;
+  for (const auto &[name, loaded] : files.first(std::min(shown, files.size()))) {
+    const auto &instances = loaded->config.instances;
+    names.push_back(instances.empty() ? name : fmt::format("{} ({})", name, address_of(instances.front())));
+  }
+  if (files.size() > shown) names.push_back(fmt::format("{} more", files.size() - shown));
+  const bool is_one = files.size() == 1;
+  diagnostics.add(FindingId::not_compared, {},
+                  fmt::format("{} share{} no virtual router{}, and {} not compared", fmt::join(names, ", "),
+                              is_one ? "s" : "", are_all ? "" : " with the other files", is_one ? "was" : "were"));
+}
+
 }  // namespace
 
-std::vector<std::string> node_names(std::span<const std::string> files) {
+std::vector<std::string> node_names(std::span<const std::string> files, const std::string &this_host) {
   constexpr unsigned max_levels = 20;
   std::vector<std::string> names;
-  for (const auto &file : files) names.push_back(stem_of(file));
+  const bool has_one_peer = std::ranges::count_if(files, is_descriptor) == 1;
+  unsigned peers = 0;
+  for (const auto &file : files)
+    if (is_descriptor(file))
+      names.push_back(has_one_peer ? "peer" : fmt::format("peer{}", ++peers));
+    else
+      names.push_back(own_name(file, this_host));
   for (unsigned level = 1; level < max_levels && !are_distinct(names); ++level)
-    for (std::size_t at = 0; at < files.size(); ++at) names[at] = ancestor_name(files[at], level);
+    for (std::size_t at = 0; at < files.size(); ++at)
+      if (!is_descriptor(files[at])) names[at] = ancestor_name(files[at], level);
   return are_distinct(names) ? names : std::vector<std::string>{files.begin(), files.end()};
 }
 
@@ -86,18 +126,30 @@ std::optional<Comparison> compare_nodes(std::span<const NodeFile> files) {
   for (const auto &file : files) nodes.emplace_back(file, comparison.source.append(file.loaded->source));
   const auto clusters = find_clusters(nodes);
   if (clusters.empty()) return std::nullopt;
+  std::set<const Node *> compared;
   for (const auto &cluster : clusters) {
+    compared.insert(cluster.nodes.begin(), cluster.nodes.end());
     compare_adverts(cluster, comparison.diagnostics);
     compare_addresses(cluster, comparison.diagnostics);
     compare_groups(cluster, comparison.diagnostics);
     compare_checks(cluster, comparison.diagnostics);
     compare_services(cluster, comparison.diagnostics);
   }
+  std::vector<NodeFile> others;
+  for (std::size_t at = 0; at < nodes.size(); ++at)
+    if (!compared.contains(&nodes[at])) others.push_back(files[at]);
+  if (!others.empty()) report_unrelated(others, false, comparison.diagnostics);
   comparison.diagnostics.sort();
   // One line may stand for many instances, by a repetition or in global_defs.
   ReportedFindings reported;
   comparison.diagnostics.mark_implied(
       [&](const Finding &finding) { return !reported.insert(key_of(finding, comparison.source, {})).second; });
+  return comparison;
+}
+
+Comparison unrelated_nodes(std::span<const NodeFile> files) {
+  Comparison comparison;
+  report_unrelated(files, true, comparison.diagnostics);
   return comparison;
 }
 

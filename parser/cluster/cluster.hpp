@@ -2,14 +2,14 @@
 /// causes a failover.
 ///
 ///     std::vector<Loaded> loaded = …;   // without host checks: the files are for other nodes
-///     const auto names = node_names({"lb1.conf", "lb2.conf"});
+///     const auto names = node_names({"lb1.conf", "lb2.conf"}, "this-host");
 ///     const auto comparison = compare_nodes({{names[0], &loaded[0]}, {names[1], &loaded[1]}});
 ///     if (comparison) fmt::print("{}", render(comparison->diagnostics, comparison->source));
 ///
 /// Instances are paired if they share VIPs, or agree in everything else (network, virtual_router_id, name, interface
 /// and password). The best match is paired first. An instance without VIPs needs two of virtual_router_id, name and
-/// interface in common. Nodes with paired instances, or with the same virtual server, form a cluster. Several clusters
-/// may be given at once.
+/// interface in common. An instance that is left over may also differ in its network, if only one virtual router fits.
+/// Nodes with paired instances, or with the same virtual server, form a cluster. Several clusters may be given at once.
 ///
 /// A mistake that is already reported for one file causes no finding here.
 #pragma once
@@ -38,15 +38,19 @@ struct Comparison {
   Source source;
 };
 
-/// Returns nothing if no two files belong to one cluster.
+/// Returns nothing if no two files belong to one cluster. Otherwise a note names the files that belong to none.
 std::optional<Comparison> compare_nodes(std::span<const NodeFile> files);
+
+/// Returns the note for two or more files for which compare_nodes() has returned nothing.
+Comparison unrelated_nodes(std::span<const NodeFile> files);
 
 /// Shows a finding in a file that several nodes read only for the first of them.
 void hide_shared_findings(std::span<Loaded> nodes);
 
 /// Returns a distinct name for each file: its name without `.conf`, or its directory if the names are equal. FILE@ID is
-/// named ID.
-std::vector<std::string> node_names(std::span<const std::string> files);
+/// named ID. A keepalived.conf is named after its directory, or `this_host` if that is only the usual one. A descriptor
+/// such as /dev/fd/63 is named "peer".
+std::vector<std::string> node_names(std::span<const std::string> files, const std::string &this_host);
 
 /// A file and the config id to read it with. FILE@ID means FILE with that id, unless a file has exactly that name.
 struct NodeArgument {

@@ -85,19 +85,6 @@ constexpr int shared_name = 1;
 /// Link-local addresses are the same on many networks.
 bool identifies_router(const VirtualAddress &address) { return !address.prefix.address.is_link_local(); }
 
-/// Assumes a /24 or /64 network, because VIPs often have no prefix length.
-base::IpAddress network_of(const VrrpInstance &instance) {
-  constexpr std::size_t ipv4_bytes = 3;
-  constexpr std::size_t ipv6_bytes = 8;
-  for (const auto *one : all_addresses(instance))
-    if (identifies_router(*one)) {
-      const auto &address = one->prefix.address;
-      return {address.family(),
-              address.bytes().first(address.family() == base::Family::ipv4 ? ipv4_bytes : ipv6_bytes)};
-    }
-  return base::IpAddress::any(instance.family);
-}
-
 /// A key that two instances can share: a VIP alone, or the network, virtual_router_id, name and interface together, as
 /// in a copy with different VIPs. A virtual_router_id alone is too common to count.
 using Trait = std::tuple<base::IpAddress, unsigned, std::string_view, std::string_view>;
@@ -121,6 +108,9 @@ struct Candidate {
 /// For each trait and node, the index of the first candidate that has the trait.
 using Sharing = std::map<Trait, std::map<std::size_t, std::size_t>>;
 
+/// The instances of one virtual router, by their node.
+using PairedInstances = std::map<std::size_t, const VrrpInstance *>;
+
 class Pairing {
  public:
   explicit Pairing(std::span<const Node> nodes) {
@@ -129,8 +119,7 @@ class Pairing {
         if (instance.virtual_router_id) candidates_.push_back({node, &instance});
   }
 
-  /// The instances of each virtual router, by their node.
-  std::vector<std::map<std::size_t, const VrrpInstance *>> routers() {
+  std::vector<PairedInstances> routers() {
     score_pairs();
     // Each group has a candidate for some of the nodes; `home` is the group of each candidate.
     std::vector<std::map<std::size_t, std::size_t>> groups;
@@ -148,7 +137,7 @@ class Pairing {
       for (const auto &[node, candidate] : other) home[candidate] = kept;
       own.merge(other);
     }
-    std::vector<std::map<std::size_t, const VrrpInstance *>> routers;
+    std::vector<PairedInstances> routers;
     for (const auto &group : groups) {
       if (group.empty()) continue;
       auto &router = routers.emplace_back();
@@ -220,6 +209,35 @@ class Pairing {
   std::map<Pair, int> likeness_;
 };
 
+/// Returns whether the unicast peers of `one` are known to lack `other`.
+bool sends_elsewhere(const VrrpInstance &one, const VrrpInstance &other) {
+  const auto is_other = [&](const UnicastPeer &peer) { return peer.address == *other.unicast_src_ip; };
+  return !one.unicast_peer.empty() && other.unicast_src_ip && std::ranges::none_of(one.unicast_peer, is_other);
+}
+
+bool is_mistyped_copy(const PairedInstances &left, const PairedInstances &right) {
+  const auto &one = *left.begin()->second;
+  const auto &other = *right.begin()->second;
+  const auto is_on_left = [&](const auto &member) { return left.contains(member.first); };
+  return std::min(left.size(), right.size()) == 1 && std::ranges::none_of(right, is_on_left) &&
+         one.authentication == other.authentication && !(sends_elsewhere(one, other) && sends_elsewhere(other, one));
+}
+
+/// Joins a lone instance to the one virtual router that has its virtual_router_id, name and interface, but another
+/// network. If several have them, the files are those of different clusters that began with the same example.
+void join_mistyped(std::vector<PairedInstances> &routers) {
+  std::map<Trait, std::vector<PairedInstances *>> namesakes;
+  for (auto &router : routers) {
+    const auto &instance = *router.begin()->second;
+    auto trait = copy_trait(instance);
+    std::get<base::IpAddress>(trait) = base::IpAddress::any(instance.family);
+    namesakes[trait].push_back(&router);
+  }
+  for (const auto &[trait, alike] : namesakes)
+    if (alike.size() == 2 && is_mistyped_copy(*alike.front(), *alike.back())) alike.front()->merge(*alike.back());
+  std::erase_if(routers, [](const PairedInstances &router) { return router.empty(); });
+}
+
 /// Directors without VRRP are matched by their virtual servers.
 void join_directors(std::span<const Node> nodes, DisjointSets &groups) {
   std::map<std::pair<base::IpAddress, unsigned>, std::size_t> first;
@@ -232,8 +250,21 @@ void join_directors(std::span<const Node> nodes, DisjointSets &groups) {
 
 }  // namespace
 
+base::IpAddress network_of(const VrrpInstance &instance) {
+  constexpr std::size_t ipv4_bytes = 3;
+  constexpr std::size_t ipv6_bytes = 8;
+  for (const auto *one : all_addresses(instance))
+    if (identifies_router(*one)) {
+      const auto &address = one->prefix.address;
+      return {address.family(),
+              address.bytes().first(address.family() == base::Family::ipv4 ? ipv4_bytes : ipv6_bytes)};
+    }
+  return base::IpAddress::any(instance.family);
+}
+
 std::vector<Cluster> find_clusters(std::span<const Node> nodes) {
-  const auto routers = Pairing{nodes}.routers();
+  auto routers = Pairing{nodes}.routers();
+  join_mistyped(routers);
   DisjointSets groups{nodes.size()};
   for (const auto &router : routers)
     for (const auto &[node, instance] : router) groups.join(router.begin()->first, node);

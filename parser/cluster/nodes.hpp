@@ -99,6 +99,9 @@ std::vector<Cluster> find_clusters(std::span<const Node> nodes);
 /// For messages: the first virtual address, or the instance's name if there is none.
 std::string address_of(const VrrpInstance &instance);
 
+/// Returns the network of the first VIP. It assumes a /24 or /64, because VIPs often have no prefix length.
+base::IpAddress network_of(const VrrpInstance &instance);
+
 /// Returns the first item with the most common value.
 template <class Items, class Value>
 const auto &most_common(const Items &items, Value value) {

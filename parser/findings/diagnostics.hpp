@@ -209,6 +209,7 @@ enum class FindingId : std::uint8_t {
   nothing_tracked,
   service_differs,
   service_missing,
+  not_compared,
   // the host
   unknown_namespace,
   hidden_namespace,
@@ -221,6 +222,7 @@ enum class FindingId : std::uint8_t {
   unusable_path,
   unknown_user,
   script_not_found,
+  hidden_script,
   notify_not_found,
   script_not_executable,
   script_without_shebang,
@@ -230,6 +232,7 @@ enum class FindingId : std::uint8_t {
   script_unsafe,
   notify_unsafe,
   script_security_off,
+  feature_missing,
   needless_setting,
 };
 
@@ -322,8 +325,8 @@ class Diagnostics {
   std::size_t dropped() const;
   /// Whether the daemon cannot run with this configuration.
   bool fatal() const;
-  /// The largest class seen.
-  KeepalivedClass worst_class() const;
+  /// The largest class seen, apart from that of the `ignored` kinds.
+  KeepalivedClass worst_class(std::span<const FindingId> ignored = {}) const;
   /// Records a class for a finding that keepalived rates higher than others of its kind.
   void raise_class(KeepalivedClass least) { raised_class_ = std::max(raised_class_, least); }
 

@@ -265,6 +265,8 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "Across nodes: a virtual server with different real servers, scheduler, forwarding method or persistence."},
     {service_missing, "service-missing", warning, C::none, false,
      "Across nodes: a virtual server that only one node has, although its VIP can fail over to the others."},
+    {not_compared, "not-compared", note, C::none, false,
+     "Across nodes: a file that shares no virtual router or virtual server with the others."},
     {unknown_namespace, "unknown-namespace", error, C::none, true, "The network namespace does not exist."},
     {hidden_namespace, "hidden-namespace", note, C::none, false,
      "Interfaces are not checked, for lack of permission to enter the network namespace."},
@@ -285,6 +287,8 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {unknown_user, "unknown-user", warning, C::general, false, "A user or group that does not exist."},
     {script_not_found, "script-not-found", warning, C::general, false,
      "A tracked script or check that does not exist."},
+    {hidden_script, "hidden-script", warning, C::general, false,
+     "A tracked script is not checked, for lack of permission to search its directory."},
     {notify_not_found, "notify-not-found", warning, C::none, false, "A notify script that does not exist."},
     {script_not_executable, "script-not-executable", warning, C::none, false,
      "A script that its user may not execute."},
@@ -303,6 +307,8 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "A notify script that runs as root and that other users can modify."},
     {script_security_off, "script-security-off", warning, C::security, false,
      "Scripts are run without enable_script_security."},
+    {feature_missing, "feature-missing", warning, C::none, false,
+     "SNMP or D-Bus is enabled, but the daemon was built without it."},
     {needless_setting, "needless-setting", note, C::none, false, "A setting that is accepted but not needed."},
 });
 

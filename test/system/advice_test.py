@@ -85,6 +85,7 @@ def test_the_suggested_fix_for_a_script_name_makes_the_daemon_find_it(node):
     node.namespace.write(SCRIPT, SOUND_SCRIPT, 0o755)
     for kind, role, written, words, advised in (
         ("script-not-found", "script", "advised.sh", "use the full path", SCRIPT),
+        ("script-not-found", "script", f'"{SCRIPT}x up"', "correct the path", f'"{SCRIPT} up"'),
         ("notify-not-found", "notify", "advised.sh", "use the full path", SCRIPT),
         ("notify-not-found", "notify", f"{SCRIPT} up", "arguments in quotes", f'"{SCRIPT} up"'),
         ("script-not-found", "script", f'"A=1 {SCRIPT}"', "/usr/bin/env before", f'"/usr/bin/env A=1 {SCRIPT}"'),
@@ -121,10 +122,13 @@ def test_the_suggested_command_protects_a_key_file(node):
     assert_sound(node, WITH_KEY_FILE)
 
 
-def test_check_advises_running_as_root_for_a_key_file_or_namespace_that_it_cannot_read(node):
+def test_check_advises_running_as_root_for_a_key_script_or_namespace_that_it_cannot_read(node):
     node.namespace.write(KEY_FILE, "k" * 32, 0o600)
     node.run("ip", "netns", "add", "inner")
-    for kind, text in (("hmac-key-unread", WITH_KEY_FILE), ("hidden-namespace", "net_namespace inner\n")):
+    node.run("install", "-D", "/bin/true", "/run/closed/check")
+    node.run("chmod", "700", "/run/closed")
+    for kind, text in (("hmac-key-unread", WITH_KEY_FILE), ("hidden-namespace", "net_namespace inner\n"),
+                       ("hidden-script", running("/run/closed/check"))):
         assert kind not in findings(node, text)
         assert advice(node.run(*AS_NOBODY, BINARY, "--check", CONFIG, check=False), kind).endswith("as root")
         assert_sound(node, text)

@@ -321,13 +321,32 @@ def test_files_of_a_clusters_nodes_are_compared(ours, tmp_path):
     assert [len(result["findings"]) for result in results] == [0, 0, 1]
 
 
-def test_unrelated_files_are_not_compared(ours, tmp_path):
-    for number in (1, 2):
+@pytest.mark.parametrize("vrid, status, kinds", ((6, 0, ["unknown-interface", "unknown-interface", "not-compared"]),
+                                                 (5, 1, ["addresses-differ"])))
+def test_files_without_a_common_vip_are_compared_only_if_the_rest_agrees(ours, tmp_path, vrid, status, kinds):
+    for number, own_vrid in ((1, 5), (2, vrid)):
         (tmp_path / f"{number}.conf").write_text(
-            "vrrp_instance A {\n interface nowhere0\n virtual_router_id 5\n virtual_ipaddress {\n"
-            f"  192.0.{number}.9/24\n }}\n}}\n")
+            f"vrrp_instance A {{\n interface nowhere0\n virtual_router_id {own_vrid}\n priority {number}\n"
+            f" virtual_ipaddress {{\n  192.0.{number}.9/24\n }}\n}}\n")
     done = ours("--check", tmp_path / "1.conf", tmp_path / "2.conf")
-    assert re.findall(r"\[([\w-]+)\]$", done.stdout, re.M) == ["unknown-interface"] * 2
+    assert done.returncode == status
+    assert [kind for kind in re.findall(r"\[([\w-]+)\]$", done.stdout, re.M) if kind != "nothing-tracked"] == kinds
+    assert re.search(r"192\.0\.1\.9.*192\.0\.2\.9", done.stdout)
+
+
+def test_simulate_names_a_local_file_and_a_pipe_and_says_how_to_forecast_a_pair(ours, tmp_path):
+    control = os.path.join(os.path.dirname(os.path.abspath(ours.binary)), "ctl/keepalivedctl")
+    first, second = ((ROOT / "contrib/docs/simulate" / name).read_text() for name in ("lb1.conf", "lb2.conf"))
+    (tmp_path / "keepalived.conf").write_text(first)
+
+    def simulate(*files):
+        done = subprocess.run([control, "simulate", "--json", *files], input=second, cwd=tmp_path, capture_output=True,
+                              text=True, timeout=60, check=True)
+        return json.loads(done.stdout)["clusters"][0]["succession"], done.stderr
+    host = os.uname().nodename.split(".")[0]
+    assert simulate("keepalived.conf", "/dev/stdin") == ([host, "peer"], "")
+    assert "keepalived.conf@lb1 keepalived.conf@lb2" in simulate("keepalived.conf")[1]
+    assert sorted(simulate("keepalived.conf@lb1", "keepalived.conf@lb2")[0]) == ["lb1", "lb2"]
 
 
 def test_keepalivedctl_checks_files_and_pipes_like_the_daemon(ours):

@@ -304,10 +304,29 @@ TEST_CASE("no password is shown, in whatever form") {
 }
 
 TEST_CASE("files that have nothing to do with each other are not compared") {
-  CHECK_FALSE(Nodes{{node(100), changed(node(90), "10.0.0.100", "10.7.0.100")}}.are_cluster());
+  const auto elsewhere = changed(node(90), "10.0.0.100", "10.7.0.100");
+  CHECK_FALSE(Nodes{{node(100), changed(elsewhere, "51", "52")}}.are_cluster());
+  CHECK_FALSE(Nodes{{node(100), changed(elsewhere, "VI_1", "VI_2")}}.are_cluster());
+  CHECK_FALSE(Nodes{{node(100, "authentication {\n auth_type PASS\n auth_pass 1\n}"), elsewhere}}.are_cluster());
+  CHECK_FALSE(Nodes{{node(100), elsewhere, changed(elsewhere, "10.7", "10.8")}}.are_cluster());
+  const std::string unicast = "unicast_src_ip 10.1.0.1\nunicast_peer {\n 10.1.0.2\n}";
+  const auto other_unicast = changed(changed(unicast, "10.1.", "10.2."), "10.1.", "10.2.");
+  CHECK_FALSE(Nodes{{node(100, unicast), changed(node(90, other_unicast), "10.0.0.100", "10.7.0.100")}}.are_cluster());
   CHECK_FALSE(Nodes{{node(100), "global_defs {\n}\n"}}.are_cluster());
   CHECK_FALSE(Nodes{{node(100), "nonsense\n", ""}}.are_cluster());
-  CHECK(Nodes{{node(100), changed(node(100), "10.0.0.100", "10.7.0.100"), node(90)}}.findings().empty());
+  const Nodes three{{node(100), changed(elsewhere, "51", "52"), node(90)}};
+  CHECK(three.rendered() ==
+        "note: lb2 (10.7.0.100) shares no virtual router with the other files, and was not compared [not-compared]\n"
+        "1 note\n");
+}
+
+TEST_CASE("an instance that differs from one virtual router only in its network is compared with it") {
+  const auto mistyped = [](const std::string &text) { return changed(text, "10.0.0.100", "10.7.0.100"); };
+  const Nodes pair{{node(100), mistyped(node(90, "advert_int 2"))}};
+  REQUIRE(pair.are_cluster());
+  CHECK(pair.findings() == Names{"addresses-differ", "interval-differs"});
+  CHECK(pair.rendered().find("lb1 has 10.0.0.100 and lb2 has 10.7.0.100") != std::string::npos);
+  CHECK(Nodes{{node(100), mistyped(node(95)), node(90)}}.findings() == Names{"addresses-differ"});
 }
 
 TEST_CASE("several clusters are compared at once") {
@@ -325,12 +344,17 @@ TEST_CASE("a check that many instances track is reported once") {
 }
 
 TEST_CASE("nodes are named by file, by directory if the file names are equal, or by config id") {
-  const auto names = [](const Names &files) { return parse::node_names(files); };
+  const auto names = [](const Names &files) { return parse::node_names(files, "here"); };
   CHECK(names({"a/lb1.conf", "b/lb2.conf"}) == Names{"lb1", "lb2"});
   CHECK(names({"hosts/lb1/keepalived.conf", "hosts/lb2/keepalived.conf"}) == Names{"lb1", "lb2"});
   CHECK(names({"lb1/etc/keepalived.conf", "lb2/etc/keepalived.conf"}) == Names{"lb1", "lb2"});
   CHECK(names({"keepalived.conf@lb1", "keepalived.conf@lb2"}) == Names{"lb1", "lb2"});
-  CHECK(names({"keepalived.conf", "b/keepalived.conf"}) == Names{"keepalived.conf", "b/keepalived.conf"});
+  CHECK(names({"keepalived.conf", "b/keepalived.conf"}) == Names{"here", "b"});
+  CHECK(names({"lb.conf", "b/lb.conf"}) == Names{"lb.conf", "b/lb.conf"});
+  CHECK(names({"/etc/keepalived/keepalived.conf", "/dev/fd/63"}) == Names{"here", "peer"});
+  CHECK(names({"lb1/etc/keepalived/keepalived.conf", "/dev/stdin"}) == Names{"lb1", "peer"});
+  CHECK(names({"/dev/fd/63", "/proc/self/fd/12", "/dev/fd/61@lb3"}) == Names{"peer1", "peer2", "lb3"});
+  CHECK(names({"a/lb.conf", "b/lb.conf", "/dev/fd/63"}) == Names{"a", "b", "peer"});
 }
 
 TEST_CASE("a finding in a file that nodes share is reported once") {

@@ -11,9 +11,10 @@
 namespace parse {
 
 /// A host with root, eth0 at 192.0.2.1, eth1 without multicast, eth2 and the VMAC vrrp.9. A script's name determines
-/// its verdict.
+/// its verdict. The build has SNMP and no D-Bus.
 class FakeHost final : public HostFacts {
  public:
+  bool is_built_with(Feature feature) const override { return feature == Feature::snmp; }
   bool user_exists(const std::string &name) const override { return name == "root"; }
   bool group_exists(const std::string &name) const override { return name == "root"; }
   bool routing_name_exists(const FileSettings &, RoutingNameKind, std::string_view text) const override {
@@ -46,6 +47,7 @@ class FakeHost final : public HostFacts {
     using Verdict = ScriptFacts::Verdict;
     const auto &name = command.argv.front();
     if (name == "/missing") return {Verdict::not_found, "No such file or directory"};
+    if (name == "/hidden") return {Verdict::hidden, "Permission denied"};
     if (name == "/unsafe") return {Verdict::unsafe, "/ is writable by everybody (o+w)"};
     if (name == "/plain") return {Verdict::not_executable, "it is not executable for its user"};
     if (name == "/bare") return {Verdict::fine, "", {InterpreterFacts::Kind::unnamed}};

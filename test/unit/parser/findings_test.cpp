@@ -233,6 +233,8 @@ const std::multimap<std::string_view, std::string> examples{
     {"no-such-interface", "linkbeat_interfaces {\n eth9\n}\n"},
     {"unknown-user", global("script_user nobody")},
     {"script-not-found", script("", "/missing") + parse::instance(tracking)},
+    {"hidden-script", script("", "/hidden") + parse::instance(tracking)},
+    {"feature-missing", global("enable_dbus")},
     {"notify-not-found", parse::instance("notify /missing")},
     {"script-not-executable", script("", "/plain") + parse::instance(tracking)},
     {"script-without-shebang", script("", "/bare") + parse::instance(tracking)},
@@ -298,6 +300,7 @@ const std::multimap<std::string_view, std::string> good{
      "virtual_server 2001:db8::7 80 {\n lb_kind DR\n real_server 192.0.2.8 80 {\n"
      " lvs_method TUN\n }\n}\n"},
     {"thresholds", service("", "uthreshold 5\nlthreshold 5")},
+    {"feature-missing", global("enable_snmp_vrrp\ndbus_service_name a.b")},
     {"unchecked-real-server", service("", "TCP_CHECK {\n}")},
     {"vip-is-only-address", parse::instance("")},
     {"vip-is-only-address", parse::instance("unicast_src_ip 192.0.2.5\nvirtual_ipaddress {\n 192.0.2.1/24\n}")},
@@ -333,7 +336,8 @@ const std::multimap<std::string_view, std::string> good{
 
 TEST_CASE("every kind of finding is reported for its example") {
   std::set<std::string_view> found{"file-unreadable", "several-files", "fast-failover-limited",
-                                   "fast-failover-with-notify"};
+                                   "fast-failover-with-notify", "not-compared"};
+  CHECK(parse::Nodes{{node(100), node(90), ""}}.findings() == std::vector<std::string>{"not-compared"});
   CHECK(parse::found(check("", "other.conf"), "file-unreadable"));
   CHECK(parse::found(check("", "*.conf"), "several-files"));
   CHECK(parse::found(check(parse::instance(""), "main.conf", true), "fast-failover-limited"));
@@ -354,6 +358,35 @@ TEST_CASE("every kind of finding is reported for its example") {
     CAPTURE(kind.name);
     CHECK(found.contains(kind.name));
     CHECK(kind.meaning.ends_with('.'));
+  }
+}
+
+TEST_CASE("the kinds that fail -t are named, unless they only show that this user lacks a permission") {
+  using Kinds = std::vector<std::string_view>;
+  const auto failures = [](const std::string &conf) { return config_test_failures(check(conf).diagnostics); };
+  CHECK_FALSE(failures(parse::instance("notify /missing")).has_value());
+  CHECK(failures(script("", "/missing") + parse::instance(tracking)).value_or(Kinds{}) == Kinds{"script-not-found"});
+  const auto hidden = check(script("", "/hidden") + parse::instance(tracking));
+  CHECK(render_test(hidden.diagnostics, hidden.source).exit_code == 5);
+  CHECK_FALSE(config_test_failures(hidden.diagnostics).has_value());
+  CHECK(failures(script("", "/hidden") + parse::instance(tracking + "track_interface {\n eth9\n}")).value_or(Kinds{}) ==
+        Kinds{"unknown-interface"});
+}
+
+TEST_CASE("each keyword that enables a missing feature is named as it is written") {
+  struct BareBuild final : HostFacts {
+    bool is_built_with(Feature) const override { return false; }
+    bool interface_exists(const std::string &) const override { return true; }
+    ScriptFacts script(const Command &, const Identity *, const GlobalDefs &) const override { return {}; }
+  };
+  const BareBuild host{};
+  for (const std::string keyword : {"enable_snmp_vrrp", "enable_snmp_keepalived", "enable_snmp_rfc",
+                                    "enable_snmp_rfcv2", "enable_snmp_rfcv3", "enable_snmp_checker", "enable_dbus"}) {
+    const auto loaded = parse::files({{"main.conf", global(keyword)}}, "host", &host);
+    CAPTURE(parse::rendered(loaded));
+    CHECK(std::ranges::count(parse::findings(loaded), "feature-missing") == 1);
+    CHECK(parse::rendered(loaded).find("main.conf:2:1: warning: `" + keyword + "` has no effect") != std::string::npos);
+    CHECK(render_test(loaded.diagnostics, loaded.source).exit_code == 0);
   }
 }
 

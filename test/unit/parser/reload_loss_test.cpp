@@ -117,4 +117,22 @@ TEST_CASE("an existing invalid line is not blamed for a later removal") {
   CHECK(loss_of(before, edited(before, "    10.9.0.101/24\n", "")).empty());
 }
 
+TEST_CASE("a configuration has become empty if a file has lost its statements and nothing is left") {
+  const std::string global = "global_defs {\n router_id a\n}\n";
+  const auto with_part = [&](const std::string &main, const std::string &part) {
+    return parse::files({{"main.conf", main + "include part.inc\n"}, {"part.inc", part}});
+  };
+  const auto whole = parse::text(global + std::string{running});
+  for (const auto *text : {"", " \n\t\n", "# a comment\n", "@other router_id b\n"})
+    CHECK(has_become_empty(whole, parse::text(text)));
+  CHECK(has_become_empty(parse::text(global), parse::text("")));
+  CHECK(has_become_empty(with_part("", std::string{running}), with_part("", "")));
+  CHECK(has_become_empty(with_part(global, std::string{running}), with_part(global, "# nothing\n")));
+  CHECK_FALSE(has_become_empty(parse::text(""), parse::text("# still nothing\n")));
+  CHECK_FALSE(has_become_empty(whole, parse::text(global)));
+  CHECK_FALSE(has_become_empty(with_part(std::string{running}, global), with_part(std::string{running}, "")));
+  const std::string session = "bfd_instance b {\n neighbor_ip 192.0.2.9\n}\n";
+  CHECK_FALSE(has_become_empty(with_part(session, global), with_part(session, "")));
+}
+
 }  // namespace reload_loss_test

@@ -18,7 +18,7 @@ std::string refusal(std::vector<std::string> mistakes_before, std::vector<std::s
   LoadedConfiguration loaded;
   loaded.configuration = std::make_shared<Configuration>();
   loaded.configuration->errors = std::move(errors);
-  return reason_to_refuse(running, loaded, ReloadRule::strict);
+  return reason_to_refuse(running, loaded, ReloadRule::strict).value_or(ReloadRefusal{}).line;
 }
 
 }  // namespace
