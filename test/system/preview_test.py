@@ -93,12 +93,14 @@ def test_a_dry_run_predicts_each_known_cause_of_a_fault(node):
             (text(config.block("track_script", "bad weight 0")), enters + "tracked script failed (bad)"),
             (text(config.block("track_bfd", "b1"), more=config.bfd_session("10.9.0.2")), enters + "the new BFD session b1 is down"),
             (text().replace("interface eth0", "interface uplink", 1), "VI_1  starts in FAULT: interface down (uplink), no source address"),
-            (text(uplink, more=group), "fault of VI_1 in sync group G"),
             (text(config.block("track_script", "new"), more=config.block("vrrp_script new", "script /bin/true")),
              "VI_1  unknown whether it will be in FAULT"),
             (text().replace("/bin/false", "/bin/true"),
              "vrrp_script bad: script changes\nvrrp_script bad: its result is unknown until it has run\n1 setting changes\n")):
         assert expected in preview(node, changed)[1]
+    # A member of a sync group ignores the weighted script, so this reload needs --force.
+    assert "would lose the check bad of VI_2" in preview(node, text(uplink, more=group))[2]
+    assert "fault of VI_1 in sync group G" in preview(node, text(uplink, more=group), "--force")[1]
     for harmless in (text("use_vmac"), text(config.block("track_interface", "uplink weight -5"))):
         status, output, _ = preview(node, harmless)
         assert status == 0 and "FAULT" not in output
