@@ -3,7 +3,8 @@
 openssl = dependency('openssl', version: '>=3.0', include_type: 'system')
 pcre2 = dependency('libpcre2-8', include_type: 'system')
 
-checkers_lib = static_library('checkers',
+# The plan is a separate library, so that keepalivedctl needs neither libssl nor PCRE.
+checkers_plan_lib = static_library('checkers_plan',
   'plan/group_marks.cpp',
   'plan/names.cpp',
   'plan/plan.cpp',
@@ -12,6 +13,16 @@ checkers_lib = static_library('checkers',
   'plan/server_choice.cpp',
   'plan/succession.cpp',
   'plan/verdict.cpp',
+  include_directories: include_roots['checkers'],
+  implicit_include_directories: false,
+  dependencies: [netlink_dep, parser_dep, event_dep, base_dep, boost, fmt])
+
+checkers_plan_dep = declare_dependency(
+  link_with: checkers_plan_lib,
+  include_directories: include_roots['checkers'],
+  dependencies: [netlink_dep, parser_dep, event_dep, base_dep, boost, fmt])
+
+checkers_lib = static_library('checkers',
   'probes/datagram.cpp',
   'probes/deadline.cpp',
   'probes/dns_probe.cpp',
@@ -44,9 +55,9 @@ checkers_lib = static_library('checkers',
   cpp_args: compiler.get_supported_arguments('-Wno-mismatched-new-delete'),
   include_directories: include_roots['checkers'],
   implicit_include_directories: false,
-  dependencies: [netlink_dep, parser_dep, event_dep, base_dep, boost, fmt, openssl, pcre2])
+  dependencies: [checkers_plan_dep, openssl, pcre2])
 
 checkers_dep = declare_dependency(
   link_with: checkers_lib,
   include_directories: include_roots['checkers'],
-  dependencies: [netlink_dep, parser_dep, event_dep, base_dep, boost, fmt, openssl, pcre2])
+  dependencies: [checkers_plan_dep, openssl, pcre2])

@@ -11,6 +11,8 @@
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/doctor_daemon.hpp"
+#include "daemon/ctl/doctor_director.hpp"
+#include "daemon/ctl/doctor_director_watch.hpp"
 #include "daemon/ctl/doctor_file.hpp"
 #include "daemon/ctl/doctor_report.hpp"
 #include "daemon/host/net_namespace.hpp"
@@ -18,9 +20,20 @@
 #include "parser/output/render.hpp"
 #include "vrrp/doctor/examination.hpp"
 #include "vrrp/doctor/host_facts.hpp"
+#include "vrrp/kernel/primary_address.hpp"
 
 namespace sempervivum::ctl {
 namespace {
+
+std::set<netlink::Prefix> own_subnets(const netlink::LinkCache &link_cache, const vrrp::OwnAddresses &own) {
+  std::set<netlink::Prefix> subnets;
+  link_cache.for_each_link([&](const netlink::Link &link) {
+    link_cache.for_each_address(link.index, [&](const netlink::Address &one) {
+      if (!own.is_virtual(one)) subnets.insert(vrrp::network_of(one));
+    });
+  });
+  return subnets;
+}
 
 /// Fills in the instances and what was seen of them. The error says why the host could not be examined.
 base::Expected<void, std::string> examine_host(const parser::Config &config, Evidence &evidence) {
@@ -44,6 +57,9 @@ base::Expected<void, std::string> examine_host(const parser::Config &config, Evi
   for (const auto &one : plan.instances)
     instances.push_back(vrrp::examined_instance(one, plan.links, monitor->link_cache(), own));
   vrrp::find_shared_vips(instances);
+  evidence.subnets = own_subnets(monitor->link_cache(), own);
+  for (const auto &one : config.instances)
+    if (one.state != parser::InitialState::master) evidence.with_state_backup.insert(one.name);
   auto seen = vrrp::examine(instances, vrrp::host_addresses(monitor->link_cache(), own));
   if (!seen)
     return base::unexpected(seen.error().message() +
@@ -104,18 +120,23 @@ base::Expected<DoctorReport, std::string> examine_node(const Invocation &invocat
   const auto [loaded, is_from_daemon] = read_config(*found, !invocation.arguments.empty());
   const auto &file = found->config.file;
   const bool is_usable = can_be_examined(loaded);
-  if (!is_usable || (loaded.config.instances.empty() && !found->view.page)) {
+  if (!is_usable || (loaded.config.instances.empty() && loaded.config.virtual_servers.empty() && !found->view.page)) {
     print_error(parser::render(loaded.diagnostics, loaded.source));
     return base::unexpected(fmt::format("nothing was examined, because {} {}", file,
-                                        is_usable ? "has no vrrp_instance" : "cannot be used"));
+                                        is_usable ? "has no vrrp_instance and no virtual_server" : "cannot be used"));
   }
   if (const auto &space = loaded.config.process.net_namespace; space && found->pid == 0)
     if (const auto entered = daemon::enter_network_namespace(*space); !entered)
       return base::unexpected(entered.error().message());
   Evidence evidence{.file = file, .is_from_daemon = is_from_daemon, .file_findings = file_findings(loaded)};
   const auto before = found->view;
+  DirectorWatch watch{loaded.config, before.presence != Presence::absent};
   if (!loaded.config.instances.empty())
     if (const auto done = examine_host(loaded.config, evidence); !done) return base::unexpected(done.error());
+  evidence.director = std::move(watch).finish();
+  count_services_as_listeners(evidence);
+  // Without a VRRP socket, only its services show a daemon that runs in a container.
+  if (evidence.instances.empty()) evidence.seen.daemon_runs = !evidence.director.second.services.empty();
   if (before.page) refresh(*found);
   evidence.events = fetch_events(*found);
   evidence.daemon = std::move(found->view);
@@ -131,7 +152,7 @@ int doctor(const Invocation &invocation) {
   if (!report) return fail_with(exit_no_answer, report.error());
   print(invocation.format == Format::text ? to_text(*report) : record::to_json(*report));
   if (report->has_error()) return exit_no;
-  return report->examined_instances > 0 ? exit_yes : exit_no_answer;
+  return report->has_examined() ? exit_yes : exit_no_answer;
 }
 
 }  // namespace sempervivum::ctl

@@ -156,6 +156,16 @@ bool is_about_adverts(FindingKind kind) {
          kind == FindingKind::adverts_do_not_leave;
 }
 
+/// `option` is the one that turns the process off.
+std::optional<std::string> why_not_started(const Evidence &evidence, std::string_view process,
+                                           std::string_view option) {
+  const auto &page = evidence.daemon.page;
+  if (!page || !page->daemon.pid || std::ranges::count(page->processes, process, &daemon::ProcessReport::name) > 0)
+    return std::nullopt;
+  if (page->reload.file_is_newer && !evidence.is_from_daemon) return "it has not read this file; reload it";
+  return fmt::format("it was started with {}; start it without that option", option);
+}
+
 class CauseList {
  public:
   explicit CauseList(const Evidence &evidence) : evidence_{evidence} {}
@@ -164,8 +174,10 @@ class CauseList {
     const auto &name = instance.plan.name;
     for (const auto &finding : diagnosis.findings) {
       if (finding.kind == FindingKind::adverts_do_not_leave && daemon_hangs()) continue;
+      const auto unstarted = finding.kind == FindingKind::no_master ? why_no_vrrp(evidence_) : std::nullopt;
       add({std::string{to_string(finding.kind)}, finding.is_error ? FindingLevel::error : FindingLevel::warning, name,
-           finding.text, finding.help, CauseSource::network, rank_of(finding, instance)});
+           finding.text, unstarted ? "the daemon here runs no instance: " + *unstarted : finding.help,
+           CauseSource::network, rank_of(finding, instance)});
       if (is_about_adverts(finding.kind)) symptoms_.two_masters.insert(name);
       if (!instance.vrids_with_same_vip.empty() &&
           (finding.kind == FindingKind::other_vrid || finding.kind == FindingKind::address_in_use))
@@ -318,6 +330,14 @@ std::vector<Cause> rank_causes(const Evidence &evidence, std::span<const vrrp::D
   CauseList list{evidence};
   for (std::size_t at = 0; at < diagnoses.size(); ++at) list.add_instance(evidence.instances[at], diagnoses[at]);
   return list.finish();
+}
+
+std::optional<std::string> why_no_vrrp(const Evidence &evidence) {
+  return why_not_started(evidence, "vrrp", "-C (--checkers-only)");
+}
+
+std::optional<std::string> why_no_checkers(const Evidence &evidence) {
+  return why_not_started(evidence, "checkers", "-P (--vrrp)");
 }
 
 const InstanceStatus *status_of(const DaemonView &daemon, const vrrp::InstancePlan &plan) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -53,6 +54,11 @@ BOOST_DESCRIBE_STRUCT(Cause, (), (name, level, instance, text, help, source))
 
 /// `diagnoses` has one entry for each instance of the evidence.
 std::vector<Cause> rank_causes(const Evidence &evidence, std::span<const vrrp::Diagnosis> diagnoses);
+
+/// Each says why the daemon does not start the process for the instances or the virtual servers of the examined file.
+/// They return nothing if it does, or if that is unknown.
+std::optional<std::string> why_no_vrrp(const Evidence &evidence);
+std::optional<std::string> why_no_checkers(const Evidence &evidence);
 
 /// Returns the daemon's status of an instance, or null.
 const vrrp::InstanceStatus *status_of(const DaemonView &daemon, const vrrp::InstancePlan &plan);

@@ -3,11 +3,13 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "daemon/api/event.hpp"
 #include "daemon/api/page.hpp"
+#include "daemon/ctl/doctor_director_evidence.hpp"
 #include "parser/findings/diagnostics.hpp"
 #include "vrrp/doctor/observation.hpp"
 
@@ -49,6 +51,11 @@ struct Evidence {
   std::vector<daemon::EventRecord> events{};
   std::vector<vrrp::ExaminedInstance> instances{};
   vrrp::Observation seen{};
+  /// The names of the instances that have `state BACKUP`, or that default.
+  std::set<std::string> with_state_backup{};
+  /// The networks of this host's addresses, except those of the VIPs.
+  std::set<netlink::Prefix> subnets{};
+  DirectorEvidence director{};
 };
 
 }  // namespace sempervivum::ctl

@@ -11,6 +11,8 @@
 
 #include "base/escape.hpp"
 #include "daemon/api/record.hpp"
+#include "daemon/ctl/doctor_director.hpp"
+#include "daemon/ctl/doctor_hints.hpp"
 #include "daemon/ctl/tables.hpp"
 #include "vrrp/doctor/diagnosis.hpp"
 
@@ -52,9 +54,9 @@ std::vector<DoctorRouter> heard_routers(const Evidence &evidence) {
 
 /// Adds the notes that follow from the configuration or from a finding.
 void add_notes(const vrrp::InstancePlan &plan, const vrrp::Diagnosis &diagnosis, DoctorReport &report) {
-  for (const auto &note : diagnosis.notes) report.notes.push_back({plan.name, note});
+  for (const auto &note : diagnosis.notes) report.notes.push_back({plan.name, note.text, {}, note.may_explain});
   if (plan.vip_use.traffic == vrrp::VipTraffic::refused)
-    report.notes.push_back({plan.name, "it has no_accept, so its VIPs answer no ping and reach no service"});
+    report.notes.push_back({plan.name, "it has no_accept, so its VIPs answer no ping and reach no service", {}, true});
   if (diagnosis.has(vrrp::FindingKind::filtered_here))
     report.notes.push_back({plan.name,
                             "the filter's rules were not read; if the command does not help, look at prerouting "
@@ -92,7 +94,7 @@ std::set<std::uint16_t> ports_open_by_ipv6(const base::IpAddress &vip, const vrr
   return ports;
 }
 
-/// This is only a note, because a router, a director or a service on UDP needs no TCP port.
+/// This is only a note, because a router or a service on UDP needs no TCP port.
 std::string no_port_note(const base::IpAddress &vip, const vrrp::Observation &seen) {
   std::set<std::uint16_t> elsewhere;
   for (const auto &listener : seen.listeners)
@@ -107,21 +109,23 @@ std::string no_port_note(const base::IpAddress &vip, const vrrp::Observation &se
 void describe_service(const Evidence &evidence, DoctorReport &report) {
   const auto master = std::ranges::find_if(
       evidence.instances, [](const vrrp::ExaminedInstance &one) { return one.has_vip && !one.plan.addresses.empty(); });
+  const bool is_balanced = balances_a_vip(evidence);
   if (master == evidence.instances.end())
     return report.not_examined.push_back("the service at the VIP, and the packet filter in front of it");
   const auto &plan = master->plan;
   const auto &vip = plan.addresses.back().address.address;
   const auto ports = vrrp::open_ports(vip, evidence.seen);
   // The plan was made without running any script, so it counts them as dropped.
-  const bool is_tracked = !plan.dropped_trackers.empty() || !plan.trackers_of(vrrp::TrackKind::process).empty() ||
+  const bool is_tracked = is_balanced || !plan.dropped_trackers.empty() ||
+                          !plan.trackers_of(vrrp::TrackKind::process).empty() ||
                           !plan.trackers_of(vrrp::TrackKind::file).empty();
   report.not_examined.push_back(fmt::format("whether the service answers{}; TCP ports open at {}: {}",
                                             is_tracked ? "" : ", which no check tracks", vip.to_string(),
                                             port_list(ports)));
   if (const auto doubtful = ports_open_by_ipv6(vip, evidence.seen); !doubtful.empty())
     report.not_examined.push_back("whether these ports, which are bound to ::, accept IPv4: " + port_list(doubtful));
-  if (plan.vip_use.traffic == vrrp::VipTraffic::accepted && ports.size() == ports.count(vrrp::ssh_port))
-    report.notes.push_back({plan.name, no_port_note(vip, evidence.seen)});
+  if (!is_balanced && plan.vip_use.traffic == vrrp::VipTraffic::accepted && ports.size() == ports.count(vrrp::ssh_port))
+    report.notes.push_back({plan.name, no_port_note(vip, evidence.seen), "no-listener", true});
   report.not_examined.emplace_back("whether this host's packet filter lets clients reach those ports");
 }
 
@@ -147,13 +151,15 @@ DoctorReport doctor_report(const Evidence &evidence) {
   auto &adverts = report.instances.emplace();
   std::vector<vrrp::Diagnosis> diagnoses;
   for (const auto &instance : evidence.instances) {
-    const auto &diagnosis = diagnoses.emplace_back(vrrp::diagnose(instance, evidence.seen));
+    auto &diagnosis = diagnoses.emplace_back(vrrp::diagnose(instance, evidence.seen));
+    name_answering_server(evidence.director, diagnosis);
     adverts.push_back(advert_report(instance, diagnosis.examined, evidence));
     add_notes(instance.plan, diagnosis, report);
     ++(diagnosis.examined ? report.examined_instances : report.skipped_instances);
     report.is_master = report.is_master || vrrp::sent_adverts(instance, evidence.seen) > 0;
   }
   report.findings = rank_causes(evidence, diagnoses);
+  std::ranges::move(doctor_hints(evidence, diagnoses), std::back_inserter(report.notes));
   describe_file(evidence, report);
   describe_daemon(evidence.daemon.presence, report);
   if (const auto count = report.examined_instances; count > 0)
@@ -161,8 +167,9 @@ DoctorReport doctor_report(const Evidence &evidence) {
   if (const auto count = report.skipped_instances; count > 0)
     report.not_examined.push_back(
         fmt::format("the adverts and VIPs of {} instance{}; see the notes", count, count == 1 ? "" : "s"));
+  describe_director(evidence, report);
   describe_service(evidence, report);
-  report.not_examined.emplace_back(other_nodes_limit);
+  if (!evidence.instances.empty() && !why_no_vrrp(evidence)) report.not_examined.emplace_back(other_nodes_limit);
   report.not_examined.emplace_back(network_limit);
   return report;
 }
@@ -181,7 +188,8 @@ std::string to_text(const DoctorReport &report) {
   for (const auto &cause : report.findings) text += to_text(cause);
   for (const auto &note : report.notes) add_line(prefixed(note.instance, "note: " + note.text));
   if (!report.findings.empty() || !report.notes.empty()) text += "\n";
-  const bool is_well = report.findings.empty() && report.skipped_instances == 0 && report.examined_instances > 0;
+  const bool is_well = report.findings.empty() && report.skipped_instances == 0 && !report.lacks_ipvs_table &&
+                       report.has_examined() && std::ranges::none_of(report.notes, &DoctorNote::may_explain);
   add_line(is_well ? fmt::format("nothing wrong was seen in {:.1f} s in:", report.seconds) : "examined:");
   for (const auto &what : report.examined) add_line("  " + what);
   add_line("not examined:");

@@ -8,6 +8,7 @@
 
 #include "base/describe.hpp"
 #include "daemon/ctl/doctor_adverts.hpp"
+#include "daemon/api/record.hpp"
 #include "daemon/ctl/doctor_causes.hpp"
 
 namespace sempervivum::ctl {
@@ -26,7 +27,7 @@ struct DoctorRouter {
 };
 BOOST_DESCRIBE_STRUCT(DoctorRouter, (), (interface, vrid, from, priority, version, interval, addresses, instance))
 
-/// A remark about something that could not be checked.
+/// A remark about something that could not be checked, or that is a mistake only at some sites.
 struct DoctorNote {
   std::string instance;
   std::string text;
@@ -53,8 +54,12 @@ struct DoctorReport {
   /// The number of instances whose adverts were examined, and of those that were not.
   std::size_t examined_instances = 0;
   std::size_t skipped_instances = 0;
+  /// The number of virtual servers that were looked up in the kernel's table, and whether that could not be read.
+  std::size_t examined_services = 0;
+  bool lacks_ipvs_table = false;
 
   bool has_error() const;
+  bool has_examined() const { return examined_instances + examined_services > 0; }
 };
 BOOST_DESCRIBE_STRUCT(DoctorReport, (), (routers, findings, notes, seconds, file, examined, not_examined, instances))
 

@@ -11,8 +11,12 @@ ctl_lib = static_library('ctl',
   'doctor.cpp',
   'doctor_adverts.cpp',
   'doctor_causes.cpp',
+  'doctor_connections.cpp',
   'doctor_daemon.cpp',
+  'doctor_director.cpp',
+  'doctor_director_watch.cpp',
   'doctor_file.cpp',
+  'doctor_hints.cpp',
   'doctor_report.cpp',
   'dump_page.cpp',
   'event_lines.cpp',
@@ -59,12 +63,12 @@ ctl_lib = static_library('ctl',
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
   link_with: [api_lib, shared_host_lib],
-  dependencies: [simulation_dep, vrrp_core_dep, parser_dep, base_dep, boost, fmt, install_paths])
+  dependencies: [simulation_dep, vrrp_core_dep, checkers_plan_dep, parser_dep, base_dep, boost, fmt, install_paths])
 
 ctl_dep = declare_dependency(
   link_with: [ctl_lib, api_lib],
   include_directories: include_roots['daemon'],
-  dependencies: [simulation_dep, vrrp_core_dep, parser_dep, base_dep, boost, fmt, threads, install_paths])
+  dependencies: [simulation_dep, vrrp_core_dep, checkers_plan_dep, parser_dep, base_dep, boost, fmt, threads, install_paths])
 
 keepalivedctl = executable('keepalivedctl', 'main.cpp',
   implicit_include_directories: false,

@@ -1,11 +1,14 @@
 """A director over restarts with --handover, and its sync daemons."""
 
+import json
 import os
 import signal
 
 import pytest
 
-from balancer import BOTH, CHECKERS, ONE, THREE, TWO, VIP, Balancer, service, tcp
+from balancer import BOTH, CHECKERS, ONE, PRELOADED, THREE, TWO, VIP, Balancer, service, tcp
+from doctor_setups import ctl
+from keepalivedctl import CTL, ctl_beside
 from lab import config, keepalived
 from lab.daemon import OPTIONS
 
@@ -17,7 +20,7 @@ SYNC_ALONE, SYNC_WITH_INSTANCE = "lvs_sync_daemon eth0 id 7", "lvs_sync_daemon e
 
 @pytest.fixture
 def balancer(lab, binaries, tmp_path):
-    made = Balancer(lab, binaries["ours"], tmp_path)
+    made = Balancer(lab, binaries["ours"], tmp_path, {CTL: ctl_beside(binaries["ours"])})
     made.serve("127.0.1.1")
     made.serve("127.0.1.2")
     yield made
@@ -77,6 +80,16 @@ def test_a_handover_changes_nothing_in_the_kernel_and_notifies_nobody(balancer, 
         balancer.wait({**BOTH, THREE: 1})
         assert fifo.read() == b"RS [127.0.1.3]:tcp:8001 [192.0.2.1]:tcp:80 UP\n"
     assert not new.logged("lvs_sync_daemon")
+
+
+@pytest.mark.parametrize("sync", [SYNC_ALONE, SYNC_WITH_INSTANCE])
+def test_health_and_doctor_find_nothing_after_a_handover(balancer, sync):
+    balancer.start(director(sync, more=" alpha"), HANDOVER)
+    balancer.wait(BOTH)
+    balancer.node.wait_holds(config.V3.virtual_address)
+    restart(balancer, None)
+    status, text = ctl(balancer.node, "doctor", "--json", before=PRELOADED)
+    assert (status, json.loads(text)["findings"], ctl(balancer.node, "health")[0]) == (0, [], 0), text
 
 
 def test_the_successors_configuration_is_applied_as_a_reload(balancer):

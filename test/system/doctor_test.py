@@ -1,12 +1,13 @@
 """keepalivedctl doctor names the cause of a split brain, and the daemon finds the commonest ones unasked."""
 
 import json
+import socket
 
 import pytest
 
 from doctor_setups import MODES, V4, V6, FaultyPair, case, ctl, doctor, drop_adverts, with_ctl
 from lab import config
-from lab.daemon import CONFIG
+from lab.daemon import CONFIG, OPTIONS
 from reload_walks import WALKS
 from vmac_cases import CASES
 
@@ -95,6 +96,49 @@ def test_a_move_for_maintenance_is_not_explained_by_the_end_of_an_earlier_fault(
     node.wait_holds(V4.virtual_address)
     (finding,) = (one for one in doctor(node)[2]["findings"] if one["name"] == "vip-moves")
     assert "maintenance" in finding["help"] and "fault cleared" not in finding["help"]
+
+
+def notes(node):
+    """Returns whether each note with a name may explain an outage."""
+    return {note["name"]: note["may_explain"] for note in doctor(node)[2]["notes"] if "name" in note}
+
+
+def test_an_intended_backup_that_has_never_heard_a_peer_gets_a_hint(lab, binaries):
+    pair = FaultyPair(lab, binaries, V4, ())
+    drop_adverts(lab.network.namespace, "forward", "bridge")
+    lab.network.namespace.run("nft", "add rule bridge site rules ether type arp drop")
+    pair.start()
+    assert [notes(node)["no-peer-heard"] for node in (pair.a, pair.b)] == [False, True]
+    lab.network.namespace.run("nft", "delete table bridge site")
+    pair.b.daemon.wait_state("BACKUP")
+    pair.a.daemon.stop()
+    pair.b.wait_holds(V4.virtual_address)
+    assert "no-peer-heard" not in notes(pair.b)
+
+
+def test_a_backup_whose_service_is_bound_to_its_own_address_gets_a_note(lab, binaries):
+    backup = FaultyPair(lab, binaries, V4, ()).start(b_is="BACKUP")
+    with backup.namespace.network(), socket.create_server(("10.9.0.2", 53)):
+        status, text = ctl(backup, "doctor")
+    assert status == 0 and "VI_1: note: TCP port 53 is open at 10.9.0.2" in text and "nothing wrong" not in text, text
+
+
+@pytest.mark.parametrize("vip, is_outside", [("192.168.77.5/24", True), ("10.9.0.100/32", False)])
+def test_a_vip_outside_every_subnet_gets_a_note(node, vip, is_outside):
+    node.start(config.pair(V4, 1, 200).replace("10.9.0.100/24", vip))
+    node.wait_holds(vip.partition("/")[0])
+    with node.namespace.network(), socket.create_server(("", 80)):
+        status, text = ctl(node, "doctor")
+    assert (status, "only by a route" in text, "nothing wrong" not in text) == (0, is_outside, is_outside), text
+
+
+@pytest.mark.parametrize("text, options, expected", [(config.pair(V4, 1, 200), ("-P", "-C"), "it was started with -C"),
+                                                     ("", (), f"{CONFIG} has no vrrp_instance")], ids=["options", "file"])
+def test_doctor_names_what_keeps_every_instance_from_running(node, text, options, expected):
+    node.start(text, (*OPTIONS, *options))
+    node.lab.watch.poll(lambda: ctl(node, "health")[0] != 3, 10, "the daemon answers")
+    status, said = ctl(node, "doctor")
+    assert status != 0 and expected in said and "other nodes" not in said, said
 
 
 VARIANTS = {"plain": (), "vmac": ("use_vmac",), "xmit_base": ("use_vmac", "vmac_xmit_base"), "no_accept": ("no_accept",)}

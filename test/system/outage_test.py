@@ -89,6 +89,13 @@ def test_at_least_six_causes_lie_between_the_nodes():
     assert len({name for outage in OUTAGES.values() for name in outage.between} - {"no-master"}) >= 6
 
 
+def test_doctor_does_not_say_that_nothing_is_wrong_after_its_note_on_a_dead_service(pair):
+    OUTAGES["service_dies_without_a_check"].arrange(pair)
+    pair.a.wait_holds(VIP)
+    status, text = ctl(pair.a, "doctor")
+    assert status == 0 and "note: no service listens" in text and "nothing wrong" not in text, text
+
+
 def test_health_is_expected_to_detect_at_least_thirty_of_the_outage_scenarios():
     assert sum(outage.is_known for outage in OUTAGES.values()) >= 30
 

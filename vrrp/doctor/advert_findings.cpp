@@ -189,7 +189,7 @@ class RouterCheck {
              fmt::format("adverts of {} come from a VIP that this host has, so the kernel drops them", sender_),
              "the address owner is back: restart the daemon here, or use a VIP that is not a node's own address");
     else if (seen_.not_listened_for.contains(plan_.name))
-      result_.notes.push_back(fmt::format("cannot check whether adverts from {} pass the packet filter", sender_));
+      result_.notes.push_back({fmt::format("cannot check whether adverts from {} pass the packet filter", sender_)});
     else
       report_filter();
     return true;
@@ -265,7 +265,7 @@ class RouterCheck {
     const auto text = fmt::format("{} advertises to this host, and is not in unicast_peer, which has {}", sender_,
                                   plan_.peers.front().address.to_string());
     if (!instance_.has_vip || instance_.is_reported_backup())
-      return result_.notes.push_back(text + "; unless it is that node, it gets no adverts after a failover");
+      return result_.notes.push_back({text + "; unless it is that node, it gets no adverts after a failover", true});
     report(FindingKind::peer_not_listed, text,
            fmt::format("write {0} into unicast_peer; if it is listed by another of its addresses, run keepalivedctl "
                        "doctor on {0}",

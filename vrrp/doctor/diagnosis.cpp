@@ -28,11 +28,11 @@ class Diagnoser {
     // check_routers() reports nothing of a router that was heard only once, even if the daemon rejects its adverts.
     if (!sees_master() || (is_rejected(master_) && result_.findings.empty())) check_holders();
     if (!instance_.has_any_vip && !instance_.has_vip && sent_ == 0 && !seen_.answer_flood) check_absence();
-    if (instance_.has_vip || sent_ >= 2) check_listeners();
+    check_listeners();
     if (!sees_master()) check_subnets();
     if (instance_.probes.empty() && !plan_.addresses.empty())
-      result_.notes.emplace_back("no probes were sent: its VIPs are on no interface with ARP or neighbour discovery");
-    if (seen_.answer_flood) result_.notes.emplace_back("a flood of ARP may hide another host that has its VIPs");
+      result_.notes.push_back({"no probes were sent: its VIPs are on no interface with ARP or neighbour discovery"});
+    if (seen_.answer_flood) result_.notes.push_back({"a flood of ARP may hide another host that has its VIPs"});
     return std::move(result_);
   }
 
@@ -78,8 +78,9 @@ class Diagnoser {
     // A unicast advert needs address resolution, so none is sent to a peer that is down.
     if (plan_.unicast() && seen_.daemon_runs && !sees_master())
       return result_.notes.push_back(
-          fmt::format("no advert is sent: the unicast_peer {} is down or mistyped, or an output filter drops adverts",
-                      plan_.peers.front().address.to_string()));
+          {fmt::format("no advert is sent: the unicast_peer {} is down or mistyped, or an output filter drops adverts",
+                       plan_.peers.front().address.to_string()),
+           true});
     report(FindingKind::adverts_do_not_leave, true,
            fmt::format("this host has the VIP, and no advert with VRID {} leaves {}", plan_.router.vrid.value(),
                        link_name()),
@@ -105,8 +106,7 @@ class Diagnoser {
 
   void check_holders() {
     result_.lacks_probes = !std::ranges::all_of(instance_.probes, [this](const auto &one) { return was_sent(one); });
-    if (result_.lacks_probes)
-      result_.notes.emplace_back("a probe could not be sent, so another host may have its VIPs");
+    if (result_.lacks_probes) result_.notes.push_back({"a probe could not be sent, so another host may have its VIPs"});
     if (instance_.reported && !instance_.reported->rejected.empty() &&
         std::ranges::any_of(instance_.probes, [this](const auto &one) { return is_answered(one); }))
       return report_rejected();
@@ -151,7 +151,8 @@ class Diagnoser {
     const auto text = fmt::format("{} is master, and nobody on {} answers for {}", sender, missed->link_name,
                                   missed->address.to_string());
     // ARP does not cross a router. keepalived sends unicast adverts over IPv6 with a hop limit of 64.
-    if (master_->arrival.ttl != plan_.ttl) return result_.notes.push_back(text + ", which is normal if it is routed");
+    if (master_->arrival.ttl != plan_.ttl)
+      return result_.notes.push_back({text + ", which is normal if it is routed", true});
     report(FindingKind::vip_unanswered, false, text,
            fmt::format("the cause cannot be seen from this host: run keepalivedctl doctor on {}\n"
                        "if that finds nothing, the network drops ARP or neighbour discovery for the VIP, as port "
@@ -197,11 +198,13 @@ class Diagnoser {
     }
     if (ports.empty()) return;
     const auto more = ports.size() == 1 ? std::string{" is"} : fmt::format(" and {} more are", ports.size() - 1);
-    report(
-        FindingKind::listens_elsewhere, false,
-        fmt::format("TCP port {}{} open at {}, and not at {}", *ports.begin(), more, own.to_string(),
-                    plan_.addresses.back().address.address.to_string()),
-        "if clients use it at the VIP, let the service listen on all addresses, or on the VIP with ip_nonlocal_bind");
+    const auto text = fmt::format("TCP port {}{} open at {}, and not at {}", *ports.begin(), more, own.to_string(),
+                                  plan_.addresses.back().address.address.to_string());
+    const std::string help =
+        "if clients use it at the VIP, let the service listen on all addresses, or on the VIP with ip_nonlocal_bind";
+    if (instance_.has_vip || sent_ >= 2) return report(FindingKind::listens_elsewhere, false, text, help);
+    // The service may bind the VIP when it comes, or a notify script may restart it.
+    result_.notes.push_back({fmt::format("{}, so it may not answer after a failover; {}", text, help), true});
   }
 
   const ExaminedInstance &instance_;
@@ -212,7 +215,7 @@ class Diagnoser {
   Diagnosis result_;
 };
 
-Diagnosis not_examined(std::string why) { return {.notes = {std::move(why)}, .examined = false}; }
+Diagnosis not_examined(std::string why) { return {.notes = {{std::move(why)}}, .examined = false}; }
 
 Diagnosis diagnose_traffic(const ExaminedInstance &instance, const Observation &seen) {
   if (instance.changed) return not_examined("a VIP was added or removed during the examination; run doctor again");

@@ -17,10 +17,16 @@ namespace sempervivum::vrrp {
 /// sshd is not the service of a VIP, and many hosts bind it to their own address on purpose.
 inline constexpr std::uint16_t ssh_port = 22;
 
+struct DiagnosisNote {
+  std::string text{};
+  /// It may explain an outage, now or after a failover.
+  bool may_explain = false;
+};
+
 struct Diagnosis {
   std::vector<DoctorFinding> findings{};
-  /// What could not be checked, and why.
-  std::vector<std::string> notes{};
+  /// What could not be checked, and why; also what is a mistake only at some sites.
+  std::vector<DiagnosisNote> notes{};
   /// A probe that the diagnosis needs was not sent, so a finding address-in-use may be missing.
   bool lacks_probes = false;
   /// False if the observations say nothing about the instance. A note says why.

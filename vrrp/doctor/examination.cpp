@@ -287,7 +287,7 @@ class Examination {
       router.link_name = name_of_link(router.link);
       router.silent_for = end - router.arrival.at;
       if (drops > 0 && sender.family() == base::Family::ipv4 && vrids_.contains(router.vrid))
-        router.route_back = route_to(sender);
+        router.route_back = route_to(sender).link;
       seen_.routers.push_back(std::move(router));
     }
   }

@@ -83,23 +83,26 @@ std::string name_of_link(base::InterfaceIndex link) {
   return if_indextoname(link.value(), name.data()) == nullptr ? "" : name.data();
 }
 
-std::string route_to(const base::IpAddress &address) {
+HostRoute route_to(const base::IpAddress &address) {
   rtmsg header{};
-  header.rtm_family = AF_INET;
-  header.rtm_dst_len = 32;
+  header.rtm_family = static_cast<unsigned char>(base::socket_family(address.family()));
+  header.rtm_dst_len = base::full_prefix(address.family());
   netlink::Batch request;
   request.begin(RTM_GETROUTE, 0, header);
   request.put(RTA_DST, address.bytes());
   std::uint32_t link = 0;
+  bool is_local = false;
   ask_netlink(NETLINK_ROUTE, std::move(request), [&](const netlink::Message &message) {
     auto rest = message.payload;
-    if (message.type != RTM_NEWROUTE || !netlink::take<rtmsg>(rest)) return;
+    const auto route = netlink::take<rtmsg>(rest);
+    if (message.type != RTM_NEWROUTE || !route) return;
+    is_local = route->rtm_type == RTN_LOCAL;
     // A malformed route leaves the link unknown.
     std::ignore = netlink::for_each_attribute(rest, [&](const netlink::Attribute &attribute) {
       return attribute.type == RTA_OIF ? netlink::read_into(attribute.value, link) : netlink::Parsed<void>{};
     });
   });
-  return name_of_link(base::InterfaceIndex{link});
+  return {name_of_link(base::InterfaceIndex{link}), is_local};
 }
 
 std::vector<FilterChain> filter_chains(const std::string &own_table) {

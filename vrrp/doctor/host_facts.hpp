@@ -19,8 +19,14 @@ RpFilter rp_filter_of(const std::string &link);
 /// Returns an empty name if there is no such interface.
 std::string name_of_link(base::InterfaceIndex link);
 
-/// Returns the outgoing interface of the route to an IPv4 address.
-std::string route_to(const base::IpAddress &address);
+struct HostRoute {
+  /// The outgoing interface; empty if there is no route.
+  std::string link{};
+  /// The address belongs to this host.
+  bool is_local = false;
+};
+
+HostRoute route_to(const base::IpAddress &address);
 
 /// Returns the nftables chains, except those of `own_table`.
 std::vector<FilterChain> filter_chains(const std::string &own_table);

@@ -7,6 +7,7 @@ unit_tests += {'status': {
     'commands_test.cpp',
     'control_records_test.cpp',
     'daemons_test.cpp',
+    'doctor_director_test.cpp',
     'health_test.cpp',
     'hosts_test.cpp',
     'http_server_test.cpp',

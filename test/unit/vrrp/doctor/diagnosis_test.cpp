@@ -251,7 +251,7 @@ const Case cases[] = {
      [](DiagnosisFixture &s) {
        s.seen.listeners = {{s.host(1), 80}};
      },
-     ""},
+     "note"},
     {"a VIP that came or went", [](DiagnosisFixture &s) { s.filtered().us.changed = true; }, "note"},
     {"an interface that is down", [](DiagnosisFixture &s) { s.master(0).us.link_is_up = false; }, "note"},
     {"an interface without ARP", [](DiagnosisFixture &s) { s.us.probes.clear(); }, "note"},
