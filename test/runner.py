@@ -247,7 +247,7 @@ def faults_step(name, *arguments):
 
 
 # Name and program of each test in a virtual machine.
-IN_MACHINES = (("traffic through IPVS", "traffic"), ("the guide for a first director", "director"),
+IN_MACHINES = (("traffic through IPVS", "traffic"), ("the guide for a first director", "guide"),
                ("IPVS tables beside keepalived's", "tables"),
                ("every check beside keepalived's", "checks"), ("VRRP's roles beside keepalived's", "roles"),
                ("SNMP of load balancing beside keepalived's", "snmp"),

@@ -169,6 +169,7 @@ DoctorReport doctor_report(const Evidence &evidence) {
         fmt::format("the adverts and VIPs of {} instance{}; see the notes", count, count == 1 ? "" : "s"));
   describe_director(evidence, report);
   describe_service(evidence, report);
+  report.complete = report.has_examined() && report.skipped_instances == 0 && !report.lacks_ipvs_table;
   if (!evidence.instances.empty() && !why_no_vrrp(evidence)) report.not_examined.emplace_back(other_nodes_limit);
   report.not_examined.emplace_back(network_limit);
   return report;
@@ -188,8 +189,8 @@ std::string to_text(const DoctorReport &report) {
   for (const auto &cause : report.findings) text += to_text(cause);
   for (const auto &note : report.notes) add_line(prefixed(note.instance, "note: " + note.text));
   if (!report.findings.empty() || !report.notes.empty()) text += "\n";
-  const bool is_well = report.findings.empty() && report.skipped_instances == 0 && !report.lacks_ipvs_table &&
-                       report.has_examined() && std::ranges::none_of(report.notes, &DoctorNote::may_explain);
+  const bool is_well =
+      report.findings.empty() && report.complete && std::ranges::none_of(report.notes, &DoctorNote::may_explain);
   add_line(is_well ? fmt::format("nothing wrong was seen in {:.1f} s in:", report.seconds) : "examined:");
   for (const auto &what : report.examined) add_line("  " + what);
   add_line("not examined:");

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "base/describe.hpp"
-#include "daemon/ctl/doctor_adverts.hpp"
 #include "daemon/api/record.hpp"
+#include "daemon/ctl/doctor_adverts.hpp"
 #include "daemon/ctl/doctor_causes.hpp"
 
 namespace sempervivum::ctl {
@@ -49,6 +49,8 @@ struct DoctorReport {
   std::vector<std::string> not_examined{};
   /// Earlier releases do not write it.
   std::optional<std::vector<AdvertReport>> instances{};
+  /// Something was examined, and no instance or IPVS table was left out.
+  bool complete = false;
   /// This host has sent adverts.
   bool is_master = false;
   /// The number of instances whose adverts were examined, and of those that were not.
@@ -61,7 +63,8 @@ struct DoctorReport {
   bool has_error() const;
   bool has_examined() const { return examined_instances + examined_services > 0; }
 };
-BOOST_DESCRIBE_STRUCT(DoctorReport, (), (routers, findings, notes, seconds, file, examined, not_examined, instances))
+BOOST_DESCRIBE_STRUCT(DoctorReport, (),
+                      (routers, findings, notes, seconds, file, examined, not_examined, instances, complete))
 
 /// The entries of DoctorReport::not_examined that do not hold when several nodes are examined.
 inline constexpr const char *other_nodes_limit =

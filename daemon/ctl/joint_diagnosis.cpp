@@ -80,8 +80,8 @@ class Joiner {
         for (const auto kind : symptom_kinds) replace(member, kind, std::nullopt);
       if (sees_all_ && !is_peers_vip && std::ranges::all_of(members, &AdvertReport::examined, &RouterMember::adverts))
         replace(member, FindingKind::address_in_use,
-                "it is none of these nodes: look for a node that is not listed, a real server without arp_ignore, or "
-                "another host with that address");
+                "it is none of these nodes: look for a node that is not listed, or another host with that address\n"
+                "a real server needs the VIP on lo, with arp_ignore 1 and arp_announce 2");
     }
   }
 

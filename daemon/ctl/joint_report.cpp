@@ -64,8 +64,7 @@ std::string note_lines(const JointReport &joint) {
 bool is_well(const JointReport &joint) {
   const auto is_in_order = [&](const NodeExamination &node) {
     const auto explains = [&](const DoctorNote &note) { return note.may_explain && is_shown(note, joint); };
-    return std::ranges::all_of(*node.report->instances, &AdvertReport::examined) &&
-           std::ranges::none_of(node.report->notes, explains);
+    return node.report->complete && std::ranges::none_of(node.report->notes, explains);
   };
   return joint.findings.empty() && joint.is_complete() && std::ranges::all_of(joint.nodes, is_in_order);
 }

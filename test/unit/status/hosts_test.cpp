@@ -27,7 +27,8 @@ ctl::NodeExamination master(int number) {
                                    .interval = 1,
                                    .sent = 3,
                                    .vip_answered = true};
-  return {"lb" + std::to_string(number), ctl::DoctorReport{.seconds = 3.3, .instances = {{instance}}}};
+  return {"lb" + std::to_string(number),
+          ctl::DoctorReport{.seconds = 3.3, .instances = {{instance}}, .complete = true}};
 }
 
 ctl::AdvertReport &instance_of(ctl::NodeExamination &node) { return node.report.value().instances.value().front(); }

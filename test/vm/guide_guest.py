@@ -1,6 +1,6 @@
 """In the machine: the hosts of contrib/docs/first-director.md; see director.
 
-    director_guest.py DAEMON
+    guide_guest.py DAEMON
 """
 
 import pathlib
