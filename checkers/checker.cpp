@@ -1,7 +1,12 @@
 #include "checkers/checker.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
+#include <variant>
+
+#include "checkers/plan/probe_name.hpp"
 
 namespace sempervivum::checkers {
 namespace {
@@ -10,6 +15,15 @@ constexpr base::Duration max_slot_length = std::chrono::milliseconds{100};
 constexpr int slots_per_interval = 10;
 /// Longer than usual, because thousands of checks may be retrying.
 constexpr base::Duration max_probe_retry_delay = std::chrono::seconds{2};
+
+std::optional<base::IpAddress> bound_address(const CheckPlan &plan) {
+  const auto of = [](const auto &probe) -> std::optional<base::IpAddress> {
+    if constexpr (requires { probe.target.source; })
+      if (probe.target.source) return probe.target.source->address;
+    return std::nullopt;
+  };
+  return std::visit(of, plan.probe);
+}
 
 }  // namespace
 
@@ -39,7 +53,7 @@ void Checker::start(base::Duration delay) {
 void Checker::suspend() {
   running_ = false;
   running_probe_.reset();
-  shortage_.reset();
+  obstacle_.reset();
   cancel();
 }
 
@@ -52,8 +66,11 @@ void Checker::reconfigure(std::shared_ptr<const CheckPlan> plan, base::Duration 
   if (waits && when() > base::Clock::now() + plan_->verdict.delay_loop) start(delay);
 }
 
-Checker::Shortage::Shortage(boost::asio::io_context &loop, Checker &checker)
-    : retry{loop, [&checker] { checker.repeat_untried(); }, max_probe_retry_delay} {}
+std::optional<SkippedProbe> Checker::skipped() const {
+  if (!obstacle_ || obstacle_->retry) return std::nullopt;
+  return SkippedProbe{fmt::format("{}: {}", probe_name(plan_->probe).log, obstacle_->why), obstacle_->at,
+                      bound_address(*plan_)};
+}
 
 void Checker::repeat_untried() {
   if (!running_ || running_probe_ || !last_untried_) return;
@@ -61,11 +78,17 @@ void Checker::repeat_untried() {
   pass(base::Clock::now());
 }
 
-void Checker::track_shortage(const Outcome &outcome) {
-  if (!outcome.lacked_resources) return shortage_.reset();
-  if (!shortage_) shortage_ = std::make_unique<Shortage>(tools_.loop, *this);
-  shortage_->why = outcome.why;
-  shortage_->retry.schedule();
+void Checker::track_obstacle(const Outcome &outcome, base::Instant now) {
+  if (outcome.kind != Outcome::Kind::untried) return obstacle_.reset();
+  if (!obstacle_) obstacle_ = std::make_unique<Obstacle>();
+  obstacle_->why = outcome.why;
+  obstacle_->at = now;
+  auto &retry = obstacle_->retry;
+  if (!outcome.lacked_resources) return retry.reset();
+  if (!retry)
+    retry.emplace(
+        tools_.loop, [this] { repeat_untried(); }, max_probe_retry_delay);
+  retry->schedule();
 }
 
 // when() is still the time this probe was due. After a repeated probe it is in the future, and keeps the check's slot.
@@ -105,7 +128,7 @@ void Checker::finish(const Outcome &outcome, base::Instant now) {
       last_.reset();
     next = decision.next_check;
   }
-  track_shortage(outcome);
+  track_obstacle(outcome, now);
   arm(next_due(next, now));
   listener_->on_result(id(), report);
 }

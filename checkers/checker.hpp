@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -21,6 +22,7 @@
 #include "checkers/plan/verdict.hpp"
 #include "checkers/probes/deadline.hpp"
 #include "checkers/probes/probe.hpp"
+#include "checkers/status.hpp"
 
 namespace sempervivum::checkers {
 
@@ -75,19 +77,24 @@ class Checker final : private ProbeListener, private event::Deadline {
   /// The last outcome of a script, or the last failure of a check that is down.
   const base::Rare<Outcome> &last_outcome() const { return last_; }
   /// Why the last probe lacked resources; empty if it did not.
-  std::string_view shortage() const { return shortage_ ? std::string_view{shortage_->why} : std::string_view{}; }
+  std::string_view shortage() const {
+    return obstacle_ && obstacle_->retry ? std::string_view{obstacle_->why} : std::string_view{};
+  }
+  /// Describes the last probe if anything but a shortage has kept it from running.
+  std::optional<SkippedProbe> skipped() const;
   /// Runs the next probe now if the last one could not run.
   void repeat_untried();
 
  private:
-  struct Shortage {
-    Shortage(boost::asio::io_context &loop, Checker &checker);
-
-    base::Retry retry;
+  /// What has kept the last probe from running.
+  struct Obstacle {
     std::string why;
+    base::Instant at;
+    /// Only for a shortage.
+    std::optional<base::Retry> retry;
   };
 
-  void track_shortage(const Outcome &outcome);
+  void track_obstacle(const Outcome &outcome, base::Instant now);
   base::Instant next_due(base::Duration delay, base::Instant now) const;
   void pass(base::Instant now) override;
   void on_result(Outcome outcome, base::Instant now) override;
@@ -100,7 +107,7 @@ class Checker final : private ProbeListener, private event::Deadline {
   std::shared_ptr<const CheckPlan> plan_;
   CheckListener *listener_;
   std::unique_ptr<RunningProbe> running_probe_;
-  std::unique_ptr<Shortage> shortage_;
+  std::unique_ptr<Obstacle> obstacle_;
   std::uint32_t server_ = 0;
   std::uint32_t check_ = 0;
   Verdict verdict_;

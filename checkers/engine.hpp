@@ -92,6 +92,7 @@ class Engine {
   HandoverState hand_over();
 
   Status status() const;
+  std::shared_ptr<OwnChanges> record_changes() { return table_.record_changes(); }
   Details details() const;
   /// Returns texts about the checks that wait for resources. Those with the same kind and cause share one:
   /// "TCP_CHECK of [10.0.0.1]:tcp:80 and 3 more cannot run: open a socket: Too many open files".

@@ -21,6 +21,7 @@ ServiceStatus Engine::Service::status() const {
   for (const auto &check : checks) {
     auto &server = status.servers[check->id().server];
     if (!virtual_server.check_up(check->id()) && server.why.empty()) server.why = failure_text(*check);
+    if (const auto skipped = check->skipped(); skipped && !server.skipped) server.skipped = *skipped;
   }
   return status;
 }
@@ -44,7 +45,7 @@ Details Engine::details() const {
 }
 
 Status Engine::status() const {
-  Status status{.plan = plan_, .services = {}, .written = table_.settled_table()};
+  Status status{.plan = plan_, .services = {}, .written = table_.settled_table(), .refused = table_.refusals()};
   for (const auto &service : services_) {
     auto &added = status.services.emplace_back(service->status());
     for (std::size_t server = 0; !overrides_.all().empty() && server < added.servers.size(); ++server)

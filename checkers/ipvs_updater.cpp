@@ -99,6 +99,7 @@ void IpvsUpdater::reload(netlink::IpvsTableState desired) {
   auto scope = differences(wanted_, desired);
   for (const auto &key : std::exchange(former_, {})) scope.try_emplace(key);
   for (const auto &[key, service] : std::exchange(refused_, {})) scope[key].widen(service);
+  refusal_texts_.clear();
   wanted_ = std::move(desired);
   enforce(scope);
 }
@@ -131,6 +132,19 @@ netlink::IpvsTableState IpvsUpdater::settled_table() const {
   return settled;
 }
 
+std::map<netlink::IpvsServiceKey, std::string> IpvsUpdater::refusals() const {
+  auto texts = refusal_texts_;
+  std::erase_if(texts, [this](const auto &text) { return !refused_.contains(text.first); });
+  return texts;
+}
+
+std::shared_ptr<OwnChanges> IpvsUpdater::record_changes() {
+  std::erase_if(recorders_, [](const auto &recorder) { return recorder.expired(); });
+  auto recorder = std::make_shared<OwnChanges>();
+  recorders_.push_back(recorder);
+  return recorder;
+}
+
 void IpvsUpdater::send_within(TableScope scope, const netlink::IpvsTableState &actual, bool is_repair) {
   Batch batch{reconcile_within(scope, wanted_, actual), {}, is_repair};
   for (const auto &change : batch.changes) {
@@ -146,6 +160,8 @@ void IpvsUpdater::send_within(TableScope scope, const netlink::IpvsTableState &a
 
 void IpvsUpdater::send(Batch batch) {
   if (batch.changes.empty()) return;
+  for (const auto &weak : recorders_)
+    if (const auto recorder = weak.lock()) recorder->add(batch.changes);
   const auto sent = unanswered_.insert(unanswered_.end(), std::move(batch));
   table_.apply(sent->changes, [this, sent](std::span<const netlink::RequestError> errors) {
     handle_errors(*sent, errors);
@@ -186,6 +202,8 @@ void IpvsUpdater::give_up(const Batch &batch, const netlink::RequestError &error
   const auto &change = batch.changes[error.index];
   if (!lacks_service(change, error.code)) log_.error(messages::ipvs_failed, describe_ipvs(change), error.message());
   const auto &scope = batch.scope.at(change.service.key);
+  if (!refused_.contains(change.service.key))
+    refusal_texts_[change.service.key] = describe_ipvs(change) + ": " + error.message();
   auto &refused = refused_[change.service.key];
   if (change.kind == Kind::add_service || change.kind == Kind::set_service) refused.settings = true;
   if (const auto server = scope.servers.find(change.destination.key); server != scope.servers.end())
@@ -199,6 +217,8 @@ void IpvsUpdater::on_answered() {
 
 void IpvsUpdater::flush() {
   at_start_.clear();
+  for (const auto &weak : recorders_)
+    if (const auto recorder = weak.lock()) recorder->add_flush();
   former_.clear();
   wanted_.clear();
   const auto sent = unanswered_.emplace(unanswered_.end());

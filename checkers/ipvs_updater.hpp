@@ -12,6 +12,8 @@
 #include <boost/asio/io_context.hpp>
 #include <functional>
 #include <list>
+#include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <span>
@@ -21,6 +23,7 @@
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "base/retry.hpp"
+#include "checkers/own_changes.hpp"
 #include "checkers/table_scope.hpp"
 #include "netlink/ipvs_table.hpp"
 
@@ -53,6 +56,10 @@ class IpvsUpdater {
   bool is_settled(const netlink::IpvsServiceKey &key) const;
   /// Returns the services that are settled, as they are wanted.
   netlink::IpvsTableState settled_table() const;
+  /// Returns the first change that the kernel has refused in each of our services, with the reason.
+  std::map<netlink::IpvsServiceKey, std::string> refusals() const;
+  /// Records the changes that are sent from now on, for as long as the result lives.
+  std::shared_ptr<OwnChanges> record_changes();
 
   void flush();
   /// A timeout of 0 that an earlier call had set returns to the kernel's original value.
@@ -108,6 +115,9 @@ class IpvsUpdater {
   bool comparison_waits_ = false;
   /// The changes that the kernel has refused.
   TableScope refused_;
+  /// An entry is valid while `refused_` has its service.
+  std::map<netlink::IpvsServiceKey, std::string> refusal_texts_;
+  std::vector<std::weak_ptr<OwnChanges>> recorders_;
   /// All services in the kernel are doubtful.
   bool doubts_flush_ = false;
   bool doubts_timeouts_ = false;

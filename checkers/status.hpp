@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -15,6 +16,15 @@
 
 namespace sempervivum::checkers {
 
+/// A probe that could not run.
+struct SkippedProbe {
+  /// "TCP_CHECK: bind the socket: Cannot assign requested address"
+  std::string why;
+  base::Instant at;
+  /// The check's bindto.
+  std::optional<base::IpAddress> source;
+};
+
 struct ServerStatus {
   bool alive = true;
   /// The effective weight, after checks, SNMP and overrides.
@@ -27,6 +37,8 @@ struct ServerStatus {
   std::string why{};
   /// The operator's override, if any.
   base::Rare<RealServerOverride> admin_override{};
+  /// The last probe of the first check that cannot run.
+  base::Rare<SkippedProbe> skipped{};
 };
 
 struct ServiceStatus {
@@ -40,6 +52,8 @@ struct Status {
   std::vector<ServiceStatus> services;
   /// What the daemon has put into the IPVS table. It lacks the services whose changes are pending or have failed.
   netlink::IpvsTableState written{};
+  /// The first change that the kernel has refused in each service, with the reason.
+  std::map<netlink::IpvsServiceKey, std::string> refused{};
 };
 
 }  // namespace sempervivum::checkers

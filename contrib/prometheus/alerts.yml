@@ -85,12 +85,23 @@ groups:
       - alert: KeepalivedUnhealthy
         expr: >
           label_replace(keepalived_health_problems{
-            kind!~"maintenance|process_hangs|fault|group_fault|near_failover|past_split_brain|reload_refused|server_down"
+            kind!~"maintenance|process_hangs|fault|group_fault|near_failover|past_split_brain|reload_refused|server_down|flapping"
           }, "severity", "$1", "level", "(.*)") > 0
         for: 5m
         annotations:
           summary: "{{ $labels.instance }} reports the health problem {{ $labels.kind }}"
           description: "`keepalivedctl health` on that node has the details."
+
+      # The counter also counts planned moves, so its limit is high. It covers nodes that do not report the problem.
+      - alert: KeepalivedFlapping
+        expr: >
+          group by (instance) (
+            keepalived_health_problems{kind="flapping"} > 0 or increase(keepalived_become_master_total[15m]) >= 10
+          )
+        labels: {severity: warning}
+        annotations:
+          summary: "A VIP of {{ $labels.instance }} keeps moving"
+          description: "`keepalivedctl events` on that node says why."
 
       - alert: KeepalivedNearly
         expr: increase(keepalived_near_failovers_total[1h]) > 0

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/local_time.hpp"
+#include "vrrp/protocol/flap_detector.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -37,11 +38,23 @@ bool is_held_back(const InstanceStatus &instance) {
   return !instance.master || (!instance.nopreempt && instance.priority.effective > instance.master->priority);
 }
 
+/// The weight that another program has set is the one in force.
+bool takes_connections(const ServerReport &server) {
+  return server.foreign ? server.foreign->weight > 0 : server.state == ServerState::up;
+}
+
+/// "[10.0.1.11]:tcp:443 of [10.0.0.1]:tcp:443 is", or "[10.0.1.11]:tcp:443 and 2 more of [10.0.0.1]:tcp:443 are"
+std::string servers_are(const ServerReport &first, std::ptrdiff_t count, const ServiceReport &service) {
+  if (count == 1) return fmt::format("{} of {} is", first.server, service.service);
+  return fmt::format("{} and {} more of {} are", first.server, count - 1, service.service);
+}
+
 class HealthCheck {
  public:
   HealthCheck(const StatusPage &page, double now)
       : page_{page}, now_{now}, started_{page.daemon.started.value_or(now)} {}
 
+  void parent(const DaemonReport &parent);
   void process(const ProcessReport &process);
   void reload(const ReloadReport &reload);
   void instance(const InstanceStatus &instance);
@@ -57,12 +70,16 @@ class HealthCheck {
     health_.ready = false;
     health_.problems.push_back({critical, std::move(text), kind});
   }
+  void add(const Omittable<std::vector<Problem>> &problems);
   void waiting(std::string_view name, std::string_view for_what, double since);
   void fault(const InstanceStatus &instance);
   void master(const InstanceStatus &instance);
   void backup(const InstanceStatus &instance);
   void recent_trouble(const InstanceStatus &instance);
+  void kernel_table(const ServiceReport &service);
+  void skipped_checks(const ServiceReport &service);
   bool is_master_of(const base::IpAddress &address) const;
+  bool awaits_vip(const SkippedCheck &check) const;
   bool is_recent(std::optional<double> at) const { return at && now_ - *at < reminder_time; }
 
   const StatusPage &page_;
@@ -78,17 +95,26 @@ std::string time_text(const vrrp::OverrideStatus &command) {
 
 void HealthCheck::waiting(std::string_view name, std::string_view for_what, double since) {
   health_.ready = false;
-  if (now_ - since > startup_grace)
+  if (now_ - since > startup_grace && !page_.daemon.stopping)
     warn(Kind::waiting, fmt::format("{} {} for {:.0f} s", name, for_what, now_ - since));
 }
 
-void HealthCheck::process(const ProcessReport &process) {
-  for (const auto &problem : process.problems.value_or(std::vector<Problem>{})) {
+void HealthCheck::add(const Omittable<std::vector<Problem>> &problems) {
+  for (const auto &problem : problems.value_or(std::vector<Problem>{})) {
     if (problem.level == critical)
       fail(problem.kind, problem.text);
     else
       warn(problem.kind, problem.text);
   }
+}
+
+void HealthCheck::parent(const DaemonReport &parent) {
+  add(parent.problems);
+  if (parent.stopping) health_.ready = false;
+}
+
+void HealthCheck::process(const ProcessReport &process) {
+  add(process.problems);
   if (process.silent_for) {
     health_.live = false;
     return fail(Kind::process_hangs, fmt::format("the {} process ({}) has not answered for {:.0f} s", process.name,
@@ -118,6 +144,9 @@ void HealthCheck::instance(const InstanceStatus &instance) {
     return warn(Kind::maintenance, fmt::format("maintenance since {}, set by {}", time_text(*command), command->by));
   }
   for (const auto &name : instance.dropped_trackers) warn(Kind::check_dropped, dropped_tracker_text(page_, name));
+  if (instance.flapping)
+    warn(Kind::flapping, fmt::format("{} keeps moving: {} failovers within {} minutes", instance.name,
+                                     *instance.flapping, vrrp::FlapDetector::window.count()));
   if (instance.state == State::fault) return fault(instance);
   if (instance.state == State::master) master(instance);
   if (instance.state == State::backup) backup(instance);
@@ -160,8 +189,9 @@ void HealthCheck::master(const InstanceStatus &instance) {
     fail(Kind::split_brain, fmt::format("{} has a second master: {}", instance.name, finding.text));
     explained = true;
   }
-  if (instance.second_master && !explained)
-    fail(Kind::split_brain, fmt::format("{} hears another master", instance.name));
+  if (!instance.second_master || explained) return;
+  const auto &other = instance.second_master_address;
+  fail(Kind::split_brain, instance.name + " hears another master" + (other ? ": " + other->to_string() : ""));
 }
 
 void HealthCheck::backup(const InstanceStatus &instance) {
@@ -195,7 +225,50 @@ void HealthCheck::recent_trouble(const InstanceStatus &instance) {
     warn(Kind::near_failover, fmt::format("{} nearly took over within the hour", name));
 }
 
+void HealthCheck::kernel_table(const ServiceReport &service) {
+  const auto &name = service.service;
+  const auto &servers = service.servers;
+  if (service.missing.value_or(false)) {
+    const auto *advice =
+        service.refused ? "" : "; a reload restores it, and kube-proxy needs it in --ipvs-exclude-cidrs";
+    return fail(Kind::service_missing,
+                fmt::format("{} is missing: {}{}", name, missing_service_cause(service), advice));
+  }
+  const auto is_absent = [](const ServerReport &one) { return !one.in_table.value_or(true); };
+  if (service.refused && service.quorum && std::ranges::all_of(servers, is_absent))
+    return fail(Kind::service_missing, fmt::format("{} is empty: IPVS refuses to {}", name, *service.refused));
+  if (service.refused) warn(Kind::kernel_error, "IPVS: " + *service.refused);
+  const auto first = std::ranges::find_if(servers, &ServerReport::is_missing);
+  if (first == servers.end()) return;
+  if (is_emptied(service))
+    return fail(
+        Kind::service_missing,
+        name +
+            " is empty: another program has removed its servers from IPVS; 'keepalivedctl server ready' restores each");
+  warn(Kind::server_missing, servers_are(*first, std::ranges::count_if(servers, &ServerReport::is_missing), service) +
+                                 " missing: removed from IPVS by another program");
+}
+
+/// A check that is bound to a VIP is meant to run only on the master, and does so at its next turn after a takeover.
+bool HealthCheck::awaits_vip(const SkippedCheck &check) const {
+  const auto is_it = [&](const vrrp::AddressStatus &vip) { return vip.address.ip == *check.bindto; };
+  return check.bindto && std::ranges::any_of(page_.instances, [&](const InstanceStatus &one) {
+           return (!one.is_master() || one.since >= check.at) && std::ranges::any_of(one.addresses, is_it);
+         });
+}
+
+void HealthCheck::skipped_checks(const ServiceReport &service) {
+  const auto is_skipped = [this](const ServerReport &one) { return one.not_checked && !awaits_vip(*one.not_checked); };
+  const auto first = std::ranges::find_if(service.servers, is_skipped);
+  if (first == service.servers.end()) return;
+  const auto count = std::count_if(first, service.servers.end(), is_skipped);
+  warn(Kind::not_checked,
+       fmt::format("{} not checked: {}", servers_are(*first, count, service), first->not_checked->why));
+}
+
 void HealthCheck::service(const ServiceReport &service) {
+  kernel_table(service);
+  skipped_checks(service);
   const auto &name = service.service;
   const auto &servers = service.servers;
   if (!service.quorum) return fail(Kind::quorum_lost, fmt::format("{} has lost its quorum", name));
@@ -233,8 +306,19 @@ std::string dropped_tracker_text(const StatusPage &page, const std::string &name
   return name + " is configured but not tracked; the log says why";
 }
 
+bool is_emptied(const ServiceReport &service) {
+  return std::ranges::any_of(service.servers, &ServerReport::is_missing) &&
+         std::ranges::none_of(service.servers, takes_connections) &&
+         !(service.foreign_servers && std::ranges::any_of(*service.foreign_servers, takes_connections));
+}
+
+std::string missing_service_cause(const ServiceReport &service) {
+  return service.refused ? "IPVS refuses to " + *service.refused : "another program has removed the service from IPVS";
+}
+
 Health evaluate_health(const StatusPage &page, double now) {
   HealthCheck check{page, now};
+  check.parent(page.daemon);
   for (const auto &process : page.processes) check.process(process);
   check.reload(page.reload);
   for (const auto &instance : page.instances) check.instance(instance);

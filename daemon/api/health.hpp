@@ -28,6 +28,12 @@ struct Health {
 /// Says that an instance does not track `name`, with the cause if it is a script.
 std::string dropped_tracker_text(const StatusPage &page, const std::string &name);
 
+/// Returns whether another program has removed servers of the service, and has left none that takes connections.
+bool is_emptied(const ServiceReport &service);
+
+/// Says why the kernel's table lacks a service that is `missing`.
+std::string missing_service_cause(const ServiceReport &service);
+
 /// `now` is in seconds since 1970.
 Health evaluate_health(const StatusPage &page, double now);
 

@@ -21,13 +21,14 @@ using record::Omittable;
 enum class HealthLevel : std::uint8_t { ok, warning, critical, unknown };
 BOOST_DESCRIBE_ENUM(HealthLevel, ok, warning, critical, unknown)
 
-/// The names are JSON values and metric labels.
+/// The names are JSON values and metric labels. A reader takes a name that it does not know for `other`.
 BOOST_DEFINE_ENUM_CLASS(ProblemKind, other, process_hangs, waiting, reload_refused, lines_skipped, file_changed,
                         maintenance, hold, fault, group_fault, check_fails, check_dropped, vip_missing, kernel_error,
                         split_brain, past_split_brain, near_failover, quorum_lost, server_down, server_override,
                         address_in_use, process_died, vip_left, shortage, filter_missing, script_unusable,
                         script_delayed, notify_failed, no_vip, vips_differ, vip_blocked, stray_vip, vrid_in_use,
-                        script_overtaken)
+                        script_overtaken, nothing_runs, feature_missing, fifo_refused, service_missing, server_missing,
+                        not_checked, flapping)
 
 struct Problem {
   HealthLevel level = HealthLevel::warning;
@@ -60,6 +61,15 @@ struct ForeignChange {
 };
 BOOST_DESCRIBE_STRUCT(ForeignChange, (), (change, weight))
 
+/// A check whose last probe could not run, and so said nothing about the server.
+struct SkippedCheck {
+  /// "TCP_CHECK: bind the socket: Cannot assign requested address"
+  std::string why{};
+  double at = 0;
+  Omittable<base::IpAddress> bindto{};
+};
+BOOST_DESCRIBE_STRUCT(SkippedCheck, (), (why, at, bindto))
+
 struct ServerReport {
   /// The name in the log: "[10.0.1.11]:tcp:443".
   std::string server{};
@@ -77,10 +87,17 @@ struct ServerReport {
   std::string why{};
   Omittable<ServerOverride> order{};
   Omittable<ForeignChange> foreign{};
+  Omittable<SkippedCheck> not_checked{};
+
+  /// It should get connections, and another program has removed it from the kernel's table.
+  bool is_missing() const {
+    return state == ServerState::up && foreign && foreign->change == ForeignChangeKind::removed;
+  }
 };
 BOOST_DESCRIBE_STRUCT(ServerReport, (),
                       (server, state, weight, failed_checks, active, inactive, persistent, connections, in_table,
-                       received_packets, sent_packets, received_bytes, sent_bytes, title, since, why, order, foreign))
+                       received_packets, sent_packets, received_bytes, sent_bytes, title, since, why, order, foreign,
+                       not_checked))
 
 struct ServiceReport {
   std::string service{};
@@ -91,13 +108,16 @@ struct ServiceReport {
   std::int64_t needs = 1;
   Omittable<std::string> scheduler{};
   Omittable<std::string> protocol{};
-  /// True if another program has removed the service, or an address of its group, from the kernel's table.
+  /// True if the kernel's table lacks the service, or an address of its group. Without `refused`, another program has
+  /// removed it.
   Omittable<bool> missing{};
   /// The entries that another program has changed and that are not among `servers`.
   Omittable<std::vector<ServerReport>> foreign_servers{};
+  /// A change that the kernel has refused: "add service [10.0.0.1]:80 with scheduler mh: No such file or directory".
+  Omittable<std::string> refused{};
 };
 BOOST_DESCRIBE_STRUCT(ServiceReport, (),
-                      (service, quorum, servers, title, needs, scheduler, protocol, missing, foreign_servers))
+                      (service, quorum, servers, title, needs, scheduler, protocol, missing, foreign_servers, refused))
 
 struct ProcessReport {
   /// "vrrp", "checkers", "bfd" or "parent".
@@ -136,8 +156,11 @@ struct DaemonReport {
   /// The absolute path of its configuration file, and the id for `@` conditions. Older releases do not tell them.
   Omittable<std::string> config_file{};
   Omittable<std::string> config_id{};
+  /// What its options or its build keep from running.
+  Omittable<std::vector<Problem>> problems{};
+  Omittable<bool> stopping{};
 };
-BOOST_DESCRIBE_STRUCT(DaemonReport, (), (version, pid, started, config_file, config_id))
+BOOST_DESCRIBE_STRUCT(DaemonReport, (), (version, pid, started, config_file, config_id, problems, stopping))
 
 /// The parent's part of the page. The VRRP process sends its instances, and the checker process its services.
 struct ParentReport {

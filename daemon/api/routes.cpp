@@ -87,6 +87,7 @@ std::string headline(const StatusPage &page) {
     const auto more = page.problems.size() > 1 ? fmt::format(", and {} more", page.problems.size() - 1) : "";
     return fmt::format("{}, {}{}", level, page.problems.front().text, more);
   }
+  if (page.daemon.stopping) return level + ", keepalived is stopping";
   const auto &instances = page.instances;
   if (instances.empty()) return level;
   const auto masters = std::ranges::count_if(instances, &vrrp::InstanceStatus::is_master);

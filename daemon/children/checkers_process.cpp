@@ -209,7 +209,7 @@ void CheckersProcess::log_configuration() const {
 }
 
 void CheckersProcess::report(const std::string &, const ReportCallback &to) {
-  reporter_.report(configuration_->config, engine_->status(), to);
+  reporter_.report(configuration_->config, engine_->status(), engine_->record_changes(), to);
 }
 
 std::vector<Problem> CheckersProcess::problems() {
@@ -220,6 +220,7 @@ std::vector<Problem> CheckersProcess::problems() {
   add_warnings(all, ProblemKind::shortage, engine_->shortages());
   add_warnings(all, ProblemKind::shortage, engine_->file_retries());
   add_warnings(all, ProblemKind::script_unusable, runner_.excuses());
+  add_warnings(all, ProblemKind::fifo_refused, messenger_.refused_fifos());
   return all;
 }
 

@@ -31,6 +31,12 @@ void add_override(ServerReport &report, const checkers::RealServerOverride &entr
   report.why = fmt::format("keepalivedctl, {}{}{}", entry.by, report.why.empty() ? "" : "; ", report.why);
 }
 
+SkippedCheck skipped_check(const checkers::SkippedProbe &probe) {
+  SkippedCheck check{probe.why, base::rounded(base::wall_time(probe.at))};
+  if (probe.source) check.bindto = *probe.source;
+  return check;
+}
+
 ServerReport server_report(const checkers::ServicePlan &service, const checkers::ServerPlan &plan,
                            const checkers::ServerStatus &status, const IpvsStatisticsCache *statistics_cache) {
   ServerReport report{.server = plan.name(),
@@ -41,6 +47,7 @@ ServerReport server_report(const checkers::ServicePlan &service, const checkers:
                       .why = status.why};
   if (status.since) report.since = base::rounded(base::wall_time(*status.since));
   if (status.admin_override) add_override(report, *status.admin_override);
+  if (status.skipped) report.not_checked = skipped_check(*status.skipped);
   if (statistics_cache == nullptr) return report;
   const auto counted = statistics_cache->of(service, plan.destination);
   report.active = counted.active;
@@ -123,29 +130,45 @@ void add_foreign_changes(ServiceReport &report, const checkers::ServicePlan &pla
   }
 }
 
-std::string services_json(const checkers::Status &status, IpvsStatisticsCache *statistics_cache) {
+/// `actual` is null if the kernel's table cannot be read. The refusal that explains a missing entry is preferred.
+void add_refusal(ServiceReport &report, const checkers::ServicePlan &plan, const checkers::Status &status,
+                 const netlink::IpvsTableState *actual) {
+  for (const auto &entry : plan.entries) {
+    const auto found = status.refused.find(entry.key);
+    if (report.missing || found == status.refused.end()) continue;
+    report.refused = found->second;
+    if (actual != nullptr && !actual->contains(entry.key)) report.missing = true;
+  }
+}
+
+std::string services_json(const checkers::Status &status, const checkers::OwnChanges &later,
+                          IpvsStatisticsCache *statistics_cache) {
   if (statistics_cache != nullptr)
     statistics_cache->refresh(base::Clock::now(), base::Duration::zero(), base::Duration::zero());
   std::vector<ServiceReport> all;
   for (std::size_t at = 0; at < status.services.size(); ++at)
     all.push_back(service_report(status.plan->services[at], status.services[at], statistics_cache));
-  if (statistics_cache != nullptr && statistics_cache->table()) {
-    const auto changes = checkers::foreign_changes(status.written, *statistics_cache->table());
+  const auto *actual = statistics_cache != nullptr && statistics_cache->table() ? &*statistics_cache->table() : nullptr;
+  if (actual != nullptr) {
+    const auto changes = later.subtract_from(checkers::foreign_changes(status.written, *actual));
     for (std::size_t at = 0; at < all.size(); ++at)
       add_foreign_changes(all[at], status.plan->services[at], changes, *statistics_cache);
   }
+  for (std::size_t at = 0; at < all.size(); ++at) add_refusal(all[at], status.plan->services[at], status, actual);
   return record::to_json(all);
 }
 
 }  // namespace
 
-void CheckersReporter::report(const parser::Config &config, checkers::Status status, const ReportCallback &to) {
+void CheckersReporter::report(const parser::Config &config, checkers::Status status,
+                              std::shared_ptr<const checkers::OwnChanges> later, const ReportCallback &to) {
   if (!statistics_cache_) {
     auto reader = open_for_ipvs(config, netlink::IpvsReader::open);
     if (reader) statistics_cache_ = std::make_shared<IpvsStatisticsCache>(std::move(*reader));
   }
-  const auto write = [status = std::make_shared<const checkers::Status>(std::move(status)),
-                      statistics_cache = statistics_cache_, to] { to(services_json(*status, statistics_cache.get())); };
+  const auto write = [status = std::make_shared<const checkers::Status>(std::move(status)), later = std::move(later),
+                      statistics_cache = statistics_cache_,
+                      to] { to(services_json(*status, *later, statistics_cache.get())); };
   writer_ = std::make_unique<event::SideThread>();
   if (writer_->begin(write, "status")) return;
   // Without a thread the loop writes the report, because an empty one would pass for a healthy director.

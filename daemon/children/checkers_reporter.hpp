@@ -8,6 +8,7 @@
 
 #include <memory>
 
+#include "checkers/own_changes.hpp"
 #include "checkers/status.hpp"
 #include "daemon/children/child_process.hpp"
 #include "daemon/snmp/ipvs_statistics_cache.hpp"
@@ -18,7 +19,9 @@ namespace sempervivum::daemon {
 
 class CheckersReporter {
  public:
-  void report(const parser::Config &config, checkers::Status status, const ReportCallback &to);
+  /// `later` records the changes of the table since `status` was taken.
+  void report(const parser::Config &config, checkers::Status status, std::shared_ptr<const checkers::OwnChanges> later,
+              const ReportCallback &to);
 
  private:
   /// Null if IPVS cannot be read.

@@ -259,6 +259,7 @@ std::vector<Problem> VrrpProcess::problems() {
   add_warnings(all, ProblemKind::kernel_error, sync_.retries());
   add_warnings(all, ProblemKind::shortage, std::move(failures.trackers_and_scripts));
   add_warnings(all, ProblemKind::script_unusable, engine_->script_monitor().excuses());
+  add_warnings(all, ProblemKind::fifo_refused, messenger_.refused_fifos());
   if (failures.lacks_filter_tables)
     add_warnings(all, ProblemKind::filter_missing,
                  {"another program has removed our nftables rules; a reload restores them"});

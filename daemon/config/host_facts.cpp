@@ -11,6 +11,7 @@
 #include <pwd.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <array>
@@ -175,6 +176,17 @@ parser::PathKind ThisHost::path_kind(const std::string &path) const {
     case file_type::regular: return parser::PathKind::regular;
     default: return parser::PathKind::other;
   }
+}
+
+/// The daemon is assumed to run as root, or as the user who checks.
+parser::FifoObstacle ThisHost::fifo_obstacle(const parser::NotifyFifo &fifo, const parser::GlobalDefs &global) const {
+  using enum parser::FifoObstacle;
+  const auto file = system_.facts(*fifo.path);
+  if (!file) return none;
+  if (!S_ISFIFO(file->mode)) return not_a_fifo;
+  if (file->owner == 0 || file->owner == system_.self().user) return none;
+  const auto owner = ScriptSecurity{system_, global}.user(fifo.owner);
+  return owner && owner->user != file->owner ? other_owner : none;
 }
 
 bool ThisHost::allows_nonlocal_bind(base::Family family) const {

@@ -32,6 +32,7 @@ class ThisHost final : public parser::HostFacts {
   bool is_virtual_link(const std::string &name) const override;
   std::optional<parser::LinkFacts> link(const std::string &name) const override;
   parser::PathKind path_kind(const std::string &path) const override;
+  parser::FifoObstacle fifo_obstacle(const parser::NotifyFifo &fifo, const parser::GlobalDefs &global) const override;
   unsigned cpu_count() const override;
   bool allows_nonlocal_bind(base::Family family) const override;
   bool has_address(const base::IpAddress &address) const override;

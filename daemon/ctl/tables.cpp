@@ -130,7 +130,8 @@ std::vector<std::string> notes(const daemon::StatusPage &page, const InstanceSta
                                   age(router.at, now)));
   for (const auto &finding : instance.findings)
     lines.push_back(fmt::format("{} [{}]", finding.text, to_string(finding.name)));
-  if (instance.second_master && instance.findings.empty()) lines.emplace_back("another master is heard");
+  if (const auto &other = instance.second_master_address; instance.second_master && instance.findings.empty())
+    lines.push_back("another master is heard" + (other ? ": " + other->to_string() : ""));
   for (const auto &vip : instance.addresses)
     if (instance.is_master() && !vip.present)
       lines.push_back(vip.address.to_string() + " is missing from its interface");
@@ -178,6 +179,24 @@ std::int64_t shown_weight(const ServerReport &server) {
   return server.foreign ? std::int64_t{server.foreign->weight} : std::int64_t{server.weight};
 }
 
+std::string service_state(const daemon::ServiceReport &service) {
+  if (service.missing.value_or(false)) return "missing";
+  if (daemon::is_emptied(service)) return "empty";
+  return service.quorum ? "up" : "down";
+}
+
+/// CSV has only the states of the JSON.
+std::string shown_server_state(const ServerReport &server, bool raw) {
+  if (!raw && server.is_missing()) return "missing";
+  if (!raw && server.not_checked && server.state == daemon::ServerState::up) return "not checked";
+  return record::to_text(server.state);
+}
+
+std::string shown_server_reason(const ServerReport &server, bool raw) {
+  if (raw || !server.not_checked) return server.why;
+  return server.why + (server.why.empty() ? "" : "; not checked: ") + server.not_checked->why;
+}
+
 /// "10.0.0.100:443 tcp wrr", with the sums of the servers that are not down.
 Row service_row(const daemon::ServiceReport &service) {
   auto name = service.title.empty() ? service.service : service.title;
@@ -190,15 +209,15 @@ Row service_row(const daemon::ServiceReport &service) {
     weight = weight.value_or(0) + (down ? 0 : shown_weight(server));
     if (server.active) active = active.value_or(0) + (down ? 0 : *server.active);
   }
-  return {{name, service.quorum ? "up" : "down", count_or_none(weight), count_or_none(active), "",
+  return {{name, service_state(service), count_or_none(weight), count_or_none(active), "",
            fmt::format("quorum {}{}", service.needs, service.quorum ? "" : " is lost") +
-               (service.missing.value_or(false) ? "; another program has removed the service from IPVS" : "")}};
+               (service.missing.value_or(false) ? "; " + daemon::missing_service_cause(service) : "")}};
 }
 
 Row server_row(const ServerReport &server, double now, bool raw) {
   const auto &title = server.title.empty() ? server.server : server.title;
-  return {{raw ? server.server : "  " + title, record::to_text(server.state), std::to_string(shown_weight(server)),
-           count_or_none(server.active), since(server.since, now, raw), server.why}};
+  return {{raw ? server.server : "  " + title, shown_server_state(server, raw), std::to_string(shown_weight(server)),
+           count_or_none(server.active), since(server.since, now, raw), shown_server_reason(server, raw)}};
 }
 
 }  // namespace

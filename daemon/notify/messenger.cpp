@@ -8,12 +8,13 @@
 namespace sempervivum::daemon {
 namespace {
 
-void add_fifo(std::vector<FifoSettings> &fifos, const parser::NotifyFifo &fifo, bool read,
+void add_fifo(MessengerSettings &settings, const parser::NotifyFifo &fifo, bool read,
               const Configuration &configuration) {
+  auto &fifos = settings.fifos;
   const auto &owners = configuration.names.fifo_owners;
   if (!fifo.path || std::ranges::find(fifos, *fifo.path, &FifoSettings::path) != fifos.end()) return;
   const auto owner = owners.find(*fifo.path);
-  if (owner == owners.end()) return;
+  if (owner == owners.end()) return settings.ownerless_fifos.push_back(*fifo.path);
   const auto reader = read && fifo.script ? configuration.commands.find(*fifo.script, std::nullopt) : std::nullopt;
   fifos.push_back({*fifo.path, owner->second, reader});
 }
@@ -40,8 +41,8 @@ std::optional<MailSettings> mail_settings(const Configuration &configuration) {
 MessengerSettings messenger_settings(const Configuration &configuration, const parser::NotifyFifo &own,
                                      bool reads_global) {
   MessengerSettings settings;
-  add_fifo(settings.fifos, configuration.config.global.notify_fifo, reads_global, configuration);
-  add_fifo(settings.fifos, own, true, configuration);
+  add_fifo(settings, configuration.config.global.notify_fifo, reads_global, configuration);
+  add_fifo(settings, own, true, configuration);
   settings.mail = mail_settings(configuration);
   return settings;
 }
@@ -56,7 +57,19 @@ void Messenger::configure(const MessengerSettings &settings) {
       fifos_[at]->restart_reader();
     else
       fifos_[at] = std::make_unique<NotifyFifo>(io_, log_, starter_, settings.fifos[at]);
+  ownerless_fifos_ = settings.ownerless_fifos;
   configure_mail(settings.mail);
+}
+
+std::vector<std::string> Messenger::refused_fifos() const {
+  std::vector<std::string> texts;
+  const auto add = [&](std::string_view path, std::string_view why) {
+    texts.push_back(fmt::format("notify FIFO {} gets no lines: {}", path, why));
+  };
+  for (const auto &fifo : fifos_)
+    if (!fifo->refusal().empty()) add(fifo->settings().path, fifo->refusal());
+  for (const auto &path : ownerless_fifos_) add(path, "its user or group does not exist");
+  return texts;
 }
 
 void Messenger::configure_mail(const std::optional<MailSettings> &settings) {
@@ -65,9 +78,9 @@ void Messenger::configure_mail(const std::optional<MailSettings> &settings) {
   mailer_->configure(*settings);
 }
 
-/// Moves the FIFO with these settings out of `fifos_`. Returns null if there is none.
+/// Moves the FIFO with these settings out of `fifos_`. Returns null if there is none, or if it was refused.
 std::unique_ptr<NotifyFifo> Messenger::take(const FifoSettings &settings) {
-  const auto same = [&](const auto &fifo) { return fifo && fifo->settings() == settings; };
+  const auto same = [&](const auto &fifo) { return fifo && fifo->settings() == settings && fifo->refusal().empty(); };
   const auto at = std::ranges::find_if(fifos_, same);
   return at == fifos_.end() ? nullptr : std::move(*at);
 }

@@ -1,6 +1,6 @@
 /// Implements base::Messenger with the configured notify FIFOs and mail server.
 ///
-/// A reload keeps unchanged FIFOs open, so their readers see no end of file.
+/// A reload keeps unchanged FIFOs open, so their readers see no end of file. It tries a refused FIFO again.
 ///
 /// Thread: one. Never blocks.
 #pragma once
@@ -8,6 +8,7 @@
 #include <boost/asio/io_context.hpp>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -23,6 +24,8 @@ namespace sempervivum::daemon {
 struct MessengerSettings {
   std::vector<FifoSettings> fifos;
   std::optional<MailSettings> mail;
+  /// The paths of the FIFOs whose owner does not exist.
+  std::vector<std::string> ownerless_fifos{};
 };
 
 /// Returns nothing if no mail server or no recipient is configured.
@@ -46,6 +49,9 @@ class Messenger final : public base::Messenger {
     for (const auto &fifo : fifos_) fifo->keep();
   }
 
+  /// Describes the configured FIFOs that get no lines.
+  std::vector<std::string> refused_fifos() const;
+
   void write_line(std::string_view line) override;
   void send(base::Mail mail) override;
 
@@ -56,6 +62,7 @@ class Messenger final : public base::Messenger {
   base::Log log_;
   ScriptStarter &starter_;
   std::vector<std::unique_ptr<NotifyFifo>> fifos_;
+  std::vector<std::string> ownerless_fifos_;
   std::unique_ptr<Mailer> mailer_;
 };
 

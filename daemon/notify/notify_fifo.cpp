@@ -127,7 +127,10 @@ void NotifyFifo::connect() {
     return retry_.schedule();
   }
   retry_.reset();
-  if (!fifo) return log_.error("Cannot use notify FIFO {}: cannot {}", settings_.path, fifo.error().message());
+  if (!fifo) {
+    refusal_ = "cannot " + fifo.error().message();
+    return log_.error("Cannot use notify FIFO {}: {}", settings_.path, refusal_);
+  }
   fifo_.assign(std::move(*fifo));
   if (settings_.reader) reader_.emplace(io_, log_, starter_, with_path(*settings_.reader, settings_.path));
   if (!queued_.empty()) wait();

@@ -88,6 +88,8 @@ class NotifyFifo {
   ~NotifyFifo();
 
   const FifoSettings &settings() const { return settings_; }
+  /// Why the FIFO is not used: "cannot create it: Read-only file system". It is empty otherwise.
+  const std::string &refusal() const { return refusal_; }
   /// Writes `line` and a newline.
   void write(std::string_view line);
   /// Restarts the script at a reload. The FIFO stays open, so other readers see no end of file. Lines are queued until
@@ -110,6 +112,7 @@ class NotifyFifo {
   base::Log log_;
   ScriptStarter &starter_;
   FifoSettings settings_;
+  std::string refusal_;
   bool created_ = false;
   base::Descriptor fifo_;
   std::deque<std::string> queued_;

@@ -43,6 +43,17 @@ std::string product_line() {
 
 std::string_view own_version() { return SEMPERVIVUM_VERSION; }
 
+OptionalFeatures built_in_features() {
+  OptionalFeatures built_in;
+#ifdef SEMPERVIVUM_SNMP
+  built_in.snmp = true;
+#endif
+#ifdef SEMPERVIVUM_DBUS
+  built_in.dbus = true;
+#endif
+  return built_in;
+}
+
 std::string kernel_line() {
   utsname system{};
   if (uname(&system) != 0) return "an unknown kernel";

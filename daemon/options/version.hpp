@@ -16,6 +16,13 @@ std::string product_line();
 /// Returns Sempervivum's version, which meson.build declares.
 std::string_view own_version();
 
+/// The features that a build has only if their libraries were found.
+struct OptionalFeatures {
+  bool snmp = false;
+  bool dbus = false;
+};
+OptionalFeatures built_in_features();
+
 /// "Linux 6.1.0 #1 SMP ..." of the running kernel.
 std::string kernel_line();
 

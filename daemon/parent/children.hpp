@@ -76,6 +76,7 @@ struct Child {
   base::Retry start_retry;
 };
 
+bool has_static_resources(const parser::Config &config);
 bool needs_child(ChildKind kind, const parser::Config &config, const Options &options);
 
 /// How the children are stopped.

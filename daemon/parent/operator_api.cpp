@@ -14,6 +14,7 @@
 #include "daemon/config/file_check.hpp"
 #include "daemon/options/version.hpp"
 #include "daemon/parent/trial_refusal.hpp"
+#include "daemon/parent/unused_configuration.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -171,6 +172,10 @@ void OperatorApi::send_own_status() {
                  .delayed_by = reload_delayed_by_,
                  .unused_scripts = configurations_.running().unused_scripts,
                  .errors = configurations_.running().errors.size()}};
+  auto unused =
+      unused_configuration(configurations_.running().config, options_, *report.daemon.config_file, built_in_features());
+  if (!unused.empty()) report.daemon.problems = std::move(unused);
+  if (children_.is_stopping()) report.daemon.stopping = true;
   for (const auto &child : children_) {
     if (!children_.is_needed(child.kind) && !child.running()) continue;
     report.processes.push_back({std::string{child.facts().pid_file}, child.pid, child.running() && child.started});

@@ -19,6 +19,9 @@ namespace sempervivum::parser {
 /// The kinds of names that iproute2's files and protocols(5) map to numbers.
 enum class RoutingNameKind : std::uint8_t { table, protocol, scope, realm, dsfield, group, ip_protocol };
 
+/// Why the daemon would refuse the file that it finds at the path of a notify FIFO.
+enum class FifoObstacle : std::uint8_t { none, not_a_fifo, other_owner };
+
 /// The properties of an interface that the checks need.
 struct LinkFacts {
   bool is_ethernet = true;
@@ -57,6 +60,10 @@ class HostFacts {
   /// Returns nothing if the interface does not exist or its kind is unknown.
   virtual std::optional<LinkFacts> link(const std::string &) const { return std::nullopt; }
   virtual PathKind path_kind(const std::string &) const { return PathKind::unknown; }
+  /// `fifo` must have a path.
+  virtual FifoObstacle fifo_obstacle(const NotifyFifo & /*fifo*/, const GlobalDefs &) const {
+    return FifoObstacle::none;
+  }
   /// Returns the number of CPUs, or 0 if it is unknown.
   virtual unsigned cpu_count() const { return 0; }
   /// Whether sockets may bind to a non-local address (ip_nonlocal_bind).

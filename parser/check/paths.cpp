@@ -41,6 +41,7 @@ class PathCheck {
   /// A FIFO without an owner of its own belongs to the user that scripts run as.
   void fifo(const NotifyFifo &fifo, std::string_view keyword) {
     if (!fifo.path) return;
+    fifo_file(fifo, keyword);
     if (fifo.owner && !host_.user_exists(fifo.owner->user))
       diagnostics_.add(FindingId::ignored_value, setting(keyword),
                        fmt::format("there is no user {}", fifo.owner->user));
@@ -51,6 +52,21 @@ class PathCheck {
   }
 
  private:
+  /// keepalived's -t does not look at the file, so these findings must not change its exit status.
+  void fifo_file(const NotifyFifo &fifo, std::string_view keyword) {
+    const auto &path = *fifo.path;
+    if (is_no_directory(parent_of(path)))
+      return no_directory(FindingId::ignored_value, setting(keyword), parent_of(path));
+    const auto obstacle = host_.fifo_obstacle(fifo, global_);
+    if (obstacle == FifoObstacle::not_a_fifo)
+      diagnostics_.add(FindingId::ignored_value, setting(keyword),
+                       fmt::format("{} is not a FIFO, so it gets no lines", path), "remove it, or name another path");
+    if (obstacle == FifoObstacle::other_owner)
+      diagnostics_.add(FindingId::ignored_value, setting(keyword),
+                       fmt::format("the FIFO {} belongs to another user, so it gets no lines", path),
+                       "name its owner after the path");
+  }
+
   static std::string parent_of(const std::string &text) {
     const std::filesystem::path path{text};
     const auto parent = (path.has_filename() ? path : path.parent_path()).parent_path();

@@ -9,7 +9,8 @@ LEVELS = ("OK", "WARNING", "CRITICAL")
 # The alert for each kind of problem. All other kinds fire KeepalivedUnhealthy.
 ALERTS = {"process_hangs": "KeepalivedDown", "fault": "KeepalivedFault", "group_fault": "KeepalivedFault",
           "near_failover": "KeepalivedNearly", "past_split_brain": "KeepalivedSecondMaster",
-          "reload_refused": "KeepalivedReloadRefused", "server_down": "KeepalivedServerDown", "maintenance": None}
+          "reload_refused": "KeepalivedReloadRefused", "server_down": "KeepalivedServerDown", "maintenance": None,
+          "flapping": "KeepalivedFlapping"}
 
 
 def check_alert(metrics, alert, directory):

@@ -70,7 +70,7 @@ def test_servers_marks_the_changes_of_another_program(balancer):
     start_and_edit(balancer)
     rows = ctl(balancer.node, "servers")[1].partition("WHY\n")[2].splitlines()
     expected = (r"tcp rr +up +6 ", rf"{ONE} +up +0 .*another program has set weight 0$",
-                rf"{TWO} +up +0 .*another program has removed it from IPVS$", rf"{THREE} +up +1 +0 +\S+$",
+                rf"{TWO} +missing +0 .*another program has removed it from IPVS$", rf"{THREE} +up +1 +0 +\S+$",
                 rf"{SPARE} +up +5 .*another program has added it to IPVS$")
     assert len(rows) == len(expected) and all(map(re.search, expected, rows)), rows
     (report,) = json.loads(ctl(balancer.node, "status", "--json")[1])["services"]
@@ -116,7 +116,7 @@ def test_a_handover_leaves_the_changes_of_another_program(balancer):
     start_and_edit(balancer, (*CHECKERS, "--handover=20"))
     hand_over(balancer)
     balancer.node.daemon.wait_logged("Startup complete")
-    assert ctl(balancer.node, "servers")[1].count("another program") == 3
+    assert ctl(balancer.node, "servers")[1].count("another program has") == 3
     assert not balancer.kernel.changes
 
 

@@ -214,6 +214,10 @@ struct InstanceStatus {
   std::optional<WithoutVip> without_vip{};
   /// A VIP that the host has although the instance is not master.
   std::optional<base::IpAddress> stray_vip{};
+  /// The other master whose adverts it receives.
+  std::optional<base::IpAddress> second_master_address{};
+  /// The number of recent failovers, if the VIPs keep moving (vrrp/protocol/flap_detector.hpp).
+  std::optional<std::uint32_t> flapping{};
 
   /// Only for SNMP: why the instance last became master, and why it last dropped a packet.
   std::optional<Why> mastered_by{};
@@ -226,6 +230,7 @@ BOOST_DESCRIBE_STRUCT(InstanceStatus, (),
                       (name, interface, vrid, family, state, since, why, priority, master, takes_over_in, addresses,
                        group, faults, held, tracked, counters, source, peers, heard, refused, waits, second_master,
                        second_master_at, near_failover_at, statistics, garp_delay, maintenance, dropped_trackers,
-                       findings, nopreempt, preempt_delay, vip_traffic, without_vip, stray_vip))
+                       findings, nopreempt, preempt_delay, vip_traffic, without_vip, stray_vip, second_master_address,
+                       flapping))
 
 }  // namespace sempervivum::vrrp

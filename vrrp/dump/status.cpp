@@ -106,12 +106,14 @@ void add_peer_status(InstanceStatus &status, const Instance &instance) {
     status.takes_over_in = base::rounded(std::max(base::in_seconds(*due - now), 0.0));
   const auto second_master = instance.second_master_at();
   status.second_master = status.is_master() && second_master && now - *second_master < router.master_down_interval();
+  if (status.second_master) status.second_master_address = instance.second_master_address();
   for (const auto &finding : instance.findings()) {
     status.findings.push_back(finding_status(instance.plan().name, finding));
     status.second_master = status.second_master || finding.is_error;
   }
   status.second_master_at = shown_time(second_master);
   status.near_failover_at = shown_time(instance.near_failover_at());
+  status.flapping = instance.flaps().flapping(now);
 }
 
 InstanceStatus full_status(const DumpView &view, const Instance &instance, const TrackerResults &results) {

@@ -298,6 +298,8 @@ void Instance::record_decision(const Explain &decision) {
 }
 
 void Instance::count(const Explain &decision) {
+  const bool in_maintenance = std::ranges::count(health().faults, FaultReason::maintenance, &Fault::reason) > 0;
+  flaps_.on_decision(decision, in_maintenance || router().is_held_backup(), base::Clock::now());
   if (decision.why == Why::near_failover) {
     ++counters_.near_failovers;
     incidents_.made().near_failover_at = base::Clock::now();
@@ -389,6 +391,7 @@ void Instance::check_for_rival(const Explain &decision) {
 
 void Instance::on_second_master_advert(const base::IpAddress &sender, std::string_view how, base::Instant now) {
   ++counters_.second_master_adverts;
+  incidents_.made().rival = sender;
   if (incidents_.made().rivals.appears(now, router().master_down_interval()))
     report_split_brain(sender.to_string(), how);
 }

@@ -38,6 +38,7 @@
 #include "vrrp/notify/observer.hpp"
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/protocol/counters.hpp"
+#include "vrrp/protocol/flap_detector.hpp"
 #include "vrrp/protocol/handover_state.hpp"
 #include "vrrp/protocol/heard_routers.hpp"
 #include "vrrp/protocol/input_record.hpp"
@@ -120,6 +121,9 @@ class Instance final : public InstanceDriver,
   std::optional<base::Instant> second_master_at() const {
     return incidents_ ? incidents_->rivals.last_heard() : std::nullopt;
   }
+  /// Returns the sender of that advert.
+  std::optional<base::IpAddress> second_master_address() const { return incidents_ ? incidents_->rival : std::nullopt; }
+  const FlapDetector &flaps() const { return flaps_; }
   /// Returns when, as backup, it last nearly took over.
   std::optional<base::Instant> near_failover_at() const {
     return incidents_ ? incidents_->near_failover_at : std::nullopt;
@@ -167,6 +171,7 @@ class Instance final : public InstanceDriver,
  private:
   struct Incidents {
     SecondMaster rivals;
+    std::optional<base::IpAddress> rival;
     std::optional<base::Instant> near_failover_at;
     LineLimit near_lines;
     std::vector<DoctorFinding> findings;
@@ -223,6 +228,7 @@ class Instance final : public InstanceDriver,
   std::array<std::unique_ptr<event::Alarm>, timer_count> alarms_;
   Counters counters_;
   base::Rare<Incidents> incidents_;
+  FlapDetector flaps_;
   std::unique_ptr<ExtraAnnouncements> extra_;
   /// Exists while the plan needs its source address.
   std::unique_ptr<SourceWatch> source_watch_;

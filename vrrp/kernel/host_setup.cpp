@@ -203,6 +203,7 @@ void HostSetup::continue_release() {
 
 std::vector<std::string> HostSetup::retries() const {
   auto all = reconciler_.retries();
+  for (auto &refusal : static_resources_.refusals()) all.push_back(std::move(refusal));
   if (start_retry_.is_failing()) all.push_back(start_failure_);
   for (const auto &failure : {links_.failure(), settings_.failure(), firewall_.failure()})
     if (!failure.empty()) all.push_back(failure);
@@ -250,6 +251,13 @@ bool StaticResources::has_addresses(const netlink::LinkCache &link_cache) const 
   return std::ranges::none_of(static_resources_, [&](const auto &static_resource) {
     return std::ranges::any_of(static_resource->plan.resources.addresses, is_missing);
   });
+}
+
+std::vector<std::string> StaticResources::refusals() const {
+  std::vector<std::string> all;
+  for (const auto &static_resource : static_resources_)
+    for (const auto &refusal : static_resource->owned.refusals()) all.push_back("static " + refusal);
+  return all;
 }
 
 void StaticResources::release() {

@@ -45,6 +45,8 @@ class StaticResources {
   void update_track_groups(const std::function<bool(const std::string &instance)> &is_faulted);
   /// Returns whether `link_cache` has every static address whose interface is up.
   bool has_addresses(const netlink::LinkCache &link_cache) const;
+  /// Describes those that are not set: "static route 192.0.2.0/24 via 10.0.0.1: Network is unreachable".
+  std::vector<std::string> refusals() const;
   void release();
 
  private:

@@ -164,7 +164,7 @@ void OwnedResources::release(const Resources &resources, const std::string &owne
 }
 
 void OwnedResources::complete() {
-  if (!restoring_ || !held_) return;
+  if (!restoring_ || !held_) return forget_refusals();
   auto missing = reconciler_.missing(*this, {.everything = true});
   if (missing.empty()) return forget_refusals();
   reconciler_.send(*this, {nullptr, share(std::move(missing))}, *owner_, Reconciler::Extent::all_missing);

@@ -136,6 +136,21 @@ tests:
           - {labels: '{ip_address="10.0.0.3/24"}', value: 1}
           - {labels: '{ip_address="10.0.0.4/24"}', value: 1}
 
+  - name: a VIP that keeps moving fires one alert for its node, and a few planned moves fire none
+    interval: 1m
+    input_series:
+      - {series: 'keepalived_become_master_total{instance="counted", iname="VI_1"}', values: "0+1x15 15x20"}
+      - {series: 'keepalived_become_master_total{instance="counted", iname="VI_2"}', values: "0+1x15 15x20"}
+      - {series: 'keepalived_health_problems{instance="reported", kind="flapping", level="warning"}', values: "1x15 stale"}
+      - {series: 'keepalived_become_master_total{instance="planned", iname="VI_1"}', values: "0+1x5 5x30"}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 14m
+        exp_samples:
+          - {labels: '{alertname="KeepalivedFlapping", instance="counted"}', value: 1}
+          - {labels: '{alertname="KeepalivedFlapping", instance="reported"}', value: 1}
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 30m, exp_samples: []}
+
   - name: the other exporter's names and labels
     interval: 15s
     input_series:

@@ -2,6 +2,8 @@
 
 #include "catch.hpp"
 #include "checkers/foreign_changes.hpp"
+#include "checkers/own_changes.hpp"
+#include "checkers/reconcile.hpp"
 #include "virtual_servers.hpp"
 
 namespace table_scope_test {
@@ -123,6 +125,20 @@ TEST_CASE("a hashing scheduler without fallback refuses the clients of a server 
     CHECK(started("lb_algo " + settings + "\n" + in_file).refuses_clients_at_weight_0());
   for (const std::string settings : {"rr", "fo", "sh\nsh-fallback", "mh\nmh-fallback", "sh\nflag-1"})
     CHECK_FALSE(started("lb_algo " + settings + "\n" + in_file).refuses_clients_at_weight_0());
+}
+
+TEST_CASE("what the daemon changes while the table is read is not the work of another program") {
+  const auto written = table(real(1) + real(2) + real(3));
+  const auto wanted = table(real(1) + real(2));
+  const auto actual = table(real(1));
+  OwnChanges later;
+  later.add(reconcile(wanted, written, {}));
+  CHECK(later.subtract_from(foreign_changes(written, wanted)).empty());
+  CHECK(later.subtract_from(foreign_changes(written, actual)) == foreign_changes(wanted, actual));
+  CHECK(later.subtract_from(foreign_changes(written, {})).size() == 1);
+  SECTION("a removed service") { later.add(reconcile({}, wanted, {wanted.begin()->first})); }
+  SECTION("a flush") { later.add_flush(); }
+  CHECK(later.subtract_from(foreign_changes(written, {})).empty());
 }
 
 }  // namespace table_scope_test

@@ -1,6 +1,7 @@
 #include "daemon/api/health.hpp"
 
 #include "catch.hpp"
+#include "daemon/api/routes.hpp"
 #include "status/pages.hpp"
 
 namespace health_test {
@@ -184,6 +185,64 @@ TEST_CASE("an empty status page, or one with values of other types, counts as he
   CHECK(verdict(status_with(
             R"("instances":[{"name":3,"state":"MASTER","faults":7}],"services":{},"reload":"x","processes":null)")) ==
         "live ready OK");
+}
+
+TEST_CASE("a service is critical if the kernel lacks it or has no server for it") {
+  const auto of = [](const std::string &servers, const std::string &more = "") {
+    return verdict(status_with(R"("services":[{"service":"S","servers":[)" + servers + "]" + more + "}]"));
+  };
+  const std::string removed = R"({"server":"a","in_table":false,"foreign":{"change":"removed","weight":0}})";
+  const std::string weightless = R"({"server":"b","foreign":{"change":"weight","weight":0}})";
+  const std::string intact = R"({"server":"c","in_table":true})";
+  const std::string refused = R"(,"refused":"add it: Invalid argument")";
+  CHECK(of(weightless) == "live ready OK");
+  CHECK(of(removed + "," + intact) == "live ready WARNING: a of S is missing: removed from IPVS by another program");
+  CHECK(of(removed, R"(,"foreign_servers":[{"foreign":{"change":"added","weight":1}}])")
+            .starts_with("live ready WARNING"));
+  CHECK(of(removed + "," + weightless).starts_with("live unready CRITICAL: S is empty: another program"));
+  CHECK_THAT(of(removed, R"(,"missing":true)"), has_substring("CRITICAL: S is missing: another program has removed"));
+  CHECK_THAT(of(removed, R"(,"missing":true)"), has_substring("--ipvs-exclude-cidrs"));
+  CHECK(of("", refused + R"(,"missing":true)") ==
+        "live unready CRITICAL: S is missing: IPVS refuses to add it: Invalid argument");
+  CHECK(of(R"({"in_table":false})", refused) ==
+        "live unready CRITICAL: S is empty: IPVS refuses to add it: Invalid argument");
+  CHECK(of(intact, refused) == "live ready WARNING: IPVS: add it: Invalid argument");
+}
+
+TEST_CASE("a check that cannot run is a warning, unless it is bound to a VIP that this node did not have") {
+  const auto of = [](const std::string &state, int since, const std::string &bindto) {
+    auto page = page_of(state, R"("master":{"address":"10.0.0.7"},"addresses":[{"address":"10.0.0.100/24"}])");
+    page.instances.front().since = since;
+    const auto server = R"({"server":"a","not_checked":{"why":"no socket","at":50,"bindto":")" + bindto + R"("}})";
+    page.services = status_with(R"("services":[{"service":"S","servers":[)" + server + "," + server + "]}]").services;
+    return verdict(page);
+  };
+  const std::string warned = "live ready WARNING: a and 1 more of S are not checked: no socket";
+  CHECK(of("BACKUP", 40, "10.0.0.99") == warned);
+  CHECK(of("BACKUP", 40, "10.0.0.100") == "live ready OK");
+  CHECK(of("MASTER", 60, "10.0.0.100") == "live ready OK");
+  CHECK(of("MASTER", 40, "10.0.0.100") == warned);
+}
+
+TEST_CASE("health names the second master, and a VIP that keeps moving") {
+  CHECK(verdict(page_of("MASTER", R"("second_master":true,"second_master_address":"10.0.0.8")")) ==
+        "live unready CRITICAL: VI_1 hears another master: 10.0.0.8");
+  CHECK(verdict(page_of("MASTER", R"("flapping":4)")) ==
+        "live ready WARNING: VI_1 keeps moving: 4 failovers within 15 minutes");
+}
+
+TEST_CASE("a daemon that stops is not ready, and waits for nothing") {
+  auto page = page_of("INIT", R"("since":1)");
+  page.daemon.stopping = true;
+  page.processes.push_back({.name = "checkers", .started = false});
+  CHECK(verdict(page) == "live unready OK");
+  page.health = HealthLevel::ok;
+  CHECK(daemon::headline(page) == "OK, keepalived is stopping");
+}
+
+TEST_CASE("a problem of a kind that a later release has added keeps its level and text") {
+  CHECK(verdict(status_with(R"("daemon":{"problems":[{"kind":"new","level":"critical","text":"it is new"}]})")) ==
+        "live unready CRITICAL: it is new");
 }
 
 }  // namespace health_test

@@ -95,4 +95,19 @@ TEST_CASE("real servers are listed below their service") {
         "[10.0.0.1]:tcp:443,[10.0.1.12]:tcp:443,down,10,-,-,TCP_CHECK: Connection refused\n");
 }
 
+TEST_CASE("the table of servers shows what is missing or not checked, and CSV keeps its values") {
+  const auto page = test::status_with(R"("services":[
+    {"service":"S","servers":[{"server":"a","weight":1,"not_checked":{"why":"TCP_CHECK: no socket"}}]},
+    {"service":"T","servers":[{"server":"b","foreign":{"change":"removed"}}]},
+    {"service":"U","missing":true,"refused":"add it"}])");
+  CHECK(ctl::server_table(page, {}) ==
+        "SERVICE / SERVER  STATE        WEIGHT  ACTIVE  SINCE  WHY\n"
+        "S                 up           1       -              quorum 1\n"
+        "  a               not checked  1       -       -      TCP_CHECK: no socket\n"
+        "T                 empty        0       -              quorum 1\n"
+        "  b               missing      0       -       -\n"
+        "U                 missing      -       -              quorum 1; IPVS refuses to add it\n");
+  CHECK(ctl::server_table(page, {.csv = true}) == "S,a,up,1,-,-,\nT,b,up,0,-,-,\n");
+}
+
 }  // namespace tables_test

@@ -5,6 +5,7 @@ unit_tests += {'vrrp_core': {
     'protocol/announcement_frame_test.cpp',
     'protocol/fast_failover_test.cpp',
     'protocol/file_number_test.cpp',
+    'protocol/flap_detector_test.cpp',
     'protocol/handover_state_test.cpp',
     'protocol/heard_routers_test.cpp',
     'protocol/ipv4_packet_test.cpp',
