@@ -49,7 +49,7 @@ const Round peer_resigns{{Why::master_left, master}, {Why::higher_priority, back
 
 TEST_CASE("the third failure makes the VIPs flap, and the failbacks do not count") {
   const auto round = GENERATE(
-      check_fails,
+      Round{check_fails},
       Round{{Why::preempted, master, 100, 90},
             {Why::priority_changed, master, 80},
             {Why::higher_priority, backup, 80, 90}},
