@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "daemon/api/record.hpp"
 #include "vrrp/dump/instance_status.hpp"
@@ -46,12 +47,13 @@ struct EventRecord {
 };
 BOOST_DESCRIBE_STRUCT(EventRecord, (), (id, at, kind, name, from, to, text, reason))
 
-inline EventRecord decision_event(double at, const std::string &instance, const vrrp::Explain &decision) {
+inline EventRecord decision_event(double at, const std::string &instance, const vrrp::Explain &decision,
+                                  std::string_view cause = {}) {
   return {.at = at,
           .name = instance,
           .from = decision.from,
           .to = decision.to,
-          .text = to_string(decision),
+          .text = to_string(decision, cause),
           .reason = std::string{reason_name(decision.why)}};
 }
 

@@ -27,16 +27,13 @@
 
 #include "base/clock.hpp"
 #include "base/describe.hpp"
+#include "base/omittable.hpp"
 #include "daemon/api/json.hpp"
 #include "parser/output/json.hpp"
 
 namespace sempervivum::record {
 
-/// An optional member whose key is left out while it is empty.
-template <class T>
-struct Omittable : std::optional<T> {
-  using std::optional<T>::optional;
-};
+using base::Omittable;
 
 template <class T>
 inline constexpr bool is_omittable = false;

@@ -39,6 +39,7 @@ int BfdProcess::start(const Configuration &configuration, ParentCallbacks parent
   if (auto &client = *predecessor) {
     // There is no state to inherit. The claim makes the predecessor send AdminDown, which must precede our packets.
     std::ignore = client->claim();
+    parent_.inherit_events(client->take_event_history());
     client->wait_for_exit();
   }
   auto plans = bfd::make_plan(configuration.config.bfd_instances);

@@ -79,6 +79,7 @@ int CheckersProcess::start(const Configuration &configuration, ParentCallbacks p
   }
   runner_.configure(configuration.commands.probations());
   const auto inherited = *predecessor ? take_over(**predecessor, configuration) : std::nullopt;
+  if (*predecessor) parent.inherit_events((*predecessor)->take_event_history());
   if (inherited) sync_.inherit();
   auto engine = open(configuration.config);
   if (!engine) {

@@ -44,6 +44,7 @@ class CheckersProcess final : public Engine {
   void prepare_hand_over(Successor successor, const std::function<void()> &done) override;
   std::string hand_over() override;
   event::NotifyScripts *notify_scripts() override { return engine_ ? &engine_->notify_scripts() : nullptr; }
+  std::string unsent_events() const override { return events_.unsent_lines(); }
   std::vector<Problem> problems() override;
   void dump(DumpKind kind) override;
   void report(const std::string &what, const ReportCallback &to) override;

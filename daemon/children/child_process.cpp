@@ -82,11 +82,12 @@ ParentCallbacks ChildProcess::parent_callbacks() {
       .write_dump = [this](std::string text) { channel_.send_latest({.kind = Kind::dump, .body = std::move(text)}); },
       .send_events =
           [this](const std::string &bytes) {
-            if (handover_server_) return true;
-            if (!channel_.is_idle()) return false;
+            if (handover_server_ || !channel_.is_idle()) return false;
             channel_.send({Kind::events, bytes});
             return true;
-          }};
+          },
+      .inherit_events =
+          [this](std::string lines) { channel_.send({.kind = Kind::event_history, .body = std::move(lines)}); }};
 }
 
 void ChildProcess::publish(const SessionReport &report) {
@@ -118,7 +119,8 @@ void ChildProcess::on_message(ControlMessage message) {
   if (message.kind == ControlMessage::Kind::report_wanted) return report(message.text);
   if (message.kind == ControlMessage::Kind::command) return execute(message);
   if (message.kind == ControlMessage::Kind::ask) return channel_.send_latest({ControlMessage::Kind::alive});
-  if (message.kind == ControlMessage::Kind::reload) reload(std::move(message));
+  if (message.kind == ControlMessage::Kind::reload) return reload(std::move(message));
+  if (message.kind == ControlMessage::Kind::event_history) event_history_ += message.body;
 }
 
 // Planning looks up interfaces. During a shortage they would seem to be missing.
@@ -238,6 +240,7 @@ HandoverServer::Callbacks ChildProcess::handover_callbacks(base::Duration delay)
     return scripts == nullptr ? std::vector<event::NotifyEvent>{} : scripts->unfinished();
   };
   callbacks.end_waits = [this] { end_notify_waits(); };
+  callbacks.event_history = [this] { return event_history_ + engine_.unsent_events(); };
   callbacks.handed_over = [this](pid_t successor) {
     log_.info("Handed over to process {}", successor);
     if (ends_checks_) runner_.end_checks();

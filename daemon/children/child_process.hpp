@@ -52,6 +52,8 @@ struct ParentCallbacks {
   std::function<void(std::string text)> write_dump;
   /// Sends events for the history.
   EventSender::Send send_events;
+  /// Sends the event history that a predecessor has handed over.
+  std::function<void(std::string lines)> inherit_events;
 };
 
 /// Appends a warning of `kind` for each text.
@@ -83,6 +85,8 @@ class Engine {
   virtual std::string hand_over() { return {}; }
   /// Returns null for a process that runs no notify scripts.
   virtual event::NotifyScripts *notify_scripts() { return nullptr; }
+  /// Returns the events that the parent has not got (EventSender::unsent_lines()).
+  virtual std::string unsent_events() const { return {}; }
   /// Reports the status if `what` is empty, and otherwise the dump of that name. The event loop only copies data;
   /// another thread does the rest.
   virtual void report(const std::string &what, const ReportCallback &to) {
@@ -156,6 +160,8 @@ class ChildProcess {
       std::make_shared<event::MessageQueue<ControlMessage>>();
   base::Descriptor reports_ready_{io_, reports_->descriptor()};
   std::unique_ptr<HandoverServer> handover_server_;
+  /// The events of a stopping parent, for the successor.
+  std::string event_history_;
   boost::asio::steady_timer release_timer_{io_};
   boost::asio::steady_timer awaited_script_timer_{io_};
   base::Lifeline lifeline_;

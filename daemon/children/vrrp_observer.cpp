@@ -171,8 +171,9 @@ void VrrpObserver::on_notice(const vrrp::Notice &notice, const vrrp::Instance *i
   if (snmp_ && configuration_->config.global.snmp.traps) send_traps(notice, instance);
 }
 
-void VrrpObserver::on_decision(const std::string &instance, const vrrp::Explain &decision, base::Instant at) {
-  callbacks_.record_event({.at = at, .name = instance, .decision = decision});
+void VrrpObserver::on_decision(const std::string &instance, const vrrp::Explain &decision, const std::string &cause,
+                               base::Instant at) {
+  callbacks_.record_event({.at = at, .name = instance, .text = cause, .decision = decision});
 }
 
 void VrrpObserver::on_remark(vrrp::Remark remark) {

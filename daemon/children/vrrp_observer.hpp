@@ -50,7 +50,8 @@ class VrrpObserver final : public vrrp::Observer {
   void update_names();
   void set_plan(const vrrp::Plan &plan) override;
   void on_notice(const vrrp::Notice &notice, const vrrp::Instance *instance) override;
-  void on_decision(const std::string &instance, const vrrp::Explain &decision, base::Instant at) override;
+  void on_decision(const std::string &instance, const vrrp::Explain &decision, const std::string &cause,
+                   base::Instant at) override;
   void on_remark(vrrp::Remark remark) override;
 
  private:

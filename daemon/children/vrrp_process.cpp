@@ -101,7 +101,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
        .messenger = messenger_,
        .observer = observer_,
        .report = std::move(parent.show_status),
-       .inherit = [this] { return inherit(); },
+       .inherit = [this, pass_on = std::move(parent.inherit_events)] { return inherit(pass_on); },
        .applied = [this] { log_configuration(); },
        .follower = [this](std::string_view instance, vrrp::State state) { sync_.on_instance_state(instance, state); },
        .overrides = known_overrides(configuration),
@@ -147,7 +147,7 @@ void VrrpProcess::trim_heap_later() {
   });
 }
 
-std::optional<vrrp::HandoverState> VrrpProcess::inherit() {
+std::optional<vrrp::HandoverState> VrrpProcess::inherit(const std::function<void(std::string lines)> &inherit_events) {
   if (!handover_client_) return std::nullopt;
   auto handover_state = vrrp::decode_handover_state(handover_client_->claim());
   if (handover_state)
@@ -157,6 +157,7 @@ std::optional<vrrp::HandoverState> VrrpProcess::inherit() {
     log_.warning(messages::not_taken_over, handover_client_->predecessor());
   if (!handover_state) handover_client_->wait_for_exit();
   engine_->notify_scripts().inherit(handover_client_->take_notify_scripts());
+  inherit_events(handover_client_->take_event_history());
   handover_client_.reset();
   return handover_state;
 }

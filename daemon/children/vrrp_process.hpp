@@ -47,6 +47,7 @@ class VrrpProcess final : public Engine {
   void execute(const ControlCommand &command, const ReplyCallback &answer) override;
   std::string hand_over() override;
   event::NotifyScripts *notify_scripts() override { return engine_ ? &engine_->notify_scripts() : nullptr; }
+  std::string unsent_events() const override { return events_.unsent_lines(); }
   void report(const std::string &what, const ReportCallback &to) override;
   std::vector<Problem> problems() override;
   void dump(DumpKind kind) override;
@@ -60,7 +61,7 @@ class VrrpProcess final : public Engine {
   base::SystemResult<void> find_predecessor(const Configuration &configuration);
   void trim_heap_later();
   void apply_known_sessions(const Configuration &configuration);
-  std::optional<vrrp::HandoverState> inherit();
+  std::optional<vrrp::HandoverState> inherit(const std::function<void(std::string lines)> &inherit_events);
   static vrrp::InstanceOverrides known_overrides(const Configuration &configuration);
   std::string dump_text(DumpKind kind) const;
   void log_configuration() const;

@@ -41,7 +41,7 @@ bool is_covered(const Report &report, const EventRecord &decision) {
   if (!recording->before.started && std::ranges::none_of(recording->inputs, is_start)) return false;
   if (decision.from == vrrp::State::init && recording->before.state != vrrp::State::init) return false;
   const auto first = std::ranges::find_if(recording->inputs, [](const vrrp::RecordedInput &one) {
-    return one.input.what != What::source && one.input.what != What::gate;
+    return one.input.what != What::source && one.input.what != What::gate && one.input.what != What::restore_hold;
   });
   return first != recording->inputs.end() && decision.at >= seconds(first->input.at) - time_tolerance;
 }

@@ -61,10 +61,11 @@ std::string priority(const InstanceStatus &instance, bool raw) {
 }
 
 std::string master(const InstanceStatus &instance, bool raw) {
-  if (!instance.master) return "-";
-  if (raw) return instance.master->address.to_string();
+  const auto known = raw ? instance.master : instance.known_master();
+  if (!known) return "-";
+  if (raw) return known->address.to_string();
   if (instance.is_master()) return "this node";
-  return fmt::format("{} ({})", instance.master->address.to_string(), instance.master->priority.value());
+  return fmt::format("{} ({})", known->address.to_string(), known->priority.value());
 }
 
 std::string addresses(const InstanceStatus &instance, bool all) {
@@ -81,7 +82,7 @@ std::string age(std::optional<double> at, double now) { return duration_text(now
 /// Lists when each other router was last heard, and the configured peers that never were. Only a master sends adverts,
 /// so the silence of the other peers is normal while there is one.
 std::string heard(const InstanceStatus &instance, double now, bool raw) {
-  const auto *unheard = instance.master && !raw ? " silent (as a backup is)" : " never";
+  const auto *unheard = instance.known_master() && !raw ? " silent (as a backup is)" : " never";
   std::vector<std::string> all;
   for (const auto &router : instance.heard) {
     all.push_back(fmt::format("{} {} ago", router.address.to_string(), age(router.at, now)));
@@ -141,8 +142,8 @@ std::vector<std::string> notes(const daemon::StatusPage &page, const InstanceSta
 Row row_of(const daemon::StatusPage &page, const InstanceStatus &instance, double now, const TableStyle &style) {
   const bool raw = style.csv;
   Row row{{instance.name, or_none(instance.interface), std::to_string(instance.vrid.value()),
-           record::to_text(instance.state), priority(instance, raw), since(instance.since, now, raw),
-           master(instance, raw), addresses(instance, style.all || raw),
+           raw ? record::to_text(instance.state) : shown_state(instance), priority(instance, raw),
+           since(instance.since, now, raw), master(instance, raw), addresses(instance, style.all || raw),
            instance.source ? instance.source->to_string() : "-", heard(instance, now, raw)},
           raw ? std::vector<std::string>{} : notes(page, instance, now)};
   if (!raw && !style.all && style.only.empty()) row.cells.resize(brief_columns);
@@ -268,6 +269,10 @@ bool is_wanted(const InstanceStatus &instance, const std::vector<std::string> &o
     return instance.name == name || instance.group == name || daemon::has_address(instance, name);
   };
   return only.empty() || std::ranges::any_of(only, is_it);
+}
+
+std::string shown_state(const InstanceStatus &instance) {
+  return instance.is_in_maintenance() ? "MAINT" : record::to_text(instance.state);
 }
 
 std::string instance_table(const daemon::StatusPage &page, const TableStyle &style) {

@@ -38,6 +38,9 @@ std::string csv(const std::vector<Row> &rows);
 /// Returns whether `only` is empty or contains the name, the sync group or a VIP of the instance.
 bool is_wanted(const vrrp::InstanceStatus &instance, const std::vector<std::string> &only);
 
+/// Returns "MAINT" for an instance in maintenance, and otherwise the name of its state.
+std::string shown_state(const vrrp::InstanceStatus &instance);
+
 /// Returns the table of instances, or an empty string if `only` matches none. With `all` or `only` it also shows their
 /// source addresses and the routers that they hear.
 std::string instance_table(const daemon::StatusPage &page, const TableStyle &style);

@@ -8,6 +8,7 @@
 /// - `decommission`: stop, because a reload has left nothing to do. At a stop of the daemon the child gets SIGTERM.
 /// - `hand_over`: wait for a successor. The descriptor reaches end of file if none will come. The child replies with
 ///   `handed_over`.
+/// - `event_history`: the body has events that the child is to pass to its successor (ipc/events.hpp).
 /// - `command`: a command from the control socket. The child replies with `command_reply` (ipc/command.hpp).
 ///
 /// From a child to the parent:
@@ -19,6 +20,7 @@
 /// - `awaits_script`: the child is stopping, and waits for a notify script. Its timeout starts again.
 /// - `overrides`: the body has the VRRP process's holds and maintenance, whenever they change.
 /// - `events`: see ipc/events.hpp.
+/// - `event_history`: the body has the events that the child has got from its predecessor.
 ///
 /// The BFD process also sends each `session` straight to the children that track it. A child that starts asks for all
 /// of them with `report_wanted` (children/session_feed.hpp).
@@ -27,8 +29,9 @@
 /// is empty for the status. The reply is `report`, with a body. A child's `problems` precede its status.
 ///
 /// In a handover the successor sends `reload` and `claim`. Its predecessor replies with `reloaded`, and with
-/// `handover_state`. `notify_scripts` precedes that if the claim asks for them (ipc/handover_scripts.hpp). Other
-/// releases know no bodies, so the snapshot, the scripts and the state travel in memory files.
+/// `handover_state`. `notify_scripts` precedes that if the claim asks for them (ipc/handover_scripts.hpp), and so
+/// does `event_history` if the successor has sent an empty one before its claim. Other releases know no bodies, so all
+/// of these travel in memory files.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -77,7 +80,8 @@ struct ControlMessage {
     decommission,
     dump,
     notify_scripts,
-    awaits_script
+    awaits_script,
+    event_history
   };
   Kind kind = Kind::started;
   /// At most 4096 bytes.

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <utility>
 
+#include "base/text.hpp"
 #include "base/wall_time.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 
@@ -23,11 +24,10 @@ constexpr std::size_t max_events_per_message = 20;
 /// Stop at this many bytes: one more event must fit the 4096-byte message.
 constexpr std::size_t event_bytes_limit = 2500;
 
-EventRecord event_record(EventHistory::Id id, double at, const ChildEvent &event) {
-  if (!event.decision) return {.id = id, .at = at, .kind = event.kind, .name = event.name, .text = event.text};
-  auto line = decision_event(at, event.name, *event.decision);
-  line.id = id;
-  return line;
+EventRecord event_record(const ChildEvent &event) {
+  const auto at = base::wall_time(event.at);
+  if (event.decision) return decision_event(at, event.name, *event.decision, event.text);
+  return {.at = at, .kind = event.kind, .name = event.name, .text = event.text};
 }
 
 }  // namespace
@@ -70,17 +70,37 @@ void EventSender::send() {
     add({.at = base::Clock::now(), .kind = EventKind::lost, .text = fmt::format("{} more events", lost)});
 }
 
-void EventHistory::add(ChildEvent event) {
+std::string EventSender::unsent_lines() const {
+  std::string lines;
+  for (const auto &event : waiting_) lines += record::to_json(event_record(event));
+  return lines;
+}
+
+void EventHistory::add(const ChildEvent &event) { insert(event_record(event)); }
+
+void EventHistory::inherit(std::string_view lines) {
+  while (!lines.empty())
+    if (auto event = record::from_json<EventRecord>(base::take_field(lines, '\n'))) insert(std::move(*event));
+}
+
+void EventHistory::insert(EventRecord event) {
   const auto now = static_cast<Id>(base::seconds_since_1970() * 1e6);
-  entries_.push_back({std::max(now, last() + 1), base::wall_time(event.at), std::move(event)});
-  if (entries_.size() > max_events) entries_.pop_front();
+  const auto id = event.id.value_or(std::max(now, last() + 1));
+  event.id = id;
+  entries_.try_emplace(id, std::move(event));
+  if (entries_.size() > max_events) entries_.erase(entries_.begin());
 }
 
 std::vector<EventRecord> EventHistory::after(Id known) const {
   std::vector<EventRecord> all;
-  for (const auto &[id, at, event] : entries_)
-    if (id > known) all.push_back(event_record(id, at, event));
+  for (auto entry = entries_.upper_bound(known); entry != entries_.end(); ++entry) all.push_back(entry->second);
   return all;
+}
+
+std::string EventHistory::lines_after(Id known) const {
+  std::string lines;
+  for (const auto &event : after(known)) lines += record::to_json(event);
+  return lines;
 }
 
 }  // namespace sempervivum::daemon

@@ -1,4 +1,8 @@
-/// Carries events from a child to the parent, which keeps their history. They are formatted only when requested.
+/// Carries events from a child to the parent, which keeps their history.
+///
+/// In a handover the history goes from the old parent through each child and its successor to the new parent. Its
+/// format is that of GET /v1/events, one EventRecord on each line. The events that the old child could not send any
+/// more follow without an id.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -7,6 +11,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -25,7 +30,7 @@ struct ChildEvent {
   /// The instance, server or other object that the event concerns.
   std::string name{};
   std::string text{};
-  /// Set for a decision, whose text is generated from it.
+  /// Set for a decision, whose text is generated from it. `text` then is only its cause.
   std::optional<vrrp::Explain> decision{};
 };
 BOOST_DESCRIBE_STRUCT(ChildEvent, (), (at, kind, name, text, decision))
@@ -49,6 +54,8 @@ class EventSender {
   /// Events are discarded until this has been called.
   void send_with(Send send) { send_ = std::move(send); }
   void add(ChildEvent event);
+  /// Returns the events that are still queued, as lines for EventHistory::inherit().
+  std::string unsent_lines() const;
 
  private:
   static constexpr std::size_t max_queued = 1000;
@@ -64,7 +71,7 @@ class EventSender {
   base::Lifeline lifeline_;
 };
 
-/// The last 1000 events, kept in the parent so that they survive reloads and restarts of children.
+/// The last 1000 events, kept in the parent so that they survive reloads, restarts of children and handovers.
 ///
 /// Pure, except that it reads the clocks.
 class EventHistory {
@@ -73,21 +80,21 @@ class EventHistory {
   using Id = std::uint64_t;
   static constexpr std::size_t max_events = 1000;
 
-  void add(ChildEvent event);
+  void add(const ChildEvent &event);
+  /// Merges the lines of a predecessor. An event keeps its id, or gets a new one if it has none. Known events and lines
+  /// that cannot be read are skipped.
+  void inherit(std::string_view lines);
   /// Returns 0 if there are no events.
-  Id last() const { return entries_.empty() ? 0 : entries_.back().id; }
+  Id last() const { return entries_.empty() ? 0 : entries_.rbegin()->first; }
   /// Returns the events with an id above `known`.
   std::vector<EventRecord> after(Id known) const;
+  /// The same, with one JSON object on each line.
+  std::string lines_after(Id known) const;
 
  private:
-  /// Entries are formatted only on request, because most are never read.
-  struct Entry {
-    Id id;
-    /// Seconds since 1970.
-    double at;
-    ChildEvent event;
-  };
-  std::deque<Entry> entries_;
+  void insert(EventRecord event);
+
+  std::map<Id, EventRecord> entries_;
 };
 
 }  // namespace sempervivum::daemon

@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <cstddef>
 #include <thread>
+#include <tuple>
 #include <utility>
 
 #include "base/clock.hpp"
@@ -111,6 +112,7 @@ void HandoverServer::accept() {
   successor_ = peer(socket.borrow());
   if (successor_ == 0) return listen();
   connection_ = socket.borrow();
+  wants_events_ = false;
   channel_ = std::make_unique<ControlChannel>(
       io_, std::move(socket),
       ControlChannel::Callbacks{[this](const ControlMessage &message) { answer(message); }, [this] { listen(); }});
@@ -121,6 +123,7 @@ void HandoverServer::answer(const ControlMessage &message) {
     const auto successor = message.text == current_claim ? Successor::current : Successor::older;
     return callbacks_.prepare(successor, lifeline_.guard([this, successor] { hand_over(successor); }));
   }
+  if (message.kind == Kind::event_history) wants_events_ = true;
   if (message.kind != Kind::reload) return;
   auto snapshot = decode_handover_snapshot(read_memory_file(message.file.borrow()).value_or(""));
   const auto done = [this](const std::string &refusal) {
@@ -136,6 +139,7 @@ void HandoverServer::hand_over(Successor successor) {
   auto file = memory_file("estate", {});
   if (!file || !write_memory_file(file->borrow(), callbacks_.handover_state())) return give_up();
   pass_on_scripts(successor);
+  pass_on_events();
   if (!send_message(connection_, {Kind::handover_state, {}, std::move(*file)})) return give_up();
   limit_.cancel();
   service_socket_.reset();
@@ -150,6 +154,13 @@ void HandoverServer::pass_on_scripts(Successor successor) {
     if (file && send_message(connection_, {Kind::notify_scripts, {}, std::move(*file)})) return;
   }
   callbacks_.end_waits();
+}
+
+void HandoverServer::pass_on_events() {
+  if (!wants_events_) return;
+  auto file = memory_file("events", callbacks_.event_history());
+  // The VIPs matter more than the history, so the handover goes on without it.
+  if (file) std::ignore = send_message(connection_, {Kind::event_history, {}, std::move(*file)});
 }
 
 /// No data is ever sent on this socket, so it becomes readable only when the service manager closes its end.
@@ -204,12 +215,15 @@ bool HandoverClient::send_configuration(const std::string &snapshot) {
 }
 
 std::string HandoverClient::claim(std::chrono::seconds timeout) {
+  // The handover goes on without the history if this fails. Older releases ignore the request.
+  std::ignore = send_message(socket_.borrow(), {Kind::event_history});
   if (!send_message(socket_.borrow(), {Kind::claim, std::string{current_claim}})) return {};
   const auto end = base::Clock::now() + timeout;
   auto answer = receive_before(socket_.borrow(), end);
   std::string scripts;
-  if (answer && answer->kind == Kind::notify_scripts) {
-    scripts = read_memory_file(answer->file.borrow()).value_or(std::string{});
+  while (answer && (answer->kind == Kind::notify_scripts || answer->kind == Kind::event_history)) {
+    auto &contents = answer->kind == Kind::notify_scripts ? scripts : event_history_;
+    contents = read_memory_file(answer->file.borrow()).value_or(std::string{});
     answer->file = {};
     answer = receive_before(socket_.borrow(), end);
   }

@@ -55,6 +55,8 @@ class HandoverServer {
     std::function<std::vector<event::NotifyEvent>()> notify_scripts;
     /// Starts those that wait, because the successor cannot inherit them.
     std::function<void()> end_waits;
+    /// Returns the lines of the event history (ipc/events.hpp).
+    std::function<std::string()> event_history;
     std::function<void(pid_t successor)> handed_over;
     /// Is called if no successor takes over.
     std::function<void()> unclaimed;
@@ -79,6 +81,7 @@ class HandoverServer {
   void answer(const ControlMessage &message);
   void hand_over(Successor successor);
   void pass_on_scripts(Successor successor);
+  void pass_on_events();
   void watch_service_socket();
   void watch_pid_file(std::string path, bool was_taken);
   void give_up();
@@ -90,6 +93,8 @@ class HandoverServer {
   boost::asio::steady_timer pid_file_timer_;
   Callbacks callbacks_;
   pid_t successor_ = 0;
+  /// The successor has asked for the events. One that has not would take them for a damaged state.
+  bool wants_events_ = false;
   std::unique_ptr<ControlChannel> channel_;
   /// The connection of `channel_`.
   base::Fd connection_;
@@ -109,6 +114,8 @@ class HandoverClient {
   std::string claim(std::chrono::seconds timeout = std::chrono::seconds{1});
   /// Returns the notify scripts that have come with the state.
   std::vector<event::NotifyEvent> take_notify_scripts() { return std::move(notify_scripts_); }
+  /// Returns the lines of the event history that have come with the state.
+  std::string take_event_history() { return std::move(event_history_); }
   /// Waits until the old process has exited. After 6 s it counts as hung, and is killed.
   void wait_for_exit();
   pid_t predecessor() const { return predecessor_; }
@@ -119,6 +126,7 @@ class HandoverClient {
   base::UniqueFd socket_;
   pid_t predecessor_;
   std::vector<event::NotifyEvent> notify_scripts_;
+  std::string event_history_;
 };
 
 }  // namespace sempervivum::daemon

@@ -73,7 +73,11 @@ void OperatorApi::open() {
 void OperatorApi::on_message(Child &child, ControlMessage message) {
   switch (message.kind) {
     case ControlMessage::Kind::events:
-      for (auto &event : read_events(message.text)) events_.add(std::move(event));
+      for (const auto &event : read_events(message.text)) events_.add(event);
+      return send_new_events();
+    case ControlMessage::Kind::event_history:
+      events_.inherit(message.body);
+      resends_events_ = true;
       return send_new_events();
     case ControlMessage::Kind::report: return on_status(child, message.text, std::move(message.body));
     case ControlMessage::Kind::problems:
@@ -235,6 +239,11 @@ void OperatorApi::add_event(EventKind kind, const std::string &name, const std::
   send_new_events();
 }
 
+void OperatorApi::pass_on_events(Child &child) {
+  const auto known = std::exchange(passed_on_[child.kind], events_.last());
+  child.channel->send({.kind = ControlMessage::Kind::event_history, .body = events_.lines_after(known)});
+}
+
 void OperatorApi::on_events_request(std::string_view after) {
   awaited_after_ = base::leading_number<EventHistory::Id>(after);
   // A status process that has just started needs an answer even if there are no events.
@@ -244,10 +253,11 @@ void OperatorApi::on_events_request(std::string_view after) {
 
 /// Sends all new events at once, and no more until the status process asks again.
 void OperatorApi::send_new_events() {
-  if (!awaited_after_ || events_.last() <= *awaited_after_) return;
-  std::string lines;
-  for (const auto &event : events_.after(*std::exchange(awaited_after_, std::nullopt))) lines += record::to_json(event);
-  status_service_.pass_on(events_name, std::move(lines));
+  if (!awaited_after_) return;
+  const auto known = std::exchange(resends_events_, false) ? 0 : *awaited_after_;
+  if (events_.last() <= known) return;
+  awaited_after_.reset();
+  status_service_.pass_on(events_name, events_.lines_after(known));
 }
 
 }  // namespace sempervivum::daemon

@@ -51,6 +51,8 @@ class OperatorApi {
   void on_reload_delayed(const std::string &cause) { reload_delayed_by_ = cause; }
   void on_reload_end(const ReloadResult &result, std::size_t skipped_errors);
   void add_event(EventKind kind, const std::string &name, const std::string &text);
+  /// Sends a child the events that it does not have yet, for its successor in a handover.
+  void pass_on_events(Child &child);
 
   /// Returns the holds and the maintenance that a new VRRP process starts with.
   const std::string &stored_overrides() const { return override_store_.text(); }
@@ -102,6 +104,10 @@ class OperatorApi {
   EventHistory events_;
   /// The status process waits for the events after this one.
   std::optional<EventHistory::Id> awaited_after_;
+  /// Events have been inherited, which may be older than those that the status process has.
+  bool resends_events_ = false;
+  /// The last event that pass_on_events() has sent to each child.
+  std::map<ChildKind, EventHistory::Id> passed_on_;
   FileComparison files_;
   ReportWriter report_writer_;
   StatusService status_service_;

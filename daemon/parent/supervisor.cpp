@@ -214,7 +214,8 @@ void Supervisor::reap() {
 void Supervisor::take_last_messages(Child &child) {
   using enum ControlMessage::Kind;
   for (auto &message : child.channel->take_arrived())
-    if (message.kind == session || message.kind == overrides || message.kind == command_reply || message.kind == events)
+    if (message.kind == session || message.kind == overrides || message.kind == command_reply ||
+        message.kind == events || message.kind == event_history)
       on_message(child, std::move(message));
 }
 
@@ -272,6 +273,7 @@ void Supervisor::on_message(Child &child, ControlMessage message) {
     case ControlMessage::Kind::handed_over:
       if (!children_.is_stopping()) return;
       log_.info("{} child process({}) keeps running for a handover", child.facts().name, child.pid);
+      operators_.pass_on_events(child);
       if (child.kind == ChildKind::bfd) bfd_files_.on_gone(child.pid);
       child.pid = 0;
       if (child.kind == ChildKind::vrrp) guard_.on_handover();
@@ -312,6 +314,9 @@ void Supervisor::stop(int status, StopRequest request) {
   manager_.stopping();
   reload_.abandon();
   operators_.stop();
+  // A child answers `hand_over` only after it has read these, so the parent does not exit too early.
+  for (auto &child : children_)
+    if (options_.handover && request.may_stay && child.running()) operators_.pass_on_events(child);
   children_.stop(request, service_socket_.borrow());
   on_stop_();
   exit_if_alone();

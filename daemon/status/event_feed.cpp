@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/clock.hpp"
 #include "base/text.hpp"
 #include "daemon/api/event.hpp"
 #include "daemon/api/report_names.hpp"
@@ -30,9 +31,9 @@ bool Followers::has_room_for(uid_t user) const {
   return all_.size() < max_count && static_cast<std::size_t>(own) < max_per_user;
 }
 
-void Followers::add(base::UniqueFd connection, uid_t user, std::string_view first) {
+void Followers::add(base::UniqueFd connection, uid_t user, std::uint64_t known, std::string_view first) {
   if (!has_room_for(user)) return;
-  all_.push_back({base::Descriptor{io_, std::move(connection)}, user});
+  all_.push_back({base::Descriptor{io_, std::move(connection)}, user, known});
   const auto follower = std::prev(all_.end());
   if (send_to(*follower, first))
     await_end(follower);
@@ -45,8 +46,8 @@ void Followers::await_end(Position follower) {
   follower->connection.when_readable([this, follower] { all_.erase(follower); });
 }
 
-void Followers::broadcast(std::string_view text) {
-  std::erase_if(all_, [text](Follower &follower) { return !send_to(follower, text); });
+void Followers::broadcast(const std::function<std::string(std::uint64_t known)> &text_after) {
+  std::erase_if(all_, [&](Follower &follower) { return !send_to(follower, text_after(follower.known)); });
 }
 
 bool Followers::send_to(Follower &follower, std::string_view text) {
@@ -66,28 +67,29 @@ void EventFeed::respond_now(const HttpRequest &request, const HttpServer::Respon
   const auto known = query_number(request.target, "after=");
   if (!wants_follow(request.target)) return respond({200, after(known), lines_type, {}});
   if (!followers_.has_room_for(request.user)) return respond({503, "too many clients are following events\n"});
-  const auto sent = last();
+  // An id is a time of day, so one from before a restart lies in the future if the clock was set back.
+  const auto sent = std::max(last(), std::min(known, static_cast<std::uint64_t>(base::seconds_since_1970() * 1e6)));
   respond({200, after(known), lines_type, [this, sent, user = request.user](base::UniqueFd connection) {
-             followers_.add(std::move(connection), user, after(sent));
+             followers_.add(std::move(connection), user, sent, after(sent));
            }});
 }
 
 std::string EventFeed::after(std::uint64_t known) const {
   std::string text;
-  for (const auto &line : lines_)
-    if (line.id > known) text += line.text;
+  for (auto line = lines_.upper_bound(known); line != lines_.end(); ++line) text += line->second;
   return text;
 }
 
 void EventFeed::take(std::string_view lines) {
-  followers_.broadcast(lines);
+  const auto sent = last();
   while (!lines.empty()) {
     const auto line = lines.substr(0, lines.find('\n') + 1);
     if (line.empty()) break;
-    lines_.push_back({record::from_json<EventRecord>(line).value_or(EventRecord{}).id.value_or(0), std::string{line}});
+    lines_.try_emplace(record::from_json<EventRecord>(line).value_or(EventRecord{}).id.value_or(0), line);
     lines.remove_prefix(line.size());
   }
-  while (lines_.size() > max_count) lines_.pop_front();
+  followers_.broadcast([this, sent](std::uint64_t known) { return after(std::max(known, sent)); });
+  while (lines_.size() > max_count) lines_.erase(lines_.begin());
   known_ = true;
   ask_(std::string{events_name} + std::to_string(last()));
   for (const auto &respond : std::exchange(waiting_, {})) respond();

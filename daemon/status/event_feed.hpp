@@ -11,9 +11,9 @@
 #include <boost/asio/io_context.hpp>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <list>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,15 +38,17 @@ class Followers {
   explicit Followers(boost::asio::io_context &io) : io_{io} {}
 
   bool has_room_for(uid_t user) const;
-  /// `connection` must be non-blocking. `first` is sent at once.
-  void add(base::UniqueFd connection, uid_t user, std::string_view first);
-  void broadcast(std::string_view text);
+  /// `connection` must be non-blocking. `first` is sent at once. The client has the events up to the id `known`.
+  void add(base::UniqueFd connection, uid_t user, std::uint64_t known, std::string_view first);
+  /// Sends each client the text that `text_after` returns for the id that it knew when it came.
+  void broadcast(const std::function<std::string(std::uint64_t known)> &text_after);
   bool empty() const { return all_.empty(); }
 
  private:
   struct Follower {
     base::Descriptor connection;
     uid_t user;
+    std::uint64_t known;
   };
   using Position = std::list<Follower>::iterator;
 
@@ -67,26 +69,23 @@ class EventFeed {
 
   /// GET /v1/events[?follow][&after=ID]
   void answer(const HttpRequest &request, HttpServer::Respond respond);
-  /// Receives events from the parent, one JSON object on each line.
+  /// Receives events from the parent, one JSON object on each line. After a handover they include older ones.
   void take(std::string_view lines);
   bool has_followers() const { return !followers_.empty(); }
 
  private:
-  struct Line {
-    std::uint64_t id;
-    std::string text;
-  };
   static constexpr std::size_t max_count = 1000;
   /// The limit of requests that wait for the parent's first reply.
   static constexpr std::size_t max_waiting = 64;
 
   void respond_now(const HttpRequest &request, const HttpServer::Respond &respond);
   std::string after(std::uint64_t known) const;
-  std::uint64_t last() const { return lines_.empty() ? 0 : lines_.back().id; }
+  std::uint64_t last() const { return lines_.empty() ? 0 : lines_.rbegin()->first; }
 
   Ask ask_;
   Followers followers_;
-  std::deque<Line> lines_;
+  /// The keys are the ids.
+  std::map<std::uint64_t, std::string> lines_;
   std::vector<std::function<void()>> waiting_;
   bool asked_ = false;
   bool known_ = false;

@@ -12,6 +12,7 @@ import pytest
 
 from keepalivedctl import CTL, SOCKET, ctl, ctl_beside
 from lab import config
+from lab.daemon import OPTIONS
 from status_setups import CHECK, SECRET, started
 
 MASTER = config.pair(config.V3, 1, 200)
@@ -102,6 +103,53 @@ def test_an_event_subscriber_continues_after_a_daemon_restart(lab, node):
         started(node).wait_state("MASTER")
         lab.watch.until(lambda: any('"to":"MASTER"' in line for line in subscriber.lines[before:]), 10,
                         "the next daemon's events are followed")
+    finally:
+        subscriber.end()
+
+
+def test_a_master_that_fails_gives_up_the_vips_and_says_why(lab, node):
+    members = (config.instance("advert_int 0.1", config.block("virtual_ipaddress", f"10.9.0.{vrid}/24"), *lines,
+                               name=f"VI_{vrid}", vrid=vrid)
+               for vrid, lines in ((51, [config.block("track_interface", "side")]), (52, [])))
+    node.run("sh", "-ec", "ip link add side type veth peer name side2; ip link set side up; ip link set side2 up")
+    daemon = node.start(config.whole(*members, config.block("vrrp_sync_group G", config.block("group", "VI_51", "VI_52"))))
+    node.wait_holds("10.9.0.52")
+    node.run("ip", "link", "set", "side", "down")
+    for text in ("gives up the VIPs: tracked interface down (side)",
+                 "gives up the VIPs: a fault in its sync group, at VI_51: tracked interface down (side)"):
+        daemon.wait_logged(re.escape(text))
+        lab.watch.until(lambda text=text: text in texts(node, "decision"), 10, text)
+
+
+def test_a_vip_that_another_process_removes_is_an_event(lab, node):
+    node.start(MASTER)
+    node.wait_holds("10.9.0.100")
+    node.run("ip", "address", "del", "10.9.0.100/24", "dev", "eth0")
+    lab.watch.until(lambda: re.search(r"VI_1 .*10\.9\.0\.100.* was removed by another process", ctl(node, "events")[1]),
+                    10, "the removal is an event")
+
+
+def test_events_outlive_handovers_and_a_subscriber_gets_each_once(lab, node):
+    options = (*OPTIONS, "--handover=30")
+    node.start(MASTER, options=options)
+    lab.watch.until(lambda: any(one["to"] == "MASTER" for one in events(node)), 10, "the takeover is an event")
+    first = events(node)
+    subscriber = Subscriber(lab, node, "--json")
+    try:
+        subscriber.wait('"to":"MASTER"')
+        for count in (1, 2):
+            old = node.daemon
+            old.signal(signal.SIGTERM)
+            old.wait_parent_exit()
+            node.run("ip", "address", "del", "10.9.0.100/24", "dev", "eth0")
+            old.wait_logged("was removed by another process")
+            node.start(MASTER, options=options)
+            lab.watch.until(lambda count=count: sum('"inherited"' in line for line in subscriber.lines) == count, 10,
+                            "the handover is an event")
+        after = events(node)
+        assert after[:len(first)] == first and sum("removed by another process" in one["text"] for one in after) == 2
+        assert all(earlier["id"] < later["id"] for earlier, later in zip(after, after[1:]))
+        lab.watch.until(lambda: [json.loads(line) for line in subscriber.lines] == events(node), 10, "each event is followed once")
     finally:
         subscriber.end()
 

@@ -33,6 +33,11 @@ def successor(request, lab, node, binaries):
     return lab.node("b", binaries[request.param])
 
 
+@pytest.fixture
+def partner(lab, node, binaries):
+    return lab.node("b", binaries["ours"])
+
+
 def ctl(node, *words):
     return Command(node, *words).result()
 
@@ -210,6 +215,85 @@ def test_maintenance_refuses_a_successor_whose_check_fails(lab, node, successor)
     assert node.daemon.states() == ["BACKUP", "MASTER"] and ctl(node, "health")[0] == 0
     assert ctl(node, "maintenance", "on", "--force")[0] == 0
     successor.wait_holds(ADDRESS)
+
+
+def with_vips(priority, *addresses, name="VI_1", vrid=51):
+    return config.instance(f"priority {priority}", "advert_int 0.1", "down_timer_adverts 10", "nopreempt",
+                           config.block("virtual_ipaddress", *addresses), name=name, vrid=vrid)
+
+
+@pytest.mark.parametrize("theirs", (90, 100, 150), ids=("lower", "equal", "higher"))
+@pytest.mark.parametrize("words", ("failover", "maintenance on"))
+def test_a_successor_without_one_of_the_vips_is_refused(lab, node, partner, words, theirs):
+    node.start(config.whole(with_vips(100, "10.9.0.100/24", "10.9.0.101/24")))
+    node.wait_holds("10.9.0.101")
+    partner.start(config.whole(with_vips(theirs, "10.9.0.100/24"))).wait_logged("follows 10.9.0.1")
+    status, output = ctl(node, *words.split())
+    assert status == 1 and "10.9.0.2 does not advertise the VIP 10.9.0.101" in output and "--force" in output
+    partner.daemon.wait_states(["BACKUP", "MASTER", "BACKUP"])
+    lab.wait_adverts(15, node.name)
+    assert node.daemon.states() == ["BACKUP", "MASTER"] and node.holds("10.9.0.101") and not partner.holds("10.9.0.100")
+    assert node.daemon.logged("stays master: 10.9.0.2 does not advertise") and ctl(node, "health")[0] == 0
+    assert ctl(node, *words.split(), "--force")[0] == 0
+    node.wait_lacks("10.9.0.101")
+
+
+@pytest.mark.parametrize("theirs", (90, 100), ids=("lower", "equal"))
+@pytest.mark.parametrize("lacking", (51, 52))
+def test_a_sync_group_stays_if_the_successor_lacks_a_vip_of_one_member(lab, node, partner, lacking, theirs):
+    def text(priority, more):
+        members = (with_vips(priority, f"10.9.0.{vrid}/24", *(more if vrid == lacking else ()), name=f"VI_{vrid}", vrid=vrid)
+                   for vrid in (51, 52))
+        return config.whole(*members, config.block("vrrp_sync_group G", config.block("group", "VI_51", "VI_52")))
+    node.start(text(100, ["10.9.0.101/24"]))
+    node.wait_holds("10.9.0.101")
+    partner.start(text(theirs, []))
+    for vrid in (51, 52):
+        partner.daemon.wait_logged(rf"\(VI_{vrid}\) follows")
+    status, output = ctl(node, "failover")
+    assert status == 1 and output.count("does not advertise the VIP 10.9.0.101") == 2
+    lab.wait_adverts(30, node.name)
+    assert [(one["state"], one["held"]) for one in page(node)["instances"]] == [("MASTER", None)] * 2
+    assert not partner.holds("10.9.0.51") and not partner.holds("10.9.0.52")
+
+
+def test_the_vips_are_taken_back_from_any_successor_that_lacks_one(lab, node, successor):
+    # keepalived drops adverts with other VIPs, unless it knows their sender and has this option.
+    def text(priority, *more):
+        return config.whole(with_vips(priority, "10.9.0.100/24", *more), globals_=("vrrp_skip_check_adv_addr",))
+    node.start(text(100))
+    node.wait_holds("10.9.0.100")
+    successor.start(text(90)).wait_state("BACKUP")
+    lab.wait_adverts(5, node.name)
+    node.reload(text(100, "10.9.0.101/24"))
+    node.wait_holds("10.9.0.101")
+    status, output = ctl(node, "maintenance", "on")
+    assert status == 1 and "does not advertise the VIP 10.9.0.101" in output
+    successor.daemon.wait_states(["BACKUP", "MASTER", "BACKUP"])
+    assert node.daemon.states() == ["BACKUP", "MASTER"]
+
+
+def test_a_successor_with_more_vips_is_accepted(node, partner):
+    node.start(config.whole(with_vips(100, "10.9.0.100/24")))
+    node.wait_holds("10.9.0.100")
+    partner.start(config.whole(with_vips(90, "10.9.0.101/24", "10.9.0.100/24"))).wait_logged("follows 10.9.0.1")
+    assert ctl(node, "maintenance", "on")[0] == 0
+
+
+def test_failover_on_a_backup_reports_the_hold(lab, node, peer):
+    start_pair(lab, peer, node)
+    status, output = ctl(node, "failover")
+    assert status == 0 and "10.9.0.2 is master already (200); this node is now held as backup" in output
+    lab.watch.until(lambda: "now held as backup" in ctl(node, "events")[1], 10, "the hold is an event")
+
+
+def test_a_node_in_maintenance_shows_its_master_while_there_is_one(lab, node, peer):
+    start_pair(lab, node, peer)
+    assert ctl(node, "maintenance", "on")[0] == 0
+    lab.watch.until(lambda: re.search(r" MAINT .* 10\.9\.0\.2 \(100\) ", ctl(node)[1]), 10, "the master is shown")
+    assert (page(node)["instances"][0]["state"], page(node)["instances"][0]["master"]) == ("FAULT", None)
+    peer.daemon.stop()
+    lab.watch.until(lambda: "10.9.0.2" not in ctl(node)[1], 10, "the master is gone")
 
 
 def test_a_refused_maintenance_of_a_dual_stack_group_is_no_split_brain(lab, node, successor):

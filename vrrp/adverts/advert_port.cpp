@@ -57,6 +57,7 @@ SocketKey AdvertPort::key(const Binding &binding) const {
 bool AdvertPort::apply_binding(const Binding &binding) {
   const auto *link = binding.link;
   if (binding.source) source_ = *binding.source;
+  if (link != nullptr) mtu_ = link->mtu;
   const bool was_mute = std::exchange(mute_, link == nullptr ? binding.bound : !link->is_up());
   const bool just_muted = mute_ && !was_mute;
   if (just_muted && endpoint_) endpoint_->forget();
@@ -182,7 +183,8 @@ void AdvertPort::receive(Bytes packet, const Arrival &arrival) {
   heard_.record(advert.sender, advert.priority, arrival.stamp, !theirs.has_same(ours));
   ++owner_.counters.adverts_received;
   if (advert.priority == base::resign_priority) ++owner_.counters.zero_priority_received;
-  owner_.listener.on_advert(advert, arrival);
+  const auto missing = owner_.router.in_switchover() ? missing_vip(owner_.plan, theirs, mtu_) : std::nullopt;
+  owner_.listener.on_advert(advert, arrival, missing);
 }
 
 /// Verifies and removes the authentication header, if there is one, and decodes the advert.

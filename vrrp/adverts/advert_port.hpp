@@ -43,7 +43,9 @@ class AdvertPort final : private Endpoint::Subscriber {
     Listener &operator=(const Listener &) = delete;
     virtual ~Listener() = default;
 
-    virtual void on_advert(const HeardAdvert &advert, const Arrival &arrival) = 0;
+    /// `missing`: a VIP that the sender lacks. It is looked for only during a switchover.
+    virtual void on_advert(const HeardAdvert &advert, const Arrival &arrival,
+                           const std::optional<base::IpAddress> &missing) = 0;
     /// Called for each rejected advert.
     /// `is_foreign`: the advert lists none of our VIPs, so it belongs to another cluster with the same VRID.
     virtual void on_rejected(RejectReason reason, const Arrival &arrival, bool is_foreign) = 0;
@@ -126,6 +128,8 @@ class AdvertPort final : private Endpoint::Subscriber {
   std::unique_ptr<HmacAuth> trailer_;
   AuthData password_{};
   base::IpAddress source_;
+  /// The MTU of the interface, or Ethernet's without one.
+  std::uint32_t mtu_ = 1500;
   /// A peer uses the checksum of keepalived before 1.3.6.
   bool old_checksum_ = false;
   bool mute_ = false;

@@ -109,13 +109,20 @@ InstanceOverride updated(InstanceOverride hold, const InstanceDriver &instance) 
   return hold;
 }
 
-std::string describe_rejection(const HeardAdvert &successor, const Router &router, OperatorCommand::Kind kind) {
+std::string describe_rejection(const Refusal &refusal, const Router &router, OperatorCommand::Kind kind) {
   const bool is_failover = kind == OperatorCommand::Kind::failover;
+  const bool is_outranked = refusal.successor.priority > router.priority() && !router.config().nopreempt;
+  const auto *again = is_outranked ? "master again, but that peer may preempt it" : "master again";
   const auto *otherwise = is_failover ? "not held" : "not in maintenance";
-  return fmt::format("the checks of {} seem to fail (priority {}): this node is {}; use --force to {} anyway",
-                     successor.sender.to_string(), successor.priority.value(),
-                     router.state() == State::master ? "master again" : otherwise,
+  return fmt::format("{}: this node is {}; use --force to {} anyway", to_string(refusal),
+                     router.state() == State::master ? again : otherwise,
                      is_failover ? "fail over" : "begin the maintenance");
+}
+
+std::string describe_hold(const Router &router) {
+  return describe_non_master(router, "already") +
+         "; this node is now held as backup until 'keepalivedctl failover --back'. To move the VIPs, run failover on "
+         "the master";
 }
 
 }  // namespace
@@ -278,7 +285,7 @@ Outcome CommandExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDr
   const auto after = base::in_seconds(now - *waiting.begun);
   if (router.in_graceful_stop()) return {name, false, "the daemon is stopping, which releases the VIPs"};
   if (kind == OperatorCommand::Kind::back) return {name, true, describe_failback(router)};
-  if (waiting.was_master && instance.refused_successor()) waiting.rejected = *instance.refused_successor();
+  if (waiting.was_master && instance.refusal()) waiting.rejected = *instance.refusal();
   if (kind == OperatorCommand::Kind::failover && !waiting.rejected) check_successor(pending, instance, now);
   if (waiting.rejected) return {name, false, describe_rejection(*waiting.rejected, router, kind)};
   if (router.state() == State::master)
@@ -290,9 +297,11 @@ Outcome CommandExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDr
                             after),
         .no_successor = true};
   if (kind == OperatorCommand::Kind::maintenance) record_maintenance(pending, name, now);
-  if (!waiting.was_master)
-    return {name, true,
-            kind == OperatorCommand::Kind::maintenance ? "now in maintenance" : describe_non_master(router, "already")};
+  if (!waiting.was_master && kind == OperatorCommand::Kind::maintenance) return {name, true, "now in maintenance"};
+  if (!waiting.was_master) {
+    instance.on_held();
+    return {name, true, describe_hold(router)};
+  }
   const auto &successor = instance.last_advert();
   if (!successor || instance.last_advert_at() <= *waiting.begun)
     return {name, true, "nobody has taken over: the VIPs are released, and no node is known to have them"};
@@ -325,7 +334,7 @@ void CommandExecutor::check_successor(Pending &pending, InstanceDriver &instance
   for (auto &waiting : pending.instances) {
     auto *member = group.find(waiting.instance);
     if (member == nullptr) continue;
-    waiting.rejected = rejected;
+    waiting.rejected = Refusal{.successor = *rejected, .at = now};
     if (waiting.was_master)
       member->fail_back(now);
     else

@@ -8,9 +8,8 @@
 /// takes over first, and is then treated as a master.
 ///
 /// The hold after a failover never keeps the VIPs from a healthy node when the master's checks fail. It ends when the
-/// master's priority falls, or when a new master seems to fail (protocol/peer_health.hpp). A failover to such a
-/// peer is undone at once, unless it is forced. For maintenance the InstanceDriver refuses such a peer before the
-/// VIPs are released.
+/// master's priority falls, or when a new master seems to fail (protocol/peer_health.hpp). Unless the command is
+/// forced, the InstanceDriver refuses such a peer, and one that lacks a VIP, before the VIPs are released.
 ///
 /// Pure: the time is an argument, and the owner calls poll() and expire().
 #pragma once
@@ -107,7 +106,7 @@ class CommandExecutor {
     bool was_master = false;
     bool reported = false;
     /// The successor that was refused, or to which the failover was undone.
-    std::optional<HeardAdvert> rejected{};
+    std::optional<Refusal> rejected{};
   };
   struct Pending {
     OperatorCommand command;

@@ -1,5 +1,7 @@
 #include "vrrp/driver/instance_driver.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <memory>
 #include <utility>
@@ -7,6 +9,7 @@
 #include <vector>
 
 #include "vrrp/driver/group_driver.hpp"
+#include "vrrp/protocol/heard_routers.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -34,6 +37,13 @@ std::vector<int> weights_of(const InstancePlan &plan) {
 }
 
 }  // namespace
+
+std::string to_string(const Refusal &refusal) {
+  const auto sender = refusal.successor.sender.to_string();
+  if (refusal.missing_vip)
+    return fmt::format("{} does not advertise the VIP {}", sender, refusal.missing_vip->to_string());
+  return fmt::format("the checks of {} seem to fail (priority {})", sender, refusal.successor.priority.value());
+}
 
 Hold effective_hold(Hold hold, const Plan &plan) {
   return hold == Hold::unless_notified && plan.has_notify_fifo ? Hold::off : hold;
@@ -95,16 +105,16 @@ void InstanceDriver::reconfigure(InstancePlan plan, Instant now) {
   apply({.what = What::reload, .at = now, .config = std::make_shared<const RouterConfig>(router_config(plan_))});
 }
 
-void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now, base::Duration queued_for) {
+void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now, base::Duration queued_for,
+                               const std::optional<base::IpAddress> &missing_vip) {
   on_any_advert(now);
   if (advert.priority == base::resign_priority) return apply({.what = What::advert, .at = now, .advert = advert});
   const bool differs = last_advert_ != advert;
   if (differs) peers_.record(advert, weights_of(plan_));
-  const bool refuses = refuses_successor(advert, now);
-  if (refuses)
-    for (auto *member : group_members_of(*this)) member->refused_successor_ = advert;
-  apply(
-      {.what = refuses ? What::refuse_successor : What::advert, .at = now, .advert = advert, .queued_for = queued_for});
+  if (router_.may_refuse_successor(now) && (missing_vip || distrusts_checks(advert)))
+    refuse({advert, missing_vip, now});
+  else if (!outbid_refused(advert, now))
+    apply({.what = What::advert, .at = now, .advert = advert, .queued_for = queued_for});
   last_advert_ = advert;
   last_advert_at_ = now;
   if (advert.sender != router_.snapshot().own_address && reset_tracker_.on_master_advert(advert.sender, now))
@@ -112,14 +122,48 @@ void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now, base::Dur
   if (std::exchange(watches_advert_, false) || differs) on_advert_changed();
 }
 
-/// A node whose own checks fail has nothing better to offer, and gives way.
-bool InstanceDriver::refuses_successor(const HeardAdvert &advert, Instant now) {
-  return router_.may_refuse_successor(now) && advert.priority < router_.priority() && seems_to_fail(advert) &&
+/// A node whose own checks fail has nothing better to offer, and gives way. So does one that the peer would preempt.
+bool InstanceDriver::distrusts_checks(const HeardAdvert &advert) {
+  return (advert.priority <= router_.priority() || plan_.router.nopreempt) &&
+         peers_.may_fail(advert, own_priority(), weights_of(plan_)) &&
          std::ranges::all_of(group_members_of(*this), [](const InstanceDriver *it) { return it->health_.sound; });
 }
 
+void InstanceDriver::refuse(const Refusal &refusal) {
+  for (auto *member : group_members_of(*this)) member->refusal_ = refusal;
+  outbid(refusal.successor);
+  apply({.what = What::refuse_successor, .at = refusal.at, .advert = refusal.successor});
+}
+
+/// Adverts that a refused successor has sent before it got ours, such as those for the rest of a sync group, must not
+/// win the VIPs. Returns whether this is one.
+bool InstanceDriver::outbid_refused(const HeardAdvert &advert, Instant now) {
+  return refusal_ && now < refusal_->at + SecondMaster::time_to_yield && router_.state() == State::master &&
+         !router_.in_graceful_stop() && outbid(advert);
+}
+
+/// A master gives way only to a higher priority. If ours is not, one advert with a higher one makes it a backup again.
+/// Returns whether such an advert was sent.
+bool InstanceDriver::outbid(const HeardAdvert &advert) {
+  if (advert.priority < router_.priority() || advert.priority == base::owner_priority ||
+      advert.sender == router_.snapshot().own_address)
+    return false;
+  on_effect(SendAdvert{base::Priority{static_cast<std::uint8_t>(advert.priority.value() + 1)}});
+  return true;
+}
+
+std::string InstanceDriver::cause_of(const Explain &decision) const {
+  if (decision.why == Why::faulted) return describe(health_.faults);
+  if (decision.why == Why::successor_fails && refusal_) return to_string(*refusal_);
+  if (decision.why != Why::group_faulted || group_ == nullptr) return {};
+  for (const auto *member : group_->members())
+    if (const auto &faults = member->health_.faults; !faults.empty())
+      return fmt::format("a fault in its sync group, at {}: {}", member->plan_.name, describe(faults));
+  return {};
+}
+
 bool InstanceDriver::seems_to_fail(const HeardAdvert &advert) const {
-  return peers_.seems_to_fail(advert, health_.priority, weights_of(plan_));
+  return peers_.seems_to_fail(advert, own_priority(), weights_of(plan_));
 }
 
 bool InstanceDriver::has_failed_since(base::Priority before, const HeardAdvert &advert) const {
@@ -180,7 +224,7 @@ void InstanceDriver::on_neighbour_lost(const base::IpAddress &neighbour, Instant
 void InstanceDriver::begin_switchover(const Switchover &switchover, Instant now) {
   if (router_.state() == State::master && !router_.in_switchover())
     for (auto *member : group_members_of(*this)) {
-      member->refused_successor_.reset();
+      member->refusal_.reset();
       member->on_resigning();
       if (member->router_.state() == State::master) member->reset_tracker_.on_switchover();
     }

@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "base/rare.hpp"
 #include "vrrp/plan/plan.hpp"
@@ -30,6 +31,17 @@ enum class Hold : std::uint8_t { off, unless_notified, always };
 
 /// Returns the policy that applies under this plan, whose FIFOs concern all instances.
 Hold effective_hold(Hold hold, const Plan &plan);
+
+/// A router that must not have the VIPs, and why.
+struct Refusal {
+  HeardAdvert successor;
+  /// A VIP that it does not advertise. If there is none, its checks seem to fail.
+  std::optional<base::IpAddress> missing_vip{};
+  base::Instant at{};
+};
+
+/// Returns a text such as "10.0.0.8 does not advertise the VIP 10.0.0.101".
+std::string to_string(const Refusal &refusal);
 
 class InstanceDriver {
  public:
@@ -51,8 +63,10 @@ class InstanceDriver {
   bool seems_to_fail(const HeardAdvert &advert) const;
   /// The same for a sender that is known to have been healthy at the priority `before`.
   bool has_failed_since(base::Priority before, const HeardAdvert &advert) const;
-  /// The peer with failing checks for which the last switchover for maintenance was cancelled.
-  const base::Rare<HeardAdvert> &refused_successor() const { return refused_successor_; }
+  /// Why the last switchover was cancelled, if its successor was the reason.
+  const base::Rare<Refusal> &refusal() const { return refusal_; }
+  /// Returns the faults or the refusal behind a decision that has just been made; empty for other decisions.
+  std::string cause_of(const Explain &decision) const;
   const ResetTracker &reset_tracker() const { return reset_tracker_; }
   ResetTracker &reset_tracker() { return reset_tracker_; }
   /// When its connections are to be reset, if at all. The members of a sync group wait for the last one, because the
@@ -68,7 +82,9 @@ class InstanceDriver {
   void run_ungrouped(base::Instant now);
   void reconfigure(InstancePlan plan, base::Instant now);
 
-  void on_advert(const HeardAdvert &advert, base::Instant now, base::Duration queued_for = {});
+  /// `missing_vip` is a VIP of ours that the advert does not list (plan_advert.hpp).
+  void on_advert(const HeardAdvert &advert, base::Instant now, base::Duration queued_for = {},
+                 const std::optional<base::IpAddress> &missing_vip = {});
   /// Takes an advert of the VRID, even one that is rejected, as proof that the link passes packets.
   void on_any_advert(base::Instant now);
   base::Instant link_proven_at() const { return link_proven_at_; }
@@ -86,6 +102,8 @@ class InstanceDriver {
   void fail_back(base::Instant now);
   /// Ends the hold of this instance because the checks of `master` fail. It then preempts as configured.
   void end_hold(const HeardAdvert &master, base::Instant now);
+  /// Called when a manual failover has held an instance that was not master, which takes no decision of the Router.
+  virtual void on_held() {}
   /// Requests a call of on_advert_changed() for the next advert, even if it is unchanged.
   void watch_next_advert() { watches_advert_ = true; }
 
@@ -118,7 +136,11 @@ class InstanceDriver {
   friend GroupDriver;
 
   Health without_dip(Health health) const;
-  bool refuses_successor(const HeardAdvert &advert, base::Instant now);
+  bool distrusts_checks(const HeardAdvert &advert);
+  void refuse(const Refusal &refusal);
+  bool outbid_refused(const HeardAdvert &advert, base::Instant now);
+  bool outbid(const HeardAdvert &advert);
+  OwnPriority own_priority() const { return {.configured = plan_.router.priority, .healthy = health_.priority}; }
   void repeat_lost_resignation(base::Instant now);
   void pass_on(const Effect &effect);
 
@@ -136,7 +158,7 @@ class InstanceDriver {
   /// The link has been down since adverts could last be sent.
   bool has_lost_link_ = false;
   PeerHealth peers_;
-  base::Rare<HeardAdvert> refused_successor_;
+  base::Rare<Refusal> refusal_;
   ResetTracker reset_tracker_;
 };
 

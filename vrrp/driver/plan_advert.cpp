@@ -48,4 +48,11 @@ Expectation expectation_of(const InstancePlan &plan, std::span<const std::byte> 
   };
 }
 
+std::optional<base::IpAddress> missing_vip(const InstancePlan &plan, const AddressList &listed, std::size_t mtu) {
+  if (listed.size() == plan.advert_capacity(mtu)) return std::nullopt;
+  for (const auto &vip : plan.addresses)
+    if (!listed.contains(vip.address.address)) return vip.address.address;
+  return std::nullopt;
+}
+
 }  // namespace sempervivum::vrrp

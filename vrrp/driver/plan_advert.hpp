@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -30,5 +31,9 @@ inline bool may_have_old_checksum(const InstancePlan &plan, RejectReason reason)
   return reason == RejectReason::checksum && plan.unicast() && plan.family == base::Family::ipv4 &&
          plan.router.version == Version::v3 && plan.old_checksum != OldChecksum::never;
 }
+
+/// Returns the first advertised VIP of the plan that another router's advert does not list. An advert that is full at
+/// this MTU proves nothing, because its sender may have more VIPs. Excluded VIPs are in no advert.
+std::optional<base::IpAddress> missing_vip(const InstancePlan &plan, const AddressList &listed, std::size_t mtu);
 
 }  // namespace sempervivum::vrrp

@@ -15,6 +15,7 @@
 #include "base/address.hpp"
 #include "base/describe.hpp"
 #include "base/interface_name.hpp"
+#include "base/omittable.hpp"
 #include "base/strong.hpp"
 #include "base/text.hpp"
 #include "vrrp/doctor/finding.hpp"
@@ -218,12 +219,21 @@ struct InstanceStatus {
   std::optional<base::IpAddress> second_master_address{};
   /// The number of recent failovers, if the VIPs keep moving (vrrp/protocol/flap_detector.hpp).
   std::optional<std::uint32_t> flapping{};
+  /// In FAULT the instance follows no master. This is the one that it hears nevertheless.
+  base::Omittable<MasterStatus> heard_master{};
 
   /// Only for SNMP: why the instance last became master, and why it last dropped a packet.
   std::optional<Why> mastered_by{};
   std::optional<RejectReason> last_rejected{};
 
   bool is_master() const { return state == State::master; }
+  /// Returns whether its FAULT is planned work, which tables show as MAINT.
+  bool is_in_maintenance() const { return state == State::fault && maintenance.has_value(); }
+  /// Returns the master that the instance is, follows or hears.
+  std::optional<MasterStatus> known_master() const {
+    if (heard_master) return *heard_master;
+    return master;
+  }
   bool awaits_link() const { return waits && state == State::backup && !takes_over_in; }
 };
 BOOST_DESCRIBE_STRUCT(InstanceStatus, (),
@@ -231,6 +241,6 @@ BOOST_DESCRIBE_STRUCT(InstanceStatus, (),
                        group, faults, held, tracked, counters, source, peers, heard, refused, waits, second_master,
                        second_master_at, near_failover_at, statistics, garp_delay, maintenance, dropped_trackers,
                        findings, nopreempt, preempt_delay, vip_traffic, without_vip, stray_vip, second_master_address,
-                       flapping))
+                       flapping, heard_master))
 
 }  // namespace sempervivum::vrrp

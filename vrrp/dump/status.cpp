@@ -95,12 +95,26 @@ InstanceStatus basic_status(const Instance &instance) {
   return status;
 }
 
+/// Returns the sender of the last advert, unless it has resigned since, or a backup would have given it up.
+base::Omittable<MasterStatus> heard_master(const Instance &instance, base::Instant now) {
+  const auto &advert = instance.last_advert();
+  if (!advert) return std::nullopt;
+  const auto down_interval = advert->interval * (instance.plan().router.down_timer_adverts + 1);
+  const auto has_resigned = [&](const HeardRouter &router) {
+    return router.address == advert->sender && router.priority == base::resign_priority;
+  };
+  if (now - instance.last_advert_at() > down_interval || std::ranges::any_of(instance.heard().all(), has_resigned))
+    return std::nullopt;
+  return MasterStatus{advert->sender, advert->priority};
+}
+
 /// Adds what the instance knows of other routers.
 void add_peer_status(InstanceStatus &status, const Instance &instance) {
   const auto &router = instance.router();
   const auto now = base::Clock::now();
   for (const auto &peer : instance.plan().peers) status.peers.push_back(peer.address);
   for (const auto &heard : instance.heard().all()) status.heard.push_back(heard_status(heard));
+  if (status.state == State::fault) status.heard_master = heard_master(instance, now);
   if (const auto due = router.deadline(Timer::master_down);
       due && status.state == State::backup && !router.awaits_link())
     status.takes_over_in = base::rounded(std::max(base::in_seconds(*due - now), 0.0));

@@ -105,6 +105,9 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
 void Engine::connect_parts() {
   if (options_.keep_addresses_at_stop) host_setup_.keep_leftovers();
   announcer_.on_sent([this](const Announcement &sent) { announcement_log_.on_sent(sent); });
+  reconciler_.on_removal([this](const std::string &instance, const std::string &text) {
+    options_.observer.on_remark({Remark::Kind::decision, instance, text});
+  });
   timers_.after_wakeup([this] {
     sockets_.flush();
     deferred_effects_.run();

@@ -103,6 +103,12 @@ void Instance::on_new_health(const Health &before) {
   log_priority(dependencies_.log, plan().name, before.priority, health().priority);
 }
 
+void Instance::on_held() {
+  const std::string text{"manual failover: now held as backup, without preemption"};
+  dependencies_.log.info("({}) {}", plan().name, text);
+  dependencies_.observer.on_remark({Remark::Kind::decision, plan().name, text});
+}
+
 void Instance::on_hold_ending(const HeardAdvert &master) {
   dependencies_.log.info("({}) the hold after failover ends: the checks of master {} seem to fail (priority {})",
                          plan().name, master.sender.to_string(), master.priority.value());
@@ -140,8 +146,9 @@ void Instance::on_timer(Timer timer, base::Instant now) {
   expire(timer, now);
 }
 
-void Instance::on_advert(const HeardAdvert &advert, const Arrival &arrival) {
-  InstanceDriver::on_advert(advert, arrival.at, arrival.queued_for);
+void Instance::on_advert(const HeardAdvert &advert, const Arrival &arrival,
+                         const std::optional<base::IpAddress> &missing) {
+  InstanceDriver::on_advert(advert, arrival.at, arrival.queued_for, missing);
 }
 
 // Records the input for reports.
@@ -152,7 +159,7 @@ void Instance::on_input(const Router &router, const RouterInput &input) {
 
 void Instance::on_decision(const Explain &decision, base::Instant at) {
   // A second master that keeps advertising causes the same decision with every advert.
-  if (last_decision_ != decision) dependencies_.observer.on_decision(plan().name, decision, at);
+  if (last_decision_ != decision) dependencies_.observer.on_decision(plan().name, decision, cause_of(decision), at);
 }
 
 void Instance::report_faults(const FaultSet &faults) {
@@ -364,7 +371,7 @@ void Instance::perform(const Explain &decision, base::Priority) {
     dependencies_.notifier.notify_priority(plan().name, decision.to, decision.own_priority, plan().notify);
   dependencies_.state_counter.move(plan().name, decision.from, decision.to);
   if (!may_recur_quickly(decision) || incidents_.made().near_lines.admit(base::Clock::now()))
-    log_decision(dependencies_.log, plan().name, decision);
+    log_decision(dependencies_.log, plan().name, decision, cause_of(decision));
   if (decision.from == State::master && decision.to == State::init) dependencies_.listener.on_master_stopped();
   if (router().started() && !router().in_graceful_stop() && !router().in_switchover()) set_accept_local(true);
   dependencies_.listener.on_decision();

@@ -182,12 +182,14 @@ class Instance final : public InstanceDriver,
   void on_new_plan() override;
   void on_new_health(const Health &before) override;
   void on_resigning() override;
+  void on_held() override;
   void on_hold_ending(const HeardAdvert &master) override;
   void on_advert_changed() override { dependencies_.listener.on_decision(); }
   void on_reset_changed() override { dependencies_.listener.on_reset_changed(*this); }
   void on_timer(Timer timer, base::Instant now);
   void record_lag(base::Duration lag);
-  void on_advert(const HeardAdvert &advert, const Arrival &arrival) override;
+  void on_advert(const HeardAdvert &advert, const Arrival &arrival,
+                 const std::optional<base::IpAddress> &missing) override;
   void on_rejected(RejectReason reason, const Arrival &arrival, bool is_foreign) override;
   void on_input(const Router &router, const RouterInput &input) override;
   void on_decision(const Explain &decision, base::Instant at) override;

@@ -154,6 +154,7 @@ class OwnedResources {
 class Reconciler {
  public:
   using RequestObserver = std::function<void(const Resources &removed, const Resources &added)>;
+  using RemovalObserver = std::function<void(const std::string &instance, const std::string &text)>;
 
   Reconciler(boost::asio::io_context &io, netlink::Socket &socket, netlink::Monitor &monitor, base::Log log);
   Reconciler(const Reconciler &) = delete;
@@ -185,6 +186,8 @@ class Reconciler {
   bool is_refused(const PlannedAddress &address) const;
   /// Sets the function that is called before each request of an OwnedResources is sent.
   void before_request(RequestObserver observer) { before_request_ = std::move(observer); }
+  /// Sets the function that is told when another process has removed a resource of a master.
+  void on_removal(RemovalObserver observer) { on_removal_ = std::move(observer); }
 
  private:
   friend class OwnedResources;
@@ -269,6 +272,7 @@ class Reconciler {
   Resources missing(OwnedResources &owned, const KernelChanges &gone) const;
   void restore(OwnedResources &owned, Resources missing, const KernelChanges &gone, base::Instant now);
   bool may_restore(OwnedResources &owned, const std::string &what, base::Instant now);
+  void report_removal(const OwnedResources &owned, const std::string &text) const;
   bool awaits_host_address(const PlannedAddress &planned) const;
   void compare_all(base::Duration pause = soon);
   void schedule_retry(base::Duration pause);
@@ -278,6 +282,7 @@ class Reconciler {
   netlink::Monitor &monitor_;
   base::Log log_;
   RequestObserver before_request_;
+  RemovalObserver on_removal_;
   /// The OwnedResources that hold a resource or wait for an interface.
   std::set<OwnedResources *> all_owned_;
   std::uint64_t generation_ = 1;

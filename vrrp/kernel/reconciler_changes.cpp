@@ -1,4 +1,6 @@
 // Restores resources when the host changes; see reconciler.hpp.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -138,8 +140,8 @@ Resources Reconciler::missing(OwnedResources &owned, const KernelChanges &gone) 
 void Reconciler::restore(OwnedResources &owned, Resources missing, const KernelChanges &gone, base::Instant now) {
   auto removed = tracked_among(missing, gone.by_others);
   if (!removed.empty() && owned.is_notified_ && owned.is_notified_()) {
-    log_.warning("({}) {} was removed by another process: stepping down, so that MASTER is notified again",
-                 *owned.owner_, removed.front());
+    report_removal(
+        owned, removed.front() + " was removed by another process: stepping down, so that MASTER is notified again");
     return owned.give_up_(now);
   }
   // The election of keepalived would set the untracked resources too, including those removed while it lasts.
@@ -164,7 +166,7 @@ bool Reconciler::may_restore(OwnedResources &owned, const std::string &what, bas
     if (static_resource)
       log_.warning(messages::static_restored, what);
     else
-      log_.warning("({}) {} was removed by another process: restoring it", *owned.owner_, what);
+      report_removal(owned, what + " was removed by another process: restoring it");
     return true;
   }
   const auto window = std::chrono::duration_cast<std::chrono::seconds>(RestoreLimit::window).count();
@@ -172,9 +174,14 @@ bool Reconciler::may_restore(OwnedResources &owned, const std::string &what, bas
     log_.warning("Static {} was removed by another process {} times within {} s: delaying its restore by that time",
                  what, RestoreLimit::limit, window);
   else
-    log_.warning("({}) {} was removed by another process {} times within {} s: stepping down", *owned.owner_, what,
-                 RestoreLimit::limit, window);
+    report_removal(owned, fmt::format("{} was removed by another process {} times within {} s: stepping down", what,
+                                      RestoreLimit::limit, window));
   return false;
+}
+
+void Reconciler::report_removal(const OwnedResources &owned, const std::string &text) const {
+  log_.warning("({}) {}", *owned.owner_, text);
+  if (on_removal_) on_removal_(*owned.owner_, text);
 }
 
 void Reconciler::begin_change() { changes_ = true; }

@@ -46,14 +46,14 @@ bool needs_no_reason_line(Why why) {
 
 }  // namespace
 
-void log_decision(const Log &log, const std::string &name, const Explain &decision) {
+void log_decision(const Log &log, const std::string &name, const Explain &decision, std::string_view cause) {
   log_heard(log, name, decision);
   if (decision.why == Why::awaiting_successor) log.detail(messages::sent_zero, name);
   if (decision.why == Why::inherited) return log.info(messages::decision, name, to_string(decision));
   if (decision.from != decision.to && decision.to != State::init) log_state(log, name, decision);
   if (decision.from == State::master && decision.to != State::master) log_release(log, name, decision);
   if (decision.to == State::master && decision.from != State::master) log.detail(messages::setting_vips, name);
-  if (!needs_no_reason_line(decision.why)) log.info(messages::decision, name, to_string(decision));
+  if (!needs_no_reason_line(decision.why)) log.info(messages::decision, name, to_string(decision, cause));
 }
 
 void log_priority(const Log &log, const std::string &name, base::Priority before, base::Priority after) {

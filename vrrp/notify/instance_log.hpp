@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "base/log.hpp"
 #include "vrrp/plan/plan.hpp"
@@ -9,7 +10,7 @@
 
 namespace sempervivum::vrrp {
 
-void log_decision(const base::Log &log, const std::string &name, const Explain &decision);
+void log_decision(const base::Log &log, const std::string &name, const Explain &decision, std::string_view cause);
 void log_priority(const base::Log &log, const std::string &name, base::Priority before, base::Priority after);
 /// Log the routes and rules that are set with the VIPs, or removed before them.
 void log_setting(const base::Log &log, const InstancePlan &plan);

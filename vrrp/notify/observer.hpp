@@ -38,8 +38,9 @@ class Observer {
   /// for a group.
   virtual void on_notice(const Notice & /*notice*/, const Instance * /*instance*/) {}
   /// Called for a decision before its effects are carried out. It delays a failover, so it must only record the
-  /// decision.
-  virtual void on_decision(const std::string & /*instance*/, const Explain & /*decision*/, base::Instant /*at*/) {}
+  /// decision. `cause` is that of InstanceDriver::cause_of().
+  virtual void on_decision(const std::string & /*instance*/, const Explain & /*decision*/,
+                           const std::string & /*cause*/, base::Instant /*at*/) {}
   // NOLINTNEXTLINE(performance-unnecessary-value-param): overrides store the argument
   virtual void on_remark(Remark /*remark*/) {}
 };

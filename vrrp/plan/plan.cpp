@@ -105,11 +105,6 @@ void plan_wire(const parser::VrrpInstance &instance, const parser::GlobalDefs &g
 }
 
 /// Returns the bytes that authentication adds to an advert.
-std::size_t authentication_size(const InstancePlan &plan) {
-  if (plan.hmac || plan.key_problem) return hmac_trailer_size;
-  return plan.auth == AuthType::ah ? ah_header_size : 0;
-}
-
 /// Plans scripts and resolves commands, remembering which scripts are tracked.
 class Planner {
  public:
@@ -200,8 +195,7 @@ class Planner {
 
   void limit_addresses(InstancePlan &plan) {
     const auto count = plan.addresses.size();
-    const auto capacity = max_addresses_for_mtu(host_.mtu(plan.base_interface), plan.router.version, plan.family,
-                                                authentication_size(plan));
+    const auto capacity = plan.advert_capacity(host_.mtu(plan.base_interface));
     if (count <= capacity) return;
     remarks_.push_back(fmt::format(
         "({}) Number of VIPs ({}) exceeds maximum/space available in packet (max {} addresses) - excess moved to eVIPs",
@@ -322,6 +316,11 @@ std::span<const TrackRule> InstancePlan::trackers_of(TrackKind kind) const {
 bool InstancePlan::tracks(TrackKind kind, std::string_view object) const {
   const auto all = trackers_of(kind);
   return std::ranges::find(all, object, &TrackRule::name) != all.end();
+}
+
+std::size_t InstancePlan::advert_capacity(std::size_t mtu) const {
+  const std::size_t header = auth == AuthType::ah ? ah_header_size : 0;
+  return max_addresses_for_mtu(mtu, router.version, family, hmac || key_problem ? hmac_trailer_size : header);
 }
 
 Resources InstancePlan::resources() const {

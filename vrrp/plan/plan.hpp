@@ -141,6 +141,8 @@ struct InstancePlan {
   bool tracks(TrackKind kind, std::string_view object) const;
   /// Returns the advertised and excluded VIPs, the routes and the rules.
   Resources resources() const;
+  /// Returns how many VIPs an advert can list on a link with this MTU.
+  std::size_t advert_capacity(std::size_t mtu) const;
   bool operator==(const InstancePlan &) const = default;
 };
 

@@ -15,6 +15,8 @@ struct ReasonRow {
   std::string_view name;
   /// The text is only shown, and may be reworded.
   std::string_view text;
+  /// Follows the text, unless the exact cause is known.
+  std::string_view cause{};
 };
 
 /// One row per Why.
@@ -32,14 +34,14 @@ constexpr std::array<ReasonRow, why_count> reason_rows{{
     {"preempting", "will preempt {sender}: priority {their} < {own}"},
     {"following", "follows {sender}: priority {their}, own {own}"},
     {"priority_changed", "priority is now {own}"},
-    {"faulted", "cannot become master: fault"},
+    {"faulted", "{withdraws}: ", "fault"},
     {"recovered", "fault cleared: now backup with priority {own}"},
     {"yielded", "resigned as master: now backup with priority {own}"},
     {"stopped", "stopped"},
     {"stalled", "{stalled}, so a peer may be master: now backup with priority {own}"},
     {"woke_late", "{stalled}: waiting for the master once more before taking over"},
     {"awaiting_group", "ready to take over with priority {own}: waiting for the rest of its sync group"},
-    {"group_faulted", "cannot become master: a fault in its sync group"},
+    {"group_faulted", "{withdraws}: ", "a fault in its sync group"},
     {"group_left", "resigned with its sync group: now backup with priority {own}"},
     {"group_lost", "another member of its sync group lost the election: now backup with priority {own}"},
     {"inherited", "resumed as {state} with priority {own} after a handover"},
@@ -54,13 +56,13 @@ constexpr std::array<ReasonRow, why_count> reason_rows{{
     {"switched_over", "{command}: {sender} is master now with priority {their}"},
     {"released_by_force", "forced {command}: released the VIPs although no peer has taken over"},
     {"master_left", "master resigned: taking over with priority {own}"},
-    {"checks_first", "master {sender} is gone: running the track scripts before taking over"},
+    {"checks_first", "master {sender} {left}: running the track scripts before taking over"},
     {"resigned_short_skew", "master {sender} resigned: taking over after {wait} ms"},
     {"lost_short_skew", "BFD session to master {sender} is down: taking over after {wait} ms"},
     {"fell_short_skew", "preempts {sender} at once: its priority fell from {former} to {their}, ours is {own}"},
     {"fell_whole_skew",
      "preempts {sender} after the skew time: its priority fell from {former} to {their}, ours is {own}"},
-    {"successor_fails", "stays master: the checks of {sender} seem to fail (priority {their})"},
+    {"successor_fails", "stays master: ", "refuses {sender} (priority {their}) as its successor"},
     {"stalled_master", "{stalled}: staying master"},
     {"stalled_backup", "{stalled}: an advert of {sender} was waiting to be read"},
 }};
@@ -87,17 +89,22 @@ std::optional<Event> event_of(State state) {
 
 std::string_view reason_name(Why why) { return reason_rows[static_cast<std::size_t>(why)].name; }
 
-std::string to_string(const Explain &decision) {
-  return format_decision(reason_rows[static_cast<std::size_t>(decision.why)].text, decision);
+std::string to_string(const Explain &decision, std::string_view cause) {
+  const auto &row = reason_rows[static_cast<std::size_t>(decision.why)];
+  return format_decision(row.text, decision) +
+         (cause.empty() ? format_decision(row.cause, decision) : std::string{cause});
 }
 
 std::string format_decision(std::string_view text, const Explain &decision) {
   const std::string_view command = decision.to == State::fault ? "maintenance on" : "manual failover";
+  const std::string_view withdraws = decision.from == State::master ? "gives up the VIPs" : "cannot become master";
+  const std::string_view left = decision.their_priority == base::resign_priority ? "resigned" : "no longer answers BFD";
   const auto sender = decision.sender ? decision.sender->to_string() : std::string{};
   return fmt::format(fmt::runtime(text), fmt::arg("state", to_string(decision.to)), fmt::arg("sender", sender),
                      fmt::arg("own", decision.own_priority.value()), fmt::arg("their", decision.their_priority.value()),
                      fmt::arg("command", command), fmt::arg("former", decision.former_priority.value()),
-                     fmt::arg("stalled", stall_text(decision.stall)),
+                     fmt::arg("stalled", stall_text(decision.stall)), fmt::arg("withdraws", withdraws),
+                     fmt::arg("left", left),
                      fmt::arg("wait", std::chrono::round<std::chrono::milliseconds>(decision.wait).count()));
 }
 

@@ -114,8 +114,8 @@ enum class Why : std::uint8_t {
   lost_short_skew,      // BFD has lost its master: it waits the short skew time
   fell_short_skew,      // its master's priority has fallen below ours: it waits the short skew time
   fell_whole_skew,      // the same among more than two routers: it waits the skew time
-  // The end of a switchover for maintenance.
-  successor_fails,  // master: the checks of this sender seem to fail, so it resumes its adverts
+  // The end of a switchover.
+  successor_fails,  // master: it refuses this sender as its successor, and resumes its adverts
   // Stalls that change no state.
   stalled_master,  // master: no peer is known to have taken over
   stalled_backup,  // backup: the adverts of its master were queued
@@ -158,10 +158,11 @@ inline bool is_urgent(const Effect &effect) {
 /// The owner clears and reuses the vector for each input.
 using Effects = std::vector<Effect>;
 
-/// Returns a text such as "lost to 10.0.0.8: priority 102 > 101".
-std::string to_string(const Explain &decision);
-/// Fills in {state}, {sender}, {own}, {their}, {former}, {wait}, {stalled}, which is a clause about a stall, and
-/// {command}, the command that began a switchover.
+/// Returns a text such as "lost to 10.0.0.8: priority 102 > 101". A Router does not know what has failed, or why a
+/// successor is refused. `cause` says that (InstanceDriver::cause_of), and replaces the general words for it.
+std::string to_string(const Explain &decision, std::string_view cause = {});
+/// Fills in {state}, {sender}, {own}, {their}, {former}, {wait}, {command}, the command that began a switchover, and
+/// the clauses {stalled} about a stall, {withdraws} about a fault, and {left} about a master that has gone.
 std::string format_decision(std::string_view text, const Explain &decision);
 
 }  // namespace sempervivum::vrrp

@@ -16,6 +16,8 @@ bool is_drop_by_weight(base::Priority from, base::Priority to, std::span<const i
   return to < from && (explains(total_of(weights)) || std::ranges::any_of(weights, explains));
 }
 
+bool is_usual_pair(int own, int theirs) { return theirs == 100 || (own == 100 && theirs == 90) || theirs == own - 1; }
+
 }  // namespace
 
 bool is_failure_drop(base::Priority from, base::Priority to, base::Priority own, std::span<const int> weights) {
@@ -32,20 +34,38 @@ void PeerHealth::record(const HeardAdvert &advert, std::span<const int> weights)
     if (peaks_.size() == max_peers) peaks_.erase(peaks_.begin());
     return peaks_.push_back({advert.sender, advert.priority});
   }
+  const bool spans_all_weights = std::abs(advert.priority.value() - known->priority.value()) == total_of(weights);
+  if (advert.priority == known->priority || is_drop_by_weight(known->priority, advert.priority, weights)) {
+    known->is_healthy = known->is_healthy || spans_all_weights;
+    return;
+  }
   // A drop that no weight explains is taken for a new configuration.
-  if (!is_drop_by_weight(known->priority, advert.priority, weights)) known->priority = advert.priority;
+  *known = {advert.sender, advert.priority, spans_all_weights};
 }
 
-bool PeerHealth::seems_to_fail(const HeardAdvert &advert, base::Priority own, std::span<const int> weights) const {
+bool PeerHealth::is_presumed_healthy(const HeardAdvert &advert, OwnPriority own) const {
+  const auto known = std::ranges::find(peaks_, advert.sender, &Peak::sender);
+  if (known != peaks_.end() && known->is_healthy && known->priority == advert.priority) return true;
+  const int gain = own.healthy.value() - own.configured.value();
+  return is_usual_pair(own.configured.value(), advert.priority.value() - gain);
+}
+
+bool PeerHealth::seems_to_fail(const HeardAdvert &advert, OwnPriority own, std::span<const int> weights) const {
   if (weights.empty()) return false;
   const auto known = std::ranges::find(peaks_, advert.sender, &Peak::sender);
-  if (known != peaks_.end() && is_failure_drop(known->priority, advert.priority, own, weights)) return true;
+  if (known != peaks_.end() && is_failure_drop(known->priority, advert.priority, own.healthy, weights)) return true;
+  if (is_presumed_healthy(advert, own)) return false;
   const int total = total_of(weights);
   const int theirs = advert.priority.value();
-  const int lowest = own.value() - total;
+  const int lowest = own.healthy.value() - total;
   // Priorities do not fall below 1.
   if (lowest <= 1) return theirs == 1;
   return theirs < lowest && theirs + total > lowest;
+}
+
+bool PeerHealth::may_fail(const HeardAdvert &advert, OwnPriority own, std::span<const int> weights) const {
+  return seems_to_fail(advert, own, weights) ||
+         (is_drop_by_weight(own.healthy, advert.priority, weights) && !is_presumed_healthy(advert, own));
 }
 
 }  // namespace sempervivum::vrrp

@@ -147,8 +147,7 @@ class Router {
   /// Returns whether a switchover is under way: the master has resigned, and keeps its VIPs until a successor
   /// advertises.
   bool in_switchover() const { return vars_.phase == MasterPhase::switching_over; }
-  /// Returns whether an advert received now would end a switchover to fault that is not forced. Unlike a switchover to
-  /// backup, that cannot be undone afterwards.
+  /// Returns whether an advert received now would end a switchover that is not forced.
   bool may_refuse_successor(base::Instant now) const;
   /// Instead of on_advert(): cancels the switchover, because the sender of the advert must not keep the VIPs.
   void refuse_successor(const HeardAdvert &advert, base::Instant now, Effects &effects);

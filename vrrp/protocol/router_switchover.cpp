@@ -60,7 +60,7 @@ void Router::hand_over(Step &step) {
 }
 
 bool Router::may_refuse_successor(Instant now) const {
-  return in_switchover() && vars_.switchover.for_fault && !vars_.switchover.forced && now > vars_.resigned_at;
+  return in_switchover() && !vars_.switchover.forced && now > vars_.resigned_at;
 }
 
 // The successor may announce the VIPs before it receives our advert, so our announcements are repeated in a moment.

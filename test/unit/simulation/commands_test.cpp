@@ -5,6 +5,7 @@
 
 #include "catch.hpp"
 #include "simulation/files.hpp"
+#include "vrrp/driver/plan_advert.hpp"
 #include "vrrp/simulation/scenarios.hpp"
 
 namespace commands_test {
@@ -111,6 +112,66 @@ TEST_CASE("maintenance refuses a successor whose check fails unless it is forced
   CHECK(fixture.master_at_rest() == failing);
 }
 
+TEST_CASE("a failing successor is refused with equal files too") {
+  const auto *weight = GENERATE("weight -20", "weight 20", "weight 2");
+  const auto kind = GENERATE(Command::failover, Command::maintenance);
+  ClusterFixture fixture{{checked(100, weight), checked(100, weight)}};
+  const auto master = fixture.master_at_rest().value();
+  REQUIRE(fixture.master_after(Failure::script_fails, 1 - master) == master);
+  CHECK_FALSE(fixture.execute(master, {.kind = kind}).done);
+  CHECK(fixture.master_after(Failure::script_recovers, 1 - master) == master);
+  CHECK(fixture.execute(master, {.kind = kind}).done);
+  CHECK(fixture.master_at_rest() == 1 - master);
+}
+
+TEST_CASE("with nopreempt a failing successor of a higher priority gives the VIPs back") {
+  const auto node = [](int priority) {
+    return script("weight -20") +
+           instance("nopreempt\n priority " + std::to_string(priority) + "\n track_script { chk }");
+  };
+  ClusterFixture fixture{{node(150), node(100)}};
+  REQUIRE(fixture.master_after(Failure::script_fails, 0) == 0U);
+  REQUIRE(fixture.execute(0, {}).done);
+  CHECK_FALSE(fixture.execute(1, {.kind = Command::maintenance}).done);
+  CHECK(fixture.master_at_rest() == 1U);
+}
+
+TEST_CASE("a hold lasts beside a third node whose priority is ours less the weight") {
+  ClusterFixture fixture{{checked(100, "weight -20"), checked(90, "weight -20"), checked(80, "weight -20")}};
+  REQUIRE(fixture.execute(0, {}).done);
+  REQUIRE(fixture.execute(1, {}).done);
+  CHECK(fixture.master_at_rest() == 2U);
+}
+
+TEST_CASE("failover on a backup says that the node is held") {
+  ClusterFixture fixture{{plain(150), plain(100)}};
+  const auto outcome = fixture.execute(1, {});
+  CHECK(outcome.done);
+  CHECK(outcome.text.find("is master already (150); this node is now held as backup") != std::string::npos);
+}
+
+TEST_CASE("a successor lacks a VIP if its advert has room for it and does not list it") {
+  const auto plan_with = [](const std::string &advertised, const std::string &excluded = {}) {
+    const Files files{{"vrrp_instance A {\n interface eth0\n virtual_router_id 51\n virtual_ipaddress {\n" +
+                       advertised + "\n}\n virtual_ipaddress_excluded {\n" + excluded + "\n}\n}\n"}};
+    return files.plans().at(0).nodes.at(0).plan.instances.at(0);
+  };
+  const auto missing = [&](const vrrp::InstancePlan &ours, const std::string &theirs) {
+    const auto packed = vrrp::packed_addresses(plan_with(theirs));
+    const auto vip = vrrp::missing_vip(ours, {ours.family, packed}, 1500);
+    return vip ? vip->to_string() : "none";
+  };
+  const auto ours = plan_with("10.0.0.1\n10.0.0.2", "10.0.0.3");
+  CHECK(missing(ours, "10.0.0.1") == "10.0.0.2");
+  CHECK(missing(ours, "10.0.0.2\n10.0.0.1") == "none");
+  CHECK(missing(ours, "10.0.0.9\n10.0.0.1\n10.0.0.2") == "none");
+  std::string many;
+  for (int host = 0; host < 256; ++host) many += "10.0.1." + std::to_string(host) + "\n";
+  CHECK(missing(ours, many + "10.0.0.1\n10.0.0.2") == "none");
+  CHECK(missing(plan_with("fd00::1"), "fe80::1\nfd00::1") == "none");
+  CHECK(missing(plan_with("fe80::1\nfd00::1"), "fe80::2\nfd00::1") == "fe80::1");
+}
+
 TEST_CASE("maintenance begins on a backup and on a master whose own check fails, whatever the peer's check says") {
   ClusterFixture fixture{{checked(150), checked(100)}};
   fixture.master_after(Failure::script_fails, 1);
@@ -138,7 +199,7 @@ TEST_CASE("a sync group stays whole when one member refuses its successor") {
 }
 
 TEST_CASE("failover works where the weight is too small to matter") {
-  const auto *weight = GENERATE("weight 2", "weight -20", "weight -25", "weight -50");
+  const auto *weight = GENERATE("weight 2", "weight -20", "weight -25", "weight -30", "weight -50");
   ClusterFixture fixture{{checked(150, weight), checked(100, weight)}};
   CHECK(fixture.execute(0, {}).done);
   CHECK(fixture.master_at_rest() == 1U);

@@ -110,4 +110,16 @@ TEST_CASE("the table of servers shows what is missing or not checked, and CSV ke
   CHECK(ctl::server_table(page, {.csv = true}) == "S,a,up,1,-,-,\nT,b,up,0,-,-,\n");
 }
 
+TEST_CASE("maintenance is shown as MAINT with the master that is heard, except in CSV") {
+  const auto page = status_with(R"("time":2000000,"instances":[
+    {"name":"A","interface":"eth0","vrid":51,"state":"FAULT","priority":{"base":90,"effective":90},
+     "maintenance":{"by":"root"},"heard_master":{"address":"10.0.0.7","priority":100}},
+    {"name":"B","interface":"eth0","vrid":52,"state":"FAULT","priority":{"base":90,"effective":90}}])");
+  CHECK(instance_table(page, {}) ==
+        "NAME  INTERFACE  VRID  STATE  PRIORITY  SINCE  MASTER          ADDRESSES\n"
+        "A     eth0       51    MAINT  90        -      10.0.0.7 (100)  -\n"
+        "B     eth0       52    FAULT  90        -      -               -\n");
+  CHECK(instance_table(page, {.csv = true, .only = {"A"}}) == "A,eth0,51,FAULT,90,-,-,-,-,-\n");
+}
+
 }  // namespace tables_test

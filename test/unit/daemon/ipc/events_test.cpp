@@ -93,4 +93,22 @@ TEST_CASE("events for a busy parent are sent later, and a small number is never 
   CHECK(tries == 3);
 }
 
+TEST_CASE("a successor merges the histories that its children have inherited") {
+  daemon::EventHistory before;
+  before.add(fault("one"));
+  before.add(fault("two"));
+  boost::asio::io_context io{1};
+  daemon::EventSender sender{io};
+  sender.send_with([](const std::string &) { return false; });
+  sender.add(fault("unsent"));
+  daemon::EventHistory after;
+  after.inherit(before.lines_after(0) + "damaged\n" + sender.unsent_lines());
+  after.inherit(before.lines_after(0));
+  after.add(fault("new"));
+  std::vector<std::string> texts;
+  for (const auto &event : after.after(0)) texts.push_back(event.text);
+  CHECK(texts == std::vector<std::string>{"one", "two", "unsent", "new"});
+  CHECK(after.after(before.last()).size() == 2);
+}
+
 }  // namespace events_test

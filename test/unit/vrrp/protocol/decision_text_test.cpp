@@ -97,4 +97,20 @@ TEST_CASE("a set of faults names each reason and its subject") {
   CHECK(describe(FaultSet{{FaultReason::no_unicast_peer, ""}}) == "no unicast peer");
 }
 
+TEST_CASE("a fault says whether the VIPs are given up, and names its cause") {
+  auto decision = because(Why::faulted);
+  decision.from = State::master;
+  CHECK(to_string(decision, "interface down (eth0)") == "gives up the VIPs: interface down (eth0)");
+  CHECK(to_string(decision) == "gives up the VIPs: fault");
+  decision.from = State::backup;
+  CHECK(to_string(decision, "interface down (eth0)") == "cannot become master: interface down (eth0)");
+}
+
+TEST_CASE("an early takeover tells a resignation from a lost BFD session") {
+  auto decision = because(Why::checks_first);
+  CHECK(to_string(decision) == "master 10.0.0.8 no longer answers BFD: running the track scripts before taking over");
+  decision.their_priority = base::resign_priority;
+  CHECK(to_string(decision) == "master 10.0.0.8 resigned: running the track scripts before taking over");
+}
+
 }  // namespace decision_text_test
