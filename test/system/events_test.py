@@ -130,7 +130,7 @@ def test_a_vip_that_another_process_removes_is_an_event(lab, node):
 
 
 def test_events_outlive_handovers_and_a_subscriber_gets_each_once(lab, node):
-    options = (*OPTIONS, "--handover=30")
+    options = (*OPTIONS, "--handover=10")
     node.start(MASTER, options=options)
     lab.watch.until(lambda: any(one["to"] == "MASTER" for one in events(node)), 10, "the takeover is an event")
     first = events(node)

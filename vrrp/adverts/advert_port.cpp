@@ -184,7 +184,11 @@ void AdvertPort::receive(Bytes packet, const Arrival &arrival) {
   ++owner_.counters.adverts_received;
   if (advert.priority == base::resign_priority) ++owner_.counters.zero_priority_received;
   const auto missing = owner_.router.in_switchover() ? missing_vip(owner_.plan, theirs, mtu_) : std::nullopt;
+  if (!missing) return owner_.listener.on_advert(advert, arrival, missing);
+  // A master that runs keepalived drops adverts with other VIPs, so the advert that refuses it lists its own.
+  auto own = std::exchange(packed_addresses_, std::vector<std::byte>(theirs.packed().begin(), theirs.packed().end()));
   owner_.listener.on_advert(advert, arrival, missing);
+  packed_addresses_ = std::move(own);
 }
 
 /// Verifies and removes the authentication header, if there is one, and decodes the advert.

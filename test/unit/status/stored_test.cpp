@@ -8,6 +8,7 @@
 #include "daemon/api/recording_json.hpp"
 #include "daemon/ctl/report.hpp"
 #include "daemon/ipc/byte_stream.hpp"
+#include "daemon/ipc/events.hpp"
 #include "daemon/temporary_directory.hpp"
 #include "status/data.hpp"
 #include "vrrp/protocol/handover_state.hpp"
@@ -103,6 +104,16 @@ TEST_CASE("the report of each release replays, although its texts have been rewo
   REQUIRE(switchover != report.decisions.end());
   switchover->text = "stepped down of its own accord with priority 130";
   CHECK(ctl::replay_report(report).unreproduced.size() == 1);
+}
+
+TEST_CASE("the events of a handover keep their ids, and one that was never sent gets the next") {
+  const auto text = data_file("stored/7b08784c.events");
+  daemon::EventHistory history;
+  history.inherit(text);
+  const auto all = history.after(0);
+  REQUIRE(all.size() == 5);
+  CHECK(history.lines_after(0).starts_with(text.substr(0, text.find("{\"at\""))));
+  CHECK(all.back().text == "manual failover: now held as backup, without preemption");
 }
 
 TEST_CASE("a report of 8759a178 replays by that release's rules for a stall and for priority 255") {
