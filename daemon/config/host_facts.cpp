@@ -22,6 +22,7 @@
 
 #include "daemon/host/net_namespace.hpp"
 #include "daemon/options/runtime_paths.hpp"
+#include "daemon/options/version.hpp"
 #include "daemon/scripts/interpreter.hpp"
 #include "daemon/scripts/script_security.hpp"
 
@@ -87,14 +88,8 @@ bool is_hidden(const SystemView &system, const std::string &path) {
 
 ThisHost::ThisHost() : socket_{socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)} {}
 
-bool ThisHost::is_built_with([[maybe_unused]] parser::Feature feature) const {
-#ifndef SEMPERVIVUM_SNMP
-  if (feature == parser::Feature::snmp) return false;
-#endif
-#ifndef SEMPERVIVUM_DBUS
-  if (feature == parser::Feature::dbus) return false;
-#endif
-  return true;
+bool ThisHost::is_built_with(parser::Feature feature) const {
+  return feature == parser::Feature::snmp ? built_in_features().snmp : built_in_features().dbus;
 }
 
 bool ThisHost::group_exists(const std::string &name) const { return getgrnam(name.c_str()) != nullptr; }

@@ -182,6 +182,7 @@ void evaluate_redundancy(const Views &views, SharedAddress &address) {
     const auto problems = daemon::instance_health(page, *view.instance).problems;
     if (problems.empty() || (!view.is_complete() && view.instance->state != vrrp::State::fault)) continue;
     all.push_back(node_problem(*view.node, problems.front()));
+    address.told.push_back(all.back());
     if (std::ranges::count(page.problems, problems.front().text, &daemon::Problem::text) == 0)
       not_repeated.push_back(all.back());
   }
@@ -198,10 +199,13 @@ std::optional<std::string> why_master_stays(const View &master, const Views &vie
   return why_vip_stays(master.node_instance(), others);
 }
 
-std::vector<std::string> failed_check_problems(const View &view) {
+std::vector<std::string> problems_of_kind(const Views &views, daemon::ProblemKind kind) {
   std::vector<std::string> texts;
-  for (const auto &problem : daemon::instance_health(*view.node->page, *view.instance).problems)
-    if (problem.kind == daemon::ProblemKind::check_fails) texts.push_back(node_problem(*view.node, problem));
+  for (const auto &view : views) {
+    if (view.instance == nullptr) continue;
+    for (const auto &problem : daemon::instance_health(*view.node->page, *view.instance).problems)
+      if (problem.kind == kind) texts.push_back(node_problem(*view.node, problem));
+  }
   return texts;
 }
 
@@ -214,8 +218,18 @@ void evaluate_vip(const Views &views, SharedAddress &address) {
     address.level = level;
     address.verdict = address.problem = std::move(verdict);
   };
-  if (masters.size() > 1) return conclude_with(HealthLevel::critical, describe_split_brain(views, masters));
-  if (masters.empty() && silent.empty()) return conclude_with(HealthLevel::critical, describe_no_master(views));
+  if (masters.size() > 1) {
+    // The verdict lacks the cause that a node's own examination has found.
+    for (const auto &master : masters)
+      if (master.instance->findings.empty())
+        for (auto &text : problems_of_kind({master}, daemon::ProblemKind::split_brain))
+          address.told.push_back(std::move(text));
+    return conclude_with(HealthLevel::critical, describe_split_brain(views, masters));
+  }
+  if (masters.empty() && silent.empty()) {
+    address.told = problems_of_kind(views, daemon::ProblemKind::fault);
+    return conclude_with(HealthLevel::critical, describe_no_master(views));
+  }
   // If a backup still receives adverts, the silent node is a working master.
   const bool has_adverts =
       std::ranges::any_of(views, [](const View &view) { return view.instance != nullptr && view.instance->master; });
@@ -223,7 +237,7 @@ void evaluate_vip(const Views &views, SharedAddress &address) {
     return conclude_with(HealthLevel::critical,
                          fmt::format("{}, {} does not answer", describe_no_master(views), fmt::join(silent, ", ")));
   if (const auto why = masters.empty() ? std::nullopt : why_master_stays(masters.front(), views)) {
-    address.quoted = failed_check_problems(masters.front());
+    address.told = address.quoted = problems_of_kind(masters, daemon::ProblemKind::check_fails);
     return conclude_with(HealthLevel::critical,
                          fmt::format("stays on a failing node ({}): {}", fmt::join(address.quoted, ", "), *why));
   }
@@ -240,16 +254,17 @@ SharedAddress to_shared_address(const Address &address) {
   for (const auto &view : address.views) {
     auto &role = found.roles.emplace_back();
     if (view.instance != nullptr)
-      role = SharedAddress::Role{view.instance->state, view.instance->priority.effective, view.instance->vrid};
+      role = SharedAddress::Role{view.instance->state, view.instance->priority.effective, view.instance->vrid,
+                                 shown_state(*view.instance)};
   }
   found.lacking = nodes_without_instance(address.views, true);
   evaluate_vip(address.views, found);
   return found;
 }
 
-std::string role_text(const NodeAnswer &node, const std::optional<SharedAddress::Role> &role) {
+std::string role_text(const NodeAnswer &node, const std::optional<SharedAddress::Role> &role, bool raw) {
   if (!node.page || (!role && hangs(*node.page))) return "?";
-  return role ? fmt::format("{} {}", to_string(role->state), role->priority.value()) : "-";
+  return role ? fmt::format("{} {}", raw ? record::to_text(role->state) : role->shown, role->priority.value()) : "-";
 }
 
 std::string verdict_text(const SharedAddress &address) {
@@ -257,11 +272,22 @@ std::string verdict_text(const SharedAddress &address) {
   return address.verdict.empty() ? std::string{level} : fmt::format("{}: {}", level, address.verdict);
 }
 
-Row row_of(const std::vector<NodeAnswer> &nodes, const SharedAddress &address) {
+Row row_of(const std::vector<NodeAnswer> &nodes, const SharedAddress &address, bool raw) {
   Row row{{address.address, address.vrid}};
-  for (std::size_t at = 0; at < nodes.size(); ++at) row.cells.push_back(role_text(nodes[at], address.roles[at]));
+  for (std::size_t at = 0; at < nodes.size(); ++at) row.cells.push_back(role_text(nodes[at], address.roles[at], raw));
   row.cells.push_back(verdict_text(address));
   return row;
+}
+
+/// Returns the problems of a node that no verdict tells, the worst first.
+std::vector<daemon::Problem> problems_not_in_rows(const NodeAnswer &node, const std::vector<SharedAddress> &addresses) {
+  auto problems = node.page->problems;
+  std::erase_if(problems, [&](const daemon::Problem &problem) {
+    return std::ranges::any_of(addresses, [text = node_problem(node, problem)](const SharedAddress &address) {
+      return std::ranges::count(address.told, text) > 0;
+    });
+  });
+  return problems;
 }
 
 Row heading(const std::vector<NodeAnswer> &nodes) {
@@ -311,7 +337,7 @@ std::string cluster_table(const std::vector<NodeAnswer> &nodes, const std::vecto
   if (!style.csv) rows.push_back(heading(nodes));
   for (const auto &address : addresses) {
     const bool listed = !brief || address.level != HealthLevel::ok;
-    if (listed) rows.push_back(row_of(nodes, address));
+    if (listed) rows.push_back(row_of(nodes, address, style.csv));
     left_out += listed ? 0 : 1;
   }
   if (style.csv) return csv(rows);
@@ -320,8 +346,8 @@ std::string cluster_table(const std::vector<NodeAnswer> &nodes, const std::vecto
   for (const auto &node : nodes) {
     if (!node.page)
       text += fmt::format("{} does not answer: {}\n", node.host, node.why);
-    else if (!node.page->problems.empty())
-      text += fmt::format("{}: {}\n", node.host, daemon::headline(*node.page));
+    else if (const auto rest = problems_not_in_rows(node, addresses); !rest.empty())
+      text += fmt::format("{}: {}\n", node.host, daemon::headline({.health = rest.front().level, .problems = rest}));
   }
   return text;
 }

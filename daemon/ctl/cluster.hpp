@@ -31,6 +31,8 @@ struct SharedAddress {
     vrrp::State state;
     base::Priority priority;
     base::Vrid vrid;
+    /// See shown_state().
+    std::string shown;
   };
   /// One entry for each node; empty if the node does not have the VIP or has not replied.
   std::vector<std::optional<Role>> roles;
@@ -41,6 +43,8 @@ struct SharedAddress {
   std::string problem{};
   /// The nodes' problems that `problem` quotes: "lb1: chk fails".
   std::vector<std::string> quoted{};
+  /// The nodes' problems that `verdict` quotes, or says in other words.
+  std::vector<std::string> told{};
   /// The nodes that answer and do not have the VIP in their configuration.
   std::vector<std::string> lacking{};
 };

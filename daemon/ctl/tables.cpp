@@ -175,24 +175,6 @@ std::vector<ServerReport> listed_servers(const daemon::ServiceReport &service) {
   return servers;
 }
 
-/// The weight that another program has set is the one in force.
-std::int64_t shown_weight(const ServerReport &server) {
-  return server.foreign ? std::int64_t{server.foreign->weight} : std::int64_t{server.weight};
-}
-
-std::string service_state(const daemon::ServiceReport &service) {
-  if (service.missing.value_or(false)) return "missing";
-  if (daemon::is_emptied(service)) return "empty";
-  return service.quorum ? "up" : "down";
-}
-
-/// CSV has only the states of the JSON.
-std::string shown_server_state(const ServerReport &server, bool raw) {
-  if (!raw && server.is_missing()) return "missing";
-  if (!raw && server.not_checked && server.state == daemon::ServerState::up) return "not checked";
-  return record::to_text(server.state);
-}
-
 std::string shown_server_reason(const ServerReport &server, bool raw) {
   if (raw || !server.not_checked) return server.why;
   return server.why + (server.why.empty() ? "" : "; not checked: ") + server.not_checked->why;
@@ -210,15 +192,16 @@ Row service_row(const daemon::ServiceReport &service) {
     weight = weight.value_or(0) + (down ? 0 : shown_weight(server));
     if (server.active) active = active.value_or(0) + (down ? 0 : *server.active);
   }
-  return {{name, service_state(service), count_or_none(weight), count_or_none(active), "",
+  return {{name, shown_state(service), count_or_none(weight), count_or_none(active), "",
            fmt::format("quorum {}{}", service.needs, service.quorum ? "" : " is lost") +
                (service.missing.value_or(false) ? "; " + daemon::missing_service_cause(service) : "")}};
 }
 
 Row server_row(const ServerReport &server, double now, bool raw) {
   const auto &title = server.title.empty() ? server.server : server.title;
-  return {{raw ? server.server : "  " + title, shown_server_state(server, raw), std::to_string(shown_weight(server)),
-           count_or_none(server.active), since(server.since, now, raw), shown_server_reason(server, raw)}};
+  return {{raw ? server.server : "  " + title, raw ? record::to_text(server.state) : shown_state(server),
+           std::to_string(shown_weight(server)), count_or_none(server.active), since(server.since, now, raw),
+           shown_server_reason(server, raw)}};
 }
 
 }  // namespace
@@ -269,6 +252,22 @@ bool is_wanted(const InstanceStatus &instance, const std::vector<std::string> &o
     return instance.name == name || instance.group == name || daemon::has_address(instance, name);
   };
   return only.empty() || std::ranges::any_of(only, is_it);
+}
+
+std::int64_t shown_weight(const ServerReport &server) {
+  return server.foreign ? std::int64_t{server.foreign->weight} : std::int64_t{server.weight};
+}
+
+std::string shown_state(const daemon::ServiceReport &service) {
+  if (service.missing.value_or(false)) return "missing";
+  if (daemon::is_emptied(service)) return "empty";
+  return service.quorum ? "up" : "down";
+}
+
+std::string shown_state(const ServerReport &server) {
+  if (server.is_missing()) return "missing";
+  if (server.not_checked && server.state == daemon::ServerState::up) return "not checked";
+  return record::to_text(server.state);
 }
 
 std::string shown_state(const InstanceStatus &instance) {

@@ -40,6 +40,12 @@ bool is_wanted(const vrrp::InstanceStatus &instance, const std::vector<std::stri
 
 /// Returns "MAINT" for an instance in maintenance, and otherwise the name of its state.
 std::string shown_state(const vrrp::InstanceStatus &instance);
+/// Returns "up", "down", or what the kernel's table lacks: "missing" or "empty".
+std::string shown_state(const daemon::ServiceReport &service);
+/// Returns its state, "missing" or "not checked". CSV has only the states of the JSON.
+std::string shown_state(const daemon::ServerReport &server);
+/// The weight that another program has set is the one in force.
+std::int64_t shown_weight(const daemon::ServerReport &server);
 
 /// Returns the table of instances, or an empty string if `only` matches none. With `all` or `only` it also shows their
 /// source addresses and the routers that they hear.

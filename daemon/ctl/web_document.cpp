@@ -39,8 +39,8 @@ header, .heading { display: flex; flex-wrap: wrap; justify-content: space-betwee
 .health ul { margin-top: .4rem; padding-left: 1.2rem }
 .health b, b.warning, b.critical { color: var(--tone) }
 .ok, .MASTER, .up { --tone: var(--good) }
-.warning, .MAINT, .drain, .off { --tone: var(--warn) }
-.critical, .FAULT, .down { --tone: var(--bad) }
+.warning, .MAINT, .drain, .off, .checked { --tone: var(--warn) }
+.critical, .FAULT, .down, .missing, .empty { --tone: var(--bad) }
 .unknown, .INIT, .BACKUP { --tone: var(--soft) }
 table { width: 100%; border-spacing: 0; table-layout: fixed }
 th, td { padding: .6rem 0 .6rem 1rem; text-align: left; vertical-align: top }
@@ -60,8 +60,8 @@ tbody tr > * { border-top: 1px solid var(--line) }
 .state { display: inline-block; padding: 0 .45em; border: 1px solid var(--tone); border-radius: 4px;
   color: var(--tone); font-size: .85rem; font-weight: 700; white-space: nowrap; text-transform: uppercase }
 .state.MASTER { box-shadow: inset 0 0 0 1px var(--tone) }
-.state.FAULT, .state.down { background: var(--tone); color: var(--card) }
-.state.FAULT::before, .state.down::before { content: "! " }
+.state.FAULT, .state.down, .state.missing, .state.empty { background: var(--tone); color: var(--card) }
+.state.FAULT::before, .state.down::before, .state.missing::before, .state.empty::before { content: "! " }
 .state.MAINT, .state.drain, .state.off { border-style: dashed }
 .state.up { border-color: transparent }
 .bar { display: flex; align-items: center; height: 24px }

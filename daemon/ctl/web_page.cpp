@@ -67,22 +67,19 @@ Urgency instance_urgency(const StatusPage &page, const InstanceStatus &instance)
 }
 
 Urgency server_urgency(const ServerReport &server) {
-  if (server.state == ServerState::down || server.foreign) return Urgency::warning;
+  if (server.state == ServerState::down || server.foreign || server.not_checked) return Urgency::warning;
   return server.order ? Urgency::planned : Urgency::none;
 }
 
-bool is_out_of_service(const ServiceReport &service) { return !service.quorum || service.missing.value_or(false); }
+bool is_out_of_service(const ServiceReport &service) {
+  return !service.quorum || service.missing.value_or(false) || daemon::is_emptied(service);
+}
 
 Urgency service_urgency(const ServiceReport &service) {
   if (is_out_of_service(service)) return Urgency::critical;
   auto urgency = service.foreign_servers ? Urgency::warning : Urgency::none;
   for (const auto &server : service.servers) urgency = std::min(urgency, server_urgency(server));
   return urgency;
-}
-
-std::string_view state_word(const InstanceStatus &instance) {
-  const bool is_planned = instance.maintenance && instance.state == vrrp::State::fault;
-  return is_planned ? to_string(Phase::maintenance) : to_string(instance.state);
 }
 
 /// "2 BACKUP, 998 MASTER"
@@ -156,7 +153,7 @@ class InstanceTable {
   void write(std::string_view title, std::span<const Ranked<InstanceStatus>> rows) {
     if (rows.empty()) return;
     std::map<std::string, std::size_t> states;
-    for (const auto &row : rows) ++states[std::string{state_word(*row.item)}];
+    for (const auto &row : rows) ++states[shown_state(*row.item)];
     begin_heading(html_, title, states);
     html_.add("<p class=\"legend note\">");
     for (const auto phase : phases_in_legend)
@@ -169,7 +166,7 @@ class InstanceTable {
     html_.add("</th></tr></thead><tbody>\n");
     for (const auto &row : rows) {
       name(*row.item);
-      html_.add("<td><span class=\"state {0}\">{0}</span>", state_word(*row.item));
+      html_.add("<td><span class=\"state {0}\">{0}</span>", shown_state(*row.item));
       if (row.item->since) html_.add(" <small>for {}</small>", since(row.item->since, page_.time, false));
       master(*row.item);
       checks(*row.item);
@@ -197,7 +194,7 @@ class InstanceTable {
     const int own = instance.priority.effective.value();
     if (instance.is_master())
       html_.add("</td><td>this node <small>priority {}</small>", own);
-    else if (const auto &other = instance.master)
+    else if (const auto other = instance.known_master())
       html_.add("</td><td>{} <small>priority {}, own {}</small>", other->address.to_string(),
                 int{other->priority.value()}, own);
     else
@@ -262,8 +259,8 @@ void write_server(Document &html, const ServerReport &server, double now) {
   html.add(
       "</th><td><span class=\"state {0}\">{0}</span></td><td class=\"number\">{1}</td>"
       "<td class=\"number\">{2}</td><td class=\"number\">{3}</td></tr>\n",
-      record::to_text(server.state), server.foreign ? std::int64_t{server.foreign->weight} : server.weight,
-      server.active ? std::to_string(*server.active) : "-", since(server.since, now, false));
+      shown_state(server), shown_weight(server), server.active ? std::to_string(*server.active) : "-",
+      since(server.since, now, false));
 }
 
 void write_service(Document &html, const ServiceReport &service, double now) {
@@ -271,7 +268,7 @@ void write_service(Document &html, const ServiceReport &service, double now) {
       "<tbody><tr class=\"service\"><th scope=\"rowgroup\">{0} <span class=\"note\">{1} {2}</span></th>"
       "<td><span class=\"state {3}\">{3}</span></td>",
       service.title.empty() ? service.service : service.title, service.protocol.value_or(""),
-      service.scheduler.value_or(""), is_out_of_service(service) ? "down" : "up");
+      service.scheduler.value_or(""), shown_state(service));
   if (service.missing.value_or(false))
     html.add("<td colspan=\"3\" class=\"number note\">missing from IPVS</td></tr>\n");
   else
@@ -287,7 +284,7 @@ void write_services(Document &html, std::string_view title, std::span<const Rank
   if (rows.empty()) return;
   std::map<std::string, std::size_t> states;
   for (const auto &row : rows)
-    for (const auto &server : row.item->servers) ++states[record::to_text(server.state)];
+    for (const auto &server : row.item->servers) ++states[shown_state(server)];
   begin_heading(html, title, states);
   html.add("</div>\n");
   html.add(

@@ -20,18 +20,23 @@ constexpr std::array kinds_with_public_text{
     ProblemKind::group_fault,   ProblemKind::check_fails, ProblemKind::vip_missing,    ProblemKind::past_split_brain,
     ProblemKind::near_failover, ProblemKind::quorum_lost, ProblemKind::server_down,    ProblemKind::server_override,
     ProblemKind::no_vip,        ProblemKind::vips_differ, ProblemKind::vip_blocked,    ProblemKind::stray_vip,
-    ProblemKind::vrid_in_use};
+    ProblemKind::vrid_in_use,   ProblemKind::flapping,    ProblemKind::server_missing};
 
 struct GeneralText {
   ProblemKind kind;
   std::string_view text;
 };
 /// For the kinds whose name says too little.
-constexpr std::array general_texts{GeneralText{ProblemKind::other, "a problem of another kind"},
-                                   GeneralText{ProblemKind::lines_skipped, "the running configuration has errors"},
-                                   GeneralText{ProblemKind::hold, "preemption is disabled after a manual failover"},
-                                   GeneralText{ProblemKind::check_dropped, "a configured check is not tracked"},
-                                   GeneralText{ProblemKind::shortage, "the host lacks a resource"}};
+constexpr std::array general_texts{
+    GeneralText{ProblemKind::other, "a problem of another kind"},
+    GeneralText{ProblemKind::lines_skipped, "the running configuration has errors"},
+    GeneralText{ProblemKind::hold, "preemption is disabled after a manual failover"},
+    GeneralText{ProblemKind::check_dropped, "a configured check is not tracked"},
+    GeneralText{ProblemKind::shortage, "the host lacks a resource"},
+    GeneralText{ProblemKind::nothing_runs, "the daemon runs no instance and no service"},
+    GeneralText{ProblemKind::feature_missing, "this build lacks a configured feature"},
+    GeneralText{ProblemKind::service_missing, "a service is missing from IPVS, or empty"},
+    GeneralText{ProblemKind::not_checked, "the check of a real server cannot run"}};
 
 constexpr std::array public_faults{FaultReason::interface_missing,
                                    FaultReason::interface_down,
