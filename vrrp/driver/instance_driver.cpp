@@ -125,7 +125,7 @@ void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now, base::Dur
 /// A node whose own checks fail has nothing better to offer, and gives way. So does one that the peer would preempt.
 bool InstanceDriver::distrusts_checks(const HeardAdvert &advert) {
   return (advert.priority <= router_.priority() || plan_.router.nopreempt) &&
-         peers_.may_fail(advert, own_priority(), weights_of(plan_)) &&
+         peers_.may_fail(advert, health_.priority, weights_of(plan_)) &&
          std::ranges::all_of(group_members_of(*this), [](const InstanceDriver *it) { return it->health_.sound; });
 }
 
@@ -163,7 +163,7 @@ std::string InstanceDriver::cause_of(const Explain &decision) const {
 }
 
 bool InstanceDriver::seems_to_fail(const HeardAdvert &advert) const {
-  return peers_.seems_to_fail(advert, own_priority(), weights_of(plan_));
+  return peers_.seems_to_fail(advert, health_.priority, weights_of(plan_));
 }
 
 bool InstanceDriver::has_failed_since(base::Priority before, const HeardAdvert &advert) const {

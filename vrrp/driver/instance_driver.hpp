@@ -140,7 +140,6 @@ class InstanceDriver {
   void refuse(const Refusal &refusal);
   bool outbid_refused(const HeardAdvert &advert, base::Instant now);
   bool outbid(const HeardAdvert &advert);
-  OwnPriority own_priority() const { return {.configured = plan_.router.priority, .healthy = health_.priority}; }
   void repeat_lost_resignation(base::Instant now);
   void pass_on(const Effect &effect);
 

@@ -16,8 +16,6 @@ bool is_drop_by_weight(base::Priority from, base::Priority to, std::span<const i
   return to < from && (explains(total_of(weights)) || std::ranges::any_of(weights, explains));
 }
 
-bool is_usual_pair(int own, int theirs) { return theirs == 100 || (own == 100 && theirs == 90) || theirs == own - 1; }
-
 }  // namespace
 
 bool is_failure_drop(base::Priority from, base::Priority to, base::Priority own, std::span<const int> weights) {
@@ -43,29 +41,27 @@ void PeerHealth::record(const HeardAdvert &advert, std::span<const int> weights)
   *known = {advert.sender, advert.priority, spans_all_weights};
 }
 
-bool PeerHealth::is_presumed_healthy(const HeardAdvert &advert, OwnPriority own) const {
+bool PeerHealth::is_known_healthy(const HeardAdvert &advert) const {
   const auto known = std::ranges::find(peaks_, advert.sender, &Peak::sender);
-  if (known != peaks_.end() && known->is_healthy && known->priority == advert.priority) return true;
-  const int gain = own.healthy.value() - own.configured.value();
-  return is_usual_pair(own.configured.value(), advert.priority.value() - gain);
+  return known != peaks_.end() && known->is_healthy && known->priority == advert.priority;
 }
 
-bool PeerHealth::seems_to_fail(const HeardAdvert &advert, OwnPriority own, std::span<const int> weights) const {
+bool PeerHealth::seems_to_fail(const HeardAdvert &advert, base::Priority own, std::span<const int> weights) const {
   if (weights.empty()) return false;
   const auto known = std::ranges::find(peaks_, advert.sender, &Peak::sender);
-  if (known != peaks_.end() && is_failure_drop(known->priority, advert.priority, own.healthy, weights)) return true;
-  if (is_presumed_healthy(advert, own)) return false;
+  if (known != peaks_.end() && is_failure_drop(known->priority, advert.priority, own, weights)) return true;
+  if (is_known_healthy(advert)) return false;
   const int total = total_of(weights);
   const int theirs = advert.priority.value();
-  const int lowest = own.healthy.value() - total;
+  const int lowest = own.value() - total;
   // Priorities do not fall below 1.
   if (lowest <= 1) return theirs == 1;
   return theirs < lowest && theirs + total > lowest;
 }
 
-bool PeerHealth::may_fail(const HeardAdvert &advert, OwnPriority own, std::span<const int> weights) const {
+bool PeerHealth::may_fail(const HeardAdvert &advert, base::Priority own, std::span<const int> weights) const {
   return seems_to_fail(advert, own, weights) ||
-         (is_drop_by_weight(own.healthy, advert.priority, weights) && !is_presumed_healthy(advert, own));
+         (is_drop_by_weight(own, advert.priority, weights) && !is_known_healthy(advert));
 }
 
 }  // namespace sempervivum::vrrp

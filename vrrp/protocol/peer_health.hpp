@@ -8,10 +8,8 @@
 ///     the weights added. With priority 150 and weight -60 it is below 90, and above 30.
 /// A planned move also refuses a peer whose priority is ours less one weight or all of them, as with equal files.
 ///
-/// A priority alone is ambiguous: 100 beside 150 may be a healthy peer, or one of 130 whose check takes 30. So it does
-/// not count against a peer that was heard to rise to it by all weights, or that forms one of the usual pairs with us:
-/// it has the default priority 100, 90 beside our 100, or one less than we have. A peer that failed before it was first
-/// heard is not recognised then.
+/// A priority alone is ambiguous: 100 beside 150 may be a healthy peer, or one of 130 whose check takes 30. A refusal
+/// costs less than an outage, so such a peer counts as healthy only if it was heard to rise to it by all weights.
 ///
 /// Pure. Without weights nothing is stored and no peer is taken to fail.
 #pragma once
@@ -31,23 +29,17 @@ namespace sempervivum::vrrp {
 /// one. Smaller drops also occur when a reload edits the priority or replaces a script with a small positive weight.
 bool is_failure_drop(base::Priority from, base::Priority to, base::Priority own, std::span<const int> weights);
 
-struct OwnPriority {
-  base::Priority configured;
-  /// The priority while our checks pass.
-  base::Priority healthy;
-};
-
 class PeerHealth {
  public:
   static constexpr std::size_t max_peers = 8;
 
   /// `weights`: the instance's weights that are not 0.
   void record(const HeardAdvert &advert, std::span<const int> weights);
-  /// `advert` must have been passed to record().
-  bool seems_to_fail(const HeardAdvert &advert, OwnPriority own, std::span<const int> weights) const;
+  /// `advert` must have been passed to record(). `own` is our priority while our checks pass.
+  bool seems_to_fail(const HeardAdvert &advert, base::Priority own, std::span<const int> weights) const;
   /// The same, but also true for a peer that would fail if its configured priority were ours. That is too weak a sign
   /// to move the VIPs, and strong enough to leave them where they are.
-  bool may_fail(const HeardAdvert &advert, OwnPriority own, std::span<const int> weights) const;
+  bool may_fail(const HeardAdvert &advert, base::Priority own, std::span<const int> weights) const;
 
  private:
   struct Peak {
@@ -57,7 +49,7 @@ class PeerHealth {
     bool is_healthy = false;
   };
 
-  bool is_presumed_healthy(const HeardAdvert &advert, OwnPriority own) const;
+  bool is_known_healthy(const HeardAdvert &advert) const;
 
   std::vector<Peak> peaks_;
 };
