@@ -47,11 +47,13 @@ Rank rank_of(const vrrp::DoctorFinding &finding, const vrrp::ExaminedInstance &i
 Rank rank_of(const daemon::Problem &problem, bool lacks_master) {
   switch (problem.kind) {
     case ProblemKind::process_hangs:
+    case ProblemKind::nothing_runs:
     case ProblemKind::process_died: return Rank::daemon;
     case ProblemKind::maintenance:
     case ProblemKind::hold:
     case ProblemKind::waiting: return lacks_master ? Rank::state : Rank::other;
     case ProblemKind::group_fault:
+    case ProblemKind::flapping:
     case ProblemKind::split_brain: return Rank::symptom;
     case ProblemKind::past_split_brain:
     case ProblemKind::near_failover: return Rank::past;
@@ -73,9 +75,12 @@ std::string_view help_for(ProblemKind kind) {
       return "if that is another cluster, give this one a free virtual_router_id\n"
              "if it is a peer, write the same virtual_ipaddress on all nodes";
     case ProblemKind::past_split_brain:
+    case ProblemKind::flapping:
     case ProblemKind::near_failover: return "keepalivedctl events shows what happened";
     case ProblemKind::quorum_lost:
+    case ProblemKind::not_checked:
     case ProblemKind::server_down: return "keepalivedctl servers shows why";
+    case ProblemKind::server_missing: return "keepalivedctl server ready SERVICE SERVER restores it";
     default: return {};
   }
 }
@@ -190,7 +195,12 @@ class CauseList {
     const auto *status = status_of(evidence_.daemon, instance.plan);
     if (status == nullptr) return;
     add_health(*status, diagnosis);
-    if (auto moves = moving_vip(instance, *status, evidence_)) add(std::move(*moves));
+    auto moves = moving_vip(instance, *status, evidence_);
+    if (!moves) return;
+    // It says the same as the daemon's problem, and also why the VIP has left.
+    std::erase_if(causes_,
+                  [&](const Cause &one) { return one.instance == name && one.name == name_of(ProblemKind::flapping); });
+    add(std::move(*moves));
   }
 
   std::vector<Cause> finish() {
