@@ -210,12 +210,13 @@ std::optional<std::string> find_lost_key(const Loaded &running, const Loaded &fr
   return std::nullopt;
 }
 
-std::size_t files_with_statements(const Source &source) {
-  std::set<std::uint32_t> files;
+/// The statements of each file that has some, by its name.
+std::map<std::string_view, std::vector<std::string_view>> statements_by_file(const Source &source) {
+  std::map<std::string_view, std::vector<std::string_view>> files;
   for (const auto &line : source.lines())
     if (const auto pieces = source.pieces(line); !line.hidden && !pieces.empty())
-      files.insert(pieces.front().position.file);
-  return files.size();
+      files[source.files()[pieces.front().position.file].name].push_back(line.text);
+  return files;
 }
 
 bool is_idle(const Config &config) { return configures_nothing(config) && config.bfd_instances.empty(); }
@@ -223,9 +224,26 @@ bool is_idle(const Config &config) { return configures_nothing(config) && config
 }  // namespace
 
 bool has_become_empty(const Loaded &running, const Loaded &fresh) {
-  const auto files = files_with_statements(fresh.source);
-  return is_idle(fresh.config) && files < files_with_statements(running.source) &&
+  const auto files = statements_by_file(fresh.source).size();
+  return is_idle(fresh.config) && files < statements_by_file(running.source).size() &&
          (files == 0 || !is_idle(running.config));
+}
+
+std::optional<std::string> find_lost_file(const Source &running, const Loaded &fresh) {
+  const auto kept = statements_by_file(fresh.source);
+  const bool has_failed_include = std::ranges::any_of(
+      std::array{FindingId::include_no_match, FindingId::include_skipped, FindingId::quoted_include},
+      [&](FindingId id) { return fresh.diagnostics.seen(id); });
+  std::set<std::string_view> remaining;
+  for (const auto &[name, statements] : statements_by_file(running)) {
+    if (kept.contains(name)) continue;
+    if (!has_failed_include && std::ranges::count(fresh.source.files(), name, &SourceFile::name) == 0) continue;
+    if (remaining.empty())
+      for (const auto &line : fresh.source.lines()) remaining.insert(line.text);
+    if (!std::ranges::all_of(statements, [&](std::string_view text) { return remaining.contains(text); }))
+      return std::string{name};
+  }
+  return std::nullopt;
 }
 
 std::optional<std::string> find_reload_loss(const Loaded &running, const Loaded &fresh) {

@@ -108,6 +108,8 @@ int check_cluster(const Options &options, PipedFiles &reader) {
 std::string why_unfit(const parser::Diagnostics &diagnostics) {
   if (const auto kinds = parser::config_test_failures(diagnostics))
     return fmt::format("`keepalived -t` fails on this host{}{}", kinds->empty() ? "" : ": ", fmt::join(*kinds, ", "));
+  if (geteuid() != 0 && diagnostics.seen(parser::FindingId::include_skipped))
+    return "an included file was skipped, which root may be able to read";
   return diagnostics.seen(parser::FindingId::feature_missing) ? "this build lacks a configured feature" : "";
 }
 

@@ -16,6 +16,7 @@ std::vector<base::IpAddress> sources_of(const vrrp::ExaminedInstance &instance, 
   };
   if (status != nullptr && status->source) add(*status->source);
   if (instance.plan.source && instance.has_source) add(*instance.plan.source);
+  if (instance.first_address) add(*instance.first_address);
   for (const auto &address : instance.own_addresses) add(address);
   return all;
 }
@@ -61,6 +62,7 @@ AdvertReport advert_report(const vrrp::ExaminedInstance &instance, bool is_exami
                       .sent = vrrp::sent_adverts(instance, evidence.seen),
                       .vip_answered = is_vip_answered(instance, evidence.seen)};
   if (status != nullptr) report.state = status->state;
+  report.in_maintenance = status != nullptr && status->is_in_maintenance();
   for (const auto *list : {&plan.addresses, &plan.excluded})
     for (const auto &vip : *list) report.vips.push_back(vip.address.address);
   for (const auto &peer : plan.peers) report.destinations.push_back(peer.address);

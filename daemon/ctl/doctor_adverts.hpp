@@ -19,6 +19,7 @@ struct AdvertReport {
   std::vector<base::IpAddress> vips{};
   /// Empty if no daemon has reported it.
   std::optional<vrrp::State> state{};
+  bool in_maintenance = false;
   bool has_vip = false;
   /// False if the observations say nothing about the instance.
   bool examined = false;
@@ -38,8 +39,8 @@ struct AdvertReport {
   bool is_unicast() const { return !destinations.empty() && !destinations.front().is_multicast(); }
 };
 BOOST_DESCRIBE_STRUCT(AdvertReport, (),
-                      (name, interface, vrid, vips, state, has_vip, examined, sources, destinations, interval, sent,
-                       heard, vip_answered))
+                      (name, interface, vrid, vips, state, in_maintenance, has_vip, examined, sources, destinations,
+                       interval, sent, heard, vip_answered))
 
 /// Pure.
 AdvertReport advert_report(const vrrp::ExaminedInstance &instance, bool is_examined, const Evidence &evidence);

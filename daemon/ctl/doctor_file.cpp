@@ -82,7 +82,7 @@ bool can_hide_an_outage(FindingId id) {
   return id == FindingId::unused_script || id == FindingId::vip_is_only_address || id == FindingId::shell_syntax ||
          id == FindingId::unquoted_command || id == FindingId::weight_without_effect ||
          id == FindingId::weight_ignored || id == FindingId::strict_unreachable || id == FindingId::include_no_match ||
-         id == FindingId::include_skipped || id == FindingId::repeated_address;
+         id == FindingId::include_skipped || id == FindingId::repeated_address || id == FindingId::service_conflict;
 }
 
 /// Returns nothing if the finding explains none of the symptoms.

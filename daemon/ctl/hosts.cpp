@@ -13,7 +13,8 @@ namespace sempervivum::ctl {
 namespace {
 
 /// Signals keepalived to write its JSON dump, and prints the file once it stops growing. The signal requires root.
-constexpr const char *dump_script = R"sh(pid=$(cat /run/keepalived.pid) || exit
+constexpr const char *dump_script = R"sh(PATH=$PATH:/usr/local/sbin:/usr/sbin
+pid=$(cat /run/keepalived.pid) || exit
 file=/tmp/keepalived.json
 before=$(stat -c %y%s $file 2>/dev/null)
 kill -"$(keepalived --signum=JSON)" "$pid" || exit

@@ -71,7 +71,7 @@ void fetch_configs(const std::vector<SurveyedNode> &nodes, NodeConfigs &configs)
       if (run->status != 0)
         config.failure = fmt::format("does not give its files, which may need root there: {}", run->failure_reason());
       else if (!config.files.store(run->output))
-        config.failure = "does not give its files: its login shell prints other text";
+        config.failure = "does not give its files: the answer cannot be read";
     }
   }
 }
@@ -104,8 +104,11 @@ int check_on_nodes(const std::vector<SurveyedNode> &nodes, const NodeConfigs &co
   int status = exit_yes;
   for (std::size_t at = 0; at < nodes.size(); ++at) {
     const auto &run = runs[at];
-    if (!run || run->status == exit_yes) continue;
+    if (!run) continue;
     const auto &name = nodes[at].host.name;
+    if (run->output.find(fmt::format("[{}]", kind_of(parser::FindingId::hidden_script).name)) != std::string::npos)
+      remarks += fmt::format("{} has a script that only root can examine, which is not checked\n", name);
+    if (run->status == exit_yes) continue;
     if (run->status == exit_no && !run->output.empty()) {
       remarks += fmt::format("the file does not fit its host; keepalivedctl check on {} says:\n{}", name, run->output);
       status = exit_no;

@@ -19,7 +19,7 @@ NodeExamination examination_of(const SurveyedNode &node, const std::optional<Rem
     result.why = why_unavailable(node) + (node.runs_keepalived ? ", and has no keepalivedctl to examine it" : "");
     return result;
   }
-  result.report = record::from_json<DoctorReport>(run->output);
+  result.report = record::from_json<DoctorReport>(run->json());
   if (!result.report)
     result.why =
         fmt::format("{}was not examined: {}", program.empty() ? "" : program + ", and ", run->failure_reason());

@@ -132,12 +132,15 @@ class Joiner {
   }
 
   void add_no_master(const Members &members) {
-    Cause cause{std::string{to_string(FindingKind::no_master)}, FindingLevel::warning, members.front().adverts->name};
+    Cause cause{std::string{to_string(FindingKind::no_master)}, FindingLevel::error, members.front().adverts->name};
     std::vector<std::string> states;
     for (const auto &member : members) {
       const auto &state = member.adverts->state;
-      states.push_back(fmt::format("{} is {}", member.node, state ? record::to_text(*state) : "not master"));
-      cause.level = std::max(cause.level, member.find(FindingKind::no_master)->level);
+      const auto word = state ? record::to_text(*state) : "not master";
+      states.push_back(fmt::format("{} is {}", member.node, member.adverts->in_maintenance ? "in maintenance" : word));
+      // A node that is not in FAULT and reports only a warning is still starting.
+      if (state && state != vrrp::State::fault && member.find(FindingKind::no_master)->level == FindingLevel::warning)
+        cause.level = FindingLevel::warning;
       replace(member, FindingKind::no_master, std::nullopt);
     }
     cause.text = fmt::format("no node is master: {}", fmt::join(states, ", "));

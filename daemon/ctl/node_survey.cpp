@@ -2,9 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
+#include <tuple>
 
 #include "base/text.hpp"
+#include "daemon/ctl/client.hpp"
 #include "daemon/ctl/local_host.hpp"
 
 namespace sempervivum::ctl {
@@ -33,7 +36,7 @@ SurveyedNode surveyed_node(Host host, const RemoteRun &run) {
   SurveyedNode node{.host = std::move(host)};
   node.has_keepalivedctl = run.status == exit_yes || run.status == exit_no_answer;
   node.is_reached = node.has_keepalivedctl || run.status == no_such_program;
-  if (run.status == exit_yes) node.page = record::from_json<daemon::StatusPage>(run.output);
+  if (run.status == exit_yes) node.page = record::from_json<daemon::StatusPage>(run.json());
   if (node.page)
     node.clock_offset = node.page->time - run.answered_at;
   else if (run.status == exit_yes)
@@ -41,6 +44,15 @@ SurveyedNode surveyed_node(Host host, const RemoteRun &run) {
   else
     node.why = run.status == no_such_program ? no_keepalivedctl : run.failure_reason();
   return node;
+}
+
+/// Two names of one node would pass for two masters.
+bool is_same_daemon(const SurveyedNode &one, const SurveyedNode &other) {
+  if (!one.page || !other.page || !one.page->daemon.started) return false;
+  const auto key = [](const daemon::StatusPage &page) {
+    return std::tie(page.node, page.daemon.pid, page.daemon.started);
+  };
+  return key(*one.page) == key(*other.page);
 }
 
 void read_identity(std::string_view lines, bool selects_daemon, SurveyedNode &node) {
@@ -76,7 +88,14 @@ std::vector<SurveyedNode> survey(const Invocation &invocation) {
   }
   const auto runs = run_on(commands, ssh_timeout);
   std::vector<SurveyedNode> nodes;
-  for (std::size_t at = 0; at < runs.size(); ++at) nodes.push_back(surveyed_node(commands[at].host, runs[at]));
+  for (std::size_t at = 0; at < runs.size(); ++at) {
+    auto node = surveyed_node(commands[at].host, runs[at]);
+    const auto same = std::ranges::find_if(nodes, [&](const SurveyedNode &one) { return is_same_daemon(one, node); });
+    if (same == nodes.end())
+      nodes.push_back(std::move(node));
+    else
+      print_error(fmt::format("{} is the same node as {}, and is left out\n", node.host.name, same->host.name));
+  }
   return nodes;
 }
 

@@ -36,7 +36,7 @@ class PathCheck {
   std::optional<Cause> run() const {
     const bool is_master = sent_.state ? sent_.state == vrrp::State::master : sent_.sent >= 2;
     if (!is_master || !sent_.examined || !heard_.examined) return std::nullopt;
-    if (hears(receiver_, sender_)) return check_answers();
+    if (hears(receiver_, sender_)) return misses_the_sender() ? wrong_peer_of_backup() : check_answers();
     if (is_explained_by_a_node()) return std::nullopt;
     if (sent_.is_unicast() && !heard_.sources.empty() && !overlap(sent_.destinations, heard_.sources))
       return wrong_peer();
@@ -82,6 +82,20 @@ class PathCheck {
                                address_list(sent_.destinations), place_of(receiver_), address_list(heard_.sources)),
                    fmt::format("write {} into unicast_peer on {}; if NAT leads there, the network drops the adverts",
                                heard_.sources.front().to_string(), sender_.node));
+  }
+
+  /// The sender's adverts arrive from its own address, so no NAT lies between the two.
+  bool misses_the_sender() const {
+    return heard_.is_unicast() && heard_.state != vrrp::State::master && heard_.sent == 0 && !sent_.interface.empty() &&
+           overlap(heard_.heard, sent_.sources) && !overlap(heard_.destinations, sent_.sources);
+  }
+
+  /// It does no harm until the receiver becomes master.
+  Cause wrong_peer_of_backup() const {
+    auto cause = PathCheck{receiver_, sender_, members_}.wrong_peer();
+    cause.level = vrrp::FindingLevel::warning;
+    cause.text += ": a failover would end in two masters";
+    return cause;
   }
 
   /// A unicast advert leaves only after the peer's address has been resolved.

@@ -124,6 +124,12 @@ std::string Host::keepalivedctl() const {
   return is_local && !error ? shell_quoted(program) : "keepalivedctl";
 }
 
+std::string_view RemoteRun::json() const {
+  const auto line_end = output.find("\n{\"");
+  if (output.starts_with('{') || line_end == std::string::npos) return output;
+  return std::string_view{output}.substr(line_end + 1);
+}
+
 std::string RemoteRun::failure_reason() const {
   if (status == -1) return fmt::format("timeout after {:g} s", base::in_seconds(limit));
   // keepalivedctl gives its reason in the first line of its output; ssh gives it in the last.

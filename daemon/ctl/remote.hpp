@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/clock.hpp"
@@ -35,6 +36,8 @@ struct RemoteRun {
   /// When the first output arrived, in seconds since 1970 by this host's clock.
   double answered_at = 0;
 
+  /// Returns the output from its first line of JSON on, because a login script may have printed text before that.
+  std::string_view json() const;
   /// Returns why the command has failed, in one line.
   std::string failure_reason() const;
 };

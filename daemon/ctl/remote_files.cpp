@@ -15,9 +15,11 @@ namespace {
 using FailureKind = parser::FileFailure::Kind;
 
 /// Prints records of three fields, each ended by NUL: a kind, a name, and the bytes of a file in hexadecimal. The
-/// record of a pattern precedes those of its matches. The script exits with 77 if this user may not read something.
+/// record of a pattern precedes those of its matches. The first record has no name, and ends any text of a login
+/// script. The script exits with 77 if this user may not read something.
 constexpr const char *fetch_script = R"sh(IFS=
 export LC_ALL=C
+printf '\000\000\000'
 refuse() { printf 'refused\000%s\000\000' "$1"; echo "this user may not read $1" >&2; exit 77; }
 for pattern do
   directory=$pattern
@@ -106,7 +108,7 @@ bool RemoteFiles::store(std::string_view output) {
       // If the user was refused halfway, sudo repeats all patterns.
       names = &matches_.insert_or_assign(name, std::vector<std::string>{}).first->second;
       wanted_.erase(name);
-    } else if (names != nullptr) {
+    } else if (names != nullptr && !name.empty()) {
       files_.insert_or_assign(name, content_of(kind, bytes));
       names->push_back(name);
     }

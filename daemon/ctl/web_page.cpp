@@ -205,14 +205,17 @@ class InstanceTable {
     html_.add("</td><td>");
     if (instance.tracked.empty() && instance.dropped_trackers.empty()) html_.add("<div>none</div>");
     for (const auto &check : instance.tracked) {
-      if (!check.ok.has_value())
+      if (check.cannot_run)
+        html_.add("<div>{} <b class=\"warning\">CANNOT RUN</b></div>", check.name);
+      else if (!check.ok.has_value())
         html_.add("<div>{} has no result</div>", check.name);
       else if (!*check.ok)
         html_.add("<div>{} <b class=\"critical\">FAILS</b></div>", check.name);
     }
     std::size_t good = 0;
     for (const auto &check : instance.tracked)
-      if (check.ok.value_or(false) && ++good <= max_listed_good_checks) html_.add("<div>{} OK</div>", check.name);
+      if (check.ok.value_or(false) && !check.cannot_run && ++good <= max_listed_good_checks)
+        html_.add("<div>{} OK</div>", check.name);
     if (good > max_listed_good_checks) html_.add("<div>{} more OK</div>", good - max_listed_good_checks);
     // The name of a dropped tracker may be a command that stands in the wrong place.
     if (!instance.dropped_trackers.empty())

@@ -32,6 +32,7 @@ constexpr std::array general_texts{
     GeneralText{ProblemKind::lines_skipped, "the running configuration has errors"},
     GeneralText{ProblemKind::hold, "preemption is disabled after a manual failover"},
     GeneralText{ProblemKind::check_dropped, "a configured check is not tracked"},
+    GeneralText{ProblemKind::script_unusable, "a script cannot run"},
     GeneralText{ProblemKind::shortage, "the host lacks a resource"},
     GeneralText{ProblemKind::nothing_runs, "the daemon runs no instance and no service"},
     GeneralText{ProblemKind::feature_missing, "this build lacks a configured feature"},

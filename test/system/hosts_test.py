@@ -163,3 +163,25 @@ def test_this_host_needs_no_ssh(pair, name):
     pair.start()
     status, text, _ = pair.ctl(f"{name},lb2", "health")
     assert (status, text) == (0, "OK, 1 address has one master\n")
+
+
+def test_a_node_with_two_names_is_no_second_master(pair):
+    pair.start()
+    assert pair.ctl("lb1,lb2,10.9.0.1", "health") == (0, "OK, 1 address has one master\n",
+                                                      "10.9.0.1 is the same node as lb1, and is left out\n")
+
+
+@pytest.mark.parametrize("command", ["health", "check", "events", "doctor"])
+def test_a_login_script_may_print_text(pair, command):
+    pair.start()
+    for name in (".bashrc", ".zshenv"):
+        pair.nodes[1].namespace.write(f"{ssh_site.HOME}/{name}", "echo Welcome\n")
+    status, _, remarks = pair.ctl("lb1,lb2", command)
+    assert (status, remarks) == (0, "")
+
+
+def test_doctor_fails_if_no_daemon_runs_on_any_node(pair):
+    for node in pair.nodes:
+        node.namespace.write("/etc/keepalived/keepalived.conf", FILE)
+    status, text, _ = pair.ctl("lb1,lb2", "doctor")
+    assert status == 1 and "VI_1: error: no node is master: lb1 is not master, lb2 is not master" in text, text

@@ -114,9 +114,10 @@ std::string describe_rejection(const Refusal &refusal, const Router &router, Ope
   const bool is_outranked = refusal.successor.priority > router.priority() && !router.config().nopreempt;
   const auto *again = is_outranked ? "master again, but that peer may preempt it" : "master again";
   const auto *otherwise = is_failover ? "not held" : "not in maintenance";
-  return fmt::format("{}: this node is {}; use --force to {} anyway", to_string(refusal),
+  return fmt::format("{}: this node is {}; use --force to {} anyway{}", to_string(refusal),
                      router.state() == State::master ? again : otherwise,
-                     is_failover ? "fail over" : "begin the maintenance");
+                     is_failover ? "fail over" : "begin the maintenance",
+                     refusal.missing_vip ? "" : " (only its priority is known here; keepalivedctl health there tells)");
 }
 
 std::string describe_hold(const Router &router) {

@@ -76,6 +76,17 @@ TEST_CASE("the network is not blamed without evidence") {
   CHECK(names_of({sender, receiver}).empty());
 }
 
+TEST_CASE("a wrong unicast peer on a backup is named before the failover") {
+  auto sender = master(1);
+  auto receiver = deaf_backup(2);
+  instance_of(sender).destinations = {address("10.0.0.2")};
+  instance_of(receiver).heard = {address("10.0.0.1")};
+  instance_of(receiver).destinations = {address("10.0.0.1")};
+  CHECK(names_of({sender, receiver}).empty());
+  instance_of(receiver).destinations = {address("10.0.0.11")};
+  CHECK(names_of({sender, receiver}) == Names{"wrong-unicast-peer"});
+}
+
 TEST_CASE("a cause that many instances share is reported once") {
   auto nodes = std::vector{master(1), deaf_backup(2)};
   for (auto &node : nodes)

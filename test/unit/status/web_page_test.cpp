@@ -85,6 +85,12 @@ TEST_CASE("the web page shows the health line, the instances, their checks and t
     CHECK_THAT(text, has_substring(part));
 }
 
+TEST_CASE("a check that cannot run is not shown as OK") {
+  const auto text = text_of(rendered(status_with(R"("time":2000000,"instances":[{"name":"site","state":"MASTER",
+    "tracked":[{"name":"web","ok":true,"cannot_run":"/secret is missing"}]}])")));
+  CHECK_THAT(text, has_substring("web CANNOT RUN") && !has_substring("web OK") && !has_substring("/secret"));
+}
+
 TEST_CASE("every name on the web page stays text") {
   const auto answer = rendered(status_with(R"("node":"<x>","time":2000000,"instances":[
     {"name":"<x>{}","interface":"<x>","state":"FAULT","group":"<x>","tracked":[{"name":"<x>","ok":false},{"name":"<x>"},
