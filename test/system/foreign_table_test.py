@@ -156,7 +156,7 @@ def test_a_reload_restores_a_deleted_service_and_says_so(balancer):
     assert described["changes"] == 1 and described["services"][0]["restored"]
     balancer.reload(text())
     balancer.wait(ALL)
-    assert balancer.node.daemon.logged(r"restoring service \[192.0.2.1\]:80")
+    balancer.node.daemon.wait_logged(r"restoring service \[192.0.2.1\]:80")
 
 
 def test_a_change_that_the_kernel_has_refused_is_tried_again_by_a_reload(balancer):

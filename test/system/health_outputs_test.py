@@ -107,7 +107,10 @@ def test_every_health_output_reports_the_fault(pair, operator, kind, tmp_path):
     assert level >= ("ok", "warning", "critical").index(problem["level"])
     assert f"{node.name}: {problem['text'].split(' for ')[0]}" in text
     table = operator.ask_all(pair)[1]
-    assert f"\n{node.name}: " in table
+    if kind == "split_brain":
+        assert "two masters" in table
+    else:
+        assert table.count(problem["text"].split(" for ")[0]) == 1 and f"{node.name}: " in table
     if kind not in ("file_changed", "reload_refused", "lines_skipped"):
         assert not table.splitlines()[1].endswith("OK")
 

@@ -51,7 +51,7 @@ def test_the_sections_that_the_guides_and_the_manuals_name_exist(build):
 
 def test_the_name_of_a_command_keeps_its_lower_case_in_the_options(build):
     manual = page(build, "keepalivedctl.1")
-    assert "\nshow, status, health: " in manual and "\nmaintenance on: " in manual
+    assert "\nshow, status, health, events, check, doctor: " in manual and "\nmaintenance on: " in manual
 
 
 def test_the_manual_has_every_keyword_and_finding(build, binaries):

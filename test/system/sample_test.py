@@ -2,7 +2,6 @@
 
 import json
 import pathlib
-import sys
 
 import pytest
 
@@ -26,7 +25,6 @@ def prepared(node):
     node.run("ip", "link", "set", "eth1", "up")
     node.run("ip", "addr", "add", "192.0.2.1/24", "dev", "eth0")
     node.run("ip", "addr", "add", "198.51.100.2/24", "dev", "eth1")
-    node.namespace.launch("setsid", "--fork", sys.executable, "-m", "http.server", "--bind=127.0.0.1", "--directory=/tmp", "80")
     for address in WEB_SERVERS[1:]:
         node.run("ip", "addr", "add", address, "dev", "lo")
     return node

@@ -156,8 +156,6 @@ ADDRESS  VRID  lb1  lb2  old  away
 10.9.0.100/24  51  MASTER 200  BACKUP 100  BACKUP 50  ?  WARNING: away does not answer
 10.9.0.101/24  52  MASTER 200  MASTER 100  -  ?  CRITICAL: two masters for T, lb1 drops lb2's adverts: wrong password, \
 lb2 drops lb1's adverts: wrong password
-lb1: CRITICAL, VI_2 hears another master: 10.9.0.2
-lb2: CRITICAL, VI_2 hears another master: 10.9.0.1
 away does not answer: ssh: connect to host away port 22: No route to host
 """)
     status, output = operator.ask_all(ours, "health")
