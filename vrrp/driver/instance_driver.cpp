@@ -136,10 +136,16 @@ void InstanceDriver::refuse(const Refusal &refusal) {
 }
 
 /// Adverts that a refused successor has sent before it got ours, such as those for the rest of a sync group, must not
-/// win the VIPs. Returns whether this is one.
+/// win the VIPs. Returns whether this is one. Any other router may still win, and so may that successor if it preempts,
+/// which takes it three intervals.
 bool InstanceDriver::outbid_refused(const HeardAdvert &advert, Instant now) {
-  return refusal_ && now < refusal_->at + SecondMaster::time_to_yield && router_.state() == State::master &&
-         !router_.in_graceful_stop() && outbid(advert);
+  if (!refusal_ || router_.state() != State::master || router_.in_graceful_stop()) return false;
+  const auto in_flight = std::min<base::Duration>(SecondMaster::time_to_yield, 2 * plan_.router.advert_interval);
+  const auto &successor = refusal_->successor;
+  // In a sync group the refused advert may be another member's, which has other addresses and priorities.
+  const bool is_successor = advert.sender == successor.sender ||
+                            (group_ != nullptr && advert.priority <= std::max(successor.priority, router_.priority()));
+  return now < refusal_->at + in_flight && is_successor && outbid(advert);
 }
 
 /// A master gives way only to a higher priority. If ours is not, one advert with a higher one makes it a backup again.

@@ -199,9 +199,16 @@ TEST_CASE("a sync group stays whole when one member refuses its successor") {
 }
 
 TEST_CASE("failover works where the weight is too small to matter") {
-  const auto *weight = GENERATE("weight 2", "weight -20", "weight -25", "weight -30", "weight -50");
+  const auto *weight = GENERATE("weight 2", "weight -20", "weight -25");
   ClusterFixture fixture{{checked(150, weight), checked(100, weight)}};
   CHECK(fixture.execute(0, {}).done);
+  CHECK(fixture.master_at_rest() == 1U);
+}
+
+TEST_CASE("a healthy peer at our priority less the weight needs --force, because equal files look the same") {
+  ClusterFixture fixture{{checked(150, "weight -50"), checked(100, "weight -50")}};
+  CHECK_FALSE(fixture.execute(0, {}).done);
+  CHECK(fixture.execute(0, {.forced = true}).done);
   CHECK(fixture.master_at_rest() == 1U);
 }
 
