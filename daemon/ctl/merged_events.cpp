@@ -25,12 +25,12 @@ std::vector<NodeEvent> merge_events(std::span<const NodeHistory> histories) {
 }
 
 std::string clock_warning(std::span<const NodeHistory> histories) {
-  // The offsets include the time that an answer travels, so a smaller difference cannot be told from that.
+  // A planned failover takes about this long.
   constexpr double max_difference = 0.5;
   if (histories.empty()) return {};
   const auto [behind, ahead] = std::ranges::minmax_element(histories, {}, &NodeHistory::clock_offset);
   const auto difference = ahead->clock_offset - behind->clock_offset;
-  if (difference <= max_difference) return {};
+  if (difference <= std::max(max_difference, behind->uncertainty)) return {};
   return fmt::format("the clock of {} is {} ahead of that of {}, so the order of their events may be wrong",
                      ahead->node, duration_text(difference), behind->node);
 }

@@ -16,6 +16,8 @@ struct NodeHistory {
   std::vector<daemon::EventRecord> events{};
   /// The seconds by which its clock is ahead of a reference that all nodes share.
   double clock_offset = 0;
+  /// The seconds by which `clock_offset` may be too small.
+  double uncertainty = 0;
 };
 
 struct NodeEvent {

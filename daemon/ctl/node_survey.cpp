@@ -37,6 +37,7 @@ SurveyedNode surveyed_node(Host host, const RemoteRun &run) {
   node.has_keepalivedctl = run.status == exit_yes || run.status == exit_no_answer;
   node.is_reached = node.has_keepalivedctl || run.status == no_such_program;
   if (run.status == exit_yes) node.page = record::from_json<daemon::StatusPage>(run.json());
+  node.round_trip = run.answered_at - run.started_at;
   if (node.page)
     node.clock_offset = node.page->time - run.answered_at;
   else if (run.status == exit_yes)

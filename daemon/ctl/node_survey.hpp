@@ -27,6 +27,8 @@ struct SurveyedNode {
   std::string why{};
   /// The seconds by which its daemon's clock is ahead of this host's.
   double clock_offset = 0;
+  /// The seconds that its answer has taken. The offset may be too small by that much.
+  double round_trip = 0;
   /// identify_daemons() fills these for a node whose page does not tell them.
   std::string host_name{};
   /// The arguments of the system's daemon; empty if it does not run.

@@ -15,6 +15,7 @@
 #include <filesystem>
 #include <memory>
 #include <system_error>
+#include <utility>
 
 #include "base/expected.hpp"
 #include "base/fd.hpp"
@@ -99,7 +100,8 @@ class SshCall {
     stream.assign(reader.release());
     ++open_;
     const auto until_the_end = [this](const boost::system::error_code &error, std::size_t read) {
-      if (run_.answered_at == 0 && !run_.output.empty()) run_.answered_at = base::seconds_since_1970();
+      if (std::exchange(output_size_, run_.output.size()) < run_.output.size())
+        run_.answered_at = base::seconds_since_1970();
       return boost::asio::transfer_all()(error, read);
     };
     boost::asio::async_read(stream, buffer, until_the_end,
@@ -111,6 +113,7 @@ class SshCall {
   stream_descriptor error_;
   Buffer output_buffer_;
   Buffer error_buffer_;
+  std::size_t output_size_ = 0;
   pid_t process_ = 0;
   /// Streams that have not ended.
   int open_ = 0;
@@ -138,7 +141,7 @@ std::string RemoteRun::failure_reason() const {
 }
 
 std::vector<RemoteRun> run_on(const std::vector<RemoteCommand> &commands, base::Duration limit) {
-  std::vector<RemoteRun> runs(commands.size(), RemoteRun{.limit = limit});
+  std::vector<RemoteRun> runs(commands.size(), RemoteRun{.limit = limit, .started_at = base::seconds_since_1970()});
   boost::asio::io_context io{1};
   std::vector<std::unique_ptr<SshCall>> calls;
   calls.reserve(runs.size());

@@ -33,7 +33,8 @@ struct RemoteRun {
   std::string error = {};
   /// The time limit that it had.
   base::Duration limit{};
-  /// When the first output arrived, in seconds since 1970 by this host's clock.
+  /// When it was started, and when its last output arrived, in seconds since 1970 by this host's clock.
+  double started_at = 0;
   double answered_at = 0;
 
   /// Returns the output from its first line of JSON on, because a login script may have printed text before that.

@@ -125,6 +125,7 @@ TEST_CASE("events are merged by time, and those of a node whose clock was set ba
 
 TEST_CASE("only a difference between the nodes' clocks is a reason to warn") {
   CHECK(ctl::clock_warning(std::vector<ctl::NodeHistory>{{"lb1", {}, 60}, {"lb2", {}, 60.2}}).empty());
+  CHECK(ctl::clock_warning(std::vector<ctl::NodeHistory>{{"lb1", {}, 0}, {"slow", {}, -1, 1.2}}).empty());
   CHECK(ctl::clock_warning(std::vector<ctl::NodeHistory>{{"lb1", {}, -0.5}, {"lb2", {}, 2}})
             .starts_with("the clock of lb2 is 2.5s ahead of that of lb1"));
 }
