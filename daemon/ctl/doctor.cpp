@@ -60,7 +60,9 @@ base::Expected<void, std::string> examine_host(const parser::Config &config, Evi
   evidence.subnets = own_subnets(monitor->link_cache(), own);
   for (const auto &one : config.instances)
     if (one.state != parser::InitialState::master) evidence.with_state_backup.insert(one.name);
-  auto seen = vrrp::examine(instances, vrrp::host_addresses(monitor->link_cache(), own));
+  const auto host = vrrp::host_addresses(monitor->link_cache(), own);
+  for (const auto &[address, link] : host.ip) evidence.host_addresses.push_back(address);
+  auto seen = vrrp::examine(instances, host);
   if (!seen)
     return base::unexpected(seen.error().message() +
                             (seen.error().code == EPERM ? " (doctor needs root, or CAP_NET_RAW)" : ""));

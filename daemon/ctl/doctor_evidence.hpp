@@ -51,6 +51,8 @@ struct Evidence {
   std::vector<daemon::EventRecord> events{};
   std::vector<vrrp::ExaminedInstance> instances{};
   vrrp::Observation seen{};
+  /// The addresses on all interfaces of this host that are not VIPs.
+  std::vector<base::IpAddress> host_addresses{};
   /// The names of the instances that have `state BACKUP`, or that default.
   std::set<std::string> with_state_backup{};
   /// The networks of this host's addresses, except those of the VIPs.

@@ -148,6 +148,7 @@ bool DoctorReport::has_error() const {
 DoctorReport doctor_report(const Evidence &evidence) {
   DoctorReport report{
       .routers = heard_routers(evidence), .seconds = base::in_seconds(evidence.seen.duration), .file = evidence.file};
+  report.addresses = evidence.host_addresses;
   auto &adverts = report.instances.emplace();
   std::vector<vrrp::Diagnosis> diagnoses;
   for (const auto &instance : evidence.instances) {

@@ -51,6 +51,8 @@ struct DoctorReport {
   std::optional<std::vector<AdvertReport>> instances{};
   /// Something was examined, and no instance or IPVS table was left out.
   bool complete = false;
+  /// The addresses of the host at which a unicast peer may reach it.
+  std::vector<base::IpAddress> addresses{};
   /// This host has sent adverts.
   bool is_master = false;
   /// The number of instances whose adverts were examined, and of those that were not.
@@ -64,7 +66,7 @@ struct DoctorReport {
   bool has_examined() const { return examined_instances + examined_services > 0; }
 };
 BOOST_DESCRIBE_STRUCT(DoctorReport, (),
-                      (routers, findings, notes, seconds, file, examined, not_examined, instances, complete))
+                      (routers, findings, notes, seconds, file, examined, not_examined, instances, complete, addresses))
 
 /// The entries of DoctorReport::not_examined that do not hold when several nodes are examined.
 inline constexpr const char *other_nodes_limit =

@@ -42,7 +42,7 @@ int events_of_hosts(const Invocation &invocation) {
   for (std::size_t at = 0; at < nodes.size(); ++at) {
     const auto &node = nodes[at];
     if (const auto &run = runs[at]; run && run->status == exit_yes)
-      histories.push_back({node.host.name, parse_events(run->output), node.clock_offset, node.round_trip});
+      histories.push_back({node.host.name, parse_events(run->json()), node.clock_offset, node.round_trip});
     if (const auto remark = events_remark(node, runs[at]); !remark.empty())
       remarks += fmt::format("{} {}\n", node.host.name, remark);
   }

@@ -21,7 +21,7 @@ using vrrp::FindingLevel;
 using Members = std::vector<RouterMember>;
 
 /// Instances belong together if they share a VIP. Virtual routers may share a link-local one, so it counts only with
-/// the VRID. An instance that shares none joins the one with its name and VRID.
+/// the VRID. Those without VIPs are matched by name and VRID, which unrelated clusters may share too.
 std::vector<Members> virtual_routers(std::span<const NodeExamination> nodes) {
   std::vector<Members> routers;
   std::map<std::string, std::size_t> places;
@@ -32,7 +32,7 @@ std::vector<Members> virtual_routers(std::span<const NodeExamination> nodes) {
       std::vector<std::string> keys;
       for (const auto &vip : instance.vips)
         keys.push_back(vip.is_link_local() ? fmt::format("{} {}", vip.to_string(), vrid) : vip.to_string());
-      keys.push_back(fmt::format("{} named {}", vrid, instance.name));
+      if (keys.empty()) keys.push_back(fmt::format("{} named {}", vrid, instance.name));
       const auto is_open = [&](const std::string &key) {
         const auto found = places.find(key);
         return found != places.end() && routers[found->second].back().node != node.node;

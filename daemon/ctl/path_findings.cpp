@@ -28,6 +28,12 @@ std::string place_of(const RouterMember &member) {
   return interface.empty() ? std::string{member.node} : fmt::format("{}'s {}", member.node, interface);
 }
 
+/// A peer may be listed by the address of another interface, such as lo.
+bool is_addressed_to(const AdvertReport &adverts, const RouterMember &member) {
+  return overlap(adverts.destinations, member.adverts->sources) ||
+         overlap(adverts.destinations, member.report->addresses);
+}
+
 class PathCheck {
  public:
   PathCheck(const RouterMember &sender, const RouterMember &receiver, std::span<const RouterMember> members)
@@ -38,8 +44,7 @@ class PathCheck {
     if (!is_master || !sent_.examined || !heard_.examined) return std::nullopt;
     if (hears(receiver_, sender_)) return misses_the_sender() ? wrong_peer_of_backup() : check_answers();
     if (is_explained_by_a_node()) return std::nullopt;
-    if (sent_.is_unicast() && !heard_.sources.empty() && !overlap(sent_.destinations, heard_.sources))
-      return wrong_peer();
+    if (sent_.is_unicast() && !heard_.sources.empty() && !is_addressed_to(sent_, receiver_)) return wrong_peer();
     if (sent_.sent == 0) return sent_.is_unicast() ? std::optional{unsent_adverts()} : std::nullopt;
     // An examination that is shorter than two intervals of the sender may have missed its adverts.
     if (sent_.sent < 2 || receiver_.report->seconds < 2 * sent_.interval) return std::nullopt;
@@ -87,7 +92,7 @@ class PathCheck {
   /// The sender's adverts arrive from its own address, so no NAT lies between the two.
   bool misses_the_sender() const {
     return heard_.is_unicast() && heard_.state != vrrp::State::master && heard_.sent == 0 && !sent_.interface.empty() &&
-           overlap(heard_.heard, sent_.sources) && !overlap(heard_.destinations, sent_.sources);
+           overlap(heard_.heard, sent_.sources) && !is_addressed_to(heard_, sender_);
   }
 
   /// It does no harm until the receiver becomes master.

@@ -128,9 +128,8 @@ std::string Host::keepalivedctl() const {
 }
 
 std::string_view RemoteRun::json() const {
-  const auto line_end = output.find("\n{\"");
-  if (output.starts_with('{') || line_end == std::string::npos) return output;
-  return std::string_view{output}.substr(line_end + 1);
+  const auto begin = output.find("{\"");
+  return std::string_view{output}.substr(begin == std::string::npos ? 0 : begin);
 }
 
 std::string RemoteRun::failure_reason() const {

@@ -37,7 +37,7 @@ struct RemoteRun {
   double started_at = 0;
   double answered_at = 0;
 
-  /// Returns the output from its first line of JSON on, because a login script may have printed text before that.
+  /// Returns the output from its first JSON object on, because a login script may have printed text before that.
   std::string_view json() const;
   /// Returns why the command has failed, in one line.
   std::string failure_reason() const;

@@ -273,23 +273,17 @@ def test_the_vips_are_taken_back_from_any_successor_that_lacks_one(lab, node, su
     assert node.daemon.states() == ["BACKUP", "MASTER"]
 
 
-@pytest.mark.parametrize("grouped", (False, True), ids=("instance", "group"))
-def test_the_script_for_master_runs_again_after_a_refusal(lab, node, partner, grouped):
-    """The peer's script may have moved the address of a cloud to the peer."""
-    notify = "notify_master /run/lab/promote"
+def test_a_refusal_runs_no_script_here_and_says_that_the_peer_has_run_its_own(lab, node, partner):
     node.namespace.write("/run/lab/promote", "#!/bin/sh\necho run >>/run/lab/promoted\n", 0o755)
-    blocks = [with_vips(100, "10.9.0.100/24", "10.9.0.101/24")]
-    if grouped:
-        blocks += [with_vips(100, "10.9.0.52/24", name="VI_2", vrid=52),
-                   config.block("vrrp_sync_group G", config.block("group", "VI_1", "VI_2"), notify)]
-    else:
-        blocks[0] = blocks[0].replace("nopreempt", "nopreempt\n" + notify)
-    node.start(config.whole(*blocks, globals_=("script_user root",)))
+    text = with_vips(100, "10.9.0.100/24", "10.9.0.101/24").replace("nopreempt", "nopreempt\nnotify_master /run/lab/promote")
+    node.start(config.whole(text, globals_=("script_user root",)))
     runs = node.namespace.path("/run/lab/promoted")
     lab.watch.poll(runs.exists, 10, "the first run")
     partner.start(config.whole(with_vips(90, "10.9.0.100/24"))).wait_logged("follows 10.9.0.1")
-    assert ctl(node, "failover")[0] == 1
-    lab.watch.poll(lambda: runs.read_text() == "run\n" * 2, 10, "the second run")
+    status, output = ctl(node, "failover")
+    assert status == 1 and "has run its notify scripts" in output
+    lab.wait_adverts(10, node.name)
+    assert runs.read_text() == "run\n"
 
 
 def test_a_successor_with_more_vips_is_accepted(node, partner):

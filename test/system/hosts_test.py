@@ -175,7 +175,7 @@ def test_a_node_with_two_names_is_no_second_master(pair):
 def test_a_login_script_may_print_text(pair, command):
     pair.start()
     for name in (".bashrc", ".zshenv"):
-        pair.nodes[1].namespace.write(f"{ssh_site.HOME}/{name}", "echo Welcome\n")
+        pair.nodes[1].namespace.write(f"{ssh_site.HOME}/{name}", "echo Welcome; printf again\n")
     status, _, remarks = pair.ctl("lb1,lb2", command)
     assert (status, remarks) == (0, "")
 

@@ -114,10 +114,12 @@ std::string describe_rejection(const Refusal &refusal, const Router &router, Ope
   const bool is_outranked = refusal.successor.priority > router.priority() && !router.config().nopreempt;
   const auto *again = is_outranked ? "master again, but that peer may preempt it" : "master again";
   const auto *otherwise = is_failover ? "not held" : "not in maintenance";
-  return fmt::format("{}: this node is {}; use --force to {} anyway{}", to_string(refusal),
-                     router.state() == State::master ? again : otherwise,
-                     is_failover ? "fail over" : "begin the maintenance",
-                     refusal.missing_vip ? "" : " (only its priority is known here; keepalivedctl health there tells)");
+  return fmt::format(
+      "{}: this node is {}; use --force to {} anyway. {}The peer was master for a moment, and has run its notify "
+      "scripts",
+      to_string(refusal), router.state() == State::master ? again : otherwise,
+      is_failover ? "fail over" : "begin the maintenance",
+      refusal.missing_vip ? "" : "A healthy peer can have this priority too. ");
 }
 
 std::string describe_hold(const Router &router) {

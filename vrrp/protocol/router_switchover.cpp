@@ -64,7 +64,7 @@ bool Router::may_refuse_successor(Instant now) const {
 }
 
 // The successor may announce the VIPs before it receives our advert, so our announcements are repeated in a moment.
-// It has also run its scripts for MASTER, which may move a cloud's address, so ours run again.
+// Our scripts for MASTER do not run again: many restart the service, and they would race with the successor's.
 void Router::refuse_successor(const HeardAdvert &advert, Instant now, Effects &effects) {
   if (!in_switchover()) return;
   report({.what = RouterInput::What::refuse_successor, .at = now, .advert = advert});
@@ -78,7 +78,6 @@ void Router::refuse_successor(const HeardAdvert &advert, Instant now, Effects &e
   arm(Timer::advert, now + vars_.config.advert_interval, step);
   arm_announcements(step, true);
   explain(step, Why::successor_fails, vars_.state);
-  effects.push_back(Notify{Event::master});
 }
 
 void Router::on_switchover_timeout(Step &step) {

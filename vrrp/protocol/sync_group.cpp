@@ -174,8 +174,6 @@ void SyncGroup::refuse_successor(std::size_t member, const HeardAdvert &advert, 
   const auto mark = effects.size();
   pass_to_all(member, effects, [&](Router &router, Effects &own, bool) { router.refuse_successor(advert, now, own); });
   continue_switchover(mark, now, effects);
-  // The successor's group has run its scripts for MASTER.
-  if (state_ == State::master) effects.push_back({std::nullopt, Notify{Event::master}});
 }
 
 void SyncGroup::fail_back(Instant now, GroupEffects &effects) {

@@ -134,6 +134,29 @@ TEST_CASE("a file is lost if it has become empty or its include fails, and not i
   CHECK(lost("include *.inc\ninclude never.conf\n", {{"b.inc", part}}).empty());
 }
 
+TEST_CASE("only an include that newly fails loses a file, also one that other includes still read") {
+  const std::string global = "global_defs {\n router_id a\n}\n";
+  const std::string part{running};
+  const auto lost = [](const Loaded &before, const Loaded &after) {
+    const auto snapshot = Source::deserialise(before.source.serialise());
+    return find_lost_file(snapshot.value(), after).value_or("");
+  };
+  const std::string optional = "include *.inc\ninclude local.d/*\n";
+  CHECK(lost(parse::files({{"main.conf", optional}, {"a.inc", global}, {"b.inc", part}}),
+             parse::files({{"main.conf", optional}, {"a.inc", global}}))
+            .empty());
+  CHECK(lost(parse::files({{"main.conf", "include x.inc\ninclude x.inc\n"}, {"x.inc", global}}),
+             parse::files({{"main.conf", "include x.inc\ninclude y.inc\n"}, {"x.inc", global}}))
+            .ends_with("x.inc"));
+  const auto with_index = [&](const std::string &index) {
+    return parse::files({{"main.conf", global + "include x.inc\n"}, {"x.inc", index}, {"y.inc", part}});
+  };
+  CHECK(lost(with_index("include y.inc\n"), with_index("")).ends_with("y.inc"));
+  CHECK(lost(parse::files({{"main.conf", global + part}}),
+             parse::files({{"main.conf", "include y.inc\n"}, {"y.inc", part}}))
+            .empty());
+}
+
 TEST_CASE("a configuration has become empty if a file has lost its statements and nothing is left") {
   const std::string global = "global_defs {\n router_id a\n}\n";
   const auto with_part = [&](const std::string &main, const std::string &part) {

@@ -65,10 +65,7 @@ TEST_CASE("the network is not blamed without evidence") {
   SECTION("the sender has become backup") { instance_of(sender).state = vrrp::State::backup; }
   SECTION("both have the same address") { instance_of(receiver).sources = instance_of(sender).sources; }
   SECTION("the receiver has an older release") { receiver.report.value().instances.reset(); }
-  SECTION("the instances belong to different clusters") {
-    instance_of(receiver).vips = {address("10.0.0.200")};
-    instance_of(receiver).name = "OTHER";
-  }
+  SECTION("the instances belong to different clusters") { instance_of(receiver).vips = {address("10.0.0.200")}; }
   SECTION("NAT changes both addresses of unicast adverts") {
     instance_of(sender).destinations = {address("198.51.100.2")};
     instance_of(receiver).heard = {address("198.51.100.1")};
@@ -85,6 +82,8 @@ TEST_CASE("a wrong unicast peer on a backup is named before the failover") {
   CHECK(names_of({sender, receiver}).empty());
   instance_of(receiver).destinations = {address("10.0.0.11")};
   CHECK(names_of({sender, receiver}) == Names{"wrong-unicast-peer"});
+  sender.report.value().addresses = {address("10.0.0.11")};
+  CHECK(names_of({sender, receiver}).empty());
 }
 
 TEST_CASE("a cause that many instances share is reported once") {
