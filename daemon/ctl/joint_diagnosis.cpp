@@ -127,8 +127,8 @@ class Joiner {
   }
 
   /// Gives a node's finding another help or, without one, leaves it out.
-  void replace(const RouterMember &member, FindingKind kind, std::optional<std::string> help) {
-    replaced_.try_emplace({member.node, member.adverts->name, to_string(kind)}, std::move(help));
+  void replace(const RouterMember &member, FindingKind kind, const std::optional<std::string> &help) {
+    replaced_.try_emplace({member.node, member.adverts->name, to_string(kind)}, help);
   }
 
   void add_no_master(const Members &members) {

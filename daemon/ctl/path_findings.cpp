@@ -41,8 +41,9 @@ class PathCheck {
 
   std::optional<Cause> run() const {
     const bool is_master = sent_.state ? sent_.state == vrrp::State::master : sent_.sent >= 2;
-    if (!is_master || !sent_.examined || !heard_.examined) return std::nullopt;
-    if (hears(receiver_, sender_)) return misses_the_sender() ? wrong_peer_of_backup() : check_answers();
+    if (!sent_.examined || !heard_.examined) return std::nullopt;
+    if (!is_master) return would_miss_the_receiver() ? std::optional{wrong_peer_of_backup()} : std::nullopt;
+    if (hears(receiver_, sender_)) return check_answers();
     if (is_explained_by_a_node()) return std::nullopt;
     if (sent_.is_unicast() && !heard_.sources.empty() && !is_addressed_to(sent_, receiver_)) return wrong_peer();
     if (sent_.sent == 0) return sent_.is_unicast() ? std::optional{unsent_adverts()} : std::nullopt;
@@ -89,15 +90,16 @@ class PathCheck {
                                heard_.sources.front().to_string(), sender_.node));
   }
 
-  /// The sender's adverts arrive from its own address, so no NAT lies between the two.
-  bool misses_the_sender() const {
-    return heard_.is_unicast() && heard_.state != vrrp::State::master && heard_.sent == 0 && !sent_.interface.empty() &&
-           overlap(heard_.heard, sent_.sources) && !is_addressed_to(heard_, sender_);
+  /// If a member's adverts arrive from its own address, no NAT hides the addresses of the peers.
+  bool would_miss_the_receiver() const {
+    const auto is_heard = [this](const RouterMember &one) { return overlap(sent_.heard, one.adverts->sources); };
+    return sent_.is_unicast() && !heard_.sources.empty() && std::ranges::any_of(members_, is_heard) &&
+           !is_addressed_to(sent_, receiver_);
   }
 
-  /// It does no harm until the receiver becomes master.
+  /// It does no harm until the sender becomes master.
   Cause wrong_peer_of_backup() const {
-    auto cause = PathCheck{receiver_, sender_, members_}.wrong_peer();
+    auto cause = wrong_peer();
     cause.level = vrrp::FindingLevel::warning;
     cause.text += ": a failover would end in two masters";
     return cause;

@@ -86,6 +86,17 @@ TEST_CASE("a wrong unicast peer on a backup is named before the failover") {
   CHECK(names_of({sender, receiver}).empty());
 }
 
+TEST_CASE("a backup that does not list the other backup as a unicast peer is named") {
+  auto nodes = std::vector{master(1), deaf_backup(2), deaf_backup(3)};
+  instance_of(nodes[0]).destinations = {address("10.0.0.2"), address("10.0.0.3")};
+  instance_of(nodes[1]).destinations = {address("10.0.0.1")};
+  instance_of(nodes[2]).destinations = {address("10.0.0.1"), address("10.0.0.2")};
+  instance_of(nodes[1]).heard = instance_of(nodes[2]).heard = {address("10.0.0.1")};
+  const auto causes = ctl::joint_causes(nodes, {});
+  REQUIRE(causes.size() == 1);
+  CHECK(causes[0].finding.text.starts_with("lb2 sends its adverts to 10.0.0.1, and lb3's eth0 has 10.0.0.3"));
+}
+
 TEST_CASE("a cause that many instances share is reported once") {
   auto nodes = std::vector{master(1), deaf_backup(2)};
   for (auto &node : nodes)
