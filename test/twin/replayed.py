@@ -10,6 +10,13 @@ from host import PARENT_PID, RUN_DIRECTORY, Host, read
 REPORT, SOCKET = f"{RUN_DIRECTORY}/report", PARENT_PID.replace(".pid", ".sock")
 # A report's times are rounded.
 ROUNDING = 0.001
+# A live event names the failed tracker after these reasons. A router's recorded input says only that something has failed.
+WITH_A_CAUSE = ("faulted", "group_faulted")
+
+
+def decision(event: dict) -> tuple:
+    text = event["text"].partition(": ")[0] if event["reason"] in WITH_A_CAUSE else event["text"]
+    return event["reason"], event["from"], event["to"], text
 
 
 def moves(events: list[dict]) -> dict[str, list[dict]]:
@@ -30,7 +37,7 @@ def difference(host: Host, binary: str) -> str:
     reported = moves([line["event"] for line in map(json.loads, read(REPORT).splitlines()) if line.get("kind") == "event"])
     for name, again in moves(list(map(json.loads, done.stdout.splitlines()))).items():
         first = reported.get(name, [])[-len(again):]
-        same = [one["text"] == other["text"] and abs(one["at"] - other["at"]) < ROUNDING for one, other in zip(first, again)]
+        same = [decision(one) == decision(other) and abs(one["at"] - other["at"]) < ROUNDING for one, other in zip(first, again)]
         if len(first) < len(again) or not all(same):
             return f"{name} decided {[one['text'] for one in first]}, and again {[one['text'] for one in again]}"
     return ""
