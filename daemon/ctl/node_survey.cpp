@@ -18,8 +18,9 @@ constexpr int no_such_program = 127;
 
 /// Prints the host name, the first line of the daemon's --version, and the arguments of the running daemon, one on each
 /// line. Only root may run the program of the process; for another user the installed one stands in.
+/// A stale pid file may name any program, which must not be run.
 constexpr const char *identify_script = R"sh(uname -n
-pid=$(cat /run/keepalived.pid 2>/dev/null) && [ -d "/proc/$pid" ] || exit 0
+pid=$(cat /run/keepalived.pid 2>/dev/null) && grep -qs keepalived "/proc/$pid/comm" || exit 0
 PATH=$PATH:/usr/local/sbin:/usr/sbin
 program=/proc/$pid/exe
 [ -x "$program" ] || program=keepalived
