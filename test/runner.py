@@ -3,11 +3,12 @@
 Each step writes its whole output to build/logs/STEP.log and one line here; what
 failed is shown at its end. Catch2 and pytest cases are counted one by one, every
 other test as one. What this machine cannot run is counted as skipped, with its reason.
+schedule.py decides which steps run at the same time.
 """
 
 import argparse
-import concurrent.futures
 import contextlib
+import functools
 import json
 import os
 import pathlib
@@ -20,12 +21,16 @@ import sys
 import time
 
 import counts
+import schedule
+from console import Console
 from counts import Count
 from lab import keepalived, rights, traces
+from schedule import Kind, Task
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 LOGS = ROOT / "build" / "logs"
 TAIL = 60
+CONSOLE = Console(sys.stdout)
 
 RELEASE, SANITIZED, CLANG, FUZZ = (ROOT / name for name in ("build", "build-sanitized", "build-clang", "build-fuzz"))
 SANITIZERS = ("-Db_sanitize=address,undefined", "-Db_lundef=false")
@@ -52,9 +57,9 @@ ENVIRONMENT = {
 }
 # Prints a numbered line for each test, from which the progress is shown.
 COUNTING = ("-o", "console_output_style=count")
-# How many system tests run in parallel, and the factor for their timeouts. The start of a sanitized daemon keeps a CPU
-# busy for a while.
-WORKERS, SLACK = {RELEASE: "10", SANITIZED: "6"}, {RELEASE: 1, SANITIZED: 3}
+# How many system tests run in parallel, and the factor for their timeouts. They keep more than one CPU busy, and
+# each worker takes 100 MB. The start of a sanitized daemon keeps a CPU busy for a while.
+WORKERS, SLACK = {RELEASE: "14", SANITIZED: "6"}, {RELEASE: 1, SANITIZED: 3}
 FUZZ_SECONDS = 1800
 SECOND_CHANCES = 4
 # Marks the processes of this run, so that they are found even after reparenting.
@@ -66,29 +71,40 @@ def log_of(step):
 
 
 def environment_of(build):
-    # Share the compiler cache between checkouts.
-    return traces.marked({**os.environ, **ENVIRONMENT.get(build, {}), "PYTHONDONTWRITEBYTECODE": "1", "CCACHE_NOHASHDIR": "1"}, MARK)
+    # Share the compiler cache between checkouts, and let it run no preprocessor for a file that it does not have.
+    cache = {"CCACHE_NOHASHDIR": "1", "CCACHE_DEPEND": "1"}
+    return traces.marked({**os.environ, **ENVIRONMENT.get(build, {}), "PYTHONDONTWRITEBYTECODE": "1", **cache}, MARK)
+
+
+@functools.cache
+def idle_priority():
+    """Returns the prefix of a command that gets only the CPU time that the tests leave. A priority counts only within
+    a session, so no step may start a session of its own. Some sandboxes have no scheduling policies."""
+    idle = ("chrt", "--idle", "0")
+    return idle if subprocess.run([*idle, "true"], stderr=subprocess.DEVNULL, check=False).returncode == 0 else ("nice", "-n", "19")
 
 
 def run(step, command, build=RELEASE):
     """Runs a command with its output in the step's log, and shows progress. Returns (exit status, log path)."""
     LOGS.mkdir(parents=True, exist_ok=True)
     log = log_of(step)
-    done = subprocess.run([ROOT / "contrib/progress", log, step, *map(str, command)], stdin=subprocess.DEVNULL,
-                          cwd=ROOT, env=environment_of(build), check=False)
-    return done.returncode, log
+    period = {"PROGRESS_PERIOD": "1"} if CONSOLE.is_terminal else {}
+    with subprocess.Popen([ROOT / "contrib/progress", log, step, *map(str, command)], stdin=subprocess.DEVNULL,
+                          stdout=subprocess.PIPE, errors="replace", cwd=ROOT, env=environment_of(build) | period) as progress:
+        for line in progress.stdout:
+            CONSOLE.show_progress(step, line.rstrip())
+    CONSOLE.end_progress(step)
+    return progress.returncode, log
 
 
 def report(step, count, log, begin):
     """One line for a step, one for each reason to skip, and the end of its output if anything failed."""
     result = f"{count.passed:5} passed {count.failed:4} failed" if count != Count() else "done"
-    print(f"{step:36} {result:>24} {time.monotonic() - begin:7.1f} s", flush=True)
-    for reason in count.reasons():
-        print(f"    {reason}", flush=True)
+    details = count.reasons()
     if count.failed:
-        print("\n".join("    " + line for line in log.read_text(errors="replace").splitlines()[-TAIL:]))
-        print(f"    (all of it: {log})", flush=True)
+        details += [*log.read_text(errors="replace").splitlines()[-TAIL:], f"(all of it: {log})"]
         count.failures = tuple(f"{step}: {name}" for name in count.failures) or (step,)
+    CONSOLE.say(f"{step:36} {result:>24} {time.monotonic() - begin:7.1f} s", *(f"    {line}" for line in details))
     return count
 
 
@@ -113,32 +129,33 @@ def namespace_step(name, command, counter=None):
     return step(name, command, counter)
 
 
-def build_command(build, *targets, units=True):
-    commands = [["ninja", "-C", build, *targets]]
+def configure_step(build, units):
+    """Only a failure is counted, here and in the steps that compile."""
     wanted = ("-Dwerror=true", f"-Dunit_tests={str(units).lower()}")
-    if not (build / "build.ninja").is_file():
-        commands.insert(0, ["meson", "setup", build, ROOT, *SETUP[build], *wanted])
-    else:
-        commands.insert(0, ["meson", "configure", build, *wanted])
-    return ["sh", "-c", " && ".join(shlex.join(map(str, command)) for command in commands)]
+    how = ("configure", build) if (build / "build.ninja").is_file() else ("setup", build, ROOT, *SETUP[build])
+    commands = ["meson", *how, *wanted], ["ninja", "-C", build, "build.ninja"]
+    script = " && ".join(shlex.join(map(str, command)) for command in commands)
+    return step(f"configuring {build.name}/", [*idle_priority(), "sh", "-c", script], Count, build)
+
+
+def compile_step(name, build, *targets):
+    return step(name, [*idle_priority(), "ninja", "-C", build, *targets], Count, build)
 
 
 def build_step(build, *targets, units=True):
-    """Configures and builds all or some targets. Only a failure is counted."""
-    return step(f"compiling in {build.name}/", build_command(build, *targets, units=units), Count, build)
+    """Configures and builds all or some targets."""
+    configured = configure_step(build, units)
+    return configured if configured.failed else compile_step(f"compiling in {build.name}/", build, *targets)
 
 
-@contextlib.contextmanager
-def building_meanwhile(build):
-    """Compiles a later step's build in the time that the CPUs are idle, and waits for it at the end of the block.
-    Its errors are reported by that build's own step."""
-    if build is None:
-        yield
-        return
-    with subprocess.Popen(["chrt", "--idle", "0", *build_command(build)], stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
-                          stderr=subprocess.DEVNULL, cwd=ROOT, env=environment_of(build)):
-        yield
-        print(f"    waiting for the rest of {build.name}", flush=True)
+def product_step(build, units):
+    """Configures, and builds only what gets installed. The system tests need no more."""
+    configured = configure_step(build, units)
+    if configured.failed:
+        return configured
+    targets = json.loads((build / "meson-info/intro-targets.json").read_text())
+    files = [os.path.relpath(file, build) for target in targets if target["installed"] for file in target["filename"]]
+    return compile_step(f"{build.name}: compiling the product", build, *files)
 
 
 def meson_step(build, suites):
@@ -156,14 +173,17 @@ def results_of(name):
     return log_of(name).with_suffix(".xml")
 
 
+def pytest_command(directory, tests=()):
+    return ["/usr/bin/python3", "-m", "pytest", "-c", f"test/{directory}/pytest.ini", *(tests or [f"test/{directory}"])]
+
+
 def pytest_step(name, directory, *arguments, build=RELEASE, tests=()):
     results = results_of(name)
     results.unlink(missing_ok=True)
 
     def count():
         return counts.of_pytest(results) if results.is_file() else Count(0, 1)
-    command = ["/usr/bin/python3", "-m", "pytest", "-v", *COUNTING, "-c", f"test/{directory}/pytest.ini",
-               *(tests or [f"test/{directory}"]), f"--junitxml={results}", *arguments]
+    command = [*pytest_command(directory, tests), "-v", *COUNTING, f"--junitxml={results}", *arguments]
     if directory == "system" and not rights.obstacle():
         # The isolated tests cannot download it. If this fails too, they are skipped with the reason.
         with contextlib.suppress(keepalived.Unavailable):
@@ -172,46 +192,55 @@ def pytest_step(name, directory, *arguments, build=RELEASE, tests=()):
     return step(name, command, count, build)
 
 
-def failed_tests(results):
-    """The names of those system tests that failed, as pytest takes them."""
-    return [f"test/system/{name}" for name in counts.of_pytest(results).failures]
-
-
-def system_step(name, options, build, *which, next_build=None):
-    """Repeats a few failed tests on their own, because other load may have delayed them. They are named, and count as
-    passed only if they pass then."""
-    with building_meanwhile(next_build):
-        count = pytest_step(name, "system", *which, *options, build=build)
-    failed = failed_tests(results_of(name)) if results_of(name).is_file() else []
-    if not 0 < len(failed) <= SECOND_CHANCES or count.failed != len(failed):
-        return count
-    print(f"    {len(failed)} of them once more, alone: {', '.join(failed)}", flush=True)
-    again = pytest_step(f"{name} alone", "system", *options, build=build, tests=failed)
-    return Count(count.passed, 0, count.skipped, count.repeated + len(failed)) + again
-
-
 def system_options(build):
-    return f"--daemon={build}/daemon/keepalived", f"--slack={SLACK[build]}"
+    return f"--daemon={build}/daemon/keepalived", f"--slack={SLACK[build]}", f"--bytecode={RELEASE}/bytecode"
 
 
-def build_steps(build, *options, units=True, next_build=None):
-    """Builds, and runs all tests but those that measure time; `options` are the system tests'."""
-    built = build_step(build, units=units)
-    yield built
-    if built.failed:
-        return
-    if units:
-        yield meson_step(build, ("unit",))
-    yield meson_step(build, ("sim", "fuzz"))
-    yield meson_step(build, ("corpus", "manual"))
-    # Many at once, because they mostly wait.
-    yield system_step(f"{build.name}: system tests", system_options(build), build,
-                      "-n", WORKERS[build], "-m", "not alone and not long", *options, next_build=next_build)
+def side_by_side(build):
+    """pytest's options for many system tests at once, because they mostly wait."""
+    return "-n", WORKERS[build], "--dist=loadgroup"
 
 
-def quick_steps(units, next_build):
-    yield pytest_step("linters", "lint")
-    yield from build_steps(RELEASE, units=units, next_build=next_build)
+class SystemTests:
+    """The system tests that do not measure time. A few failed ones are repeated on their own, because other load may
+    have delayed them. They are named, and count as passed only if they pass then."""
+
+    def __init__(self, build, options):
+        self._name, self._build, self._options = f"{build.name}: system tests", build, options
+        self._to_repeat = []
+
+    def run(self):
+        # Otherwise each worker would compile all test files. The step itself reports any error.
+        subprocess.run([*pytest_command("system"), "--collect-only", *system_options(self._build)], stdin=subprocess.DEVNULL,
+                       capture_output=True, cwd=ROOT, env=environment_of(self._build), check=False)
+        count = pytest_step(self._name, "system", *side_by_side(self._build), "-m", "not alone and not long", *self._options,
+                            *system_options(self._build), build=self._build)
+        failed = counts.of_pytest(results_of(self._name)).failures if results_of(self._name).is_file() else ()
+        if not 0 < len(failed) <= SECOND_CHANCES or count.failed != len(failed):
+            return count
+        # pytest-xdist appends "@GROUP" to the name of a test that has an xdist_group.
+        self._to_repeat = ["test/system/" + re.sub(r"@\w+$", "", name) for name in failed]
+        CONSOLE.say(f"    {len(failed)} of them run once more at the end, alone: {', '.join(self._to_repeat)}")
+        return Count(count.passed, 0, count.skipped, count.repeated + len(failed))
+
+    def repeat_failed(self):
+        if not self._to_repeat:
+            return Count()
+        return pytest_step(f"{self._name} alone", "system", *system_options(self._build), build=self._build, tests=self._to_repeat)
+
+
+class BuildTasks:
+    """The tasks that compile in a build directory, and run all its tests but those that measure time.
+    `options` are the system tests'."""
+
+    def __init__(self, build, *options, units=True):
+        self.product = Task(Kind.COMPUTING, lambda: product_step(build, units))
+        self.rest = Task(Kind.COMPUTING, lambda: compile_step(f"{build.name}: compiling the tests", build), (self.product,))
+        system = SystemTests(build, options)
+        suites = [("unit",)] * units + [("sim", "fuzz"), ("corpus", "manual")]
+        self.all = [self.product, self.rest, Task(Kind.TESTING, system.run, (self.product,)),
+                    *(Task(Kind.TESTING, functools.partial(meson_step, build, some), (self.rest,)) for some in suites),
+                    Task(Kind.ALONE, system.repeat_failed, (self.product,))]
 
 
 def timed_step():
@@ -275,7 +304,7 @@ def rpm_step():
 
 
 def tidy_step(*arguments):
-    return counting_step("clang-tidy", [ROOT / "test/lint/tidy", *arguments], step)
+    return counting_step("clang-tidy", [*idle_priority(), ROOT / "test/lint/tidy", *arguments], step)
 
 
 def fuzz_steps():
@@ -292,26 +321,36 @@ def fuzz_steps():
                                            f"-artifact_prefix={LOGS}/{corpus.name}-", found, corpus])
 
 
-def all_steps():
-    yield timed_step()
-    # The remaining steps leave much CPU time unused, and the syntax checks do not depend on timing.
-    with concurrent.futures.ThreadPoolExecutor(1, initializer=os.sched_setscheduler,
-                                               initargs=(0, os.SCHED_IDLE, os.sched_param(0))) as background:
-        syntax = background.submit(portability_step, "syntax on Debian 13", "syntax")
-        release = background.submit(counting_step, "syntax with the release's compiler", [ROOT / "test/release/syntax"], step)
-        yield from build_steps(SANITIZED, "--first-cases")
-        yield tidy_step()
-        yield twin_step(TWIN)
-        yield faults_step("injected failures, a sample", "--sample", FAULTS)
-        yield rpm_step()
-        yield vm_step(*IN_BRIEF)
-        yield syntax.result()
-        yield release.result()
+def extended_tasks(release):
+    """What --all adds. The tests that leave most CPU time come first, while there is much to compile. The checks that no
+    task needs come last, and use the time that the sanitized tests leave."""
+    return [
+        Task(Kind.TESTING, lambda: twin_step(TWIN), (release.product,)),
+        Task(Kind.TESTING, lambda: faults_step("injected failures, a sample", "--sample", FAULTS), (release.product,)),
+        Task(Kind.TESTING, rpm_step, (release.rest,)),
+        # It runs ninja in the release's directory.
+        Task(Kind.TESTING, lambda: vm_step(*IN_BRIEF), (release.rest,)),
+        *BuildTasks(SANITIZED, "--first-cases").all,
+        Task(Kind.COMPUTING, tidy_step),
+        Task(Kind.COMPUTING, lambda: counting_step("syntax on Debian 13", [*idle_priority(), ROOT / "test/portability/syntax"])),
+        Task(Kind.COMPUTING, lambda: counting_step("syntax with the release's compiler",
+                                                   [*idle_priority(), ROOT / "test/release/syntax"], step)),
+    ]
+
+
+def tasks(options):
+    """Returns the tasks, the most urgent first."""
+    # The tests take longer to compile than the daemon, so if they are built only once, it is the stricter build.
+    release = BuildTasks(RELEASE, units=not options.all)
+    quick = [Task(Kind.TESTING, lambda: pytest_step("linters", "lint")), *release.all]
+    if not options.all and not options.long:
+        return quick
+    more = BuildTasks(SANITIZED).all if options.long else extended_tasks(release)
+    return [*quick, *more, Task(Kind.ALONE, timed_step, (release.product,))]
 
 
 def long_steps():
-    yield timed_step()
-    yield from build_steps(SANITIZED)
+    """What --long runs after its tasks, one step at a time."""
     yield tidy_step("--all")
     yield twin_step(TWIN_LONG)
     yield twin_step(TWIN_BALANCE, "--balance", name="virtual servers")
@@ -334,7 +373,7 @@ def long_steps():
     yield step("all that can happen, deeper", [RELEASE / "test/sim/explore", "--deeper", "6"])
     yield step("long ways, 50,000", [RELEASE / "test/sim/explore", "--walks", "50000"])
     yield step("50,000 clusters from files", [RELEASE / "test/sim/clusters", "50000"])
-    yield pytest_step("long system tests", "system", "-n", WORKERS[RELEASE], "-m", "long", *system_options(RELEASE))
+    yield pytest_step("long system tests", "system", *side_by_side(RELEASE), "-m", "long", *system_options(RELEASE))
     for machine in IN_MACHINES:
         yield vm_step(*machine)
     for bench in ("failover", "pairs", "start", "reload", "config", "growth", "vips", "scale", "checkers", "bfd", "page"):
@@ -342,7 +381,7 @@ def long_steps():
 
 
 def on_interrupt(*_):
-    """The steps get Ctrl-C from the terminal too. An ordinary exit would first run the steps that are queued in threads."""
+    """The steps get Ctrl-C from the terminal too. An ordinary exit would wait for the threads of the steps."""
     os.write(sys.stderr.fileno(), b"\ntest/run: interrupted\n")
     os._exit(130)
 
@@ -355,9 +394,8 @@ def main():
     parser.add_argument("--long", action="store_true", help="run everything: also Clang, fuzzers and full benches")
     options = parser.parse_args()
     begin = time.monotonic()
-    # The tests take longer to compile than the daemon, so if they are built only once, it is the stricter build.
-    total = sum(quick_steps(units=not options.all, next_build=SANITIZED if options.all or options.long else None), Count())
-    total += sum(long_steps() if options.long else all_steps() if options.all else (), Count())
+    total = schedule.run(tasks(options))
+    total += sum(long_steps() if options.long else (), Count())
     total += trace_step()
     print(f"\nin {(time.monotonic() - begin) / 60:.1f} minutes, logs in {LOGS}")
     print(*(f"failed: {name}" for name in total.failures[:TAIL]), *total.reasons(), total, sep="\n")

@@ -21,6 +21,12 @@ def runner_command(code, logs):
     return ["/usr/bin/python3", "-B", "-c", RUNNER + code, logs]
 
 
+def main_with(**steps):
+    """Returns code that runs only these steps. Each is given as KIND=EXPRESSION."""
+    tasks = ", ".join(f"runner.Task(runner.Kind.{kind}, lambda: {step})" for kind, step in steps.items())
+    return f"runner.tasks = lambda _: [{tasks}]; runner.main()"
+
+
 def script(path, text):
     path.parent.mkdir(exist_ok=True)
     path.write_text(f"#!/bin/sh\n{text}\n")
@@ -49,23 +55,25 @@ def test_without_namespaces_the_steps_that_need_them_are_skipped_with_the_reason
 
 def test_the_last_lines_name_what_has_failed(tmp_path):
     (tmp_path / "some_test.py").write_text("def test_wrong():\n    assert False\n")
-    steps = f"runner.step('a program', ['false']), runner.pytest_step('cases', 'lint', tests=['{tmp_path}/some_test.py'])"
-    done = subprocess.run(runner_command(f"runner.quick_steps = lambda **_: [{steps}]; runner.main()", tmp_path), cwd=tree.ROOT / "test",
-                          stdout=subprocess.PIPE, text=True, check=False)
+    code = main_with(COMPUTING="runner.step('a program', ['false'])",
+                     TESTING=f"runner.pytest_step('cases', 'lint', tests=['{tmp_path}/some_test.py'])")
+    done = subprocess.run(runner_command(code, tmp_path), cwd=tree.ROOT / "test", stdout=subprocess.PIPE, text=True, check=False)
     program, case, total = done.stdout.splitlines()[-3:]
     assert (program, total) == ("failed: a program", "1 passed, 2 failed")
     assert case.startswith("failed: cases: ") and case.endswith("::test_wrong")
 
 
 def test_ctrl_c_ends_the_run_with_one_line(tmp_path):
-    os.mkfifo(tmp_path / "started")
-    waiting = ["sh", "-c", f"exec sleep 600 >{tmp_path}/started"]
-    code = f"runner.quick_steps = lambda **_: [runner.step('waiting', {waiting})]; runner.main()"
-    with subprocess.Popen(runner_command(code, tmp_path), cwd=tree.ROOT / "test", stdout=subprocess.DEVNULL, stderr=subprocess.PIPE,
-                          text=True, start_new_session=True) as run, open(tmp_path / "started") as step:
+    steps = {}
+    for kind in ("TESTING", "COMPUTING"):
+        os.mkfifo(tmp_path / kind)
+        steps[kind] = f"runner.step('{kind}', ['sh', '-c', 'exec sleep 600 >{tmp_path / kind}'])"
+    with (subprocess.Popen(runner_command(main_with(**steps), tmp_path), cwd=tree.ROOT / "test", stdout=subprocess.DEVNULL,
+                           stderr=subprocess.PIPE, text=True, start_new_session=True) as run,
+          open(tmp_path / "TESTING") as one, open(tmp_path / "COMPUTING") as other):
         os.killpg(run.pid, signal.SIGINT)
         assert (run.communicate(timeout=60)[1], run.returncode) == ("\ntest/run: interrupted\n", 130)
-        assert step.read() == "", "the step has ended too"
+        assert one.read() == other.read() == "", "the steps have ended too"
 
 
 @pytest.mark.parametrize("line, shown", [("[3/9] Compiling a file with a very long name", "3 of 9"), ("Linking", "Linking"),
@@ -74,7 +82,8 @@ def test_progress_shows_a_counter_or_a_whole_line(tmp_path, line, shown):
     # The step ends when the second line of progress has been printed.
     step = f"echo '{line}'; until [ $(wc -l <progress) -ge 2 ]; do sleep 0.1; done"
     with (tmp_path / "progress").open("w") as output:
-        subprocess.run([tree.ROOT / "contrib/progress", "log", "step", "sh", "-c", step], cwd=tmp_path, stdout=output, check=True)
+        subprocess.run([tree.ROOT / "contrib/progress", "log", "step", "sh", "-c", step], cwd=tmp_path, stdout=output, check=True,
+                       env={**os.environ, "PROGRESS_PERIOD": "1"})
     assert (tmp_path / "progress").read_text().splitlines()[1].rstrip().endswith(f" {shown}")
 
 

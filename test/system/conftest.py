@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-pytest_plugins = ["timed"]
+pytest_plugins = ["order", "timed"]
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "test"))
 
@@ -23,9 +23,12 @@ def pytest_addoption(parser):
     parser.addoption("--keepalived", default=str(keepalived.BINARY), help="the keepalived binary for the interoperability tests")
     parser.addoption("--slack", type=float, default=1.0, help="the factor by which all time limits are multiplied")
     parser.addoption("--first-cases", action="store_true", help="run only the first case of each test")
+    parser.addoption("--bytecode", metavar="DIRECTORY", help="keep the compiled test files there, even with python3 -B")
 
 
 def pytest_configure(config):
+    if config.getoption("--bytecode"):
+        sys.pycache_prefix, sys.dont_write_bytecode = config.getoption("--bytecode"), False
     config.stash[OBSTACLE] = find_obstacle()
     if config.stash[OBSTACLE]:
         return

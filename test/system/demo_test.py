@@ -59,6 +59,7 @@ def output_of(demo, status=0):
     return output
 
 
+@pytest.mark.lengthy
 def test_an_ordinary_user_sees_the_whole_demo(start):
     if subprocess.run([*USER, "unshare", "--map-root-user", "--mount", "true"], check=False).returncode != 0:
         pytest.skip("this machine gives an ordinary user no user namespace")

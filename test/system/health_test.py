@@ -89,6 +89,7 @@ def test_a_master_without_its_vip_and_an_instance_in_fault_are_reported(probe, n
     probe.expect(CRITICAL, NO, "VI_1 is in fault: interface down (eth0)")
 
 
+@pytest.mark.lengthy
 def test_a_backup_without_adverts_is_reported_after_half_a_minute(probe, node):
     node.start(config.pair(config.V3, 1, 100).replace("advert_int 0.1", "advert_int 20")).wait_state("BACKUP")
     probe.expect(OK, NO)

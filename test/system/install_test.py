@@ -13,7 +13,8 @@ from conftest import ROOT
 from lab import config, guide
 from lab.operator_view import Operator
 
-pytestmark = pytest.mark.ours
+# Each worker that gets one of these tests has to configure a build.
+pytestmark = [pytest.mark.ours, pytest.mark.xdist_group("install")]
 
 CONFIG = "/keepalived/keepalived.conf"
 ETC, LOCAL = "/etc", "/usr/local/etc"

@@ -193,6 +193,7 @@ def test_a_signal_ends_a_delayed_start(node, number):
     assert daemon.wait_exit() == 0
 
 
+@pytest.mark.lengthy
 def test_a_daemonizing_start_gives_up_if_it_cannot_create_its_pid_file(node):
     daemon = start_after(node, USE_UP_INODES, "--log-console")
     assert daemon.wait_exit(60) == 1

@@ -61,6 +61,7 @@ def test_an_untracked_vip_returns_after_a_stall(lab, node, peer):
     peer.wait_lacks(ADDRESS)
 
 
+@pytest.mark.lengthy
 def test_a_stalled_master_keeps_vips_that_no_peer_took_over_until_it_is_killed_and_restarted(lab, node, peer):
     def text(priority, *more):
         return config.whole(config.instance(f"priority {priority}", "advert_int 0.1",

@@ -79,6 +79,10 @@ def fetch(directory, *packages):
 @contextlib.contextmanager
 def cached_directory(path):
     """Yields a directory to fill, or None when `path` is there; moves it into place when complete."""
+    # Another step may hold the lock for minutes, at idle priority.
+    if path.exists():
+        yield None
+        return
     CACHE.mkdir(parents=True, exist_ok=True)
     with (CACHE / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
