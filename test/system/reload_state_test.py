@@ -1,6 +1,7 @@
 """reload(A->B) == start(B) and reload(A->A) == nothing, as the kernel and the wire see it."""
 
 import dataclasses
+import pathlib
 import re
 
 import pytest
@@ -12,6 +13,7 @@ from reload_walks import WALKS
 HEAD = re.compile(r"vrrp_instance (\S+) {\n.*\n +interface (\S+)\n +virtual_router_id (\d+)")
 PEER = re.compile(r"(?m)^ +10\.9\.0\.\d+$")
 SETTLED = {"MASTER", "FAULT"}
+ETH_P_ALL = "0003"
 
 
 def reload(node, text):
@@ -21,6 +23,23 @@ def reload(node, text):
     node.lab.watch.until(lambda: node.daemon.log.count("Reload complete") > before, 5, "reload")
 
 
+def state_between_examinations(node):
+    """A second after a takeover, the daemon examines itself. Meanwhile it captures all packets, and its multicast groups
+    have one more user."""
+    def is_examining():
+        sockets = pathlib.Path(f"/proc/{node.namespace.pid}/net/packet").read_text().splitlines()
+        return any(line.split()[3] == ETH_P_ALL for line in sockets)
+
+    def undisturbed():
+        if is_examining():
+            return False
+        snapshots.append(kernel.state(node))
+        return not is_examining()
+    snapshots = []
+    node.lab.watch.poll(undisturbed, 10, "the end of the examination")
+    return snapshots[-1]
+
+
 def wait_settled(node, text):
     """Waits until each instance has its final state and the kernel state is stable."""
     def found():
@@ -28,10 +47,10 @@ def wait_settled(node, text):
         return all(entered.get(name) in SETTLED for name in kernel.instances(text))
     node.lab.watch.until(found, 10, "all instances master or faulty")
     next_adverts(node, all_masters_advertised(node, text))
-    snapshots = [kernel.state(node)]
+    snapshots = [state_between_examinations(node)]
 
     def stays():
-        snapshots.append(kernel.state(node))
+        snapshots.append(state_between_examinations(node))
         return snapshots[-1] == snapshots[-2]
     node.lab.watch.until(stays, 5, "the kernel at rest")
     return snapshots[-1]
@@ -67,7 +86,7 @@ def state_after_start(node, text):
     reload(node, text)
     assert next_adverts(node, advertised) == adverts
     assert events.count == 0 and node.lab.capture.announcements() == []
-    assert kernel.difference(kernel.state(node), snapshot) == {}
+    assert kernel.difference(state_between_examinations(node), snapshot) == {}
     events.close()
     node.daemon.stop()
     return snapshot, adverts
@@ -83,6 +102,7 @@ def reload_and_wait_for(node, text, wanted):
 
 @pytest.mark.parametrize("subject", WALKS)
 @pytest.mark.known_problem("reload")
+@pytest.mark.lengthy
 def test_a_reload_produces_the_same_kernel_state_as_a_fresh_start(host, subject):
     """Reloads from the first configuration to each other one, on to the next, and back to the first."""
     texts = WALKS[subject]
