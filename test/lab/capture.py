@@ -5,6 +5,7 @@ a port, that is when the node on the other end of the veth pair sends it.
 """
 
 import ctypes
+import functools
 import socket
 import struct
 import subprocess
@@ -33,7 +34,7 @@ class Capture:
         self._socket.setsockopt(SOL_PACKET, PACKET_IGNORE_OUTGOING, 1)
         self._socket.setsockopt(socket.SOL_SOCKET, SO_TIMESTAMPNS, 1)
         enlarge_receive_buffer(self._socket, BUFFER)
-        attach_filter(self._socket, compile_filter(namespace))
+        attach_filter(self._socket, compiled_filter())
         watch.add(self._socket, self._read)
 
     def name_port(self, port, node):
@@ -76,9 +77,10 @@ class Capture:
             self.frames.append(value)
 
 
-def compile_filter(namespace):
+@functools.cache
+def compiled_filter():
     """tcpdump's own compiler: a line with the count, then one instruction a line."""
-    text = subprocess.run(namespace.command("tcpdump", "-i", "lo", "-y", "EN10MB", "-ddd", FILTER),
+    text = subprocess.run(["tcpdump", "-y", "EN10MB", "-ddd", FILTER],
                           check=True, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True).stdout
     return [tuple(map(int, line.split())) for line in text.splitlines()[1:]]
 

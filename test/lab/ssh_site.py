@@ -15,10 +15,12 @@ UsePAM no
 PidFile none
 SetEnv PATH={PATH} HOME={HOME}
 """
+# The default key exchange takes most of the CPU time of a login.
 CLIENT = f"""IdentityFile {HOME}/key
 UserKnownHostsFile {HOME}/known_hosts
 StrictHostKeyChecking accept-new
 LogLevel ERROR
+KexAlgorithms curve25519-sha256
 """
 
 

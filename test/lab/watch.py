@@ -3,6 +3,9 @@
 import selectors
 import time
 
+# A condition may come true without an event. It is noticed after this many seconds, and not only at the deadline.
+LONGEST_SLEEP = 0.5
+
 
 class WaitTimeout(AssertionError):
     """What was waited for did not happen in time."""
@@ -29,7 +32,7 @@ class Watch:
             left = deadline - time.monotonic()
             if left <= 0:
                 raise WaitTimeout(f"not within {within} s: {what}\n{self.report()}")
-            self._dispatch(left)
+            self._dispatch(min(left, LONGEST_SLEEP))
 
     def poll(self, predicate, within, what, pause=0.1):
         """Like until(), for conditions that cause no event: polls after each `pause`."""

@@ -13,7 +13,8 @@ import pytest
 from lab import keepalived
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-pytestmark = pytest.mark.ours
+# Each worker that gets one of these tests has to make the packages.
+pytestmark = [pytest.mark.ours, pytest.mark.xdist_group("packages")]
 
 # Runs in namespaces of its own, with a tmpfs over which a copy of the root is laid. What the packages'
 # scripts do to processes, devices or the network reaches nothing of this machine.
@@ -37,6 +38,8 @@ BEGIN = r'''
 export DEBIAN_FRONTEND=noninteractive
 exec </dev/null
 printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d; chmod 755 /usr/sbin/policy-rc.d
+# Otherwise dpkg has man-db index all manual pages of this machine, which takes ten times as long as the rest.
+rm -f /var/lib/man-db/auto-update
 dpkg --force-depends --purge sempervivum keepalived
 dpkg --force-depends -i /tmp/keepalived.deb
 mkdir -p /etc/keepalived; echo 'global_defs { }' >/etc/keepalived/keepalived.conf

@@ -28,8 +28,9 @@ CHECK = config.block("vrrp_script chk", "script /bin/true", "interval 1")
 FILTER = "add table ip t; add chain ip t c {{ type filter hook input priority 0; }}; {rule}"
 
 
+@pytest.mark.lengthy
 def test_the_alert_rules_pass_their_promtool_tests():
-    done = subprocess.run(["promtool", "test", "rules", project_root() / "test/data/prometheus/rules.yml"],
+    done = subprocess.run(["promtool", "test", "rules", *(project_root() / "test/data/prometheus").glob("*.yml")],
                           capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
 

@@ -1,17 +1,14 @@
 """The kernel's IPVS table, or its mock, as lines of text."""
 
 import errno
-import functools
 import os
 import pathlib
 import subprocess
 import sys
-import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
-from ipvs_stand_in import FLAGS, SCHEDULER, SOURCE, IpvsStandIn, attributes, number, packed  # noqa: E402
+from ipvs_stand_in import FLAGS, SCHEDULER, IpvsStandIn, attributes, number, packed  # noqa: E402
 
-LIBRARY = "ipvs_stand_in.so"
 TIMEOUT, NETMASK, ENGINE = 8, 9, 11
 METHODS = {0: "NAT", 1: "local", 2: "tunnel", 3: "route", 4: "bypass"}
 METHOD, WEIGHT, UPPER, LOWER, TUNNEL, TUNNEL_PORT = 3, 4, 5, 6, 13, 14
@@ -19,15 +16,6 @@ HASHED = 2
 NEW_DAEMON, DEL_DAEMON, GET_DAEMON, DAEMON = 9, 10, 11, 3
 ROLE, INTERFACE, SYNC_ID = 1, 2, 3
 ROLES = {1: "master", 2: "backup"}
-
-
-@functools.cache
-def library() -> bytes:
-    """Call this once before the sandboxes are created; they inherit the result."""
-    with tempfile.TemporaryDirectory() as directory:
-        target = pathlib.Path(directory, LIBRARY)
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", target, SOURCE, "-ldl"], check=True)
-        return target.read_bytes()
 
 
 class WithSyncDaemons(IpvsStandIn):
@@ -53,7 +41,6 @@ class WithSyncDaemons(IpvsStandIn):
 
 class Table:
     def __init__(self, directory: str) -> None:
-        pathlib.Path(directory, LIBRARY).write_bytes(library())
         self._kernel = WithSyncDaemons(directory)
         self.environment: dict[str, str] = self._kernel.environment
 
