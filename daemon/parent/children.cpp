@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <string>
 #include <system_error>
 #include <utility>
 
@@ -39,8 +40,13 @@ Children::Children(boost::asio::io_context &io, const Options &options, base::Lo
       vrrp_feed_{make_feed()},
       checkers_feed_{make_feed()},
       release_timer_{io} {
-  for (const auto &row : child_table)
-    all_.emplace_back(row.kind, io, [this, kind = row.kind] { spawn_if_missing((*this)[kind]); });
+  for (const auto &row : child_table) {
+    const auto start = [this, kind = row.kind] { spawn_if_missing((*this)[kind]); };
+    const auto receive = [this, kind = row.kind](ControlMessage message) {
+      on_message_((*this)[kind], std::move(message));
+    };
+    all_.emplace_back(row.kind, io, log, Child::Callbacks{.start = start, .message = receive});
+  }
 }
 
 Children::Feed Children::make_feed() {
@@ -56,7 +62,7 @@ bool Children::is_needed(ChildKind kind) const {
 }
 
 void Children::warn_if_idle() const {
-  if (std::ranges::none_of(all_, [this](const Child &child) { return is_needed(child.kind); }))
+  if (std::ranges::none_of(all_, [this](const Child &child) { return is_needed(child.kind()); }))
     log_.warning(messages::nothing_to_run);
 }
 
@@ -64,24 +70,19 @@ bool Children::any_running() const { return std::ranges::any_of(all_, &Child::ru
 
 void Children::spawn(Child &child) {
   auto ends = make_channel();
-  if (!ends) return retry_spawn(child, ends.error());
+  if (!ends) return child.on_fork_failed(ends.error());
   const auto parent = getpid();
   io_.notify_fork(boost::asio::execution_context::fork_prepare);
   const auto pid = fork();
   const int error = errno;
   if (pid == 0) return enter_child(child, std::move(ends->second), parent);
   io_.notify_fork(boost::asio::execution_context::fork_parent);
-  if (pid > 0) return attach(child, std::move(ends->first), pid);
-  retry_spawn(child, {error, "fork"});
-}
-
-void Children::retry_spawn(Child &child, const base::SystemError &error) {
-  if (!child.start_retry.is_failing()) log_.error(messages::child_not_started, child.facts().name, error.message());
-  child.start_retry.schedule();
+  if (pid > 0) return child.on_forked(pid, std::move(ends->first), configurations_.upcoming());
+  child.on_fork_failed({error, "fork"});
 }
 
 void Children::spawn_if_missing(Child &child) {
-  if (!stopping_ && !role_ && !child.running() && is_needed(child.kind)) spawn(child);
+  if (!stopping_ && !role_ && !child.running() && is_needed(child.kind())) spawn(child);
 }
 
 /// notify_fork gives the child its own epoll instance, so destroying the parent's objects does not affect the parent.
@@ -94,62 +95,17 @@ void Children::enter_child(const Child &child, base::UniqueFd control, pid_t par
   }
   prctl(PR_SET_PDEATHSIG, event::parent_death_signal());
   if (getppid() != parent) raise(event::parent_death_signal());
-  role_ = ChildRole{child.kind, std::move(control), configurations_.upcoming()};
-  role_->crashed_with = child.crashed_with;
-  const bool publishes = child.kind == ChildKind::bfd;
+  role_ = ChildRole{child.kind(), std::move(control), configurations_.upcoming()};
+  role_->crashed_with = child.crashed_with();
+  const bool publishes = child.kind() == ChildKind::bfd;
   const auto end_of = [publishes](Feed &feed) { return std::move(publishes ? feed.publisher : feed.subscriber); };
-  if (child.kind != ChildKind::checkers) role_->vrrp_feed = end_of(vrrp_feed_);
-  if (child.kind != ChildKind::vrrp) role_->checkers_feed = end_of(checkers_feed_);
-  if (child.kind == ChildKind::vrrp) {
+  if (child.kind() != ChildKind::checkers) role_->vrrp_feed = end_of(vrrp_feed_);
+  if (child.kind() != ChildKind::vrrp) role_->checkers_feed = end_of(checkers_feed_);
+  if (child.kind() == ChildKind::vrrp) {
     role_->lease = base::UniqueFd{fcntl(lease_.number(), F_DUPFD_CLOEXEC, 0)};
     if (!role_->lease) _exit(exit_shortage);
   }
   io_.stop();
-}
-
-void Children::attach(Child &child, base::UniqueFd control, pid_t pid) {
-  child.pid = pid;
-  child.spawned_at = base::Clock::now();
-  child.started = false;
-  child.decommissioned = false;
-  child.configuration = configurations_.upcoming();
-  child.heartbeat.answered();
-  child.reports_due.clear();
-  child.channel = std::make_unique<ControlChannel>(
-      io_, std::move(control),
-      ControlChannel::Callbacks{[this, &child](ControlMessage message) { on_message_(child, std::move(message)); },
-                                [] {}});
-  log_.info(messages::starting_child, child.facts().name, pid);
-}
-
-void Children::respawn(Child &child, pid_t died) {
-  const auto delay = child.delay.next(base::Clock::now() - child.spawned_at);
-  log_.error(messages::child_respawning, child.facts().name, died);
-  log_.info(messages::child_delayed, child.facts().name, delay.count());
-  lifeline_.call_after(child.timer, delay, [this, &child] { spawn_if_missing(child); });
-}
-
-void Children::decommission(Child &child) {
-  child.died = false;
-  child.timer.cancel();
-  if (!child.running() || std::exchange(child.decommissioned, true)) return;
-  child.channel->send({ControlMessage::Kind::decommission});
-  restart_stop_timeout(child);
-}
-
-void Children::restart_stop_timeout(Child &child) {
-  lifeline_.call_after(child.exit_timer, stop_timeout(), [this, &child] { kill_if_running(child); });
-}
-
-void Children::check_heartbeat(Child &child, base::Duration limit) {
-  if (!child.running() || !child.started || stopping_) return;
-  switch (child.heartbeat.beat()) {
-    case Heartbeat::Action::nothing: return;
-    case Heartbeat::Action::send_request: child.channel->send_latest({ControlMessage::Kind::ask}); return;
-    case Heartbeat::Action::end: break;
-  }
-  log_.error(messages::child_hangs, child.facts().name, child.pid, base::in_seconds(limit));
-  kill(child.pid, SIGKILL);
 }
 
 /// VRRP stops first. IPVS must keep balancing while this node still answers for a VIP, and the BFD sessions must stay
@@ -157,18 +113,15 @@ void Children::check_heartbeat(Child &child, base::Duration limit) {
 void Children::stop(StopRequest request, base::Fd service_socket) {
   stopping_ = true;
   ends_checks_ = request.ends_checks;
-  for (auto &child : all_) {
-    child.timer.cancel();
-    restart_stop_timeout(child);
-  }
   auto &vrrp = (*this)[ChildKind::vrrp];
   auto &checkers = (*this)[ChildKind::checkers];
   if (request.may_stay) hand_over(vrrp, {}, service_socket);
-  if (request.may_stay && (vrrp.stays || !vrrp.running())) {
-    hand_over(checkers, vrrp.stays ? stops_after_vrrp : "", service_socket);
+  if (request.may_stay && (vrrp.is_handing_over() || !vrrp.running())) {
+    hand_over(checkers, vrrp.is_handing_over() ? stops_after_vrrp : "", service_socket);
     hand_over((*this)[ChildKind::bfd], {}, service_socket);
   }
-  if (!vrrp.running() || vrrp.stays) return stop_others();
+  for (auto &child : all_) child.expect_stop(stop_timeout());
+  if (!vrrp.running() || vrrp.is_handing_over()) return stop_others();
   terminate(vrrp);
   lifeline_.call_after(release_timer_, vrrp::time_to_release(configurations_.running().config),
                        [this] { stop_others(); });
@@ -176,30 +129,22 @@ void Children::stop(StopRequest request, base::Fd service_socket) {
 
 void Children::stop_others() {
   for (const auto &child : all_)
-    if (child.running() && child.kind != ChildKind::vrrp && !child.stays) terminate(child);
+    if (child.running() && child.kind() != ChildKind::vrrp && !child.is_handing_over()) terminate(child);
 }
 
 void Children::terminate(const Child &child) const {
   if (ends_checks_)
-    sigqueue(child.pid, SIGTERM, {.sival_int = stop_and_end_checks});
+    sigqueue(child.pid(), SIGTERM, {.sival_int = stop_and_end_checks});
   else
-    kill(child.pid, SIGTERM);
+    child.signal(SIGTERM);
 }
 
 void Children::hand_over(Child &child, std::string_view text, base::Fd service_socket) const {
-  if (!options_.handover || !child.running() || !child.started || child.decommissioned) return;
+  if (!options_.handover) return;
   base::UniqueFd copy{fcntl(service_socket.number(), F_DUPFD_CLOEXEC, 0)};
-  child.stays = true;
-  child.channel->send({ControlMessage::Kind::hand_over, std::string{text}, std::move(copy)});
+  child.hand_over({ControlMessage::Kind::hand_over, std::string{text}, std::move(copy)}, stop_timeout());
 }
 
 base::Duration Children::stop_timeout() const { return vrrp::child_wait(configurations_.running().config); }
-
-void Children::kill_if_running(const Child &child) {
-  if (!child.running()) return;
-  log_.error("{} child process({}) did not stop within {} s: killed", child.facts().name, child.pid,
-             std::chrono::duration_cast<std::chrono::seconds>(stop_timeout()).count());
-  kill(child.pid, SIGKILL);
-}
 
 }  // namespace sempervivum::daemon

@@ -21,8 +21,6 @@ namespace {
 
 /// This is less than the status process waits between two requests.
 constexpr base::Duration min_request_interval = std::chrono::milliseconds{150};
-/// A request without an answer is repeated, but seldom, so that few pile up for a child that hangs.
-constexpr std::chrono::seconds request_repeat_interval{3};
 /// Limits the wait for a disk or name service that hangs.
 constexpr std::chrono::seconds preview_timeout{30};
 
@@ -86,7 +84,7 @@ void OperatorApi::on_message(Child &child, ControlMessage message) {
     case ControlMessage::Kind::command_reply: return commands_.on_reply(message);
     case ControlMessage::Kind::overrides:
       // They arrive before the answer to the command that has changed them.
-      if (child.kind != ChildKind::bfd) override_store_.keep(std::move(message.body));
+      if (child.kind() != ChildKind::bfd) override_store_.keep(std::move(message.body));
       return;
     default: return;
   }
@@ -95,7 +93,7 @@ void OperatorApi::on_message(Child &child, ControlMessage message) {
 /// If the VRRP process does not answer, the results of its scripts and BFD sessions are unknown.
 void OperatorApi::preview(const HttpRequest &request, const HttpServer::Respond &respond) {
   const auto &child = children_[ChildKind::vrrp];
-  commands_.submit(ChildKind::vrrp, child.running() && child.started ? child.channel.get() : nullptr,
+  commands_.submit(ChildKind::vrrp, child.has_started() ? child.channel() : nullptr,
                    {std::string{running_results_path}, {}, {}}, [this, request, respond](const CommandReply &reply) {
                      if (children_.is_stopping()) return respond({503, "keepalived is shutting down\n"});
                      const auto results = record::from_json<vrrp::RunningResults>(reply.body);
@@ -135,25 +133,19 @@ void OperatorApi::on_status_request(const std::string &what) {
     status_requested_at_ = now;
     files_.update(configurations_.running());
   }
-  for (auto &child : children_) {
-    if (!child.running() || !child.started) continue;
-    if (!what.empty() && child.kind != ChildKind::vrrp) continue;
-    const auto [due, is_first] = child.reports_due.try_emplace(what, now);
-    if (!is_first && now - due->second < request_repeat_interval) continue;
-    due->second = now;
-    child.channel->send_latest({ControlMessage::Kind::report_wanted, what}, what);
-  }
+  for (auto &child : children_)
+    if (what.empty() || child.kind() == ChildKind::vrrp) child.request_report(what, now);
 }
 
 void OperatorApi::on_status(Child &child, const std::string &what, std::string report) {
-  child.reports_due.erase(what);
+  child.on_report(what);
   if (what == record_name) return report_writer_.finish(report);
   status_service_.pass_on(what.empty() ? child.facts().pid_file : what, std::move(report));
 }
 
 std::vector<Problem> OperatorApi::problems_with(const Child &child) const {
-  auto problems = child.kind == ChildKind::vrrp ? guard_.problems() : std::vector<Problem>{};
-  if (child.died)
+  auto problems = child.kind() == ChildKind::vrrp ? guard_.problems() : std::vector<Problem>{};
+  if (child.has_died())
     problems.push_back({HealthLevel::critical,
                         fmt::format("the {} process has died, and is not back yet", child.facts().pid_file),
                         ProblemKind::process_died});
@@ -181,8 +173,8 @@ void OperatorApi::send_own_status() {
   if (!unused.empty()) report.daemon.problems = std::move(unused);
   if (children_.is_stopping()) report.daemon.stopping = true;
   for (const auto &child : children_) {
-    if (!children_.is_needed(child.kind) && !child.running()) continue;
-    report.processes.push_back({std::string{child.facts().pid_file}, child.pid, child.running() && child.started});
+    if (!children_.is_needed(child.kind()) && !child.running()) continue;
+    report.processes.push_back({std::string{child.facts().pid_file}, child.pid(), child.has_started()});
     if (auto problems = problems_with(child); !problems.empty()) report.processes.back().problems = std::move(problems);
   }
   status_service_.pass_on("parent", record::to_json(report));
@@ -190,8 +182,8 @@ void OperatorApi::send_own_status() {
 
 ControlChannel *OperatorApi::command_channel(ChildKind kind) const {
   const auto &child = children_[kind];
-  const bool runs = child.running() && child.started && !child.decommissioned && !children_.is_stopping();
-  return runs ? child.channel.get() : nullptr;
+  const bool runs = child.has_started() && !child.is_decommissioned() && !children_.is_stopping();
+  return runs ? child.channel() : nullptr;
 }
 
 void OperatorApi::try_script(const HttpRequest &request, const HttpServer::Respond &respond) {
@@ -240,8 +232,8 @@ void OperatorApi::add_event(EventKind kind, const std::string &name, const std::
 }
 
 void OperatorApi::pass_on_events(Child &child) {
-  const auto known = std::exchange(passed_on_[child.kind], events_.last());
-  child.channel->send({.kind = ControlMessage::Kind::event_history, .body = events_.lines_after(known)});
+  const auto known = std::exchange(passed_on_[child.kind()], events_.last());
+  child.channel()->send({.kind = ControlMessage::Kind::event_history, .body = events_.lines_after(known)});
 }
 
 void OperatorApi::on_events_request(std::string_view after) {

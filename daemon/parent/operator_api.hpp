@@ -46,7 +46,7 @@ class OperatorApi {
 
   /// Handles a child's events, status reports and answers to commands, and ignores its other messages.
   void on_message(Child &child, ControlMessage message);
-  void on_death(const Child &child) { commands_.end(child.kind); }
+  void on_death(const Child &child) { commands_.end(child.kind()); }
   void on_reload_begin();
   void on_reload_delayed(const std::string &cause) { reload_delayed_by_ = cause; }
   void on_reload_end(const ReloadResult &result, std::size_t skipped_errors);

@@ -1,7 +1,6 @@
 #include "daemon/parent/reload.hpp"
 
 #include <fmt/format.h>
-#include <signal.h>
 
 #include <cerrno>
 #include <utility>
@@ -13,9 +12,8 @@ namespace {
 
 /// Limits the wait for a disk or name service that hangs, so that the next reload can try again.
 constexpr std::chrono::minutes reading_timeout{1};
-/// A child that does not answer for this many rounds is killed. A pause of the whole machine counts as one round.
-constexpr std::chrono::seconds answer_round{10};
-constexpr int answer_rounds = 6;
+/// A child that does not answer for this long is killed.
+constexpr std::chrono::seconds reload_answer_timeout{60};
 constexpr std::chrono::seconds postponement{1};
 
 }  // namespace
@@ -115,60 +113,46 @@ void Reload::distribute() {
 }
 
 void Reload::update(Child &child) {
-  if (!children_.is_needed(child.kind)) return children_.decommission(child);
-  if (child.running() && child.configuration == configurations_.candidate) return;
-  progress_.ask(child.kind);
-  // A child that is already exiting is started again when it has exited.
-  if (child.decommissioned && child.running()) return;
+  if (!children_.is_needed(child.kind())) return child.decommission(children_.stop_timeout());
+  if (child.running() && child.configuration() == configurations_.candidate) return;
+  progress_.ask(child.kind());
+  // A child that is already exiting is sent nothing. It is started again when it has exited.
   if (child.running()) return send_candidate(child);
-  child.timer.cancel();
   children_.spawn(child);
 }
 
 void Reload::send_candidate(Child &child) {
   const auto &configuration = *configurations_.candidate;
-  child.channel->send({.kind = ControlMessage::Kind::reload,
-                       .text = names_.known(configuration.config.global).serialise(),
-                       .body = configuration.snapshot});
-  expect_answer(child, answer_rounds);
+  child.send_reload({.kind = ControlMessage::Kind::reload,
+                     .text = names_.known(configuration.config.global).serialise(),
+                     .body = configuration.snapshot},
+                    reload_answer_timeout);
 }
 
 void Reload::on_postponed(Child &child, const std::string &cause) {
-  if (!configurations_.candidate || children_.is_stopping() || child.decommissioned) return;
+  if (!configurations_.candidate || children_.is_stopping() || child.is_decommissioned()) return;
   report_delay(cause);
-  lifeline_.call_after(child.timer, postponement, [this, &child] {
-    if (child.running() && configurations_.candidate) send_candidate(child);
-  });
-}
-
-void Reload::expect_answer(Child &child, int rounds) {
-  lifeline_.call_after(child.timer, answer_round, [this, &child, rounds] {
-    if (!child.running()) return;
-    if (rounds > 1) return expect_answer(child, rounds - 1);
-    log_.error(messages::child_hangs, child.facts().name, child.pid, (answer_rounds * answer_round).count());
-    kill(child.pid, SIGKILL);
-  });
+  child.postpone_reload(postponement, lifeline_.guard([this, &child] {
+    if (configurations_.candidate) send_candidate(child);
+  }));
 }
 
 void Reload::on_answer(Child &child, const std::string &failure) {
   if (!configurations_.candidate) return;
-  child.timer.cancel();
-  if (failure.empty())
-    child.configuration = configurations_.candidate;
-  else
-    record_failure(failure);
-  progress_.answer(child.kind, failure.empty());
+  child.on_reload_answered(failure.empty() ? configurations_.candidate : nullptr);
+  if (!failure.empty()) record_failure(failure);
+  progress_.answer(child.kind(), failure.empty());
   conclude();
 }
 
 bool Reload::on_death(Child &child, pid_t died, bool permanent) {
   if (!configurations_.candidate) return false;
   if (rolling_back_) {
-    progress_.answer(child.kind, false);
+    progress_.answer(child.kind(), false);
     conclude();
     return false;
   }
-  if (progress_.survives(child.kind, permanent)) {
+  if (progress_.survives(child.kind(), permanent)) {
     log_.error(messages::child_respawning, child.facts().name, died);
     children_.spawn(child);
     return true;
@@ -205,7 +189,7 @@ void Reload::distribute_names() {
   const auto known = names_.known(configuration.config.global);
   configuration.names.merge(known);
   for (const auto &child : children_)
-    if (child.running()) child.channel->send_latest({ControlMessage::Kind::names, known.serialise()});
+    if (child.running()) child.channel()->send_latest({ControlMessage::Kind::names, known.serialise()});
 }
 
 }  // namespace sempervivum::daemon

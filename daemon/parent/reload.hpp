@@ -64,7 +64,6 @@ class Reload {
   void distribute();
   void update(Child &child);
   void send_candidate(Child &child);
-  void expect_answer(Child &child, int rounds);
   void conclude();
   void accept_candidate();
   void record_failure(const std::string &cause);

@@ -41,8 +41,8 @@ std::string configuration_line(const parser::Config &config) {
 void ReportWriter::request(const Child &vrrp, HttpServer::Respond respond) {
   clients_.push_back(std::move(respond));
   if (clients_.size() > 1) return;
-  if (!vrrp.running() || !vrrp.started) return finish({});
-  vrrp.channel->send_latest({ControlMessage::Kind::report_wanted, record_name}, record_name);
+  if (!vrrp.has_started()) return finish({});
+  vrrp.channel()->send_latest({ControlMessage::Kind::report_wanted, record_name}, record_name);
   lifeline_.call_after(timeout_, record_timeout, [this] {
     finish(record::to_json(ReportLine{LineKind::missing, "the vrrp process does not answer"}));
   });

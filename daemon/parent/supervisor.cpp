@@ -170,8 +170,7 @@ void Supervisor::on_configuration_settled() {
 
 /// Logs and notifies the service manager once, when all children have started.
 void Supervisor::announce_start() {
-  const bool waiting = std::ranges::any_of(
-      children_, [](const Child &child) { return child.running() ? !child.started : child.start_retry.is_pending(); });
+  const bool waiting = std::ranges::any_of(children_, &Child::is_starting);
   if (announced_ || waiting || children_.is_stopping()) return;
   announced_ = true;
   if (children_.any_running()) log_.info(messages::startup_complete);
@@ -185,8 +184,7 @@ void Supervisor::on_signal(const signalfd_siginfo &info) {
   if (number == SIGINT && options_.ignore_sigint) return;
   if (number == SIGTERM || number == SIGINT) return on_stop_signal(info);
   if (number == SIGUSR1) dump();
-  for (const auto &child : children_)
-    if (child.running()) kill(child.pid, number);
+  for (const auto &child : children_) child.signal(number);
 }
 
 void Supervisor::on_stop_signal(const signalfd_siginfo &info) {
@@ -213,7 +211,7 @@ void Supervisor::reap() {
 /// Takes the state that a child has reported just before its death. Its successor starts from that.
 void Supervisor::take_last_messages(Child &child) {
   using enum ControlMessage::Kind;
-  for (auto &message : child.channel->take_arrived())
+  for (auto &message : child.channel()->take_arrived())
     if (message.kind == session || message.kind == overrides || message.kind == command_reply ||
         message.kind == events || message.kind == event_history)
       on_message(child, std::move(message));
@@ -221,62 +219,56 @@ void Supervisor::take_last_messages(Child &child) {
 
 void Supervisor::on_death(Child &child, int wait_status) {
   take_last_messages(child);
-  const auto pid = std::exchange(child.pid, 0);
-  child.channel.reset();
-  child.timer.cancel();
-  child.exit_timer.cancel();
+  const auto exited = child.on_exit();
+  const auto pid = exited.pid;
   operators_.on_death(child);
-  if (child.kind == ChildKind::bfd) bfd_files_.on_gone(pid);
+  if (child.kind() == ChildKind::bfd) bfd_files_.on_gone(pid);
   const auto death = classify_exit(pid, wait_status);
-  if (child.kind == ChildKind::vrrp && !death.text.empty()) guard_.on_crash();
-  if (!death.text.empty()) child.crashed_with.insert({child.configuration, configurations_.upcoming()});
+  if (child.kind() == ChildKind::vrrp && !death.text.empty()) guard_.on_crash(exited.had_started);
+  if (!death.text.empty()) child.record_crash(configurations_.upcoming());
   if (children_.is_stopping()) {
-    if (child.kind == ChildKind::vrrp) children_.stop_others();
+    if (child.kind() == ChildKind::vrrp) children_.stop_others();
     return exit_if_alone();
   }
-  if (!children_.is_needed(child.kind)) return;
+  if (!children_.is_needed(child.kind())) return;
   // One reload removed the need for this child, and a later one needs it again.
-  if (child.decommissioned) return children_.spawn(child);
-  child.died = true;
+  if (exited.was_decommissioned) return children_.spawn(child);
   if (!death.text.empty()) log_.error("{}", death.text);
   operators_.add_event(EventKind::process, std::string{child.facts().pid_file},
                        death.text.empty() ? "has ended" : death.text);
-  if (death.shortage && !child.started) return child.start_retry.schedule();
+  if (death.shortage && !exited.had_started) return child.retry_start();
   if (options_.respawn && reload_.on_death(child, pid, death.permanent != 0)) return;
   if (death.permanent != 0) return stop(death.permanent, {});
   if (!options_.respawn) {
     log_.error(messages::child_exiting, child.facts().name, pid);
     return stop(exit_ok, {.may_stay = true});
   }
-  children_.respawn(child, pid);
+  child.restart_later(exited);
 }
 
 void Supervisor::on_message(Child &child, ControlMessage message) {
   switch (message.kind) {
     case ControlMessage::Kind::started:
-      child.started = true;
-      child.died = false;
-      child.crashed_with.clear();
-      child.start_retry.reset();
-      if (child.kind == ChildKind::vrrp) guard_.on_started();
-      if (child.kind == ChildKind::bfd) bfd_files_.on_started(child.pid);
-      child.configuration->has_run = true;
+      child.on_started();
+      if (child.kind() == ChildKind::vrrp) guard_.on_started();
+      if (child.kind() == ChildKind::bfd) bfd_files_.on_started(child.pid());
+      child.configuration()->has_run = true;
       announce_start();
       // A child that was started with an older configuration has yet to answer the reload.
-      if (child.configuration == configurations_.upcoming()) reload_.on_answer(child, {});
+      if (child.configuration() == configurations_.upcoming()) reload_.on_answer(child, {});
       return;
     case ControlMessage::Kind::reloaded: return reload_.on_answer(child, message.text);
     case ControlMessage::Kind::reload_postponed: return reload_.on_postponed(child, message.text);
     case ControlMessage::Kind::status: return manager_.status(message.text);
-    case ControlMessage::Kind::alive: return child.heartbeat.answered();
-    case ControlMessage::Kind::awaits_script: return children_.restart_stop_timeout(child);
+    case ControlMessage::Kind::alive: return child.on_alive();
+    case ControlMessage::Kind::awaits_script: return child.on_awaits_script(children_.stop_timeout());
     case ControlMessage::Kind::handed_over:
-      if (!children_.is_stopping()) return;
-      log_.info("{} child process({}) keeps running for a handover", child.facts().name, child.pid);
+      if (!child.is_handing_over()) return;
+      log_.info("{} child process({}) keeps running for a handover", child.facts().name, child.pid());
       operators_.pass_on_events(child);
-      if (child.kind == ChildKind::bfd) bfd_files_.on_gone(child.pid);
-      child.pid = 0;
-      if (child.kind == ChildKind::vrrp) guard_.on_handover();
+      if (child.kind() == ChildKind::bfd) bfd_files_.on_gone(child.pid());
+      child.on_handed_over();
+      if (child.kind() == ChildKind::vrrp) guard_.on_handover();
       return exit_if_alone();
     case ControlMessage::Kind::session: return on_bfd_report(message);
     case ControlMessage::Kind::dump: return bfd_files_.write_dump(std::move(message.body));
@@ -300,7 +292,8 @@ void Supervisor::watchdog_tick() {
   const bool has_watchdog = manager_.watchdog() > base::Duration::zero();
   const auto period = has_watchdog ? manager_.watchdog() : base::Duration{default_heartbeat_timeout};
   if (has_watchdog) manager_.alive();
-  for (auto &child : children_) children_.check_heartbeat(child, period);
+  if (!children_.is_stopping())
+    for (auto &child : children_) child.check_heartbeat(period);
   lifeline_.call_after(watchdog_timer_, period / Heartbeat::beats_per_timeout, [this] { watchdog_tick(); });
 }
 

@@ -105,22 +105,22 @@ void VipGuard::on_stall_check() {
   if (listener_) check_lease();
   if (!listener_ || !checks_since_takeover_ || *checks_since_takeover_ == stall_checks_before_kill) return;
   if (++*checks_since_takeover_ == stall_checks_before_kill)
-    log_.error(messages::child_hangs, vrrp_.facts().name, vrrp_.pid,
+    log_.error(messages::child_hangs, vrrp_.facts().name, vrrp_.pid(),
                (stall_checks_before_kill * stall_check_interval).count());
   else if (listener_->is_successor_silent(base::Clock::now()))
     log_.error("{} child process({}) is stalled, and the node that took its VIPs has stopped advertising: killed",
-               vrrp_.facts().name, vrrp_.pid);
+               vrrp_.facts().name, vrrp_.pid());
   else
     return;
   checks_since_takeover_ = stall_checks_before_kill;
-  kill(vrrp_.pid, SIGKILL);
+  vrrp_.signal(SIGKILL);
 }
 
 bool VipGuard::is_removal_needed() const { return enabled_ && (releases_ || lease_.state() == LeaseState::expired); }
 
 /// During a reload the process may run either configuration.
 VipGuard::ConfigurationSet VipGuard::configurations_in_use() const {
-  return {vrrp_.configuration, configurations_.upcoming()};
+  return {vrrp_.configuration(), configurations_.upcoming()};
 }
 
 void VipGuard::on_removing(const std::string &instance, const std::string &vip) {
@@ -133,14 +133,14 @@ void VipGuard::on_removing(const std::string &instance, const std::string &vip) 
 
 void VipGuard::on_started() {
   for (const auto &crashed : std::exchange(crashed_, {}))
-    if (crashed != vrrp_.configuration)
-      routing_remover_.remove_routing(vrrp::difference(routing_of(*crashed), routing_of(*vrrp_.configuration)));
+    if (crashed != vrrp_.configuration())
+      routing_remover_.remove_routing(vrrp::difference(routing_of(*crashed), routing_of(*vrrp_.configuration())));
 }
 
 // A process that has neither started nor used the lease has no VIPs. Those on the host may be its predecessor's.
-void VipGuard::on_crash() {
+void VipGuard::on_crash(bool had_started) {
   const auto state = lease_.state();
-  if (!enabled_ || (!vrrp_.started && state == LeaseState::unused)) return;
+  if (!enabled_ || (!had_started && state == LeaseState::unused)) return;
   crashed_.merge(configurations_in_use());
   if (state == LeaseState::unused) lease_.renew(restart_allowance);
   check_lease();

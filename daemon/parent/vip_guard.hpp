@@ -46,8 +46,8 @@ class VipGuard {
   /// A VRRP process has applied its configuration, and with that has taken over what its predecessor left.
   /// If a reload came between them, the guard removes the routes and rules that only the predecessor knew.
   void on_started();
-  /// The VRRP process has ended without an orderly stop.
-  void on_crash();
+  /// The VRRP process has ended without an orderly stop. `had_started` says whether its startup was complete.
+  void on_crash(bool had_started);
   /// The VRRP process keeps its VIPs for a successor.
   void on_handover();
 

@@ -137,6 +137,19 @@ def test_a_hung_child_that_is_no_longer_needed_is_killed_however_many_reloads_fo
     daemon.wait_logged(r"BFD child process\(\d+\) did not stop within 3 s: killed")
 
 
+def test_a_reload_that_needs_a_hung_child_again_ends_when_its_successor_has_started(node):
+    plain = "child_wait_time 3\n" + CONFIG
+    with_bfd = plain + config.bfd_session("10.9.0.2")
+    daemon = node.start(with_bfd)
+    daemon.wait_logged("Startup complete")
+    hung = daemon.child("BFD")
+    os.kill(hung, signal.SIGSTOP)
+    for count, text in enumerate((plain, plain, with_bfd), 1):
+        node.reload(text)
+        node.lab.watch.until(lambda count=count: daemon.log.count("Reload complete") == count, 15, "the reload")
+    assert daemon.child("BFD") != hung and not daemon.logged("died: Respawning")
+
+
 @pytest.fixture
 def balancer(lab, binaries, tmp_path):
     made = Balancer(lab, binaries["ours"], tmp_path)

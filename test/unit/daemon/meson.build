@@ -19,6 +19,7 @@ unit_tests += {'daemon': {
     'notify/smtp_dialog_test.cpp',
     'options/options_test.cpp',
     'parent/child_supervision_test.cpp',
+    'parent/child_test.cpp',
     'parent/config_reading_test.cpp',
     'parent/reload_progress_test.cpp',
     'parent/reload_time_test.cpp',
