@@ -62,7 +62,7 @@ base::SystemResult<void> save(const std::string &path, const char *key, const In
   if (overrides.empty() && (unlink(path.c_str()) == 0 || errno == ENOENT)) return {};
   if (overrides.empty()) return base::unexpected(base::SystemError{errno, "write " + path});
   if (auto created = base::create_directory_of(path); !created) return created;
-  return base::replace_file(path, state_file_text(key, overrides));
+  return base::replace_file(path, state_file_text(key, overrides), {.mode = base::owner_only, .sync = true});
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -22,11 +23,14 @@ bool write_all(Fd file, std::string_view text) {
   return true;
 }
 
-SystemResult<void> replace_file(const std::string &path, std::string_view text) {
+SystemResult<void> replace_file(const std::string &path, std::string_view text, const FileReplacement &how) {
   auto temporary = path + ".XXXXXX";
   const UniqueFd file{mkostemp(temporary.data(), O_CLOEXEC)};
   if (!file) return unexpected(SystemError{errno, "write " + path});
-  if (write_all(file.borrow(), text) && fsync(file.number()) == 0 && rename(temporary.c_str(), path.c_str()) == 0)
+  // The file is created as `owner_only`. Some file systems, such as FAT, refuse fchmod().
+  const bool written = (how.mode == owner_only || fchmod(file.number(), how.mode) == 0) &&
+                       write_all(file.borrow(), text) && (!how.sync || fsync(file.number()) == 0);
+  if (written && (how.move_into_place ? how.move_into_place(temporary) : rename(temporary.c_str(), path.c_str()) == 0))
     return {};
   SystemError error{errno, "write " + path};
   unlink(temporary.c_str());

@@ -1,7 +1,10 @@
 /// Reads and writes whole files, and replaces files atomically.
 #pragma once
 
+#include <sys/types.h>
+
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -13,9 +16,22 @@ namespace sempervivum::base {
 /// Writes all of `text`, continuing after partial writes. Returns false with errno set on failure.
 [[nodiscard]] bool write_all(Fd file, std::string_view text);
 
-/// Replaces a file atomically with one of mode 0600, whose content is synced to disk. Concurrent readers see the old
-/// file, and a failure leaves it in place.
-SystemResult<void> replace_file(const std::string &path, std::string_view text);
+inline constexpr mode_t owner_only = 0600;
+
+struct FileReplacement {
+  /// The umask does not apply, unless the mode is `owner_only` and the umask takes rights from the owner.
+  mode_t mode;
+  /// Whether to wait until the content is on the disk.
+  bool sync;
+  /// If it is set, it moves the complete temporary file to the path in place of rename(). It returns false with errno
+  /// set on failure.
+  std::function<bool(const std::string &temporary)> move_into_place{};
+};
+
+/// Replaces a file atomically with a new one of this process's user. The temporary file is in the same directory and
+/// has an unpredictable name, and a link at `path` is replaced, not followed. Concurrent readers see the old file, and
+/// a failure leaves it in place.
+SystemResult<void> replace_file(const std::string &path, std::string_view text, const FileReplacement &how);
 
 /// Returns the content of a file, or an empty string if it cannot be opened.
 std::string read_file(const std::string &path);

@@ -53,7 +53,8 @@ base::SystemResult<void> ServerOverridesFile::write(const checkers::RealServerOv
   if (text.empty() && unlink(path_.c_str()) != 0 && errno != ENOENT)
     return base::unexpected(base::SystemError{errno, "remove " + path_});
   if (!text.empty())
-    if (auto written = base::replace_file(path_, text); !written) return written;
+    if (auto written = base::replace_file(path_, text, {.mode = base::owner_only, .sync = true}); !written)
+      return written;
   text_ = std::move(text);
   return {};
 }

@@ -75,6 +75,18 @@ TEST_CASE("an open dump stays readable when the next one is written") {
   CHECK(files_in(directory.path("")) == 1);
 }
 
+TEST_CASE("each dump has the mode 0666 less the present umask") {
+  const test::TemporaryDirectory directory;
+  const auto path = directory.path("keepalived.data");
+  for (const mode_t mask : {0022U, 0177U, 0U, 0027U}) {
+    const auto before = umask(mask);
+    const auto written = daemon::write_dump(path, "dump");
+    umask(before);
+    REQUIRE(written);
+    CHECK(static_cast<mode_t>(std::filesystem::status(path).permissions()) == (0666 & ~mask));
+  }
+}
+
 TEST_CASE("a dump replaces a link instead of following it") {
   const test::TemporaryDirectory directory;
   const auto path = directory.path("keepalived.stats");

@@ -1,0 +1,71 @@
+#include "base/whole_file.hpp"
+
+#include <sys/stat.h>
+
+#include <cerrno>
+#include <filesystem>
+#include <iterator>
+#include <string>
+
+#include "catch.hpp"
+#include "daemon/temporary_directory.hpp"
+
+namespace whole_file_test {
+
+using namespace sempervivum;
+namespace fs = std::filesystem;
+
+namespace {
+
+constexpr mode_t readable_by_all = 0644;
+
+auto files_in(const test::TemporaryDirectory &directory) {
+  return std::distance(fs::directory_iterator{directory.path("")}, {});
+}
+
+}  // namespace
+
+TEST_CASE("a replaced file has the given mode, and not that of the umask or of the old file") {
+  const auto mode = GENERATE(base::owner_only, readable_by_all);
+  const auto mask = GENERATE(mode_t{0}, mode_t{0177});
+  const auto sync = GENERATE(false, true);
+  const test::TemporaryDirectory directory;
+  const auto path = directory.write("state", "old and longer");
+  fs::permissions(path, fs::perms::all);
+  const auto before = umask(mask);
+  const auto replaced = base::replace_file(path, "new", {.mode = mode, .sync = sync});
+  umask(before);
+  REQUIRE(replaced);
+  CHECK(base::read_file(path) == "new");
+  CHECK(static_cast<mode_t>(fs::status(path).permissions()) == mode);
+  CHECK(files_in(directory) == 1);
+}
+
+TEST_CASE("a symbolic link is replaced, and its target is left alone") {
+  const test::TemporaryDirectory directory;
+  const auto target = directory.write("target", "mine");
+  const auto path = directory.path("state");
+  fs::create_symlink(target, path);
+  REQUIRE(base::replace_file(path, "new", {.mode = base::owner_only, .sync = false}));
+  CHECK(base::read_file(path) == "new");
+  CHECK(base::read_file(target) == "mine");
+}
+
+TEST_CASE("a failed replacement names the file, keeps the old one and leaves no other") {
+  const test::TemporaryDirectory directory;
+  const auto path = directory.write("state", "old");
+  const auto refuse = [](const std::string &temporary) {
+    CHECK(base::read_file(temporary) == "new");
+    errno = EROFS;
+    return false;
+  };
+  const auto replaced =
+      base::replace_file(path, "new", {.mode = base::owner_only, .sync = false, .move_into_place = refuse});
+  REQUIRE_FALSE(replaced);
+  CHECK(replaced.error().code == EROFS);
+  CHECK(replaced.error().action == "write " + path);
+  CHECK(base::read_file(path) == "old");
+  CHECK(files_in(directory) == 1);
+}
+
+}  // namespace whole_file_test
