@@ -6,7 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "vrrp/doctor/diagnosis.hpp"
+#include "vrrp/doctor/finding.hpp"
+#include "vrrp/doctor/observation.hpp"
 
 namespace sempervivum::vrrp {
 

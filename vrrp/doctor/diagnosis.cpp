@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
+#include <string>
 #include <utility>
 
 #include "vrrp/doctor/advert_findings.hpp"
@@ -228,38 +230,6 @@ Diagnosis diagnose_traffic(const ExaminedInstance &instance, const Observation &
 }
 
 }  // namespace
-
-void Diagnosis::add(DoctorFinding finding) {
-  const auto is_same = [&](const DoctorFinding &known) {
-    return known.kind == finding.kind && known.other == finding.other;
-  };
-  if (std::ranges::none_of(findings, is_same)) findings.push_back(std::move(finding));
-}
-
-bool Diagnosis::has(FindingKind kind) const { return std::ranges::count(findings, kind, &DoctorFinding::kind) > 0; }
-
-bool is_on_link(const ExaminedInstance &instance, const SeenRouter &router) {
-  return router.arrival.source.family() == instance.plan.family &&
-         (instance.link == base::InterfaceIndex{} || instance.link == router.link);
-}
-
-bool has_same_vrid(const ExaminedInstance &instance, const SeenRouter &router) {
-  return router.vrid == instance.plan.router.vrid && is_on_link(instance, router);
-}
-
-unsigned sent_adverts(const ExaminedInstance &instance, const Observation &seen) {
-  const auto sent = seen.sent.find({instance.link, instance.plan.family, instance.plan.router.vrid});
-  return sent == seen.sent.end() ? 0 : sent->second;
-}
-
-std::set<std::uint16_t> open_ports(const IpAddress &address, const Observation &seen) {
-  std::set<std::uint16_t> ports;
-  // A listener on :: accepts IPv4 too, unless it sets IPV6_V6ONLY.
-  for (const auto &[bound, port] : seen.listeners)
-    if (bound == address || bound == IpAddress::any(address.family()) || bound == IpAddress::any(base::Family::ipv6))
-      ports.insert(port);
-  return ports;
-}
 
 Diagnosis diagnose(const ExaminedInstance &instance, const Observation &seen) {
   auto result = diagnose_traffic(instance, seen);

@@ -1,4 +1,4 @@
-/// The findings of `keepalivedctl doctor`.
+/// The findings of `keepalivedctl doctor`, and the diagnosis that collects those of an instance.
 #pragma once
 
 #include <array>
@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace sempervivum::vrrp {
 
@@ -53,6 +54,26 @@ struct DoctorFinding {
   std::string help{};
 
   bool operator==(const DoctorFinding &) const = default;
+};
+
+struct DiagnosisNote {
+  std::string text{};
+  /// It may explain an outage, now or after a failover.
+  bool may_explain = false;
+};
+
+struct Diagnosis {
+  std::vector<DoctorFinding> findings{};
+  /// What could not be checked, and why; also what is a mistake only at some sites.
+  std::vector<DiagnosisNote> notes{};
+  /// A probe that the diagnosis needs was not sent, so a finding address-in-use may be missing.
+  bool lacks_probes = false;
+  /// False if the observations say nothing about the instance. A note says why.
+  bool examined = true;
+
+  /// Ignores a second finding of the same kind about the same host.
+  void add(DoctorFinding finding);
+  bool has(FindingKind kind) const;
 };
 
 }  // namespace sempervivum::vrrp

@@ -161,4 +161,28 @@ HostAddresses host_addresses(const LinkCache &link_cache, const OwnAddresses &ow
   return host;
 }
 
+bool is_on_link(const ExaminedInstance &instance, const SeenRouter &router) {
+  return router.arrival.source.family() == instance.plan.family &&
+         (instance.link == base::InterfaceIndex{} || instance.link == router.link);
+}
+
+bool has_same_vrid(const ExaminedInstance &instance, const SeenRouter &router) {
+  return router.vrid == instance.plan.router.vrid && is_on_link(instance, router);
+}
+
+unsigned sent_adverts(const ExaminedInstance &instance, const Observation &seen) {
+  const auto sent = seen.sent.find({instance.link, instance.plan.family, instance.plan.router.vrid});
+  return sent == seen.sent.end() ? 0 : sent->second;
+}
+
+std::set<std::uint16_t> open_ports(const base::IpAddress &address, const Observation &seen) {
+  std::set<std::uint16_t> ports;
+  // A listener on :: accepts IPv4 too, unless it sets IPV6_V6ONLY.
+  for (const auto &[bound, port] : seen.listeners)
+    if (bound == address || bound == base::IpAddress::any(address.family()) ||
+        bound == base::IpAddress::any(base::Family::ipv6))
+      ports.insert(port);
+  return ports;
+}
+
 }  // namespace sempervivum::vrrp

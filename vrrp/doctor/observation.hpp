@@ -194,4 +194,13 @@ struct Observation {
   std::set<TcpListener> listeners{};
 };
 
+/// Returns whether the router has the instance's interface and family.
+bool is_on_link(const ExaminedInstance &instance, const SeenRouter &router);
+/// Returns whether the router has the instance's VRID, interface and family.
+bool has_same_vrid(const ExaminedInstance &instance, const SeenRouter &router);
+/// Returns how many adverts of the instance have left this host.
+unsigned sent_adverts(const ExaminedInstance &instance, const Observation &seen);
+/// Returns the TCP ports at which this host accepts connections to the address.
+std::set<std::uint16_t> open_ports(const base::IpAddress &address, const Observation &seen);
+
 }  // namespace sempervivum::vrrp
