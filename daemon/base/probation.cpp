@@ -4,12 +4,13 @@
 #include <fmt/ranges.h>
 
 #include "base/escape.hpp"
+#include "base/shell_status.hpp"
 
 namespace sempervivum::base {
 
 bool Probation::excuses(const RunResult &run) const {
   if (until == Until::passed) return !run.ok();
-  constexpr RunResult not_found_by_env{RunResult::Kind::exited, 127};
+  constexpr RunResult not_found_by_env{RunResult::Kind::exited, command_not_found};
   return run.is_unrunnable() || run == not_found_by_env;
 }
 

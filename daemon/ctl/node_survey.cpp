@@ -6,15 +6,13 @@
 #include <array>
 #include <tuple>
 
+#include "base/shell_status.hpp"
 #include "base/text.hpp"
 #include "daemon/ctl/client.hpp"
 #include "daemon/ctl/local_host.hpp"
 
 namespace sempervivum::ctl {
 namespace {
-
-/// A shell's exit status for "command not found".
-constexpr int no_such_program = 127;
 
 /// Prints the host name, the first line of the daemon's --version, and the arguments of the running daemon, one on each
 /// line. Only root may run the program of the process; for another user the installed one stands in.
@@ -36,7 +34,7 @@ std::array<unsigned, 3> version_numbers(std::string_view version) {
 SurveyedNode surveyed_node(Host host, const RemoteRun &run) {
   SurveyedNode node{.host = std::move(host)};
   node.has_keepalivedctl = run.status == exit_yes || run.status == exit_no_answer;
-  node.is_reached = node.has_keepalivedctl || run.status == no_such_program;
+  node.is_reached = node.has_keepalivedctl || run.status == base::command_not_found;
   if (run.status == exit_yes) node.page = record::from_json<daemon::StatusPage>(run.json());
   node.round_trip = run.answered_at - run.started_at;
   if (node.page)
@@ -44,7 +42,7 @@ SurveyedNode surveyed_node(Host host, const RemoteRun &run) {
   else if (run.status == exit_yes)
     node.why = "its output is not a status page";
   else
-    node.why = run.status == no_such_program ? no_keepalivedctl : run.failure_reason();
+    node.why = run.status == base::command_not_found ? no_keepalivedctl : run.failure_reason();
   return node;
 }
 

@@ -8,6 +8,7 @@
 #include <map>
 
 #include "base/escape.hpp"
+#include "base/shell_status.hpp"
 #include "daemon/api/health.hpp"
 #include "daemon/api/routes.hpp"
 
@@ -103,7 +104,7 @@ std::string failing(const vrrp::TrackerStatus &tracker, double now) {
   if (tracker.since) text += " for " + age(tracker.since, now);
   if (!tracker.why.empty()) text += ": " + tracker.why;
   // Only the script's output names the command that its shell could not run.
-  const bool lacks_command = tracker.why.starts_with("exit status 126") || tracker.why.starts_with("exit status 127");
+  const bool lacks_command = tracker.exit_status && base::is_command_not_run(*tracker.exit_status);
   return lacks_command ? text + try_advice(tracker) : text;
 }
 

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "base/descriptor.hpp"
+#include "base/shell_status.hpp"
 #include "daemon/scripts/crash_signal.hpp"
 
 namespace sempervivum::daemon {
@@ -47,7 +48,7 @@ bool has_survived_timeout(const base::RunResult &result, base::Duration since_si
 
 bool is_failure_to_load(const base::RunResult &result) {
   if (result.kind == base::RunResult::Kind::signalled) return result.code == SIGSEGV;
-  return result.kind == base::RunResult::Kind::exited && (result.code == 126 || result.code == 127);
+  return result.kind == base::RunResult::Kind::exited && base::is_command_not_run(result.code);
 }
 
 }  // namespace

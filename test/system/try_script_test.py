@@ -115,6 +115,7 @@ def test_show_and_the_log_suggest_the_try_command(node):
     start(node, "no-such-command", "weight -10")
     node.daemon.wait_logged("exit status 127 .*'keepalivedctl try chk'")
     assert "'keepalivedctl try chk'" in ctl(node, "show")[1]
+    assert json.loads(ctl(node, "--json")[1])["instances"][0]["tracked"][0]["exit_status"] == 127
     assert "2: no-such-command: " in ctl(node, "try", "chk")[1]
     node.namespace.write(SCRIPT, "#!/bin/sh\n", mode=0o755)
     assert "the ordinary runs have failed so far" in ctl(node, "try", "chk")[1]

@@ -98,8 +98,11 @@ struct TrackerStatus {
   std::uint64_t early_runs = 0;
   /// Why the last run of a script could not be executed.
   std::optional<std::string> cannot_run{};
+  /// The exit status of the run that `why` describes, if it exited. Earlier releases do not send it.
+  base::Omittable<int> exit_status{};
 };
-BOOST_DESCRIBE_STRUCT(TrackerStatus, (), (kind, name, ok, weight, since, why, running, early_runs, cannot_run))
+BOOST_DESCRIBE_STRUCT(TrackerStatus, (),
+                      (kind, name, ok, weight, since, why, running, early_runs, cannot_run, exit_status))
 
 /// The last advert received from another router.
 struct HeardStatus {

@@ -50,6 +50,7 @@ TrackerStatus tracker_status(const Track &track, const ScriptMonitor &scripts) {
   if (const auto turn = scripts.turn(status.name)) {
     status.since = shown_time(turn->at);
     status.why = describe(turn->run);
+    if (turn->run.kind == base::RunResult::Kind::exited) status.exit_status = turn->run.code;
   }
   return status;
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/retry.hpp"
+#include "base/shell_status.hpp"
 #include "vrrp/protocol/messages.hpp"
 #include "vrrp/protocol/script_phase.hpp"
 
@@ -27,8 +28,8 @@ std::string failure(const base::RunResult &result) {
 /// Explains the exit statuses that a shell gives for a command that it could not run. Empty for any other result.
 std::string_view shell_status_meaning(const base::RunResult &run) {
   if (run.kind != RunKind::exited) return {};
-  if (run.code == 126) return "a command in the script could not be executed";
-  return run.code == 127 ? "a command in the script was not found" : "";
+  if (run.code == base::command_not_executable) return "a command in the script could not be executed";
+  return run.code == base::command_not_found ? "a command in the script was not found" : "";
 }
 
 }  // namespace

@@ -39,6 +39,21 @@ TEST_CASE("a row shows the master, with the problems below it") {
         "      drops the adverts of 10.0.0.5: wrong password, 10s ago\n");
 }
 
+TEST_CASE("the exit status of a failing script, and not its text, decides whether 'try' is suggested") {
+  const auto suggests_try = [](const std::string &members) {
+    const auto page =
+        status_with(R"("instances":[{"name":"VI_1","tracked":[{"name":"chk","ok":false,)" + members + "}]}]");
+    const auto table = instance_table(page, {});
+    REQUIRE(table.find("chk fails: ") != std::string::npos);
+    return table.find("'keepalivedctl try chk' shows more") != std::string::npos;
+  };
+  CHECK(suggests_try(R"("why":"reworded","exit_status":126)"));
+  CHECK(suggests_try(R"("why":"reworded","exit_status":127)"));
+  CHECK_FALSE(suggests_try(R"("why":"exit status 1","exit_status":1)"));
+  // An earlier release sends only the text.
+  CHECK_FALSE(suggests_try(R"("why":"exit status 127")"));
+}
+
 TEST_CASE("a selected instance also shows its source address and its peers") {
   CHECK(instance_table(backup, {.all = true}) == instance_table(backup, {.only = {"VI_1"}}));
   CHECK(instance_table(backup, {.all = true}) ==
