@@ -407,7 +407,8 @@ void Engine::repeat_setup() {
   if (!setup_retry_.is_pending()) setup_retry_.reset();
 }
 
-std::vector<std::string> Engine::shortages() const {
+void Engine::add_problems(base::Problems &problems) const {
+  table_.add_problems(problems);
   struct Affected {
     std::string first_server;
     std::size_t count = 0;
@@ -419,12 +420,12 @@ std::vector<std::string> Engine::shortages() const {
       auto &affected = by_cause[{std::string{probe_name(check->plan().probe).log}, std::string{check->shortage()}}];
       if (affected.count++ == 0) affected.first_server = service->server_of(*check).name();
     }
-  std::vector<std::string> texts;
   for (const auto &[cause, affected] : by_cause) {
     const auto more = affected.count > 1 ? fmt::format(" and {} more", affected.count - 1) : std::string{};
-    texts.push_back(fmt::format("{} of {}{} cannot run: {}", cause.first, affected.first_server, more, cause.second));
+    problems.warn(base::ProblemKind::shortage,
+                  fmt::format("{} of {}{} cannot run: {}", cause.first, affected.first_server, more, cause.second));
   }
-  return texts;
+  files_.add_problems(problems);
 }
 
 // The state that is saved and restored for a handover.

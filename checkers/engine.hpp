@@ -22,6 +22,7 @@
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "base/messenger.hpp"
+#include "base/problem.hpp"
 #include "base/retry.hpp"
 #include "base/script.hpp"
 #include "checkers/checker.hpp"
@@ -94,12 +95,9 @@ class Engine {
   Status status() const;
   std::shared_ptr<OwnChanges> record_changes() { return table_.record_changes(); }
   Details details() const;
-  /// Returns texts about the checks that wait for resources. Those with the same kind and cause share one:
-  /// "TCP_CHECK of [10.0.0.1]:tcp:80 and 3 more cannot run: open a socket: Too many open files".
-  std::vector<std::string> shortages() const;
-  /// Describe the changes of the IPVS table, and the tracked files, that are being retried.
-  std::vector<std::string> table_retries() const { return table_.retries(); }
-  std::vector<std::string> file_retries() const { return files_.retries(); }
+  /// Adds the changes of the IPVS table and the tracked files that are being retried, and the checks that wait for
+  /// resources. Checks with the same kind and cause share one problem.
+  void add_problems(base::Problems &problems) const;
   event::NotifyScripts &notify_scripts() { return scripts_; }
   /// Sets the weight of a server until the next reload. The indices are those of the plan.
   void set_weight(std::size_t service, std::size_t server, std::int32_t weight);

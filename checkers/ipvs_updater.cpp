@@ -313,11 +313,9 @@ void IpvsUpdater::check_complete() {
   if (on_complete_) std::exchange(on_complete_, nullptr)();
 }
 
-std::vector<std::string> IpvsUpdater::retries() const {
-  std::vector<std::string> all;
-  if (const auto stall = table_.stall()) all.push_back("IPVS: " + stall->message());
-  if (retry_.is_failing()) all.push_back("IPVS: " + failure_);
-  return all;
+void IpvsUpdater::add_problems(base::Problems &problems) const {
+  if (const auto stall = table_.stall()) problems.warn(base::ProblemKind::kernel_error, "IPVS: " + stall->message());
+  if (retry_.is_failing()) problems.warn(base::ProblemKind::kernel_error, "IPVS: " + failure_);
 }
 
 }  // namespace sempervivum::checkers

@@ -22,6 +22,7 @@
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/problem.hpp"
 #include "base/retry.hpp"
 #include "checkers/own_changes.hpp"
 #include "checkers/table_scope.hpp"
@@ -72,8 +73,8 @@ class IpvsUpdater {
   void drain(std::function<void()> done);
   /// Like drain(), but also waits until no change is left to repeat. It replaces an earlier callback.
   void when_complete(std::function<void()> done);
-  /// Describes the changes that are being retried.
-  std::vector<std::string> retries() const;
+  /// Adds the changes that are being retried.
+  void add_problems(base::Problems &problems) const;
 
  private:
   struct Batch {

@@ -23,8 +23,6 @@ constexpr double startup_grace = 30;
 /// A past split brain or a near failover remains a warning for this many seconds.
 constexpr double reminder_time = 3600;
 
-constexpr std::array<std::string_view, 4> level_names{"OK", "WARNING", "CRITICAL", "UNKNOWN"};
-
 /// A former master keeps its VIPs for a moment, until its successor has announced them.
 constexpr double release_grace = 5;
 
@@ -297,7 +295,11 @@ Health HealthCheck::result() {
 
 }  // namespace
 
-std::string_view to_string(HealthLevel level) { return level_names[static_cast<std::size_t>(level)]; }
+void sort_by_kind(std::vector<Problem> &problems) {
+  static constexpr std::array first_kinds{Kind::vip_left, Kind::kernel_error, Kind::shortage, Kind::script_unusable,
+                                          Kind::fifo_refused};
+  std::ranges::stable_sort(problems, {}, [](const Problem &one) { return std::ranges::find(first_kinds, one.kind); });
+}
 
 std::string dropped_tracker_text(const StatusPage &page, const std::string &name) {
   for (const auto &script : page.reload.unused_scripts)

@@ -4,15 +4,12 @@
 /// Health does not depend on being master: a backup that could take over is healthy.
 #pragma once
 
-#include <string_view>
+#include <string>
 #include <vector>
 
 #include "daemon/api/page.hpp"
 
 namespace sempervivum::daemon {
-
-/// "WARNING"
-std::string_view to_string(HealthLevel level);
 
 struct Health {
   /// False only if a process hangs, which is the only problem that a restart fixes.
@@ -24,6 +21,9 @@ struct Health {
 
   HealthLevel level() const { return problems.empty() ? HealthLevel::ok : problems.front().level; }
 };
+
+/// Orders the problems of a process by their kinds, because the first one becomes the headline.
+void sort_by_kind(std::vector<Problem> &problems);
 
 /// Says that an instance does not track `name`, with the cause if it is a script.
 std::string dropped_tracker_text(const StatusPage &page, const std::string &name);

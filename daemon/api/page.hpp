@@ -9,34 +9,17 @@
 #include <string>
 #include <vector>
 
+#include "base/problem.hpp"
 #include "daemon/api/record.hpp"
 #include "daemon/api/unused_script.hpp"
 #include "vrrp/dump/instance_status.hpp"
 
 namespace sempervivum::daemon {
 
+using base::HealthLevel;
+using base::Problem;
+using base::ProblemKind;
 using record::Omittable;
-
-/// The values are the exit codes of a Nagios plugin.
-enum class HealthLevel : std::uint8_t { ok, warning, critical, unknown };
-BOOST_DESCRIBE_ENUM(HealthLevel, ok, warning, critical, unknown)
-
-/// The names are JSON values and metric labels. A reader takes a name that it does not know for `other`.
-BOOST_DEFINE_ENUM_CLASS(ProblemKind, other, process_hangs, waiting, reload_refused, lines_skipped, file_changed,
-                        maintenance, hold, fault, group_fault, check_fails, check_dropped, vip_missing, kernel_error,
-                        split_brain, past_split_brain, near_failover, quorum_lost, server_down, server_override,
-                        address_in_use, process_died, vip_left, shortage, filter_missing, script_unusable,
-                        script_delayed, notify_failed, no_vip, vips_differ, vip_blocked, stray_vip, vrid_in_use,
-                        script_overtaken, nothing_runs, feature_missing, fifo_refused, service_missing, server_missing,
-                        not_checked, flapping)
-
-struct Problem {
-  HealthLevel level = HealthLevel::warning;
-  /// "chk_haproxy fails"
-  std::string text{};
-  ProblemKind kind = ProblemKind::other;
-};
-BOOST_DESCRIBE_STRUCT(Problem, (), (level, text, kind))
 
 /// A server that is up and has weight 0 is in `drain`.
 enum class ServerState : std::uint8_t { up, down, drain, off };

@@ -211,22 +211,19 @@ bool Engine::cannot_receive(const Running &one) const {
   });
 }
 
-std::vector<std::string> Engine::shortages() const {
+void Engine::add_problems(base::Problems &problems) const {
   const auto is_affected = [this](const auto &one) { return one->is_silenced || cannot_receive(*one); };
-  const auto first = std::ranges::find_if(sessions_, is_affected);
-  if (first == sessions_.end()) return {};
-  const auto others = std::count_if(std::next(first), sessions_.end(), is_affected);
-  return {fmt::format("BFD session {}{} cannot send or receive for lack of resources", (*first)->plan.name,
-                      others > 0 ? fmt::format(" and {} more", others) : "")};
-}
-
-std::vector<std::string> Engine::unavailable_ports() const {
-  std::vector<std::string> texts;
+  if (const auto first = std::ranges::find_if(sessions_, is_affected); first != sessions_.end()) {
+    const auto others = std::count_if(std::next(first), sessions_.end(), is_affected);
+    problems.warn(base::ProblemKind::shortage,
+                  fmt::format("BFD session {}{} cannot send or receive for lack of resources", (*first)->plan.name,
+                              others > 0 ? fmt::format(" and {} more", others) : ""));
+  }
   for (const auto &local : ports_)
     if (local->error != 0 && !base::is_shortage(local->error))
-      texts.push_back(fmt::format("BFD cannot listen on port {}: {}; its sessions count as up", local->port,
-                                  base::errno_text(local->error)));
-  return texts;
+      problems.warn(base::ProblemKind::shortage,
+                    fmt::format("BFD cannot listen on port {}: {}; its sessions count as up", local->port,
+                                base::errno_text(local->error)));
 }
 
 void Engine::receive(std::uint16_t port, const Arrival &arrival) {

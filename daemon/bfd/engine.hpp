@@ -22,6 +22,7 @@
 #include "base/bfd_event.hpp"
 #include "base/line_limit.hpp"
 #include "base/log.hpp"
+#include "base/problem.hpp"
 #include "base/retry.hpp"
 #include "bfd/event_filter.hpp"
 #include "bfd/listener.hpp"
@@ -65,10 +66,9 @@ class Engine {
   void for_each(const std::function<void(const SessionPlan &, const Session &, const Sending &)> &visit) const;
   /// For the dump: the first socket that listens; -1 without one.
   int listening_descriptor() const;
-  /// Describes the sessions that a shortage keeps from sending or receiving, in one text at most.
-  std::vector<std::string> shortages() const;
-  /// Describes each port that cannot be opened for another reason, such as a second BFD daemon.
-  std::vector<std::string> unavailable_ports() const;
+  /// Adds one problem for the sessions that a shortage keeps from sending or receiving, and one for each port that
+  /// cannot be opened for another reason, such as a second BFD daemon.
+  void add_problems(base::Problems &problems) const;
 
  private:
   struct Running;

@@ -70,13 +70,6 @@ void BfdProcess::stop(std::function<void()> done) {
   boost::asio::post(io_, std::move(done));
 }
 
-std::vector<Problem> BfdProcess::problems() {
-  std::vector<Problem> all;
-  add_warnings(all, ProblemKind::shortage, engine_.shortages());
-  add_warnings(all, ProblemKind::shortage, engine_.unavailable_ports());
-  return all;
-}
-
 void BfdProcess::dump(DumpKind kind) {
   if (kind != DumpKind::data || configuration_ == nullptr) return;
   log_.info(messages::printing_bfd, getpid());

@@ -28,7 +28,7 @@ class BfdProcess final : public Engine {
   void await_successor() override { engine_.release_ports(); }
   std::string hand_over() override;
   void stop(std::function<void()> done) override;
-  std::vector<Problem> problems() override;
+  void add_problems(base::Problems &problems) const override { engine_.add_problems(problems); }
   void dump(DumpKind kind) override;
 
  private:

@@ -213,16 +213,12 @@ void CheckersProcess::report(const std::string &, const ReportCallback &to) {
   reporter_.report(configuration_->config, engine_->status(), engine_->record_changes(), to);
 }
 
-std::vector<Problem> CheckersProcess::problems() {
-  std::vector<Problem> all;
-  add_warnings(all, ProblemKind::kernel_error, engine_->table_retries());
-  add_warnings(all, ProblemKind::kernel_error, sync_.retries());
-  add_warnings(all, ProblemKind::kernel_error, marker_.failures());
-  add_warnings(all, ProblemKind::shortage, engine_->shortages());
-  add_warnings(all, ProblemKind::shortage, engine_->file_retries());
-  add_warnings(all, ProblemKind::script_unusable, runner_.excuses());
-  add_warnings(all, ProblemKind::fifo_refused, messenger_.refused_fifos());
-  return all;
+void CheckersProcess::add_problems(base::Problems &problems) const {
+  engine_->add_problems(problems);
+  sync_.add_problems(problems);
+  marker_.add_problems(problems);
+  runner_.add_problems(problems);
+  messenger_.add_problems(problems);
 }
 
 /// Saves the overrides of real servers. Until that succeeds they apply only for as long as this process runs.

@@ -45,7 +45,7 @@ class CheckersProcess final : public Engine {
   std::string hand_over() override;
   event::NotifyScripts *notify_scripts() override { return engine_ ? &engine_->notify_scripts() : nullptr; }
   std::string unsent_events() const override { return events_.unsent_lines(); }
-  std::vector<Problem> problems() override;
+  void add_problems(base::Problems &problems) const override;
   void dump(DumpKind kind) override;
   void report(const std::string &what, const ReportCallback &to) override;
   void execute(const ControlCommand &command, const ReplyCallback &answer) override;

@@ -6,6 +6,7 @@
 #include <cerrno>
 
 #include "base/shortage.hpp"
+#include "daemon/api/health.hpp"
 #include "daemon/api/record.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
@@ -22,18 +23,7 @@ std::vector<int> watched_signals() {
 /// This is less than any child_wait_time.
 constexpr std::chrono::milliseconds awaited_script_interval{250};
 
-void add_notify_problems(std::vector<Problem> &problems, const event::NotifyScripts &scripts) {
-  add_warnings(problems, ProblemKind::shortage, scripts.shortages());
-  add_warnings(problems, ProblemKind::script_delayed, scripts.delays(base::Clock::now()));
-  add_warnings(problems, ProblemKind::notify_failed, scripts.failures().texts());
-  add_warnings(problems, ProblemKind::script_overtaken, scripts.failures().overtaken());
-}
-
 }  // namespace
-
-void add_warnings(std::vector<Problem> &problems, ProblemKind kind, std::vector<std::string> texts) {
-  for (auto &text : texts) problems.push_back({HealthLevel::warning, std::move(text), kind});
-}
 
 ChildProcess::ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole role, Engine &engine,
                            ScriptRunner &runner, PidFile &pid_file, const Options &options)
@@ -164,10 +154,12 @@ void ChildProcess::update_names(const std::string &text) {
 // Even an empty report is sent, because it shows that this process does not hang.
 void ChildProcess::report(const std::string &what) {
   if (what.empty()) {
-    auto problems = engine_.problems();
-    if (const auto *scripts = engine_.notify_scripts()) add_notify_problems(problems, *scripts);
-    add_warnings(problems, ProblemKind::script_unusable, runner_.unrunnable().texts());
-    channel_.send_latest({.kind = ControlMessage::Kind::problems, .body = record::to_json(problems)});
+    base::Problems problems;
+    engine_.add_problems(problems);
+    sort_by_kind(problems.list);
+    if (const auto *scripts = engine_.notify_scripts()) scripts->add_problems(problems, base::Clock::now());
+    runner_.unrunnable().add_problems(problems);
+    channel_.send_latest({.kind = ControlMessage::Kind::problems, .body = record::to_json(problems.list)});
   }
   engine_.report(what, [reports = reports_, what](std::string json) {
     reports->put({.kind = ControlMessage::Kind::report, .text = what, .body = std::move(json)});

@@ -18,6 +18,7 @@
 #include "base/expected.hpp"
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/problem.hpp"
 #include "daemon/api/page.hpp"
 #include "daemon/children/child_role.hpp"
 #include "daemon/children/session_feed.hpp"
@@ -56,9 +57,6 @@ struct ParentCallbacks {
   std::function<void(std::string lines)> inherit_events;
 };
 
-/// Appends a warning of `kind` for each text.
-void add_warnings(std::vector<Problem> &problems, ProblemKind kind, std::vector<std::string> texts);
-
 class Engine {
  public:
   Engine() = default;
@@ -93,8 +91,8 @@ class Engine {
     std::ignore = what;
     to({});
   }
-  /// Returns what the process has failed to do on the host, for `health`.
-  virtual std::vector<Problem> problems() { return {}; }
+  /// Adds what the process has failed to do on the host, for `health`.
+  virtual void add_problems(base::Problems &) const {}
   /// Executes a command from the control socket (ipc/command.hpp).
   virtual void execute(const ControlCommand &command, const ReplyCallback &answer) {
     answer({404, "this process cannot do " + command.path + "\n"});

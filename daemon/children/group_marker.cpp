@@ -137,9 +137,8 @@ void GroupMarker::remove(std::function<void()> done) {
   repeat();
 }
 
-std::vector<std::string> GroupMarker::failures() const {
-  if (failure_.empty()) return {};
-  return {failure_};
+void GroupMarker::add_problems(base::Problems &problems) const {
+  if (!failure_.empty()) problems.warn(base::ProblemKind::kernel_error, failure_);
 }
 
 }  // namespace sempervivum::daemon

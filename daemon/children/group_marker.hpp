@@ -19,6 +19,7 @@
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/problem.hpp"
 #include "base/retry.hpp"
 #include "checkers/plan/group_marks.hpp"
 
@@ -42,8 +43,8 @@ class GroupMarker {
   void remove(std::function<void()> done);
 
   bool has_marks() const { return !rules_.marks.empty(); }
-  /// Describes the failure that is being retried, or the refusal.
-  std::vector<std::string> failures() const;
+  /// Adds the failure that is being retried, or the refusal.
+  void add_problems(base::Problems &problems) const;
 
  private:
   /// What is needed to look for the tables of an earlier process.

@@ -165,11 +165,13 @@ void SyncDaemon::stop(std::function<void()> done) {
   change();
 }
 
-std::vector<std::string> SyncDaemon::retries() const {
-  if (const auto stall = kernel_ ? kernel_->stall() : std::nullopt) return {"lvs_sync_daemon: " + stall->message()};
-  if (retry_.is_failing()) return {"lvs_sync_daemon: " + failure_};
-  if (!open_error_.empty()) return {"lvs_sync_daemon: " + open_error_};
-  return {};
+void SyncDaemon::add_problems(base::Problems &problems) const {
+  const auto add = [&](const std::string &why) {
+    problems.warn(base::ProblemKind::kernel_error, "lvs_sync_daemon: " + why);
+  };
+  if (const auto stall = kernel_ ? kernel_->stall() : std::nullopt) return add(stall->message());
+  if (retry_.is_failing()) return add(failure_);
+  if (!open_error_.empty()) add(open_error_);
 }
 
 }  // namespace sempervivum::daemon

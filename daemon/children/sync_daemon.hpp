@@ -20,6 +20,7 @@
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/problem.hpp"
 #include "base/retry.hpp"
 #include "daemon/options/child.hpp"
 #include "event/once_per_turn.hpp"
@@ -66,8 +67,8 @@ class SyncDaemon {
   void on_instance_state(std::string_view instance, vrrp::State state);
   /// Stops the daemons. `done` is called once the kernel has confirmed that, or at once if none runs.
   void stop(std::function<void()> done = {});
-  /// Describes the change that is being retried, or why IPVS cannot be opened.
-  std::vector<std::string> retries() const;
+  /// Adds the change that is being retried, or why IPVS cannot be opened.
+  void add_problems(base::Problems &problems) const;
 
  private:
   void set_wanted(const std::vector<netlink::IpvsSyncRole> &roles);

@@ -250,21 +250,10 @@ void VrrpProcess::report(const std::string &what, const ReportCallback &to) {
       to);
 }
 
-std::vector<Problem> VrrpProcess::problems() {
-  auto failures = engine_->failures();
-  std::vector<Problem> all;
-  for (const auto &[instance, address, error] : failures.unremoved_vips)
-    all.push_back({HealthLevel::critical, fmt::format("{} cannot remove {}: {}", instance, address, error),
-                   ProblemKind::vip_left});
-  add_warnings(all, ProblemKind::kernel_error, std::move(failures.host_changes));
-  add_warnings(all, ProblemKind::kernel_error, sync_.retries());
-  add_warnings(all, ProblemKind::shortage, std::move(failures.trackers_and_scripts));
-  add_warnings(all, ProblemKind::script_unusable, engine_->script_monitor().excuses());
-  add_warnings(all, ProblemKind::fifo_refused, messenger_.refused_fifos());
-  if (failures.lacks_filter_tables)
-    add_warnings(all, ProblemKind::filter_missing,
-                 {"another program has removed our nftables rules; a reload restores them"});
-  return all;
+void VrrpProcess::add_problems(base::Problems &problems) const {
+  engine_->add_problems(problems);
+  sync_.add_problems(problems);
+  messenger_.add_problems(problems);
 }
 
 VrrpObserver::Callbacks VrrpProcess::observer_callbacks() {

@@ -49,7 +49,7 @@ class VrrpProcess final : public Engine {
   event::NotifyScripts *notify_scripts() override { return engine_ ? &engine_->notify_scripts() : nullptr; }
   std::string unsent_events() const override { return events_.unsent_lines(); }
   void report(const std::string &what, const ReportCallback &to) override;
-  std::vector<Problem> problems() override;
+  void add_problems(base::Problems &problems) const override;
   void dump(DumpKind kind) override;
 
   /// Builds the plan that the VRRP process runs for this configuration.

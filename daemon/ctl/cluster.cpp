@@ -268,7 +268,7 @@ std::string role_text(const NodeAnswer &node, const std::optional<SharedAddress:
 }
 
 std::string verdict_text(const SharedAddress &address) {
-  const auto level = daemon::to_string(address.level);
+  const auto level = to_string(address.level);
   return address.verdict.empty() ? std::string{level} : fmt::format("{}: {}", level, address.verdict);
 }
 

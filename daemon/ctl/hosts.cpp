@@ -81,7 +81,7 @@ int health_of_hosts(const Invocation &invocation) {
     print(fmt::format("OK, {} {}\n", addresses.size(),
                       addresses.size() == 1 ? "address has one master" : "addresses have one master each"));
   } else {
-    print(fmt::format("{}, ", daemon::to_string(problems.front().level)));
+    print(fmt::format("{}, ", to_string(problems.front().level)));
     for (const auto &problem : problems) print(problem.text + "\n");
   }
   return problems.empty() ? exit_yes : static_cast<int>(problems.front().level);

@@ -108,22 +108,16 @@ void NotifyFailures::on_reload() {
   }
 }
 
-std::vector<std::string> NotifyFailures::overtaken() const {
-  std::vector<std::string> all;
-  for (const auto &[name, subject] : subjects_)
-    if (const auto &script = subject.overtaken)
-      all.push_back(
-          fmt::format("notify script {} of {} {}", script->command.path, name, overtaken_text(script->run_time)));
-  return all;
-}
-
-std::vector<std::string> NotifyFailures::texts() const {
-  std::vector<std::string> all;
+void NotifyFailures::add_problems(base::Problems &problems) const {
   for (const auto &[name, subject] : subjects_)
     for (const auto &failure : subject.failures)
-      all.push_back(
+      problems.warn(
+          base::ProblemKind::notify_failed,
           fmt::format("notify script {} of {} failed: {}", failure.command.path, name, failure_cause(failure.result)));
-  return all;
+  for (const auto &[name, subject] : subjects_)
+    if (const auto &script = subject.overtaken)
+      problems.warn(base::ProblemKind::script_overtaken, fmt::format("notify script {} of {} {}", script->command.path,
+                                                                     name, overtaken_text(script->run_time)));
 }
 
 }  // namespace sempervivum::event

@@ -19,6 +19,7 @@
 
 #include "base/line_limit.hpp"
 #include "base/log.hpp"
+#include "base/problem.hpp"
 #include "base/script.hpp"
 #include "event/notify_event.hpp"
 
@@ -57,10 +58,8 @@ class NotifyFailures {
   void on_stop() { is_stopping_ = true; }
   bool is_stopping() const { return is_stopping_; }
 
-  /// Returns a text for each failure: "notify script /bin/x of VI_1 failed: exit status 3".
-  std::vector<std::string> texts() const;
-  /// Returns a text for each subject with an overtaken script.
-  std::vector<std::string> overtaken() const;
+  /// Adds each failure, and then each subject with an overtaken script.
+  void add_problems(base::Problems &problems) const;
 
  private:
   struct Failure {

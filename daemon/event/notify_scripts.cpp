@@ -338,29 +338,25 @@ base::Instant NotifyScripts::busy_until(base::Instant now) const {
 }
 
 // A script may fail to load after it has got a pid. A retry that has not failed within a second has started it.
-std::vector<std::string> NotifyScripts::shortages() const {
-  std::vector<std::string> texts;
-  const auto recently = base::Clock::now() - std::chrono::seconds{1};
+void NotifyScripts::add_problems(base::Problems &problems, base::Instant now) const {
+  const auto recently = now - std::chrono::seconds{1};
   for (const auto &[name, queue] : queues_)
     for (const auto &event : queue->started)
       for (const auto &script : event.scripts)
         if (script.is_postponed || (script.shortage != 0 && event.started > recently))
-          texts.push_back(fmt::format("notify script {} of {} cannot be started: {}", script.command.path,
-                                      event.subject, base::errno_text(script.shortage)));
-  return texts;
-}
-
-std::vector<std::string> NotifyScripts::delays(base::Instant now) const {
-  std::vector<std::string> texts;
+          problems.warn(base::ProblemKind::shortage,
+                        fmt::format("notify script {} of {} cannot be started: {}", script.command.path, event.subject,
+                                    base::errno_text(script.shortage)));
   for (const auto &[name, queue] : queues_) {
     if (queue->waiting.empty() || queue->has_postponed()) continue;
     const auto &next = queue->waiting.front();
     const auto &running = queue->started.back();
     if (now - next.happened >= long_notify_wait)
-      texts.push_back(fmt::format("notify script {} of {} waits for {}, which has run for {:.0f} s", first_path(next),
-                                  next.subject, first_path(running), base::in_seconds(now - running.started.value())));
+      problems.warn(base::ProblemKind::script_delayed,
+                    fmt::format("notify script {} of {} waits for {}, which has run for {:.0f} s", first_path(next),
+                                next.subject, first_path(running), base::in_seconds(now - running.started.value())));
   }
-  return texts;
+  failures_.add_problems(problems);
 }
 
 }  // namespace sempervivum::event

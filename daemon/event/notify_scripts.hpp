@@ -27,6 +27,7 @@
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/problem.hpp"
 #include "base/retry.hpp"
 #include "base/script.hpp"
 #include "event/notify_event.hpp"
@@ -80,14 +81,9 @@ class NotifyScripts {
 
   /// Returns the last time up to `now` at which a script was waiting, or running in its first minute.
   base::Instant busy_until(base::Instant now) const;
-  /// Returns a text for each script that waits for resources: "notify script /bin/x of VI_1 cannot be started: Too
-  /// many open files".
-  std::vector<std::string> shortages() const;
-  /// Returns a text for each subject whose next event has waited for ten seconds: "notify script /bin/x of VI_1 waits
-  /// for /bin/y, which has run for 12 s".
-  std::vector<std::string> delays(base::Instant now) const;
-  /// The scripts that have failed or were overtaken.
-  const NotifyFailures &failures() const { return failures_; }
+  /// Adds each script that waits for resources, each subject whose next event has waited for ten seconds, and the
+  /// scripts that have failed or were overtaken.
+  void add_problems(base::Problems &problems, base::Instant now) const;
   /// Forgets the failures of the scripts that a reload has removed.
   void on_reload() { failures_.on_reload(); }
 

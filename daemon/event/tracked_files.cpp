@@ -104,14 +104,14 @@ void TrackedFiles::repeat() {
   if (!retry_.is_pending()) retry_.reset();
 }
 
-std::vector<std::string> TrackedFiles::retries() const {
-  std::vector<std::string> all;
+void TrackedFiles::add_problems(base::Problems &problems) const {
   for (const auto &[name, file] : files_) {
-    if (!file.failure.empty()) all.push_back(fmt::format("track file {}: {}", name, file.failure));
+    if (!file.failure.empty())
+      problems.warn(base::ProblemKind::shortage, fmt::format("track file {}: {}", name, file.failure));
     if (const int code = watch_.shortage(file.path); code != 0)
-      all.push_back(fmt::format("track file {}: watch {}: {}", name, file.path, base::errno_text(code)));
+      problems.warn(base::ProblemKind::shortage,
+                    fmt::format("track file {}: watch {}: {}", name, file.path, base::errno_text(code)));
   }
-  return all;
 }
 
 bool TrackedFiles::follow(const TrackedFile &file) {

@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "base/problem.hpp"
 #include "base/retry.hpp"
 #include "event/file_watch.hpp"
 
@@ -51,8 +52,8 @@ class TrackedFiles {
 
   /// Returns nothing if the file cannot be watched.
   std::optional<int> number(const std::string &name) const;
-  /// Describes each file that cannot be read, initialised or watched at present, and is being retried.
-  std::vector<std::string> retries() const;
+  /// Adds each file that cannot be read, initialised or watched at present, and is being retried.
+  void add_problems(base::Problems &problems) const;
 
  private:
   /// An init_file value that a shortage has kept from being written.

@@ -61,15 +61,13 @@ void Messenger::configure(const MessengerSettings &settings) {
   configure_mail(settings.mail);
 }
 
-std::vector<std::string> Messenger::refused_fifos() const {
-  std::vector<std::string> texts;
+void Messenger::add_problems(base::Problems &problems) const {
   const auto add = [&](std::string_view path, std::string_view why) {
-    texts.push_back(fmt::format("notify FIFO {} gets no lines: {}", path, why));
+    problems.warn(base::ProblemKind::fifo_refused, fmt::format("notify FIFO {} gets no lines: {}", path, why));
   };
   for (const auto &fifo : fifos_)
     if (!fifo->refusal().empty()) add(fifo->settings().path, fifo->refusal());
   for (const auto &path : ownerless_fifos_) add(path, "its user or group does not exist");
-  return texts;
 }
 
 void Messenger::configure_mail(const std::optional<MailSettings> &settings) {

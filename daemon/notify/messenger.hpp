@@ -14,6 +14,7 @@
 
 #include "base/log.hpp"
 #include "base/messenger.hpp"
+#include "base/problem.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/notify/mailer.hpp"
 #include "daemon/notify/notify_fifo.hpp"
@@ -49,8 +50,8 @@ class Messenger final : public base::Messenger {
     for (const auto &fifo : fifos_) fifo->keep();
   }
 
-  /// Describes the configured FIFOs that get no lines.
-  std::vector<std::string> refused_fifos() const;
+  /// Adds the configured FIFOs that get no lines.
+  void add_problems(base::Problems &problems) const;
 
   void write_line(std::string_view line) override;
   void send(base::Mail mail) override;

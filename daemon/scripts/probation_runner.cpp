@@ -45,11 +45,11 @@ void ProbationRunner::restore(const std::vector<std::string> &on_probation) {
     if (entry.probation.until == base::Probation::Until::passed && !keys.contains(key)) entry.stage = Stage::ended;
 }
 
-std::vector<std::string> ProbationRunner::excuses() const {
+void ProbationRunner::add_problems(base::Problems &problems) const {
   std::set<std::string> texts;
   for (const auto &[key, entry] : entries_)
     if (entry.stage == Stage::excused) texts.insert(entry.probation.text("check script " + entry.path));
-  return {texts.begin(), texts.end()};
+  for (const auto &text : texts) problems.warn(base::ProblemKind::script_unusable, text);
 }
 
 }  // namespace sempervivum::daemon

@@ -14,6 +14,7 @@
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "base/probation.hpp"
+#include "base/problem.hpp"
 #include "base/script.hpp"
 
 namespace sempervivum::daemon {
@@ -36,8 +37,8 @@ class ProbationRunner final : public base::ScriptRunner {
   /// Takes the predecessor's on_probation() in a handover, after configure(). Any other check that can be started has
   /// counted there, and continues to.
   void restore(const std::vector<std::string> &on_probation);
-  /// Returns a text for each script that has failed during its probation, which has not ended.
-  std::vector<std::string> excuses() const;
+  /// Adds each script that has failed during its probation, which has not ended.
+  void add_problems(base::Problems &problems) const;
 
  private:
   enum class Stage : unsigned char { untried, excused, ended };

@@ -20,12 +20,10 @@ void UnrunnableScripts::on_result(const Script &script, const base::RunResult &r
   log_.warning("Script {} cannot be run: {}", path, base::why_not_run(result));
 }
 
-std::vector<std::string> UnrunnableScripts::texts() const {
-  std::vector<std::string> all;
-  all.reserve(results_.size());
+void UnrunnableScripts::add_problems(base::Problems &problems) const {
   for (const auto &[script, result] : results_)
-    all.push_back(fmt::format("script {} cannot be run: {}", script.first, base::why_not_run(result)));
-  return all;
+    problems.warn(base::ProblemKind::script_unusable,
+                  fmt::format("script {} cannot be run: {}", script.first, base::why_not_run(result)));
 }
 
 }  // namespace sempervivum::daemon

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "base/problem.hpp"
 #include "base/script.hpp"
 
 namespace sempervivum::daemon {
@@ -24,8 +25,8 @@ class UnrunnableScripts {
   void on_result(const Script &script, const base::RunResult &result);
   /// Forgets all scripts, because a reload may have removed them.
   void clear() { results_.clear(); }
-  /// Returns a text for each script: "script /opt/check cannot be run: Permission denied".
-  std::vector<std::string> texts() const;
+  /// Adds each script: "script /opt/check cannot be run: Permission denied".
+  void add_problems(base::Problems &problems) const;
 
  private:
   base::Log log_;

@@ -322,12 +322,11 @@ void Engine::check_host_setup() {
 
 // What the engine has failed to do.
 
-Engine::Failures Engine::failures() const {
-  Failures found{reconciler_.unremoved_vips(), host_setup_.retries(), scripts_.shortages(),
-                 host_setup_.lacks_filter_tables()};
-  for (const auto &texts : {trackers_.files().retries(), trackers_.processes().shortages()})
-    found.trackers_and_scripts.insert(found.trackers_and_scripts.end(), texts.begin(), texts.end());
-  return found;
+void Engine::add_problems(base::Problems &problems) const {
+  host_setup_.add_problems(problems);
+  scripts_.add_problems(problems);
+  trackers_.files().add_problems(problems);
+  trackers_.processes().add_problems(problems);
 }
 
 event::NotifyFailures::Callbacks Engine::notify_callbacks() {

@@ -24,6 +24,7 @@
 #include "base/expected.hpp"
 #include "base/log.hpp"
 #include "base/messenger.hpp"
+#include "base/problem.hpp"
 #include "base/script.hpp"
 #include "event/notify_scripts.hpp"
 #include "event/once_per_turn.hpp"
@@ -102,16 +103,6 @@ class Engine final : private Instance::Listener {
     std::function<void(const InstanceOverrides &overrides)> store_overrides = [](const InstanceOverrides &) {};
   };
 
-  /// What the engine has failed to do, and keeps trying. The strings are sentences for an operator.
-  struct Failures {
-    std::vector<UnremovedVip> unremoved_vips;
-    std::vector<std::string> host_changes;
-    /// The track scripts that cannot be started, and the tracked files that cannot be read.
-    std::vector<std::string> trackers_and_scripts;
-    /// Another program has removed our nftables tables. Only a reload restores them.
-    bool lacks_filter_tables = false;
-  };
-
   /// Fails without CAP_NET_ADMIN or CAP_NET_RAW (EPERM), or when netlink does.
   static base::SystemResult<std::unique_ptr<Engine>> open(boost::asio::io_context &io, base::Log log,
                                                           base::ScriptRunner &runner, const Options &options);
@@ -138,7 +129,8 @@ class Engine final : private Instance::Listener {
   HandoverState hand_over();
   /// Returns the view for the dumps. `config` is the running configuration.
   DumpView view(const IndexedConfig &config) const;
-  Failures failures() const;
+  /// Adds what the engine has failed to do on the host.
+  void add_problems(base::Problems &problems) const;
   /// Returns the vrrp_scripts that run.
   const std::vector<ScriptPlan> &tracked_scripts() const { return plan_.scripts; }
   ScriptMonitor &script_monitor() { return scripts_; }

@@ -201,13 +201,15 @@ void HostSetup::continue_release() {
   if (released_) std::exchange(released_, nullptr)();
 }
 
-std::vector<std::string> HostSetup::retries() const {
-  auto all = reconciler_.retries();
-  for (auto &refusal : static_resources_.refusals()) all.push_back(std::move(refusal));
-  if (start_retry_.is_failing()) all.push_back(start_failure_);
+void HostSetup::add_problems(base::Problems &problems) const {
+  reconciler_.add_problems(problems);
+  static_resources_.add_problems(problems);
+  if (start_retry_.is_failing()) problems.warn(base::ProblemKind::kernel_error, start_failure_);
   for (const auto &failure : {links_.failure(), settings_.failure(), firewall_.failure()})
-    if (!failure.empty()) all.push_back(failure);
-  return all;
+    if (!failure.empty()) problems.warn(base::ProblemKind::kernel_error, failure);
+  if (firewall_.lacks_tables())
+    problems.warn(base::ProblemKind::filter_missing,
+                  "another program has removed our nftables rules; a reload restores them");
 }
 
 StaticResources::StaticResource::StaticResource(Reconciler &reconciler, event::Timers &timers, StaticPlan its_plan)
@@ -253,11 +255,10 @@ bool StaticResources::has_addresses(const netlink::LinkCache &link_cache) const 
   });
 }
 
-std::vector<std::string> StaticResources::refusals() const {
-  std::vector<std::string> all;
+void StaticResources::add_problems(base::Problems &problems) const {
   for (const auto &static_resource : static_resources_)
-    for (const auto &refusal : static_resource->owned.refusals()) all.push_back("static " + refusal);
-  return all;
+    for (const auto &refusal : static_resource->owned.refusals())
+      problems.warn(base::ProblemKind::kernel_error, "static " + refusal);
 }
 
 void StaticResources::release() {

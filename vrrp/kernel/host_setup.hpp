@@ -12,6 +12,7 @@
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/problem.hpp"
 #include "base/retry.hpp"
 #include "event/once_per_turn.hpp"
 #include "event/timers.hpp"
@@ -45,8 +46,8 @@ class StaticResources {
   void update_track_groups(const std::function<bool(const std::string &instance)> &is_faulted);
   /// Returns whether `link_cache` has every static address whose interface is up.
   bool has_addresses(const netlink::LinkCache &link_cache) const;
-  /// Describes those that are not set: "static route 192.0.2.0/24 via 10.0.0.1: Network is unreachable".
-  std::vector<std::string> refusals() const;
+  /// Adds those that are not set: "static route 192.0.2.0/24 via 10.0.0.1: Network is unreachable".
+  void add_problems(base::Problems &problems) const;
   void release();
 
  private:
@@ -89,10 +90,9 @@ class HostSetup {
   /// loop once the kernel has confirmed this and all of the reconciler's removals. It waits for the end of a shortage.
   void release(bool keep, std::function<void()> done);
   bool is_released() const { return is_released_; }
-  /// Describes the changes that are being retried, the reconciler's included, except the removals of VIPs.
-  std::vector<std::string> retries() const;
-  /// Asks the kernel whether another program has removed one of our nftables tables.
-  bool lacks_filter_tables() const { return firewall_.lacks_tables(); }
+  /// Adds the changes that are being retried, the reconciler's included. It also asks the kernel whether another
+  /// program has removed one of our nftables tables.
+  void add_problems(base::Problems &problems) const;
 
  private:
   void start();

@@ -40,6 +40,7 @@
 #include "base/clock.hpp"
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/problem.hpp"
 #include "base/rare.hpp"
 #include "base/retry.hpp"
 #include "event/once_per_turn.hpp"
@@ -59,17 +60,6 @@ struct Resolution {
   SharedResources held;
   /// The resources whose interface is missing.
   Resources unresolved;
-};
-
-/// A VIP that should be gone and is still on its interface.
-struct UnremovedVip {
-  std::string instance;
-  /// "address 10.9.0.100 on eth0"
-  std::string address;
-  /// "Cannot allocate memory"
-  std::string error;
-
-  bool operator==(const UnremovedVip &) const = default;
 };
 
 class OwnedResources {
@@ -162,10 +152,9 @@ class Reconciler {
 
   /// Returns whether the kernel has replied to all requests, and no removal is left that a shortage has prevented.
   bool idle() const;
-  /// Returns the VIPs whose removal has failed, or is waiting in a socket that cannot send or receive.
-  std::vector<UnremovedVip> unremoved_vips() const;
-  /// Describes the other changes that are being retried. Refused additions are in OwnedResources::refusals().
-  std::vector<std::string> retries() const;
+  /// Adds the changes that are being retried. A VIP whose removal has failed, or is waiting in a socket that cannot
+  /// send or receive, is critical. Refused additions are in OwnedResources::refusals().
+  void add_problems(base::Problems &problems) const;
   /// Returns a number that increases with each change of an interface.
   std::uint64_t generation() const { return generation_; }
   /// Schedules setting all missing resources, including no_track ones, for a reload.

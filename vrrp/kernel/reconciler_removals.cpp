@@ -135,32 +135,26 @@ std::vector<Reconciler::Removal> Reconciler::overdue_removals() const {
   return overdue;
 }
 
-std::vector<UnremovedVip> Reconciler::unremoved_vips() const {
-  std::vector<UnremovedVip> all;
-  std::set<netlink::AddressKey> seen;
-  for (const auto &removal : overdue_removals())
-    for (const auto &planned : contents(removal.resources).addresses)
-      if (removal.kind == OwnedResources::Kind::resource && seen.insert(planned.address.key()).second)
-        all.push_back({removal.owner, describe(planned), base::errno_text(removal.error)});
-  return all;
-}
-
-std::vector<std::string> Reconciler::retries() const {
-  std::vector<std::string> all;
-  if (const auto stall = socket_.stall()) all.push_back(stall->message());
+void Reconciler::add_problems(base::Problems &problems) const {
+  if (const auto stall = socket_.stall()) problems.warn(base::ProblemKind::kernel_error, stall->message());
   if (follow_error_ && netlink::is_transient(follow_error_->code))
-    all.push_back("monitor routes and rules: " + follow_error_->message());
+    problems.warn(base::ProblemKind::kernel_error, "monitor routes and rules: " + follow_error_->message());
+  std::set<netlink::AddressKey> seen;
   for (const auto &removal : overdue_removals()) {
+    const auto error = base::errno_text(removal.error);
     const auto add = [&](const auto &planned) {
-      all.push_back(
-          fmt::format("({}) remove {}: {}", removal.owner, describe(planned), base::errno_text(removal.error)));
+      problems.warn(base::ProblemKind::kernel_error,
+                    fmt::format("({}) remove {}: {}", removal.owner, describe(planned), error));
     };
     const auto &left = contents(removal.resources);
+    for (const auto &planned : left.addresses)
+      if (removal.kind == OwnedResources::Kind::resource && seen.insert(planned.address.key()).second)
+        problems.fail(base::ProblemKind::vip_left,
+                      fmt::format("{} cannot remove {}: {}", removal.owner, describe(planned), error));
     if (removal.kind == OwnedResources::Kind::static_resource) std::ranges::for_each(left.addresses, add);
     std::ranges::for_each(left.routes, add);
     std::ranges::for_each(left.rules, add);
   }
-  return all;
 }
 
 }  // namespace sempervivum::vrrp

@@ -134,9 +134,9 @@ const Quorum *ProcessMonitor::quorum(const std::string &tracker) const {
   return at == tracked_.end() ? nullptr : &at->quorum;
 }
 
-std::vector<std::string> ProcessMonitor::shortages() const {
-  if (!is_stale_) return {};
-  return {"tracked processes cannot be counted for lack of resources"};
+void ProcessMonitor::add_problems(base::Problems &problems) const {
+  if (is_stale_)
+    problems.warn(base::ProblemKind::shortage, "tracked processes cannot be counted for lack of resources");
 }
 
 // A forked process matches the same trackers as its parent until it calls exec.

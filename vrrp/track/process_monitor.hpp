@@ -19,6 +19,7 @@
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/problem.hpp"
 #include "base/retry.hpp"
 #include "event/timers.hpp"
 #include "vrrp/plan/tracker_plan.hpp"
@@ -47,8 +48,8 @@ class ProcessMonitor {
   Verdict verdict(const std::string &tracker) const;
   /// Returns null for a tracker that is not watched.
   const Quorum *quorum(const std::string &tracker) const;
-  /// Describes the shortage that keeps the processes from being counted, if there is one.
-  std::vector<std::string> shortages() const;
+  /// Adds the shortage that keeps the processes from being counted, if there is one.
+  void add_problems(base::Problems &problems) const;
 
  private:
   struct Tracked {

@@ -367,13 +367,13 @@ std::uint64_t ScriptMonitor::early_runs(const std::string &script) const {
   return at == watched_.end() ? 0 : at->second->early_runs();
 }
 
-std::vector<std::string> ScriptMonitor::shortages() const {
-  std::vector<std::string> texts;
-  for (const auto &[name, watched] : watched_)
+void ScriptMonitor::add_problems(base::Problems &problems) const {
+  for (const auto &[name, watched] : watched_) {
     if (watched->shortage() != 0)
-      texts.push_back(
-          fmt::format("track script {} cannot be started: {}", name, base::errno_text(watched->shortage())));
-  return texts;
+      problems.warn(base::ProblemKind::shortage,
+                    fmt::format("track script {} cannot be started: {}", name, base::errno_text(watched->shortage())));
+    if (auto text = watched->excuse()) problems.warn(base::ProblemKind::script_unusable, std::move(*text));
+  }
 }
 
 bool ScriptMonitor::is_excused(const std::string &script) const {
@@ -384,13 +384,6 @@ bool ScriptMonitor::is_excused(const std::string &script) const {
 std::optional<std::string> ScriptMonitor::why_unrunnable(const std::string &script) const {
   const auto at = watched_.find(script);
   return at == watched_.end() ? std::nullopt : at->second->why_unrunnable();
-}
-
-std::vector<std::string> ScriptMonitor::excuses() const {
-  std::vector<std::string> texts;
-  for (const auto &[name, watched] : watched_)
-    if (auto text = watched->excuse()) texts.push_back(std::move(*text));
-  return texts;
 }
 
 std::optional<VerdictChange> ScriptMonitor::turn(const std::string &script) const {

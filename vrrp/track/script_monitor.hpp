@@ -28,6 +28,7 @@
 #include "base/clock.hpp"
 #include "base/log.hpp"
 #include "base/probation.hpp"
+#include "base/problem.hpp"
 #include "base/script.hpp"
 #include "event/timers.hpp"
 #include "vrrp/driver/early_callbacks.hpp"
@@ -94,11 +95,8 @@ class ScriptMonitor {
   bool is_excused(const std::string &script) const;
   /// Returns why the last run counted as successful although it has checked nothing.
   std::optional<std::string> why_unrunnable(const std::string &script) const;
-  /// Returns a text for each script that has failed during its probation, which has not ended.
-  std::vector<std::string> excuses() const;
-  /// Returns a text for each script whose last run lacked resources: "track script chk cannot be started: Too many
-  /// open files".
-  std::vector<std::string> shortages() const;
+  /// Adds each script whose last run lacked resources, and each that has failed during a probation that has not ended.
+  void add_problems(base::Problems &problems) const;
 
  private:
   class Watched;

@@ -4,6 +4,7 @@
 #include "bfd/engine.hpp"
 #include "fake_runner.hpp"
 #include "namespace.hpp"
+#include "problem_texts.hpp"
 #include "without_descriptors.hpp"
 
 namespace bfd_shortage_test {
@@ -22,8 +23,8 @@ TEST_CASE("a session without sockets has no verdict, and opens them soon after t
     const test::WithoutDescriptors shortage;
     engine.start({{.name = "peer", .neighbor = *base::IpAddress::parse("127.0.0.2")}}, {}, false);
     io.run_for(200ms);
-    CHECK(engine.shortages() ==
-          std::vector<std::string>{"BFD session peer cannot send or receive for lack of resources"});
+    CHECK(test::problem_texts(engine) ==
+          std::vector<std::string>{"WARNING shortage: BFD session peer cannot send or receive for lack of resources"});
   }
   CHECK(events.empty());
   const auto end = base::Clock::now();
@@ -31,7 +32,7 @@ TEST_CASE("a session without sockets has no verdict, and opens them soon after t
   CHECK(base::Clock::now() - end < 5s);
   REQUIRE(test::run_until(io, [&events] { return !events.empty(); }));
   CHECK_FALSE(is_good(events.front()));
-  CHECK(engine.shortages().empty());
+  CHECK(test::problem_texts(engine).empty());
 }
 
 }  // namespace bfd_shortage_test

@@ -6,6 +6,7 @@
 #include "catch.hpp"
 #include "event/notify_scripts.hpp"
 #include "fake_runner.hpp"
+#include "problem_texts.hpp"
 
 namespace notify_failures_test {
 
@@ -36,6 +37,8 @@ struct FailuresFixture {
       {[this](const std::string &, const base::Command &command) { return !removed.contains(command.path); },
        [this](const std::string &subject, const std::string &text) { events.push_back(subject + ": " + text); }}};
 
+  Texts problems() const { return test::problem_texts(scripts, base::Clock::now()); }
+
   void submit(const Texts &paths, Role role, const std::string &subject = "VI_1") {
     event::NotifyScripts::Commands commands;
     for (const auto &path : paths) commands.push_back({.path = path, .argv = {path}});
@@ -58,7 +61,7 @@ TEST_CASE("a notify script that fails is logged, and reported as an event and as
   fixture.run("/master", Role::active, result);
   CHECK(fixture.book.lines.size() == 1);
   CHECK(fixture.events == Texts{"VI_1: /master failed: " + cause});
-  CHECK(fixture.scripts.failures().texts() == Texts{"notify script /master of VI_1 failed: " + cause});
+  CHECK(fixture.problems() == Texts{"WARNING notify_failed: notify script /master of VI_1 failed: " + cause});
 }
 
 TEST_CASE("a notify failure is cleared only by a script for a later state of the same instance") {
@@ -70,20 +73,20 @@ TEST_CASE("a notify failure is cleared only by a script for a later state of the
   fixture.submit({"/master"}, Role::active, "VI_2");
   fixture.runner.end();
   fixture.submit({}, Role::inactive);
-  CHECK(fixture.scripts.failures().texts().size() == 1);
+  CHECK(fixture.problems().size() == 1);
   fixture.run("/fault", Role::inactive);
-  CHECK(fixture.scripts.failures().texts().empty());
+  CHECK(fixture.problems().empty());
 }
 
 TEST_CASE("a reload that removes a notify script clears its failure") {
   FailuresFixture fixture;
   fixture.run("/master", Role::active, status_3);
   fixture.scripts.on_reload();
-  CHECK(fixture.scripts.failures().texts().size() == 1);
+  CHECK(fixture.problems().size() == 1);
   fixture.removed = {"/master", "/deleted"};
   fixture.scripts.on_reload();
   fixture.run("/deleted", Role::inactive, status_3);
-  CHECK(fixture.scripts.failures().texts().empty());
+  CHECK(fixture.problems().empty());
   CHECK(fixture.book.has("(VI_1) notify script /deleted failed: exit status 3"));
 }
 
@@ -94,7 +97,7 @@ TEST_CASE("a notify script that is terminated after its state has ended does not
   SECTION("the end of the process") { fixture.scripts.on_stop(); }
   fixture.runner.end(GENERATE(base::RunResult{Kind::signalled, SIGTERM}, base::RunResult{Kind::exited, 128 + SIGTERM}));
   CHECK(fixture.book.lines.empty());
-  CHECK(fixture.scripts.failures().texts().empty());
+  CHECK(fixture.problems().empty());
 }
 
 TEST_CASE("a script that fails after a later state's script has succeeded is only logged") {
@@ -104,7 +107,7 @@ TEST_CASE("a script that fails after a later state's script has succeeded is onl
   failures.on_result("VI_1", failures.on_event("VI_1", false, true), {.path = "/backup", .argv = {}}, {});
   failures.on_result("VI_1", master, {.path = "/master", .argv = {}}, status_3);
   CHECK(book.lines.size() == 1);
-  CHECK(failures.texts().empty());
+  CHECK(test::problem_texts(failures).empty());
 }
 
 TEST_CASE("a script that fails at every advert is logged once, and its own success clears the failure") {
@@ -112,30 +115,32 @@ TEST_CASE("a script that fails at every advert is logged once, and its own succe
   for (int advert = 0; advert < 100; ++advert) fixture.run("/lower", Role::stays_active, status_3);
   CHECK(fixture.book.lines.size() == 1);
   CHECK(fixture.events.size() == 1);
-  CHECK(fixture.scripts.failures().texts().size() == 1);
+  CHECK(fixture.problems().size() == 1);
   fixture.run("/lower", Role::stays_active);
-  CHECK(fixture.scripts.failures().texts().empty());
+  CHECK(fixture.problems().empty());
 }
 
 TEST_CASE("a script that waits for resources has not failed") {
   FailuresFixture fixture;
   fixture.run("/master", Role::active, {Kind::not_started, EMFILE});
   CHECK(fixture.events.empty());
-  CHECK(fixture.scripts.failures().texts().empty());
+  CHECK(fixture.problems() ==
+        Texts{"WARNING shortage: notify script /master of VI_1 cannot be started: Too many open files"});
 }
 
 TEST_CASE("a script that ends after a later state's has started is a problem until the next change of state") {
   FailuresFixture fixture{{.wait = 0s}};
   fixture.submit({"/backup"}, Role::inactive);
   fixture.submit({"/master"}, Role::active);
-  CHECK(fixture.scripts.failures().overtaken().empty());
+  CHECK(fixture.problems().empty());
   fixture.runner.end();
   fixture.runner.end();
   fixture.run("/lower", Role::stays_active);
-  REQUIRE(fixture.scripts.failures().overtaken().size() == 1);
-  CHECK_THAT(fixture.scripts.failures().overtaken()[0],
-             Catch::Matchers::StartsWith("notify script /backup of VI_1 ended after the script of a later state"));
-  CHECK(fixture.scripts.failures().overtaken()[0].find("--notify-wait") != std::string::npos);
+  REQUIRE(fixture.problems().size() == 1);
+  CHECK_THAT(fixture.problems()[0],
+             Catch::Matchers::StartsWith(
+                 "WARNING script_overtaken: notify script /backup of VI_1 ended after the script of a later state"));
+  CHECK(fixture.problems()[0].find("--notify-wait") != std::string::npos);
   CHECK(fixture.book.lines.size() == 1);
   CHECK(fixture.runner.started == Texts{"/backup", "/master", "/lower"});
   SECTION("a change of state, also one without a script") { fixture.submit({}, Role::inactive); }
@@ -143,7 +148,7 @@ TEST_CASE("a script that ends after a later state's has started is a problem unt
     fixture.removed = {"/backup"};
     fixture.scripts.on_reload();
   }
-  CHECK(fixture.scripts.failures().overtaken().empty());
+  CHECK(fixture.problems().empty());
 }
 
 TEST_CASE("a script is not overtaken if a signal ends it, or if no script of a later state has started") {
@@ -157,7 +162,7 @@ TEST_CASE("a script is not overtaken if a signal ends it, or if no script of a l
   SECTION("a state without a script") { fixture.submit({}, Role::inactive); }
   SECTION("a script of the same state") { fixture.submit({"/lower"}, Role::stays_active); }
   fixture.runner.end(result);
-  CHECK(fixture.scripts.failures().overtaken().empty());
+  CHECK(fixture.problems().empty());
   CHECK(fixture.book.lines.empty());
 }
 

@@ -4,6 +4,7 @@
 
 #include "catch.hpp"
 #include "fake_runner.hpp"
+#include "problem_texts.hpp"
 
 namespace notify_scripts_test {
 
@@ -203,11 +204,11 @@ TEST_CASE("a script keeps --fast-failover from acting for a minute, whatever the
 TEST_CASE("an event that has waited for ten seconds is reported") {
   ScriptsFixture fixture;
   fixture.submit("VI_1", "/stays");
-  CHECK(fixture.notify_scripts.delays(base::Clock::now() + 20s).empty());
+  CHECK(test::problem_texts(fixture.notify_scripts, base::Clock::now() + 20s).empty());
   fixture.submit("VI_1", "/later");
-  CHECK(fixture.notify_scripts.delays(base::Clock::now()).empty());
-  CHECK_THAT(fixture.notify_scripts.delays(base::Clock::now() + 20s).at(0),
-             Catch::Matchers::StartsWith("notify script /later of VI_1 waits for /stays"));
+  CHECK(test::problem_texts(fixture.notify_scripts, base::Clock::now()).empty());
+  CHECK_THAT(test::problem_texts(fixture.notify_scripts, base::Clock::now() + 20s).at(0),
+             Catch::Matchers::StartsWith("WARNING script_delayed: notify script /later of VI_1 waits for /stays"));
 }
 
 TEST_CASE("the exit waits for the queued scripts and the last one, but not for a script whose time is over") {
@@ -301,8 +302,8 @@ TEST_CASE("a script that lacks resources is tried again before the later ones, a
   fixture.submit("VI_1", "/fault");
   for (int attempt = 0; attempt < 2; ++attempt) {
     fixture.runner.end({base::RunResult::Kind::not_started, EMFILE});
-    CHECK(fixture.notify_scripts.shortages() ==
-          Started{"notify script /master of VI_1 cannot be started: Too many open files"});
+    CHECK(test::problem_texts(fixture.notify_scripts, base::Clock::now()) ==
+          Started{"WARNING shortage: notify script /master of VI_1 cannot be started: Too many open files"});
     while (fixture.runner.running() == 0) REQUIRE(fixture.io.run_one_for(10s) == 1);
   }
   fixture.runner.end();

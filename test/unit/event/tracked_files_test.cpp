@@ -9,6 +9,7 @@
 
 #include "catch.hpp"
 #include "fake_runner.hpp"
+#include "problem_texts.hpp"
 #include "without_descriptors.hpp"
 
 namespace tracked_files_test {
@@ -184,10 +185,11 @@ TEST_CASE("a file that cannot be read keeps its number, and is read again") {
     const test::WithoutDescriptors none;
     channel.io.run_for(200ms);
     CHECK(channel.files.number("flag") == 3);
-    CHECK(channel.files.retries().size() == 1);
+    REQUIRE(test::problem_texts(channel.files).size() == 1);
+    CHECK(test::problem_texts(channel.files).front().starts_with("WARNING shortage: "));
   }
   CHECK(channel.becomes(5));
-  CHECK(channel.files.retries().empty());
+  CHECK(test::problem_texts(channel.files).empty());
   CHECK(channel.book.lines.size() == 1);
 }
 
@@ -202,7 +204,7 @@ TEST_CASE("a file is initialised and watched once descriptors are available") {
     CHECK(channel.files.number("flag") == 7);
   }
   if (is_written_meanwhile) channel.put("42");
-  while (!channel.files.retries().empty()) REQUIRE(channel.io.run_one_for(10s) != 0);
+  while (!test::problem_texts(channel.files).empty()) REQUIRE(channel.io.run_one_for(10s) != 0);
   CHECK(event::read_file_start(channel.file()) == (is_written_meanwhile ? "42\n" : "7\n"));
   channel.put("1");
   CHECK(channel.becomes(1));

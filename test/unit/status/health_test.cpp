@@ -1,5 +1,7 @@
 #include "daemon/api/health.hpp"
 
+#include <algorithm>
+
 #include "catch.hpp"
 #include "daemon/api/routes.hpp"
 #include "status/pages.hpp"
@@ -243,6 +245,20 @@ TEST_CASE("a daemon that stops is not ready, and waits for nothing") {
 TEST_CASE("a problem of a kind that a later release has added keeps its level and text") {
   CHECK(verdict(status_with(R"("daemon":{"problems":[{"kind":"new","level":"critical","text":"it is new"}]})")) ==
         "live unready CRITICAL: it is new");
+}
+
+TEST_CASE("the problems of a process are ordered by kind, and keep their order within one") {
+  using enum daemon::ProblemKind;
+  base::Problems problems;
+  problems.warn(filter_missing, "7");
+  problems.warn(script_unusable, "5");
+  problems.warn(kernel_error, "2");
+  problems.warn(shortage, "4");
+  problems.fail(vip_left, "1");
+  problems.warn(fifo_refused, "6");
+  problems.warn(kernel_error, "3");
+  daemon::sort_by_kind(problems.list);
+  CHECK(std::ranges::is_sorted(problems.list, {}, &daemon::Problem::text));
 }
 
 }  // namespace health_test

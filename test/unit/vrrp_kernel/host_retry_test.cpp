@@ -1,4 +1,5 @@
 // Changes of the host are repeated until they hold.
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstdlib>
@@ -7,6 +8,7 @@
 #include "failing_calls.hpp"
 #include "fake_runner.hpp"
 #include "namespace.hpp"
+#include "problem_texts.hpp"
 #include "vrrp/announce/pacer.hpp"
 #include "vrrp/kernel/host_setup.hpp"
 #include "without_descriptors.hpp"
@@ -57,6 +59,11 @@ struct Host {
     key.link = monitor.link("va")->index;
     return monitor.link_cache().address(key) != nullptr;
   }
+  std::ptrdiff_t unremoved_vips() const {
+    return std::ranges::count_if(test::problem_texts(reconciler), [](const std::string &text) {
+      return text.starts_with("CRITICAL vip_left: VI_1 cannot remove address 192.0.2.100 on va: ");
+    });
+  }
   void hold_vip() {
     owned->hold(with_vip(), owner);
     REQUIRE(until([this] { return has_vip() && socket.idle(); }));
@@ -85,15 +92,12 @@ TEST_CASE("a failed removal is reported, logged once, and repeated after its own
     host.owned->release(with_vip(), owner);
     host.owned.reset();
     REQUIRE(host.until([&] { return failing.count() >= 3; }));
-    const auto stuck = host.reconciler.unremoved_vips();
-    REQUIRE(stuck.size() == 1);
-    CHECK(stuck.front().instance == owner);
-    CHECK(stuck.front().address == "address 192.0.2.100 on va");
+    CHECK(host.unremoved_vips() == 1);
     CHECK(host.book.lines.size() == 1);
   }
   CHECK(host.until([&] { return !host.has_vip() && host.reconciler.idle(); }));
-  CHECK(host.reconciler.unremoved_vips().empty());
-  CHECK(host.setup.retries().empty());
+  CHECK(host.unremoved_vips() == 0);
+  CHECK(test::problem_texts(host.setup).empty());
 }
 
 TEST_CASE("a failed removal is dropped when the VIP is wanted again") {
@@ -103,14 +107,14 @@ TEST_CASE("a failed removal is dropped when the VIP is wanted again") {
   {
     const FailingCall failing{FailingCall::sendto, FailingCall::swallowed};
     host.owned->release(with_vip(), owner);
-    REQUIRE(host.until([&] { return !host.reconciler.unremoved_vips().empty(); }));
+    REQUIRE(host.until([&] { return host.unremoved_vips() > 0; }));
   }
   unsigned changes = 0;
   const auto counting = host.monitor.observe([&](const netlink::Change &change) {
     changes += std::holds_alternative<netlink::AddressRemoved>(change) ? 1U : 0U;
   });
   host.owned->hold(with_vip(), owner);
-  CHECK(host.reconciler.unremoved_vips().empty());
+  CHECK(host.unremoved_vips() == 0);
   CHECK(host.until([&] { return host.reconciler.idle(); }));
   host.io.run_for(100ms);
   CHECK(changes == 0);
@@ -124,9 +128,9 @@ TEST_CASE("a VMAC is made and removed although requests get lost, and the stop w
     const FailingCall failing{FailingCall::sendto, FailingCall::swallowed};
     host.setup.prepare(plan, [] {});
     REQUIRE(host.until([&] { return failing.count() >= 2; }));
-    CHECK_FALSE(host.setup.retries().empty());
+    CHECK_FALSE(test::problem_texts(host.setup).empty());
   }
-  REQUIRE(host.until([&] { return host.is_up("vrrp.51") && host.setup.retries().empty(); }));
+  REQUIRE(host.until([&] { return host.is_up("vrrp.51") && test::problem_texts(host.setup).empty(); }));
   {
     const FailingCall failing{FailingCall::sendto, FailingCall::swallowed};
     host.setup.release(false, [] {});
@@ -149,7 +153,7 @@ TEST_CASE("sysctls are set and restored once files can be opened") {
     host.io.run_for(100ms);
     CHECK_FALSE(host.is_up("vrrp.51"));
   }
-  REQUIRE(host.until([&] { return host.is_up("vrrp.51") && host.setup.retries().empty(); }));
+  REQUIRE(host.until([&] { return host.is_up("vrrp.51") && test::problem_texts(host.setup).empty(); }));
   CHECK(arp_ignore() == 1);
   {
     const WithoutDescriptors none;

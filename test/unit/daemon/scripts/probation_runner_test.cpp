@@ -5,6 +5,7 @@
 
 #include "catch.hpp"
 #include "fake_runner.hpp"
+#include "problem_texts.hpp"
 
 namespace probation_runner_test {
 
@@ -41,16 +42,17 @@ TEST_CASE("a MISC_CHECK on probation exits with 0 until it has passed, and a rel
   Bench bench;
   CHECK(bench.reported(failure, {"/other", {"/other"}, 1, 1}) == failure);
   CHECK(bench.reported({Kind::not_started, ENOMEM}).lacked_resources());
-  CHECK(bench.runner.excuses().empty());
+  CHECK(test::problem_texts(bench.runner).empty());
   CHECK(bench.reported(failure).ok());
   bench.runner.configure(bench.probations);
   CHECK(bench.reported({Kind::timed_out, 0}).ok());
   CHECK(bench.book.lines.size() == 1);
-  CHECK(bench.runner.excuses().size() == 1);
+  REQUIRE(test::problem_texts(bench.runner).size() == 1);
+  CHECK(test::problem_texts(bench.runner).front().starts_with("WARNING script_unusable: "));
   CHECK(bench.reported({}).ok());
   bench.runner.configure(bench.probations);
   CHECK(bench.reported(failure) == failure);
-  CHECK(bench.runner.excuses().empty());
+  CHECK(test::problem_texts(bench.runner).empty());
 }
 
 TEST_CASE("the probation of a MISC_CHECK without an interpreter ends at its first result") {

@@ -11,6 +11,7 @@
 
 #include "catch.hpp"
 #include "fake_runner.hpp"
+#include "problem_texts.hpp"
 #include "without_descriptors.hpp"
 
 namespace process_monitor_test {
@@ -110,10 +111,11 @@ TEST_CASE("a process that cannot be read during a shortage does not count as gon
     kernel.deliver({ProcessEvent::Kind::changed, getpid()});
     kernel.deliver({ProcessEvent::Kind::lost});
     CHECK(kernel.monitor.verdict("kept") == vrrp::Verdict::good);
-    CHECK(kernel.monitor.shortages().size() == 1);
+    REQUIRE(test::problem_texts(kernel.monitor).size() == 1);
+    CHECK(test::problem_texts(kernel.monitor).front().starts_with("WARNING shortage: "));
   }
   CHECK(kernel.wait_for([&] { return kernel.monitor.verdict("kept") == vrrp::Verdict::bad; }, 10s));
-  CHECK(kernel.monitor.shortages().empty());
+  CHECK(test::problem_texts(kernel.monitor).empty());
 }
 
 TEST_CASE("a tracker that is added during a resource shortage has no verdict until the shortage ends") {

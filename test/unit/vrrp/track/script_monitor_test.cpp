@@ -4,6 +4,7 @@
 
 #include "catch.hpp"
 #include "fake_runner.hpp"
+#include "problem_texts.hpp"
 #include "vrrp/plans.hpp"
 
 namespace script_monitor_test {
@@ -136,18 +137,18 @@ TEST_CASE("a script on probation counts as passing until it has passed, and a re
   plan.init_fail = GENERATE(false, true);
   bench.monitor.set_probations(probation_of(plan));
   bench.watch({plan});
-  CHECK(bench.monitor.excuses().empty());
+  CHECK(test::problem_texts(bench.monitor).empty());
   CHECK(verdict_after_run(bench, {Kind::exited, 1}) == Verdict::good);
   bench.watch({plan});
   CHECK(verdict_after_run(bench, {Kind::timed_out, 0}) == Verdict::good);
   CHECK(bench.monitor.is_excused("chk"));
-  CHECK(
-      bench.monitor.excuses() ==
-      std::vector<std::string>{"track script chk has never passed, and counts as passing until it has: cause; advice"});
+  CHECK(test::problem_texts(bench.monitor) ==
+        std::vector<std::string>{"WARNING script_unusable: track script chk has never passed, and counts as passing "
+                                 "until it has: cause; advice"});
   CHECK(verdict_after_run(bench, {}) == Verdict::good);
   CHECK(bench.changed.size() == 2);
   CHECK_FALSE(bench.monitor.is_excused("chk"));
-  CHECK(bench.monitor.excuses().empty());
+  CHECK(test::problem_texts(bench.monitor).empty());
   bench.watch({plan});
   CHECK(verdict_after_run(bench, {Kind::exited, 1}) == Verdict::bad);
 }
@@ -251,12 +252,13 @@ TEST_CASE("a run that lacks resources has no result, and is repeated before the 
     for (const int error : {EAGAIN, ENOMEM}) {
       bench.runner.end({Kind::not_started, error});
       CHECK(bench.monitor.verdict("chk") == verdict);
-      CHECK(bench.monitor.shortages().size() == 1);
+      REQUIRE(test::problem_texts(bench.monitor).size() == 1);
+      CHECK(test::problem_texts(bench.monitor).front().starts_with("WARNING shortage: "));
       REQUIRE(bench.wait_for([&] { return bench.runner.running() == 1; }));
     }
     CHECK(bench.book.lines.size() == 1);
     bench.runner.end();
-    CHECK(bench.monitor.shortages().empty());
+    CHECK(test::problem_texts(bench.monitor).empty());
     bench.monitor.run_now("chk", base::Clock::now());
   }
 }
