@@ -71,7 +71,7 @@ int health_of_hosts(const Invocation &invocation) {
   const auto addresses = join(nodes);
   const auto problems = problems_of(nodes, addresses);
   if (!any_node_replied(nodes)) {
-    print(invocation.format == Format::text ? fmt::format("UNKNOWN, {}\n", problems.front().text)
+    print(invocation.format == Format::text ? fmt::format("{}{}\n", unknown_prefix, problems.front().text)
                                             : cluster_json(nodes, addresses));
     return exit_no_answer;
   }

@@ -129,7 +129,7 @@ std::string why_unavailable(const SurveyedNode &node) {
   if (!node.is_reached) return "cannot be reached: " + node.why;
   if (node.runs_keepalived) return node.other_program();
   std::string_view why = node.why;
-  if (constexpr std::string_view level = "UNKNOWN, "; why.starts_with(level)) why.remove_prefix(level.size());
+  if (why.starts_with(unknown_prefix)) why.remove_prefix(unknown_prefix.size());
   return fmt::format("does not answer: {}", why);
 }
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/expected.hpp"
+#include "base/problem.hpp"
 #include "base/process_identity.hpp"
 #include "daemon/api/control_records.hpp"
 #include "daemon/ctl/actions.hpp"
@@ -131,7 +132,7 @@ std::string socket_of_service(pid_t service) {
 /// all processes reply, or if the daemon has no status socket.
 std::optional<std::string> hanging_child(const std::string &socket) {
   auto reply = send_request({.socket = status_socket(socket), .target = "/livez"});
-  const bool hangs = reply.status == 503 && reply.body.starts_with("CRITICAL");
+  const bool hangs = reply.status == 503 && reply.body.starts_with(to_string(base::HealthLevel::critical));
   return hangs ? std::optional{std::move(reply.body)} : std::nullopt;
 }
 
