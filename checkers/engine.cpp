@@ -49,7 +49,7 @@ Engine::Engine(const Dependencies &dependencies, const Options &options, netlink
                netlink::IpvsTableState ipvs_table)
     : dependencies_{dependencies},
       options_{options},
-      tools_{dependencies.loop, dependencies.runner, tls_},
+      tools_{dependencies.loop, dependencies.runner, dependencies.pages},
       table_{dependencies.loop, std::move(table), std::move(ipvs_table), dependencies.log},
       scripts_{dependencies.loop, dependencies.runner,           timers_of(dependencies.loop),
                dependencies.log,  {.wait = options.notify_wait}, notify_callbacks()},
@@ -110,7 +110,7 @@ void Engine::apply_settings(const Plan &plan) {
   table_.set_timeouts(plan.timeouts.value_or(netlink::IpvsTimeouts{}));
   setup_retry_.reset();
   setup_errors_.clear();
-  configure_tls();
+  configure_web_checks();
   update_ping_permission();
 }
 
@@ -352,6 +352,7 @@ void Engine::halt() {
   stage_ = Stage::stopped;
   for (const auto &service : services_)
     for (const auto &check : service->checks) check->suspend();
+  dependencies_.pages.configure(std::nullopt);
   files_.watch({}, false);
   host_.reset();
   setup_retry_.reset();
@@ -378,9 +379,14 @@ void Engine::stop(std::function<void()> done) {
 
 // The resources that the checks need from the host, and their shortages.
 
-void Engine::configure_tls() {
-  if (const auto configured = tls_.configure(plan_->tls); !configured)
-    report_setup_failure(configured.error(), tls_.lacks_resources());
+void Engine::configure_web_checks() {
+  auto keys = read_tls_keys(plan_->tls);
+  tools_.awaits_tls_keys = !keys && keys.error().lacks_resources;
+  if (keys)
+    tls_keys_ = std::move(*keys);
+  else
+    report_setup_failure(keys.error().text, keys.error().lacks_resources);
+  dependencies_.pages.configure(fetch_setup(*plan_, tls_keys_));
 }
 
 void Engine::update_ping_permission() {
@@ -401,7 +407,7 @@ void Engine::report_setup_failure(const std::string &text, bool is_shortage) {
 }
 
 void Engine::repeat_setup() {
-  if (tls_.lacks_resources()) configure_tls();
+  if (tools_.awaits_tls_keys) configure_web_checks();
   update_ping_permission();
   if (stage_ == Stage::checking) follow_addresses();
   if (!setup_retry_.is_pending()) setup_retry_.reset();

@@ -28,8 +28,8 @@
 #include "checkers/checker.hpp"
 #include "checkers/ipvs_updater.hpp"
 #include "checkers/plan/server_choice.hpp"
+#include "checkers/probes/page_fetcher.hpp"
 #include "checkers/probes/ping_probe.hpp"
-#include "checkers/probes/tls.hpp"
 #include "checkers/server_overrides.hpp"
 #include "checkers/status.hpp"
 #include "checkers/virtual_server.hpp"
@@ -54,6 +54,8 @@ class Engine {
     base::Log log;
     base::ScriptRunner &runner;
     base::Messenger &messenger;
+    /// The engine configures it.
+    PageFetcher &pages;
     /// May be empty.
     std::function<void(const ReportStateChange &)> report_state_change;
     /// Called when a check goes up or down; may be empty.
@@ -156,7 +158,7 @@ class Engine {
   void share_entries();
   netlink::IpvsTableState desired_table() const;
   void apply_settings(const Plan &plan);
-  void configure_tls();
+  void configure_web_checks();
   void update_ping_permission();
   void report_setup_failure(const std::string &text, bool is_shortage);
   void repeat_setup();
@@ -167,7 +169,8 @@ class Engine {
   Dependencies dependencies_;
   Options options_;
   Stage stage_ = Stage::filling;
-  TlsContext tls_;
+  /// The last ones that could be loaded.
+  TlsKeys tls_keys_;
   ProbeTools tools_;
   IpvsUpdater table_;
   event::NotifyScripts scripts_;

@@ -18,8 +18,6 @@
 namespace sempervivum::checkers {
 namespace {
 
-/// The limit for what one side sends in a row, because a page may be long.
-constexpr std::size_t max_recorded_bytes = std::size_t{16} * 1024;
 /// The pause between two urls, which a server's rate limit may need. The daemon's own is too long for an operator.
 constexpr base::Duration max_pause_between_pages = std::chrono::seconds{1};
 
@@ -35,7 +33,7 @@ class Recorder final : public ProbeTrace {
     auto &lines = trial_.dialogue;
     if (lines.empty() || lines.back().ours != ours) lines.push_back({ours, {}});
     auto &recorded = lines.back().bytes;
-    recorded += bytes.substr(0, max_recorded_bytes - std::min(max_recorded_bytes, recorded.size()));
+    recorded += bytes.substr(0, max_bytes - std::min(max_bytes, recorded.size()));
   }
 
   Trial &trial_;
@@ -93,7 +91,7 @@ Outcome read_file(const FileProbe &plan, ProbeTrace &trace) {
 
 }  // namespace
 
-Trial try_check(const CheckPlan &plan, base::ScriptRunner &runner, boost::asio::io_context &loop, TlsContext &tls) {
+Trial try_check(const CheckPlan &plan, base::ScriptRunner &runner, boost::asio::io_context &loop, PageFetcher &pages) {
   Trial trial;
   Recorder recorder{trial};
   const auto begin = base::Clock::now();
@@ -105,7 +103,7 @@ Trial try_check(const CheckPlan &plan, base::ScriptRunner &runner, boost::asio::
   else if (std::holds_alternative<BfdProbe>(plan.probe))
     trial.outcome = untried("only the daemon runs the BFD session; see keepalivedctl servers for its result");
   else
-    trial.outcome = run_round(plan, {loop, runner, tls, &recorder}, paused);
+    trial.outcome = run_round(plan, {loop, runner, pages, &recorder}, paused);
   trial.taken = base::Clock::now() - begin - paused;
   return trial;
 }

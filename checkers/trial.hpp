@@ -25,7 +25,7 @@ struct Trial {
   base::Duration taken{0};
 };
 
-/// Blocks until the check ends. `tls` must already be configured.
-Trial try_check(const CheckPlan &plan, base::ScriptRunner &runner, boost::asio::io_context &loop, TlsContext &tls);
+/// Blocks until the check ends. `pages` must already be configured.
+Trial try_check(const CheckPlan &plan, base::ScriptRunner &runner, boost::asio::io_context &loop, PageFetcher &pages);
 
 }  // namespace sempervivum::checkers

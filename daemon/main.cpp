@@ -11,6 +11,7 @@
 #include "daemon/config/check_report.hpp"
 #include "daemon/config/file_check.hpp"
 #include "daemon/ctl/command_names.hpp"
+#include "daemon/fetch/fetch_server.hpp"
 #include "daemon/options/commit.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/options.hpp"
@@ -107,6 +108,7 @@ int main(int argc, char *argv[]) try {
     sempervivum::event::unblock_signals();
     return run_trial(words);
   }
+  if (is_fetch_server(words)) run_fetch_server(FetchOrigin::executed);
   if (is_status_server(words)) return run_status_server(words);
   auto parsed = parse_options(words);
   find_config_file(parsed);

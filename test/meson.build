@@ -8,6 +8,7 @@ if get_option('unit_tests')
   subdir('unit')
 endif
 subdir('sim')
+subdir('faults')
 subdir('fuzz')
 subdir('corpus')
 subdir('bench')

@@ -149,13 +149,13 @@ def build_step(build, *targets, units=True):
 
 
 def product_step(build, units):
-    """Configures, and builds only what gets installed. The system tests need no more."""
+    """Configures, and builds what gets installed and the subverted daemon. The system tests need no more."""
     configured = configure_step(build, units)
     if configured.failed:
         return configured
     targets = json.loads((build / "meson-info/intro-targets.json").read_text())
     files = [os.path.relpath(file, build) for target in targets if target["installed"] for file in target["filename"]]
-    return compile_step(f"{build.name}: compiling the product", build, *files)
+    return compile_step(f"{build.name}: compiling the product", build, *files, "test/faults/subverted")
 
 
 def meson_step(build, suites):

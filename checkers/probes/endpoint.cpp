@@ -181,19 +181,25 @@ asio::awaitable<error_code> wait_until_writable(asio::ip::tcp::socket &socket) {
 
 }  // namespace
 
+std::optional<Outcome> adopt(asio::ip::tcp::socket &socket, base::UniqueFd fd, const Target &target) {
+  const bool is_ipv4 = target.address.family() == base::Family::ipv4;
+  error_code error;
+  socket.assign(is_ipv4 ? asio::ip::tcp::v4() : asio::ip::tcp::v6(), fd.number(), error);
+  if (error) return local_failure({error.value(), "watch the socket"});
+  fd.release();
+  return std::nullopt;
+}
+
 asio::awaitable<std::optional<Outcome>> connect(asio::ip::tcp::socket &socket, const Target &target, Watchdog &watchdog,
                                                 FirstSender first) {
   auto attempt = request_connection(target, first);
   if (!attempt.ended) attempt.ended = poll_connect(attempt.fd.borrow());
   if (attempt.ended && attempt.ended->kind != Outcome::Kind::good) co_return *attempt.ended;
-  const bool is_ipv4 = target.address.family() == base::Family::ipv4;
-  error_code error;
-  socket.assign(is_ipv4 ? asio::ip::tcp::v4() : asio::ip::tcp::v6(), attempt.fd.number(), error);
-  if (error) co_return local_failure({error.value(), "watch the socket"});
-  const base::Fd fd{attempt.fd.release()};
+  const auto fd = attempt.fd.borrow();
+  if (auto failed = adopt(socket, std::move(attempt.fd), target)) co_return failed;
   if (attempt.ended) co_return std::nullopt;
   watchdog.allow(target.timeout);
-  error = co_await wait_until_writable(socket);
+  const auto error = co_await wait_until_writable(socket);
   if (watchdog.expired()) co_return watchdog.timeout("connection timeout");
   if (error) co_return socket_failure(error, bad(error.message()));
   auto outcome = outcome_of(pending_error(fd.number()));

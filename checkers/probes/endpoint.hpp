@@ -9,6 +9,7 @@
 #include <string>
 
 #include "base/expected.hpp"
+#include "base/fd.hpp"
 #include "checkers/probes/deadline.hpp"
 #include "checkers/probes/probe.hpp"
 
@@ -34,6 +35,9 @@ Outcome connect_failure(int code);
 /// Returns the outcome for a datagram that could not be sent. As in keepalived, it is a failure even if this host
 /// forbids it. A shortage is postponed().
 Outcome send_failure(const boost::system::error_code &error);
+
+/// Has `socket` own and watch a descriptor. Returns an outcome only on failure.
+std::optional<Outcome> adopt(boost::asio::ip::tcp::socket &socket, base::UniqueFd fd, const Target &target);
 
 /// Which side sends data first. If we do, our first data also carries the final ACK of the handshake, which saves a
 /// packet.

@@ -5,8 +5,10 @@
 #include <openssl/ssl.h>
 
 #include <array>
+#include <boost/asio/co_spawn.hpp>
 #include <boost/asio/error.hpp>
 #include <boost/asio/redirect_error.hpp>
+#include <boost/asio/ssl/context.hpp>
 #include <boost/asio/ssl/error.hpp>
 #include <boost/asio/ssl/stream.hpp>
 #include <boost/asio/use_awaitable.hpp>
@@ -14,7 +16,6 @@
 #include <string>
 
 #include "checkers/probes/endpoint.hpp"
-#include "checkers/probes/tls.hpp"
 
 namespace sempervivum::checkers {
 namespace {
@@ -137,6 +138,24 @@ asio::awaitable<Failed> fetch_tls(Fetch<tcp::socket> plain, TlsContext &tls) {
   co_return co_await read_http_response(fetch);
 }
 
+asio::awaitable<Connection> open_connection(asio::io_context &loop, Target target) {
+  tcp::socket socket{loop};
+  Watchdog watchdog{socket, base::Instant::max()};
+  if (auto failed = co_await connect(socket, target, watchdog, FirstSender::ours))
+    co_return base::unexpected(std::move(*failed));
+  co_return base::UniqueFd{socket.release()};
+}
+
+asio::awaitable<Failed> fetch_page(asio::io_context &loop, base::UniqueFd connected, PageExchange exchange) {
+  tcp::socket socket{loop};
+  if (auto failed = adopt(socket, std::move(connected), exchange.plan.target)) co_return failed;
+  Watchdog watchdog{socket, exchange.end};
+  const Fetch<tcp::socket> fetch{exchange.plan, exchange.page, exchange.reply, socket, watchdog};
+  if (exchange.plan.tls) co_return co_await fetch_tls(fetch, exchange.tls);
+  if (auto failed = co_await send_http_request(fetch)) co_return failed;
+  co_return co_await read_http_response(fetch);
+}
+
 }  // namespace
 
 std::string http_request(const HttpPage &page, parser::HttpProtocol protocol) {
@@ -145,16 +164,19 @@ std::string http_request(const HttpPage &page, parser::HttpProtocol protocol) {
                      protocol == parser::HttpProtocol::http_1_0 ? "" : "Connection: close\r\n", page.host);
 }
 
-asio::awaitable<Failed> fetch_page(const HttpProbe &plan, const HttpPage &page, HttpReply &reply, ProbeTools tools,
-                                   base::Instant end) {
-  if (plan.tls && tools.tls.lacks_resources()) co_return postponed("the files of the SSL block are not loaded yet");
-  tcp::socket socket{tools.loop};
-  Watchdog watchdog{socket, end};
-  if (auto failed = co_await connect(socket, plan.target, watchdog, FirstSender::ours)) co_return failed;
-  const Fetch<tcp::socket> fetch{plan, page, reply, socket, watchdog};
-  if (plan.tls) co_return co_await fetch_tls(fetch, tools.tls);
-  if (auto failed = co_await send_http_request(fetch)) co_return failed;
-  co_return co_await read_http_response(fetch);
+void connect_for_page(asio::io_context &loop, const Target &target, std::function<void(Connection)> done) {
+  asio::co_spawn(loop, open_connection(loop, target),
+                 [done = std::move(done)](const std::exception_ptr &thrown, Connection connection) {
+                   done(thrown ? base::unexpected(local_failure(thrown)) : std::move(connection));
+                 });
+}
+
+void exchange_page(asio::io_context &loop, base::UniqueFd socket, PageExchange exchange,
+                   std::function<void(Failed)> done) {
+  asio::co_spawn(loop, fetch_page(loop, std::move(socket), exchange),
+                 [done = std::move(done)](const std::exception_ptr &thrown, Failed failed) {
+                   done(thrown ? local_failure(thrown) : std::move(failed));
+                 });
 }
 
 }  // namespace sempervivum::checkers

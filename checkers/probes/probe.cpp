@@ -11,6 +11,7 @@
 #include <variant>
 
 #include "base/shortage.hpp"
+#include "checkers/probes/page_fetcher.hpp"
 
 namespace sempervivum::checkers {
 namespace {
@@ -56,6 +57,14 @@ Outcome local_failure(const base::SystemError &error) {
   return base::is_shortage(error.code) ? postponed(error.message()) : untried(error.message());
 }
 
+Outcome local_failure(const std::exception_ptr &thrown) {
+  try {
+    std::rethrow_exception(thrown);
+  } catch (const std::exception &error) {
+    return postponed(error.what());
+  }
+}
+
 bool is_shortage(const boost::system::error_code &error) {
   if (error.category() == boost::asio::error::get_ssl_category())
     return ERR_GET_REASON(static_cast<unsigned long>(error.value())) == ERR_R_MALLOC_FAILURE;
@@ -82,18 +91,8 @@ base::Duration probe_timeout(const CheckPlan &plan) {
 
 namespace {
 
-/// An exception, such as out of memory, is a local error and says nothing about the server.
-Outcome outcome_of(const std::exception_ptr &thrown, Outcome outcome) {
-  if (!thrown) return outcome;
-  try {
-    std::rethrow_exception(thrown);
-  } catch (const std::exception &error) {
-    return postponed(error.what());
-  }
-}
-
 // The coroutine keeps the plan alive until it ends.
-Probing run(std::shared_ptr<const CheckPlan> plan, ProbeTools tools, std::size_t page) {
+Probing run(std::shared_ptr<const CheckPlan> plan, ProbeTools tools) {
   const auto end = base::Clock::now() + probe_timeout(*plan);
   const auto &probed = plan->probe;
   if (const auto *tcp = std::get_if<TcpProbe>(&probed)) co_return co_await probe(*tcp, tools, end);
@@ -101,7 +100,6 @@ Probing run(std::shared_ptr<const CheckPlan> plan, ProbeTools tools, std::size_t
   if (const auto *udp = std::get_if<UdpProbe>(&probed)) co_return co_await probe(*udp, tools, end);
   if (const auto *smtp = std::get_if<SmtpProbe>(&probed)) co_return co_await probe(*smtp, tools, end);
   if (const auto *dns = std::get_if<DnsProbe>(&probed)) co_return co_await probe(*dns, tools, end);
-  if (const auto *http = std::get_if<HttpProbe>(&probed)) co_return co_await probe(*http, page, tools, end);
   if (const auto *misc = std::get_if<MiscProbe>(&probed)) co_return co_await probe(*misc, tools);
   co_return good();
 }
@@ -110,10 +108,15 @@ Probing run(std::shared_ptr<const CheckPlan> plan, ProbeTools tools, std::size_t
 
 RunningProbe::RunningProbe(std::shared_ptr<const CheckPlan> plan, ProbeTools tools, ProbeListener &asker,
                            std::size_t page) {
-  boost::asio::co_spawn(tools.loop, run(std::move(plan), tools, page),
-                        lifeline_.guard([&asker](const std::exception_ptr &thrown, Outcome outcome) {
-                          asker.on_result(outcome_of(thrown, std::move(outcome)), base::Clock::now());
-                        }));
+  auto report = lifeline_.guard([&asker](Outcome outcome) { asker.on_result(std::move(outcome), base::Clock::now()); });
+  if (const auto *http = std::get_if<HttpProbe>(&plan->probe)) {
+    probe_page({{plan, http}, page, probe_timeout(*plan), tools.trace}, tools, std::move(report));
+    return;
+  }
+  boost::asio::co_spawn(tools.loop, run(std::move(plan), tools),
+                        [report = std::move(report)](const std::exception_ptr &thrown, Outcome outcome) mutable {
+                          report(thrown ? local_failure(thrown) : std::move(outcome));
+                        });
 }
 
 }  // namespace sempervivum::checkers

@@ -1,8 +1,9 @@
 /// A probe is one run of a check: connect, exchange data, return an outcome. A probe of a web check fetches one url.
 ///
-/// Each kind of probe is a coroutine, which RunningProbe starts. Each step that waits (connect, read, write) may take
-/// target.timeout. A server that is never late and never finishes has not failed, so that probe ends as `untried`
-/// after probe_timeout(). Whatever the server does, memory is bounded. A probe keeps its plan alive.
+/// RunningProbe starts a coroutine for each kind of probe, except that it gives web checks to a PageFetcher. Each step
+/// that waits (connect, read, write) may take target.timeout. A server that is never late and never finishes has not
+/// failed, so that probe ends as `untried` after probe_timeout(). Whatever the server does, memory is bounded. A probe
+/// keeps its plan alive.
 ///
 /// Thread: that of the io_context. Nothing blocks.
 #pragma once
@@ -12,6 +13,7 @@
 #include <boost/system/error_code.hpp>
 #include <cstddef>
 #include <cstdint>
+#include <exception>
 #include <memory>
 #include <optional>
 #include <string>
@@ -26,7 +28,7 @@
 
 namespace sempervivum::checkers {
 
-class TlsContext;
+class PageFetcher;
 
 /// The effect of a check on its server's weight.
 struct Contribution {
@@ -87,6 +89,8 @@ Outcome timed_out(std::string why, base::Duration limit);
 Outcome postponed(std::string why);
 /// Returns the outcome for a local error: postponed() for a shortage, and untried() otherwise.
 Outcome local_failure(const base::SystemError &error);
+/// Returns the outcome for an exception, such as out of memory, which says nothing about the server.
+Outcome local_failure(const std::exception_ptr &thrown);
 /// Whether the error of a socket or TLS operation is a shortage on this host.
 bool is_shortage(const boost::system::error_code &error);
 /// Returns the outcome for a failed socket operation: postponed() for a shortage, and `otherwise` for other errors.
@@ -95,6 +99,9 @@ Outcome socket_failure(const boost::system::error_code &error, Outcome otherwise
 /// Receives the unencrypted data that a probe sends and receives, for keepalivedctl try.
 class ProbeTrace {
  public:
+  /// It keeps at most this much of what one side sends in a row, because a page may be long.
+  static constexpr std::size_t max_bytes = std::size_t{16} * 1024;
+
   virtual void on_sent(std::string_view bytes) = 0;
   virtual void on_received(std::string_view bytes) = 0;
 
@@ -105,9 +112,11 @@ class ProbeTrace {
 struct ProbeTools {
   boost::asio::io_context &loop;
   base::ScriptRunner &runner;
-  TlsContext &tls;
-  /// Usually null. For HTTP, the HttpReply passes the received data to it.
+  PageFetcher &pages;
+  /// Usually null.
   ProbeTrace *trace = nullptr;
+  /// A shortage has kept the files of the SSL block from being read, so a failure of TLS would mean nothing.
+  bool awaits_tls_keys = false;
 };
 
 using Probing = boost::asio::awaitable<Outcome>;
@@ -118,7 +127,6 @@ Probing probe(const PingProbe &plan, ProbeTools tools, base::Instant end);
 Probing probe(const UdpProbe &plan, ProbeTools tools, base::Instant end);
 Probing probe(const SmtpProbe &plan, ProbeTools tools, base::Instant end);
 Probing probe(const DnsProbe &plan, ProbeTools tools, base::Instant end);
-Probing probe(const HttpProbe &plan, std::size_t index, ProbeTools tools, base::Instant end);
 Probing probe(const MiscProbe &plan, ProbeTools tools);
 
 /// Whether the check runs probes. File and BFD checks are driven by events instead.
@@ -139,7 +147,7 @@ class ProbeListener {
   ~ProbeListener() = default;
 };
 
-/// Runs one probe and passes the outcome to the listener. If this object is destroyed first, the coroutine runs to its
+/// Runs one probe and passes the outcome to the listener. If this object is destroyed first, the probe runs to its
 /// end and the outcome is discarded.
 class RunningProbe {
  public:

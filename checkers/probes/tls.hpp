@@ -4,13 +4,15 @@
 /// identity. The host's openssl.cnf is not read either, so that its policy cannot fail a healthy server.
 #pragma once
 
-#include <boost/asio/ssl/context.hpp>
 #include <memory>
-#include <optional>
 #include <string>
 
 #include "base/expected.hpp"
-#include "parser/model/checker.hpp"
+#include "checkers/probes/tls_keys.hpp"
+
+namespace boost::asio::ssl {
+class context;
+}
 
 namespace sempervivum::checkers {
 
@@ -18,18 +20,17 @@ class TlsContext {
  public:
   /// It must be constructed before the process first uses OpenSSL, which would read openssl.cnf.
   TlsContext();
+  ~TlsContext();
 
-  /// The context is created at the first use, because initialising OpenSSL takes time and memory.
-  boost::asio::ssl::context &get();
+  /// Creates the context, which takes time and memory. Afterwards TLS needs no file. On failure the previous context
+  /// stays in use.
+  base::Expected<void, std::string> configure(const TlsKeys &keys);
 
-  /// On failure the previous context stays in use, and the error names the file and the cause.
-  base::Expected<void, std::string> configure(const std::optional<parser::SslSettings> &settings);
-  /// Whether the last configure() failed for a shortage, and should be repeated.
-  bool lacks_resources() const { return lacks_resources_; }
+  /// Valid only after configure() has succeeded.
+  boost::asio::ssl::context &get() { return *context_; }
 
  private:
   std::unique_ptr<boost::asio::ssl::context> context_;
-  bool lacks_resources_ = false;
 };
 
 }  // namespace sempervivum::checkers

@@ -123,6 +123,9 @@ class Spawner {
 /// exit status 127, and dlopen() only as text.
 SystemResult<void> probe_for_loading();
 
+/// Closes all descriptors above the standard streams, also between a fork and an exec. Returns false for a shortage.
+[[nodiscard]] bool close_other_descriptors();
+
 /// Collects the exit status of a child. Returns nothing if the child is still running.
 std::optional<RunResult> reap(pid_t pid);
 

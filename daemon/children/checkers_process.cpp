@@ -142,6 +142,7 @@ base::SystemResult<std::unique_ptr<checkers::Engine>> CheckersProcess::open(cons
       log_,
       runner_,
       messenger_,
+      fetcher_,
       [this](const checkers::ReportStateChange &change) { on_state_change(change); },
       [this](const checkers::CheckLocation &location, const checkers::ProbeReport &report) {
         on_check_changed(location, report);
@@ -215,6 +216,7 @@ void CheckersProcess::report(const std::string &, const ReportCallback &to) {
 
 void CheckersProcess::add_problems(base::Problems &problems) const {
   engine_->add_problems(problems);
+  fetcher_.add_problems(problems);
   sync_.add_problems(problems);
   marker_.add_problems(problems);
   runner_.add_problems(problems);

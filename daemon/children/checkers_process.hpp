@@ -20,6 +20,7 @@
 #include "daemon/children/group_marker.hpp"
 #include "daemon/children/server_commands.hpp"
 #include "daemon/children/sync_daemon.hpp"
+#include "daemon/fetch/fetcher.hpp"
 #include "daemon/notify/messenger.hpp"
 #include "daemon/options/options.hpp"
 #include "daemon/scripts/probation_runner.hpp"
@@ -75,6 +76,7 @@ class CheckersProcess final : public Engine {
   CheckersReporter reporter_;
   SyncDaemon sync_{io_, log_, ChildKind::checkers, options_};
   GroupMarker marker_{io_, log_, [this] { run_without_marks(); }};
+  Fetcher fetcher_{io_, log_};
   DumpWriter dumps_{io_, log_};
   ServerOverridesFile overrides_file_;
   base::Retry save_retry_{io_, [this] { save_overrides(); }};

@@ -80,6 +80,7 @@ std::string_view help_for(ProblemKind kind) {
     case ProblemKind::quorum_lost:
     case ProblemKind::not_checked:
     case ProblemKind::server_down: return "keepalivedctl servers shows why";
+    case ProblemKind::fetch_failed: return "keepalivedctl servers shows whether a real server causes it";
     case ProblemKind::server_missing: return "keepalivedctl server ready SERVICE SERVER restores it";
     default: return {};
   }

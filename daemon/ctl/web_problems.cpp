@@ -34,6 +34,7 @@ constexpr std::array general_texts{
     GeneralText{ProblemKind::check_dropped, "a configured check is not tracked"},
     GeneralText{ProblemKind::script_unusable, "a script cannot run"},
     GeneralText{ProblemKind::shortage, "the host lacks a resource"},
+    GeneralText{ProblemKind::fetch_failed, "the process that runs web checks has failed"},
     GeneralText{ProblemKind::nothing_runs, "the daemon runs no instance and no service"},
     GeneralText{ProblemKind::feature_missing, "this build lacks a configured feature"},
     GeneralText{ProblemKind::service_missing, "a service is missing from IPVS, or empty"},

@@ -1,4 +1,4 @@
-/// The user of the processes that do not need root: the status process and the BFD process.
+/// The user of the processes that do not need root: the status, fetch and BFD processes.
 #pragma once
 
 #include <sys/types.h>

@@ -105,7 +105,7 @@ base::SystemResult<void> change_user(std::uint64_t set) {
     // These calls fail without CAP_SETGID, and the process then keeps its groups.
     std::ignore = setgroups(0, nullptr);
     std::ignore = setresgid(group, group, group);
-    prctl(PR_SET_KEEPCAPS, 1);
+    prctl(PR_SET_KEEPCAPS, set != 0 ? 1 : 0);
     if (setresuid(user, user, user) != 0 && errno != EPERM && errno != EINVAL)
       return base::unexpected(base::SystemError{errno, "change the user"});
     prctl(PR_SET_KEEPCAPS, 0);

@@ -6,12 +6,11 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <array>
 #include <boost/asio/post.hpp>
 #include <cerrno>
-#include <cstdlib>
 #include <utility>
 
+#include "daemon/host/own_program.hpp"
 #include "daemon/host/privileges.hpp"
 #include "daemon/status/status_server.hpp"
 
@@ -35,14 +34,7 @@ constexpr std::chrono::seconds first_heartbeat_timeout{6};
   if (getppid() != parent) _exit(1);
   fcntl(listener.number(), F_SETFD, 0);
   fcntl(channel.number(), F_SETFD, 0);
-  std::string name{status_server_name};
-  auto first = std::to_string(listener.number());
-  auto second = std::to_string(channel.number());
-  const std::array<char *, 4> arguments{name.data(), first.data(), second.data(), nullptr};
-  const char *libraries = std::getenv("LD_LIBRARY_PATH");
-  auto variable = libraries == nullptr ? std::string{} : std::string{"LD_LIBRARY_PATH="} + libraries;
-  const std::array<char *, 2> environment{variable.empty() ? nullptr : variable.data(), nullptr};
-  execve("/proc/self/exe", arguments.data(), environment.data());
+  OwnProgram{{status_server_name, std::to_string(listener.number()), std::to_string(channel.number())}}.execute();
   _exit(1);
 }
 

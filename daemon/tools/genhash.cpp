@@ -3,13 +3,14 @@
 #include <fmt/format.h>
 
 #include <array>
-#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/io_context.hpp>
 #include <cstdio>
 #include <filesystem>
 
+#include "base/descriptor.hpp"
 #include "base/text.hpp"
 #include "checkers/probes/http_fetch.hpp"
-#include "checkers/probes/tls.hpp"
+#include "daemon/host/confinement.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -120,44 +121,51 @@ class Reader {
   std::vector<std::string> lines_;
 };
 
-/// A stub, because fetching a page runs no script.
-class NoRunner final : public base::ScriptRunner {
- public:
-  void run(const base::Command &, base::Duration, Done) override {}
-};
+using Failed = std::optional<checkers::Outcome>;
 
-/// Returns why there is no digest, or an empty string on success.
-std::string genhash_error(const std::optional<checkers::Outcome> &failed, checkers::HttpReply &reply) {
-  if (failed) return "Connection failed: " + failed->why;
-  const auto missing = reply.end();
-  return missing ? missing->why : std::string{};
+/// Connects with the caller's privileges, which a firewall mark needs, and reads the response without them.
+Failed fetch_confined(const HttpProbe &probe, checkers::HttpReply &reply, checkers::TlsContext &tls) {
+  boost::asio::io_context loop{1};
+  if (const auto prepared = base::prepare_loop(loop); !prepared) return checkers::local_failure(prepared.error());
+  Failed failed;
+  const auto finish = [&](Failed outcome) {
+    failed = std::move(outcome);
+    loop.stop();
+  };
+  checkers::connect_for_page(loop, probe.target, [&](checkers::Connection connection) {
+    if (!connection) return finish(connection.error());
+    if (const auto confined = confine(); !confined) return finish(checkers::local_failure(confined.error()));
+    checkers::exchange_page(loop, std::move(*connection),
+                            {probe, probe.pages.front(), reply, tls, base::Instant::max()}, finish);
+  });
+  loop.run();
+  return failed;
 }
 
-int fetch(const GenhashOptions &options) {
-  boost::asio::io_context loop{1};
-  NoRunner runner;
+/// Returns the digest, or why there is none.
+base::Expected<std::string, std::string> digest_of(const HttpProbe &probe) {
   checkers::TlsContext tls;
-  const auto &page = options.probe.pages.front();
-  checkers::HttpReply reply{page, true};
-  std::optional<checkers::Outcome> failed;
+  if (probe.tls)
+    if (const auto configured = tls.configure({}); !configured) return base::unexpected(configured.error());
+  checkers::HttpReply reply{probe.pages.front(), true};
+  if (const auto failed = fetch_confined(probe, reply, tls))
+    return base::unexpected("Connection failed: " + failed->why);
+  if (const auto missing = reply.end()) return base::unexpected(missing->why);
+  return reply.digest();
+}
+
+void print_digest(const GenhashOptions &options) {
   const auto begin = base::Clock::now();
-  boost::asio::co_spawn(loop,
-                        checkers::fetch_page(options.probe, page, reply, {loop, runner, tls}, base::Instant::max()),
-                        [&](const std::exception_ptr &thrown, std::optional<checkers::Outcome> outcome) {
-                          if (thrown) std::rethrow_exception(thrown);
-                          failed = std::move(outcome);
-                          loop.stop();
-                        });
-  loop.run();
+  const auto digest = digest_of(options.probe);
   const auto taken = std::chrono::duration_cast<std::chrono::microseconds>(base::Clock::now() - begin);
-  if (const auto why = genhash_error(failed, reply); !why.empty()) {
-    std::fputs((why + "\n").c_str(), stderr);
-    return 0;
+  if (!digest) {
+    std::fputs((digest.error() + "\n").c_str(), stderr);
+    return;
   }
-  std::puts(reply.digest().c_str());
+  std::puts(digest->c_str());
+  const auto &path = options.probe.pages.front().path;
   if (options.verbose)
-    std::puts(fmt::format("\nGlobal response time for [{}] = {} usecs", page.path, taken.count()).c_str());
-  return 0;
+    std::puts(fmt::format("\nGlobal response time for [{}] = {} usecs", path, taken.count()).c_str());
 }
 
 }  // namespace
@@ -188,7 +196,10 @@ std::string genhash_usage(const std::string &program) {
 int run_genhash(std::span<char *const> argv) {
   const bool by_name = std::filesystem::path{argv.front()}.filename() == own_name;
   const auto parsed = parse_genhash(by_name ? argv : argv.subspan(1));
-  if (parsed.options) return fetch(*parsed.options);
+  if (parsed.options) {
+    print_digest(*parsed.options);
+    exit_confined(0);
+  }
   for (const auto &line : parsed.lines) std::fputs((line + "\n").c_str(), stderr);
   std::fputs(genhash_usage(by_name ? argv.front() : fmt::format("{} --genhash", argv.front())).c_str(), stderr);
   return 1;

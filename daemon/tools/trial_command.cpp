@@ -14,9 +14,10 @@
 #include "checkers/plan/names.hpp"
 #include "checkers/plan/probe_name.hpp"
 #include "checkers/plan/server_choice.hpp"
-#include "checkers/probes/tls.hpp"
 #include "daemon/children/checkers_process.hpp"
 #include "daemon/config/configuration.hpp"
+#include "daemon/fetch/fetcher.hpp"
+#include "daemon/host/confinement.hpp"
 #include "daemon/host/net_namespace.hpp"
 #include "daemon/options/options.hpp"
 #include "daemon/scripts/script_runner.hpp"
@@ -173,11 +174,13 @@ Trials try_all(const checkers::Plan &plan, const checkers::ServerIndex &location
   const auto &server = service.servers[location.server];
   boost::asio::io_context loop{1};
   ScriptRunner runner{loop};
-  checkers::TlsContext tls;
-  if (const auto known = tls.configure(plan.tls); !known) fail_trial(is_down, known.error());
+  const auto keys = checkers::read_tls_keys(plan.tls);
+  if (!keys) fail_trial(is_down, keys.error().text);
+  Fetcher fetcher{loop, {}};
+  fetcher.configure(checkers::fetch_setup(plan, keys.value_or(checkers::TlsKeys{})));
   Trials trials{service.name, server.name(), {}};
   for (const auto &check : server.checks)
-    trials.all.emplace_back(&check, checkers::try_check(check, runner, loop, tls));
+    trials.all.emplace_back(&check, checkers::try_check(check, runner, loop, fetcher));
   return trials;
 }
 
@@ -242,9 +245,11 @@ int run_trial(std::span<char *const> argv) {
   const auto trials = try_all(plan, *location);
   // A check may have been dropped from the configuration; the findings say why.
   if (trials.all.empty()) std::fputs(findings_of(options).c_str(), stderr);
+  // The output is made from what the server has sent.
+  if (const auto confined = confine(); !confined) return fail_trial(is_untried, confined.error().message());
   std::fputs((argv[1] == std::string_view{"json"} ? trial_json(trials) : trial_text(trials)).c_str(), stdout);
-  if (!trials.has_result()) return is_untried;
-  return trials.up() ? is_up : is_down;
+  if (!trials.has_result()) exit_confined(is_untried);
+  exit_confined(trials.up() ? is_up : is_down);
 }
 
 }  // namespace sempervivum::daemon

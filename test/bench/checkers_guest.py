@@ -1,10 +1,13 @@
-"""In the machine: both daemons check the same servers, one after the other, row by row.
+"""The daemons check the same servers, one after the other, row by row. It runs in the virtual machine, or on this one
+with a stand-in for the IPVS table.
 
-    checkers_guest.py RESPONDER DAEMON KEEPALIVED SECONDS KINDS SIZES OUTPUT
+    checkers_guest.py JOB OUTPUT      JOB is the JSON object that test/bench/checkers makes
 """
 
 import contextlib
+import itertools
 import json
+import os
 import pathlib
 import select
 import signal
@@ -14,8 +17,11 @@ import sys
 import tempfile
 import time
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "vm"))
+TEST = pathlib.Path(__file__).resolve().parents[1]
+sys.path[:0] = [str(TEST / "vm"), str(TEST / "system"), str(TEST)]
 
+from ipvs_stand_in import IpvsStandIn  # noqa: E402
+from lab.namespace import children  # noqa: E402
 from space import Space  # noqa: E402
 
 PORT = 8001
@@ -23,19 +29,26 @@ PER_SERVICE = 100
 TIMEOUT = 300
 STARTS = 3
 CHANGED = 7
-CHECKS = {"TCP_CHECK": "TCP_CHECK {\n }", "HTTP_GET": "HTTP_GET {\n url {\n path /x\n status_code 200\n }\n }"}
+CHECKS = {"TCP_CHECK": "TCP_CHECK {\n }",
+          **{kind: kind + " {\n url {\n path /x\n status_code 200\n }\n }" for kind in ("HTTP_GET", "SSL_GET")}}
+# The CPU time varies from process to process, by more than a comparison of two builds may tolerate.
+ROUNDS_WITH_STAND_IN = 5
 
 
 def address(number):
     return f"127.1.{number // 250}.{number % 250 + 1}"
 
 
+def service_address(number):
+    service = number // PER_SERVICE
+    return f"192.0.{service // 250}.{service % 250 + 1}"
+
+
 def configuration(kind, size, changed=False):
     lines = ["global_defs {\n script_user root\n}\n"]
     for number in range(size):
         if number % PER_SERVICE == 0:
-            service = number // PER_SERVICE
-            lines.append(f"virtual_server 192.0.{service // 250}.{service % 250 + 1} 80 {{\n delay_loop 1\n lb_algo rr\n"
+            lines.append(f"virtual_server {service_address(number)} 80 {{\n delay_loop 1\n lb_algo rr\n"
                          " lb_kind NAT\n protocol TCP\n connect_timeout 20\n")
         weight = CHANGED if changed and number == size - 1 else 1
         lines.append(f" real_server {address(number)} {PORT} {{\n weight {weight}\n {CHECKS[kind]}\n }}\n")
@@ -44,31 +57,53 @@ def configuration(kind, size, changed=False):
     return "".join(lines)
 
 
-class Run:
-    """One daemon that checks a given number of servers."""
+class KernelTable:
+    environment = {}
 
-    def __init__(self, space, directory, binary, responder):
-        self.space, self.directory, self.binary, self.responder = space, directory, binary, responder
-        self.process = self.child = None
-
-    def table(self):
-        with self.space.network():
-            return pathlib.Path("/proc/thread-self/net/ip_vs").read_text()
+    def __init__(self, space):
+        self._space = space
 
     def servers(self):
         # The heading has an arrow as well.
-        return self.table().count("->") - 1
+        return self._text().count("->") - 1
 
     def weight(self, number):
         parts = map(int, address(number).split("."))
-        line = self.table().partition("".join(f"{part:02X}" for part in parts) + f":{PORT:04X}")[2]
+        line = self._text().partition("".join(f"{part:02X}" for part in parts) + f":{PORT:04X}")[2]
         return int(line.split(None, 2)[1])
+
+    def close(self):
+        """The table ends with its namespace."""
+
+    def _text(self):
+        with self._space.network():
+            return pathlib.Path("/proc/thread-self/net/ip_vs").read_text()
+
+
+class StandInTable:
+    def __init__(self, directory):
+        self._table = IpvsStandIn(directory)
+        self.environment, self.close = self._table.environment, self._table.close
+
+    def servers(self):
+        return sum(len(servers) for _, servers in self._table.snapshot().values())
+
+    def weight(self, number):
+        return self._table.servers(f"tcp {service_address(number)}:80")[f"{address(number)}:{PORT}"]
+
+
+class Run:
+    """One daemon that checks a given number of servers."""
+
+    def __init__(self, space, directory, binary, responder, table):
+        self.space, self.directory, self.binary, self.responder, self.table = space, directory, binary, responder, table
+        self.process = self.child = None
 
     def wait(self, good):
         begin = time.monotonic()
         while not good():
             if time.monotonic() - begin > TIMEOUT:
-                raise RuntimeError(f"{self.binary} does not get there: {self.servers()} servers")
+                raise RuntimeError(f"{self.binary} does not get there: {self.table.servers()} servers")
             time.sleep(0.01)
         return time.monotonic() - begin
 
@@ -79,19 +114,23 @@ class Run:
         pid.unlink(missing_ok=True)
         with self.space.network():
             self.process = subprocess.Popen([self.binary, "-n", "-l", "-C", f"--pid={self.directory}/pid", f"--checkers_pid={pid}",
-                                             "-f", str(config)],
+                                             "-f", str(config)], env={**os.environ, **self.table.environment},
                                             stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        taken = self.wait(lambda: self.servers() == size)
+        taken = self.wait(lambda: self.table.servers() == size)
         self.child = int(pid.read_text())
         return taken
 
+    def texts(self, name):
+        """A file of /proc, for the checking process and for its fetch process."""
+        return [pathlib.Path(f"/proc/{pid}/{name}").read_text() for pid in (self.child, *children(self.child))]
+
     def cpu(self):
-        """Seconds the checking process has run."""
-        return int(pathlib.Path(f"/proc/{self.child}/schedstat").read_text().split()[0]) / 1e9
+        """Seconds that they have run."""
+        return sum(int(text.split()[0]) for text in self.texts("schedstat")) / 1e9
 
     def memory(self):
         """Returns the private dirty memory in KiB. Unlike program text, the kernel cannot drop it."""
-        fields = pathlib.Path(f"/proc/{self.child}/smaps_rollup").read_text().splitlines()
+        fields = "".join(self.texts("smaps_rollup")).splitlines()
         return sum(int(line.split()[1]) for line in fields if line.startswith("Private_Dirty"))
 
     def command_responder(self, word):
@@ -121,7 +160,7 @@ class Run:
     def reload(self, kind, size):
         (self.directory / "conf").write_text(configuration(kind, size, changed=True))
         self.process.send_signal(signal.SIGHUP)
-        return self.wait(lambda: self.weight(size - 1) == CHANGED)
+        return self.wait(lambda: self.table.weight(size - 1) == CHANGED)
 
     def stop(self):
         begin = time.monotonic()
@@ -131,15 +170,16 @@ class Run:
 
 
 @contextlib.contextmanager
-def running(binary, responder_path):
+def running(binary, responder_command, stand_in):
     """Prepares a daemon and its servers in a fresh network namespace. In a used one, the kernel walks all removed
     servers for each one that is added."""
     with tempfile.TemporaryDirectory() as directory:
         space = Space(commands=["echo 8192 >/proc/sys/net/core/somaxconn"])
         space.ready()
         with space.network():
-            responder = subprocess.Popen([responder_path, str(PORT)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        yield Run(space, pathlib.Path(directory), binary, responder)
+            responder = subprocess.Popen(responder_command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        with contextlib.closing(StandInTable(directory) if stand_in else KernelTable(space)) as table:
+            yield Run(space, pathlib.Path(directory), binary, responder, table)
         responder.stdin.close()
         responder.wait(60)
         space.close()
@@ -157,30 +197,28 @@ def measure_all(run, kind, size, seconds):
     return {**figures, **run.measure(seconds), "reload_s": run.reload(kind, size), "stop_s": run.stop()}
 
 
-def row(binaries, responder_path, kind, size, seconds, reverse):
-    """The start is the median of several."""
-    found = {}
-    for who in reversed(binaries) if reverse else binaries:
-        starts = []
-        for _ in range(STARTS - 1):
-            with running(binaries[who], responder_path) as run:
-                starts.append(start_once(run, kind, size))
-        with running(binaries[who], responder_path) as run:
-            figures = measure_all(run, kind, size, seconds)
-        found[who] = {**figures, "start_s": statistics.median([*starts, figures["start_s"]])}
-    return {"kind": kind, "size": size, **found}
+def row(job, kind, size, turns):
+    """Each figure is the median of its runs. The order of the daemons changes with each of `turns`."""
+    responder = [job["responder"], str(PORT), *[job["key"]] * (kind == "SSL_GET")]
+    runs = {who: [] for who in job["binaries"]}
+    for number in range(ROUNDS_WITH_STAND_IN if job["stand_in"] else STARTS):
+        for who in list(runs)[::next(turns)]:
+            with running(job["binaries"][who], responder, job["stand_in"]) as run:
+                is_whole = job["stand_in"] or number == STARTS - 1
+                runs[who].append(measure_all(run, kind, size, job["seconds"]) if is_whole else {"start_s": start_once(run, kind, size)})
+    medians = {who: {name: statistics.median(one[name] for one in some if name in one) for name in some[-1]} for who, some in runs.items()}
+    return {"kind": kind, "size": size, **medians, "runs": runs}
 
 
 def main():
-    responder, daemon, keepalived, seconds, kinds, sizes, output = sys.argv[1:]
-    subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_rr"], check=False)
-    binaries = {"keepalived": keepalived, "ours": daemon}
-    rows = []
-    for size in map(int, sizes.split(",")):
-        for kind in kinds.split(","):
-            rows.append(row(binaries, responder, kind, size, float(seconds), len(rows) % 2 == 1))
-            print(json.dumps(rows[-1]), flush=True)
-            pathlib.Path(output).write_text(json.dumps(rows))
+    job, output = json.loads(sys.argv[1]), pathlib.Path(sys.argv[2])
+    if not job["stand_in"]:
+        subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_rr"], check=False)
+    rows, turns = [], itertools.cycle((1, -1))
+    for kind, size in job["rows"]:
+        rows.append(row(job, kind, size, turns))
+        print(json.dumps(rows[-1]), flush=True)
+        output.write_text(json.dumps(rows))
 
 
 if __name__ == "__main__":

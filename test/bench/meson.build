@@ -13,4 +13,4 @@ executable('adverts', 'adverts.cpp',
 executable('responder', 'responder.cpp',
   build_by_default: false,
   implicit_include_directories: false,
-  dependencies: [base_dep, fmt])
+  dependencies: [base_dep, fmt, openssl])

@@ -1,11 +1,15 @@
 // The real servers of test/bench/checkers: all of 127.0.0.0/8 at one port, in one process
-// that costs as little as can be. `responder PORT`; reads lines: "await COUNT" prints
+// that costs as little as can be. `responder PORT [PEM]`, where PEM has the key and the
+// certificate for TLS. It reads lines: "await COUNT" prints
 // "ready" once so many different addresses have been checked; "begin" starts counting,
 // "end" prints how many checks came and how late after a second since the one before to
 // the same address, in milliseconds.
 #include <arpa/inet.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <signal.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -14,6 +18,7 @@
 #include <array>
 #include <chrono>
 #include <cstdlib>
+#include <memory>
 #include <string_view>
 #include <unordered_map>
 #include <unordered_set>
@@ -87,11 +92,49 @@ class Tally {
   std::unordered_map<std::uint32_t, Clock::time_point> last_;
 };
 
+class TlsServer {
+ public:
+  explicit TlsServer(const char *pem) : context_{SSL_CTX_new(TLS_server_method())} {
+    if (SSL_CTX_use_certificate_chain_file(context_.get(), pem) != 1 ||
+        SSL_CTX_use_PrivateKey_file(context_.get(), pem, SSL_FILETYPE_PEM) != 1)
+      std::exit(1);
+  }
+
+  /// Continues with a connection that is readable, and returns whether it has ended.
+  bool advance(int fd) {
+    auto &session = sessions_[fd];
+    if (!session) {
+      session.reset(SSL_new(context_.get()));
+      SSL_set_fd(session.get(), fd);
+      SSL_set_accept_state(session.get());
+    }
+    std::array<char, 2048> room{};
+    ERR_clear_error();
+    const int size = SSL_read(session.get(), room.data(), static_cast<int>(room.size()));
+    if (size <= 0 && SSL_get_error(session.get(), size) == SSL_ERROR_WANT_READ) return false;
+    if (size > 0 && SSL_write(session.get(), answer.data(), static_cast<int>(answer.size())) > 0)
+      SSL_shutdown(session.get());
+    sessions_.erase(fd);
+    return true;
+  }
+
+ private:
+  struct Free {
+    void operator()(SSL_CTX *context) const { SSL_CTX_free(context); }
+    void operator()(SSL *session) const { SSL_free(session); }
+  };
+
+  std::unique_ptr<SSL_CTX, Free> context_;
+  std::unordered_map<int, std::unique_ptr<SSL, Free>> sessions_;
+};
+
 class Responder {
  public:
-  explicit Responder(std::uint16_t port)
+  /// `pem` is null for plain HTTP.
+  Responder(std::uint16_t port, const char *pem)
       : listener_{socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)},
-        epoll_{epoll_create1(EPOLL_CLOEXEC)} {
+        epoll_{epoll_create1(EPOLL_CLOEXEC)},
+        tls_{pem == nullptr ? nullptr : std::make_unique<TlsServer>(pem)} {
     const int yes = 1;
     setsockopt(listener_.number(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
     sockaddr_in address{};
@@ -123,9 +166,13 @@ class Responder {
   void handle(int fd) {
     if (fd == listener_.number()) return accept_all();
     if (fd == STDIN_FILENO) return execute_command();
+    if (!tls_) answer_plainly(fd);
+    if (!tls_ || tls_->advance(fd)) close(fd);
+  }
+
+  static void answer_plainly(int fd) {
     std::array<char, 2048> room{};
     if (read(fd, room.data(), room.size()) > 0 && write(fd, answer.data(), answer.size()) < 0) std::exit(1);
-    close(fd);
   }
 
   void accept_all() {
@@ -152,6 +199,7 @@ class Responder {
 
   UniqueFd listener_;
   UniqueFd epoll_;
+  std::unique_ptr<TlsServer> tls_;
   Tally tally_;
   bool ended_ = false;
 };
@@ -159,6 +207,7 @@ class Responder {
 }  // namespace
 
 int main(int argc, char **argv) {
-  if (argc != 2) return 2;
-  Responder{static_cast<std::uint16_t>(std::atoi(argv[1]))}.run();
+  if (argc != 2 && argc != 3) return 2;
+  signal(SIGPIPE, SIG_IGN);
+  Responder{static_cast<std::uint16_t>(std::atoi(argv[1])), argv[2]}.run();
 }

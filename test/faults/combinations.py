@@ -22,7 +22,7 @@ PAIRS = {
     "version2": "peer-stops peer-preempts vrrp-crashes handover",
     "director": """nothing tcp-fails tcp-recovers misc-fails misc-recovers reload-adds reload-removes checkers-crashes handover
                    mid-handover start stop ctl-drain ctl-ready""",
-    "web": "nothing tcp-fails tcp-recovers reload-adds checkers-crashes",
+    "web": "nothing tcp-fails tcp-recovers reload-adds checkers-crashes fetch-crashes handover start stop",
     "bfd": "nothing gateway-fails gateway-recovers reload-adds reload-removes bfd-crashes handover start",
     "burst": "gateway-fails gateway-recovers",
 }

@@ -108,7 +108,7 @@ EVENTS = {one.name: one for one in (
     Event("dump", action=dump, serves=True),
     Event("link-is-replaced", action=lambda testbed: testbed.renew_link(), sets_up=True),
     Event("vip-is-removed", action=remove_vip),
-    *(Event(f"{role}-crashes", action=kill(role), sets_up=True) for role in ("vrrp", "checkers", "bfd")),
+    *(Event(f"{role}-crashes", action=kill(role), sets_up=True) for role in ("vrrp", "checkers", "fetch", "bfd")),
     Event("handover", action=hand_over, options=HANDOVER, serves=True),
     Event("mid-handover", prelude=halt_handover, action=lambda testbed: signal_all(testbed, signal.SIGCONT),
           options=HANDOVER, sets_up=True),

@@ -17,7 +17,7 @@ import subprocess
 from lab.kernel import SETTINGS
 from lab.namespace import GONE, status_of
 from scenarios import TRACKED
-from testbed import MAIN
+from testbed import MAIN, NAMES
 
 # Each kind of system call, and the errors that its manual page gives for a shortage. "?" marks what some architectures
 # lack. EAGAIN of a send is left to the stalls, which fill the sockets for real: if it is injected, no event ever says
@@ -137,15 +137,15 @@ class FailingCalls(Failure):
 
 
 class DescriptorLimit(Failure):
-    """RLIMIT_NOFILE at the lowest descriptor that each process has free. The status process is left out: it belongs
-    to another user, so its limit needs CAP_SYS_RESOURCE, which containers lack."""
+    """RLIMIT_NOFILE at the lowest descriptor that each process has free. The status and fetch processes are left out:
+    they belong to another user, so their limit needs CAP_SYS_RESOURCE, which containers lack."""
 
     name = "rlimit-nofile"
 
     @contextlib.contextmanager
     def applied(self, testbed):
         with traced(testbed, " EMFILE ", "-Z") as struck:
-            pids = [pid for pid in testbed.daemon_processes() if self._limit(pid) and pid != testbed.process("status")]
+            pids = [pid for pid in testbed.daemon_processes() if self._limit(pid) and pid not in map(testbed.process, NAMES)]
             before = {pid: self._limit(pid) for pid in pids}
             lowered = {self._lower(pid) for pid in pids}
             try:
@@ -171,7 +171,8 @@ class DescriptorLimit(Failure):
 
     @staticmethod
     def _set(pid, soft):
-        with contextlib.suppress(*GONE):
+        """A new fetch process may have changed its user meanwhile. It has then raised the limit itself."""
+        with contextlib.suppress(*GONE, PermissionError):
             resource.prlimit(pid, resource.RLIMIT_NOFILE, (soft, resource.prlimit(pid, resource.RLIMIT_NOFILE)[1]))
 
 
@@ -244,5 +245,5 @@ NONE = Failure()
 FAILURES = {one.name: one for one in (
     NONE, DescriptorLimit(), FullDisk("blocks"), FullDisk("inodes"),
     *(FailingCalls(kind, error) for kind, (_, errors) in CALLS.items() for error in errors.split()),
-    *(Signalled(role, dies) for role in ("parent", "vrrp", "checkers", "bfd", "status") for dies in (False, True)),
+    *(Signalled(role, dies) for role in ("parent", "vrrp", "checkers", "fetch", "bfd", "status") for dies in (False, True)),
 )}

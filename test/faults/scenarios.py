@@ -132,7 +132,8 @@ class Scenario:
 
     @property
     def processes(self):
-        return ("parent", "vrrp", "status", *["checkers"] * self.director, *["bfd"] * bool(self.sessions))
+        fetches = any(keyword.endswith("_GET") for keyword in self.checks.values())
+        return ("parent", "vrrp", "status", *["checkers"] * self.director, *["fetch"] * fetches, *["bfd"] * bool(self.sessions))
 
     @property
     def vips(self):

@@ -19,7 +19,8 @@ CTL = "/run/lab/keepalivedctl"
 MAIN = f"{FILES}/main.conf"
 QUIET = (*OPTIONS, "--no-syslog")
 PID_FILES = {"parent": "keepalived", "vrrp": "vrrp", "checkers": "checkers", "bfd": "bfd"}
-STATUS_PROCESS = "vrrp_status"
+# The processes of another user, which have no pid file.
+NAMES = {"status": "vrrp_status", "fetch": "lvs_fetch"}
 # keepalivedctl's words that set and clear each override.
 COMMANDS = {
     "held": (("failover",), ("failover", "--back")),
@@ -142,15 +143,15 @@ class Testbed:
         return list(filter(is_daemon, (*parents, *below)))
 
     def daemon_processes(self):
-        """The parent, its children and their predecessors, without those that are about to become scripts."""
+        """The parent, its children, their predecessors and the fetch process, without those that are about to become scripts."""
         found = self.processes()
         children_of_others = {child for pid in found if pid != self.a.daemon.pid for child in children(pid)}
-        return [pid for pid in found if pid not in children_of_others]
+        return [pid for pid in found if pid not in children_of_others or status_of(pid).get("Name") == NAMES["fetch"]]
 
     def process(self, role):
         """The outer id of the parent, or of the child with this role; None if there is none."""
-        if role == "status":
-            return next((pid for pid in self.processes() if status_of(pid).get("Name") == STATUS_PROCESS), None)
+        if role in NAMES:
+            return next((pid for pid in self.processes() if status_of(pid).get("Name") == NAMES[role]), None)
         with contextlib.suppress(FileNotFoundError):
             inner = self.a.namespace.path(f"/run/{PID_FILES[role]}.pid").read_text().split()
             return next((pid for pid in self.processes() if status_of(pid).get("NSpid", "").split()[-1:] == inner), None)

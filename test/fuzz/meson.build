@@ -23,6 +23,10 @@ fuzz_targets += {'checks': {
   'sources': files('checks.cpp'),
   'dependencies': [checkers_dep],
 }}
+fuzz_targets += {'answers': {
+  'sources': files('answers.cpp'),
+  'dependencies': [daemon_dep],
+}}
 fuzz_targets += {'ipvs': {
   'sources': files('ipvs.cpp'),
   'dependencies': [netlink_dep],

@@ -28,8 +28,8 @@ LAYERS = {
              "doctor", "engine", "dump", "simulation"),
     "parser": ("findings", "grammar", "source", "model", "schema", "check", "", "cluster", "output"),
     "checkers": ("plan", "probes", ""),
-    "daemon": ("options", "log", "host", "api", "ipc", "dbus", "snmp", "scripts", "config", "notify", "dump", "status", "ctl",
-               "children", "tools", "parent", ""),
+    "daemon": ("options", "log", "host", "api", "ipc", "dbus", "snmp", "scripts", "config", "notify", "dump", "fetch", "status",
+               "ctl", "children", "tools", "parent", ""),
 }
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"')
 UNFINISHED = re.compile(r"(?<!`)\b(TODO|FIXME|XXX|HACK)\b")

@@ -221,8 +221,8 @@ TEST_CASE("an answer without end is given up, and is no verdict on the server") 
     Server server{fixture.loop, handler};
     const auto plan = web(server.port());
     std::optional<Outcome> heard;
-    asio::co_spawn(fixture.loop, probe(plan, 0, fixture.tools, base::Clock::now() + 100ms),
-                   [&heard](const std::exception_ptr &, Outcome outcome) { heard = std::move(outcome); });
+    fixture.pages.fetch({std::make_shared<HttpProbe>(plan), 0, 100ms},
+                        [&heard](Outcome outcome) { heard = std::move(outcome); });
     REQUIRE(sempervivum::test::run_until(fixture.loop, [&] { return heard.has_value(); }));
     CHECK(heard->kind == Kind::untried);
     CHECK(heard->why.find("the limit of a whole check") != std::string::npos);

@@ -12,8 +12,9 @@
 #include <functional>
 #include <string>
 
+#include "checkers/probes/http_fetch.hpp"
+#include "checkers/probes/page_fetcher.hpp"
 #include "checkers/probes/probe.hpp"
-#include "checkers/probes/tls.hpp"
 #include "namespace.hpp"
 
 namespace sempervivum::checkers::test {
@@ -72,6 +73,28 @@ class NoScripts final : public base::ScriptRunner {
   void run(const base::Command &, base::Duration, Done done) override { done({base::RunResult::Kind::not_started, 2}); }
 };
 
+/// Runs both halves of a web check in the test's process.
+class LocalFetcher final : public PageFetcher {
+ public:
+  explicit LocalFetcher(asio::io_context &loop) : loop_{loop} {}
+
+  void configure(std::optional<FetchSetup> setup) override { REQUIRE(tls_.configure(setup.value().keys)); }
+
+  void fetch(PageOrder order, Done done) override {
+    connect_for_page(loop_, order.plan->target, [this, order, done](Connection connection) {
+      if (!connection) return done(connection.error());
+      const auto reply = std::make_shared<HttpReply>(order.page());
+      exchange_page(loop_, std::move(*connection),
+                    {*order.plan, order.page(), *reply, tls_, base::Clock::now() + order.limit},
+                    [order, done, reply](const auto &failed) { done(failed ? *failed : reply->evaluate()); });
+    });
+  }
+
+ private:
+  asio::io_context &loop_;
+  TlsContext tls_;
+};
+
 /// Stores the result of a probe.
 struct Listener final : ProbeListener {
   void on_result(Outcome outcome, base::Instant) override { heard = std::move(outcome); }
@@ -82,9 +105,10 @@ struct Listener final : ProbeListener {
 struct ProbeFixture {
   asio::io_context loop{1};
   NoScripts scripts;
-  TlsContext tls;
+  LocalFetcher pages{loop};
+  ProbeTools tools{loop, scripts, pages};
 
-  ProbeTools tools{loop, scripts, tls};
+  ProbeFixture() { pages.configure(FetchSetup{.uses_tls = true}); }
 
   std::unique_ptr<RunningProbe> begin(Probe probe, ProbeListener &asker, std::size_t page = 0) {
     auto plan = std::make_shared<CheckPlan>();

@@ -10,6 +10,7 @@
 #include <memory>
 
 #include "base/fd.hpp"
+#include "base/whole_file.hpp"
 #include "catch.hpp"
 #include "servers.hpp"
 
@@ -144,16 +145,33 @@ TEST_CASE("any garbage instead of TLS fails the check") {
   }
 }
 
-TEST_CASE("the client certificate is dropped with the SSL block") {
-  const base::UniqueFd file{memfd_create("certificate", MFD_CLOEXEC)};
+TEST_CASE("the client certificate outlasts its file, and is dropped with the SSL block") {
+  base::UniqueFd file{memfd_create("certificate", MFD_CLOEXEC)};
   Expired{}.write_certificate(file.borrow());
   parser::SslSettings settings;
-  settings.certificate = "/proc/self/fd/" + std::to_string(file.number());
+  settings.ca = settings.certificate = "/proc/self/fd/" + std::to_string(file.number());
+  const auto keys = read_tls_keys(settings);
+  REQUIRE(keys.has_value());
+  file.close();
   TlsContext tls;
-  REQUIRE(tls.configure(settings).has_value());
+  REQUIRE(tls.configure(*keys).has_value());
   CHECK(SSL_CTX_get0_certificate(tls.get().native_handle()) != nullptr);
-  REQUIRE(tls.configure(std::nullopt).has_value());
+  REQUIRE(tls.configure(read_tls_keys(std::nullopt).value()).has_value());
   CHECK(SSL_CTX_get0_certificate(tls.get().native_handle()) == nullptr);
+}
+
+TEST_CASE("a file of the SSL block that is missing, empty or not in PEM format is named") {
+  const base::UniqueFd empty{memfd_create("empty", MFD_CLOEXEC)}, text{memfd_create("text", MFD_CLOEXEC)};
+  REQUIRE(base::write_all(text.borrow(), "no PEM\n"));
+  for (const auto part : {&parser::SslSettings::ca, &parser::SslSettings::certificate, &parser::SslSettings::key})
+    for (const int number : {empty.number(), text.number(), -1}) {
+      parser::SslSettings settings;
+      settings.*part = "/proc/self/fd/" + std::to_string(number);
+      const auto keys = read_tls_keys(settings);
+      REQUIRE_FALSE(keys.has_value());
+      CHECK(keys.error().text.find(*(settings.*part) + ": ") != std::string::npos);
+      CHECK_FALSE(keys.error().lacks_resources);
+    }
 }
 
 }  // namespace tls_probe_test

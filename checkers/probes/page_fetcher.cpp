@@ -1,0 +1,41 @@
+#include "checkers/probes/page_fetcher.hpp"
+
+#include <fmt/format.h>
+
+#include <boost/asio/post.hpp>
+#include <utility>
+#include <variant>
+
+#include "checkers/probes/http_fetch.hpp"
+#include "parser/schema/secrets.hpp"
+
+namespace sempervivum::checkers {
+
+std::optional<FetchSetup> fetch_setup(const Plan &plan, const TlsKeys &keys) {
+  std::optional<FetchSetup> setup;
+  for (const auto &service : plan.services)
+    for (const auto &server : service.servers)
+      for (const auto &check : server.checks) {
+        const auto *http = std::get_if<HttpProbe>(&check.probe);
+        if (http != nullptr && http->tls) return FetchSetup{true, keys};
+        if (http != nullptr) setup.emplace();
+      }
+  return setup;
+}
+
+void probe_page(PageOrder order, const ProbeTools &tools, PageFetcher::Done done) {
+  if (order.trace != nullptr) order.trace->on_sent(http_request(order.page(), order.plan->protocol));
+  auto finish = [order, done = std::move(done)](Outcome outcome) {
+    if (outcome.kind != Outcome::Kind::good) {
+      outcome.why += fmt::format(" (url {})", parser::masked_url(order.page().path));
+      outcome.page = order.index;
+    }
+    done(std::move(outcome));
+  };
+  if (order.plan->tls && tools.awaits_tls_keys)
+    return boost::asio::post(tools.loop,
+                             [finish] { finish(postponed("the files of the SSL block are not loaded yet")); });
+  tools.pages.fetch(std::move(order), std::move(finish));
+}
+
+}  // namespace sempervivum::checkers

@@ -1,0 +1,6 @@
+# The daemon with a flaw in its parser, for test/system/fetch_test.py.
+executable('subverted', 'subversion.cpp',
+  objects: keepalived.extract_all_objects(recursive: false),
+  link_args: '-Wl,--wrap=recv',
+  implicit_include_directories: false,
+  dependencies: [daemon_dep])
