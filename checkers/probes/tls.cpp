@@ -93,6 +93,9 @@ base::Expected<TlsKeys, std::string> load_all(const parser::SslSettings &setting
     if (!content) return base::unexpected(fmt::format("cannot load {} {}: {}", file.name, *path, content.error()));
     keys.*file.content = std::move(*content);
   }
+  // OpenSSL itself compares only a key and a certificate of the same algorithm.
+  if (settings.certificate && settings.key && SSL_CTX_check_private_key(context->native_handle()) != 1)
+    return base::unexpected(fmt::format("cannot load key {}: it does not belong to the certificate", *settings.key));
   return keys;
 } catch (const system_error &error) {
   return base::unexpected(error.what());

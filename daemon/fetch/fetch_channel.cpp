@@ -12,8 +12,9 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// A full batch leaves at once, so that the other end hears from a process even during a long turn.
+/// A batch that is full or old leaves at once, so that the other end hears from a process even during a long turn.
 constexpr std::size_t max_batch_size = 64;
+constexpr std::chrono::milliseconds max_batch_age{100};
 constexpr std::size_t batch_read_size = std::size_t{16} * 1024;
 
 struct FileBuffer {
@@ -72,7 +73,7 @@ void FetchChannel::send(std::string_view message, base::UniqueFd file) {
   const bool has_file = file.is_open();
   if (has_file) batch.files.push_back(std::move(file));
   append_frame(batch.bytes, {static_cast<std::uint8_t>(has_file ? batch.files.size() : 0), message});
-  if (++batch.messages == max_batch_size)
+  if (++batch.messages == max_batch_size || base::Clock::now() - batch.made > max_batch_age)
     flush();
   else
     flush_.ask();

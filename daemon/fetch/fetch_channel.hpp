@@ -49,6 +49,7 @@ class FetchChannel {
     std::string bytes;
     Files files;
     std::size_t messages = 0;
+    base::Instant made = base::Clock::now();
     /// The socket has taken a part of it, so nothing may be added.
     bool is_begun = false;
   };

@@ -33,7 +33,7 @@ struct FetchRequest {
 
 enum class FetchOrigin : std::uint8_t {
   executed,
-  /// The exec is impossible on this host, so the process has a copy of the checker's memory.
+  /// The program cannot be executed again, so the process has a copy of the checker's memory.
   forked,
 };
 

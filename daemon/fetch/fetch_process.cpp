@@ -26,18 +26,21 @@ constexpr unsigned ticks_until_hang_at_start = 30;
 constexpr std::chrono::seconds answer_allowance{10};
 
 /// Runs in the forked process. Where a security policy or a missing /proc prevents the exec, the checks still run.
-[[noreturn]] void become_fetch_server(const OwnProgram &program, base::Fd channel) {
+[[noreturn]] void become_fetch_server(const OwnProgram &program, FetchOrigin origin, base::Fd channel) {
   if (dup2(channel.number(), STDIN_FILENO) < 0 || !base::close_other_descriptors()) _exit(exit_shortage);
-  fcntl(STDIN_FILENO, F_SETFD, 0);
-  program.execute();
-  if (base::is_shortage(errno)) _exit(exit_shortage);
+  if (origin == FetchOrigin::executed) {
+    fcntl(STDIN_FILENO, F_SETFD, 0);
+    program.execute();
+    if (base::is_shortage(errno)) _exit(exit_shortage);
+  }
   run_fetch_server(FetchOrigin::forked);
 }
 
 }  // namespace
 
 base::SystemResult<std::unique_ptr<FetchProcess>> FetchProcess::start(boost::asio::io_context &io,
-                                                                      const checkers::FetchSetup &setup, Reaper &reaper,
+                                                                      const checkers::FetchSetup &setup,
+                                                                      FetchOrigin origin, Reaper &reaper,
                                                                       Callbacks callbacks) {
   std::array<int, 2> ends{};
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends.data()) != 0)
@@ -46,7 +49,7 @@ base::SystemResult<std::unique_ptr<FetchProcess>> FetchProcess::start(boost::asi
   const base::UniqueFd theirs{ends[1]};
   const OwnProgram program{{fetch_server_name}};
   const auto pid = fork();
-  if (pid == 0) become_fetch_server(program, theirs.borrow());
+  if (pid == 0) become_fetch_server(program, origin, theirs.borrow());
   if (pid < 0) return base::unexpected(base::SystemError{errno, "fork"});
   std::unique_ptr<FetchProcess> process{new FetchProcess{io, pid, std::move(ours), reaper, std::move(callbacks)}};
   process->channel_.send(encode(setup));

@@ -36,8 +36,8 @@ class FetchProcess {
 
   /// `reaper` must outlive the object.
   static base::SystemResult<std::unique_ptr<FetchProcess>> start(boost::asio::io_context &io,
-                                                                 const checkers::FetchSetup &setup, Reaper &reaper,
-                                                                 Callbacks callbacks);
+                                                                 const checkers::FetchSetup &setup, FetchOrigin origin,
+                                                                 Reaper &reaper, Callbacks callbacks);
   FetchProcess(const FetchProcess &) = delete;
   FetchProcess &operator=(const FetchProcess &) = delete;
   ~FetchProcess() { reaper_.kill(pid_, std::move(ended_)); }

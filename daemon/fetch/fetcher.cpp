@@ -15,6 +15,9 @@ namespace {
 using checkers::Outcome;
 using Loss = FetchProcess::Loss;
 
+/// After so many failed starts the program is taken to be unloadable, as when a library has been removed.
+constexpr unsigned failures_until_no_exec = 3;
+
 /// Identifies the probes that ask the same server for the same page.
 std::string subject_of(const checkers::PageOrder &order) {
   const auto &target = order.plan->target;
@@ -117,8 +120,9 @@ void Fetcher::on_answer(FetchAnswer answer, bool was_delayed) {
 
 void Fetcher::start(Slot &slot) {
   if (slot) return;
+  const auto origin = unexplained_failures_ < failures_until_no_exec ? FetchOrigin::executed : FetchOrigin::forked;
   auto started = FetchProcess::start(
-      io_, *setup_, reaper_,
+      io_, *setup_, origin, reaper_,
       {.ready = [this](const FetchReady &ready) { on_ready(ready); },
        .answered = [this](FetchAnswer answer, bool was_delayed) { on_answer(std::move(answer), was_delayed); },
        .lost = [this, &slot](Loss loss) { on_loss(slot, loss); }});
@@ -129,14 +133,17 @@ void Fetcher::start(Slot &slot) {
 }
 
 void Fetcher::on_ready(const FetchReady &ready) {
-  cannot_start_ = false;
-  if (std::exchange(has_logged_confinement_, true)) return;
+  if (std::exchange(cannot_start_, false)) failure_->text = "the fetch process could not start within the last minute";
+  unexplained_failures_ = 0;
+  const auto log_once = [this](base::Severity severity, std::string_view text) {
+    if (logged_once_.insert(text).second) log_.write(severity, "The fetch process {}", text);
+  };
   if (!ready.confinement.has_filter)
-    log_.warning("The fetch process runs without a seccomp filter, because this kernel or architecture has none");
+    log_once(base::Severity::warning, "runs without a seccomp filter, because this kernel or architecture has none");
   if (ready.confinement.is_root)
-    log_.info("The fetch process may not change its user, so it runs as root without capabilities");
+    log_once(base::Severity::info, "may not change its user, so it runs as root without capabilities");
   if (ready.origin == FetchOrigin::forked)
-    log_.warning("The fetch process cannot execute /proc/self/exe, so it has a copy of the configuration's secrets");
+    log_once(base::Severity::warning, "cannot execute /proc/self/exe, so it has a copy of the configuration's secrets");
 }
 
 void Fetcher::on_failed_start(const std::string &cause) {
@@ -157,9 +164,10 @@ void Fetcher::on_loss(Slot &slot, Loss loss) {
     on_failed_start(fmt::format("it {}", loss_text(loss)));
   if (is_shared) restart_.schedule();
   const auto postponed = checkers::postponed(failure_->text);
-  const bool may_be_caused_by_server = lost->is_ready() && base::probe_for_loading();
+  const bool has_resources = base::probe_for_loading().has_value();
+  if (has_resources && !lost->is_ready()) ++unexplained_failures_;
   for (const auto id : in_flight)
-    if (may_be_caused_by_server)
+    if (has_resources && lost->is_ready())
       suspect(id, in_flight.size(), loss);
     else
       finish(id, postponed);

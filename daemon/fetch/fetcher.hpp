@@ -16,6 +16,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
@@ -78,7 +79,9 @@ class Fetcher final : public checkers::PageFetcher {
   std::optional<Failure> failure_;
   /// No process has become ready since a start has failed.
   bool cannot_start_ = false;
-  bool has_logged_confinement_ = false;
+  /// The starts since then that have failed without a shortage.
+  unsigned unexplained_failures_ = 0;
+  std::set<std::string_view> logged_once_;
   Reaper reaper_{io_};
   Slot shared_;
   /// It runs only while suspects do.

@@ -164,7 +164,7 @@ constexpr auto url_rows = std::to_array<Keyword>({
     silent(value("regex_max_offset", exact(integer(0, uint32_limit, "BYTES")), member<&Url::regex_max_offset>,
                  "The match must not begin after this offset.")),
     needless(silent(options("regex_stack", parent_object, stack_line, "Stack of the pattern matcher, in bytes.")),
-             "patterns are matched within fixed limits, without a separate stack"),
+             "a search has no separate stack, and ends without a result after a second or 2,000,000 steps"),
 });
 constexpr auto ssl_url_rows =
     url_rows +

@@ -273,6 +273,28 @@ def test_checks_run_where_the_exec_is_forbidden(balancer):
     daemon.wait_logged("cannot execute /proc/self/exe")
 
 
+def test_checks_run_when_a_library_can_no_longer_be_loaded(balancer):
+    balancer.serve("127.0.1.1", FINE)
+    text = service(SERVICE, tcp(), ONE)
+    daemon = balancer.start(text)
+    balancer.wait({ONE: 1})
+    library = re.search(r"/\S*/libmnl\.so\S*", pathlib.Path(f"/proc/{daemon.pid}/maps").read_text())[0]
+    balancer.node.run("mount", "--bind", "/dev/null", library)
+    balancer.reload(text + service("192.0.2.1 81", get(), ONE, more=" alpha"))
+    balancer.wait({ONE: 1}, "tcp 192.0.2.1:81")
+    assert daemon.logged("has exited with status 127") and daemon.logged("cannot execute /proc/self/exe")
+    balancer.node.run("umount", library)
+    assert problems(balancer)["fetch_failed"]["text"] == "the fetch process could not start within the last minute"
+
+
+def test_a_costly_pattern_is_no_verdict_and_no_hang(balancer):
+    balancer.serve("127.0.1.1", b"HTTP/1.0 200 OK\r\n\r\n" + b"status ok, " * 40_000)
+    costly = get().replace("path /", 'path /\n regex "status.*(error|fail)"\n regex_no_match')
+    daemon = balancer.start(service(SERVICE, costly, ONE))
+    daemon.wait_logged("Regex: the search takes more than a second", 30)
+    assert balancer.kernel.servers("tcp 192.0.2.1:80") == {ONE: 1} and not daemon.logged("fetch process")
+
+
 def test_checks_run_where_the_kernel_has_no_filter(balancer):
     daemon = start_with_failing_call(balancer, "prctl", "EINVAL")
     daemon.wait_logged("runs without a seccomp filter")

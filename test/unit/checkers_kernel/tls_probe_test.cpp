@@ -160,6 +160,20 @@ TEST_CASE("the client certificate outlasts its file, and is dropped with the SSL
   CHECK(SSL_CTX_get0_certificate(tls.get().native_handle()) == nullptr);
 }
 
+TEST_CASE("a key of another algorithm than the certificate's is refused") {
+  const base::UniqueFd certificate{memfd_create("certificate", MFD_CLOEXEC)}, key{memfd_create("key", MFD_CLOEXEC)};
+  Expired{}.write_certificate(certificate.borrow());
+  const std::unique_ptr<EVP_PKEY, OpenSslDeleter> other{EVP_PKEY_Q_keygen(nullptr, nullptr, "ED25519")};
+  const std::unique_ptr<BIO, OpenSslDeleter> stream{BIO_new_fd(key.number(), BIO_NOCLOSE)};
+  REQUIRE(PEM_write_bio_PrivateKey(stream.get(), other.get(), nullptr, nullptr, 0, nullptr, nullptr) == 1);
+  parser::SslSettings settings;
+  settings.certificate = "/proc/self/fd/" + std::to_string(certificate.number());
+  settings.key = "/proc/self/fd/" + std::to_string(key.number());
+  const auto keys = read_tls_keys(settings);
+  REQUIRE_FALSE(keys.has_value());
+  CHECK(keys.error().text.ends_with("it does not belong to the certificate"));
+}
+
 TEST_CASE("a file of the SSL block that is missing, empty or not in PEM format is named") {
   const base::UniqueFd empty{memfd_create("empty", MFD_CLOEXEC)}, text{memfd_create("text", MFD_CLOEXEC)};
   REQUIRE(base::write_all(text.borrow(), "no PEM\n"));
