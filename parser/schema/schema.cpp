@@ -35,6 +35,7 @@ const Keyword *find_fallback(const KeywordTable &table) {
 
 std::vector<std::string_view> names_of(const KeywordTable &table) {
   std::vector<std::string_view> names;
+  names.reserve(table.rows.size());
   for (const auto &row : table.rows)
     if (!row.positional) names.push_back(row.name);
   return names;

@@ -21,7 +21,7 @@ namespace sempervivum::parser {
 
 namespace {
 
-/// A longer word cannot be a misspelt keyword.
+/// A longer word cannot be a misspelt keyword. EditDistance needs a bit for each letter.
 constexpr std::size_t max_misspelt_length = 64;
 
 char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
@@ -38,38 +38,64 @@ bool negates(std::string_view negated, std::string_view word) {
 /// The largest edit distance at which a word of this length counts as a misspelling.
 unsigned tolerance(std::string_view word) { return word.size() <= 3 ? 1 : word.size() <= 6 ? 2 : 3; }
 
+/// Counts the edits (insert, delete, replace, swap adjacent letters) from one word to others, ignoring case.
+///
+/// This is Hyyrö's bit-vector algorithm (2003). Neighbours in the usual table of distances differ by at most 1, so a
+/// column fits into two masks, and a letter of the other word takes a few operations.
+class EditDistance {
+ public:
+  /// `word` has from 1 to max_misspelt_length letters.
+  explicit EditDistance(std::string_view word) : length_{word.size()} {
+    for (std::size_t at = 0; at < length_; ++at) places_[index_of(word[at])] |= Mask{1} << at;
+  }
+
+  std::size_t to(std::string_view other) const {
+    // Where a cell is larger or smaller than the one above it, and where it equals the one above and to the left.
+    Mask rises = ~Mask{0};
+    Mask falls = 0;
+    Mask level = 0;
+    Mask previous_matches = 0;
+    for (const char letter : other) {
+      const auto matches = places_[index_of(letter)];
+      const auto swaps = (~level & matches) << 1U & std::exchange(previous_matches, matches);
+      level = (((matches & rises) + rises) ^ rises) | matches | falls | swaps;
+      const auto above_left = (falls | ~(level | rises)) << 1U | 1U;
+      const auto below_left = (level & rises) << 1U;
+      rises = below_left | ~(level | above_left);
+      falls = above_left & level;
+    }
+    // The last column begins with the length of `other`, and ends with the distance.
+    return other.size() + count(rises) - count(falls);
+  }
+
+ private:
+  using Mask = std::uint64_t;
+
+  static std::size_t index_of(char letter) { return static_cast<unsigned char>(lower(letter)); }
+  std::size_t count(Mask mask) const {
+    return static_cast<std::size_t>(std::popcount(mask << (max_misspelt_length - length_)));
+  }
+
+  std::size_t length_;
+  /// Where each letter is in the word.
+  std::array<Mask, 256> places_{};
+};
+
 }  // namespace
 
 bool equals_ignoring_case(std::string_view left, std::string_view right) {
   return std::ranges::equal(left, right, same);
 }
 
-unsigned edit_distance(std::string_view left, std::string_view right) {
-  const auto width = right.size() + 1;
-  std::vector<unsigned> before(width);
-  std::vector<unsigned> above(width);
-  std::vector<unsigned> row(width);
-  for (std::size_t j = 0; j < width; ++j) above[j] = static_cast<unsigned>(j);
-  for (std::size_t i = 1; i <= left.size(); ++i) {
-    row[0] = static_cast<unsigned>(i);
-    for (std::size_t j = 1; j < width; ++j) {
-      const unsigned replaced = above[j - 1] + !same(left[i - 1], right[j - 1]);
-      row[j] = std::min({above[j] + 1, row[j - 1] + 1, replaced});
-      if (i > 1 && j > 1 && same(left[i - 1], right[j - 2]) && same(left[i - 2], right[j - 1]))
-        row[j] = std::min(row[j], before[j - 2] + 1);
-    }
-    before.swap(above);
-    above.swap(row);
-  }
-  return above.back();
-}
-
 std::string_view nearest(std::string_view word, std::span<const std::string_view> candidates) {
   std::string_view best;
-  if (word.size() > max_misspelt_length || candidates.size() > max_candidates) return best;
-  auto best_distance = tolerance(word) + 1;
+  if (word.empty() || word.size() > max_misspelt_length || candidates.size() > max_candidates) return best;
+  const EditDistance distances{word};
+  std::size_t best_distance = tolerance(word) + 1;
   for (const auto candidate : candidates) {
-    const auto distance = edit_distance(word, candidate);
+    // Each letter that one word has more than the other takes an edit.
+    if (candidate.size() >= word.size() + best_distance || word.size() >= candidate.size() + best_distance) continue;
+    const auto distance = distances.to(candidate);
     if (distance >= best_distance || distance >= candidate.size()) continue;
     if (negates(word, candidate) || negates(candidate, word)) continue;
     best = candidate;

@@ -15,10 +15,8 @@ inline constexpr std::size_t max_candidates = 1000;
 
 bool equals_ignoring_case(std::string_view left, std::string_view right);
 
-/// Counts the edits (insert, delete, replace, swap adjacent letters) between two words, ignoring case.
-unsigned edit_distance(std::string_view left, std::string_view right);
-
-/// Returns the candidate closest to `word`; empty if none is close enough.
+/// Returns the first candidate that the fewest edits (insert, delete, replace, swap adjacent letters) make of `word`,
+/// ignoring case; empty if none is close enough.
 std::string_view nearest(std::string_view word, std::span<const std::string_view> candidates);
 
 /// "did you mean `priority`?", or empty.

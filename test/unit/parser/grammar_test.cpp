@@ -3,7 +3,6 @@
 #include "parser/grammar/atoms.hpp"
 #include "parser/grammar/quoting.hpp"
 #include "parser/grammar/words.hpp"
-#include "parser/schema/suggest.hpp"
 
 namespace grammar_test {
 
@@ -153,15 +152,6 @@ TEST_CASE("a prefix has an address and perhaps a length") {
   CHECK(read_prefix("10.0.0.1/33").bad_length);
   CHECK(read_prefix("10.0.0.1/x").bad_length);
   CHECK_FALSE(read_prefix("10.0.0/24").address);
-}
-
-TEST_CASE("the nearest word is suggested, and none when nothing is near") {
-  const std::vector<std::string_view> names{"virtual_router_id", "virtual_routes", "priority", "state"};
-  CHECK(nearest("virtual_routr_id", names) == "virtual_router_id");
-  CHECK(nearest("prioirty", names) == "priority");
-  CHECK(nearest("State", names) == "state");
-  CHECK(nearest("xyzzy", names).empty());
-  CHECK(edit_distance("ab", "ba") == 1);
 }
 
 TEST_CASE("one brace mistake is one finding") {

@@ -8,6 +8,6 @@ unit_tests += {'parser': {
     'grammar_test.cpp', 'hmac_keys_test.cpp', 'keywords_test.cpp',
     'load_test.cpp', 'meaning_test.cpp', 'odd_lines_test.cpp', 'machine_test.cpp', 'mistakes_test.cpp',
     'reload_loss_test.cpp', 'render_test.cpp', 'schema_test.cpp', 'secrets_test.cpp', 'source_test.cpp',
-    'syntax_test.cpp'),
+    'suggest_test.cpp', 'syntax_test.cpp'),
   'dependencies': [parser_dep, parser_data],
 }}
