@@ -15,8 +15,11 @@ Finding &TextReports::add(FindingId id, const Fragment &where, std::string messa
   return diagnostics.add(id, {line, 0, static_cast<std::uint32_t>(where.text.size())}, std::move(message));
 }
 
-Parameters::Parameters(BuiltIns built_ins, const TextReports &reports)
-    : built_ins_{std::move(built_ins)}, random_{built_ins_.random_seed}, reports_{reports} {}
+Parameters::Parameters(BuiltIns built_ins, const TextReports &reports, ExceedsLimits exceeds_limits)
+    : built_ins_{std::move(built_ins)},
+      random_{built_ins_.random_seed},
+      reports_{reports},
+      exceeds_limits_{std::move(exceeds_limits)} {}
 
 void Parameters::define(std::string_view name, std::vector<Fragment> lines) {
   values_.insert_or_assign(std::string{name}, std::move(lines));
@@ -102,6 +105,7 @@ std::optional<Substituted> Parameters::substitute(const Fragment &line) {
                    fmt::format("a parameter here refers to itself, or to others more than {} deep", max_passes));
       return std::nullopt;
     }
+    if (pass > 0 && exceeds_limits_(line)) return std::nullopt;
     auto next = one_pass(whole.line);
     if (!next) {
       reports_.add(FindingId::expansion_too_large, line,

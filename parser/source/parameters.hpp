@@ -45,7 +45,10 @@ class Parameters {
   /// A parameter that needs more substitution passes than this is treated as recursive.
   static constexpr unsigned max_passes = 64;
 
-  Parameters(BuiltIns built_ins, const TextReports &reports);
+  /// Returns whether the whole configuration has become too large, and then reports that at the line.
+  using ExceedsLimits = std::function<bool(const Fragment &line)>;
+
+  Parameters(BuiltIns built_ins, const TextReports &reports, ExceedsLimits exceeds_limits);
 
   void define(std::string_view name, std::vector<Fragment> lines);
   /// Sets the value of `${_PWD}`.
@@ -68,6 +71,7 @@ class Parameters {
   std::string directory_;
   std::map<std::string, std::vector<Fragment>, std::less<>> values_;
   TextReports reports_;
+  ExceedsLimits exceeds_limits_;
 };
 
 }  // namespace sempervivum::parser

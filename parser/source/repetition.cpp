@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <string_view>
 #include <utility>
@@ -56,33 +57,50 @@ base::Expected<RepetitionValues, Failure> evaluate_sequence(const Pieces &argume
   const auto rounds = static_cast<std::size_t>((range->end - range->start) / range->step) + 1;
   if (rounds > RepetitionValues::max_rounds)
     return base::unexpected(fmt::format("{} repetitions exceed the limit of {}", rounds, RepetitionValues::max_rounds));
-  RepetitionValues result{{std::string{arguments.front()}}, {}};
-  for (std::size_t i = 0; i < rounds; ++i) {
-    const auto value = range->start + static_cast<std::int64_t>(i) * range->step;
-    result.rounds.push_back({hexadecimal ? fmt::format("{:x}", value) : std::to_string(value)});
-  }
-  return result;
+  return RepetitionValues{
+      {arguments.front()}, rounds, RepetitionValues::Sequence{range->start, range->step, hexadecimal}};
 }
 
 base::Expected<RepetitionValues, Failure> evaluate_list(const Pieces &arguments) {
   if (arguments.size() < 2) return base::unexpected(Failure{"~LST takes a variable and its values"});
-  RepetitionValues result;
-  for (const auto name : elements_of(arguments.front())) result.variables.emplace_back(name);
-  for (std::size_t i = 1; i < arguments.size(); ++i) {
-    const auto values = elements_of(arguments[i]);
-    if (values.size() > result.variables.size())
+  auto variables = elements_of(arguments.front());
+  RepetitionValues::List list;
+  for (std::size_t i = 1; i < arguments.size(); ++i)
+    if (list.emplace_back(elements_of(arguments[i])).size() > variables.size())
       return base::unexpected(fmt::format("`{}` has more values than there are variables", arguments[i]));
-    auto &round = result.rounds.emplace_back(values.begin(), values.end());
-    round.resize(result.variables.size());
-  }
-  return result;
+  return RepetitionValues{std::move(variables), arguments.size() - 1, std::move(list)};
 }
 
 }  // namespace
 
+std::string RepetitionValues::value(std::size_t round, std::size_t variable) const {
+  if (const auto *list = std::get_if<List>(&values))
+    return variable < (*list)[round].size() ? std::string{(*list)[round][variable]} : std::string{};
+  const auto &sequence = std::get<Sequence>(values);
+  const auto number = sequence.start + static_cast<std::int64_t>(round) * sequence.step;
+  return sequence.is_hexadecimal ? fmt::format("{:x}", number) : std::to_string(number);
+}
+
 base::Expected<RepetitionValues, std::string> evaluate_repetition(const grammar::RepetitionHeader &header) {
   if (header.kind == grammar::RepetitionKind::list) return evaluate_list(header.arguments);
   return evaluate_sequence(header.arguments, header.kind == grammar::RepetitionKind::hexadecimal_sequence);
+}
+
+std::size_t count_nested_rounds(std::size_t rounds, std::string_view body, std::size_t limit) {
+  // Each of several rounds parses the body again, so this look costs less than they do. For one round it would not.
+  if (rounds == 1) return rounds;
+  std::uint64_t innermost = rounds;
+  std::uint64_t total = rounds;
+  while (total <= limit) {
+    const auto inner = grammar::parse_repetition(body);
+    if (!inner || inner->is_unclosed || grammar::find_parameter_use(inner->header)) break;
+    const auto values = evaluate_repetition(grammar::parse_repetition_header(inner->header));
+    if (!values) break;
+    innermost *= values->rounds;
+    total += innermost;
+    body = inner->body;
+  }
+  return static_cast<std::size_t>(std::min<std::uint64_t>(total, limit + 1));
 }
 
 }  // namespace sempervivum::parser

@@ -35,7 +35,7 @@ class SourceReader {
       : options_{options},
         files_{files},
         diagnostics_{diagnostics},
-        parameters_{options.built_ins, reports_},
+        parameters_{options.built_ins, reports_, [this](const Fragment &line) { return exceeds_limits(line, 0); }},
         checks_{options.all_config ? IncludeChecks::all() : IncludeChecks{}} {}
 
   Source read() {
@@ -258,21 +258,24 @@ class SourceReader {
       return;
     }
     const auto body = line.part(repetition.body);
-    rounds_ += values->rounds.size();
+    // A nest of repetitions that must exceed the limit is refused at once, and not after all the work below the limit.
+    const auto limit = options_.limits.expansions;
+    const auto nested_rounds = count_nested_rounds(values->rounds, body.text, limit);
+    rounds_ += rounds_ + nested_rounds > limit ? nested_rounds : values->rounds;
     if (exceeds_limits(line, depth)) return;
     const bool is_outermost = !repeated_includes_;
     if (is_outermost) repeated_includes_.emplace();
-    for (const auto &round : values->rounds) {
-      if (stopped_) break;
-      for (std::size_t i = 0; i < round.size(); ++i) define_variable(values->variables[i], round[i], line);
+    for (std::size_t round = 0; round < values->rounds && !stopped_; ++round) {
+      for (std::size_t i = 0; i < values->variables.size(); ++i)
+        define_variable(values->variables[i], values->value(round, i), line);
       generated(body, depth);
     }
     if (is_outermost) repeated_includes_.reset();
   }
 
-  void define_variable(const std::string &name, const std::string &value, const Fragment &where) {
+  void define_variable(std::string_view name, std::string value, const Fragment &where) {
     Fragment text = where.sub(0, 1);
-    text.text = source_.keep(value);
+    text.text = source_.keep(std::move(value));
     parameters_.define(name, {text});
   }
 

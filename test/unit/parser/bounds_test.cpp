@@ -139,6 +139,34 @@ TEST_CASE("a limit that ends the reading is named with its number, and is the on
   CHECK(parse::rendered(loaded).find("more than 20000 files are read") != std::string::npos);
 }
 
+TEST_CASE("nested repetitions that must exceed the limit are refused before their first round") {
+  const std::string nest =
+      GENERATE("~SEQ(A,1,1000) ~SEQ(B,1,1000) ~SEQ(C,1,1000)", "~LST(A, a, b) ~SEQx(B,999) ~SEQ(C,999)",
+               "~SEQ(A,1) ~SEQ(B,5) ~SEQ(C,100000)", "~SEQ(A,1000,1001) ~SEQ(B,$A) ~SEQ(C,1000)");
+  const auto loaded = parse::text(nest + " x $A $B $C\n");
+  CHECK(parse::findings(loaded) == Lines{"expansion-too-large"});
+  CHECK(parse::rendered(loaded).find("more than 500000 iterations") != std::string::npos);
+  CHECK(loaded.source.lines().size() == 1);
+}
+
+TEST_CASE("nested repetitions are read if they reach the limit but do not exceed it") {
+  const auto load_with_limit = [](const std::string &text, std::size_t limit) {
+    MemoryFiles files{{{"main.conf", text}}};
+    LoadOptions options;
+    options.source.file = std::string{"main.conf"};
+    options.source.limits.expansions = limit;
+    return load(options, files);
+  };
+  const std::string nest = "~SEQ(A,4) ~LST(B,x,y) ~SEQ(C,3) use_pid_dir\n";
+  CHECK(load_with_limit(nest, 4 + 8 + 24).source.lines().size() == 24);
+  CHECK(parse::found(load_with_limit(nest, 4 + 8 + 23), "expansion-too-large"));
+  CHECK(load_with_limit("~SEQ(A,30) @nobody ~SEQ(B,30) x\n", 30).valid());
+  // The limit also holds within the substitution of one line.
+  const auto doubling = load_with_limit("$A=x $A $A\n$A\n", 100);
+  CHECK(parse::findings(doubling) == Lines{"expansion-too-large"});
+  CHECK(doubling.source.expansions().size() < 200);
+}
+
 TEST_CASE("each include of a file that includes itself is reported once") {
   const auto loaded = parse::text("include main.conf\ninclude main.conf\n");
   CHECK(parse::findings(loaded) == Lines{"include-too-deep", "include-too-deep"});
