@@ -2,25 +2,33 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <iterator>
 
 namespace sempervivum::parser {
 
 namespace {
 
-bool needs_quotes(std::string_view word) {
-  return word.empty() || word.find_first_of(" \t\n\r\f\v!#{}") != std::string_view::npos || word.front() == '@' ||
-         word.front() == '~';
+/// Whether the word would begin a directive, or be the use of a built-in parameter.
+bool resembles_directive(std::string_view word) {
+  return word.find_first_of("@~$") == 0 || word.starts_with("include") || word.find("$_") != std::string_view::npos;
 }
 
-/// Appends `text`, with control characters, quotes and backslashes as hexadecimal escapes.
+bool needs_quotes(std::string_view word) {
+  return word.empty() || word.find_first_of(" \t\n\r\f\v!#{}") != std::string_view::npos || resembles_directive(word);
+}
+
+bool needs_escape(char c) { return static_cast<unsigned char>(c) < 0x20 || c == '"' || c == '\'' || c == '\\'; }
+
+/// Appends `text`, with control characters, quotes, backslashes and the `$` of built-in parameters as hexadecimal
+/// escapes.
 void append_escaped(std::string &out, std::string_view text, std::string_view backslash) {
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte < 0x20 || c == '"' || c == '\'' || c == '\\')
-      fmt::format_to(std::back_inserter(out), "{}x{:02x}", backslash, byte);
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const auto rest = text.substr(at);
+    if (needs_escape(rest.front()) || rest.starts_with("$_") || rest.starts_with("${_"))
+      fmt::format_to(std::back_inserter(out), "{}x{:02x}", backslash, static_cast<unsigned char>(rest.front()));
     else
-      out += c;
+      out += rest.front();
   }
 }
 
@@ -47,6 +55,10 @@ std::string quote_command(const std::vector<std::string> &argv) {
     append_argument(out, one);
   }
   return out + '"';
+}
+
+std::string quote_escaped_word(std::string_view word) {
+  return needs_quotes(word) || std::ranges::any_of(word, needs_escape) ? quote_text(word) : std::string{word};
 }
 
 std::string quote_word(std::string_view word) {

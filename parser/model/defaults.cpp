@@ -105,6 +105,9 @@ void resolve(std::optional<ForwardingMethod> &method) {
 }
 
 void resolve(VirtualServer &server) {
+  // A later lb_algo has replaced the scheduler that these flags were for.
+  if (server.lb_algo != Scheduler::sh) server.flags.sh_port = server.flags.sh_fallback = false;
+  if (server.lb_algo != Scheduler::mh) server.flags.mh_port = server.flags.mh_fallback = false;
   resolve(server.lb_kind);
   resolve(server.sorry_server_lvs_method);
   for (auto &real : server.real_server) resolve(real.lvs_method);

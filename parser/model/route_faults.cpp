@@ -75,7 +75,11 @@ std::size_t usable_nexthops(const Route &route) {
 
 void remove_invalid(std::vector<Route> &routes) {
   std::erase_if(routes, [](const Route &route) { return error_of(route).has_value(); });
-  for (auto &route : routes) route.nexthop.resize(usable_nexthops(route));
+  for (auto &route : routes) {
+    route.nexthop.resize(usable_nexthops(route));
+    // Of `default` and a prefix on one line, the prefix is used.
+    if (route.destination) route.is_default = false;
+  }
 }
 
 void remove_invalid(std::vector<Rule> &rules) {

@@ -59,7 +59,11 @@ class TextDump {
 
   void put(std::string_view text) {
     out_.append(depth_ * 2, ' ');
-    out_ += text;
+    // A lone backslash at the end of a line would be joined to the word before it.
+    if (text.ends_with(" \\"))
+      (out_ += text.substr(0, text.size() - 1)) += R"("\")";
+    else
+      out_ += text;
     out_ += '\n';
   }
 

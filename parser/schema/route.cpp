@@ -70,10 +70,10 @@ bool read_metric(void *object, Arguments &arguments, ReadContext &reading) {
   return true;
 }
 template <auto Member>
-bool write_metric(const void *object, const Keyword &, std::string &out) {
+bool write_metric(const void *object, const Keyword &keyword, std::string &out) {
   const auto &metric = member_of<Member>(object);
-  if (metric) out += fmt::format("{}{}", metric->lock ? "lock " : "", metric->value);
-  return metric.has_value();
+  if (metric && metric->lock) out += "lock ";
+  return metric && write_value(metric->value, keyword.takes, out);
 }
 template <auto Member>
 constexpr Binding metric{&read_metric<Member>, &write_metric<Member>};

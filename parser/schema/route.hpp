@@ -26,11 +26,10 @@ constexpr Keyword text(std::string_view name, std::string_view shown, Binding fi
 constexpr Keyword number(std::string_view name, std::int64_t max, Binding fills, std::string_view help) {
   return value(name, integer(0, max), fills, help);
 }
-/// Writes the value unquoted, if it is set.
 template <auto Member>
-bool write_unquoted(const void *object, const Keyword &, std::string &out) {
+bool write_uint64(const void *object, const Keyword &, std::string &out) {
   const auto &value = member_of<Member>(object);
-  if (value) out += fmt::format("{}", *value);
+  if (value) out += std::to_string(*value);
   return value.has_value();
 }
 
@@ -45,7 +44,7 @@ bool read_uint64(void *object, Arguments &arguments, ReadContext &reading) {
   return true;
 }
 template <auto Member>
-constexpr Binding uint64_value{&read_uint64<Member>, &write_unquoted<Member>};
+constexpr Binding uint64_value{&read_uint64<Member>, &write_uint64<Member>};
 
 /// A number within the row's limits, kept as it is written.
 template <auto Member>
@@ -56,7 +55,7 @@ bool read_number_text(void *object, Arguments &arguments, ReadContext &reading) 
   return true;
 }
 template <auto Member>
-constexpr Binding number_text{&read_number_text<Member>, &write_unquoted<Member>};
+constexpr Binding number_text{&read_number_text<Member>, member<Member>.write};
 
 constexpr Keyword track_group_row(Binding fills) {
   return once(value("track_group", word("NAME"), fills,

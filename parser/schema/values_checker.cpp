@@ -8,6 +8,7 @@
 #include <span>
 
 #include "parser/grammar/atoms.hpp"
+#include "parser/grammar/quoting.hpp"
 #include "parser/schema/values.hpp"
 
 namespace sempervivum::parser {
@@ -193,7 +194,7 @@ bool read_service(Arguments &arguments, ReadContext &reading, Service &service) 
 bool write_value(const Service &service, const Argument &, std::string &out) {
   switch (service.kind) {
     case Service::Kind::fwmark: out += fmt::format("fwmark {}", service.fwmark); break;
-    case Service::Kind::group: out += "group " + service.group; break;
+    case Service::Kind::group: out += "group " + quote_word(service.group); break;
     case Service::Kind::address:
       out += service.address.to_string();
       if (service.port) out += fmt::format(" {}", *service.port);

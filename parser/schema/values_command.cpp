@@ -133,9 +133,12 @@ bool write_value(const Identity &value, const Argument &, std::string &out) {
   return true;
 }
 
-bool write_value(const Command &value, const Argument &takes, std::string &out) {
+bool write_value(const Command &value, const Argument &, std::string &out) {
   out += quote_command(value.argv);
-  return !value.run_as || write_value(*value.run_as, takes, out += ' ');
+  if (!value.run_as) return true;
+  (out += ' ') += quote_escaped_word(value.run_as->user);
+  if (value.run_as->group) (out += ' ') += quote_escaped_word(*value.run_as->group);
+  return true;
 }
 
 }  // namespace sempervivum::parser
