@@ -9,6 +9,8 @@ namespace sempervivum::daemon {
 namespace {
 
 constexpr std::uint32_t max_snapshot_size = 1U << 30U;
+/// Deflate needs at least two bits for its longest match, which has 258 bytes.
+constexpr std::size_t max_compression_ratio = 1032;
 constexpr std::size_t max_stored_block = 0xffff;
 /// Deflate with a window of 32 KiB.
 constexpr std::string_view zlib_header = "\x78\x01";
@@ -52,6 +54,8 @@ std::optional<std::string> decode_handover_snapshot(std::string_view bytes) {
   std::uint32_t size = 0;
   const auto prefix = sizeof size + zlib_header.size();
   if (bytes.size() < prefix || !ByteReader{bytes}.read(size) || size > max_snapshot_size) return std::nullopt;
+  // A damaged size must not cost a gigabyte of memory.
+  if (size / max_compression_ratio > bytes.size()) return std::nullopt;
   std::string snapshot(size, '\0');
   zlib::z_params buffers;
   buffers.next_in = bytes.data() + prefix;

@@ -28,6 +28,10 @@ constexpr std::string_view members_mark = "has shared a VIP with";
 constexpr std::string_view probation_mark = "is on probation";
 constexpr std::string_view end_mark = "end";
 
+// No interval is longer, and no host is up for longer. The router's sums and products of such times cannot overflow.
+constexpr base::Duration max_saved_interval = std::chrono::hours{24};
+constexpr base::Duration max_saved_time = std::chrono::years{25};
+
 class Writer {
  public:
   Writer &text(std::string_view field) {
@@ -69,11 +73,11 @@ class Reader {
   Enum one_of(Enum last) {
     return static_cast<Enum>(number(0, static_cast<std::int64_t>(last)));
   }
-  base::Duration duration() { return base::Duration{number()}; }
-  base::Instant instant() { return base::Instant{duration()}; }
+  base::Duration duration() { return base::Duration{number(0, max_saved_interval.count())}; }
+  base::Instant instant() { return base::Instant{base::Duration{number(0, max_saved_time.count())}}; }
   base::Instant deadline() {
     const auto field = text();
-    return field.empty() ? never : base::Instant{base::Duration{parse(field)}};
+    return field.empty() ? never : base::Instant{base::Duration{parse(field, 0)}};
   }
   std::optional<base::IpAddress> address() {
     const auto field = text();

@@ -444,6 +444,8 @@ void Router::resume(const RouterState &before, base::Instant now, Effects &effec
   if (vars_.state == State::fault) forget_master();
   for (std::size_t timer = 0; timer < timer_count; ++timer)
     if (before.deadlines[timer] != never) arm(static_cast<Timer>(timer), before.deadlines[timer], step);
+  // Another release may read the file differently, and a refresh cannot be repeated without an interval.
+  if (vars_.config.announce.refresh.count() == 0) disarm(Timer::announce_refresh, step);
   explain(step, Why::inherited, State::init);
 }
 

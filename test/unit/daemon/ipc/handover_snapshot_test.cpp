@@ -40,7 +40,8 @@ TEST_CASE("a snapshot of any number of blocks is read back") {
 TEST_CASE("a damaged snapshot is refused") {
   const auto good = with_size(420, compressed);
   for (std::size_t size = 0; size < good.size(); ++size) CHECK_FALSE(decode_handover_snapshot(good.substr(0, size)));
-  for (const auto size : {419U, 421U, 0x7fffffffU}) CHECK_FALSE(decode_handover_snapshot(with_size(size, compressed)));
+  for (const auto size : {419U, 421U, 0x3fffffffU, 0x7fffffffU})
+    CHECK_FALSE(decode_handover_snapshot(with_size(size, compressed)));
   auto changed = encode_handover_snapshot("abc");
   changed[changed.find('b')] = 'x';
   CHECK_FALSE(decode_handover_snapshot(changed));

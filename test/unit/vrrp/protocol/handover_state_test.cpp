@@ -141,6 +141,34 @@ TEST_CASE("handover state with an impossible VRRP state is rejected") {
   CHECK_FALSE(decode_handover_state(text));
 }
 
+TEST_CASE("a state whose times would overflow in the router is rejected") {
+  const auto is_read = [](auto change) {
+    auto state = handover_state();
+    change(state.instances[0].memory);
+    return decode_handover_state(encode(state)).has_value();
+  };
+  CHECK(is_read([](RouterState &memory) { memory.master_interval = 255s; }));
+  CHECK(is_read([](RouterState &memory) { memory.deadlines[4] = start + std::chrono::seconds{UINT32_MAX}; }));
+  for (const auto time : {base::Duration::min(), base::Duration::max() - 1ns}) {
+    CHECK_FALSE(is_read([=](RouterState &memory) { memory.master_interval = time; }));
+    CHECK_FALSE(is_read([=](RouterState &memory) { memory.master->interval = time; }));
+    CHECK_FALSE(is_read([=](RouterState &memory) { memory.stall_deadline = base::Instant{time}; }));
+  }
+  CHECK_FALSE(is_read([](RouterState &memory) { memory.deadlines[1] = base::Instant::min(); }));
+}
+
+TEST_CASE("a router inherits the timer of the refresh only if its own configuration has a refresh") {
+  auto own_config = config();
+  own_config.announce.refresh = GENERATE(0s, 60s);
+  RouterState memory;
+  memory.state = State::master;
+  memory.deadlines[static_cast<std::size_t>(Timer::announce_refresh)] = start + 1s;
+  Router router{own_config, own};
+  Effects effects;
+  router.resume(memory, start, effects);
+  CHECK(router.deadline(Timer::announce_refresh).has_value() == (own_config.announce.refresh != 0s));
+}
+
 TEST_CASE("a resumed router behaves like its predecessor") {
   const HeardAdvert lower{other, base::Priority{100}, 10ms};
   const HeardAdvert higher{other, base::Priority{200}, 10ms};
