@@ -32,7 +32,7 @@ LOGS = ROOT / "build" / "logs"
 TAIL = 60
 CONSOLE = Console(sys.stdout)
 
-RELEASE, SANITIZED, CLANG, FUZZ = (ROOT / name for name in ("build", "build-sanitized", "build-clang", "build-fuzz"))
+RELEASE, SANITIZED, CLANG = (ROOT / name for name in ("build", "build-sanitized", "build-clang"))
 SANITIZERS = ("-Db_sanitize=address,undefined", "-Db_lundef=false")
 # Each library as a few files: a build from nothing takes a fifth of the time.
 UNITY = ("--unity=on",)
@@ -45,14 +45,12 @@ SETUP = {
                 "-Dcpp_link_args=-no-pie", *SANITIZERS, *UNITY),
     # File by file, as a developer builds.
     CLANG: (),
-    FUZZ: ("--buildtype=debugoptimized", "-Dfuzz=true", *SANITIZERS, *UNITY),
 }
 # Debian 13 has no Clang 16.
 CLANG_VERSION = 16 if shutil.which("clang++-16") else 19
 WITH_CLANG = {"CXX": f"clang++-{CLANG_VERSION}", "CC": f"clang-{CLANG_VERSION}"}
 ENVIRONMENT = {
     CLANG: WITH_CLANG,
-    FUZZ: WITH_CLANG,
     SANITIZED: {"UBSAN_OPTIONS": "print_stacktrace=1", "ASAN_OPTIONS": "detect_stack_use_after_return=1"},
 }
 # Prints a numbered line for each test, from which the progress is shown.
@@ -60,7 +58,7 @@ COUNTING = ("-o", "console_output_style=count")
 # How many system tests run in parallel, and the factor for their timeouts. They keep more than one CPU busy, and
 # each worker takes 100 MB. The start of a sanitized daemon keeps a CPU busy for a while.
 WORKERS, SLACK = {RELEASE: "14", SANITIZED: "6"}, {RELEASE: 1, SANITIZED: 3}
-FUZZ_SECONDS = 1800
+FUZZ_SECONDS = 1200
 SECOND_CHANCES = 4
 # Marks the processes of this run, so that they are found even after reparenting.
 MARK = f"run-{os.getpid()}"
@@ -308,17 +306,7 @@ def tidy_step(*arguments):
 
 
 def fuzz_steps():
-    corpora = sorted((ROOT / "test/fuzz/corpus").iterdir())
-    built = build_step(FUZZ, *(f"test/fuzz/fuzz_{corpus.name}" for corpus in corpora))
-    yield built
-    if built.failed:
-        return
-    for corpus in corpora:
-        found = LOGS / "corpus" / corpus.name
-        found.mkdir(parents=True, exist_ok=True)
-        yield step(f"fuzz {corpus.name}", [FUZZ / "test/fuzz" / f"fuzz_{corpus.name}",
-                                           f"-max_total_time={FUZZ_SECONDS // len(corpora)}",
-                                           f"-artifact_prefix={LOGS}/{corpus.name}-", found, corpus])
+    yield counting_step("the fuzzers", [ROOT / "test/fuzz/run", "--seconds", FUZZ_SECONDS, "--coverage"], step)
 
 
 def extended_tasks(release):

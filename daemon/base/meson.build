@@ -19,6 +19,7 @@ base_lib = static_library('base',
   'shortage.cpp',
   'socket_options.cpp',
   'whole_file.cpp',
+  cpp_args: fuzzed_as_text,
   include_directories: include_roots['base'],
   implicit_include_directories: false,
   dependencies: [boost, fmt, expected, threads])

@@ -83,11 +83,7 @@ int main(int count, char **arguments) {
   std::size_t wrong = 0;
   std::size_t reviewed = 0;
   for (const auto &row : rows) {
-    auto statement = row.at("statement");
-    replace_all(statement, " ; ", "\n");
-    auto text = contexts.at(row.at("context"));
-    replace_all(text, "@@", statement);
-    const auto fault = check_row(text, row, differences.str());
+    const auto fault = check_row(complaint_case(contexts, row), row, differences.str());
     if (!fault.empty()) fmt::print("{}: {}: {}\n", row.at("context"), row.at("statement"), fault);
     wrong += !fault.empty();
     reviewed += row.contains("ours") && !row.at("ours").empty();

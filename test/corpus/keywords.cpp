@@ -20,8 +20,6 @@ namespace {
 
 using namespace corpus;
 
-/// Rows whose value is the whole line.
-const std::set<std::string_view> positional{"IPADDR[/PREFIX]", "IPADDR", "IFNAME", "NAME", "[type]", "[to] PREFIX"};
 const std::string interfaces = "eth0,eth1";
 
 /// "PATH\tKEYWORD" of every row of the schema dump, read as the lines of text it is.
@@ -47,7 +45,7 @@ class Keywords {
 
   void check_row(const Row &row) {
     const auto name = fmt::format("{} {} {}", row.at("path"), row.at("keyword"), row.at("value"));
-    const auto text = configuration(row);
+    const auto text = keyword_case(contexts_, row);
     const auto loaded = load_text(text);
     const auto verdict = render_test(loaded.diagnostics, loaded.source);
     const auto cell = [&](const char *column) { return row.contains(column) ? row.at(column) : std::string{}; };
@@ -70,18 +68,6 @@ class Keywords {
   }
 
  private:
-  std::string configuration(const Row &row) const {
-    const auto &keyword = row.at("keyword");
-    const auto own = contexts_.find(row.at("path") + "#" + keyword);
-    auto text = own != contexts_.end() ? own->second : contexts_.at(row.at("path"));
-    auto word = positional.contains(keyword) ? std::string{} : keyword;
-    if (word.starts_with("[type] ")) word.erase(0, std::string_view{"[type] "}.size());
-    auto statement = word + " " + row.at("value");
-    replace_all(statement, "\\n", "\n");
-    replace_all(text, "@@", statement);
-    return text;
-  }
-
   static Loaded load_text(const std::string &text) {
     MemoryFiles files{{{"main.conf", text}}};
     const TableHost host{interfaces, true};

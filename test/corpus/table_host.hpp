@@ -1,4 +1,4 @@
-/// Shared by the comparisons with keepalived: table readers and a fake host.
+/// Shared by the comparisons with keepalived and by the fuzzer of the configuration: table readers and a fake host.
 #pragma once
 
 #include <algorithm>
@@ -58,6 +58,32 @@ inline std::map<std::string, std::string> read_contexts(const std::string &path)
     else
       contexts[name] += line + "\n";
   return contexts;
+}
+
+/// The rows of keywords.tsv whose value is the whole line.
+inline const std::set<std::string_view> positional{"IPADDR[/PREFIX]", "IPADDR",     "IFNAME", "NAME",
+                                                   "[type]",          "[to] PREFIX"};
+
+/// The configuration of a row of keywords.tsv.
+inline std::string keyword_case(const std::map<std::string, std::string> &contexts, const Row &row) {
+  const auto &keyword = row.at("keyword");
+  const auto own = contexts.find(row.at("path") + "#" + keyword);
+  auto text = own != contexts.end() ? own->second : contexts.at(row.at("path"));
+  auto word = positional.contains(keyword) ? std::string{} : keyword;
+  if (word.starts_with("[type] ")) word.erase(0, std::string_view{"[type] "}.size());
+  auto statement = word + " " + row.at("value");
+  replace_all(statement, "\\n", "\n");
+  replace_all(text, "@@", statement);
+  return text;
+}
+
+/// The configuration of a row of complaints.tsv.
+inline std::string complaint_case(const std::map<std::string, std::string> &contexts, const Row &row) {
+  auto statement = row.at("statement");
+  replace_all(statement, " ; ", "\n");
+  auto text = contexts.at(row.at("context"));
+  replace_all(text, "@@", statement);
+  return text;
 }
 
 /// The programs among the scripts of both collections that the recording machine had.
