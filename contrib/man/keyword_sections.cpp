@@ -199,7 +199,7 @@ class Sections {
  private:
   template <class... Args>
   void put(fmt::format_string<Args...> format, Args &&...args) {
-    fmt::format_to(std::back_inserter(out_), format, std::forward<Args>(args)...);
+    out_ += fmt::format(format, std::forward<Args>(args)...);
   }
 
   static Rows ordered_blocks() {

@@ -1,6 +1,5 @@
 #include "daemon/api/health.hpp"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -88,7 +87,7 @@ class HealthCheck {
 };
 
 std::string time_text(const vrrp::OverrideStatus &command) {
-  return fmt::format("{:%Y-%m-%d %H:%M}", base::local_time(static_cast<std::time_t>(command.since.value_or(0))));
+  return base::local_time_text(static_cast<std::time_t>(command.since.value_or(0)), "%Y-%m-%d %H:%M");
 }
 
 void HealthCheck::waiting(std::string_view name, std::string_view for_what, double since) {

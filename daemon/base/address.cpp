@@ -3,8 +3,6 @@
 #include <arpa/inet.h>
 #include <fmt/format.h>
 
-#include <iterator>
-
 namespace sempervivum::base {
 namespace {
 
@@ -65,7 +63,7 @@ HardwareAddress::HardwareAddress(std::span<const std::byte> bytes)
 std::string HardwareAddress::to_string() const {
   std::string text;
   for (const auto octet : bytes())
-    fmt::format_to(std::back_inserter(text), "{}{:02x}", text.empty() ? "" : ":", std::to_integer<unsigned>(octet));
+    text += fmt::format("{}{:02x}", text.empty() ? "" : ":", std::to_integer<unsigned>(octet));
   return text;
 }
 

@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <iterator>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -30,7 +29,7 @@ class Document {
   /// Appends `markup`, with a text or an integer in the place of each {}.
   template <class... Values>
   void add(fmt::format_string<Escaped<Values>...> markup, const Values &...values) {
-    fmt::format_to(std::back_inserter(html_), markup, escaped(values)...);
+    html_ += fmt::format(markup, escaped(values)...);
   }
 
   /// Ends the document. The headers of the answer forbid scripts, frames and outside files.

@@ -1,6 +1,5 @@
 #include "daemon/ctl/web_page.hpp"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -108,7 +107,7 @@ std::string totals_text(std::span<const Period> periods) {
 
 void write_header(Document &html, std::string_view node, double now) {
   html.add("<header><h1>{}</h1><p class=\"note\">{}</p></header>\n<main>\n", node,
-           fmt::format("{:%Y-%m-%d %H:%M:%S %Z}", base::local_time(static_cast<std::time_t>(now))));
+           base::local_time_text(static_cast<std::time_t>(now), "%Y-%m-%d %H:%M:%S %Z"));
 }
 
 void write_footer(Document &html) {

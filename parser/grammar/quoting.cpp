@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 
 namespace sempervivum::parser {
 
@@ -26,7 +25,7 @@ void append_escaped(std::string &out, std::string_view text, std::string_view ba
   for (std::size_t at = 0; at < text.size(); ++at) {
     const auto rest = text.substr(at);
     if (needs_escape(rest.front()) || rest.starts_with("$_") || rest.starts_with("${_"))
-      fmt::format_to(std::back_inserter(out), "{}x{:02x}", backslash, static_cast<unsigned char>(rest.front()));
+      out += fmt::format("{}x{:02x}", backslash, static_cast<unsigned char>(rest.front()));
     else
       out += rest.front();
   }

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <iterator>
 
 #include "base/escape.hpp"
 #include "parser/findings/invisible.hpp"
@@ -79,7 +78,7 @@ class Renderer {
  private:
   template <class... Args>
   void put(fmt::format_string<Args...> format, Args &&...args) {
-    fmt::format_to(std::back_inserter(out_), format, std::forward<Args>(args)...);
+    out_ += fmt::format(format, std::forward<Args>(args)...);
   }
 
   void source_line(const SourceSpan &span, const Position &position) {

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <cstdint>
-#include <iterator>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -23,7 +22,7 @@ class DumpPage {
 
   template <class... Args>
   void line(fmt::format_string<Args...> format, Args &&...args) {
-    fmt::format_to(std::back_inserter(text_), format, std::forward<Args>(args)...);
+    text_ += fmt::format(format, std::forward<Args>(args)...);
     text_ += '\n';
   }
   /// Writes a line only if the optional has a value.

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <array>
-#include <iterator>
 #include <optional>
 #include <utility>
 #include <variant>
@@ -23,7 +22,7 @@ class WordJoiner {
   template <class... Args>
   void add(fmt::format_string<Args...> format, Args &&...args) {
     if (!text_.empty()) text_ += ' ';
-    fmt::format_to(std::back_inserter(text_), format, std::forward<Args>(args)...);
+    text_ += fmt::format(format, std::forward<Args>(args)...);
   }
   std::string take() { return std::move(text_); }
 

@@ -1,6 +1,5 @@
 #include "vrrp/dump/dump_text.hpp"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -95,11 +94,11 @@ std::string parameters(const ProcessPlan &plan) {
 std::string stamp_text(double when, StampForm form) {
   const auto number = fmt::format("{:.6f}", when);
   const auto fraction = number.substr(number.find('.'));
-  const auto local = base::local_time(static_cast<std::time_t>(when));
-  const auto time = fmt::format("{:%a %b %e %H:%M:%S}", local);
+  const auto time = base::local_time_text(static_cast<std::time_t>(when), "%a %b %e %H:%M:%S");
+  const auto year = base::local_time_text(static_cast<std::time_t>(when), "%Y");
   switch (form) {
-    case StampForm::fraction_in_time: return fmt::format("{} ({}{} {:%Y})", number, time, fraction, local);
-    case StampForm::fraction_after_year: return fmt::format("{} ({} {:%Y}{})", number, time, local, fraction);
+    case StampForm::fraction_in_time: return fmt::format("{} ({}{} {})", number, time, fraction, year);
+    case StampForm::fraction_after_year: return fmt::format("{} ({} {}{})", number, time, year, fraction);
     case StampForm::without_year: break;
   }
   return fmt::format("{} ({}{})", number, time, fraction);

@@ -4,7 +4,6 @@
 
 #include <array>
 #include <cstdint>
-#include <iterator>
 
 namespace sempervivum::vrrp {
 namespace {
@@ -61,9 +60,9 @@ std::string statistics_text(std::string_view instance, const Counters &counters)
   const auto statistics = statistics_of(counters);
   for (const auto &line : layout) {
     if (line.value == nullptr)
-      fmt::format_to(std::back_inserter(text), "{}\n", line.label);
+      text += fmt::format("{}\n", line.label);
     else
-      fmt::format_to(std::back_inserter(text), "{}: {}\n", line.label, statistics.*line.value);
+      text += fmt::format("{}: {}\n", line.label, statistics.*line.value);
   }
   return text;
 }
