@@ -95,7 +95,7 @@ std::string missing_interface(const parser::Config &running, const parser::Confi
 void add_faults(const vrrp::Plan &before, const vrrp::Plan &after, const vrrp::RunningResults &results,
                 ReloadPreview &preview) {
   const auto scripts = vrrp::new_scripts(before, after);
-  preview.new_scripts.assign(scripts.begin(), scripts.end());
+  preview.new_scripts = std::vector<std::string>(scripts.begin(), scripts.end());
   if (auto faults = probe_faults(before, after, results))
     preview.faults = std::move(*faults);
   else
