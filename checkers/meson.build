@@ -15,7 +15,7 @@ checkers_plan_lib = static_library('checkers_plan',
   'plan/verdict.cpp',
   include_directories: include_roots['checkers'],
   implicit_include_directories: false,
-  dependencies: [netlink_dep, parser_dep, event_dep, base_dep, boost, fmt])
+  dependencies: [precompiled['library'], netlink_dep, parser_dep, event_dep, base_dep, boost, fmt])
 
 checkers_plan_dep = declare_dependency(
   link_with: checkers_plan_lib,
@@ -56,7 +56,7 @@ checkers_lib = static_library('checkers',
   cpp_args: compiler.get_supported_arguments('-Wno-mismatched-new-delete'),
   include_directories: include_roots['checkers'],
   implicit_include_directories: false,
-  dependencies: [checkers_plan_dep, openssl, pcre2])
+  dependencies: [precompiled['library'], checkers_plan_dep, openssl, pcre2])
 
 checkers_dep = declare_dependency(
   link_with: checkers_lib,

@@ -37,7 +37,10 @@ shared_host_lib = static_library('shared_host',
   cpp_args: ['-DSEMPERVIVUM_VERSION="' + meson.project_version() + '"'] + built_in,
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
-  dependencies: [vrrp_core_dep, parser_dep, netlink_dep, base_dep, boost, fmt, install_paths])
+  dependencies: [precompiled['library'], vrrp_core_dep, parser_dep, netlink_dep, base_dep, boost, fmt, install_paths])
+
+# Ninja starts the compilations in this order. The build ends with the daemon's two long ones, side by side.
+subdir('ctl')
 
 daemon_lib = static_library('daemon',
   'options/stray_arguments.cpp',
@@ -151,7 +154,8 @@ daemon_lib = static_library('daemon',
   link_with: [dbus_lib, snmp_lib, api_lib, shared_host_lib],
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
-  dependencies: [vrrp_dep, checkers_dep, bfd_dep, parser_dep, netlink_dep, event_dep, base_dep, boost, fmt, threads, install_paths])
+  override_options: program_optimization,
+  dependencies: [precompiled['program'], vrrp_dep, checkers_dep, bfd_dep, parser_dep, netlink_dep, event_dep, base_dep, boost, fmt, threads, install_paths])
 
 daemon_dep = declare_dependency(
   link_with: daemon_lib,
@@ -166,13 +170,11 @@ commit_source = vcs_tag(
 
 # In a unity build, main.cpp would be compiled again after each commit.
 keepalived = executable('keepalived', 'main.cpp', commit_source,
-  override_options: ['unity=off'],
+  override_options: ['unity=off'] + program_optimization,
   implicit_include_directories: false,
-  dependencies: [daemon_dep],
+  dependencies: [precompiled['program'], daemon_dep],
   install: true,
   install_dir: get_option('sbindir'))
 
 # The same program under another name.
 install_symlink('genhash', install_dir: get_option('bindir'), pointing_to: '../sbin/keepalived')
-
-subdir('ctl')

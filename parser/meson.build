@@ -92,7 +92,7 @@ parser_lib = static_library('parser',
   link_with: grammar_lib,
   include_directories: include_roots['parser'],
   implicit_include_directories: false,
-  dependencies: [base_dep, boost, fmt])
+  dependencies: [precompiled['library'], base_dep, boost, fmt])
 
 parser_dep = declare_dependency(
   link_with: parser_lib,

@@ -164,7 +164,7 @@ vrrp_lib = static_library('vrrp',
   'dump/status.cpp',
   include_directories: include_roots['vrrp'],
   implicit_include_directories: false,
-  dependencies: [vrrp_core_dep, vrrp_auth_dep, netlink_dep, parser_dep, event_dep, boost, threads])
+  dependencies: [precompiled['library'], vrrp_core_dep, vrrp_auth_dep, netlink_dep, parser_dep, event_dep, boost, threads])
 
 vrrp_dep = declare_dependency(
   link_with: vrrp_lib,

@@ -11,4 +11,4 @@ api_lib = static_library('api',
   'override_files.cpp',
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
-  dependencies: [vrrp_core_dep, parser_dep, base_dep, boost, fmt, install_paths])
+  dependencies: [precompiled['library'], vrrp_core_dep, parser_dep, base_dep, boost, fmt, install_paths])

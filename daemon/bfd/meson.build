@@ -19,7 +19,7 @@ bfd_lib = static_library('bfd',
   'sender.cpp',
   include_directories: include_roots['bfd'],
   implicit_include_directories: false,
-  dependencies: [bfd_core_dep, event_dep, parser_dep, boost])
+  dependencies: [precompiled['library'], bfd_core_dep, event_dep, parser_dep, boost])
 
 bfd_dep = declare_dependency(
   link_with: bfd_lib,

@@ -63,7 +63,8 @@ ctl_lib = static_library('ctl',
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
   link_with: [api_lib, shared_host_lib],
-  dependencies: [simulation_dep, vrrp_core_dep, checkers_plan_dep, parser_dep, base_dep, boost, fmt, install_paths])
+  override_options: program_optimization,
+  dependencies: [precompiled['program'], simulation_dep, vrrp_core_dep, checkers_plan_dep, parser_dep, base_dep, boost, fmt, install_paths])
 
 ctl_dep = declare_dependency(
   link_with: [ctl_lib, api_lib],
@@ -72,6 +73,7 @@ ctl_dep = declare_dependency(
 
 keepalivedctl = executable('keepalivedctl', 'main.cpp',
   implicit_include_directories: false,
-  dependencies: ctl_dep,
+  override_options: program_optimization,
+  dependencies: [precompiled['program'], ctl_dep],
   install: true,
   install_dir: get_option('bindir'))

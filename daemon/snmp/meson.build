@@ -21,5 +21,6 @@ snmp_lib = static_library('snmp',
   snmp_sources,
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
-  dependencies: [vrrp_dep, checkers_dep, netlink_dep, base_dep, boost, threads,
+  override_options: program_optimization,
+  dependencies: [precompiled['program'], vrrp_dep, checkers_dep, netlink_dep, base_dep, boost, threads,
     netsnmp.partial_dependency(compile_args: true, includes: true)])

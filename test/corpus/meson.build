@@ -3,7 +3,7 @@
 corpus_compare = executable('corpus_compare', 'compare.cpp',
   include_directories: include_directories('.'),
   implicit_include_directories: false,
-  dependencies: [parser_dep, fmt])
+  dependencies: [precompiled['library'], parser_dep, fmt])
 
 test('own corpus', corpus_compare,
   args: [meson.current_source_dir() / 'own', files('own.tsv', 'own_differences.tsv')],
@@ -20,7 +20,7 @@ endif
 corpus_keywords = executable('corpus_keywords', 'keywords.cpp',
   include_directories: include_directories('.'),
   implicit_include_directories: false,
-  dependencies: [parser_dep, fmt])
+  dependencies: [precompiled['library'], parser_dep, fmt])
 
 reference_keywords = meson.project_source_root() / '../shared/compat/keywords.tsv'
 test('keywords', corpus_keywords,
@@ -32,7 +32,7 @@ test('keywords', corpus_keywords,
 corpus_complaints = executable('corpus_complaints', 'complaints.cpp',
   include_directories: include_directories('.'),
   implicit_include_directories: false,
-  dependencies: [parser_dep, fmt])
+  dependencies: [precompiled['library'], parser_dep, fmt])
 
 test('complaints', corpus_complaints,
   args: files('complaint_contexts.conf', 'complaints.tsv', '../../contrib/docs/differences.md'),

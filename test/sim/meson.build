@@ -3,7 +3,7 @@ sim = executable('sim',
   'cluster.cpp', 'main.cpp', 'network.cpp', 'node.cpp', 'invariant_checker.cpp', 'replay_check.cpp', 'scenario.cpp',
   implicit_include_directories: false,
   include_directories: include_directories('..'),
-  dependencies: [simulation_dep])
+  dependencies: [precompiled['library'], simulation_dep])
 
 # Sanitizers cost a factor of ten or so.
 sim_walks = get_option('b_sanitize') == 'none' ? '3000' : '100'
@@ -39,7 +39,7 @@ endforeach
 clusters = executable('clusters', 'clusters.cpp',
   implicit_include_directories: false,
   include_directories: include_directories('..'),
-  dependencies: [simulation_dep])
+  dependencies: [precompiled['library'], simulation_dep])
 test('clusters from files', clusters, args: [get_option('b_sanitize') == 'none' ? '2000' : '100'], suite: 'sim', timeout: 300)
 foreach defect : ['ungrouped', 'never-preempts', 'adverts-lost', 'ignores-notify']
   test('notices ' + defect + ' clusters', clusters, args: ['200', '0', defect], suite: 'sim')
@@ -49,6 +49,6 @@ endforeach
 commands = executable('commands', 'commands.cpp',
   implicit_include_directories: false,
   include_directories: include_directories('..'),
-  dependencies: [simulation_dep])
+  dependencies: [precompiled['library'], simulation_dep])
 test('commands among failing checks', commands, args: [get_option('b_sanitize') == 'none' ? '2000' : '100'], suite: 'sim', timeout: 300)
 test('notices endless holds', commands, args: ['500', '0', 'endless-hold'], suite: 'sim', timeout: 300)

@@ -9,6 +9,22 @@ quick = ['optimization=0']
 catch_main = static_library('catch_main', 'main.cpp',
   dependencies: catch2,
   override_options: quick)
+
+# The tests need their own precompiled header, which is made as in contrib/precompiled.
+precompiled_for_tests = declare_dependency()
+if use_precompiled
+  headers = [include_directories('precompiled', '.'), include_roots['parser']]
+  holder = static_library('test_headers', empty_source,
+    cpp_pch: 'precompiled/test_headers.hpp',
+    include_directories: headers,
+    dependencies: [base_dep, catch2],
+    override_options: quick)
+  precompiled_for_tests = declare_dependency(
+    sources: custom_target(output: 'test_stamp.hpp', input: holder, command: ['touch', '@OUTPUT@']),
+    include_directories: [holder.private_dir_include(), headers],
+    compile_args: ['-include', 'test_headers.hpp', '-include', 'test_stamp.hpp'])
+endif
+
 unit_tests = {}
 subdir('base')
 subdir('event')
@@ -31,7 +47,7 @@ foreach name, unit : unit_tests
       link_with: catch_main,
       implicit_include_directories: false,
       include_directories: include_directories('.'),
-      dependencies: [unit['dependencies'], catch2],
+      dependencies: [precompiled_for_tests, unit['dependencies'], catch2],
       override_options: quick),
     suite: 'unit')
 endforeach

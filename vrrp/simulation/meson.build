@@ -9,7 +9,7 @@ simulation_lib = static_library('simulation',
   'similarity.cpp',
   include_directories: include_roots['vrrp'],
   implicit_include_directories: false,
-  dependencies: [vrrp_dep])
+  dependencies: [precompiled['library'], vrrp_dep])
 
 simulation_dep = declare_dependency(
   link_with: simulation_lib,
