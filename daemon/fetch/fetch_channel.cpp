@@ -4,9 +4,10 @@
 
 #include <array>
 #include <cerrno>
-#include <cstring>
+#include <span>
 #include <utility>
 
+#include "base/passed_fd.hpp"
 #include "base/shortage.hpp"
 
 namespace sempervivum::daemon {
@@ -17,39 +18,21 @@ constexpr std::size_t max_batch_size = 64;
 constexpr std::chrono::milliseconds max_batch_age{100};
 constexpr std::size_t batch_read_size = std::size_t{16} * 1024;
 
-struct FileBuffer {
-  alignas(cmsghdr) std::array<std::byte, CMSG_SPACE(max_batch_size * sizeof(int))> bytes{};
-};
+using FileBuffer = base::PassedFds<max_batch_size>;
 
-ssize_t send_with_files(base::Fd socket, std::string &bytes, const std::vector<base::UniqueFd> &files) {
+ssize_t send_with_files(base::Fd socket, std::string &bytes, std::span<const base::UniqueFd> files) {
   iovec data{bytes.data(), bytes.size()};
   msghdr header{};
   header.msg_iov = &data;
   header.msg_iovlen = 1;
   FileBuffer buffer;
-  if (!files.empty()) {
-    header.msg_control = buffer.bytes.data();
-    header.msg_controllen = CMSG_SPACE(files.size() * sizeof(int));
-    auto *part = CMSG_FIRSTHDR(&header);
-    part->cmsg_level = SOL_SOCKET;
-    part->cmsg_type = SCM_RIGHTS;
-    part->cmsg_len = CMSG_LEN(files.size() * sizeof(int));
-    for (std::size_t index = 0; index < files.size(); ++index) {
-      const int number = files[index].number();
-      std::memcpy(CMSG_DATA(part) + index * sizeof number, &number, sizeof number);
-    }
-  }
+  buffer.attach(header, files);
   return sendmsg(socket.number(), &header, MSG_NOSIGNAL);
 }
 
-std::vector<base::UniqueFd> files_of(const cmsghdr *part) {
+std::vector<base::UniqueFd> files_of(msghdr &header) {
   std::vector<base::UniqueFd> files;
-  if (part == nullptr || part->cmsg_type != SCM_RIGHTS) return files;
-  for (std::size_t offset = 0; CMSG_LEN(offset + sizeof(int)) <= part->cmsg_len; offset += sizeof(int)) {
-    int number = -1;
-    std::memcpy(&number, CMSG_DATA(part) + offset, sizeof number);
-    files.emplace_back(number);
-  }
+  while (auto file = FileBuffer::received_fd(header, files.size())) files.push_back(std::move(file));
   return files;
 }
 
@@ -106,15 +89,14 @@ void FetchChannel::receive() {
   msghdr header{};
   header.msg_iov = &data;
   header.msg_iovlen = 1;
-  header.msg_control = accepts_files_ ? buffer.bytes.data() : nullptr;
-  header.msg_controllen = accepts_files_ ? buffer.bytes.size() : 0;
+  if (accepts_files_) buffer.set_buffer(header);
   const auto size = recvmsg(socket_.number(), &header, MSG_CMSG_CLOEXEC);
   if (size < 0 && (errno == EAGAIN || errno == EINTR)) return wait();
   if (size < 0 && base::is_shortage(errno)) return receive_retry_.schedule();
   if (size <= 0) return std::exchange(callbacks_.ended, nullptr)(End::closed);
   receive_retry_.reset();
-  const auto *part = CMSG_FIRSTHDR(&header);
-  if (accepts_files_ && (part != nullptr || (header.msg_flags & MSG_CTRUNC) != 0)) arrived_.push_back(files_of(part));
+  const bool had_files = header.msg_controllen != 0 || (header.msg_flags & MSG_CTRUNC) != 0;
+  if (accepts_files_ && had_files) arrived_.push_back(files_of(header));
   frames_.add({bytes.data(), static_cast<std::size_t>(size)});
   deliver();
 }

@@ -103,7 +103,7 @@ bool ServiceManager::send(std::string_view state, base::Fd file) const {
   header.msg_namelen = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + path_.size());
   header.msg_iov = &text;
   header.msg_iovlen = 1;
-  base::PassedFd passed;
+  base::PassedFds<1> passed;
   if (file.number() >= 0) passed.attach(header, file);
   return sendmsg(socket_.number(), &header, MSG_NOSIGNAL | MSG_DONTWAIT) >= 0 || !base::is_shortage(errno);
 }

@@ -37,7 +37,7 @@ base::SystemResult<void> send_datagram(base::Fd socket, ControlMessage::Kind kin
   msghdr header{};
   header.msg_iov = parts.data();
   header.msg_iovlen = parts.size();
-  base::PassedFd passed;
+  base::PassedFds<1> passed;
   if (file.is_open()) passed.attach(header, file);
   if (sendmsg(socket.number(), &header, MSG_NOSIGNAL | MSG_DONTWAIT) < 0)
     return base::unexpected(channel_error("send"));
@@ -70,13 +70,13 @@ base::SystemResult<ControlMessage> receive_message(base::Fd socket) {
   msghdr header{};
   header.msg_iov = parts.data();
   header.msg_iovlen = parts.size();
-  base::PassedFd passed;
+  base::PassedFds<1> passed;
   passed.set_buffer(header);
   const auto size = recvmsg(socket.number(), &header, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
   if (size < 0) return base::unexpected(channel_error("receive"));
   if (size == 0) return base::unexpected(base::SystemError{ECONNRESET, "receive"});
   message.text.assign(text.data(), static_cast<std::size_t>(size) - sizeof message.kind);
-  message.file = base::PassedFd::received_fd(header);
+  message.file = base::PassedFds<1>::received_fd(header, 0);
   return message;
 }
 
