@@ -45,8 +45,8 @@ void Fetcher::configure(std::optional<checkers::FetchSetup> setup) {
     if (const auto process = std::move(*slot))
       for (const auto id : process->in_flight()) interrupted.push_back(id);
   restart_.reset();
-  cannot_start_ = false;
   if (!setup_) {
+    cannot_start_ = false;
     jobs_.clear();
     suspects_ = {};
     failure_.reset();
