@@ -125,6 +125,7 @@ bool read_lines(Reader &in, Source &source) {
       if (!piece) return false;
       pieces.push_back(*piece);
     }
+    if (pieces.empty()) return false;
     if (hidden)
       source.add_hidden_line(text, pieces);
     else

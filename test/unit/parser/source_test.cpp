@@ -189,4 +189,10 @@ TEST_CASE("a damaged snapshot is refused, wherever it is cut") {
     CHECK_FALSE(parse::Source::deserialise(std::string_view{bytes}.substr(0, size)));
 }
 
+TEST_CASE("a snapshot is refused if a line has no position") {
+  parser::Source source;
+  source.add_line("priority 100", {});
+  CHECK_FALSE(parser::Source::deserialise(source.serialise()));
+}
+
 }  // namespace source_test
