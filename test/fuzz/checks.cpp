@@ -1,5 +1,6 @@
 // Any bytes as what a checked server answers: every reader ends, reads nothing outside
-// them, and comes to an outcome; however they are cut into pieces it is the same one.
+// them, and comes to an outcome; however they are cut into pieces it is the same one. As in
+// keepalived, though, a pattern sees a header only together with the bytes that arrive with it.
 #include <cstdint>
 #include <cstdlib>
 #include <span>
@@ -20,26 +21,39 @@ void expect(bool held) {
   if (!held) std::abort();
 }
 
-HttpPage page() {
+HttpPage plain_page() {
   HttpPage page;
   page.statuses = {{200, 299}};
+  return page;
+}
+
+HttpPage searched_page() {
+  auto page = plain_page();
   page.regex.made().text = "o+k";
   page.regex.made().max_offset = 100;
   return page;
 }
 
-Outcome evaluated(const HttpPage &page, std::string_view answer, std::size_t piece) {
+bool is_good(const HttpPage &page, std::string_view answer, std::size_t piece) {
   HttpReply reply{page, true};
   for (std::size_t at = 0; at < answer.size(); at += piece)
     if (reply.feed(answer.substr(at, piece)) != HttpReply::State::more) break;
-  return reply.evaluate();
+  const auto outcome = reply.evaluate();
+  expect(outcome.kind == Outcome::Kind::good || !outcome.why.empty());
+  return outcome.kind == Outcome::Kind::good;
+}
+
+bool may_match_in_header(std::string_view answer) {
+  const auto last_end = answer.rfind("\r\n\r\n");
+  return last_end != std::string_view::npos && answer.find("ok") < last_end;
 }
 
 void read_page(std::string_view answer) {
-  static const auto wanted = page();
-  const auto whole = evaluated(wanted, answer, answer.size() + 1);
-  expect(whole.kind == Outcome::Kind::good || !whole.why.empty());
-  expect((evaluated(wanted, answer, 7).kind == Outcome::Kind::good) == (whole.kind == Outcome::Kind::good));
+  static const auto plain = plain_page(), searched = searched_page();
+  const std::size_t whole = answer.size() + 1, piece = 7;
+  expect(is_good(plain, answer, piece) == is_good(plain, answer, whole));
+  const bool in_pieces = is_good(searched, answer, piece), at_once = is_good(searched, answer, whole);
+  expect(in_pieces == at_once || (at_once && may_match_in_header(answer)));
 }
 
 void read_mail_server(std::string_view answer) {
