@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <array>
-#include <ctime>
 
 namespace sempervivum::checkers {
 namespace {
@@ -68,30 +67,6 @@ struct FreeMatch {
   void operator()(pcre2_match_context *context) const { pcre2_match_context_free(context); }
 };
 
-/// Ends a search that takes more than a second of processor time. PCRE2 calls it before each item of the pattern.
-class SearchBudget {
- public:
-  static int spend(pcre2_callout_block *, void *budget) {
-    return static_cast<SearchBudget *>(budget)->is_used_up() ? PCRE2_ERROR_CALLOUT : 0;
-  }
-
- private:
-  /// Reading the clock costs as much as many items, and a short search never does it.
-  static constexpr unsigned items_per_reading = 256;
-
-  bool is_used_up() {
-    if (++items_ % items_per_reading != 0) return false;
-    timespec time{};
-    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
-    const base::Duration now = std::chrono::seconds{time.tv_sec} + std::chrono::nanoseconds{time.tv_nsec};
-    if (!end_) end_ = now + std::chrono::seconds{1};
-    return now > *end_;
-  }
-
-  unsigned items_ = 0;
-  std::optional<base::Duration> end_;
-};
-
 constexpr std::size_t max_match_length = PageSearch::window / 2;
 
 /// Drops the last character, which may be incomplete.
@@ -109,7 +84,7 @@ void Regex::Free::operator()(pcre2_real_code_8 *code) const { pcre2_code_free(co
 base::Expected<Regex, std::string> Regex::compile(const PagePattern &pattern) {
   int error = 0;
   std::size_t offset = 0;
-  auto bits = bits_of(pattern.options) | PCRE2_AUTO_CALLOUT;
+  auto bits = bits_of(pattern.options);
   if (pattern.max_offset) bits |= PCRE2_USE_OFFSET_LIMIT;
   if ((bits & PCRE2_UTF) != 0) bits |= PCRE2_MATCH_INVALID_UTF;
   auto *code = pcre2_compile(units(pattern.text), pattern.text.size(), bits, &error, &offset, nullptr);
@@ -137,14 +112,11 @@ Regex::Found Regex::search(std::string_view text, std::size_t first, std::option
   if (!data || !context) return {Found::Kind::error, 0, "no memory"};
   pcre2_set_match_limit(context.get(), step_limit);
   pcre2_set_heap_limit(context.get(), heap_limit_kib);
-  SearchBudget budget;
-  pcre2_set_callout(context.get(), SearchBudget::spend, &budget);
   if (last) pcre2_set_offset_limit(context.get(), *last);
   const std::uint32_t partial = subject == Subject::beginning ? PCRE2_PARTIAL_HARD : 0;
   const int found = pcre2_match(code_.get(), units(text), text.size(), first, partial, data.get(), context.get());
   if (found >= 0) return {Found::Kind::match, 0, {}};
   if (found == PCRE2_ERROR_NOMATCH) return {};
-  if (found == PCRE2_ERROR_CALLOUT) return {Found::Kind::error, 0, "the search takes more than a second"};
   if (found != PCRE2_ERROR_PARTIAL) return {Found::Kind::error, 0, pcre_error_text(found)};
   return {Found::Kind::beginning, pcre2_get_ovector_pointer(data.get())[0], {}};
 }

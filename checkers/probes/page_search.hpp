@@ -1,4 +1,4 @@
-/// Searches a page for a regular expression as the page arrives. Pure, except for its limit of time.
+/// Searches a page for a regular expression as the page arrives. Pure.
 ///
 /// A page of any length is searched in at most `window` bytes of memory. Text that can no longer be part of a match is
 /// discarded.
@@ -22,8 +22,8 @@ namespace sempervivum::checkers {
 
 /// A regular expression, compiled by PCRE2.
 ///
-/// Matching is limited in steps, time and memory, so that no page or pattern can stall the daemon; exceeding a limit is
-/// an error. The text need not be valid UTF-8: in UTF mode, invalid bytes match nothing.
+/// Matching is limited in steps and memory, and exceeding a limit is an error. A long page can still take minutes.
+/// The text need not be valid UTF-8: in UTF mode, invalid bytes match nothing.
 class Regex {
  public:
   /// Compiles the pattern with its options. The error is PCRE2's message.

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/socket.h>
+#include <time.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -24,6 +25,13 @@ constexpr unsigned ticks_until_ping = 2, ticks_until_silent = 4, ticks_until_han
 constexpr unsigned ticks_until_hang_at_start = 30;
 /// The process ends each probe at its limit. If it has not after this time, it withholds the answer.
 constexpr std::chrono::seconds answer_allowance{10};
+
+std::optional<base::Duration> processor_time_of(pid_t pid) {
+  clockid_t clock{};
+  timespec time{};
+  if (clock_getcpuclockid(pid, &clock) != 0 || clock_gettime(clock, &time) != 0) return std::nullopt;
+  return std::chrono::seconds{time.tv_sec} + std::chrono::nanoseconds{time.tv_nsec};
+}
 
 /// Runs in the forked process. Where a security policy or a missing /proc prevents the exec, the checks still run.
 [[noreturn]] void become_fetch_server(const OwnProgram &program, FetchOrigin origin, base::Fd channel) {
@@ -72,7 +80,7 @@ FetchProcess::FetchProcess(boost::asio::io_context &io, pid_t pid, base::UniqueF
 
 void FetchProcess::submit(FetchId id, const checkers::PageOrder &order, base::UniqueFd socket) {
   const auto now = base::Clock::now();
-  probes_.emplace(id, Probe{now + order.limit});
+  probes_.emplace(id, Probe{now + order.limit, order.page().regex.has_value()});
   channel_.send(encode(id, order, now + order.limit), std::move(socket));
   if (!tick_.is_armed()) tick_.arm(now + tick_length);
 }
@@ -88,7 +96,7 @@ std::vector<FetchId> FetchProcess::in_flight() const {
 void FetchProcess::on_message(std::string_view message) {
   auto report = decode_fetch_report(message);
   if (!report || std::holds_alternative<FetchReady>(*report) == is_ready_) return lose(Loss::wrong_message);
-  silent_ticks_ = 0;
+  silent_ticks_ = hung_ticks_ = 0;
   if (auto *answer = std::get_if<FetchAnswer>(&*report)) return on_answer(std::move(*answer));
   if (const auto *ready = std::get_if<FetchReady>(&*report)) {
     is_ready_ = true;
@@ -107,14 +115,22 @@ void FetchProcess::on_answer(FetchAnswer answer) {
 void FetchProcess::on_tick(base::Instant now) {
   if (probes_.empty()) return;
   ++silent_ticks_;
+  hung_ticks_ = may_have_searched() ? 0 : hung_ticks_ + 1;
   const auto is_withheld = [now](const auto &entry) { return now > entry.second.end + answer_allowance; };
-  if (silent_ticks_ >= (is_ready_ ? ticks_until_hang : ticks_until_hang_at_start) ||
+  if (hung_ticks_ >= (is_ready_ ? ticks_until_hang : ticks_until_hang_at_start) ||
       std::ranges::any_of(probes_, is_withheld))
     return lose(Loss::hangs);
   if (silent_ticks_ >= ticks_until_ping && !std::exchange(awaits_ping_, true)) channel_.send(encode(FetchPing{}));
   if (is_silent())
     for (auto &[id, probe] : probes_) probe.was_delayed = true;
   tick_.arm(now + tick_length);
+}
+
+bool FetchProcess::may_have_searched() {
+  if (!is_ready_ || std::ranges::none_of(probes_, [](const auto &entry) { return entry.second.has_regex; }))
+    return false;
+  const auto before = std::exchange(processor_time_, processor_time_of(pid_));
+  return processor_time_ != before;
 }
 
 void FetchProcess::lose(Loss loss) { std::exchange(callbacks_.lost, nullptr)(loss); }

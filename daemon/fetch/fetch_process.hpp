@@ -2,7 +2,8 @@
 ///
 /// It accepts only the messages that are due, such as one answer for each probe in flight. While probes are in flight,
 /// a silent process is pinged. The silence is counted in ticks of this process's timer, so a pause of the whole machine
-/// is no hang. A callback may destroy the object, which kills the process.
+/// is no hang. Nor is a silence in which the process computes while a probe has a `regex`, whose search cannot be
+/// interrupted. A callback may destroy the object, which kills the process.
 ///
 /// Thread: that of the io_context. It must be the main thread, whose end kills the process.
 #pragma once
@@ -14,6 +15,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "daemon/fetch/fetch_channel.hpp"
@@ -56,6 +58,7 @@ class FetchProcess {
  private:
   struct Probe {
     base::Instant end;
+    bool has_regex;
     bool was_delayed = false;
   };
 
@@ -64,6 +67,7 @@ class FetchProcess {
   void on_message(std::string_view message);
   void on_answer(FetchAnswer answer);
   void on_tick(base::Instant now);
+  bool may_have_searched();
   void lose(Loss loss);
 
   pid_t pid_;
@@ -73,6 +77,9 @@ class FetchProcess {
   bool is_ready_ = false;
   bool awaits_ping_ = false;
   unsigned silent_ticks_ = 0;
+  /// The silent ticks in a row that no search explains.
+  unsigned hung_ticks_ = 0;
+  std::optional<base::Duration> processor_time_;
   std::map<FetchId, Probe> probes_;
   event::Alarm tick_;
   FetchChannel channel_;

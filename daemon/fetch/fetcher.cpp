@@ -29,6 +29,13 @@ std::string_view loss_text(Loss loss) {
   return loss == Loss::hangs ? "has stopped answering" : "has sent an invalid message";
 }
 
+/// A costly pattern may take that long for the page of a healthy server too.
+Outcome outcome_of_cause(const checkers::PageOrder &order, Loss loss) {
+  if (loss != Loss::hangs) return checkers::bad("the answer crashes the fetch process");
+  if (order.page().regex) return checkers::untried("the answer, or the search for `regex`, hangs the fetch process");
+  return checkers::bad("the answer hangs the fetch process");
+}
+
 std::string end_text(const base::RunResult &result) {
   if (result.kind == base::RunResult::Kind::exited) return fmt::format("has exited with status {}", result.code);
   return fmt::format("was killed by signal {} ({})", result.code, strsignal(result.code));
@@ -182,7 +189,7 @@ void Fetcher::suspect(FetchId id, std::size_t in_flight, Loss loss) {
     return suspects_.add(id, *job.suspicion);
   }
   causes_.insert(subject_of(job.order));
-  finish(id, checkers::bad(fmt::format("the answer {} the fetch process", loss == Loss::hangs ? "hangs" : "crashes")));
+  finish(id, outcome_of_cause(job.order, loss));
 }
 
 void Fetcher::log_loss(FetchProcess &process, Loss loss) {

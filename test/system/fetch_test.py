@@ -287,12 +287,39 @@ def test_checks_run_when_a_library_can_no_longer_be_loaded(balancer):
     assert problems(balancer)["fetch_failed"]["text"] == "the fetch process could not start within the last minute"
 
 
-def test_a_costly_pattern_is_no_verdict_and_no_hang(balancer):
-    balancer.serve("127.0.1.1", b"HTTP/1.0 200 OK\r\n\r\n" + b"status ok, " * 40_000)
-    costly = get().replace("path /", 'path /\n regex "status.*(error|fail)"\n regex_no_match')
-    daemon = balancer.start(service(SERVICE, costly, ONE))
-    daemon.wait_logged("Regex: the search takes more than a second", 30)
-    assert balancer.kernel.servers("tcp 192.0.2.1:80") == {ONE: 1} and not daemon.logged("fetch process")
+def get_with_costly_pattern():
+    return get().replace("path /", 'path /\n regex "status.*(error|fail)"\n regex_no_match')
+
+
+def page_for_costly_pattern(words):
+    """The time of the search grows with the square of `words`."""
+    return b"HTTP/1.0 200 OK\r\n\r\n" + b"status ok, " * words
+
+
+def test_a_costly_pattern_gives_its_verdict(balancer):
+    balancer.serve("127.0.1.1", page_for_costly_pattern(3000))
+    balancer.start(service(SERVICE, get_with_costly_pattern(), ONE, more=" alpha"))
+    balancer.wait({ONE: 1}, within=120)
+
+
+@pytest.mark.lengthy
+def test_a_long_search_is_no_hang_but_a_stopped_process_is(balancer):
+    balancer.serve("127.0.1.1", page_for_costly_pattern(40_000))
+    daemon = balancer.start(service(SERVICE, get_with_costly_pattern(), ONE))
+    process = fetch_process(balancer)
+    balancer.watch.poll(lambda: "fetch_failed" in problems(balancer), 20, "health warns")
+    balancer.stays({ONE: 1}, 6)
+    assert not daemon.logged("fetch process")
+    os.kill(process, signal.SIGSTOP)
+    daemon.wait_logged("has stopped answering", 20)
+
+
+@pytest.mark.lengthy
+def test_a_hang_is_no_verdict_on_a_server_whose_check_has_a_pattern(subverted):
+    subverted.serve("127.0.1.1", b"SUBVERT hang")
+    daemon = subverted.start(service(SERVICE, get_with_costly_pattern(), ONE))
+    daemon.wait_logged("the search for `regex`, hangs the fetch process", 60)
+    subverted.stays({ONE: 1})
 
 
 def test_checks_run_where_the_kernel_has_no_filter(balancer):
