@@ -34,11 +34,7 @@ bool wait_for(base::Fd fd, base::Instant end) {
 
 /// Returns the errno that ends the reply (0 for success), or nothing if more messages follow.
 std::optional<int> end_of(const Message &message) {
-  if (message.type == NLMSG_DONE) {
-    auto rest = message.payload;
-    const auto code = take<std::int32_t>(rest);
-    return code ? -*code : 0;
-  }
+  if (message.type == NLMSG_DONE) return code_of_done(message);
   if (message.type != NLMSG_ERROR) return std::nullopt;
   const auto ack = parse_ack(message);
   return ack ? ack->code : EBADMSG;

@@ -5,11 +5,16 @@
 #include <sys/socket.h>
 
 #include <algorithm>
+#include <cerrno>
+#include <limits>
 
 namespace sempervivum::netlink {
 namespace {
 
 static_assert(NLMSG_ALIGNTO == NLA_ALIGNTO);
+
+// The kernel sends an errno negated.
+int errno_of(std::int32_t status) { return status == std::numeric_limits<std::int32_t>::min() ? EBADMSG : -status; }
 
 // Returns the offset of the next message or attribute. The last one may lack its padding.
 std::size_t padded(std::size_t length, std::size_t available) {
@@ -87,7 +92,7 @@ Parsed<Ack> parse_ack(const Message &message) {
   const auto code = take<std::int32_t>(rest);
   const auto request = take<nlmsghdr>(rest);
   if (!code || !request) return base::unexpected(ParseError::truncated);
-  Ack ack{message.sequence, -*code, {}};
+  Ack ack{message.sequence, errno_of(*code), {}};
   if ((message.flags & NLM_F_ACK_TLVS) == 0) return ack;
   const bool capped = (message.flags & NLM_F_CAPPED) != 0;
   const auto attributes = skip_request(*request, rest, capped);
@@ -96,6 +101,11 @@ Parsed<Ack> parse_ack(const Message &message) {
   if (!text) return base::unexpected(text.error());
   ack.text = *text;
   return ack;
+}
+
+int code_of_done(const Message &message) {
+  auto rest = message.payload;
+  return errno_of(take<std::int32_t>(rest).value_or(0));
 }
 
 }  // namespace sempervivum::netlink

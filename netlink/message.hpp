@@ -113,6 +113,8 @@ struct Ack {
   std::string_view text;
 };
 Parsed<Ack> parse_ack(const Message &message);
+/// Returns the errno of an NLMSG_DONE, or 0 for success.
+int code_of_done(const Message &message);
 
 // Templates.
 

@@ -225,8 +225,7 @@ void Monitor::Impl::handle_answer(const Message &message) {
   if ((message.flags & NLM_F_DUMP_INTR) != 0) dump_due_ = true;
   if (message.type == NLMSG_DONE) {
     // A dump that a shortage has cut short must not count as complete: all that it lacks would seem to be removed.
-    auto rest = message.payload;
-    const auto code = -take<std::int32_t>(rest).value_or(0);
+    const auto code = code_of_done(message);
     if (is_transient(code)) return fail(code);
     return finish_phase();
   }

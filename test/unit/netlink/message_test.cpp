@@ -2,6 +2,8 @@
 
 #include <linux/rtnetlink.h>
 
+#include <cerrno>
+#include <cstdint>
 #include <random>
 #include <string>
 
@@ -151,6 +153,15 @@ TEST_CASE("an acknowledgement yields the request, errno and the kernel's message
     const auto bytes = ack_of(19, NLM_F_ACK_TLVS, 24, rest);
     CHECK(parse_ack(first_message(bytes))->text == "no such device");
   }
+}
+
+TEST_CASE("the end of a dump has an errno, even if its status cannot be negated") {
+  const auto code_for = [](std::int32_t status) {
+    return code_of_done({.type = NLMSG_DONE, .payload = std::as_bytes(std::span{&status, 1})});
+  };
+  CHECK(code_for(0) == 0);
+  CHECK(code_for(-EINTR) == EINTR);
+  CHECK(code_for(INT32_MIN) == EBADMSG);
 }
 
 TEST_CASE("a broken acknowledgement is refused") {
