@@ -83,11 +83,12 @@ std::string missing_capabilities() {
 void keep_privileges(std::uint64_t set) {
   Capabilities own;
   if (!own.known) return;
-  for (std::size_t half = 0; half < own.halves.size(); ++half) {
-    const auto kept = static_cast<std::uint32_t>(set >> 32U * half);
-    own.halves[half].permitted &= kept;
-    own.halves[half].effective = own.halves[half].permitted;
-    own.halves[half].inheritable &= kept;
+  for (auto &half : own.halves) {
+    const auto kept = static_cast<std::uint32_t>(set);
+    half.permitted &= kept;
+    half.effective = half.permitted;
+    half.inheritable &= kept;
+    set >>= 32U;
   }
   syscall(SYS_capset, &own.header, own.halves.data());
 }
