@@ -45,8 +45,13 @@ unsigned tolerance(std::string_view word) { return word.size() <= 3 ? 1 : word.s
 class EditDistance {
  public:
   /// `word` has from 1 to max_misspelt_length letters.
-  explicit EditDistance(std::string_view word) : length_{word.size()} {
-    for (std::size_t at = 0; at < length_; ++at) places_[index_of(word[at])] |= Mask{1} << at;
+  explicit EditDistance(std::string_view word) {
+    Mask place = 1;
+    for (const char letter : word) {
+      places_[index_of(letter)] |= place;
+      all_places_ |= place;
+      place <<= 1U;
+    }
   }
 
   std::size_t to(std::string_view other) const {
@@ -72,11 +77,9 @@ class EditDistance {
   using Mask = std::uint64_t;
 
   static std::size_t index_of(char letter) { return static_cast<unsigned char>(lower(letter)); }
-  std::size_t count(Mask mask) const {
-    return static_cast<std::size_t>(std::popcount(mask << (max_misspelt_length - length_)));
-  }
+  std::size_t count(Mask mask) const { return static_cast<std::size_t>(std::popcount(mask & all_places_)); }
 
-  std::size_t length_;
+  Mask all_places_ = 0;
   /// Where each letter is in the word.
   std::array<Mask, 256> places_{};
 };
