@@ -190,9 +190,9 @@ TEST_CASE("a damaged snapshot is refused, wherever it is cut") {
 }
 
 TEST_CASE("a snapshot is refused if a line has no position") {
-  parser::Source source;
+  Source source;
   source.add_line("priority 100", {});
-  CHECK_FALSE(parser::Source::deserialise(source.serialise()));
+  CHECK_FALSE(Source::deserialise(source.serialise()));
 }
 
 }  // namespace source_test
