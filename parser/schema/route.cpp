@@ -84,6 +84,7 @@ std::optional<TimeMetric> parse_time(std::string_view text) {
   const auto unit = text.substr(digits);
   const auto number = read_decimal(text.substr(0, digits), 3);
   if (number.quality == Number::Quality::none || number.quality == Number::Quality::trailing_text) return std::nullopt;
+  if (number.value / 1000 > uint32_limit) return std::nullopt;
   const auto is_unit = [unit](std::string_view name) { return equals_ignoring_case(unit, name); };
   TimeMetric time;
   if (unit.empty())
