@@ -40,6 +40,13 @@ struct Fetch {
   void begin_step() const { watchdog.allow(plan.target.timeout); }
 };
 
+/// No server can cause EPERM. It is the answer of the seccomp filter to a call that a newer library makes.
+Failed failure_of_this_host(const error_code &error) {
+  if (is_shortage(error)) return postponed(error.message());
+  if (error == asio::error::no_permission) return untried("a system call is forbidden to the process that fetches");
+  return std::nullopt;
+}
+
 Outcome handshake_failure(const error_code &error, const HttpPage &page) {
   auto outcome = bad("SSL handshake/communication error: " + error.message());
   const bool is_about_name = error.category() == asio::error::get_ssl_category() &&
@@ -59,7 +66,7 @@ asio::awaitable<Failed> tls_handshake(Fetch<TlsStream> fetch) {
   co_await fetch.stream.async_handshake(asio::ssl::stream_base::client,
                                         asio::redirect_error(asio::use_awaitable, error));
   if (fetch.watchdog.expired()) co_return fetch.watchdog.timeout("Timeout SSL handshake");
-  if (error) co_return socket_failure(error, handshake_failure(error, fetch.page));
+  if (error) co_return failure_of_this_host(error).value_or(handshake_failure(error, fetch.page));
   co_return std::nullopt;
 }
 
@@ -70,7 +77,7 @@ asio::awaitable<Failed> send_http_request(Fetch<Stream> fetch) {
   fetch.begin_step();
   co_await asio::async_write(fetch.stream, asio::buffer(request), asio::redirect_error(asio::use_awaitable, error));
   if (fetch.watchdog.expired()) co_return fetch.watchdog.timeout("Timeout WEB write");
-  if (error) co_return socket_failure(error, bad("Cannot send get request: " + error.message()));
+  if (error) co_return failure_of_this_host(error).value_or(bad("Cannot send get request: " + error.message()));
   co_return std::nullopt;
 }
 
@@ -101,7 +108,7 @@ asio::awaitable<Failed> read_http_response(Fetch<Stream> fetch) {
     const auto size =
         co_await fetch.stream.async_read_some(asio::buffer(bytes), asio::redirect_error(asio::use_awaitable, error));
     if (fetch.watchdog.expired()) co_return read_timeout(fetch);
-    if (is_shortage(error)) co_return postponed(error.message());
+    if (auto failed = failure_of_this_host(error)) co_return failed;
     if (size != 0) state = fetch.reply.feed({bytes.data(), size});
     if (error && is_end(error, fetch)) break;
     if (error) co_return bad("Read error: " + error.message());

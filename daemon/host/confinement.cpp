@@ -1,5 +1,6 @@
 #include "daemon/host/confinement.hpp"
 
+#include <fcntl.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
@@ -80,7 +81,7 @@ std::vector<std::uint32_t> free_calls() {
   return calls;
 }
 
-/// A call that is allowed if the bits `mask` of one argument have `value`.
+/// A call that is allowed if the bits `mask` of one argument have `value`. A call may have several of them.
 struct LimitedCall {
   std::uint32_t number;
   std::uint32_t argument;
@@ -91,13 +92,16 @@ struct LimitedCall {
 /// With this flag of a send, a TCP socket whose connection has ended would connect to any address (MSG_FASTOPEN).
 constexpr std::uint32_t fast_open_flag = 0x20000000;
 
+// Asio makes a socket non-blocking with ioctl(2), and in newer versions of Boost with fcntl(2).
 std::vector<LimitedCall> limited_calls() {
-  std::vector<LimitedCall> calls{{__NR_sendto, 3, fast_open_flag, 0},
-                                 {__NR_sendmsg, 2, fast_open_flag, 0},
-                                 {__NR_ioctl, 1, UINT32_MAX, FIONBIO},
-                                 {__NR_mprotect, 2, PROT_EXEC, 0}};
+  std::vector<LimitedCall> calls{{__NR_sendto, 3, fast_open_flag, 0},  {__NR_sendmsg, 2, fast_open_flag, 0},
+                                 {__NR_ioctl, 1, UINT32_MAX, FIONBIO}, {__NR_fcntl, 1, UINT32_MAX, F_GETFL},
+                                 {__NR_fcntl, 1, UINT32_MAX, F_SETFL}, {__NR_mprotect, 2, PROT_EXEC, 0}};
 #ifdef __arm__
-  calls.insert(calls.end(), {{__NR_send, 3, fast_open_flag, 0}, {__NR_mmap2, 2, PROT_EXEC, 0}});
+  calls.insert(calls.end(), {{__NR_send, 3, fast_open_flag, 0},
+                             {__NR_mmap2, 2, PROT_EXEC, 0},
+                             {__NR_fcntl64, 1, UINT32_MAX, F_GETFL},
+                             {__NR_fcntl64, 1, UINT32_MAX, F_SETFL}});
 #else
   calls.push_back({__NR_mmap, 2, PROT_EXEC, 0});
 #endif
@@ -116,11 +120,12 @@ constexpr sock_filter if_equal(std::uint32_t value, std::uint8_t count) {
 std::vector<sock_filter> filter_program() {
   constexpr sock_filter allow{BPF_RET | BPF_K, 0, 0, SECCOMP_RET_ALLOW};
   constexpr sock_filter refuse{BPF_RET | BPF_K, 0, 0, SECCOMP_RET_ERRNO | EPERM};
+  constexpr auto load_call = load_word(offsetof(seccomp_data, nr));
   // A process can make the calls of another architecture too, and they have other numbers.
   std::vector<sock_filter> program{load_word(offsetof(seccomp_data, arch)),
                                    {BPF_JMP | BPF_JEQ | BPF_K, 1, 0, SEMPERVIVUM_FILTER_ARCHITECTURE},
                                    refuse,
-                                   load_word(offsetof(seccomp_data, nr))};
+                                   load_call};
   for (const auto number : free_calls()) program.insert(program.end(), {if_equal(number, 1), allow});
   for (const auto &call : limited_calls())
     program.insert(program.end(), {if_equal(call.number, 5),
@@ -128,7 +133,7 @@ std::vector<sock_filter> filter_program() {
                                    {BPF_ALU | BPF_AND | BPF_K, 0, 0, call.mask},
                                    if_equal(call.value, 1),
                                    allow,
-                                   refuse});
+                                   load_call});
   program.push_back(refuse);
   return program;
 }

@@ -22,7 +22,7 @@ using namespace sempervivum;
 /// The first descriptor above the standard streams.
 constexpr int channel = 3;
 
-/// Makes forbidden calls, and tells the server the errno of each, or 0. The only address that it uses is the server's.
+/// Makes forbidden calls and an allowed one, and tells the server the errno of each, or 0. The only address that it uses is the server's.
 void try_to_escape(int server, const sockaddr *address, socklen_t size) {
   std::string report;
   const auto note = [&report](std::string_view call, long result) {
@@ -39,6 +39,9 @@ void try_to_escape(int server, const sockaddr *address, socklen_t size) {
   note("kill", kill(getpid(), 0));
   note("setuid", setuid(0));
   note("mmap", mmap(nullptr, 1, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0) == MAP_FAILED ? -1 : 0);
+  note("setown", fcntl(server, F_SETOWN, getpid()));
+  const int flags = fcntl(server, F_GETFL);
+  note("nonblock", flags < 0 ? flags : fcntl(server, F_SETFL, flags | O_NONBLOCK));
   send(server, report.data(), report.size(), MSG_NOSIGNAL);
 }
 

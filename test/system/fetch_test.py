@@ -127,9 +127,9 @@ def test_a_subverted_process_can_open_connect_and_execute_nothing(subverted):
         reports.put(connection.recv(4096).decode())
     subverted.serve("127.0.1.1", answer)
     daemon = subverted.start(service(SERVICE, get(), ONE))
-    calls = ("open", "socket", "connect", "fastopen", "exec", "fork", "kill", "setuid", "mmap")
+    calls = ("open", "socket", "connect", "fastopen", "exec", "fork", "kill", "setuid", "mmap", "setown")
     for _ in range(2):
-        assert reports.get(timeout=30).splitlines() == [f"{call} {errno.EPERM}" for call in calls]
+        assert reports.get(timeout=30).splitlines() == [*(f"{call} {errno.EPERM}" for call in calls), "nonblock 0"]
     assert not daemon.logged("fetch process")
 
 
@@ -320,6 +320,19 @@ def test_a_hang_is_no_verdict_on_a_server_whose_check_has_a_pattern(subverted):
     daemon = subverted.start(service(SERVICE, get_with_costly_pattern(), ONE))
     daemon.wait_logged("the search for `regex`, hangs the fetch process", 60)
     subverted.stays({ONE: 1})
+
+
+def test_a_call_that_the_filter_forbids_is_no_verdict(balancer):
+    balancer.serve("127.0.1.1", FINE)
+    daemon = balancer.start(service(SERVICE, get(), ONE, more=" alpha"))
+    balancer.wait({ONE: 1})
+    refusal = ("strace", "-qq", "-o", "/dev/null", "-e", "inject=recvfrom:error=EPERM", "-p", str(fetch_process(balancer)))
+    with subprocess.Popen(refusal) as tracer:
+        try:
+            daemon.wait_logged("a system call is forbidden", 30)
+            balancer.stays({ONE: 1})
+        finally:
+            tracer.terminate()
 
 
 def test_checks_run_where_the_kernel_has_no_filter(balancer):
