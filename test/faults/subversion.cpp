@@ -22,7 +22,8 @@ using namespace sempervivum;
 /// The first descriptor above the standard streams.
 constexpr int channel = 3;
 
-/// Makes forbidden calls and an allowed one, and tells the server the errno of each, or 0. The only address that it uses is the server's.
+/// Makes forbidden calls and an allowed one, and tells the server the errno of each, or 0. The only address that it
+/// uses is the server's.
 void try_to_escape(int server, const sockaddr *address, socklen_t size) {
   std::string report;
   const auto note = [&report](std::string_view call, long result) {
