@@ -53,7 +53,7 @@ fuzz_targets = {
   'ipvs': {'dependencies': [netlink_dep], 'parsers': ['netlink/ipvs.cpp']},
   'netlink': {'dependencies': [netlink_dep],
     'parsers': ['netlink/message.cpp', 'netlink/link.cpp', 'netlink/address.cpp', 'netlink/route.cpp',
-      'netlink/next_hops.cpp', 'netlink/encap.cpp', 'netlink/rule.cpp']},
+      'netlink/encap.cpp', 'netlink/rule.cpp']},
 }
 
 fuzz_driver = get_option('fuzz') ? [] : files('replay.cpp')
