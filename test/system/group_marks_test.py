@@ -119,6 +119,7 @@ def test_port_0_is_every_port_that_has_no_service_of_its_own(director):
 def test_a_large_range_is_one_service_and_keeps_its_mark_through_a_crash(director):
     daemon = director.run(file("web"))
     director.reload(file(more=group("wide", "127.8.0.0/16 80")))
+    daemon.wait_logged(r"Gained quorum .* \[wide\]", 60)
     os.kill(daemon.child("Healthcheck"), signal.SIGKILL)
     director.watch.until(lambda: sum("Gained quorum" in line for line in daemon.log) == 3, 60, "a new checker process")
     assert director.mark("127.8.255.254") == 1001
