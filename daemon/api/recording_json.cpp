@@ -128,7 +128,6 @@ void describe_config(Fields &fields, T &config, std::string_view preempt_delay_k
   fields("announce", config.announce);
   fields("stop_hold", config.stop_hold);
   fields("unicast_peers", config.unicast_peers);
-  fields("revision", config.revision);
   fields("fast_failover", config.fast_failover);
   fields("tracks_scripts", config.tracks_scripts);
 }
@@ -168,9 +167,26 @@ void describe_router(Fields &fields, T &router) {
   fields("full_deadline", router.full_deadline);
 }
 
+/// The flags of all inputs share one key.
+template <class Fields, class T>
+void describe_flag(Fields &fields, T &input) {
+  using What = RouterInput::What;
+  constexpr std::string_view key = "yes";
+  switch (input.what) {
+    case What::start: return fields(key, input.ready);
+    case What::fault: return fields(key, input.faulted);
+    case What::gate: return fields(key, input.may_become_master);
+    case What::restore_hold: return fields(key, input.awaits_other);
+    case What::link_passes: return fields(key, input.link_passes);
+    case What::yield: return fields(key, input.returns_soon);
+    default: return;
+  }
+}
+
 void write_router(parser::JsonWriter &json, const RouterState &router, base::Instant epoch) {
   const Writer fields{json.key("router").begin_object(), epoch};
   describe_router(fields, router);
+  fields("revision", rules_revision);
   fields("listening", router.phase == MasterPhase::listening);
   const RunningSwitchover switchover{router.switchover, router.resigned_at};
   fields("room", router.phase == MasterPhase::switching_over ? std::optional{switchover} : std::nullopt);
@@ -187,9 +203,7 @@ void write_input(parser::JsonWriter &json, const RecordedInput &recorded, base::
     fields("last_advert", last_advert);
   }
   const auto what = input.what;
-  if (what == What::start || what == What::fault || what == What::gate || what == What::restore_hold ||
-      what == What::link_passes || what == What::yield)
-    fields("yes", input.yes);
+  describe_flag(fields, input);
   if (what == What::begin_switchover) fields("room", input.switchover);
   if (what == What::start) fields("faulted", input.faulted);
   if (what == What::timer) fields("timer", timer_names[static_cast<std::size_t>(input.timer)]);
@@ -203,6 +217,7 @@ void write_input(parser::JsonWriter &json, const RecordedInput &recorded, base::
   if (!input.config) return;
   json.key("config").begin_object();
   describe_config(fields, *input.config);
+  fields("revision", rules_revision);
   json.end_object();
 }
 
@@ -253,7 +268,7 @@ std::optional<RecordedInput> read_input(const json::object &line) {
   fields("at", input.at);
   fields("adverts_before", recorded.adverts);
   fields("last_advert", recorded.last_advert);
-  fields("yes", input.yes);
+  describe_flag(fields, input);
   fields("faulted", input.faulted);
   fields("advert", input.advert);
   fields("queued_for", input.queued_for);
@@ -287,9 +302,14 @@ std::string to_lines(const std::vector<RecordedRun> &runs, base::Instant epoch) 
 bool RecordingReader::add(const json::object &line) {
   const std::string name{get_string(line, "name")};
   if (get_string(line, "what") == begin_marker) {
-    const auto router = read_router(get_object(line, "router"));
-    if (router) runs_.push_back({name, *router, {}});
-    return router.has_value();
+    const auto &object = get_object(line, "router");
+    const auto router = read_router(object);
+    if (!router) return false;
+    runs_.push_back({name, *router, {}});
+    unsigned revision = 0;
+    Reader{object}("revision", revision);
+    if (revision != rules_revision) has_other_rules_ = true;
+    return true;
   }
   auto input = read_input(line);
   if (!input || runs_.empty() || runs_.back().name != name) return false;

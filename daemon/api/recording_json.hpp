@@ -23,9 +23,12 @@ class RecordingReader {
   bool add(const boost::json::object &line);
   /// The instants in the result count from 1970.
   std::vector<vrrp::RecordedRun> take() { return std::move(runs_); }
+  /// Returns whether the routers that were recorded decide by other rules than ours (vrrp::rules_revision).
+  bool has_other_rules() const { return has_other_rules_; }
 
  private:
   std::vector<vrrp::RecordedRun> runs_;
+  bool has_other_rules_ = false;
 };
 
 }  // namespace sempervivum::daemon

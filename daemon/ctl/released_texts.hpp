@@ -1,13 +1,14 @@
 /// The texts of decisions in the reports of earlier releases, which did not store the name of the reason.
 #pragma once
 
-#include <string_view>
+#include <optional>
+#include <string>
 
 #include "vrrp/protocol/effect.hpp"
 
 namespace sempervivum::ctl {
 
-/// Returns whether one of those releases wrote `text` for this decision.
-bool is_released_text(std::string_view text, const vrrp::Explain &decision);
+/// Returns the reason for which one of those releases wrote `text`.
+std::optional<vrrp::Why> reason_of_released_text(const std::string &text);
 
 }  // namespace sempervivum::ctl

@@ -46,12 +46,22 @@ bool is_covered(const Report &report, const EventRecord &decision) {
   return first != recording->inputs.end() && decision.at >= seconds(first->input.at) - time_tolerance;
 }
 
-/// Compares the reasons by name. A report of an earlier release has only their texts.
 bool reproduces(const vrrp::ReplayedDecision &replayed, const EventRecord &recorded) {
   const auto &[at, decision] = replayed;
   if (std::abs(seconds(at) - recorded.at) >= time_tolerance) return false;
   if (decision.from != recorded.from || decision.to != recorded.to) return false;
-  return recorded.reason ? *recorded.reason == reason_name(decision.why) : is_released_text(recorded.text, decision);
+  return recorded.reason == reason_name(decision.why);
+}
+
+/// Returns the recorded decisions with the keys that replayed ones have.
+std::vector<EventRecord> as_recorded(std::vector<EventRecord> decisions) {
+  for (auto &decision : decisions) {
+    decision.id.reset();
+    if (decision.reason) continue;
+    if (const auto why = reason_of_released_text(decision.text)) decision.reason = std::string{reason_name(*why)};
+  }
+  std::ranges::stable_sort(decisions, {}, &EventRecord::at);
+  return decisions;
 }
 
 void print_all(const Invocation &invocation, const std::vector<EventRecord> &all) {
@@ -94,10 +104,12 @@ base::Expected<Report, std::string> read_report(std::istream &input, std::size_t
   }
   if (!input.eof()) return base::unexpected(fmt::format("a report has at most {} MiB", max_size >> 20U));
   report.runs = runs.take();
+  report.has_other_rules = runs.has_other_rules();
   return report;
 }
 
 ReplayResult replay_report(const Report &report) {
+  if (report.has_other_rules) return {.decisions = as_recorded(report.decisions), .unreproduced = {}};
   ReplayResult result;
   std::map<std::string, std::vector<vrrp::ReplayedDecision>> by_instance;
   for (const auto &run : report.runs) {
@@ -123,6 +135,9 @@ int replay(const Invocation &invocation, const std::string &file) {
   if (!report) return fail_with(exit_usage, fmt::format("{}: {}", file, report.error()));
   if (report->damaged > 0) fail_with(0, fmt::format("{}: {} lines are damaged and left out", file, report->damaged));
   if (report->runs.empty()) return fail_with(exit_usage, fmt::format("{}: the report has no recorded instance", file));
+  if (report->has_other_rules)
+    fail_with(0, fmt::format("{}: the daemon had the rules of another release, so its decisions are shown as recorded",
+                             file));
   const auto result = replay_report(*report);
   print_all(invocation, result.decisions);
   for (const auto &one : result.unreproduced)

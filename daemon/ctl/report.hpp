@@ -20,6 +20,8 @@ struct Report {
   std::vector<daemon::EventRecord> decisions;
   /// The number of unreadable lines; the last line may be truncated.
   std::size_t damaged = 0;
+  /// It comes from a release whose routers decide by other rules, so its runs cannot be replayed.
+  bool has_other_rules = false;
 };
 
 /// A report of a thousand instances has a few megabytes.
@@ -35,6 +37,7 @@ struct ReplayResult {
   /// The recorded decisions that the replay does not reproduce, except those older than the recorded inputs.
   std::vector<daemon::EventRecord> unreproduced;
 };
+/// For a report of other rules, the result has the decisions as they were recorded.
 ReplayResult replay_report(const Report &report);
 
 /// keepalivedctl simulate --replay: passes the recorded inputs to new routers.

@@ -45,7 +45,6 @@ void continue_router(const vrrp::HandoverState::Instance &instance) {
   vrrp::RouterConfig config;
   config.version = vrrp::Version::v3;
   config.vrid = instance.vrid;
-  config.revision = vrrp::current_revision;
   vrrp::Router router{config, base::IpAddress::parse("10.0.0.1").value()};
   vrrp::Effects effects;
   base::Instant now{1h};

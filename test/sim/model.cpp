@@ -38,7 +38,6 @@ base::IpAddress address_of(std::size_t node) {
 
 vrrp::RouterConfig config_of(std::uint8_t priority, bool timer_expired_backup) {
   vrrp::RouterConfig config;
-  config.revision = vrrp::current_revision;
   config.timer_expired_backup = timer_expired_backup;
   config.version = vrrp::Version::v3;
   config.priority = base::Priority{priority};

@@ -64,10 +64,10 @@ void GroupDriver::pass_to_core(std::size_t member, const RouterInput &input) {
     case What::advert: return core_.on_advert(member, input.advert, now, effects_, input.queued_for);
     case What::timer: return core_.expire(member, input.timer, now, effects_);
     case What::master_lost: return core_.lose_master(now, effects_);
-    case What::link_passes: return core_.set_link_passes(member, input.yes, now, effects_);
+    case What::link_passes: return core_.set_link_passes(member, input.link_passes, now, effects_);
     case What::scripts_pass: return core_.confirm_scripts(member, now, effects_);
     case What::reclaim: return core_.reclaim(member, now, effects_);
-    case What::yield: return core_.yield(member, now, effects_, input.yes);
+    case What::yield: return core_.yield(member, now, effects_, input.returns_soon);
     case What::stop: return core_.stop(input.event, now, effects_);
     case What::stop_gracefully: return core_.stop_gracefully(input.event, now, effects_);
     case What::reload: return core_.reconfigure(member, *input.config, now, effects_);

@@ -24,7 +24,6 @@ RouterInput priority_input(base::Priority priority, Instant now) {
 RouterConfig router_config(const InstancePlan &plan) {
   auto config = plan.router;
   config.unicast_peers = static_cast<std::uint8_t>(std::min<std::size_t>(plan.peers.size(), 255));
-  config.revision = current_revision;
   config.tracks_scripts = config.fast_failover && !plan.trackers_of(TrackKind::script).empty();
   return config;
 }
@@ -84,7 +83,7 @@ void InstanceDriver::set_initial_health(const Health &health, Instant now) {
 }
 
 void InstanceDriver::start(Instant now) {
-  apply({.what = What::start, .yes = health_.ready, .faulted = member_health().faulted, .at = now});
+  apply({.what = What::start, .ready = health_.ready, .faulted = member_health().faulted, .at = now});
 }
 
 void InstanceDriver::resume(const RouterState &memory, Instant now) {
@@ -95,7 +94,7 @@ void InstanceDriver::resume(const RouterState &memory, Instant now) {
 
 void InstanceDriver::run_ungrouped(Instant now) {
   router_.set_may_become_master(true);
-  apply({.what = What::fault, .yes = member_health().faulted, .at = now});
+  apply({.what = What::fault, .faulted = member_health().faulted, .at = now});
   if (health_.ready) apply({.what = What::ready, .at = now});
 }
 
@@ -182,7 +181,7 @@ void InstanceDriver::on_any_advert(Instant now) {
 }
 
 void InstanceDriver::set_link_passes(bool passes, Instant now) {
-  if (passes == router_.awaits_link()) apply({.what = What::link_passes, .yes = passes, .at = now});
+  if (passes == router_.awaits_link()) apply({.what = What::link_passes, .link_passes = passes, .at = now});
 }
 
 void InstanceDriver::expire(Timer timer, Instant now) { apply({.what = What::timer, .timer = timer, .at = now}); }
@@ -204,7 +203,7 @@ void InstanceDriver::set_health(const Health &evaluated, Instant now) {
   on_new_health(before);
   repeat_lost_resignation(now);
   apply(priority_input(health.priority, now));
-  const RouterInput fault{.what = What::fault, .yes = !health.faults.empty(), .at = now};
+  const RouterInput fault{.what = What::fault, .faulted = !health.faults.empty(), .at = now};
   if (group_ != nullptr) return apply(fault);
   if (before.faults.empty() != health.faults.empty()) apply(fault);
   if (health.ready && !before.ready) apply({.what = What::ready, .at = now});
@@ -220,7 +219,9 @@ void InstanceDriver::repeat_lost_resignation(Instant now) {
   if (router_.state() == State::fault && is_awaited) on_effect(SendAdvert{base::resign_priority});
 }
 
-void InstanceDriver::yield(Instant now) { apply({.what = What::yield, .yes = true, .why = Why::yielded, .at = now}); }
+void InstanceDriver::yield(Instant now) {
+  apply({.what = What::yield, .returns_soon = true, .why = Why::yielded, .at = now});
+}
 
 void InstanceDriver::on_neighbour_lost(const base::IpAddress &neighbour, Instant now) {
   if (!plan_.fast_takeover || router_.state() != State::backup) return;

@@ -73,6 +73,21 @@ std::string stall_text(base::Duration length) {
   return fmt::format("process stalled for at least {:.2f} s", base::in_seconds(hundredths));
 }
 
+/// Fills in {state}, {sender}, {own}, {their}, {former}, {wait}, {command}, the command that began a switchover, and
+/// the clauses {stalled} about a stall, {withdraws} about a fault, and {left} about a master that has gone.
+std::string format_decision(std::string_view text, const Explain &decision) {
+  const std::string_view command = decision.to == State::fault ? "maintenance on" : "manual failover";
+  const std::string_view withdraws = decision.from == State::master ? "gives up the VIPs" : "cannot become master";
+  const std::string_view left = decision.their_priority == base::resign_priority ? "resigned" : "no longer answers BFD";
+  const auto sender = decision.sender ? decision.sender->to_string() : std::string{};
+  return fmt::format(fmt::runtime(text), fmt::arg("state", to_string(decision.to)), fmt::arg("sender", sender),
+                     fmt::arg("own", decision.own_priority.value()), fmt::arg("their", decision.their_priority.value()),
+                     fmt::arg("command", command), fmt::arg("former", decision.former_priority.value()),
+                     fmt::arg("stalled", stall_text(decision.stall)), fmt::arg("withdraws", withdraws),
+                     fmt::arg("left", left),
+                     fmt::arg("wait", std::chrono::round<std::chrono::milliseconds>(decision.wait).count()));
+}
+
 }  // namespace
 
 std::string_view to_string(State state) { return state_names[static_cast<std::size_t>(state)]; }
@@ -93,19 +108,6 @@ std::string to_string(const Explain &decision, std::string_view cause) {
   const auto &row = reason_rows[static_cast<std::size_t>(decision.why)];
   return format_decision(row.text, decision) +
          (cause.empty() ? format_decision(row.cause, decision) : std::string{cause});
-}
-
-std::string format_decision(std::string_view text, const Explain &decision) {
-  const std::string_view command = decision.to == State::fault ? "maintenance on" : "manual failover";
-  const std::string_view withdraws = decision.from == State::master ? "gives up the VIPs" : "cannot become master";
-  const std::string_view left = decision.their_priority == base::resign_priority ? "resigned" : "no longer answers BFD";
-  const auto sender = decision.sender ? decision.sender->to_string() : std::string{};
-  return fmt::format(fmt::runtime(text), fmt::arg("state", to_string(decision.to)), fmt::arg("sender", sender),
-                     fmt::arg("own", decision.own_priority.value()), fmt::arg("their", decision.their_priority.value()),
-                     fmt::arg("command", command), fmt::arg("former", decision.former_priority.value()),
-                     fmt::arg("stalled", stall_text(decision.stall)), fmt::arg("withdraws", withdraws),
-                     fmt::arg("left", left),
-                     fmt::arg("wait", std::chrono::round<std::chrono::milliseconds>(decision.wait).count()));
 }
 
 }  // namespace sempervivum::vrrp

@@ -161,8 +161,5 @@ using Effects = std::vector<Effect>;
 /// Returns a text such as "lost to 10.0.0.8: priority 102 > 101". A Router does not know what has failed, or why a
 /// successor is refused. `cause` says that (InstanceDriver::cause_of), and replaces the general words for it.
 std::string to_string(const Explain &decision, std::string_view cause = {});
-/// Fills in {state}, {sender}, {own}, {their}, {former}, {wait}, {command}, the command that began a switchover, and
-/// the clauses {stalled} about a stall, {withdraws} about a fault, and {left} about a master that has gone.
-std::string format_decision(std::string_view text, const Explain &decision);
 
 }  // namespace sempervivum::vrrp

@@ -16,47 +16,47 @@ using What = RouterInput::What;
 
 // clang-format off
 const Router::Table Router::table{{
-  // init                backup                    master                        fault
-  {&Router::begin,       nullptr,                  nullptr,                      &Router::begin},  // start
-  {&Router::enter_fault, &Router::enter_fault,     &Router::enter_fault,         nullptr},         // fault
-  {nullptr,              &Router::await_resigned,  &Router::answer_resignation,  nullptr},         // resignation_received
-  {nullptr,              &Router::on_lower_priority,     &Router::stay_master,         nullptr},         // lower_received
-  {nullptr,              &Router::follow,          &Router::break_tie,          nullptr},         // equal_received
-  {nullptr,              &Router::follow,          &Router::lose_election,                nullptr},         // higher_received
-  {nullptr,              nullptr,                  &Router::send_scheduled,      nullptr},         // advert_due
-  {nullptr,              &Router::master_is_down,  nullptr,                      nullptr},         // master_down
-  {nullptr,              &Router::allow_preemption, nullptr,                     nullptr},         // preempt_delay_over
-  {nullptr,              &Router::await_lost,      nullptr,                      nullptr},         // master_lost
-  {nullptr,              nullptr,                  &Router::announce_again,      nullptr},         // announce_again_due
-  {nullptr,              nullptr,                  &Router::announce_refresh,    nullptr},         // announce_refresh_due
-  {nullptr,              nullptr,                  &Router::announce_lower,      nullptr},         // announce_lower_due
-  {nullptr,              nullptr,                  &Router::step_down,           nullptr},         // yield
-  {nullptr,              &Router::take_over,       nullptr,                      nullptr},         // join_master
-  {nullptr,              nullptr,                  &Router::fall_back,           nullptr},         // join_backup
-  {nullptr,              nullptr,                  &Router::announce_against_rival, nullptr},      // join_announcement
-  {&Router::end,         &Router::end,             &Router::end,                 &Router::end},    // stop
+  // init                backup                      master                           fault
+  {&Router::begin,       nullptr,                    nullptr,                         &Router::begin}, // start
+  {&Router::enter_fault, &Router::enter_fault,       &Router::enter_fault,            nullptr},        // fault
+  {nullptr,              &Router::await_resigned,    &Router::answer_resignation,     nullptr},        // resignation_received
+  {nullptr,              &Router::on_lower_priority, &Router::stay_master,            nullptr},        // lower_received
+  {nullptr,              &Router::follow,            &Router::break_tie,              nullptr},        // equal_received
+  {nullptr,              &Router::follow,            &Router::lose_election,          nullptr},        // higher_received
+  {nullptr,              nullptr,                    &Router::send_scheduled,         nullptr},        // advert_due
+  {nullptr,              &Router::master_is_down,    nullptr,                         nullptr},        // master_down
+  {nullptr,              &Router::allow_preemption,  nullptr,                         nullptr},        // preempt_delay_over
+  {nullptr,              &Router::await_lost,        nullptr,                         nullptr},        // master_lost
+  {nullptr,              nullptr,                    &Router::announce_again,         nullptr},        // announce_again_due
+  {nullptr,              nullptr,                    &Router::announce_refresh,       nullptr},        // announce_refresh_due
+  {nullptr,              nullptr,                    &Router::announce_lower,         nullptr},        // announce_lower_due
+  {nullptr,              nullptr,                    &Router::step_down,              nullptr},        // yield
+  {nullptr,              &Router::take_over,         nullptr,                         nullptr},        // join_master
+  {nullptr,              nullptr,                    &Router::fall_back,              nullptr},        // join_backup
+  {nullptr,              nullptr,                    &Router::announce_against_rival, nullptr},        // join_announcement
+  {&Router::end,         &Router::end,               &Router::end,                    &Router::end},   // stop
 }};
 
 const Router::PhaseTable Router::phase_table{{
-  // listening                    switching_over            stopping
-  {nullptr,                       nullptr,               nullptr},                // start
-  {nullptr,                       &Router::enter_fault,  &Router::stop_without_successor},  // fault
-  {&Router::listen_for_successor, nullptr,               nullptr},                // resignation_received
-  {nullptr,                       &Router::hand_over,    &Router::stop_for_successor},    // lower_received
-  {nullptr,                       &Router::hand_over,    &Router::stop_for_successor},    // equal_received
-  {nullptr,                       &Router::hand_over,    &Router::stop_for_successor},    // higher_received
-  {&Router::resume_adverts,          &Router::on_switchover_timeout, &Router::stop_without_successor},  // advert_due
-  {nullptr,                       nullptr,               nullptr},                // master_down
-  {nullptr,                       nullptr,               nullptr},                // preempt_delay_over
-  {nullptr,                       nullptr,               nullptr},                // master_lost
-  {nullptr,                       nullptr,               nullptr},                // announce_again_due
-  {nullptr,                       nullptr,               nullptr},                // announce_refresh_due
-  {nullptr,                       nullptr,               nullptr},                // announce_lower_due
-  {nullptr,                       &Router::step_down,    nullptr},                // yield
-  {nullptr,                       &Router::cancel_switchover,  nullptr},                // join_master
-  {nullptr,                       &Router::fall_back,    nullptr},                // join_backup
-  {nullptr,                       nullptr,               nullptr},                // join_announcement
-  {nullptr,                       &Router::end,          &Router::cut_hold_short},  // stop
+  // listening                    switching_over                  stopping
+  {nullptr,                       nullptr,                        nullptr},                         // start
+  {nullptr,                       &Router::enter_fault,           &Router::stop_without_successor}, // fault
+  {&Router::listen_for_successor, nullptr,                        nullptr},                         // resignation_received
+  {nullptr,                       &Router::hand_over,             &Router::stop_for_successor},     // lower_received
+  {nullptr,                       &Router::hand_over,             &Router::stop_for_successor},     // equal_received
+  {nullptr,                       &Router::hand_over,             &Router::stop_for_successor},     // higher_received
+  {&Router::resume_adverts,       &Router::on_switchover_timeout, &Router::stop_without_successor}, // advert_due
+  {nullptr,                       nullptr,                        nullptr},                         // master_down
+  {nullptr,                       nullptr,                        nullptr},                         // preempt_delay_over
+  {nullptr,                       nullptr,                        nullptr},                         // master_lost
+  {nullptr,                       nullptr,                        nullptr},                         // announce_again_due
+  {nullptr,                       nullptr,                        nullptr},                         // announce_refresh_due
+  {nullptr,                       nullptr,                        nullptr},                         // announce_lower_due
+  {nullptr,                       &Router::step_down,             nullptr},                         // yield
+  {nullptr,                       &Router::cancel_switchover,     nullptr},                         // join_master
+  {nullptr,                       &Router::fall_back,             nullptr},                         // join_backup
+  {nullptr,                       nullptr,                        nullptr},                         // join_announcement
+  {nullptr,                       &Router::end,                   &Router::cut_hold_short},         // stop
 }};
 // clang-format on
 
@@ -73,7 +73,7 @@ Duration Router::skew_of(Priority priority, Duration interval) const {
 
 Duration Router::skew_time() const {
   const auto skew = skew_of(vars_.priority, vars_.master_interval);
-  if (!vars_.held || vars_.config.unicast_peers == 1 || vars_.config.revision == 0) return skew;
+  if (!vars_.held || vars_.config.unicast_peers == 1) return skew;
   // Longer than that of priority 1, and shorter than a resigning master waits (stop_hold, succession_time).
   return skew_of(Priority{0}, vars_.master_interval) + skew / 32;
 }
@@ -85,7 +85,7 @@ Duration Router::master_down_interval() const {
 // Inputs.
 
 void Router::start(bool ready, bool faulted, Instant now, Effects &effects) {
-  report({.what = What::start, .yes = ready, .faulted = faulted, .at = now});
+  report({.what = What::start, .ready = ready, .faulted = faulted, .at = now});
   vars_.started = true;
   vars_.ready = ready;
   vars_.faulted = faulted;
@@ -102,7 +102,7 @@ void Router::set_ready(Instant now, Effects &effects) {
 }
 
 void Router::set_fault(bool faulted, Instant now, Effects &effects, Why why) {
-  report({.what = What::fault, .yes = faulted, .why = why, .at = now});
+  report({.what = What::fault, .faulted = faulted, .why = why, .at = now});
   vars_.faulted = faulted;
   apply_flags({.now = now, .effects = effects, .why = why});
 }
@@ -149,7 +149,7 @@ void Router::set_own_address(const base::IpAddress &address) {
 }
 
 void Router::set_may_become_master(bool open) {
-  if (vars_.may_become_master != open) report({.what = What::gate, .yes = open});
+  if (vars_.may_become_master != open) report({.what = What::gate, .may_become_master = open});
   vars_.may_become_master = open;
 }
 
@@ -159,7 +159,7 @@ void Router::lose_master(Instant now, Effects &effects) {
 }
 
 void Router::yield(Instant now, Effects &effects, Why why, bool returns_soon) {
-  report({.what = What::yield, .yes = returns_soon, .why = why, .at = now});
+  report({.what = What::yield, .returns_soon = returns_soon, .why = why, .at = now});
   const bool was_steady = is_steady_master(now);
   Step step{.now = now, .effects = effects, .why = why};
   handle(Input::yield, step);
@@ -233,9 +233,7 @@ bool Router::should_record(const HeardAdvert &advert, Instant now) const {
 // Init and fault.
 
 /// After a fault an owner waits like any other router, so that a link or a service that flaps does not move the VIPs.
-bool Router::skips_election(State from) const {
-  return starts_as_master() && (from == State::init || vars_.config.revision < 2);
-}
+bool Router::skips_election(State from) const { return starts_as_master() && from == State::init; }
 
 void Router::begin(Step &step) {
   const bool at_once = skips_election(vars_.state) && !in_startup_delay(step);
@@ -248,7 +246,8 @@ void Router::enter_fault(Step &step) {
   const auto from = vars_.state;
   leave_master(step);
   vars_.state = State::fault;
-  forget_master();
+  // A router in fault ignores adverts, so its record of the master would become stale.
+  vars_.master.reset();
   explain(step, step.why, from);
   step.effects.push_back(Notify{Event::fault});
 }
@@ -371,11 +370,6 @@ void Router::learn_master(const HeardAdvert &advert) {
   if (vars_.config.version == Version::v3) vars_.master_interval = advert.interval;
 }
 
-/// A router in fault ignores adverts, so its record of the master would become stale.
-void Router::forget_master() {
-  if (vars_.config.revision > 0) vars_.master.reset();
-}
-
 void Router::explain(Step &step, Why why, State from) const {
   Explain decision{.why = why,
                    .from = from,
@@ -441,7 +435,7 @@ void Router::resume(const RouterState &before, base::Instant now, Effects &effec
   vars_.heard_several = before.heard_several;
   if (before.master) count_peer(*before.master);
   if (vars_.state == State::master && before.phase == MasterPhase::listening) vars_.phase = MasterPhase::listening;
-  if (vars_.state == State::fault) forget_master();
+  if (vars_.state == State::fault) vars_.master.reset();
   for (std::size_t timer = 0; timer < timer_count; ++timer)
     if (before.deadlines[timer] != never) arm(static_cast<Timer>(timer), before.deadlines[timer], step);
   // Another release may read the file differently, and a refresh cannot be repeated without an interval.

@@ -314,7 +314,6 @@ class Router {
   void resume_adverts(Step &step);
 
   // After a stall.
-  bool listens_after_stall() const { return vars_.config.timer_expired_backup || vars_.config.revision < 2; }
   base::Duration advert_delay(base::Instant now) const;
   bool has_missed_adverts(base::Instant now) const;
   bool survives_stall(Input input, Step &step);
@@ -363,7 +362,6 @@ class Router {
 
   bool has_learned_interval() const;
   void learn_master(const HeardAdvert &advert);
-  void forget_master();
   base::Duration stagger() const;
   /// Returns the time from a master's last advert, or from the end of its stall, to its next advert.
   base::Duration max_advert_gap() const { return listens() ? master_down_interval() : vars_.config.advert_interval; }

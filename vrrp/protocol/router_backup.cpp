@@ -21,7 +21,7 @@ void Router::await_lost(Step &step) {
 void Router::wait_skew_time(Why why, Step &step) {
   // A repeated resignation must not undo the shorter wait.
   if (vars_.resigned && is_taking_over_early()) return;
-  const bool is_repeated = vars_.resigned && !vars_.master_lost && vars_.config.revision >= 2;
+  const bool is_repeated = vars_.resigned && !vars_.master_lost;
   vars_.resigned = true;
   vars_.master_lost = why == Why::master_lost;
   vars_.awaits_other = false;
@@ -83,7 +83,7 @@ Duration Router::near_failover_margin() const {
 /// Returns whether the loss of this advert would have caused a takeover. That is reported (Why::near_failover) as a
 /// sign of an unreliable network or master, unless Why::woke_late has already named our own stall.
 bool Router::nearly_took_over(Instant at) const {
-  if (vars_.resigned || (vars_.listened && vars_.config.revision >= 2)) return false;
+  if (vars_.resigned || vars_.listened) return false;
   const auto due = deadline(Timer::master_down);
   return due && *due - at < near_failover_margin();
 }
@@ -98,7 +98,7 @@ void Router::allow_preemption(Step &) { vars_.may_preempt = true; }
 // Each change restarts the master down timer. A link that passes packets at once does not delay the election.
 void Router::set_link_passes(bool passes, Instant now, Effects &effects) {
   if (passes != awaits_link()) return;
-  report({.what = RouterInput::What::link_passes, .yes = passes, .at = now});
+  report({.what = RouterInput::What::link_passes, .link_passes = passes, .at = now});
   const auto blocked_at = std::exchange(vars_.link_blocked_at, passes ? never : now);
   const auto grace = std::min<Duration>(std::chrono::milliseconds{250}, master_down_interval() / 2);
   if (vars_.state != State::backup || (passes && now - blocked_at <= grace)) return;
@@ -112,7 +112,7 @@ void Router::set_link_passes(bool passes, Instant now, Effects &effects) {
 /// Returns the delay of the master down timer that counts as a stall. If the master was paused together with this node,
 /// it advertises in a moment. One that has resigned does not.
 Duration Router::stall_threshold() const {
-  if (vars_.resigned || vars_.config.revision < 2) return vars_.master_interval;
+  if (vars_.resigned) return vars_.master_interval;
   return std::min<Duration>(vars_.master_interval, std::chrono::milliseconds{250});
 }
 
@@ -138,7 +138,7 @@ void Router::await_group(Step &step) {
 
 void Router::take_over(Step &step) {
   if (vars_.preempting) step.advert = &*vars_.preempting;
-  const bool planned = vars_.resigned && !vars_.master_lost && vars_.config.revision > 0;
+  const bool planned = vars_.resigned && !vars_.master_lost;
   const auto absence = planned ? Why::master_left : Why::master_silent;
   become_master(step, vars_.preempting ? Why::preempted : absence);
   vars_.preempting.reset();

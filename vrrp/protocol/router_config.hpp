@@ -26,13 +26,6 @@ struct AnnouncePolicy {
 /// Longer than any skew time of version 2, and of version 3 with an interval of up to a second.
 inline constexpr std::chrono::milliseconds default_stop_hold{1050};
 
-/// Counts the changes of the Router's rules, so that the report of an earlier release replays as it was decided.
-///   1: a held backup waits longer than others, a takeover after a resignation is explained as one, and a
-///      router in fault forgets its master.
-///   2: a master listens after a stall only with timer_expired_backup, an owner waits as backup after a fault, and
-///      a repeated resignation is explained once.
-inline constexpr std::uint8_t current_revision = 2;
-
 struct RouterConfig {
   Version version = Version::v2;
   base::Vrid vrid;
@@ -55,8 +48,6 @@ struct RouterConfig {
   base::Duration stop_hold = default_stop_hold;
   /// The number of unicast peers, up to 255; 0 with multicast.
   std::uint8_t unicast_peers = 0;
-  /// The driver sets current_revision. Reports that do not have the field were written under 0.
-  std::uint8_t revision = 0;
   /// The option --fast-failover (router_fast.cpp).
   bool fast_failover = false;
   /// With `fast_failover`: the instance has track scripts, which run before an early takeover. The driver sets it.

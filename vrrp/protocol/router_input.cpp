@@ -43,16 +43,16 @@ void dispatch(Router &router, const RouterInput &input, Effects &effects) {
   using What = RouterInput::What;
   const auto now = input.at;
   switch (input.what) {
-    case What::start: return router.start(input.yes, input.faulted, now, effects);
+    case What::start: return router.start(input.ready, input.faulted, now, effects);
     case What::ready: return router.set_ready(now, effects);
-    case What::fault: return router.set_fault(input.yes, now, effects, input.why);
+    case What::fault: return router.set_fault(input.faulted, now, effects, input.why);
     case What::priority: return router.set_priority(input.advert.priority, now, effects);
     case What::source: return router.set_own_address(input.advert.sender);
-    case What::gate: return router.set_may_become_master(input.yes);
+    case What::gate: return router.set_may_become_master(input.may_become_master);
     case What::advert: return router.on_advert(input.advert, now, effects, input.queued_for);
     case What::timer: return router.expire(input.timer, now, effects);
     case What::master_lost: return router.lose_master(now, effects);
-    case What::yield: return router.yield(now, effects, input.why, input.yes);
+    case What::yield: return router.yield(now, effects, input.why, input.returns_soon);
     case What::join_master: return router.join_master(now, effects);
     case What::join_backup: return router.join_backup(now, effects);
     case What::join_announcement: return router.join_announcement(now, effects);
@@ -61,9 +61,9 @@ void dispatch(Router &router, const RouterInput &input, Effects &effects) {
     case What::begin_switchover: return router.begin_switchover(input.switchover, now, effects);
     case What::release_hold: return router.release_hold(now, effects);
     case What::preempt: return router.preempt(now, effects);
-    case What::link_passes: return router.set_link_passes(input.yes, now, effects);
+    case What::link_passes: return router.set_link_passes(input.link_passes, now, effects);
     case What::scripts_pass: return router.confirm_scripts(now, effects);
-    case What::restore_hold: return router.restore_hold(input.yes);
+    case What::restore_hold: return router.restore_hold(input.awaits_other);
     case What::reclaim: return router.reclaim(now, effects);
     case What::refuse_successor: return router.refuse_successor(input.advert, now, effects);
     case What::reload: break;

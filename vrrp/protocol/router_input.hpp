@@ -45,11 +45,18 @@ struct RouterInput {
     refuse_successor,
   };
   What what = What::start;
-  /// The flag of the input. `start`: the router is ready; `fault`: it has a fault; `gate`: it may become master;
-  /// `restore_hold`: it waits for another master; `link_passes`: the link passes packets; `yield`: it returns soon.
-  bool yes = false;
-  /// For `start`: whether the router has a fault.
+  /// For `start`.
+  bool ready = false;
+  /// For `start` and `fault`.
   bool faulted = false;
+  /// For `gate`.
+  bool may_become_master = false;
+  /// For `restore_hold`.
+  bool awaits_other = false;
+  /// For `link_passes`.
+  bool link_passes = false;
+  /// For `yield`.
+  bool returns_soon = false;
   /// For `fault` and `yield`.
   Why why = Why::faulted;
   Timer timer = Timer::advert;

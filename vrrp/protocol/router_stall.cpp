@@ -33,8 +33,8 @@ bool Router::has_missed_adverts(Instant now) const { return advert_delay(now) >=
 bool Router::survives_stall(Input input, Step &step) {
   if (step.now < vars_.stall_deadline && !listens()) return true;
   if (!is_owner())
-    return listens_after_stall() || listens() ? survives_by_listening(input, step)
-                                              : survives_by_queued_adverts(input, step);
+    return vars_.config.timer_expired_backup || listens() ? survives_by_listening(input, step)
+                                                          : survives_by_queued_adverts(input, step);
   if (listens())
     resume_adverts(step);
   else

@@ -28,7 +28,7 @@ void Router::begin_switchover(const Switchover &switchover, Instant now, Effects
   if (!switchover.for_fault) set_held(true, step);
   if (vars_.state == State::backup) return stop_preempting(step);
   // A master that is to listen after a stall must not advertise again, so it does not keep the VIPs.
-  const bool may_advertise = vars_.state == State::master && !listens() && !listens_after_stall();
+  const bool may_advertise = vars_.state == State::master && !listens() && !vars_.config.timer_expired_backup;
   if (!is_steady_master(now) && !may_advertise) return handle(Input::yield, step);
   routine_.reset();
   effects.push_back(SendAdvert{base::resign_priority});
@@ -100,7 +100,7 @@ void Router::finish_switchover(Step &step, Why why) {
   vars_.awaits_other = why == Why::released_by_force && !for_fault;
   if (!for_fault) return become_backup(step, why);
   vars_.faulted = true;
-  forget_master();
+  vars_.master.reset();
   const auto from = std::exchange(vars_.state, State::fault);
   explain(step, why, from);
   step.effects.push_back(Notify{Event::fault});
@@ -110,14 +110,14 @@ void Router::finish_switchover(Step &step, Why why) {
 void Router::stay_master_after_switchover(Step &step) {
   const bool late = step.now - step.due >= vars_.config.advert_interval;
   vars_.held = false;
-  if (late && listens_after_stall())
+  if (late && vars_.config.timer_expired_backup)
     listen_as_master(step);
   else
     resume_adverts(step);
 }
 
 void Router::restore_hold(bool awaits_other) {
-  report({.what = RouterInput::What::restore_hold, .yes = awaits_other});
+  report({.what = RouterInput::What::restore_hold, .awaits_other = awaits_other});
   vars_.held = true;
   vars_.awaits_other = awaits_other;
 }

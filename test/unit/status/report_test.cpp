@@ -125,9 +125,9 @@ TEST_CASE("a forced failover without a successor is reproduced in a replay") {
 TEST_CASE("a takeover with --await-link and --fast-failover is reproduced from any point of the record") {
   using What = RouterInput::What;
   const std::vector<RouterInput> inputs{
-      {.what = What::start, .yes = true, .at = beginning},
-      {.what = What::link_passes, .yes = false, .at = beginning},
-      {.what = What::link_passes, .yes = true, .at = beginning + 1s},
+      {.what = What::start, .ready = true, .at = beginning},
+      {.what = What::link_passes, .link_passes = false, .at = beginning},
+      {.what = What::link_passes, .link_passes = true, .at = beginning + 1s},
       {.what = What::advert, .at = beginning + 2s, .advert = {rival, base::Priority{150}, 1s}},
       {.what = What::advert, .at = beginning + 2500ms, .advert = {rival, base::Priority{90}, 1s}},
       {.what = What::scripts_pass, .at = beginning + 2510ms},

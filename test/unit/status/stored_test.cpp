@@ -12,7 +12,6 @@
 #include "daemon/temporary_directory.hpp"
 #include "status/data.hpp"
 #include "vrrp/protocol/handover_state.hpp"
-#include "vrrp/protocol/replay.hpp"
 
 namespace stored_test {
 
@@ -74,36 +73,21 @@ TEST_CASE("the server overrides of 0b6755f are read, and written as they were") 
   CHECK(overrides.text() == text);
 }
 
-TEST_CASE("a report of 0b6755f is read completely, and its replay yields the same decisions") {
-  std::istringstream input{data_file("stored/0b6755f.report")};
+TEST_CASE("the report of each release is read completely, and yields its decisions with their reasons") {
+  const auto [release, runs, decisions] = GENERATE(
+      table<std::string, std::size_t, std::size_t>({{"0b6755f", 6, 18}, {"55b95fae", 8, 139}, {"8759a178", 2, 8}}));
+  std::istringstream input{data_file("stored/" + release + ".report")};
   const auto report = ctl::read_report(input).value();
   CHECK(report.damaged == 0);
-  REQUIRE(report.runs.size() == 6);
-  for (const auto &run : report.runs) {
-    std::vector<std::string> recorded;
-    for (const auto &event : report.decisions)
-      if (event.name == run.name) recorded.push_back(record::to_text(*event.from) + record::to_text(*event.to));
-    std::vector<std::string> replayed;
-    for (const auto &[at, decision] : vrrp::replay(run))
-      replayed.push_back(record::to_text(decision.from) + record::to_text(decision.to));
-    CHECK(recorded.size() >= 2);
-    CHECK(replayed == recorded);
-  }
-}
-
-TEST_CASE("the report of each release replays, although its texts have been reworded") {
-  std::istringstream input{data_file(GENERATE("stored/0b6755f.report", "stored/55b95fae.report"))};
-  auto report = ctl::read_report(input).value();
-  CHECK(report.damaged == 0);
+  CHECK(report.runs.size() == runs);
+  CHECK(report.has_other_rules);
   const auto result = ctl::replay_report(report);
   CHECK(result.unreproduced.empty());
-  CHECK(result.decisions.size() >= report.decisions.size());
-
-  const auto is_switchover = [](const auto &event) { return event.text.starts_with("made room: "); };
-  const auto switchover = std::ranges::find_if(report.decisions, is_switchover);
-  REQUIRE(switchover != report.decisions.end());
-  switchover->text = "stepped down of its own accord with priority 130";
-  CHECK(ctl::replay_report(report).unreproduced.size() == 1);
+  CHECK(result.decisions.size() == decisions);
+  for (const auto &decision : result.decisions) {
+    CAPTURE(decision.text);
+    CHECK((decision.reason && !decision.id));
+  }
 }
 
 TEST_CASE("the events of a handover keep their ids, and one that was never sent gets the next") {
@@ -116,7 +100,7 @@ TEST_CASE("the events of a handover keep their ids, and one that was never sent 
   CHECK(all.back().text == "manual failover: now held as backup, without preemption");
 }
 
-TEST_CASE("a report of 8759a178 replays by that release's rules for a stall and for priority 255") {
+TEST_CASE("a report of 8759a178 keeps that release's decisions for a stall and for priority 255") {
   std::istringstream input{data_file("stored/8759a178.report")};
   const auto report = ctl::read_report(input).value();
   CHECK(report.damaged == 0);
@@ -132,6 +116,7 @@ TEST_CASE("a report of 8759a178 replays by that release's rules for a stall and 
 TEST_CASE("a replay compares the name of a reason, and not its text") {
   std::istringstream input{data_file("stored/0b6755f.report")};
   auto report = ctl::read_report(input).value();
+  report.has_other_rules = false;
   report.decisions = ctl::replay_report(report).decisions;
   for (auto &event : report.decisions) event.text = "reworded";
   CHECK(ctl::replay_report(report).unreproduced.empty());

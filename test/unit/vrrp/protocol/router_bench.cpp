@@ -83,7 +83,6 @@ std::string to_text(const Effect &effect) { return std::visit(Text{}, effect); }
 RouterConfig bench_config() {
   RouterConfig config;
   config.vrid = base::Vrid{51};
-  config.revision = current_revision;
   return config;
 }
 

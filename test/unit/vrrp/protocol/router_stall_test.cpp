@@ -184,8 +184,6 @@ const std::vector<Row> listening_without_peer_rows{
      "stopped BACKUP>INIT; notify stop"},
     {"after a switchover that ends late it listens too", listening, "start; expire master_down; switchover",
      "expire advert 1500", "advert@10718.8; stalled_alone MASTER>MASTER"},
-    {"the reports of earlier releases replay as if with the keyword", [](RouterConfig &config) { config.revision = 1; },
-     mastering, "expire advert 2008", "-announce_again; advert@10226.8; stalled_alone MASTER>MASTER"},
 };
 
 }  // namespace

@@ -142,10 +142,8 @@ TEST_CASE("a sync group performs a manual failover as a whole") {
   CHECK(bench.states() == row.states);
 }
 
-TEST_CASE("a held backup waits as others do if it has one unicast peer, and in the report of an earlier release") {
-  const auto tweak = GENERATE(Tweak{[](RouterConfig &config) { config.unicast_peers = 1; }},
-                              Tweak{[](RouterConfig &config) { config.revision = 0; }});
-  Bench bench{tweak};
+TEST_CASE("a held backup waits as others do if it has one unicast peer") {
+  Bench bench{[](RouterConfig &config) { config.unicast_peers = 1; }};
   bench.run(held);
   CHECK(bench.run("hear 10.0.0.8 0") == "master_down@4818.75; master_resigned BACKUP>BACKUP");
 }
