@@ -207,7 +207,7 @@ void write_input(parser::JsonWriter &json, const RecordedInput &recorded, base::
   if (what == What::begin_switchover) fields("room", input.switchover);
   if (what == What::start) fields("faulted", input.faulted);
   if (what == What::timer) fields("timer", timer_names[static_cast<std::size_t>(input.timer)]);
-  if (what == What::advert || what == What::priority || what == What::source || what == What::refuse_successor)
+  if (what == What::advert || what == What::priority || what == What::source || what == What::take_back)
     fields("advert", input.advert);
   if (input.queued_for.count() > 0) fields("queued_for", input.queued_for);
   if (what == What::fault || what == What::yield) {

@@ -212,7 +212,7 @@ def test_maintenance_refuses_a_successor_whose_check_fails(lab, node, successor)
     # A burst and its early repeat. Whether the successor's own burst has ended by then depends on the load.
     taken_over = next(advert.stamp for advert in lab.capture.adverts() if advert.node == successor.name)
     assert sum(one.stamp > taken_over for one in lab.capture.announcements(ADDRESS, node=node.name)) >= 10
-    assert node.daemon.states() == ["BACKUP", "MASTER"] and ctl(node, "health")[0] == 0
+    assert node.daemon.states() == ["BACKUP", "MASTER"] * 2 and ctl(node, "health")[0] == 0
     assert ctl(node, "maintenance", "on", "--force")[0] == 0
     successor.wait_holds(ADDRESS)
 
@@ -222,35 +222,50 @@ def with_vips(priority, *addresses, name="VI_1", vrid=51):
                            config.block("virtual_ipaddress", *addresses), name=name, vrid=vrid)
 
 
-@pytest.mark.parametrize("theirs", (90, 100, 150), ids=("lower", "equal", "higher"))
+def refuse_a_lacking_successor(master, backup, theirs, words):
+    """Returns the output of the command."""
+    master.start(config.whole(with_vips(100, "10.9.0.100/24", "10.9.0.101/24")))
+    master.wait_holds("10.9.0.101")
+    backup.start(config.whole(with_vips(theirs, "10.9.0.100/24"))).wait_logged("follows")
+    status, output = ctl(master, *words.split())
+    assert status == 1 and f"10.9.0.{backup.number} does not advertise the VIP 10.9.0.101" in output and "--force" in output
+    return output
+
+
+@pytest.mark.parametrize("theirs", (90, 100), ids=("lower", "equal with a lower address"))
 @pytest.mark.parametrize("words", ("failover", "maintenance on"))
 def test_a_successor_without_one_of_the_vips_is_refused(lab, node, partner, words, theirs):
-    node.start(config.whole(with_vips(100, "10.9.0.100/24", "10.9.0.101/24")))
-    node.wait_holds("10.9.0.101")
-    partner.start(config.whole(with_vips(theirs, "10.9.0.100/24"))).wait_logged("follows 10.9.0.1")
-    status, output = ctl(node, *words.split())
-    assert status == 1 and "10.9.0.2 does not advertise the VIP 10.9.0.101" in output and "--force" in output
-    partner.daemon.wait_states(["BACKUP", "MASTER", "BACKUP"])
-    lab.wait_adverts(15, node.name)
-    assert node.daemon.states() == ["BACKUP", "MASTER"] and node.holds("10.9.0.101") and not partner.holds("10.9.0.100")
-    assert node.daemon.logged("stays master: 10.9.0.2 does not advertise") and ctl(node, "health")[0] == 0
-    assert ctl(node, *words.split(), "--force")[0] == 0
-    node.wait_lacks("10.9.0.101")
+    assert "this node is master again" in refuse_a_lacking_successor(partner, node, theirs, words)
+    node.daemon.wait_states(["BACKUP", "MASTER", "BACKUP"])
+    lab.wait_adverts(15, partner.name)
+    assert partner.daemon.states() == ["BACKUP", "MASTER"] * 2 and partner.holds("10.9.0.101") and not node.holds("10.9.0.100")
+    assert partner.daemon.logged("takes the VIPs back: 10.9.0.1 does not advertise") and ctl(partner, "health")[0] == 0
+    assert ctl(partner, *words.split(), "--force")[0] == 0
+    partner.wait_lacks("10.9.0.101")
 
 
-@pytest.mark.parametrize("theirs", (90, 100), ids=("lower", "equal"))
+@pytest.mark.parametrize(("words", "theirs"), (("maintenance on", 150), ("failover", 100)), ids=("higher", "equal with a higher address"))
+def test_a_refused_successor_that_outranks_this_node_stays_master(lab, node, partner, words, theirs):
+    assert "that peer is master, and this node is not" in refuse_a_lacking_successor(node, partner, theirs, words)
+    lab.wait_adverts(15, partner.name)
+    assert node.daemon.states() == ["BACKUP", "MASTER", "BACKUP"] and partner.daemon.states() == ["BACKUP", "MASTER"]
+    assert {advert.priority for advert in lab.capture.adverts(node=node.name)} == {100, 0}
+    assert page(node)["instances"][0]["held"] is None and not node.namespace.path(MAINTENANCE).exists()
+
+
+@pytest.mark.parametrize("words", ("maintenance on", "failover"))
 @pytest.mark.parametrize("lacking", (51, 52))
-def test_a_sync_group_stays_if_the_successor_lacks_a_vip_of_one_member(lab, node, partner, lacking, theirs):
+def test_a_sync_group_returns_if_the_successor_lacks_a_vip_of_one_member(lab, node, partner, lacking, words):
     def text(priority, more):
         members = (with_vips(priority, f"10.9.0.{vrid}/24", *(more if vrid == lacking else ()), name=f"VI_{vrid}", vrid=vrid)
                    for vrid in (51, 52))
         return config.whole(*members, config.block("vrrp_sync_group G", config.block("group", "VI_51", "VI_52")))
     node.start(text(100, ["10.9.0.101/24"]))
     node.wait_holds("10.9.0.101")
-    partner.start(text(theirs, []))
+    partner.start(text(90, []))
     for vrid in (51, 52):
         partner.daemon.wait_logged(rf"\(VI_{vrid}\) follows")
-    status, output = ctl(node, "failover")
+    status, output = ctl(node, *words.split())
     assert status == 1 and output.count("does not advertise the VIP 10.9.0.101") == 2
     lab.wait_adverts(30, node.name)
     assert [(one["state"], one["held"]) for one in page(node)["instances"]] == [("MASTER", None)] * 2
@@ -270,20 +285,25 @@ def test_the_vips_are_taken_back_from_any_successor_that_lacks_one(lab, node, su
     status, output = ctl(node, "maintenance", "on")
     assert status == 1 and "does not advertise the VIP 10.9.0.101" in output
     successor.daemon.wait_states(["BACKUP", "MASTER", "BACKUP"])
-    assert node.daemon.states() == ["BACKUP", "MASTER"]
+    node.daemon.wait_states(["BACKUP", "MASTER"] * 2)
 
 
-def test_a_refusal_runs_no_script_here_and_says_that_the_peer_has_run_its_own(lab, node, partner):
-    node.namespace.write("/run/lab/promote", "#!/bin/sh\necho run >>/run/lab/promoted\n", 0o755)
-    text = with_vips(100, "10.9.0.100/24", "10.9.0.101/24").replace("nopreempt", "nopreempt\nnotify_master /run/lab/promote")
-    node.start(config.whole(text, globals_=("script_user root",)))
-    runs = node.namespace.path("/run/lab/promoted")
-    lab.watch.poll(runs.exists, 10, "the first run")
-    partner.start(config.whole(with_vips(90, "10.9.0.100/24"))).wait_logged("follows 10.9.0.1")
-    status, output = ctl(node, "failover")
-    assert status == 1 and "has run its notify scripts" in output
-    lab.wait_adverts(10, node.name)
-    assert runs.read_text() == "run\n"
+@pytest.mark.parametrize("words", ("failover", "maintenance on"))
+def test_after_a_refusal_the_master_is_the_last_that_is_notified(lab, node, partner, words):
+    def start(one, priority, *more):
+        one.namespace.write("/run/lab/promoted", "")
+        one.namespace.write("/run/lab/promote", "#!/bin/sh\ndate +%s.%N >>/run/lab/promoted\n", 0o755)
+        text = with_vips(priority, "10.9.0.100/24", *more).replace("nopreempt", "nopreempt\nnotify_master /run/lab/promote")
+        return one.start(config.whole(text, globals_=("script_user root",)))
+
+    def promotions(one):
+        return [float(line) for line in one.namespace.path("/run/lab/promoted").read_text().split()]
+    start(node, 100, "10.9.0.101/24").wait_state("MASTER")
+    start(partner, 90).wait_logged("follows 10.9.0.1")
+    assert ctl(node, *words.split())[0] == 1
+    lab.watch.poll(lambda: len(promotions(node)) == 2 and promotions(partner), 10, "the scripts of both moves")
+    assert promotions(node)[-1] > promotions(partner)[-1]
+    node.wait_holds("10.9.0.101")
 
 
 def test_a_successor_with_more_vips_is_accepted(node, partner):

@@ -129,6 +129,14 @@ void AdvertPort::send(base::Priority priority) {
   if (resigns) send_once(priority);
 }
 
+void AdvertPort::send_with_successors_vips(base::Priority priority) {
+  if (!successors_vips_) return;
+  auto own = std::exchange(packed_addresses_, std::move(*successors_vips_));
+  successors_vips_.reset();
+  send(priority);
+  packed_addresses_ = std::move(own);
+}
+
 void AdvertPort::send_once(base::Priority priority) {
   ++owner_.counters.adverts_sent;
   if (!endpoint_ || mute_ || owner_.plan.key_problem) return;
@@ -184,11 +192,8 @@ void AdvertPort::receive(Bytes packet, const Arrival &arrival) {
   ++owner_.counters.adverts_received;
   if (advert.priority == base::resign_priority) ++owner_.counters.zero_priority_received;
   const auto missing = owner_.router.in_switchover() ? missing_vip(owner_.plan, theirs, mtu_) : std::nullopt;
-  if (!missing) return owner_.listener.on_advert(advert, arrival, missing);
-  // A master that runs keepalived drops adverts with other VIPs, so the advert that refuses it lists its own.
-  auto own = std::exchange(packed_addresses_, std::vector<std::byte>(theirs.packed().begin(), theirs.packed().end()));
+  if (missing) successors_vips_.made().assign(theirs.packed().begin(), theirs.packed().end());
   owner_.listener.on_advert(advert, arrival, missing);
-  packed_addresses_ = std::move(own);
 }
 
 /// Verifies and removes the authentication header, if there is one, and decodes the advert.

@@ -74,6 +74,9 @@ class AdvertPort final : private Endpoint::Subscriber {
   std::string socket_error() const { return socket_error_.value_or({}); }
   /// Queues an advert, which is sent at the end of this turn of the event loop. A resignation is sent twice.
   void send(base::Priority priority);
+  /// Queues an advert that lists the VIPs of the last successor, if that lacked one of ours. A master that runs
+  /// keepalived 2.2 drops any other advert, and would stay master beside us.
+  void send_with_successors_vips(base::Priority priority);
   /// Returns the last AH sequence number, or 0 without AH.
   std::uint32_t sequence() const { return header_ ? header_->sequence() : 0; }
   const ClusterMembers &members() const { return members_; }
@@ -137,6 +140,7 @@ class AdvertPort final : private Endpoint::Subscriber {
   bool has_resigned_ = false;
   /// The VIPs in wire format.
   std::vector<std::byte> packed_addresses_;
+  base::Rare<std::vector<std::byte>> successors_vips_;
   /// Allocated when the first packet is rejected.
   std::unique_ptr<RejectLog> reject_log_;
   /// The last send error. It is logged once, until a send succeeds again.

@@ -13,6 +13,10 @@ namespace {
 
 using base::Instant;
 
+/// A refused successor gets this time to start its scripts for MASTER, so that ours start last. They may move an
+/// address of a cloud.
+constexpr std::chrono::milliseconds notify_head_start{250};
+
 bool is_master(const InstanceDriver &instance) { return instance.router().state() == State::master; }
 
 bool is_owner(const InstanceDriver &instance) { return instance.plan().router.priority == base::owner_priority; }
@@ -111,15 +115,13 @@ InstanceOverride updated(InstanceOverride hold, const InstanceDriver &instance) 
 
 std::string describe_rejection(const Refusal &refusal, const Router &router, OperatorCommand::Kind kind) {
   const bool is_failover = kind == OperatorCommand::Kind::failover;
-  const bool is_outranked = refusal.successor.priority > router.priority() && !router.config().nopreempt;
-  const auto *again = is_outranked ? "master again, but that peer may preempt it" : "master again";
-  const auto *otherwise = is_failover ? "not held" : "not in maintenance";
-  return fmt::format(
-      "{}: this node is {}; use --force to {} anyway. {}The peer was master for a moment, and has run its notify "
-      "scripts",
-      to_string(refusal), router.state() == State::master ? again : otherwise,
-      is_failover ? "fail over" : "begin the maintenance",
-      refusal.missing_vip ? "" : "A healthy peer can have this priority too. ");
+  const auto result =
+      router.state() == State::master
+          ? std::string{"this node is master again, and both nodes were notified of both moves"}
+          : fmt::format("that peer is master, and this node is not {}", is_failover ? "held" : "in maintenance");
+  return fmt::format("{}: {}; use --force to {} anyway{}", to_string(refusal), result,
+                     is_failover ? "fail over" : "begin the maintenance",
+                     refusal.missing_vip ? "" : ". A healthy peer can have this priority too");
 }
 
 std::string describe_hold(const Router &router) {
@@ -243,6 +245,7 @@ bool CommandExecutor::end_maintenance(Pending &pending, Instant now) {
 }
 
 void CommandExecutor::poll(Instant now) {
+  const auto scheduled = std::exchange(failback_at_, never);
   std::vector<Pending> over;
   for (auto pending = pending_.begin(); pending != pending_.end();) {
     if (!advance(*pending, now)) {
@@ -254,6 +257,7 @@ void CommandExecutor::poll(Instant now) {
   }
   review_holds(now);
   publish(now);
+  if (failback_at_ != scheduled) schedule_deadline(now);
   for (const auto &pending : over) pending.done(pending.outcomes);
 }
 
@@ -266,6 +270,7 @@ bool CommandExecutor::advance(Pending &pending, Instant now) {
     auto *instance = all.find(waiting.instance);
     if (instance != nullptr && !waiting.begun) switch_over(pending, waiting, *instance, now);
     if (instance != nullptr && (!waiting.begun || is_switching_over(*instance))) continue;
+    if (instance != nullptr && waiting.was_master && !undo_refused_move(*instance, now)) continue;
     waiting.reported = true;
     pending.outcomes.push_back(instance == nullptr
                                    ? Outcome{waiting.instance, false, "a reload has removed the instance"}
@@ -278,6 +283,18 @@ bool CommandExecutor::advance(Pending &pending, Instant now) {
   // One entry for the whole node also covers the instances that a reload adds.
   for (const auto &name : pending.provisional) overrides_.end_maintenance(name);
   overrides_.maintain({.instance = {}, .by = command.by, .since = callbacks_.time_of_day(now), .until = command.until});
+  return true;
+}
+
+/// Returns false while the failback has to wait.
+bool CommandExecutor::undo_refused_move(InstanceDriver &instance, Instant now) {
+  if (!instance.can_take_back()) return true;
+  const auto due = instance.refusal()->at + notify_head_start;
+  if (now < due && callbacks_.notifies_master(instance)) {
+    failback_at_ = std::min(failback_at_, due);
+    return false;
+  }
+  instance.take_back(now);
   return true;
 }
 
@@ -382,22 +399,25 @@ void CommandExecutor::review_holds(Instant now) {
 void CommandExecutor::publish(Instant now) {
   if (overrides_ == kept_) return;
   const auto before = std::exchange(kept_, overrides_);
-  schedule_next_end(now);
+  schedule_deadline(now);
   callbacks_.keep(overrides_);
   if (before.maintenance() != overrides_.maintenance()) callbacks_.refresh(now);
 }
 
-void CommandExecutor::schedule_next_end(Instant now) {
-  const auto end = overrides_.next_end();
-  if (end <= 0) return callbacks_.set_deadline(std::nullopt);
-  const std::chrono::duration<double> remaining{end - callbacks_.time_of_day(now)};
-  callbacks_.set_deadline(now + std::chrono::ceil<base::Duration>(remaining));
+void CommandExecutor::schedule_deadline(Instant now) {
+  auto deadline = failback_at_;
+  if (const auto end = overrides_.next_end(); end > 0) {
+    const std::chrono::duration<double> remaining{end - callbacks_.time_of_day(now)};
+    deadline = std::min(deadline, now + std::chrono::ceil<base::Duration>(remaining));
+  }
+  callbacks_.set_deadline(deadline == never ? std::nullopt : std::optional{deadline});
 }
 
 // An end is a time of day, so the timer can fire before it if the clock was set back.
 void CommandExecutor::expire(Instant now) {
+  if (failback_at_ <= now) poll(now);
   overrides_.expire(callbacks_.time_of_day(now));
-  schedule_next_end(now);
+  schedule_deadline(now);
   publish(now);
 }
 
@@ -408,10 +428,14 @@ void CommandExecutor::retain(Instant now) {
 }
 
 void CommandExecutor::cancel_switchovers(Instant now) {
+  const InstancesByName all{callbacks_.instances()};
   for (auto &pending : pending_)
-    for (auto &waiting : pending.instances)
+    for (auto &waiting : pending.instances) {
       if (!waiting.begun && !std::exchange(waiting.reported, true))
         pending.outcomes.push_back({waiting.instance, false, "the daemon is restarting: repeat the command"});
+      auto *instance = all.find(waiting.instance);
+      if (instance != nullptr && waiting.was_master && instance->can_take_back()) instance->take_back(now);
+    }
   for (auto *instance : callbacks_.instances())
     if (instance->router().in_switchover()) instance->fail_back(now);
   poll(now);

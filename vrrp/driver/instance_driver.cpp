@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "vrrp/driver/group_driver.hpp"
-#include "vrrp/protocol/heard_routers.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -112,8 +111,7 @@ void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now, base::Dur
   if (differs) peers_.record(advert, weights_of(plan_));
   if (router_.may_refuse_successor(now) && (missing_vip || distrusts_checks(advert)))
     refuse({advert, missing_vip, now});
-  else if (!outbid_refused(advert, now))
-    apply({.what = What::advert, .at = now, .advert = advert, .queued_for = queued_for});
+  apply({.what = What::advert, .at = now, .advert = advert, .queued_for = queued_for});
   last_advert_ = advert;
   last_advert_at_ = now;
   if (advert.sender != router_.snapshot().own_address && reset_tracker_.on_master_advert(advert.sender, now))
@@ -123,38 +121,31 @@ void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now, base::Dur
 
 /// A node whose own checks fail has nothing better to offer, and gives way. So does one that the peer would preempt.
 bool InstanceDriver::distrusts_checks(const HeardAdvert &advert) {
-  return (advert.priority <= router_.priority() || plan_.router.nopreempt) &&
-         peers_.may_fail(advert, health_.priority, weights_of(plan_)) &&
+  return (advert.priority <= router_.priority() || plan_.router.nopreempt) && seems_to_fail(advert) &&
          std::ranges::all_of(group_members_of(*this), [](const InstanceDriver *it) { return it->health_.sound; });
 }
 
+/// The connections are not reset, because the VIPs are to come back.
 void InstanceDriver::refuse(const Refusal &refusal) {
-  for (auto *member : group_members_of(*this)) member->refusal_ = refusal;
-  outbid(refusal.successor);
-  apply({.what = What::refuse_successor, .at = refusal.at, .advert = refusal.successor});
+  for (auto *member : group_members_of(*this)) {
+    member->refusal_ = refusal;
+    member->reset_tracker_ = {};
+    member->on_reset_changed();
+  }
+  apply({.what = What::refuse_successor, .at = refusal.at});
 }
 
-/// Adverts that a refused successor has sent before it got ours, such as those for the rest of a sync group, must not
-/// win the VIPs. Returns whether this is one. Any other router may still win, and so may that successor if it preempts,
-/// which takes it three intervals.
-bool InstanceDriver::outbid_refused(const HeardAdvert &advert, Instant now) {
-  if (!refusal_ || router_.state() != State::master || router_.in_graceful_stop()) return false;
-  const auto in_flight = std::min<base::Duration>(SecondMaster::time_to_yield, 2 * plan_.router.advert_interval);
-  const auto &successor = refusal_->successor;
-  // In a sync group the refused advert may be another member's, which has other addresses and priorities.
-  const bool is_successor = advert.sender == successor.sender ||
-                            (group_ != nullptr && advert.priority <= std::max(successor.priority, router_.priority()));
-  return now < refusal_->at + in_flight && is_successor && outbid(advert);
+bool InstanceDriver::can_take_back() {
+  return refusal_ && std::ranges::all_of(group_members_of(*this), [](const InstanceDriver *member) {
+           const auto &router = member->router_;
+           const auto &master = member->last_advert_;
+           return router.state() == State::backup && !router.is_held_backup() && master &&
+                  router.would_unseat(*master, router.priority());
+         });
 }
 
-/// A master gives way only to a higher priority. If ours is not, one advert with a higher one makes it a backup again.
-/// Returns whether such an advert was sent.
-bool InstanceDriver::outbid(const HeardAdvert &advert) {
-  if (advert.priority < router_.priority() || advert.priority == base::owner_priority ||
-      advert.sender == router_.snapshot().own_address)
-    return false;
-  on_effect(SendAdvert{base::Priority{static_cast<std::uint8_t>(advert.priority.value() + 1)}});
-  return true;
+void InstanceDriver::take_back(Instant now) {
+  apply({.what = What::take_back, .at = now, .advert = refusal_->successor});
 }
 
 std::string InstanceDriver::cause_of(const Explain &decision) const {

@@ -63,7 +63,7 @@ class InstanceDriver {
   bool seems_to_fail(const HeardAdvert &advert) const;
   /// The same for a sender that is known to have been healthy at the priority `before`.
   bool has_failed_since(base::Priority before, const HeardAdvert &advert) const;
-  /// Why the last switchover was cancelled, if its successor was the reason.
+  /// Why the successor of the last switchover was refused, if it was.
   const base::Rare<Refusal> &refusal() const { return refusal_; }
   /// Returns the faults or the refusal behind a decision that has just been made; empty for other decisions.
   std::string cause_of(const Explain &decision) const;
@@ -100,6 +100,10 @@ class InstanceDriver {
   void begin_switchover(const Switchover &switchover, base::Instant now);
   /// Ends the hold after a switchover, and takes over at once if the master has a lower priority.
   void fail_back(base::Instant now);
+  /// Returns whether a refused successor is master, and would yield to the adverts of the whole sync group.
+  bool can_take_back();
+  /// Undoes the switchover of the whole sync group. Requires can_take_back().
+  void take_back(base::Instant now);
   /// Ends the hold of this instance because the checks of `master` fail. It then preempts as configured.
   void end_hold(const HeardAdvert &master, base::Instant now);
   /// Called when a manual failover has held an instance that was not master, which takes no decision of the Router.
@@ -138,8 +142,6 @@ class InstanceDriver {
   Health without_dip(Health health) const;
   bool distrusts_checks(const HeardAdvert &advert);
   void refuse(const Refusal &refusal);
-  bool outbid_refused(const HeardAdvert &advert, base::Instant now);
-  bool outbid(const HeardAdvert &advert);
   void repeat_lost_resignation(base::Instant now);
   void pass_on(const Effect &effect);
 

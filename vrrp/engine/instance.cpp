@@ -300,8 +300,10 @@ std::vector<std::string> Instance::refusals() const {
 
 void Instance::record_decision(const Explain &decision) {
   if (decision.why != Why::priority_changed && !is_near_miss(decision.why)) last_decision_ = decision;
-  if (decision.to == State::master && decision.from != State::master)
-    mastered_by_ = decision.why == Why::master_left ? Why::master_resigned : decision.why;
+  if (decision.to != State::master || decision.from == State::master) return;
+  mastered_by_ = decision.why;
+  if (decision.why == Why::master_left) mastered_by_ = Why::master_resigned;
+  if (decision.why == Why::successor_fails) mastered_by_ = Why::preempted;
 }
 
 void Instance::count(const Explain &decision) {
@@ -367,6 +369,8 @@ void Instance::perform(const Explain &decision, base::Priority) {
   if (decision.why == Why::following) joined_at_ = base::Instant::min();
   if (stays_master || decision.why == Why::higher_priority || decision.why == Why::higher_address) suggest_await_link();
   check_for_rival(decision);
+  if (decision.why == Why::successor_fails && router().state() == State::master)
+    port_.send_with_successors_vips(router().priority());
   if (decision.why == Why::priority_changed)
     dependencies_.notifier.notify_priority(plan().name, decision.to, decision.own_priority, plan().notify);
   dependencies_.state_counter.move(plan().name, decision.from, decision.to);

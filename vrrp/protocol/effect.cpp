@@ -62,7 +62,7 @@ constexpr std::array<ReasonRow, why_count> reason_rows{{
     {"fell_short_skew", "preempts {sender} at once: its priority fell from {former} to {their}, ours is {own}"},
     {"fell_whole_skew",
      "preempts {sender} after the skew time: its priority fell from {former} to {their}, ours is {own}"},
-    {"successor_fails", "stays master: ", "refuses {sender} (priority {their}) as its successor"},
+    {"successor_fails", "takes the VIPs back: ", "refuses {sender} (priority {their}) as its successor"},
     {"stalled_master", "{stalled}: staying master"},
     {"stalled_backup", "{stalled}: an advert of {sender} was waiting to be read"},
 }};

@@ -115,7 +115,7 @@ enum class Why : std::uint8_t {
   fell_short_skew,      // its master's priority has fallen below ours: it waits the short skew time
   fell_whole_skew,      // the same among more than two routers: it waits the skew time
   // The end of a switchover.
-  successor_fails,  // master: it refuses this sender as its successor, and resumes its adverts
+  successor_fails,  // backup -> master: it has refused this sender as its successor
   // Stalls that change no state.
   stalled_master,  // master: no peer is known to have taken over
   stalled_backup,  // backup: the adverts of its master were queued

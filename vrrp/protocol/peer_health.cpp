@@ -59,9 +59,4 @@ bool PeerHealth::seems_to_fail(const HeardAdvert &advert, base::Priority own, st
   return theirs < lowest && theirs + total > lowest;
 }
 
-bool PeerHealth::may_fail(const HeardAdvert &advert, base::Priority own, std::span<const int> weights) const {
-  return seems_to_fail(advert, own, weights) ||
-         (is_drop_by_weight(own, advert.priority, weights) && !is_known_healthy(advert));
-}
-
 }  // namespace sempervivum::vrrp

@@ -6,10 +6,9 @@
 ///     failure (see is_failure_drop()).
 ///   * Its priority is so low that it would not take over even if all our checks failed, although it would with
 ///     the weights added. With priority 150 and weight -60 it is below 90, and above 30.
-/// A planned move also refuses a peer whose priority is ours less one weight or all of them, as with equal files.
 ///
-/// A priority alone is ambiguous: 100 beside 150 may be a healthy peer, or one of 130 whose check takes 30. A refusal
-/// costs less than an outage, so such a peer counts as healthy only if it was heard to rise to it by all weights.
+/// The second case does not apply to a peer that was heard to rise to its priority by all weights. A peer whose
+/// priority is just ours less a weight is not taken to fail, because many healthy pairs are spaced like that.
 ///
 /// Pure. Without weights nothing is stored and no peer is taken to fail.
 #pragma once
@@ -37,9 +36,6 @@ class PeerHealth {
   void record(const HeardAdvert &advert, std::span<const int> weights);
   /// `advert` must have been passed to record(). `own` is our priority while our checks pass.
   bool seems_to_fail(const HeardAdvert &advert, base::Priority own, std::span<const int> weights) const;
-  /// The same, but also true for a peer that would fail if its configured priority were ours. That is too weak a sign
-  /// to move the VIPs, and strong enough to leave them where they are.
-  bool may_fail(const HeardAdvert &advert, base::Priority own, std::span<const int> weights) const;
 
  private:
   struct Peak {

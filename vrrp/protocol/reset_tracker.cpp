@@ -7,8 +7,7 @@ namespace sempervivum::vrrp {
 ResetTracker::Phase ResetTracker::phase_after(const Explain &decision, ResetConnections mode) const {
   const bool was_master = decision.from == State::master;
   if (decision.to == State::master) {
-    const bool switchover_failed = decision.why == Why::no_other_master || decision.why == Why::stalled_alone ||
-                                   decision.why == Why::successor_fails;
+    const bool switchover_failed = decision.why == Why::no_other_master || decision.why == Why::stalled_alone;
     return was_master && !switchover_failed ? phase_ : Phase::idle;
   }
   // A daemon that stops does not wait for a successor once it has released the VIPs.

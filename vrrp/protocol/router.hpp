@@ -149,8 +149,10 @@ class Router {
   bool in_switchover() const { return vars_.phase == MasterPhase::switching_over; }
   /// Returns whether an advert received now would end a switchover that is not forced.
   bool may_refuse_successor(base::Instant now) const;
-  /// Instead of on_advert(): cancels the switchover, because the sender of the advert must not keep the VIPs.
-  void refuse_successor(const HeardAdvert &advert, base::Instant now, Effects &effects);
+  /// Lets the switchover end in an ordinary backup, without a hold or a fault, because it is to be undone.
+  void refuse_successor(base::Instant now);
+  /// Goes from backup to master at once, whatever nopreempt says. Ignored in other states.
+  void take_back(const HeardAdvert &successor, base::Instant now, Effects &effects);
   /// Returns the maximum time that another router needs to take over.
   base::Duration succession_time() const;
   bool is_held_backup() const { return vars_.held; }
@@ -160,6 +162,10 @@ class Router {
   void restore_hold(bool awaits_other);
   /// Ends the hold, so that the router preempts as configured. A switchover that is under way is cancelled.
   void release_hold(base::Instant now, Effects &effects);
+  /// Returns whether the sender of `master` would yield to an advert of ours with this priority.
+  bool would_unseat(const HeardAdvert &master, base::Priority priority) const {
+    return priority == master.priority ? vars_.own_address > master.sender : priority > master.priority;
+  }
   /// Returns whether it is the backup of a master with a lower priority.
   bool outranks_master() const;
   /// Takes over at once if outranks_master().

@@ -33,6 +33,7 @@ constexpr std::array<std::string_view, router_input_count> input_names{
     "recall reserve",
     "reclaim",
     "refuse successor",
+    "take back",
 };
 
 }  // namespace
@@ -65,7 +66,8 @@ void dispatch(Router &router, const RouterInput &input, Effects &effects) {
     case What::scripts_pass: return router.confirm_scripts(now, effects);
     case What::restore_hold: return router.restore_hold(input.awaits_other);
     case What::reclaim: return router.reclaim(now, effects);
-    case What::refuse_successor: return router.refuse_successor(input.advert, now, effects);
+    case What::refuse_successor: return router.refuse_successor(now);
+    case What::take_back: return router.take_back(input.advert, now, effects);
     case What::reload: break;
   }
   if (input.config) router.reconfigure(*input.config, now, effects);

@@ -43,6 +43,7 @@ struct RouterInput {
     restore_hold,
     reclaim,
     refuse_successor,
+    take_back,
   };
   What what = What::start;
   /// For `start`.
@@ -64,7 +65,7 @@ struct RouterInput {
   Event event = Event::stop;
   /// 0 for `source`, `gate` and `restore_hold`, which have no time.
   base::Instant at{};
-  /// The received advert, also for `refuse_successor`. The inputs `priority` and `source` store their value here too.
+  /// The received advert, also for `take_back`. The inputs `priority` and `source` store their value here too.
   HeardAdvert advert{};
   /// For `advert`: how long it has waited in the socket's queue.
   base::Duration queued_for{};
@@ -73,7 +74,7 @@ struct RouterInput {
   /// For `begin_switchover`.
   Switchover switchover{};
 };
-inline constexpr std::size_t router_input_count = static_cast<std::size_t>(RouterInput::What::refuse_successor) + 1;
+inline constexpr std::size_t router_input_count = static_cast<std::size_t>(RouterInput::What::take_back) + 1;
 
 /// Returns the name that reports store, such as "advert" or "master lost".
 std::string_view to_string(RouterInput::What what);

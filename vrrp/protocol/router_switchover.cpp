@@ -63,21 +63,21 @@ bool Router::may_refuse_successor(Instant now) const {
   return in_switchover() && !vars_.switchover.forced && now > vars_.resigned_at;
 }
 
-// The successor may announce the VIPs before it receives our advert, so our announcements are repeated in a moment.
-// Our scripts for MASTER do not run again: many restart the service, and they would race with the successor's.
-void Router::refuse_successor(const HeardAdvert &advert, Instant now, Effects &effects) {
-  if (!in_switchover()) return;
-  report({.what = RouterInput::What::refuse_successor, .at = now, .advert = advert});
-  Step step{.now = now, .effects = effects};
-  step.advert = &advert;
-  vars_.knows_peer = true;
+void Router::refuse_successor(Instant now) {
+  report({.what = RouterInput::What::refuse_successor, .at = now});
+  routine_.reset();
+  vars_.switchover.for_fault = false;
   vars_.held = false;
-  vars_.phase = MasterPhase::normal;
-  advertise(step);
-  announce(vars_.config.announce.repeat, step);
-  arm(Timer::advert, now + vars_.config.advert_interval, step);
-  arm_announcements(step, true);
-  explain(step, Why::successor_fails, vars_.state);
+}
+
+void Router::take_back(const HeardAdvert &successor, Instant now, Effects &effects) {
+  if (vars_.state != State::backup) return;
+  report({.what = RouterInput::What::take_back, .at = now, .advert = successor});
+  routine_.reset();
+  Step step{.now = now, .effects = effects, .advert = &successor};
+  vars_.preempting = successor;
+  become_master(step, Why::successor_fails);
+  vars_.preempting.reset();
 }
 
 void Router::on_switchover_timeout(Step &step) {

@@ -170,10 +170,17 @@ void SyncGroup::continue_switchover(std::size_t mark, Instant now, GroupEffects 
   if (!in_switchover()) notify_if_changed(state_, mark, effects);
 }
 
-void SyncGroup::refuse_successor(std::size_t member, const HeardAdvert &advert, Instant now, GroupEffects &effects) {
+void SyncGroup::refuse_successor(Instant now, GroupEffects &effects) {
+  pass_to_all(0, effects, [&](Router &router, Effects &own, bool) {
+    router.refuse_successor(now);
+    router.set_fault(health().faulted, now, own);
+  });
+}
+
+void SyncGroup::take_back(const HeardAdvert &successor, Instant now, GroupEffects &effects) {
   const auto mark = effects.size();
-  pass_to_all(member, effects, [&](Router &router, Effects &own, bool) { router.refuse_successor(advert, now, own); });
-  continue_switchover(mark, now, effects);
+  pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.take_back(successor, now, own); });
+  notify_if_changed(state_, mark, effects);
 }
 
 void SyncGroup::fail_back(Instant now, GroupEffects &effects) {

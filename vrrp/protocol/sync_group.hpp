@@ -83,8 +83,10 @@ class SyncGroup {
   /// Ends the hold after a manual failover, and takes over at once if every member has a higher priority than its
   /// master.
   void fail_back(base::Instant now, GroupEffects &effects);
-  /// Cancels the switchover of all members (Router::refuse_successor). Those that have left become master again.
-  void refuse_successor(std::size_t member, const HeardAdvert &advert, base::Instant now, GroupEffects &effects);
+  /// See Router::refuse_successor. Members that have already left for a fault become backup.
+  void refuse_successor(base::Instant now, GroupEffects &effects);
+  /// See Router::take_back.
+  void take_back(const HeardAdvert &successor, base::Instant now, GroupEffects &effects);
 
   State state() const { return state_; }
   /// Returns whether any member still waits for its successor.

@@ -204,7 +204,7 @@ class Node {
   std::deque<RunningInstance> instances_;
   std::deque<vrrp::GroupDriver> groups_;
   std::optional<vrrp::CommandExecutor> commands_;
-  base::Instant maintenance_end_ = base::Instant::max();
+  base::Instant command_deadline_ = base::Instant::max();
   std::optional<vrrp::LinkWaiter> waiter_;
   std::optional<vrrp::EarlyChecks> early_;
   /// The next poll of the ports that can find a change. The others are left out.

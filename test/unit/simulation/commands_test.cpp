@@ -112,19 +112,30 @@ TEST_CASE("maintenance refuses a successor whose check fails unless it is forced
   CHECK(fixture.master_at_rest() == failing);
 }
 
-TEST_CASE("a failing successor is refused with equal files too") {
-  const auto *weight = GENERATE("weight -20", "weight 20", "weight 2");
+TEST_CASE("a refused move is undone by a failback, in which this node becomes master last") {
+  const std::string preemption = GENERATE("", "nopreempt", "preempt_delay 300");
   const auto kind = GENERATE(Command::failover, Command::maintenance);
-  ClusterFixture fixture{{checked(100, weight), checked(100, weight)}};
-  const auto master = fixture.master_at_rest().value();
-  REQUIRE(fixture.master_after(Failure::script_fails, 1 - master) == master);
-  CHECK_FALSE(fixture.execute(master, {.kind = kind}).done);
-  CHECK(fixture.master_after(Failure::script_recovers, 1 - master) == master);
-  CHECK(fixture.execute(master, {.kind = kind}).done);
-  CHECK(fixture.master_at_rest() == 1 - master);
+  const auto node = [&](int priority) {
+    return script("weight -60") + instance(preemption + "\n priority " + std::to_string(priority) +
+                                           "\n track_script { chk }\n notify_master /bin/true");
+  };
+  ClusterFixture fixture{{node(150), node(100)}};
+  REQUIRE(fixture.master_after(Failure::script_fails, 1) == 0U);
+  CHECK_FALSE(fixture.execute(0, {.kind = kind}).done);
+  CHECK(fixture.master_at_rest() == 0U);
+  const auto last_takeover = [&](std::size_t index) {
+    base::Instant last{};
+    for (const auto &[at, member, decision] : fixture.cluster.node(index).decisions()) {
+      CHECK(decision.to != State::fault);
+      if (decision.from == State::backup && decision.to == State::master) last = at;
+    }
+    return last;
+  };
+  const auto head_start = last_takeover(0) - last_takeover(1);
+  CHECK((head_start >= 250ms && head_start < 300ms));
 }
 
-TEST_CASE("with nopreempt a failing successor of a higher priority gives the VIPs back") {
+TEST_CASE("with nopreempt a failing successor of a higher priority keeps the VIPs, and the command fails") {
   const auto node = [](int priority) {
     return script("weight -20") +
            instance("nopreempt\n priority " + std::to_string(priority) + "\n track_script { chk }");
@@ -133,7 +144,8 @@ TEST_CASE("with nopreempt a failing successor of a higher priority gives the VIP
   REQUIRE(fixture.master_after(Failure::script_fails, 0) == 0U);
   REQUIRE(fixture.execute(0, {}).done);
   CHECK_FALSE(fixture.execute(1, {.kind = Command::maintenance}).done);
-  CHECK(fixture.master_at_rest() == 1U);
+  CHECK(fixture.master_at_rest() == 0U);
+  CHECK(fixture.cluster.node(1).state(0) == State::backup);
 }
 
 TEST_CASE("a hold lasts beside a third node whose priority is ours less the weight") {
@@ -205,10 +217,10 @@ TEST_CASE("failover works where the weight is too small to matter") {
   CHECK(fixture.master_at_rest() == 1U);
 }
 
-TEST_CASE("a healthy peer at our priority less the weight needs --force, because equal files look the same") {
-  ClusterFixture fixture{{checked(150, "weight -50"), checked(100, "weight -50")}};
-  CHECK_FALSE(fixture.execute(0, {}).done);
-  CHECK(fixture.execute(0, {.forced = true}).done);
+TEST_CASE("a healthy peer at our priority less the weight is accepted") {
+  const auto *weight = GENERATE("weight -50", "weight 50");
+  ClusterFixture fixture{{checked(150, weight), checked(100, weight)}};
+  CHECK(fixture.execute(0, {.kind = GENERATE(Command::failover, Command::maintenance)}).done);
   CHECK(fixture.master_at_rest() == 1U);
 }
 

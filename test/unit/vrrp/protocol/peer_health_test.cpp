@@ -38,31 +38,31 @@ TEST_CASE("a planned move refuses a peer whose priority shows a failing check") 
     std::uint8_t own;
     std::vector<int> weights;
     std::vector<std::uint8_t> heard;
-    bool refused;
-    bool ends_hold;
+    bool fails;
   };
   const std::vector<Row> rows{
-      {"equal files", 100, {-20}, {80}, true, false},
-      {"equal files with a positive weight", 120, {20}, {100}, true, false},
-      {"equal files, one of two checks", 100, {-20, -30}, {70}, true, false},
-      {"equal files, both healthy", 100, {-20}, {100}, false, false},
-      {"a second attempt proves nothing", 100, {-20}, {80, 80}, true, false},
-      {"a peer that has recovered", 100, {-20}, {60, 80}, false, false},
-      {"a peer that has failed and recovered", 100, {-20}, {80, 60, 80}, false, false},
-      {"a peer that has recovered and fails again", 100, {-20}, {60, 80, 60}, true, true},
-      {"equal files with a small weight", 100, {-10}, {90}, true, false},
-      {"100 and 90", 100, {-20}, {90}, false, false},
-      {"100 and 90, but it was 100", 100, {-10}, {100, 90}, true, true},
-      {"100 and 90 with a failing check", 100, {-20}, {70}, true, true},
-      {"101 and 100", 103, {2}, {102}, false, false},
-      {"101 and 100 with a failing check", 103, {2}, {100}, true, true},
-      {"150 and 100", 150, {-60}, {100}, false, false},
-      {"equal files that look like 150 and 100", 150, {-50}, {100}, true, false},
-      {"150 and 140 with a failing check", 150, {-40}, {100}, true, true},
-      {"150 and 100 with a positive weight", 210, {60}, {160}, false, false},
-      {"no weights", 100, {}, {100, 80}, false, false},
+      {"100 and 80, spaced by the weight", 100, {-20}, {80}, false},
+      {"spaced by a positive weight", 120, {20}, {100}, false},
+      {"spaced by one of two weights", 100, {-20, -30}, {70}, false},
+      {"equal files, both healthy", 100, {-20}, {100}, false},
+      {"a second attempt proves nothing", 100, {-20}, {80, 80}, false},
+      {"a peer that has recovered", 100, {-20}, {60, 80}, false},
+      {"a peer that has failed and recovered", 100, {-20}, {80, 60, 80}, false},
+      {"a peer that has recovered and fails again", 100, {-20}, {60, 80, 60}, true},
+      {"spaced by a small weight", 100, {-10}, {90}, false},
+      {"100 and 90", 100, {-20}, {90}, false},
+      {"100 and 90, but it was 100", 100, {-10}, {100, 90}, true},
+      {"100 and 90 with a failing check", 100, {-20}, {70}, true},
+      {"101 and 100", 103, {2}, {102}, false},
+      {"101 and 100 with a failing check", 103, {2}, {100}, true},
+      {"150 and 100", 150, {-60}, {100}, false},
+      {"150 and 100, spaced by the weight", 150, {-50}, {100}, false},
+      {"150 and 140 with a failing check", 150, {-40}, {100}, true},
+      {"150 and 100 with a positive weight", 210, {60}, {160}, false},
+      {"150 and 100, heard to recover", 150, {-40}, {60, 100}, false},
+      {"no weights", 100, {}, {100, 80}, false},
   };
-  for (const auto &[what, own, weights, heard, refused, ends_hold] : rows) {
+  for (const auto &[what, own, weights, heard, fails] : rows) {
     INFO(what);
     vrrp::PeerHealth peers;
     vrrp::HeardAdvert advert{base::IpAddress::parse("10.0.0.8").value(), {}, {}};
@@ -70,8 +70,7 @@ TEST_CASE("a planned move refuses a peer whose priority shows a failing check") 
       advert.priority = base::Priority{priority};
       peers.record(advert, weights);
     }
-    CHECK(peers.may_fail(advert, base::Priority{own}, weights) == refused);
-    CHECK(peers.seems_to_fail(advert, base::Priority{own}, weights) == ends_hold);
+    CHECK(peers.seems_to_fail(advert, base::Priority{own}, weights) == fails);
   }
 }
 
