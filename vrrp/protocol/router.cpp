@@ -41,7 +41,7 @@ const Router::PhaseTable Router::phase_table{{
   // listening                    switching_over                  stopping
   {nullptr,                       nullptr,                        nullptr},                         // start
   {nullptr,                       &Router::enter_fault,           &Router::stop_without_successor}, // fault
-  {&Router::listen_for_successor, nullptr,                        nullptr},                         // resignation_received
+  {&Router::listen_for_successor, &Router::look_for_successor,    nullptr},                         // resignation_received
   {nullptr,                       &Router::hand_over,             &Router::stop_for_successor},     // lower_received
   {nullptr,                       &Router::hand_over,             &Router::stop_for_successor},     // equal_received
   {nullptr,                       &Router::hand_over,             &Router::stop_for_successor},     // higher_received

@@ -325,7 +325,7 @@ class Router {
   bool survives_stall(Input input, Step &step);
   bool survives_by_queued_adverts(Input input, Step &step);
   bool survives_by_listening(Input input, Step &step);
-  void look_for_successor(const Step &step);
+  void look_for_successor(Step &step);
   void follow_successor(Step &step);
   void continue_after_stall(Step &step);
   void step_down_after_stall(Step &step);
@@ -344,6 +344,7 @@ class Router {
   void set_held(bool held, Step &step);
   void stop_preempting(Step &step);
   void hand_over(Step &step);
+  void switch_to_sender(Step &step);
   void on_switchover_timeout(Step &step);
   void cancel_switchover(Step &step);
   void finish_switchover(Step &step, Why why);

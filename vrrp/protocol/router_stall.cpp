@@ -64,7 +64,7 @@ bool Router::survives_by_queued_adverts(Input input, Step &step) {
 }
 
 /// A peer that took over, and has since resigned or fallen silent, is no successor.
-void Router::look_for_successor(const Step &step) {
+void Router::look_for_successor(Step &step) {
   const auto &advert = *step.advert;
   if (advert.priority != base::resign_priority && step.queued_for < advert.interval * 3 / 2)
     vars_.successor = advert;

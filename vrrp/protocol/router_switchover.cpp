@@ -37,6 +37,7 @@ void Router::begin_switchover(const Switchover &switchover, Instant now, Effects
   vars_.phase = MasterPhase::switching_over;
   vars_.switchover = switchover;
   vars_.resigned_at = now;
+  vars_.successor.reset();
   explain(step, Why::awaiting_successor, vars_.state);
 }
 
@@ -53,8 +54,15 @@ void Router::stop_preempting(Step &step) {
   arm(Timer::master_down, step.now + master_down_interval(), step);
 }
 
+/// The sender of a queued advert may have resigned since, so the timer decides when the whole queue has been read.
 void Router::hand_over(Step &step) {
   if (!is_successor(step)) return;
+  if (step.queued_for.count() == 0) return switch_to_sender(step);
+  look_for_successor(step);
+  if (vars_.successor) arm(Timer::advert, std::min(deadline_of(Timer::advert), step.now), step);
+}
+
+void Router::switch_to_sender(Step &step) {
   learn_master(*step.advert);
   finish_switchover(step, Why::switched_over);
 }
@@ -81,10 +89,14 @@ void Router::take_back(const HeardAdvert &successor, Instant now, Effects &effec
 }
 
 void Router::on_switchover_timeout(Step &step) {
-  if (vars_.switchover.forced)
+  if (const auto successor = vars_.successor) {
+    Step heard{.now = step.now, .effects = step.effects, .advert = &*successor};
+    switch_to_sender(heard);
+  } else if (vars_.switchover.forced) {
     finish_switchover(step, Why::released_by_force);
-  else
+  } else {
     stay_master_after_switchover(step);
+  }
 }
 
 void Router::cancel_switchover(Step &step) {

@@ -142,6 +142,20 @@ TEST_CASE("a sync group performs a manual failover as a whole") {
   CHECK(bench.states() == row.states);
 }
 
+TEST_CASE("after a pause a switchover ends only for a successor that still advertises") {
+  const auto [queued, end] = GENERATE(table<std::string_view, std::string_view>({
+      {"hear 10.0.0.8 90 1000 1100", "switched_over MASTER>BACKUP; notify backup"},
+      {"hear 10.0.0.8 90 1000 1100; hear 10.0.0.8 0 1000 1000", "no_other_master MASTER>MASTER"},
+      {"hear 10.0.0.8 90 1000 1100; hear 10.0.0.9 0 1000 1000", "switched_over MASTER>BACKUP; notify backup"},
+      {"hear 10.0.0.8 90 1000 1600", "no_other_master MASTER>MASTER"},
+  }));
+  CAPTURE(queued);
+  Bench bench;
+  bench.run("start; expire master_down; switchover; wait 1900");
+  bench.run(queued);
+  CHECK(bench.run("expire advert").ends_with(end));
+}
+
 TEST_CASE("a held backup waits as others do if it has one unicast peer") {
   Bench bench{[](RouterConfig &config) { config.unicast_peers = 1; }};
   bench.run(held);
