@@ -3,11 +3,11 @@
 import dataclasses
 
 import pytest
+from partitions import ONE_BURST, drop_adverts, pass_adverts
 
 from lab import config
 
 FAMILIES = pytest.mark.parametrize("protocol", config.PROTOCOLS[1:3], ids=lambda protocol: protocol.name)
-ONE_BURST = "garp_master_delay 0"
 PROMPT = "sending one advert"
 
 
@@ -15,11 +15,6 @@ PROMPT = "sending one advert"
 def peer(lab, node, binaries):
     """The second node runs our daemon too."""
     return lab.node("b", binaries["ours"])
-
-
-def drop_adverts(node, *hooks):
-    chains = "".join(f"chain {hook} {{ type filter hook {hook} priority 0; meta l4proto 112 drop; }}; " for hook in hooks)
-    node.run("nft", f"table inet partition {{ {chains} }}")
 
 
 def converge(node, peer, protocol):
@@ -37,7 +32,7 @@ def test_the_master_that_stays_announces_again_after_a_partition(lab, node, peer
     lab.wait_adverts(5, node.name)
     healed = lab.capture.adverts()[-1].stamp
     # With its long interval the peer hears the master, and steps down, before the master can hear it.
-    peer.run("nft", "delete table inet partition")
+    pass_adverts(peer)
     peer.wait_lacks(protocol.virtual_address)
     lab.watch.until(lambda: lab.capture.announcements(protocol.virtual_address, healed, node.name), 5, "an announcement")
 
@@ -51,9 +46,10 @@ def test_a_split_brain_is_repaired_if_the_loser_had_taken_over_after_a_resignati
     node.start(config.pair(protocol, node.number, 200, ONE_BURST)).wait_state("MASTER")
     lab.wait_adverts(8, node.name)
     healed = lab.capture.adverts()[-1].stamp
-    peer.run("nft", "delete table inet partition")
+    pass_adverts(peer)
     peer.daemon.wait_logged(PROMPT)
     lab.watch.until(lambda: lab.capture.announcements(protocol.virtual_address, healed, node.name), 5, "an announcement")
+    assert [advert.priority for advert in lab.capture.adverts(node=peer.name, since=healed)] == [1]
 
 
 @FAMILIES

@@ -7,8 +7,10 @@ import signal
 
 import pytest
 from keepalivedctl import CTL, Command, ctl, ctl_beside
+from partitions import ONE_BURST, drop_adverts, pass_adverts
 
 from lab import config
+from lab.daemon import OPTIONS
 
 # With this interval a busy machine does not look like a pause.
 PROTOCOL = dataclasses.replace(config.V3, interval=0.5)
@@ -42,6 +44,16 @@ def assert_stall_is_named(node, shortest):
     node.lab.watch.poll(lambda: re.search(STALLED, ctl(node, "events")[1]), 5, "the stall in the events")
 
 
+def assert_successor_is_prompted(woken, successor):
+    """The capture must begin after the successor's own announcements."""
+    lab = woken.lab
+    lab.watch.until(lambda: lab.capture.announcements(node=successor.name), 5, "the successor's announcements")
+    lab.wait_adverts(2, successor.name)
+    assert [advert.priority for advert in lab.capture.adverts(node=woken.name) if advert.priority] == [1]
+    assert not lab.capture.announcements(node=woken.name)
+    assert successor.holds(ADDRESS) and not successor.daemon.logged("split brain")
+
+
 def test_the_last_node_keeps_its_vip_through_a_pause(lab, nodes):
     high, low = nodes
     converge(high, low)
@@ -66,7 +78,7 @@ def test_a_pause_of_both_nodes_moves_no_vip(lab, nodes, order):
 @pytest.mark.known_problem("stall")
 def test_a_paused_master_yields_to_the_peer_that_has_taken_over(lab, nodes):
     high, low = nodes
-    converge(high, low, "nopreempt")
+    converge(high, low, "nopreempt", ONE_BURST)
     high.daemon.freeze()
     low.wait_holds(ADDRESS)
     lab.wait_adverts(2, low.name)
@@ -74,8 +86,60 @@ def test_a_paused_master_yields_to_the_peer_that_has_taken_over(lab, nodes):
     high.daemon.thaw()
     high.wait_lacks(ADDRESS)
     lab.wait_adverts(5, low.name)
-    assert not lab.capture.adverts(node=high.name) and not lab.capture.announcements(node=high.name)
+    assert_successor_is_prompted(high, low)
     assert_stall_is_named(high, 3 * PROTOCOL.interval)
+
+
+def test_with_timer_expired_backup_the_prompt_waits_for_the_successor(lab, nodes):
+    high, low = nodes
+    converge(high, low, "nopreempt", "timer_expired_backup", ONE_BURST)
+    assert ctl(high, "failover")[0] == 0
+    low.daemon.freeze()
+    drop_adverts(low, "input")
+    high.daemon.wait_states(["BACKUP", "MASTER"] * 2, 10)
+    lab.wait_adverts(2, high.name)
+    lab.capture.clear()
+    low.daemon.thaw()
+    low.wait_lacks(ADDRESS)
+    pass_adverts(low)
+    assert_successor_is_prompted(low, high)
+
+
+@pytest.mark.parametrize("options", ((), ("--fast-failover",)), ids=("plain", "fast"))
+def test_a_prompt_leaves_a_held_third_node_as_it_is(lab, binaries, nodes, options):
+    def start(node, priority, *lines):
+        script = config.block("vrrp_script chk", 'script "/usr/bin/true"', "weight -100")
+        instance = config.pair_instance(PROTOCOL, node.number, priority, config.block("track_script", "chk"), ONE_BURST, *lines)
+        return node.start(config.whole(script, instance), options=(*OPTIONS, *options))
+    high, low = nodes
+    third = lab.node("third", binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])})
+    start(high, 150, "nopreempt").wait_state("MASTER")
+    start(low, 130).wait_logged("follows")
+    start(third, 140).wait_logged("follows")
+    assert ctl(third, "failover")[0] == 0
+    high.daemon.freeze()
+    lab.wait_adverts(2, low.name)
+    lab.capture.clear()
+    high.daemon.thaw()
+    assert_successor_is_prompted(high, low)
+    assert third.daemon.states() == ["BACKUP"] and not third.daemon.logged("the hold after failover ends")
+
+
+def test_a_waking_master_whose_tracked_link_has_failed_leaves_its_successor_alone(lab, nodes):
+    high, low = nodes
+    for node in nodes:
+        node.run("sh", "-c", "ip link add uplink up type veth peer name far && ip link set far up")
+    converge(high, low, config.block("track_interface", "uplink"), ONE_BURST)
+    high.daemon.freeze()
+    drop_adverts(high, "input")
+    lab.wait_adverts(2, low.name)
+    high.run("ip", "link", "set", "uplink", "down")
+    lab.capture.clear()
+    high.daemon.thaw()
+    high.daemon.wait_state("FAULT")
+    pass_adverts(high)
+    assert_successor_is_prompted(high, low)
+    assert low.daemon.states() == ["BACKUP", "MASTER"]
 
 
 @pytest.mark.parametrize("end", ("stop", "kill"))

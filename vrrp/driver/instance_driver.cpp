@@ -107,16 +107,26 @@ void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now, base::Dur
                                const std::optional<base::IpAddress> &missing_vip) {
   on_any_advert(now);
   if (advert.priority == base::resign_priority) return apply({.what = What::advert, .at = now, .advert = advert});
+  const RouterInput input{.what = What::advert, .at = now, .advert = advert, .queued_for = queued_for};
+  if (may_be_prompt(advert, now)) return apply(input);
   const bool differs = last_advert_ != advert;
   if (differs) peers_.record(advert, weights_of(plan_));
   if (router_.may_refuse_successor(now) && (missing_vip || distrusts_checks(advert)))
     refuse({advert, missing_vip, now});
-  apply({.what = What::advert, .at = now, .advert = advert, .queued_for = queued_for});
+  apply(input);
   last_advert_ = advert;
   last_advert_at_ = now;
   if (advert.sender != router_.snapshot().own_address && reset_tracker_.on_master_advert(advert.sender, now))
     on_reset_changed();
   if (std::exchange(watches_advert_, false) || differs) on_advert_changed();
+}
+
+/// A prompt says nothing about who is master, or about the checks of its sender. A master with that priority shows
+/// itself by its second advert.
+bool InstanceDriver::may_be_prompt(const HeardAdvert &advert, Instant now) {
+  if (advert.priority != prompt_priority) return false;
+  const bool is_repeated = std::exchange(prompted_at_, now) > now - advert.interval * 3 / 2;
+  return !is_repeated && !router_.in_switchover() && !router_.in_graceful_stop();
 }
 
 /// A node whose own checks fail has nothing better to offer, and gives way. So does one that the peer would preempt.

@@ -32,6 +32,9 @@ enum class Hold : std::uint8_t { off, unless_notified, always };
 /// Returns the policy that applies under this plan, whose FIFOs concern all instances.
 Hold effective_hold(Hold hold, const Plan &plan);
 
+/// The priority of the single advert by which a former master makes the current one announce its VIPs.
+inline constexpr base::Priority prompt_priority{1};
+
 /// A router that must not have the VIPs, and why.
 struct Refusal {
   HeardAdvert successor;
@@ -56,7 +59,8 @@ class InstanceDriver {
   MemberHealth member_health() const { return {.ready = health_.ready, .faulted = !health_.faults.empty()}; }
   /// Null if the instance is in no sync group.
   GroupDriver *group() const { return group_; }
-  /// The last advert other than a resignation, and its time. Unlike Router::master() it is kept in every state.
+  /// The last advert other than a resignation or a prompt, and its time. Unlike Router::master() it is kept in every
+  /// state.
   const std::optional<HeardAdvert> &last_advert() const { return last_advert_; }
   base::Instant last_advert_at() const { return last_advert_at_; }
   /// Whether the priority of this advert suggests that its sender's checks fail (protocol/peer_health.hpp).
@@ -140,6 +144,7 @@ class InstanceDriver {
   friend GroupDriver;
 
   Health without_dip(Health health) const;
+  bool may_be_prompt(const HeardAdvert &advert, base::Instant now);
   bool distrusts_checks(const HeardAdvert &advert);
   void refuse(const Refusal &refusal);
   void repeat_lost_resignation(base::Instant now);
@@ -155,6 +160,8 @@ class InstanceDriver {
   std::size_t member_index_ = 0;
   std::optional<HeardAdvert> last_advert_;
   base::Instant last_advert_at_{};
+  /// When the last advert with the priority of a prompt came.
+  base::Instant prompted_at_ = base::Instant::min();
   bool watches_advert_ = false;
   /// The link has been down since adverts could last be sent.
   bool has_lost_link_ = false;

@@ -26,6 +26,14 @@ bool may_recur_quickly(const Explain &decision) {
   return is_near_miss(decision.why) && decision.stall < std::chrono::seconds{1};
 }
 
+/// Returns whether a master gives up its VIPs after a stall in which a peer could take over.
+bool ends_stall(const Router &router, const Explain &decision, base::Instant at) {
+  if (decision.from != State::master || decision.to == State::master || decision.why == Why::released_by_force)
+    return false;
+  const auto planned_silence = decision.why == Why::switched_over ? router.succession_time() : base::Duration{};
+  return decision.why == Why::stalled || at >= router.earliest_takeover() + planned_silence;
+}
+
 }  // namespace
 
 Instance::Instance(InstancePlan configured, const Dependencies &dependencies)
@@ -86,6 +94,11 @@ void Instance::remove_leftover_vips() {
 
 void Instance::send_advert_now() {
   if (router().state() == State::master) port_.send(router().priority());
+}
+
+void Instance::prompt_master() {
+  if (incidents_) incidents_->woke_at.reset();
+  on_effect(SendAdvert{prompt_priority});
 }
 
 HandoverState::Instance Instance::handover_record() const {
@@ -158,6 +171,8 @@ void Instance::on_input(const Router &router, const RouterInput &input) {
 }
 
 void Instance::on_decision(const Explain &decision, base::Instant at) {
+  if (ends_stall(router(), decision, at)) incidents_.made().woke_at = at;
+  if (incidents_ && decision.to == State::master) incidents_->woke_at.reset();
   // A second master that keeps advertising causes the same decision with every advert.
   if (last_decision_ != decision) dependencies_.observer.on_decision(plan().name, decision, cause_of(decision), at);
 }
@@ -389,8 +404,15 @@ void Instance::on_rejected(RejectReason reason, const Arrival &arrival, bool is_
     on_second_master_advert(arrival.source, describe(reason).text, arrival.at);
 }
 
+/// Returns whether the advert is a prompt of the master that this one has replaced because it was silent.
+bool Instance::is_prompt_after_stall(const Explain &decision) const {
+  const auto &before = last_advert();
+  return decision.their_priority == prompt_priority && mastered_by_ == Why::master_silent && before &&
+         before->sender == decision.sender && before->priority != prompt_priority;
+}
+
 void Instance::check_for_rival(const Explain &decision) {
-  if (!decision.sender) return;
+  if (!decision.sender || is_prompt_after_stall(decision)) return;
   const auto now = base::Clock::now();
   if (decision.why == Why::preempted) incidents_.made().rivals.on_preempted(*decision.sender, now);
   // In a sync group the sender is that of another member's advert, and may be on another network.

@@ -144,8 +144,10 @@ class Instance final : public InstanceDriver,
   HandoverState::Instance handover_record() const;
   /// Master only: sends an advert now, to restart the backups' master down timers.
   void send_advert_now();
-  /// Backup only: sends one advert, which the master answers with announcements.
-  void prompt_master() { on_effect(SendAdvert{router().priority()}); }
+  /// Sends one advert, which the master answers with announcements. The instance itself must not be master.
+  void prompt_master();
+  /// Returns when it gave up the VIPs after a stall, unless it has since prompted the master or been master again.
+  std::optional<base::Instant> woke_at() const { return incidents_ ? incidents_->woke_at : std::nullopt; }
   /// Master only: restores the resources that were lost when an interface was replaced.
   void complete();
   /// Binds the instance to its interface and source address; see AdvertPort.
@@ -173,6 +175,7 @@ class Instance final : public InstanceDriver,
     SecondMaster rivals;
     std::optional<base::IpAddress> rival;
     std::optional<base::Instant> near_failover_at;
+    std::optional<base::Instant> woke_at;
     LineLimit near_lines;
     std::vector<DoctorFinding> findings;
   };
@@ -196,6 +199,7 @@ class Instance final : public InstanceDriver,
   void report_faults(const FaultSet &faults);
   void on_second_master_advert(const base::IpAddress &sender, std::string_view how, base::Instant now);
   void suggest_await_link();
+  bool is_prompt_after_stall(const Explain &decision) const;
   void check_for_rival(const Explain &decision);
   void report_split_brain(const std::string &rival, std::string_view how);
   void count_second_master(std::string text);

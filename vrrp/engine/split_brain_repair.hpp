@@ -1,8 +1,11 @@
-/// Leads the clients back to the winner after a split brain.
+/// Leads the clients back to the winner after a split brain or a stall.
 ///
 /// When a partition heals, the winner may never receive an advert of the loser, and then the clients keep the loser's
 /// MAC address. A winner that has announced nothing was master all along. The loser then sends one more advert, which
-/// makes the winner announce its VIPs.
+/// makes the winner announce its VIPs. This prompt has the lowest priority, so that it unseats nobody.
+///
+/// A master that gives up its VIPs after a stall always prompts its successor, because its kernel may have answered
+/// ARP requests after the successor's announcements.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -39,12 +42,14 @@ class SplitBrainRepair {
   void on_announcement(base::Instant now) { announced_at_ = now; }
 
  private:
-  void prompt_silent_winners(base::Instant now);
+  void prompt_winners(base::Instant now);
+  bool has_lost_to_silent_winner(const Instance &instance, base::Instant lost_at) const;
+  void prompt(Instance &instance, std::string_view reason) const;
 
   Dependencies dependencies_;
   base::Instant announced_at_ = base::Instant::min();
-  /// The instances that have just become backup, and when they did.
-  std::map<std::string, base::Instant, std::less<>> new_backups_;
+  /// The instances that have just entered BACKUP or FAULT, and when they did.
+  std::map<std::string, base::Instant, std::less<>> entered_at_;
   event::Alarm prompt_;
 };
 
