@@ -74,8 +74,8 @@ TEST_CASE("the server overrides of 0b6755f are read, and written as they were") 
 }
 
 TEST_CASE("the report of each release is read completely, and yields its decisions with their reasons") {
-  const auto [release, runs, decisions] = GENERATE(
-      table<std::string, std::size_t, std::size_t>({{"0b6755f", 6, 18}, {"55b95fae", 8, 139}, {"8759a178", 2, 8}}));
+  const auto [release, runs, decisions] = GENERATE(table<std::string, std::size_t, std::size_t>(
+      {{"0b6755f", 6, 18}, {"55b95fae", 8, 139}, {"8759a178", 2, 8}, {"e68f3e69", 1, 6}}));
   std::istringstream input{data_file("stored/" + release + ".report")};
   const auto report = ctl::read_report(input).value();
   CHECK(report.damaged == 0);
