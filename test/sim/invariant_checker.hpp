@@ -9,7 +9,8 @@
 /// wins. A master in a graceful stop yields to any other that sends, or else after a timeout.
 ///
 /// Move. When a node in a graceful stop releases its VIPs, another node holds them: there is no outage if a healthy
-/// successor can take over in time.
+/// successor can take over in time. The exception lasts one network delay: the last advert of a second master, if it
+/// was in flight at the resignation, cannot be told from the first advert of a successor.
 ///
 /// Vacancy. A connected part of the network with a participating node has a master, except for at most the longest
 /// master down interval plus the delay since it last had one or since a node was last changed. This holds even if

@@ -10,6 +10,10 @@ sim_walks = get_option('b_sanitize') == 'none' ? '3000' : '100'
 explore_args = get_option('b_sanitize') == 'none' ? [] : ['--deeper', '-5']
 sim_seeds = get_option('b_sanitize') == 'none' ? '10000' : '500'
 test('invariants', sim, args: ['--seeds', sim_seeds], suite: 'sim', timeout: 300)
+# Rare runs: a stop while the advert of a second master is in flight, and refused successors.
+foreach seed : ['97570', '4021585', '4024911', '1027441', '3027742']
+  test('seed ' + seed, sim, args: ['--seed', seed], suite: 'sim')
+endforeach
 
 # The invariant checker must detect each injected defect.
 foreach defect : ['tie-break', 'ignores-higher', 'never-takes-over', 'takes-over-early', 'one-advert-only', 'keeps-vips', 'silent-stop', 'ignores-stall',

@@ -17,6 +17,7 @@ namespace sempervivum::sim {
 inline constexpr std::size_t max_packet = 8 + 3 * 16 + 8;
 
 struct Packet {
+  base::Instant sent;
   base::Instant arrives;
   /// In order of sending, to make equal arrivals deterministic.
   std::uint64_t sequence = 0;

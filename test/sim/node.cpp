@@ -272,8 +272,13 @@ bool Node::process(const Packet &packet, Instant now) {
   trace_->line(now, "{} hears {} from {}", name_, heard->priority.value(), packet.from);
   knows_peer_ = heard->priority != base::resign_priority;
   if (knows_peer_) last_heard_ = now;
+  const bool was_in_flight = packet.sent <= resigned_at_;
+  if (knows_peer_ && was_in_flight && router().in_graceful_stop()) process_->moves = false;
   expect_takeover(*heard, now);
+  const bool was_held = is_held_backup();
   on_advert(*heard, now, now - packet.arrives);
+  // A node that has refused its successor waits like an ordinary backup.
+  if (process_ && was_held && !is_held_backup()) expect_master_down(*heard, now);
   return takes_part() || holds_vips();
 }
 
@@ -284,7 +289,10 @@ void Node::expect_takeover(const vrrp::HeardAdvert &advert, Instant now) {
   if (preempts && config_.preempt_delay.count() > 0) return expected_takeover_.reset();
   // A master that yields to a lower priority after a stall keeps no timeout from earlier adverts in its queue.
   if (preempts && is_master()) return expected_takeover_.reset();
-  if (preempts) return;
+  if (!preempts) expect_master_down(advert, now);
+}
+
+void Node::expect_master_down(const vrrp::HeardAdvert &advert, Instant now) {
   const auto interval = config_.version == vrrp::Version::v3 ? advert.interval : config_.advert_interval;
   expected_takeover_ = ExpectedTakeover{now, interval * config_.down_timer_adverts + own_skew(interval), interval};
 }
@@ -383,6 +391,7 @@ void Node::send(base::Priority priority, Instant now) {
   trace_->line(now, "{} sends {}", name_, priority.value());
   const auto &plan = plan_->instances[0];
   auto &packet = outbox_.emplace_back();
+  packet.sent = now;
   packet.from = index_;
   packet.size = vrrp::write_advert({plan, address_}, priority, plan.multicast_group, packet.bytes);
 }
