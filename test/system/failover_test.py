@@ -35,7 +35,7 @@ def successor(request, lab, node, binaries):
 
 @pytest.fixture
 def partner(lab, node, binaries):
-    return lab.node("b", binaries["ours"])
+    return lab.node("b", binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])}, layers=("/var/lib",))
 
 
 def ctl(node, *words):

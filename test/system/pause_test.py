@@ -93,10 +93,11 @@ def test_a_paused_master_yields_to_the_peer_that_has_taken_over(lab, nodes):
 def test_with_timer_expired_backup_the_prompt_waits_for_the_successor(lab, nodes):
     high, low = nodes
     converge(high, low, "nopreempt", "timer_expired_backup", ONE_BURST)
-    assert ctl(high, "failover")[0] == 0
+    high.daemon.kill()
+    low.wait_holds(ADDRESS)
+    high.start(config.pair(PROTOCOL, high.number, 150, "nopreempt", ONE_BURST)).wait_logged("follows")
     low.daemon.freeze()
     drop_adverts(low, "input")
-    high.daemon.wait_states(["BACKUP", "MASTER"] * 2, 10)
     lab.wait_adverts(2, high.name)
     lab.capture.clear()
     low.daemon.thaw()
