@@ -22,6 +22,8 @@ namespace {
 constexpr std::size_t notification_buffer_size = 65536;
 /// The number of datagrams that are read before other handlers may run.
 constexpr int datagrams_per_turn = 64;
+/// Limits the reading of a backlog, in such turns, while the kernel keeps sending.
+constexpr int backlog_turns = 64;
 /// Until a retry succeeds, the loss of a link may go unnoticed.
 constexpr auto max_monitor_delay = std::chrono::milliseconds{200};
 /// A dump is started again if one of its phases has not ended after this time.
@@ -67,6 +69,7 @@ class Monitor::Impl : public std::enable_shared_from_this<Impl> {
 
   base::SystemResult<void> read_everything(base::Duration timeout);
   void wait();
+  void receive_backlog();
   void refresh();
   void stop_notifications();
   base::SystemResult<void> follow_routes();
@@ -82,7 +85,7 @@ class Monitor::Impl : public std::enable_shared_from_this<Impl> {
   /// The phases of a dump, in order. Routes and rules are dumped only after follow_routes().
   enum class Phase : std::uint8_t { idle, links, addresses, routes, rules };
 
-  void receive_some();
+  bool receive_some();
   bool receive_one();
   void handle(Bytes datagram);
   void handle(const Message &message);
@@ -281,13 +284,16 @@ bool Monitor::Impl::receive_one() {
   return false;
 }
 
-// A new dump starts only when the socket is empty, so that the receive buffer has space for the replies.
-void Monitor::Impl::receive_some() {
+/// Returns whether more datagrams may be waiting. A new dump starts only when the socket is empty, so that the receive
+/// buffer has space for the replies.
+bool Monitor::Impl::receive_some() {
   for (int i = 0; i < datagrams_per_turn; ++i) {
     if (receive_one()) continue;
-    if (dump_due_ && phase_ == Phase::idle && !receive_retry_.is_failing()) refresh();
-    return;
+    if (!dump_due_ || phase_ != Phase::idle || receive_retry_.is_failing()) return false;
+    refresh();
+    break;
   }
+  return true;
 }
 
 void Monitor::Impl::notify_observers() {
@@ -302,6 +308,11 @@ void Monitor::Impl::on_readable() {
   receive_some();
   notify_observers();
   if (!receive_retry_.is_pending()) wait();
+}
+
+void Monitor::Impl::receive_backlog() {
+  for (int turn = 0; turn < backlog_turns && receive_some(); ++turn) continue;
+  on_readable();
 }
 
 void Monitor::Impl::wait() {
@@ -336,6 +347,7 @@ const RouteCache &Monitor::routes() const { return impl_->routes; }
 
 Subscription Monitor::observe_routes(RouteObserver observer) { return impl_->route_observers.add(std::move(observer)); }
 
+void Monitor::receive_backlog() { impl_->receive_backlog(); }
 void Monitor::refresh() { impl_->refresh(); }
 void Monitor::stop_notifications() { impl_->stop_notifications(); }
 

@@ -96,6 +96,9 @@ class Monitor {
   /// Route changes are reported after the link and address changes of the same loop iteration.
   [[nodiscard]] Subscription observe_routes(RouteObserver observer);
 
+  /// Reads the notifications that have queued, and calls the observers at once. An observer must not call it.
+  void receive_backlog();
+
   /// Dumps everything again without blocking, and reports the differences.
   void refresh();
 

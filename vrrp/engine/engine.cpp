@@ -126,15 +126,16 @@ CommandExecutor::Callbacks Engine::command_callbacks() {
   };
   const auto set_deadline = [this](std::optional<base::Instant> deadline) {
     if (deadline)
-      maintenance_end_.arm(*deadline);
+      command_deadline_.arm(*deadline);
     else
-      maintenance_end_.cancel();
+      command_deadline_.cancel();
   };
   return {.instances = [this] { return drivers(); },
           .time_of_day = [](base::Instant) { return base::seconds_since_1970(); },
           .refresh = refresh_all,
           .keep = options_.store_overrides,
-          .set_deadline = set_deadline};
+          .set_deadline = set_deadline,
+          .notifies_master = [this](InstanceDriver &instance) { return notifies_master(instance); }};
 }
 
 void Engine::on_unknown_vrid(base::Vrid vrid, const Arrival &arrival) const {
@@ -278,6 +279,12 @@ void Engine::handle_interface_changes() {
   const auto changes = std::exchange(changes_, {});
   for (const auto &instance : instances_)
     if (changes.concern(instance->plan())) refresh(*instance, now);
+}
+
+void Engine::read_link_events() {
+  if (stop_sequence_.is_cleaning_up()) return;
+  monitor_.receive_backlog();
+  if (!changes_.empty()) handle_interface_changes();
 }
 
 void Engine::poll_faults() {

@@ -205,6 +205,7 @@ class Engine final : private Instance::Listener {
   void on_reset_changed(const Instance &instance) override { resetter_.on_change(instance); }
   void request_scripts(InstanceDriver &instance) override;
   bool notifies_master(InstanceDriver &instance) const override;
+  void read_link_events() override;
   void refresh(Instance &instance, base::Instant now) override;
 
   void on_announcement(base::InterfaceIndex link, const base::IpAddress &address, const base::HardwareAddress &sender);
@@ -254,7 +255,7 @@ class Engine final : private Instance::Listener {
   /// Exists with --fast-failover, from the start until the stop.
   std::optional<EarlyRunner> early_runner_;
   CommandExecutor commands_;
-  event::Alarm maintenance_end_{timers_, [this](base::Instant now) { commands_.expire(now); }};
+  event::Alarm command_deadline_{timers_, [this](base::Instant now) { commands_.expire(now); }};
   /// The executor is polled after the turn of the loop in which routers have decided.
   event::OncePerTurn poll_commands_{io_, [this] { commands_.poll(base::Clock::now()); }};
   Examiner examiner_{{io_, log_, instances_, plan_.links, monitor_.link_cache(), own_, pacer_},

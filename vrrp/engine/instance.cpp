@@ -151,7 +151,14 @@ void Instance::record_lag(base::Duration lag) {
   if (lag > std::chrono::milliseconds{1} && dependencies_.late) dependencies_.late(lag);
 }
 
+/// An advert of a master that is about to enter FAULT would unseat its successor.
+void Instance::check_links_after_stall(base::Instant now) {
+  if (router().state() == State::master && now >= router().earliest_takeover())
+    dependencies_.listener.read_link_events();
+}
+
 void Instance::on_timer(Timer timer, base::Instant now) {
+  check_links_after_stall(now);
   if (timer == Timer::master_down) port_.receive_backlog(now);
   // The other members of a sync group may have other sockets.
   if (router().needs_queued_adverts(now)) dependencies_.sockets.receive_backlog(now);
@@ -161,6 +168,8 @@ void Instance::on_timer(Timer timer, base::Instant now) {
 
 void Instance::on_advert(const HeardAdvert &advert, const Arrival &arrival,
                          const std::optional<base::IpAddress> &missing) {
+  // Only an owner answers a queued advert before its timer has fired.
+  if (router().priority() == base::owner_priority) check_links_after_stall(arrival.at);
   InstanceDriver::on_advert(advert, arrival.at, arrival.queued_for, missing);
 }
 

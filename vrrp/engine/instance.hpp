@@ -68,6 +68,8 @@ class Instance final : public InstanceDriver,
     virtual void request_scripts(InstanceDriver &instance) = 0;
     /// Returns whether a script runs or a FIFO gets a line when the instance, and with it its group, becomes master.
     virtual bool notifies_master(InstanceDriver &instance) const = 0;
+    /// Reads the queued changes of links and addresses, and applies them to all instances at once.
+    virtual void read_link_events() = 0;
     /// Evaluates the health of an instance again.
     virtual void refresh(Instance &instance, base::Instant now) = 0;
   };
@@ -189,6 +191,7 @@ class Instance final : public InstanceDriver,
   void on_hold_ending(const HeardAdvert &master) override;
   void on_advert_changed() override { dependencies_.listener.on_decision(); }
   void on_reset_changed() override { dependencies_.listener.on_reset_changed(*this); }
+  void check_links_after_stall(base::Instant now);
   void on_timer(Timer timer, base::Instant now);
   void record_lag(base::Duration lag);
   void on_advert(const HeardAdvert &advert, const Arrival &arrival,

@@ -35,6 +35,7 @@ bool Router::survives_stall(Input input, Step &step) {
   if (!is_owner())
     return vars_.config.timer_expired_backup || listens() ? survives_by_listening(input, step)
                                                           : survives_by_queued_adverts(input, step);
+  if (input == Input::fault && !listens()) return true;
   if (listens())
     resume_adverts(step);
   else
