@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <filesystem>
 #include <map>
 #include <optional>
@@ -261,7 +262,8 @@ class SourceReader {
     // A nest of repetitions that must exceed the limit is refused at once, and not after all the work below the limit.
     const auto limit = options_.limits.expansions;
     const auto nested_rounds = count_nested_rounds(values->rounds, body.text, limit);
-    rounds_ += rounds_ + nested_rounds > limit ? nested_rounds : values->rounds;
+    const auto own_rounds = std::uint64_t{values->rounds} * std::max<std::size_t>(values->variables.size(), 1);
+    rounds_ += rounds_ + nested_rounds > limit ? nested_rounds : own_rounds;
     if (exceeds_limits(line, depth)) return;
     const bool is_outermost = !repeated_includes_;
     if (is_outermost) repeated_includes_.emplace();
@@ -274,6 +276,7 @@ class SourceReader {
   }
 
   void define_variable(std::string_view name, std::string value, const Fragment &where) {
+    repeated_bytes_ += name.size();
     Fragment text = where.sub(0, 1);
     text.text = source_.keep(std::move(value));
     parameters_.define(name, {text});
@@ -328,8 +331,8 @@ class SourceReader {
   std::vector<std::string> open_files_;
   /// Set during a repetition: how often it has included each file.
   std::optional<std::map<std::string, std::size_t>> repeated_includes_;
-  /// The total number of iterations of all repetitions.
-  std::size_t rounds_ = 0;
+  /// The total number of iterations of all repetitions. One with several variables counts once for each.
+  std::uint64_t rounds_ = 0;
   std::size_t repeated_bytes_ = 0;
   std::size_t file_bytes_ = 0;
   bool open_definition_ = false;

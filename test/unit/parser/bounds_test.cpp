@@ -149,6 +149,11 @@ TEST_CASE("nested repetitions that must exceed the limit are refused before thei
   CHECK(loaded.source.lines().size() == 1);
 }
 
+TEST_CASE("each variable of a list counts as an iteration") {
+  const auto loaded = parse::text("~LST({a" + repeated(",b", 1000) + "}" + repeated(",{1}", 1000) + ") $c=1\n");
+  CHECK(parse::findings(loaded) == Lines{"expansion-too-large"});
+}
+
 TEST_CASE("nested repetitions are read if they reach the limit but do not exceed it") {
   const auto load_with_limit = [](const std::string &text, std::size_t limit) {
     MemoryFiles files{{{"main.conf", text}}};
