@@ -28,9 +28,15 @@ void for_each_quoted_word(std::string_view text, Visit visit) {
   }
 }
 
-/// The user needs the name of a placeholder, and the name is not a secret.
 bool quotes_a_placeholder(const Finding &finding) {
   return finding.id == FindingId::unknown_parameter || finding.id == FindingId::unfilled_placeholder;
+}
+
+/// Text that looks like a placeholder may be a part of a password, so it is not named where its line hides it.
+void mask_placeholder(Finding &finding, std::string_view clear, std::string_view masked_statement) {
+  if (masked_statement.substr(finding.span.offset, finding.span.length) == clear) return;
+  finding.message = "a parameter or placeholder was not filled in; it is hidden because it may be a secret";
+  finding.help = "define the parameter above, or render the template; choose another password if this is a part of one";
 }
 
 /// The variable of a repetition has the position of its `~`.
@@ -230,7 +236,8 @@ std::string SecretMask::message(const SourceSpan &span, std::string text) {
 void mask_secrets(const Source &source, Diagnostics &diagnostics) {
   SecretMask mask{source, diagnostics};
   diagnostics.reword([&](Finding &finding) {
-    if (quotes_a_placeholder(finding)) return;
+    if (quotes_a_placeholder(finding))
+      return mask_placeholder(finding, source.text(finding.span), mask.statement(finding.span.line));
     finding.message = mask.message(finding.span, std::move(finding.message));
     if (is_about_stray_line(finding) && mask.is_stray_secret(finding.span.line)) {
       if (finding.help.empty() || !finding.meant.empty())

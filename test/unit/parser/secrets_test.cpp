@@ -234,8 +234,9 @@ TEST_CASE("a secret on a line of its own is not shown") {
     CHECK(parse::rendered(parse::text(conf)).find("`auth_typ`") != std::string::npos);
 }
 
-TEST_CASE("the default in a placeholder is not shown") {
-  for (const std::string value : {"${PASS:-sesame}", "${PASS=sesame}", "{{ pass | default('sesame') }}"}) {
+TEST_CASE("a placeholder in a password is not shown") {
+  for (const std::string value : {"x${sesame}", "${sesame}", "x${sesame:-y}", "{{sesame}}x", "${PASS:-sesame}",
+                                  "${PASS=sesame}", "{{ pass | default('sesame') }}"}) {
     const auto loaded = parse::text(parse::instance("authentication {\nauth_type PASS\nauth_pass " + value + "\n}"));
     CAPTURE(parse::rendered(loaded));
     CHECK(all_findings(loaded).find("sesame") == std::string::npos);
@@ -332,8 +333,7 @@ TEST_CASE("values that are not secret stay visible") {
   CHECK(masked_unknown_statement("priorty 100", "priority") == "priorty 100");
   CHECK(masked_url("http://u:p@host/a?b=c") == "http://...@host/a?...");
   CHECK(masked_url("/really?") == "/really?");
-  CHECK(parse::rendered(parse::text("SSL {\npassword ${VAULT}\n}\n")).find("no parameter ${VAULT}") !=
-        std::string::npos);
+  CHECK(parse::rendered(parse::text("SSL {\nca ${VAULT}\n}\n")).find("no parameter ${VAULT}") != std::string::npos);
 }
 
 TEST_CASE("the dump shows no secret, whatever keyword holds it") {
