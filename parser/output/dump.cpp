@@ -197,7 +197,11 @@ class JsonDump {
   void inner(const Keyword &row, const void *from) {
     const auto *first = row.opens.at(from, 0);
     if (!first) return;
-    if (first == from) return members(*row.inside, from);
+    if (first == from) {
+      // Programs read these values from the enclosing object. A line such as smtp_server has its own key besides.
+      members(*row.inside, from);
+      if (std::string text; row.shape != Shape::options || !value_of(row.inside->rows.front(), from, text)) return;
+    }
     const bool several = row.opens.repeats;
     json_.key(row.name);
     if (several) json_.begin_array();
