@@ -6,9 +6,9 @@
 #include <array>
 #include <map>
 #include <set>
-#include <unordered_map>
 #include <vector>
 
+#include "parser/check/tracked.hpp"
 #include "parser/grammar/words.hpp"
 #include "parser/schema/schema.hpp"
 
@@ -161,12 +161,8 @@ bool was_meant_as(const Outline::Line &line, const Finding &error, const Outline
 
 /// Returns whether `fresh` has a vrrp_script that is new and that nothing tracks.
 bool has_new_untracked_script(const Config &running, const Config &fresh) {
-  std::set<std::string_view> known;
+  auto known = tracked_script_names(fresh);
   for (const auto &script : running.scripts) known.insert(script.name);
-  for (const auto &instance : fresh.instances)
-    for (const auto &track : instance.track_script) known.insert(track.name);
-  for (const auto &group : fresh.sync_groups)
-    for (const auto &track : group.track_script) known.insert(track.name);
   return std::ranges::any_of(fresh.scripts, [&](const Script &script) { return !known.contains(script.name); });
 }
 
@@ -211,65 +207,12 @@ std::optional<std::string> find_lost_key(const Loaded &running, const Loaded &fr
   return std::nullopt;
 }
 
-struct FileContents {
-  /// A file is read once for each include that names it.
-  std::size_t readings = 0;
-  std::vector<std::string_view> statements;
-  bool includes_others = false;
-  /// Empty for the main file.
-  std::string_view included_by;
-};
-
-std::map<std::string_view, FileContents> files_by_name(const Source &source) {
-  std::map<std::string_view, FileContents> all;
-  const auto files = source.files();
-  for (const auto &file : files) {
-    auto &contents = all[file.name];
-    ++contents.readings;
-    if (file.included_at.file == SourceFile::no_file) continue;
-    contents.included_by = files[file.included_at.file].name;
-    all[contents.included_by].includes_others = true;
-  }
+std::size_t files_with_statements(const Source &source) {
+  std::set<std::string_view> names;
   for (const auto &line : source.lines())
     if (const auto pieces = source.pieces(line); !line.hidden && !pieces.empty())
-      all[files[pieces.front().position.file].name].statements.push_back(line.text);
-  return all;
-}
-
-std::ptrdiff_t files_with_statements(const Source &source) {
-  return std::ranges::count_if(files_by_name(source), [](const auto &one) { return !one.second.statements.empty(); });
-}
-
-/// Returns the statements that `fresh` has less often than `running`.
-std::set<std::string_view> dropped_statements(const Source &running, const Source &fresh) {
-  std::unordered_map<std::string_view, std::ptrdiff_t> surplus;
-  for (const auto &line : running.lines()) surplus[line.text] += line.hidden ? 0 : 1;
-  for (const auto &line : fresh.lines()) surplus[line.text] -= line.hidden ? 0 : 1;
-  std::set<std::string_view> dropped;
-  for (const auto &[text, count] : surplus)
-    if (count > 0) dropped.insert(text);
-  return dropped;
-}
-
-struct IncludeFailures {
-  /// An include fails that did not fail in the running configuration, as an optional one may have.
-  bool has_new = false;
-  /// The messages that name the files which were skipped.
-  std::string skipped;
-};
-
-/// A snapshot has no findings, but it keeps the line of each include that had one.
-IncludeFailures include_failures(const Source &running, const Loaded &fresh) {
-  std::set<std::string_view> known;
-  for (const auto &line : running.lines())
-    if (line.hidden) known.insert(line.text);
-  IncludeFailures failures;
-  for (const auto &finding : fresh.diagnostics.findings()) {
-    if (finding.id == FindingId::include_skipped) failures.skipped += finding.message + '\n';
-    if ((finding.id == FindingId::include_no_match || finding.id == FindingId::quoted_include) && finding.span.is_set())
-      failures.has_new = failures.has_new || !known.contains(fresh.source.lines()[finding.span.line].text);
-  }
-  return failures;
+      names.insert(source.files()[pieces.front().position.file].name);
+  return names.size();
 }
 
 bool is_idle(const Config &config) { return configures_nothing(config) && config.bfd_instances.empty(); }
@@ -280,26 +223,6 @@ bool has_become_empty(const Loaded &running, const Loaded &fresh) {
   const auto files = files_with_statements(fresh.source);
   return is_idle(fresh.config) && files < files_with_statements(running.source) &&
          (files == 0 || !is_idle(running.config));
-}
-
-std::optional<std::string> find_lost_file(const Source &running, const Loaded &fresh) {
-  const auto before = files_by_name(running);
-  const auto after = files_by_name(fresh.source);
-  const auto is_empty_now = [&](std::string_view name) {
-    const auto found = after.find(name);
-    return found != after.end() && found->second.statements.empty() && !found->second.includes_others;
-  };
-  const auto dropped = dropped_statements(running, fresh.source);
-  const auto failures = include_failures(running, fresh);
-  for (const auto &[name, file] : before) {
-    const auto kept = after.find(name);
-    const bool is_read_less = kept == after.end() || kept->second.readings < file.readings;
-    const bool has_failed = failures.has_new || failures.skipped.find(name) != std::string::npos;
-    const bool is_lost = is_empty_now(name) || (is_read_less && (has_failed || is_empty_now(file.included_by)));
-    if (is_lost && std::ranges::any_of(file.statements, [&](std::string_view text) { return dropped.contains(text); }))
-      return std::string{name};
-  }
-  return std::nullopt;
 }
 
 std::optional<std::string> find_reload_loss(const Loaded &running, const Loaded &fresh) {

@@ -24,9 +24,4 @@ std::optional<std::string> find_reload_loss(const Loaded &running, const Loaded 
 /// Returns whether `fresh` configures nothing because a file has lost all its statements, or is no longer included.
 bool has_become_empty(const Loaded &running, const Loaded &fresh);
 
-/// Returns the name of a file whose statements would be lost because it has become empty, or because an include finds
-/// or reads nothing. A file that is deleted from among those that a pattern matches is not lost, nor is one whose
-/// include is deleted, or whose statements have moved to other files.
-std::optional<std::string> find_lost_file(const Source &running, const Loaded &fresh);
-
 }  // namespace sempervivum::parser

@@ -105,9 +105,6 @@ std::string describe_first_new_error(const Configuration &running, const parser:
 void find_losses_in_text(const Configuration &running, const parser::Loaded &fresh, LoadedConfiguration &loaded) {
   const auto source = source_of(running);
   if (source.empty()) return;
-  if (const auto lines = parser::Source::deserialise(source))
-    if (const auto file = parser::find_lost_file(*lines, fresh))
-      loaded.silent_loss = fmt::format("would lose the statements of {}, which is empty or not read", *file);
   if (fresh.valid() && !parser::configures_nothing(fresh.config)) return;
   const auto before = parser::load_snapshot(source, {}, &running.files.keys);
   if (!fresh.valid()) loaded.loss = parser::find_reload_loss(before, fresh).value_or("");

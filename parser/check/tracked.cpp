@@ -114,4 +114,13 @@ int PriorityRange::limited(int priority) const {
   return base_ == base::owner_priority.value() ? base_ : std::clamp(priority, 1, 254);
 }
 
+std::set<std::string_view> tracked_script_names(const Config &config) {
+  std::set<std::string_view> names;
+  for (const auto &instance : config.instances)
+    for (const auto &track : instance.track_script) names.insert(track.name);
+  for (const auto &group : config.sync_groups)
+    for (const auto &track : group.track_script) names.insert(track.name);
+  return names;
+}
+
 }  // namespace sempervivum::parser

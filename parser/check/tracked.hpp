@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -112,5 +113,8 @@ class PriorityRange {
   int bonus_ = 0;
   std::vector<Tracked> tracked_;
 };
+
+/// Returns the names in the track_script lists of all instances and sync groups.
+std::set<std::string_view> tracked_script_names(const Config &config);
 
 }  // namespace sempervivum::parser

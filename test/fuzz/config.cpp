@@ -93,7 +93,6 @@ void check_beside_other_node(const Loaded &loaded, MemoryFiles &files) {
     render(comparison->diagnostics, comparison->source);
   find_reload_loss(loaded, other);
   has_become_empty(loaded, other);
-  find_lost_file(loaded.source, other);
 }
 
 }  // namespace

@@ -117,46 +117,6 @@ TEST_CASE("an existing invalid line is not blamed for a later removal") {
   CHECK(loss_of(before, edited(before, "    10.9.0.101/24\n", "")).empty());
 }
 
-TEST_CASE("a file is lost if it has become empty or its include fails, and not if it is removed on purpose") {
-  const std::string global = "global_defs {\n router_id a\n}\n";
-  const std::string part{running};
-  const auto before = parse::files({{"main.conf", "include *.inc\n"}, {"a.inc", global}, {"b.inc", part}});
-  const auto lost = [&](const std::string &main, std::map<std::string, std::string> files) {
-    files.emplace("main.conf", main);
-    files.emplace("a.inc", global);
-    return find_lost_file(before.source, parse::files(std::move(files))).value_or("");
-  };
-  CHECK(lost("include *.inc\n", {{"b.inc", "# nothing\n"}}).ends_with("b.inc"));
-  CHECK(lost("include a.inc\ninclude bb.inc\n", {{"b.inc", part}}).ends_with("b.inc"));
-  CHECK(lost("include *.inc\n", {}).empty());
-  CHECK(lost("include a.inc\n", {{"b.inc", part}}).empty());
-  CHECK(lost("include *.inc\n" + part, {{"b.inc", ""}}).empty());
-  CHECK(lost("include *.inc\ninclude never.conf\n", {{"b.inc", part}}).empty());
-}
-
-TEST_CASE("only an include that newly fails loses a file, also one that other includes still read") {
-  const std::string global = "global_defs {\n router_id a\n}\n";
-  const std::string part{running};
-  const auto lost = [](const Loaded &before, const Loaded &after) {
-    const auto snapshot = Source::deserialise(before.source.serialise());
-    return find_lost_file(snapshot.value(), after).value_or("");
-  };
-  const std::string optional = "include *.inc\ninclude local.d/*\n";
-  CHECK(lost(parse::files({{"main.conf", optional}, {"a.inc", global}, {"b.inc", part}}),
-             parse::files({{"main.conf", optional}, {"a.inc", global}}))
-            .empty());
-  CHECK(lost(parse::files({{"main.conf", "include x.inc\ninclude x.inc\n"}, {"x.inc", global}}),
-             parse::files({{"main.conf", "include x.inc\ninclude y.inc\n"}, {"x.inc", global}}))
-            .ends_with("x.inc"));
-  const auto with_index = [&](const std::string &index) {
-    return parse::files({{"main.conf", global + "include x.inc\n"}, {"x.inc", index}, {"y.inc", part}});
-  };
-  CHECK(lost(with_index("include y.inc\n"), with_index("")).ends_with("y.inc"));
-  CHECK(lost(parse::files({{"main.conf", global + part}}),
-             parse::files({{"main.conf", "include y.inc\n"}, {"y.inc", part}}))
-            .empty());
-}
-
 TEST_CASE("a configuration has become empty if a file has lost its statements and nothing is left") {
   const std::string global = "global_defs {\n router_id a\n}\n";
   const auto with_part = [&](const std::string &main, const std::string &part) {
