@@ -10,6 +10,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <vector>
 
@@ -47,22 +48,20 @@ std::string findings_text(std::span<const parser::SourceFindings> all, const Opt
   return text;
 }
 
-/// Returns the line for files without findings, which says what has been checked.
-std::string success_line(const std::vector<std::string> &files, bool compared) {
-  const auto names = base::for_terminal(fmt::format("{}", fmt::join(files, ", ")));
-  if (!compared) return fmt::format("{}: no problems found\n", names);
-  return fmt::format("{}: no problems found in or between the files; their hosts were not examined\n", names);
+/// Returns the line for files without findings. `scope` says what has been checked.
+std::string success_line(std::span<const std::string> names, std::string_view scope = {}) {
+  return fmt::format("{}: no problems found{}\n", base::for_terminal(fmt::format("{}", fmt::join(names, ", "))), scope);
 }
 
-/// Prints the findings of each file, then those of their comparison. Returns the exit status.
-int report_findings(std::span<const parser::Loaded> files, const parser::Comparison *comparison,
-                    const Options &options) {
+/// Prints the findings of each file, then those of their comparison, or else `success`. Returns the exit status.
+int report_findings(std::span<const parser::Loaded> files, const parser::Comparison *comparison, const Options &options,
+                    std::string_view success) {
   std::vector<parser::SourceFindings> all;
   for (const auto &file : files) all.push_back({file.diagnostics, file.source});
   if (comparison != nullptr) all.push_back({comparison->diagnostics, comparison->source});
   auto text = findings_text(all, options);
   // Scripts and cron jobs take any output for a problem.
-  if (text.empty() && isatty(STDOUT_FILENO) == 1) text = success_line(options.files_to_check, comparison != nullptr);
+  if (text.empty() && isatty(STDOUT_FILENO) == 1) text = success;
   // The exit status is the verdict, also if the reader has closed the pipe.
   std::ignore = base::write_all(base::Fd{STDOUT_FILENO}, text);
   const auto fails = [&](const parser::SourceFindings &one) {
@@ -98,29 +97,23 @@ int check_cluster(const Options &options, PipedFiles &reader) {
   if (!comparison) {
     const auto note = parser::unrelated_nodes(nodes);
     return report_findings(check_each(options, CheckScope::this_host, reader), nodes.size() > 1 ? &note : nullptr,
-                           options);
+                           options, success_line(files));
   }
   parser::hide_shared_findings(loaded);
-  return report_findings(loaded, &*comparison, options);
-}
-
-/// Returns why warnings make the file unfit for this host, or an empty string.
-std::string why_unfit(const parser::Diagnostics &diagnostics) {
-  if (const auto kinds = parser::config_test_failures(diagnostics))
-    return fmt::format("`keepalived -t` fails on this host{}{}", kinds->empty() ? "" : ": ", fmt::join(*kinds, ", "));
-  if (geteuid() != 0 && diagnostics.seen(parser::FindingId::include_skipped))
-    return "an included file was skipped, which root may be able to read";
-  return diagnostics.seen(parser::FindingId::feature_missing) ? "this build lacks a configured feature" : "";
+  return report_findings(loaded, &*comparison, options,
+                         success_line(files, " in or between the files; their hosts were not examined"));
 }
 
 }  // namespace
 
-int check_nodes(std::span<const parser::Loaded> loaded, std::span<const std::string> names, const Options &options) {
+int check_nodes(std::span<const parser::Loaded> loaded, std::span<const std::string> names, bool hosts_pass,
+                const Options &options) {
   std::vector<parser::NodeFile> nodes;
   for (std::size_t at = 0; at < loaded.size(); ++at) nodes.push_back({names[at], &loaded[at]});
   auto comparison = parser::compare_nodes(nodes);
   if (!comparison && nodes.size() > 1) comparison = parser::unrelated_nodes(nodes);
-  return report_findings(loaded, comparison ? &*comparison : nullptr, options);
+  return report_findings(loaded, comparison ? &*comparison : nullptr, options,
+                         hosts_pass ? success_line(names, comparison ? " in or between the files" : "") : "");
 }
 
 int run_host_check(const Options &options) {
@@ -128,11 +121,13 @@ int run_host_check(const Options &options) {
   own.files_to_check = {options.config_file};
   PipedFiles reader;
   const auto loaded = check_each(own, CheckScope::this_host, reader);
-  if (const auto status = report_findings(loaded, nullptr, own); status != exit_ok) return status;
-  const auto why = why_unfit(loaded.front().diagnostics);
-  if (why.empty()) return exit_ok;
+  const auto status = report_findings(loaded, nullptr, own, success_line(own.files_to_check));
+  const auto lacks = loaded.front().diagnostics.lacks();
+  if (status != exit_ok || lacks.empty()) return status;
+  const auto why =
+      fmt::format("the check fails, because this host lacks what the file needs: {}\n", fmt::join(lacks, ", "));
   // The exit status is the verdict, also if the reader has closed the pipe.
-  std::ignore = base::write_all(base::Fd{STDERR_FILENO}, fmt::format("the check fails, because {}\n", why));
+  std::ignore = base::write_all(base::Fd{STDERR_FILENO}, why);
   return exit_fatal;
 }
 
@@ -143,7 +138,8 @@ int run_check(const Options &options) {
   if (options.config_file_given || !options.files_to_check.empty())
     for (const auto &argument : all.files_to_check) reader.add(parser::parse_node_argument(argument).file);
   if (all.files_to_check.size() > 1) return check_cluster(all, reader);
-  return report_findings(check_each(all, CheckScope::this_host, reader), nullptr, all);
+  return report_findings(check_each(all, CheckScope::this_host, reader), nullptr, all,
+                         success_line(all.files_to_check));
 }
 
 }  // namespace sempervivum::daemon

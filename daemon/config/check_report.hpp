@@ -18,10 +18,12 @@ namespace sempervivum::daemon {
 int run_check(const Options &options);
 
 /// Does the same for the configurations of a cluster's nodes that are loaded already. `names` has one for each.
-int check_nodes(std::span<const parser::Loaded> loaded, std::span<const std::string> names, const Options &options);
+/// The line of success needs `hosts_pass`: every node has given its file, and none has failed its own check.
+int check_nodes(std::span<const parser::Loaded> loaded, std::span<const std::string> names, bool hosts_pass,
+                const Options &options);
 
-/// Like run_check(), for the file of this host's daemon and with that daemon's options. It also returns 1 if `-t` fails
-/// here or the build lacks a configured feature, and says so on stderr if no error explains the status.
+/// Like run_check(), for the file of this host's daemon and with that daemon's options. It also returns 1 if this host
+/// cannot provide a script, user, interface or feature that the daemon needs, and says so on stderr.
 int run_host_check(const Options &options);
 
 }  // namespace sempervivum::daemon

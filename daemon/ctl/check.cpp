@@ -1,6 +1,9 @@
 // keepalivedctl check. It runs no other program, so it cannot start a daemon.
 #include <signal.h>
 
+#include <cstdlib>
+#include <string>
+
 #include "daemon/config/check_report.hpp"
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/client.hpp"
@@ -8,6 +11,16 @@
 #include "daemon/ctl/daemons.hpp"
 
 namespace sempervivum::ctl {
+namespace {
+
+/// A service finds programs in directories that the PATH of cron or of an ordinary user lacks.
+void append_service_path() {
+  const char *own = std::getenv("PATH");
+  const std::string service = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+  setenv("PATH", (own == nullptr ? service : own + (":" + service)).c_str(), 1);
+}
+
+}  // namespace
 
 int check(const Invocation &invocation) {
   if (!invocation.hosts.empty()) return check_hosts(invocation);
@@ -27,6 +40,7 @@ int check(const Invocation &invocation) {
   options.net_namespace = running.net_namespace;
   options.all_config = running.all_config;
   options.snmp = running.snmp;
+  append_service_path();
   return daemon::run_host_check(options);
 }
 

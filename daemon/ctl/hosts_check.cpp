@@ -142,11 +142,9 @@ int check_hosts(const Invocation &invocation) {
   }
   daemon::Options options;
   options.style = invocation.format == Format::text ? daemon::Style::text : daemon::Style::json;
-  // The line of success is only for a check that has covered everything.
-  if (on_nodes == exit_yes && names.size() == nodes.size()) options.files_to_check = names;
   // The exit status is the verdict, also if the reader has closed the pipe.
   signal(SIGPIPE, SIG_IGN);
-  const auto here = daemon::check_nodes(loaded, names, options);
+  const auto here = daemon::check_nodes(loaded, names, on_nodes == exit_yes && names.size() == nodes.size(), options);
   print_error(remarks);
   if (here != exit_yes) return exit_no;
   return on_nodes == exit_yes && names.size() < nodes.size() ? exit_no_answer : on_nodes;

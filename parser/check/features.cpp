@@ -13,6 +13,7 @@ void report_missing_feature(Feature feature, std::string_view setting, SourceSpa
   diagnostics.add(FindingId::feature_missing, span,
                   fmt::format("`{}` has no effect, because this build has no {}", setting, is_snmp ? "SNMP" : "D-Bus"),
                   fmt::format("remove it, or build again with the headers of {}", is_snmp ? "net-snmp" : "libsystemd"));
+  diagnostics.record_lack(FindingId::feature_missing);
 }
 
 void check_features(const Config &config, const SettingLocator &locator, const HostFacts &host,

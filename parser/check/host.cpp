@@ -3,9 +3,11 @@
 
 #include <initializer_list>
 #include <map>
+#include <set>
 #include <string>
 
 #include "parser/check/checks.hpp"
+#include "parser/check/tracked.hpp"
 #include "parser/grammar/atoms.hpp"
 #include "parser/grammar/characters.hpp"
 #include "parser/model/commands.hpp"
@@ -54,6 +56,15 @@ std::string_view advice(Verdict verdict, const Command &command) {
     case Verdict::fine: break;
   }
   return {};
+}
+
+/// Returns the commands of the vrrp_script blocks that nothing tracks, and that therefore never run.
+std::set<const Command *> untracked_commands(const Config &config) {
+  const auto tracked = tracked_script_names(config);
+  std::set<const Command *> commands;
+  for (const auto &script : config.scripts)
+    if (script.script && !tracked.contains(script.name)) commands.insert(&*script.script);
+  return commands;
 }
 
 class HostCheck {
@@ -128,6 +139,10 @@ class HostCheck {
     return !is(given, global.notify_fifo.script) || !config_.instances.empty() || !config_.virtual_servers.empty();
   }
 
+  void record_unusable(const Command &given, FindingId id) {
+    if (would_run(given) && !untracked_.contains(&given)) diagnostics_.record_lack(id);
+  }
+
   void interpreter(const Command &given, const InterpreterFacts &facts, CommandRole role) {
     const auto &name = given.argv.front();
     if (facts.kind == InterpreterFacts::Kind::unnamed)
@@ -139,6 +154,7 @@ class HostCheck {
                      fmt::format("script {} cannot be run{}: {}", name,
                                  role == CommandRole::notify ? "" : ", and counts as passing", facts.obstacle),
                      interpreter_advice(facts, name));
+    record_unusable(given, FindingId::interpreter_not_found);
   }
 
   /// Reports a command that runs, but is known to fail or has never been tried by keepalived.
@@ -163,7 +179,8 @@ class HostCheck {
     const bool runs =
         facts.verdict == Verdict::fine || (facts.verdict == Verdict::unsafe && !config_.global.enable_script_security);
     if (runnable_scripts_ == 0) first_script_ = given.span;
-    runnable_scripts_ += (runs || facts.verdict == Verdict::not_executable) && would_run(given);
+    runnable_scripts_ +=
+        (runs || facts.verdict == Verdict::not_executable) && would_run(given) && !is_redirection_command(given.argv);
     interpreter(given, facts.interpreter, role);
     untried(given, facts, role);
     if (facts.verdict == Verdict::fine) return;
@@ -171,8 +188,10 @@ class HostCheck {
     const bool swallowed = facts.verdict == Verdict::unknown_user && given.run_as && given.argv.size() == 1;
     const bool was_found = facts.verdict == Verdict::unsafe || facts.verdict == Verdict::not_executable;
     const auto *unusable = facts.verdict == Verdict::hidden ? "not checked" : "not used";
+    const auto id = finding_for(facts.verdict, role, run_as != nullptr && !is_start_or_stop(given));
+    if (!runs && facts.verdict != Verdict::hidden) record_unusable(given, id);
     auto &finding = diagnostics_.add(
-        finding_for(facts.verdict, role, run_as != nullptr && !is_start_or_stop(given)), given.span,
+        id, given.span,
         fmt::format("script {} is {}: {}", was_found ? given.argv.front() : masked_program(given.argv.front()),
                     runs ? "not safe" : unusable, facts.reason),
         swallowed ? std::string{"the word after the command is read as a user name: put the command "
@@ -190,7 +209,8 @@ class HostCheck {
   const SettingLocator &locator_;
   const HostFacts &host_;
   Diagnostics &diagnostics_;
-  /// The number of scripts that would run. keepalived warns about script security only if there is one.
+  std::set<const Command *> untracked_ = untracked_commands(config_);
+  /// The number of script files that would run. keepalived warns about script security only if there is one.
   unsigned runnable_scripts_ = 0;
   /// Whether the missing default script user has been reported.
   bool unknown_user_ = false;
@@ -250,6 +270,7 @@ class NetworkCheck {
                      fmt::format("({}) there is no interface {}{}; {}", missing.owner, name, times,
                                  own ? "the daemon will not start here" : "whatever needs it waits until it exists"),
                      advice(name, primary, missing.use));
+    if (primary.empty()) diagnostics_.record_lack(FindingId::unknown_interface);
   }
 
   static std::string advice(const std::string &name, const std::string &primary, Use use) {

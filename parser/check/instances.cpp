@@ -167,13 +167,15 @@ class InstanceCheck {
       if (given) add(FindingId::strict_mode, keyword, fmt::format("in strict mode {}", what));
     };
     refuse(instance_.state && instance_.priority && owner != master, "state",
-           "`state MASTER` requires priority 255, and priority 255 requires `state MASTER`");
+           owner ? "priority 255 requires `state MASTER`, so the instance starts as master"
+                 : "`state MASTER` requires priority 255, so the instance starts as backup");
     refuse(instance_.authentication && instance_.authentication->type, "authentication",
            "there is no authentication; it is ignored");
     refuse(instance_.preempt_delay > base::Duration::zero(), "preempt_delay",
            "there is no preempt_delay; it is ignored");
-    refuse(repeats, "garp_lower_prio_repeat", "garp_lower_prio_delay and garp_lower_prio_repeat must be 0");
-    refuse(adverts != 3, "down_timer_adverts", "down_timer_adverts must be 3");
+    refuse(repeats, "garp_lower_prio_repeat",
+           "garp_lower_prio_delay and garp_lower_prio_repeat must be 0, so 0 is used");
+    refuse(adverts != 3, "down_timer_adverts", "down_timer_adverts must be 3, so 3 is used");
     refuse(instance_.lower_prio_no_advert == false, "lower_prio_no_advert",
            "adverts of lower priority are never answered");
     refuse(instance_.higher_prio_send_advert == true, "higher_prio_send_advert",
@@ -236,7 +238,8 @@ class InstanceCheck {
                                 locator_.of(instance_.span, "unicast_peer").line != instance_.span.line;
     if (has_empty_list)
       diagnostics_
-          .add(FindingId::empty_list, locator_.of(instance_.span, "unicast_peer"), "`unicast_peer` has nothing in it")
+          .add(FindingId::empty_list, locator_.of(instance_.span, "unicast_peer"),
+               "`unicast_peer` has nothing in it, so adverts are sent by multicast")
           .implied = is_already_reported(config_, instance_, "unicast_peer", diagnostics_);
     for (const auto &peer : instance_.unicast_peer) {
       if (is_own(peer.address))

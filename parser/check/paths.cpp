@@ -46,9 +46,11 @@ class PathCheck {
       diagnostics_.add(FindingId::ignored_value, setting(keyword),
                        fmt::format("there is no user {}", fifo.owner->user));
     if (fifo.owner || global_.script_user || !global_.enable_script_security) return;
-    if (setting("enable_script_security").line < setting(keyword).line && !host_.user_exists("keepalived_script"))
-      diagnostics_.add(FindingId::unknown_user, setting(keyword), "there is no user keepalived_script to own this FIFO",
-                       "name its owner after the path, or set script_user");
+    if (setting("enable_script_security").line >= setting(keyword).line || host_.user_exists("keepalived_script"))
+      return;
+    diagnostics_.add(FindingId::unknown_user, setting(keyword), "there is no user keepalived_script to own this FIFO",
+                     "name its owner after the path, or set script_user");
+    diagnostics_.record_lack(FindingId::unknown_user);
   }
 
  private:

@@ -82,13 +82,6 @@ std::string copy_advice(const AddressSet &set, const Member &owner, const Member
                      list_of(set), list, lacking.name(), set.size() > 1 ? "them" : "it", owner.name());
 }
 
-/// Instances on different networks are paired only by their names and numbers, which may be a coincidence.
-std::string same_addresses_advice(const Member &one, const Member &other) {
-  const bool may_be_unrelated = network_of(*one.instance) != network_of(*other.instance);
-  return fmt::format("give all nodes the same virtual addresses{}",
-                     may_be_unrelated ? "; or check the files one by one, if they belong to different clusters" : "");
-}
-
 class AddressComparison {
  public:
   AddressComparison(const VirtualRouter &router, Diagnostics &diagnostics)
@@ -139,7 +132,7 @@ class AddressComparison {
                           : gone(missing, other, member);
     const auto place = more.empty() ? member.at("virtual_ipaddress") : span_of_address(member, *more.begin());
     const auto there = missing.empty() ? other.at("virtual_ipaddress") : span_of_address(other, *missing.begin());
-    const auto advice = both              ? same_addresses_advice(member, other)
+    const auto advice = both              ? "give all nodes the same virtual addresses"
                         : missing.empty() ? copy_advice(more, member, other)
                                           : copy_advice(missing, other, member);
     add(FindingId::addresses_differ, place, member, message, advice)

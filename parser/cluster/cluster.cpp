@@ -83,6 +83,22 @@ void report_unrelated(std::span<const NodeFile> files, bool are_all, Diagnostics
                               is_one ? "s" : "", are_all ? "" : " with the other files", is_one ? "was" : "were"));
 }
 
+void report_possible_pairs(std::span<const Node> nodes, Diagnostics &diagnostics) {
+  for (const auto &[one, other] : find_possible_pairs(nodes))
+    diagnostics
+        .add(FindingId::possible_pair, other.at("virtual_ipaddress"),
+             fmt::format("({}) {} has {} and {} has {}: if they belong to one cluster, a VIP is mistyped",
+                         one.instance->name, one.name(), address_of(*one.instance), other.name(),
+                         address_of(*other.instance)))
+        .related.push_back({one.at("virtual_ipaddress"), fmt::format("{}'s are here", one.name())});
+}
+
+std::vector<Node> append_nodes(std::span<const NodeFile> files, Source &source) {
+  std::vector<Node> nodes;
+  for (const auto &file : files) nodes.emplace_back(file, source.append(file.loaded->source));
+  return nodes;
+}
+
 }  // namespace
 
 std::vector<std::string> node_names(std::span<const std::string> files, const std::string &this_host) {
@@ -122,8 +138,7 @@ void hide_shared_findings(std::span<Loaded> nodes) {
 
 std::optional<Comparison> compare_nodes(std::span<const NodeFile> files) {
   Comparison comparison;
-  std::vector<Node> nodes;
-  for (const auto &file : files) nodes.emplace_back(file, comparison.source.append(file.loaded->source));
+  const auto nodes = append_nodes(files, comparison.source);
   const auto clusters = find_clusters(nodes);
   if (clusters.empty()) return std::nullopt;
   std::set<const Node *> compared;
@@ -135,6 +150,7 @@ std::optional<Comparison> compare_nodes(std::span<const NodeFile> files) {
     compare_checks(cluster, comparison.diagnostics);
     compare_services(cluster, comparison.diagnostics);
   }
+  report_possible_pairs(nodes, comparison.diagnostics);
   std::vector<NodeFile> others;
   for (std::size_t at = 0; at < nodes.size(); ++at)
     if (!compared.contains(&nodes[at])) others.push_back(files[at]);
@@ -149,6 +165,7 @@ std::optional<Comparison> compare_nodes(std::span<const NodeFile> files) {
 
 Comparison unrelated_nodes(std::span<const NodeFile> files) {
   Comparison comparison;
+  report_possible_pairs(append_nodes(files, comparison.source), comparison.diagnostics);
   report_unrelated(files, true, comparison.diagnostics);
   return comparison;
 }

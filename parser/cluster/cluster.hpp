@@ -8,7 +8,8 @@
 ///
 /// Instances are paired if they share VIPs, or agree in everything else (network, virtual_router_id, name, interface
 /// and password). The best match is paired first. An instance without VIPs needs two of virtual_router_id, name and
-/// interface in common. An instance that is left over may also differ in its network, if only one virtual router fits.
+/// interface in common. An instance that is left over may also differ in its network, if only one virtual router fits
+/// and the nodes are known to belong together. If they are not, there is only a warning.
 /// Nodes with paired instances, or with the same virtual server, form a cluster. Several clusters may be given at once.
 ///
 /// A mistake that is already reported for one file causes no finding here.
@@ -41,7 +42,7 @@ struct Comparison {
 /// Returns nothing if no two files belong to one cluster. Otherwise a note names the files that belong to none.
 std::optional<Comparison> compare_nodes(std::span<const NodeFile> files);
 
-/// Returns the note for two or more files for which compare_nodes() has returned nothing.
+/// Returns the findings for two or more files for which compare_nodes() has returned nothing.
 Comparison unrelated_nodes(std::span<const NodeFile> files);
 
 /// Shows a finding in a file that several nodes read only for the first of them.

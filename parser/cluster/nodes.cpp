@@ -85,6 +85,19 @@ constexpr int shared_name = 1;
 /// Link-local addresses are the same on many networks.
 bool identifies_router(const VirtualAddress &address) { return !address.prefix.address.is_link_local(); }
 
+/// Returns the network of the first VIP. It assumes a /24 or /64, because VIPs often have no prefix length.
+base::IpAddress network_of(const VrrpInstance &instance) {
+  constexpr std::size_t ipv4_bytes = 3;
+  constexpr std::size_t ipv6_bytes = 8;
+  for (const auto *one : all_addresses(instance))
+    if (identifies_router(*one)) {
+      const auto &address = one->prefix.address;
+      return {address.family(),
+              address.bytes().first(address.family() == base::Family::ipv4 ? ipv4_bytes : ipv6_bytes)};
+    }
+  return base::IpAddress::any(instance.family);
+}
+
 /// A key that two instances can share: a VIP alone, or the network, virtual_router_id, name and interface together, as
 /// in a copy with different VIPs. A virtual_router_id alone is too common to count.
 using Trait = std::tuple<base::IpAddress, unsigned, std::string_view, std::string_view>;
@@ -209,10 +222,14 @@ class Pairing {
   std::map<Pair, int> likeness_;
 };
 
+bool sends_to(const VrrpInstance &one, const VrrpInstance &other) {
+  const auto is_other = [&](const UnicastPeer &peer) { return peer.address == *other.unicast_src_ip; };
+  return other.unicast_src_ip && std::ranges::any_of(one.unicast_peer, is_other);
+}
+
 /// Returns whether the unicast peers of `one` are known to lack `other`.
 bool sends_elsewhere(const VrrpInstance &one, const VrrpInstance &other) {
-  const auto is_other = [&](const UnicastPeer &peer) { return peer.address == *other.unicast_src_ip; };
-  return !one.unicast_peer.empty() && other.unicast_src_ip && std::ranges::none_of(one.unicast_peer, is_other);
+  return !one.unicast_peer.empty() && other.unicast_src_ip && !sends_to(one, other);
 }
 
 bool is_mistyped_copy(const PairedInstances &left, const PairedInstances &right) {
@@ -223,9 +240,18 @@ bool is_mistyped_copy(const PairedInstances &left, const PairedInstances &right)
          one.authentication == other.authentication && !(sends_elsewhere(one, other) && sends_elsewhere(other, one));
 }
 
-/// Joins a lone instance to the one virtual router that has its virtual_router_id, name and interface, but another
+DisjointSets nodes_by_router(std::size_t count, const std::vector<PairedInstances> &routers) {
+  DisjointSets groups{count};
+  for (const auto &router : routers)
+    for (const auto &[node, instance] : router) groups.join(router.begin()->first, node);
+  return groups;
+}
+
+/// Finds for a lone instance the one virtual router that has its virtual_router_id, name and interface, but another
 /// network. If several have them, the files are those of different clusters that began with the same example.
-void join_mistyped(std::vector<PairedInstances> &routers) {
+/// The two are joined if their nodes share another virtual router or are each other's peers. The rest is returned.
+std::vector<PossiblePair> join_mistyped(std::span<const Node> nodes, std::vector<PairedInstances> &routers) {
+  const auto groups = nodes_by_router(nodes.size(), routers);
   std::map<Trait, std::vector<PairedInstances *>> namesakes;
   for (auto &router : routers) {
     const auto &instance = *router.begin()->second;
@@ -233,9 +259,18 @@ void join_mistyped(std::vector<PairedInstances> &routers) {
     std::get<base::IpAddress>(trait) = base::IpAddress::any(instance.family);
     namesakes[trait].push_back(&router);
   }
-  for (const auto &[trait, alike] : namesakes)
-    if (alike.size() == 2 && is_mistyped_copy(*alike.front(), *alike.back())) alike.front()->merge(*alike.back());
+  std::vector<PossiblePair> possible;
+  for (const auto &[trait, alike] : namesakes) {
+    if (alike.size() != 2 || !is_mistyped_copy(*alike.front(), *alike.back())) continue;
+    const auto [left, one] = *alike.front()->begin();
+    const auto [right, other] = *alike.back()->begin();
+    if (groups.of(left) == groups.of(right) || (sends_to(*one, *other) && sends_to(*other, *one)))
+      alike.front()->merge(*alike.back());
+    else
+      possible.push_back({{&nodes[left], one}, {&nodes[right], other}});
+  }
   std::erase_if(routers, [](const PairedInstances &router) { return router.empty(); });
+  return possible;
 }
 
 /// Directors without VRRP are matched by their virtual servers.
@@ -250,24 +285,15 @@ void join_directors(std::span<const Node> nodes, DisjointSets &groups) {
 
 }  // namespace
 
-base::IpAddress network_of(const VrrpInstance &instance) {
-  constexpr std::size_t ipv4_bytes = 3;
-  constexpr std::size_t ipv6_bytes = 8;
-  for (const auto *one : all_addresses(instance))
-    if (identifies_router(*one)) {
-      const auto &address = one->prefix.address;
-      return {address.family(),
-              address.bytes().first(address.family() == base::Family::ipv4 ? ipv4_bytes : ipv6_bytes)};
-    }
-  return base::IpAddress::any(instance.family);
+std::vector<PossiblePair> find_possible_pairs(std::span<const Node> nodes) {
+  auto routers = Pairing{nodes}.routers();
+  return join_mistyped(nodes, routers);
 }
 
 std::vector<Cluster> find_clusters(std::span<const Node> nodes) {
   auto routers = Pairing{nodes}.routers();
-  join_mistyped(routers);
-  DisjointSets groups{nodes.size()};
-  for (const auto &router : routers)
-    for (const auto &[node, instance] : router) groups.join(router.begin()->first, node);
+  join_mistyped(nodes, routers);
+  auto groups = nodes_by_router(nodes.size(), routers);
   join_directors(nodes, groups);
   std::map<std::size_t, Cluster> clusters;
   for (std::size_t node = 0; node < nodes.size(); ++node) clusters[groups.of(node)].nodes.push_back(&nodes[node]);

@@ -96,11 +96,17 @@ struct Cluster {
 /// Groups the nodes into clusters and pairs their instances. Unrelated nodes are omitted.
 std::vector<Cluster> find_clusters(std::span<const Node> nodes);
 
+/// Two instances that are either one virtual router with a mistyped VIP, or belong to two sites.
+struct PossiblePair {
+  Member one;
+  Member other;
+};
+
+/// Returns the instances that find_clusters() leaves apart, because pairing them would be a guess.
+std::vector<PossiblePair> find_possible_pairs(std::span<const Node> nodes);
+
 /// For messages: the first virtual address, or the instance's name if there is none.
 std::string address_of(const VrrpInstance &instance);
-
-/// Returns the network of the first VIP. It assumes a /24 or /64, because VIPs often have no prefix length.
-base::IpAddress network_of(const VrrpInstance &instance);
 
 /// Returns the first item with the most common value.
 template <class Items, class Value>

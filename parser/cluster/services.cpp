@@ -43,6 +43,10 @@ struct Director {
       names.insert(with_port(real.service.address, real.service.port ? real.service.port : server->service.port));
     return names;
   }
+  /// Whether the service has one real server, and runs a script when that fails.
+  bool watches_one_server() const {
+    return server->real_server.size() == 1 && (server->real_server.front().notify_down || server->quorum_down);
+  }
   unsigned scheduler() const { return static_cast<unsigned>(server->lb_algo.value_or(Scheduler::wlc)); }
   unsigned method() const { return static_cast<unsigned>(server->lb_kind.value_or(ForwardingMethod{}).kind); }
   unsigned persistence() const { return server->persistence_timeout.value_or(0); }
@@ -88,6 +92,8 @@ class ServiceComparison {
   }
 
   void real_servers() {
+    // Each node of a database pair lists only itself, and its script gives up the VIP.
+    if (std::ranges::all_of(directors_, &Director::watches_one_server)) return;
     const auto value_of = [](const Director &director) { return director.real_servers(); };
     const auto &other = most_common(directors_, value_of);
     for (const auto &director : directors_)
@@ -112,8 +118,10 @@ class ServiceComparison {
     if (!missing.empty()) message = fmt::format("{} only on {}", missing, other.node->name());
     if (!more.empty())
       message += (message.empty() ? "" : ", ") + fmt::format("{} only on {}", more, director.node->name());
+    const bool may_be_local = director.server->real_server.size() == 1 && other.server->real_server.size() == 1;
     add(director.node->at(director.server->span), message + ": after a failover clients reach different real servers",
-        "give all nodes the same real servers")
+        may_be_local ? "correct the address, unless each node is meant to have a server of its own"
+                     : "give all nodes the same real servers")
         .related.push_back({other.node->at(other.server->span), fmt::format("{}'s are here", other.node->name())});
   }
 

@@ -138,10 +138,17 @@ bool Diagnostics::fatal() const {
                              [this](const FindingKind &kind) { return kind.fatal && seen(kind.id); });
 }
 
-KeepalivedClass Diagnostics::worst_class(std::span<const FindingId> ignored) const {
+std::vector<std::string_view> Diagnostics::lacks() const {
+  std::vector<std::string_view> names;
+  for (const auto &kind : all_finding_kinds())
+    if (lacks_.test(static_cast<std::size_t>(kind.id))) names.push_back(kind.name);
+  return names;
+}
+
+KeepalivedClass Diagnostics::worst_class() const {
   auto worst = raised_class_;
   for (const auto &kind : all_finding_kinds())
-    if (seen(kind.id) && std::ranges::count(ignored, kind.id) == 0) worst = std::max(worst, kind.keepalived_class);
+    if (seen(kind.id)) worst = std::max(worst, kind.keepalived_class);
   return worst;
 }
 

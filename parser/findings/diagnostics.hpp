@@ -209,6 +209,7 @@ enum class FindingId : std::uint8_t {
   nothing_tracked,
   service_differs,
   service_missing,
+  possible_pair,
   not_compared,
   // the host
   unknown_namespace,
@@ -325,8 +326,12 @@ class Diagnostics {
   std::size_t dropped() const;
   /// Whether the daemon cannot run with this configuration.
   bool fatal() const;
-  /// The largest class seen, apart from that of the `ignored` kinds.
-  KeepalivedClass worst_class(std::span<const FindingId> ignored = {}) const;
+  /// Records that a finding of this kind is about something that the daemon needs and this host cannot provide.
+  void record_lack(FindingId id) { lacks_.set(static_cast<std::size_t>(id)); }
+  /// Returns the names of those kinds.
+  std::vector<std::string_view> lacks() const;
+  /// The largest class seen.
+  KeepalivedClass worst_class() const;
   /// Records a class for a finding that keepalived rates higher than others of its kind.
   void raise_class(KeepalivedClass least) { raised_class_ = std::max(raised_class_, least); }
 
@@ -347,6 +352,7 @@ class Diagnostics {
   PerSeverity kept_{};
   PerSeverity dropped_{};
   std::bitset<finding_kinds> seen_;
+  std::bitset<finding_kinds> lacks_;
   KeepalivedClass raised_class_ = KeepalivedClass::none;
   Finding overflow_{};
   bool keeps_one_ = false;

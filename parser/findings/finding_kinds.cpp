@@ -265,6 +265,8 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "Across nodes: a virtual server with different real servers, scheduler, forwarding method or persistence."},
     {service_missing, "service-missing", warning, C::none, false,
      "Across nodes: a virtual server that only one node has, although its VIP can fail over to the others."},
+    {possible_pair, "possible-pair", warning, C::none, false,
+     "Across nodes: instances that agree in name, interface and virtual router ID, with VIPs on different networks."},
     {not_compared, "not-compared", note, C::none, false,
      "Across nodes: a file that shares no virtual router or virtual server with the others."},
     {unknown_namespace, "unknown-namespace", error, C::none, true, "The network namespace does not exist."},

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "base/escape.hpp"
 #include "parser/findings/invisible.hpp"
@@ -165,11 +164,11 @@ constexpr int exit_security = 6;
 
 /// A main file that is missing, or is no plain file, counts only with -e. If the network namespace is missing,
 /// keepalived exits early with status 0.
-int exit_code(const Diagnostics &diagnostics, bool all_config, std::span<const FindingId> ignored = {}) {
+int exit_code(const Diagnostics &diagnostics, bool all_config) {
   if (diagnostics.seen(FindingId::include_unreadable)) return exit_security;
   if (diagnostics.seen(FindingId::unknown_namespace)) return exit_ok;
   if (diagnostics.seen(FindingId::missing_parameter)) return exit_missing_parameter;
-  const auto worst = diagnostics.worst_class(ignored);
+  const auto worst = diagnostics.worst_class();
   if (worst == KeepalivedClass::security) return exit_security;
   if (worst > KeepalivedClass::fatal) return exit_config_error;
   if (worst == KeepalivedClass::file_not_found && !all_config) return exit_ok;
@@ -197,17 +196,6 @@ ConfigTestResult render_test(const Diagnostics &diagnostics, const Source &sourc
   }
   verdict.exit_code = exit_code(diagnostics, all_config);
   return verdict;
-}
-
-std::optional<std::vector<std::string_view>> config_test_failures(const Diagnostics &diagnostics) {
-  static constexpr std::array unexamined{FindingId::hmac_key_unread, FindingId::hidden_script};
-  if (exit_code(diagnostics, true, unexamined) == exit_ok) return std::nullopt;
-  std::vector<std::string_view> names;
-  for (const auto &kind : all_finding_kinds())
-    if (diagnostics.seen(kind.id) && kind.keepalived_class > KeepalivedClass::logged_only &&
-        std::ranges::count(unexamined, kind.id) == 0)
-      names.push_back(kind.name);
-  return names;
 }
 
 }  // namespace sempervivum::parser

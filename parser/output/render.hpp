@@ -1,10 +1,8 @@
 /// Formats findings as text. The caller prints it.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "parser/findings/diagnostics.hpp"
 #include "parser/source/source.hpp"
@@ -43,9 +41,5 @@ struct ConfigTestResult {
   int exit_code = 0;
 };
 ConfigTestResult render_test(const Diagnostics &diagnostics, const Source &source, bool all_config = false);
-
-/// Returns nothing if `-t` passes, or fails only because this user may not examine a file. Otherwise it returns the
-/// names of the kinds that make it fail. That list is empty if only the error of a read does.
-std::optional<std::vector<std::string_view>> config_test_failures(const Diagnostics &diagnostics);
 
 }  // namespace sempervivum::parser

@@ -2,7 +2,6 @@
 
 import json
 import os
-import pty
 import re
 import subprocess
 
@@ -10,6 +9,7 @@ import pytest
 from conftest import ROOT
 
 from lab.daemon import BINARY, CONFIG
+from lab.terminal import shown_on_a_terminal
 
 ARTICLE = ROOT / "test/data/article/keepalived.conf"
 
@@ -185,28 +185,6 @@ def test_an_empty_file_is_a_warning(ours, tmp_path):
     assert ours("-t", "-f", tmp_path / "empty.conf").returncode == 0
 
 
-def shown_on_a_terminal(command, **environment):
-    """What a command writes when its output is a terminal."""
-    master, slave = pty.openpty()
-    try:
-        done = subprocess.Popen(command, stdout=slave, stderr=slave, stdin=subprocess.DEVNULL,
-                                env={"PATH": os.environ["PATH"], **environment})
-        os.close(slave)
-        shown = b""
-        while True:
-            try:
-                piece = os.read(master, 65536)
-            except OSError:  # the other end is closed
-                piece = b""
-            if not piece:
-                break
-            shown += piece
-        done.wait(timeout=20)
-        return shown.decode()
-    finally:
-        os.close(master)
-
-
 def test_colours_are_used_on_terminals_or_on_request(binaries, ours, tmp_path):
     conf = tmp_path / "keepalived.conf"
     conf.write_text("nonsense\n")
@@ -237,6 +215,13 @@ def test_every_configuration_dump_is_valid_json_and_can_be_read_back(ours, tmp_p
     again = tmp_path / "again.conf"
     again.write_bytes(dumped("--dump-config", ARTICLE))
     assert dumped("--dump-config", again) == again.read_bytes() != b""
+
+
+@pytest.mark.parametrize("line, server", (("smtp_server 192.0.2.1 2525", {"HOST": "192.0.2.1", "PORT": 2525}), ("", None)))
+def test_the_json_dump_has_the_mail_server_under_its_keyword_and_at_the_top(ours, tmp_path, line, server):
+    (tmp_path / "mail.conf").write_text(f"global_defs {{\n {line}\n}}\n")
+    settings = json.loads(ours("--dump-config=json", "-f", tmp_path / "mail.conf").stdout)
+    assert settings.get("smtp_server") == server and (server or {}).items() <= settings.items()
 
 
 def test_the_schema_is_json_and_describes_each_keyword(ours):
@@ -321,15 +306,15 @@ def test_files_of_a_clusters_nodes_are_compared(ours, tmp_path):
     assert [len(result["findings"]) for result in results] == [0, 0, 1]
 
 
-@pytest.mark.parametrize("vrid, status, kinds", ((6, 0, ["unknown-interface", "unknown-interface", "not-compared"]),
-                                                 (5, 1, ["addresses-differ"])))
-def test_files_without_a_common_vip_are_compared_only_if_the_rest_agrees(ours, tmp_path, vrid, status, kinds):
+@pytest.mark.parametrize("vrid, guesses", ((6, []), (5, ["possible-pair"])))
+def test_files_on_different_networks_get_a_warning_if_the_rest_agrees(ours, tmp_path, vrid, guesses):
+    kinds = ["unknown-interface", "unknown-interface", "not-compared", *guesses]
     for number, own_vrid in ((1, 5), (2, vrid)):
         (tmp_path / f"{number}.conf").write_text(
             f"vrrp_instance A {{\n interface nowhere0\n virtual_router_id {own_vrid}\n priority {number}\n"
             f" virtual_ipaddress {{\n  192.0.{number}.9/24\n }}\n}}\n")
     done = ours("--check", tmp_path / "1.conf", tmp_path / "2.conf")
-    assert done.returncode == status
+    assert done.returncode == 0
     assert [kind for kind in re.findall(r"\[([\w-]+)\]$", done.stdout, re.M) if kind != "nothing-tracked"] == kinds
     assert re.search(r"192\.0\.1\.9.*192\.0\.2\.9", done.stdout)
 

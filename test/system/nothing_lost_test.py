@@ -47,16 +47,31 @@ def assert_refused(node, cause):
 
 @pytest.mark.parametrize("change, kind", (
     ((SCRIPT, SCRIPT + "x"), "script-not-found"), (("script_user root", "script_user nemo"), "unknown-user"),
-    (("interface eth0", "interface eth9"), "unknown-interface"), (("enable_script_security", ""), "script-security-off")))
-def test_check_without_a_file_fails_where_the_config_test_fails(node, change, kind):
+    (("interface eth0", "interface eth9"), "unknown-interface")))
+def test_check_without_a_file_fails_for_what_the_host_lacks(node, change, kind):
     started(node, CHECKED)
     assert ctl(node, "check") == (0, "", "")
     node.namespace.write(CONFIG, CHECKED.replace(*change))
     assert node.run("sh", "-c", f"{BINARY} -t -f {CONFIG} 2>/dev/null || echo fails") == "fails\n"
     for words, user in ((("check",), 0), (("check", "--json"), 0), (("check",), NOBODY)):
         status, output, error = ctl(node, *words, user=user)
-        assert status == 1 and kind in output and error.endswith(f"`keepalived -t` fails on this host: {kind}\n")
+        assert status == 1 and kind in output and error.endswith(f"this host lacks what the file needs: {kind}\n")
     assert ctl(node, "check", CONFIG)[0] == 0
+
+
+def test_check_finds_a_program_that_is_only_in_the_path_of_a_service(node):
+    started(node, CHECKED.replace(SCRIPT, "true"))
+    node.run("env", "PATH=/nowhere", CTL, "check")
+
+
+@pytest.mark.parametrize("retire", ("rm", "sed -i s/^/#/"))
+def test_a_reload_accepts_an_include_that_was_retired(node, retire):
+    node.namespace.write("/run/lab/part.conf", config.block("static_ipaddress", "10.9.0.77/24 dev eth0"))
+    started(node, MASTER + "include /run/lab/part.conf\n")
+    node.wait_holds("10.9.0.77")
+    node.run(*retire.split(), "/run/lab/part.conf")
+    assert ctl(node, "check")[0] == ctl(node, "reload")[0] == 0
+    node.wait_lacks("10.9.0.77")
 
 
 def test_check_does_not_fail_for_a_script_that_only_its_caller_cannot_see(node):
@@ -110,6 +125,7 @@ def test_a_reload_keeps_a_running_misc_check(lab, binaries, tmp_path):
     text = SECURE + config.block("virtual_server 192.0.2.1 80", "lb_algo rr", "lb_kind NAT", "protocol TCP", server)
     balancer.start(text).wait_logged("Startup complete")
     balancer.node.namespace.write(CONFIG, text.replace(SCRIPT, SCRIPT + "x"))
+    assert ctl(balancer.node, "check")[0] == 1
     assert_refused(balancer.node, "would lose a MISC_CHECK of real_server 127.0.0.2 80")
 
 

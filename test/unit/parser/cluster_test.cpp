@@ -320,13 +320,26 @@ TEST_CASE("files that have nothing to do with each other are not compared") {
         "1 note\n");
 }
 
-TEST_CASE("an instance that differs from one virtual router only in its network is compared with it") {
+TEST_CASE("an instance that differs only in its network is compared only if the nodes belong together") {
   const auto mistyped = [](const std::string &text) { return changed(text, "10.0.0.100", "10.7.0.100"); };
-  const Nodes pair{{node(100), mistyped(node(90, "advert_int 2"))}};
-  REQUIRE(pair.are_cluster());
+  const auto other = mistyped(node(90, "advert_int 2"));
+  CHECK_FALSE(Nodes{{node(100), other}}.are_cluster());
+  CHECK(Nodes{{node(100), other, node(90)}}.findings() == Names{"possible-pair", "not-compared"});
+  const Nodes pair{{node(100) + second, other + changed(second, "VI_2 {", "VI_2 {\n priority 90")}};
   CHECK(pair.findings() == Names{"addresses-differ", "interval-differs"});
   CHECK(pair.rendered().find("lb1 has 10.0.0.100 and lb2 has 10.7.0.100") != std::string::npos);
-  CHECK(Nodes{{node(100), mistyped(node(95)), node(90)}}.findings() == Names{"addresses-differ"});
+  const Nodes peers{{node(100, unicast("10.0.0.1", "10.0.0.2")), mistyped(node(90, unicast("10.0.0.2", "10.0.0.1")))}};
+  REQUIRE(peers.are_cluster());
+  CHECK(peers.findings() == Names{"addresses-differ"});
+}
+
+TEST_CASE("each node may watch a real server of its own") {
+  const auto findings = [](const std::string &own) {
+    return Nodes{{node(100) + own, node(90) + changed(own, "10.0.0.1 ", "10.0.0.2 ")}}.findings();
+  };
+  CHECK(findings(changed(service("", "10.0.0.1"), "TCP_CHECK", "notify_down /x\nTCP_CHECK")).empty());
+  CHECK(findings(service("quorum_down /x", "10.0.0.1")).empty());
+  CHECK(findings(service("", "10.0.0.1")) == Names{"service-differs"});
 }
 
 TEST_CASE("several clusters are compared at once") {

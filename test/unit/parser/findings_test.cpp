@@ -335,8 +335,10 @@ const std::multimap<std::string_view, std::string> good{
 }  // namespace
 
 TEST_CASE("every kind of finding is reported for its example") {
-  std::set<std::string_view> found{"file-unreadable", "several-files", "fast-failover-limited",
-                                   "fast-failover-with-notify", "not-compared"};
+  std::set<std::string_view> found{"file-unreadable",           "several-files", "fast-failover-limited",
+                                   "fast-failover-with-notify", "not-compared",  "possible-pair"};
+  CHECK(parse::Nodes{{node(100), node(90), parse::changed(node(80), "10.0.", "10.7.")}}.findings().front() ==
+        "possible-pair");
   CHECK(parse::Nodes{{node(100), node(90), ""}}.findings() == std::vector<std::string>{"not-compared"});
   CHECK(parse::found(check("", "other.conf"), "file-unreadable"));
   CHECK(parse::found(check("", "*.conf"), "several-files"));
@@ -361,16 +363,34 @@ TEST_CASE("every kind of finding is reported for its example") {
   }
 }
 
-TEST_CASE("the kinds that fail -t are named, unless they only show that this user lacks a permission") {
+TEST_CASE("the host lacks only what the daemon needs and cannot use") {
   using Kinds = std::vector<std::string_view>;
-  const auto failures = [](const std::string &conf) { return config_test_failures(check(conf).diagnostics); };
-  CHECK_FALSE(failures(parse::instance("notify /missing")).has_value());
-  CHECK(failures(script("", "/missing") + parse::instance(tracking)).value_or(Kinds{}) == Kinds{"script-not-found"});
-  const auto hidden = check(script("", "/hidden") + parse::instance(tracking));
+  const auto lacks = [](const std::string &conf) { return check(conf).diagnostics.lacks(); };
+  const auto tracked = [](std::string_view command) { return script("", command) + parse::instance(tracking); };
+  CHECK(lacks(tracked("/missing")) == Kinds{"script-not-found"});
+  CHECK(lacks(tracked("/plain")) == Kinds{"script-not-executable"});
+  CHECK(lacks(tracked("/old")) == Kinds{"interpreter-not-found"});
+  CHECK(lacks(global("enable_script_security") + tracked("/unsafe")) == Kinds{"script-unsafe"});
+  CHECK(lacks(parse::instance("notify /missing")) == Kinds{"notify-not-found"});
+  CHECK(lacks(service("", "MISC_CHECK {\n misc_path /missing\n}")) == Kinds{"notify-not-found"});
+  CHECK(lacks(parse::instance("track_interface {\n eth9\n}")) == Kinds{"unknown-interface"});
+  for (const auto *command : {"/x", "/unsafe", "/hidden", "/bare", "dormant"}) CHECK(lacks(tracked(command)).empty());
+  CHECK(lacks(service("", "MISC_CHECK {\n misc_path /hidden\n}")).empty());
+  CHECK(lacks(script("", "/missing") + parse::instance("")).empty());
+  const auto hidden = check(tracked("/hidden"));
   CHECK(render_test(hidden.diagnostics, hidden.source).exit_code == 5);
-  CHECK_FALSE(config_test_failures(hidden.diagnostics).has_value());
-  CHECK(failures(script("", "/hidden") + parse::instance(tracking + "track_interface {\n eth9\n}")).value_or(Kinds{}) ==
-        Kinds{"unknown-interface"});
+}
+
+TEST_CASE("a redirection needs no script security") {
+  const auto loaded = check(script("", "\"</dev/tcp/127.0.0.1/80\"") + parse::instance(tracking));
+  CHECK(render_test(loaded.diagnostics, loaded.source).exit_code == 0);
+}
+
+TEST_CASE("a setting that is overridden is reported with what the daemon does") {
+  const auto text =
+      parse::rendered(check(parse::instance("strict_mode\nstate MASTER\npriority 90\nunicast_peer {\n}")));
+  CHECK(text.find("starts as backup") != std::string::npos);
+  CHECK(text.find("sent by multicast") != std::string::npos);
 }
 
 TEST_CASE("each keyword that enables a missing feature is named as it is written") {
