@@ -13,8 +13,7 @@ namespace sempervivum::ctl {
 namespace {
 
 /// Signals keepalived to write its JSON dump, and prints the file once it stops growing. The signal requires root.
-constexpr const char *dump_script = R"sh(PATH=$PATH:/usr/local/sbin:/usr/sbin
-pid=$(cat /run/keepalived.pid) || exit
+constexpr const char *dump_script = R"sh([ "$pid" ] || { echo "keepalived is not running" >&2; exit 1; }
 file=/tmp/keepalived.json
 before=$(stat -c %y%s $file 2>/dev/null)
 kill -"$(keepalived --signum=JSON)" "$pid" || exit
@@ -33,14 +32,14 @@ std::vector<NodeAnswer> ask_hosts(const Invocation &invocation) {
   const auto dumps = run_on_some(nodes, ssh_timeout, [&](const SurveyedNode &node) {
     // The dump comes from the system's daemon, so it is no fallback for a daemon that -s selects.
     const bool may_be_keepalived = node.is_reached && !node.page && invocation.socket.empty();
-    return may_be_keepalived ? as_root("sh -c " + shell_quoted(dump_script)) : "";
+    return may_be_keepalived ? as_root(script_command(dump_script)) : "";
   });
   std::vector<NodeAnswer> answers;
   for (std::size_t at = 0; at < nodes.size(); ++at) {
     auto &answer = answers.emplace_back(NodeAnswer{nodes[at].host.name, std::move(nodes[at].page), nodes[at].why});
     const auto &dump = dumps[at];
     if (!dump) continue;
-    if (dump->status == 0) answer.page = page_from_dump(dump->output);
+    if (dump->status == 0) answer.page = page_from_dump(dump->script_output());
     if (answer.page)
       answer.why.clear();
     else if (!nodes[at].has_keepalivedctl)

@@ -16,10 +16,8 @@ namespace {
 
 /// Prints the host name, the first line of the daemon's --version, and the arguments of the running daemon, one on each
 /// line. Only root may run the program of the process; for another user the installed one stands in.
-/// A stale pid file may name any program, which must not be run.
 constexpr const char *identify_script = R"sh(uname -n
-pid=$(cat /run/keepalived.pid 2>/dev/null) && grep -qs keepalived "/proc/$pid/comm" || exit 0
-PATH=$PATH:/usr/local/sbin:/usr/sbin
+[ "$pid" ] || exit 0
 program=/proc/$pid/exe
 [ -x "$program" ] || program=keepalived
 echo "$("$program" --version 2>&1 | head -n 1)"
@@ -102,11 +100,11 @@ std::vector<SurveyedNode> survey(const Invocation &invocation) {
 void identify_daemons(std::vector<SurveyedNode> &nodes, const Invocation &invocation) {
   const auto runs = run_on_some(nodes, ssh_timeout, [](const SurveyedNode &node) {
     const bool is_known = node.page && node.page->daemon.config_file;
-    return node.is_reached && !is_known ? "sh -c " + shell_quoted(identify_script) : "";
+    return node.is_reached && !is_known ? script_command(identify_script) : "";
   });
   for (std::size_t at = 0; at < nodes.size(); ++at)
     if (const auto &run = runs[at]; run && run->status == 0)
-      read_identity(run->output, !invocation.socket.empty(), nodes[at]);
+      read_identity(run->script_output(), !invocation.socket.empty(), nodes[at]);
 }
 
 std::vector<std::optional<RemoteRun>> run_on_some(const std::vector<SurveyedNode> &nodes, base::Duration limit,

@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/io_context.hpp>
@@ -19,6 +20,7 @@
 
 #include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "daemon/ctl/client.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -132,10 +134,15 @@ std::string_view RemoteRun::json() const {
   return std::string_view{output}.substr(begin == std::string::npos ? 0 : begin);
 }
 
+std::string_view RemoteRun::script_output() const { return std::string_view{output}.substr(output.find('\0') + 1); }
+
 std::string RemoteRun::failure_reason() const {
   if (status == -1) return fmt::format("timeout after {:g} s", base::in_seconds(limit));
-  // keepalivedctl gives its reason in the first line of its output; ssh gives it in the last.
-  const auto message = error.empty() ? output.substr(0, output.find('\n')) : last_line(error);
+  // A banner or a login script may have written to either stream before the command did.
+  if (const auto begin = output.rfind(unknown_prefix); status == exit_no_answer && begin != std::string::npos)
+    return output.substr(begin, output.find('\n', begin) - begin);
+  const auto message =
+      error.empty() ? output.substr(0, std::min(output.find('\n'), output.find('\0'))) : last_line(error);
   return message.empty() ? fmt::format("exit status {}", status) : message;
 }
 
@@ -157,8 +164,21 @@ std::string shell_quoted(const std::string &word) {
   return text + "'";
 }
 
+std::string script_command(std::string_view script) {
+  // A stale pid file may name any program. The rule for the name is that of base::is_keepalived().
+  constexpr std::string_view prologue = R"sh(printf '\000'
+PATH=$PATH:/usr/local/sbin:/usr/sbin
+{ pid=$(cat /run/keepalived.pid) && tr '\0' '\n' <"/proc/$pid/cmdline" | head -n 1 |
+  grep -Eq '(^|/)keepalived[-0-9]*(\.[^/]*)?$'; } 2>/dev/null || pid=
+)sh";
+  return "sh -c " + shell_quoted(fmt::format("{}{}", prologue, script));
+}
+
+// The user's shell finds the program, because sudo's own search path may lack /usr/local/bin.
 std::string as_root(const std::string &command) {
-  return fmt::format("if [ \"$(id -u)\" = 0 ]; then {0}; else sudo -n {0}; fi", command);
+  return fmt::format(R"sh(set -- {}; [ "$(id -u)" != 0 ] || exec "$@"; )sh"
+                     R"sh(program=$(command -v "$1"); shift; sudo -n "$program" "$@")sh",
+                     command);
 }
 
 }  // namespace sempervivum::ctl

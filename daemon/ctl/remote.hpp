@@ -39,6 +39,8 @@ struct RemoteRun {
 
   /// Returns the output from its first JSON object on, because a login script may have printed text before that.
   std::string_view json() const;
+  /// Returns the output of a script_command(), without the text of a login script.
+  std::string_view script_output() const;
   /// Returns why the command has failed, in one line.
   std::string failure_reason() const;
 };
@@ -49,6 +51,10 @@ std::vector<RemoteRun> run_on(const std::vector<RemoteCommand> &commands, base::
 
 /// Quotes a word for a POSIX shell.
 std::string shell_quoted(const std::string &word);
+
+/// Returns a simple command that runs a shell script. The script has the daemon's directories in its PATH, and in $pid
+/// the process of the system's daemon, or nothing if that does not run.
+std::string script_command(std::string_view script);
 
 /// Returns a command line that runs a simple command as root. Any other user must be allowed sudo without a password.
 std::string as_root(const std::string &command);

@@ -8,8 +8,9 @@ import pytest
 from doctor_setups import MODES
 
 from lab import config, keepalived, ssh_site
-from lab.daemon import CONFIG, OPTIONS
+from lab.daemon import BINARY, CONFIG, OPTIONS
 from lab.operator_view import ctl_beside
+from lab.terminal import shown_on_a_terminal
 
 pytestmark = pytest.mark.skipif(bool(ssh_site.obstacle()), reason=str(ssh_site.obstacle()))
 CTL = f"{ssh_site.BIN}/keepalivedctl"
@@ -185,3 +186,34 @@ def test_doctor_fails_if_no_daemon_runs_on_any_node(pair):
         node.namespace.write("/etc/keepalived/keepalived.conf", FILE)
     status, text, _ = pair.ctl("lb1,lb2", "doctor")
     assert status == 1 and "VI_1: error: no node is master: lb1 is not master, lb2 is not master" in text, text
+
+
+def test_check_claims_success_only_if_every_node_has_passed(pair):
+    pair.start(*[FILE.replace("state BACKUP", "track_interface {\nlo\n}")] * 2)
+
+    def shown(hosts):
+        return shown_on_a_terminal(pair.origin.namespace.command("env", f"PATH={ssh_site.PATH}", CTL, "-H", hosts, "check"))
+    assert shown("lb1,lb2") == "lb1, lb2: no problems found in or between the files\r\n"
+    assert "no problems" not in shown("lb1,away") + shown("away")
+
+
+def test_a_stopped_daemon_is_named_in_spite_of_a_greeting_and_its_old_pid_gets_no_signal(pair):
+    pair.start(FILE)
+    other = pair.nodes[1]
+    for name in (".bashrc", ".zshenv"):
+        other.namespace.write(f"{ssh_site.HOME}/{name}", "echo Welcome; echo Beware >&2\n")
+    other.namespace.write("/etc/keepalived/keepalived.conf", FILE.replace("interface", "@lb2 interface"))
+    other.run("ln", "-s", BINARY, ssh_site.BIN)
+    other.run("ln", "-s", "/bin/sleep", "/run/lab/keepalived-exporter")
+    other.namespace.launch("sh", "-c", "/run/lab/keepalived-exporter 100 & echo $! >/run/keepalived.pid")
+    assert "keepalived is not running" in pair.ctl("lb1,lb2", "health")[1]
+    assert pair.ctl("lb1,lb2", "check")[0] == 0
+    other.run("sh", "-c", "grep exporter /proc/$(cat /run/keepalived.pid)/cmdline")
+
+
+def test_doctor_needs_no_keepalivedctl_in_the_search_path_of_sudo(pair):
+    pair.start()
+    pair.nodes[1].namespace.write(f"{ssh_site.BIN}/id", "#!/bin/sh\necho 1000\n", 0o755)
+    pair.nodes[1].namespace.write(f"{ssh_site.BIN}/sudo", '#!/bin/sh\nshift\nPATH=/nowhere\nexec "$@"\n', 0o755)
+    status, text, _ = pair.ctl("lb1,lb2", "doctor")
+    assert status == 0, text
