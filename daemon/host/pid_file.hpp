@@ -32,6 +32,8 @@ class PidFile {
   /// The two steps of write(), for a caller that keeps the lock even if the disk is full.
   static base::SystemResult<PidFile> lock(const std::string &path);
   base::SystemResult<void> write_pid(pid_t pid = getpid()) const;
+  /// Empties the file, which stays in place and locked.
+  void withdraw_pid() const;
   /// Returns a PidFile that only records the path, for a file that could not be written.
   static PidFile missing(std::string path) { return PidFile{std::move(path), {}, 0}; }
   const std::string &path() const { return path_; }

@@ -48,6 +48,8 @@ struct StopRequest {
   bool may_stay = false;
   /// They end the check scripts that run, which could otherwise start the daemon again.
   bool ends_checks = false;
+  /// The process that has sent the signal, or 0 if there is none in this pid namespace.
+  pid_t sender = 0;
 };
 
 class Children {

@@ -5,11 +5,13 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <memory>
 #include <new>
 #include <optional>
 #include <system_error>
 #include <thread>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -22,6 +24,7 @@
 #include "daemon/host/pid_file.hpp"
 #include "daemon/host/privileges.hpp"
 #include "daemon/host/process_tuning.hpp"
+#include "daemon/host/sender_watch.hpp"
 #include "daemon/host/service_manager.hpp"
 #include "daemon/log/logging.hpp"
 #include "daemon/log/messages.hpp"
@@ -105,7 +108,8 @@ bool is_another_daemon_running(const Options &options, const parser::Config &con
     return needs_child(child.kind, config, options) &&
            is_child_of_running_daemon(child_pid_path(child.kind, options, config.process));
   };
-  return is_running(parent_pid_path(options, config.process)) || std::ranges::any_of(child_table, is_taken);
+  const auto pid_file = parent_pid_path(options, config.process);
+  return is_running(pid_file) || is_locked(pid_file) || std::ranges::any_of(child_table, is_taken);
 }
 
 /// The time that a daemon gets to begin its stop, if it has been signalled just before this start.
@@ -135,6 +139,7 @@ class Parent {
     log_.info(messages::command_line, command_line(argv));
     for (const auto &name : options_.without_effect) log_.warning("Option --{} has no effect in this version", name);
     auto outcome = run_checked();
+    sender_watch_.reset();
     pid_file_ = {};
     if (const auto *status = std::get_if<int>(&outcome)) {
       log_.info(messages::stopped, product_line());
@@ -232,8 +237,21 @@ class Parent {
   }
 
   /// Without the marker a successor is refused, as if this daemon were not stopping.
-  void mark_as_stopping(const parser::ProcessSettings &settings) {
-    if (auto marker = PidFile::lock(stop_marker_path(options_, settings))) stop_marker_ = std::move(*marker);
+  ///
+  /// An init script starts nothing while the system's pid file names a process. So the pid moves to the marker, unless
+  /// the sender of the signal may be waiting: a loop that reads the file again takes an empty one for the exit. So does
+  /// OpenStack Neutron, which has pid files of its own. The file stays, for programs that wait until it is gone.
+  void mark_as_stopping(const parser::ProcessSettings &settings, pid_t sender) {
+    auto marker = PidFile::lock(stop_marker_path(options_, settings));
+    if (!marker) return;
+    stop_marker_ = std::move(*marker);
+    std::error_code missing;
+    if (sender == 0 || !std::filesystem::equivalent(pid_file_.path(), system_pid_path(), missing)) return;
+    sender_watch_.emplace(sender, log_, [this] {
+      // On a full disk the restart matters more than the wait of a second stop command.
+      std::ignore = stop_marker_.write_pid();
+      pid_file_.withdraw_pid();
+    });
   }
 
   /// Returns the exit status if the daemon cannot go on. It does go on if the disk is too full for the pid.
@@ -280,7 +298,8 @@ class Parent {
                             if (!pid_file_.write_pid()) pid_retry.schedule();
                           }};
     if (lacks_pid_) pid_retry.schedule();
-    auto outcome = supervisor->run([&] { mark_as_stopping(supervisor->running().config.process); });
+    auto outcome =
+        supervisor->run([&](pid_t sender) { mark_as_stopping(supervisor->running().config.process, sender); });
     if (std::holds_alternative<int>(outcome)) run_shutdown_script(supervisor->running());
     return outcome;
   }
@@ -354,6 +373,7 @@ class Parent {
   PidFile pid_file_;
   bool lacks_pid_ = false;
   PidFile stop_marker_;
+  std::optional<SenderWatch> sender_watch_;
   base::Instant earliest_exit_;
 };
 

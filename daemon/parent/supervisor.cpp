@@ -108,7 +108,7 @@ Reload::Callbacks Supervisor::reload_callbacks() {
           .ended = ended};
 }
 
-ExitStatusOrChildRole Supervisor::run(std::function<void()> on_stop) {
+ExitStatusOrChildRole Supervisor::run(std::function<void(pid_t sender)> on_stop) {
   on_stop_ = std::move(on_stop);
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   if (options_.handover) service_socket_ = manager_.store_socket();
@@ -191,7 +191,7 @@ void Supervisor::on_stop_signal(const signalfd_siginfo &info) {
   if (children_.is_stopping()) return;
   const auto sender = static_cast<pid_t>(info.ssi_pid);
   log_stop_signal(log_, static_cast<int>(info.ssi_signo), sender, info.ssi_uid);
-  stop(exit_ok, {.may_stay = !is_final_stop_announced(), .ends_checks = is_systemd(sender)});
+  stop(exit_ok, {.may_stay = !is_final_stop_announced(), .ends_checks = is_systemd(sender), .sender = sender});
 }
 
 void Supervisor::dump() {
@@ -311,7 +311,7 @@ void Supervisor::stop(int status, StopRequest request) {
   for (auto &child : children_)
     if (options_.handover && request.may_stay && child.running()) operators_.pass_on_events(child);
   children_.stop(request, service_socket_.borrow());
-  on_stop_();
+  on_stop_(request.sender);
   exit_if_alone();
 }
 

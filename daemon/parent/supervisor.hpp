@@ -39,8 +39,8 @@ class Supervisor {
 
   ~Supervisor() { manager_.when_unsent({}); }
 
-  /// `on_stop` is called when the children have been asked to stop.
-  ExitStatusOrChildRole run(std::function<void()> on_stop);
+  /// `on_stop` is called when the children have been asked to stop, with StopRequest::sender.
+  ExitStatusOrChildRole run(std::function<void(pid_t sender)> on_stop);
   boost::asio::io_context &loop() { return io_; }
   /// Returns the configuration of the last accepted reload, or else that of the start.
   const Configuration &running() const { return configurations_.running(); }
@@ -91,7 +91,7 @@ class Supervisor {
   SideJob dump_job_;
   SideJob overrides_removal_;
   base::Retry manager_retry_{io_, [this] { manager_.flush(); }};
-  std::function<void()> on_stop_;
+  std::function<void(pid_t sender)> on_stop_;
   bool has_checkers_ = false;
   bool announced_ = false;
   int status_ = 0;
