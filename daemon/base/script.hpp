@@ -83,6 +83,8 @@ class ScriptRunner {
   /// Treats a script that the predecessor has started as one of run_tied(). `ended` is called from the event loop when
   /// there is no such process any more, or never by a runner that has no processes. The result cannot be known.
   virtual void adopt(pid_t /*pid*/, std::function<void()> /*ended*/) {}  // NOLINT: an override keeps it
+  /// Sends SIGTERM to a script of run_tied() or adopt() that still runs, as the end of this process would.
+  virtual void terminate(pid_t /*pid*/) {}
 };
 
 }  // namespace sempervivum::base

@@ -34,6 +34,8 @@ struct NotifyScript {
   int shortage = 0;
   /// It waits for resources.
   bool is_postponed = false;
+  /// This process has sent it SIGTERM.
+  bool is_terminated = false;
 };
 
 struct NotifyEvent {
@@ -52,6 +54,10 @@ struct NotifyEvent {
   base::Instant happened{};
   /// When its scripts were started. It is empty while the event waits.
   std::optional<base::Instant> started{};
+  /// It comes from the predecessor.
+  bool is_inherited = false;
+  /// It is inherited and its state is over, so its scripts are ended when they have had their time.
+  bool is_left_over = false;
 };
 
 }  // namespace sempervivum::event

@@ -46,6 +46,8 @@ class NotifyFailures {
   Occasion on_event(const std::string &subject, bool keeps_state, bool has_scripts);
   /// Records an event that the predecessor has numbered.
   void on_inherited(const std::string &subject, Occasion occasion);
+  /// Returns the number of the present state of a subject that has had a script.
+  std::uint64_t state_of(const std::string &subject) const { return subjects_.at(subject).state; }
   void on_start(const std::string &subject, Occasion occasion);
   /// Is called for a script that has run to its end, with any exit status.
   void on_completion(const std::string &subject, Occasion occasion, const base::Command &command,

@@ -104,6 +104,7 @@ void NotifyScripts::submit(const std::string &subject, Commands commands, base::
                     .happened = now};
   for (auto &command : commands) event.scripts.push_back({std::move(command)});
   auto &queue = queue_of(queue_name);
+  if (role != Role::stays_active && !failures_.is_stopping()) mark_left_over(queue, subject, now);
   if (!event.is_of_master) skip_master_events(queue, subject);
   for (auto &earlier : queue.waiting) earlier.is_repeated = earlier.is_repeated || are_same(event, earlier);
   if (event.scripts.empty()) return advance(queue, now);
@@ -196,10 +197,11 @@ void NotifyScripts::start(const NotifyEvent &event, NotifyScript &script) {
   script.run = ++runs_;
   script.is_postponed = false;
   const auto on_pid = [this, queue = event.queue, run = script.run](pid_t pid) {
-    auto &spawned = *queues_.at(queue)->find(run).second;
-    spawned.pid = pid;
-    spawned.spawned = base::Clock::now();
-    last_spawn_ = spawned.spawned;
+    const auto [its_event, spawned] = queues_.at(queue)->find(run);
+    spawned->pid = pid;
+    spawned->spawned = base::Clock::now();
+    last_spawn_ = spawned->spawned;
+    if (its_event->is_left_over) left_over_timer_.arm(last_spawn_);
   };
   const auto on_result = [this, queue = event.queue, run = script.run](const base::RunResult &result) {
     on_end(queue, run, result);
@@ -218,7 +220,7 @@ void NotifyScripts::on_end(const std::string &queue_name, std::size_t run,
   const auto started = event->started.value();
   busy_until_ = std::max(busy_until_, std::min(now, started + lasting_notify_script));
   if (result) failures_.on_result(event->subject, event->occasion, script->command, *result);
-  if (!result || has_run_to_its_end(*result))
+  if (result ? has_run_to_its_end(*result) : !script->is_terminated)
     failures_.on_completion(event->subject, event->occasion, script->command, now - started);
   event->scripts.erase(script);
   if (event->scripts.empty()) queue.started.erase(event);
@@ -292,15 +294,22 @@ std::vector<NotifyEvent> NotifyScripts::unfinished() const {
     events.insert(events.end(), queue->started.begin(), queue->started.end());
     events.insert(events.end(), queue->waiting.begin(), queue->waiting.end());
   }
+  std::set<std::string> changed;
+  for (const auto &event : events)
+    if (event.occasion.state < failures_.state_of(event.subject)) changed.insert(event.subject);
+  for (const auto &subject : changed) events.push_back({.subject = subject, .occasion = {failures_.state_of(subject)}});
   return events;
 }
 
 void NotifyScripts::inherit(std::vector<NotifyEvent> events) {
+  for (const auto &event : events) failures_.on_inherited(event.subject, event.occasion);
   std::set<std::string> names;
   for (auto &event : events) {
+    if (event.scripts.empty()) continue;
     names.insert(event.queue);
     auto &queue = queue_of(event.queue);
-    failures_.on_inherited(event.subject, event.occasion);
+    event.is_inherited = true;
+    event.is_left_over = event.occasion.state < failures_.state_of(event.subject);
     if (!event.started) {
       queue.waiting.push_back(std::move(event));
       continue;
@@ -309,7 +318,40 @@ void NotifyScripts::inherit(std::vector<NotifyEvent> events) {
     auto &started = queue.started.emplace_back(std::move(event));
     for (auto &script : started.scripts) adopt(started, script);
   }
+  end_left_over_scripts(base::Clock::now());
   for (const auto &name : names) advance(*queues_.at(name), base::Clock::now());
+}
+
+/// Is called when the state of `subject` has ended.
+void NotifyScripts::mark_left_over(Queue &queue, const std::string &subject, base::Instant now) {
+  const auto mark = [&](NotifyEvent &event) {
+    const bool is_lasting = now - event.started.value_or(now) >= lasting_notify_script;
+    if (!event.is_inherited || event.subject != subject || is_lasting) return;
+    event.is_left_over = true;
+    left_over_timer_.arm(now);
+  };
+  std::ranges::for_each(queue.started, mark);
+  std::ranges::for_each(queue.waiting, mark);
+}
+
+/// Each gets the time that the exit of a restart would have given it.
+void NotifyScripts::end_left_over_scripts(base::Instant now) {
+  auto next = base::Instant::max();
+  for (const auto &[name, queue] : queues_)
+    for (auto &event : queue->started) {
+      if (!event.is_left_over) continue;
+      if (const auto end = earliest_exit(event); now < end) {
+        next = std::min(next, end);
+        continue;
+      }
+      for (auto &script : event.scripts) {
+        if (script.pid == 0 || std::exchange(script.is_terminated, true)) continue;
+        log_.info("({}) notify script {} is ended: it has outlived a handover and its state", event.subject,
+                  script.command.path);
+        runner_.terminate(script.pid);
+      }
+    }
+  if (next != base::Instant::max()) left_over_timer_.arm(next);
 }
 
 void NotifyScripts::adopt(const NotifyEvent &event, NotifyScript &script) {

@@ -4,6 +4,9 @@
 /// of the same subject, by the exit of the process, and by its successor after a handover. Then the next scripts start
 /// beside them, or the process exits and they get SIGTERM.
 ///
+/// A script that has outlived a handover gets SIGTERM once its time and its state are over, because it could undo the
+/// work of the next state. If that state ends after the handover, a script that has run for a minute by then is spared.
+///
 /// Subjects do not wait for each other's scripts. But a sync group and its members share a queue, so that the delay of
 /// one script does not put it behind a later one of the others.
 ///
@@ -72,7 +75,8 @@ class NotifyScripts {
   /// Returns whether scripts are being started, or one runs for which something may still wait.
   bool is_script_awaited(base::Instant now) const;
 
-  /// Returns the events whose scripts run or wait, those of each queue in their order.
+  /// Returns the events whose scripts run or wait, those of each queue in their order. Events without scripts follow
+  /// them, and give the present state of each subject that has left the state of one of the former.
   std::vector<NotifyEvent> unfinished() const;
   /// Continues what unfinished() has returned in the predecessor. Call it before submit().
   void inherit(std::vector<NotifyEvent> events);
@@ -105,6 +109,8 @@ class NotifyScripts {
   void on_end(const std::string &queue_name, std::size_t run, const std::optional<base::RunResult> &result);
   void postpone(const Queue &queue, const NotifyEvent &event, NotifyScript &script, int error);
   void run_postponed();
+  void mark_left_over(Queue &queue, const std::string &subject, base::Instant now);
+  void end_left_over_scripts(base::Instant now);
   void finish_if_settled(base::Instant now);
 
   base::ScriptRunner &runner_;
@@ -125,6 +131,7 @@ class NotifyScripts {
   base::Retry retry_;
   std::function<void()> on_settled_;
   Alarm settle_timer_{timers_, [this](base::Instant now) { finish_if_settled(now); }};
+  Alarm left_over_timer_{timers_, [this](base::Instant now) { end_left_over_scripts(now); }};
   base::Lifeline lifeline_;
 };
 

@@ -46,7 +46,7 @@ std::optional<event::NotifyEvent> read_notify_event(ByteReader &in) {
   std::uint32_t scripts = 0;
   const bool is_whole = in.read(event.subject, event.queue, event.occasion.state, keeps_state, is_of_master,
                                 is_repeated, wait, happened, started, scripts);
-  if (!is_whole || scripts == 0 || wait < 0) return std::nullopt;
+  if (!is_whole || wait < 0) return std::nullopt;
   event.occasion.keeps_state = keeps_state != 0;
   event.is_of_master = is_of_master != 0;
   event.is_repeated = is_repeated != 0;

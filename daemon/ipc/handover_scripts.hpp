@@ -1,4 +1,5 @@
-/// The notify scripts that run or wait at a handover, in version 1 of their format.
+/// The notify scripts that run or wait at a handover, in version 2 of their format. It differs from version 1 only in
+/// the events without scripts. These come last, because a reader of version 1 stops at the first of them.
 ///
 /// The format is that of byte_stream.hpp with numbers of fixed width. Times are nanoseconds of CLOCK_MONOTONIC.
 #pragma once

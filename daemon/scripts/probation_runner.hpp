@@ -29,6 +29,7 @@ class ProbationRunner final : public base::ScriptRunner {
     runner_.run_tied(command, std::move(started), std::move(done));
   }
   void adopt(pid_t pid, std::function<void()> ended) override { runner_.adopt(pid, std::move(ended)); }
+  void terminate(pid_t pid) override { runner_.terminate(pid); }
 
   /// Applies the probations of a start or a reload.
   void configure(const base::Probations &probations);

@@ -141,6 +141,10 @@ void ScriptRunner::adopt(pid_t pid, std::function<void()> ended) {
   watch_adopted(run);
 }
 
+void ScriptRunner::terminate(pid_t pid) {
+  if (pid > 0 && std::ranges::count(runs_, pid, &Run::pid) > 0) kill(pid, SIGTERM);
+}
+
 void ScriptRunner::watch_adopted(Position run) {
   if (run->pidfd.is_open()) return run->pidfd.when_readable([this, run] { finish(run, {}); });
   run->lifeline.call_after(run->poll_timer, adopted_script_interval, [this, run] {

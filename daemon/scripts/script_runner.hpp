@@ -53,6 +53,7 @@ class ScriptRunner final : public base::ScriptRunner {
   void run(const base::Command &command, base::Duration timeout, Done done) override;
   void run_tied(const base::Command &command, Started started, Done done) override;
   void adopt(pid_t pid, std::function<void()> ended) override;
+  void terminate(pid_t pid) override;
   /// Like run(), with other standard streams than /dev/null. The result does not change unrunnable().
   void run_redirected(const base::Command &command, base::Duration timeout, Redirections streams, Done done);
   /// Lets the scripts of run_tied() outlive this process, whose instances another one continues.

@@ -162,6 +162,20 @@ def test_a_successor_waits_for_a_script_of_its_predecessor_and_runs_the_one_that
     assert steps(node) == ["backup begins", "backup ends", "master begins", "master ends"]
 
 
+@pytest.mark.parametrize("states", (["backup"], ["backup", "master"]), ids=("no later script", "a lasting one"))
+def test_a_handover_ends_the_overdue_script_of_a_state_that_is_over(node, states):
+    options = (*OPTIONS, "--handover=3")
+    text = gated(node, *states, held=states)
+    node.start(text, options=options)
+    node.wait_holds(ADDRESS)
+    wait_step(node, f"{states[-1]} begins")
+    hand_over(node, lambda: node.start(text, options=options))
+    wait_step(node, "backup is terminated")
+    node.lab.watch.observe(1)
+    wait_health(node, "OK")
+    assert "master is terminated" not in steps(node)
+
+
 def test_for_a_successor_of_an_older_release_a_waiting_script_starts_at_once(node):
     node.start(gated(node, "backup", "master", held=["backup"]), options=(*PATIENT, "--handover=20"))
     node.wait_holds(ADDRESS)

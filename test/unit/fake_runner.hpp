@@ -32,6 +32,8 @@ class FakeRunner final : public sempervivum::base::ScriptRunner {
     running_.emplace_back([ended = std::move(ended)](const Result &) { ended(); });
   }
 
+  void terminate(pid_t pid) override { terminated.push_back(pid); }
+
   /// Ends the oldest run that is still in progress.
   void end(Result result = {}) {
     const auto done = std::move(running_.front());
@@ -43,6 +45,7 @@ class FakeRunner final : public sempervivum::base::ScriptRunner {
 
   std::vector<std::string> started;
   std::vector<pid_t> adopted;
+  std::vector<pid_t> terminated;
 
  private:
   std::vector<Done> running_;

@@ -285,6 +285,38 @@ TEST_CASE("a successor waits for the scripts of its predecessor, and runs those 
   CHECK(successor.book.lines.empty());
 }
 
+TEST_CASE(
+    "after any number of handovers, the scripts of states that were over are ended when they have had their time") {
+  const auto before = base::Clock::now();
+  ScriptsFixture first;
+  first.submit("VI_1", "/fault");
+  first.submit("VI_2", "/lasts", Role::active);
+  first.submit("VI_1", "/backup");
+  first.notify_scripts.submit("VI_1", {}, 1h, Role::active);
+  ScriptsFixture second;
+  second.notify_scripts.inherit(first.notify_scripts.unfinished());
+  CHECK(second.runner.terminated.empty());
+  ScriptsFixture third{{.wait = 50ms, .min_wait_at_exit = 0s}};
+  third.runner.started = first.runner.started;
+  third.notify_scripts.inherit(second.notify_scripts.unfinished());
+  while (third.runner.terminated.size() < 2) REQUIRE(third.io.run_one_for(10s) == 1);
+  CHECK(third.runner.terminated == std::vector<pid_t>{1, 3});
+  CHECK(base::Clock::now() >= before + 100ms);
+  third.runner.end();
+  CHECK(test::problem_texts(third.notify_scripts, base::Clock::now()).empty());
+}
+
+TEST_CASE("an inherited script is ended with its state, unless it is one that lasts") {
+  ScriptsFixture fixture;
+  auto lasting = past_event("/lasts", 1h, 1h);
+  lasting.scripts.front().pid = 76;
+  fixture.notify_scripts.inherit({lasting, past_event("/backup", 31s, 31s)});
+  CHECK(fixture.runner.terminated.empty());
+  fixture.submit("VI_1", "/master", Role::active);
+  while (fixture.runner.terminated.empty()) REQUIRE(fixture.io.run_one_for(10s) == 1);
+  CHECK(fixture.runner.terminated == std::vector<pid_t>{77});
+}
+
 TEST_CASE("for a successor that cannot inherit them, the waiting scripts start at once, each once") {
   ScriptsFixture fixture;
   fixture.submit("VI_1", "/postponed");
