@@ -77,7 +77,8 @@ ParentCallbacks ChildProcess::parent_callbacks() {
             return true;
           },
       .inherit_events =
-          [this](std::string lines) { channel_.send({.kind = Kind::event_history, .body = std::move(lines)}); }};
+          [this](std::string lines) { channel_.send({.kind = Kind::event_history, .body = std::move(lines)}); },
+      .report_ready = [this] { channel_.send({Kind::ready}); }};
 }
 
 void ChildProcess::publish(const SessionReport &report) {

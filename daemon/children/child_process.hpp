@@ -55,6 +55,8 @@ struct ParentCallbacks {
   EventSender::Send send_events;
   /// Sends the event history that a predecessor has handed over.
   std::function<void(std::string lines)> inherit_events;
+  /// Reports that each instance is master or knows one.
+  std::function<void()> report_ready;
 };
 
 class Engine {

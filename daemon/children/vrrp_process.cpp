@@ -73,6 +73,7 @@ VrrpProcess::VrrpProcess(boost::asio::io_context &io, base::Log log, ScriptRunne
 
 int VrrpProcess::start(const Configuration &configuration, ParentCallbacks parent) {
   events_.send_with(std::move(parent.send_events));
+  report_ready_ = std::move(parent.report_ready);
   if (configuration.has_run) remember_interfaces(configuration.config);
   const auto obstacle = why_unrunnable(configuration.config);
   if (!obstacle.empty()) {
@@ -102,7 +103,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
        .observer = observer_,
        .report = std::move(parent.show_status),
        .inherit = [this, pass_on = std::move(parent.inherit_events)] { return inherit(pass_on); },
-       .applied = [this] { log_configuration(); },
+       .applied = [this] { on_applied(); },
        .follower = [this](std::string_view instance, vrrp::State state) { sync_.on_instance_state(instance, state); },
        .overrides = known_overrides(configuration),
        .store_overrides = [keep = std::move(parent.store_overrides)](
@@ -116,12 +117,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
   indexed_config_.emplace(configuration.config);
   hold_ = hold_policy(configuration.config);
   remember_interfaces(configuration.config);
-  if (handover_client_ && !handover_client_->send_configuration(configuration.snapshot)) {
-    log_.warning(messages::not_taken_over, handover_client_->predecessor());
-    handover_client_->wait_for_exit();
-    handover_client_.reset();
-  }
-  if (handover_client_) sync_.inherit();
+  configure_predecessor(configuration);
   set_up_messenger(configuration);
   observer_.configure(configuration);
   set_up_sync(configuration);
@@ -137,6 +133,24 @@ base::SystemResult<void> VrrpProcess::find_predecessor(const Configuration &conf
   if (!found) return base::unexpected(std::move(found.error()));
   handover_client_ = std::move(*found);
   return {};
+}
+
+void VrrpProcess::configure_predecessor(const Configuration &configuration) {
+  if (handover_client_ && !handover_client_->send_configuration(configuration.snapshot)) {
+    log_.warning(messages::not_taken_over, handover_client_->predecessor());
+    handover_client_->wait_for_exit();
+    handover_client_.reset();
+  }
+  if (handover_client_) sync_.inherit();
+}
+
+void VrrpProcess::on_applied() {
+  log_configuration();
+  if (report_ready_) readiness_check_.ask();
+}
+
+void VrrpProcess::report_if_ready() {
+  if (report_ready_ && engine_->is_ready()) std::exchange(report_ready_, nullptr)();
 }
 
 /// The delay lets the start or the reload finish first.
@@ -260,7 +274,11 @@ VrrpObserver::Callbacks VrrpProcess::observer_callbacks() {
   return {.bus = {.request = [this](BusRequest request) { answer(request); },
                   .announce = [this](const std::string &instance) { engine_->announce(instance); }},
           .status = [this] { return vrrp::take_status(engine_->view(*indexed_config_)); },
-          .record_event = [this](ChildEvent event) { events_.add(std::move(event)); }};
+          .record_event =
+              [this](ChildEvent event) {
+                events_.add(std::move(event));
+                if (report_ready_) readiness_check_.ask();
+              }};
 }
 
 void VrrpProcess::answer(BusRequest request) {

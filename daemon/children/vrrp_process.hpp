@@ -22,6 +22,7 @@
 #include "daemon/ipc/handover.hpp"
 #include "daemon/notify/messenger.hpp"
 #include "daemon/options/options.hpp"
+#include "event/once_per_turn.hpp"
 #include "vrrp/engine/engine.hpp"
 
 namespace sempervivum::daemon {
@@ -60,6 +61,9 @@ class VrrpProcess final : public Engine {
   void answer(BusRequest request);
   base::SystemResult<void> find_predecessor(const Configuration &configuration);
   void trim_heap_later();
+  void configure_predecessor(const Configuration &configuration);
+  void on_applied();
+  void report_if_ready();
   void apply_known_sessions(const Configuration &configuration);
   std::optional<vrrp::HandoverState> inherit(const std::function<void(std::string lines)> &inherit_events);
   static vrrp::InstanceOverrides known_overrides(const Configuration &configuration);
@@ -78,6 +82,8 @@ class VrrpProcess final : public Engine {
   Messenger &messenger_;
   const Options &options_;
   VrrpDescriptors descriptors_;
+  /// It is empty once it has been called.
+  std::function<void()> report_ready_;
   EventSender events_{io_};
   VrrpObserver observer_{io_, log_, options_, observer_callbacks()};
   std::optional<AutoPriority> auto_priority_;
@@ -95,6 +101,8 @@ class VrrpProcess final : public Engine {
   DumpWriter dumps_{io_, log_};
   VrrpReporter reporter_{io_, [this] { return engine_->view(*indexed_config_); }};
   boost::asio::steady_timer trim_timer_{io_};
+  /// The engine must not be asked from within its own callbacks.
+  event::OncePerTurn readiness_check_{io_, [this] { report_if_ready(); }};
 };
 
 }  // namespace sempervivum::daemon

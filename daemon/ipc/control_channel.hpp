@@ -13,6 +13,7 @@
 ///
 /// From a child to the parent:
 /// - `started`, and `status` with a line for the service manager.
+/// - `ready`: for the first time, each instance of the VRRP process is master or knows one.
 /// - `reloaded`: the text is empty once the configuration is applied, and otherwise says why it is refused.
 /// - `reload_postponed`: the text names a shortage. The parent sends the configuration again later.
 /// - `session`: a SessionReport of the BFD process.
@@ -81,7 +82,8 @@ struct ControlMessage {
     dump,
     notify_scripts,
     awaits_script,
-    event_history
+    event_history,
+    ready
   };
   Kind kind = Kind::started;
   /// At most 4096 bytes.

@@ -58,6 +58,10 @@ std::string saved_settings_path(const Options &options, const parser::ProcessSet
   return child_pid_path(ChildKind::vrrp, options, settings) + ".kept";
 }
 
+std::string unready_starts_path(const Options &options, const parser::ProcessSettings &settings) {
+  return child_pid_path(ChildKind::vrrp, options, settings) + ".starts";
+}
+
 std::string server_overrides_path(const Options &options, const parser::ProcessSettings &settings) {
   return child_pid_path(ChildKind::checkers, options, settings) + ".orders";
 }

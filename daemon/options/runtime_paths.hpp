@@ -37,6 +37,9 @@ std::string control_socket_path(const Options &options, const parser::ProcessSet
 /// The file with the settings that the VRRP process has to restore, next to its pid file.
 std::string saved_settings_path(const Options &options, const parser::ProcessSettings &settings);
 
+/// The file that counts the starts of a VRRP process that does not get ready, next to its pid file.
+std::string unready_starts_path(const Options &options, const parser::ProcessSettings &settings);
+
 /// The file with the overrides of real servers, next to the pid file of the checker process.
 std::string server_overrides_path(const Options &options, const parser::ProcessSettings &settings);
 

@@ -12,6 +12,7 @@
 #include "daemon/api/report_names.hpp"
 #include "daemon/api/script_trial.hpp"
 #include "daemon/config/file_check.hpp"
+#include "daemon/options/runtime_paths.hpp"
 #include "daemon/options/version.hpp"
 #include "daemon/parent/trial_refusal.hpp"
 #include "daemon/parent/unused_configuration.hpp"
@@ -38,6 +39,7 @@ OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, Op
       preview_{std::move(preview)},
       commands_{io},
       override_store_{io, log, sockets_.control.path},
+      unready_starts_{unready_starts_path(options, configurations.running().config.process)},
       files_{io, options, [this] { send_own_status(); }},
       report_writer_{io, configurations, events_},
       status_service_{io, log, [this](const std::string &what) { on_status_request(what); }},
@@ -64,8 +66,15 @@ OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, Op
 }
 
 void OperatorApi::open() {
+  if (children_.is_needed(ChildKind::vrrp)) unready_starts_.on_start(base::Clock::now());
   status_service_.open(sockets_.status);
   control_service_.open(sockets_.control);
+}
+
+void OperatorApi::on_death(const Child &child) {
+  commands_.end(child.kind());
+  const bool starts_again = options_.respawn && !children_.is_stopping() && children_.is_needed(child.kind());
+  if (child.kind() == ChildKind::vrrp && starts_again) unready_starts_.on_start(base::Clock::now());
 }
 
 void OperatorApi::on_message(Child &child, ControlMessage message) {
@@ -81,6 +90,7 @@ void OperatorApi::on_message(Child &child, ControlMessage message) {
     case ControlMessage::Kind::problems:
       return status_service_.pass_on(fmt::format("{}{}", problems_name, child.facts().pid_file),
                                      std::move(message.body));
+    case ControlMessage::Kind::ready: return unready_starts_.on_ready();
     case ControlMessage::Kind::command_reply: return commands_.on_reply(message);
     case ControlMessage::Kind::overrides:
       // They arrive before the answer to the command that has changed them.
@@ -168,9 +178,11 @@ void OperatorApi::send_own_status() {
                  .delayed_by = reload_delayed_by_,
                  .unused_scripts = configurations_.running().unused_scripts,
                  .errors = configurations_.running().errors.size()}};
-  auto unused =
+  auto own_problems =
       unused_configuration(configurations_.running().config, options_, *report.daemon.config_file, built_in_features());
-  if (!unused.empty()) report.daemon.problems = std::move(unused);
+  if (auto loop = unready_starts_.problem(base::Clock::now()); loop && children_.is_needed(ChildKind::vrrp))
+    own_problems.push_back(std::move(*loop));
+  if (!own_problems.empty()) report.daemon.problems = std::move(own_problems);
   if (children_.is_stopping()) report.daemon.stopping = true;
   for (const auto &child : children_) {
     if (!children_.is_needed(child.kind()) && !child.running()) continue;

@@ -21,6 +21,7 @@
 #include "daemon/parent/override_store.hpp"
 #include "daemon/parent/report_writer.hpp"
 #include "daemon/parent/status_service.hpp"
+#include "daemon/parent/unready_starts.hpp"
 #include "daemon/parent/vip_guard.hpp"
 
 namespace sempervivum::daemon {
@@ -46,7 +47,7 @@ class OperatorApi {
 
   /// Handles a child's events, status reports and answers to commands, and ignores its other messages.
   void on_message(Child &child, ControlMessage message);
-  void on_death(const Child &child) { commands_.end(child.kind()); }
+  void on_death(const Child &child);
   void on_reload_begin();
   void on_reload_delayed(const std::string &cause) { reload_delayed_by_ = cause; }
   void on_reload_end(const ReloadResult &result, std::size_t skipped_errors);
@@ -101,6 +102,7 @@ class OperatorApi {
   base::Instant status_requested_at_{};
   PendingCommands commands_;
   OverrideStore override_store_;
+  UnreadyStarts unready_starts_;
   EventHistory events_;
   /// The status process waits for the events after this one.
   std::optional<EventHistory::Id> awaited_after_;

@@ -213,7 +213,7 @@ void Supervisor::take_last_messages(Child &child) {
   using enum ControlMessage::Kind;
   for (auto &message : child.channel()->take_arrived())
     if (message.kind == session || message.kind == overrides || message.kind == command_reply ||
-        message.kind == events || message.kind == event_history)
+        message.kind == events || message.kind == event_history || message.kind == ready)
       on_message(child, std::move(message));
 }
 

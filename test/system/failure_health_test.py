@@ -2,6 +2,7 @@
 
 import contextlib
 import re
+import time
 
 import pytest
 
@@ -31,6 +32,24 @@ def test_rules_that_another_program_has_flushed_are_a_warning_until_a_reload(nod
     wait_health(node, "WARNING, another program has removed our nftables rules")
     node.reload()
     wait_health(node, "OK")
+
+
+def test_a_daemon_that_keeps_restarting_is_a_warning_until_it_gets_ready(node):
+    node.namespace.write("/run/lab/check", "#!/bin/sh\nuntil [ -e /run/lab/go ]; do sleep 0.05; done\n", 0o755)
+    text = config.whole(config.block("vrrp_script chk", "script /run/lab/check", "timeout 60"),
+                        config.pair_instance(config.V3, 1, 150, config.block("track_script", "chk")),
+                        globals_=("script_user root",))
+    # Two starts are on record already, which saves the test ten seconds.
+    now = int(time.monotonic())
+    node.namespace.write("/run/vrrp.pid.starts", f"2 {now - 10} {now}\n")
+    node.start(text)
+    wait_health(node, "OK, waiting")
+    node.daemon.stop()
+    node.start(text)
+    wait_health(node, "WARNING, keepalived has started 4 times")
+    node.namespace.write("/run/lab/go", "")
+    wait_health(node, "OK")
+    assert not node.namespace.path("/run/vrrp.pid.starts").exists()
 
 
 def test_a_delayed_reload_is_a_warning_until_it_is_complete(node):

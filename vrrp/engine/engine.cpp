@@ -173,6 +173,14 @@ Health Engine::health(Instance &instance) {
   return health;
 }
 
+bool Engine::is_ready() const {
+  const auto has_master = [](const auto &instance) {
+    const auto &router = instance->router();
+    return router.state() == State::master || (router.state() == State::backup && router.master());
+  };
+  return !instances_.empty() && std::ranges::all_of(instances_, has_master);
+}
+
 const Instance *Engine::find(std::string_view instance) const {
   const auto at = std::ranges::find(instances_, instance, [](const auto &one) { return one->plan().name; });
   return at == instances_.end() ? nullptr : at->get();

@@ -118,6 +118,8 @@ class Engine final : private Instance::Listener {
   event::NotifyScripts &notify_scripts() { return notify_scripts_; }
   /// Returns what the preview of a reload needs to know.
   RunningResults running_results() const;
+  /// Returns whether the instances run, and each is master or a backup that knows one.
+  bool is_ready() const;
   /// Returns nullptr if no instance has that name.
   const Instance *find(std::string_view instance) const;
   /// Resigns, removes the VIPs and runs the stop scripts. With Hold::unless_notified a master keeps its VIPs until a

@@ -26,6 +26,7 @@ unit_tests += {'daemon': {
     'parent/config_reading_test.cpp',
     'parent/reload_progress_test.cpp',
     'parent/reload_time_test.cpp',
+    'parent/unready_starts_test.cpp',
     'scripts/probation_runner_test.cpp',
     'scripts/script_runner_test.cpp',
     'scripts/script_security_test.cpp',
