@@ -46,6 +46,13 @@ std::string servers_are(const ServerReport &first, std::ptrdiff_t count, const S
   return fmt::format("{} and {} more of {} are", first.server, count - 1, service.service);
 }
 
+/// Returns ": chk has no result yet" if that keeps the instance in its state, or else an empty string.
+std::string awaited_result(const InstanceStatus &instance) {
+  const auto is_awaited = [](const vrrp::TrackerStatus &one) { return !one.ok.has_value() && one.weight == 0; };
+  const auto first = std::ranges::find_if(instance.tracked, is_awaited);
+  return first == instance.tracked.end() ? "" : fmt::format(": {} has no result yet", first->name);
+}
+
 class HealthCheck {
  public:
   HealthCheck(const StatusPage &page, double now)
@@ -68,7 +75,7 @@ class HealthCheck {
     health_.problems.push_back({critical, std::move(text), kind});
   }
   void add(const Omittable<std::vector<Problem>> &problems);
-  void waiting(std::string_view name, std::string_view for_what, double since);
+  void waiting(std::string_view name, std::string_view for_what, double since, std::string_view cause = {});
   void fault(const InstanceStatus &instance);
   void master(const InstanceStatus &instance);
   void backup(const InstanceStatus &instance);
@@ -90,10 +97,10 @@ std::string time_text(const vrrp::OverrideStatus &command) {
   return base::local_time_text(static_cast<std::time_t>(command.since.value_or(0)), "%Y-%m-%d %H:%M");
 }
 
-void HealthCheck::waiting(std::string_view name, std::string_view for_what, double since) {
+void HealthCheck::waiting(std::string_view name, std::string_view for_what, double since, std::string_view cause) {
   health_.ready = false;
   if (now_ - since > startup_grace && !page_.daemon.stopping)
-    warn(Kind::waiting, fmt::format("{} {} for {:.0f} s", name, for_what, now_ - since));
+    warn(Kind::waiting, fmt::format("{} {} for {:.0f} s{}", name, for_what, now_ - since, cause));
 }
 
 void HealthCheck::add(const Omittable<std::vector<Problem>> &problems) {
@@ -149,7 +156,7 @@ void HealthCheck::instance(const InstanceStatus &instance) {
   if (instance.state == State::backup) backup(instance);
   if (instance.vip_traffic == vrrp::VipTraffic::service_blocked)
     warn(Kind::vip_blocked, fmt::format("strict mode drops the packets to the VIPs of {}", instance.name));
-  if (instance.state == State::init) waiting(instance.name, "has been in INIT", since);
+  if (instance.state == State::init) waiting(instance.name, "has been in INIT", since, awaited_result(instance));
   if (instance.awaits_link())
     waiting(instance.name, "has waited for its link", since);
   else if (instance.state == State::backup && !instance.master)
@@ -163,10 +170,11 @@ void HealthCheck::instance(const InstanceStatus &instance) {
 }
 
 void HealthCheck::fault(const InstanceStatus &instance) {
+  const auto cause = instance.faults.empty() ? awaited_result(instance) : ": " + instance.faults.front();
   if (instance.faults.empty() && instance.group)
     return fail(Kind::group_fault,
-                fmt::format("{} is in fault with its sync group {}", instance.name, *instance.group));
-  fail(Kind::fault, instance.name + " is in fault" + (instance.faults.empty() ? "" : ": " + instance.faults.front()));
+                fmt::format("{} is in fault with its sync group {}{}", instance.name, *instance.group, cause));
+  fail(Kind::fault, instance.name + " is in fault" + cause);
 }
 
 void HealthCheck::master(const InstanceStatus &instance) {

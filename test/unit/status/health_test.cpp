@@ -44,6 +44,15 @@ TEST_CASE("a starting instance is not ready, and causes a warning after 30 secon
         "live unready OK");
 }
 
+TEST_CASE("an instance that waits for the first result of a check names it") {
+  const std::string waits = R"("since":1999960,"tracked":[{"name":"soft","weight":5},{"name":"slow","weight":0}])";
+  CHECK(verdict(page_of("FAULT", waits)) == "live unready CRITICAL: VI_1 is in fault: slow has no result yet");
+  CHECK(verdict(page_of("FAULT", waits + R"(,"group":"G")")) ==
+        "live unready CRITICAL: VI_1 is in fault with its sync group G: slow has no result yet");
+  CHECK(verdict(page_of("INIT", waits)) ==
+        "live unready WARNING: VI_1 has been in INIT for 40 s: slow has no result yet");
+}
+
 TEST_CASE("a degraded node is a warning") {
   const std::string heard = hears_a_master;
   CHECK(verdict(page_of("BACKUP", heard + R"(,"tracked":[{"name":"chk","ok":false,"weight":-20}])")) ==
