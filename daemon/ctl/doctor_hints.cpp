@@ -9,9 +9,7 @@
 namespace sempervivum::ctl {
 namespace {
 
-/// Backups are silent, so a preferred node may never hear a peer either. Such a node usually has a higher priority.
-constexpr base::Priority usual_backup_priority{100};
-
+/// Backups are silent, so a preferred node may never hear a peer either. Its file does not tell whether it is one.
 std::optional<DoctorNote> unheard_peer_hint(const vrrp::ExaminedInstance &instance, const Evidence &evidence) {
   const auto &plan = instance.plan;
   const auto *status = status_of(evidence.daemon, plan);
@@ -25,7 +23,7 @@ std::optional<DoctorNote> unheard_peer_hint(const vrrp::ExaminedInstance &instan
                     "it has state BACKUP, is master and has never heard a peer; unless it has the highest priority, "
                     "the peer is down or the network drops " +
                         dropped,
-                    "no-peer-heard", plan.router.priority <= usual_backup_priority};
+                    "no-peer-heard"};
 }
 
 std::optional<DoctorNote> routed_vip_hint(const vrrp::ExaminedInstance &instance, const Evidence &evidence) {

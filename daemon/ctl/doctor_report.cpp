@@ -20,6 +20,8 @@ namespace sempervivum::ctl {
 namespace {
 
 constexpr std::ptrdiff_t max_listed_ports = 12;
+/// The entry of DoctorReport::not_examined, which the reports of earlier releases have too.
+constexpr const char *no_answer_limit = "the daemon's state, checks and scripts: no daemon answers on a status socket";
 
 std::string router_table(const std::vector<DoctorRouter> &routers) {
   constexpr std::size_t max_listed = 3;
@@ -74,9 +76,9 @@ void describe_file(const Evidence &evidence, DoctorReport &report) {
 
 void describe_daemon(Presence presence, DoctorReport &report) {
   if (presence == Presence::answers) return report.examined.push_back("the daemon's health");
-  const std::string what = "the daemon's state, checks and scripts: ";
-  if (presence == Presence::other_file) return report.not_examined.push_back(what + "it runs another file");
-  report.not_examined.push_back(what + "no daemon answers on a status socket");
+  if (presence == Presence::other_file)
+    return report.not_examined.push_back("the daemon's state, checks and scripts: it runs another file");
+  report.not_examined.emplace_back(no_answer_limit);
 }
 
 std::string port_list(const std::set<std::uint16_t> &ports) {
@@ -145,6 +147,8 @@ bool DoctorReport::has_error() const {
   return std::ranges::count(findings, vrrp::FindingLevel::error, &Cause::level) > 0;
 }
 
+bool DoctorReport::is_conclusive() const { return complete && std::ranges::count(not_examined, no_answer_limit) == 0; }
+
 DoctorReport doctor_report(const Evidence &evidence) {
   DoctorReport report{
       .routers = heard_routers(evidence), .seconds = base::in_seconds(evidence.seen.duration), .file = evidence.file};
@@ -191,7 +195,7 @@ std::string to_text(const DoctorReport &report) {
   for (const auto &note : report.notes) add_line(prefixed(note.instance, "note: " + note.text));
   if (!report.findings.empty() || !report.notes.empty()) text += "\n";
   const bool is_well =
-      report.findings.empty() && report.complete && std::ranges::none_of(report.notes, &DoctorNote::may_explain);
+      report.findings.empty() && report.is_conclusive() && std::ranges::none_of(report.notes, &DoctorNote::may_explain);
   add_line(is_well ? fmt::format("nothing wrong was seen in {:.1f} s in:", report.seconds) : "examined:");
   for (const auto &what : report.examined) add_line("  " + what);
   add_line("not examined:");

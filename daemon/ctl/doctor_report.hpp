@@ -63,6 +63,8 @@ struct DoctorReport {
   bool lacks_ipvs_table = false;
 
   bool has_error() const;
+  /// Returns whether enough was examined to say that nothing is wrong: the report is complete, and a daemon answered.
+  bool is_conclusive() const;
   bool has_examined() const { return examined_instances + examined_services > 0; }
 };
 BOOST_DESCRIBE_STRUCT(DoctorReport, (),

@@ -64,7 +64,7 @@ std::string note_lines(const JointReport &joint) {
 bool is_well(const JointReport &joint) {
   const auto is_in_order = [&](const NodeExamination &node) {
     const auto explains = [&](const DoctorNote &note) { return note.may_explain && is_shown(note, joint); };
-    return node.report->complete && std::ranges::none_of(node.report->notes, explains);
+    return node.report->is_conclusive() && std::ranges::none_of(node.report->notes, explains);
   };
   return joint.findings.empty() && joint.is_complete() && std::ranges::all_of(joint.nodes, is_in_order);
 }

@@ -101,7 +101,10 @@ struct Director {
     std::string all;
     for (const auto &finding : report.findings) all += finding.name;
     for (const auto &note : report.notes) all += "(" + note.name.value_or("") + ")";
-    CHECK(all.empty() == (ctl::to_text(report).find("nothing wrong") != std::string::npos));
+    CHECK(ctl::to_text(report).find("nothing wrong") == std::string::npos);
+    auto answered = evidence();
+    answered.daemon.presence = ctl::Presence::answers;
+    CHECK(all.empty() == (ctl::to_text(ctl::doctor_report(answered)).find("nothing wrong") != std::string::npos));
     return all;
   }
 };
