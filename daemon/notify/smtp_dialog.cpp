@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
+#include "base/escape.hpp"
 #include "base/text.hpp"
 
 namespace sempervivum::daemon {
@@ -30,12 +32,20 @@ std::string with_line_ends(std::string_view text) {
   return lines;
 }
 
+/// A control character could end the header, or reach the terminal of the mail's reader.
+std::string header_text(std::string_view text) {
+  auto line = base::for_log(text);
+  std::ranges::replace(line, '\t', ' ');
+  return line;
+}
+
 /// Returns the value of the To header, folded because mail servers reject lines of more than 998 characters.
 std::string recipients(const std::vector<std::string> &to) {
   constexpr std::size_t fold_length = 78;
   std::string text;
   std::size_t length = std::string_view{"To: "}.size();
-  for (const auto &address : to) {
+  for (const auto &recipient : to) {
+    const auto address = header_text(recipient);
     if (!text.empty()) {
       const bool fits = length + address.size() + 3 <= fold_length;
       text += fits ? ", " : ",\r\n ";
@@ -59,7 +69,7 @@ std::string_view bare_address(std::string_view address) {
 std::string compose(const OutgoingMail &letter, std::string_view date, std::string_view subject,
                     std::string_view body) {
   return fmt::format("Date: {}\r\nFrom: {}\r\nSubject: {}\r\nX-Mailer: Keepalived\r\nTo: {}\r\n\r\n{}\r\n\r\n", date,
-                     letter.from, subject, recipients(letter.to), with_line_ends(body));
+                     header_text(letter.from), header_text(subject), recipients(letter.to), with_line_ends(body));
 }
 
 SmtpDialog::SmtpDialog(OutgoingMail letter) : letter_{std::move(letter)} {}

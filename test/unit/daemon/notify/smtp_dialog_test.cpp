@@ -70,6 +70,15 @@ TEST_CASE("a message has keepalived's headers in keepalived's order") {
         "\r\none\r\ntwo\r\n\r\n");
 }
 
+TEST_CASE("the headers of a message have no control characters") {
+  auto mail = sample_mail();
+  mail.from = "us\a";
+  mail.to = {"them\n"};
+  CHECK_THAT(compose(mail, "D", "gr\xfcn\r\nBcc:\tx\x1b", ""),
+             Catch::Matchers::StartsWith("Date: D\r\nFrom: us\\x07\r\nSubject: gr\xfcn\\x0d\\x0aBcc: x\\x1b\r\n"
+                                         "X-Mailer: Keepalived\r\nTo: them\\x0a\r\n"));
+}
+
 TEST_CASE("no line of a message exceeds the SMTP limit, however many recipients it has") {
   auto many = sample_mail();
   many.to.assign(60, "somebody-with-a-name@department.example.net");
