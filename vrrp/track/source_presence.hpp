@@ -30,6 +30,7 @@ class SourcePresence {
   /// Returns when observe() must be called again, because local routes change without a notification.
   /// It is empty while the address counts as missing, since the engine polls that fault.
   std::optional<base::Instant> next_check() const { return next_check_; }
+  bool has_been_present() const { return has_been_present_; }
 
  private:
   std::optional<base::IpAddress> source_;

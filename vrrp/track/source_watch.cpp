@@ -1,5 +1,7 @@
 #include "vrrp/track/source_watch.hpp"
 
+#include <fmt/format.h>
+
 #include "vrrp/track/interface_facts.hpp"
 
 namespace sempervivum::vrrp {
@@ -13,7 +15,18 @@ bool SourceWatch::check(const InstancePlan &plan, const RouterState &router, bas
   return is_present;
 }
 
-SourceLocation SourceWatch::locate(const InstancePlan &plan) {
+// The address is looked up anew, because local routes change without a notification.
+void SourceWatch::add_problems(const InstancePlan &plan, base::Problems &problems) const {
+  if (!plan.needs_source() || plan.track_source || !presence_.has_been_present()) return;
+  if (locate(plan) != SourceLocation::nowhere) return;
+  problems.warn(
+      base::ProblemKind::source_missing,
+      fmt::format(
+          "this host has lost {}, the source address of its adverts; that moves the VIPs only with track_src_ip",
+          plan.source->to_string()));
+}
+
+SourceLocation SourceWatch::locate(const InstancePlan &plan) const {
   if (has_configured_source(plan, link_cache_)) return SourceLocation::interface;
   const auto is_local = routes_.is_local(*plan.source, vrf_of(plan, link_cache_));
   if (!is_local) return SourceLocation::unknown;

@@ -6,6 +6,7 @@
 
 #include <utility>
 
+#include "base/problem.hpp"
 #include "event/timers.hpp"
 #include "netlink/link_cache.hpp"
 #include "netlink/local_routes.hpp"
@@ -22,9 +23,11 @@ class SourceWatch {
 
   /// Returns whether `plan.source`, which must be set, counts as present.
   bool check(const InstancePlan &plan, const RouterState &router, base::Instant now);
+  /// Warns if the address has been present and is nowhere now, unless track_src_ip makes that a fault.
+  void add_problems(const InstancePlan &plan, base::Problems &problems) const;
 
  private:
-  SourceLocation locate(const InstancePlan &plan);
+  SourceLocation locate(const InstancePlan &plan) const;
 
   const netlink::LinkCache &link_cache_;
   netlink::LocalRoutes &routes_;
