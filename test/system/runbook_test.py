@@ -1,0 +1,17 @@
+"""Every step of an operator's scripts exits with 0 on a healthy pair, also if its files have the usual blemishes."""
+
+import contextlib
+
+import pytest
+
+from keepalivedctl import ctl_beside
+from runbooks import RETIRED_VIP, SETUPS, Site
+
+
+@pytest.mark.lengthy
+@pytest.mark.parametrize("setup", SETUPS)
+def test_every_step_of_the_runbooks_passes(lab, binaries, tmp_path, setup):
+    with contextlib.closing(Site(lab, SETUPS[setup], binaries["ours"], ctl_beside(binaries["ours"]), tmp_path)) as site:
+        site.run_all()
+        assert not site.failures, site.report()
+        assert not any(node.holds(RETIRED_VIP) for node in site.nodes)
