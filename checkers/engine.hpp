@@ -84,6 +84,8 @@ class Engine {
 
   /// Makes start() remove those of the services that its plan lacks.
   void inherit_services(std::set<netlink::IpvsServiceKey> keys) { table_.mark_as_ours(std::move(keys)); }
+  /// The same for the services that a process with this plan may have had, also if it could set no marks.
+  void inherit_services(const Plan &former);
   /// `inherited` is the state of a predecessor with the same plan. With it, nothing is flushed and no script runs.
   void start(Plan plan, const std::optional<HandoverState> &inherited);
   void reload(Plan plan);

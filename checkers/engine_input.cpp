@@ -10,14 +10,6 @@
 namespace sempervivum::checkers {
 namespace {
 
-bool is_local_address(const base::IpAddress &address, const netlink::LinkCache &host) {
-  bool found = false;
-  host.for_each_link([&](const netlink::Link &link) {
-    host.for_each_address(link.index, [&](const netlink::Address &own) { found = found || own.address == address; });
-  });
-  return found;
-}
-
 std::string drain_refusal(const ServicePlan &service, const std::string &server) {
   const auto &scheduler = service.entries.front().scheduler;
   const auto fallback =
@@ -97,9 +89,7 @@ void Engine::review_local_addresses() {
 }
 
 void Engine::review_local_addresses(Service &service) {
-  const bool here = std::ranges::any_of(service.plan().addresses(), [this](const auto &key) {
-    return is_local_address(key.address, host_->link_cache());
-  });
+  const bool here = netlink::has_address_in(host_->link_cache(), service.plan().addresses());
   if (here != service.suspended) return;
   service.suspended = !here;
   for (const auto &check : service.checks) {

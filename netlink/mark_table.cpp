@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <utility>
 
 namespace sempervivum::netlink {
@@ -13,6 +14,8 @@ namespace {
 
 constexpr auto mark_chain = "in";
 constexpr std::array mark_families{base::Family::ipv4, base::Family::ipv6};
+/// Each prefix length that is in use costs a packet one lookup, so only every fourth is used.
+constexpr unsigned mark_prefix_step = 4;
 
 /// The names of the maps and sets of one protocol.
 struct MarkedProtocol {
@@ -44,18 +47,46 @@ struct MarkedFamily {
 constexpr MarkedFamily marked_ipv4{{7, 4}, {NFT_PAYLOAD_NETWORK_HEADER, 16, 4}, NFT_REG32_01};
 constexpr MarkedFamily marked_ipv6{{8, 16}, {NFT_PAYLOAD_NETWORK_HEADER, 24, 16}, NFT_REG_2};
 
+FilterValue address_element(const base::IpAddress &address) {
+  return {reinterpret_cast<const char *>(address.bytes().data()), address.bytes().size()};
+}
+
 FilterValue element_key(const IpvsServiceKey &key) {
-  FilterValue value{reinterpret_cast<const char *>(key.address.bytes().data()), key.address.bytes().size()};
+  auto value = address_element(key.address);
   if (key.port != 0) value += filter_value(htons(key.port)) + FilterValue(2, '\0');
   return value;
 }
 
-IpvsServiceKey destination_of(const FilterValue &element, base::Family family, std::uint8_t protocol) {
+DestinationRange destination_of(const FilterValue &element, base::Family family, std::uint8_t protocol,
+                                unsigned length) {
   auto bytes = std::as_bytes(std::span{element});
   const base::IpAddress address{family, bytes};
   bytes = bytes.subspan(std::min(bytes.size(), base::address_size(family)));
   const std::uint16_t port = take<std::uint16_t>(bytes).value_or(0);
-  return {.family = family, .protocol = protocol, .address = address, .port = ntohs(port)};
+  return {protocol, ntohs(port), address, network_end(address, length)};
+}
+
+/// "tcp_marks" has single addresses, and "tcp_marks_24" has networks.
+std::string mark_map_name(const std::string &stem, base::Family family, unsigned length) {
+  return length == base::full_prefix(family) ? stem : stem + '_' + std::to_string(length);
+}
+
+/// Adds the marks of the maps for all prefix lengths.
+base::SystemResult<void> read_mark_maps(FilterSocket &socket, base::Family family, const std::string &table,
+                                        const MarkedProtocol &protocol, DestinationMarks &marks) {
+  // keepalived's rules take precedence, and add_mark() keeps the first mark.
+  std::vector<std::pair<std::string, unsigned>> maps{{protocol.of_keepalived, base::full_prefix(family)}};
+  for (auto length = mark_prefix_step; length <= base::full_prefix(family); length += mark_prefix_step)
+    for (const auto *stem : {protocol.by_port, protocol.by_address})
+      maps.emplace_back(mark_map_name(stem, family, length), length);
+  for (const auto &[name, length] : maps) {
+    const auto elements = socket.elements(family, table, name.c_str());
+    if (!elements) return base::unexpected(elements.error());
+    for (const auto &[key, value] : *elements)
+      if (const auto mark = read<std::uint32_t>(std::as_bytes(std::span{value})); mark && *mark != 0)
+        add_mark(marks, destination_of(key, family, protocol.number, length), *mark);
+  }
+  return {};
 }
 
 /// Writes the table of one family.
@@ -72,37 +103,46 @@ class MarkTable {
 
   /// The mark of a port comes last, so it replaces that of the address.
   void add(const MarkedProtocol &protocol) {
-    const auto belongs = [&](const auto &key) { return key.family == family_ && key.protocol == protocol.number; };
     FilterElements exempt;
-    FilterElements by_address;
-    FilterElements by_port;
     for (const auto &key : rules_.exempt)
-      if (belongs(key)) exempt.try_emplace(element_key(key));
-    for (const auto &[key, mark] : rules_.marks)
-      if (belongs(key)) (key.port == 0 ? by_address : by_port).try_emplace(element_key(key), filter_value(mark));
+      if (key.family == family_ && key.protocol == protocol.number) exempt.try_emplace(element_key(key));
     if (!exempt.empty()) {
       table_.add_set(protocol.exempt, with_port(layout_.address_type), exempt);
-      load_port(load_address(table_.add_rule(mark_chain), protocol)).in_set(protocol.exempt).verdict(NFT_RETURN);
+      auto rule = table_.add_rule(mark_chain);
+      load_port(load_address(rule, protocol)).in_set(protocol.exempt).verdict(NFT_RETURN);
     }
-    if (!by_address.empty()) {
-      table_.add_map(protocol.by_address, layout_.address_type, mark_type, by_address);
-      set_mark(load_address(table_.add_rule(mark_chain), protocol), protocol.by_address);
+    std::map<unsigned, FilterElements> by_address;
+    std::map<unsigned, FilterElements> by_port;
+    for (const auto &[range, mark] : rules_.marks) {
+      if (range.first.family() != family_ || range.protocol != protocol.number) continue;
+      auto networks = networks_of(range, mark_prefix_step);
+      // Release 0.3 reads only single addresses, and needs one of each group to keep its mark.
+      networks.emplace_back(range.first, base::full_prefix(family_));
+      auto &maps = range.port == 0 ? by_address : by_port;
+      for (const auto &[address, length] : networks)
+        maps[length].try_emplace(element_key(range.key_at(address)), filter_value(mark));
     }
-    if (!by_port.empty()) {
-      table_.add_map(protocol.by_port, with_port(layout_.address_type), mark_type, by_port);
-      set_mark(load_port(load_address(table_.add_rule(mark_chain), protocol)), protocol.by_port);
-    }
+    for (const auto &[length, elements] : by_address) add_map(protocol, false, length, elements);
+    for (const auto &[length, elements] : by_port) add_map(protocol, true, length, elements);
   }
 
  private:
-  FilterRule &load_address(FilterRule &&rule, const MarkedProtocol &protocol) const {
+  FilterRule &load_address(FilterRule &rule, const MarkedProtocol &protocol) const {
     return rule.load(NFT_META_L4PROTO).equals(filter_value(protocol.number)).load(layout_.address);
   }
 
   FilterRule &load_port(FilterRule &rule) const { return rule.load(destination_port, layout_.port_register); }
 
-  void set_mark(FilterRule &rule, const char *map) const {
-    rule.set_mark(map);
+  void add_map(const MarkedProtocol &protocol, bool has_port, unsigned length, const FilterElements &elements) {
+    const auto name = mark_map_name(has_port ? protocol.by_port : protocol.by_address, family_, length);
+    table_.add_map(name.c_str(), has_port ? with_port(layout_.address_type) : layout_.address_type, mark_type,
+                   elements);
+    auto rule = table_.add_rule(mark_chain);
+    load_address(rule, protocol);
+    const auto all_ones = network_end(base::IpAddress::any(family_), 0);
+    if (length != base::full_prefix(family_)) rule.mask(address_element(network_begin(all_ones, length)));
+    if (has_port) load_port(rule);
+    rule.set_mark(name.c_str());
     if (rules_.counters) rule.count();
   }
 
@@ -115,8 +155,7 @@ class MarkTable {
 }  // namespace
 
 bool MarkRules::has(base::Family family) const {
-  // The keys are sorted by their family first.
-  return !marks.empty() && (marks.begin()->first.family == family || marks.rbegin()->first.family == family);
+  return std::ranges::any_of(marks, [family](const auto &entry) { return entry.first.first.family() == family; });
 }
 
 base::SystemResult<void> replace_mark_tables(FilterSocket &socket, const std::set<std::string> &replaced,
@@ -141,15 +180,14 @@ base::SystemResult<void> replace_mark_tables(FilterSocket &socket, const std::se
 
 base::SystemResult<DestinationMarks> read_marks(FilterSocket &socket, const std::string &table) {
   DestinationMarks marks;
-  for (const auto family : mark_families)
+  for (const auto family : mark_families) {
+    const auto exists = socket.has_table(family, table);
+    if (!exists) return base::unexpected(exists.error());
+    if (!*exists) continue;
     for (const auto &protocol : marked_protocols)
-      for (const auto *map : {protocol.by_port, protocol.by_address, protocol.of_keepalived}) {
-        const auto elements = socket.elements(family, table, map);
-        if (!elements) return base::unexpected(elements.error());
-        for (const auto &[key, value] : *elements)
-          if (const auto mark = read<std::uint32_t>(std::as_bytes(std::span{value})); mark && *mark != 0)
-            marks.insert_or_assign(destination_of(key, family, protocol.number), *mark);
-      }
+      if (const auto done = read_mark_maps(socket, family, table, protocol, marks); !done)
+        return base::unexpected(done.error());
+  }
   return marks;
 }
 

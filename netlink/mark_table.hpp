@@ -1,28 +1,26 @@
 /// The nftables tables that give packets a firewall mark by their destination, so that one IPVS service serves many
 /// addresses and ports.
 ///
-/// The maps have an element for each address, because ranges in such keys need Linux 5.6. Their names differ from
-/// keepalived's, and no rule that sets a mark ends the chain. So a keepalived that finds the tables can add its own
-/// maps and rules, which then take precedence.
+/// A range is stored as networks, in one map for each prefix length, because ranges in such keys need Linux 5.6.
+///
+/// The names of the maps differ from keepalived's, and no rule that sets a mark ends the chain. So a keepalived that
+/// finds the tables can add its own maps and rules, which then take precedence.
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <set>
 #include <string>
 
-#include "netlink/ipvs.hpp"
+#include "netlink/destination_range.hpp"
 #include "netlink/packet_filter.hpp"
 
 namespace sempervivum::netlink {
-
-/// The marks by protocol, address and port. Port 0 stands for the ports that have no entry of their own.
-using DestinationMarks = std::map<IpvsServiceKey, std::uint32_t>;
 
 struct MarkRules {
   std::string table;
   std::int32_t priority = 0;
   bool counters = false;
+  /// Port 0 stands for the ports that have no entry of their own.
   DestinationMarks marks{};
   /// The ports that get no mark although their address has one for port 0. None of them is in `marks`.
   std::set<IpvsServiceKey> exempt{};
@@ -36,7 +34,7 @@ struct MarkRules {
 base::SystemResult<void> replace_mark_tables(FilterSocket &socket, const std::set<std::string> &replaced,
                                              const MarkRules &rules);
 
-/// Returns the marks in the tables of that name, which may be keepalived's. Of a range it returns the first address.
+/// Returns the marks in the tables of that name. Of a range in keepalived's tables it returns the first address.
 /// It fails only with transient errors.
 base::SystemResult<DestinationMarks> read_marks(FilterSocket &socket, const std::string &table);
 

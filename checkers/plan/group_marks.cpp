@@ -23,9 +23,7 @@ std::set<std::uint32_t> configured_marks(const Plan &plan) {
 void replace_entries(ServicePlan &service, std::uint32_t mark) {
   const auto timeout = std::ranges::max(service.entries, {}, &netlink::IpvsService::timeout).timeout;
   std::vector<netlink::IpvsService> by_family;
-  service.marked.reserve(service.entries.size());
   for (const auto &entry : service.entries) {
-    service.marked.push_back(entry.key);
     const auto key = marked_service(entry.key.family, mark);
     if (std::ranges::find(by_family, key, &netlink::IpvsService::key) != by_family.end()) continue;
     auto &added = by_family.emplace_back(entry);
@@ -38,12 +36,13 @@ void replace_entries(ServicePlan &service, std::uint32_t mark) {
 
 /// IPVS prefers a mark to an address, so a mark for all ports would take the packets of the address's other services.
 std::set<netlink::IpvsServiceKey> exempt_ports(const Plan &plan, const netlink::DestinationMarks &marks) {
+  const auto has_mark = [&](const auto &key) { return !netlink::marks_in(marks, netlink::range_of(key)).empty(); };
   std::set<netlink::IpvsServiceKey> exempt;
   for (const auto &service : plan.services)
     for (const auto &entry : service.entries) {
       auto any_port = entry.key;
       any_port.port = 0;
-      if (marks.contains(any_port) && !marks.contains(entry.key)) exempt.insert(entry.key);
+      if (has_mark(any_port) && !has_mark(entry.key)) exempt.insert(entry.key);
     }
   return exempt;
 }
@@ -67,10 +66,8 @@ netlink::IpvsServiceKey marked_service(base::Family family, std::uint32_t mark) 
 }
 
 std::optional<GroupMarks::Use> GroupMarks::use_of(const parser::Config &config, const ServicePlan &service) {
-  const auto is_mark = [](const netlink::IpvsService &entry) { return entry.key.fwmark != 0; };
-  if (!config.global.firewall.nftables_ipvs || !service.is_group || std::ranges::any_of(service.entries, is_mark))
-    return std::nullopt;
-  return Use{config.virtual_servers[service.given].service.group, service.entries.front().key.protocol};
+  if (service.marked.empty()) return std::nullopt;
+  return Use{config.virtual_servers[service.given].service.group, service.marked.front().protocol};
 }
 
 // An address that two groups share has the mark of the first.
@@ -78,13 +75,10 @@ void GroupMarks::adopt(const parser::Config &config, const Plan &plan, const net
   std::set<std::uint32_t> taken;
   for (const auto &service : plan.services) {
     const auto use = use_of(config, service);
-    if (!use || marks_.contains(*use)) continue;
-    for (const auto &entry : service.entries) {
-      const auto known = found.find(entry.key);
-      if (known == found.end() || !taken.insert(known->second).second) continue;
-      marks_.emplace(*use, known->second);
-      break;
-    }
+    if (!use) continue;
+    for (const auto &range : service.marked)
+      for (const auto &[destination, mark] : netlink::marks_in(found, range))
+        if (!marks_.contains(*use) && taken.insert(mark).second) marks_.emplace(*use, mark);
   }
   for (const auto &[destination, mark] : found) last_ = std::max(last_, mark);
 }
@@ -108,7 +102,7 @@ netlink::MarkRules GroupMarks::apply(const parser::Config &config, Plan &plan) {
     auto &mark = marks_[*use];
     if (mark == 0) mark = before.contains(*use) ? before.at(*use) : take_next(settings.first_mark, taken);
     replace_entries(service, mark);
-    for (const auto &destination : service.marked) rules.marks.try_emplace(destination, mark);
+    for (const auto &range : service.marked) netlink::add_mark(rules.marks, range, mark);
   }
   rules.exempt = exempt_ports(plan, rules.marks);
   return rules;

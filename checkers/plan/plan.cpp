@@ -6,6 +6,7 @@
 #include <array>
 #include <bit>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "base/text.hpp"
@@ -23,7 +24,7 @@ using parser::Service;
 
 constexpr std::uint32_t default_persistence = 360;
 
-/// An address range yields at most this many services (a /16). Further addresses are ignored.
+/// Without a mark, an address range yields at most this many services (a /16). Further addresses are ignored.
 constexpr std::size_t max_range_size = 65536;
 
 // In the order of the parser's enumerators.
@@ -81,17 +82,6 @@ std::uint32_t flags_of(const parser::VirtualServer &server, bool udp) {
   return bits;
 }
 
-base::IpAddress next(const base::IpAddress &address) {
-  std::array<std::byte, 16> octets{};
-  const auto bytes = address.bytes();
-  std::ranges::copy(bytes, octets.begin());
-  for (auto index = bytes.size(); index-- > 0;) {
-    octets[index] = static_cast<std::byte>(std::to_integer<unsigned>(octets[index]) + 1);
-    if (octets[index] != std::byte{0}) break;
-  }
-  return {address.family(), octets};
-}
-
 IpvsServiceKey key_of(const base::IpAddress &address, std::uint16_t port) {
   return {.family = address.family(), .address = address, .port = port};
 }
@@ -100,36 +90,47 @@ IpvsServiceKey key_of(std::uint32_t fwmark, base::Family family) {
   return {.family = family, .fwmark = fwmark, .address = {}};
 }
 
-void add_range(const parser::GroupEntry &entry, std::vector<IpvsServiceKey> &keys) {
-  auto address = entry.first;
-  for (std::size_t count = 0; count < max_range_size && address <= entry.last; ++count) {
-    keys.push_back(key_of(address, entry.port.value_or(0)));
-    if (address == entry.last) return;
-    address = next(address);
-  }
+netlink::DestinationRange entry_range(const parser::GroupEntry &entry, const parser::VirtualServer &server) {
+  return {kernel_value(protocols, server.protocol.value_or(parser::Protocol::udp)), entry.port.value_or(0), entry.first,
+          entry.last};
 }
 
-std::vector<IpvsServiceKey> group_keys(const parser::VirtualServerGroup &group, const parser::VirtualServer &server) {
-  std::vector<IpvsServiceKey> keys;
-  for (const auto &entry : group.entries) {
-    if (entry.kind == Service::Kind::fwmark)
-      keys.push_back(key_of(entry.fwmark, entry.family.value_or(mark_family(server))));
-    else
-      add_range(entry, keys);
+/// Returns no entries unless the virtual server has a group that is defined.
+std::span<const parser::GroupEntry> group_entries(const parser::Config &config, const parser::VirtualServer &server) {
+  if (server.service.kind != Service::Kind::group) return {};
+  const auto &groups = config.virtual_server_groups;
+  const auto found = std::ranges::find(groups, server.service.group, &parser::VirtualServerGroup::name);
+  if (found == groups.end()) return {};
+  return found->entries;
+}
+
+std::vector<netlink::DestinationRange> marked_ranges(const parser::Config &config,
+                                                     const parser::VirtualServer &server) {
+  if (!config.global.firewall.nftables_ipvs) return {};
+  std::vector<netlink::DestinationRange> ranges;
+  for (const auto &entry : group_entries(config, server)) {
+    if (entry.kind == Service::Kind::fwmark) return {};
+    ranges.push_back(entry_range(entry, server));
   }
-  return keys;
+  return ranges;
 }
 
 /// Returns the IPVS keys of a virtual server without their protocol: one key, or all of its group's. A mark has the
 /// family of its group entry, of ip_family, or of the first real server. An undefined group gives no keys.
-std::vector<IpvsServiceKey> service_keys(const parser::Config &config, const parser::VirtualServer &server) {
+std::vector<IpvsServiceKey> service_keys(const parser::Config &config, const parser::VirtualServer &server,
+                                         std::size_t max_per_range) {
   const auto &service = server.service;
   if (service.kind == Service::Kind::address) return {key_of(service.address, service.port.value_or(0))};
   if (service.kind == Service::Kind::fwmark) return {key_of(service.fwmark, mark_family(server))};
-  const auto &groups = config.virtual_server_groups;
-  const auto found = std::ranges::find(groups, service.group, &parser::VirtualServerGroup::name);
-  if (found == groups.end()) return {};
-  return group_keys(*found, server);
+  std::vector<IpvsServiceKey> keys;
+  for (const auto &entry : group_entries(config, server)) {
+    if (entry.kind == Service::Kind::fwmark)
+      keys.push_back(key_of(entry.fwmark, entry.family.value_or(mark_family(server))));
+    else
+      for (const auto &address : netlink::expand(entry_range(entry, server), max_per_range))
+        keys.push_back(key_of(address, entry.port.value_or(0)));
+  }
+  return keys;
 }
 
 class ServicePlanner {
@@ -139,8 +140,9 @@ class ServicePlanner {
     if (!by_mark_) protocol_ = server.protocol.value_or(parser::Protocol::udp);
   }
 
-  std::optional<ServicePlan> run() {
+  std::optional<ServicePlan> run(Marking marking) {
     plan_.name = service_name(server_.service, protocol_);
+    if (marking == Marking::as_configured) plan_.marked = marked_ranges(config_, server_);
     plan_.entries = entries();
     plan_.servers.reserve(server_.real_server.size());
     for (std::size_t index = 0; index < server_.real_server.size(); ++index) add(server_.real_server[index], index);
@@ -154,7 +156,7 @@ class ServicePlanner {
  private:
   std::vector<IpvsService> entries() const {
     std::vector<IpvsService> services;
-    const auto keys = service_keys(config_, server_);
+    const auto keys = service_keys(config_, server_, plan_.marked.empty() ? max_range_size : 1);
     const bool has_addresses = std::ranges::any_of(keys, [](const auto &key) { return key.fwmark == 0; });
     const bool udp = !has_addresses || protocol_.value_or(parser::Protocol::udp) == parser::Protocol::udp;
     for (const auto &key : keys) services.push_back(entry(key, udp));
@@ -295,11 +297,11 @@ std::vector<event::TrackedFile> checked_files(const parser::Config &config, cons
 
 }  // namespace
 
-Plan make_plan(const parser::Config &config, const ResolveCommand &resolve) {
+Plan make_plan(const parser::Config &config, const ResolveCommand &resolve, Marking marking) {
   Plan plan;
   plan.services.reserve(config.virtual_servers.size());
   for (std::size_t index = 0; index < config.virtual_servers.size(); ++index) {
-    auto service = ServicePlanner{config, config.virtual_servers[index], resolve}.run();
+    auto service = ServicePlanner{config, config.virtual_servers[index], resolve}.run(marking);
     if (!service) continue;
     service->given = index;
     plan.services.push_back(std::move(*service));
@@ -319,11 +321,12 @@ Plan make_plan(const parser::Config &config, const ResolveCommand &resolve) {
 
 std::string ServerPlan::name() const { return address_name(destination.key.address, protocol, destination.key.port); }
 
-std::vector<IpvsServiceKey> ServicePlan::addresses() const {
-  auto keys = marked;
+std::vector<netlink::DestinationRange> ServicePlan::addresses() const {
+  if (!marked.empty()) return marked;
+  std::vector<netlink::DestinationRange> ranges;
   for (const auto &entry : entries)
-    if (entry.key.fwmark == 0) keys.push_back(entry.key);
-  return keys;
+    if (entry.key.fwmark == 0) ranges.push_back(netlink::range_of(entry.key));
+  return ranges;
 }
 
 netlink::IpvsDestination destination_for(const netlink::IpvsDestination &destination,

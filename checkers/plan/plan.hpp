@@ -20,6 +20,7 @@
 #include "base/script.hpp"
 #include "checkers/plan/verdict.hpp"
 #include "event/tracked_files.hpp"
+#include "netlink/destination_range.hpp"
 #include "netlink/ipvs.hpp"
 #include "parser/model/model.hpp"
 
@@ -205,8 +206,9 @@ struct ServicePlan {
   std::string name;
   /// The IPVS services: one for an address or a mark, or one for each member of a group.
   std::vector<netlink::IpvsService> entries;
-  /// With nftables_ipvs, the members of a group. `entries` then has their mark for each family (group_marks.hpp).
-  std::vector<netlink::IpvsServiceKey> marked;
+  /// With nftables_ipvs, the members of a group. `entries` then has the first address of each, until GroupMarks
+  /// replaces them by the group's mark for each family.
+  std::vector<netlink::DestinationRange> marked;
   std::uint32_t quorum = 1;
   std::uint32_t hysteresis = 0;
   bool alpha = false;
@@ -222,7 +224,7 @@ struct ServicePlan {
   std::vector<ServerPlan> servers;
 
   /// The addresses and ports at which clients reach the service, as far as they are known.
-  std::vector<netlink::IpvsServiceKey> addresses() const;
+  std::vector<netlink::DestinationRange> addresses() const;
   bool operator==(const ServicePlan &) const = default;
 };
 
@@ -246,7 +248,10 @@ struct Plan {
 using ResolveCommand = std::function<std::optional<base::Command>(const parser::Command &command,
                                                                   const std::optional<parser::Identity> &user)>;
 
-Plan make_plan(const parser::Config &config, const ResolveCommand &resolve);
+/// Whether nftables_ipvs can take effect. Without it, each address of a group is an IPVS service.
+enum class Marking : std::uint8_t { as_configured, unavailable };
+
+Plan make_plan(const parser::Config &config, const ResolveCommand &resolve, Marking marking = Marking::as_configured);
 
 /// Sets the forwarding method and the tunnel options of an IPVS destination.
 void set_forwarding(netlink::IpvsDestination &destination, const parser::ForwardingMethod &method);

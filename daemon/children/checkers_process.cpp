@@ -35,23 +35,19 @@ struct CheckersHandover : checkers::HandoverState {
 };
 BOOST_DESCRIBE_STRUCT(CheckersHandover, (checkers::HandoverState), (scripts_on_probation))
 
-std::set<netlink::IpvsServiceKey> services_of(const ConfigurationSet &configurations) {
-  std::set<netlink::IpvsServiceKey> keys;
-  for (const auto &configuration : configurations) {
-    const auto plan = checkers_plan(*configuration);
-    for (const auto &service : plan.services)
-      for (const auto &entry : service.entries) keys.insert(entry.key);
-  }
-  return keys;
+std::vector<checkers::Plan> checkers_plans(const ConfigurationSet &configurations) {
+  std::vector<checkers::Plan> plans;
+  for (const auto &configuration : configurations) plans.push_back(checkers_plan(*configuration));
+  return plans;
 }
 
 }  // namespace
 
-checkers::Plan checkers_plan(const Configuration &configuration) {
-  return checkers::make_plan(configuration.config,
-                             [&commands = configuration.commands](const auto &command, const auto &user) {
-                               return commands.find(command, user);
-                             });
+checkers::Plan checkers_plan(const Configuration &configuration, checkers::Marking marking) {
+  const auto resolve = [&](const auto &command, const auto &user) {
+    return configuration.commands.find(command, user);
+  };
+  return checkers::make_plan(configuration.config, resolve, marking);
 }
 
 CheckersProcess::CheckersProcess(boost::asio::io_context &io, base::Log log, base::ScriptRunner &runner,
@@ -61,8 +57,7 @@ CheckersProcess::CheckersProcess(boost::asio::io_context &io, base::Log log, bas
       runner_{runner, log},
       messenger_{messenger},
       options_{options},
-      former_services_{services_of(crashed_with)},
-      follows_crash_{!crashed_with.empty()},
+      former_plans_{checkers_plans(crashed_with)},
       trim_timer_{io},
       observer_{io, log, options,
                 CheckersObserver::Callbacks{[this] { return engine_->status(); },
@@ -92,10 +87,12 @@ int CheckersProcess::start(const Configuration &configuration, ParentCallbacks p
   apply_configuration(configuration);
   overrides_file_ = ServerOverridesFile{server_overrides_path(options_, configuration.config.process)};
   engine_->set_stored_overrides(overrides_file_.read());
-  engine_->inherit_services(std::exchange(former_services_, {}));
-  auto plan = marker_.start(configuration.config, checkers_plan(configuration), inherited || follows_crash_);
+  for (const auto &former : std::exchange(former_plans_, {})) engine_->inherit_services(former);
+  auto configured = checkers_plan(configuration);
+  engine_->inherit_services(configured);
+  auto plan = marker_.start(configuration.config, std::move(configured));
   engine_->inherit_services(marker_.take_former_services());
-  engine_->start(std::move(plan), inherited);
+  engine_->start(plan ? std::move(*plan) : plan_without_marks(), inherited);
   log_configuration();
   save_overrides();
   trim_heap_later();
@@ -128,7 +125,11 @@ void CheckersProcess::prepare_hand_over(Successor successor, const std::function
   engine_->when_settled([this, done] { marker_.remove(done); });
 }
 
-void CheckersProcess::run_without_marks() { engine_->reload(checkers_plan(*configuration_)); }
+checkers::Plan CheckersProcess::plan_without_marks() const {
+  return checkers_plan(*configuration_, checkers::Marking::unavailable);
+}
+
+void CheckersProcess::run_without_marks() { engine_->reload(plan_without_marks()); }
 
 std::string CheckersProcess::hand_over() {
   messenger_.keep_fifos();
@@ -177,7 +178,7 @@ base::Expected<void, std::string> CheckersProcess::reload(const Configuration &c
   runner_.configure(configuration.commands.probations());
   auto plan = marker_.reload(configuration.config, checkers_plan(configuration));
   engine_->inherit_services(marker_.take_former_services());
-  engine_->reload(std::move(plan));
+  engine_->reload(plan ? std::move(*plan) : plan_without_marks());
   log_configuration();
   save_overrides();
   trim_heap_later();

@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/log.hpp"
 #include "base/retry.hpp"
@@ -28,7 +29,8 @@
 namespace sempervivum::daemon {
 
 /// Builds the plan that the checker process runs for this configuration.
-checkers::Plan checkers_plan(const Configuration &configuration);
+checkers::Plan checkers_plan(const Configuration &configuration,
+                             checkers::Marking marking = checkers::Marking::as_configured);
 
 class CheckersProcess final : public Engine {
  public:
@@ -61,6 +63,7 @@ class CheckersProcess final : public Engine {
   void log_configuration() const;
   void trim_heap_later();
   void save_overrides();
+  checkers::Plan plan_without_marks() const;
   void run_without_marks();
 
   boost::asio::io_context &io_;
@@ -68,8 +71,7 @@ class CheckersProcess final : public Engine {
   ProbationRunner runner_;
   Messenger &messenger_;
   const Options &options_;
-  std::set<netlink::IpvsServiceKey> former_services_;
-  bool follows_crash_;
+  std::vector<checkers::Plan> former_plans_;
   boost::asio::steady_timer trim_timer_;
   EventSender events_{io_};
   CheckersObserver observer_;

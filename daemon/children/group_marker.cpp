@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <iterator>
 
 #include "daemon/host/net_namespace.hpp"
 #include "netlink/transient.hpp"
@@ -18,33 +19,28 @@ constexpr std::chrono::seconds mark_table_watch_interval{1};
 GroupMarker::GroupMarker(boost::asio::io_context &io, base::Log log, std::function<void()> on_refused)
     : log_{log}, on_refused_{std::move(on_refused)}, watch_timer_{io}, retry_{io, [this] { repeat(); }} {}
 
-checkers::Plan GroupMarker::start(const parser::Config &config, checkers::Plan plan, bool keeps_marks) {
+std::optional<checkers::Plan> GroupMarker::start(const parser::Config &config, checkers::Plan plan) {
   ipvs_namespace_ = config.process.net_namespace_ipvs;
   const auto settings = checkers::mark_settings(config);
-  Search search{settings.table, {}};
+  Search search{settings.table};
   for (const auto &service : plan.services)
-    for (const auto &entry : service.entries)
-      if (service.is_group || settings.enabled) search.addresses.insert(entry.key);
+    if (service.is_group || settings.enabled)
+      std::ranges::copy(service.addresses(), std::back_inserter(search.addresses));
   // A director that has no use for nf_tables does not make the kernel load it.
   if (search.addresses.empty()) return plan;
-  // The earlier process may have had a service for each entry.
-  former_services_ = search.addresses;
   search_ = std::move(search);
-  if (keeps_marks) {
-    // After a failure the groups are numbered anew, and install() reports it if it lasts.
-    const auto found = connect().and_then([&] { return netlink::read_marks(socket_, settings.table); });
-    if (found) marks_.adopt(config, plan, *found);
-  }
+  // After a failure the groups are numbered anew, and install() reports it if it lasts.
+  if (connect() && read_former()) marks_.adopt(config, plan, *search_->found);
   return reload(config, std::move(plan));
 }
 
-checkers::Plan GroupMarker::reload(const parser::Config &config, checkers::Plan plan) {
+std::optional<checkers::Plan> GroupMarker::reload(const parser::Config &config, checkers::Plan plan) {
   if (!config.global.firewall.nftables_ipvs && !search_ && tables_.empty() && failure_.empty()) return plan;
-  auto marked = plan;
-  auto rules = marks_.apply(config, marked);
-  if (rules == rules_ && generation_ && generation_ == socket_.generation()) return marked;
+  auto rules = marks_.apply(config, plan);
+  if (rules == rules_ && generation_ && generation_ == socket_.generation()) return plan;
   rules_ = std::move(rules);
-  return install() ? std::move(marked) : std::move(plan);
+  if (!install()) return std::nullopt;
+  return plan;
 }
 
 /// The tables belong in the network namespace of IPVS.
@@ -55,15 +51,23 @@ base::SystemResult<void> GroupMarker::connect() {
   return socket_.open();
 }
 
+base::SystemResult<void> GroupMarker::read_former() {
+  if (search_->found) return {};
+  auto found = netlink::read_marks(socket_, search_->table);
+  if (!found) return base::unexpected(found.error());
+  search_->found = std::move(*found);
+  return {};
+}
+
 base::SystemResult<void> GroupMarker::find_former() {
   if (!search_) return {};
-  const auto found = netlink::read_marks(socket_, search_->table);
-  if (!found) return base::unexpected(found.error());
-  const auto is_served = [this](const auto &entry) { return search_->addresses.contains(entry.first); };
-  if (!found->empty() && (has_marks() || std::ranges::any_of(*found, is_served))) {
+  if (auto done = read_former(); !done) return done;
+  const auto &found = *search_->found;
+  const auto is_marked = [&](const auto &range) { return !netlink::marks_in(found, range).empty(); };
+  if (!found.empty() && (has_marks() || std::ranges::any_of(search_->addresses, is_marked))) {
     tables_.insert(search_->table);
-    for (const auto &[destination, mark] : *found)
-      former_services_.insert(checkers::marked_service(destination.family, mark));
+    for (const auto &[destination, mark] : found)
+      former_services_.insert(checkers::marked_service(destination.first.family(), mark));
   }
   search_.reset();
   return {};

@@ -30,11 +30,11 @@ class GroupMarker {
   /// `on_refused` is called from the event loop if the kernel refuses the tables after a plan with marks was returned.
   GroupMarker(boost::asio::io_context &io, base::Log log, std::function<void()> on_refused);
 
-  /// Like reload(), but first looks for the tables of an earlier process. With `keeps_marks` their marks stay in use.
-  checkers::Plan start(const parser::Config &config, checkers::Plan plan, bool keeps_marks);
-  /// Installs the rules for a result of make_plan(), and returns the plan to run.
-  checkers::Plan reload(const parser::Config &config, checkers::Plan plan);
-  /// Returns, once, the IPVS services that an earlier process may have had for the groups.
+  /// Like reload(), but first looks for the tables of an earlier process, whose marks stay in use.
+  std::optional<checkers::Plan> start(const parser::Config &config, checkers::Plan plan);
+  /// Installs the rules for a result of make_plan(), and returns the plan to run, or nothing if they are refused.
+  std::optional<checkers::Plan> reload(const parser::Config &config, checkers::Plan plan);
+  /// Returns, once, the IPVS services for the marks of an earlier process.
   std::set<netlink::IpvsServiceKey> take_former_services() { return std::exchange(former_services_, {}); }
 
   /// Leaves the tables as they are from now on.
@@ -51,10 +51,12 @@ class GroupMarker {
   struct Search {
     std::string table;
     /// The addresses that we serve. Without marks of our own, a table is ours only if it marks one of them.
-    std::set<netlink::IpvsServiceKey> addresses;
+    std::vector<netlink::DestinationRange> addresses{};
+    std::optional<netlink::DestinationMarks> found{};
   };
 
   base::SystemResult<void> connect();
+  base::SystemResult<void> read_former();
   base::SystemResult<void> find_former();
   base::SystemResult<void> commit();
   /// Returns false if the groups must do without marks.

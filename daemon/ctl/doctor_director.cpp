@@ -33,7 +33,9 @@ std::set<base::IpAddress> instance_vips(const Evidence &evidence) {
 }
 
 bool uses_one_of(const checkers::ServicePlan &plan, const std::set<base::IpAddress> &addresses) {
-  return std::ranges::any_of(plan.addresses(), [&](const auto &key) { return addresses.contains(key.address); });
+  return std::ranges::any_of(plan.addresses(), [&](const auto &range) {
+    return addresses.lower_bound(range.first) != addresses.upper_bound(range.last);
+  });
 }
 
 std::string entry_text(const checkers::ServicePlan &plan, const IpvsServiceKey &entry) {
@@ -285,9 +287,9 @@ void count_services_as_listeners(Evidence &evidence) {
   const auto vips = instance_vips(evidence);
   auto &listeners = evidence.seen.listeners;
   for (const auto &service : evidence.director.services) {
-    for (const auto &key : service.plan.addresses())
-      if (key.protocol == IPPROTO_TCP && key.port != 0 && vips.contains(key.address))
-        listeners.insert({key.address, key.port});
+    for (const auto &range : service.plan.addresses())
+      for (auto vip = vips.lower_bound(range.first); vip != vips.end() && range.contains(*vip); ++vip)
+        if (range.protocol == IPPROTO_TCP && range.port != 0) listeners.insert({*vip, range.port});
     for (const auto &server : service.plan.servers) {
       const auto &key = server.destination.key;
       std::erase_if(listeners, [&](const vrrp::TcpListener &one) {

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <boost/asio/io_context.hpp>
 #include <cerrno>
 #include <fstream>
 #include <set>
@@ -13,6 +14,7 @@
 #include "checkers/plan/group_marks.hpp"
 #include "daemon/host/net_namespace.hpp"
 #include "netlink/ipvs_reader.hpp"
+#include "netlink/monitor.hpp"
 #include "netlink/sysctl.hpp"
 #include "vrrp/doctor/host_facts.hpp"
 
@@ -44,9 +46,18 @@ checkers::Plan director_plan(const parser::Config &config) {
   return plan;
 }
 
-ExaminedService examined_service(checkers::ServicePlan plan, const parser::Config &config) {
-  const bool has_address =
-      std::ranges::any_of(plan.addresses(), [](const auto &key) { return vrrp::route_to(key.address).is_local; });
+/// A route of type local needs no address on an interface. Only the beginning of a large range is looked up.
+bool has_local_route(const netlink::DestinationRange &range) {
+  constexpr std::size_t max_lookups = 256;
+  return std::ranges::any_of(netlink::expand(range, max_lookups),
+                             [](const auto &address) { return vrrp::route_to(address).is_local; });
+}
+
+/// `host` is null if the interfaces cannot be read.
+ExaminedService examined_service(checkers::ServicePlan plan, const parser::Config &config,
+                                 const netlink::LinkCache *host) {
+  const bool has_address = (host != nullptr && netlink::has_address_in(*host, plan.marked)) ||
+                           std::ranges::any_of(plan.addresses(), has_local_route);
   const auto &given = config.virtual_servers[plan.given];
   // A firewall mark without a protocol may stand for any.
   const bool is_udp = given.protocol ? given.protocol == parser::Protocol::udp : !plan.addresses().empty();
@@ -114,8 +125,10 @@ DirectorWatch::DirectorWatch(const parser::Config &config, bool daemon_runs)
     : namespace_{config.process.net_namespace_ipvs} {
   if (config.virtual_servers.empty()) return;
   const auto visit = visit_ipvs_namespace(namespace_);
+  boost::asio::io_context io;
+  const auto host = netlink::Monitor::open(io);
   for (auto &plan : director_plan(config).services)
-    evidence_.services.push_back(examined_service(std::move(plan), config));
+    evidence_.services.push_back(examined_service(std::move(plan), config, host ? &host->link_cache() : nullptr));
   if (evidence_.services.empty()) return;
   if (!visit) {
     evidence_.unread = visit.error();

@@ -23,7 +23,8 @@ std::string group_name(const std::string &service) { return service.substr(1, se
 
 /// Appends the values that identify the virtual server: its group, its fwmark, or its address and port.
 void add_identity(const checkers::ServicePlan &service, SnmpTrap &trap) {
-  const auto &key = service.marked.empty() ? service.entries.front().key : service.marked.front();
+  auto key = service.entries.front().key;
+  if (!service.marked.empty()) key = service.marked.front().key_at(service.marked.front().first);
   auto &values = trap.values;
   values.emplace_back(service_column(2), snmp_integer(service.is_group ? 3 : key.fwmark != 0 ? 1 : 2));
   if (service.is_group) {

@@ -296,11 +296,12 @@ void check_range_size(const GroupEntry &entry, Diagnostics &diagnostics) {
   const auto network = [](const base::IpAddress &address) { return address.bytes().first(address.bytes().size() - 2); };
   if (!std::ranges::equal(network(entry.first), network(entry.last)))
     diagnostics.add(FindingId::ignored_value, entry.span, "only the first 65,536 addresses of this range are served",
-                    "mark its packets with a firewall rule, and use `virtual_server fwmark`");
+                    "set nftables_ipvs in global_defs, and keep fwmark entries out of this group");
 }
 
-void check_service_group(const VirtualServerGroup &group, Diagnostics &diagnostics) {
-  for (const auto &entry : group.entries) check_range_size(entry, diagnostics);
+void check_service_group(const VirtualServerGroup &group, const GlobalDefs &global, Diagnostics &diagnostics) {
+  if (!global.firewall.nftables_ipvs || std::ranges::count(group.entries, Service::Kind::fwmark, &GroupEntry::kind) > 0)
+    for (const auto &entry : group.entries) check_range_size(entry, diagnostics);
   if (group.entries.empty())
     diagnostics.add(FindingId::empty_group, group.span,
                     fmt::format("virtual_server_group {} has no entries and is ignored", group.name));
@@ -340,7 +341,7 @@ void check_services(const Config &config, const SettingLocator &locator, Diagnos
     ServiceCheck{servers[i], end, references, locator, diagnostics}.run();
   }
   check_repeated_services(config, diagnostics);
-  for (const auto &group : config.virtual_server_groups) check_service_group(group, diagnostics);
+  for (const auto &group : config.virtual_server_groups) check_service_group(group, config.global, diagnostics);
 }
 
 }  // namespace sempervivum::parser

@@ -126,6 +126,31 @@ def test_a_large_range_is_one_service_and_keeps_its_mark_through_a_crash(directo
     director.wait_services("fwmark 1001")
 
 
+def test_a_range_of_any_size_takes_few_elements_which_nft_can_save(director):
+    director.node.run("ip", "address", "add", "2001:db8::5:0:1/128", "dev", "lo", "nodad")
+    wide = group("wide", "127.8.0.0/13 80", "127.32.0.0/16", "2001:db8::/64 80", more=" lb_kind TUN")
+    director.run(file(more=group("part", "127.9.0.15-48 80") + wide + service("127.32.7.7 22", tcp(), ONE)))
+    assert "65,536" not in ctl(director.node, "check")[1]
+    expected = {("127.7.255.255", 80): 0, ("127.8.0.0", 80): 1001, ("127.15.255.255", 80): 1001, ("127.16.0.0", 80): 0,
+                ("127.9.0.14", 80): 1001, ("127.9.0.15", 80): 1000, ("127.9.0.33", 80): 1000, ("127.9.0.48", 80): 1000,
+                ("127.9.0.49", 80): 1001, ("127.10.0.1", 443): 0, ("127.32.7.7", 443): 1001, ("127.32.7.7", 22): 0,
+                ("2001:db8::5:0:1", 80): 1001, ("2001:db8::5:0:1", 443): 0}
+    assert {key: director.mark(*key) for key in expected} == expected
+    rules = director.node.run("nft", "list", "ruleset")
+    assert rules.count(" : 0x") < 100
+    director.node.namespace.write("/run/lab/saved.nft", f"flush ruleset\n{rules}\n")
+    director.node.run("nft", "-f", "/run/lab/saved.nft")
+    assert {key: director.mark(*key) for key in expected} == expected
+
+
+def test_a_restart_that_keeps_the_table_keeps_the_marks(director):
+    options = (*CHECKERS, "--dont-release-ipvs")
+    director.run(file("web", more=group("wide", "127.8.0.0/16 80")), options).stop()
+    director.run(file("new", more=group("wide", "127.8.9.0/24 80")), options)
+    director.wait_services("fwmark 1001", "fwmark 1002")
+    assert director.mark("127.8.9.9") == 1001 and director.marks() == [0, 0, 1002]
+
+
 def test_a_reload_keeps_the_marks_of_the_groups_that_stay(director):
     director.run(file("web", "mail"))
     director.reload(file("new", "mail", "web"))
@@ -165,7 +190,7 @@ def test_a_new_checker_process_keeps_the_marks(director):
 
 
 @pytest.mark.parametrize("how", [{}, {"binary": keepalived.IN_NODE}], ids=["ours", "keepalived"])
-@pytest.mark.parametrize("settings, marks, name", [(("nftables_ipvs",), [0, 1000, 0], "fwmark 1000"),
+@pytest.mark.parametrize("settings, marks, name", [(("nftables_ipvs",), [0, 1001, 0], "fwmark 1001"),
                                                    ((), [0, 0, 0], "tcp 127.0.3.1:80")])
 def test_a_start_removes_what_a_killed_daemon_has_left(director, how, settings, marks, name):
     killed = director.run(file("web", "mail"), (*CHECKERS[:-1], "-C"), **how)
@@ -240,8 +265,8 @@ def test_a_shortage_is_reported_and_the_rules_follow(director, tmp_path):
 
 def test_without_nftables_each_entry_is_a_service(director):
     prefix = (*PRELOADED, f"{PRELOADED[1]} /run/old_nftables.so", "NFTABLES_LACKS=lookup")
-    daemon = director.node.start(file("mail"), CHECKERS, prefix=prefix)
-    director.wait(BOTH, "tcp 127.0.3.1:80")
+    daemon = director.node.start(file("web"), CHECKERS, prefix=prefix)
+    director.wait(BOTH, "tcp 127.0.2.3:80")
     daemon.wait_logged("Cannot set the nftables rules of nftables_ipvs.*separate IPVS service")
     director.watch.until(lambda: "separate IPVS service" in ctl(director.node, "health")[1], 20, "a warning")
     assert daemon.stop() == 0 and not director.tables()
@@ -250,6 +275,8 @@ def test_without_nftables_each_entry_is_a_service(director):
 def test_a_server_is_drained_by_the_name_or_an_address_of_its_group(director):
     director.run(file("web"))
     assert ctl(director.node, "server", "drain", "127.0.2.1:443", ONE)[0] == 0
+    assert ctl(director.node, "server", "drain", "127.0.2.2:80", ONE)[0] == 0
+    assert ctl(director.node, "server", "drain", "127.0.2.2:443", ONE)[0] != 0
     assert director.kernel.servers("fwmark 1000") == {ONE: 0, TWO: 1}
     director.kernel.active[TWO] = 17
     assert '"active":17' in ctl(director.node, "--json", "servers")[1].replace(" ", "")
@@ -258,7 +285,7 @@ def test_a_server_is_drained_by_the_name_or_an_address_of_its_group(director):
 
 
 def test_ha_suspend_follows_the_addresses_of_the_group(director):
-    daemon = director.run(file(more=group("far", "192.0.2.1 80", more=" ha_suspend")))
+    daemon = director.run(file(more=group("far", "192.0.2.0/24 80", more=" ha_suspend")))
     daemon.wait_logged("Suspending healthchecker")
     director.servers[0].shutdown(socket.SHUT_RDWR)
     director.node.run("ip", "address", "add", "192.0.2.1/32", "dev", "eth0")

@@ -52,7 +52,7 @@ TEST_CASE("each group and protocol gets the next mark, in the order of the virtu
   Director director;
   CHECK(director.services(config_of(first + second + service("group first", "protocol UDP"))) ==
         Lines{"-A -f 1000 -s rr", "-A -f 1001 -s rr", "-A -f 1002 -s rr"});
-  CHECK(director.rules.marks.size() == 9);
+  CHECK(director.rules.marks.size() == 5);
 }
 
 TEST_CASE("the families of a group share its mark, and port 0 makes both persistent") {
@@ -102,6 +102,17 @@ TEST_CASE("nftables_ipvs resets the settings before it") {
 TEST_CASE("the marks are never in the table of the VRRP process") {
   CHECK(mark_settings(config_of("", "nftables_ipvs keepalived")).table == "keepalived_ipvs");
   CHECK(mark_settings(config_of("", "nftables own\nnftables_ipvs own")).table == "own_ipvs");
+}
+
+TEST_CASE("a range gets the addresses that no earlier group has") {
+  Director director;
+  director.services(config_of(group("a", "10.0.0.0-3 80\n10.1.0.0/16 80\n10.2.0.0 443") + group("b", "10.0.0.0/8 80") +
+                              group("c", "10.0.0.2-9 80")));
+  Lines lines;
+  for (const auto &[range, mark] : director.rules.marks)
+    lines.push_back(fmt::format("{}-{} {} {}", range.first.to_string(), range.last.to_string(), range.port, mark));
+  CHECK(lines == Lines{"10.0.0.0-10.0.0.3 80 1000", "10.0.0.4-10.0.255.255 80 1001", "10.1.0.0-10.1.255.255 80 1000",
+                       "10.2.0.0-10.255.255.255 80 1001", "10.2.0.0-10.2.0.0 443 1000"});
 }
 
 }  // namespace group_marks_test
