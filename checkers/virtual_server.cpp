@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "checkers/plan/messages.hpp"
+#include "checkers/plan/names.hpp"
 #include "checkers/plan/probe_name.hpp"
 #include "checkers/plan/succession.hpp"
 
@@ -29,8 +30,18 @@ void run(Effects &effects, const std::string &subject, const base::Rare<base::Co
 
 constexpr std::string_view up_or_down(bool up) { return up ? "UP" : "DOWN"; }
 
+/// A group has one name for all protocols, and a mark for both families, but their scripts must not share a queue.
+std::string script_subject(const ServicePlan &service) {
+  auto subject = service.name;
+  const auto protocol = service.servers.front().protocol;
+  if (service.is_group && protocol != parser::Protocol::tcp) subject += fmt::format(" {}", protocol_name(protocol));
+  const auto &key = service.entries.front().key;
+  if (key.fwmark != 0 && service.marked.empty() && key.family == base::Family::ipv6) subject += " inet6";
+  return subject;
+}
+
 std::string script_subject(const ServicePlan &service, const std::string &server) {
-  return service.name + ' ' + server;
+  return script_subject(service) + ' ' + server;
 }
 
 /// The table has the method and the thresholds of a draining server, which the configuration no longer has.
@@ -261,7 +272,7 @@ void VirtualServer::fill(const netlink::IpvsService &entry, netlink::IpvsEntry &
 bool has_script(const ServicePlan &service, const RunScript &script) {
   if (!script.subject.starts_with(service.name)) return false;
   const auto is_it = [&](const base::Rare<base::Command> &command) { return command && *command == script.command; };
-  if (script.subject == service.name) return is_it(service.quorum_up) || is_it(service.quorum_down);
+  if (script.subject == script_subject(service)) return is_it(service.quorum_up) || is_it(service.quorum_down);
   return std::ranges::any_of(service.servers, [&](const ServerPlan &server) {
     return (is_it(server.notify_up) || is_it(server.notify_down)) &&
            script.subject == script_subject(service, server.name());
@@ -333,7 +344,7 @@ void VirtualServer::notify_quorum(bool up, Occasion occasion, Effects &effects) 
 }
 
 void VirtualServer::announce_quorum(bool up, Occasion occasion, Effects &effects) const {
-  run(effects, plan_->name, up ? plan_->quorum_up : plan_->quorum_down);
+  run(effects, script_subject(*plan_), up ? plan_->quorum_up : plan_->quorum_down);
   effects.emplace_back(WriteLine{fmt::format("VS {} {}", plan_->name, up_or_down(up))});
   if (!plan_->smtp_alert) return;
   effects.emplace_back(

@@ -290,3 +290,16 @@ def test_ha_suspend_follows_the_addresses_of_the_group(director):
     director.servers[0].shutdown(socket.SHUT_RDWR)
     director.node.run("ip", "address", "add", "192.0.2.1/32", "dev", "eth0")
     director.wait({TWO: 1}, "fwmark 1000")
+
+
+def test_services_with_one_name_do_not_wait_for_each_others_scripts(director):
+    director.node.namespace.write("/run/lab/slow", 'touch /run/lab/began-$1\nexec sleep 60\n')
+    twins = (("group web", "protocol TCP"), ("group web", "protocol UDP"),
+             ("fwmark 7", "ip_family inet"), ("fwmark 7", "ip_family inet6"))
+    text = config.block("virtual_server_group web", *GROUPS["web"]) + "\n"
+    for number, (name, line) in enumerate(twins):
+        text += service(name, tcp(), ONE, more=f' lb_kind TUN\n {line}\n quorum_up "/bin/sh /run/lab/slow {number}"')
+    daemon = director.run(file(more=text, settings=("script_user root",)), (*CHECKERS, "--notify-wait=60"))
+    began = [director.node.namespace.path(f"/run/lab/began-{number}") for number in range(len(twins))]
+    director.watch.poll(lambda: all(path.exists() for path in began), 10, "all scripts run")
+    daemon.kill()
