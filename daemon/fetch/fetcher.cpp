@@ -93,6 +93,7 @@ void Fetcher::connect(FetchId id) {
 
 void Fetcher::submit(FetchId id, base::UniqueFd socket) {
   const auto &job = jobs_.at(id);
+  if (job.order.plan->tls && !setup_->uses_tls) return finish(id, checkers::untried("a reload has removed the check"));
   auto &slot = job.suspicion ? isolated_ : shared_;
   if (!cannot_start_ || !restart_.is_pending()) start(slot);
   if (!slot) return finish(id, checkers::postponed(failure_->text));

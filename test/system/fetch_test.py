@@ -387,3 +387,15 @@ def test_a_client_key_that_only_root_can_read_is_used_and_reloaded(balancer, tmp
     os.kill(fetch_process(balancer), signal.SIGKILL)
     wait_for_two_requests_of("new")
     assert not daemon.logged("Removing service")
+
+
+def test_a_reload_may_remove_the_last_tls_check_while_it_runs(balancer):
+    balancer.serve("127.0.1.1", FINE)
+    asked, released = serve_without_answer(balancer, "127.0.1.2")
+    plain = service(SERVICE, get(), ONE)
+    daemon = balancer.start(plain + service("192.0.2.1 443", get("SSL_GET"), TWO))
+    balancer.watch.poll(asked.is_set, 20, "a handshake")
+    balancer.reload(plain + service("192.0.2.1 81", get(), ONE, more=" alpha"))
+    balancer.wait({ONE: 1}, "tcp 192.0.2.1:81")
+    released.set()
+    assert not daemon.logged("fetch process") and not problems(balancer)
