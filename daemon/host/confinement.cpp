@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
+#include <linux/random.h>
 #include <linux/seccomp.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
@@ -92,6 +93,20 @@ struct LimitedCall {
 /// With this flag of a send, a TCP socket whose connection has ended would connect to any address (MSG_FASTOPEN).
 constexpr std::uint32_t fast_open_flag = 0x20000000;
 
+bool has_getrandom() { return syscall(__NR_getrandom, nullptr, 0, GRND_NONBLOCK) == 0 || errno == EAGAIN; }
+
+/// Without getrandom(2), OpenSSL examines its open /dev/urandom at each reseed, and some C libraries make fstat(3) one
+/// of these calls. They also reveal the metadata of any file, so other hosts do not allow them.
+void allow_reseeding(std::vector<LimitedCall> &calls) {
+  if (has_getrandom()) return;
+  calls.push_back({__NR_statx, 2, AT_EMPTY_PATH, AT_EMPTY_PATH});
+#ifdef __arm__
+  calls.push_back({__NR_fstatat64, 3, AT_EMPTY_PATH, AT_EMPTY_PATH});
+#else
+  calls.push_back({__NR_newfstatat, 3, AT_EMPTY_PATH, AT_EMPTY_PATH});
+#endif
+}
+
 // Asio makes a socket non-blocking with ioctl(2), and in newer versions of Boost with fcntl(2).
 std::vector<LimitedCall> limited_calls() {
   std::vector<LimitedCall> calls{{__NR_sendto, 3, fast_open_flag, 0},  {__NR_sendmsg, 2, fast_open_flag, 0},
@@ -105,6 +120,7 @@ std::vector<LimitedCall> limited_calls() {
 #else
   calls.push_back({__NR_mmap, 2, PROT_EXEC, 0});
 #endif
+  allow_reseeding(calls);
   return calls;
 }
 

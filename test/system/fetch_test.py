@@ -14,6 +14,7 @@ import time
 
 import pytest
 
+import strace
 from balancer import BOTH, CHECKERS, ONE, PRELOADED, THREE, TWO, Balancer, service, tcp
 from keepalivedctl import CTL, ctl, ctl_beside
 from lab.daemon import BINARY
@@ -399,3 +400,25 @@ def test_a_reload_may_remove_the_last_tls_check_while_it_runs(balancer):
     balancer.wait({ONE: 1}, "tcp 192.0.2.1:81")
     released.set()
     assert not daemon.logged("fetch process") and not problems(balancer)
+
+
+def test_tls_gets_new_random_numbers_without_getrandom(balancer, tmp_path):
+    """OpenSSL reseeds when its process id changes, as it does after an hour."""
+    context, requests = balancer.tls_context(tmp_path), []
+
+    def answer(connection):
+        with context.wrap_socket(connection, server_side=True) as stream:
+            requests.append(stream.recv(4096))
+            stream.sendall(FINE)
+    balancer.serve("127.0.1.1", answer)
+    prefix = ("setarch", "--uname-2.6", *PRELOADED)
+    daemon = balancer.node.start(service(SERVICE, get("SSL_GET"), ONE), CHECKERS, prefix=prefix)
+    daemon.wait_logged("Startup complete", 20)
+    first = fetch_process(balancer)
+    with strace.attached(daemon.child("Healthcheck"), "-f", "-o", "/dev/null", "-e", "inject=getrandom:error=ENOSYS",
+                         "-e", "inject=getpid:retval=99999:when=20+20"):
+        os.kill(first, signal.SIGKILL)
+        fetch_process(balancer, other_than=first)
+        requests.clear()
+        balancer.watch.poll(lambda: len(requests) >= 4 or daemon.logged("SSL handshake"), 30, "four checks")
+    assert not daemon.logged("SSL handshake")
