@@ -145,7 +145,7 @@ int reload(const Invocation &invocation) {
   const auto service = service_pid();
   const auto socket =
       service && invocation.socket.empty() ? socket_of_service(*service) : control_socket(invocation.socket);
-  if (const auto why = service ? std::nullopt : hanging_child(socket))
+  if (const auto why = service || invocation.force ? std::nullopt : hanging_child(socket))
     return fail_with(exit_no_answer, "nothing was reloaded: " + *why);
   const DaemonRequest question{.socket = socket,
                                .target = std::string{daemon::reload_path},
