@@ -124,7 +124,8 @@ void Engine::apply_settings(const Plan &plan) {
   table_.set_timeouts(plan.timeouts.value_or(netlink::IpvsTimeouts{}));
   setup_retry_.reset();
   setup_errors_.clear();
-  configure_web_checks();
+  load_tls_files();
+  dependencies_.pages.configure(fetch_setup(plan, tls_files_));
   update_ping_permission();
 }
 
@@ -393,14 +394,19 @@ void Engine::stop(std::function<void()> done) {
 
 // The resources that the checks need from the host, and their shortages.
 
-void Engine::configure_web_checks() {
-  auto keys = read_tls_keys(plan_->tls);
-  tools_.awaits_tls_keys = !keys && keys.error().lacks_resources;
-  if (keys)
-    tls_keys_ = std::move(*keys);
-  else
-    report_setup_failure(keys.error().text, keys.error().lacks_resources);
-  dependencies_.pages.configure(fetch_setup(*plan_, tls_keys_));
+void Engine::load_tls_files() {
+  const auto setup = fetch_setup(*plan_, {});
+  tls_files_ = setup && setup->uses_tls ? read_tls_files(plan_->tls, tls_files_.keys) : TlsFiles{};
+  for (const auto &error : tls_files_.errors) report_setup_failure(error, true);
+}
+
+void Engine::retry_tls_files() {
+  const auto before = tls_files_;
+  load_tls_files();
+  if (tls_files_ == before) return;
+  if (tls_files_.errors.empty()) dependencies_.log.info("SSL: all files are loaded");
+  dependencies_.pages.configure(fetch_setup(*plan_, tls_files_));
+  repeat_untried_checks();
 }
 
 void Engine::update_ping_permission() {
@@ -411,17 +417,21 @@ void Engine::update_ping_permission() {
     return report_setup_failure("PING_CHECK: cannot " + permission.error().message(),
                                 base::is_shortage(permission.error().code));
   may_ping_.emplace(std::move(*permission));
+  repeat_untried_checks();
+}
+
+void Engine::repeat_untried_checks() {
   for (const auto &service : services_)
     for (const auto &check : service->checks) check->repeat_untried();
 }
 
-void Engine::report_setup_failure(const std::string &text, bool is_shortage) {
+void Engine::report_setup_failure(const std::string &text, bool repeats) {
   if (setup_errors_.insert(text).second) dependencies_.log.error("{}", text);
-  if (is_shortage) setup_retry_.schedule();
+  if (repeats) setup_retry_.schedule();
 }
 
 void Engine::repeat_setup() {
-  if (tools_.awaits_tls_keys) configure_web_checks();
+  if (!tls_files_.errors.empty()) retry_tls_files();
   update_ping_permission();
   if (stage_ == Stage::checking) follow_addresses();
   if (!setup_retry_.is_pending()) setup_retry_.reset();
@@ -429,6 +439,7 @@ void Engine::repeat_setup() {
 
 void Engine::add_problems(base::Problems &problems) const {
   table_.add_problems(problems);
+  for (const auto &error : tls_files_.errors) problems.warn(base::ProblemKind::ssl_file, error);
   struct Affected {
     std::string first_server;
     std::size_t count = 0;

@@ -99,8 +99,8 @@ class Engine {
   Status status() const;
   std::shared_ptr<OwnChanges> record_changes() { return table_.record_changes(); }
   Details details() const;
-  /// Adds the changes of the IPVS table and the tracked files that are being retried, and the checks that wait for
-  /// resources. Checks with the same kind and cause share one problem.
+  /// Adds the changes of the IPVS table, the tracked files and the SSL files that are being retried, and the checks
+  /// that wait for resources. Checks with the same kind and cause share one problem.
   void add_problems(base::Problems &problems) const;
   event::NotifyScripts &notify_scripts() { return scripts_; }
   /// Sets the weight of a server until the next reload. The indices are those of the plan.
@@ -160,9 +160,11 @@ class Engine {
   void share_entries();
   netlink::IpvsTableState desired_table() const;
   void apply_settings(const Plan &plan);
-  void configure_web_checks();
+  void load_tls_files();
+  void retry_tls_files();
+  void repeat_untried_checks();
   void update_ping_permission();
-  void report_setup_failure(const std::string &text, bool is_shortage);
+  void report_setup_failure(const std::string &text, bool repeats);
   void repeat_setup();
 
   /// The checks start once the table is filled.
@@ -171,8 +173,7 @@ class Engine {
   Dependencies dependencies_;
   Options options_;
   Stage stage_ = Stage::filling;
-  /// The last ones that could be loaded.
-  TlsKeys tls_keys_;
+  TlsFiles tls_files_;
   ProbeTools tools_;
   IpvsUpdater table_;
   event::NotifyScripts scripts_;
@@ -189,7 +190,7 @@ class Engine {
   /// The services with pending table changes, by their index in the configuration.
   std::map<std::size_t, Service *> marked_;
   boost::asio::steady_timer drained_;
-  /// Repeats what a shortage has kept from being set up: TLS, the ping permission and `host_`.
+  /// Repeats the reading of the SSL files, and after a shortage the setup of the ping permission and `host_`.
   base::Retry setup_retry_{dependencies_.loop, [this] { repeat_setup(); }};
   /// The failures of that setup that were logged since the last reload.
   std::set<std::string> setup_errors_;

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <boost/asio/post.hpp>
 #include <utility>
 #include <variant>
 
@@ -11,13 +10,13 @@
 
 namespace sempervivum::checkers {
 
-std::optional<FetchSetup> fetch_setup(const Plan &plan, const TlsKeys &keys) {
+std::optional<FetchSetup> fetch_setup(const Plan &plan, const TlsFiles &files) {
   std::optional<FetchSetup> setup;
   for (const auto &service : plan.services)
     for (const auto &server : service.servers)
       for (const auto &check : server.checks) {
         const auto *http = std::get_if<HttpProbe>(&check.probe);
-        if (http != nullptr && http->tls) return FetchSetup{true, keys};
+        if (http != nullptr && http->tls) return FetchSetup{true, files.keys, !files.errors.empty()};
         if (http != nullptr) setup.emplace();
       }
   return setup;
@@ -32,9 +31,6 @@ void probe_page(PageOrder order, const ProbeTools &tools, PageFetcher::Done done
     }
     done(std::move(outcome));
   };
-  if (order.plan->tls && tools.awaits_tls_keys)
-    return boost::asio::post(tools.loop,
-                             [finish] { finish(postponed("the files of the SSL block are not loaded yet")); });
   tools.pages.fetch(std::move(order), std::move(finish));
 }
 

@@ -22,12 +22,14 @@ struct FetchSetup {
   bool uses_tls = false;
   /// Empty without TLS.
   TlsKeys keys{};
+  /// A file of the SSL block cannot be loaded, so an SSL_GET that fails after the connect is `untried`.
+  bool lacks_file = false;
 
   bool operator==(const FetchSetup &) const = default;
 };
 
 /// Returns nothing if the plan has no web check.
-std::optional<FetchSetup> fetch_setup(const Plan &plan, const TlsKeys &keys);
+std::optional<FetchSetup> fetch_setup(const Plan &plan, const TlsFiles &files);
 
 /// One probe of a web check.
 struct PageOrder {

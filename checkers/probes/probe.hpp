@@ -115,8 +115,6 @@ struct ProbeTools {
   PageFetcher &pages;
   /// Usually null.
   ProbeTrace *trace = nullptr;
-  /// A shortage has kept the files of the SSL block from being read, so a failure of TLS would mean nothing.
-  bool awaits_tls_keys = false;
 };
 
 using Probing = boost::asio::awaitable<Outcome>;

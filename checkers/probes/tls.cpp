@@ -7,10 +7,8 @@
 
 #include <array>
 #include <boost/asio/ssl/context.hpp>
-#include <cerrno>
 #include <filesystem>
 
-#include "base/shortage.hpp"
 #include "base/whole_file.hpp"
 
 namespace sempervivum::checkers {
@@ -64,54 +62,61 @@ struct TlsFile {
   void (*use)(ssl::context &context, const std::string &pem);
 };
 
-constexpr std::array tls_files{
-    TlsFile{"CA file", &parser::SslSettings::ca, &TlsKeys::ca, add_authorities},
-    TlsFile{"certificate", &parser::SslSettings::certificate, &TlsKeys::certificate, use_certificate},
-    TlsFile{"key", &parser::SslSettings::key, &TlsKeys::key, use_key}};
+constexpr TlsFile ca_file{"CA file", &parser::SslSettings::ca, &TlsKeys::ca, add_authorities};
+constexpr TlsFile certificate_file{"certificate", &parser::SslSettings::certificate, &TlsKeys::certificate,
+                                   use_certificate};
+constexpr TlsFile key_file{"key", &parser::SslSettings::key, &TlsKeys::key, use_key};
+constexpr std::array tls_files{ca_file, certificate_file, key_file};
 
-/// Returns the content that `context` has accepted, or the cause of the failure.
-base::Expected<std::string, std::string> load(ssl::context &context, const TlsFile &file, const std::string &path) try {
+/// Returns the content that `context` has accepted, or the cause of the failure. It does not parse `accepted` again.
+base::Expected<std::string, std::string> load(ssl::context &context, const TlsFile &file, const std::string &path,
+                                              std::string_view accepted) try {
+  constexpr std::size_t max_size_in_mib = 64;
   std::error_code error;
   const auto size = std::filesystem::file_size(path, error);
   if (error) return base::unexpected(error.message());
+  if (size > max_size_in_mib << 20)
+    return base::unexpected(fmt::format("the file is larger than {} MiB", max_size_in_mib));
   auto content = base::read_start(path, static_cast<std::size_t>(size));
   if (!content) return base::unexpected(base::errno_text(content.error().code));
   if (content->empty()) return base::unexpected("the file is empty");
-  file.use(context, *content);
+  if (*content != accepted) file.use(context, *content);
   return std::move(*content);
 } catch (const system_error &error) {
   return base::unexpected(error.code().message());
 }
 
-base::Expected<TlsKeys, std::string> load_all(const parser::SslSettings &settings) try {
-  TlsKeys keys{.password = settings.password.value_or("")};
-  const auto context = make_context(keys.password);
-  for (const auto &file : tls_files) {
-    const auto &path = settings.*file.path;
-    if (!path) continue;
-    auto content = load(*context, file, *path);
-    if (!content) return base::unexpected(fmt::format("cannot load {} {}: {}", file.name, *path, content.error()));
-    keys.*file.content = std::move(*content);
-  }
-  // OpenSSL itself compares only a key and a certificate of the same algorithm.
-  if (settings.certificate && settings.key && SSL_CTX_check_private_key(context->native_handle()) != 1)
-    return base::unexpected(fmt::format("cannot load key {}: it does not belong to the certificate", *settings.key));
-  return keys;
-} catch (const system_error &error) {
-  return base::unexpected(error.what());
-}
-
 }  // namespace
 
-base::Expected<TlsKeys, TlsError> read_tls_keys(const std::optional<parser::SslSettings> &settings) {
-  if (!settings) return TlsKeys{};
+TlsFiles read_tls_files(const std::optional<parser::SslSettings> &settings, const TlsKeys &before) try {
+  if (!settings) return {};
   initialise_without_host_policy();
-  errno = 0;
-  auto keys = load_all(*settings);
-  if (keys) return std::move(*keys);
-  // OpenSSL's own error does not reliably name a failed system call.
-  const bool lacks_resources = base::is_shortage(errno) || !base::probe_for_shortage();
-  return base::unexpected(TlsError{"SSL: " + keys.error(), lacks_resources});
+  const auto password = settings->password.value_or("");
+  const auto context = make_context(password);
+  TlsFiles files{before};
+  const auto report = [&](const TlsFile &file, std::string_view cause) {
+    files.errors.push_back(fmt::format("SSL: cannot load {} {}: {}", file.name, *(*settings.*file.path), cause));
+  };
+  const auto read = [&](const TlsFile &file, std::string_view accepted) -> base::Expected<std::string, std::string> {
+    const auto &path = *settings.*file.path;
+    if (!path) return std::string{};
+    auto content = load(*context, file, *path, accepted);
+    if (!content) report(file, content.error());
+    return content;
+  };
+  // A bundle of authorities takes too long to parse each time that another file is tried again.
+  files.keys.ca = read(ca_file, before.ca).value_or(before.ca);
+  const auto certificate = read(certificate_file, {});
+  const auto key = read(key_file, {});
+  if (!certificate || !key) return files;
+  // OpenSSL itself compares only a key and a certificate of the same algorithm.
+  if (settings->certificate && settings->key && SSL_CTX_check_private_key(context->native_handle()) != 1)
+    report(key_file, "it does not belong to the certificate");
+  else
+    files.keys = {password, files.keys.ca, *certificate, *key};
+  return files;
+} catch (const system_error &error) {
+  return {before, {fmt::format("SSL: {}", error.what())}};
 }
 
 TlsContext::TlsContext() { initialise_without_host_policy(); }

@@ -1,13 +1,13 @@
 /// The contents of the files of the SSL block.
 ///
-/// The checker process reads them at each start and reload. The process that speaks TLS can open no file, and its
-/// replacement must get the same keys whatever has become of the files.
+/// The checker process reads them at each start and reload, and again while one cannot be loaded. The process that
+/// speaks TLS can open no file, and its replacement must get the same keys whatever has become of the files.
 #pragma once
 
 #include <optional>
 #include <string>
+#include <vector>
 
-#include "base/expected.hpp"
 #include "parser/model/checker.hpp"
 
 namespace sempervivum::checkers {
@@ -22,14 +22,16 @@ struct TlsKeys {
   bool operator==(const TlsKeys &) const = default;
 };
 
-struct TlsError {
-  /// It names the file and the cause.
-  std::string text;
-  /// A shortage is the cause, so the attempt should be repeated.
-  bool lacks_resources = false;
+struct TlsFiles {
+  TlsKeys keys{};
+  /// Each names a file that cannot be loaded, and the cause.
+  std::vector<std::string> errors{};
+
+  bool operator==(const TlsFiles &) const = default;
 };
 
-/// Reads the files, and fails unless OpenSSL accepts them.
-base::Expected<TlsKeys, TlsError> read_tls_keys(const std::optional<parser::SslSettings> &settings);
+/// Reads the files. Unless OpenSSL accepts the CA file, that of `before` stays. The same holds for the certificate and
+/// the key, which are only replaced together.
+[[nodiscard]] TlsFiles read_tls_files(const std::optional<parser::SslSettings> &settings, const TlsKeys &before = {});
 
 }  // namespace sempervivum::checkers

@@ -29,6 +29,13 @@ base::Expected<DaemonConfig, std::string> config_by_command_line(pid_t process) 
                                       options.config_file));
 }
 
+/// keepalivedctl has no TLS library, so only the daemon knows whether the contents of those files are valid.
+void add_ssl_problems(const daemon::StatusPage &page, std::string &warning) {
+  for (const auto &problem : page.problems)
+    if (problem.kind == daemon::ProblemKind::ssl_file)
+      warning += fmt::format("{}warning: the running daemon reports {}", warning.empty() ? "" : "\n", problem.text);
+}
+
 }  // namespace
 
 daemon::Options options_of_daemon(std::vector<std::string> words) {
@@ -48,8 +55,11 @@ base::Expected<DaemonConfig, std::string> daemon_config(const std::string &socke
   const auto path = status_socket(socket);
   const auto reply = send_request({.socket = path, .target = "/v1/status"});
   const auto page = record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
-  if (const auto process = daemon_pid_for(path); page.daemon.config_file || process != 0)
-    return config_of_daemon(page.daemon, process);
+  if (const auto process = daemon_pid_for(path); page.daemon.config_file || process != 0) {
+    auto config = config_of_daemon(page.daemon, process);
+    if (config) add_ssl_problems(page, config->warning);
+    return config;
+  }
   if (!socket.empty())
     return base::unexpected(fmt::format("no keepalived at {} reports its configuration: name the file", path));
   if (const auto others = running_daemons(); !others.empty())

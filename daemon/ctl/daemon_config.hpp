@@ -16,7 +16,8 @@ struct DaemonConfig {
   std::string file;
   /// The id for `@` conditions; empty for this host's name.
   std::string config_id{};
-  /// Says why `file` may not be the one that the user means, or is empty.
+  /// Says why `file` may not be the one that the user means, or which SSL files the daemon cannot load. It may be
+  /// empty.
   std::string warning{};
 };
 

@@ -121,6 +121,10 @@ void Fetcher::on_answer(FetchAnswer answer, bool was_delayed) {
     return connect(answer.id);
   if (job.suspicion) causes_.erase(subject_of(job.order));
   if (job.order.trace != nullptr && !answer.received.empty()) job.order.trace->on_received(answer.received);
+  // A server may refuse a client without the right certificate in any way: by an alert, a status or another page.
+  if (setup_->lacks_file && job.order.plan->tls && answer.outcome.kind == Outcome::Kind::bad)
+    return finish(answer.id,
+                  checkers::untried("a file of the SSL block is not loaded, which may cause: " + answer.outcome.why));
   finish(answer.id, std::move(answer.outcome));
 }
 

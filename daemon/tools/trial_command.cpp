@@ -174,10 +174,10 @@ Trials try_all(const checkers::Plan &plan, const checkers::ServerIndex &location
   const auto &server = service.servers[location.server];
   boost::asio::io_context loop{1};
   ScriptRunner runner{loop};
-  const auto keys = checkers::read_tls_keys(plan.tls);
-  if (!keys) fail_trial(is_down, keys.error().text);
+  const auto files = checkers::read_tls_files(plan.tls);
+  for (const auto &error : files.errors) fail_trial(is_untried, error);
   Fetcher fetcher{loop, {}};
-  fetcher.configure(checkers::fetch_setup(plan, keys.value_or(checkers::TlsKeys{})));
+  fetcher.configure(checkers::fetch_setup(plan, files));
   Trials trials{service.name, server.name(), {}};
   for (const auto &check : server.checks)
     trials.all.emplace_back(&check, checkers::try_check(check, runner, loop, fetcher));

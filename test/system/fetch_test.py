@@ -422,3 +422,43 @@ def test_tls_gets_new_random_numbers_without_getrandom(balancer, tmp_path):
         requests.clear()
         balancer.watch.poll(lambda: len(requests) >= 4 or daemon.logged("SSL handshake"), 30, "four checks")
     assert not daemon.logged("SSL handshake")
+
+
+@pytest.mark.parametrize("file, damage", [("key", "rm key"), ("key", "cp other.key key"), ("ca", "rm ca")])
+def test_without_an_ssl_file_only_the_connect_can_fail(balancer, tmp_path, file, damage):
+    context, requests = balancer.tls_context(tmp_path), []
+    context.verify_mode = ssl.CERT_REQUIRED
+    context.load_verify_locations(cadata=make_client_key(balancer, "own"))
+    make_client_key(balancer, "other")
+
+    def answer(connection):
+        with context.wrap_socket(connection, server_side=True) as stream:
+            requests.append(stream.recv(4096))
+            stream.sendall(BUSY)
+    balancer.serve("127.0.1.1", answer)
+    install = f"cd {KEYS} && cp own.key key && cp own.crt ca"
+    balancer.node.run("sh", "-c", f"{install} && {damage}")
+    text = f"SSL {{\n password sesame\n ca {KEYS}/ca\n certificate {KEYS}/own.crt\n key {KEYS}/key\n}}\n"
+    text += service(SERVICE, get("SSL_GET"), ONE, TWO)
+    daemon = balancer.start(text)
+    daemon.wait_logged("a file of the SSL block is not loaded", 20)
+    balancer.wait({ONE: 1})
+    assert bool(requests) == (file == "ca"), "a good key is used without the CA file"
+    balancer.watch.poll(lambda: "ssl_file" in problems(balancer), 20, "health warns")
+    results = {command: ctl(balancer.node, command) for command in ("check", "health", "doctor")}
+    assert all(f"{KEYS}/{file}" in output for _, output in results.values()), results
+    assert (results["check"][0], results["health"][0]) == (0, 1)
+    balancer.node.namespace.write("/run/lab/copy.conf", text)
+    balancer.node.run(BINARY, "-t", "-f", "/run/lab/copy.conf")
+    status, output = ctl(balancer.node, "check", "/run/lab/copy.conf")
+    assert status == 0 and (f"{KEYS}/{file} does not exist" in output) == damage.startswith("rm")
+
+    balancer.node.run("sh", "-c", install)
+    balancer.wait({})
+    balancer.watch.poll(lambda: "ssl_file" not in problems(balancer), 20, "the warning ends")
+
+
+def test_an_ssl_file_that_no_check_needs_is_no_problem(balancer):
+    balancer.serve("127.0.1.1", FINE)
+    balancer.start(f"SSL {{\n key {KEYS}/key\n}}\n" + service(SERVICE, get(), ONE)).wait_logged("Startup complete", 20)
+    assert "ssl_file" not in problems(balancer) and KEYS not in ctl(balancer.node, "check")[1]

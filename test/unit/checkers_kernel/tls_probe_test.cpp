@@ -150,13 +150,13 @@ TEST_CASE("the client certificate outlasts its file, and is dropped with the SSL
   Expired{}.write_certificate(file.borrow());
   parser::SslSettings settings;
   settings.ca = settings.certificate = "/proc/self/fd/" + std::to_string(file.number());
-  const auto keys = read_tls_keys(settings);
-  REQUIRE(keys.has_value());
+  const auto files = read_tls_files(settings);
+  REQUIRE(files.errors.empty());
   file.close();
   TlsContext tls;
-  REQUIRE(tls.configure(*keys).has_value());
+  REQUIRE(tls.configure(files.keys).has_value());
   CHECK(SSL_CTX_get0_certificate(tls.get().native_handle()) != nullptr);
-  REQUIRE(tls.configure(read_tls_keys(std::nullopt).value()).has_value());
+  REQUIRE(tls.configure(read_tls_files(std::nullopt, files.keys).keys).has_value());
   CHECK(SSL_CTX_get0_certificate(tls.get().native_handle()) == nullptr);
 }
 
@@ -169,9 +169,9 @@ TEST_CASE("a key of another algorithm than the certificate's is refused") {
   parser::SslSettings settings;
   settings.certificate = "/proc/self/fd/" + std::to_string(certificate.number());
   settings.key = "/proc/self/fd/" + std::to_string(key.number());
-  const auto keys = read_tls_keys(settings);
-  REQUIRE_FALSE(keys.has_value());
-  CHECK(keys.error().text.ends_with("it does not belong to the certificate"));
+  const auto files = read_tls_files(settings);
+  REQUIRE(files.errors.size() == 1);
+  CHECK(files.errors.front().ends_with("it does not belong to the certificate"));
 }
 
 TEST_CASE("a file of the SSL block that is missing, empty or not in PEM format is named") {
@@ -181,10 +181,10 @@ TEST_CASE("a file of the SSL block that is missing, empty or not in PEM format i
     for (const int number : {empty.number(), text.number(), -1}) {
       parser::SslSettings settings;
       settings.*part = "/proc/self/fd/" + std::to_string(number);
-      const auto keys = read_tls_keys(settings);
-      REQUIRE_FALSE(keys.has_value());
-      CHECK(keys.error().text.find(*(settings.*part) + ": ") != std::string::npos);
-      CHECK_FALSE(keys.error().lacks_resources);
+      const auto files = read_tls_files(settings);
+      REQUIRE(files.errors.size() == 1);
+      CHECK(files.errors.front().find(*(settings.*part) + ": ") != std::string::npos);
+      CHECK(files.keys == TlsKeys{});
     }
 }
 
