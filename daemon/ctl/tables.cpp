@@ -28,8 +28,15 @@ std::vector<std::size_t> widths(const std::vector<Row> &rows) {
   return widest;
 }
 
-std::string csv_cell(std::string_view cell) {
-  if (cell.find_first_of(",\"\n\r") == std::string_view::npos) return std::string{cell};
+/// Whether a spreadsheet would evaluate it. A negative number is no formula, nor is the "-" for a missing value.
+bool is_formula(std::string_view cell) {
+  if (cell.starts_with('-')) return cell.find_first_not_of("0123456789.", 1) != std::string_view::npos;
+  return cell.find_first_of("=+@\t\r") == 0;
+}
+
+std::string csv_cell(const std::string &value) {
+  auto cell = is_formula(value) ? '\'' + value : value;
+  if (cell.find_first_of(",\"\n\r") == std::string::npos) return cell;
   std::string text{"\""};
   for (const char one : cell) text.append(one == '"' ? 2 : 1, one);
   return text + '"';

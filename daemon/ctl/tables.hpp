@@ -32,7 +32,7 @@ struct Row {
 
 /// Aligns the columns. The first row is the heading, and lines have no trailing blanks.
 std::string layout(const std::vector<Row> &rows);
-/// Quotes cells as RFC 4180 requires.
+/// Quotes cells as RFC 4180 requires. A cell that begins like a formula gets an apostrophe before it.
 std::string csv(const std::vector<Row> &rows);
 
 /// Returns whether `only` is empty or contains the name, the sync group or a VIP of the instance.

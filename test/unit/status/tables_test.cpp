@@ -137,4 +137,9 @@ TEST_CASE("maintenance is shown as MAINT with the master that is heard, except i
   CHECK(instance_table(page, {.csv = true, .only = {"A"}}) == "A,eth0,51,FAULT,90,-,-,-,-,-\n");
 }
 
+TEST_CASE("a cell that begins like a formula stays text in CSV") {
+  CHECK(ctl::csv({{{"=1+1", "+a", "-1+1", "@a", "\t=a", "=f(1,2)"}}}) == "'=1+1,'+a,'-1+1,'@a,'\t=a,\"'=f(1,2)\"\n");
+  CHECK(ctl::csv({{{"-", "-20", "-0.5", "", "a=b"}}}) == "-,-20,-0.5,,a=b\n");
+}
+
 }  // namespace tables_test
