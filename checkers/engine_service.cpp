@@ -13,6 +13,12 @@ std::string failure_text(const Checker &check) {
   return check.failure().empty() ? std::string{name} : fmt::format("{}: {}", name, check.failure());
 }
 
+base::CheckFailure failure_of(const Checker &check) {
+  if (std::holds_alternative<FileProbe>(check.plan().probe)) return {FailureKind::file};
+  if (std::holds_alternative<BfdProbe>(check.plan().probe)) return {FailureKind::bfd};
+  return check.last_outcome() ? check.last_outcome()->failure : base::CheckFailure{FailureKind::pending};
+}
+
 }  // namespace
 
 ServiceStatus Engine::Service::status() const {
@@ -20,7 +26,10 @@ ServiceStatus Engine::Service::status() const {
   for (std::size_t server = 0; server < changed_at.size(); ++server) status.servers[server].since = changed_at[server];
   for (const auto &check : checks) {
     auto &server = status.servers[check->id().server];
-    if (!virtual_server.check_up(check->id()) && server.why.empty()) server.why = failure_text(*check);
+    if (!virtual_server.check_up(check->id()) && server.why.empty()) {
+      server.why = failure_text(*check);
+      server.failure = failure_of(*check);
+    }
     if (const auto skipped = check->skipped(); skipped && !server.skipped) server.skipped = *skipped;
   }
   return status;

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/check_failure.hpp"
 #include "base/clock.hpp"
 #include "base/rare.hpp"
 #include "checkers/plan/plan.hpp"
@@ -35,6 +36,7 @@ struct ServerStatus {
   std::optional<base::Instant> since{};
   /// The reason of the first failing check: "TCP_CHECK: Connection refused".
   std::string why{};
+  std::optional<base::CheckFailure> failure{};
   /// The operator's override, if any.
   base::Rare<RealServerOverride> admin_override{};
   /// The last probe of the first check that cannot run.

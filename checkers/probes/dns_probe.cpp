@@ -98,7 +98,7 @@ DnsAnswer evaluate_dns_answer(std::span<const std::byte> message, std::uint16_t 
 Probing probe(const DnsProbe &plan, ProbeTools tools, base::Instant end) {
   const auto id = random_id();
   const auto question = encode_question(id, plan.name ? *plan.name : root, static_cast<std::uint16_t>(plan.type));
-  if (!question) co_return bad("invalid DNS name");
+  if (!question) co_return bad("invalid DNS name", FailureKind::other);
   Datagrams socket{tools, plan.target, end, max_dns_answer};
   if (auto failed = socket.send(*question, Datagrams::LocalConnectError::untried)) co_return *failed;
   for (;;) {
@@ -106,7 +106,8 @@ Probing probe(const DnsProbe &plan, ProbeTools tools, base::Instant end) {
     if (reply.timed_out) co_return timed_out("read timeout from socket.", plan.target.timeout);
     if (is_shortage(reply.error)) co_return postponed(reply.error.message());
     if (reply.error)
-      co_return bad(fmt::format("failed to read socket; errno {} ({})", reply.error.value(), reply.error.message()));
+      co_return bad(fmt::format("failed to read socket; errno {} ({})", reply.error.value(), reply.error.message()),
+                    failure_kind(reply.error));
     const auto answer = evaluate_dns_answer(reply.bytes, id);
     if (answer.kind == DnsAnswer::Kind::good) co_return good();
     if (answer.kind == DnsAnswer::Kind::refused) co_return dns_error(plan, answer.code);

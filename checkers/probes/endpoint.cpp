@@ -57,7 +57,7 @@ int pending_error(int fd) {
 
 Outcome outcome_of(int code) {
   if (code == 0) return good();
-  return base::is_shortage(code) ? postponed(base::errno_text(code)) : bad(base::errno_text(code));
+  return socket_failure({code, boost::system::system_category()}, bad(base::errno_text(code)));
 }
 
 bool is_unreachable(int code) {

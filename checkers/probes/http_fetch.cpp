@@ -48,7 +48,7 @@ Failed failure_of_this_host(const error_code &error) {
 }
 
 Outcome handshake_failure(const error_code &error, const HttpPage &page) {
-  auto outcome = bad("SSL handshake/communication error: " + error.message());
+  auto outcome = bad("SSL handshake/communication error: " + error.message(), failure_kind(error));
   const bool is_about_name = error.category() == asio::error::get_ssl_category() &&
                              ERR_GET_REASON(static_cast<unsigned long>(error.value())) == SSL_R_TLSV1_UNRECOGNIZED_NAME;
   if (!is_about_name) return outcome;
@@ -77,7 +77,9 @@ asio::awaitable<Failed> send_http_request(Fetch<Stream> fetch) {
   fetch.begin_step();
   co_await asio::async_write(fetch.stream, asio::buffer(request), asio::redirect_error(asio::use_awaitable, error));
   if (fetch.watchdog.expired()) co_return fetch.watchdog.timeout("Timeout WEB write");
-  if (error) co_return failure_of_this_host(error).value_or(bad("Cannot send get request: " + error.message()));
+  if (error)
+    co_return failure_of_this_host(error).value_or(
+        bad("Cannot send get request: " + error.message(), failure_kind(error)));
   co_return std::nullopt;
 }
 
@@ -111,7 +113,7 @@ asio::awaitable<Failed> read_http_response(Fetch<Stream> fetch) {
     if (auto failed = failure_of_this_host(error)) co_return failed;
     if (size != 0) state = fetch.reply.feed({bytes.data(), size});
     if (error && is_end(error, fetch)) break;
-    if (error) co_return bad("Read error: " + error.message());
+    if (error) co_return bad("Read error: " + error.message(), failure_kind(error));
   }
   co_return std::nullopt;
 }

@@ -172,12 +172,14 @@ std::optional<Outcome> HttpReply::end() {
     feed_body(std::string_view{header_}.substr(*loose));
   if (!error_.empty()) return bad(error_);
   if (in_body_) return std::nullopt;
-  return bad(header_.empty() && status_ == 0 ? "no data received" : "no complete HTTP header");
+  if (header_.empty() && status_ == 0) return bad("no data received", FailureKind::closed);
+  return bad("no complete HTTP header");
 }
 
 Outcome HttpReply::evaluate() {
   if (auto failed = end()) return std::move(*failed);
-  if (!accepted(page_, status_)) return bad(fmt::format("HTTP status code {}", status_));
+  if (!accepted(page_, status_))
+    return bad(fmt::format("HTTP status code {}", status_), FailureKind::status, static_cast<int>(status_));
   return evaluate_body();
 }
 

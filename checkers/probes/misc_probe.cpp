@@ -37,14 +37,15 @@ Outcome evaluate_misc(const base::RunResult &result, bool dynamic) {
   if (result.lacked_resources()) return postponed("could not be started: " + base::errno_text(result.code));
   switch (result.kind) {
     case base::RunResult::Kind::exited: break;
-    case base::RunResult::Kind::signalled: return bad(fmt::format("due to signal {}", result.code));
-    case base::RunResult::Kind::timed_out: return bad("timed out");
+    case base::RunResult::Kind::signalled:
+      return bad(fmt::format("due to signal {}", result.code), FailureKind::signal, result.code);
+    case base::RunResult::Kind::timed_out: return bad("timed out", FailureKind::timeout);
     case base::RunResult::Kind::not_started:
     case base::RunResult::Kind::shell_failed: return unrunnable(result, dynamic);
   }
   if (result.code == 0) return dynamic ? weighed({}) : good();
   if (dynamic && result.code >= first_weight_status) return weighed({result.code - first_weight_status, true});
-  return bad(fmt::format("exited with status {}", result.code));
+  return bad(fmt::format("exited with status {}", result.code), FailureKind::exit_status, result.code);
 }
 
 Probing probe(const MiscProbe &plan, ProbeTools tools) {

@@ -145,7 +145,7 @@ bool PageSearch::compile() {
   if (compiled)
     regex_ = std::move(*compiled);
   else
-    decided_ = bad("Regex: " + compiled.error());
+    decided_ = bad("Regex: " + compiled.error(), FailureKind::other);
   return regex_.has_value();
 }
 

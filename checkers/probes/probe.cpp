@@ -5,7 +5,9 @@
 
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
+#include <boost/asio/error.hpp>
 #include <boost/asio/ssl/error.hpp>
+#include <cerrno>
 #include <exception>
 #include <utility>
 #include <variant>
@@ -43,7 +45,7 @@ Outcome explained(Outcome outcome, std::string_view text) {
 }
 
 Outcome timed_out(std::string why, base::Duration limit) {
-  return explained(bad(std::move(why)),
+  return explained(bad(std::move(why), FailureKind::timeout),
                    fmt::format("connect_timeout allows {:g} s for each step", base::in_seconds(limit)));
 }
 
@@ -71,8 +73,28 @@ bool is_shortage(const boost::system::error_code &error) {
   return error.category() == boost::system::system_category() && base::is_shortage(error.value());
 }
 
+FailureKind failure_kind(const boost::system::error_code &error) {
+  if (error == boost::asio::error::eof || error == boost::asio::ssl::error::stream_truncated)
+    return FailureKind::closed;
+  if (error.category() == boost::asio::error::get_ssl_category()) return FailureKind::tls;
+  if (error.category() != boost::system::system_category()) return FailureKind::other;
+  switch (error.value()) {
+    case ECONNREFUSED: return FailureKind::refused;
+    case ETIMEDOUT: return FailureKind::timeout;
+    case ECONNRESET:
+    case ECONNABORTED:
+    case EPIPE: return FailureKind::closed;
+    case ENETUNREACH:
+    case EHOSTUNREACH:
+    case ENETDOWN:
+    case EHOSTDOWN: return FailureKind::unreachable;
+    default: return FailureKind::other;
+  }
+}
+
 Outcome socket_failure(const boost::system::error_code &error, Outcome otherwise) {
   if (is_shortage(error)) return postponed(error.message());
+  otherwise.failure = {failure_kind(error)};
   return otherwise;
 }
 

@@ -19,6 +19,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/check_failure.hpp"
 #include "base/clock.hpp"
 #include "base/expected.hpp"
 #include "base/lifeline.hpp"
@@ -27,6 +28,8 @@
 #include "checkers/plan/plan.hpp"
 
 namespace sempervivum::checkers {
+
+using base::FailureKind;
 
 class PageFetcher;
 
@@ -72,6 +75,8 @@ struct Outcome {
   bool lacked_resources = false;
   /// Where in `why` the text of explained() begins.
   std::size_t explanation = std::string::npos;
+  /// The kind of `why`, for a bad outcome.
+  base::CheckFailure failure{};
 
   /// `why` without its explanation, for the log lines whose wording is keepalived's.
   std::string_view bare_reason() const { return std::string_view{why}.substr(0, explanation); }
@@ -79,7 +84,9 @@ struct Outcome {
 };
 
 inline Outcome good() { return {}; }
-inline Outcome bad(std::string why) { return {Outcome::Kind::bad, std::move(why), {}}; }
+inline Outcome bad(std::string why, FailureKind kind = FailureKind::answer, int code = 0) {
+  return {.kind = Outcome::Kind::bad, .why = std::move(why), .contribution = {}, .failure = {kind, code}};
+}
 inline Outcome untried(std::string why) { return {Outcome::Kind::untried, std::move(why), {}}; }
 /// Returns the outcome with an explanation or a hint after its reason.
 Outcome explained(Outcome outcome, std::string_view text);
@@ -93,6 +100,8 @@ Outcome local_failure(const base::SystemError &error);
 Outcome local_failure(const std::exception_ptr &thrown);
 /// Whether the error of a socket or TLS operation is a shortage on this host.
 bool is_shortage(const boost::system::error_code &error);
+/// Classifies the error of a socket or TLS operation.
+FailureKind failure_kind(const boost::system::error_code &error);
 /// Returns the outcome for a failed socket operation: postponed() for a shortage, and `otherwise` for other errors.
 Outcome socket_failure(const boost::system::error_code &error, Outcome otherwise);
 

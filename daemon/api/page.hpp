@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/check_failure.hpp"
 #include "base/problem.hpp"
 #include "daemon/api/record.hpp"
 #include "daemon/api/unused_script.hpp"
@@ -71,6 +72,8 @@ struct ServerReport {
   Omittable<ServerOverride> order{};
   Omittable<ForeignChange> foreign{};
   Omittable<SkippedCheck> not_checked{};
+  /// Why its first failing check fails.
+  Omittable<base::CheckFailure> failure{};
 
   /// It should get connections, and another program has removed it from the kernel's table.
   bool is_missing() const {
@@ -80,7 +83,7 @@ struct ServerReport {
 BOOST_DESCRIBE_STRUCT(ServerReport, (),
                       (server, state, weight, failed_checks, active, inactive, persistent, connections, in_table,
                        received_packets, sent_packets, received_bytes, sent_bytes, title, since, why, order, foreign,
-                       not_checked))
+                       not_checked, failure))
 
 struct ServiceReport {
   std::string service{};
@@ -98,9 +101,12 @@ struct ServiceReport {
   Omittable<std::vector<ServerReport>> foreign_servers{};
   /// A change that the kernel has refused: "add service [10.0.0.1]:80 with scheduler mh: No such file or directory".
   Omittable<std::string> refused{};
+  /// The sorry server, while it takes the place of `servers`.
+  Omittable<ServerReport> sorry_server{};
 };
 BOOST_DESCRIBE_STRUCT(ServiceReport, (),
-                      (service, quorum, servers, title, needs, scheduler, protocol, missing, foreign_servers, refused))
+                      (service, quorum, servers, title, needs, scheduler, protocol, missing, foreign_servers, refused,
+                       sorry_server))
 
 struct ProcessReport {
   /// "vrrp", "checkers", "bfd" or "parent".

@@ -47,6 +47,7 @@ ServerReport server_report(const checkers::ServicePlan &service, const checkers:
                       .why = status.why};
   if (status.since) report.since = base::rounded(base::wall_time(*status.since));
   if (status.admin_override) add_override(report, *status.admin_override);
+  if (status.failure) report.failure = *status.failure;
   if (status.skipped) report.not_checked = skipped_check(*status.skipped);
   if (statistics_cache == nullptr) return report;
   const auto counted = statistics_cache->of(service, plan.destination);
@@ -62,6 +63,15 @@ ServerReport server_report(const checkers::ServicePlan &service, const checkers:
   return report;
 }
 
+/// Describes an entry of the table that has no real_server block.
+ServerReport destination_report(const checkers::ServicePlan &service, const netlink::IpvsDestination &destination,
+                                const IpvsStatisticsCache *statistics_cache) {
+  checkers::ServerPlan plan;
+  plan.destination = destination;
+  plan.protocol = service.servers.front().protocol;
+  return server_report(service, plan, {.weight = plan.weight()}, statistics_cache);
+}
+
 /// Returns ADDRESS:PORT, or the name of a virtual server that has a group or a firewall mark.
 std::string title(const checkers::ServicePlan &plan) {
   if (plan.is_group || plan.entries.empty() || plan.entries.front().key.fwmark != 0) return plan.name;
@@ -74,6 +84,10 @@ ServiceReport service_report(const checkers::ServicePlan &plan, const checkers::
   ServiceReport report{.service = plan.name, .quorum = status.quorum, .title = title(plan), .needs = plan.quorum};
   for (std::size_t at = 0; at < status.servers.size() && at < plan.servers.size(); ++at)
     report.servers.push_back(server_report(plan, plan.servers[at], status.servers[at], statistics_cache));
+  if (plan.sorry && !status.quorum) {
+    auto sorry = destination_report(plan, plan.sorry->destination, statistics_cache);
+    if (sorry.in_table.value_or(true)) report.sorry_server = std::move(sorry);
+  }
   if (plan.entries.empty()) return report;
   report.scheduler.emplace(plan.entries.front().scheduler);
   if (!plan.servers.empty()) report.protocol.emplace(checkers::protocol_name(plan.servers.front().protocol));
@@ -101,10 +115,10 @@ void mark_foreign(ServerReport &report, const checkers::ForeignServerChange &cha
 ServerReport foreign_server_report(const checkers::ServicePlan &service, const netlink::IpvsDestinationKey &key,
                                    const checkers::ForeignServerChange &change,
                                    const IpvsStatisticsCache &statistics_cache) {
-  checkers::ServerPlan plan;
-  plan.destination.key = key;
-  plan.protocol = service.servers.front().protocol;
-  auto report = server_report(service, plan, {.weight = static_cast<std::int32_t>(change.weight)}, &statistics_cache);
+  netlink::IpvsDestination destination;
+  destination.key = key;
+  destination.weight = change.weight;
+  auto report = destination_report(service, destination, &statistics_cache);
   if (change.kind == checkers::ForeignServerChange::Kind::removed) report.state = ServerState::off;
   mark_foreign(report, change);
   return report;
@@ -118,6 +132,10 @@ void add_foreign_changes(ServiceReport &report, const checkers::ServicePlan &pla
     if (found == changes.end()) continue;
     if (found->second.is_missing) report.missing = true;
     auto servers = found->second.servers;
+    if (report.sorry_server) {
+      const auto change = servers.find(checkers::destination_for(plan.sorry->destination, entry.key).key);
+      if (change != servers.end()) mark_foreign(*report.sorry_server, change->second);
+    }
     for (std::size_t at = 0; at < report.servers.size(); ++at) {
       const auto change = servers.extract(checkers::destination_for(plan.servers[at].destination, entry.key).key);
       if (!change.empty()) mark_foreign(report.servers[at], change.mapped());

@@ -212,6 +212,11 @@ Row server_row(const ServerReport &server, double now, bool raw) {
            shown_server_reason(server, raw)}};
 }
 
+Row sorry_row(const ServerReport &server) {
+  return {{"  " + server.title, std::string{sorry_state}, std::to_string(shown_weight(server)),
+           count_or_none(server.active), "-", std::string{sorry_note}}};
+}
+
 }  // namespace
 
 std::string layout(const std::vector<Row> &rows) {
@@ -323,6 +328,8 @@ std::string server_table(const daemon::StatusPage &page, const TableStyle &style
       if (style.csv) row.cells.insert(row.cells.begin(), service.service);
       rows.push_back(std::move(row));
     }
+    // A program would count a row of CSV as a real server.
+    if (service.sorry_server && !style.csv) rows.push_back(sorry_row(*service.sorry_server));
   }
   return style.csv ? csv(rows) : layout(rows);
 }

@@ -15,6 +15,10 @@ namespace sempervivum::ctl {
 /// Above this number of rows, healthy VIPs and healthy instances in the most common state are only counted.
 inline constexpr std::size_t max_rows = 20;
 
+/// A sorry server is not checked, so it is never shown as up.
+inline constexpr std::string_view sorry_state = "sorry";
+inline constexpr std::string_view sorry_note = "sorry server in use";
+
 struct TableStyle {
   /// Comma-separated, without a heading, with times as seconds since 1970.
   bool csv = false;

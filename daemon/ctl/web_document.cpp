@@ -39,7 +39,7 @@ header, .heading { display: flex; flex-wrap: wrap; justify-content: space-betwee
 .health ul { margin-top: .4rem; padding-left: 1.2rem }
 .health b, b.warning, b.critical { color: var(--tone) }
 .ok, .MASTER, .up { --tone: var(--good) }
-.warning, .MAINT, .drain, .off, .checked { --tone: var(--warn) }
+.warning, .MAINT, .drain, .off, .sorry, .checked { --tone: var(--warn) }
 .critical, .FAULT, .down, .missing, .empty { --tone: var(--bad) }
 .unknown, .INIT, .BACKUP { --tone: var(--soft) }
 table { width: 100%; border-spacing: 0; table-layout: fixed }

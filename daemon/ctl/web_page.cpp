@@ -255,14 +255,36 @@ class InstanceTable {
                                                        duration_text(axis_ages[2]), duration_text(axis_ages[3])};
 };
 
-void write_server(Document &html, const ServerReport &server, double now) {
+std::string failure_words(const base::CheckFailure &failure) {
+  using Kind = base::FailureKind;
+  switch (failure.kind) {
+    case Kind::refused: return "refused";
+    case Kind::unreachable: return "unreachable";
+    case Kind::closed: return "connection closed";
+    case Kind::timeout: return "timeout";
+    case Kind::tls: return "TLS error";
+    case Kind::status: return fmt::format("status {}", failure.code);
+    case Kind::answer: return "wrong answer";
+    case Kind::exit_status: return fmt::format("exit status {}", failure.code);
+    case Kind::signal: return fmt::format("signal {}", failure.code);
+    case Kind::file: return "tracked file";
+    case Kind::bfd: return "BFD session down";
+    case Kind::pending: return "no result yet";
+    case Kind::other: break;
+  }
+  return "check fails";
+}
+
+void write_server(Document &html, const ServerReport &server, double now, bool is_sorry = false) {
   html.add("<tr><th scope=\"row\">{}", server.title.empty() ? server.server : server.title);
+  if (is_sorry) html.add(" <small>{}</small>", sorry_note);
+  if (server.failure) html.add(" <small>{}</small>", failure_words(*server.failure));
   if (server.foreign) html.add(" <small>changed by another program</small>");
   html.add(
       "</th><td><span class=\"state {0}\">{0}</span></td><td class=\"number\">{1}</td>"
       "<td class=\"number\">{2}</td><td class=\"number\">{3}</td></tr>\n",
-      shown_state(server), shown_weight(server), server.active ? std::to_string(*server.active) : "-",
-      since(server.since, now, false));
+      is_sorry ? std::string{sorry_state} : shown_state(server), shown_weight(server),
+      server.active ? std::to_string(*server.active) : "-", since(server.since, now, false));
 }
 
 void write_service(Document &html, const ServiceReport &service, double now) {
@@ -276,6 +298,7 @@ void write_service(Document &html, const ServiceReport &service, double now) {
   else
     html.add("<td colspan=\"3\" class=\"number note\">quorum {}{}</td></tr>\n", service.needs,
              service.quorum ? "" : " is lost");
+  if (service.sorry_server) write_server(html, *service.sorry_server, now, true);
   if (service.foreign_servers)
     for (const auto &server : *service.foreign_servers) write_server(html, server, now);
   for (const auto &row : by_urgency(service.servers, server_urgency)) write_server(html, *row.item, now);

@@ -62,12 +62,12 @@ FetchVerdict verdict_of(const Outcome &outcome) {
   return outcome.lacked_resources ? FetchVerdict::postponed : FetchVerdict::untried;
 }
 
-std::optional<Outcome> outcome_for(FetchVerdict verdict, std::string why) {
+std::optional<Outcome> outcome_for(FetchVerdict verdict, std::string why, base::CheckFailure failure) {
   if (verdict == FetchVerdict::good) return checkers::good();
   if (why.empty() || why.size() > max_fetch_reason_size) return std::nullopt;
   std::ranges::replace_if(
       why, [](char one) { return one < ' ' || one > '~'; }, '?');
-  if (verdict == FetchVerdict::bad) return checkers::bad(std::move(why));
+  if (verdict == FetchVerdict::bad) return checkers::bad(std::move(why), failure.kind, failure.code);
   if (verdict == FetchVerdict::untried) return checkers::untried(std::move(why));
   if (verdict == FetchVerdict::postponed) return checkers::postponed(std::move(why));
   return std::nullopt;
@@ -84,8 +84,11 @@ std::optional<FetchReport> decode_fetch_answer(ByteReader &reader) {
   FetchAnswer answer;
   FetchVerdict verdict{};
   std::string why;
-  if (!reader.read(answer.id, verdict, why, answer.received)) return std::nullopt;
-  auto outcome = outcome_for(verdict, std::move(why));
+  base::CheckFailure failure;
+  if (!reader.read(answer.id, verdict, why, answer.received, failure.kind, failure.code)) return std::nullopt;
+  // The later kinds belong to other checks.
+  if (failure.kind > base::FailureKind::answer) return std::nullopt;
+  auto outcome = outcome_for(verdict, std::move(why), failure);
   if (!outcome || answer.received.size() > checkers::ProbeTrace::max_bytes) return std::nullopt;
   answer.outcome = std::move(*outcome);
   return answer;
@@ -118,7 +121,8 @@ std::string encode(const FetchReady &ready) {
 std::string encode(const FetchAnswer &answer) {
   const auto why = std::string_view{answer.outcome.why}.substr(0, max_fetch_reason_size);
   const auto received = std::string_view{answer.received}.substr(0, checkers::ProbeTrace::max_bytes);
-  return ByteWriter{}.put(FetchTag::answer, answer.id, verdict_of(answer.outcome), why, received).take();
+  const auto &[kind, code] = answer.outcome.failure;
+  return ByteWriter{}.put(FetchTag::answer, answer.id, verdict_of(answer.outcome), why, received, kind, code).take();
 }
 
 std::optional<FetchCommand> decode_fetch_command(std::string_view message) {

@@ -44,7 +44,7 @@ struct FetchReady {
 
 struct FetchAnswer {
   FetchId id = 0;
-  /// Only its kind, reason and `lacked_resources` are passed.
+  /// Only its kind, reason, `failure` and `lacked_resources` are passed.
   checkers::Outcome outcome{};
   std::string received{};
 };

@@ -1,12 +1,14 @@
 """What keepalivedctl does and shows on a director that is in trouble."""
 
+import json
 import os
+import re
 import signal
 import subprocess
 
 import pytest
 
-from balancer import ONE, Balancer, service
+from balancer import ONE, THREE, TWO, Balancer, service
 from keepalivedctl import CTL, ctl, ctl_beside
 
 pytestmark = pytest.mark.ours
@@ -33,3 +35,20 @@ def test_a_forced_reload_waits_for_a_slow_child(balancer):
         finally:
             os.kill(checkers, signal.SIGCONT)
         assert forced.wait(60) == 0
+
+
+def test_the_status_has_the_sorry_server_and_the_kinds_of_failure(balancer):
+    def reported():
+        return json.loads(ctl(balancer.node, "--json", "servers")[1])[0]
+    balancer.serve("127.0.1.2", b"HTTP/1.0 503 Busy\r\n\r\n")
+    balancer.serve("127.0.1.3", lambda connection: connection.makefile().read())
+    check = "HTTP_GET {\n url {\n path /\n }\n retry 0\n connect_timeout 2\n }"
+    balancer.start(service(SERVICE, check, ONE, TWO, THREE, more=" sorry_server 127.0.1.9 80"))
+    balancer.wait({"127.0.1.9:80": 1})
+    balancer.watch.poll(lambda: "sorry_server" in reported(), 10, "the sorry server is reported")
+    assert [tuple(one["failure"].values()) for one in reported()["servers"]] == [("refused", 0), ("status", 503), ("timeout", 0)]
+    assert re.search(r"127.0.1.9:80 +sorry +1 +0 ", ctl(balancer.node, "servers")[1])
+    assert "127.0.1.9" not in ctl(balancer.node, "--csv", "servers")[1] + ctl(balancer.node, "metrics")[1]
+    balancer.serve("127.0.1.1", b"HTTP/1.0 200 OK\r\n\r\n")
+    balancer.watch.poll(lambda: "sorry_server" not in reported(), 10, "the sorry server is gone")
+    assert "failure" not in reported()["servers"][0]

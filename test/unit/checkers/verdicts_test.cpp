@@ -61,14 +61,14 @@ TEST_CASE("a script's exit status decides the result") {
   const auto weighed = [](Contribution by) { return Outcome{Outcome::Kind::good, "", by}; };
   const std::array rows{
       Row{{RunKind::exited, 0}, false, good()},
-      Row{{RunKind::exited, 1}, false, bad("exited with status 1")},
-      Row{{RunKind::exited, 2}, false, bad("exited with status 2")},
-      Row{{RunKind::exited, 1}, true, bad("exited with status 1")},
+      Row{{RunKind::exited, 1}, false, bad("exited with status 1", FailureKind::exit_status, 1)},
+      Row{{RunKind::exited, 2}, false, bad("exited with status 2", FailureKind::exit_status, 2)},
+      Row{{RunKind::exited, 1}, true, bad("exited with status 1", FailureKind::exit_status, 1)},
       Row{{RunKind::exited, 0}, true, weighed({})},
       Row{{RunKind::exited, 2}, true, weighed({0, true})},
       Row{{RunKind::exited, 255}, true, weighed({253, true})},
-      Row{{RunKind::signalled, 9}, true, bad("due to signal 9")},
-      Row{{RunKind::timed_out, 0}, false, bad("timed out")},
+      Row{{RunKind::signalled, 9}, true, bad("due to signal 9", FailureKind::signal, 9)},
+      Row{{RunKind::timed_out, 0}, false, bad("timed out", FailureKind::timeout)},
       Row{{RunKind::not_started, EACCES},
           false,
           {Outcome::Kind::good, "the script cannot be run: Permission denied", {}}},
@@ -243,7 +243,7 @@ TEST_CASE("a lack of memory in the TLS library yields no verdict on the server")
                                      boost::asio::error::get_ssl_category()};
   };
   CHECK(socket_failure(tls_error(ERR_R_MALLOC_FAILURE), bad("refused")).lacked_resources);
-  CHECK(socket_failure(tls_error(SSL_R_WRONG_VERSION_NUMBER), bad("refused")) == bad("refused"));
+  CHECK(socket_failure(tls_error(SSL_R_WRONG_VERSION_NUMBER), bad("refused")) == bad("refused", FailureKind::tls));
 }
 
 }  // namespace verdicts_test

@@ -134,7 +134,7 @@ TEST_CASE("an established connection passes, a refused one fails") {
   ProbeFixture fixture;
   Server server{fixture.loop, hang};
   CHECK(fixture.run(TcpProbe{target(server.port())}) == good());
-  CHECK(fixture.run(TcpProbe{target(1)}) == bad("Connection refused"));
+  CHECK(fixture.run(TcpProbe{target(1)}) == bad("Connection refused", FailureKind::refused));
 }
 
 TEST_CASE("a slow connection is awaited until the timeout or until the probe is cancelled") {
@@ -154,7 +154,7 @@ TEST_CASE("a slow connection is awaited until the timeout or until the probe is 
   closed.acceptor.close();
   REQUIRE(sempervivum::test::run_until(fixture.loop, [&] { return listeners[0].heard && listeners[1].heard; }));
   CHECK(*listeners[0].heard == good());
-  CHECK(*listeners[1].heard == bad("Connection refused"));
+  CHECK(*listeners[1].heard == bad("Connection refused", FailureKind::refused));
   CHECK_FALSE(listeners[2].heard);
 }
 
@@ -163,7 +163,7 @@ TEST_CASE("an unreachable network fails, and a foreign source address yields no 
   ProbeFixture fixture;
   auto away = target(80);
   away.address = *base::IpAddress::parse("192.0.2.1");
-  CHECK(fixture.run(TcpProbe{away}) == bad("Network is unreachable"));
+  CHECK(fixture.run(TcpProbe{away}) == bad("Network is unreachable", FailureKind::unreachable));
   auto strange = target(80);
   strange.source.made().address = *base::IpAddress::parse("192.0.2.9");
   CHECK(fixture.run(TcpProbe{strange}).kind == Kind::untried);
@@ -178,7 +178,7 @@ TEST_CASE("a page is fetched and evaluated") {
   Server fine{fixture.loop, answer("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello")};
   Server missing{fixture.loop, answer("HTTP/1.1 404 Not Found\r\n\r\n")};
   CHECK(fixture.run(web(fine.port())) == good());
-  CHECK(fixture.run(web(missing.port())) == bad("HTTP status code 404 (url /)"));
+  CHECK(fixture.run(web(missing.port())) == bad("HTTP status code 404 (url /)", FailureKind::status, 404));
 }
 
 TEST_CASE("a probe fetches only the url that it is given") {
@@ -367,7 +367,7 @@ TEST_CASE("a DNS check passes only if the response matches its query") {
   CHECK(refused.bare_reason() == "read error occurred. (rcode = 5)");
   CHECK(refused.why.find("REFUSED; the check asks for the root's SOA record") != std::string::npos);
   CHECK(fixture.run(DnsProbe{target(1), parser::DnsType::a, std::string{"example.org"}}) ==
-        bad("failed to read socket; errno 111 (Connection refused)"));
+        bad("failed to read socket; errno 111 (Connection refused)", FailureKind::refused));
   CHECK(evaluated([](const std::string &) { return std::string{}; }, soon) ==
         timed_out("read timeout from socket.", soon));
 }
@@ -387,7 +387,7 @@ TEST_CASE("UDP_CHECK passes unless it is rejected or a required reply is missing
   probe.reply = parser::BytePattern{"pang", std::string("\xff\xff\xff\xff")};
   CHECK(fixture.run(probe) == bad("reply data mismatch"));
   probe.target = target(1);
-  CHECK(fixture.run(probe) == bad("Connection refused"));
+  CHECK(fixture.run(probe) == bad("Connection refused", FailureKind::refused));
 }
 
 TEST_CASE("PING_CHECK works over IPv4 and IPv6, and its sysctl is restored") {

@@ -169,4 +169,13 @@ TEST_CASE("the web page has status 503 and still refreshes while the daemon is a
   }
 }
 
+TEST_CASE("the page shows the sorry server, and says in fixed words why a server is down") {
+  const auto text = text_of(rendered(status_with(R"("services":[{"service":"S","quorum":false,"servers":[
+    {"server":"a","state":"down","why":"private","failure":{"kind":"status","code":503}},
+    {"server":"b","state":"down","failure":{"kind":"refused"}},
+    {"server":"c","state":"down","why":"private"}],"sorry_server":{"server":"z","weight":1}}])")));
+  CHECK(has_in_order(text, {"z sorry server in use sorry 1", "a status 503 down", "b refused down", "c down"}));
+  CHECK(text.find("private") == std::string::npos);
+}
+
 }  // namespace web_page_test

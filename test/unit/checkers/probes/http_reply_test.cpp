@@ -73,7 +73,7 @@ TEST_CASE("status, digest and pattern all have to be right") {
   const Row rows[] = {
       {page(), hello, good()},
       {page(), "HTTP/1.0 204 No Content\r\n\r\n", good()},
-      {page(), "HTTP/1.0 404 Not Found\r\n\r\n", bad("HTTP status code 404")},
+      {page(), "HTTP/1.0 404 Not Found\r\n\r\n", bad("HTTP status code 404", FailureKind::status, 404)},
       {page_with([](HttpPage &it) {
          it.statuses = {{200, 200}, {404, 404}};
        }),
@@ -83,7 +83,7 @@ TEST_CASE("status, digest and pattern all have to be right") {
       {with_regex("bye"), hello, bad("Regex match failed")},
       {with_regex("bye", true), hello, good()},
       {with_regex("hello", true), hello, bad("Regex match failed")},
-      {page(), "", bad("no data received")},
+      {page(), "", bad("no data received", FailureKind::closed)},
       {page(), "HTTP/1.0 200", bad("no complete HTTP header")},
   };
   for (const auto &row : rows) {

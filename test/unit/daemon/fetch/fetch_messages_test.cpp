@@ -20,7 +20,8 @@ checkers::Outcome passed(const checkers::Outcome &outcome) {
 }
 
 std::string raw_answer(std::uint8_t verdict, const std::string &why, const std::string &received = {}) {
-  return encode(FetchAnswer{}).substr(0, 1) + ByteWriter{}.put(FetchId{1}, verdict, why, received).take();
+  return encode(FetchAnswer{}).substr(0, 1) +
+         ByteWriter{}.put(FetchId{1}, verdict, why, received, base::FailureKind::other, 0).take();
 }
 
 }  // namespace
@@ -50,7 +51,8 @@ TEST_CASE("the setup carries the keys") {
 }
 
 TEST_CASE("each kind of outcome arrives as it is") {
-  for (const auto &outcome : {checkers::good(), checkers::bad("a"), checkers::untried("b"), checkers::postponed("c")})
+  for (const auto &outcome : {checkers::good(), checkers::bad("a", base::FailureKind::status, 503),
+                              checkers::untried("b"), checkers::postponed("c")})
     CHECK(passed(outcome) == outcome);
 }
 
@@ -67,6 +69,7 @@ TEST_CASE("a report that breaks a rule is refused") {
   CHECK_FALSE(decode_fetch_report(valid + "x"));
   CHECK_FALSE(decode_fetch_report(raw_answer(4, "why")));
   CHECK_FALSE(decode_fetch_report(raw_answer(1, "")));
+  CHECK_FALSE(decode_fetch_report(encode(FetchAnswer{1, checkers::bad("why", base::FailureKind{200})})));
   CHECK_FALSE(decode_fetch_report(raw_answer(1, std::string(max_fetch_reason_size + 1, 'x'))));
   CHECK_FALSE(decode_fetch_report(raw_answer(0, "", std::string(checkers::ProbeTrace::max_bytes + 1, 'x'))));
   CHECK_FALSE(decode_fetch_report(encode(checkers::FetchSetup{})));
