@@ -415,12 +415,15 @@ def test_tls_gets_new_random_numbers_without_getrandom(balancer, tmp_path):
     daemon = balancer.node.start(service(SERVICE, get("SSL_GET"), ONE), CHECKERS, prefix=prefix)
     daemon.wait_logged("Startup complete", 20)
     first = fetch_process(balancer)
-    with strace.attached(daemon.child("Healthcheck"), "-f", "-o", "/dev/null", "-e", "inject=getrandom:error=ENOSYS",
-                         "-e", "inject=getpid:retval=99999:when=20+20"):
+    old_kernel = ("-f", "-o", "/dev/null", "-e", "inject=getrandom:error=ENOSYS")
+    with strace.attached(daemon.child("Healthcheck"), *old_kernel):
         os.kill(first, signal.SIGKILL)
-        fetch_process(balancer, other_than=first)
+        second = fetch_process(balancer, other_than=first)
+        balancer.watch.poll(lambda: int(status_of(second)["Seccomp_filters"]) > int(status_of(os.getpid())["Seccomp_filters"]),
+                            20, "the filter is set")
+    with strace.attached(second, *old_kernel, "-e", "inject=getpid:retval=99999"):
         requests.clear()
-        balancer.watch.poll(lambda: len(requests) >= 4 or daemon.logged("SSL handshake"), 30, "four checks")
+        balancer.watch.poll(lambda: len(requests) >= 2 or daemon.logged("SSL handshake"), 30, "two checks")
     assert not daemon.logged("SSL handshake")
 
 
@@ -446,11 +449,11 @@ def test_without_an_ssl_file_only_the_connect_can_fail(balancer, tmp_path, file,
     assert bool(requests) == (file == "ca"), "a good key is used without the CA file"
     balancer.watch.poll(lambda: "ssl_file" in problems(balancer), 20, "health warns")
     results = {command: ctl(balancer.node, command) for command in ("check", "health", "doctor")}
-    assert all(f"{KEYS}/{file}" in output for _, output in results.values()), results
+    assert all(f"{KEYS}/{file}" in output + errors for _, output, errors in results.values()), results
     assert (results["check"][0], results["health"][0]) == (0, 1)
     balancer.node.namespace.write("/run/lab/copy.conf", text)
     balancer.node.run(BINARY, "-t", "-f", "/run/lab/copy.conf")
-    status, output = ctl(balancer.node, "check", "/run/lab/copy.conf")
+    status, output, _ = ctl(balancer.node, "check", "/run/lab/copy.conf")
     assert status == 0 and (f"{KEYS}/{file} does not exist" in output) == damage.startswith("rm")
 
     balancer.node.run("sh", "-c", install)
