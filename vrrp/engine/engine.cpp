@@ -342,6 +342,7 @@ void Engine::add_problems(base::Problems &problems) const {
   scripts_.add_problems(problems);
   trackers_.files().add_problems(problems);
   trackers_.processes().add_problems(problems);
+  for (const auto &instance : instances_) instance->add_problems(problems);
 }
 
 event::NotifyFailures::Callbacks Engine::notify_callbacks() {

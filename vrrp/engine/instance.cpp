@@ -234,6 +234,10 @@ bool Instance::check_source() {
   return source_watch_->check(plan(), router().snapshot(), base::Clock::now());
 }
 
+void Instance::add_problems(base::Problems &problems) const {
+  if (source_watch_) source_watch_->add_problems(plan(), problems);
+}
+
 // Effects.
 
 void Instance::perform(const SendAdvert &effect, base::Priority) {
@@ -318,7 +322,8 @@ void Instance::perform(const Notify &effect, base::Priority priority) {
 
 std::vector<std::string> Instance::refusals() const {
   auto all = resources_.refusals();
-  if (!port_.send_error().empty()) all.push_back(port_.send_error());
+  // Only a master sends again, and so learns that the error is over.
+  if (router().state() == State::master && !port_.send_error().empty()) all.push_back(port_.send_error());
   return all;
 }
 

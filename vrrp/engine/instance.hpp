@@ -156,6 +156,7 @@ class Instance final : public InstanceDriver,
   void apply_binding(const Binding &binding);
   /// Returns whether the instance needs a configured source address, and that counts as present; see SourceWatch.
   bool check_source();
+  void add_problems(base::Problems &problems) const;
   /// Returns why the instance has no socket; empty if it has one, or has no interface.
   std::string socket_error() const { return port_.socket_error(); }
   /// Stops without resigning and keeps the VIPs (option -V). It only notifies of the stop.
