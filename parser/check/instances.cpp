@@ -226,7 +226,7 @@ class InstanceCheck {
               "unicast settings without unicast peers: multicast is used", "add a `unicast_peer` block");
     if (!instance_.unicast_peer.empty() && instance_.unicast_src_ip && is_foreign(*instance_.unicast_src_ip))
       add(FindingId::foreign_source, "unicast_src_ip",
-          fmt::format("{} is not an address of this host; the instance stays in FAULT state until it is",
+          fmt::format("{} is not an address of this host; an instance that starts without it is in FAULT state",
                       instance_.unicast_src_ip->to_string()),
           "name an address of this node, not of its peer");
     if (!instance_.unicast_peer.empty() && instance_.mcast_dst_ip)

@@ -183,7 +183,7 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {unicast_without_peers, "unicast-without-peers", warning, C::general, false,
      "Unicast settings without unicast peers."},
     {foreign_source, "foreign-source", warning, C::none, false,
-     "A source address of unicast adverts that is not on this host; the instance is in FAULT state without it."},
+     "A source address of unicast adverts that is not on this host; an instance that starts without it is in FAULT."},
     {sync_group_member, "sync-group-member", error, C::general, false,
      "A member of a sync group that does not exist or is in another one."},
     {sync_group_small, "sync-group-small", warning, C::general, false, "A sync group of fewer than two members."},
