@@ -9,6 +9,7 @@
 #include "daemon/ctl/report.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/ipc/events.hpp"
+#include "daemon/ipc/handover_scripts.hpp"
 #include "daemon/temporary_directory.hpp"
 #include "status/data.hpp"
 #include "vrrp/protocol/handover_state.hpp"
@@ -39,6 +40,16 @@ TEST_CASE("the handover state of each release is read, and written as it was") {
   CHECK(state.scripts.at("chk") == vrrp::Verdict::bad);
   CHECK(state.settings.at("ipv4/conf/eth0/rp_filter") == 2);
   CHECK(encode(state) == text);
+}
+
+TEST_CASE("the notify scripts that e68f3e69 hands over are read, and written as they were") {
+  const auto bytes = data_file("stored/e68f3e69.scripts");
+  const auto events = daemon::decode_handover_scripts(bytes);
+  REQUIRE(events.size() == 2);
+  CHECK((events[0].subject == "VI_1" && events[0].started && events[0].scripts.at(0).pid > 0));
+  CHECK(events[0].scripts.at(0).command.argv.back() == "50");
+  CHECK((events[1].is_of_master && !events[1].started && events[1].occasion.state > events[0].occasion.state));
+  CHECK(daemon::encode_handover_scripts(events) == bytes);
 }
 
 TEST_CASE("the snapshot in the handover dialogue has 32-bit numbers and counted strings") {
