@@ -1,6 +1,7 @@
 // Checks the files, directories and FIFO owners that a configuration names on this host.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <string>
 
@@ -53,6 +54,16 @@ class PathCheck {
     diagnostics_.record_lack(FindingId::unknown_user);
   }
 
+  /// A relative path is not examined, because it depends on the daemon's working directory.
+  void ssl_file(const std::optional<std::string> &path, std::string_view keyword) {
+    const auto kind = path && path->starts_with('/') ? host_.path_kind(*path) : PathKind::unknown;
+    if (kind == PathKind::unknown || kind == PathKind::regular) return;
+    diagnostics_.add(FindingId::ignored_value, locator_.anywhere("SSL", keyword),
+                     fmt::format("{} {}, so SSL_GET fails only if it cannot connect", *path,
+                                 kind == PathKind::missing ? "does not exist" : "is not a regular file"),
+                     "install the file, or correct the path");
+  }
+
  private:
   /// keepalived's -t does not look at the file, so these findings must not change its exit status.
   void fifo_file(const NotifyFifo &fifo, std::string_view keyword) {
@@ -94,6 +105,10 @@ class PathCheck {
   Diagnostics &diagnostics_;
 };
 
+bool has_ssl_get(const VirtualServer &service) {
+  return std::ranges::any_of(service.real_server, [](const RealServer &server) { return !server.ssl_get.empty(); });
+}
+
 }  // namespace
 
 void check_paths(const Config &config, const SettingLocator &locator, const HostFacts &host, Diagnostics &diagnostics) {
@@ -103,6 +118,10 @@ void check_paths(const Config &config, const SettingLocator &locator, const Host
   check.fifo(config.global.notify_fifo, "notify_fifo");
   check.fifo(config.global.vrrp_notify_fifo, "vrrp_notify_fifo");
   check.fifo(config.global.lvs_notify_fifo, "lvs_notify_fifo");
+  if (!config.ssl || std::ranges::none_of(config.virtual_servers, has_ssl_get)) return;
+  check.ssl_file(config.ssl->ca, "ca");
+  check.ssl_file(config.ssl->certificate, "certificate");
+  check.ssl_file(config.ssl->key, "key");
 }
 
 }  // namespace sempervivum::parser
