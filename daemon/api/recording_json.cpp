@@ -158,6 +158,7 @@ void describe_router(Fields &fields, T &router) {
   for (std::size_t timer = 0; timer < timer_count; ++timer) fields(timer_names[timer], router.deadlines[timer]);
   fields("patience_ends", router.stall_deadline);
   fields("successor", router.successor);
+  fields("refused_until", router.refused_until);
   fields("resigned", router.resigned);
   fields("may_preempt", router.may_preempt);
   fields("knows_peer", router.knows_peer);
@@ -205,6 +206,7 @@ void write_input(parser::JsonWriter &json, const RecordedInput &recorded, base::
   const auto what = input.what;
   describe_flag(fields, input);
   if (what == What::begin_switchover) fields("room", input.switchover);
+  if (what == What::refuse_successor) fields("delay", input.delay);
   if (what == What::start) fields("faulted", input.faulted);
   if (what == What::timer) fields("timer", timer_names[static_cast<std::size_t>(input.timer)]);
   if (what == What::advert || what == What::priority || what == What::source || what == What::take_back)
@@ -272,6 +274,7 @@ std::optional<RecordedInput> read_input(const json::object &line) {
   fields("faulted", input.faulted);
   fields("advert", input.advert);
   fields("queued_for", input.queued_for);
+  fields("delay", input.delay);
   fields("room", input.switchover);
   read_timer_and_reason(line, input);
   if (*what != RouterInput::What::reload) return fields.good() ? std::optional{recorded} : std::nullopt;

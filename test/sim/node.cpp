@@ -275,10 +275,7 @@ bool Node::process(const Packet &packet, Instant now) {
   const bool was_in_flight = packet.sent <= resigned_at_;
   if (knows_peer_ && was_in_flight && router().in_graceful_stop()) process_->moves = false;
   expect_takeover(*heard, now);
-  const bool was_held = is_held_backup();
   on_advert(*heard, now, now - packet.arrives);
-  // A node that has refused its successor waits like an ordinary backup.
-  if (process_ && was_held && !is_held_backup()) expect_master_down(*heard, now);
   return takes_part() || holds_vips();
 }
 
@@ -289,10 +286,7 @@ void Node::expect_takeover(const vrrp::HeardAdvert &advert, Instant now) {
   if (preempts && config_.preempt_delay.count() > 0) return expected_takeover_.reset();
   // A master that yields to a lower priority after a stall keeps no timeout from earlier adverts in its queue.
   if (preempts && is_master()) return expected_takeover_.reset();
-  if (!preempts) expect_master_down(advert, now);
-}
-
-void Node::expect_master_down(const vrrp::HeardAdvert &advert, Instant now) {
+  if (preempts) return;
   const auto interval = config_.version == vrrp::Version::v3 ? advert.interval : config_.advert_interval;
   expected_takeover_ = ExpectedTakeover{now, interval * config_.down_timer_adverts + own_skew(interval), interval};
 }
@@ -398,6 +392,11 @@ void Node::send(base::Priority priority, Instant now) {
 
 void Node::entered(State from, Instant now) {
   late_before_ = false;
+  // The end of a switchover decides whether the node is held: it is not if it has refused its successor.
+  if (process_->resigned && process_->state == State::backup && expected_takeover_) {
+    const auto interval = expected_takeover_->interval;
+    expected_takeover_->wait = interval * config_.down_timer_adverts + own_skew(interval);
+  }
   if (process_->state != State::master) return;
   master_since_ = now;
   ++elections_;

@@ -172,7 +172,6 @@ class Node {
   bool is_cut_off() const;
   void update_maintenance(base::Instant now);
   void expect_takeover(const vrrp::HeardAdvert &advert, base::Instant now);
-  void expect_master_down(const vrrp::HeardAdvert &advert, base::Instant now);
   base::Duration own_skew(base::Duration interval) const;
   void on_resignation(base::Instant now);
   void on_advert(vrrp::HeardAdvert advert, base::Instant now, base::Duration queued_for = {});

@@ -293,7 +293,7 @@ def test_after_a_refusal_the_master_is_the_last_that_is_notified(lab, node, part
     def start(one, priority, *more):
         one.namespace.write("/run/lab/promoted", "")
         one.namespace.write("/run/lab/promote", "#!/bin/sh\ndate +%s.%N >>/run/lab/promoted\n", 0o755)
-        text = with_vips(priority, "10.9.0.100/24", *more).replace("nopreempt", "nopreempt\nnotify_master /run/lab/promote")
+        text = with_vips(priority, "10.9.0.100/24", *more).replace("advert_int 0.1", "advert_int 0.3\nnotify_master /run/lab/promote")
         return one.start(config.whole(text, globals_=("script_user root",)))
 
     def promotions(one):

@@ -13,10 +13,6 @@ namespace {
 
 using base::Instant;
 
-/// A refused successor gets this time to start its scripts for MASTER, so that ours start last. They may move an
-/// address of a cloud.
-constexpr std::chrono::milliseconds notify_head_start{250};
-
 bool is_master(const InstanceDriver &instance) { return instance.router().state() == State::master; }
 
 bool is_owner(const InstanceDriver &instance) { return instance.plan().router.priority == base::owner_priority; }
@@ -117,10 +113,13 @@ std::string describe_rejection(const Refusal &refusal, const Router &router, Ope
   const bool is_failover = kind == OperatorCommand::Kind::failover;
   const auto result =
       router.state() == State::master
-          ? std::string{"this node is master again, and both nodes were notified of both moves"}
-          : fmt::format("that peer is master, and this node is not {}", is_failover ? "held" : "in maintenance");
-  return fmt::format("{}: {}; use --force to {} anyway{}", to_string(refusal), result,
-                     is_failover ? "fail over" : "begin the maintenance",
+          ? fmt::format("this node is master again; use --force to {} anyway. The peer was master for a moment",
+                        is_failover ? "fail over" : "begin the maintenance")
+          : fmt::format(
+                "that peer is master, and this node is not {}; correct the peer, run failover there, or accept it with "
+                "--force",
+                is_failover ? "held" : "in maintenance");
+  return fmt::format("{}: {}{}", to_string(refusal), result,
                      refusal.missing_vip ? "" : ". A healthy peer can have this priority too");
 }
 
@@ -245,7 +244,6 @@ bool CommandExecutor::end_maintenance(Pending &pending, Instant now) {
 }
 
 void CommandExecutor::poll(Instant now) {
-  const auto scheduled = std::exchange(failback_at_, never);
   std::vector<Pending> over;
   for (auto pending = pending_.begin(); pending != pending_.end();) {
     if (!advance(*pending, now)) {
@@ -257,7 +255,6 @@ void CommandExecutor::poll(Instant now) {
   }
   review_holds(now);
   publish(now);
-  if (failback_at_ != scheduled) schedule_deadline(now);
   for (const auto &pending : over) pending.done(pending.outcomes);
 }
 
@@ -270,7 +267,6 @@ bool CommandExecutor::advance(Pending &pending, Instant now) {
     auto *instance = all.find(waiting.instance);
     if (instance != nullptr && !waiting.begun) switch_over(pending, waiting, *instance, now);
     if (instance != nullptr && (!waiting.begun || is_switching_over(*instance))) continue;
-    if (instance != nullptr && waiting.was_master && !undo_refused_move(*instance, now)) continue;
     waiting.reported = true;
     pending.outcomes.push_back(instance == nullptr
                                    ? Outcome{waiting.instance, false, "a reload has removed the instance"}
@@ -286,18 +282,6 @@ bool CommandExecutor::advance(Pending &pending, Instant now) {
   return true;
 }
 
-/// Returns false while the failback has to wait.
-bool CommandExecutor::undo_refused_move(InstanceDriver &instance, Instant now) {
-  if (!instance.can_take_back()) return true;
-  const auto due = instance.refusal()->at + notify_head_start;
-  if (now < due && callbacks_.notifies_master(instance)) {
-    failback_at_ = std::min(failback_at_, due);
-    return false;
-  }
-  instance.take_back(now);
-  return true;
-}
-
 Outcome CommandExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDriver &instance, Instant now) {
   const auto kind = pending.command.kind;
   const auto &name = waiting.instance;
@@ -305,7 +289,10 @@ Outcome CommandExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDr
   const auto after = base::in_seconds(now - *waiting.begun);
   if (router.in_graceful_stop()) return {name, false, "the daemon is stopping, which releases the VIPs"};
   if (kind == OperatorCommand::Kind::back) return {name, true, describe_failback(router)};
-  if (waiting.was_master && instance.refusal()) waiting.rejected = *instance.refusal();
+  if (waiting.was_master && instance.refusal()) {
+    waiting.rejected = *instance.refusal();
+    instance.take_back(now);
+  }
   if (kind == OperatorCommand::Kind::failover && !waiting.rejected) check_successor(pending, instance, now);
   if (waiting.rejected) return {name, false, describe_rejection(*waiting.rejected, router, kind)};
   if (router.state() == State::master)
@@ -354,7 +341,7 @@ void CommandExecutor::check_successor(Pending &pending, InstanceDriver &instance
   for (auto &waiting : pending.instances) {
     auto *member = group.find(waiting.instance);
     if (member == nullptr) continue;
-    waiting.rejected = Refusal{.successor = *rejected, .at = now};
+    waiting.rejected = Refusal{.successor = *rejected};
     if (waiting.was_master)
       member->fail_back(now);
     else
@@ -399,25 +386,22 @@ void CommandExecutor::review_holds(Instant now) {
 void CommandExecutor::publish(Instant now) {
   if (overrides_ == kept_) return;
   const auto before = std::exchange(kept_, overrides_);
-  schedule_deadline(now);
+  schedule_next_end(now);
   callbacks_.keep(overrides_);
   if (before.maintenance() != overrides_.maintenance()) callbacks_.refresh(now);
 }
 
-void CommandExecutor::schedule_deadline(Instant now) {
-  auto deadline = failback_at_;
-  if (const auto end = overrides_.next_end(); end > 0) {
-    const std::chrono::duration<double> remaining{end - callbacks_.time_of_day(now)};
-    deadline = std::min(deadline, now + std::chrono::ceil<base::Duration>(remaining));
-  }
-  callbacks_.set_deadline(deadline == never ? std::nullopt : std::optional{deadline});
+void CommandExecutor::schedule_next_end(Instant now) {
+  const auto end = overrides_.next_end();
+  if (end <= 0) return callbacks_.set_deadline(std::nullopt);
+  const std::chrono::duration<double> remaining{end - callbacks_.time_of_day(now)};
+  callbacks_.set_deadline(now + std::chrono::ceil<base::Duration>(remaining));
 }
 
 // An end is a time of day, so the timer can fire before it if the clock was set back.
 void CommandExecutor::expire(Instant now) {
-  if (failback_at_ <= now) poll(now);
   overrides_.expire(callbacks_.time_of_day(now));
-  schedule_deadline(now);
+  schedule_next_end(now);
   publish(now);
 }
 
@@ -428,14 +412,10 @@ void CommandExecutor::retain(Instant now) {
 }
 
 void CommandExecutor::cancel_switchovers(Instant now) {
-  const InstancesByName all{callbacks_.instances()};
   for (auto &pending : pending_)
-    for (auto &waiting : pending.instances) {
+    for (auto &waiting : pending.instances)
       if (!waiting.begun && !std::exchange(waiting.reported, true))
         pending.outcomes.push_back({waiting.instance, false, "the daemon is restarting: repeat the command"});
-      auto *instance = all.find(waiting.instance);
-      if (instance != nullptr && waiting.was_master && instance->can_take_back()) instance->take_back(now);
-    }
   for (auto *instance : callbacks_.instances())
     if (instance->router().in_switchover()) instance->fail_back(now);
   poll(now);

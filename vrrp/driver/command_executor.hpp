@@ -72,8 +72,6 @@ class CommandExecutor {
     std::function<void(const InstanceOverrides &overrides)> keep;
     /// expire() has to be called at `deadline`, which replaces the previous one. It is empty if nothing expires.
     std::function<void(std::optional<base::Instant> deadline)> set_deadline;
-    /// Returns whether a script or a FIFO is notified when the instance becomes master.
-    std::function<bool(InstanceDriver &instance)> notifies_master = [](InstanceDriver &) { return false; };
   };
   using Done = std::function<void(const std::vector<Outcome> &outcomes)>;
 
@@ -91,7 +89,7 @@ class CommandExecutor {
   /// Whether poll() has to be called after the decisions of a router.
   bool is_watching() const { return !pending_.empty() || !overrides_.held().empty(); }
   void poll(base::Instant now);
-  /// Ends the timed maintenance that is due, and begins the failbacks that are.
+  /// Ends the timed maintenance that is due.
   void expire(base::Instant now);
 
   /// A reload has removed the instance.
@@ -127,21 +125,18 @@ class CommandExecutor {
   void fail_back(Pending &pending, InstanceDriver &instance, base::Instant now);
   bool end_maintenance(Pending &pending, base::Instant now);
   bool advance(Pending &pending, base::Instant now);
-  bool undo_refused_move(InstanceDriver &instance, base::Instant now);
   Outcome conclude(Pending &pending, Waiting &waiting, InstanceDriver &instance, base::Instant now);
   void check_successor(Pending &pending, InstanceDriver &instance, base::Instant now);
   void record_maintenance(Pending &pending, const std::string &instance, base::Instant now);
   void review_holds(base::Instant now);
   void publish(base::Instant now);
-  void schedule_deadline(base::Instant now);
+  void schedule_next_end(base::Instant now);
 
   Callbacks callbacks_;
   InstanceOverrides overrides_;
   /// As last passed to Callbacks::keep.
   InstanceOverrides kept_;
   std::vector<Pending> pending_;
-  /// When the next refused move is to be undone.
-  base::Instant failback_at_ = never;
 };
 
 }  // namespace sempervivum::vrrp

@@ -73,7 +73,7 @@ void GroupDriver::pass_to_core(std::size_t member, const RouterInput &input) {
     case What::reload: return core_.reconfigure(member, *input.config, now, effects_);
     case What::begin_switchover: return core_.begin_switchover(input.switchover, now, effects_);
     case What::release_hold: return core_.fail_back(now, effects_);
-    case What::refuse_successor: return core_.refuse_successor(now, effects_);
+    case What::refuse_successor: return core_.refuse_successor(input.delay, now, effects_);
     case What::take_back: return core_.take_back(input.advert, now, effects_);
     // The other inputs are those that the SyncGroup gives to its members, or that concern one Router only.
     default: return;

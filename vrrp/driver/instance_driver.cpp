@@ -16,6 +16,10 @@ namespace {
 using base::Instant;
 using What = RouterInput::What;
 
+/// A refused successor gets this time to start its scripts for MASTER, so that ours start last. They may move an
+/// address of a cloud.
+constexpr base::Duration notify_head_start = std::chrono::milliseconds{250};
+
 RouterInput priority_input(base::Priority priority, Instant now) {
   return {.what = What::priority, .at = now, .advert = {.sender = {}, .priority = priority, .interval = {}}};
 }
@@ -112,7 +116,7 @@ void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now, base::Dur
   const bool differs = last_advert_ != advert;
   if (differs) peers_.record(advert, weights_of(plan_));
   if (router_.may_refuse_successor(now) && (missing_vip || distrusts_checks(advert)))
-    refuse({advert, missing_vip, now});
+    refuse({advert, missing_vip}, now);
   apply(input);
   last_advert_ = advert;
   last_advert_at_ = now;
@@ -136,26 +140,26 @@ bool InstanceDriver::distrusts_checks(const HeardAdvert &advert) {
 }
 
 /// The connections are not reset, because the VIPs are to come back.
-void InstanceDriver::refuse(const Refusal &refusal) {
+void InstanceDriver::refuse(const Refusal &refusal, Instant now) {
   for (auto *member : group_members_of(*this)) {
     member->refusal_ = refusal;
     member->reset_tracker_ = {};
     member->on_reset_changed();
   }
-  apply({.what = What::refuse_successor, .at = refusal.at});
-}
-
-bool InstanceDriver::can_take_back() {
-  return refusal_ && std::ranges::all_of(group_members_of(*this), [](const InstanceDriver *member) {
-           const auto &router = member->router_;
-           const auto &master = member->last_advert_;
-           return router.state() == State::backup && !router.is_held_backup() && master &&
-                  router.would_unseat(*master, router.priority());
-         });
+  const bool waits = router_.would_unseat(refusal.successor, router_.priority()) && notifies_master();
+  // A longer silence would be taken for a stall of this process (guard/lease.hpp).
+  const auto delay = waits ? std::min(notify_head_start, plan_.router.advert_interval) : base::Duration{};
+  apply({.what = What::refuse_successor, .at = now, .delay = delay});
 }
 
 void InstanceDriver::take_back(Instant now) {
-  apply({.what = What::take_back, .at = now, .advert = refusal_->successor});
+  const auto wins = [](const InstanceDriver *member) {
+    const auto &router = member->router_;
+    const auto &master = member->last_advert_;
+    return router.state() == State::backup && master && router.would_unseat(*master, router.priority());
+  };
+  if (refusal_ && std::ranges::all_of(group_members_of(*this), wins))
+    apply({.what = What::take_back, .at = now, .advert = refusal_->successor});
 }
 
 std::string InstanceDriver::cause_of(const Explain &decision) const {
@@ -236,6 +240,7 @@ void InstanceDriver::begin_switchover(const Switchover &switchover, Instant now)
       member->on_resigning();
       if (member->router_.state() == State::master) member->reset_tracker_.on_switchover();
     }
+  if (switchover.forced) refusal_.reset();
   apply({.what = What::begin_switchover, .at = now, .switchover = switchover});
 }
 

@@ -40,7 +40,6 @@ struct Refusal {
   HeardAdvert successor;
   /// A VIP that it does not advertise. If there is none, its checks seem to fail.
   std::optional<base::IpAddress> missing_vip{};
-  base::Instant at{};
 };
 
 /// Returns a text such as "10.0.0.8 does not advertise the VIP 10.0.0.101".
@@ -104,9 +103,7 @@ class InstanceDriver {
   void begin_switchover(const Switchover &switchover, base::Instant now);
   /// Ends the hold after a switchover, and takes over at once if the master has a lower priority.
   void fail_back(base::Instant now);
-  /// Returns whether a refused successor is master, and would yield to the adverts of the whole sync group.
-  bool can_take_back();
-  /// Undoes the switchover of the whole sync group. Requires can_take_back().
+  /// After a refusal: undoes the switchover of the whole sync group, if the successor would yield to its adverts.
   void take_back(base::Instant now);
   /// Ends the hold of this instance because the checks of `master` fail. It then preempts as configured.
   void end_hold(const HeardAdvert &master, base::Instant now);
@@ -129,6 +126,8 @@ class InstanceDriver {
   InstanceDriver(InstancePlan plan, Effects &scratch);
 
   virtual void on_effect(const Effect &effect) = 0;
+  /// Returns whether a script or a FIFO is notified when the instance becomes master.
+  virtual bool notifies_master() { return false; }
   // These are called before the Router receives the input.
   virtual void on_new_plan() {}
   virtual void on_new_health(const Health & /*before*/) {}
@@ -146,7 +145,7 @@ class InstanceDriver {
   Health without_dip(Health health) const;
   bool may_be_prompt(const HeardAdvert &advert, base::Instant now);
   bool distrusts_checks(const HeardAdvert &advert);
-  void refuse(const Refusal &refusal);
+  void refuse(const Refusal &refusal, base::Instant now);
   void repeat_lost_resignation(base::Instant now);
   void pass_on(const Effect &effect);
 

@@ -126,16 +126,15 @@ CommandExecutor::Callbacks Engine::command_callbacks() {
   };
   const auto set_deadline = [this](std::optional<base::Instant> deadline) {
     if (deadline)
-      command_deadline_.arm(*deadline);
+      maintenance_end_.arm(*deadline);
     else
-      command_deadline_.cancel();
+      maintenance_end_.cancel();
   };
   return {.instances = [this] { return drivers(); },
           .time_of_day = [](base::Instant) { return base::seconds_since_1970(); },
           .refresh = refresh_all,
           .keep = options_.store_overrides,
-          .set_deadline = set_deadline,
-          .notifies_master = [this](InstanceDriver &instance) { return notifies_master(instance); }};
+          .set_deadline = set_deadline};
 }
 
 void Engine::on_unknown_vrid(base::Vrid vrid, const Arrival &arrival) const {

@@ -257,7 +257,7 @@ class Engine final : private Instance::Listener {
   /// Exists with --fast-failover, from the start until the stop.
   std::optional<EarlyRunner> early_runner_;
   CommandExecutor commands_;
-  event::Alarm command_deadline_{timers_, [this](base::Instant now) { commands_.expire(now); }};
+  event::Alarm maintenance_end_{timers_, [this](base::Instant now) { commands_.expire(now); }};
   /// The executor is polled after the turn of the loop in which routers have decided.
   event::OncePerTurn poll_commands_{io_, [this] { commands_.poll(base::Clock::now()); }};
   Examiner examiner_{{io_, log_, instances_, plan_.links, monitor_.link_cache(), own_, pacer_},

@@ -40,8 +40,7 @@ Instance::Instance(InstancePlan configured, const Dependencies &dependencies)
     : InstanceDriver{std::move(configured), dependencies.effects},
       dependencies_{dependencies},
       resources_{dependencies.reconciler, [this](base::Instant now) { yield(now); }, OwnedResources::Kind::resource,
-                 [this] { announce(plan().router.announce.repeat); },
-                 [this] { return dependencies_.listener.notifies_master(*this); }},
+                 [this] { announce(plan().router.announce.repeat); }, [this] { return notifies_master(); }},
       port_{{plan(), router(), counters_, dependencies.log, dependencies.sockets, *this}} {
   port_.apply_plan();
   router().set_observer(this);

@@ -185,6 +185,7 @@ class Instance final : public InstanceDriver,
 
   void execute(const Effect &effect, base::Priority priority) override;
   void on_effect(const Effect &effect) override;
+  bool notifies_master() override { return dependencies_.listener.notifies_master(*this); }
   void on_new_plan() override;
   void on_new_health(const Health &before) override;
   void on_resigning() override;

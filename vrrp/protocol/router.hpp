@@ -147,10 +147,11 @@ class Router {
   /// Returns whether a switchover is under way: the master has resigned, and keeps its VIPs until a successor
   /// advertises.
   bool in_switchover() const { return vars_.phase == MasterPhase::switching_over; }
-  /// Returns whether an advert received now would end a switchover that is not forced.
+  /// Returns whether an advert received now would end a switchover that is neither forced nor refused.
   bool may_refuse_successor(base::Instant now) const;
-  /// Lets the switchover end in an ordinary backup, without a hold or a fault, because it is to be undone.
-  void refuse_successor(base::Instant now);
+  /// Lets the switchover end in an ordinary backup, without a hold or a fault, because it is to be undone. It ends
+  /// no earlier than after `delay`.
+  void refuse_successor(base::Duration delay, base::Instant now);
   /// Goes from backup to master at once, whatever nopreempt says. Ignored in other states.
   void take_back(const HeardAdvert &successor, base::Instant now, Effects &effects);
   /// Returns the maximum time that another router needs to take over.

@@ -66,7 +66,7 @@ void dispatch(Router &router, const RouterInput &input, Effects &effects) {
     case What::scripts_pass: return router.confirm_scripts(now, effects);
     case What::restore_hold: return router.restore_hold(input.awaits_other);
     case What::reclaim: return router.reclaim(now, effects);
-    case What::refuse_successor: return router.refuse_successor(now);
+    case What::refuse_successor: return router.refuse_successor(input.delay, now);
     case What::take_back: return router.take_back(input.advert, now, effects);
     case What::reload: break;
   }

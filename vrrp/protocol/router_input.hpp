@@ -69,6 +69,8 @@ struct RouterInput {
   HeardAdvert advert{};
   /// For `advert`: how long it has waited in the socket's queue.
   base::Duration queued_for{};
+  /// For `refuse_successor`.
+  base::Duration delay{};
   /// For `reload`.
   std::shared_ptr<const RouterConfig> config{};
   /// For `begin_switchover`.

@@ -46,6 +46,8 @@ struct RouterState {
   /// In a switchover or a graceful stop: the time of the resignation, and what follows it.
   base::Instant resigned_at{};
   Switchover switchover{};
+  /// If the successor of this switchover is refused: the time before which the switchover does not end.
+  std::optional<base::Instant> refused_until{};
   Event ending = Event::stop;
   /// The deadline of each timer; `never` if it is not running.
   std::array<base::Instant, timer_count> deadlines{never, never, never, never, never, never};

@@ -38,6 +38,7 @@ void Router::begin_switchover(const Switchover &switchover, Instant now, Effects
   vars_.switchover = switchover;
   vars_.resigned_at = now;
   vars_.successor.reset();
+  vars_.refused_until.reset();
   explain(step, Why::awaiting_successor, vars_.state);
 }
 
@@ -57,9 +58,10 @@ void Router::stop_preempting(Step &step) {
 /// The sender of a queued advert may have resigned since, so the timer decides when the whole queue has been read.
 void Router::hand_over(Step &step) {
   if (!is_successor(step)) return;
-  if (step.queued_for.count() == 0) return switch_to_sender(step);
+  const auto end = std::max(step.now, vars_.refused_until.value_or(step.now));
+  if (step.queued_for.count() == 0 && end == step.now) return switch_to_sender(step);
   look_for_successor(step);
-  if (vars_.successor) arm(Timer::advert, std::min(deadline_of(Timer::advert), step.now), step);
+  if (vars_.successor) arm(Timer::advert, std::min(deadline_of(Timer::advert), end), step);
 }
 
 void Router::switch_to_sender(Step &step) {
@@ -68,14 +70,15 @@ void Router::switch_to_sender(Step &step) {
 }
 
 bool Router::may_refuse_successor(Instant now) const {
-  return in_switchover() && !vars_.switchover.forced && now > vars_.resigned_at;
+  return in_switchover() && !vars_.switchover.forced && !vars_.refused_until && now > vars_.resigned_at;
 }
 
-void Router::refuse_successor(Instant now) {
-  report({.what = RouterInput::What::refuse_successor, .at = now});
+void Router::refuse_successor(Duration delay, Instant now) {
+  report({.what = RouterInput::What::refuse_successor, .at = now, .delay = delay});
   routine_.reset();
-  vars_.switchover.for_fault = false;
-  vars_.held = false;
+  vars_.refused_until = now + delay;
+  // This member of a sync group has switched over before another one refused.
+  if (!in_switchover()) vars_.held = false;
 }
 
 void Router::take_back(const HeardAdvert &successor, Instant now, Effects &effects) {
@@ -105,7 +108,9 @@ void Router::cancel_switchover(Step &step) {
 }
 
 void Router::finish_switchover(Step &step, Why why) {
-  const bool for_fault = vars_.switchover.for_fault;
+  const bool is_refused = vars_.refused_until && !vars_.switchover.forced;
+  const bool for_fault = vars_.switchover.for_fault && !is_refused;
+  if (is_refused) vars_.held = false;
   vars_.phase = MasterPhase::normal;
   step.effects.push_back(RemoveAddresses{});
   disarm_all(step);

@@ -170,9 +170,9 @@ void SyncGroup::continue_switchover(std::size_t mark, Instant now, GroupEffects 
   if (!in_switchover()) notify_if_changed(state_, mark, effects);
 }
 
-void SyncGroup::refuse_successor(Instant now, GroupEffects &effects) {
+void SyncGroup::refuse_successor(base::Duration delay, Instant now, GroupEffects &effects) {
   pass_to_all(0, effects, [&](Router &router, Effects &own, bool) {
-    router.refuse_successor(now);
+    router.refuse_successor(delay, now);
     router.set_fault(health().faulted, now, own);
   });
 }

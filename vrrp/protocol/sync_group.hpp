@@ -84,7 +84,7 @@ class SyncGroup {
   /// master.
   void fail_back(base::Instant now, GroupEffects &effects);
   /// See Router::refuse_successor. Members that have already left for a fault become backup.
-  void refuse_successor(base::Instant now, GroupEffects &effects);
+  void refuse_successor(base::Duration delay, base::Instant now, GroupEffects &effects);
   /// See Router::take_back.
   void take_back(const HeardAdvert &successor, base::Instant now, GroupEffects &effects);
 

@@ -130,8 +130,7 @@ vrrp::CommandExecutor::Callbacks Node::command_callbacks() {
           .refresh = [this](Instant) { refresh(); },
           .keep = [this](const vrrp::InstanceOverrides &overrides) { stored_overrides_ = overrides; },
           .set_deadline =
-              [this](std::optional<Instant> deadline) { command_deadline_ = deadline.value_or(Instant::max()); },
-          .notifies_master = [this](vrrp::InstanceDriver &) { return plan_->notifies; }};
+              [this](std::optional<Instant> deadline) { maintenance_end_ = deadline.value_or(Instant::max()); }};
 }
 
 void Node::kill() {
@@ -308,7 +307,7 @@ void Node::refresh() {
 
 Instant Node::next() {
   if (!running_ || frozen_) return Instant::max();
-  auto earliest = std::min(timers_.next().value_or(Instant::max()), command_deadline_);
+  auto earliest = std::min(timers_.next().value_or(Instant::max()), maintenance_end_);
   earliest = std::min({earliest, waiter_->deadline().value_or(earliest), early_deadline()});
   for (const auto &check : checks_) earliest = std::min(earliest, check.next);
   for (const auto *debounced : {&links_, &processes_})
@@ -323,7 +322,7 @@ void Node::run(Instant now) {
     const auto timer = static_cast<Timer>(*key % vrrp::timer_count);
     return handle(now, [&] { instances_[*key / vrrp::timer_count].expire(timer, now); });
   }
-  if (command_deadline_ <= now) return handle(now, [&] { commands_->expire(now); });
+  if (maintenance_end_ <= now) return handle(now, [&] { commands_->expire(now); });
   for (auto *debounced : {&links_, &processes_})
     for (auto &[name, one] : *debounced)
       if (one.expire(now)) return update_health(now);

@@ -140,6 +140,7 @@ class Node {
 
    private:
     void on_effect(const vrrp::Effect &effect) override { node_.on_effect(index_, effect); }
+    bool notifies_master() override { return node_.plan_->notifies; }
 
     Node &node_;
     std::size_t index_;
@@ -204,7 +205,7 @@ class Node {
   std::deque<RunningInstance> instances_;
   std::deque<vrrp::GroupDriver> groups_;
   std::optional<vrrp::CommandExecutor> commands_;
-  base::Instant command_deadline_ = base::Instant::max();
+  base::Instant maintenance_end_ = base::Instant::max();
   std::optional<vrrp::LinkWaiter> waiter_;
   std::optional<vrrp::EarlyChecks> early_;
   /// The next poll of the ports that can find a change. The others are left out.

@@ -135,6 +135,26 @@ TEST_CASE("a refused move is undone by a failback, in which this node becomes ma
   CHECK((head_start >= 250ms && head_start < 300ms));
 }
 
+TEST_CASE("a second command shares the refusal that is under way, unless it is forced") {
+  const vrrp::OperatorCommand second{.kind = GENERATE(Command::failover, Command::maintenance),
+                                     .forced = GENERATE(false, true)};
+  const auto node = [](int priority) {
+    return script("weight -60") + instance("nopreempt\n priority " + std::to_string(priority) +
+                                           "\n track_script { chk }\n notify_master /bin/true");
+  };
+  ClusterFixture fixture{{node(150), node(100)}};
+  REQUIRE(fixture.master_after(Failure::script_fails, 1) == 0U);
+  fixture.cluster.act(0, [](simulation::Node &it, base::Instant now) {
+    it.execute(
+        {}, [](const auto &) {}, now);
+  });
+  fixture.cluster.run_for(950ms);
+  REQUIRE(fixture.cluster.node(1).state(0) == State::master);
+  REQUIRE(fixture.cluster.node(0).router(0).in_switchover());
+  CHECK(fixture.execute(0, second).done == second.forced);
+  CHECK(fixture.master_at_rest() == (second.forced ? 1U : 0U));
+}
+
 TEST_CASE("with nopreempt a failing successor of a higher priority keeps the VIPs, and the command fails") {
   const auto node = [](int priority) {
     return script("weight -20") +
