@@ -90,6 +90,26 @@ def test_a_paused_master_yields_to_the_peer_that_has_taken_over(lab, nodes):
     assert_stall_is_named(high, 3 * PROTOCOL.interval)
 
 
+@pytest.mark.parametrize("trouble", ("stop", "link"))
+def test_the_prompt_outlasts_a_stop_or_a_lost_link(lab, nodes, trouble):
+    high, low = nodes
+    converge(high, low, "nopreempt", ONE_BURST)
+    high.daemon.freeze()
+    lab.wait_adverts(2, low.name)
+    lab.capture.clear()
+    if trouble == "stop":
+        high.daemon.signal(signal.SIGTERM)
+        high.daemon.thaw()
+    else:
+        high.cut()
+        lab.wait_adverts(3, low.name)
+        high.daemon.thaw()
+        high.daemon.wait_state("FAULT")
+        lab.wait_adverts(2, low.name)
+        high.reconnect()
+    assert_successor_is_prompted(high, low)
+
+
 def test_with_timer_expired_backup_the_prompt_waits_for_the_successor(lab, nodes):
     high, low = nodes
     converge(high, low, "nopreempt", "timer_expired_backup", ONE_BURST)

@@ -207,6 +207,9 @@ class Engine final : private Instance::Listener {
   void on_reset_changed(const Instance &instance) override { resetter_.on_change(instance); }
   void request_scripts(InstanceDriver &instance) override;
   bool notifies_master(InstanceDriver &instance) const override;
+  void on_stop_after_stall(Instance &instance) override {
+    split_brain_repair_.prompt_after_stall(instance, base::Clock::now());
+  }
   void read_link_events() override;
   void refresh(Instance &instance, base::Instant now) override;
 

@@ -404,6 +404,7 @@ void Instance::perform(const Explain &decision, base::Priority) {
   dependencies_.state_counter.move(plan().name, decision.from, decision.to);
   if (!may_recur_quickly(decision) || incidents_.made().near_lines.admit(base::Clock::now()))
     log_decision(dependencies_.log, plan().name, decision, cause_of(decision));
+  if (decision.to == State::init && woke_at()) dependencies_.listener.on_stop_after_stall(*this);
   if (decision.from == State::master && decision.to == State::init) dependencies_.listener.on_master_stopped();
   if (router().started() && !router().in_graceful_stop() && !router().in_switchover()) set_accept_local(true);
   dependencies_.listener.on_decision();

@@ -60,6 +60,8 @@ class Instance final : public InstanceDriver,
     virtual ~Listener() = default;
 
     virtual void on_master_stopped() = 0;
+    /// Called when an instance stops while woke_at() has a value.
+    virtual void on_stop_after_stall(Instance &instance) = 0;
     /// Called after every decision, and after an advert that differs from the one before.
     virtual void on_decision() = 0;
     /// Called when an instance's ResetTracker has changed.

@@ -9,8 +9,8 @@ namespace {
 /// A router that becomes master announces its VIPs within this time of its first advert.
 constexpr auto announcement_window = std::chrono::milliseconds{250};
 
-/// After a stall, the prompt is given up if it is later than this plus a master down interval.
-constexpr auto max_prompt_delay = std::chrono::seconds{5};
+/// After a stall, the prompt waits this long for the link and for an advert of the successor.
+constexpr auto max_prompt_delay = std::chrono::minutes{1};
 
 /// Returns whether the instance has lost to a better master. However it became master, that one may have been a master
 /// for some time too.
@@ -30,9 +30,11 @@ bool prompt_would_help(const InstancePlan &plan) {
   return std::ranges::any_of(plan.resources().addresses, needs_announcement);
 }
 
-/// Returns whether a master has advertised since that time, and has not resigned.
-bool hears_master(const Instance &instance, base::Instant since) {
-  return instance.last_advert() && instance.last_advert_at() >= since && instance.router().snapshot().knows_peer;
+/// Without a master, a prompt would only restart the timers of the backups.
+bool hears_master(const Instance &instance, base::Instant now) {
+  const auto &advert = instance.last_advert();
+  return advert && now - instance.last_advert_at() < advert->interval * 3 / 2 &&
+         instance.router().snapshot().knows_peer;
 }
 
 }  // namespace
@@ -57,12 +59,19 @@ void SplitBrainRepair::prompt(Instance &instance, std::string_view reason) const
   const auto &router = instance.router();
   const auto &master = instance.last_advert();
   // Weights can lower the priority of a master to that of a prompt.
-  if (!router.started() || !prompt_would_help(instance.plan()) ||
-      (master && router.would_unseat(*master, prompt_priority)))
-    return;
+  if (!prompt_would_help(instance.plan()) || (master && router.would_unseat(*master, prompt_priority))) return;
   dependencies_.log.info("({}) {}: sending one advert to make the master announce the VIPs", instance.plan().name,
                          reason);
   instance.prompt_master();
+}
+
+bool SplitBrainRepair::prompt_after_stall(Instance &instance, base::Instant now) const {
+  const auto woke_at = instance.woke_at();
+  if (!woke_at || now > *woke_at + max_prompt_delay) return true;
+  const bool can_send = std::ranges::none_of(instance.health().faults, blocks_adverts, &Fault::reason);
+  if (!can_send || !hears_master(instance, now)) return false;
+  prompt(instance, "clients may have been answered during the stall");
+  return true;
 }
 
 void SplitBrainRepair::prompt_winners(base::Instant now) {
@@ -70,15 +79,9 @@ void SplitBrainRepair::prompt_winners(base::Instant now) {
   for (const auto &instance : dependencies_.instances) {
     const auto entry = entered_at_.find(instance->plan().name);
     if (entry == entered_at_.end() || !is_due(*entry)) continue;
-    const auto woke_at = instance->woke_at();
-    if (!woke_at || now > *woke_at + max_prompt_delay + instance->router().master_down_interval()) {
-      if (has_lost_to_silent_winner(*instance, entry->second)) prompt(*instance, "a split brain may have ended");
-    } else if (hears_master(*instance, *woke_at - announcement_window)) {
-      prompt(*instance, "clients may have been answered during the stall");
-    } else {
-      // No advert had queued, so the successor's next one is awaited.
-      entry->second = now;
-    }
+    if (!instance->woke_at() && has_lost_to_silent_winner(*instance, entry->second))
+      prompt(*instance, "a split brain may have ended");
+    if (!prompt_after_stall(*instance, now)) entry->second = now;
   }
   std::erase_if(entered_at_, is_due);
   if (!entered_at_.empty()) prompt_.arm(now + announcement_window);

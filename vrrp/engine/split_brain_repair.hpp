@@ -38,6 +38,8 @@ class SplitBrainRepair {
   explicit SplitBrainRepair(const Dependencies &dependencies);
 
   void on_state_change(std::string_view instance, State state);
+  /// Sends the prompt that is due after a stall, if any. Returns false if it has to wait for the link or the successor.
+  bool prompt_after_stall(Instance &instance, base::Instant now) const;
   /// Another host has announced one of our VIPs.
   void on_announcement(base::Instant now) { announced_at_ = now; }
 
