@@ -33,10 +33,11 @@ foreach name, kind : kinds
     dependencies: [flags, base_dep])
   # GCC does not list a precompiled header among an object's dependencies, so an empty header with its time stands in.
   # Without -fpch-preprocess, ccache hashes the text of the headers, and needs no special settings.
+  # In its depend mode it knows only the listed dependencies, so -fpch-deps adds the headers that were precompiled.
   stamp = custom_target(output: f'@name@_stamp.hpp', input: holder, command: ['touch', '@OUTPUT@'])
   precompiled += {name: declare_dependency(
     sources: stamp,
     include_directories: [holder.private_dir_include(), include_directories('.')],
-    compile_args: ['-include', f'@name@_headers.hpp', '-include', f'@name@_stamp.hpp'],
+    compile_args: ['-fpch-deps', '-include', f'@name@_headers.hpp', '-include', f'@name@_stamp.hpp'],
     dependencies: flags)}
 endforeach

@@ -22,7 +22,7 @@ if use_precompiled
   precompiled_for_tests = declare_dependency(
     sources: custom_target(output: 'test_stamp.hpp', input: holder, command: ['touch', '@OUTPUT@']),
     include_directories: [holder.private_dir_include(), headers],
-    compile_args: ['-include', 'test_headers.hpp', '-include', 'test_stamp.hpp'])
+    compile_args: ['-fpch-deps', '-include', 'test_headers.hpp', '-include', 'test_stamp.hpp'])
 endif
 
 unit_tests = {}
