@@ -209,6 +209,7 @@ void ChildProcess::hand_over(ControlMessage message) {
     return stop();
   }
   handover_server_ = std::move(*opened);
+  if (!ends_checks_) runner_.let_checks_finish();
   engine_.await_successor();
   prctl(PR_SET_PDEATHSIG, 0);
   pid_file_ = PidFile{};
@@ -280,7 +281,10 @@ void ChildProcess::stop() {
   stopping_ = true;
   for (const auto &path : runner_.running_checks())
     log_.info("Check script {} is running at the stop, and {}", path, ends_checks_ ? "is ended" : "may finish");
-  if (ends_checks_) runner_.end_checks();
+  if (ends_checks_)
+    runner_.end_checks();
+  else
+    runner_.let_checks_finish();
   engine_.stop([this] { io_.stop(); });
   report_awaited_script();
 }

@@ -166,6 +166,11 @@ void ScriptRunner::end_checks() {
     if (run.is_check() && run.pid != 0) kill(-run.pid, SIGTERM);
 }
 
+void ScriptRunner::let_checks_finish() {
+  for (auto run = runs_.begin(); run != runs_.end(); ++run)
+    if (run->is_check() && run->pid != 0 && !run->timed_out) arm(run, grace, SIGTERM);
+}
+
 std::set<std::string> ScriptRunner::running_checks() const {
   std::set<std::string> paths;
   for (const auto &run : runs_)

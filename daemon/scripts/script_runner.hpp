@@ -61,6 +61,9 @@ class ScriptRunner final : public base::ScriptRunner {
   /// Sends SIGTERM to the process groups of the checks, also of those that have yet to start. No result of a check is
   /// reported afterwards.
   void end_checks();
+  /// Gives the checks that are running `grace` in place of the rest of their timeouts. One may be restarting the
+  /// daemon.
+  void let_checks_finish();
   /// Returns the paths of the checks that are running, each once.
   std::set<std::string> running_checks() const;
 

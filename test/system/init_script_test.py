@@ -23,7 +23,7 @@ SLOW_STOPS = {"lone master": whole(), "notify_stop": whole(f"notify_stop {SLOW}"
               "shutdown_script": whole("notify_stop /bin/true", globals_=(f"shutdown_script {SLOW}",))}
 
 
-def start(node, text, pid_file=PID_FILE):
+def start(node, text, pid_file=PID_FILE, options=()):
     """Installs both init scripts, and returns the pid of a master."""
     for path, source in (OURS, ROOT / "contrib/sysv/keepalived"), (DEBIANS, keepalived.FILES / "etc/init.d/keepalived"):
         script = re.sub(r"(?m)^DAEMON=.*", f"DAEMON={BINARY}", source.read_text())
@@ -31,7 +31,7 @@ def start(node, text, pid_file=PID_FILE):
         node.namespace.write(path, script.replace("$DAEMON_ARGS", f"-f {CONFIG}"), 0o755)
     node.namespace.write(SLOW, "#!/bin/sh\nsleep 2; touch /run/lab/finished\n", 0o755)
     node.namespace.write(CONFIG, text)
-    node.namespace.launch(BINARY, "-f", CONFIG, "-p", pid_file, "--notify-wait=30")
+    node.namespace.launch(BINARY, "-f", CONFIG, "-p", pid_file, "--notify-wait=30", *options)
     node.wait_holds(ADDRESS)
     return int(node.run("cat", pid_file))
 
@@ -43,6 +43,16 @@ def test_a_restart_that_does_not_wait_for_a_slow_stop_leaves_the_daemon_running(
     assert int(node.run("cat", PID_FILE)) != old
     assert node.namespace.path("/run/lab/finished").exists() == (SLOW in SLOW_STOPS[cause])
     node.lab.watch.poll(lambda: ADDRESS in node.run("ip", "address"), 10, "the new daemon has the VIP")
+
+
+@pytest.mark.parametrize(("script", "options"), ((OURS, ()), (DEBIANS, ()), (DEBIANS, ("--handover=2",))), ids=("ours", "Debian's", "handover"))
+def test_a_check_that_restarts_the_daemon_outlives_its_timeout(node, script, options):
+    node.namespace.write("/run/lab/check", f"#!/bin/sh\nrm /run/lab/broken || exit 0\n{script} restart && touch /run/lab/restarted\n", 0o755)
+    check = config.block("vrrp_script chk", "script /run/lab/check", "interval 1")
+    old = start(node, check + whole(f"notify_stop {SLOW}", config.block("track_script", "chk")), options=options)
+    node.namespace.write("/run/lab/broken", "")
+    node.lab.watch.poll(node.namespace.path("/run/lab/restarted").exists, 20, "the end of the restart")
+    assert int(node.run("cat", PID_FILE)) != old
 
 
 WAITERS = {"our script": f"{OURS} stop",
