@@ -52,6 +52,9 @@ class PidFile {
 /// the protocol starts.
 std::optional<pid_t> wait_for_predecessor(const std::string &path, std::chrono::milliseconds limit);
 
+/// Writes the caller's pid to an existing file that names no running daemon, although another process has its lock.
+void offer_pid(const std::string &path);
+
 /// Removes the file if it names that process.
 void remove_pid_file_of(pid_t pid, const std::string &path);
 

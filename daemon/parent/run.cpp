@@ -222,7 +222,11 @@ class Parent {
     const auto runs = [&] { return is_another_daemon_running(options_, config); };
     const auto stops = [&] { return is_locked(marker); };
     if (!start_delay_.wait_while([&] { return runs() && !stops(); }, predecessor_reaction_time)) return exit_ok;
-    if (stops()) log_.info("Waiting for the previous daemon to stop");
+    if (stops()) {
+      log_.info("Waiting for the previous daemon to stop");
+      // A stop or a reload during the wait must reach this daemon.
+      offer_pid(parent_pid_path(options_, config.process));
+    }
     // The stop scripts may wait for a script, and are then waited for.
     const auto stop_timeout = predecessor_stop_timeout + 2 * options_.notify_wait.value_or(base::Duration{});
     if (!start_delay_.wait_while([&] { return runs() && stops(); }, stop_timeout)) return exit_ok;

@@ -55,8 +55,18 @@ def test_a_check_that_restarts_the_daemon_outlives_its_timeout(node, script, opt
     assert int(node.run("cat", PID_FILE)) != old
 
 
+def test_a_stop_reaches_a_start_that_waits_for_the_previous_daemon(node):
+    old = start(node, SLOW_STOPS["notify_stop"])
+    node.namespace.write(SLOW, "#!/bin/sh\nuntil [ -e /run/lab/go ]; do sleep 0.05; done\n", 0o755)
+    node.namespace.launch("sh", "-c", f"{DEBIANS} restart &")
+    node.lab.watch.poll(lambda: node.run("cat", PID_FILE).strip() not in ("", str(old)), 10, "the pid of the waiting start")
+    node.run("sh", "-c", f"{DEBIANS} stop; touch /run/lab/go")
+    node.lab.watch.poll(lambda: not node.run("pidof", BINARY, check=False), 10, "both daemons have exited")
+
+
 WAITERS = {"our script": f"{OURS} stop",
            "our script after a signal": f"{KILL}; {OURS} stop",
+           "our status": f"{KILL}; while {OURS} status; do sleep 0.05; done",
            "the file": f"{KILL}; while [ -e {PID_FILE} ]; do sleep 0.05; done",
            "the pid": f"kill $(cat {PID_FILE}); while kill -0 $(cat {PID_FILE}); do sleep 0.05; done"}
 
