@@ -210,12 +210,18 @@ bool ThisHost::is_local(const base::IpAddress &address) const {
 parser::ScriptFacts ThisHost::script(const parser::Command &command, const parser::Identity *run_as,
                                      const parser::GlobalDefs &global) const {
   const auto user = run_as != nullptr ? std::optional{*run_as} : std::nullopt;
-  const auto checked = ScriptSecurity{system_, global}.check(command, user);
+  ScriptSecurity security{system_, global};
+  const auto checked = security.check(command, user);
   if (checked.problem == ScriptProblem::not_found && is_hidden(system_, command.argv.front()))
     return {Verdict::hidden, checked.reason};
   const bool lacks_bash = checked.command && parser::is_redirection_command(command.argv) &&
                           parser::opens_connection(command.argv) && shell_lacks_connections(system_);
-  return {verdict_of(checked.problem), checked.reason, checked.interpreter, checked.disabled_by_keepalived, lacks_bash};
+  // Without a user of its own, a script has that of the daemon.
+  const auto fallback = user || command.run_as ? std::nullopt : security.user(std::nullopt);
+  const bool runs_for_root = !checked.command && fallback && fallback->user == system_.self().user &&
+                             security.check(command, parser::Identity{"root", {}}).command;
+  return {verdict_of(checked.problem),    checked.reason, checked.interpreter,
+          checked.disabled_by_keepalived, lacks_bash,     runs_for_root};
 }
 
 }  // namespace sempervivum::daemon

@@ -1,6 +1,7 @@
 // Checks users, scripts, interfaces and routing names against the local host.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <initializer_list>
 #include <map>
 #include <set>
@@ -189,7 +190,7 @@ class HostCheck {
     const bool was_found = facts.verdict == Verdict::unsafe || facts.verdict == Verdict::not_executable;
     const auto *unusable = facts.verdict == Verdict::hidden ? "not checked" : "not used";
     const auto id = finding_for(facts.verdict, role, run_as != nullptr && !is_start_or_stop(given));
-    if (!runs && facts.verdict != Verdict::hidden) record_unusable(given, id);
+    if (!runs && facts.verdict != Verdict::hidden && !facts.runs_for_root) record_unusable(given, id);
     auto &finding = diagnostics_.add(
         id, given.span,
         fmt::format("script {} is {}: {}", was_found ? given.argv.front() : masked_program(given.argv.front()),
@@ -216,6 +217,16 @@ class HostCheck {
   bool unknown_user_ = false;
   SourceSpan first_script_;
 };
+
+/// Returns whether the daemon may create an interface of this name. One without a configured name ends with the VRID.
+bool may_be_own_link(const Config &config, const std::string &name) {
+  return std::ranges::any_of(config.instances, [&](const VrrpInstance &instance) {
+    if (!instance.use_vmac && !instance.use_ipvlan) return false;
+    if (const auto &given = instance.use_vmac ? instance.use_vmac->name : instance.use_ipvlan->name)
+      return *given == name;
+    return instance.virtual_router_id && name.ends_with(fmt::format(".{}", instance.virtual_router_id->value()));
+  });
+}
 
 class NetworkCheck {
  public:
@@ -270,7 +281,8 @@ class NetworkCheck {
                      fmt::format("({}) there is no interface {}{}; {}", missing.owner, name, times,
                                  own ? "the daemon will not start here" : "whatever needs it waits until it exists"),
                      advice(name, primary, missing.use));
-    if (primary.empty()) diagnostics_.record_lack(FindingId::unknown_interface);
+    if (primary.empty() && (own || !may_be_own_link(config_, name)))
+      diagnostics_.record_lack(FindingId::unknown_interface);
   }
 
   static std::string advice(const std::string &name, const std::string &primary, Use use) {

@@ -37,6 +37,8 @@ struct ScriptFacts {
   std::optional<base::Probation> disabled_by_keepalived{};
   /// The command is a redirection from /dev/tcp or /dev/udp, and this host's /bin/sh does not know these.
   bool lacks_bash = false;
+  /// The verdict holds only for the user who asks: a daemon that runs as root can run the script.
+  bool runs_for_root = false;
 };
 
 /// Returns how to remove the obstacle of the script `name`.

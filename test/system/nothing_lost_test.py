@@ -81,6 +81,20 @@ def test_check_does_not_fail_for_a_script_that_only_its_caller_cannot_see(node):
     assert status == 0 and "[hidden-script]" in output
 
 
+@pytest.mark.parametrize(("mode", "status"), (("700", 0), ("600", 1)))
+def test_check_does_not_fail_for_a_script_that_only_its_caller_cannot_run(node, mode, status):
+    started(node, CHECKED.replace(SECURE, ""))
+    node.run("chmod", mode, SCRIPT)
+    assert ctl(node, "check", user=NOBODY)[0] == status
+
+
+def test_check_does_not_fail_for_an_interface_that_the_daemon_will_create(node):
+    started(node, MASTER)
+    for line, name, status in ("use_vmac", "vrrp.51", 0), ("use_vmac web", "web", 0), ("use_vmac web", "vrrp.51", 1):
+        node.namespace.write(CONFIG, config.pair(config.V3, 1, 200, line, config.block("virtual_routes", f"10.8.0.0/16 dev {name}")))
+        assert ctl(node, "check")[0] == status
+
+
 def test_check_looks_for_interfaces_in_the_namespace_of_the_daemons_option(node):
     node.run("ip", "netns", "add", "inner")
     node.run("ip", "-n", "inner", "link", "add", "inner0", "type", "veth", "peer", "name", "inner1")
