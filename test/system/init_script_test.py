@@ -45,9 +45,11 @@ def test_a_restart_that_does_not_wait_for_a_slow_stop_leaves_the_daemon_running(
     node.lab.watch.poll(lambda: ADDRESS in node.run("ip", "address"), 10, "the new daemon has the VIP")
 
 
-@pytest.mark.parametrize(("script", "options"), ((OURS, ()), (DEBIANS, ()), (DEBIANS, ("--handover=2",))), ids=("ours", "Debian's", "handover"))
+@pytest.mark.parametrize(("script", "options"), ((OURS, ()), (DEBIANS, ()), (DEBIANS, ("--handover=2",))),
+                         ids=("ours", "Debian's", "handover"))
 def test_a_check_that_restarts_the_daemon_outlives_its_timeout(node, script, options):
-    node.namespace.write("/run/lab/check", f"#!/bin/sh\nrm /run/lab/broken || exit 0\n{script} restart && touch /run/lab/restarted\n", 0o755)
+    restart = f"{script} restart && touch /run/lab/restarted"
+    node.namespace.write("/run/lab/check", f"#!/bin/sh\nrm /run/lab/broken || exit 0\n{restart}\n", 0o755)
     check = config.block("vrrp_script chk", "script /run/lab/check", "interval 1")
     old = start(node, check + whole(f"notify_stop {SLOW}", config.block("track_script", "chk")), options=options)
     node.namespace.write("/run/lab/broken", "")
