@@ -30,7 +30,8 @@ bool may_recur_quickly(const Explain &decision) {
 bool ends_stall(const Router &router, const Explain &decision, base::Instant at) {
   if (decision.from != State::master || decision.to == State::master || decision.why == Why::released_by_force)
     return false;
-  const auto planned_silence = decision.why == Why::switched_over ? router.succession_time() : base::Duration{};
+  const bool has_resigned = decision.why == Why::switched_over || decision.why == Why::stopped_for_successor;
+  const auto planned_silence = has_resigned ? router.succession_time() : base::Duration{};
   return decision.why == Why::stalled || at >= router.earliest_takeover() + planned_silence;
 }
 
