@@ -24,7 +24,7 @@ std::optional<FetchSetup> fetch_setup(const Plan &plan, const TlsFiles &files) {
 
 void probe_page(PageOrder order, const ProbeTools &tools, PageFetcher::Done done) {
   if (order.trace != nullptr) order.trace->on_sent(http_request(order.page(), order.plan->protocol));
-  auto finish = [order, done = std::move(done)](Outcome outcome) {
+  PageFetcher::Done finish = [order, done = std::move(done)](Outcome outcome) {
     if (outcome.kind != Outcome::Kind::good) {
       outcome.why += fmt::format(" (url {})", parser::masked_url(order.page().path));
       outcome.page = order.index;
