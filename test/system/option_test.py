@@ -182,5 +182,9 @@ def test_a_stalled_master_yields_to_the_peer_that_has_taken_over(stalled):
         os.kill(child, signal.SIGCONT)
     stalled.high.wait_lacks(V3.virtual_address)
     stalled.high.daemon.wait_logged("process stalled")
+    stalled.high.daemon.wait_logged("sending one advert")
     stalled.settle(stalled.low, stalled.high)
-    assert oracle.masters(stalled.adverts()) == ["high", "low"]
+    adverts = stalled.adverts()
+    prompts = [advert for advert in adverts if advert.priority == 1]
+    assert [prompt.node for prompt in prompts] == ["high"]
+    assert oracle.masters([advert for advert in adverts if advert not in prompts]) == ["high", "low"]
