@@ -293,7 +293,10 @@ Outcome CommandExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDr
     waiting.rejected = *instance.refusal();
     instance.take_back(now);
   }
-  if (kind == OperatorCommand::Kind::failover && !waiting.rejected) check_successor(pending, instance, now);
+  const bool is_forced_by_another =
+      waiting.was_master && router.snapshot().switchover.forced && !pending.command.forced;
+  if (kind == OperatorCommand::Kind::failover && !waiting.rejected && !is_forced_by_another)
+    check_successor(pending, instance, now);
   if (waiting.rejected) return {name, false, describe_rejection(*waiting.rejected, router, kind)};
   if (router.state() == State::master)
     return {
