@@ -70,7 +70,7 @@ TEST_CASE("adverts that change nothing are recorded as a count and a time") {
   Recorded one{record, "VI_1"};
   one.router.start(true, false, beginning, one.effects);
   for (int second = 1; second <= 1000; ++second) one.on_advert(200, std::chrono::seconds{second});
-  one.router.expire(Timer::master_down, beginning + 1004s, one.effects);
+  one.router.expire(Timer::master_down, *one.router.deadline(Timer::master_down), one.effects);
   const auto runs = record.runs();
   REQUIRE(runs.size() == 1);
   const auto &inputs = runs.front().inputs;
