@@ -242,9 +242,9 @@ def shared(tag, path, *, writable):
     return ("-virtfs", f"local,security_model=passthrough,multidevs=remap,mount_tag={tag},path={path}{mode}")
 
 
-def boot(root, command, *, share=None, systemd=False, memory=1024, limit=300):
+def boot(root, command, *, share=None, systemd=False, memory=1024, limit=300, kernel_options=()):
     """Runs a shell command line as root in a new machine and passes its output on;
-    returns its exit status, EXIT_TIMEOUT, or raises Broken."""
+    returns its exit status, EXIT_TIMEOUT, or raises Broken. `kernel_options` are added to KERNEL_LINE."""
     require_qemu()
     with tempfile.TemporaryDirectory() as job:
         job = pathlib.Path(job)
@@ -253,12 +253,14 @@ def boot(root, command, *, share=None, systemd=False, memory=1024, limit=300):
         (guest / "command").write_text(command + "\n")
         (guest / "share").write_text(str(share or ""))
         shutil.copy(HERE / "guest_runner", guest / "runner")
-        return run_machine(job, machine_command(job, root, share, systemd, memory), limit)
+        return run_machine(job, machine_command(job, root, share, systemd, memory, kernel_options), limit)
 
 
-def machine_command(job, root, share, systemd, memory):
+def machine_command(job, root, share, systemd, memory, kernel_options):
     accelerated = accelerator()
-    line = [*KERNEL_LINE, *(["vm.systemd", "systemd.getty_auto=no", "systemd.wants=vm-command.service"] if systemd else [])]
+    line = [*KERNEL_LINE, *kernel_options]
+    if systemd:
+        line += ["vm.systemd", "systemd.getty_auto=no", "systemd.wants=vm-command.service"]
     if accelerated == "tcg":
         line.append("pci=noacpi")
     shares = [shared("root", root, writable=False), shared("modules", kernel() / "lib/modules", writable=False),
