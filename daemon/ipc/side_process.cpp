@@ -8,13 +8,29 @@
 
 #include <array>
 #include <cerrno>
+#include <cstring>
 #include <utility>
 
 #include "base/whole_file.hpp"
-#include "daemon/ipc/control_channel.hpp"
 
 namespace sempervivum::daemon {
 namespace {
+
+using ResultSize = std::size_t;
+
+bool write_result(base::Fd pipe, std::string_view result) {
+  const ResultSize size = result.size();
+  // Unlike the parent, this process may block.
+  return fcntl(pipe.number(), F_SETFL, 0) == 0 &&
+         base::write_all(pipe, {reinterpret_cast<const char *>(&size), sizeof size}) && base::write_all(pipe, result);
+}
+
+bool is_whole_result(std::string_view received) {
+  ResultSize size = 0;
+  if (received.size() < sizeof size) return false;
+  std::memcpy(&size, received.data(), sizeof size);
+  return received.size() - sizeof size == size;
+}
 
 /// If memory runs out, the kernel then kills this process and not one that holds addresses. Without /proc it
 /// chooses by size, as usual.
@@ -25,13 +41,12 @@ void volunteer_for_oom_kill() {
 }
 
 /// The main function of the side process. It runs no destructors of the parent's objects.
-[[noreturn]] void work_and_exit(const SideProcess::Work &work, base::Fd done_pipe, base::Fd result, pid_t parent) {
+[[noreturn]] void work_and_exit(const SideProcess::Work &work, base::Fd pipe, pid_t parent) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent) _exit(1);
   volunteer_for_oom_kill();
   try {
-    const char done = write_memory_file(result, work()) ? 'y' : 'n';
-    _exit(write(done_pipe.number(), &done, 1) == 1 ? 0 : 1);
+    _exit(write_result(pipe, work()) ? 0 : 1);
   } catch (...) {
     _exit(1);
   }
@@ -46,48 +61,54 @@ base::SystemResult<std::unique_ptr<SideProcess>> SideProcess::begin(boost::asio:
     return base::unexpected(base::SystemError{errno, "create a pipe"});
   base::UniqueFd read_end{ends[0]};
   base::UniqueFd write_end{ends[1]};
-  auto made = memory_file("result", {});
-  if (!made) return base::unexpected(made.error());
-  auto result = std::move(*made);
   const auto parent = getpid();
   const auto pid = fork();
-  if (pid == 0) work_and_exit(work, write_end.borrow(), result.borrow(), parent);
+  if (pid == 0) work_and_exit(work, write_end.borrow(), parent);
   if (pid < 0) return base::unexpected(base::SystemError{errno, "fork"});
-  std::unique_ptr<SideProcess> side{new SideProcess{io, std::move(read_end), std::move(result), pid, std::move(done)}};
-  side->wait(limit);
+  std::unique_ptr<SideProcess> side{new SideProcess{io, std::move(read_end), pid, std::move(done)}};
+  side->wait();
+  side->limit_time(limit);
   return side;
 }
 
-SideProcess::SideProcess(boost::asio::io_context &io, base::UniqueFd done_pipe, base::UniqueFd result, pid_t process,
-                         Done done)
-    : owner_{getpid()},
-      done_pipe_{io, std::move(done_pipe)},
-      limit_{io},
-      result_{std::move(result)},
-      process_{process},
-      done_{std::move(done)} {}
+SideProcess::SideProcess(boost::asio::io_context &io, base::UniqueFd pipe, pid_t process, Done done)
+    : owner_{getpid()}, pipe_{io, std::move(pipe)}, limit_{io}, process_{process}, done_{std::move(done)} {}
 
 // Only the side process has the other end of the pipe. While that is open the process has not
 // been reaped, so its pid cannot belong to another one.
 SideProcess::~SideProcess() {
-  pollfd pipe{done_pipe_.number(), 0, 0};
+  pollfd pipe{pipe_.number(), 0, 0};
   if (owner_ == getpid() && poll(&pipe, 1, 0) == 0) kill(process_, SIGKILL);
 }
 
-void SideProcess::wait(base::Duration limit) {
-  done_pipe_.when_readable([this] { finish(true); });
-  lifeline_.call_after(limit_, limit, [this] { finish(false); });
+void SideProcess::wait() {
+  pipe_.when_readable([this] { receive(); });
 }
 
-void SideProcess::finish(bool in_time) {
+void SideProcess::receive() {
+  // It is not initialised, so only the used part is touched.
+  std::array<char, 65536> part;
+  const auto size = read(pipe_.number(), part.data(), part.size());
+  if (size < 0 && errno == EAGAIN) return wait();
+  if (size <= 0) return finish(std::nullopt);
+  received_.append(part.data(), static_cast<std::size_t>(size));
+  if (!is_whole_result(received_)) return wait();
+  received_.erase(0, sizeof(ResultSize));
+  finish(std::move(received_));
+}
+
+// A result that is arriving gets more time, because it may be the parent that has stalled.
+void SideProcess::limit_time(base::Duration limit) {
+  lifeline_.call_after(limit_, limit, [this, limit, before = received_.size()] {
+    if (received_.size() > before) return limit_time(limit);
+    finish(std::nullopt);
+  });
+}
+
+void SideProcess::finish(std::optional<std::string> result) {
   limit_.cancel();
-  char flag = 'n';
-  std::optional<std::string> found;
-  if (in_time && read(done_pipe_.number(), &flag, 1) == 1 && flag == 'y') {
-    auto read = read_memory_file(result_.borrow());
-    if (read) found = std::move(*read);
-  }
-  if (const auto done = std::exchange(done_, nullptr)) done(std::move(found));
+  pipe_.cancel();
+  if (const auto done = std::exchange(done_, nullptr)) done(std::move(result));
 }
 
 }  // namespace sempervivum::daemon

@@ -1,7 +1,8 @@
 /// A helper process for work of the parent that may block, such as on a hung disk or an unresponsive name service.
 ///
 /// It is forked without exec, so it has a copy of the parent's memory, and it returns its result as bytes. It is killed
-/// when the parent exits or this object is destroyed.
+/// when the parent exits or this object is destroyed. The result comes through a pipe, which needs no file system, and
+/// which every security policy allows.
 ///
 /// Thread: that of the io_context.
 #pragma once
@@ -34,15 +35,18 @@ class SideProcess {
   ~SideProcess();
 
  private:
-  SideProcess(boost::asio::io_context &io, base::UniqueFd done_pipe, base::UniqueFd result, pid_t process, Done done);
-  void wait(base::Duration limit);
-  void finish(bool in_time);
+  SideProcess(boost::asio::io_context &io, base::UniqueFd pipe, pid_t process, Done done);
+  void wait();
+  void receive();
+  void limit_time(base::Duration limit);
+  void finish(std::optional<std::string> result);
 
   /// The process that created this object. A forked copy of it must not kill the side process.
   pid_t owner_;
-  base::Descriptor done_pipe_;
+  base::Descriptor pipe_;
   boost::asio::steady_timer limit_;
-  base::UniqueFd result_;
+  /// The part of the result that has arrived, which begins with the size of the whole.
+  std::string received_;
   pid_t process_;
   Done done_;
   base::Lifeline lifeline_;

@@ -49,7 +49,7 @@ CALLS = {
 # Reads and writes fail for these files only, because no shortage affects an eventfd or a signalfd. Files with
 # temporary names are left to FullDisk.
 FILES = (TRACKED, MAIN, "/run/vrrp.pid", "/run/checkers.pid", "/run/bfd.pid", "/run/vrrp.pid.kept",
-         *(f"/memfd:{name}" for name in ("keepalived.conf", "order", "orders", "report", "result", "estate")),
+         *(f"/memfd:{name}" for name in ("keepalived.conf", "estate")),
          *(f"/proc/sys/net/{setting.replace('*', link)}" for setting in SETTINGS for link in ("all", "eth0", "vrrp.1", "vrrp.250")))
 # The shell that runs the notify script inherits the limit, and moves the script to descriptor 10.
 LOWEST_LIMIT = 12
