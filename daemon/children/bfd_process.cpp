@@ -10,7 +10,6 @@
 #include "daemon/ipc/handover.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
-#include "daemon/options/runtime_paths.hpp"
 
 namespace sempervivum::daemon {
 
@@ -31,7 +30,7 @@ void BfdProcess::publish(const bfd::SessionPlan &session, base::BfdEvent event) 
 int BfdProcess::start(const Configuration &configuration, ParentCallbacks parent) {
   parent_ = std::move(parent);
   configuration_ = &configuration;
-  auto predecessor = HandoverClient::find(child_pid_path(ChildKind::bfd, options_, configuration.config.process));
+  auto predecessor = parent_.find_predecessor();
   if (!predecessor) {
     log_.error(messages::cannot_run, predecessor.error().message());
     return exit_shortage;

@@ -67,7 +67,7 @@ CheckersProcess::CheckersProcess(boost::asio::io_context &io, base::Log log, bas
 
 int CheckersProcess::start(const Configuration &configuration, ParentCallbacks parent) {
   events_.send_with(std::move(parent.send_events));
-  auto predecessor = HandoverClient::find(child_pid_path(ChildKind::checkers, options_, configuration.config.process));
+  auto predecessor = parent.find_predecessor();
   if (!predecessor) {
     log_.error(messages::cannot_run, predecessor.error().message());
     return exit_shortage;

@@ -5,6 +5,7 @@
 
 #include <cerrno>
 
+#include "base/denial.hpp"
 #include "base/shortage.hpp"
 #include "daemon/api/health.hpp"
 #include "daemon/api/record.hpp"
@@ -78,7 +79,19 @@ ParentCallbacks ChildProcess::parent_callbacks() {
           },
       .inherit_events =
           [this](std::string lines) { channel_.send({.kind = Kind::event_history, .body = std::move(lines)}); },
-      .report_ready = [this] { channel_.send({Kind::ready}); }};
+      .report_ready = [this] { channel_.send({Kind::ready}); },
+      .find_predecessor = [this] { return find_predecessor(); }};
+}
+
+// A predecessor stops when it finds that a daemon without handover support has the pid file. That needs no permission.
+HandoverClient::Found ChildProcess::find_predecessor() {
+  auto found = HandoverClient::find(pid_file_.path());
+  if (found || !base::is_denial(found.error().code)) return found;
+  log_.warning("The handover is denied, so the old process has to stop first: {}", found.error().message());
+  pid_file_.while_unlocked([this] {
+    if (!HandoverClient::wait_until_gone(pid_file_.path())) log_.warning("The old process has not stopped in time");
+  });
+  return std::nullopt;
 }
 
 void ChildProcess::publish(const SessionReport &report) {

@@ -41,7 +41,7 @@ namespace sempervivum::daemon {
 /// Receives a status report as JSON, or an empty string if there is none. It is called once, from any thread.
 using ReportCallback = std::function<void(std::string json)>;
 
-/// The callbacks through which an engine sends messages to the parent.
+/// The callbacks through which an engine reaches the parent and its own predecessor.
 struct ParentCallbacks {
   /// Sends a one-line status summary whenever it changes.
   std::function<void(const std::string &line)> show_status;
@@ -57,6 +57,8 @@ struct ParentCallbacks {
   std::function<void(std::string lines)> inherit_events;
   /// Reports that each instance is master or knows one.
   std::function<void()> report_ready;
+  /// Connects to a process that waits for a handover. It blocks, and fails only for a shortage.
+  std::function<HandoverClient::Found()> find_predecessor;
 };
 
 class Engine {
@@ -120,6 +122,7 @@ class ChildProcess {
   void on_parent_gone();
   void on_message(ControlMessage message);
   ParentCallbacks parent_callbacks();
+  HandoverClient::Found find_predecessor();
   void publish(const SessionReport &report);
   void reload(ControlMessage message);
   void reload(std::string snapshot, const DnsResults &names, std::function<void(const std::string &refusal)> done);

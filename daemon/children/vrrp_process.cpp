@@ -81,10 +81,12 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
     clean_up_after_refusal(log_, options_, configuration.config);
     return exit_config;
   }
-  if (const auto searched = find_predecessor(configuration); !searched) {
-    log_.error(messages::cannot_run, searched.error().message());
+  auto predecessor = parent.find_predecessor();
+  if (!predecessor) {
+    log_.error(messages::cannot_run, predecessor.error().message());
     return exit_shortage;
   }
+  handover_client_ = std::move(*predecessor);
   auto_priority_.emplace(configuration.config.global, log_);
   const auto &buffers = configuration.config.global.vrrp_netlink;
   auto engine = vrrp::Engine::open(
@@ -126,13 +128,6 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
   engine_->start(with_options(plan(configuration), options_));
   trim_heap_later();
   return exit_ok;
-}
-
-base::SystemResult<void> VrrpProcess::find_predecessor(const Configuration &configuration) {
-  auto found = HandoverClient::find(child_pid_path(ChildKind::vrrp, options_, configuration.config.process));
-  if (!found) return base::unexpected(std::move(found.error()));
-  handover_client_ = std::move(*found);
-  return {};
 }
 
 void VrrpProcess::configure_predecessor(const Configuration &configuration) {

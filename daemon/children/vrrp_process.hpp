@@ -59,7 +59,6 @@ class VrrpProcess final : public Engine {
  private:
   VrrpObserver::Callbacks observer_callbacks();
   void answer(BusRequest request);
-  base::SystemResult<void> find_predecessor(const Configuration &configuration);
   void trim_heap_later();
   void configure_predecessor(const Configuration &configuration);
   void on_applied();

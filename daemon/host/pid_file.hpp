@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -34,6 +35,8 @@ class PidFile {
   base::SystemResult<void> write_pid(pid_t pid = getpid()) const;
   /// Empties the file, which stays in place and locked.
   void withdraw_pid() const;
+  /// Releases the lock for the duration of `work`, so that the file looks like one of keepalived.
+  void while_unlocked(const std::function<void()> &work) const;
   /// Returns a PidFile that only records the path, for a file that could not be written.
   static PidFile missing(std::string path) { return PidFile{std::move(path), {}, 0}; }
   const std::string &path() const { return path_; }

@@ -10,6 +10,7 @@
 #include <array>
 #include <cerrno>
 
+#include "base/denial.hpp"
 #include "base/kernel_calls.hpp"
 #include "base/passed_fd.hpp"
 #include "daemon/options/install_paths.hpp"
@@ -22,11 +23,16 @@ constexpr std::size_t max_body_part = 32768;
 
 base::SystemError channel_error(const char *action) { return {errno, action}; }
 
-/// The fallback for kernels without memfd_create (before Linux 3.17).
-base::UniqueFd unlinked_temporary_file() {
+/// A security policy may let a process create a memfd, and deny its use.
+bool is_use_denied(base::Fd file) { return ::write(file.number(), "", 0) < 0 && base::is_denial(errno); }
+
+/// Returns a memfd, or an unlinked file where that is denied or unknown (before Linux 3.17).
+base::SystemResult<base::UniqueFd> anonymous_file(const char *name) {
+  if (base::UniqueFd memfd{base::kernel::memory_file(name)}; memfd && !is_use_denied(memfd.borrow())) return memfd;
   std::string path = std::string{run_directory} + "/keepalived.XXXXXX";
   base::UniqueFd file{mkostemp(path.data(), O_CLOEXEC)};
-  if (file) unlink(path.c_str());
+  if (!file) return base::unexpected(base::SystemError{errno, "create " + path});
+  unlink(path.c_str());
   return file;
 }
 
@@ -185,10 +191,9 @@ std::vector<ControlMessage> ControlChannel::take_arrived() {
 }
 
 base::SystemResult<base::UniqueFd> memory_file(const char *name, std::string_view contents) {
-  base::UniqueFd file{base::kernel::memory_file(name)};
-  if (!file) file = unlinked_temporary_file();
-  if (!file) return base::unexpected(channel_error("create a memory file"));
-  if (auto written = write_memory_file(file.borrow(), contents); !written) return base::unexpected(written.error());
+  auto file = anonymous_file(name);
+  if (!file) return file;
+  if (auto written = write_memory_file(file->borrow(), contents); !written) return base::unexpected(written.error());
   return file;
 }
 

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "base/clock.hpp"
+#include "base/denial.hpp"
 #include "base/shortage.hpp"
 #include "daemon/host/pid_file.hpp"
 #include "daemon/ipc/handover_scripts.hpp"
@@ -35,9 +36,11 @@ struct Address {
   socklen_t size = 0;
 };
 
+std::string socket_name(const std::string &pid_file) { return "sempervivum-handover:" + pid_file; }
+
 /// Returns an abstract socket address, which is private to the network namespace and needs no file.
 base::SystemResult<Address> address_of(const std::string &pid_file) {
-  const auto name = "sempervivum-handover:" + pid_file;
+  const auto name = socket_name(pid_file);
   Address made;
   made.address.sun_family = AF_UNIX;
   if (name.size() >= sizeof made.address.sun_path)
@@ -49,6 +52,12 @@ base::SystemResult<Address> address_of(const std::string &pid_file) {
 
 base::UniqueFd make_socket() {
   return base::UniqueFd{socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
+}
+
+bool is_in_use(const Address &address) {
+  const auto socket = make_socket();
+  return bind(socket.number(), reinterpret_cast<const sockaddr *>(&address.address), address.size) != 0 &&
+         errno == EADDRINUSE;
 }
 
 /// Returns the pid of the peer if it runs as the same user, and otherwise 0.
@@ -82,7 +91,7 @@ base::SystemResult<std::unique_ptr<HandoverServer>> HandoverServer::open(boost::
   if (!address) return base::unexpected(address.error());
   auto socket = make_socket();
   const auto *name = reinterpret_cast<const sockaddr *>(&address->address);
-  if (bind(socket.number(), name, address->size) != 0 || ::listen(socket.number(), 1) != 0)
+  if (!socket || bind(socket.number(), name, address->size) != 0 || ::listen(socket.number(), 1) != 0)
     return base::unexpected(base::SystemError{errno, "listen for a successor"});
   std::unique_ptr<HandoverServer> handover_server{
       new HandoverServer{io, std::move(socket), std::move(service_socket), std::move(callbacks)}};
@@ -192,19 +201,32 @@ void HandoverServer::give_up() {
   callbacks_.unclaimed();
 }
 
-base::SystemResult<std::optional<HandoverClient>> HandoverClient::find(const std::string &pid_file) {
+HandoverClient::Found HandoverClient::find(const std::string &pid_file) {
   const auto address = address_of(pid_file);
   if (!address) return std::nullopt;
   auto socket = make_socket();
   const auto *name = reinterpret_cast<const sockaddr *>(&address->address);
   if (!socket || connect(socket.number(), name, address->size) != 0) {
+    const int code = errno;
+    if (base::is_denial(code) && is_in_use(*address))
+      return base::unexpected(base::SystemError{code, "connect to @" + socket_name(pid_file)});
     // EAGAIN means that a predecessor does not accept connections, which may never end.
-    if (!base::is_shortage(errno) || errno == EAGAIN) return std::nullopt;
-    return base::unexpected(base::SystemError{errno, "look for a predecessor"});
+    if (!base::is_shortage(code) || code == EAGAIN) return std::nullopt;
+    return base::unexpected(base::SystemError{code, "look for a predecessor"});
   }
   const auto who = peer(socket.borrow());
   if (who == 0) return std::nullopt;
   return HandoverClient{std::move(socket), who};
+}
+
+bool HandoverClient::wait_until_gone(const std::string &pid_file) {
+  const auto address = address_of(pid_file);
+  const auto end = base::Clock::now() + 2 * pid_file_interval + predecessor_exit_timeout;
+  while (address && is_in_use(*address)) {
+    if (base::Clock::now() >= end) return false;
+    std::this_thread::sleep_for(base::Retry::first_delay);
+  }
+  return true;
 }
 
 bool HandoverClient::send_configuration(const std::string &snapshot) {

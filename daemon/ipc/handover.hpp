@@ -105,8 +105,14 @@ class HandoverServer {
 /// Runs in the successor. Its calls block, because the process has nothing else to do yet.
 class HandoverClient {
  public:
-  /// Returns nothing if no predecessor is waiting, and fails if a shortage leaves that unknown.
-  static base::SystemResult<std::optional<HandoverClient>> find(const std::string &pid_file);
+  using Found = base::SystemResult<std::optional<HandoverClient>>;
+
+  /// Returns nothing if no predecessor is waiting. Fails if a shortage leaves that unknown, or if one is waiting and
+  /// the connection is denied.
+  static Found find(const std::string &pid_file);
+  /// Waits until a predecessor that cannot be reached has given up. Returns false after 8 s, because any user may have
+  /// taken the name of the socket.
+  [[nodiscard]] static bool wait_until_gone(const std::string &pid_file);
 
   /// Sends the configuration and returns whether the old process has applied it. If it has not, it stops.
   [[nodiscard]] bool send_configuration(const std::string &snapshot);
