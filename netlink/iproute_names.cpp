@@ -88,8 +88,9 @@ IprouteNames IprouteNames::read(const std::vector<std::string> &directories) {
   for (const auto &directory : directories | std::views::reverse)
     for (const auto &file : files) {
       const auto path = fs::path{directory} / file.name;
-      names.learn(file.kind, base::read_file(path));
-      for (const auto &fragment : fragments(path.string() + ".d")) names.learn(file.kind, base::read_file(fragment));
+      names.learn(file.kind, base::read_file(path).value_or(""));
+      for (const auto &fragment : fragments(path.string() + ".d"))
+        names.learn(file.kind, base::read_file(fragment).value_or(""));
     }
   return names;
 }

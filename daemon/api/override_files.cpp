@@ -5,11 +5,10 @@
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <system_error>
 #include <utility>
 
+#include "base/denial.hpp"
 #include "base/directory.hpp"
 #include "base/whole_file.hpp"
 #include "daemon/api/json.hpp"
@@ -58,7 +57,7 @@ std::string state_file_text(const char *key, const InstanceOverrides::List &over
 base::SystemResult<void> save(const std::string &path, const char *key, const InstanceOverrides::List &overrides) {
   base::repair_directory_of(path);
   // On a read-only file system unlink fails even if there is no such file.
-  if (overrides.empty() && access(path.c_str(), F_OK) != 0 && (errno == ENOENT || errno == ENOTDIR)) return {};
+  if (overrides.empty() && access(path.c_str(), F_OK) != 0 && base::is_missing(errno)) return {};
   if (overrides.empty() && (unlink(path.c_str()) == 0 || errno == ENOENT)) return {};
   if (overrides.empty()) return base::unexpected(base::SystemError{errno, "write " + path});
   if (auto created = base::create_directory_of(path); !created) return created;
@@ -115,10 +114,9 @@ StoredOverrides load_overrides(const OverrideFiles &files) {
   StoredOverrides record;
   for (const auto &path : {files.held, files.maintenance}) {
     base::repair_directory_of(path);
-    std::ifstream file{path};
-    if (!file) continue;
-    const std::string text{std::istreambuf_iterator<char>{file}, {}};
-    if (!read_overrides(text, record.overrides)) record.damaged = path;
+    const auto text = base::read_file(path);
+    if (!text && !base::is_missing(text.error().code)) record.read_errors.push_back(text.error());
+    if (text && !read_overrides(*text, record.overrides)) record.damaged = path;
   }
   return record;
 }

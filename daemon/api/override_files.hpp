@@ -2,11 +2,12 @@
 /// maintenance survives it.
 ///
 /// Both files are JSON: {"version":1,"maintenance":[{"instance":"VI_1","by":"root","since":...}]}.
-/// A missing or damaged file reads as empty. `keepalivedctl` writes the same files for a stopped daemon.
+/// A missing, unreadable or damaged file reads as empty. `keepalivedctl` writes the same files for a stopped daemon.
 #pragma once
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/expected.hpp"
 #include "vrrp/protocol/instance_overrides.hpp"
@@ -33,6 +34,7 @@ struct StoredOverrides {
   vrrp::InstanceOverrides overrides;
   /// The path of a file that exists but cannot be parsed; otherwise empty.
   std::string damaged;
+  std::vector<base::SystemError> read_errors;
 };
 StoredOverrides load_overrides(const OverrideFiles &files);
 /// Replaces each file atomically, or removes it if it would have no entries.

@@ -1,4 +1,4 @@
-/// Tells a denied call from other errors.
+/// Tells a denied call from one whose object is missing.
 ///
 /// Under a security policy such as SELinux, any call can be denied, even to root. A denial does not say whether the
 /// object exists, so the caller reports it with that object, and never takes it for a missing one.
@@ -9,5 +9,7 @@
 namespace sempervivum::base {
 
 constexpr bool is_denial(int code) { return code == EACCES || code == EPERM; }
+
+constexpr bool is_missing(int code) { return code == ENOENT || code == ENOTDIR; }
 
 }  // namespace sempervivum::base

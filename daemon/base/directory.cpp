@@ -5,8 +5,6 @@
 
 #include <cerrno>
 
-#include "base/shortage.hpp"
-
 namespace sempervivum::base {
 
 void repair_directory_of(const std::string &file) {
@@ -29,7 +27,7 @@ SystemResult<void> create_directory_of(const std::string &file) {
   if (auto created = create_directory_of(directory); !created) return created;
   if (mkdir(directory.c_str(), directory_mode) == 0)
     chmod(directory.c_str(), directory_mode);
-  else if (is_shortage(errno))
+  else if (errno != EEXIST)
     return unexpected(SystemError{errno, "create " + directory});
   return {};
 }

@@ -5,11 +5,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <cstdio>
-#include <fstream>
-#include <sstream>
 #include <utility>
+
+#include "base/denial.hpp"
 
 namespace sempervivum::base {
 
@@ -37,12 +38,23 @@ SystemResult<void> replace_file(const std::string &path, std::string_view text, 
   return unexpected(std::move(error));
 }
 
-std::string read_file(const std::string &path) {
-  std::ifstream file{path};
-  // Unlike an iterator, this does not throw when a read fails.
-  std::ostringstream content;
-  content << file.rdbuf();
-  return std::move(content).str();
+SystemResult<std::string> read_file(const std::string &path) {
+  const UniqueFd file{open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+  std::string text;
+  std::array<char, 4096> buffer;
+  while (file) {
+    const auto size = read(file.number(), buffer.data(), buffer.size());
+    if (size == 0) return text;
+    if (size < 0) break;
+    text.append(buffer.data(), static_cast<std::size_t>(size));
+  }
+  return unexpected(SystemError{errno, "read " + path});
+}
+
+SystemResult<std::string> read_optional_file(const std::string &path) {
+  auto text = read_file(path);
+  if (!text && is_missing(text.error().code)) return std::string{};
+  return text;
 }
 
 SystemResult<std::string> read_start(const std::string &path, std::size_t limit) {

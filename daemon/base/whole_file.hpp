@@ -33,8 +33,10 @@ struct FileReplacement {
 /// a failure leaves it in place.
 SystemResult<void> replace_file(const std::string &path, std::string_view text, const FileReplacement &how);
 
-/// Returns the content of a file, or an empty string if it cannot be opened.
-std::string read_file(const std::string &path);
+SystemResult<std::string> read_file(const std::string &path);
+
+/// Like read_file(), but a file that does not exist is empty.
+SystemResult<std::string> read_optional_file(const std::string &path);
 
 /// Returns at most the first `limit` bytes of a file. It does not wait for the writer of a FIFO.
 SystemResult<std::string> read_start(const std::string &path, std::size_t limit);

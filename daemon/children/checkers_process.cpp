@@ -86,7 +86,10 @@ int CheckersProcess::start(const Configuration &configuration, ParentCallbacks p
   if (*predecessor) engine_->notify_scripts().inherit((*predecessor)->take_notify_scripts());
   apply_configuration(configuration);
   overrides_file_ = ServerOverridesFile{server_overrides_path(options_, configuration.config.process)};
-  engine_->set_stored_overrides(overrides_file_.read());
+  if (auto stored = overrides_file_.read())
+    engine_->set_stored_overrides(std::move(*stored));
+  else
+    log_.error("The saved states of real servers cannot be applied: {}", stored.error().message());
   for (const auto &former : std::exchange(former_plans_, {})) engine_->inherit_services(former);
   auto configured = checkers_plan(configuration);
   engine_->inherit_services(configured);

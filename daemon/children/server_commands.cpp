@@ -4,8 +4,6 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <fstream>
-#include <iterator>
 #include <utility>
 
 #include "base/wall_time.hpp"
@@ -40,9 +38,10 @@ CommandReply server_reply(const checkers::Status &status, const checkers::Server
   return json_reply(reply_body(reply));
 }
 
-checkers::RealServerOverrides ServerOverridesFile::read() {
-  std::ifstream file{path_};
-  text_.assign(std::istreambuf_iterator<char>{file}, {});
+base::SystemResult<checkers::RealServerOverrides> ServerOverridesFile::read() {
+  auto text = base::read_optional_file(path_);
+  if (!text) return base::unexpected(text.error());
+  text_ = std::move(*text);
   return checkers::RealServerOverrides{text_};
 }
 

@@ -30,7 +30,7 @@ class ServerOverridesFile {
   ServerOverridesFile() = default;
   explicit ServerOverridesFile(std::string path) : path_{std::move(path)} {}
 
-  checkers::RealServerOverrides read();
+  base::SystemResult<checkers::RealServerOverrides> read();
   /// Writes the file only if the overrides have changed, and removes it if there are none.
   base::SystemResult<void> write(const checkers::RealServerOverrides &overrides);
 

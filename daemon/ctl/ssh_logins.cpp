@@ -28,7 +28,7 @@ std::string record_after(std::string_view prefix, std::string_view records, char
 std::string own_ssh_logins() {
   std::set<std::string> logins;
   for (auto process = getpid(); process != 0; process = base::parent_process(process)) {
-    const auto environment = base::read_file(fmt::format("/proc/{}/environ", process));
+    const auto environment = base::read_file(fmt::format("/proc/{}/environ", process)).value_or("");
     // The value is written anew, so that nothing else in the variable can damage the request.
     for (const auto &login : vrrp::parse_ssh_logins(record_after("SSH_CONNECTION=", environment, '\0')))
       logins.insert(fmt::format("{} {} {} {}", login.client.to_string(), login.client_port, login.server.to_string(),

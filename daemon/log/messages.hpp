@@ -46,6 +46,7 @@ inline constexpr Text reload_unscheduled = "Cancelling reload scheduled for {}";
 inline constexpr Text reload_time_bad = "Invalid reload time '{}' specified - ignoring";  // [k]
 inline constexpr Text reload_time_past = "Reload date/time is in the past - ignoring";    // [k]
 inline constexpr Text reload_time_unwatched = "Cannot watch reload_time_file {}: {}";
+inline constexpr Text reload_time_unread = "Cannot read reload_time_file {}: {}";
 inline constexpr Text reload_time_not_removed = "Cannot remove reload_time_file {}: {}";
 
 // Operators' commands.

@@ -17,6 +17,8 @@ OverrideStore::OverrideStore(boost::asio::io_context &io, base::Log log, const s
   files_ = migrated_override_files(control_socket);
   const auto record = load_overrides(files_);
   if (!record.damaged.empty()) log_.warning("Saved holds or maintenance are lost: {} is damaged", record.damaged);
+  for (const auto &error : record.read_errors)
+    log_.error("Saved holds or maintenance cannot be applied: {}", error.message());
   text_ = written_ = to_json(record.overrides);
 }
 

@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/denial.hpp"
 #include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/kernel_calls.hpp"
@@ -25,11 +26,12 @@ std::string last_errno_text() { return base::errno_text(errno); }
 /// Limits the wait for a disk that hangs.
 constexpr std::chrono::seconds time_file_timeout{5};
 
-/// Returns the start of the file as encoded bytes, or no bytes during a shortage.
+/// Returns the start of the file and an error message as encoded bytes, or no bytes during a shortage.
 std::string read_time_file(const std::string &path) {
   const auto text = event::try_read_file_start(path);
   if (!text && base::is_shortage(text.error().code)) return {};
-  return ByteWriter{}.put(text.value_or("")).take();
+  const auto error = text || base::is_missing(text.error().code) ? std::string{} : base::errno_text(text.error().code);
+  return ByteWriter{}.put(text.value_or(""), error).take();
 }
 
 /// Returns an error message, or an empty string.
@@ -50,8 +52,9 @@ ReloadScheduler::ReloadScheduler(boost::asio::io_context &io, base::Log log, std
             }},
       reading_{io, time_file_timeout, [this] { return read_time_file(path_); },
                [this](const std::optional<std::string> &bytes) {
-                 std::string text;
-                 if (!bytes || !ByteReader{*bytes}.read(text)) return reading_.retry();
+                 std::string text, error;
+                 if (!bytes || !ByteReader{*bytes}.read(text, error)) return reading_.retry();
+                 if (!error.empty()) log_.error(messages::reload_time_unread, path_, error);
                  if (!path_.empty()) on_text(text);
                }},
       removal_{io, time_file_timeout, [this] { return remove_time_file(path_); },

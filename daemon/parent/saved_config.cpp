@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/denial.hpp"
 #include "base/directory.hpp"
 #include "daemon/dump/dump.hpp"
 #include "daemon/options/runtime_paths.hpp"
@@ -23,7 +24,12 @@ void SavedConfig::on_loaded(LoadedConfiguration &loaded) {
 void SavedConfig::save(const std::string &directory, LoadedConfiguration &loaded) const {
   constexpr mode_t own_only = 0700;
   // The umask would remove the directory's search permission.
-  if (mkdir(directory.c_str(), own_only) == 0) chmod(directory.c_str(), own_only);
+  if (mkdir(directory.c_str(), own_only) == 0) {
+    chmod(directory.c_str(), own_only);
+  } else if (base::is_denial(errno)) {
+    loaded.lines.push_back({base::Severity::error, base::SystemError{errno, "create " + directory}.message()});
+    return;
+  }
   auto path = [&, number = 0]() mutable { return fmt::format("{}/keepalived.conf.{}.{}", directory, pid_, number++); };
   auto free = path();
   base::repair_directory_of(free);

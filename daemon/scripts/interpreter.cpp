@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/denial.hpp"
 #include "base/escape.hpp"
 #include "base/script.hpp"
 
@@ -18,7 +19,7 @@ using Interpreter = parser::InterpreterFacts;
 /// Any other error leaves it unknown whether the file exists.
 bool is_absent(const SystemView &system, const std::string &path) {
   const auto resolved = system.real_path(path);
-  return !resolved && (resolved.error() == ENOENT || resolved.error() == ENOTDIR);
+  return !resolved && base::is_missing(resolved.error());
 }
 
 /// The daemon's working directory is usually the root, and that of `--check` is not.
