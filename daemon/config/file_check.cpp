@@ -10,6 +10,7 @@
 #include <string_view>
 #include <system_error>
 
+#include "base/denial.hpp"
 #include "base/host_name.hpp"
 #include "daemon/config/host_facts.hpp"
 #include "daemon/config/piped_files.hpp"
@@ -36,7 +37,11 @@ DefaultConfig find_default_config() {
   std::error_code ignored;
   const auto [first, second] = default_config_files(fs::read_symlink("/proc/self/exe", ignored).native());
   const bool has_second = fs::exists(second, ignored);
-  if (!fs::exists(first, ignored)) return {has_second ? second : std::string{default_config_file}, {}};
+  std::error_code error;
+  const bool has_first = fs::exists(first, error);
+  // The attempt to read the file reports the denial.
+  if (!has_second && base::is_denial(error.value())) return {first, {}};
+  if (!has_first) return {has_second ? second : std::string{default_config_file}, {}};
   if (!has_second || fs::equivalent(first, second, ignored)) return {first, {}};
   return {first, fmt::format("Reading {} and ignoring {}", first, second)};
 }

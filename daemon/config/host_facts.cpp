@@ -20,6 +20,7 @@
 #include <fstream>
 #include <string_view>
 
+#include "base/denial.hpp"
 #include "daemon/host/net_namespace.hpp"
 #include "daemon/options/runtime_paths.hpp"
 #include "daemon/options/version.hpp"
@@ -104,7 +105,10 @@ bool ThisHost::routing_name_exists(const parser::FileSettings &files, parser::Ro
 bool ThisHost::user_exists(const std::string &name) const { return getpwnam(name.c_str()) != nullptr; }
 
 bool ThisHost::namespace_exists(const std::string &name) const {
-  return access(("/run/netns/" + name).c_str(), F_OK) == 0 || access(("/var/run/netns/" + name).c_str(), F_OK) == 0;
+  const auto may_exist = [](const std::string &path) {
+    return access(path.c_str(), F_OK) == 0 || base::is_denial(errno);
+  };
+  return may_exist("/run/netns/" + name) || may_exist("/var/run/netns/" + name);
 }
 
 const parser::HostFacts *ThisHost::within(const std::string &net_namespace) const {

@@ -20,6 +20,7 @@ class PipedFiles final : public parser::FileReader {
   base::Expected<std::string, parser::FileFailure> read(const std::string &path) override;
   parser::KeyFile read_key(const std::string &path) override { return disk_.read_key(path); }
   std::vector<std::string> glob(const std::string &pattern) override { return disk_.glob(pattern); }
+  bool is_search_denied(const std::string &pattern) override { return disk_.is_search_denied(pattern); }
 
  private:
   parser::DiskFiles disk_;

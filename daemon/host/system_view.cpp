@@ -43,7 +43,10 @@ std::optional<FileFacts> ThisSystem::facts(const std::string &path) const {
 
 base::Expected<std::string, int> ThisSystem::real_path(const std::string &path) const {
   std::array<char, PATH_MAX> resolved{};
-  if (realpath(path.c_str(), resolved.data()) == nullptr) return base::unexpected(int{errno});
+  // realpath(3) may succeed for a file that a security policy hides.
+  struct stat found {};
+  if (realpath(path.c_str(), resolved.data()) == nullptr || stat(resolved.data(), &found) != 0)
+    return base::unexpected(int{errno});
   return std::string{resolved.data()};
 }
 

@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "base/denial.hpp"
 #include "base/expected.hpp"
 #include "base/text.hpp"
 #include "daemon/log/messages.hpp"
@@ -100,6 +101,16 @@ std::string unresolved_path(const base::Command &command, const SystemView &syst
     if (system.real_path(path) == command.path) return path;
   }
   return command.path;
+}
+
+/// Returns a file of this name in PATH that this process may not examine, although it may search the directory.
+std::optional<std::string> denied_in_path(const SystemView &system, const std::string &name) {
+  for (const auto &directory : system.search_path()) {
+    auto path = fmt::format("{}/{}", directory, name);
+    const auto resolved = system.real_path(path);
+    if (!resolved && base::is_denial(resolved.error()) && system.facts(directory + "/.")) return path;
+  }
+  return std::nullopt;
 }
 
 std::string full_path_advice(const base::Command &command, const SystemView &system) {
@@ -264,6 +275,7 @@ std::optional<std::string> ScriptSecurity::find_in_path(const std::string &name,
     result.lines.push_back(fmt::format(messages::script_by_path, name, *path));
     return *path;
   }
+  if (const auto denied = denied_in_path(system_, name)) return find(*denied, user, result);
   fail(result, ScriptProblem::not_found, "it is not in PATH",
        fmt::format(messages::script_not_in_path, parser::masked_program(name)));
   return std::nullopt;

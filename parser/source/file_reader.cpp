@@ -12,6 +12,7 @@
 #include <memory>
 #include <optional>
 
+#include "base/denial.hpp"
 #include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/shortage.hpp"
@@ -80,6 +81,22 @@ base::Expected<std::string, FileFailure> read_from_disk(const std::string &path,
   return read_all(fd.borrow(), static_cast<std::size_t>(status.st_size));
 }
 
+struct GlobResult {
+  std::vector<std::string> paths;
+  /// glob(3) skips a directory that it cannot read, and only this errno value shows that.
+  int error = 0;
+};
+
+GlobResult glob_on_disk(const std::string &pattern) {
+  glob_t found{};
+  const std::unique_ptr<glob_t, decltype(&::globfree)> guard{&found, &::globfree};
+  errno = 0;
+  const int result = ::glob(pattern.c_str(), GLOB_BRACE, nullptr, &found);
+  const int error = errno;
+  if (result != 0) return {{}, error};
+  return {{found.gl_pathv, found.gl_pathv + found.gl_pathc}, error};
+}
+
 KeyFile unusable_key_file(const FileFailure &failure) {
   if (failure.kind == Cause::too_large) return {.failure = "is too large for a key"};
   if (failure.error == 0) return {.failure = "is not a regular file"};
@@ -135,15 +152,12 @@ base::Expected<std::string, FileFailure> DiskFiles::read(const std::string &path
 }
 
 std::vector<std::string> DiskFiles::glob(const std::string &pattern) {
-  glob_t found{};
-  const std::unique_ptr<glob_t, decltype(&::globfree)> guard{&found, &::globfree};
-  // glob() skips a directory that it cannot read, and only errno shows that.
-  errno = 0;
-  const int result = ::glob(pattern.c_str(), GLOB_BRACE, nullptr, &found);
-  if (base::is_shortage(errno)) shortage_ = {errno, "search for " + pattern};
-  if (result != 0) return {};
-  return {found.gl_pathv, found.gl_pathv + found.gl_pathc};
+  auto found = glob_on_disk(pattern);
+  if (base::is_shortage(found.error)) shortage_ = {found.error, "search for " + pattern};
+  return std::move(found.paths);
 }
+
+bool DiskFiles::is_search_denied(const std::string &pattern) { return base::is_denial(glob_on_disk(pattern).error); }
 
 base::Expected<std::string, FileFailure> MemoryFiles::read(const std::string &path) {
   const auto found = files_.find(path);

@@ -66,6 +66,8 @@ class FileReader {
   virtual KeyFile read_key(const std::string &path);
   /// glob(3) with braces, in its order. No match gives an empty list.
   virtual std::vector<std::string> glob(const std::string &pattern) = 0;
+  /// Returns whether glob() meets a file or a directory that this process may not examine.
+  virtual bool is_search_denied(const std::string &) { return false; }
 };
 
 /// Reads files from disk, at most `limit` bytes each. Never blocks on a FIFO.
@@ -76,6 +78,7 @@ class DiskFiles final : public FileReader {
   base::Expected<std::string, FileFailure> read(const std::string &path) override;
   KeyFile read_key(const std::string &path) override;
   std::vector<std::string> glob(const std::string &pattern) override;
+  bool is_search_denied(const std::string &pattern) override;
 
   /// Returns an error by which the host was short of resources, if there was one. Files may then be missing from
   /// what was read, although they exist.

@@ -66,7 +66,7 @@ std::vector<std::string> IncludeProblems::matches(std::string_view written, cons
   }
   auto found = files.glob(pattern);
   if (found.empty()) {
-    no_match(written, pattern, size);
+    no_match(written, pattern, size, files.is_search_denied(pattern));
   } else if (checks_.brace_match) {
     for (const auto &alternative : brace_alternatives(pattern))
       if (files.glob(alternative).empty())
@@ -76,10 +76,16 @@ std::vector<std::string> IncludeProblems::matches(std::string_view written, cons
   return found;
 }
 
-void IncludeProblems::no_match(std::string_view written, const std::string &pattern, const grammar::PatternSize &size) {
+void IncludeProblems::no_match(std::string_view written, const std::string &pattern, const grammar::PatternSize &size,
+                               bool is_denied) {
   const bool wildcard = size.wildcard_levels.value > 0;
   const bool lacks_alternative = checks_.brace_match && size.choices.value > 0;
   const bool is_error = lacks_alternative || (wildcard ? checks_.wildcard_match : checks_.match);
+  if (is_denied) {
+    reports_.add(is_error ? FindingId::include_unreadable : FindingId::include_skipped, line_,
+                 FileFailure{FileFailure::Kind::unreadable, EACCES}.message(pattern));
+    return;
+  }
   const bool quoted = written.starts_with('"') && written.ends_with('"');
   auto &finding =
       quoted && !is_error

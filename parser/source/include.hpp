@@ -39,7 +39,7 @@ class IncludeProblems {
   void too_deep(const std::string &path, unsigned limit);
 
  private:
-  void no_match(std::string_view written, const std::string &pattern, const grammar::PatternSize &size);
+  void no_match(std::string_view written, const std::string &pattern, const grammar::PatternSize &size, bool is_denied);
 
   IncludeChecks checks_;
   const Fragment &line_;
