@@ -15,6 +15,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/denial.hpp"
 #include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/shortage.hpp"
@@ -67,7 +68,7 @@ bool is_unreachable(int code) {
 
 /// Only for the error of a call: one that arrives later can be EACCES too, from a router's ICMPv6 "prohibited".
 Outcome with_denial_hint(Outcome outcome, int code) {
-  if (code != EACCES && code != EPERM) return outcome;
+  if (!base::is_denial(code)) return outcome;
   return explained(std::move(outcome), "this host forbids it, by SELinux or by a local routing or firewall rule");
 }
 

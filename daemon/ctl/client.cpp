@@ -15,6 +15,7 @@
 #include <limits>
 #include <thread>
 
+#include "base/denial.hpp"
 #include "base/escape.hpp"
 #include "base/text.hpp"
 #include "daemon/api/control_records.hpp"
@@ -37,7 +38,7 @@ std::optional<Reply> connect_now(stream_protocol::socket &socket, const stream_p
   socket.native_non_blocking(true);
   if (connect(socket.native_handle(), address.data(), static_cast<socklen_t>(address.size())) == 0) return std::nullopt;
   if (errno == EAGAIN) return Reply{Reply::Kind::timed_out};
-  return Reply{errno == EACCES || errno == EPERM ? Reply::Kind::forbidden : Reply::Kind::no_listener};
+  return Reply{base::is_denial(errno) ? Reply::Kind::forbidden : Reply::Kind::no_listener};
 }
 
 /// Returns the pid of the process that called listen(2).
@@ -142,7 +143,8 @@ std::string why_no_reply(const Reply &reply, const std::string &socket) {
                        daemon_list(others));
   }
   return fmt::format(
-      "the running keepalived ({}) has no socket {}: it is an older one or Debian's, or the socket is disabled",
+      "the running keepalived ({}) has no socket {}: it is an older one or Debian's, the socket is disabled, or "
+      "its log says why it cannot create it (under SELinux it needs the module sempervivum)",
       process, socket);
 }
 
@@ -152,8 +154,9 @@ std::optional<pid_t> service_pid() {
 }
 
 int report_undelivered(const Reply &reply, const std::string &socket) {
-  if (reply.kind == Reply::Kind::forbidden) return fail_with(exit_no, "permission denied: this command requires root");
-  return fail_with(exit_no_answer, why_no_reply(reply, socket));
+  if (reply.kind != Reply::Kind::forbidden) return fail_with(exit_no_answer, why_no_reply(reply, socket));
+  return fail_with(exit_no,
+                   geteuid() == 0 ? why_no_reply(reply, socket) : "permission denied: this command requires root");
 }
 
 base::Expected<boost::json::object, int> send_command(const ControlRequest &command, const Invocation &invocation) {

@@ -75,9 +75,9 @@ std::optional<Outcome> outcome_for(FetchVerdict verdict, std::string why, base::
 
 // A report has numbers in place of booleans, because not every byte is a valid bool.
 std::optional<FetchReport> decode_fetch_ready(ByteReader &reader) {
-  std::uint8_t is_root = 0, has_filter = 0, is_forked = 0;
-  if (!reader.read(is_root, has_filter, is_forked)) return std::nullopt;
-  return FetchReady{{is_root != 0, has_filter != 0}, is_forked != 0 ? FetchOrigin::forked : FetchOrigin::executed};
+  std::uint8_t is_root = 0, has_filter = 0, origin = 0;
+  if (!reader.read(is_root, has_filter, origin) || FetchOrigin{origin} > FetchOrigin::denied) return std::nullopt;
+  return FetchReady{{is_root != 0, has_filter != 0}, FetchOrigin{origin}};
 }
 
 std::optional<FetchReport> decode_fetch_answer(ByteReader &reader) {
@@ -115,7 +115,7 @@ std::string encode(FetchPing) { return to_bytes(FetchTag::ping); }
 
 std::string encode(const FetchReady &ready) {
   const auto &[is_root, has_filter] = ready.confinement;
-  return ByteWriter{}.put(FetchTag::ready, is_root, has_filter, ready.origin == FetchOrigin::forked).take();
+  return ByteWriter{}.put(FetchTag::ready, is_root, has_filter, ready.origin).take();
 }
 
 std::string encode(const FetchAnswer &answer) {

@@ -35,6 +35,8 @@ enum class FetchOrigin : std::uint8_t {
   executed,
   /// The program cannot be executed again, so the process has a copy of the checker's memory.
   forked,
+  /// The same, because the permission to execute it is denied.
+  denied,
 };
 
 struct FetchReady {

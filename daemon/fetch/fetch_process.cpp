@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "base/denial.hpp"
 #include "base/process.hpp"
 #include "checkers/probes/deadline.hpp"
 #include "daemon/fetch/fetch_server.hpp"
@@ -40,6 +41,7 @@ std::optional<base::Duration> processor_time_of(pid_t pid) {
     fcntl(STDIN_FILENO, F_SETFD, 0);
     program.execute();
     if (base::is_shortage(errno)) _exit(exit_shortage);
+    if (base::is_denial(errno)) run_fetch_server(FetchOrigin::denied);
   }
   run_fetch_server(FetchOrigin::forked);
 }

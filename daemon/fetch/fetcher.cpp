@@ -152,8 +152,10 @@ void Fetcher::on_ready(const FetchReady &ready) {
   };
   if (!ready.confinement.has_filter)
     log_once(base::Severity::warning, "runs without a seccomp filter, because this kernel or architecture has none");
-  if (ready.confinement.is_root)
-    log_once(base::Severity::info, "may not change its user, so it runs as root without capabilities");
+  if (ready.confinement.is_root) log_once(base::Severity::info, "may not change its user, so it runs as root");
+  if (ready.origin == FetchOrigin::denied)
+    log_once(base::Severity::warning,
+             "cannot execute /proc/self/exe (permission denied), so it has a copy of the configuration's secrets");
   if (ready.origin == FetchOrigin::forked)
     log_once(base::Severity::warning, "cannot execute /proc/self/exe, so it has a copy of the configuration's secrets");
 }

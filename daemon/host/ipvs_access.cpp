@@ -36,7 +36,7 @@ base::SystemResult<void> load_module(const char *name) {
   const std::array<char *, 5> argv{path.data(), quiet.data(), end.data(), module.data(), nullptr};
   pid_t pid = 0;
   const int error = posix_spawn(&pid, path.c_str(), nullptr, nullptr, argv.data(), environ);
-  if (error != 0) return base::unexpected(base::SystemError{error, "run modprobe"});
+  if (error != 0) return base::unexpected(base::SystemError{error, "run " + path + " " + module});
   int status = 0;
   while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
   }

@@ -3,6 +3,7 @@
 
 #include <cerrno>
 
+#include "base/denial.hpp"
 #include "base/expected.hpp"
 #include "daemon/host/net_namespace.hpp"
 #include "parser/model/model.hpp"
@@ -19,9 +20,12 @@ inline constexpr const char *ipvs_module = "ip_vs";
 /// which it was opened.
 template <class Open>
 auto open_for_ipvs(const parser::Config &config, Open open) -> decltype(open()) {
-  const auto try_twice = [&] {
+  const auto try_twice = [&]() -> decltype(open()) {
     auto opened = open();
-    if (opened || opened.error().code != ENOENT || !load_module(ipvs_module)) return opened;
+    if (opened || opened.error().code != ENOENT) return opened;
+    const auto loaded = load_module(ipvs_module);
+    if (!loaded && base::is_denial(loaded.error().code)) return base::unexpected(loaded.error());
+    if (!loaded) return opened;
     return open();
   };
   const auto &space = config.process.net_namespace_ipvs;

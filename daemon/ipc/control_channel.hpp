@@ -83,7 +83,9 @@ struct ControlMessage {
     notify_scripts,
     awaits_script,
     event_history,
-    ready
+    ready,
+    /// The status process may not execute the daemon's program, and exits.
+    exec_denied
   };
   Kind kind = Kind::started;
   /// At most 4096 bytes.

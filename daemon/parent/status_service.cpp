@@ -8,8 +8,10 @@
 
 #include <boost/asio/post.hpp>
 #include <cerrno>
+#include <tuple>
 #include <utility>
 
+#include "base/denial.hpp"
 #include "daemon/host/own_program.hpp"
 #include "daemon/host/privileges.hpp"
 #include "daemon/status/status_server.hpp"
@@ -35,6 +37,8 @@ constexpr std::chrono::seconds first_heartbeat_timeout{6};
   fcntl(listener.number(), F_SETFD, 0);
   fcntl(channel.number(), F_SETFD, 0);
   OwnProgram{{status_server_name, std::to_string(listener.number()), std::to_string(channel.number())}}.execute();
+  // Without the message the parent names the usual causes.
+  if (base::is_denial(errno)) std::ignore = send_message(channel, {ControlMessage::Kind::exec_denied});
   _exit(1);
 }
 
@@ -82,23 +86,32 @@ void StatusService::start() {
   process_ = ends ? fork() : -1;
   if (process_ == 0) exec_status_server(listener_->borrow(), ends->second.borrow(), parent);
   if (process_ < 0) return on_failed_start(base::errno_text(ends ? errno : ends.error().code));
-  has_sent_message_ = false;
-  const auto on_message = [this](const ControlMessage &message) {
-    has_sent_message_ = has_replied_ = true;
-    failed_starts_ = 0;
-    if (message.kind == ControlMessage::Kind::report_wanted) wanted_(message.text);
-  };
+  has_sent_message_ = is_exec_denied_ = false;
   server_ = std::make_unique<ControlChannel>(
       io_, std::move(ends->first),
-      ControlChannel::Callbacks{.message = on_message, .closed = [this] { end(); }, .accepts_bodies = false});
+      ControlChannel::Callbacks{.message = [this](const ControlMessage &message) { on_message(message); },
+                                .closed = [this] { end(); },
+                                .accepts_bodies = false});
+}
+
+void StatusService::on_message(const ControlMessage &message) {
+  is_exec_denied_ = message.kind == ControlMessage::Kind::exec_denied;
+  if (is_exec_denied_) return;
+  has_sent_message_ = has_replied_ = true;
+  failed_starts_ = 0;
+  if (message.kind == ControlMessage::Kind::report_wanted) wanted_(message.text);
 }
 
 /// The next connection starts a new status process.
 void StatusService::end() {
   listener_->cancel();
+  // The kernel reports the end first if the process has left our heartbeat request unread.
+  if (!has_sent_message_)
+    for (const auto &message : server_->take_arrived()) on_message(message);
   // The channel must not be destroyed from its own callback.
   boost::asio::post(io_, lifeline_.guard([this] {
     server_.reset();
+    if (is_exec_denied_) return on_failed_start("permission to execute /proc/self/exe is denied");
     if (!has_sent_message_)
       return on_failed_start("it has exited; it needs /proc, and libraries that every user may read");
     lifeline_.call_after(timer_, std::chrono::seconds{0}, [this] { wait(); });

@@ -45,6 +45,7 @@ class StatusService {
   void on_client();
   void start();
   void check_reply();
+  void on_message(const ControlMessage &message);
   void end();
   void on_failed_start(std::string_view cause);
 
@@ -61,6 +62,7 @@ class StatusService {
   /// The status process has sent a message since its start, and since the last heartbeat request.
   bool has_sent_message_ = false;
   bool has_replied_ = false;
+  bool is_exec_denied_ = false;
   /// Times the reply to a heartbeat request, or the pause before the next start.
   boost::asio::steady_timer timer_;
   base::Lifeline lifeline_;

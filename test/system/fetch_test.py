@@ -258,7 +258,7 @@ def test_without_the_capabilities_to_change_its_user_it_keeps_only_the_filter(ba
     balancer.wait({ONE: 1})
     status = status_of(fetch_process(balancer))
     assert (status["Uid"].split()[0], int(status["CapPrm"], 16), status["Seccomp"].strip()) == ("0", 0, "2")
-    daemon.wait_logged("runs as root without capabilities")
+    daemon.wait_logged("so it runs as root")
 
 
 def start_with_failing_call(balancer, call, error, *selection):
