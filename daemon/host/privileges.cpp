@@ -35,6 +35,7 @@ constexpr auto privilege_table = std::to_array<PrivilegeRow>({
     {for_scripts, {CAP_KILL, "CAP_KILL", "ending scripts of other users"}},
     {for_scripts, {CAP_CHOWN, "CAP_CHOWN", "FIFOs and files for their users"}},
     {for_scripts, {CAP_DAC_OVERRIDE, "CAP_DAC_OVERRIDE", "tracked files and FIFOs of other users"}},
+    {for_scripts, {CAP_DAC_READ_SEARCH, "CAP_DAC_READ_SEARCH", "reading them where SELinux denies CAP_DAC_OVERRIDE"}},
     {for_scripts, {CAP_FOWNER, "CAP_FOWNER", "modes of such files"}},
     {for_vrrp, {CAP_SYS_PTRACE, "CAP_SYS_PTRACE", "seeing tracked processes where /proc hides them"}},
     {for_vrrp, {CAP_SYS_NICE, "CAP_SYS_NICE", "vrrp_priority, vrrp_rt_priority, vrrp_cpu_affinity"}},

@@ -9,9 +9,9 @@ from lab.namespace import children
 
 ADDRESS = config.V3.virtual_address
 # By number in capabilities(7).
-CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID = 0, 1, 3, 5, 6, 7
+CHOWN, DAC_OVERRIDE, DAC_READ_SEARCH, FOWNER, KILL, SETGID, SETUID = 0, 1, 2, 3, 5, 6, 7
 NET_BIND_SERVICE, NET_ADMIN, NET_RAW, IPC_LOCK, SYS_PTRACE, SYS_NICE = 10, 12, 13, 14, 19, 23
-VRRP = {CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID, NET_ADMIN, NET_RAW, IPC_LOCK, SYS_PTRACE, SYS_NICE}
+VRRP = {CHOWN, DAC_OVERRIDE, DAC_READ_SEARCH, FOWNER, KILL, SETGID, SETUID, NET_ADMIN, NET_RAW, IPC_LOCK, SYS_PTRACE, SYS_NICE}
 MINIMAL_CAPABILITIES = ("setpriv", "--bounding-set", "-all,+net_admin,+net_raw", "--inh-caps", "-all")
 SHOW = "#!/bin/sh\ngrep -e CapEff -e NoNewPrivs /proc/self/status > /run/lab/seen.new\nmv /run/lab/seen.new /run/lab/seen\n"
 
