@@ -64,6 +64,9 @@ class Examination {
       : host_{host}, pacing_{pacing} {
     seen_.daemon_runs = is_vrrp_daemon_running();
     seen_.duration = min_examination_time;
+    for (const auto &[link, group] : memberships_)
+      if (const auto lower = host.lower_links.find(link); lower != host.lower_links.end())
+        joined_above_.emplace(lower->second, group);
     for (const auto &instance : instances)
       if (instance.link_is_up) admit(instance);
     seen_.unprobed = probed_;
@@ -121,13 +124,23 @@ class Examination {
       probed_links_.insert(probe.link);
       probed_.emplace(probe.link, probe.address);
     }
-    const auto group = plan.unicast() ? std::nullopt : std::optional{plan.multicast_group};
+    if (!listen_for(instance)) seen_.not_listened_for.insert(plan.name);
+  }
+
+  /// Returns whether the sockets get every advert for the instance that passes the packet filter.
+  bool listen_for(const ExaminedInstance &instance) {
+    const auto &plan = instance.plan;
+    const auto is_member = [&](InterfaceIndex link) { return memberships_.contains({link, plan.multicast_group}); };
+    // When we left the group, a snooping switch would remove the whole port from it, and so the VMACs too.
+    const bool joins = !plan.unicast() && !joined_above_.contains({instance.link, plan.multicast_group});
+    const auto group = joins ? std::optional{plan.multicast_group} : std::nullopt;
     bool listens = listen({plan.family, instance.link, group, advert_protocol(plan)}, instance.link);
     // Joining on a VMAC would make switches learn its MAC here, so a VMAC relies on the daemon's membership.
     for (const auto link : instance.virtual_links)
       listens = listen({plan.family, link, std::nullopt, advert_protocol(plan)}, instance.link) && listens &&
                 seen_.daemon_runs;
-    if (!listens) seen_.not_listened_for.insert(plan.name);
+    if (plan.unicast() || joins) return listens;
+    return listens && (is_member(instance.link) || std::ranges::any_of(instance.virtual_links, is_member));
   }
 
   bool listen(const RawSocketPlan &plan, InterfaceIndex link) {
@@ -294,6 +307,9 @@ class Examination {
 
   const HostAddresses &host_;
   const ProbePacing &pacing_;
+  const Memberships memberships_ = multicast_memberships();
+  /// The groups of VMACs and ipvlans, with the interface below them.
+  Memberships joined_above_;
   std::set<InterfaceIndex> links_;
   std::set<base::Vrid> vrids_;
   std::set<base::IpAddress> vips_;

@@ -1,6 +1,7 @@
 /// Captures adverts before and after the packet filter, and probes for other hosts that have the VIPs.
 ///
-/// It joins the multicast groups and sends probes; it never sends an advert and changes nothing on the host.
+/// It joins the multicast groups that a link does not receive yet, and sends probes. It never sends an advert, and
+/// changes nothing on the host.
 ///
 /// Thread: any but the protocol thread, because it blocks for the whole examination.
 #pragma once

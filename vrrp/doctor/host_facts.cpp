@@ -55,6 +55,29 @@ TcpListener listener_at(std::string_view text) {
   return listener;
 }
 
+/// The line of an interface is followed by an indented one for each group, which is a number in host byte order.
+void add_ipv4_memberships(Memberships &all) {
+  std::ifstream file{"/proc/self/net/igmp"};
+  base::InterfaceIndex link{};
+  for (std::string line; std::getline(file, line);) {
+    std::uint32_t group = 0;
+    if (!line.starts_with('\t'))
+      link = base::InterfaceIndex{base::leading_number<std::uint32_t>(line)};
+    else if (std::istringstream{line} >> std::hex >> group)
+      all.emplace(link, base::IpAddress{base::Family::ipv4, std::as_bytes(std::span{&group, 1})});
+  }
+}
+
+/// A line begins with the index and the name of an interface, and a group without its colons.
+void add_ipv6_memberships(Memberships &all) {
+  std::ifstream file{"/proc/self/net/igmp6"};
+  std::uint32_t link = 0;
+  for (std::string name, digits, rest; file >> link >> name >> digits && std::getline(file, rest);) {
+    for (std::size_t at = 4; at < digits.size(); at += 5) digits.insert(at, 1, ':');
+    if (const auto group = base::IpAddress::parse(digits)) all.emplace(base::InterfaceIndex{link}, *group);
+  }
+}
+
 }  // namespace
 
 std::uint64_t reverse_path_drops() {
@@ -133,6 +156,13 @@ std::set<TcpListener> tcp_listeners() {
     }
   }
   return listeners;
+}
+
+Memberships multicast_memberships() {
+  Memberships all;
+  add_ipv4_memberships(all);
+  add_ipv6_memberships(all);
+  return all;
 }
 
 }  // namespace sempervivum::vrrp

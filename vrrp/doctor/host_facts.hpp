@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "vrrp/doctor/observation.hpp"
@@ -32,5 +33,10 @@ HostRoute route_to(const base::IpAddress &address);
 std::vector<FilterChain> filter_chains(const std::string &own_table);
 
 std::set<TcpListener> tcp_listeners();
+
+/// Interfaces, and the multicast groups that they have joined.
+using Memberships = std::set<std::pair<base::InterfaceIndex, base::IpAddress>>;
+
+Memberships multicast_memberships();
 
 }  // namespace sempervivum::vrrp

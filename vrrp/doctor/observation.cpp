@@ -149,6 +149,7 @@ HostAddresses host_addresses(const LinkCache &link_cache, const OwnAddresses &ow
   HostAddresses host{.hardware = own_hardware_addresses(link_cache)};
   link_cache.for_each_link([&](const Link &link) {
     const auto *lower = link_cache.link_below(link);
+    if (lower != nullptr && link.is_up()) host.lower_links.emplace(link.index, lower->index);
     link_cache.for_each_address(link.index, [&](const netlink::Address &one) {
       const auto &address = one.address;
       // A peer may send from a VIP, as an address owner does. The source that we give a VMAC is marked but not planned.

@@ -106,6 +106,8 @@ struct HostAddresses {
   /// The addresses from which the host may send adverts. A link-local one is listed with its interface and with the
   /// one below that, and all others with 0.
   std::set<std::pair<base::IpAddress, base::InterfaceIndex>> ip{};
+  /// The interface below each macvlan and ipvlan that is up.
+  std::map<base::InterfaceIndex, base::InterfaceIndex> lower_links{};
 
   /// Returns whether the address, as seen on `link`, is one of `ip`.
   bool contains(const base::IpAddress &address, base::InterfaceIndex link) const {
