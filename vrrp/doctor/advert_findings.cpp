@@ -49,12 +49,15 @@ std::optional<RejectReason> refusal_of(const InstancePlan &plan, const SeenRoute
 }
 
 /// Returns the commands that allow the router's adverts. They are derived from table and chain names, not from rules.
-std::string filter_help(const std::vector<FilterChain> &chains, const SeenRouter &router) {
+/// firewalld filters by the zone of the `interface` that receives them. It takes an empty name for the default zone.
+std::string filter_help(const std::vector<FilterChain> &chains, const SeenRouter &router, std::string_view interface) {
   const auto &source = router.arrival.source;
   const auto &destination = router.arrival.destination;
   if (std::ranges::find(chains, "firewalld", &FilterChain::table) != chains.end())
-    return fmt::format("firewall-cmd --permanent --add-protocol={} && firewall-cmd --reload",
-                       router.protocol == ah_protocol ? "ah" : "vrrp");
+    return fmt::format(
+        "firewall-cmd --permanent --zone=\"$(firewall-cmd --get-zone-of-interface={})\" "
+        "--add-protocol={} && firewall-cmd --reload",
+        interface, router.protocol == ah_protocol ? "ah" : "vrrp");
   if (std::ranges::any_of(chains, [](const FilterChain &chain) { return chain.name.starts_with("ufw"); }))
     return fmt::format("ufw allow from {} to {}", source.to_string(), destination.to_string());
   const std::string_view other_family = source.family() == base::Family::ipv4 ? "ip6" : "ip";
@@ -211,8 +214,9 @@ class RouterCheck {
     const auto help = reverse_path_help();
     const auto what = fmt::format("reach {}, and {} drops them", router_.link_name,
                                   help ? "the reverse path filter (rp_filter)" : "this host's packet filter");
+    const auto receiver = plan_.interface == plan_.base_interface ? router_.link_name : plan_.interface.text();
     report(help ? FindingKind::rp_filter : FindingKind::filtered_here, fmt::format("adverts of {} {}", sender_, what),
-           help ? *help : filter_help(seen_.chains, router_), "its adverts " + what);
+           help ? *help : filter_help(seen_.chains, router_, receiver), "its adverts " + what);
   }
 
   /// Returns whether the daemon would drop the router's adverts, and reports why.
