@@ -33,7 +33,7 @@ struct BusSettings {
   bool operator==(const BusSettings &) const = default;
 };
 
-/// A vrrp_instance and its object path.
+/// A vrrp_instance and one of its object paths.
 struct BusInstance {
   std::string name;
   std::string path;

@@ -146,17 +146,18 @@ void BusWorker::handle(bus_message::Instances message) {
   // The next connection publishes all objects.
   if (!is_complete) disconnect();
   by_name_.clear();
-  for (auto &entry : instances_) by_name_[entry.second.instance] = &entry;
+  for (auto &entry : instances_) by_name_.emplace(entry.second.instance, &entry);
 }
 
 void BusWorker::handle(const bus_message::StatusChange &message) {
-  const auto at = by_name_.find(message.instance);
-  if (at == by_name_.end()) return;
-  auto &[path, object] = *at->second;
-  const bool changed = std::exchange(object.status, message.status) != message.status;
+  for (auto [at, end] = by_name_.equal_range(message.instance); at != end; ++at)
+    set_status(at->second->first, at->second->second, message.status);
+}
+
+void BusWorker::set_status(const std::string &path, Object &object, std::uint32_t status) {
+  const bool changed = std::exchange(object.status, status) != status;
   if (!bus_) return;
-  library_.emit(bus_.get(), path.c_str(), bus_names::instance_interface, bus_names::status_changed, "u",
-                message.status);
+  library_.emit(bus_.get(), path.c_str(), bus_names::instance_interface, bus_names::status_changed, "u", status);
   if (changed) emit_changed(path, bus_names::state);
 }
 

@@ -53,6 +53,7 @@ class BusWorker {
   int poll_timeout() const;
   void process_messages();
   void emit(const char *signal);
+  void set_status(const std::string &path, Object &object, std::uint32_t status);
   /// Emits PropertiesChanged, for clients that cache the properties of an instance.
   void emit_changed(const std::string &path, const char *property);
 
@@ -77,7 +78,7 @@ class BusWorker {
   using Instances = std::map<std::string, Object>;
   /// By path.
   Instances instances_;
-  std::map<std::string, Instances::value_type *> by_name_;
+  std::multimap<std::string, Instances::value_type *> by_name_;
   bool closing_ = false;
   bool connect_error_logged_ = false;
 };
