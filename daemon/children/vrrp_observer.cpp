@@ -171,7 +171,14 @@ void VrrpObserver::set_plan(const vrrp::Plan &plan) {
 
 void VrrpObserver::on_notice(const vrrp::Notice &notice, const vrrp::Instance *instance) {
   const auto status = status_of(notice.event);
-  if (bus_ && status && instance != nullptr) bus_->publish_state(notice.subject.name, *status);
+  if (status && instance != nullptr) {
+    const std::string name{notice.subject.name};
+    if (notice.event == vrrp::Event::backup || notice.event == vrrp::Event::master)
+      up_since_.try_emplace(name, base::Clock::now());
+    else
+      up_since_.erase(name);
+    if (bus_) bus_->publish_state(name, *status);
+  }
   if (snmp_ && configuration_->config.global.snmp.traps) send_traps(notice, instance);
 }
 
@@ -189,7 +196,8 @@ void VrrpObserver::on_remark(vrrp::Remark remark) {
 
 SnmpSnapshot VrrpObserver::take_page() const {
   if (!snmp_data_) return {};
-  auto view = std::make_shared<const VrrpView>(VrrpView{snmp_data_, callbacks_.status(), base::Clock::now(), since_});
+  auto view = std::make_shared<const VrrpView>(
+      VrrpView{snmp_data_, callbacks_.status(), base::Clock::now(), since_, up_since_});
   return [view, tables = tables_](std::size_t table, SnmpRows &rows) {
     (*tables)[table].fill(*view, (*tables)[table].root, rows);
   };

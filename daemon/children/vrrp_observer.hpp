@@ -75,6 +75,7 @@ class VrrpObserver final : public vrrp::Observer {
   /// In the order of the tree's tables.
   std::shared_ptr<const std::vector<VrrpTable>> tables_;
   base::Instant since_{};
+  UpTimes up_since_;
   bool running_ = false;
   std::optional<Bus> bus_;
   std::optional<SnmpAgent> snmp_;

@@ -1,4 +1,4 @@
-// VRRP-MIB (RFC 2787), which covers the VRRPv2 instances, and VRRPv3-MIB (RFC 6527), which covers all instances.
+// VRRP-MIB (RFC 2787), which covers the VRRPv2 instances, and VRRPV3-MIB (RFC 6527), which covers all instances.
 
 #include "daemon/snmp/vrrp_view.hpp"
 
@@ -44,6 +44,13 @@ Cell counter(const InstanceRow &row) {
 /// The time since the process started its instances.
 Cell up_time(const InstanceRow &row) { return centiseconds(row.view.now - row.view.since); }
 
+/// The value of up_time() when the instance left the state initialize, or 0 while it is in that state.
+Cell up_time_stamp(const InstanceRow &row) {
+  const auto up = row.view.up_since.find(row.plan.name);
+  if (up == row.view.up_since.end()) return 0;
+  return centiseconds(up->second - row.view.since);
+}
+
 /// The number of packets that were rejected for this reason, summed over all instances.
 template <vrrp::RejectReason Reason>
 Cell all_rejected(const VrrpView &view) {
@@ -82,7 +89,7 @@ constexpr auto operation_columns = std::to_array<Column<InstanceRow>>({
     {9, integer, rfc_auth_type},
     {11, integer, [](const auto &row) { return seconds(row.plan.router.advert_interval); }},
     {12, integer, [](const auto &row) { return !row.plan.router.nopreempt; }},
-    {13, ticks, up_time},
+    {13, ticks, up_time_stamp},
     {14, integer, [](const auto &) { return 1; }},
     {15, integer, [](const auto &) { return 1; }},
 });

@@ -1,9 +1,10 @@
 /// The data and the MIB tables that the VRRP process serves over SNMP.
 ///
-/// OIDs, types and meanings follow KEEPALIVED-MIB as keepalived 2.2.7 serves it, VRRP-MIB (RFC 2787) and VRRPv3-MIB
+/// OIDs, types and meanings follow KEEPALIVED-MIB as keepalived 2.2.7 serves it, VRRP-MIB (RFC 2787) and VRRPV3-MIB
 /// (RFC 6527). Pure.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -21,12 +22,16 @@ struct VrrpSnmpData : ProcessSnmpData {
   vrrp::Plan plan;
 };
 
+/// For each backup and master, by name, when it left INIT or FAULT.
+using UpTimes = std::map<std::string, base::Instant>;
+
 struct VrrpView {
   std::shared_ptr<const VrrpSnmpData> snmp_data;
   vrrp::Status status;
   /// When the status was taken, and when the process began to run instances.
   base::Instant now{};
   base::Instant since{};
+  UpTimes up_since{};
 };
 
 using VrrpTable = SnmpTable<VrrpView>;
@@ -35,7 +40,7 @@ using VrrpTable = SnmpTable<VrrpView>;
 std::vector<VrrpTable> vrrp_tables();
 /// VRRP-MIB.
 std::vector<VrrpTable> rfc2787_tables();
-/// VRRPv3-MIB.
+/// VRRPV3-MIB.
 std::vector<VrrpTable> rfc6527_tables();
 
 // The parts of vrrp_tables().
