@@ -75,11 +75,19 @@ install_data('samples/both-at-work.conf', 'samples/ipv6.conf', 'samples/load-bal
 
 # The MIB files, which let SNMP clients show names instead of numeric OIDs.
 if netsnmp.found()
-  foreach module : ['KEEPALIVED-MIB', 'VRRP-MIB', 'VRRPv3-MIB']
-    custom_target(module,
-      command: [find_program('python3'), files('mib/generate'), '@INPUT@', module],
+  mibs = {
+    'KEEPALIVED-MIB': ['KEEPALIVED-MIB'],
+    'VRRP-MIB': ['VRRP-MIB'],
+    # As in keepalived, only the name of the file has a small v.
+    'VRRPv3-MIB': ['VRRPV3-MIB'],
+    # Clients of releases up to 0.3.0 name the module with a small v.
+    'VRRPv3-MIB-alias': ['VRRPV3-MIB', 'VRRPv3-MIB'],
+  }
+  foreach file, modules : mibs
+    custom_target(file,
+      command: [find_program('python3'), files('mib/generate'), '@INPUT@', modules],
       input: 'mib/objects.tsv',
-      output: module + '.txt',
+      output: file + '.txt',
       capture: true,
       install: true,
       install_dir: datadir / 'snmp/mibs')

@@ -1,8 +1,11 @@
 """SNMP: managers get the same values and traps from us as from keepalived."""
 
+import os
+import pathlib
 import re
 import select
 import socket
+import subprocess
 
 import pytest
 
@@ -152,3 +155,34 @@ def test_a_master_agent_that_never_answers_delays_neither_adverts_nor_the_stop(n
         node.lab.wait_adverts(3)
         assert node.daemon.stop() == 0
     assert oracle.worst_lateness(node.lab.capture.adverts(), config.V3.interval) < 0.5
+
+
+def test_the_up_time_of_version_2_is_the_time_at_which_the_instance_came_up(node):
+    def ticks(root, column):
+        (value,) = (value for name, value in snmp.walk(root).items() if name.startswith(column))
+        return int(re.match(r"Timeticks: \((\d+)\)", value)[1])
+
+    snmp = Snmp(node)
+    try:
+        node.run("ip", "link", "set", "eth0", "down")
+        node.start(config.whole(config.pair_instance(config.PROTOCOLS[0], 1, 100), version=2, globals_=ENABLE))
+        snmp.wait_for("2.3.1.4.1", "INTEGER: 3")
+        assert ticks(RFC2787, "1.3.1.13.") == 0
+        before = ticks(RFC6527, "1.1.1.1.12.")
+        node.run("ip", "link", "set", "eth0", "up")
+        snmp.wait_for("2.3.1.4.1", "INTEGER: 2")
+        # The election has taken more than three seconds.
+        assert before <= ticks(RFC2787, "1.3.1.13.") < ticks(RFC6527, "1.1.1.1.12.") - 300
+    finally:
+        snmp.close()
+
+
+@pytest.mark.parametrize("module", ("VRRPV3-MIB", "VRRPv3-MIB"))
+def test_the_mib_of_version_3_has_the_name_of_the_rfc_and_is_found_by_its_former_one(binaries, tmp_path, module):
+    # Debian lacks the IETF's modules.
+    (tmp_path / "smi.txt").write_text("SNMPv2-SMI DEFINITIONS ::= BEGIN mib-2 OBJECT IDENTIFIER ::= { iso 3 6 1 2 1 } END\n")
+    built = pathlib.Path(binaries["ours"]).parents[1] / "contrib"
+    for name in ("vrrpv3MIB", "vrrpv3OperationsStatus"):
+        done = subprocess.run(["snmptranslate", "-M", f"{tmp_path}:{built}", f"{module}::{name}"], capture_output=True, text=True,
+                              env={**os.environ, "SNMP_PERSISTENT_DIR": os.devnull})
+        assert done.stdout == f"VRRPV3-MIB::{name}\n", done.stderr
