@@ -279,6 +279,7 @@ IN_MACHINES = (("traffic through IPVS", "traffic"), ("the guide for a first dire
                ("every check beside keepalived's", "checks"), ("VRRP's roles beside keepalived's", "roles"),
                ("SNMP of load balancing beside keepalived's", "snmp"),
                ("doctor on directors that lose their service", "directors"),
+               ("SELinux enforcing", "selinux"),
                ("the package on a whole machine", "service", "--build", RELEASE))
 # Under emulation, the full version of the last test takes seven minutes, which is too long.
 IN_BRIEF = ("the package on a machine, in brief", "service", "--build", RELEASE, "--brief")

@@ -36,6 +36,10 @@ TEST_CASE("a side process delivers its result without blocking the parent") {
   CHECK(outcome([&] { return large + std::to_string(getppid()); }, 10s) == large + std::to_string(getpid()));
 }
 
+TEST_CASE("an empty result of a side process is not taken for its death") {
+  CHECK(outcome([] { return std::string{}; }, 10s) == "");
+}
+
 TEST_CASE("a side process that dies, throws or times out has no result") {
   CHECK_FALSE(outcome(
       []() -> std::string {
