@@ -55,7 +55,7 @@ void CheckersObserver::begin(SnmpSettings settings) {
   if (std::exchange(begun_, true)) return log_.warning(messages::snmp_needs_restart);
   auto reader = open_for_ipvs(configuration_->config, netlink::IpvsReader::open);
   if (reader) statistics_cache_ = std::make_shared<IpvsStatisticsCache>(std::move(*reader));
-  snmp_.emplace(io_, log_, std::move(settings),
+  snmp_.emplace(io_, log_, std::move(settings), predecessor_,
                 SnmpAgent::Callbacks{[this] { return take_page(); },
                                      [this](const Oid &name, std::int32_t value) { set(name, value); }});
 }

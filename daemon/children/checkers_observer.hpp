@@ -35,6 +35,8 @@ class CheckersObserver {
   /// Is called at startup and at each reload, before the engine is configured. `configuration` must stay valid until
   /// the next call.
   void configure(const Configuration &configuration);
+  /// Names the process that hands over to this one. Call it before configure().
+  void set_predecessor(pid_t process) { predecessor_ = process; }
   /// Picks up host names that have been resolved since configure().
   void update_names();
   void on_state_change(const checkers::ReportStateChange &change);
@@ -55,6 +57,7 @@ class CheckersObserver {
   std::shared_ptr<IpvsStatisticsCache> statistics_cache_;
   /// SNMP has been started at some time in this process.
   bool begun_ = false;
+  pid_t predecessor_ = 0;
   std::optional<SnmpAgent> snmp_;
 };
 

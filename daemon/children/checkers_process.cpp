@@ -105,6 +105,7 @@ int CheckersProcess::start(const Configuration &configuration, ParentCallbacks p
 /// Waits until the predecessor has exited. The IPVS table must not be read before that.
 std::optional<checkers::HandoverState> CheckersProcess::take_over(HandoverClient &client,
                                                                   const Configuration &configuration) {
+  observer_.set_predecessor(client.predecessor());
   std::optional<CheckersHandover> state;
   if (client.send_configuration(configuration.snapshot))
     state = record::from_json<CheckersHandover>(client.claim(table_claim_timeout));

@@ -148,7 +148,7 @@ void VrrpObserver::configure_snmp() {
   if (tables_) return log_.warning(messages::snmp_needs_restart);
   mibs_ = mibs;
   tables_ = std::make_shared<const std::vector<VrrpTable>>(tables);
-  snmp_.emplace(io_, log_, settings, SnmpAgent::Callbacks{[this] { return take_page(); }, {}});
+  snmp_.emplace(io_, log_, settings, predecessor_, SnmpAgent::Callbacks{[this] { return take_page(); }, {}});
 }
 
 void VrrpObserver::update_names() {

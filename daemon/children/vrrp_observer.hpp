@@ -46,6 +46,8 @@ class VrrpObserver final : public vrrp::Observer {
   /// Is called at startup and at each reload, before the engine is configured. `configuration` must stay valid until
   /// the next call.
   void configure(const Configuration &configuration);
+  /// Names the process that hands over to this one. Call it before configure().
+  void set_predecessor(pid_t process) { predecessor_ = process; }
   /// Picks up host names that have been resolved since configure().
   void update_names();
   void set_plan(const vrrp::Plan &plan) override;
@@ -78,6 +80,7 @@ class VrrpObserver final : public vrrp::Observer {
   UpTimes up_since_;
   bool running_ = false;
   std::optional<Bus> bus_;
+  pid_t predecessor_ = 0;
   std::optional<SnmpAgent> snmp_;
 };
 

@@ -87,6 +87,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
     return exit_shortage;
   }
   handover_client_ = std::move(*predecessor);
+  if (handover_client_) observer_.set_predecessor(handover_client_->predecessor());
   auto_priority_.emplace(configuration.config.global, log_);
   const auto &buffers = configuration.config.global.vrrp_netlink;
   auto engine = vrrp::Engine::open(

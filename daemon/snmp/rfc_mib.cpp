@@ -1,5 +1,7 @@
 // VRRP-MIB (RFC 2787), which covers the VRRPv2 instances, and VRRPV3-MIB (RFC 6527), which covers all instances.
 
+#include <algorithm>
+
 #include "daemon/snmp/vrrp_view.hpp"
 
 namespace sempervivum::daemon {
@@ -44,11 +46,11 @@ Cell counter(const InstanceRow &row) {
 /// The time since the process started its instances.
 Cell up_time(const InstanceRow &row) { return centiseconds(row.view.now - row.view.since); }
 
-/// The value of up_time() when the instance left the state initialize, or 0 while it is in that state.
+/// The value of up_time() when the instance left the state initialize, and 0 only while it is in that state.
 Cell up_time_stamp(const InstanceRow &row) {
   const auto up = row.view.up_since.find(row.plan.name);
   if (up == row.view.up_since.end()) return 0;
-  return centiseconds(up->second - row.view.since);
+  return centiseconds(std::max<base::Duration>(up->second - row.view.since, std::chrono::milliseconds{10}));
 }
 
 /// The number of packets that were rejected for this reason, summed over all instances.

@@ -1,16 +1,30 @@
 #include "daemon/snmp/snmp_agent.hpp"
 
+#include <signal.h>
+
 #include <boost/asio/post.hpp>
+#include <thread>
 
 namespace sempervivum::daemon {
 namespace {
 
 /// How long the destructor waits for the thread to send the last traps.
 constexpr std::chrono::milliseconds snmp_close_timeout{200};
+/// A predecessor that nobody reaps seems to run for ever.
+constexpr std::chrono::seconds snmp_predecessor_timeout{10};
+
+/// The master agent refuses the trees that the predecessor has registered, and net-snmp never tries them again.
+void serve_snmp_after(pid_t predecessor, SnmpChannel &channel) {
+  const auto end = base::Clock::now() + snmp_predecessor_timeout;
+  while (predecessor > 0 && kill(predecessor, 0) == 0 && !channel.closed && base::Clock::now() < end)
+    std::this_thread::sleep_for(base::Retry::first_delay);
+  serve_snmp(channel);
+}
 
 }  // namespace
 
-SnmpAgent::SnmpAgent(boost::asio::io_context &io, base::Log log, SnmpSettings settings, Callbacks callbacks)
+SnmpAgent::SnmpAgent(boost::asio::io_context &io, base::Log log, SnmpSettings settings, pid_t predecessor,
+                     Callbacks callbacks)
     : channel_{std::make_shared<SnmpChannel>(std::move(settings))} {
   channel_->request_snapshot = [&io, answer = lifeline_.guard([this, take = std::move(callbacks.take)] {
     channel_->post_message(take());
@@ -24,11 +38,12 @@ SnmpAgent::SnmpAgent(boost::asio::io_context &io, base::Log log, SnmpSettings se
     boost::asio::post(io, [log_line, severity, line]() mutable { log_line(severity, line); });
   };
   thread_.emplace(io, log,
-                  event::ServiceThread::Service{.title = "SNMP",
-                                                .thread_name = "snmp",
-                                                .prepare = [this] { return channel_->message_queue.open(); },
-                                                .work = [channel = channel_] { serve_snmp(*channel); },
-                                                .give_up = [this] { channel_->closed = true; }});
+                  event::ServiceThread::Service{
+                      .title = "SNMP",
+                      .thread_name = "snmp",
+                      .prepare = [this] { return channel_->message_queue.open(); },
+                      .work = [predecessor, channel = channel_] { serve_snmp_after(predecessor, *channel); },
+                      .give_up = [this] { channel_->closed = true; }});
 }
 
 SnmpAgent::~SnmpAgent() {

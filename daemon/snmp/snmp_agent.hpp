@@ -10,6 +10,8 @@
 /// Thread: the event loop. Only the destructor blocks, briefly, so that the last traps are sent.
 #pragma once
 
+#include <sys/types.h>
+
 #include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <cstdint>
@@ -102,7 +104,8 @@ class SnmpAgent {
     SnmpSet set;
   };
 
-  SnmpAgent(boost::asio::io_context &io, base::Log log, SnmpSettings settings, Callbacks callbacks);
+  /// `predecessor` is a process that hands over to this one, or 0. The agent registers when that has exited.
+  SnmpAgent(boost::asio::io_context &io, base::Log log, SnmpSettings settings, pid_t predecessor, Callbacks callbacks);
   ~SnmpAgent();
 
   const SnmpSettings &settings() const { return channel_->settings; }

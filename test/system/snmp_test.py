@@ -9,8 +9,11 @@ import subprocess
 
 import pytest
 
+import strace
+from handover_test import HANDOVER, restart
 from snmp_config import EVERYTHING
 from lab import config, keepalived, oracle
+from lab.daemon import OPTIONS
 from lab.laboratory import Laboratory
 from lab.snmp import KEEPALIVED, RFC2787, RFC6527, SOCKET, Snmp
 
@@ -186,3 +189,18 @@ def test_the_mib_of_version_3_has_the_name_of_the_rfc_and_is_found_by_its_former
         done = subprocess.run(["snmptranslate", "-M", f"{tmp_path}:{built}", f"{module}::{name}"], capture_output=True, text=True,
                               env={**os.environ, "SNMP_PERSISTENT_DIR": os.devnull})
         assert done.stdout == f"VRRPV3-MIB::{name}\n", done.stderr
+
+
+def test_the_agent_answers_after_a_handover_from_a_process_that_exits_slowly(node):
+    text = config.whole(config.pair_instance(config.V3, 1, 100), globals_=ENABLE)
+    snmp = Snmp(node)
+    try:
+        node.start(text, HANDOVER)
+        snmp.wait_for("2.3.1.4.1", "INTEGER: 2")
+        with strace.attached(node.daemon.child(), "-e", "trace=sendmsg", "-e", "inject=sendmsg:delay_exit=300000"):
+            old, new = restart(node, text, OPTIONS)
+            old.wait_exit()
+        snmp.wait_for("2.3.1.4.1", "INTEGER: 2")
+        assert not new.logged("registering pdu failed")
+    finally:
+        snmp.close()

@@ -103,7 +103,7 @@ TEST_CASE("without a thread SNMP logs the failure") {
   ThreadFixture fixture;
   {
     const NoThreads none;
-    daemon::SnmpAgent agent{fixture.io, fixture.log, {}, {}};
+    daemon::SnmpAgent agent{fixture.io, fixture.log, {}, 0, {}};
     agent.send([] { return std::vector<daemon::SnmpTrap>{}; });
   }
   CHECK(fixture.logged("is not available: cannot start a thread (a limit of tasks"));
