@@ -14,6 +14,7 @@ std::string why_not_run(const RunResult &result) {
                        fallback_shell, result.code);
   if (result.code == ENOENT) return "the file does not exist, or the interpreter that its first line names does not";
   if (result.code == ENOEXEC) return "it is neither a script nor a program for this system";
+  if (result.code == EPERM) return "the daemon is not permitted to change to its user or group, or to execute it";
   return errno_text(result.code);
 }
 

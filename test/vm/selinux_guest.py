@@ -241,6 +241,11 @@ def test_a_denied_status_process_is_not_taken_for_a_crash(enforce):
     daemon.wait_logged("permission to execute /proc/self/exe is denied", TIMEOUT)
 
 
+def test_a_denied_change_to_the_user_of_a_script_is_named(enforce):
+    daemon = start_master(enforce(7, None), text("notify_master /usr/bin/true daemon"))
+    daemon.wait_logged("/usr/bin/true cannot be run: .* not permitted to change to its user", TIMEOUT)
+
+
 def test_denied_state_files_are_named(enforce):
     node = enforce()
     paths = ("/var/lib/keepalived/maintenance", "/run/keepalived/held", "/run/checkers.pid.orders", "/run/vrrp.pid.kept", "/run/lab/time")
