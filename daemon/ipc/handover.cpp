@@ -34,6 +34,8 @@ constexpr std::chrono::seconds predecessor_exit_timeout{6};
 struct Address {
   sockaddr_un address{};
   socklen_t size = 0;
+
+  const sockaddr *get() const { return reinterpret_cast<const sockaddr *>(&address); }
 };
 
 std::string socket_name(const std::string &pid_file) { return "sempervivum-handover:" + pid_file; }
@@ -56,8 +58,7 @@ base::UniqueFd make_socket() {
 
 bool is_in_use(const Address &address) {
   const auto socket = make_socket();
-  return bind(socket.number(), reinterpret_cast<const sockaddr *>(&address.address), address.size) != 0 &&
-         errno == EADDRINUSE;
+  return bind(socket.number(), address.get(), address.size) != 0 && errno == EADDRINUSE;
 }
 
 /// Returns the pid of the peer if it runs as the same user, and otherwise 0.
@@ -82,6 +83,17 @@ base::SystemResult<ControlMessage> receive_before(base::Fd socket, base::Instant
 
 }  // namespace
 
+base::SystemResult<void> probe_for_handover() {
+  const auto own = std::to_string(getpid());
+  const auto address = address_of(own).value();
+  const auto server = make_socket();
+  const auto client = make_socket();
+  const bool connects = server && client && bind(server.number(), address.get(), address.size) == 0 &&
+                        listen(server.number(), 1) == 0 && connect(client.number(), address.get(), address.size) == 0;
+  if (connects || !base::is_denial(errno)) return {};
+  return base::unexpected(base::SystemError{errno, "connect to @" + socket_name(own)});
+}
+
 base::SystemResult<std::unique_ptr<HandoverServer>> HandoverServer::open(boost::asio::io_context &io,
                                                                          const std::string &pid_file,
                                                                          std::chrono::seconds limit,
@@ -90,8 +102,7 @@ base::SystemResult<std::unique_ptr<HandoverServer>> HandoverServer::open(boost::
   const auto address = address_of(pid_file);
   if (!address) return base::unexpected(address.error());
   auto socket = make_socket();
-  const auto *name = reinterpret_cast<const sockaddr *>(&address->address);
-  if (!socket || bind(socket.number(), name, address->size) != 0 || ::listen(socket.number(), 1) != 0)
+  if (!socket || bind(socket.number(), address->get(), address->size) != 0 || ::listen(socket.number(), 1) != 0)
     return base::unexpected(base::SystemError{errno, "listen for a successor"});
   std::unique_ptr<HandoverServer> handover_server{
       new HandoverServer{io, std::move(socket), std::move(service_socket), std::move(callbacks)}};
@@ -205,8 +216,7 @@ HandoverClient::Found HandoverClient::find(const std::string &pid_file) {
   const auto address = address_of(pid_file);
   if (!address) return std::nullopt;
   auto socket = make_socket();
-  const auto *name = reinterpret_cast<const sockaddr *>(&address->address);
-  if (!socket || connect(socket.number(), name, address->size) != 0) {
+  if (!socket || connect(socket.number(), address->get(), address->size) != 0) {
     const int code = errno;
     if (base::is_denial(code) && is_in_use(*address))
       return base::unexpected(base::SystemError{code, "connect to @" + socket_name(pid_file)});

@@ -40,6 +40,9 @@ enum class Successor : unsigned char {
   current,
 };
 
+/// Connects to a socket of its own as a successor would, and fails only if a security policy denies that.
+base::SystemResult<void> probe_for_handover();
+
 /// Runs in the old process and waits for a successor.
 class HandoverServer {
  public:

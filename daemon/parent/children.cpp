@@ -140,7 +140,6 @@ void Children::terminate(const Child &child) const {
 }
 
 void Children::hand_over(Child &child, std::string_view text, base::Fd service_socket) const {
-  if (!options_.handover) return;
   base::UniqueFd copy{fcntl(service_socket.number(), F_DUPFD_CLOEXEC, 0)};
   child.hand_over({ControlMessage::Kind::hand_over, std::string{text}, std::move(copy)}, stop_timeout());
 }

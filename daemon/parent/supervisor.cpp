@@ -21,6 +21,7 @@
 #include "daemon/host/pid_file.hpp"
 #include "daemon/host/stop_signal.hpp"
 #include "daemon/ipc/byte_stream.hpp"
+#include "daemon/ipc/handover.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
@@ -297,6 +298,13 @@ void Supervisor::watchdog_tick() {
   lifeline_.call_after(watchdog_timer_, period / Heartbeat::beats_per_timeout, [this] { watchdog_tick(); });
 }
 
+bool Supervisor::can_hand_over() const {
+  if (!options_.handover) return false;
+  const auto probed = probe_for_handover();
+  if (!probed) log_.warning("A handover is denied, so this is an ordinary stop: {}", probed.error().message());
+  return probed.has_value();
+}
+
 void Supervisor::stop(int status, StopRequest request) {
   if (children_.is_stopping()) return;
   status_ = status;
@@ -307,9 +315,10 @@ void Supervisor::stop(int status, StopRequest request) {
   manager_.stopping();
   reload_.abandon();
   operators_.stop();
+  request.may_stay = request.may_stay && can_hand_over();
   // A child answers `hand_over` only after it has read these, so the parent does not exit too early.
   for (auto &child : children_)
-    if (options_.handover && request.may_stay && child.running()) operators_.pass_on_events(child);
+    if (request.may_stay && child.running()) operators_.pass_on_events(child);
   children_.stop(request, service_socket_.borrow());
   on_stop_(request.sender);
   exit_if_alone();

@@ -66,6 +66,7 @@ class Supervisor {
   void on_bfd_report(const ControlMessage &message);
   void watchdog_tick();
   void on_stop_signal(const signalfd_siginfo &info);
+  bool can_hand_over() const;
   void stop(int status, StopRequest request);
   void exit_if_alone();
 

@@ -212,11 +212,19 @@ def test_the_service_has_its_sockets_after_a_run_by_hand(enforce):
 # Denials.
 
 
-@pytest.mark.parametrize("module, first", ((None, BINARY), (MODULE, UNCONFINED)), ids=("no module", "after a run by hand"))
-def test_a_denied_handover_is_an_ordinary_restart(enforce, module, first):
-    node = enforce(module=module)
+def test_without_the_module_a_stop_waits_for_no_successor(enforce):
+    node = enforce(module=None)
     director, servers = serve_web(node)
-    start_master(node, text(blocks=(servers,)), HANDOVER, first)
+    daemon = start_master(node, text(blocks=(servers,)), HANDOVER)
+    director.wait({ONE: 1}, within=TIMEOUT)
+    assert daemon.stop(TIMEOUT) == 0 and node.run("ipvsadm", "-Sn") == ""
+    assert daemon.logged("ordinary stop: connect to @sempervivum-handover.*: Permission denied") and not daemon.logged("Waiting up to")
+
+
+def test_a_predecessor_that_may_not_be_reached_stops_first(enforce):
+    node = enforce()
+    director, servers = serve_web(node)
+    start_master(node, text(blocks=(servers,)), HANDOVER, UNCONFINED)
     old, new = restart(node, text(blocks=(servers,)), OPTIONS)
     new.wait_logged("connect to @sempervivum-handover:/run/vrrp.pid: Permission denied", TIMEOUT)
     new.wait_state("MASTER", TIMEOUT)
