@@ -1,12 +1,8 @@
-"""Other BFD implementations behind one interface: keepalived, FRR's bfdd and BIRD.
-
-`available()` has those whose programs are installed.
-"""
+"""Other BFD implementations behind one interface: keepalived, FRR's bfdd and BIRD."""
 
 import dataclasses
-import pathlib
 
-from . import config, keepalived
+from . import config, frr, keepalived
 from .line_reader import LineReader
 
 LOG = "/run/log"
@@ -60,8 +56,7 @@ class RoutingDaemon:
     """Runs in the background and writes its log to a FIFO."""
 
     def __init__(self, lab, name):
-        # Where FRR leaves its crash logs.
-        self.node = lab.node(name, layers=("/var/tmp",))
+        self.node = lab.node(name, layers=frr.LAYERS)
         self._reader = None
 
     @property
@@ -78,20 +73,15 @@ class RoutingDaemon:
 
 
 class Frr(RoutingDaemon):
-    BINARY = "/usr/lib/frr/bfdd"
-    DIRECTORY = "/run/frr"
-    PID = f"{DIRECTORY}/bfdd.pid"
+    BINARY, PID = f"{frr.PROGRAMS}/bfdd", f"{frr.DIRECTORY}/bfdd.pid"
     UP, DOWN = "-> up", "up -> down"
     # It sends AdminDown once.
     FAREWELL = "Neighbor Signaled Session Down"
 
     def launch(self, session):
-        self.node.run("install", "-d", "-o", "frr", "-g", "frr", self.DIRECTORY)
         body = "\n".join(f" {line}" for line in self.times(session))
-        self.node.namespace.write(f"{self.DIRECTORY}/bfdd.conf", f"debug bfd peer\nbfd\n{self.peer(session)}\n{body}\n")
-        self.node.namespace.launch(self.BINARY, "-d", "-f", f"{self.DIRECTORY}/bfdd.conf", "-i", self.PID, "-P", "0",
-                                   "-z", f"{self.DIRECTORY}/zebra", "--vty_socket", self.DIRECTORY,
-                                   "--bfdctl", f"{self.DIRECTORY}/control", "--log", f"file:{LOG}", "--log-level", "debug")
+        frr.launch(self.node, "bfdd", f"debug bfd peer\nbfd\n{self.peer(session)}\n{body}\n",
+                   "--log", f"file:{LOG}", "--log-level", "debug")
 
     @staticmethod
     def peer(session):
@@ -112,8 +102,7 @@ class Frr(RoutingDaemon):
         self._control(session, "no shutdown")
 
     def _control(self, session, *lines):
-        arguments = [word for line in ("configure", "bfd", self.peer(session), *lines) for word in ("-c", line)]
-        self.node.run("vtysh", "--vty_socket", self.DIRECTORY, *arguments)
+        frr.vtysh(self.node, "configure", "bfd", self.peer(session), *lines)
 
 
 class Bird(RoutingDaemon):
@@ -151,7 +140,3 @@ protocol bfd bfd1 {{
   neighbor {session.other} dev "eth0" local {session.own};
 }}
 """)
-
-
-def available():
-    return [Keepalived, *(kind for kind in (Frr, Bird) if pathlib.Path(kind.BINARY).exists())]

@@ -1,13 +1,15 @@
-"""BFD against keepalived and, if installed, FRR's bfdd and BIRD. tshark validates the packets."""
+"""BFD against keepalived, FRR's bfdd and BIRD. tshark validates the packets."""
 
 import subprocess
 
 import pytest
 
 from lab import config
-from lab.bfd_neighbours import Session, available
+from lab.bfd_neighbours import Bird, Frr, Keepalived, Session
+from neighbours import needs
 
 ADDRESSES = {"IPv4": ("10.9.0.1", "10.9.0.2"), "IPv6": ("fd00:9::1", "fd00:9::2")}
+MARKS = {Keepalived: (), Frr: needs(Frr.BINARY), Bird: needs(Bird.BINARY)}
 FILE = "/run/bfd.pcap"
 
 
@@ -64,7 +66,7 @@ class Peering:
         self.wait(f"Detection time is {3 * interval * 1000} us")
 
 
-@pytest.fixture(params=[(kind, family) for kind in available() for family in ADDRESSES],
+@pytest.fixture(params=[pytest.param((kind, family), marks=marks) for kind, marks in MARKS.items() for family in ADDRESSES],
                 ids=lambda one: f"{one[0].__name__}-{one[1]}")
 def peering(request, lab, binaries):
     kind, family = request.param
@@ -111,8 +113,13 @@ def test_either_end_may_be_passive_or_shut_down(peering, passive):
     peering.mark_logs()
     neighbour.switch_off(session)
     peering.wait(f"(b1) Entering Down state (Local diagnostic - {neighbour.FAREWELL}")
-    # A silent neighbour may be gone, whatever state it sent last.
-    peering.wait("Tracked BFD instance b1 is DOWN")
+    if isinstance(neighbour, Frr):
+        # AdminDown is no failure, even if the neighbour is then silent for longer than the detection time.
+        peering.wait("instance b1 is in state AdminDown")
+        peering.lab.watch.observe(4)
+        assert ours.holds("10.9.0.100") and not peering.logged(ours.daemon.log, "Tracked BFD instance b1 is DOWN")
+    else:
+        peering.wait("Tracked BFD instance b1 is DOWN")
     neighbour.switch_on(session)
     peering.wait("(b1) Entering Up state", neighbour.UP)
 
