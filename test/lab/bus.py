@@ -2,6 +2,7 @@
 
 import json
 import os
+import pathlib
 import signal
 import subprocess
 import xml.etree.ElementTree
@@ -28,6 +29,11 @@ BUS = f"""<!DOCTYPE busconfig PUBLIC "-//freedesktop//DTD D-Bus Bus Configuratio
   <include>/run/dbus/policy.conf</include>
 </busconfig>
 """
+
+
+def installed_policy(name):
+    """The text of a policy file that a package has installed."""
+    return pathlib.Path("/usr/share/dbus-1/system.d", name).read_text()
 
 
 class Bus:

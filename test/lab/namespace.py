@@ -86,6 +86,12 @@ class Namespace:
         fresh.chmod(mode)
         fresh.rename(self.path(inside))
 
+    def hide(self, *directories):
+        """Puts an empty directory over each of these that exists, so that the host's files are neither read nor changed."""
+        for directory in directories:
+            if self.path(directory).is_dir():
+                self.run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", directory)
+
     def switch_off_ipv6(self):
         """Writes from a process in the namespace, because /proc/sys/net belongs to the namespace of the opener."""
         self.run("sysctl", "-q", "-w", *(f"net.ipv6.conf.{kind}.disable_ipv6=1" for kind in ("all", "default")))
