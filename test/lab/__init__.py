@@ -18,8 +18,10 @@ test/system, test/bench and contrib/demo are built from these parts:
     web_client  a client requesting a page over and over
     syslog      what a node says to /dev/log
     article     the five machines of the setup in test/data/article
+    frr, firewalld, network_manager, open_vswitch
+                these programs, each inside a node or the wire
     oracle      what must hold of a capture: one master, no gap
     laboratory  all of it together
 
-Only Python's standard library and Debian's iproute2, tcpdump and util-linux are used.
+The laboratory itself uses only Python's standard library and Debian's iproute2, tcpdump and util-linux.
 """
