@@ -28,7 +28,9 @@ class MixedPair:
         self.ours, self.frr, self._client = with_ctl(lab, binaries, "ours"), Vrrpd(lab, "frr", protocol), lab.node("client")
 
     def start_ours(self, priority):
-        self.ours.start(config.pair(self.protocol, 1, priority, *self._lines))
+        # With IPv6, a preempting vrrpd may announce the VIP one interval before its first advert, and does not repeat that.
+        # A delayed burst of the old master in between would mislead the client, as keepalived's does.
+        self.ours.start(config.pair(self.protocol, 1, priority, "garp_master_delay 0", *self._lines))
 
     def start_ours_as_master(self):
         self.start_ours(HIGH)
