@@ -19,8 +19,10 @@ MODES = {
     "vmac-xmit-base": (V4, ("use_vmac", "vmac_xmit_base")),
     "ah": (config.Protocol("v2-ah", 2, 4, 1, authentication="AH"), ()),
 }
+# firewalld and its client need seconds of CPU time, so the cases of a zone run one after the other.
+ZONE_CASES = [pytest.param(zone, marks=pytest.mark.xdist_group(f"firewalld-{zone}")) for zone in ZONES]
 
-pytestmark = [pytest.mark.ours, pytest.mark.parametrize("zone", ZONES), *needs(firewalld.BINARY)]
+pytestmark = [pytest.mark.ours, pytest.mark.parametrize("zone", ZONE_CASES), *needs(firewalld.BINARY)]
 
 
 @pytest.fixture
@@ -41,12 +43,12 @@ def reaches_web_server(client, server, protocol):
         return connection.connect_ex((protocol.virtual_address, 80)) == 0
 
 
-@pytest.mark.parametrize("mode", ("ipv4", "ipv6", "vmac", "vmac6"))
+@pytest.mark.parametrize("mode", [mode for mode in MODES if mode != "ah"])
 def test_the_commands_of_the_guide_admit_adverts_and_clients(lab, pair, mode, zone):
     (commands,) = [block for block in guide.blocks(guide.page("getting-started.md")) if block.startswith("firewall-cmd")]
-    # A VMAC does not inherit the zone of its interface, so the reader has to name it.
+    # A VMAC does not inherit the zone of its interface, so the reader repeats the commands for it.
     if "use_vmac" in pair.lines and zone == "other-zone":
-        commands = commands.replace("eth0", "vrrp.51")
+        commands += commands.replace("eth0", "vrrp.51")
     pair.b.run("sh", "-ec", commands)
     assert_roles(pair.a, pair.b, pair.protocol)
 
