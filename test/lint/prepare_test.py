@@ -111,6 +111,15 @@ def test_prepare_neither_starts_nor_enables_a_new_service_and_keeps_the_others(t
     assert [path.name for directory in (WANTS, "etc/rc2.d") for path in (tmp_path / directory).iterdir()] == ["old.service", "K01nginx"]
 
 
+@pytest.mark.parametrize("answer", [0, 101], ids=["allows starts", "forbids them"])
+def test_prepare_starts_no_service_whatever_the_policy_of_the_host_says_and_keeps_that_policy(tmp_path, answer):
+    policy, text = tmp_path / "policy", f"#!/bin/sh\n# The host's own.\nexit {answer}\n"
+    policy.write_text(text)
+    policy.chmod(0o755)
+    done, _ = prepare(tmp_path, DEBIAN_12)
+    assert done.returncode == 0 and (tmp_path / "policy-status").read_text() == "101\n" and policy.read_text() == text
+
+
 def test_prepare_installs_no_keepalived_and_lets_apt_remove_nothing(tmp_path):
     _, words = prepare(tmp_path, DEBIAN_12)
     installations = [line.split() for line in (tmp_path / "calls").read_text().splitlines() if " install " in line]
