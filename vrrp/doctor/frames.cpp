@@ -87,9 +87,9 @@ ProbeFrame build_arp_probe(const AddressProbe &probe) {
   writer.put8(4);
   writer.put16(ARPOP_REQUEST);
   writer.put_padded(probe.hardware.bytes(), ETH_ALEN);
-  writer.put(probe.source.bytes());
+  writer.put(probe.source.bytes().first(sizeof(in_addr)));
   writer.put_padded({}, ETH_ALEN);
-  writer.put(probe.address.bytes());
+  writer.put(probe.address.bytes().first(sizeof(in_addr)));
   return frame;
 }
 

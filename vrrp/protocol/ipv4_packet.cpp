@@ -37,8 +37,8 @@ Ipv4Header build_ipv4_header(const base::IpAddress &source, const base::IpAddres
   writer.put8(ttl);
   writer.put8(protocol);
   writer.put16(0);  // checksum, below
-  writer.put(source.bytes());
-  writer.put(destination.bytes());
+  writer.put(source.bytes().first(sizeof(in_addr)));
+  writer.put(destination.bytes().first(sizeof(in_addr)));
   ByteWriter{std::span{header}.subspan(header_checksum_offset)}.put16(finish_checksum(sum_words(header)));
   return header;
 }
