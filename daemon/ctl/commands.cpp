@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cstdint>
 
 #include "base/text.hpp"
 #include "daemon/ctl/actions.hpp"
@@ -263,9 +264,9 @@ Parsed parse(std::span<char *const> argv) {
 
 std::optional<base::Duration> parse_time_span(std::string_view text) {
   if (text.empty()) return std::nullopt;
-  unsigned long sum = 0;
+  std::uint64_t sum = 0;
   while (!text.empty()) {
-    unsigned long count = 0;
+    std::uint64_t count = 0;
     const auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), count);
     if (error != std::errc{} || count > max_span_seconds) return std::nullopt;
     text.remove_prefix(static_cast<std::size_t>(rest - text.data()));
