@@ -64,8 +64,14 @@ def mirror():
     raise machine.Unavailable("apt's sources name no mirror of Debian")
 
 
-def bootstrap(directory, packages, architecture, variant, suite=SUITE):
-    native = machine.output_of("dpkg", "--print-architecture").strip()
+def require_bootstrap():
+    if os.geteuid() != 0 or not shutil.which("mmdebstrap"):
+        raise machine.Unavailable("a Debian 13 root needs root and mmdebstrap (contrib/prepare portability)")
+
+
+def bootstrap(directory, packages, architecture, variant, suite=SUITE, native=None):
+    """`native` is the root's own architecture, by default this machine's, and `architecture` a second one or None."""
+    native = native or machine.output_of("dpkg", "--print-architecture").strip()
     # mmdebstrap does not read this machine's configuration of apt.
     proxies = [f"--aptopt={line}" for line in machine.output_of("apt-config", "dump").splitlines()
                if line.lower().startswith("acquire::") and "proxy" in line.lower()]
@@ -89,8 +95,7 @@ class Root:
     of the time, unless `programs` names further ones to run in it."""
 
     def __init__(self, build, architecture=None, programs=()):
-        if os.geteuid() != 0 or not shutil.which("mmdebstrap"):
-            raise machine.Unavailable("a Debian 13 root needs root and mmdebstrap (contrib/prepare portability)")
+        require_bootstrap()
         self.build, self.architecture = build, architecture
         packages = [*packages_for(architecture), *programs]
         self.path = machine.CACHE / f"root-{SUITE}-{machine.hash_of(packages):x}"

@@ -5,10 +5,12 @@ Everything needed is fetched from Debian once (`apt-get download`, nothing is in
 into CACHE. The guest sees its root read-only under an overlay in memory, so that whatever
 a command changes is gone afterwards, but for the shared directory. There is no network
 device but lo. KVM is used where it can boot this kernel, else emulation: slow, and timers
-run late, so compare within one run and wait for events.
+run late, so compare within one run and wait for events. An ARM64 machine is always emulated,
+and needs a root with programs of its own.
 """
 
 import contextlib
+import dataclasses
 import fcntl
 import os
 import pathlib
@@ -21,13 +23,10 @@ import zlib
 
 HERE = pathlib.Path(__file__).resolve().parent
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / "sempervivum-vm"
-QEMU = "qemu-system-x86_64"
-ACCELERATORS = {
-    "kvm": ("-accel", "kvm", "-cpu", "host"),
-    "tcg": ("-accel", "tcg,thread=multi,tb-size=512", "-cpu", "max,la57=off"),
-}
+KVM = ("-accel", "kvm", "-cpu", "host")
+EMULATION = ("-accel", "tcg,thread=multi,tb-size=512")
 MACHINE = ("-nodefaults", "-no-user-config", "-display", "none", "-nic", "none", "-no-reboot", "-device", "virtio-rng-pci")
-KERNEL_LINE = ("console=ttyS0", "panic=-1", "oops=panic", "mitigations=off", "nokaslr", "no_timer_check",
+KERNEL_LINE = ("panic=-1", "oops=panic", "mitigations=off", "nokaslr", "no_timer_check",
                "random.trust_cpu=on", "rcupdate.rcu_expedited=1", "loglevel=5")
 # On the way from the initramfs to the root.
 FIRST_MODULES = ("virtio_pci", "virtio_console", "virtio_rng", "9pnet_virtio", "9p", "overlay")
@@ -40,6 +39,23 @@ SUITE = "bookworm"
 PROBE_LIMIT = 15
 XZ_MAGIC = b"\xfd7zXZ\x00"
 EXIT_SKIPPED, EXIT_TIMEOUT, EXIT_BROKEN = 77, 124, 125
+
+
+@dataclasses.dataclass(frozen=True)
+class Architecture:
+    """`name` and `qemu_package` are Debian's. `hardware` tells qemu what to emulate."""
+
+    name: str
+    qemu: str
+    qemu_package: str
+    hardware: tuple
+    console: str
+    cache_suffix: str
+
+
+AMD64 = Architecture("amd64", "qemu-system-x86_64", "qemu-system-x86", ("-cpu", "max,la57=off"), "ttyS0", "")
+# This is the CPU of a Raspberry Pi 4. It runs 32-bit programs too.
+ARM64 = Architecture("arm64", "qemu-system-aarch64", "qemu-system-arm", ("-machine", "virt", "-cpu", "cortex-a72"), "ttyAMA0", "-arm64")
 
 
 class Broken(Exception):
@@ -65,15 +81,27 @@ def unavailable_on_error(what):
         raise Unavailable(f"no {what}: {' '.join(details.split()[-30:])}") from error
 
 
-def fetch(directory, *packages):
+def fetch(directory, *packages, apt_options=()):
     """Downloads packages; refreshes the lists if they are missing or old. Raises Unavailable."""
-    apt = ["apt-get", "-qq", "-o", "APT::Sandbox::User=root", "-o", "Acquire::http::Timeout=20"]
+    apt = ["apt-get", "-qq", "-o", "APT::Sandbox::User=root", "-o", "Acquire::http::Timeout=20", *apt_options]
     command = [*apt, "download", *packages]
     if subprocess.run(command, cwd=directory, capture_output=True, check=False).returncode == 0:
         return
     with unavailable_on_error(" ".join(packages)):
         subprocess.run([*apt, "update"], check=True, capture_output=True)
         subprocess.run(command, cwd=directory, check=True, capture_output=True)
+
+
+@contextlib.contextmanager
+def package_lists(architecture):
+    """Yields the options with which apt finds packages of this architecture. The host's own lists get no foreign ones."""
+    if architecture.name == output_of("dpkg", "--print-architecture").strip():
+        yield ()
+        return
+    with tempfile.TemporaryDirectory() as lists:
+        settings = (f"Dir::State::Lists={lists}", f"Dir::Cache={lists}", "Dir::State::status=/dev/null", "Acquire::Languages=none",
+                    f"APT::Architecture={architecture.name}", f"APT::Architectures={architecture.name}")
+        yield [f"--option={setting}" for setting in settings]
 
 
 @contextlib.contextmanager
@@ -98,19 +126,20 @@ def cached_directory(path):
             shutil.rmtree(fresh, ignore_errors=True)
 
 
-def kernel():
+def kernel(architecture):
     """A directory with vmlinux, lib/modules and a static busybox."""
-    path = CACHE / "kernel"
+    path = CACHE / f"kernel{architecture.cache_suffix}"
     with unavailable_on_error("kernel"), cached_directory(path) as directory:
         if directory:
-            make_kernel(directory)
+            make_kernel(directory, architecture)
     return path
 
 
-def make_kernel(directory):
+def make_kernel(directory, architecture):
     print("fetching Debian's kernel, once (70 MB)", flush=True)
-    fetch(directory, "linux-image-amd64", "busybox-static")
-    fetch(directory, output_of("dpkg-deb", "-f", next(directory.glob("linux-*.deb")), "Depends").split()[0])
+    with package_lists(architecture) as options:
+        fetch(directory, f"linux-image-{architecture.name}", "busybox-static", apt_options=options)
+        fetch(directory, output_of("dpkg-deb", "-f", next(directory.glob("linux-*.deb")), "Depends").split()[0], apt_options=options)
     for archive in directory.glob("*.deb"):
         subprocess.run(["dpkg-deb", "-x", archive, directory / "all"], check=True)
         archive.unlink()
@@ -140,17 +169,19 @@ def unpacked(image):
     return plain if plain.startswith(b"\x7fELF") else packed
 
 
-def initramfs():
+def initramfs(architecture):
     """busybox, guest_init and the first modules in the order they load."""
-    source = kernel()
-    path = CACHE / f"initramfs-{zlib.crc32((HERE / 'guest_init').read_bytes()):x}"
+    source = kernel(architecture)
+    # The busybox that packs the archive has to run on the host.
+    packer = kernel(AMD64) / "busybox"
+    path = CACHE / f"initramfs{architecture.cache_suffix}-{zlib.crc32((HERE / 'guest_init').read_bytes()):x}"
     with unavailable_on_error("initramfs"), cached_directory(path) as directory:
         if directory:
-            make_initramfs(source, directory)
+            make_initramfs(source, directory, packer)
     return path / "image"
 
 
-def make_initramfs(source, directory):
+def make_initramfs(source, directory, packer):
     root = directory / "root"
     (root / "bin").mkdir(parents=True)
     (root / "modules").mkdir()
@@ -167,7 +198,7 @@ def make_initramfs(source, directory):
                 shutil.copy(path[0], root / "modules")
     (root / "modules/order").write_text("".join(f"{pathlib.Path(path).name}\n" for path in order))
     names = output_of("find", ".", cwd=root)
-    archive = subprocess.run([source / "busybox", "cpio", "-o", "-H", "newc"], input=names.encode(), cwd=root,
+    archive = subprocess.run([packer, "cpio", "-o", "-H", "newc"], input=names.encode(), cwd=root,
                              capture_output=True, check=True).stdout
     (directory / "image").write_bytes(archive)
     shutil.rmtree(root)
@@ -212,9 +243,9 @@ def package(name):
     return next(path.glob("*.deb"))
 
 
-def require_qemu():
-    if not shutil.which(QEMU):
-        raise Unavailable(f"{QEMU} is not installed (Debian: qemu-system-x86)")
+def require_qemu(architecture=AMD64):
+    if not shutil.which(architecture.qemu):
+        raise Unavailable(f"{architecture.qemu} is not installed (Debian: {architecture.qemu_package})")
 
 
 def accelerator():
@@ -228,8 +259,8 @@ def accelerator():
 
 
 def boots_under_kvm():
-    command = [QEMU, *ACCELERATORS["kvm"], *MACHINE, "-m", "512", "-serial", "stdio", "-kernel", kernel() / "vmlinux",
-               "-initrd", initramfs(), "-append", "console=ttyS0 panic=-1 vm.probe"]
+    command = [AMD64.qemu, *KVM, *MACHINE, "-m", "512", "-serial", "stdio", "-kernel", kernel(AMD64) / "vmlinux",
+               "-initrd", initramfs(AMD64), "-append", "console=ttyS0 panic=-1 vm.probe"]
     with contextlib.suppress(subprocess.TimeoutExpired):
         details = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, timeout=PROBE_LIMIT, check=False)
         return b"vm-probe-ok" in details.stdout
@@ -242,10 +273,10 @@ def shared(tag, path, *, writable):
     return ("-virtfs", f"local,security_model=passthrough,multidevs=remap,mount_tag={tag},path={path}{mode}")
 
 
-def boot(root, command, *, share=None, systemd=False, memory=1024, limit=300, kernel_options=()):
+def boot(root, command, *, share=None, systemd=False, memory=1024, limit=300, kernel_options=(), architecture=AMD64):
     """Runs a shell command line as root in a new machine and passes its output on;
     returns its exit status, EXIT_TIMEOUT, or raises Broken. `kernel_options` are added to KERNEL_LINE."""
-    require_qemu()
+    require_qemu(architecture)
     with tempfile.TemporaryDirectory() as job:
         job = pathlib.Path(job)
         guest = job / "guest"
@@ -253,22 +284,23 @@ def boot(root, command, *, share=None, systemd=False, memory=1024, limit=300, ke
         (guest / "command").write_text(command + "\n")
         (guest / "share").write_text(str(share or ""))
         shutil.copy(HERE / "guest_runner", guest / "runner")
-        return run_machine(job, machine_command(job, root, share, systemd, memory, kernel_options), limit)
+        return run_machine(job, machine_command(job, root, share, systemd, memory, kernel_options, architecture), limit)
 
 
-def machine_command(job, root, share, systemd, memory, kernel_options):
-    accelerated = accelerator()
-    line = [*KERNEL_LINE, *kernel_options]
+def machine_command(job, root, share, systemd, memory, kernel_options, architecture):
+    is_emulated = architecture != AMD64 or accelerator() == "tcg"
+    hardware = (*EMULATION, *architecture.hardware) if is_emulated else KVM
+    line = [f"console={architecture.console}", *KERNEL_LINE, *kernel_options]
     if systemd:
         line += ["vm.systemd", "systemd.getty_auto=no", "systemd.wants=vm-command.service"]
-    if accelerated == "tcg":
+    if is_emulated and architecture == AMD64:
         line.append("pci=noacpi")
-    shares = [shared("root", root, writable=False), shared("modules", kernel() / "lib/modules", writable=False),
+    shares = [shared("root", root, writable=False), shared("modules", kernel(architecture) / "lib/modules", writable=False),
               shared("job", job / "guest", writable=True)]
     if share:
         shares.append(shared("share", share, writable=True))
-    return [QEMU, *ACCELERATORS[accelerated], *MACHINE, "-m", str(memory), "-smp", "2", "-kernel", kernel() / "vmlinux",
-            "-initrd", initramfs(), "-append", " ".join(line), "-serial", f"file:{job}/kernel.log",
+    return [architecture.qemu, *hardware, *MACHINE, "-m", str(memory), "-smp", "2", "-kernel", kernel(architecture) / "vmlinux",
+            "-initrd", initramfs(architecture), "-append", " ".join(line), "-serial", f"file:{job}/kernel.log",
             "-device", "virtio-serial", "-chardev", "stdio,id=out,signal=off", "-device", "virtserialport,chardev=out,nr=1",
             *(word for one in shares for word in one)]
 
