@@ -353,6 +353,8 @@ def long_steps():
     yield portability_step("unit tests on arm64", "arm64")
     yield rpm_step()
     yield counting_step("the release", [ROOT / "test/release/portable"])
+    yield vm_step("the release on arm64", "arm", "arm64")
+    yield vm_step("Debian 13's build on armhf", "arm", "armhf")
     yield counting_step("the release in a bare Debian 11", [ROOT / "test/release/bare"])
     yield counting_step("upgrades under systemd", [ROOT / "test/release/upgrade", RELEASE])
     yield counting_step("the container image", [ROOT / "test/release/container"])

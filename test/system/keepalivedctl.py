@@ -19,6 +19,13 @@ def ctl(node, *words, user=0):
     return done.returncode, done.stdout, done.stderr
 
 
+def output_of_ctl(node, *words):
+    """The standard output of a command that has to succeed."""
+    status, output, errors = ctl(node, *words)
+    assert status == 0, output + errors
+    return output
+
+
 class Command:
     """A keepalivedctl that runs in the background while the laboratory keeps watching."""
 

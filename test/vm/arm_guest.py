@@ -7,7 +7,6 @@ import dataclasses
 import functools
 import hashlib
 import json
-import re
 import socket
 import subprocess
 import time
@@ -15,10 +14,11 @@ import time
 import pytest
 
 import fetch_test
-from balancer import BOTH, CHECKERS, ONE, TWO, Balancer, service, tcp
+from balancer import BOTH, ONE, TWO, service, tcp
 from handover_test import restart
 from interop_test import TRACKERS
-from keepalivedctl import CTL, ctl, ctl_beside
+from keepalivedctl import CTL, ctl, ctl_beside, output_of_ctl
+from kernel_director import Director
 from lab import config
 from lab.daemon import OPTIONS
 from lab.laboratory import Laboratory, project_root
@@ -32,28 +32,6 @@ SLACK, TIMEOUT = 5, 60
 # A page of this size arrives in several reads and several TLS records.
 PAGE = b"filler\n" * 10_000 + b"serial 4711\n"
 GOOD_ANSWER = b"HTTP/1.0 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(PAGE), PAGE)
-
-
-class KernelTable:
-    """Reads a node's real IPVS table as the system tests read their stand-in."""
-
-    def __init__(self, node):
-        self._node = node
-
-    def servers(self, name):
-        listed = self._node.run("ipvsadm", "-Sn")
-        return {server: int(weight) for server, weight in re.findall(rf"-a -t {name.split()[1]} -r (\S+) -m -w (\d+)", listed)}
-
-
-class Director(Balancer):
-    """A Balancer without the stand-in."""
-
-    def __init__(self, lab):
-        self.node, self.watch = lab.node("a", BINARIES["ours"]), lab.watch
-        self.kernel = KernelTable(self.node)
-
-    def start(self, text, options=CHECKERS):
-        return self.node.start(text, options)
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -76,13 +54,7 @@ def pair(lab):
 
 @pytest.fixture
 def balancer(lab):
-    return Director(lab)
-
-
-def output_of_ctl(node, *words):
-    status, output, errors = ctl(node, *words)
-    assert status == 0, output + errors
-    return output
+    return Director(lab.node("a", BINARIES["ours"]))
 
 
 def wait_health(node, verdict):

@@ -12,7 +12,7 @@ import pytest
 import fetch_test
 from balancer import ONE, TWO, service
 from handover_test import restart
-from keepalivedctl import CTL, ctl
+from keepalivedctl import CTL, ctl, output_of_ctl
 from kernel_director import Director
 from lab import config
 from lab.daemon import BINARY, CONFIG, OPTIONS
@@ -100,12 +100,6 @@ def serve_web(node):
     director = Director(node)
     director.serve("127.0.1.1", b"HTTP/1.0 200 OK\r\n\r\n")
     return director, service(fetch_test.SERVICE, WEB_CHECK, ONE, TWO, more=" alpha")
-
-
-def output_of_ctl(node, *words):
-    status, output, errors = ctl(node, *words)
-    assert status == 0, output + errors
-    return output
 
 
 def vip_changes(node):
