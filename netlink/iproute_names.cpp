@@ -8,6 +8,7 @@
 #include <ranges>
 #include <system_error>
 
+#include "base/denial.hpp"
 #include "base/text.hpp"
 #include "base/whole_file.hpp"
 
@@ -71,16 +72,6 @@ std::optional<std::uint32_t> parse(std::string_view text, int base) {
   return base::parse_number<std::uint32_t>(text, base);
 }
 
-/// Returns the *.conf files of a directory, sorted by name.
-std::vector<fs::path> fragments(const fs::path &directory) {
-  std::vector<fs::path> found;
-  std::error_code error;
-  for (const auto &entry : fs::directory_iterator{directory, error})
-    if (entry.path().extension() == ".conf") found.push_back(entry.path());
-  std::ranges::sort(found);
-  return found;
-}
-
 }  // namespace
 
 IprouteNames IprouteNames::read(const std::vector<std::string> &directories) {
@@ -88,11 +79,29 @@ IprouteNames IprouteNames::read(const std::vector<std::string> &directories) {
   for (const auto &directory : directories | std::views::reverse)
     for (const auto &file : files) {
       const auto path = fs::path{directory} / file.name;
-      names.learn(file.kind, base::read_file(path).value_or(""));
-      for (const auto &fragment : fragments(path.string() + ".d"))
-        names.learn(file.kind, base::read_file(fragment).value_or(""));
+      names.read_file(file.kind, path);
+      names.read_fragments(file.kind, path.string() + ".d");
     }
   return names;
+}
+
+void IprouteNames::read_file(Kind kind, const std::string &path) {
+  if (const auto text = base::read_optional_file(path))
+    learn(kind, *text);
+  else
+    read_errors_.try_emplace(kind, text.error());
+}
+
+/// Reads the *.conf files of a directory in the order of their names.
+void IprouteNames::read_fragments(Kind kind, const std::string &directory) {
+  std::vector<fs::path> found;
+  std::error_code error;
+  for (const auto &entry : fs::directory_iterator{directory, error})
+    if (entry.path().extension() == ".conf") found.push_back(entry.path());
+  if (error && !base::is_missing(error.value()))
+    read_errors_.try_emplace(kind, base::SystemError{error.value(), "read " + directory});
+  std::ranges::sort(found);
+  for (const auto &path : found) read_file(kind, path);
 }
 
 void IprouteNames::learn(Kind kind, std::string_view text) {

@@ -11,6 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/expected.hpp"
+
 namespace sempervivum::netlink {
 
 class IprouteNames {
@@ -33,8 +35,15 @@ class IprouteNames {
   /// (main, global, kernel and so on) are built in and need no file.
   std::optional<std::uint32_t> find(Kind kind, std::string_view text) const;
 
+  /// Returns the first error of read() for each kind that has one. A missing file or directory is no error.
+  const std::map<Kind, base::SystemError> &read_errors() const { return read_errors_; }
+
  private:
+  void read_file(Kind kind, const std::string &path);
+  void read_fragments(Kind kind, const std::string &directory);
+
   std::map<std::pair<Kind, std::string>, std::uint32_t> numbers_;
+  std::map<Kind, base::SystemError> read_errors_;
 };
 
 }  // namespace sempervivum::netlink

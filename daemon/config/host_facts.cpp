@@ -52,8 +52,8 @@ netlink::IprouteNames::Kind names_kind(parser::RoutingNameKind kind) {
     case realm: return Kind::realm;
     case dsfield: return Kind::dsfield;
     case group: return Kind::group;
-    case table:
-    case ip_protocol: break;
+    case ip_protocol: return Kind::ip_protocol;
+    case table: break;
   }
   return Kind::table;
 }
@@ -98,8 +98,18 @@ bool ThisHost::group_exists(const std::string &name) const { return getgrnam(nam
 bool ThisHost::routing_name_exists(const parser::FileSettings &files, parser::RoutingNameKind kind,
                                    std::string_view text) const {
   if (kind == parser::RoutingNameKind::ip_protocol) return getprotobyname(std::string{text}.c_str()) != nullptr;
+  return routing_names(files).find(names_kind(kind), text).has_value();
+}
+
+std::string ThisHost::routing_names_error(const parser::FileSettings &files, parser::RoutingNameKind kind) const {
+  const auto &errors = routing_names(files).read_errors();
+  const auto error = errors.find(names_kind(kind));
+  return error == errors.end() ? std::string{} : error->second.message();
+}
+
+const netlink::IprouteNames &ThisHost::routing_names(const parser::FileSettings &files) const {
   if (!names_) names_ = netlink::IprouteNames::read(iproute_directories(files));
-  return names_->find(names_kind(kind), text).has_value();
+  return *names_;
 }
 
 bool ThisHost::user_exists(const std::string &name) const { return getpwnam(name.c_str()) != nullptr; }

@@ -25,6 +25,7 @@ class ThisHost final : public parser::HostFacts {
   bool group_exists(const std::string &name) const override;
   bool routing_name_exists(const parser::FileSettings &files, parser::RoutingNameKind kind,
                            std::string_view text) const override;
+  std::string routing_names_error(const parser::FileSettings &files, parser::RoutingNameKind kind) const override;
   bool namespace_exists(const std::string &name) const override;
   const parser::HostFacts *within(const std::string &net_namespace) const override;
   bool interface_exists(const std::string &name) const override;
@@ -42,6 +43,7 @@ class ThisHost final : public parser::HostFacts {
                              const parser::GlobalDefs &global) const override;
 
  private:
+  const netlink::IprouteNames &routing_names(const parser::FileSettings &files) const;
   /// Returns the primary name of the interface that the kernel finds under `name`, or an empty string.
   std::string name_in_kernel(const std::string &name) const;
   /// Returns the name of the interface's driver, or an empty string if it is unknown.

@@ -48,6 +48,8 @@ class HostFacts {
   virtual bool group_exists(const std::string &) const { return true; }
   /// Whether iproute2's files in iproute_usr_dir and iproute_etc_dir define this name from a route or rule.
   virtual bool routing_name_exists(const FileSettings &, RoutingNameKind, std::string_view) const { return true; }
+  /// Returns why one of those files cannot be read, or an empty string.
+  virtual std::string routing_names_error(const FileSettings &, RoutingNameKind) const { return {}; }
   virtual bool namespace_exists(const std::string &) const { return true; }
   /// Returns the same host with the interfaces and addresses of an existing network namespace, or null without
   /// permission to enter it. The result lives as long as this object.

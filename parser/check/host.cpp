@@ -392,8 +392,12 @@ class NetworkCheck {
     diagnostics_.add(FindingId::unknown_name, span, fmt::format("there is no {} `{}`", kind, text));
   }
 
-  void word(RoutingNameKind kind, const std::optional<std::string> &text, SourceSpan span) {
-    if (text && !exists(kind, *text)) unknown(*text, kind_name(kind), span);
+  void word(RoutingNameKind kind, std::optional<std::string_view> text, SourceSpan span) {
+    if (!text || exists(kind, *text)) return;
+    const auto error = host_.routing_names_error(config_.global.files, kind);
+    if (error.empty()) return unknown(*text, kind_name(kind), span);
+    diagnostics_.add(FindingId::unknown_name, span,
+                     fmt::format("the {} `{}` is unknown: cannot {}", kind_name(kind), *text, error));
   }
 
   /// "[SOURCE/]REALM"
@@ -402,8 +406,7 @@ class NetworkCheck {
     const auto slash = text->find('/');
     const std::string_view all{*text};
     const auto second = slash == std::string::npos ? all : all.substr(slash + 1);
-    for (const auto one : {all.substr(0, slash), second})
-      if (!exists(RoutingNameKind::realm, one)) unknown(one, kind_name(RoutingNameKind::realm), span);
+    for (const auto one : {all.substr(0, slash), second}) word(RoutingNameKind::realm, one, span);
   }
 
   const Config &config_;
