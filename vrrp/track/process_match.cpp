@@ -11,6 +11,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/denial.hpp"
 #include "base/fd.hpp"
 #include "base/shortage.hpp"
 #include "base/text.hpp"
@@ -51,16 +52,20 @@ bool is_enough(const ProcessPlan &plan, unsigned count) { return plan.min_count 
 /// Only this many bytes of a command line are compared.
 constexpr std::size_t max_proc_read = 16384;
 
-auto proc_shortage() { return base::unexpected(base::SystemError{errno, "read /proc"}); }
+/// Any other error means that the process has exited.
+bool is_proc_failure(int code) { return base::is_shortage(code) || base::is_denial(code); }
+
+auto proc_failure(const char *path) { return base::unexpected(base::SystemError{errno, std::string{"read "} + path}); }
 
 base::SystemResult<std::string> contents(pid_t process, const char *leaf) {
-  const base::UniqueFd file{open(fmt::format("/proc/{}/{}", process, leaf).c_str(), O_RDONLY | O_CLOEXEC)};
-  if (!file && base::is_shortage(errno)) return proc_shortage();
+  const auto path = fmt::format("/proc/{}/{}", process, leaf);
+  const base::UniqueFd file{open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+  if (!file && is_proc_failure(errno)) return proc_failure(path.c_str());
   std::string text(max_proc_read, '\0');
   std::size_t filled = 0;
   while (filled < text.size()) {
     const auto size = read(file.number(), text.data() + filled, text.size() - filled);
-    if (size < 0 && base::is_shortage(errno)) return proc_shortage();
+    if (size < 0 && is_proc_failure(errno)) return proc_failure(path.c_str());
     if (size <= 0) break;
     filled += static_cast<std::size_t>(size);
   }
@@ -95,7 +100,7 @@ base::SystemResult<std::vector<pid_t>> list_processes() {
     if (entry == nullptr) break;
     if (const auto process = base::parse_number<pid_t>(entry->d_name)) processes.push_back(*process);
   }
-  if (base::is_shortage(errno)) return proc_shortage();
+  if (is_proc_failure(errno)) return proc_failure("/proc");
   return processes;
 }
 

@@ -47,10 +47,10 @@ class Quorum {
   Debounce good_;
 };
 
-/// Returns the pids in /proc. Fails only for a shortage.
+/// Returns the pids in /proc. Fails only for a shortage or a denial.
 base::SystemResult<std::vector<pid_t>> list_processes();
 
-/// Returns nothing if the process has exited or is a zombie. Fails only for a shortage.
+/// Returns nothing if the process has exited or is a zombie. Fails only for a shortage or a denial.
 base::SystemResult<std::optional<ListedProcess>> read_process(pid_t process, bool with_command_line);
 
 }  // namespace sempervivum::vrrp

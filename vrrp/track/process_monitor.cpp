@@ -4,6 +4,7 @@
 #include <boost/asio/post.hpp>
 #include <utility>
 
+#include "base/denial.hpp"
 #include "base/shortage.hpp"
 #include "vrrp/protocol/messages.hpp"
 #include "vrrp/track/process_match.hpp"
@@ -36,7 +37,7 @@ void ProcessMonitor::watch(const std::vector<ProcessPlan> &processes, const Proc
   next_scan_.cancel();
   events_.reset();
   retry_.reset();
-  must_subscribe_ = is_stale_ = false;
+  must_subscribe_ = is_stale_ = is_denial_logged_ = false;
   if (processes.empty()) return;
   buffer_ = buffer;
   subscribe();
@@ -51,8 +52,16 @@ void ProcessMonitor::watch(const std::vector<ProcessPlan> &processes, const Proc
   count_all();
 }
 
-base::SystemResult<std::map<pid_t, ProcessMonitor::TrackerIndices>> ProcessMonitor::find_matching() const {
-  const auto processes = list_processes();
+template <class Value>
+base::SystemResult<Value> ProcessMonitor::empty_if_denied(base::SystemResult<Value> result) {
+  if (result || !base::is_denial(result.error().code)) return result;
+  if (!std::exchange(is_denial_logged_, true))
+    log_.warning("Processes that may not be examined are not tracked: cannot {}", result.error().message());
+  return Value{};
+}
+
+base::SystemResult<std::map<pid_t, ProcessMonitor::TrackerIndices>> ProcessMonitor::find_matching() {
+  const auto processes = empty_if_denied(list_processes());
   if (!processes) return base::unexpected(processes.error());
   std::map<pid_t, TrackerIndices> matching;
   for (const auto process : *processes) {
@@ -156,8 +165,8 @@ void ProcessMonitor::on_event(const ProcessEvent &event) {
   }
 }
 
-base::SystemResult<ProcessMonitor::TrackerIndices> ProcessMonitor::matching_trackers(pid_t process) const {
-  const auto found = read_process(process, reads_command_lines_);
+base::SystemResult<ProcessMonitor::TrackerIndices> ProcessMonitor::matching_trackers(pid_t process) {
+  const auto found = empty_if_denied(read_process(process, reads_command_lines_));
   if (!found) return base::unexpected(found.error());
   TrackerIndices indices;
   for (std::size_t index = 0; *found && index < tracked_.size(); ++index)
@@ -206,7 +215,7 @@ void ProcessMonitor::apply_quorum(Tracked &tracked, bool changed) {
 
 void ProcessMonitor::start_scan() {
   if (is_stale_) return;
-  auto processes = list_processes();
+  auto processes = empty_if_denied(list_processes());
   if (!processes) return mark_stale(processes.error());
   pending_ = std::move(*processes);
   for (const auto &[process, indices] : matching_) pending_.push_back(process);

@@ -5,7 +5,8 @@
 /// monitor logs that and scans /proc once a second, a few processes at a time.
 ///
 /// While a shortage keeps /proc from being read, each tracker keeps its verdict, and a new one has none. Afterwards all
-/// processes are counted anew.
+/// processes are counted anew. A process that may not be read is not counted, as in keepalived, because it is usually
+/// an unrelated one. The first such denial is logged.
 ///
 /// Thread: any single thread. Reading /proc does not block on I/O.
 #pragma once
@@ -66,12 +67,14 @@ class ProcessMonitor {
 
   void subscribe();
   std::vector<std::size_t> count_all();
-  base::SystemResult<std::map<pid_t, TrackerIndices>> find_matching() const;
+  base::SystemResult<std::map<pid_t, TrackerIndices>> find_matching();
   void mark_stale(const base::SystemError &error);
   void recover();
   void on_scan_timer();
   void on_event(const ProcessEvent &event);
-  base::SystemResult<TrackerIndices> matching_trackers(pid_t process) const;
+  base::SystemResult<TrackerIndices> matching_trackers(pid_t process);
+  template <class Value>
+  base::SystemResult<Value> empty_if_denied(base::SystemResult<Value> result);
   void update_process(pid_t process);
   void set_matches(pid_t process, TrackerIndices indices);
   void count(std::size_t index, int more);
@@ -100,6 +103,7 @@ class ProcessMonitor {
   bool must_subscribe_ = false;
   /// A shortage has left `matching_` incomplete. Events are ignored until count_all() succeeds.
   bool is_stale_ = false;
+  bool is_denial_logged_ = false;
   base::Retry retry_;
   base::Lifeline lifeline_;
 };
