@@ -1,6 +1,5 @@
 #include "daemon/host/ipvs_access.hpp"
 
-#include <fcntl.h>
 #include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -9,7 +8,7 @@
 #include <cerrno>
 #include <string>
 
-#include "base/fd.hpp"
+#include "base/whole_file.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -17,19 +16,12 @@ namespace {
 constexpr const char *modprobe_sysctl = "/proc/sys/kernel/modprobe";
 constexpr std::size_t max_modprobe_path = 256;
 
-std::string modprobe_path() {
-  const base::UniqueFd file{open(modprobe_sysctl, O_RDONLY | O_CLOEXEC)};
-  std::array<char, max_modprobe_path> buffer{};
-  const auto size = file ? read(file.number(), buffer.data(), buffer.size()) : 0;
-  std::string path{buffer.data(), size > 0 ? static_cast<std::size_t>(size) : 0};
-  while (!path.empty() && path.back() == '\n') path.pop_back();
-  return path;
-}
-
 }  // namespace
 
 base::SystemResult<void> load_module(const char *name) {
-  auto path = modprobe_path();
+  const auto setting = base::read_start(modprobe_sysctl, max_modprobe_path);
+  if (!setting) return base::unexpected(setting.error());
+  auto path = setting->substr(0, setting->find('\n'));
   std::string quiet{"-q"};
   std::string end{"--"};
   std::string module{name};
