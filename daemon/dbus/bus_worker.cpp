@@ -34,7 +34,7 @@ std::string reason(int result) { return base::errno_text(-result); }
 
 void serve_bus(BusChannel &channel) {
   if (const auto library = event::load_library<BusLibrary>(channel.closed)) return BusWorker{*library, channel}.run();
-  if (!channel.closed.exchange(true)) channel.log_error(fmt::format("DBus: cannot load {}", BusLibrary::file_name));
+  if (!channel.closed.exchange(true)) channel.log_error("DBus: " + event::load_failure_text<BusLibrary>());
 }
 
 void BusWorker::run() {

@@ -6,10 +6,13 @@
 /// Thread: that of the io_context, except for load_library().
 #pragma once
 
+#include <fmt/format.h>
+
 #include <atomic>
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <string>
 #include <thread>
 
 #include "base/expected.hpp"
@@ -60,6 +63,13 @@ std::unique_ptr<const Library> load_library(const std::atomic<bool> &closed) {
     std::this_thread::sleep_for(base::Retry::default_max_delay);
     if (closed) return nullptr;
   }
+}
+
+/// Returns the log text for a failure of load_library(). It names each possible cause, because the dynamic loader
+/// reports a file that it may not open as a missing one.
+template <class Library>
+std::string load_failure_text() {
+  return fmt::format("cannot load {}: it is missing or incompatible, or access to it is denied", Library::file_name);
 }
 
 }  // namespace sempervivum::event

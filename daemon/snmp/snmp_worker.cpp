@@ -1,6 +1,5 @@
 #include "daemon/snmp/snmp_worker.hpp"
 
-#include <fmt/format.h>
 #include <poll.h>
 #include <syslog.h>
 
@@ -82,7 +81,7 @@ void serve_snmp(SnmpChannel &channel) {
   const std::lock_guard lock{one_at_a_time};
   if (const auto library = event::load_library<SnmpLibrary>(channel.closed)) return SnmpWorker{*library, channel}.run();
   if (!channel.closed.exchange(true))
-    channel.log_line(base::Severity::error, fmt::format("SNMP: cannot load {}", SnmpLibrary::file_name));
+    channel.log_line(base::Severity::error, "SNMP: " + event::load_failure_text<SnmpLibrary>());
 }
 
 SnmpWorker::SnmpWorker(const SnmpLibrary &library, SnmpChannel &channel)
