@@ -157,6 +157,17 @@ def test_the_private_track_file_of_another_user_is_read(enforce, module):
     node.wait_holds(VIP, TIMEOUT)
 
 
+def test_where_the_port_of_bfd_is_allowed_each_session_finds_a_source_port(enforce):
+    """The policy denies the quarter of BFD's source ports that is above the kernel's range of local ports."""
+    node = enforce(module=None, site_rules="allow keepalived_t bfd_control_port_t:udp_socket name_bind;")
+    neighbours = range(10, 50)
+    daemon = node.start(config.whole(*(config.bfd_session(f"10.9.0.{host}", name=f"b{host}") for host in neighbours)))
+    node.lab.watch.poll(lambda: len(node.run("ss", "-Huan", "sport >= 49152").splitlines()) == len(neighbours), TIMEOUT,
+                        "each session has a socket")
+    assert daemon.stop(TIMEOUT) == 0
+    assert ("name_bind", "usr_t", "udp_socket") in denials() and not daemon.logged("Error sending packet.*Permission denied")
+
+
 # What the module adds.
 
 

@@ -1,7 +1,7 @@
 """A small model of what the SELinux policies of RHEL allow keepalived_t.
 
-A permission that the model does not declare is allowed, so it covers neither ports nor systemd. The files of the root
-file system have the type usr_t, which the daemon may read and execute.
+A permission that the model does not declare is allowed, so it does not cover TCP ports or systemd. The files of the
+root file system have the type usr_t, which the daemon may read and execute.
 """
 
 import subprocess
@@ -19,6 +19,7 @@ CLASSES = {
     "sock_file": FILE,
     "fifo_file": FILE,
     "unix_stream_socket": SOCKET + " connectto",
+    "udp_socket": "name_bind",
     "netlink_tcpdiag_socket": SOCKET + " nlmsg_read nlmsg_write",
 }
 ATTRIBUTES = "domain file_type filesystem_type non_auth_file_type non_security_file_type"
@@ -71,6 +72,7 @@ def base_policy(release, site_rules):
         "policycap open_perms;",
         *(f"attribute {name};" for name in ATTRIBUTES.split()),
         *(f"type {name}, file_type, filesystem_type;" for name in FILE_TYPES.split()),
+        "type bfd_control_port_t;",
         "type unconfined_t, domain; type keepalived_t, domain;",
         *(f"allow unconfined_t {{ domain file_type }}:{name} *;" for name in CLASSES),
         "allow file_type filesystem_type:filesystem associate;",
@@ -82,7 +84,8 @@ def base_policy(release, site_rules):
         *(f"sid {name} {context('usr_t')}" for name in OTHER_SIDS),
         *(f"fs_use_task {name} {context('usr_t')};" for name in ("pipefs", "sockfs")),
         f"fs_use_trans tmpfs {context('tmpfs_t')};",
-        f"genfscon proc / {context('proc_t')}\n"])
+        f"genfscon proc / {context('proc_t')}",
+        f"portcon udp 3784 {context('bfd_control_port_t')}\n"])
 
 
 def compile_policy(directory, release, module=None, site_rules=""):
