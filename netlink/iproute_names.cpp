@@ -89,7 +89,7 @@ void IprouteNames::read_file(Kind kind, const std::string &path) {
   if (const auto text = base::read_optional_file(path))
     learn(kind, *text);
   else
-    read_errors_.try_emplace(kind, text.error());
+    add_read_error(kind, text.error().message());
 }
 
 /// Reads the *.conf files of a directory in the order of their names.
@@ -99,7 +99,7 @@ void IprouteNames::read_fragments(Kind kind, const std::string &directory) {
   for (const auto &entry : fs::directory_iterator{directory, error})
     if (entry.path().extension() == ".conf") found.push_back(entry.path());
   if (error && !base::is_missing(error.value()))
-    read_errors_.try_emplace(kind, base::SystemError{error.value(), "read " + directory});
+    add_read_error(kind, base::SystemError{error.value(), "read " + directory}.message());
   std::ranges::sort(found);
   for (const auto &path : found) read_file(kind, path);
 }
@@ -121,11 +121,20 @@ std::string IprouteNames::to_text(Kind kind) const {
 }
 
 std::optional<std::uint32_t> IprouteNames::find(Kind kind, std::string_view text) const {
-  if (const auto number = parse(text, kind == Kind::dsfield ? 16 : 10)) return number;
+  if (const auto number = parse(text, 10); number && kind != Kind::dsfield) return number;
   if (const auto at = numbers_.find({kind, std::string{text}}); at != numbers_.end()) return at->second;
+  // What looks like a larger number is the name of an assured forwarding class that no file defines.
+  if (const auto number = parse(text, 16); kind == Kind::dsfield && number && *number <= UINT8_MAX) return number;
   const auto known =
       std::ranges::find_if(builtin_names, [&](const BuiltinName &one) { return one.kind == kind && one.name == text; });
   return known == std::end(builtin_names) ? std::nullopt : std::optional{known->number};
 }
+
+std::string IprouteNames::read_error(Kind kind) const {
+  const auto at = read_errors_.find(kind);
+  return at == read_errors_.end() ? std::string{} : at->second;
+}
+
+void IprouteNames::add_read_error(Kind kind, std::string message) { read_errors_.emplace(kind, std::move(message)); }
 
 }  // namespace sempervivum::netlink

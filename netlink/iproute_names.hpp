@@ -11,8 +11,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/expected.hpp"
-
 namespace sempervivum::netlink {
 
 class IprouteNames {
@@ -31,19 +29,22 @@ class IprouteNames {
   /// Returns the names that were read or learnt, as the input of learn().
   std::string to_text(Kind kind) const;
 
-  /// Resolves a name or a number. A number is hexadecimal after 0x, and always for the DS field. The standard names
-  /// (main, global, kernel and so on) are built in and need no file.
+  /// Resolves a name or a number. A number is hexadecimal after 0x, and always for the DS field, whose names such as EF
+  /// take precedence. The standard names (main, global, kernel and so on) are built in and need no file.
   std::optional<std::uint32_t> find(Kind kind, std::string_view text) const;
 
-  /// Returns the first error of read() for each kind that has one. A missing file or directory is no error.
-  const std::map<Kind, base::SystemError> &read_errors() const { return read_errors_; }
+  /// Returns the first error of read() for this kind, such as "read /etc/iproute2/rt_tables: Permission denied", or an
+  /// empty string. A missing file or directory is no error.
+  std::string read_error(Kind kind) const;
+  /// Does nothing if the kind has an error already.
+  void add_read_error(Kind kind, std::string message);
 
  private:
   void read_file(Kind kind, const std::string &path);
   void read_fragments(Kind kind, const std::string &directory);
 
   std::map<std::pair<Kind, std::string>, std::uint32_t> numbers_;
-  std::map<Kind, base::SystemError> read_errors_;
+  std::map<Kind, std::string> read_errors_;
 };
 
 }  // namespace sempervivum::netlink

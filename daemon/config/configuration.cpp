@@ -168,8 +168,6 @@ LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles
   for (auto &line : survey.lines) loaded.lines.push_back({base::Severity::warning, std::move(line)});
   if (parsed.config.global.files.config_save_dir) loaded.text = consolidated(parsed.source);
   HostFiles host_files{std::move(parsed.key_files), read_route_names(parsed.config)};
-  for (const auto &[kind, error] : host_files.route_names.read_errors())
-    add_lines(loaded.lines, "Names for routes and rules may be unknown: cannot " + error.message());
   auto snapshot = snapshot_of(parsed.source.serialise(), survey.resolved, names, host_files);
   loaded.configuration = std::make_shared<Configuration>(Configuration{std::move(parsed.config),
                                                                        std::move(survey.resolved),

@@ -102,9 +102,7 @@ bool ThisHost::routing_name_exists(const parser::FileSettings &files, parser::Ro
 }
 
 std::string ThisHost::routing_names_error(const parser::FileSettings &files, parser::RoutingNameKind kind) const {
-  const auto &errors = routing_names(files).read_errors();
-  const auto error = errors.find(names_kind(kind));
-  return error == errors.end() ? std::string{} : error->second.message();
+  return routing_names(files).read_error(names_kind(kind));
 }
 
 const netlink::IprouteNames &ThisHost::routing_names(const parser::FileSettings &files) const {

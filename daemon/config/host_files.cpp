@@ -15,6 +15,7 @@ namespace sempervivum::daemon {
 namespace {
 
 using RouteNameKind = netlink::IprouteNames::Kind;
+constexpr auto route_name_kinds = netlink::IprouteNames::kind_count;
 
 void learn_ip_protocols(const std::vector<parser::Rule> &rules, netlink::IprouteNames &names) {
   for (const auto &rule : rules)
@@ -36,10 +37,13 @@ netlink::IprouteNames read_route_names(const parser::Config &config) {
   return names;
 }
 
+// The names of each kind are followed by the read error of each kind, which releases up to 0.3.0 skip and do not send.
 std::string HostFiles::serialise() const {
-  std::vector<std::string> names;
-  for (std::size_t kind = 0; kind < netlink::IprouteNames::kind_count; ++kind)
-    names.push_back(route_names.to_text(static_cast<RouteNameKind>(kind)));
+  std::vector<std::string> names(2 * route_name_kinds);
+  for (std::size_t kind = 0; kind < route_name_kinds; ++kind) {
+    names[kind] = route_names.to_text(static_cast<RouteNameKind>(kind));
+    names[route_name_kinds + kind] = route_names.read_error(static_cast<RouteNameKind>(kind));
+  }
   ByteWriter out;
   out.put(names);
   for (const auto &[path, file] : keys) out.put(path, file.content, file.failure, std::uint32_t{file.is_shared});
@@ -51,8 +55,11 @@ std::optional<HostFiles> HostFiles::deserialise(std::string_view bytes) {
   HostFiles files;
   std::vector<std::string> names;
   if (!in.read(names)) return std::nullopt;
-  for (std::size_t kind = 0; kind < std::min(names.size(), netlink::IprouteNames::kind_count); ++kind)
+  names.resize(2 * route_name_kinds);
+  for (std::size_t kind = 0; kind < route_name_kinds; ++kind) {
     files.route_names.learn(static_cast<RouteNameKind>(kind), names[kind]);
+    files.route_names.add_read_error(static_cast<RouteNameKind>(kind), names[route_name_kinds + kind]);
+  }
   while (!in.at_end()) {
     std::string path;
     parser::KeyFile file;

@@ -372,7 +372,9 @@ class NetworkCheck {
   bool exists(RoutingNameKind kind, std::string_view text) const {
     const bool bare = kind == RoutingNameKind::dsfield && !text.starts_with("0x");
     const auto number = read_unsigned(bare ? fmt::format("0x{}", text) : std::string{text});
-    return number ? *number <= largest(kind) : host_.routing_name_exists(config_.global.files, kind, text);
+    if (number && *number <= largest(kind)) return true;
+    // The name of an assured forwarding class looks like a large hexadecimal number.
+    return (!number || bare) && host_.routing_name_exists(config_.global.files, kind, text);
   }
 
   static std::uint64_t largest(RoutingNameKind kind) {

@@ -273,6 +273,14 @@ def test_names_of_routing_tables_come_from_the_configured_directories(ours, tmp_
     assert "no routing table" not in ours("--check", "-f", conf).stdout
 
 
+def test_a_name_of_the_ds_field_may_look_like_a_large_hexadecimal_number(ours, tmp_path):
+    conf = tmp_path / "keepalived.conf"
+    (tmp_path / "rt_dsfield").write_text("0x28 AF11\n")
+    rules = "".join(f" from 192.0.2.0/24 tos {tos} table 7 preference {at}\n" for at, tos in enumerate(("AF11", "AF99", "0x100"), 1))
+    conf.write_text(f"global_defs {{\n iproute_etc_dir {tmp_path}\n}}\nstatic_rules {{\n{rules}}}\n")
+    assert re.findall(r"no type of service `(\w+)`", ours("--check", "-f", conf).stdout) == ["AF99", "0x100"]
+
+
 def test_hostile_includes_are_reported_and_skipped(ours, tmp_path):
     os.mkfifo(tmp_path / "fifo")
     (tmp_path / "directory").mkdir()

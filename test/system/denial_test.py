@@ -6,6 +6,7 @@ import subprocess
 import pytest
 
 from balancer import ONE, service
+from doctor_setups import ctl, with_ctl
 from lab import config
 from lab.daemon import BINARY, CONFIG
 
@@ -48,15 +49,32 @@ def test_a_denied_file_of_iproute2_is_named_and_the_other_routes_are_added(node,
     cause = f"cannot read {NAMES}/{denied}: Permission denied"
     findings = check(node, configuration)
     assert f"the routing table `site` is unknown: {cause}" in findings and "there is no scope `mistyped`" in findings
-    node.start(configuration, prefix=CONFINED).wait_logged(cause)
+    node.start(configuration, prefix=CONFINED).wait_logged(f"the routing table site is unknown: {cause}; left out")
     node.lab.watch.poll(lambda: "10.25.0.0/16" in node.run("ip", "route", "show", "table", "all"), 10, "the route is added")
 
 
-def test_missing_files_of_iproute2_are_not_reported(node):
-    routes = config.block("virtual_routes", "10.25.0.0/16 dev eth0 table 78")
-    daemon = node.start(text(routes, globals_=(f"iproute_etc_dir {NAMES}", f"iproute_usr_dir {CONFIG}")))
+def test_a_denied_file_of_iproute2_that_no_line_needs_is_not_reported(node):
+    node.namespace.write(f"{NAMES}/rt_tables", "77 site\n", mode=0)
+    routes = config.block("virtual_routes", "10.25.0.0/16 dev eth0 table main")
+    daemon = node.start(text(routes, globals_=(f"iproute_etc_dir {NAMES}",)), prefix=CONFINED)
     daemon.wait_state("MASTER")
-    assert not daemon.logged("cannot read")
+    assert not daemon.logged("Permission denied")
+
+
+@pytest.mark.parametrize("pattern, denied", (("*.conf", "conf.d/second.conf"), ("*.conf", "conf.d"), ("second.conf", "conf.d")))
+def test_reload_refuses_to_lose_a_denied_include_unless_it_is_forced(lab, binaries, pattern, denied):
+    node, second_vip = with_ctl(lab, binaries, "a"), "10.9.0.101"
+    node.namespace.write("/run/lab/conf.d/second.conf", config.block("virtual_ipaddress_excluded", second_vip))
+    node.start(text(f"include conf.d/{pattern}"), prefix=CONFINED)
+    node.wait_holds(second_vip)
+    node.namespace.path(f"/run/lab/{denied}").chmod(0)
+    status, answer = ctl(node, "reload")
+    assert status == 1 and "Permission denied" in answer and "conf.d/second.conf, which cannot be read" in answer, answer
+    assert second_vip in node.run("ip", "address")
+    assert ctl(node, "reload", "--force")[0] == 0
+    node.wait_lacks(second_vip)
+    # Nothing is lost any more.
+    assert ctl(node, "reload")[0] == 0
 
 
 def test_a_denied_process_is_named_once_and_the_others_are_tracked(node):

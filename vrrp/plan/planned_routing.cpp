@@ -32,8 +32,11 @@ class RouteNameResolver {
   std::uint32_t number(Kind kind, const std::optional<std::string> &text, std::uint32_t otherwise = 0) {
     if (!text) return otherwise;
     const auto found = names_.find(kind, *text);
-    if (!found) refuse(fmt::format("there is no {} {}", kind_names[static_cast<std::size_t>(kind)], *text));
-    return found.value_or(otherwise);
+    if (found) return *found;
+    const auto name = fmt::format("{} {}", kind_names[static_cast<std::size_t>(kind)], *text);
+    const auto error = names_.read_error(kind);
+    refuse(error.empty() ? "there is no " + name : fmt::format("the {} is unknown: cannot {}", name, error));
+    return otherwise;
   }
 
   /// Like number(), for a value of one byte.

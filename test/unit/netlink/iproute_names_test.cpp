@@ -32,6 +32,15 @@ TEST_CASE("text that is neither a number nor a known name is not found") {
   }
 }
 
+TEST_CASE("a name of the DS field is not taken for a hexadecimal number") {
+  IprouteNames names;
+  names.learn(Kind::dsfield, "0x28 AF11\n0xB8 EF\n");
+  CHECK(names.find(Kind::dsfield, "AF11") == 0x28);
+  CHECK(names.find(Kind::dsfield, "EF") == 0xb8);
+  CHECK(names.find(Kind::dsfield, "c0") == 0xc0);
+  CHECK_FALSE(names.find(Kind::dsfield, "AF12"));
+}
+
 TEST_CASE("valid lines of a file are read, and others are skipped") {
   IprouteNames names;
   names.learn(Kind::table,

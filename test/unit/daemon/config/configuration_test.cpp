@@ -49,6 +49,20 @@ TEST_CASE(
   }
 }
 
+TEST_CASE("a read error of route names is passed on, and the names of 0.3.0 have none") {
+  using Kind = netlink::IprouteNames::Kind;
+  HostFiles files;
+  files.route_names.add_read_error(Kind::realm, "read rt_realms: Permission denied");
+  const auto passed = HostFiles::deserialise(files.serialise()).value().route_names;
+  CHECK(passed.read_error(Kind::realm) == "read rt_realms: Permission denied");
+  CHECK(passed.read_error(Kind::table).empty());
+
+  const std::vector<std::string> names{"77 late\n", "", "", "", "", "", ""};
+  const auto older = HostFiles::deserialise(to_bytes(names)).value().route_names;
+  CHECK(older.find(Kind::table, "late") == 77U);
+  CHECK(older.read_error(Kind::table).empty());
+}
+
 TEST_CASE("only host names are resolved, and the last answer is kept when DNS fails") {
   parser::GlobalDefs global;
   CHECK(needed_dns_lookups(global).own_name);
