@@ -1,5 +1,6 @@
 """Fixtures for every system test: a laboratory and the two daemons that run in it."""
 
+import contextlib
 import os
 import pathlib
 import sys
@@ -36,6 +37,9 @@ def pytest_configure(config):
         path = config.getoption(option)
         if not os.access(path, os.X_OK):
             pytest.exit(f"{option} {path}: not found; build it or run test/run", returncode=2)
+    # A node covers this directory only if it exists. Otherwise its maintenance would be stored on the host, for all nodes.
+    with contextlib.suppress(OSError):
+        os.makedirs("/var/lib/keepalived", exist_ok=True)
 
 
 def find_obstacle():
