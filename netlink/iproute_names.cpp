@@ -121,10 +121,12 @@ std::string IprouteNames::to_text(Kind kind) const {
 }
 
 std::optional<std::uint32_t> IprouteNames::find(Kind kind, std::string_view text) const {
-  if (const auto number = parse(text, 10); number && kind != Kind::dsfield) return number;
+  const auto number = parse(text, kind == Kind::dsfield ? 16 : 10);
+  if (number && kind != Kind::dsfield) return number;
+  // A name in rt_dsfield may consist of hexadecimal digits, as EF does. So the names are tried first, and text above
+  // 0xff is an unknown name, not a number.
   if (const auto at = numbers_.find({kind, std::string{text}}); at != numbers_.end()) return at->second;
-  // What looks like a larger number is the name of an assured forwarding class that no file defines.
-  if (const auto number = parse(text, 16); kind == Kind::dsfield && number && *number <= UINT8_MAX) return number;
+  if (number && *number <= UINT8_MAX) return number;
   const auto known =
       std::ranges::find_if(builtin_names, [&](const BuiltinName &one) { return one.kind == kind && one.name == text; });
   return known == std::end(builtin_names) ? std::nullopt : std::optional{known->number};
