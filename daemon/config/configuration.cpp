@@ -112,7 +112,8 @@ void find_losses_in_text(const Configuration &running, const parser::Loaded &fre
 }
 
 /// Returns a file of the running configuration that an include skips now, because it cannot be read. Unlike a file that
-/// is missing or empty, it may still have its statements.
+/// is missing or empty, it may still have its statements. The files are read again, because the finding for a denied
+/// directory names only the pattern of the include.
 std::optional<std::string> find_unreadable_file(const Configuration &running, const parser::Loaded &fresh,
                                                 parser::FileReader &files) {
   const auto &findings = fresh.diagnostics.findings();

@@ -373,7 +373,7 @@ class NetworkCheck {
     const bool bare = kind == RoutingNameKind::dsfield && !text.starts_with("0x");
     const auto number = read_unsigned(bare ? fmt::format("0x{}", text) : std::string{text});
     if (number && *number <= largest(kind)) return true;
-    // The name of an assured forwarding class looks like a large hexadecimal number.
+    // A name in rt_dsfield may consist of hexadecimal digits, so such text is looked up even if it is out of range.
     return (!number || bare) && host_.routing_name_exists(config_.global.files, kind, text);
   }
 

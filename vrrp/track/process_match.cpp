@@ -52,7 +52,7 @@ bool is_enough(const ProcessPlan &plan, unsigned count) { return plan.min_count 
 /// Only this many bytes of a command line are compared.
 constexpr std::size_t max_proc_read = 16384;
 
-/// Any other error means that the process has exited.
+/// Returns whether an error says nothing about the process. Any other error means that the process has exited.
 bool is_proc_failure(int code) { return base::is_shortage(code) || base::is_denial(code); }
 
 auto proc_failure(const char *path) { return base::unexpected(base::SystemError{errno, std::string{"read "} + path}); }
