@@ -13,6 +13,7 @@ def attached(pid, *options, stop_signal=signal.SIGTERM):
     with subprocess.Popen(["strace", *options, "-p", str(pid)], stderr=subprocess.PIPE, text=True) as tracer:
         try:
             if "attached" not in (first_line := tracer.stderr.readline()):
+                assert "No such process" not in first_line, f"process {pid} has ended before it could be traced"
                 pytest.skip(f"ptrace is impossible here: {first_line.strip()}")
             yield
         finally:
