@@ -18,8 +18,8 @@
 #include "daemon/host/net_namespace.hpp"
 #include "netlink/monitor.hpp"
 #include "parser/output/render.hpp"
-#include "vrrp/doctor/examination.hpp"
-#include "vrrp/doctor/host_facts.hpp"
+#include "vrrp/examination/examination.hpp"
+#include "vrrp/examination/host_facts.hpp"
 #include "vrrp/kernel/primary_address.hpp"
 
 namespace sempervivum::ctl {

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "daemon/ctl/doctor_causes.hpp"
-#include "vrrp/doctor/observation.hpp"
+#include "vrrp/examination/observation.hpp"
 
 namespace sempervivum::ctl {
 namespace {

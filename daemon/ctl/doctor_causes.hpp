@@ -10,8 +10,8 @@
 
 #include "base/describe.hpp"
 #include "daemon/ctl/doctor_evidence.hpp"
-#include "vrrp/doctor/diagnosis.hpp"
 #include "vrrp/dump/instance_status.hpp"
+#include "vrrp/examination/diagnosis.hpp"
 
 namespace sempervivum::ctl {
 

@@ -16,7 +16,7 @@
 #include "netlink/ipvs_reader.hpp"
 #include "netlink/monitor.hpp"
 #include "netlink/sysctl.hpp"
-#include "vrrp/doctor/host_facts.hpp"
+#include "vrrp/examination/host_facts.hpp"
 
 namespace sempervivum::ctl {
 namespace {

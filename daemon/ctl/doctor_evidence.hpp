@@ -11,7 +11,7 @@
 #include "daemon/api/page.hpp"
 #include "daemon/ctl/doctor_director_evidence.hpp"
 #include "parser/findings/diagnostics.hpp"
-#include "vrrp/doctor/observation.hpp"
+#include "vrrp/examination/observation.hpp"
 
 namespace sempervivum::ctl {
 

@@ -14,7 +14,7 @@
 #include "daemon/ctl/doctor_director.hpp"
 #include "daemon/ctl/doctor_hints.hpp"
 #include "daemon/ctl/tables.hpp"
-#include "vrrp/doctor/diagnosis.hpp"
+#include "vrrp/examination/diagnosis.hpp"
 
 namespace sempervivum::ctl {
 namespace {

@@ -25,7 +25,7 @@ MAY_INCLUDE = {
 # The layers of a directory, from below: each includes itself and those before it. "" is what lies in the directory itself.
 LAYERS = {
     "vrrp": ("protocol", "auth", "plan", "driver", "announce", "kernel", "notify", "track", "adverts", "guard",
-             "doctor", "engine", "dump", "simulation"),
+             "examination", "engine", "dump", "simulation"),
     "parser": ("findings", "grammar", "source", "model", "schema", "check", "", "cluster", "output"),
     "checkers": ("plan", "probes", ""),
     "daemon": ("options", "log", "host", "api", "ipc", "dbus", "snmp", "scripts", "config", "notify", "dump", "fetch", "status",

@@ -18,7 +18,7 @@
 #include "base/omittable.hpp"
 #include "base/strong.hpp"
 #include "base/text.hpp"
-#include "vrrp/doctor/finding.hpp"
+#include "vrrp/examination/finding.hpp"
 #include "vrrp/plan/vip_use.hpp"
 #include "vrrp/protocol/advert.hpp"
 #include "vrrp/protocol/effect.hpp"
@@ -152,7 +152,7 @@ constexpr std::size_t enum_count(FindingKind) { return finding_kind_count; }
 enum class FindingLevel : std::uint8_t { warning, error };
 BOOST_DESCRIBE_ENUM(FindingLevel, warning, error)
 
-/// A finding of the doctor (vrrp/doctor/finding.hpp).
+/// A finding of the doctor (vrrp/examination/finding.hpp).
 struct FindingStatus {
   FindingKind name = FindingKind::filtered_here;
   FindingLevel level = FindingLevel::error;

@@ -4,8 +4,8 @@
 #include <cmath>
 
 #include "base/wall_time.hpp"
-#include "vrrp/doctor/observation.hpp"
 #include "vrrp/dump/statistics.hpp"
+#include "vrrp/examination/observation.hpp"
 #include "vrrp/track/instance_health.hpp"
 
 namespace sempervivum::vrrp {

@@ -23,9 +23,9 @@
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "vrrp/announce/pacer.hpp"
-#include "vrrp/doctor/diagnosis.hpp"
-#include "vrrp/doctor/examination.hpp"
 #include "vrrp/engine/instance.hpp"
+#include "vrrp/examination/diagnosis.hpp"
+#include "vrrp/examination/examination.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -36,11 +36,11 @@ unit_tests += {'vrrp_auth': {
   'dependencies': [vrrp_auth_dep],
 }}
 
-unit_tests += {'vrrp_doctor': {
+unit_tests += {'vrrp_examination': {
   'sources': files(
-    'doctor/diagnosis_test.cpp',
-    'doctor/frames_test.cpp',
-    'doctor/probe_schedule_test.cpp',
+    'examination/diagnosis_test.cpp',
+    'examination/frames_test.cpp',
+    'examination/probe_schedule_test.cpp',
   ),
   'dependencies': [vrrp_dep, boost],
 }}

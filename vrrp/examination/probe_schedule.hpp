@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
-#include "vrrp/doctor/observation.hpp"
+#include "vrrp/examination/observation.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -11,7 +11,7 @@
 
 #include "base/expected.hpp"
 #include "base/fd.hpp"
-#include "vrrp/doctor/observation.hpp"
+#include "vrrp/examination/observation.hpp"
 
 namespace sempervivum::vrrp {
 

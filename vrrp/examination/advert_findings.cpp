@@ -1,4 +1,4 @@
-#include "vrrp/doctor/advert_findings.hpp"
+#include "vrrp/examination/advert_findings.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,4 +1,4 @@
-#include "vrrp/doctor/host_facts.hpp"
+#include "vrrp/examination/host_facts.hpp"
 
 #include <net/if.h>
 #include <netinet/in.h>

@@ -1,4 +1,4 @@
-#include "vrrp/doctor/examination.hpp"
+#include "vrrp/examination/examination.hpp"
 
 #include <linux/if_packet.h>
 #include <net/ethernet.h>
@@ -19,10 +19,10 @@
 #include "base/socket_options.hpp"
 #include "vrrp/adverts/incoming.hpp"
 #include "vrrp/announce/packet_socket.hpp"
-#include "vrrp/doctor/frames.hpp"
-#include "vrrp/doctor/host_facts.hpp"
-#include "vrrp/doctor/probe_schedule.hpp"
 #include "vrrp/driver/plan_advert.hpp"
+#include "vrrp/examination/frames.hpp"
+#include "vrrp/examination/host_facts.hpp"
+#include "vrrp/examination/probe_schedule.hpp"
 #include "vrrp/kernel/clean_up.hpp"
 
 namespace sempervivum::vrrp {

@@ -6,8 +6,8 @@
 
 #include <cstdint>
 
-#include "vrrp/doctor/finding.hpp"
-#include "vrrp/doctor/observation.hpp"
+#include "vrrp/examination/finding.hpp"
+#include "vrrp/examination/observation.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -1,4 +1,4 @@
-#include "vrrp/doctor/observation.hpp"
+#include "vrrp/examination/observation.hpp"
 
 #include <net/if_arp.h>
 

@@ -1,4 +1,4 @@
-#include "vrrp/doctor/finding.hpp"
+#include "vrrp/examination/finding.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "vrrp/doctor/diagnosis.hpp"
+#include "vrrp/examination/diagnosis.hpp"
 
 #include <array>
 #include <functional>

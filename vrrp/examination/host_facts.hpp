@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "vrrp/doctor/observation.hpp"
+#include "vrrp/examination/observation.hpp"
 
 namespace sempervivum::vrrp {
 

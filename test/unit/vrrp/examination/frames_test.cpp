@@ -1,4 +1,4 @@
-#include "vrrp/doctor/frames.hpp"
+#include "vrrp/examination/frames.hpp"
 
 #include <random>
 

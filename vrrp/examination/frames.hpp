@@ -10,7 +10,7 @@
 #include <span>
 #include <vector>
 
-#include "vrrp/doctor/observation.hpp"
+#include "vrrp/examination/observation.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -1,4 +1,4 @@
-#include "vrrp/doctor/probe_schedule.hpp"
+#include "vrrp/examination/probe_schedule.hpp"
 
 #include "catch.hpp"
 

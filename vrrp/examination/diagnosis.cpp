@@ -1,4 +1,4 @@
-#include "vrrp/doctor/diagnosis.hpp"
+#include "vrrp/examination/diagnosis.hpp"
 
 #include <fmt/format.h>
 
@@ -7,8 +7,8 @@
 #include <string>
 #include <utility>
 
-#include "vrrp/doctor/advert_findings.hpp"
 #include "vrrp/driver/plan_advert.hpp"
+#include "vrrp/examination/advert_findings.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
