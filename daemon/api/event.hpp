@@ -8,7 +8,7 @@
 
 #include "daemon/api/record.hpp"
 #include "vrrp/dump/instance_status.hpp"
-#include "vrrp/protocol/effect.hpp"
+#include "vrrp/router/effect.hpp"
 
 namespace sempervivum::daemon {
 

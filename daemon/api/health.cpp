@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "base/local_time.hpp"
-#include "vrrp/protocol/flap_detector.hpp"
+#include "vrrp/engine/flap_detector.hpp"
 
 namespace sempervivum::daemon {
 namespace {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/expected.hpp"
-#include "vrrp/protocol/instance_overrides.hpp"
+#include "vrrp/driver/instance_overrides.hpp"
 
 namespace sempervivum::daemon {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
-#include "vrrp/protocol/input_record.hpp"
+#include "vrrp/router/input_record.hpp"
 
 namespace sempervivum::daemon {
 

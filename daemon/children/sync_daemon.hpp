@@ -26,7 +26,7 @@
 #include "event/once_per_turn.hpp"
 #include "netlink/ipvs_table.hpp"
 #include "parser/model/model.hpp"
-#include "vrrp/protocol/effect.hpp"
+#include "vrrp/router/effect.hpp"
 
 namespace sempervivum::daemon {
 

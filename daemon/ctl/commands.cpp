@@ -11,7 +11,7 @@
 #include "daemon/ctl/actions.hpp"
 #include "daemon/ctl/command_names.hpp"
 #include "daemon/ctl/help.hpp"
-#include "vrrp/protocol/fast_failover.hpp"
+#include "vrrp/plan/fast_failover.hpp"
 
 namespace sempervivum::ctl {
 namespace {

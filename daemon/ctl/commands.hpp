@@ -11,7 +11,7 @@
 #include "base/clock.hpp"
 #include "base/command_line.hpp"
 #include "daemon/ctl/tables.hpp"
-#include "vrrp/protocol/await_link.hpp"
+#include "vrrp/plan/await_link.hpp"
 
 namespace sempervivum::ctl {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "daemon/api/page.hpp"
-#include "vrrp/protocol/instance_overrides.hpp"
+#include "vrrp/driver/instance_overrides.hpp"
 
 namespace sempervivum::ctl {
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "vrrp/protocol/effect.hpp"
+#include "vrrp/router/effect.hpp"
 
 namespace sempervivum::ctl {
 

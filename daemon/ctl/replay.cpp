@@ -1,4 +1,4 @@
-#include "vrrp/protocol/replay.hpp"
+#include "vrrp/router/replay.hpp"
 
 #include <fmt/format.h>
 

@@ -9,7 +9,7 @@
 #include "base/expected.hpp"
 #include "daemon/api/event.hpp"
 #include "daemon/ctl/commands.hpp"
-#include "vrrp/protocol/input_record.hpp"
+#include "vrrp/router/input_record.hpp"
 
 namespace sempervivum::ctl {
 

@@ -10,7 +10,7 @@
 #include "base/process_identity.hpp"
 #include "base/text.hpp"
 #include "base/whole_file.hpp"
-#include "vrrp/protocol/ssh_login.hpp"
+#include "vrrp/driver/ssh_login.hpp"
 
 namespace sempervivum::ctl {
 namespace {

@@ -7,7 +7,7 @@
 #include "base/expected.hpp"
 #include "daemon/ctl/commands.hpp"
 #include "parser/model/model.hpp"
-#include "vrrp/protocol/instance_overrides.hpp"
+#include "vrrp/driver/instance_overrides.hpp"
 
 namespace sempervivum::ctl {
 

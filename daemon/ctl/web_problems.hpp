@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "daemon/api/page.hpp"
-#include "vrrp/protocol/fault.hpp"
+#include "vrrp/driver/fault.hpp"
 
 namespace sempervivum::ctl::web {
 

@@ -20,7 +20,7 @@
 #include "base/clock.hpp"
 #include "base/lifeline.hpp"
 #include "daemon/api/event.hpp"
-#include "vrrp/protocol/effect.hpp"
+#include "vrrp/router/effect.hpp"
 
 namespace sempervivum::daemon {
 

@@ -9,7 +9,7 @@
 
 #include "base/seconds.hpp"
 #include "base/text.hpp"
-#include "vrrp/protocol/fast_failover.hpp"
+#include "vrrp/plan/fast_failover.hpp"
 
 namespace sempervivum::daemon {
 namespace {

@@ -20,8 +20,8 @@
 #include "base/clock.hpp"
 #include "base/command_line.hpp"
 #include "daemon/options/install_paths.hpp"
-#include "vrrp/protocol/await_link.hpp"
-#include "vrrp/protocol/reset_tracker.hpp"
+#include "vrrp/plan/await_link.hpp"
+#include "vrrp/plan/reset_connections.hpp"
 
 namespace sempervivum::daemon {
 

@@ -9,7 +9,7 @@
 #include "base/address.hpp"
 #include "base/strong.hpp"
 #include "daemon/snmp/snmp_agent.hpp"
-#include "vrrp/protocol/effect.hpp"
+#include "vrrp/router/effect.hpp"
 
 namespace sempervivum::daemon {
 

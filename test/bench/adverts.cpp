@@ -33,8 +33,8 @@
 #include <vector>
 
 #include "base/fd.hpp"
-#include "vrrp/protocol/advert.hpp"
-#include "vrrp/protocol/ipv4_packet.hpp"
+#include "vrrp/packet/advert.hpp"
+#include "vrrp/packet/ipv4_packet.hpp"
 
 namespace {
 

@@ -3,7 +3,7 @@
 //
 // Input: one byte of flags, then the message. A fuzzer hardly guesses
 // checksums, so one flag makes the target correct the checksum.
-#include "vrrp/protocol/advert.hpp"
+#include "vrrp/packet/advert.hpp"
 
 #include <algorithm>
 #include <array>

@@ -25,7 +25,7 @@
 #include "daemon/ipc/handover_snapshot.hpp"
 #include "parser/load.hpp"
 #include "parser/output/render.hpp"
-#include "vrrp/protocol/handover_state.hpp"
+#include "vrrp/engine/handover_state.hpp"
 
 namespace handover_fuzzer {
 

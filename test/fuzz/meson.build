@@ -38,7 +38,7 @@ if get_option('fuzz')
 endif
 
 fuzz_targets = {
-  'advert': {'dependencies': [vrrp_core_dep], 'parsers': ['vrrp/protocol/advert.cpp']},
+  'advert': {'dependencies': [vrrp_core_dep], 'parsers': ['vrrp/packet/advert.cpp']},
   'answers': {'dependencies': [answers_dep], 'parsers': ['daemon/fetch/fetch_messages.cpp', 'daemon/fetch/frames.cpp']},
   'bfd': {'dependencies': [bfd_core_dep], 'parsers': ['daemon/bfd/packet.cpp', 'daemon/bfd/session.cpp']},
   'checks': {'dependencies': [checkers_dep],
@@ -48,7 +48,7 @@ fuzz_targets = {
     'seeds': [root / 'test/corpus/own', root / 'test/data/mistakes', root / 'test/data/article', root / 'contrib/samples'],
     'parsers': ['parser/grammar', 'parser/source', 'parser/schema', 'parser/check', 'parser/cluster', 'parser/output']},
   'handover': {'dependencies': [handover_dep], 'seeds': [root / 'test/data/stored'],
-    'parsers': ['vrrp/protocol/handover_state.cpp', 'daemon/api/record.hpp', 'daemon/ipc/handover.cpp',
+    'parsers': ['vrrp/engine/handover_state.cpp', 'daemon/api/record.hpp', 'daemon/ipc/handover.cpp',
       'daemon/ipc/handover_scripts.cpp', 'daemon/ipc/handover_snapshot.cpp', 'parser/source/snapshot.cpp']},
   'ipvs': {'dependencies': [netlink_dep], 'parsers': ['netlink/ipvs.cpp']},
   'netlink': {'dependencies': [netlink_dep],

@@ -24,7 +24,7 @@ MAY_INCLUDE = {
 }
 # The layers of a directory, from below: each includes itself and those before it. "" is what lies in the directory itself.
 LAYERS = {
-    "vrrp": ("protocol", "auth", "plan", "driver", "announce", "kernel", "notify", "track", "adverts", "guard",
+    "vrrp": ("packet", "router", "auth", "plan", "driver", "announce", "kernel", "notify", "track", "adverts", "guard",
              "examination", "engine", "dump", "simulation"),
     "parser": ("findings", "grammar", "source", "model", "schema", "check", "", "cluster", "output"),
     "checkers": ("plan", "probes", ""),

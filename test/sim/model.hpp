@@ -29,7 +29,7 @@
 #include <string>
 #include <vector>
 
-#include "vrrp/protocol/sync_group.hpp"
+#include "vrrp/router/sync_group.hpp"
 
 namespace sempervivum::sim {
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "vrrp/protocol/input_record.hpp"
-#include "vrrp/protocol/replay.hpp"
+#include "vrrp/router/input_record.hpp"
+#include "vrrp/router/replay.hpp"
 
 namespace sempervivum::sim {
 

@@ -22,7 +22,7 @@
 #include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "vrrp/adverts/raw_socket.hpp"
-#include "vrrp/protocol/advert.hpp"
+#include "vrrp/packet/advert.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -5,7 +5,7 @@
 #include <cstring>
 #include <ctime>
 
-#include "vrrp/protocol/ipv4_packet.hpp"
+#include "vrrp/packet/ipv4_packet.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -13,7 +13,7 @@
 #include "base/clock.hpp"
 #include "base/fd.hpp"
 #include "vrrp/adverts/raw_socket.hpp"
-#include "vrrp/protocol/advert.hpp"
+#include "vrrp/packet/advert.hpp"
 
 namespace sempervivum::vrrp {
 

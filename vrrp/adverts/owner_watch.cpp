@@ -10,7 +10,7 @@
 
 #include "base/shortage.hpp"
 #include "vrrp/announce/packet_socket.hpp"
-#include "vrrp/protocol/ipv4_packet.hpp"
+#include "vrrp/packet/ipv4_packet.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

@@ -13,7 +13,7 @@
 #include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/strong.hpp"
-#include "vrrp/protocol/advert.hpp"
+#include "vrrp/packet/advert.hpp"
 
 namespace sempervivum::vrrp {
 

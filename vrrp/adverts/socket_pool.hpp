@@ -20,7 +20,7 @@
 #include "base/expected.hpp"
 #include "vrrp/adverts/advert_socket.hpp"
 #include "vrrp/adverts/outbox.hpp"
-#include "vrrp/protocol/advert.hpp"
+#include "vrrp/packet/advert.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -17,7 +17,7 @@
 
 #include "base/expected.hpp"
 #include "vrrp/announce/echo_counter.hpp"
-#include "vrrp/protocol/announcement_frame.hpp"
+#include "vrrp/packet/announcement_frame.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/clock.hpp"
-#include "vrrp/protocol/messages.hpp"
+#include "vrrp/plan/messages.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

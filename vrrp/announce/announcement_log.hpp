@@ -21,8 +21,8 @@
 #include "event/once_per_turn.hpp"
 #include "netlink/link_cache.hpp"
 #include "netlink/socket.hpp"
+#include "vrrp/packet/announcement_frame.hpp"
 #include "vrrp/plan/resources.hpp"
-#include "vrrp/protocol/announcement_frame.hpp"
 
 namespace sempervivum::vrrp {
 

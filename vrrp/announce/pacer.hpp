@@ -24,8 +24,8 @@
 #include "event/timers.hpp"
 #include "netlink/link_cache.hpp"
 #include "vrrp/announce/announce.hpp"
+#include "vrrp/announce/unsent_announcements.hpp"
 #include "vrrp/plan/plan.hpp"
-#include "vrrp/protocol/unsent_announcements.hpp"
 
 namespace sempervivum::vrrp {
 

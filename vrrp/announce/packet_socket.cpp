@@ -12,7 +12,7 @@
 
 #include "base/shortage.hpp"
 #include "base/socket_options.hpp"
-#include "vrrp/protocol/advert.hpp"
+#include "vrrp/packet/advert.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "vrrp/announce/announcements.hpp"
-#include "vrrp/protocol/messages.hpp"
+#include "vrrp/plan/messages.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "vrrp/protocol/packet_writer.hpp"
+#include "vrrp/packet/packet_writer.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

@@ -24,7 +24,7 @@
 
 #include "base/expected.hpp"
 #include "vrrp/auth/keyed_digest.hpp"
-#include "vrrp/protocol/advert.hpp"
+#include "vrrp/packet/advert.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "vrrp/protocol/packet_writer.hpp"
+#include "vrrp/packet/packet_writer.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

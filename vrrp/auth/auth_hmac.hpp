@@ -28,7 +28,7 @@
 
 #include "base/address.hpp"
 #include "vrrp/auth/keyed_digest.hpp"
-#include "vrrp/protocol/advert.hpp"
+#include "vrrp/packet/advert.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -5,7 +5,7 @@
 
 #include "vrrp/driver/cluster_members.hpp"
 #include "vrrp/driver/plan_advert.hpp"
-#include "vrrp/protocol/advert.hpp"
+#include "vrrp/packet/advert.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

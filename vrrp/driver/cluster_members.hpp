@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "base/address.hpp"
+#include "vrrp/packet/advert.hpp"
 #include "vrrp/plan/plan.hpp"
-#include "vrrp/protocol/advert.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -1,14 +1,14 @@
 /// Executes the commands of `keepalivedctl failover` and `maintenance`, for the daemon and for the simulation alike.
 ///
-/// A master begins a switchover (protocol/router_switchover.cpp), a sync group as a whole. The command takes lasting
-/// effect (protocol/instance_overrides.hpp) only when another router has taken over. It is answered when the outcome
+/// A master begins a switchover (router/router_switchover.cpp), a sync group as a whole. The command takes lasting
+/// effect (driver/instance_overrides.hpp) only when another router has taken over. It is answered when the outcome
 /// is known for every instance.
 ///
 /// Maintenance on a backup begins when its master has been heard once more. If the master has died, the backup
 /// takes over first, and is then treated as a master.
 ///
 /// The hold after a failover never keeps the VIPs from a healthy node when the master's checks fail. It ends when the
-/// master's priority falls, or when a new master seems to fail (protocol/peer_health.hpp). Unless the command is
+/// master's priority falls, or when a new master seems to fail (driver/peer_health.hpp). Unless the command is
 /// forced, the InstanceDriver refuses such a peer, and one that lacks a VIP. The move is then undone by a failback,
 /// if this node outranks that peer.
 ///
@@ -25,8 +25,8 @@
 
 #include "base/clock.hpp"
 #include "vrrp/driver/instance_driver.hpp"
-#include "vrrp/protocol/instance_overrides.hpp"
-#include "vrrp/protocol/ssh_login.hpp"
+#include "vrrp/driver/instance_overrides.hpp"
+#include "vrrp/driver/ssh_login.hpp"
 
 namespace sempervivum::vrrp {
 

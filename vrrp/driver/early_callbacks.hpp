@@ -11,8 +11,8 @@
 
 #include "base/clock.hpp"
 #include "vrrp/driver/instance_driver.hpp"
-#include "vrrp/protocol/port_watch.hpp"
-#include "vrrp/protocol/tracking.hpp"
+#include "vrrp/driver/port_watch.hpp"
+#include "vrrp/driver/tracking.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -1,9 +1,9 @@
 /// Decides when track scripts run ahead of their schedule (--fast-failover). The scripts alone decide the health.
 ///
-/// On a master: when a port has closed (protocol/port_watch.hpp), each script of a master whose last run succeeded is
+/// On a master: when a port has closed (driver/port_watch.hpp), each script of a master whose last run succeeded is
 /// run. A run that succeeds is repeated while the port stays closed (RunSeries). A script has at most one such series
 /// in each of its intervals. There is none while a notification may be restarting the service
-/// (protocol/settling_time.hpp), and a restart that no other node has used is undone (restart_recovery.hpp).
+/// (driver/settling_time.hpp), and a restart that no other node has used is undone (restart_recovery.hpp).
 ///
 /// On a backup: when its router asks for it (RunScripts), its scripts run once. If all pass, the router is told. They
 /// do not run while a port of the backup has only just closed or one of its notify scripts runs. The service is
@@ -25,7 +25,7 @@
 #include "base/clock.hpp"
 #include "vrrp/driver/early_callbacks.hpp"
 #include "vrrp/driver/restart_recovery.hpp"
-#include "vrrp/protocol/settling_time.hpp"
+#include "vrrp/driver/settling_time.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -12,7 +12,7 @@
 
 #include "vrrp/driver/instance_driver.hpp"
 #include "vrrp/plan/plan.hpp"
-#include "vrrp/protocol/sync_group.hpp"
+#include "vrrp/router/sync_group.hpp"
 
 namespace sempervivum::vrrp {
 

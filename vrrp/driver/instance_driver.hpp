@@ -14,12 +14,12 @@
 #include <string>
 
 #include "base/rare.hpp"
+#include "vrrp/driver/peer_health.hpp"
+#include "vrrp/driver/reset_tracker.hpp"
+#include "vrrp/driver/tracking.hpp"
 #include "vrrp/plan/plan.hpp"
-#include "vrrp/protocol/peer_health.hpp"
-#include "vrrp/protocol/reset_tracker.hpp"
-#include "vrrp/protocol/router.hpp"
-#include "vrrp/protocol/sync_group.hpp"
-#include "vrrp/protocol/tracking.hpp"
+#include "vrrp/router/router.hpp"
+#include "vrrp/router/sync_group.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -62,7 +62,7 @@ class InstanceDriver {
   /// state.
   const std::optional<HeardAdvert> &last_advert() const { return last_advert_; }
   base::Instant last_advert_at() const { return last_advert_at_; }
-  /// Whether the priority of this advert suggests that its sender's checks fail (protocol/peer_health.hpp).
+  /// Whether the priority of this advert suggests that its sender's checks fail (driver/peer_health.hpp).
   bool seems_to_fail(const HeardAdvert &advert) const;
   /// The same for a sender that is known to have been healthy at the priority `before`.
   bool has_failed_since(base::Priority before, const HeardAdvert &advert) const;

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "vrrp/auth/auth_ah.hpp"
+#include "vrrp/packet/advert.hpp"
 #include "vrrp/plan/plan.hpp"
-#include "vrrp/protocol/advert.hpp"
 
 namespace sempervivum::vrrp {
 

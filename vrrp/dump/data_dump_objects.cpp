@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
+#include "vrrp/adverts/counters.hpp"
 #include "vrrp/dump/dump_text.hpp"
 #include "vrrp/dump/shown_instance.hpp"
 #include "vrrp/engine/instance.hpp"
-#include "vrrp/protocol/counters.hpp"
 
 namespace sempervivum::vrrp {
 

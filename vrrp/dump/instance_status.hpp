@@ -19,9 +19,9 @@
 #include "base/strong.hpp"
 #include "base/text.hpp"
 #include "vrrp/examination/finding.hpp"
+#include "vrrp/packet/advert.hpp"
 #include "vrrp/plan/vip_use.hpp"
-#include "vrrp/protocol/advert.hpp"
-#include "vrrp/protocol/effect.hpp"
+#include "vrrp/router/effect.hpp"
 
 namespace sempervivum::base {
 BOOST_DESCRIBE_ENUM(Family, ipv4, ipv6)
@@ -121,7 +121,7 @@ struct HeardStatus {
 };
 BOOST_DESCRIBE_STRUCT(HeardStatus, (), (address, at, priority, rejected, other_vips))
 
-/// The counters that keepalived does not have; see vrrp/protocol/counters.hpp.
+/// The counters that keepalived does not have; see vrrp/adverts/counters.hpp.
 struct CounterStatus {
   std::uint64_t near_failovers = 0;
   std::uint64_t second_masters = 0;
@@ -220,7 +220,7 @@ struct InstanceStatus {
   std::optional<base::IpAddress> stray_vip{};
   /// The other master whose adverts it receives.
   std::optional<base::IpAddress> second_master_address{};
-  /// The number of recent failovers, if the VIPs keep moving (vrrp/protocol/flap_detector.hpp).
+  /// The number of recent failovers, if the VIPs keep moving (vrrp/engine/flap_detector.hpp).
   std::optional<std::uint32_t> flapping{};
   /// In FAULT the instance follows no master. This is the one that it hears nevertheless.
   base::Omittable<MasterStatus> heard_master{};

@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "parser/output/json.hpp"
+#include "vrrp/adverts/counters.hpp"
 #include "vrrp/dump/instance_status.hpp"
-#include "vrrp/protocol/counters.hpp"
 
 namespace sempervivum::vrrp {
 

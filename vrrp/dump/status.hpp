@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "base/address.hpp"
+#include "vrrp/driver/tracking.hpp"
 #include "vrrp/dump/instance_status.hpp"
 #include "vrrp/engine/dump_view.hpp"
-#include "vrrp/protocol/effect.hpp"
-#include "vrrp/protocol/tracking.hpp"
+#include "vrrp/router/effect.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -1,7 +1,7 @@
 /// Resets the TCP connections that moved VIPs have left on this host, so that their clients reconnect to the new
 /// master.
 ///
-/// protocol/reset_tracker.hpp decides when, and kernel/connection_sweep.hpp does the work. All instances that are due
+/// driver/reset_tracker.hpp decides when, and kernel/connection_sweep.hpp does the work. All instances that are due
 /// share one round: one sweep, and one change of the ARP sysctls. A failure never affects the move, and is logged once.
 /// A round that fails for a shortage is repeated.
 ///
@@ -21,9 +21,9 @@
 #include "base/retry.hpp"
 #include "event/timers.hpp"
 #include "vrrp/driver/command_executor.hpp"
+#include "vrrp/driver/ssh_login.hpp"
 #include "vrrp/engine/instance.hpp"
 #include "vrrp/kernel/interface_settings.hpp"
-#include "vrrp/protocol/ssh_login.hpp"
 
 namespace sempervivum::vrrp {
 

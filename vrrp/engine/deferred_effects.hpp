@@ -18,7 +18,7 @@
 #include "base/clock.hpp"
 #include "base/strong.hpp"
 #include "event/once_per_turn.hpp"
-#include "vrrp/protocol/effect.hpp"
+#include "vrrp/router/effect.hpp"
 
 namespace sempervivum::vrrp {
 

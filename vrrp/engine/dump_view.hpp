@@ -8,10 +8,10 @@
 
 #include "netlink/link_cache.hpp"
 #include "parser/model/model.hpp"
+#include "vrrp/driver/instance_overrides.hpp"
 #include "vrrp/engine/group.hpp"
 #include "vrrp/engine/instance.hpp"
 #include "vrrp/kernel/interface_settings.hpp"
-#include "vrrp/protocol/instance_overrides.hpp"
 #include "vrrp/track/script_monitor.hpp"
 #include "vrrp/track/trackers.hpp"
 

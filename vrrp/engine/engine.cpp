@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "vrrp/protocol/messages.hpp"
+#include "vrrp/plan/messages.hpp"
 #include "vrrp/track/instance_health.hpp"
 #include "vrrp/track/interface_facts.hpp"
 

@@ -14,8 +14,8 @@
 
 #include "base/describe.hpp"
 #include "netlink/link_cache.hpp"
+#include "vrrp/driver/tracking.hpp"
 #include "vrrp/plan/plan.hpp"
-#include "vrrp/protocol/tracking.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -6,7 +6,7 @@
 #include <variant>
 
 #include "vrrp/engine/instance.hpp"
-#include "vrrp/protocol/messages.hpp"
+#include "vrrp/plan/messages.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "vrrp/engine/engine.hpp"
-#include "vrrp/protocol/messages.hpp"
+#include "vrrp/plan/messages.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

@@ -13,7 +13,7 @@
 #include <string_view>
 
 #include "event/once_per_turn.hpp"
-#include "vrrp/protocol/effect.hpp"
+#include "vrrp/router/effect.hpp"
 
 namespace sempervivum::vrrp {
 

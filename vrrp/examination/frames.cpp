@@ -9,8 +9,8 @@
 #include <array>
 
 #include "vrrp/auth/auth_ah.hpp"
-#include "vrrp/protocol/ipv4_packet.hpp"
-#include "vrrp/protocol/packet_writer.hpp"
+#include "vrrp/packet/ipv4_packet.hpp"
+#include "vrrp/packet/packet_writer.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

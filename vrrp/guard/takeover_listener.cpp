@@ -10,8 +10,8 @@
 #include <set>
 
 #include "vrrp/auth/auth_ah.hpp"
-#include "vrrp/protocol/advert.hpp"
-#include "vrrp/protocol/ipv4_packet.hpp"
+#include "vrrp/packet/advert.hpp"
+#include "vrrp/packet/ipv4_packet.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

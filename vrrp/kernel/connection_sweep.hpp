@@ -16,8 +16,8 @@
 #include "base/address.hpp"
 #include "base/clock.hpp"
 #include "base/expected.hpp"
+#include "vrrp/driver/reset_tracker.hpp"
 #include "vrrp/kernel/stale_connections.hpp"
-#include "vrrp/protocol/reset_tracker.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/expected.hpp"
-#include "vrrp/protocol/messages.hpp"
+#include "vrrp/plan/messages.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

@@ -48,8 +48,8 @@
 #include "netlink/socket.hpp"
 #include "vrrp/kernel/expected_removals.hpp"
 #include "vrrp/kernel/resource_batch.hpp"
+#include "vrrp/kernel/restore_limit.hpp"
 #include "vrrp/plan/resources.hpp"
-#include "vrrp/protocol/restore_limit.hpp"
 
 namespace sempervivum::vrrp {
 

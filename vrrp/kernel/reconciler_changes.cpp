@@ -6,7 +6,7 @@
 
 #include "vrrp/kernel/primary_address.hpp"
 #include "vrrp/kernel/reconciler.hpp"
-#include "vrrp/protocol/messages.hpp"
+#include "vrrp/plan/messages.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

@@ -10,7 +10,7 @@
 #include "netlink/sysctl.hpp"
 #include "netlink/transient.hpp"
 #include "vrrp/kernel/primary_address.hpp"
-#include "vrrp/protocol/messages.hpp"
+#include "vrrp/plan/messages.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

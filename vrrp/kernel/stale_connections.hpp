@@ -9,7 +9,7 @@
 #include "base/address.hpp"
 #include "base/strong.hpp"
 #include "netlink/sock_diag.hpp"
-#include "vrrp/protocol/ssh_login.hpp"
+#include "vrrp/driver/ssh_login.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -10,8 +10,8 @@
 #include "netlink/sysctl.hpp"
 #include "vrrp/kernel/link_settings.hpp"
 #include "vrrp/kernel/managed_link.hpp"
+#include "vrrp/plan/messages.hpp"
 #include "vrrp/plan/virtual_link_plan.hpp"
-#include "vrrp/protocol/messages.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

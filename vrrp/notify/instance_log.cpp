@@ -1,6 +1,6 @@
 #include "vrrp/notify/instance_log.hpp"
 
-#include "vrrp/protocol/messages.hpp"
+#include "vrrp/plan/messages.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

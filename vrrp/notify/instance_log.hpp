@@ -6,7 +6,7 @@
 
 #include "base/log.hpp"
 #include "vrrp/plan/plan.hpp"
-#include "vrrp/protocol/effect.hpp"
+#include "vrrp/router/effect.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -11,7 +11,7 @@
 #include "base/script.hpp"
 #include "base/strong.hpp"
 #include "vrrp/plan/notify_plan.hpp"
-#include "vrrp/protocol/effect.hpp"
+#include "vrrp/router/effect.hpp"
 
 namespace sempervivum::vrrp {
 

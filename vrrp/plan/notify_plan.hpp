@@ -10,7 +10,7 @@
 #include "base/rare.hpp"
 #include "base/script.hpp"
 #include "parser/model/model.hpp"
-#include "vrrp/protocol/effect.hpp"
+#include "vrrp/router/effect.hpp"
 
 namespace sempervivum::vrrp {
 

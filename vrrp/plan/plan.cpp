@@ -9,10 +9,10 @@
 #include <utility>
 
 #include "vrrp/auth/auth_ah.hpp"
+#include "vrrp/plan/messages.hpp"
 #include "vrrp/plan/planned_resources.hpp"
 #include "vrrp/plan/planned_tracks.hpp"
 #include "vrrp/plan/stop_hold.hpp"
-#include "vrrp/protocol/messages.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

@@ -7,7 +7,7 @@
 #include "parser/model/hmac_keys.hpp"
 #include "parser/model/model.hpp"
 #include "vrrp/auth/auth_hmac.hpp"
-#include "vrrp/protocol/advert.hpp"
+#include "vrrp/packet/advert.hpp"
 
 namespace sempervivum::vrrp {
 

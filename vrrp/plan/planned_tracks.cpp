@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "parser/model/defaults.hpp"
-#include "vrrp/protocol/messages.hpp"
+#include "vrrp/plan/messages.hpp"
 
 namespace sempervivum::vrrp {
 

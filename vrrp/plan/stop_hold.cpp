@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "vrrp/protocol/router_config.hpp"
+#include "vrrp/router/router_config.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

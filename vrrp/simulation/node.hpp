@@ -34,9 +34,9 @@
 #include "vrrp/driver/early_checks.hpp"
 #include "vrrp/driver/group_driver.hpp"
 #include "vrrp/driver/link_waiter.hpp"
+#include "vrrp/driver/tracking.hpp"
 #include "vrrp/plan/plan.hpp"
-#include "vrrp/protocol/debounce.hpp"
-#include "vrrp/protocol/tracking.hpp"
+#include "vrrp/track/debounce.hpp"
 
 namespace sempervivum::simulation {
 

@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "vrrp/protocol/file_number.hpp"
+#include "vrrp/track/file_number.hpp"
 
 namespace sempervivum::simulation {
 namespace {

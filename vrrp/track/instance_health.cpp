@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "vrrp/protocol/file_number.hpp"
+#include "vrrp/track/file_number.hpp"
 #include "vrrp/track/interface_facts.hpp"
 
 namespace sempervivum::vrrp {

@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "netlink/link_cache.hpp"
+#include "vrrp/driver/instance_overrides.hpp"
+#include "vrrp/driver/tracking.hpp"
 #include "vrrp/plan/own_addresses.hpp"
 #include "vrrp/plan/plan.hpp"
-#include "vrrp/protocol/instance_overrides.hpp"
-#include "vrrp/protocol/tracking.hpp"
 
 namespace sempervivum::vrrp {
 

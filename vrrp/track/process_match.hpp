@@ -9,9 +9,9 @@
 
 #include "base/clock.hpp"
 #include "base/expected.hpp"
+#include "vrrp/driver/tracking.hpp"
 #include "vrrp/plan/tracker_plan.hpp"
-#include "vrrp/protocol/debounce.hpp"
-#include "vrrp/protocol/tracking.hpp"
+#include "vrrp/track/debounce.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -6,7 +6,7 @@
 
 #include "base/denial.hpp"
 #include "base/shortage.hpp"
-#include "vrrp/protocol/messages.hpp"
+#include "vrrp/plan/messages.hpp"
 #include "vrrp/track/process_match.hpp"
 
 namespace sempervivum::vrrp {

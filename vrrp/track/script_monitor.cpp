@@ -5,8 +5,8 @@
 
 #include "base/retry.hpp"
 #include "base/shell_status.hpp"
-#include "vrrp/protocol/messages.hpp"
-#include "vrrp/protocol/script_phase.hpp"
+#include "vrrp/plan/messages.hpp"
+#include "vrrp/track/script_phase.hpp"
 
 namespace sempervivum::vrrp {
 namespace {

@@ -32,8 +32,8 @@
 #include "base/script.hpp"
 #include "event/timers.hpp"
 #include "vrrp/driver/early_callbacks.hpp"
+#include "vrrp/driver/tracking.hpp"
 #include "vrrp/plan/plan.hpp"
-#include "vrrp/protocol/tracking.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -11,7 +11,7 @@
 #include "base/address.hpp"
 #include "base/clock.hpp"
 #include "vrrp/plan/plan.hpp"
-#include "vrrp/protocol/router.hpp"
+#include "vrrp/router/router.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -17,7 +17,7 @@
 #include "netlink/link.hpp"
 #include "vrrp/plan/planned_tracks.hpp"
 #include "vrrp/plan/tracker_plan.hpp"
-#include "vrrp/protocol/debounce.hpp"
+#include "vrrp/track/debounce.hpp"
 #include "vrrp/track/file_monitor.hpp"
 #include "vrrp/track/instance_health.hpp"
 #include "vrrp/track/process_monitor.hpp"

@@ -6,7 +6,7 @@
 #include "catch.hpp"
 #include "daemon/api/recording_json.hpp"
 #include "daemon/ctl/event_lines.hpp"
-#include "vrrp/protocol/replay.hpp"
+#include "vrrp/router/replay.hpp"
 
 namespace report_test {
 

@@ -12,7 +12,7 @@
 #include "daemon/ipc/handover_scripts.hpp"
 #include "daemon/temporary_directory.hpp"
 #include "status/data.hpp"
-#include "vrrp/protocol/handover_state.hpp"
+#include "vrrp/engine/handover_state.hpp"
 
 namespace stored_test {
 

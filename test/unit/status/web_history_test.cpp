@@ -4,7 +4,7 @@
 
 #include "catch.hpp"
 #include "status/pages.hpp"
-#include "vrrp/protocol/fault.hpp"
+#include "vrrp/driver/fault.hpp"
 
 namespace web_history_test {
 

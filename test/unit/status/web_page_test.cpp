@@ -6,7 +6,7 @@
 #include "daemon/api/health.hpp"
 #include "daemon/ctl/web_document.hpp"
 #include "status/pages.hpp"
-#include "vrrp/protocol/fault.hpp"
+#include "vrrp/driver/fault.hpp"
 
 namespace web_page_test {
 

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "vrrp/protocol/advert.hpp"
+#include "vrrp/packet/advert.hpp"
 
 namespace sempervivum::vrrp::test {
 

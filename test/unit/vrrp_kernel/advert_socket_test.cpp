@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "catch.hpp"
-#include "vrrp/protocol/ipv4_packet.hpp"
+#include "vrrp/packet/ipv4_packet.hpp"
 #include "wire.hpp"
 
 namespace advert_socket_test {

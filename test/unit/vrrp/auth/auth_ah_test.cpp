@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "catch.hpp"
+#include "vrrp/packet/ipv4_packet.hpp"
 #include "vrrp/packets.hpp"
-#include "vrrp/protocol/ipv4_packet.hpp"
 
 namespace auth_ah_test {
 

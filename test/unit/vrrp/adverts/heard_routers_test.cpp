@@ -1,0 +1,70 @@
+#include "vrrp/adverts/heard_routers.hpp"
+
+#include "catch.hpp"
+
+namespace heard_routers_test {
+
+using namespace sempervivum;
+using namespace std::chrono_literals;
+using vrrp::HeardRouters;
+using vrrp::RejectReason;
+using vrrp::SecondMaster;
+
+namespace {
+
+base::IpAddress router(int number) { return *base::IpAddress::parse("10.0.0." + std::to_string(number)); }
+constexpr base::Priority priority{100};
+
+}  // namespace
+
+TEST_CASE("a peer is recorded with its last advert, whether or not that was accepted") {
+  HeardRouters heard;
+  heard.record(router(1), priority, 1s);
+  heard.record_rejected(router(1), RejectReason::auth_failure, 2s);
+  REQUIRE(heard.all().size() == 1);
+  CHECK(heard.all()[0].at == 2s);
+  CHECK(heard.all()[0].rejected == RejectReason::auth_failure);
+  heard.record(router(1), priority, 3s);
+  CHECK_FALSE(heard.all()[0].rejected);
+  CHECK(heard.all()[0].priority == priority);
+}
+
+TEST_CASE("an advert that is recorded late changes nothing") {
+  HeardRouters heard;
+  heard.record_rejected(router(1), RejectReason::checksum, 5s);
+  heard.record(router(1), priority, 4s);
+  CHECK(heard.all()[0].at == 5s);
+  CHECK(heard.all()[0].rejected == RejectReason::checksum);
+}
+
+TEST_CASE("a full table evicts the router that has been silent longest") {
+  HeardRouters heard;
+  for (int number = 1; number <= 8; ++number) heard.record(router(number), priority, std::chrono::seconds{10 + number});
+  heard.record(router(9), priority, 1s);
+  CHECK(heard.all().front().address == router(1));
+  heard.record(router(10), priority, 30s);
+  CHECK(heard.all().size() == HeardRouters::max_routers);
+  CHECK(heard.all().front().address == router(10));
+}
+
+TEST_CASE("a second master appears once, however often it is heard, until it has been silent for a while") {
+  SecondMaster rivals;
+  const base::Instant start{};
+  CHECK(rivals.appears(start, 3600ms));
+  CHECK_FALSE(rivals.appears(start + 1s, 3600ms));
+  CHECK_FALSE(rivals.appears(start + 4s, 3600ms));
+  CHECK(rivals.appears(start + 8s, 3600ms));
+}
+
+TEST_CASE("an advert of the master that was just preempted does not count as a second master, but a later one does") {
+  const auto preempted = *base::IpAddress::parse("10.0.0.8");
+  const base::Instant now{std::chrono::hours{1}};
+  SecondMaster rivals;
+  CHECK_FALSE(rivals.has_crossed(preempted, now));
+  rivals.on_preempted(preempted, now);
+  CHECK(rivals.has_crossed(preempted, now + std::chrono::milliseconds{1}));
+  CHECK_FALSE(rivals.has_crossed(*base::IpAddress::parse("10.0.0.9"), now));
+  CHECK_FALSE(rivals.has_crossed(preempted, now + SecondMaster::time_to_yield));
+}
+
+}  // namespace heard_routers_test

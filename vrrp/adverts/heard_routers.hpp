@@ -1,0 +1,81 @@
+/// The other routers from which an instance has received adverts, and when. Senders of rejected adverts are included,
+/// because they explain a split brain.
+///
+/// The list is bounded: a new sender replaces the one that has been silent for longest.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <optional>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "base/address.hpp"
+#include "base/clock.hpp"
+#include "base/strong.hpp"
+#include "vrrp/packet/advert.hpp"
+
+namespace sempervivum::vrrp {
+
+struct HeardRouter {
+  base::IpAddress address;
+  /// The kernel's timestamp of the last advert, since 1970.
+  std::chrono::nanoseconds at{0};
+  /// The priority of the last accepted advert, if there was one.
+  std::optional<base::Priority> priority{};
+  /// The reason why the last advert was rejected, if it was.
+  std::optional<RejectReason> rejected{};
+  /// The last advert listed other VIPs than ours, and was accepted or was rejected for that reason.
+  bool other_vips = false;
+};
+
+class HeardRouters {
+ public:
+  static constexpr std::size_t max_routers = 8;
+
+  /// Adverts may be recorded in any order; one that is older than the sender's last is ignored.
+  void record(const base::IpAddress &sender, base::Priority priority, std::chrono::nanoseconds at,
+              bool other_vips = false);
+  void record_rejected(const base::IpAddress &sender, RejectReason reason, std::chrono::nanoseconds at);
+  std::span<const HeardRouter> all() const { return heard_; }
+
+ private:
+  HeardRouter *find_or_add(const base::IpAddress &sender, std::chrono::nanoseconds at);
+
+  std::vector<HeardRouter> heard_;
+};
+
+/// Detects the start of a split brain: while we are master, another router advertises too.
+///
+/// Adverts from any sender belong to one incident until there is a pause of a master down interval. The warning is
+/// logged once per incident and not for each advert.
+class SecondMaster {
+ public:
+  /// The time that a preempted master may take to receive our first advert.
+  static constexpr std::chrono::seconds time_to_yield{1};
+
+  /// `master` is empty if its address is unknown.
+  void on_preempted(const std::optional<base::IpAddress> &master, base::Instant now) {
+    preempted_ = master;
+    yields_by_ = now + time_to_yield;
+  }
+  /// Returns whether an advert of the master just preempted has crossed ours, which is not a split brain.
+  bool has_crossed(const base::IpAddress &sender, base::Instant now) const {
+    return sender == preempted_.value_or(sender) && now < yields_by_;
+  }
+  /// Records an advert of another master, and returns whether it starts an incident. `pause` is the master down
+  /// interval.
+  bool appears(base::Instant now, base::Duration pause) {
+    const auto before = std::exchange(last_heard_, now);
+    return !before || now - *before >= pause;
+  }
+  std::optional<base::Instant> last_heard() const { return last_heard_; }
+
+ private:
+  std::optional<base::Instant> last_heard_;
+  std::optional<base::IpAddress> preempted_;
+  base::Instant yields_by_{};
+};
+
+}  // namespace sempervivum::vrrp

@@ -1,0 +1,452 @@
+#include "vrrp/router/router.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+
+namespace sempervivum::vrrp {
+namespace {
+
+using base::Duration;
+using base::Instant;
+using base::Priority;
+using What = RouterInput::What;
+
+}  // namespace
+
+// clang-format off
+const Router::Table Router::table{{
+  // init                backup                      master                           fault
+  {&Router::begin,       nullptr,                    nullptr,                         &Router::begin}, // start
+  {&Router::enter_fault, &Router::enter_fault,       &Router::enter_fault,            nullptr},        // fault
+  {nullptr,              &Router::await_resigned,    &Router::answer_resignation,     nullptr},        // resignation_received
+  {nullptr,              &Router::on_lower_priority, &Router::stay_master,            nullptr},        // lower_received
+  {nullptr,              &Router::follow,            &Router::break_tie,              nullptr},        // equal_received
+  {nullptr,              &Router::follow,            &Router::lose_election,          nullptr},        // higher_received
+  {nullptr,              nullptr,                    &Router::send_scheduled,         nullptr},        // advert_due
+  {nullptr,              &Router::master_is_down,    nullptr,                         nullptr},        // master_down
+  {nullptr,              &Router::allow_preemption,  nullptr,                         nullptr},        // preempt_delay_over
+  {nullptr,              &Router::await_lost,        nullptr,                         nullptr},        // master_lost
+  {nullptr,              nullptr,                    &Router::announce_again,         nullptr},        // announce_again_due
+  {nullptr,              nullptr,                    &Router::announce_refresh,       nullptr},        // announce_refresh_due
+  {nullptr,              nullptr,                    &Router::announce_lower,         nullptr},        // announce_lower_due
+  {nullptr,              nullptr,                    &Router::step_down,              nullptr},        // yield
+  {nullptr,              &Router::take_over,         nullptr,                         nullptr},        // join_master
+  {nullptr,              nullptr,                    &Router::fall_back,              nullptr},        // join_backup
+  {nullptr,              nullptr,                    &Router::announce_against_rival, nullptr},        // join_announcement
+  {&Router::end,         &Router::end,               &Router::end,                    &Router::end},   // stop
+}};
+
+const Router::PhaseTable Router::phase_table{{
+  // listening                    switching_over                  stopping
+  {nullptr,                       nullptr,                        nullptr},                         // start
+  {nullptr,                       &Router::enter_fault,           &Router::stop_without_successor}, // fault
+  {&Router::listen_for_successor, &Router::look_for_successor,    nullptr},                         // resignation_received
+  {nullptr,                       &Router::hand_over,             &Router::stop_for_successor},     // lower_received
+  {nullptr,                       &Router::hand_over,             &Router::stop_for_successor},     // equal_received
+  {nullptr,                       &Router::hand_over,             &Router::stop_for_successor},     // higher_received
+  {&Router::resume_adverts,       &Router::on_switchover_timeout, &Router::stop_without_successor}, // advert_due
+  {nullptr,                       nullptr,                        nullptr},                         // master_down
+  {nullptr,                       nullptr,                        nullptr},                         // preempt_delay_over
+  {nullptr,                       nullptr,                        nullptr},                         // master_lost
+  {nullptr,                       nullptr,                        nullptr},                         // announce_again_due
+  {nullptr,                       nullptr,                        nullptr},                         // announce_refresh_due
+  {nullptr,                       nullptr,                        nullptr},                         // announce_lower_due
+  {nullptr,                       &Router::step_down,             nullptr},                         // yield
+  {nullptr,                       &Router::cancel_switchover,     nullptr},                         // join_master
+  {nullptr,                       &Router::fall_back,             nullptr},                         // join_backup
+  {nullptr,                       nullptr,                        nullptr},                         // join_announcement
+  {nullptr,                       &Router::end,                   &Router::cut_hold_short},         // stop
+}};
+// clang-format on
+
+Router::Router(const RouterConfig &config, const base::IpAddress &own_address)
+    : vars_{.config = config,
+            .own_address = own_address,
+            .priority = config.priority,
+            .master_interval = config.advert_interval} {}
+
+Duration Router::skew_of(Priority priority, Duration interval) const {
+  const Duration unit = vars_.config.version == Version::v2 ? Duration{std::chrono::seconds{1}} : interval;
+  return unit * (256 - priority.value()) / 256;
+}
+
+Duration Router::skew_time() const {
+  const auto skew = skew_of(vars_.priority, vars_.master_interval);
+  if (!vars_.held || vars_.config.unicast_peers == 1) return skew;
+  // Longer than that of priority 1, and shorter than a resigning master waits (stop_hold, succession_time).
+  return skew_of(Priority{0}, vars_.master_interval) + skew / 32;
+}
+
+Duration Router::master_down_interval() const {
+  return vars_.master_interval * vars_.config.down_timer_adverts + skew_time();
+}
+
+// Inputs.
+
+void Router::start(bool ready, bool faulted, Instant now, Effects &effects) {
+  report({.what = What::start, .ready = ready, .faulted = faulted, .at = now});
+  vars_.started = true;
+  vars_.ready = ready;
+  vars_.faulted = faulted;
+  const bool at_once =
+      ready && !faulted && starts_as_master() && vars_.may_become_master && now >= vars_.startup_delay_ends;
+  if (!at_once) effects.push_back(RemoveAddresses{});
+  apply_flags({.now = now, .effects = effects});
+}
+
+void Router::set_ready(Instant now, Effects &effects) {
+  report({.what = What::ready, .at = now});
+  vars_.ready = true;
+  apply_flags({.now = now, .effects = effects});
+}
+
+void Router::set_fault(bool faulted, Instant now, Effects &effects, Why why) {
+  report({.what = What::fault, .faulted = faulted, .why = why, .at = now});
+  vars_.faulted = faulted;
+  apply_flags({.now = now, .effects = effects, .why = why});
+}
+
+void Router::on_advert(const HeardAdvert &advert, Instant now, Effects &effects, Duration queued_for) {
+  Step step{.now = now, .effects = effects, .queued_for = queued_for};
+  if (is_routine(advert, now)) return arm(Timer::master_down, now + routine_->wait, step);
+  if (!accepts_advert(advert)) return;
+  if (should_record(advert, now)) report({.what = What::advert, .at = now, .advert = advert, .queued_for = queued_for});
+  vars_.knows_peer = advert.priority != base::resign_priority;
+  count_peer(advert);
+  if (now < vars_.startup_delay_ends) return;
+  if (!awaits_successor()) restore_ownership(advert, step);
+  step.advert = &advert;
+  handle(rank(advert), step);
+}
+
+void Router::expire(Timer timer, Instant now, Effects &effects) {
+  static constexpr std::array<Input, timer_count> inputs{
+      Input::advert_due,         Input::master_down,          Input::preempt_delay_over,
+      Input::announce_again_due, Input::announce_refresh_due, Input::announce_lower_due,
+  };
+  auto &deadline = deadline_of(timer);
+  if (deadline > now) return;
+  if (!is_steady_master(now) || has_missed_adverts(now)) report({.what = What::timer, .timer = timer, .at = now});
+  const auto due = std::exchange(deadline, never);
+  handle(inputs[static_cast<std::size_t>(timer)], {.now = now, .effects = effects, .due = due});
+}
+
+void Router::set_priority(Priority effective, Instant now, Effects &effects) {
+  if (vars_.config.priority == base::owner_priority || effective == vars_.priority || in_graceful_stop()) return;
+  report({.what = What::priority, .at = now, .advert = {.sender = {}, .priority = effective, .interval = {}}});
+  Step step{.now = now, .effects = effects};
+  const bool falls = effective < vars_.priority;
+  change_priority(effective, step);
+  if (falls && vars_.config.fast_failover && is_steady_master(now)) advertise(step);
+}
+
+void Router::set_own_address(const base::IpAddress &address) {
+  if (vars_.own_address == address) return;
+  report({.what = What::source, .advert = {.sender = address, .priority = {}, .interval = {}}});
+  vars_.own_address = address;
+  routine_.reset();
+}
+
+void Router::set_may_become_master(bool open) {
+  if (vars_.may_become_master != open) report({.what = What::gate, .may_become_master = open});
+  vars_.may_become_master = open;
+}
+
+void Router::lose_master(Instant now, Effects &effects) {
+  report({.what = What::master_lost, .at = now});
+  handle(Input::master_lost, {.now = now, .effects = effects});
+}
+
+void Router::yield(Instant now, Effects &effects, Why why, bool returns_soon) {
+  report({.what = What::yield, .returns_soon = returns_soon, .why = why, .at = now});
+  const bool was_steady = is_steady_master(now);
+  Step step{.now = now, .effects = effects, .why = why};
+  handle(Input::yield, step);
+  if (returns_soon && was_steady) arm(Timer::master_down, now + skew_time(), step);
+}
+
+void Router::join_master(Instant now, Effects &effects) {
+  report({.what = What::join_master, .at = now});
+  handle(Input::join_master, {.now = now, .effects = effects});
+}
+
+void Router::join_backup(Instant now, Effects &effects) {
+  report({.what = What::join_backup, .at = now});
+  handle(Input::join_backup, {.now = now, .effects = effects});
+}
+
+void Router::join_announcement(Instant now, Effects &effects) {
+  report({.what = What::join_announcement, .at = now});
+  handle(Input::join_announcement, {.now = now, .effects = effects});
+}
+
+void Router::stop(Event event, Instant now, Effects &effects) {
+  report({.what = What::stop, .event = event, .at = now});
+  handle(Input::stop, {.now = now, .effects = effects, .ending = event});
+}
+
+void Router::handle(Input input, Step step) {
+  routine_.reset();
+  if (vars_.state == State::master && !awaits_successor() && !survives_stall(input, step)) return;
+  const auto handler = handler_of(input);
+  if (vars_.started && handler != nullptr) (this->*handler)(step);
+}
+
+Router::Handler Router::handler_of(Input input) const {
+  const auto row = static_cast<std::size_t>(input);
+  if (vars_.phase == MasterPhase::normal) return table[row][static_cast<std::size_t>(vars_.state)];
+  return phase_table[row][static_cast<std::size_t>(vars_.phase) - 1];
+}
+
+/// Applies the fault and ready flags. A fault takes precedence.
+void Router::apply_flags(Step step) {
+  if (vars_.faulted)
+    handle(Input::fault, step);
+  else if (vars_.ready)
+    handle(Input::start, step);
+}
+
+Router::Input Router::rank(const HeardAdvert &advert) const {
+  if (advert.priority == base::resign_priority) return Input::resignation_received;
+  if (advert.priority < vars_.priority) return Input::lower_received;
+  return advert.priority == vars_.priority ? Input::equal_received : Input::higher_received;
+}
+
+/// An advert from our own address with our priority or with 0 is an echo. With any other priority it comes from a
+/// router that uses the same address.
+bool Router::accepts_advert(const HeardAdvert &advert) const {
+  if (is_owner() && vars_.config.owner_ignore_adverts && !awaits_successor()) return false;
+  if (advert.sender != vars_.own_address) return true;
+  return advert.priority != vars_.priority && advert.priority != base::resign_priority;
+}
+
+/// In init, in fault and during the startup delay an advert can only change what is known of the peers, or end an
+/// owner conflict.
+bool Router::should_record(const HeardAdvert &advert, Instant now) const {
+  const bool listens =
+      now >= vars_.startup_delay_ends && (vars_.state == State::backup || vars_.state == State::master);
+  return listens || vars_.conflict || is_new_peer(advert) ||
+         vars_.knows_peer != (advert.priority != base::resign_priority);
+}
+
+// Init and fault.
+
+/// After a fault an owner waits like any other router, so that a link or a service that flaps does not move the VIPs.
+bool Router::skips_election(State from) const { return starts_as_master() && from == State::init; }
+
+void Router::begin(Step &step) {
+  const bool at_once = skips_election(vars_.state) && !in_startup_delay(step);
+  if (at_once && vars_.may_become_master) return become_master(step, Why::owner);
+  become_backup(step, vars_.state == State::init ? Why::started : Why::recovered);
+  vars_.wants_master = at_once;
+}
+
+void Router::enter_fault(Step &step) {
+  const auto from = vars_.state;
+  leave_master(step);
+  vars_.state = State::fault;
+  // A router in fault ignores adverts, so its record of the master would become stale.
+  vars_.master.reset();
+  explain(step, step.why, from);
+  step.effects.push_back(Notify{Event::fault});
+}
+
+void Router::end(Step &step) {
+  const auto from = vars_.state;
+  leave_master(step);
+  vars_.state = State::init;
+  explain(step, Why::stopped, from);
+  step.effects.push_back(Notify{step.ending});
+  vars_.started = false;
+}
+
+// Entry and exit actions.
+
+void Router::become_master(Step &step, Why why) {
+  const auto from = std::exchange(vars_.state, State::master);
+  vars_.master.reset();
+  vars_.master_interval = vars_.config.advert_interval;
+  vars_.wants_master = false;
+  vars_.listened = false;
+  vars_.held = false;
+  vars_.awaits_other = false;
+  if (vars_.conflict) vars_.priority = vars_.config.priority;
+  vars_.conflict.reset();
+  advertise(step);
+  step.effects.push_back(AddAddresses{});
+  announce(vars_.config.announce.repeat, step);
+  disarm_all(step);
+  arm(Timer::advert, step.now + vars_.config.advert_interval - stagger(), step);
+  arm_announcements(step, vars_.preempting || vars_.resigned || why == Why::owner);
+  explain(step, why, from);
+  step.effects.push_back(Notify{Event::master});
+}
+
+/// Returns how much earlier the second advert is sent. Batches are small because a late wake-up delays a whole batch;
+/// they are larger at short intervals because each batch costs a wake-up.
+Duration Router::stagger() const {
+  const auto in_a_turn = vars_.config.advert_interval < std::chrono::seconds{1} ? 128 : 32;
+  return batch_time_per_router * (vars_.stagger_index - vars_.stagger_index % in_a_turn) %
+         (vars_.config.advert_interval / 2);
+}
+
+void Router::become_backup(Step &step, Why why) {
+  const auto from = std::exchange(vars_.state, State::backup);
+  vars_.resigned = false;
+  vars_.wants_master = false;
+  vars_.listened = false;
+  vars_.may_preempt = false;
+  vars_.preempting.reset();
+  arm(Timer::master_down, std::max(step.now, vars_.startup_delay_ends) + first_wait(from, step), step);
+  explain(step, why, from);
+  step.effects.push_back(Notify{Event::backup});
+}
+
+/// Returns how long a new backup waits before it takes over.
+Duration Router::first_wait(State from, const Step &step) const {
+  return skips_election(from) && in_startup_delay(step) ? vars_.config.advert_interval : master_down_interval();
+}
+
+/// `after_another` is true if a previous master may keep the VIPs a little longer.
+void Router::arm_announcements(Step &step, bool after_another) {
+  const auto &policy = vars_.config.announce;
+  const bool twice = policy.repeat > 0 && policy.delay.count() > 0;
+  const auto second = twice ? step.now + policy.delay : never;
+  if (after_another)
+    schedule_garp_repeat(second, step);
+  else if (twice)
+    arm(Timer::announce_again, second, step);
+  if (policy.refresh.count() > 0) arm(Timer::announce_refresh, step.now + policy.delay + policy.refresh, step);
+}
+
+/// Schedules an early repeat of the announcements. `next` is the time of the regular burst after it, or `never`.
+void Router::schedule_garp_repeat(Instant next, Step &step) {
+  if (vars_.config.announce.repeat == 0) return;
+  if (!vars_.next_burst) vars_.next_burst = next;
+  arm(Timer::announce_again, step.now + garp_repeat_delay, step);
+}
+
+void Router::resign(Step &step) {
+  // A master in a switchover has already sent priority 0.
+  if (std::exchange(vars_.phase, MasterPhase::normal) != MasterPhase::switching_over)
+    step.effects.push_back(SendAdvert{base::resign_priority});
+  step.effects.push_back(RemoveAddresses{});
+}
+
+void Router::leave_master(Step &step) {
+  if (vars_.state == State::master) resign(step);
+  disarm_all(step);
+  vars_.wants_master = false;
+}
+
+/// Sends an advert with our priority, which restarts the peers' master down timers.
+void Router::advertise(Step &step) {
+  step.effects.push_back(SendAdvert{vars_.priority});
+  vars_.stall_deadline = step.now + peer_down_interval();
+  vars_.successor.reset();
+}
+
+/// Returns the master down interval of the first peer that would take over from us.
+Duration Router::peer_down_interval() const {
+  const auto interval = vars_.config.advert_interval;
+  return interval * vars_.config.down_timer_adverts + skew_of(vars_.config.rival_priority, interval);
+}
+
+void Router::change_priority(Priority effective, Step &step) {
+  const auto waited = down_wait();
+  routine_.reset();
+  vars_.priority = effective;
+  shift(Timer::master_down, down_wait() - waited, step);
+  if (vars_.started) explain(step, Why::priority_changed, vars_.state);
+}
+
+// Bookkeeping.
+
+bool Router::has_learned_interval() const { return vars_.config.version == Version::v3 && vars_.master.has_value(); }
+
+void Router::learn_master(const HeardAdvert &advert) {
+  vars_.master = advert;
+  if (vars_.config.version == Version::v3) vars_.master_interval = advert.interval;
+}
+
+void Router::explain(Step &step, Why why, State from) const {
+  Explain decision{.why = why,
+                   .from = from,
+                   .to = vars_.state,
+                   .own_priority = vars_.priority,
+                   .their_priority = {},
+                   .sender = std::nullopt,
+                   .stall = step.stall};
+  if (step.advert != nullptr) {
+    decision.their_priority = step.advert->priority;
+    decision.sender = step.advert->sender;
+  }
+  explain(step, decision);
+}
+
+void Router::explain(Step &step, const Explain &decision) const {
+  step.effects.push_back(decision);
+  if (observer_ != nullptr) observer_->on_decision(decision, step.now);
+}
+
+void Router::announce(unsigned rounds, Step &step) const {
+  if (rounds > 0) step.effects.push_back(Announce{rounds});
+}
+
+// The timers. Every change of the master down timer ends a shortened wait (router_fast.cpp).
+
+void Router::arm(Timer timer, base::Instant deadline, Step &step) {
+  if (timer == Timer::master_down) vars_.scripts_wanted_at = vars_.full_deadline = never;
+  deadline_of(timer) = deadline;
+  step.effects.push_back(SetTimer{timer, deadline});
+}
+
+void Router::shift(Timer timer, base::Duration by, Step &step) {
+  const bool is_shortened = timer == Timer::master_down && vars_.full_deadline != never;
+  const auto current = is_shortened ? vars_.full_deadline : deadline_of(timer);
+  if (current != never && by.count() != 0) arm(timer, current + by, step);
+}
+
+void Router::disarm(Timer timer, Step &step) {
+  if (timer == Timer::master_down) vars_.scripts_wanted_at = vars_.full_deadline = never;
+  if (std::exchange(deadline_of(timer), never) != never) step.effects.push_back(CancelTimer{timer});
+}
+
+void Router::disarm_all(Step &step) {
+  vars_.next_burst.reset();
+  for (std::size_t timer = 0; timer < timer_count; ++timer) disarm(static_cast<Timer>(timer), step);
+}
+
+// The handover to another process.
+
+void Router::resume(const RouterState &before, base::Instant now, Effects &effects) {
+  Step step{.now = now, .effects = effects};
+  vars_.started = true;
+  vars_.ready = true;
+  vars_.faulted = before.state == State::fault;
+  vars_.state = before.state;
+  vars_.master_interval = before.master_interval;
+  vars_.master = before.master;
+  vars_.stall_deadline = before.stall_deadline;
+  vars_.resigned = before.resigned;
+  vars_.may_preempt = before.may_preempt;
+  vars_.knows_peer = before.knows_peer || before.master;
+  vars_.heard_several = before.heard_several;
+  if (before.master) count_peer(*before.master);
+  if (vars_.state == State::master && before.phase == MasterPhase::listening) vars_.phase = MasterPhase::listening;
+  if (vars_.state == State::fault) vars_.master.reset();
+  for (std::size_t timer = 0; timer < timer_count; ++timer)
+    if (before.deadlines[timer] != never) arm(static_cast<Timer>(timer), before.deadlines[timer], step);
+  // Another release may read the file differently, and a refresh cannot be repeated without an interval.
+  if (vars_.config.announce.refresh.count() == 0) disarm(Timer::announce_refresh, step);
+  explain(step, Why::inherited, State::init);
+}
+
+std::optional<base::Instant> Router::renewed() const {
+  if (vars_.state == State::master && vars_.phase == MasterPhase::normal) return last_advertised();
+  const auto due = deadline(Timer::master_down);
+  return vars_.state == State::backup && due ? std::optional{*due - down_wait()} : std::nullopt;
+}
+
+}  // namespace sempervivum::vrrp

@@ -1,0 +1,125 @@
+/// vrrp_sync_group: virtual routers that change state together.
+///
+/// A SyncGroup sits between its driver and the members' Routers. It receives every input of a member, and returns the
+/// effects of all members in order. After each call all members are in the same state:
+///   * A member whose master down timer has expired becomes master only if all others are ready to. Then it goes first,
+///     and the others follow in list order. Until then it stays backup, and remains ready until it accepts a master.
+///     Owners in `state MASTER` are ready from the start, so a group of them becomes master at once.
+///   * A member that loses to a better master, or steps down after a stall, takes all others to backup. They do not
+///     resign, because another node is master.
+///   * A member that steps down or has a fault makes all others resign too. The group is in fault while any member has
+///     a fault, and in init while any member waits for a tracker.
+///   * If one member hears a lower priority master, all announce their VIPs.
+///
+/// In a graceful stop the members are independent: each keeps its VIPs until its own successor advertises (router.hpp).
+///
+/// A switchover also proceeds member by member, but if one member finds no successor, all become master again. The hold
+/// applies to the whole group.
+///
+/// The group is notified after its members, except for backup or fault at the start. It is not notified when it yields
+/// to backup, because it normally returns to master.
+///
+/// Pure, like Router. The members must outlive the group. Only set_own_address() may be called directly on a member's
+/// Router.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <vector>
+
+#include "vrrp/router/effect.hpp"
+#include "vrrp/router/router.hpp"
+
+namespace sempervivum::vrrp {
+
+/// One effect of an input to a group.
+struct GroupEffect {
+  /// The index of the member; empty for the group's own Notify.
+  std::optional<std::size_t> member;
+  Effect effect;
+};
+/// The effects in order. The owner reuses the vector for each input.
+using GroupEffects = std::vector<GroupEffect>;
+
+/// The result of one member's trackers.
+struct MemberHealth {
+  bool ready = true;
+  bool faulted = false;
+};
+
+class SyncGroup {
+ public:
+  /// The constructor takes at least one member, in the order of the configuration. After a reload, its `state` is the
+  /// previous state of the group of that name.
+  struct Member {
+    Router *router;
+    MemberHealth health;
+  };
+  explicit SyncGroup(std::vector<Member> members, State state = State::init);
+
+  /// Starts the members that are not running, and brings all into one state. After a reload, new members join running
+  /// masters; if the running members differ, all go to backup.
+  void start(base::Instant now, GroupEffects &effects);
+
+  // The inputs of Router, for one member.
+  void on_advert(std::size_t member, const HeardAdvert &advert, base::Instant now, GroupEffects &effects,
+                 base::Duration queued_for = {});
+  void expire(std::size_t member, Timer timer, base::Instant now, GroupEffects &effects);
+  void lose_master(base::Instant now, GroupEffects &effects);
+  void set_link_passes(std::size_t member, bool passes, base::Instant now, GroupEffects &effects);
+  void confirm_scripts(std::size_t member, base::Instant now, GroupEffects &effects);
+  void reclaim(std::size_t member, base::Instant now, GroupEffects &effects);
+  void set_priority(std::size_t member, base::Priority effective, base::Instant now, GroupEffects &effects);
+  void set_health(std::size_t member, const MemberHealth &health, base::Instant now, GroupEffects &effects);
+  void yield(std::size_t member, base::Instant now, GroupEffects &effects, bool returns_soon = false);
+  void reconfigure(std::size_t member, const RouterConfig &config, base::Instant now, GroupEffects &effects);
+
+  /// Stops all members, then the group. `event` is stop or deleted.
+  void stop(Event event, base::Instant now, GroupEffects &effects);
+  /// Each member stops when its VIPs have another master, and the group stops with the last member.
+  void stop_gracefully(Event event, base::Instant now, GroupEffects &effects);
+  // The inputs of Router, for all members.
+  void begin_switchover(const Switchover &switchover, base::Instant now, GroupEffects &effects);
+  /// Ends the hold after a manual failover, and takes over at once if every member has a higher priority than its
+  /// master.
+  void fail_back(base::Instant now, GroupEffects &effects);
+  /// See Router::refuse_successor. Members that have already left for a fault become backup.
+  void refuse_successor(base::Duration delay, base::Instant now, GroupEffects &effects);
+  /// See Router::take_back.
+  void take_back(const HeardAdvert &successor, base::Instant now, GroupEffects &effects);
+
+  State state() const { return state_; }
+  /// Returns whether any member still waits for its successor.
+  bool in_switchover() const;
+  std::size_t size() const { return members_.size(); }
+
+ private:
+  template <class Input>
+  void pass(std::size_t member, GroupEffects &effects, Input input);
+  template <class Input>
+  void pass_to_all(std::size_t first, GroupEffects &effects, Input input);
+  void expire_one(std::size_t member, Timer timer, base::Instant now, GroupEffects &effects);
+  void follow(std::size_t leader, State before, base::Instant now, GroupEffects &effects);
+  void share_announcement(std::size_t leader, std::size_t mark, base::Instant now, GroupEffects &effects);
+  void bring_together(bool running_are_masters, base::Instant now, GroupEffects &effects);
+  void reunite_as_backups(base::Instant now, GroupEffects &effects);
+  void apply_health(std::size_t cause, base::Instant now, GroupEffects &effects);
+  void continue_switchover(std::size_t mark, base::Instant now, GroupEffects &effects);
+  void end_faulty(std::size_t member, base::Instant now, GroupEffects &effects);
+  void set_all_may_become_master(bool open);
+  void open_for_owners();
+  bool running_are_masters() const;
+  bool is_split() const;
+  void finish_if_all_stopped(GroupEffects &effects);
+  bool all_want(std::optional<std::size_t> but = std::nullopt) const;
+  MemberHealth health() const;
+  void notify_if_changed(State before, std::size_t mark, GroupEffects &effects);
+
+  std::vector<Member> members_;
+  State state_;
+  /// Set during a graceful stop.
+  std::optional<Event> ending_;
+  Effects scratch_;
+};
+
+}  // namespace sempervivum::vrrp
