@@ -11,8 +11,8 @@
 #include <optional>
 
 #include "base/log.hpp"
-#include "checkers/effect.hpp"
-#include "checkers/status.hpp"
+#include "checkers/service/effect.hpp"
+#include "checkers/service/status.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/options/options.hpp"
 #include "daemon/snmp/checker_view.hpp"

@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <utility>
 
-#include "checkers/check_log.hpp"
+#include "checkers/engine/check_log.hpp"
 #include "checkers/plan/messages.hpp"
 #include "checkers/plan/names.hpp"
 #include "checkers/plan/probe_name.hpp"

@@ -14,7 +14,7 @@
 #include "base/log.hpp"
 #include "base/retry.hpp"
 #include "base/script.hpp"
-#include "checkers/engine.hpp"
+#include "checkers/engine/engine.hpp"
 #include "daemon/children/checkers_observer.hpp"
 #include "daemon/children/checkers_reporter.hpp"
 #include "daemon/children/child_process.hpp"

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "base/wall_time.hpp"
-#include "checkers/foreign_changes.hpp"
 #include "checkers/plan/names.hpp"
 #include "checkers/plan/server_choice.hpp"
+#include "checkers/table/foreign_changes.hpp"
 #include "daemon/api/page.hpp"
 #include "daemon/host/ipvs_access.hpp"
 #include "netlink/ipvs_reader.hpp"

@@ -8,8 +8,8 @@
 
 #include <memory>
 
-#include "checkers/own_changes.hpp"
-#include "checkers/status.hpp"
+#include "checkers/service/status.hpp"
+#include "checkers/table/own_changes.hpp"
 #include "daemon/children/child_process.hpp"
 #include "daemon/snmp/ipvs_statistics_cache.hpp"
 #include "event/side_thread.hpp"

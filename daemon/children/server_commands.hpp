@@ -6,8 +6,8 @@
 
 #include "base/expected.hpp"
 #include "checkers/plan/server_choice.hpp"
-#include "checkers/server_overrides.hpp"
-#include "checkers/status.hpp"
+#include "checkers/service/server_overrides.hpp"
+#include "checkers/service/status.hpp"
 #include "daemon/ipc/command.hpp"
 
 namespace sempervivum::daemon {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "checkers/details.hpp"
+#include "checkers/service/details.hpp"
 #include "parser/model/model.hpp"
 
 namespace sempervivum::daemon {

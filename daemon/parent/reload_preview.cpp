@@ -5,7 +5,7 @@
 #include <optional>
 #include <set>
 
-#include "checkers/reload_preview.hpp"
+#include "checkers/service/reload_preview.hpp"
 #include "daemon/api/preview.hpp"
 #include "daemon/children/checkers_process.hpp"
 #include "daemon/children/vrrp_process.hpp"

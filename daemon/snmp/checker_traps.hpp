@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/effect.hpp"
+#include "checkers/service/effect.hpp"
 #include "daemon/snmp/snmp_agent.hpp"
 
 namespace sempervivum::daemon {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
-#include "checkers/status.hpp"
+#include "checkers/service/status.hpp"
 #include "daemon/snmp/ipvs_statistics_cache.hpp"
 #include "daemon/snmp/process_snmp_data.hpp"
 #include "daemon/snmp/snmp_value.hpp"

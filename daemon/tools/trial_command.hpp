@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/engine/trial.hpp"
 #include "checkers/plan/plan.hpp"
-#include "checkers/trial.hpp"
 #include "daemon/ctl/command_names.hpp"
 
 namespace sempervivum::daemon {

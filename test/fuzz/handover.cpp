@@ -18,7 +18,7 @@
 #include <tuple>
 
 #include "base/text.hpp"
-#include "checkers/handover_state.hpp"
+#include "checkers/service/handover_state.hpp"
 #include "daemon/api/record.hpp"
 #include "daemon/ipc/events.hpp"
 #include "daemon/ipc/handover_scripts.hpp"

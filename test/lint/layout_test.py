@@ -27,7 +27,7 @@ LAYERS = {
     "vrrp": ("packet", "router", "auth", "plan", "driver", "announce", "kernel", "notify", "track", "adverts", "guard",
              "examination", "engine", "dump", "simulation"),
     "parser": ("findings", "grammar", "source", "model", "schema", "check", "", "cluster", "output"),
-    "checkers": ("plan", "probes", ""),
+    "checkers": ("plan", "probes", "table", "service", "engine"),
     "daemon": ("options", "log", "host", "api", "ipc", "dbus", "snmp", "scripts", "config", "notify", "dump", "fetch", "status",
                "ctl", "children", "tools", "parent", ""),
 }

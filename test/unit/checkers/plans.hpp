@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "checkers/plan/plan.hpp"
-#include "checkers/virtual_server.hpp"
+#include "checkers/service/virtual_server.hpp"
 #include "parser/load.hpp"
 
 namespace sempervivum::checkers::test {

@@ -6,13 +6,13 @@
 #include <string>
 
 #include "catch.hpp"
-#include "checkers/check_log.hpp"
+#include "checkers/engine/check_log.hpp"
 #include "checkers/probes/dns_probe.hpp"
 #include "checkers/probes/misc_probe.hpp"
 #include "checkers/probes/ping_probe.hpp"
 #include "checkers/probes/smtp_probe.hpp"
 #include "checkers/probes/udp_probe.hpp"
-#include "checkers/real_server_weight.hpp"
+#include "checkers/service/real_server_weight.hpp"
 
 namespace verdicts_test {
 

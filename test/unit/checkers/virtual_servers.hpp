@@ -6,7 +6,7 @@
 #include <variant>
 #include <vector>
 
-#include "checkers/virtual_server.hpp"
+#include "checkers/service/virtual_server.hpp"
 #include "plans.hpp"
 
 namespace sempervivum::checkers::test {

@@ -1,4 +1,4 @@
-#include "checkers/checker.hpp"
+#include "checkers/engine/checker.hpp"
 
 #include <vector>
 

@@ -3,7 +3,7 @@
 #include <sstream>
 
 #include "catch.hpp"
-#include "checkers/server_overrides.hpp"
+#include "checkers/service/server_overrides.hpp"
 #include "daemon/api/override_files.hpp"
 #include "daemon/api/recording_json.hpp"
 #include "daemon/ctl/report.hpp"
