@@ -10,8 +10,8 @@
 
 #include "daemon/config/check_report.hpp"
 #include "daemon/config/file_check.hpp"
-#include "daemon/ctl/command_names.hpp"
 #include "daemon/fetch/fetch_server.hpp"
+#include "daemon/options/command_names.hpp"
 #include "daemon/options/commit.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/options.hpp"

@@ -11,9 +11,9 @@
 #include <string_view>
 
 #include "completions.hpp"
-#include "daemon/ctl/command_names.hpp"
 #include "daemon/ctl/commands.hpp"
 #include "daemon/host/privileges.hpp"
+#include "daemon/options/command_names.hpp"
 #include "daemon/options/options.hpp"
 #include "daemon/options/runtime_paths.hpp"
 #include "daemon/tools/genhash.hpp"

@@ -8,9 +8,16 @@
 #include <cstdint>
 
 #include "base/text.hpp"
-#include "daemon/ctl/actions.hpp"
-#include "daemon/ctl/command_names.hpp"
+#include "daemon/ctl/check/actions.hpp"
+#include "daemon/ctl/control/actions.hpp"
+#include "daemon/ctl/doctor/actions.hpp"
 #include "daemon/ctl/help.hpp"
+#include "daemon/ctl/hosts/actions.hpp"
+#include "daemon/ctl/query/actions.hpp"
+#include "daemon/ctl/report/actions.hpp"
+#include "daemon/ctl/simulate/actions.hpp"
+#include "daemon/ctl/web/actions.hpp"
+#include "daemon/options/command_names.hpp"
 #include "vrrp/plan/fast_failover.hpp"
 
 namespace sempervivum::ctl {
@@ -21,15 +28,16 @@ constexpr std::size_t any = 1000;
 using Group = CommandGroup;
 constexpr std::array command_table{
     Command{Group::query, "show", "[NAME|ADDRESS...]", 0, any,
-            "show the state, master and problems of each instance (the default)", show, "jcaH"},
-    Command{Group::query, "status", "[NAME|ADDRESS...]", 0, any, "the same as show", show, "jcaH"},
+            "show the state, master and problems of each instance (the default)", show, "jcaH", show_hosts},
+    Command{Group::query, "status", "[NAME|ADDRESS...]", 0, any, "the same as show", show, "jcaH", show_hosts},
     Command{Group::query, "health", "[live|ready]", 0, 1,
-            "check the health of this node; exit status 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN", health, "jH"},
+            "check the health of this node; exit status 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN", health, "jH",
+            health_of_hosts},
     Command{Group::query, "master", "NAME|ADDRESS", 1, 1, "exit with 0 if this node is the master, and with 1 if not",
             master, "j"},
     Command{Group::query, "servers", "", 0, 0, "show virtual servers and their real servers", servers, "jca"},
     Command{Group::query, "metrics", "", 0, 0, "print Prometheus metrics, or serve them with --listen", metrics, "l"},
-    Command{Group::query, "events", "", 0, 0, "show recent events and their causes", events, "jcnfH"},
+    Command{Group::query, "events", "", 0, 0, "show recent events and their causes", events, "jcnfH", events_of_hosts},
     Command{Group::control, "reload", "[--dry-run [FILE]]", 0, 1,
             "reload the configuration and report the result; requires root", reload, "jNF"},
     Command{Group::control, "failover", "[NAME...]", 0, any,
@@ -42,13 +50,14 @@ constexpr std::array command_table{
             "drain, disable or re-enable a real server; requires root", server, "jwF"},
     Command{Group::diagnose, "check", "[FILE...]", 0, any,
             "check the daemon's configuration or each FILE, and compare the FILEs of a cluster's nodes; starts nothing",
-            check, "jQH"},
+            check, "jQH", check_hosts},
     Command{Group::diagnose, "try", "SCRIPT | FILE SERVICE SERVER", 1, 3,
             "have the daemon run the vrrp_script with this name once, and show its output; requires root. With three "
             "arguments, run the checks of a real server once and show requests and replies",
             trial, "j"},
     Command{Group::diagnose, "doctor", "[FILE]", 0, 1,
-            "find out why the VIP or the service is lost, or why there are two masters; requires root", doctor, "jH"},
+            "find out why the VIP or the service is lost, or why there are two masters; requires root", doctor, "jH",
+            doctor_of_hosts},
     Command{Group::diagnose, "simulate", "FILE...", 0, any,
             "forecast each failure of the cluster that has these files, or replay a report", simulate, "jregLQ"},
     Command{Group::other, "report", "[FILE]", 0, 1, "write a support report without secrets; requires root", report,

@@ -10,53 +10,9 @@
 
 #include "base/clock.hpp"
 #include "base/command_line.hpp"
-#include "daemon/ctl/tables.hpp"
-#include "vrrp/plan/await_link.hpp"
+#include "daemon/ctl/common/invocation.hpp"
 
 namespace sempervivum::ctl {
-
-/// The exit statuses of all commands except `health`, which follows Nagios: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN
-/// (also for wrong usage).
-inline constexpr int exit_yes = 0;
-inline constexpr int exit_no = 1;
-inline constexpr int exit_usage = 2;
-inline constexpr int exit_no_answer = 3;
-
-enum class Format : unsigned char { text, json, json_dump };
-
-struct Invocation {
-  std::vector<std::string> arguments;
-  Format format = Format::text;
-  TableStyle style;
-  /// -s; if empty, the daemon is found automatically.
-  std::string socket;
-  /// -H; if empty, this node is queried.
-  std::vector<std::string> hosts;
-  /// --listen; if empty, the metrics are printed once.
-  std::string listen;
-  /// -n; if empty, the command's default applies.
-  std::optional<std::size_t> count = {};
-  /// -f
-  bool follow = false;
-  /// --replay
-  std::string replay = {};
-  /// --event; if empty, all events are shown.
-  std::string event;
-  /// --svg
-  std::string svg_file;
-  vrrp::AwaitLink await_link = vrrp::AwaitLink::off;
-  std::optional<base::Duration> fast_failover = {};
-  /// --wait
-  std::optional<base::Duration> wait = {};
-  /// --dry-run
-  bool dry_run = false;
-  /// --force, --back and --for (in seconds; 0 if not given).
-  bool force = false;
-  bool back = false;
-  double duration = 0;
-  /// --config; if empty, the default configuration file is used.
-  std::string config = {};
-};
 
 /// The sections of the help.
 enum class CommandGroup : unsigned char { query, control, diagnose, other };
@@ -73,8 +29,13 @@ struct Command {
   int (*run)(const Invocation &invocation);
   /// The letters of its options. All commands take --socket and --help.
   std::string_view options;
+  /// Takes the place of `run` with --hosts.
+  int (*run_on_hosts)(const Invocation &invocation) = nullptr;
 
   bool takes(char letter) const { return letter == 's' || letter == 'h' || options.find(letter) != options.npos; }
+  int execute(const Invocation &invocation) const {
+    return invocation.hosts.empty() ? run(invocation) : run_on_hosts(invocation);
+  }
 };
 
 struct Option {

@@ -13,7 +13,7 @@ int main(int argc, char *argv[]) try {
   if (parsed.command != nullptr && parsed.command->name == "try")
     for (char *word : words.subspan(1)) std::memset(word, 0, std::strlen(word));
   std::fputs(parsed.text.c_str(), parsed.status == exit_yes ? stdout : stderr);
-  return parsed.command == nullptr ? parsed.status : parsed.command->run(parsed.invocation);
+  return parsed.command == nullptr ? parsed.status : parsed.command->execute(parsed.invocation);
 } catch (const std::exception &error) {
   std::fprintf(stderr, "keepalivedctl: %s\n", error.what());
   return sempervivum::ctl::exit_no_answer;

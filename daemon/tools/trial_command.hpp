@@ -11,7 +11,7 @@
 
 #include "checkers/engine/trial.hpp"
 #include "checkers/plan/plan.hpp"
-#include "daemon/ctl/command_names.hpp"
+#include "daemon/options/command_names.hpp"
 
 namespace sempervivum::daemon {
 

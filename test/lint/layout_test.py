@@ -28,6 +28,7 @@ LAYERS = {
              "examination", "engine", "dump", "simulation"),
     "parser": ("findings", "grammar", "source", "model", "schema", "check", "", "cluster", "output"),
     "checkers": ("plan", "probes", "table", "service", "engine"),
+    "daemon/ctl": ("common", "query", "control", "check", "web", "report", "simulate", "doctor", "hosts", ""),
     "daemon": ("options", "log", "host", "api", "ipc", "dbus", "snmp", "scripts", "config", "notify", "dump", "fetch", "status",
                "ctl", "children", "tools", "parent", ""),
 }
@@ -40,8 +41,9 @@ def library_of(path):
     return "/".join(path.parts[:2]) if "/".join(path.parts[:2]) in MAY_INCLUDE else path.parts[0]
 
 
-def layer_of(path):
-    return path.parts[1] if len(path.parts) > 2 else ""
+def layer_of(path, directory):
+    parts = pathlib.Path(path).relative_to(directory).parts
+    return parts[0] if len(parts) > 1 else ""
 
 
 def includes(path):
@@ -67,11 +69,11 @@ def test_a_library_includes_only_its_permitted_dependencies(directory):
 @pytest.mark.parametrize("directory", LAYERS)
 def test_a_layer_includes_only_lower_layers(directory):
     layers = LAYERS[directory]
-    own = [path for path in tree.files(*tree.CPP, under=(directory,)) if library_of(path) == directory]
-    assert {layer_of(path) for path in own} == set(layers)
+    own = [path for path in tree.files(*tree.CPP) if path.is_relative_to(directory) and library_of(path) == path.parts[0]]
+    assert {layer_of(path, directory) for path in own} == set(layers)
     wrong = [f"{position}: {header}" for path in own for position, header in includes(path)
              if header.startswith(directory + "/")
-             and layers.index(layer_of(pathlib.Path(header))) > layers.index(layer_of(path))]
+             and layers.index(layer_of(header, directory)) > layers.index(layer_of(path, directory))]
     assert not wrong, "\n".join(wrong)
 
 

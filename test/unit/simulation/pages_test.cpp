@@ -1,8 +1,9 @@
+#include "daemon/ctl/simulate/pages.hpp"
+
 #include <algorithm>
 #include <boost/json/value_to.hpp>
 
 #include "catch.hpp"
-#include "daemon/ctl/simulated_pages.hpp"
 #include "simulation/files.hpp"
 
 namespace pages_test {

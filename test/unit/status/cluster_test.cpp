@@ -1,4 +1,4 @@
-#include "daemon/ctl/cluster.hpp"
+#include "daemon/ctl/hosts/cluster.hpp"
 
 #include <algorithm>
 

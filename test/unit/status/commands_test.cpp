@@ -93,4 +93,11 @@ TEST_CASE("the help names every command and option") {
   CHECK(parse({"--help"}).text == ctl::usage_text());
 }
 
+TEST_CASE("a command has a variant for --hosts exactly if it takes that option") {
+  for (const auto &command : ctl::commands()) {
+    CAPTURE(command.name);
+    CHECK(command.takes('H') == (command.run_on_hosts != nullptr));
+  }
+}
+
 }  // namespace commands_test

@@ -1,7 +1,7 @@
-#include "daemon/ctl/daemons.hpp"
+#include "daemon/ctl/common/daemons.hpp"
 
 #include "catch.hpp"
-#include "daemon/ctl/stopped_maintenance.hpp"
+#include "daemon/ctl/control/stopped_maintenance.hpp"
 #include "daemon/ipc/command.hpp"
 #include "daemon/options/runtime_paths.hpp"
 

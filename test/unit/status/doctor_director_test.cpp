@@ -1,11 +1,11 @@
-#include "daemon/ctl/doctor_director.hpp"
-
 #include <netinet/in.h>
 
 #include <functional>
 #include <sstream>
 
 #include "catch.hpp"
+#include "daemon/ctl/doctor/director.hpp"
+#include "daemon/ctl/doctor/report.hpp"
 
 namespace doctor_director_test {
 

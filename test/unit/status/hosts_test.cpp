@@ -1,7 +1,7 @@
 #include "catch.hpp"
-#include "daemon/ctl/joint_report.hpp"
-#include "daemon/ctl/merged_events.hpp"
-#include "daemon/ctl/remote_files.hpp"
+#include "daemon/ctl/hosts/joint_report.hpp"
+#include "daemon/ctl/hosts/merged_events.hpp"
+#include "daemon/ctl/hosts/remote_files.hpp"
 
 namespace hosts_test {
 

@@ -1,7 +1,7 @@
 #include <boost/json.hpp>
 
 #include "catch.hpp"
-#include "daemon/ctl/reload_preview.hpp"
+#include "daemon/ctl/control/reload_preview.hpp"
 #include "daemon/parent/changed_settings.hpp"
 #include "daemon/tools/trial_command.hpp"
 #include "pages.hpp"

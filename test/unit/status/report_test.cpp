@@ -1,11 +1,11 @@
 // Writes the recorded instances of a report and reads them back.
-#include "daemon/ctl/report.hpp"
+#include "daemon/ctl/report/report.hpp"
 
 #include <sstream>
 
 #include "catch.hpp"
 #include "daemon/api/recording_json.hpp"
-#include "daemon/ctl/event_lines.hpp"
+#include "daemon/ctl/common/event_lines.hpp"
 #include "vrrp/router/replay.hpp"
 
 namespace report_test {

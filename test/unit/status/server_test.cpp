@@ -1,8 +1,8 @@
 #include "catch.hpp"
 #include "daemon/children/server_commands.hpp"
-#include "daemon/ctl/client.hpp"
 #include "daemon/ctl/commands.hpp"
-#include "daemon/ctl/drain.hpp"
+#include "daemon/ctl/common/client.hpp"
+#include "daemon/ctl/control/drain.hpp"
 #include "pages.hpp"
 
 namespace server_test {

@@ -6,7 +6,7 @@
 #include "checkers/service/server_overrides.hpp"
 #include "daemon/api/override_files.hpp"
 #include "daemon/api/recording_json.hpp"
-#include "daemon/ctl/report.hpp"
+#include "daemon/ctl/report/report.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/ipc/events.hpp"
 #include "daemon/ipc/handover_scripts.hpp"

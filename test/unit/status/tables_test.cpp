@@ -1,4 +1,4 @@
-#include "daemon/ctl/tables.hpp"
+#include "daemon/ctl/common/tables.hpp"
 
 #include "catch.hpp"
 #include "status/pages.hpp"

@@ -1,8 +1,7 @@
-#include "daemon/ctl/web_history.hpp"
-
 #include <algorithm>
 
 #include "catch.hpp"
+#include "daemon/ctl/web/history.hpp"
 #include "status/pages.hpp"
 #include "vrrp/driver/fault.hpp"
 

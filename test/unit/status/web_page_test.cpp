@@ -1,10 +1,10 @@
-#include "daemon/ctl/web_page.hpp"
+#include "daemon/ctl/web/web_page.hpp"
 
 #include <fmt/format.h>
 
 #include "catch.hpp"
 #include "daemon/api/health.hpp"
-#include "daemon/ctl/web_document.hpp"
+#include "daemon/ctl/web/document.hpp"
 #include "status/pages.hpp"
 #include "vrrp/driver/fault.hpp"
 

@@ -1,0 +1,46 @@
+// keepalivedctl check. It runs no other program, so it cannot start a daemon.
+#include <signal.h>
+
+#include <cstdlib>
+#include <string>
+
+#include "daemon/config/check_report.hpp"
+#include "daemon/ctl/check/actions.hpp"
+#include "daemon/ctl/common/client.hpp"
+#include "daemon/ctl/common/daemon_config.hpp"
+#include "daemon/ctl/common/daemons.hpp"
+
+namespace sempervivum::ctl {
+namespace {
+
+/// A service finds programs in directories that the PATH of cron or of an ordinary user lacks.
+void append_service_path() {
+  const char *own = std::getenv("PATH");
+  const std::string service = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+  setenv("PATH", (own == nullptr ? service : own + (":" + service)).c_str(), 1);
+}
+
+}  // namespace
+
+int check(const Invocation &invocation) {
+  daemon::Options options;
+  options.files_to_check = invocation.arguments;
+  options.style = invocation.format == Format::text ? daemon::Style::text : daemon::Style::json;
+  options.fast_failover = invocation.fast_failover;
+  // The exit status is the verdict, also if the reader has closed the pipe.
+  signal(SIGPIPE, SIG_IGN);
+  if (!invocation.arguments.empty()) return daemon::run_check(options);
+  const auto config = daemon_config(invocation.socket);
+  if (!config) return fail_with(exit_usage, config.error());
+  if (!config->warning.empty()) print_error(config->warning + "\n");
+  options.config_file = config->file;
+  options.config_id = config->config_id;
+  const auto running = options_of_daemon(command_line_of(daemon_pid_for(status_socket(invocation.socket))));
+  options.net_namespace = running.net_namespace;
+  options.all_config = running.all_config;
+  options.snmp = running.snmp;
+  append_service_path();
+  return daemon::run_host_check(options);
+}
+
+}  // namespace sempervivum::ctl

@@ -1,0 +1,178 @@
+#include "daemon/ctl/common/client.hpp"
+
+#include <fmt/format.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/local/stream_protocol.hpp>
+#include <boost/beast/core/flat_buffer.hpp>
+#include <boost/beast/http.hpp>
+#include <boost/json/serialize.hpp>
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
+#include <limits>
+#include <thread>
+
+#include "base/denial.hpp"
+#include "base/escape.hpp"
+#include "base/text.hpp"
+#include "daemon/api/control_records.hpp"
+#include "daemon/api/http_server.hpp"
+#include "daemon/api/json.hpp"
+#include "daemon/api/record.hpp"
+
+namespace sempervivum::ctl {
+namespace {
+
+namespace http = boost::beast::http;
+using boost::asio::local::stream_protocol;
+
+/// The daemon's reply to a client that exceeds the connection limit.
+Reply too_busy() { return {Reply::Kind::answered, 503, "too many open connections\n"}; }
+
+/// Returns nothing on success. It does not wait while the backlog is full, because a hung daemon never empties it.
+std::optional<Reply> connect_now(stream_protocol::socket &socket, const stream_protocol::endpoint &address) {
+  socket.open();
+  socket.native_non_blocking(true);
+  if (connect(socket.native_handle(), address.data(), static_cast<socklen_t>(address.size())) == 0) return std::nullopt;
+  if (errno == EAGAIN) return Reply{Reply::Kind::timed_out};
+  return Reply{base::is_denial(errno) ? Reply::Kind::forbidden : Reply::Kind::no_listener};
+}
+
+/// Returns the pid of the process that called listen(2).
+pid_t listener_pid(stream_protocol::socket &socket) {
+  ucred credentials{};
+  socklen_t size = sizeof credentials;
+  getsockopt(socket.native_handle(), SOL_SOCKET, SO_PEERCRED, &credentials, &size);
+  return credentials.pid;
+}
+
+/// JSON and metrics pass unchanged, because their own escaping has already removed all control characters.
+void write_lines(std::FILE *stream, std::string_view text) {
+  for (auto end = text.find('\n'); !text.empty(); end = text.find('\n')) {
+    const auto line = base::for_terminal(text.substr(0, end));
+    std::fwrite(line.data(), 1, line.size(), stream);
+    if (end == std::string_view::npos) return;
+    std::fputc('\n', stream);
+    text.remove_prefix(end + 1);
+  }
+}
+
+/// Reports a rejected command. A daemon that does not know the command also replies with 404.
+int report_rejection(const Reply &reply) {
+  if (reply.status == 404 && reply.body == daemon::unknown_path_reply)
+    return fail_with(exit_no_answer, "the running keepalived is an older one without this command: restart it");
+  if (reply.status == 400 || reply.status == 404) return fail_with(exit_usage, reply.body);
+  return fail_with(reply.status == 503 ? exit_no_answer : exit_no, reply.body);
+}
+
+/// Returns the reply as an error if the request can be retried: the daemon had no free connection and has not read it.
+base::Expected<Reply, Reply> ask_once(const DaemonRequest &question, base::Instant end) {
+  boost::asio::io_context io{1};
+  stream_protocol::socket socket{io};
+  if (auto failed = connect_now(socket, stream_protocol::endpoint{question.socket})) {
+    if (failed->kind == Reply::Kind::timed_out) return base::unexpected(std::move(*failed));
+    return std::move(*failed);
+  }
+  if (question.daemon != 0 && listener_pid(socket) != question.daemon) return Reply{Reply::Kind::other_daemon};
+
+  http::request<http::string_body> request{http::string_to_verb(question.method), question.target, 11, question.body};
+  request.set(http::field::host, "keepalived");
+  if (!question.ssh_logins.empty()) request.set(daemon::ssh_logins_header, question.ssh_logins);
+  request.prepare_payload();
+  boost::beast::flat_buffer buffer;
+  http::response_parser<http::string_body> parser;
+  parser.body_limit(std::numeric_limits<std::uint32_t>::max());
+  Reply reply{Reply::Kind::timed_out};
+  http::async_write(socket, request, [&](const boost::system::error_code &, std::size_t) {
+    // Read even if the write failed: a daemon that rejects the connection replies without reading the request.
+    http::async_read(socket, buffer, parser, [&](const boost::system::error_code &failed, std::size_t) {
+      if (!failed) reply = {Reply::Kind::answered, parser.get().result_int(), std::move(parser.get().body())};
+    });
+  });
+  io.run_for(end - base::Clock::now());
+  if (reply.status == too_busy().status && reply.body == too_busy().body) return base::unexpected(std::move(reply));
+  return reply;
+}
+
+}  // namespace
+
+Reply send_request(const DaemonRequest &question) {
+  // The path and its terminating zero must fit.
+  if (question.socket.size() >= sizeof(sockaddr_un{}.sun_path)) return {};
+  // The pause depends on the pid, so that concurrent clients do not retry at the same time.
+  const std::chrono::milliseconds pause{10 + getpid() % 20};
+  const auto end = base::Clock::now() + question.limit;
+  auto reply = ask_once(question, end);
+  while (!reply && base::Clock::now() + 2 * pause < end) {
+    std::this_thread::sleep_for(pause);
+    reply = ask_once(question, end);
+  }
+  return reply ? std::move(*reply) : std::move(reply.error());
+}
+
+Reply send_after_probe(const DaemonRequest &question, base::Duration probe_timeout) {
+  // Every release answers a path that it does not know at once, and logs nothing.
+  auto probe =
+      send_request({.socket = question.socket, .target = "/", .limit = probe_timeout, .daemon = question.daemon});
+  if (probe.kind == Reply::Kind::timed_out) return {Reply::Kind::hung};
+  return probe.kind == Reply::Kind::answered && probe.body != too_busy().body ? send_request(question) : probe;
+}
+
+void print(std::string_view text) { write_lines(stdout, text); }
+void print_json(const boost::json::value &value) { print(record::to_json(value)); }
+void print_error(std::string_view text) { write_lines(stderr, text); }
+
+int fail_with(int status, std::string_view why) {
+  print_error(fmt::format("keepalivedctl: {}{}", why, why.ends_with('\n') ? "" : "\n"));
+  return status;
+}
+
+int unknown_name(int status, std::string_view name) {
+  return fail_with(status, fmt::format("no such instance, sync group or address: {}", name));
+}
+
+std::string why_no_reply(const Reply &reply, const std::string &socket) {
+  if (reply.kind == Reply::Kind::forbidden)
+    return fmt::format("permission denied: this user may not connect to {}", socket);
+  const auto process = daemon_pid_for(socket);
+  if (reply.kind == Reply::Kind::timed_out || reply.kind == Reply::Kind::hung)
+    return fmt::format("keepalived{} does not answer", process == 0 ? "" : fmt::format(" ({})", process));
+  if (process == 0) {
+    const auto others = running_daemons();
+    if (others.empty()) return std::string{not_running};
+    return fmt::format("no keepalived listens at {}; choose one of the running daemons:{}", socket,
+                       daemon_list(others));
+  }
+  return fmt::format(
+      "the running keepalived ({}) has no socket {}: it is an older one or Debian's, the socket is disabled, or "
+      "its log says why it cannot create it (under SELinux it needs the module sempervivum)",
+      process, socket);
+}
+
+std::optional<pid_t> service_pid() {
+  const char *given = std::getenv("MAINPID");
+  return given == nullptr ? std::nullopt : std::optional{base::leading_number<pid_t>(given)};
+}
+
+int report_undelivered(const Reply &reply, const std::string &socket) {
+  if (reply.kind != Reply::Kind::forbidden) return fail_with(exit_no_answer, why_no_reply(reply, socket));
+  return fail_with(exit_no,
+                   geteuid() == 0 ? why_no_reply(reply, socket) : "permission denied: this command requires root");
+}
+
+base::Expected<boost::json::object, int> send_command(const ControlRequest &command, const Invocation &invocation) {
+  const auto socket = control_socket(invocation.socket);
+  const auto reply = send_after_probe({.socket = socket,
+                                       .target = std::string{command.path},
+                                       .method = "POST",
+                                       .limit = command.limit,
+                                       .body = command.body});
+  if (reply.kind != Reply::Kind::answered) return base::unexpected(report_undelivered(reply, socket));
+  if (reply.status != 200) return base::unexpected(report_rejection(reply));
+  return as_object(read_json(reply.body));
+}
+
+}  // namespace sempervivum::ctl

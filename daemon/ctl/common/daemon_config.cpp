@@ -1,0 +1,70 @@
+#include "daemon/ctl/common/daemon_config.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <utility>
+#include <vector>
+
+#include "daemon/config/file_check.hpp"
+#include "daemon/ctl/common/client.hpp"
+#include "daemon/ctl/common/daemons.hpp"
+#include "daemon/options/options.hpp"
+
+namespace sempervivum::ctl {
+namespace {
+
+DaemonConfig default_daemon_config(std::string config_id) {
+  auto found = daemon::find_default_config();
+  return {std::move(found.file), std::move(config_id), std::move(found.warning)};
+}
+
+base::Expected<DaemonConfig, std::string> config_by_command_line(pid_t process) {
+  const auto options = options_of_daemon(command_line_of(process));
+  if (!options.config_file_given) return default_daemon_config(options.config_id);
+  if (std::filesystem::path{options.config_file}.is_absolute())
+    return DaemonConfig{options.config_file, options.config_id};
+  // A daemon changes its directory after the start.
+  return base::unexpected(fmt::format("keepalived ({}) was started with the relative path {}: name the file", process,
+                                      options.config_file));
+}
+
+/// keepalivedctl has no TLS library, so only the daemon knows whether the contents of those files are valid.
+void add_ssl_problems(const daemon::StatusPage &page, std::string &warning) {
+  for (const auto &problem : page.problems)
+    if (problem.kind == daemon::ProblemKind::ssl_file)
+      warning += fmt::format("{}warning: the running daemon reports {}", warning.empty() ? "" : "\n", problem.text);
+}
+
+}  // namespace
+
+daemon::Options options_of_daemon(std::vector<std::string> words) {
+  std::vector<char *> argv;
+  argv.reserve(words.size());
+  for (auto &word : words) argv.push_back(word.data());
+  return argv.empty() ? daemon::Options{} : daemon::parse_options(argv).options;
+}
+
+base::Expected<DaemonConfig, std::string> config_of_daemon(const daemon::DaemonReport &report, pid_t process) {
+  if (report.config_file) return DaemonConfig{*report.config_file, report.config_id.value_or("")};
+  if (process != 0) return config_by_command_line(process);
+  return default_daemon_config({});
+}
+
+base::Expected<DaemonConfig, std::string> daemon_config(const std::string &socket) {
+  const auto path = status_socket(socket);
+  const auto reply = send_request({.socket = path, .target = "/v1/status"});
+  const auto page = record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
+  if (const auto process = daemon_pid_for(path); page.daemon.config_file || process != 0) {
+    auto config = config_of_daemon(page.daemon, process);
+    if (config) add_ssl_problems(page, config->warning);
+    return config;
+  }
+  if (!socket.empty())
+    return base::unexpected(fmt::format("no keepalived at {} reports its configuration: name the file", path));
+  if (const auto others = running_daemons(); !others.empty())
+    return base::unexpected("name a file, or choose one of the running daemons:" + daemon_list(others));
+  return default_daemon_config({});
+}
+
+}  // namespace sempervivum::ctl

@@ -1,0 +1,181 @@
+// keepalivedctl failover and maintenance: hands the VIPs to a peer, or takes this node out of service.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cstdio>
+
+#include "base/clock.hpp"
+#include "daemon/api/control_records.hpp"
+#include "daemon/api/routes.hpp"
+#include "daemon/ctl/common/client.hpp"
+#include "daemon/ctl/control/actions.hpp"
+#include "daemon/ctl/control/maintenance_state.hpp"
+#include "daemon/ctl/control/ssh_logins.hpp"
+#include "daemon/ctl/control/stopped_maintenance.hpp"
+
+namespace sempervivum::ctl {
+namespace {
+
+/// A peer may need an advert interval to take over, and that interval can be long.
+constexpr std::chrono::minutes failover_timeout{10};
+
+bool no_peer_took_over(const daemon::InstanceResult &outcome) { return outcome.no_successor.value_or(false); }
+
+void print_outcomes(const daemon::VrrpReply &result, unsigned status, std::string_view if_none) {
+  if (result.outcomes.empty()) print(fmt::format("{}\n", if_none));
+  for (const auto &outcome : result.outcomes) {
+    const auto line = fmt::format("{}: {}\n", outcome.instance, outcome.text);
+    if (outcome.done)
+      print(line);
+    else
+      print_error(line);
+  }
+  if (std::ranges::any_of(result.outcomes, no_peer_took_over))
+    print_error("'keepalivedctl doctor' looks for the cause\n");
+  if (status == daemon::status_not_saved)
+    print_error("this will be forgotten at a restart: keepalived cannot write its state file; see its log\n");
+}
+
+/// Prints the result and returns the exit status. A reply that is not JSON is the reason why nothing was done.
+int report_outcome(const Invocation &invocation, const std::string &socket, const Reply &reply,
+                   std::string_view if_none) {
+  switch (reply.kind) {
+    case Reply::Kind::timed_out:
+      return fail_with(exit_no_answer,
+                       "keepalived did not report the result: check the state with 'keepalivedctl show'");
+    case Reply::Kind::answered: break;
+    default: return report_undelivered(reply, socket);
+  }
+  const auto result = record::from_json<daemon::VrrpReply>(reply.body);
+  if (!result)
+    return fail_with(reply.status >= 500 ? exit_no_answer : exit_usage, reply.body.substr(0, reply.body.find('\n')));
+  if (invocation.format == Format::text)
+    print_outcomes(*result, reply.status, if_none);
+  else
+    print(reply.body);
+  return result->ok ? exit_yes : exit_no;
+}
+
+Reply post_command(const std::string &socket, std::string_view path, const std::string &body) {
+  return send_after_probe({.socket = socket,
+                           .target = std::string{path},
+                           .method = "POST",
+                           .limit = failover_timeout,
+                           .body = body,
+                           .ssh_logins = own_ssh_logins()});
+}
+
+/// Returns the name of the instance that has this VIP. Any other word is returned unchanged.
+std::string instance_name(const Invocation &invocation, const std::string &word) {
+  if (!vrrp::Cidr::parse(word)) return word;
+  const auto reply = send_request({.socket = status_socket(invocation.socket), .target = "/v1/status"});
+  const auto page = record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
+  if (std::ranges::count(page.instances, word, &vrrp::InstanceStatus::name) > 0) return word;
+  for (const auto &instance : page.instances)
+    if (daemon::has_address(instance, word)) return instance.name;
+  return word;
+}
+
+std::vector<std::string> instance_names(const Invocation &invocation, std::vector<std::string> names) {
+  for (auto &name : names) name = instance_name(invocation, name);
+  return names;
+}
+
+/// An empty name, as from an unset shell variable, must not select all instances.
+bool has_empty_name(const Invocation &invocation) {
+  return std::ranges::find(invocation.arguments, "") != invocation.arguments.end();
+}
+
+/// `maintenance on && reboot` must fail while a daemon that did not receive the command may still hold VIPs.
+int fail_if_others_run(int status, pid_t reached) {
+  if (status != exit_yes) return status;
+  auto others = all_daemons();
+  std::erase_if(others, [reached](const RunningDaemon &one) { return one.pid == reached; });
+  if (others.empty()) return status;
+  return fail_with(exit_no, "these daemons are running and were not put in maintenance:" + daemon_list(others));
+}
+
+/// Handles `maintenance` when no daemon listens on the socket.
+int maintain_stopped(const Invocation &invocation, const std::string &socket, const MaintenanceChange &change) {
+  if (daemon_pid_for(socket) != 0) return report_undelivered({}, socket);
+  // Without -s the user means a running daemon, if there is one.
+  if (const auto others = all_daemons(); invocation.socket.empty() && !others.empty())
+    return fail_with(exit_no_answer, fmt::format("no keepalived listens at {}, but these daemons are running:{}",
+                                                 socket, daemon_list(others)));
+  const int status = store_maintenance(invocation, change);
+  return change.on ? fail_if_others_run(status, 0) : status;
+}
+
+/// Asks the daemon or, if none runs, reads what is stored. The error is the message for the user.
+base::Expected<MaintenanceState, std::string> find_maintenance(const Invocation &invocation) {
+  const auto socket = status_socket(invocation.socket);
+  const auto reply = send_request({.socket = socket, .target = "/v1/status"});
+  if (reply.kind == Reply::Kind::answered) {
+    const auto page = reply.status == 200 ? record::from_json<daemon::StatusPage>(reply.body) : std::nullopt;
+    if (!page) return base::unexpected(reply.body);
+    if (!page->live) return base::unexpected(daemon::headline(*page));
+    return maintenance_state(*page);
+  }
+  const bool is_stopped = reply.kind == Reply::Kind::no_listener && daemon_pid_for(socket) == 0 &&
+                          (!invocation.socket.empty() || running_daemons().empty());
+  if (!is_stopped) return base::unexpected(why_no_reply(reply, socket));
+  const auto stored = stored_maintenance(invocation);
+  if (!stored) return base::unexpected(stored.error());
+  return maintenance_state(*stored);
+}
+
+int show_maintenance(const Invocation &invocation) {
+  if (invocation.force || invocation.duration > 0)
+    return fail_with(exit_usage, "maintenance needs on or off with --force and --for");
+  const auto state = find_maintenance(invocation);
+  if (!state) return fail_with(exit_no_answer, state.error());
+  print(invocation.format == Format::text ? to_text(*state, base::seconds_since_1970()) : record::to_json(*state));
+  return exit_yes;
+}
+
+/// The outcomes say only where the VIPs have gone.
+void print_maintenance_begun(const Invocation &invocation, const std::vector<std::string> &names) {
+  if (invocation.format != Format::text) return;
+  const auto subject = names.empty() ? std::string{"this node"} : fmt::format("{}", fmt::join(names, ", "));
+  const auto end = invocation.duration > 0 ? "it ends in " + duration_text(invocation.duration)
+                                           : "'keepalivedctl maintenance off' ends it";
+  print(fmt::format("maintenance of {} has begun; {}\n", subject, end));
+}
+
+}  // namespace
+
+int failover(const Invocation &invocation) {
+  if (has_empty_name(invocation)) return fail_with(exit_usage, "a NAME is empty");
+  const daemon::FailoverRequest request{
+      .force = invocation.force, .names = instance_names(invocation, invocation.arguments), .back = invocation.back};
+  const auto socket = control_socket(invocation.socket);
+  return report_outcome(invocation, socket, post_command(socket, daemon::failover_path, daemon::request_body(request)),
+                        invocation.back ? "no instance is held after a manual failover" : "there are no instances");
+}
+
+int maintenance(const Invocation &invocation) {
+  if (invocation.arguments.empty()) return show_maintenance(invocation);
+  if (has_empty_name(invocation)) return fail_with(exit_usage, "a NAME is empty");
+  const auto &word = invocation.arguments.front();
+  const bool on = word == "on";
+  if (!on && word != "off") return fail_with(exit_usage, fmt::format("maintenance takes on or off, not '{}'", word));
+  if (!on && invocation.duration > 0) return fail_with(exit_usage, "--for applies only to 'maintenance on'");
+  const std::vector<std::string> names{invocation.arguments.begin() + 1, invocation.arguments.end()};
+  const auto until = invocation.duration > 0 ? base::seconds_since_1970() + invocation.duration : 0;
+  daemon::MaintenanceRequest request{.force = invocation.force, .names = instance_names(invocation, names), .on = on};
+  if (on) request.until = until;
+  const auto socket = control_socket(invocation.socket);
+  const auto reply = post_command(socket, daemon::maintenance_path, daemon::request_body(request));
+  if (reply.kind == Reply::Kind::no_listener) return maintain_stopped(invocation, socket, {names, on, until});
+  const int status = report_outcome(
+      invocation, socket, reply,
+      on ? "there are no instances; any that a reload adds will be in maintenance" : "nothing is in maintenance");
+  if (on && status == exit_yes) print_maintenance_begun(invocation, names);
+  const bool whole_node = on && names.empty() && invocation.socket.empty();
+  const auto reached = whole_node ? daemon_pid_for(socket) : 0;
+  // From another pid namespace we cannot tell which process has answered.
+  return reached != 0 ? fail_if_others_run(status, reached) : status;
+}
+
+}  // namespace sempervivum::ctl

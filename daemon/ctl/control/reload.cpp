@@ -1,0 +1,170 @@
+#include <fmt/format.h>
+#include <signal.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <system_error>
+#include <vector>
+
+#include "base/expected.hpp"
+#include "base/problem.hpp"
+#include "base/process_identity.hpp"
+#include "daemon/api/control_records.hpp"
+#include "daemon/ctl/common/client.hpp"
+#include "daemon/ctl/control/actions.hpp"
+#include "daemon/ctl/control/reload_preview.hpp"
+
+namespace sempervivum::ctl {
+namespace {
+
+/// Several times the daemon's own timeout for disks and name services.
+constexpr std::chrono::minutes reload_timeout{10};
+
+/// The liveness probe waits longer under a service manager, which has its own timeout and does not retry a reload.
+constexpr std::chrono::seconds service_probe_timeout{30};
+
+/// Sends SIGHUP to an older daemon or one without a socket. The result of the reload is then not known.
+int signal_instead(pid_t process) {
+  if (!base::is_keepalived(process)) return fail_with(exit_no_answer, not_running);
+  if (kill(process, SIGHUP) != 0)
+    return fail_with(exit_no, fmt::format("cannot signal process {}: {}", process, base::errno_text(errno)));
+  print(fmt::format("sent SIGHUP to keepalived ({}); its log has the result of the reload\n", process));
+  return exit_yes;
+}
+
+/// The findings only explain a refusal that is known, so they are not worth a long wait.
+constexpr std::chrono::seconds findings_timeout{10};
+
+/// Returns the findings that a dry run prints for the refusal `why`. The text is empty if a dry run ends otherwise.
+std::string findings_of_refusal(const std::string &socket, bool force, const std::string &why) {
+  const auto reply = send_request({.socket = socket,
+                                   .target = std::string{daemon::dry_run_path},
+                                   .method = "POST",
+                                   .limit = findings_timeout,
+                                   .body = daemon::request_body(daemon::DryRunRequest{.force = force})});
+  const auto preview = record::from_json<daemon::ReloadPreview>(reply.body);
+  return preview && preview->why == why ? preview->findings : std::string{};
+}
+
+/// The last of the daemon's `problems` is the reason. A service manager gets them as they were logged.
+void print_refusal(std::vector<std::string> problems, const std::string &socket, bool force) {
+  if (!problems.empty() && !service_pid()) {
+    if (const auto findings = findings_of_refusal(socket, force, problems.back()); !findings.empty()) {
+      print_error(findings);
+      problems.erase(problems.begin(), problems.end() - 1);
+    }
+    if (auto &why = problems.back(); why.starts_with(daemon::reload_refusal_prefix))
+      why.erase(0, daemon::reload_refusal_prefix.size());
+  }
+  for (const auto &problem : problems) print_error(problem + "\n");
+  print_error("refused: the configuration that ran before still runs\n");
+}
+
+int print_result(const Invocation &invocation, const Reply &reply, const std::string &socket) {
+  const auto result = record::from_json<daemon::ReloadReply>(reply.body);
+  if (!result) return fail_with(exit_no, reply.body);
+  const bool accepted = result->ok;
+  if (invocation.format != Format::text) {
+    print(reply.body);
+    return accepted ? exit_yes : exit_no;
+  }
+  if (!accepted) {
+    print_refusal(result->problems, socket, invocation.force);
+    return exit_no;
+  }
+  for (const auto &problem : result->problems) print_error(problem + "\n");
+  print("reloaded\n");
+  return exit_yes;
+}
+
+/// Longer than the daemon's timeout for disks and name services.
+constexpr std::chrono::seconds dry_run_timeout{35};
+
+/// Returns FILE as an absolute path, because the daemon has another working directory.
+std::string absolute_file_argument(const Invocation &invocation) {
+  if (invocation.arguments.empty()) return {};
+  std::error_code none;
+  return std::filesystem::absolute(invocation.arguments.front(), none).string();
+}
+
+daemon::StatusPage current_page(const Invocation &invocation) {
+  const auto reply = send_request({.socket = status_socket(invocation.socket), .target = "/v1/status"});
+  if (reply.kind != Reply::Kind::answered || reply.status != 200) return {};
+  return record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
+}
+
+/// `reload --dry-run [FILE]`.
+int dry_run(const Invocation &invocation) {
+  const daemon::DryRunRequest request{.file = absolute_file_argument(invocation), .force = invocation.force};
+  const auto reply = send_command(
+      {.path = daemon::dry_run_path, .body = daemon::request_body(request), .limit = dry_run_timeout}, invocation);
+  if (!reply) return reply.error();
+  daemon::ReloadPreview preview;
+  record::read(*reply, preview);
+  const auto status = preview.ok ? exit_yes : exit_no;
+  const auto page = preview.ok ? current_page(invocation) : daemon::StatusPage{};
+  const bool is_amended = add_restored_services(preview, page);
+  if (invocation.format != Format::text) {
+    if (is_amended)
+      print(record::to_json(preview));
+    else
+      print_json(*reply);
+    return status;
+  }
+  print_error(preview.findings);
+  if (!preview.ok) return fail_with(status, preview.why);
+  print(preview_text(preview, page));
+  return status;
+}
+
+/// The control socket of the service's daemon, whatever -p, `instance` or `net_namespace` it has.
+std::string socket_of_service(pid_t service) {
+  for (const auto &one : running_daemons())
+    if (one.pid == service) return one.sockets.control;
+  return daemon::system_sockets().control;
+}
+
+/// Returns the health message if a child process hangs, because a reload would wait for that child. Returns nothing if
+/// all processes reply, or if the daemon has no status socket.
+std::optional<std::string> hanging_child(const std::string &socket) {
+  auto reply = send_request({.socket = status_socket(socket), .target = "/livez"});
+  const bool hangs = reply.status == 503 && reply.body.starts_with(to_string(base::HealthLevel::critical));
+  return hangs ? std::optional{std::move(reply.body)} : std::nullopt;
+}
+
+}  // namespace
+
+int reload(const Invocation &invocation) {
+  if (invocation.dry_run) return dry_run(invocation);
+  if (!invocation.arguments.empty())
+    return fail_with(exit_usage, "reload takes a FILE only with --dry-run; otherwise the daemon reads its own file");
+  const auto service = service_pid();
+  const auto socket =
+      service && invocation.socket.empty() ? socket_of_service(*service) : control_socket(invocation.socket);
+  if (const auto why = service || invocation.force ? std::nullopt : hanging_child(socket))
+    return fail_with(exit_no_answer, "nothing was reloaded: " + *why);
+  const DaemonRequest question{.socket = socket,
+                               .target = std::string{daemon::reload_path},
+                               .method = "POST",
+                               .limit = reload_timeout,
+                               .daemon = service.value_or(0),
+                               .body = daemon::request_body(daemon::ReloadRequest{invocation.force})};
+  const auto reply = service ? send_after_probe(question, service_probe_timeout) : send_after_probe(question);
+  switch (reply.kind) {
+    case Reply::Kind::answered: return print_result(invocation, reply, socket);
+    case Reply::Kind::hung:
+    case Reply::Kind::forbidden: return report_undelivered(reply, socket);
+    case Reply::Kind::timed_out:
+      return fail_with(exit_no_answer, "keepalived did not report the result of the reload: see its log");
+    case Reply::Kind::no_listener:
+    case Reply::Kind::other_daemon: break;
+  }
+  const auto process = question.daemon != 0 ? question.daemon : daemon_pid_for(socket);
+  return process == 0 ? report_undelivered(reply, socket) : signal_instead(process);
+}
+
+}  // namespace sempervivum::ctl

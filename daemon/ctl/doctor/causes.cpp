@@ -1,0 +1,364 @@
+#include "daemon/ctl/doctor/causes.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "daemon/api/health.hpp"
+#include "daemon/ctl/doctor/file.hpp"
+
+namespace sempervivum::ctl {
+namespace {
+
+using daemon::ProblemKind;
+using vrrp::FindingKind;
+using vrrp::FindingLevel;
+using vrrp::InstanceStatus;
+
+/// A router has other open ports as well, such as those of ssh, DNS and BGP.
+constexpr std::uint16_t http_port = 80;
+constexpr std::uint16_t https_port = 443;
+
+/// A router that the daemon ignores explains no outage, unless both clusters use the virtual MAC of the VRID.
+bool is_harmless_router(const std::string &router, const vrrp::ExaminedInstance &instance) {
+  return instance.reported && instance.vmacs.empty() &&
+         std::ranges::count(instance.reported->ignored, router, &base::IpAddress::to_string) > 0;
+}
+
+Rank rank_of(const vrrp::DoctorFinding &finding, const vrrp::ExaminedInstance &instance) {
+  switch (finding.kind) {
+    case FindingKind::vrid_in_use: return is_harmless_router(finding.other, instance) ? Rank::other : Rank::seen;
+    case FindingKind::adverts_do_not_leave:
+    case FindingKind::not_heard_there:
+    case FindingKind::address_in_use:
+    case FindingKind::vip_unanswered: return Rank::inferred;
+    case FindingKind::no_master: return Rank::symptom;
+    case FindingKind::rp_filter: return Rank::seen;
+    case FindingKind::other_subnet: return Rank::suspect;
+    default: return finding.is_error ? Rank::seen : Rank::other;
+  }
+}
+
+/// `lacks_master`: no node is master of the instance that has the problem.
+Rank rank_of(const daemon::Problem &problem, bool lacks_master) {
+  switch (problem.kind) {
+    case ProblemKind::process_hangs:
+    case ProblemKind::nothing_runs:
+    case ProblemKind::process_died: return Rank::daemon;
+    case ProblemKind::maintenance:
+    case ProblemKind::hold:
+    case ProblemKind::waiting: return lacks_master ? Rank::state : Rank::other;
+    case ProblemKind::group_fault:
+    case ProblemKind::flapping:
+    case ProblemKind::split_brain: return Rank::symptom;
+    case ProblemKind::past_split_brain:
+    case ProblemKind::near_failover: return Rank::past;
+    default: return problem.level == daemon::HealthLevel::critical ? Rank::state : Rank::other;
+  }
+}
+
+std::string_view help_for(ProblemKind kind) {
+  switch (kind) {
+    case ProblemKind::process_hangs: return "restart keepalived if it does not recover";
+    case ProblemKind::reload_refused:
+    case ProblemKind::file_changed: return "keepalivedctl reload --dry-run compares the file with what runs";
+    case ProblemKind::maintenance: return "keepalivedctl maintenance off ends it";
+    case ProblemKind::hold: return "keepalivedctl failover --back ends the hold";
+    case ProblemKind::check_dropped:
+    case ProblemKind::script_unusable: return "correct the cause, and run keepalivedctl reload";
+    case ProblemKind::no_vip: return "add a virtual_ipaddress block, or no_virtual_ipaddress if that is intended";
+    case ProblemKind::vrid_in_use:
+      return "if that is another cluster, give this one a free virtual_router_id\n"
+             "if it is a peer, write the same virtual_ipaddress on all nodes";
+    case ProblemKind::past_split_brain:
+    case ProblemKind::flapping:
+    case ProblemKind::near_failover: return "keepalivedctl events shows what happened";
+    case ProblemKind::quorum_lost:
+    case ProblemKind::not_checked:
+    case ProblemKind::server_down: return "keepalivedctl servers shows why";
+    case ProblemKind::fetch_failed: return "keepalivedctl servers shows whether a real server causes it";
+    case ProblemKind::ssl_file:
+      return "correct that file, which needs no reload; until then SSL_GET fails only if it cannot connect";
+    case ProblemKind::server_missing: return "keepalivedctl server ready SERVICE SERVER restores it";
+    default: return {};
+  }
+}
+
+/// Says why each failing tracker fails, where the daemon knows it.
+std::string tracker_help(const vrrp::TrackerStatus &tracker) {
+  if (tracker.kind != vrrp::TrackerKind::script) return {};
+  return fmt::format("{0}: {1}; keepalivedctl try {0} shows its output\n", tracker.name,
+                     tracker.why.empty() ? "it fails" : tracker.why);
+}
+
+std::string fault_help(const InstanceStatus &instance) {
+  std::string help;
+  for (std::size_t at = 1; at < instance.faults.size(); ++at) help += "another fault: " + instance.faults[at] + "\n";
+  for (const auto &tracker : instance.tracked)
+    if (tracker.ok == false) help += tracker_help(tracker);
+  return help;
+}
+
+std::string failing_master_help(const InstanceStatus &instance) {
+  const auto why =
+      instance.nopreempt
+          ? std::string{"this node has nopreempt, and a peer that has it too ignores a lowered priority"}
+          : fmt::format(
+                "a peer takes over only with a priority above {}, and not with nopreempt or during its preempt_delay",
+                instance.priority.effective.value());
+  return why +
+         "; without a weight a failure always moves the VIP\n"
+         "the peers cannot be seen from this host: keepalivedctl -H HOST,... shows them, and keepalivedctl failover "
+         "moves the VIP";
+}
+
+bool is_service_blocked(const vrrp::InstancePlan &plan, const vrrp::Observation &seen) {
+  if (plan.vip_use.traffic != vrrp::VipTraffic::dropped)
+    return plan.vip_use.traffic == vrrp::VipTraffic::service_blocked;
+  return std::ranges::any_of(plan.addresses, [&](const vrrp::PlannedAddress &vip) {
+    const auto ports = vrrp::open_ports(vip.address.address, seen);
+    return ports.contains(http_port) || ports.contains(https_port);
+  });
+}
+
+/// A VIP that moves again and again defeats the examination, but the daemon's events say why it moves.
+std::optional<Cause> moving_vip(const vrrp::ExaminedInstance &instance, const InstanceStatus &status,
+                                const Evidence &evidence) {
+  constexpr double period = 120;
+  // A start, a failover and its failback are three.
+  constexpr unsigned max_ordinary_moves = 3;
+  const auto now = evidence.daemon.page->time;
+  unsigned moves = 0;
+  std::string help;
+  std::string_view fault;
+  for (const auto &event : evidence.events) {
+    if (event.name != status.name || now - event.at > period) continue;
+    if (event.kind == daemon::EventKind::fault) fault = event.text;
+    // When an instance leaves FAULT, its last fault event is "fault cleared", which explains no later move.
+    if (event.from == vrrp::State::fault && event.to != vrrp::State::fault) fault = {};
+    const bool left = event.from == vrrp::State::master;
+    if (left == (event.to == vrrp::State::master)) continue;
+    ++moves;
+    const auto why = event.to == vrrp::State::fault && !fault.empty() ? fault : std::string_view{event.text};
+    if (left) help = fmt::format("it last left this host {:.0f} s ago: {}\n", now - event.at, why);
+  }
+  if (!instance.changed && moves <= max_ordinary_moves) return std::nullopt;
+  const auto what = moves > max_ordinary_moves ? fmt::format("{} times in the last {} s", moves, period)
+                                               : std::string{"during the examination"};
+  return Cause{"vip-moves",
+               FindingLevel::warning,
+               status.name,
+               fmt::format("the VIP came or went {}; now {}: {}", what, to_string(status.state), status.why),
+               help + "keepalivedctl events shows each change and its cause",
+               CauseSource::health,
+               Rank::symptom};
+}
+
+bool is_about_adverts(FindingKind kind) {
+  return kind == FindingKind::advert_refused || kind == FindingKind::other_vrid ||
+         kind == FindingKind::not_heard_there || kind == FindingKind::address_in_use ||
+         kind == FindingKind::adverts_do_not_leave;
+}
+
+/// `option` is the one that turns the process off.
+std::optional<std::string> why_not_started(const Evidence &evidence, std::string_view process,
+                                           std::string_view option) {
+  const auto &page = evidence.daemon.page;
+  if (!page || !page->daemon.pid || std::ranges::count(page->processes, process, &daemon::ProcessReport::name) > 0)
+    return std::nullopt;
+  if (page->reload.file_is_newer && !evidence.is_from_daemon) return "it has not read this file; reload it";
+  return fmt::format("it was started with {}; start it without that option", option);
+}
+
+class CauseList {
+ public:
+  explicit CauseList(const Evidence &evidence) : evidence_{evidence} {}
+
+  void add_instance(const vrrp::ExaminedInstance &instance, const vrrp::Diagnosis &diagnosis) {
+    const auto &name = instance.plan.name;
+    for (const auto &finding : diagnosis.findings) {
+      if (finding.kind == FindingKind::adverts_do_not_leave && daemon_hangs()) continue;
+      const auto unstarted = finding.kind == FindingKind::no_master ? why_no_vrrp(evidence_) : std::nullopt;
+      add({std::string{to_string(finding.kind)}, finding.is_error ? FindingLevel::error : FindingLevel::warning, name,
+           finding.text, unstarted ? "the daemon here runs no instance: " + *unstarted : finding.help,
+           CauseSource::network, rank_of(finding, instance)});
+      if (is_about_adverts(finding.kind)) symptoms_.two_masters.insert(name);
+      if (!instance.vrids_with_same_vip.empty() &&
+          (finding.kind == FindingKind::other_vrid || finding.kind == FindingKind::address_in_use))
+        symptoms_.has_doubled_vip = true;
+      if (finding.kind == FindingKind::vips_differ) symptoms_.lacks_vip.insert(name);
+    }
+    lacks_master_ = lacks_master_ || diagnosis.has(FindingKind::no_master);
+    if (!instance.link_is_up || !instance.has_source) symptoms_.in_fault.insert(name);
+    symptoms_.is_service_blocked = symptoms_.is_service_blocked || is_service_blocked(instance.plan, evidence_.seen);
+    const auto *status = status_of(evidence_.daemon, instance.plan);
+    if (status == nullptr) return;
+    add_health(*status, diagnosis);
+    auto moves = moving_vip(instance, *status, evidence_);
+    if (!moves) return;
+    // It says the same as the daemon's problem, and also why the VIP has left.
+    std::erase_if(causes_,
+                  [&](const Cause &one) { return one.instance == name && one.name == name_of(ProblemKind::flapping); });
+    add(std::move(*moves));
+  }
+
+  std::vector<Cause> finish() {
+    add_daemon();
+    auto of_file = file_causes(evidence_.file_findings, symptoms_);
+    if (const auto &page = evidence_.daemon.page)
+      for (const auto &problem : page->problems)
+        if (!handled_.contains(problem.text)) add(cause_of(problem, {}, false));
+    // The findings of the file say the same with a line number.
+    std::erase_if(causes_, [&](const Cause &one) {
+      return (one.name == name_of(ProblemKind::lines_skipped) && has_error(evidence_.file_findings)) ||
+             (one.name == name_of(ProblemKind::vip_blocked) && has_strict_finding());
+    });
+    std::ranges::move(of_file, std::back_inserter(causes_));
+    std::ranges::stable_sort(causes_, {}, &Cause::rank);
+    return std::move(causes_);
+  }
+
+ private:
+  static std::string name_of(ProblemKind kind) {
+    auto name = record::to_text(kind);
+    std::ranges::replace(name, '_', '-');
+    return name;
+  }
+
+  static Cause cause_of(const daemon::Problem &problem, const std::string &instance, bool lacks_master) {
+    const auto level = problem.level == daemon::HealthLevel::critical ? FindingLevel::error : FindingLevel::warning;
+    return {name_of(problem.kind),
+            level,
+            instance,
+            problem.text,
+            std::string{help_for(problem.kind)},
+            CauseSource::health,
+            rank_of(problem, lacks_master)};
+  }
+
+  bool daemon_hangs() const {
+    const auto &[presence, page] = evidence_.daemon;
+    return presence == Presence::hangs || (page && !page->live);
+  }
+
+  bool has_strict_finding() const {
+    return std::ranges::count(evidence_.file_findings, parser::FindingId::strict_unreachable, &FileFinding::id) > 0;
+  }
+
+  void add(Cause cause) {
+    if (cause.help.ends_with('\n')) cause.help.pop_back();
+    causes_.push_back(std::move(cause));
+  }
+
+  /// Returns whether the examination has reported the problem already, with its cause.
+  static bool is_explained(ProblemKind kind, const vrrp::Diagnosis &diagnosis) {
+    switch (kind) {
+      case ProblemKind::split_brain:
+      case ProblemKind::past_split_brain:
+      case ProblemKind::address_in_use: return std::ranges::any_of(diagnosis.findings, &vrrp::DoctorFinding::is_error);
+      case ProblemKind::kernel_error: return diagnosis.has(FindingKind::adverts_do_not_leave);
+      case ProblemKind::vips_differ:
+        return diagnosis.has(FindingKind::vips_differ) || diagnosis.has(FindingKind::vrid_in_use);
+      case ProblemKind::vrid_in_use: return diagnosis.has(FindingKind::vrid_in_use);
+      case ProblemKind::stray_vip: return diagnosis.has(FindingKind::stray_vip);
+      default: return false;
+    }
+  }
+
+  void add_health(const InstanceStatus &status, const vrrp::Diagnosis &diagnosis) {
+    record_symptoms(status);
+    add_failing_checks(status);
+    for (const auto &problem : daemon::instance_health(*evidence_.daemon.page, status).problems) {
+      if (problem.kind == ProblemKind::split_brain) symptoms_.two_masters.insert(status.name);
+      if (problem.kind == ProblemKind::no_vip) symptoms_.lacks_vip.insert(status.name);
+      // Instances that share a check or a command have the same problem.
+      const bool is_new = handled_.insert(problem.text).second;
+      if (!is_new || problem.kind == ProblemKind::check_fails || is_explained(problem.kind, diagnosis)) continue;
+      auto cause = cause_of(problem, status.name, diagnosis.has(FindingKind::no_master));
+      if (problem.kind == ProblemKind::fault) cause.help = fault_help(status);
+      add(std::move(cause));
+    }
+  }
+
+  void record_symptoms(const InstanceStatus &status) {
+    if (status.state == vrrp::State::fault && !status.maintenance) symptoms_.in_fault.insert(status.name);
+    if (!status.dropped_trackers.empty()) symptoms_.lacks_tracker.insert(status.name);
+    symptoms_.broken_scripts.insert(status.dropped_trackers.begin(), status.dropped_trackers.end());
+    for (const auto &tracker : status.tracked)
+      if (tracker.ok == false || tracker.cannot_run) symptoms_.broken_scripts.insert(tracker.name);
+  }
+
+  /// A master whose service fails is an outage, which health cannot tell from the moment before a failover.
+  void add_failing_checks(const InstanceStatus &status) {
+    if (status.state == vrrp::State::fault) return;
+    for (const auto &tracker : status.tracked) {
+      if (tracker.ok != false) continue;
+      Cause cause{name_of(ProblemKind::check_fails), FindingLevel::warning, status.name,
+                  tracker.name + " fails",           tracker_help(tracker), CauseSource::health};
+      if (status.is_master() &&
+          (tracker.kind == vrrp::TrackerKind::script || tracker.kind == vrrp::TrackerKind::process)) {
+        symptoms_.failing_master.insert(status.name);
+        symptoms_.failing_on_master.insert(tracker.name);
+        cause.level = FindingLevel::error;
+        cause.rank = Rank::state;
+        cause.text +=
+            fmt::format(", and this node is still master with priority {}", status.priority.effective.value());
+        cause.help += failing_master_help(status);
+      }
+      add(std::move(cause));
+    }
+  }
+
+  void add_daemon() {
+    const auto presence = evidence_.daemon.presence;
+    if (presence == Presence::hangs)
+      add(cause_of({daemon::HealthLevel::critical, "keepalived does not answer", ProblemKind::process_hangs}, {},
+                   false));
+    // The daemon of a container may share this host's network without being visible.
+    if (presence == Presence::absent && !evidence_.seen.daemon_runs)
+      add({"not-running",
+           FindingLevel::warning,
+           {},
+           "keepalived does not run on this host",
+           "start it; if it has ended by itself, its log says why",
+           CauseSource::health,
+           lacks_master_ ? Rank::state : Rank::other});
+  }
+
+  const Evidence &evidence_;
+  std::vector<Cause> causes_;
+  Symptoms symptoms_;
+  /// The texts of the problems that have been seen with their instances.
+  std::set<std::string> handled_;
+  bool lacks_master_ = false;
+};
+
+}  // namespace
+
+std::vector<Cause> rank_causes(const Evidence &evidence, std::span<const vrrp::Diagnosis> diagnoses) {
+  CauseList list{evidence};
+  for (std::size_t at = 0; at < diagnoses.size(); ++at) list.add_instance(evidence.instances[at], diagnoses[at]);
+  return list.finish();
+}
+
+std::optional<std::string> why_no_vrrp(const Evidence &evidence) {
+  return why_not_started(evidence, "vrrp", "-C (--checkers-only)");
+}
+
+std::optional<std::string> why_no_checkers(const Evidence &evidence) {
+  return why_not_started(evidence, "checkers", "-P (--vrrp)");
+}
+
+const InstanceStatus *status_of(const DaemonView &daemon, const vrrp::InstancePlan &plan) {
+  if (!daemon.page) return nullptr;
+  const auto &all = daemon.page->instances;
+  const auto found = std::ranges::find_if(
+      all, [&](const InstanceStatus &one) { return one.name == plan.name && one.vrid == plan.router.vrid; });
+  return found == all.end() ? nullptr : &*found;
+}
+
+}  // namespace sempervivum::ctl

@@ -1,0 +1,160 @@
+// keepalivedctl doctor: collects what the file, the daemon and the network say about a lost VIP or service.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/asio/io_context.hpp>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "daemon/api/record.hpp"
+#include "daemon/ctl/common/client.hpp"
+#include "daemon/ctl/doctor/actions.hpp"
+#include "daemon/ctl/doctor/causes.hpp"
+#include "daemon/ctl/doctor/daemon.hpp"
+#include "daemon/ctl/doctor/director.hpp"
+#include "daemon/ctl/doctor/director_watch.hpp"
+#include "daemon/ctl/doctor/file.hpp"
+#include "daemon/ctl/doctor/report.hpp"
+#include "daemon/host/net_namespace.hpp"
+#include "netlink/monitor.hpp"
+#include "parser/output/render.hpp"
+#include "vrrp/examination/examination.hpp"
+#include "vrrp/examination/host_facts.hpp"
+#include "vrrp/kernel/primary_address.hpp"
+
+namespace sempervivum::ctl {
+namespace {
+
+std::set<netlink::Prefix> own_subnets(const netlink::LinkCache &link_cache, const vrrp::OwnAddresses &own) {
+  std::set<netlink::Prefix> subnets;
+  link_cache.for_each_link([&](const netlink::Link &link) {
+    link_cache.for_each_address(link.index, [&](const netlink::Address &one) {
+      if (!own.is_virtual(one)) subnets.insert(vrrp::network_of(one));
+    });
+  });
+  return subnets;
+}
+
+/// Fills in the instances and what was seen of them. The error says why the host could not be examined.
+base::Expected<void, std::string> examine_host(const parser::Config &config, Evidence &evidence) {
+  const auto no_script = [](const parser::Command &, const std::optional<parser::Identity> &) {
+    return std::optional<base::Command>{};
+  };
+  parser::DiskFiles files;
+  const auto plan = vrrp::make_plan(config, no_script, netlink::IprouteNames{}, parser::read_key_files(config, files),
+                                    vrrp::this_host());
+  boost::asio::io_context io{1};
+  auto monitor = netlink::Monitor::open(io);
+  if (!monitor) return base::unexpected(monitor.error().message());
+  std::set<base::IpAddress> moved;
+  const auto subscription = monitor->observe([&moved](const netlink::Change &change) {
+    const auto *address = netlink::changed_address(change);
+    if (address != nullptr && !std::holds_alternative<netlink::AddressChanged>(change)) moved.insert(address->address);
+  });
+  vrrp::OwnAddresses own{monitor->link_cache()};
+  own.set_plan(plan);
+  auto &instances = evidence.instances;
+  for (const auto &one : plan.instances)
+    instances.push_back(vrrp::examined_instance(one, plan.links, monitor->link_cache(), own));
+  vrrp::find_shared_vips(instances);
+  evidence.subnets = own_subnets(monitor->link_cache(), own);
+  for (const auto &one : config.instances)
+    if (one.state != parser::InitialState::master) evidence.with_state_backup.insert(one.name);
+  const auto host = vrrp::host_addresses(monitor->link_cache(), own);
+  for (const auto &[address, link] : host.ip) evidence.host_addresses.push_back(address);
+  auto seen = vrrp::examine(instances, host);
+  if (!seen)
+    return base::unexpected(seen.error().message() +
+                            (seen.error().code == EPERM ? " (doctor needs root, or CAP_NET_RAW)" : ""));
+  // Process the netlink notifications that were queued during the examination.
+  io.poll();
+  for (auto &instance : instances)
+    instance.changed = std::ranges::any_of(
+        instance.plan.addresses, [&](const vrrp::PlannedAddress &vip) { return moved.contains(vip.address.address); });
+  seen->chains = vrrp::filter_chains(plan.firewall.table);
+  seen->listeners = vrrp::tcp_listeners();
+  evidence.seen = std::move(*seen);
+  return {};
+}
+
+vrrp::ReportedState reported_state(const vrrp::InstanceStatus &status, double now) {
+  vrrp::ReportedState reported{status.state, status.state == vrrp::State::backup && status.master};
+  reported.is_starting = status.state == vrrp::State::init || (status.waits && status.state == vrrp::State::backup);
+  for (const auto &router : status.heard) {
+    if (!router.rejected || !router.is_current(now)) continue;
+    if (router.is_foreign())
+      reported.ignored.push_back(router.address);
+    else
+      reported.rejected.emplace_back(router.address, *router.rejected);
+  }
+  return reported;
+}
+
+/// The daemon's state counts only if it was the same before and after the examination.
+void add_states(const DaemonView &before, Evidence &evidence) {
+  for (auto &instance : evidence.instances) {
+    const auto *earlier = status_of(before, instance.plan);
+    const auto *status = status_of(evidence.daemon, instance.plan);
+    if (status == nullptr) continue;
+    instance.changed = instance.changed || (earlier != nullptr && earlier->is_master() != status->is_master());
+    instance.reported = reported_state(*status, evidence.daemon.page->time);
+  }
+  // An instance without an interface has no VRRP socket.
+  if (evidence.daemon.page) evidence.seen.daemon_runs = true;
+}
+
+/// A missing interface prevents a start, but the other instances can be examined.
+bool can_be_examined(const parser::Loaded &loaded) {
+  using enum parser::FindingId;
+  return loaded.runnable() || std::ranges::none_of(loaded.diagnostics.findings(), [](const parser::Finding &one) {
+           return one.kind().fatal && one.id != unknown_interface && one.id != no_such_interface &&
+                  one.id != interface_alias;
+         });
+}
+
+base::Expected<DoctorReport, std::string> examine_node(const Invocation &invocation) {
+  auto found = select_daemon(invocation);
+  if (!found) return base::unexpected(found.error());
+  if (found->config.file.empty()) return base::unexpected(found->config.warning);
+  if (found->pid != 0)
+    if (const auto joined = daemon::join_network_namespace(found->pid); !joined)
+      return base::unexpected(joined.error().message());
+  const auto [loaded, is_from_daemon] = read_config(*found, !invocation.arguments.empty());
+  const auto &file = found->config.file;
+  const bool is_usable = can_be_examined(loaded);
+  if (!is_usable || (loaded.config.instances.empty() && loaded.config.virtual_servers.empty() && !found->view.page)) {
+    print_error(parser::render(loaded.diagnostics, loaded.source));
+    return base::unexpected(fmt::format("nothing was examined, because {} {}", file,
+                                        is_usable ? "has no vrrp_instance and no virtual_server" : "cannot be used"));
+  }
+  if (const auto &space = loaded.config.process.net_namespace; space && found->pid == 0)
+    if (const auto entered = daemon::enter_network_namespace(*space); !entered)
+      return base::unexpected(entered.error().message());
+  Evidence evidence{.file = file, .is_from_daemon = is_from_daemon, .file_findings = file_findings(loaded)};
+  const auto before = found->view;
+  DirectorWatch watch{loaded.config, before.presence != Presence::absent};
+  if (!loaded.config.instances.empty())
+    if (const auto done = examine_host(loaded.config, evidence); !done) return base::unexpected(done.error());
+  evidence.director = std::move(watch).finish();
+  count_services_as_listeners(evidence);
+  // Without a VRRP socket, only its services show a daemon that runs in a container.
+  if (evidence.instances.empty()) evidence.seen.daemon_runs = !evidence.director.second.services.empty();
+  if (before.page) refresh(*found);
+  evidence.events = fetch_events(*found);
+  evidence.daemon = std::move(found->view);
+  add_states(before, evidence);
+  return doctor_report(evidence);
+}
+
+}  // namespace
+
+int doctor(const Invocation &invocation) {
+  const auto report = examine_node(invocation);
+  if (!report) return fail_with(exit_no_answer, report.error());
+  print(invocation.format == Format::text ? to_text(*report) : record::to_json(*report));
+  if (report->has_error()) return exit_no;
+  return report->has_examined() ? exit_yes : exit_no_answer;
+}
+
+}  // namespace sempervivum::ctl

@@ -1,0 +1,75 @@
+#include "daemon/ctl/doctor/hints.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "daemon/ctl/doctor/causes.hpp"
+#include "vrrp/driver/plan_advert.hpp"
+
+namespace sempervivum::ctl {
+namespace {
+
+/// Backups are silent, so a preferred node may never hear a peer either. Its file does not tell whether it is one.
+std::optional<DoctorNote> unheard_peer_hint(const vrrp::ExaminedInstance &instance, const Evidence &evidence) {
+  const auto &plan = instance.plan;
+  const auto *status = status_of(evidence.daemon, plan);
+  if (status == nullptr || !status->is_master() || !evidence.with_state_backup.contains(plan.name) ||
+      !status->heard.empty() || status->statistics.advert_rcvd > 0 ||
+      std::ranges::any_of(evidence.seen.routers, [&](const auto &one) { return vrrp::has_same_vrid(instance, one); }))
+    return std::nullopt;
+  const auto dropped = plan.unicast() ? fmt::format("IP protocol {}", vrrp::advert_protocol(plan))
+                                      : std::string{"multicast, as clouds do: use unicast_peer"};
+  return DoctorNote{plan.name,
+                    "it has state BACKUP, is master and has never heard a peer; unless it has the highest priority, "
+                    "the peer is down or the network drops " +
+                        dropped,
+                    "no-peer-heard"};
+}
+
+std::optional<DoctorNote> routed_vip_hint(const vrrp::ExaminedInstance &instance, const Evidence &evidence) {
+  if (instance.plan.router.priority == base::owner_priority) return std::nullopt;
+  for (const auto &probe : instance.probes) {
+    const auto &vip = probe.address;
+    const auto has_vip = [&](const netlink::Prefix &subnet) {
+      return subnet.address.family() == vip.family() && netlink::network_address(vip, subnet.length) == subnet.address;
+    };
+    if (vip.is_link_local() || std::ranges::any_of(evidence.subnets, has_vip)) continue;
+    return DoctorNote{instance.plan.name,
+                      fmt::format("{} is in no subnet of this host's own addresses; clients that are not in its "
+                                  "subnet on {} reach it only by a route",
+                                  vip.to_string(), probe.link_name),
+                      "vip-outside-subnets", true};
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::vector<DoctorNote> doctor_hints(const Evidence &evidence, std::span<const vrrp::Diagnosis> diagnoses) {
+  std::vector<DoctorNote> hints;
+  const auto source = evidence.is_from_daemon ? "the configuration that was read from " + evidence.file : evidence.file;
+  if (evidence.instances.empty() && evidence.director.services.empty())
+    hints.push_back({{}, source + " has no vrrp_instance and no virtual_server", "nothing-configured", true});
+  if (evidence.instances.empty() && evidence.daemon.presence == Presence::absent && evidence.seen.daemon_runs)
+    hints.push_back({{},
+                     "no daemon is visible; unless one runs in a container, nothing checks the real servers",
+                     "no-daemon-visible",
+                     true});
+  const auto unstarted = why_no_vrrp(evidence);
+  for (std::size_t at = 0; at < diagnoses.size(); ++at) {
+    const auto &instance = evidence.instances[at];
+    const auto &diagnosis = diagnoses[at];
+    // The finding no-master says it in its help.
+    if (unstarted && !diagnosis.has(vrrp::FindingKind::no_master))
+      hints.push_back({instance.plan.name, "the daemon does not run it: " + *unstarted, "vrrp-not-started", true});
+    if (!diagnosis.examined || std::ranges::any_of(diagnosis.findings, &vrrp::DoctorFinding::is_error)) continue;
+    for (const auto &hint : {unheard_peer_hint(instance, evidence), routed_vip_hint(instance, evidence)})
+      if (hint) hints.push_back(*hint);
+  }
+  // One that may explain an outage must not be among those that are left out.
+  std::ranges::stable_partition(hints, &DoctorNote::may_explain);
+  return condensed(std::move(hints));
+}
+
+}  // namespace sempervivum::ctl

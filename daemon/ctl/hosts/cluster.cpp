@@ -1,0 +1,371 @@
+#include "daemon/ctl/hosts/cluster.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "daemon/api/routes.hpp"
+#include "daemon/ctl/hosts/failing_master.hpp"
+
+namespace sempervivum::ctl {
+
+// The output of `-H --json`.
+
+struct ClusterNode {
+  std::string node;
+  bool answers;
+  std::string why;
+};
+BOOST_DESCRIBE_STRUCT(ClusterNode, (), (node, answers, why))
+
+struct ClusterRole {
+  std::string node;
+  std::optional<vrrp::State> state{};
+  std::optional<base::Priority> priority{};
+};
+BOOST_DESCRIBE_STRUCT(ClusterRole, (), (node, state, priority))
+
+struct ClusterAddress {
+  std::string address, vrid;
+  daemon::HealthLevel health;
+  std::string why;
+  std::vector<ClusterRole> nodes{};
+  /// The VRIDs as numbers. There are several if the nodes disagree.
+  std::vector<base::Vrid> vrids{};
+};
+BOOST_DESCRIBE_STRUCT(ClusterAddress, (), (address, vrid, health, why, nodes, vrids))
+
+struct ClusterPage {
+  int version = 1;
+  std::vector<ClusterNode> nodes{};
+  std::vector<ClusterAddress> addresses{};
+};
+BOOST_DESCRIBE_STRUCT(ClusterPage, (), (version, nodes, addresses))
+
+namespace {
+
+using daemon::HealthLevel;
+
+bool hangs(const daemon::StatusPage &page) {
+  return std::ranges::any_of(page.processes, [](const auto &process) { return process.silent_for.has_value(); });
+}
+
+/// One node's view of a VIP.
+struct View {
+  const NodeAnswer *node = nullptr;
+  /// Null if the node does not have the VIP or has not replied.
+  const vrrp::InstanceStatus *instance = nullptr;
+
+  /// A node whose processes hang has a page without instances.
+  bool answers() const { return node->page && !hangs(*node->page); }
+  bool is_master() const { return instance != nullptr && instance->is_master(); }
+  /// A page that was made from keepalived's dump has only the state.
+  bool is_complete() const { return node->page->daemon.pid.has_value(); }
+  NodeInstance node_instance() const { return {node->host, *instance, node->page->time}; }
+  std::string vrid() const { return std::to_string(instance->vrid.value()); }
+};
+using Views = std::vector<View>;
+
+/// Identifies a VIP across nodes. Virtual routers may share an IPv6 link-local address, so its key has the VRID.
+using AddressKey = std::pair<base::IpAddress, base::Vrid>;
+
+AddressKey key_of(const base::IpAddress &address, base::Vrid vrid) {
+  return {address, address.family() == base::Family::ipv6 && address.is_link_local() ? vrid : base::Vrid{}};
+}
+
+struct Address {
+  std::string text;
+  Views views;
+};
+
+std::vector<Address> collect(const std::vector<NodeAnswer> &nodes) {
+  Views empty_views;
+  for (const auto &node : nodes) empty_views.push_back({&node});
+  std::vector<Address> all;
+  std::map<AddressKey, std::size_t> indexes;
+  for (std::size_t node = 0; node < nodes.size(); ++node) {
+    if (!nodes[node].page) continue;
+    for (const auto &instance : nodes[node].page->instances) {
+      for (const auto &vip : instance.addresses) {
+        const auto [entry, is_new] = indexes.try_emplace(key_of(vip.address.ip, instance.vrid), all.size());
+        if (is_new) all.push_back({vip.address.to_string(), empty_views});
+        all[entry->second].views[node].instance = &instance;
+      }
+    }
+  }
+  return all;
+}
+
+/// Returns why `one` does not yield to `other`. It is empty if unknown, as for a page made from keepalived's dump.
+std::string why_not_yielding(const View &one, const View &other, double split_for) {
+  if (!one.instance->source || !other.instance->source) return {};
+  for (const auto &router : one.instance->heard) {
+    if (router.address != *other.instance->source) continue;
+    if (router.at && one.node->page->time - *router.at > split_for) break;
+    if (!router.rejected) return {};
+    return fmt::format("{} drops {}'s adverts: {}", one.node->host, other.node->host, *router.rejected);
+  }
+  return fmt::format("{} does not hear {}", one.node->host, other.node->host);
+}
+
+std::vector<std::string> vrids_of(const Views &views) {
+  std::set<std::string> all;
+  for (const auto &view : views)
+    if (view.instance != nullptr) all.insert(view.vrid());
+  return {all.begin(), all.end()};
+}
+
+/// "virtual_router_id is 51 on lb1, 52 on lb2"
+std::string different_vrids(const Views &views) {
+  std::vector<std::string> parts;
+  for (const auto &view : views)
+    if (view.instance != nullptr) parts.push_back(fmt::format("{} on {}", view.vrid(), view.node->host));
+  return fmt::format("virtual_router_id is {}", fmt::join(parts, ", "));
+}
+
+/// Returns how long the split brain has lasted, which is the age of the second oldest master.
+double split_brain_seconds(const Views &masters) {
+  std::vector<double> ages;
+  for (const auto &master : masters) ages.push_back(master.node->page->time - master.instance->since.value_or(0));
+  std::ranges::sort(ages, std::ranges::greater{});
+  return ages[1];
+}
+
+std::string describe_split_brain(const Views &views, const Views &masters) {
+  const auto count = masters.size() == 2 ? std::string{"two"} : std::to_string(masters.size());
+  auto text = fmt::format("{} masters for {}", count, duration_text(split_brain_seconds(masters)));
+  if (vrids_of(views).size() > 1) return text + ", " + different_vrids(views);
+  for (const auto &one : masters)
+    for (const auto &other : masters)
+      if (const auto why = &one == &other ? "" : why_not_yielding(one, other, split_brain_seconds(masters));
+          !why.empty())
+        text += ", " + why;
+  return text;
+}
+
+/// Describes a VIP without a master, with each node's state or first fault.
+std::string describe_no_master(const Views &views) {
+  std::string text = "no master";
+  for (const auto &view : views) {
+    if (view.instance == nullptr) continue;
+    const auto &faults = view.instance->faults;
+    text += fmt::format(", {}: {}", view.node->host,
+                        faults.empty() ? record::to_text(view.instance->state) : faults.front());
+  }
+  return text;
+}
+
+/// Returns the nodes without an instance for the VIP: those that reply if `answering` is true, otherwise the others.
+std::vector<std::string> nodes_without_instance(const Views &views, bool answering) {
+  std::vector<std::string> names;
+  for (const auto &view : views)
+    if (view.instance == nullptr && view.answers() == answering) names.push_back(view.node->host);
+  return names;
+}
+
+std::string node_problem(const NodeAnswer &node, const daemon::Problem &problem) {
+  return fmt::format("{}: {}", node.host, problem.text);
+}
+
+/// Warns if the VIP might not survive the next failure, from each node's health of its instance.
+void evaluate_redundancy(const Views &views, SharedAddress &address) {
+  std::vector<std::string> all;
+  const auto is_backup = [](const View &view) { return view.instance->state == vrrp::State::backup; };
+  if (views.size() > 1 && std::ranges::none_of(views, is_backup)) all.emplace_back("no backup can take over");
+  auto not_repeated = all;
+  for (const auto &view : views) {
+    const auto &page = *view.node->page;
+    const auto problems = daemon::instance_health(page, *view.instance).problems;
+    if (problems.empty() || (!view.is_complete() && view.instance->state != vrrp::State::fault)) continue;
+    all.push_back(node_problem(*view.node, problems.front()));
+    address.told.push_back(all.back());
+    if (std::ranges::count(page.problems, problems.front().text, &daemon::Problem::text) == 0)
+      not_repeated.push_back(all.back());
+  }
+  if (all.empty()) return;
+  address.level = HealthLevel::warning;
+  address.verdict = fmt::format("{}", fmt::join(all, "; "));
+  address.problem = fmt::format("{}", fmt::join(not_repeated, "; "));
+}
+
+std::optional<std::string> why_master_stays(const View &master, const Views &views) {
+  std::vector<NodeInstance> others;
+  for (const auto &view : views)
+    if (view.instance != nullptr && !view.is_master() && view.is_complete()) others.push_back(view.node_instance());
+  return why_vip_stays(master.node_instance(), others);
+}
+
+std::vector<std::string> problems_of_kind(const Views &views, daemon::ProblemKind kind) {
+  std::vector<std::string> texts;
+  for (const auto &view : views) {
+    if (view.instance == nullptr) continue;
+    for (const auto &problem : daemon::instance_health(*view.node->page, *view.instance).problems)
+      if (problem.kind == kind) texts.push_back(node_problem(*view.node, problem));
+  }
+  return texts;
+}
+
+void evaluate_vip(const Views &views, SharedAddress &address) {
+  Views masters;
+  std::ranges::copy_if(views, std::back_inserter(masters), &View::is_master);
+  const auto silent = nodes_without_instance(views, false);
+  const auto &lacking = address.lacking;
+  const auto conclude_with = [&](HealthLevel level, std::string verdict) {
+    address.level = level;
+    address.verdict = address.problem = std::move(verdict);
+  };
+  if (masters.size() > 1) {
+    // The verdict lacks the cause that a node's own examination has found.
+    for (const auto &master : masters)
+      if (master.instance->findings.empty())
+        for (auto &text : problems_of_kind({master}, daemon::ProblemKind::split_brain))
+          address.told.push_back(std::move(text));
+    return conclude_with(HealthLevel::critical, describe_split_brain(views, masters));
+  }
+  if (masters.empty() && silent.empty()) {
+    address.told = problems_of_kind(views, daemon::ProblemKind::fault);
+    return conclude_with(HealthLevel::critical, describe_no_master(views));
+  }
+  // If a backup still receives adverts, the silent node is a working master.
+  const bool has_adverts =
+      std::ranges::any_of(views, [](const View &view) { return view.instance != nullptr && view.instance->master; });
+  if (masters.empty() && !has_adverts)
+    return conclude_with(HealthLevel::critical,
+                         fmt::format("{}, {} does not answer", describe_no_master(views), fmt::join(silent, ", ")));
+  if (const auto why = masters.empty() ? std::nullopt : why_master_stays(masters.front(), views)) {
+    address.told = address.quoted = problems_of_kind(masters, daemon::ProblemKind::check_fails);
+    return conclude_with(HealthLevel::critical,
+                         fmt::format("stays on a failing node ({}): {}", fmt::join(address.quoted, ", "), *why));
+  }
+  if (vrids_of(views).size() > 1) return conclude_with(HealthLevel::warning, different_vrids(views));
+  if (!lacking.empty())
+    return conclude_with(HealthLevel::warning, fmt::format("not configured on {}", fmt::join(lacking, ", ")));
+  if (silent.empty()) return evaluate_redundancy(views, address);
+  address.level = HealthLevel::warning;
+  address.verdict = fmt::format("{} does not answer", fmt::join(silent, ", "));
+}
+
+SharedAddress to_shared_address(const Address &address) {
+  SharedAddress found{address.text, fmt::format("{}", fmt::join(vrids_of(address.views), "/")), {}, {}, {}};
+  for (const auto &view : address.views) {
+    auto &role = found.roles.emplace_back();
+    if (view.instance != nullptr)
+      role = SharedAddress::Role{view.instance->state, view.instance->priority.effective, view.instance->vrid,
+                                 shown_state(*view.instance)};
+  }
+  found.lacking = nodes_without_instance(address.views, true);
+  evaluate_vip(address.views, found);
+  return found;
+}
+
+std::string role_text(const NodeAnswer &node, const std::optional<SharedAddress::Role> &role, bool raw) {
+  if (!node.page || (!role && hangs(*node.page))) return "?";
+  return role ? fmt::format("{} {}", raw ? record::to_text(role->state) : role->shown, role->priority.value()) : "-";
+}
+
+std::string verdict_text(const SharedAddress &address) {
+  const auto level = to_string(address.level);
+  return address.verdict.empty() ? std::string{level} : fmt::format("{}: {}", level, address.verdict);
+}
+
+Row row_of(const std::vector<NodeAnswer> &nodes, const SharedAddress &address, bool raw) {
+  Row row{{address.address, address.vrid}};
+  for (std::size_t at = 0; at < nodes.size(); ++at) row.cells.push_back(role_text(nodes[at], address.roles[at], raw));
+  row.cells.push_back(verdict_text(address));
+  return row;
+}
+
+/// Returns the problems of a node that no verdict tells, the worst first.
+std::vector<daemon::Problem> problems_not_in_rows(const NodeAnswer &node, const std::vector<SharedAddress> &addresses) {
+  auto problems = node.page->problems;
+  std::erase_if(problems, [&](const daemon::Problem &problem) {
+    return std::ranges::any_of(addresses, [text = node_problem(node, problem)](const SharedAddress &address) {
+      return std::ranges::count(address.told, text) > 0;
+    });
+  });
+  return problems;
+}
+
+Row heading(const std::vector<NodeAnswer> &nodes) {
+  Row row{{"ADDRESS", "VRID"}};
+  for (const auto &node : nodes) row.cells.push_back(node.host);
+  return row;
+}
+
+}  // namespace
+
+std::vector<SharedAddress> join(const std::vector<NodeAnswer> &nodes, const std::vector<std::string> &only) {
+  std::vector<SharedAddress> all;
+  // The instance may have another name on the other nodes, so a match on one node selects the VIP.
+  const auto wanted = [&](const View &view) { return view.instance != nullptr && is_wanted(*view.instance, only); };
+  for (const auto &address : collect(nodes))
+    if (std::ranges::any_of(address.views, wanted)) all.push_back(to_shared_address(address));
+  return all;
+}
+
+std::vector<daemon::Problem> problems_of(const std::vector<NodeAnswer> &nodes,
+                                         const std::vector<SharedAddress> &addresses) {
+  std::vector<daemon::Problem> all;
+  std::set<std::string> quoted;
+  for (const auto &address : addresses) {
+    if (!address.problem.empty())
+      all.push_back({address.level, fmt::format("{}: {}", address.address, address.problem)});
+    quoted.insert(address.quoted.begin(), address.quoted.end());
+  }
+  for (const auto &node : nodes) {
+    if (!node.page) {
+      all.push_back({HealthLevel::warning, fmt::format("{} does not answer: {}", node.host, node.why)});
+      continue;
+    }
+    for (const auto &problem : node.page->problems)
+      if (auto text = node_problem(node, problem); !quoted.contains(text))
+        all.push_back({problem.level, std::move(text)});
+  }
+  std::ranges::stable_sort(all, std::ranges::greater{}, &daemon::Problem::level);
+  return all;
+}
+
+std::string cluster_table(const std::vector<NodeAnswer> &nodes, const std::vector<SharedAddress> &addresses,
+                          const TableStyle &style) {
+  const bool brief = addresses.size() > max_rows && !style.all && !style.csv && style.only.empty();
+  std::vector<Row> rows;
+  std::size_t left_out = 0;
+  if (!style.csv) rows.push_back(heading(nodes));
+  for (const auto &address : addresses) {
+    const bool listed = !brief || address.level != HealthLevel::ok;
+    if (listed) rows.push_back(row_of(nodes, address, style.csv));
+    left_out += listed ? 0 : 1;
+  }
+  if (style.csv) return csv(rows);
+  auto text = addresses.empty() ? std::string{} : layout(rows);
+  if (left_out > 0) text += fmt::format("{} more are OK (-a lists them)\n", left_out);
+  for (const auto &node : nodes) {
+    if (!node.page)
+      text += fmt::format("{} does not answer: {}\n", node.host, node.why);
+    else if (const auto rest = problems_not_in_rows(node, addresses); !rest.empty())
+      text += fmt::format("{}: {}\n", node.host, daemon::headline({.health = rest.front().level, .problems = rest}));
+  }
+  return text;
+}
+
+std::string cluster_json(const std::vector<NodeAnswer> &nodes, const std::vector<SharedAddress> &addresses) {
+  ClusterPage page;
+  for (const auto &node : nodes) page.nodes.push_back({node.host, node.page.has_value(), node.why});
+  for (const auto &address : addresses) {
+    page.addresses.push_back({address.address, address.vrid, address.level, address.verdict});
+    for (std::size_t at = 0; at < nodes.size(); ++at) {
+      const auto &role = address.roles[at];
+      const auto &host = nodes[at].host;
+      page.addresses.back().nodes.push_back(role ? ClusterRole{host, role->state, role->priority} : ClusterRole{host});
+      auto &vrids = page.addresses.back().vrids;
+      if (role && std::ranges::find(vrids, role->vrid) == vrids.end()) vrids.push_back(role->vrid);
+    }
+  }
+  return record::to_json(page);
+}
+
+}  // namespace sempervivum::ctl

@@ -1,0 +1,57 @@
+// keepalivedctl -H events: prints the events of several nodes as one list.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdio>
+
+#include "daemon/ctl/common/client.hpp"
+#include "daemon/ctl/common/event_lines.hpp"
+#include "daemon/ctl/hosts/actions.hpp"
+#include "daemon/ctl/hosts/merged_events.hpp"
+#include "daemon/ctl/hosts/node_survey.hpp"
+
+namespace sempervivum::ctl {
+namespace {
+
+void print_merged(std::span<const NodeHistory> histories, const Invocation &invocation) {
+  const auto all = merge_events(histories);
+  const auto shown = std::span{all}.last(std::min(all.size(), invocation.count.value_or(all.size())));
+  EventLines lines{base::seconds_since_1970()};
+  for (const auto &[node, event] : shown) lines.widen_for(*event, node);
+  for (const auto &[node, event] : shown) print(lines.text(*event, invocation, node));
+}
+
+/// Returns what must be said about a node, as the rest of a sentence that begins with its name.
+std::string events_remark(const SurveyedNode &node, const std::optional<RemoteRun> &run) {
+  if (!run) return why_unavailable(node) + (node.runs_keepalived ? ", which keeps no events" : "");
+  auto program = node.other_program();
+  if (run->status == exit_yes) return program;
+  return fmt::format("{}gives no events: {}", program.empty() ? "" : program + ", and ", run->failure_reason());
+}
+
+}  // namespace
+
+int events_of_hosts(const Invocation &invocation) {
+  auto nodes = survey(invocation);
+  identify_daemons(nodes, invocation);
+  const auto runs = run_on_some(nodes, ssh_timeout, [&](const SurveyedNode &node) {
+    return node.page ? ctl_command(node.host, invocation, "events --json") : "";
+  });
+  std::vector<NodeHistory> histories;
+  std::string remarks;
+  for (std::size_t at = 0; at < nodes.size(); ++at) {
+    const auto &node = nodes[at];
+    if (const auto &run = runs[at]; run && run->status == exit_yes)
+      histories.push_back({node.host.name, parse_events(run->json()), node.clock_offset, node.round_trip});
+    if (const auto remark = events_remark(node, runs[at]); !remark.empty())
+      remarks += fmt::format("{} {}\n", node.host.name, remark);
+  }
+  print_merged(histories, invocation);
+  if (const auto warning = clock_warning(histories); !warning.empty()) remarks += fmt::format("warning: {}\n", warning);
+  // The remarks come last, where a long list does not push them off the screen.
+  std::fflush(stdout);
+  print_error(remarks);
+  return histories.size() == nodes.size() ? exit_yes : exit_no_answer;
+}
+
+}  // namespace sempervivum::ctl

@@ -1,0 +1,134 @@
+#include "daemon/ctl/hosts/node_survey.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <tuple>
+
+#include "base/shell_status.hpp"
+#include "base/text.hpp"
+#include "daemon/ctl/common/client.hpp"
+#include "daemon/ctl/hosts/local_host.hpp"
+
+namespace sempervivum::ctl {
+namespace {
+
+/// Prints the host name, the first line of the daemon's --version, and the arguments of the running daemon, one on each
+/// line. Only root may run the program of the process; for another user the installed one stands in.
+constexpr const char *identify_script = R"sh(uname -n
+[ "$pid" ] || exit 0
+program=/proc/$pid/exe
+[ -x "$program" ] || program=keepalived
+echo "$("$program" --version 2>&1 | head -n 1)"
+tr '\0' '\n' <"/proc/$pid/cmdline")sh";
+
+std::array<unsigned, 3> version_numbers(std::string_view version) {
+  std::array<unsigned, 3> numbers{};
+  for (auto &number : numbers) number = base::leading_number<unsigned>(base::take_field(version, '.'));
+  return numbers;
+}
+
+SurveyedNode surveyed_node(Host host, const RemoteRun &run) {
+  SurveyedNode node{.host = std::move(host)};
+  node.has_keepalivedctl = run.status == exit_yes || run.status == exit_no_answer;
+  node.is_reached = node.has_keepalivedctl || run.status == base::command_not_found;
+  if (run.status == exit_yes) node.page = record::from_json<daemon::StatusPage>(run.json());
+  node.round_trip = run.answered_at - run.started_at;
+  if (node.page)
+    node.clock_offset = node.page->time - run.answered_at;
+  else if (run.status == exit_yes)
+    node.why = "its output is not a status page";
+  else
+    node.why = run.status == base::command_not_found ? no_keepalivedctl : run.failure_reason();
+  return node;
+}
+
+/// Two names of one node would pass for two masters.
+bool is_same_daemon(const SurveyedNode &one, const SurveyedNode &other) {
+  if (!one.page || !other.page || !one.page->daemon.started) return false;
+  const auto key = [](const daemon::StatusPage &page) {
+    return std::tie(page.node, page.daemon.pid, page.daemon.started);
+  };
+  return key(*one.page) == key(*other.page);
+}
+
+void read_identity(std::string_view lines, bool selects_daemon, SurveyedNode &node) {
+  node.host_name = base::take_field(lines, '\n');
+  // The process is the system's daemon, which is not the one that -s selects.
+  if (selects_daemon || lines.empty()) return;
+  const auto version = base::take_field(lines, '\n');
+  node.runs_keepalived = !node.page && version.find("Sempervivum") == std::string_view::npos &&
+                         (version.starts_with("Keepalived") || !node.has_keepalivedctl);
+  while (!lines.empty()) node.command_line.emplace_back(base::take_field(lines, '\n'));
+}
+
+}  // namespace
+
+std::string SurveyedNode::other_program() const {
+  if (runs_keepalived) return "runs keepalived";
+  if (!page || !page->daemon.version) return {};
+  const auto &version = *page->daemon.version;
+  const bool is_older = version_numbers(version) < version_numbers(SEMPERVIVUM_VERSION);
+  return is_older ? fmt::format("runs an older release ({})", version) : "";
+}
+
+std::string ctl_command(const Host &host, const Invocation &invocation, std::string_view words) {
+  if (invocation.socket.empty()) return fmt::format("{} {}", host.keepalivedctl(), words);
+  return fmt::format("{} -s {} {}", host.keepalivedctl(), shell_quoted(invocation.socket), words);
+}
+
+std::vector<SurveyedNode> survey(const Invocation &invocation) {
+  std::vector<RemoteCommand> commands;
+  for (const auto &name : invocation.hosts) {
+    const Host host{name, is_local_host(name)};
+    commands.push_back({host, ctl_command(host, invocation, "show --json")});
+  }
+  const auto runs = run_on(commands, ssh_timeout);
+  std::vector<SurveyedNode> nodes;
+  for (std::size_t at = 0; at < runs.size(); ++at) {
+    auto node = surveyed_node(commands[at].host, runs[at]);
+    const auto same = std::ranges::find_if(nodes, [&](const SurveyedNode &one) { return is_same_daemon(one, node); });
+    if (same == nodes.end())
+      nodes.push_back(std::move(node));
+    else
+      print_error(fmt::format("{} is the same node as {}, and is left out\n", node.host.name, same->host.name));
+  }
+  return nodes;
+}
+
+void identify_daemons(std::vector<SurveyedNode> &nodes, const Invocation &invocation) {
+  const auto runs = run_on_some(nodes, ssh_timeout, [](const SurveyedNode &node) {
+    const bool is_known = node.page && node.page->daemon.config_file;
+    return node.is_reached && !is_known ? script_command(identify_script) : "";
+  });
+  for (std::size_t at = 0; at < nodes.size(); ++at)
+    if (const auto &run = runs[at]; run && run->status == 0)
+      read_identity(run->script_output(), !invocation.socket.empty(), nodes[at]);
+}
+
+std::vector<std::optional<RemoteRun>> run_on_some(const std::vector<SurveyedNode> &nodes, base::Duration limit,
+                                                  const std::function<std::string(const SurveyedNode &)> &line_for) {
+  std::vector<RemoteCommand> commands;
+  std::vector<std::size_t> places;
+  for (std::size_t at = 0; at < nodes.size(); ++at) {
+    auto line = line_for(nodes[at]);
+    if (line.empty()) continue;
+    commands.push_back({nodes[at].host, std::move(line)});
+    places.push_back(at);
+  }
+  auto runs = run_on(commands, limit);
+  std::vector<std::optional<RemoteRun>> results(nodes.size());
+  for (std::size_t at = 0; at < runs.size(); ++at) results[places[at]] = std::move(runs[at]);
+  return results;
+}
+
+std::string why_unavailable(const SurveyedNode &node) {
+  if (!node.is_reached) return "cannot be reached: " + node.why;
+  if (node.runs_keepalived) return node.other_program();
+  std::string_view why = node.why;
+  if (why.starts_with(unknown_prefix)) why.remove_prefix(unknown_prefix.size());
+  return fmt::format("does not answer: {}", why);
+}
+
+}  // namespace sempervivum::ctl

@@ -1,0 +1,132 @@
+// keepalivedctl events: prints past events and, with -f, new ones.
+#include <fmt/format.h>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/local/stream_protocol.hpp>
+#include <boost/beast/core/flat_buffer.hpp>
+#include <boost/beast/http.hpp>
+#include <cstdio>
+#include <thread>
+
+#include "base/expected.hpp"
+#include "daemon/ctl/common/client.hpp"
+#include "daemon/ctl/common/event_lines.hpp"
+#include "daemon/ctl/query/actions.hpp"
+
+namespace sempervivum::ctl {
+namespace {
+
+namespace http = boost::beast::http;
+using boost::asio::local::stream_protocol;
+
+/// The number of past events that -f prints by default.
+constexpr std::size_t default_follow_count = 10;
+
+/// Passes each complete line to `take` and removes it from `text`.
+template <class Take>
+void consume_lines(std::string &text, Take take) {
+  std::size_t done = 0;
+  for (auto end = text.find('\n'); end != std::string::npos; end = text.find('\n', done)) {
+    take(std::string_view{text}.substr(done, end - done));
+    done = end + 1;
+  }
+  text.erase(0, done);
+}
+
+class Printer {
+ public:
+  explicit Printer(const Invocation &invocation) : invocation_{invocation}, lines_{base::seconds_since_1970()} {}
+
+  std::uint64_t last() const { return last_; }
+
+  void print_last(std::string_view text, std::size_t count) {
+    auto all = parse_events(text);
+    if (!all.empty()) last_ = all.back().id.value_or(last_);
+    if (all.size() > count) all.erase(all.begin(), all.end() - static_cast<std::ptrdiff_t>(count));
+    for (const auto &event : all) lines_.widen_for(event);
+    for (const auto &event : all) put(event);
+  }
+
+  void print(std::string_view line) {
+    if (const auto event = record::from_json<daemon::EventRecord>(line)) put(*event);
+  }
+
+ private:
+  void put(const daemon::EventRecord &event) {
+    last_ = event.id.value_or(last_);
+    ctl::print(lines_.text(event, invocation_));
+    std::fflush(stdout);
+  }
+
+  const Invocation &invocation_;
+  EventLines lines_;
+  std::uint64_t last_ = 0;
+};
+
+/// Returns the daemon's own words for a refusal, or the HTTP status if it gave none.
+std::string refusal_reason(unsigned status, std::string_view body) {
+  if (status == 404) return "this keepalived keeps no events: it is an older one";
+  if (body.ends_with('\n')) body.remove_suffix(1);
+  return body.empty() ? fmt::format("keepalived replied with HTTP status {}", status) : std::string{body};
+}
+
+/// Prints events until the daemon closes the connection. Returns whether the daemon replied, or why it refused.
+base::Expected<bool, std::string> follow_once(const std::string &path, Printer &printer) {
+  boost::asio::io_context io{1};
+  stream_protocol::socket socket{io};
+  boost::system::error_code error;
+  socket.connect(stream_protocol::endpoint{path}, error);
+  if (error) return false;
+  http::request<http::empty_body> request{http::verb::get, fmt::format("/v1/events?follow&after={}", printer.last()),
+                                          11};
+  request.set(http::field::host, "keepalived");
+  http::write(socket, request, error);
+  boost::beast::flat_buffer buffer;
+  http::response_parser<http::string_body> parser;
+  bool answered = false;
+  http::async_read_header(socket, buffer, parser,
+                          [&](const boost::system::error_code &failed, std::size_t) { answered = !failed; });
+  io.run_for(DaemonRequest{}.limit);
+  if (!answered) return false;
+  if (parser.get().result() != http::status::ok) {
+    http::async_read(socket, buffer, parser, [](const boost::system::error_code &, std::size_t) {});
+    io.restart();
+    io.run_for(DaemonRequest{}.limit);
+    return base::unexpected(refusal_reason(parser.get().result_int(), parser.get().body()));
+  }
+  std::string text{static_cast<const char *>(buffer.data().data()), buffer.data().size()};
+  std::array<char, 4096> part{};
+  do {
+    consume_lines(text, [&](std::string_view line) { printer.print(line); });
+    text.append(part.data(), socket.read_some(boost::asio::buffer(part), error));
+  } while (!error);
+  return true;
+}
+
+/// Follows events across restarts of the daemon, because a restart may be part of the incident under observation.
+int follow(const std::string &path, Printer &printer) {
+  bool reported_waiting = false;
+  while (!std::ferror(stdout)) {
+    const auto connected = follow_once(path, printer);
+    if (!connected) return fail_with(exit_no, connected.error());
+    if (*connected) reported_waiting = false;
+    if (!std::exchange(reported_waiting, true)) print_error("keepalivedctl: waiting for keepalived\n");
+    std::this_thread::sleep_for(std::chrono::milliseconds{200});
+  }
+  return exit_no;
+}
+
+}  // namespace
+
+int events(const Invocation &invocation) {
+  const auto socket = status_socket(invocation.socket);
+  const auto reply = send_request({.socket = socket, .target = "/v1/events"});
+  if (reply.kind != Reply::Kind::answered) return fail_with(exit_no_answer, why_no_reply(reply, socket));
+  if (reply.status != 200) return fail_with(exit_no_answer, refusal_reason(reply.status, reply.body));
+  Printer printer{invocation};
+  printer.print_last(reply.body,
+                     invocation.count.value_or(invocation.follow ? default_follow_count : reply.body.size()));
+  return invocation.follow ? follow(socket, printer) : exit_yes;
+}
+
+}  // namespace sempervivum::ctl

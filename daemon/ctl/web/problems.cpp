@@ -1,0 +1,128 @@
+#include "daemon/ctl/web/problems.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+
+#include "daemon/api/health.hpp"
+
+namespace sempervivum::ctl::web {
+namespace {
+
+using daemon::ProblemKind;
+using vrrp::FaultReason;
+
+constexpr std::array kinds_with_public_text{
+    ProblemKind::process_hangs, ProblemKind::waiting,     ProblemKind::reload_refused, ProblemKind::file_changed,
+    ProblemKind::group_fault,   ProblemKind::check_fails, ProblemKind::vip_missing,    ProblemKind::past_split_brain,
+    ProblemKind::near_failover, ProblemKind::quorum_lost, ProblemKind::server_down,    ProblemKind::server_override,
+    ProblemKind::no_vip,        ProblemKind::vips_differ, ProblemKind::vip_blocked,    ProblemKind::stray_vip,
+    ProblemKind::vrid_in_use,   ProblemKind::flapping,    ProblemKind::server_missing};
+
+struct GeneralText {
+  ProblemKind kind;
+  std::string_view text;
+};
+/// For the kinds whose name says too little.
+constexpr std::array general_texts{
+    GeneralText{ProblemKind::other, "a problem of another kind"},
+    GeneralText{ProblemKind::lines_skipped, "the running configuration has errors"},
+    GeneralText{ProblemKind::hold, "preemption is disabled after a manual failover"},
+    GeneralText{ProblemKind::check_dropped, "a configured check is not tracked"},
+    GeneralText{ProblemKind::script_unusable, "a script cannot run"},
+    GeneralText{ProblemKind::shortage, "the host lacks a resource"},
+    GeneralText{ProblemKind::fetch_failed, "the process that runs web checks has failed"},
+    GeneralText{ProblemKind::ssl_file, "a file of the SSL block cannot be loaded"},
+    GeneralText{ProblemKind::nothing_runs, "the daemon runs no instance and no service"},
+    GeneralText{ProblemKind::feature_missing, "this build lacks a configured feature"},
+    GeneralText{ProblemKind::service_missing, "a service is missing from IPVS, or empty"},
+    GeneralText{ProblemKind::not_checked, "the check of a real server cannot run"}};
+
+constexpr std::array public_faults{FaultReason::interface_missing,
+                                   FaultReason::interface_down,
+                                   FaultReason::no_source_address,
+                                   FaultReason::source_not_here,
+                                   FaultReason::no_socket,
+                                   FaultReason::tracked_interface_down,
+                                   FaultReason::tracked_script_failed,
+                                   FaultReason::no_unicast_peer,
+                                   FaultReason::no_multicast,
+                                   FaultReason::tracked_file,
+                                   FaultReason::tracked_process,
+                                   FaultReason::tracked_bfd_down,
+                                   FaultReason::no_key};
+
+constexpr std::string_view subject_mark = "{} ";
+
+bool has_public_text(const daemon::Problem &problem) {
+  return std::ranges::count(kinds_with_public_text, problem.kind) > 0;
+}
+
+/// The words of a fault before its subject.
+std::string_view first_words(FaultReason reason) { return to_string(reason).substr(0, to_string(reason).find("{}")); }
+
+std::string without_subject(FaultReason reason) {
+  std::string words{to_string(reason)};
+  if (const auto at = words.find(subject_mark); at != std::string::npos) words.erase(at, subject_mark.size());
+  return words;
+}
+
+/// Maps the text of each problem to its instance, or to null if several instances have it.
+std::map<std::string, const vrrp::InstanceStatus *> owners_of_problems(const daemon::StatusPage &page) {
+  std::map<std::string, const vrrp::InstanceStatus *> owners;
+  for (const auto &instance : page.instances)
+    for (const auto &problem : daemon::instance_health(page, instance).problems)
+      if (const auto [owner, is_new] = owners.emplace(problem.text, &instance); !is_new) owner->second = nullptr;
+  return owners;
+}
+
+std::string text_with_owner(const daemon::Problem &problem, const vrrp::InstanceStatus &owner) {
+  if (problem.kind != ProblemKind::fault) return fmt::format("{}: {}", owner.name, public_text(problem));
+  const auto reasons = fault_reasons(owner);
+  return fmt::format("{} is in fault{}{}", owner.name, reasons.empty() ? "" : ": ", reasons);
+}
+
+}  // namespace
+
+bool lists_fault(std::string_view faults, FaultReason reason) {
+  const auto words = first_words(reason);
+  return faults.starts_with(words) || faults.find(fmt::format(", {}", words)) != std::string_view::npos;
+}
+
+std::string fault_reasons(const vrrp::InstanceStatus &instance) {
+  std::string reasons;
+  for (const auto reason : public_faults) {
+    const auto has_it = [reason](const std::string &fault) { return lists_fault(fault, reason); };
+    if (std::ranges::any_of(instance.faults, has_it))
+      reasons += (reasons.empty() ? "" : ", ") + without_subject(reason);
+  }
+  return reasons;
+}
+
+std::string public_text(const daemon::Problem &problem) {
+  if (has_public_text(problem)) return problem.text;
+  const auto *general = std::ranges::find(general_texts, problem.kind, &GeneralText::kind);
+  if (general != general_texts.end()) return std::string{general->text};
+  auto name = record::to_text(problem.kind);
+  std::ranges::replace(name, '_', ' ');
+  return name;
+}
+
+std::vector<daemon::Problem> public_problems(const daemon::StatusPage &page) {
+  if (page.problems.empty()) return {};
+  const auto owners = owners_of_problems(page);
+  std::vector<daemon::Problem> problems;
+  std::set<std::string> listed;
+  for (const auto &problem : page.problems) {
+    const auto owner = owners.find(problem.text);
+    const bool names_owner = !has_public_text(problem) && owner != owners.end() && owner->second != nullptr;
+    auto text = names_owner ? text_with_owner(problem, *owner->second) : public_text(problem);
+    if (listed.insert(text).second) problems.push_back({problem.level, std::move(text), problem.kind});
+  }
+  return problems;
+}
+
+}  // namespace sempervivum::ctl::web
