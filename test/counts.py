@@ -91,7 +91,8 @@ def of_pytest(path):
         skipped = case.find("skipped")
         total.repeated += sum(int(one.get("value")) for one in case.iterfind("properties/property[@name='repeated']"))
         if any(case.find(tag) is not None for tag in ("failure", "error", "skipped[@type='pytest.xfail']")):
-            total += Count(0, 1, failures=(f"{case.get('classname')}.py::{case.get('name')}",))
+            file = case.get("classname").replace(".", "/") + ".py"
+            total += Count(0, 1, failures=(f"{file}::{case.get('name')}",))
         else:
             total += Count(1, 0) if skipped is None else Count(skipped=(skipped.get("message") or NO_REASON,))
     return total

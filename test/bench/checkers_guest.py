@@ -18,7 +18,7 @@ import tempfile
 import time
 
 TEST = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(TEST / "vm"), str(TEST / "system"), str(TEST)]
+sys.path[:0] = [str(TEST / "vm"), str(TEST / "system/support"), str(TEST)]
 
 from ipvs_stand_in import IpvsStandIn  # noqa: E402
 from lab.namespace import children  # noqa: E402

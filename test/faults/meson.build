@@ -1,4 +1,4 @@
-# The daemon with a flaw in its parser, for test/system/fetch_test.py.
+# The daemon with a flaw in its parser, for test/system/checkers/fetch_test.py.
 executable('subverted', 'subversion.cpp',
   objects: keepalived.extract_all_objects(recursive: false),
   link_args: '-Wl,--wrap=recv',

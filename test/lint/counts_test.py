@@ -51,6 +51,13 @@ def test_the_summary_ends_with_the_total_of_repeated_tests():
     assert str(total) == "3 passed, 0 failed, 1 skipped, 3 repeated"
 
 
+def test_a_failed_test_in_a_subdirectory_is_named_by_its_path(tmp_path):
+    (tmp_path / "install").mkdir()
+    (tmp_path / "install/some_test.py").write_text(PYTEST)
+    subprocess.run([sys.executable, "-B", "-m", "pytest", "--junitxml=results.xml"], cwd=tmp_path, capture_output=True, check=False)
+    assert counts.of_pytest(tmp_path / "results.xml").failures[0] == "install/some_test.py::test_fails"
+
+
 def test_a_timed_test_is_repeated_only_if_cpu_steal_explains_its_lateness(tmp_path):
     (tmp_path / "conftest.py").write_text(THIEF)
     (tmp_path / "test_some.py").write_text(TIMED)

@@ -6,7 +6,7 @@ import pathlib
 import subprocess
 import sys
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system/support"))
 from ipvs_stand_in import FLAGS, SCHEDULER, IpvsStandIn, attributes, number, packed  # noqa: E402
 
 TIMEOUT, NETMASK, ENGINE = 8, 9, 11

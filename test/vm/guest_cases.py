@@ -22,7 +22,7 @@ def run(root, share, programs, pytest_arguments, **boot_options):
         shutil.copy(program, share / "build" / name)
     for name in ("test/lab", "test/system", "test/vm"):
         shutil.copytree(ROOT / name, share / name)
-    command = ["env", "PYTHONPATH=test:test/system", "/usr/bin/python3", "-B", "-m", "pytest", "-c", "test/system/pytest.ini",
+    command = ["env", "PYTHONPATH=test:test/system/support", "/usr/bin/python3", "-B", "-m", "pytest", "-c", "test/system/pytest.ini",
                "--rootdir=test/vm", "--verbose", "--tb=short", "--junitxml=results.xml", *pytest_arguments]
     status = machine.boot(root, machine.command_line(command, share), share=share, limit=LIMIT, **boot_options)
     count = counts.of_pytest(share / "results.xml") if (share / "results.xml").exists() else counts.Count()

@@ -7,6 +7,7 @@ import socket
 
 import pytest
 
+from handovers import HANDOVER, restart
 from lab import config
 from lab.daemon import OPTIONS
 from lab.echo_client import EchoClient
@@ -15,18 +16,9 @@ FAST = dataclasses.replace(config.V3, interval=0.01)
 # Adverts every 10 ms need realtime scheduling.
 PUNCTUAL = ("vrrp_rt_priority 50", "vrrp_rlimit_rttime 1000000")
 ADDRESS = FAST.virtual_address
-HANDOVER = (*OPTIONS, "--handover=3")
 SCRIPT = config.block("vrrp_script chk", 'script "/usr/bin/true"', "interval 1")
 OTHER = config.instance("priority 120", "advert_int 1", config.block("virtual_ipaddress", "10.9.0.101/24"),
                         name="VI_2", vrid=52)
-
-
-def restart(node, text, options=HANDOVER):
-    """Stops the daemon, whose VRRP process stays, and starts another."""
-    old = node.daemon
-    old.signal(15)
-    old.wait_parent_exit()
-    return old, node.start(text, options=options)
 
 
 def whole(node, priority, *blocks, lines=("nopreempt",), protocol=config.V3):

@@ -9,10 +9,10 @@ import os
 import pytest
 
 from doctor_setups import ctl, with_ctl
-from examination_test import Port
 from keepalivedctl import Command
 from lab import config, open_vswitch
 from lab.daemon import OPTIONS
+from switch_port import Port
 from neighbours import TIMEOUT, V4, V6, assert_answers, assert_roles, needs
 from pairs import HIGH, LOW
 

@@ -235,7 +235,7 @@ def test_an_nftables_transaction_may_exceed_the_default_socket_buffer(node):
 def start_with_old_nftables(lab, binary, directory, lacks):
     """Starts a master with use_vmac and no_accept on a kernel that refuses the features in `lacks`."""
     library = directory / "old_nftables.so"
-    source = pathlib.Path(__file__).with_name("old_nftables.c")
+    source = pathlib.Path(__file__).parents[1] / "support/old_nftables.c"
     subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source, "-ldl"], check=True)
     node = lab.node("a", binary, binds={"/run/old_nftables.so": str(library)})
     prefix = ("env", "LD_PRELOAD=/run/old_nftables.so", f"NFTABLES_LACKS={lacks}",

@@ -26,7 +26,7 @@ class Director(Balancer):
 
     def __init__(self, lab, binary, directory):
         old_nftables = directory / "old_nftables.so"
-        source = pathlib.Path(__file__).with_name("old_nftables.c")
+        source = pathlib.Path(__file__).parents[1] / "support/old_nftables.c"
         subprocess.run(["cc", "-shared", "-fPIC", "-o", old_nftables, source, "-ldl"], check=True)
         super().__init__(lab, binary, directory, {CTL: ctl_beside(binary), "/run/old_nftables.so": str(old_nftables)})
         self.node.run("sh", "-c", "echo 1 >/proc/sys/net/ipv4/tcp_fwmark_accept")

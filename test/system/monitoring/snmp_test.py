@@ -10,7 +10,7 @@ import subprocess
 import pytest
 
 import strace
-from handover_test import HANDOVER, restart
+from handovers import HANDOVER, restart
 from snmp_config import EVERYTHING
 from lab import config, keepalived, oracle
 from lab.daemon import OPTIONS

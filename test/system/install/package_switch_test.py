@@ -12,7 +12,7 @@ import pytest
 
 from lab import keepalived
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+ROOT = pathlib.Path(__file__).resolve().parents[3]
 # Each worker that gets one of these tests has to make the packages.
 pytestmark = [pytest.mark.ours, pytest.mark.xdist_group("packages")]
 

@@ -11,7 +11,7 @@ from doctor_setups import ctl
 from keepalivedctl import CTL, ctl_beside
 from lab.daemon import BINARY, OPTIONS
 
-SAMPLES = pathlib.Path(__file__).resolve().parents[2] / "contrib/samples"
+SAMPLES = pathlib.Path(__file__).resolve().parents[3] / "contrib/samples"
 ADDRESSES = {"ipv6.conf": "2001:db8::10"}
 WEB_SERVERS = ("127.0.0.1", "198.51.100.11", "198.51.100.12")
 

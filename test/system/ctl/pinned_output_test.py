@@ -13,7 +13,7 @@ import pytest
 
 from lab.operator_view import Operator
 
-DATA = pathlib.Path(__file__).parent.parent / "data/status"
+DATA = pathlib.Path(__file__).parents[2] / "data/status"
 PAGES = {"/v1/status": "lb1.json", "/v1/events": "lb1.events"}
 # Stands in for ssh. Its last arguments are the host and the command.
 SSH = f"""#!/bin/sh

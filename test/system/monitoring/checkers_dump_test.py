@@ -10,7 +10,7 @@ from lab import dumps, keepalived
 from lab.daemon import OPTIONS
 from lab.laboratory import Laboratory
 
-TEXT = (pathlib.Path(__file__).parents[1] / "data/check_dump.conf").read_text()
+TEXT = (pathlib.Path(__file__).parents[2] / "data/check_dump.conf").read_text()
 FILE = "/tmp/keepalived_check.data"
 # The checks of the service under ha_suspend never run.
 SUSPENDED = 3

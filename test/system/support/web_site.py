@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """A pair of directors with their status pages. Run as a program, it makes README's picture in about three minutes:
 
-    test/system/web_site.py build/daemon/keepalived contrib/docs/status-page.png
+    test/system/support/web_site.py build/daemon/keepalived contrib/docs/status-page.png
 """
 
 import contextlib
@@ -11,7 +11,7 @@ import sys
 import tempfile
 import threading
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
 
 from balancer import KERNEL, LIBRARY, PRELOADED, accept  # noqa: E402
 from ipvs_stand_in import IpvsStandIn  # noqa: E402
