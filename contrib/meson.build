@@ -64,7 +64,7 @@ if libsystemd.found()
   endif
 endif
 
-install_editable = find_program('install-editable')
+install_editable = find_program('tools/install-editable')
 foreach file : editable
   meson.add_install_script(install_editable, file, install_tag: 'service')
 endforeach

@@ -165,7 +165,7 @@ daemon_dep = declare_dependency(
   dependencies: [vrrp_dep, checkers_dep, bfd_dep, parser_dep, netlink_dep, event_dep, base_dep, boost, threads, install_paths])
 
 commit_source = vcs_tag(
-  command: [find_program('../contrib/commit')],
+  command: [find_program('../contrib/tools/commit')],
   input: 'options/commit.cpp.in',
   output: 'commit.cpp',
   fallback: 'unknown')

@@ -87,7 +87,7 @@ def run(step, command, build=RELEASE):
     LOGS.mkdir(parents=True, exist_ok=True)
     log = log_of(step)
     period = {"PROGRESS_PERIOD": "1"} if CONSOLE.is_terminal else {}
-    with subprocess.Popen([ROOT / "contrib/progress", log, step, *map(str, command)], stdin=subprocess.DEVNULL,
+    with subprocess.Popen([ROOT / "contrib/tools/progress", log, step, *map(str, command)], stdin=subprocess.DEVNULL,
                           stdout=subprocess.PIPE, errors="replace", cwd=ROOT, env=environment_of(build) | period) as progress:
         for line in progress.stdout:
             CONSOLE.show_progress(step, line.rstrip())

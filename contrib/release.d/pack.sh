@@ -23,7 +23,7 @@ choose_formats() {
 
 # The tar of RHEL 7 cannot sort, so it is given a sorted list.
 pack_tarball() {
-  name=sempervivum-$("$root/contrib/version")
+  name=sempervivum-$("$root/contrib/tools/version")
   (cd "$tree" && find etc usr) | LC_ALL=C sort |
     tar -C "$tree" --format=gnu --owner=0 --group=0 --numeric-owner --transform "flags=r;s,^,$name/," \
       -cf "$packed/$name-linux-$machine.tar" --no-recursion -T -

@@ -5,7 +5,7 @@
 
 namespace sempervivum::daemon {
 
-/// Returns what contrib/commit printed when the program was built.
+/// Returns what contrib/tools/commit printed when the program was built.
 std::string_view source_commit();
 
 }  // namespace sempervivum::daemon

@@ -35,7 +35,7 @@ STAND_INS = {
     "apt-get": APT_GET,
     "apt-cache": "for name; do :; done\n" + LOOK_UP.format("offered") + 'echo "  Candidate: $version"',
     "dpkg-query": DPKG_QUERY,
-    "progress": 'shift 2; exec "$@"',
+    "tools/progress": 'shift 2; exec "$@"',
 }
 NONE = "(none)"
 DEBIAN_12 = {"libboost-dev": "1.74.0.3", "libcatch2-dev": NONE, "promtool": NONE}
@@ -53,11 +53,11 @@ def prepare(directory, offered, installed=None, apt=True, groups=("build", "test
     """Runs a copy whose /etc is in `directory`; returns the process and the words of its calls of apt-get."""
     for name in REAL:
         (directory / name).symlink_to(shutil.which(name))
-    for name in (WANTS, "etc/init.d", "etc/rc2.d", "lib/systemd/system"):
+    for name in (WANTS, "tools", "etc/init.d", "etc/rc2.d", "lib/systemd/system"):
         (directory / name).mkdir(parents=True)
     (directory / "lib/systemd/system/old.service").touch()
     (directory / WANTS / "old.service").symlink_to(directory / "lib/systemd/system/old.service")
-    for name, text in {**STAND_INS, **{name: relocated(name) for name in ("prepare", "apt-install")}}.items():
+    for name, text in {**STAND_INS, **{name: relocated(name) for name in ("prepare", "tools/apt-install")}}.items():
         if apt or name not in ("apt-get", "apt-cache"):
             (directory / name).write_text(f"#!/bin/sh\n{text}\n")
             (directory / name).chmod(0o755)

@@ -82,13 +82,13 @@ def test_progress_shows_a_counter_or_a_whole_line(tmp_path, line, shown):
     # The step ends when the second line of progress has been printed.
     step = f"echo '{line}'; until [ $(wc -l <progress) -ge 2 ]; do sleep 0.1; done"
     with (tmp_path / "progress").open("w") as output:
-        subprocess.run([tree.ROOT / "contrib/progress", "log", "step", "sh", "-c", step], cwd=tmp_path, stdout=output, check=True,
+        subprocess.run([tree.ROOT / "contrib/tools/progress", "log", "step", "sh", "-c", step], cwd=tmp_path, stdout=output, check=True,
                        env={**os.environ, "PROGRESS_PERIOD": "1"})
     assert (tmp_path / "progress").read_text().splitlines()[1].rstrip().endswith(f" {shown}")
 
 
 def test_progress_works_with_an_env_that_cannot_restore_signals(tmp_path):
     script(tmp_path / "env", "exit 125")
-    done = subprocess.run([tree.ROOT / "contrib/progress", tmp_path / "log", "step", "sh", "-c", "echo output; exit 3"],
+    done = subprocess.run([tree.ROOT / "contrib/tools/progress", tmp_path / "log", "step", "sh", "-c", "echo output; exit 3"],
                           env={"PATH": f"{tmp_path}:{os.environ['PATH']}"}, stdout=subprocess.PIPE, text=True, check=False)
     assert (done.returncode, (tmp_path / "log").read_text()) == (3, "output\n") and "\033" not in done.stdout

@@ -13,7 +13,7 @@ from keepalivedctl import ctl_beside
 
 from lab import traces
 
-sys.path.append(str(ROOT / "contrib"))
+sys.path.append(str(ROOT / "contrib/demo.d"))
 
 from demo_live import evaluate_requests  # noqa: E402
 
@@ -34,10 +34,9 @@ def without(*capabilities):
 @pytest.fixture
 def start(tmp_path, binaries):
     """Returns a function that starts the demo, with a prefix that takes rights away."""
-    for name in ("test/lab", "test/data/article", "contrib/sysv", "contrib/samples"):
+    for name in ("test/lab", "test/data/article", "contrib/demo.d", "contrib/sysv", "contrib/samples"):
         shutil.copytree(ROOT / name, tmp_path / name)
-    for source in ROOT.glob("contrib/demo*"):
-        shutil.copy(source, tmp_path / "contrib")
+    shutil.copy(ROOT / "contrib/demo", tmp_path / "contrib")
     (tmp_path / "contrib/prepare").symlink_to("/bin/true")
     (tmp_path / "daemon/ctl").mkdir(parents=True)
     shutil.copy(binaries["ours"], tmp_path / "daemon/keepalived")

@@ -212,7 +212,7 @@ def test_a_second_installation_keeps_what_was_edited_and_restores_what_is_missin
     installed.install(root)
     assert [path for path in editable if path.read_text() != "edited\n"] == []
     # Meson 1.0 does not show what an install script prints.
-    step = (ROOT / "contrib/install-editable", ROOT / "contrib/default/keepalived")
+    step = (ROOT / "contrib/tools/install-editable", ROOT / "contrib/default/keepalived")
     assert run(*step, root / "etc/default/keepalived", "644").startswith(f"Keeping {root}/etc/default/keepalived,")
     assert run(*step, installed.root / "etc/default/keepalived", "644") == ""
     script = root / "etc/init.d/keepalived"
