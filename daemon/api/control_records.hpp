@@ -21,8 +21,6 @@ inline constexpr std::string_view server_path = "/v1/server";
 inline constexpr std::string_view reload_path = "/v1/reload";
 inline constexpr std::string_view dry_run_path = "/v1/reload/dry-run";
 
-/// The reply to an unknown path. keepalivedctl recognises an older daemon by this text, so it must not change.
-inline constexpr std::string_view unknown_path_reply = "there is no such order\n";
 /// HTTP's Insufficient Storage: the command was executed but not saved, so a restart undoes it.
 inline constexpr unsigned status_not_saved = 507;
 

@@ -1,5 +1,6 @@
 #include "daemon/api/http_server.hpp"
 
+#include <fmt/format.h>
 #include <poll.h>
 #include <sys/socket.h>
 
@@ -11,6 +12,8 @@
 #include <memory>
 #include <string_view>
 #include <utility>
+
+#include "daemon/api/fixed_texts.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -52,8 +55,9 @@ bool has_hung_up(int connection) {
 
 /// Sends 503 without blocking, because the rejected client may never read it.
 void reject_connection(base::Fd connection) {
-  constexpr std::string_view answer =
-      "HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Length: 26\r\n\r\ntoo many open connections\n";
+  const auto answer =
+      fmt::format("HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{}",
+                  too_many_connections_reply.size(), too_many_connections_reply);
   send(connection.number(), answer.data(), answer.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 

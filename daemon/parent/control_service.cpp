@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "daemon/api/control_records.hpp"
+#include "daemon/api/fixed_texts.hpp"
 #include "daemon/log/messages.hpp"
 
 namespace sempervivum::daemon {

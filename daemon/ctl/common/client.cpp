@@ -19,6 +19,7 @@
 #include "base/escape.hpp"
 #include "base/text.hpp"
 #include "daemon/api/control_records.hpp"
+#include "daemon/api/fixed_texts.hpp"
 #include "daemon/api/http_server.hpp"
 #include "daemon/api/json.hpp"
 #include "daemon/api/record.hpp"
@@ -30,7 +31,7 @@ namespace http = boost::beast::http;
 using boost::asio::local::stream_protocol;
 
 /// The daemon's reply to a client that exceeds the connection limit.
-Reply too_busy() { return {Reply::Kind::answered, 503, "too many open connections\n"}; }
+Reply too_busy() { return {Reply::Kind::answered, 503, std::string{daemon::too_many_connections_reply}}; }
 
 /// Returns nothing on success. It does not wait while the backlog is full, because a hung daemon never empties it.
 std::optional<Reply> connect_now(stream_protocol::socket &socket, const stream_protocol::endpoint &address) {

@@ -15,9 +15,6 @@
 
 namespace sempervivum::ctl {
 
-/// Begins the line that says why there is no status. `-H` reads it from other nodes, also from earlier releases.
-inline constexpr std::string_view unknown_prefix = "UNKNOWN, ";
-
 struct DaemonRequest {
   std::string socket;
   std::string target;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/doctor/causes.hpp"
 #include "vrrp/driver/plan_advert.hpp"
 
@@ -24,7 +25,7 @@ std::optional<DoctorNote> unheard_peer_hint(const vrrp::ExaminedInstance &instan
                     "it has state BACKUP, is master and has never heard a peer; unless it has the highest priority, "
                     "the peer is down or the network drops " +
                         dropped,
-                    "no-peer-heard"};
+                    daemon::no_peer_note};
 }
 
 std::optional<DoctorNote> routed_vip_hint(const vrrp::ExaminedInstance &instance, const Evidence &evidence) {

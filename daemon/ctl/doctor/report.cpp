@@ -10,6 +10,7 @@
 #include <sstream>
 
 #include "base/escape.hpp"
+#include "daemon/api/fixed_texts.hpp"
 #include "daemon/api/record.hpp"
 #include "daemon/ctl/common/tables.hpp"
 #include "daemon/ctl/doctor/causes.hpp"
@@ -176,8 +177,9 @@ DoctorReport doctor_report(const Evidence &evidence) {
   describe_director(evidence, report);
   describe_service(evidence, report);
   report.complete = report.has_examined() && report.skipped_instances == 0 && !report.lacks_ipvs_table;
-  if (!evidence.instances.empty() && !why_no_vrrp(evidence)) report.not_examined.emplace_back(other_nodes_limit);
-  report.not_examined.emplace_back(network_limit);
+  if (!evidence.instances.empty() && !why_no_vrrp(evidence))
+    report.not_examined.emplace_back(daemon::other_nodes_limit);
+  report.not_examined.emplace_back(daemon::network_limit);
   return report;
 }
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "base/escape.hpp"
+#include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/common/tables.hpp"
 
 namespace sempervivum::ctl {
@@ -44,7 +45,7 @@ std::string advert_table(const JointReport &joint) {
 
 /// The hint that the peer may be down or unheard is for a node that sees no other.
 bool is_shown(const DoctorNote &note, const JointReport &joint) {
-  return note.name != "no-peer-heard" || !joint.is_complete() || joint.nodes.size() < 2;
+  return note.name != daemon::no_peer_note || !joint.is_complete() || joint.nodes.size() < 2;
 }
 
 std::string note_lines(const JointReport &joint) {
@@ -77,7 +78,7 @@ std::string scope_lines(const JointReport &joint) {
     const auto list = fmt::format("  {}: {}", node.node, fmt::join(node.report->examined, ", "));
     examined += base::for_terminal(list) + "\n";
     for (const auto &limit : node.report->not_examined)
-      if (!node.can_be_joined() || (limit != other_nodes_limit && limit != network_limit))
+      if (!node.can_be_joined() || (limit != daemon::other_nodes_limit && limit != daemon::network_limit))
         limits += base::for_terminal(fmt::format("  {}: {}", node.node, limit)) + "\n";
   }
   if (examined.empty()) return {};

@@ -8,6 +8,7 @@
 
 #include "base/shell_status.hpp"
 #include "base/text.hpp"
+#include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/hosts/local_host.hpp"
 
@@ -127,7 +128,7 @@ std::string why_unavailable(const SurveyedNode &node) {
   if (!node.is_reached) return "cannot be reached: " + node.why;
   if (node.runs_keepalived) return node.other_program();
   std::string_view why = node.why;
-  if (why.starts_with(unknown_prefix)) why.remove_prefix(unknown_prefix.size());
+  if (why.starts_with(daemon::unknown_prefix)) why.remove_prefix(daemon::unknown_prefix.size());
   return fmt::format("does not answer: {}", why);
 }
 

@@ -20,6 +20,7 @@
 
 #include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/common/client.hpp"
 
 namespace sempervivum::ctl {
@@ -139,7 +140,7 @@ std::string_view RemoteRun::script_output() const { return std::string_view{outp
 std::string RemoteRun::failure_reason() const {
   if (status == -1) return fmt::format("timeout after {:g} s", base::in_seconds(limit));
   // A banner or a login script may have written to either stream before the command did.
-  if (const auto begin = output.rfind(unknown_prefix); status == exit_no_answer && begin != std::string::npos)
+  if (const auto begin = output.rfind(daemon::unknown_prefix); status == exit_no_answer && begin != std::string::npos)
     return output.substr(begin, output.find('\n', begin) - begin);
   const auto message =
       error.empty() ? output.substr(0, std::min(output.find('\n'), output.find('\0'))) : last_line(error);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/hosts/actions.hpp"
 #include "daemon/ctl/hosts/cluster.hpp"
@@ -70,7 +71,7 @@ int health_of_hosts(const Invocation &invocation) {
   const auto addresses = join(nodes);
   const auto problems = problems_of(nodes, addresses);
   if (!any_node_replied(nodes)) {
-    print(invocation.format == Format::text ? fmt::format("{}{}\n", unknown_prefix, problems.front().text)
+    print(invocation.format == Format::text ? fmt::format("{}{}\n", daemon::unknown_prefix, problems.front().text)
                                             : cluster_json(nodes, addresses));
     return exit_no_answer;
   }

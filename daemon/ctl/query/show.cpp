@@ -5,6 +5,7 @@
 #include <string>
 
 #include "base/host_name.hpp"
+#include "daemon/api/fixed_texts.hpp"
 #include "daemon/api/health.hpp"
 #include "daemon/api/report_names.hpp"
 #include "daemon/api/routes.hpp"
@@ -38,7 +39,7 @@ std::optional<std::string> fetch(const Invocation &invocation, const std::string
   const auto reply = send_request({.socket = socket, .target = target});
   if (reply.kind == Reply::Kind::answered && reply.status == 200) return reply.body;
   const auto why = reply.kind == Reply::Kind::answered ? reply.body : why_no_reply(reply, socket) + "\n";
-  const auto line = fmt::format("{}{}", unknown_prefix, why);
+  const auto line = fmt::format("{}{}", daemon::unknown_prefix, why);
   // Monitoring reads the first line of standard output.
   print(target == "/v1/status" ? line : "");
   if (target != "/v1/status") print_error(line);

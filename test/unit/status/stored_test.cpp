@@ -4,6 +4,7 @@
 
 #include "catch.hpp"
 #include "checkers/service/server_overrides.hpp"
+#include "daemon/api/fixed_texts.hpp"
 #include "daemon/api/override_files.hpp"
 #include "daemon/api/recording_json.hpp"
 #include "daemon/ctl/report/report.hpp"
@@ -56,6 +57,15 @@ TEST_CASE("the snapshot in the handover dialogue has 32-bit numbers and counted 
   const std::uint32_t two = 2;
   const std::string number{reinterpret_cast<const char *>(&two), sizeof two};
   CHECK(daemon::ByteWriter{}.put(uid_t{2}, gid_t{2}, "ab").take() == number + number + number + "ab");
+}
+
+TEST_CASE("the texts that programs of different releases compare are those of e68f3e69") {
+  CHECK(daemon::too_many_connections_reply == "too many open connections\n");
+  CHECK(daemon::unknown_path_reply == "there is no such order\n");
+  CHECK(daemon::unknown_prefix == "UNKNOWN, ");
+  CHECK(daemon::other_nodes_limit == "the other nodes and their files: run keepalivedctl -H HOST,... doctor");
+  CHECK(daemon::network_limit == "what the network drops, for example by a cloud's source address check");
+  CHECK(std::string_view{daemon::no_peer_note} == "no-peer-heard");
 }
 
 TEST_CASE("the holds and the maintenance of 0b6755f are read, and written as they were") {
