@@ -43,7 +43,7 @@ std::string standby_summary(const StatusPage &page) {
 }
 
 constexpr std::array table{
-    Route{"/v1/status", whole_page},   // Everything, as JSON.
+    Route{status_path, whole_page},    // Everything, as JSON.
     Route{"/metrics", metrics, true},  // The same for Prometheus.
     Route{"/livez", live, true},       // 200 unless a process hangs.
     Route{"/readyz", ready, true},     // 200 if the node serves or could take over.

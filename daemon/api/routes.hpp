@@ -9,6 +9,10 @@
 
 namespace sempervivum::daemon {
 
+inline constexpr std::string_view status_path = "/v1/status";
+/// The status server answers this path itself, because the reply may be a stream.
+inline constexpr std::string_view events_path = "/v1/events";
+
 struct Route {
   /// A path that ends in '/' is followed by a name.
   std::string_view path;

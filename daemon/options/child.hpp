@@ -14,6 +14,10 @@ namespace sempervivum::daemon {
 
 enum class ChildKind : unsigned char { checkers, vrrp, bfd };
 
+/// The names of two children in the status page, in events and in the messages to the status process.
+inline constexpr std::string_view checkers_child = "checkers";
+inline constexpr std::string_view vrrp_child = "vrrp";
+
 struct ChildTraits {
   ChildKind kind;
   /// The name in log lines.
@@ -22,7 +26,7 @@ struct ChildTraits {
   std::string_view ident;
   /// The process name (comm) if process_names is set.
   std::string_view process_name;
-  /// The name of its pid file, without ".pid".
+  /// The name of its pid file, without ".pid", and its name in the status page.
   std::string_view pid_file;
   /// The option that overrides the pid file.
   std::optional<std::string> Options::*given_pid_file;
@@ -32,10 +36,10 @@ struct ChildTraits {
 
 /// The children in the order in which they are started.
 inline constexpr std::array child_table{
-    ChildTraits{ChildKind::checkers, "Healthcheck", "Keepalived_healthcheckers", "keepalived_lvs", "checkers",
+    ChildTraits{ChildKind::checkers, "Healthcheck", "Keepalived_healthcheckers", "keepalived_lvs", checkers_child,
                 &Options::checkers_pid_file, &parser::GlobalDefs::checker_process_name,
                 &parser::GlobalDefs::checker_tuning},
-    ChildTraits{ChildKind::vrrp, "VRRP", "Keepalived_vrrp", "keepalived_vrrp", "vrrp", &Options::vrrp_pid_file,
+    ChildTraits{ChildKind::vrrp, "VRRP", "Keepalived_vrrp", "keepalived_vrrp", vrrp_child, &Options::vrrp_pid_file,
                 &parser::GlobalDefs::vrrp_process_name, &parser::GlobalDefs::vrrp_tuning},
     ChildTraits{ChildKind::bfd, "BFD", "Keepalived_bfd", "keepalived_bfd", "bfd", &Options::bfd_pid_file,
                 &parser::GlobalDefs::bfd_process_name, &parser::GlobalDefs::bfd_tuning},

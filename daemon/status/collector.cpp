@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "daemon/api/report_names.hpp"
+#include "daemon/options/child.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -80,8 +81,8 @@ void Collector::on_message(const ControlMessage &message) {
   if (message.text.starts_with(problems_name))
     return read_part(text, reports_.problems[message.text.substr(problems_name.size())]);
   if (message.text == parent_report) read_part(text, reports_.parent);
-  if (message.text == "vrrp") read_part(text, reports_.instances);
-  if (message.text == "checkers") read_part(text, reports_.services);
+  if (message.text == vrrp_child) read_part(text, reports_.instances);
+  if (message.text == checkers_child) read_part(text, reports_.services);
   reports_.processes[message.text] = {base::Clock::now(), false};
   if (!asking_) return;
   if (is_complete(true)) return finish();

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "daemon/api/health.hpp"
+#include "daemon/options/child.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -20,15 +21,15 @@ std::optional<double> age_of_reply(const Liveness &process, base::Instant now) {
 
 StatusPage status_page(const Reports &reports, const PageContext &site) {
   const auto &parent = reports.parent;
-  const auto main_process = liveness_of(reports, reports.processes.contains("vrrp") ? "vrrp" : parent_report);
+  const auto main_process = liveness_of(reports, reports.processes.contains(vrrp_child) ? vrrp_child : parent_report);
   StatusPage page{.node = site.node,
                   .answered_ago = age_of_reply(main_process, site.now),
                   .reload = parent.reload,
                   .processes = parent.processes,
                   .daemon = parent.daemon,
                   .time = site.time};
-  if (!liveness_of(reports, "vrrp").silent) page.instances = reports.instances;
-  if (!liveness_of(reports, "checkers").silent) page.services = reports.services;
+  if (!liveness_of(reports, vrrp_child).silent) page.instances = reports.instances;
+  if (!liveness_of(reports, checkers_child).silent) page.services = reports.services;
   for (auto &process : page.processes) {
     const auto liveness = liveness_of(reports, process.name);
     if (liveness.silent && process.started) process.silent_for = age_of_reply(liveness, site.now).value_or(1);

@@ -26,7 +26,6 @@ namespace sempervivum::daemon {
 namespace {
 
 constexpr std::chrono::seconds status_idle_timeout{60};
-constexpr std::string_view events_path = "/v1/events";
 
 base::UniqueFd descriptor(std::string_view number) { return base::UniqueFd{base::leading_number(number, -1)}; }
 

@@ -20,9 +20,10 @@
 #include "base/text.hpp"
 #include "daemon/api/control_records.hpp"
 #include "daemon/api/fixed_texts.hpp"
-#include "daemon/api/http_server.hpp"
 #include "daemon/api/json.hpp"
 #include "daemon/api/record.hpp"
+#include "daemon/api/routes.hpp"
+#include "daemon/ctl/common/http_request.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -79,10 +80,7 @@ base::Expected<Reply, Reply> ask_once(const DaemonRequest &question, base::Insta
   }
   if (question.daemon != 0 && listener_pid(socket) != question.daemon) return Reply{Reply::Kind::other_daemon};
 
-  http::request<http::string_body> request{http::string_to_verb(question.method), question.target, 11, question.body};
-  request.set(http::field::host, "keepalived");
-  if (!question.ssh_logins.empty()) request.set(daemon::ssh_logins_header, question.ssh_logins);
-  request.prepare_payload();
+  auto request = http_request_of(question);
   boost::beast::flat_buffer buffer;
   http::response_parser<http::string_body> parser;
   parser.body_limit(std::numeric_limits<std::uint32_t>::max());
@@ -120,6 +118,19 @@ Reply send_after_probe(const DaemonRequest &question, base::Duration probe_timeo
       send_request({.socket = question.socket, .target = "/", .limit = probe_timeout, .daemon = question.daemon});
   if (probe.kind == Reply::Kind::timed_out) return {Reply::Kind::hung};
   return probe.kind == Reply::Kind::answered && probe.body != too_busy().body ? send_request(question) : probe;
+}
+
+Reply request_status(const std::string &socket) {
+  return send_request({.socket = socket, .target = std::string{daemon::status_path}});
+}
+
+Reply request_events(const std::string &socket, base::Duration limit) {
+  return send_request({.socket = socket, .target = std::string{daemon::events_path}, .limit = limit});
+}
+
+std::optional<daemon::StatusPage> status_page_in(const Reply &reply) {
+  if (reply.kind != Reply::Kind::answered || reply.status != 200) return std::nullopt;
+  return record::from_json<daemon::StatusPage>(reply.body);
 }
 
 void print(std::string_view text) { write_lines(stdout, text); }

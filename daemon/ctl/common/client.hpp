@@ -10,6 +10,7 @@
 
 #include "base/clock.hpp"
 #include "base/expected.hpp"
+#include "daemon/api/page.hpp"
 #include "daemon/ctl/common/daemons.hpp"
 #include "daemon/ctl/common/invocation.hpp"
 
@@ -54,6 +55,12 @@ Reply send_request(const DaemonRequest &question);
 /// Sends a command whose reply may take minutes, after probing that the daemon replies at all. The result is `hung` if
 /// the probe times out, and `timed_out` if the command was sent but no result arrived.
 Reply send_after_probe(const DaemonRequest &question, base::Duration probe_timeout = std::chrono::seconds{3});
+
+/// Requests the status page or the past events from a status socket.
+Reply request_status(const std::string &socket);
+Reply request_events(const std::string &socket, base::Duration limit = DaemonRequest{}.limit);
+/// Returns the page in the reply to request_status(), or nothing if the daemon has not sent one.
+std::optional<daemon::StatusPage> status_page_in(const Reply &reply);
 
 /// All output passes through these functions, which escape control characters. JSON is printed on one line.
 void print(std::string_view text);

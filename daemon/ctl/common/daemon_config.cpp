@@ -39,10 +39,7 @@ void add_ssl_problems(const daemon::StatusPage &page, std::string &warning) {
 }  // namespace
 
 daemon::Options options_of_daemon(std::vector<std::string> words) {
-  std::vector<char *> argv;
-  argv.reserve(words.size());
-  for (auto &word : words) argv.push_back(word.data());
-  return argv.empty() ? daemon::Options{} : daemon::parse_options(argv).options;
+  return words.empty() ? daemon::Options{} : daemon::parse_options(argv_of(words)).options;
 }
 
 base::Expected<DaemonConfig, std::string> config_of_daemon(const daemon::DaemonReport &report, pid_t process) {
@@ -53,8 +50,7 @@ base::Expected<DaemonConfig, std::string> config_of_daemon(const daemon::DaemonR
 
 base::Expected<DaemonConfig, std::string> daemon_config(const std::string &socket) {
   const auto path = status_socket(socket);
-  const auto reply = send_request({.socket = path, .target = "/v1/status"});
-  const auto page = record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
+  const auto page = status_page_in(request_status(path)).value_or(daemon::StatusPage{});
   if (const auto process = daemon_pid_for(path); page.daemon.config_file || process != 0) {
     auto config = config_of_daemon(page.daemon, process);
     if (config) add_ssl_problems(page, config->warning);

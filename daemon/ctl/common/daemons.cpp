@@ -9,7 +9,9 @@
 #include <set>
 #include <system_error>
 
+#include "base/command_line.hpp"
 #include "base/process_identity.hpp"
+#include "daemon/options/options.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -109,21 +111,20 @@ std::vector<std::string> command_line_of(pid_t process) {
   return words;
 }
 
-std::string pid_file_option(std::span<const std::string> words) {
-  // The daemon's short options without a value, which can precede the p in one argument.
-  constexpr std::string_view switches = "PCBlDGXVIRndaxme";
+std::vector<char *> argv_of(std::vector<std::string> &words) {
+  std::vector<char *> argv;
+  argv.reserve(words.size());
+  for (auto &word : words) argv.push_back(word.data());
+  return argv;
+}
+
+// parse_options() would stop at an unknown option, which the daemon of another release may have.
+std::string pid_file_option(std::vector<std::string> words) {
+  if (words.empty()) return {};
+  const auto specs = base::specs_of(daemon::option_table());
   std::string file;
-  for (std::size_t at = 1; at < words.size(); ++at) {
-    const std::string_view word = words[at];
-    const auto next = [&] { return ++at < words.size() ? words[at] : std::string{}; };
-    const auto letter = word.starts_with('-') ? word.find_first_not_of(switches, 1) : word.npos;
-    if (word == "--pid" || word == "--pi")
-      file = next();
-    else if (word.starts_with("--pid="))
-      file = word.substr(word.find('=') + 1);
-    else if (letter != word.npos && word[letter] == 'p')
-      file = letter + 1 < word.size() ? std::string{word.substr(letter + 1)} : next();
-  }
+  for (const auto &given : base::read_command_line(argv_of(words), specs).options)
+    if (given.row && specs[*given.row].letter == 'p') file = given.value;
   return file;
 }
 

@@ -37,8 +37,11 @@ std::string control_socket(const std::string &given);
 /// Returns the argv of a process, or nothing if it cannot be read.
 std::vector<std::string> command_line_of(pid_t process);
 
-/// Returns the pid file that a command line gives with -p or --pid, or an empty string. Pure.
-std::string pid_file_option(std::span<const std::string> words);
+/// Returns pointers into `words`, as getopt takes them.
+std::vector<char *> argv_of(std::vector<std::string> &words);
+
+/// Returns the pid file that a command line gives with -p or --pid, or an empty string.
+std::string pid_file_option(std::vector<std::string> words);
 
 /// Returns a line for each daemon: "  -s /run/keepalived/keepalived_blue.sock (pid 812)". Pure.
 std::string daemon_list(std::span<const RunningDaemon> daemons);

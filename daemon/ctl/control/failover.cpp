@@ -69,8 +69,7 @@ Reply post_command(const std::string &socket, std::string_view path, const std::
 /// Returns the name of the instance that has this VIP. Any other word is returned unchanged.
 std::string instance_name(const Invocation &invocation, const std::string &word) {
   if (!vrrp::Cidr::parse(word)) return word;
-  const auto reply = send_request({.socket = status_socket(invocation.socket), .target = "/v1/status"});
-  const auto page = record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
+  const auto page = status_page_in(request_status(status_socket(invocation.socket))).value_or(daemon::StatusPage{});
   if (std::ranges::count(page.instances, word, &vrrp::InstanceStatus::name) > 0) return word;
   for (const auto &instance : page.instances)
     if (daemon::has_address(instance, word)) return instance.name;
@@ -110,9 +109,9 @@ int maintain_stopped(const Invocation &invocation, const std::string &socket, co
 /// Asks the daemon or, if none runs, reads what is stored. The error is the message for the user.
 base::Expected<MaintenanceState, std::string> find_maintenance(const Invocation &invocation) {
   const auto socket = status_socket(invocation.socket);
-  const auto reply = send_request({.socket = socket, .target = "/v1/status"});
+  const auto reply = request_status(socket);
   if (reply.kind == Reply::Kind::answered) {
-    const auto page = reply.status == 200 ? record::from_json<daemon::StatusPage>(reply.body) : std::nullopt;
+    const auto page = status_page_in(reply);
     if (!page) return base::unexpected(reply.body);
     if (!page->live) return base::unexpected(daemon::headline(*page));
     return maintenance_state(*page);

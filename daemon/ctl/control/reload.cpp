@@ -92,9 +92,7 @@ std::string absolute_file_argument(const Invocation &invocation) {
 }
 
 daemon::StatusPage current_page(const Invocation &invocation) {
-  const auto reply = send_request({.socket = status_socket(invocation.socket), .target = "/v1/status"});
-  if (reply.kind != Reply::Kind::answered || reply.status != 200) return {};
-  return record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
+  return status_page_in(request_status(status_socket(invocation.socket))).value_or(daemon::StatusPage{});
 }
 
 /// `reload --dry-run [FILE]`.

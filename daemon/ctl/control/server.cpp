@@ -9,6 +9,7 @@
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/control/actions.hpp"
 #include "daemon/ctl/control/drain.hpp"
+#include "daemon/options/child.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -51,9 +52,9 @@ void print_server_state(const Invocation &invocation, const daemon::ServerReply 
 }
 
 Drain poll_drain(const Invocation &invocation, const daemon::ServerReply &answer) {
-  const auto reply = send_request({.socket = status_socket(invocation.socket), .target = "/v1/status"});
+  const auto reply = request_status(status_socket(invocation.socket));
   if (reply.kind != Reply::Kind::answered || reply.status != 200) return {};
-  const auto page = record::from_json<daemon::StatusPage>(reply.body).value_or(daemon::StatusPage{});
+  const auto page = status_page_in(reply).value_or(daemon::StatusPage{});
   return drain_of(page, answer.service, answer.server);
 }
 
@@ -108,7 +109,7 @@ Drain drain_of_server(const daemon::ServiceReport &service, const daemon::Server
 }  // namespace
 
 Drain drain_of(const daemon::StatusPage &page, std::string_view service, std::string_view server) {
-  const auto process = std::ranges::find(page.processes, std::string_view{"checkers"}, &daemon::ProcessReport::name);
+  const auto process = std::ranges::find(page.processes, daemon::checkers_child, &daemon::ProcessReport::name);
   if (process == page.processes.end() || !process->started || process->silent_for) return {Drain::Kind::unknown};
   // The virtual servers of one group have the same name.
   for (const auto &candidate : page.services)

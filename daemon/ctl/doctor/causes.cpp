@@ -10,6 +10,7 @@
 
 #include "daemon/api/health.hpp"
 #include "daemon/ctl/doctor/file.hpp"
+#include "daemon/options/child.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -346,11 +347,11 @@ std::vector<Cause> rank_causes(const Evidence &evidence, std::span<const vrrp::D
 }
 
 std::optional<std::string> why_no_vrrp(const Evidence &evidence) {
-  return why_not_started(evidence, "vrrp", "-C (--checkers-only)");
+  return why_not_started(evidence, daemon::vrrp_child, "-C (--checkers-only)");
 }
 
 std::optional<std::string> why_no_checkers(const Evidence &evidence) {
-  return why_not_started(evidence, "checkers", "-P (--vrrp)");
+  return why_not_started(evidence, daemon::checkers_child, "-P (--vrrp)");
 }
 
 const InstanceStatus *status_of(const DaemonView &daemon, const vrrp::InstancePlan &plan) {

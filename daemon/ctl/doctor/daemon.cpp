@@ -45,10 +45,9 @@ bool is_same_file(const std::string &one, const std::string &other) {
 
 void refresh(ExaminedDaemon &daemon) {
   const auto &socket = daemon.status_socket;
-  const auto reply = socket.empty() ? Reply{} : send_request({.socket = socket, .target = "/v1/status"});
+  const auto reply = socket.empty() ? Reply{} : request_status(socket);
   auto &view = daemon.view;
-  const bool answered = reply.kind == Reply::Kind::answered && reply.status == 200;
-  view.page = answered ? record::from_json<daemon::StatusPage>(reply.body) : std::nullopt;
+  view.page = status_page_in(reply);
   if (view.page)
     view.presence = Presence::answers;
   else if (reply.kind == Reply::Kind::timed_out)
@@ -59,7 +58,7 @@ void refresh(ExaminedDaemon &daemon) {
 
 std::vector<daemon::EventRecord> fetch_events(const ExaminedDaemon &daemon) {
   if (!daemon.view.page) return {};
-  const auto reply = send_request({.socket = daemon.status_socket, .target = "/v1/events"});
+  const auto reply = request_events(daemon.status_socket);
   if (reply.kind != Reply::Kind::answered || reply.status != 200) return {};
   return parse_events(reply.body);
 }

@@ -9,8 +9,10 @@
 #include <thread>
 
 #include "base/expected.hpp"
+#include "daemon/api/routes.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/common/event_lines.hpp"
+#include "daemon/ctl/common/http_request.hpp"
 #include "daemon/ctl/query/actions.hpp"
 
 namespace sempervivum::ctl {
@@ -77,9 +79,8 @@ base::Expected<bool, std::string> follow_once(const std::string &path, Printer &
   boost::system::error_code error;
   socket.connect(stream_protocol::endpoint{path}, error);
   if (error) return false;
-  http::request<http::empty_body> request{http::verb::get, fmt::format("/v1/events?follow&after={}", printer.last()),
-                                          11};
-  request.set(http::field::host, "keepalived");
+  const auto request = http_request_of(
+      {.socket = path, .target = fmt::format("{}?follow&after={}", daemon::events_path, printer.last())});
   http::write(socket, request, error);
   boost::beast::flat_buffer buffer;
   http::response_parser<http::string_body> parser;
@@ -120,7 +121,7 @@ int follow(const std::string &path, Printer &printer) {
 
 int events(const Invocation &invocation) {
   const auto socket = status_socket(invocation.socket);
-  const auto reply = send_request({.socket = socket, .target = "/v1/events"});
+  const auto reply = request_events(socket);
   if (reply.kind != Reply::Kind::answered) return fail_with(exit_no_answer, why_no_reply(reply, socket));
   if (reply.status != 200) return fail_with(exit_no_answer, refusal_reason(reply.status, reply.body));
   Printer printer{invocation};

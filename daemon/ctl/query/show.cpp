@@ -33,21 +33,21 @@ BOOST_DESCRIBE_STRUCT(MasterOutput, (), (name, state, master))
 
 namespace {
 
-/// Returns the body of the daemon's reply to `target`. On failure it prints the reason and returns nothing.
-std::optional<std::string> fetch(const Invocation &invocation, const std::string &target) {
+/// Returns the body of the daemon's reply to `target`. On failure it prints the reason with `report`, and returns
+/// nothing.
+std::optional<std::string> fetch(const Invocation &invocation, std::string_view target,
+                                 void (*report)(std::string_view)) {
   const auto socket = status_socket(invocation.socket);
-  const auto reply = send_request({.socket = socket, .target = target});
+  const auto reply = send_request({.socket = socket, .target = std::string{target}});
   if (reply.kind == Reply::Kind::answered && reply.status == 200) return reply.body;
   const auto why = reply.kind == Reply::Kind::answered ? reply.body : why_no_reply(reply, socket) + "\n";
-  const auto line = fmt::format("{}{}", daemon::unknown_prefix, why);
-  // Monitoring reads the first line of standard output.
-  print(target == "/v1/status" ? line : "");
-  if (target != "/v1/status") print_error(line);
+  report(fmt::format("{}{}", daemon::unknown_prefix, why));
   return std::nullopt;
 }
 
 std::optional<daemon::StatusPage> fetch_page(const Invocation &invocation) {
-  const auto body = fetch(invocation, "/v1/status");
+  // Monitoring reads the first line of standard output, so a failure is reported there.
+  const auto body = fetch(invocation, daemon::status_path, print);
   if (!body) return std::nullopt;
   return record::from_json<daemon::StatusPage>(*body).value_or(daemon::StatusPage{});
 }
@@ -60,7 +60,7 @@ std::string title(const daemon::StatusPage &page) {
 
 int show(const Invocation &invocation) {
   if (invocation.format == Format::json_dump) {
-    const auto dump = fetch(invocation, fmt::format("/{}", daemon::json_dump_name));
+    const auto dump = fetch(invocation, fmt::format("/{}", daemon::json_dump_name), print_error);
     if (dump) print(*dump);
     return dump ? exit_yes : exit_no_answer;
   }

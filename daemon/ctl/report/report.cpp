@@ -29,9 +29,7 @@ std::string default_report_name(std::string_view report) {
 
 /// Returns the report line with the status page, or a `missing` line if the status socket does not reply.
 std::string status_line(const std::string &control) {
-  const auto reply = send_request({.socket = status_socket(control), .target = "/v1/status"});
-  const bool answered = reply.kind == Reply::Kind::answered && reply.status == 200;
-  const auto page = answered ? record::from_json<daemon::StatusPage>(reply.body) : std::nullopt;
+  const auto page = status_page_in(request_status(status_socket(control)));
   if (!page) return record::to_json(daemon::ReportLine{daemon::LineKind::missing, "the status socket does not answer"});
   return record::to_json(daemon::ReportLine{.kind = daemon::LineKind::status, .status = *page});
 }

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "daemon/ctl/web/problems.hpp"
+#include "daemon/options/child.hpp"
 
 namespace sempervivum::ctl::web {
 namespace {
@@ -127,7 +128,7 @@ History::History(std::span<const EventRecord> events) {
   for (const auto &event : events) {
     // The dropped events may lie anywhere among the earlier ones.
     if (event.kind == EventKind::lost) events_.clear();
-    if (event.kind == EventKind::process && event.name == "vrrp") deaths_.push_back(event.at);
+    if (event.kind == EventKind::process && event.name == daemon::vrrp_child) deaths_.push_back(event.at);
     if (event.kind == EventKind::decision || event.kind == EventKind::fault) events_[event.name].push_back(&event);
   }
 }

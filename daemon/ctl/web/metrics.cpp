@@ -53,12 +53,12 @@ class Exporter {
 
   /// The daemon repeats its status for up to a second, so the page is rendered only when a reply has changed.
   daemon::HttpAnswer web_page(const std::string &socket) {
-    auto status = send_request({.socket = socket, .target = "/v1/status"});
+    auto status = request_status(socket);
     if (status.status != 200) return page_without_daemon(status.kind);
-    auto events = send_request({.socket = socket, .target = "/v1/events", .limit = events_timeout});
+    auto events = request_events(socket, events_timeout);
     if (events.status != 200) events.body.clear();
     if (last_ && last_->status == status.body && last_->events == events.body) return last_->page;
-    const auto page = record::from_json<daemon::StatusPage>(status.body);
+    const auto page = status_page_in(status);
     if (!page) return page_without_daemon(status.kind);
     auto rendered = web::render_page(*page, parse_events(events.body));
     last_ = Rendered{std::move(status.body), std::move(events.body), std::move(rendered)};

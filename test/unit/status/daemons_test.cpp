@@ -15,6 +15,7 @@ TEST_CASE("the pid file is read from a command line in each of its spellings") {
                                                 {"keepalived", "-p/x.pid"},
                                                 {"keepalived", "-nlp", "/x.pid"},
                                                 {"keepalived", "--pid", "/x.pid"},
+                                                {"keepalived", "--of-a-later-release=1", "-Z", "--pi", "/x.pid"},
                                                 {"keepalived", "--pid=/w.pid", "--pid=/x.pid"}})
     CHECK(ctl::pid_file_option(words) == "/x.pid");
   for (const auto &words : std::vector<Strings>{
