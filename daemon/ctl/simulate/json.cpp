@@ -34,7 +34,7 @@ json::array timeline(const ClusterPlan &plan, const Forecast &forecast) {
   for (std::size_t node = 0; node < all.size(); ++node) {
     json::array spans;
     for (const auto &span : all[node])
-      spans.push_back(json::object{{"state", span.state}, {"from", span.from}, {"to", span.to}});
+      spans.push_back(json::object{{"state", name_of(span.state)}, {"from", span.from}, {"to", span.to}});
     const auto failure = fails_from(forecast.worst, node);
     nodes.push_back(json::object{{"node", plan.nodes[node].name},
                                  {"spans", std::move(spans)},

@@ -3,6 +3,7 @@
 
 #include <boost/json/value.hpp>
 #include <chrono>
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <string>
@@ -37,19 +38,27 @@ std::string failover_order(const simulation::ClusterForecast &cluster);
 struct ForecastText {
   /// "lb2", "lb2, then lb1", "both", "nobody", "lb1 stays"
   std::string masters;
-  /// "2.6-3.7 s", or "-"
-  std::string after;
-  std::string outage;
-  std::string split_brain;
-  /// The reason why a failure causes no failover; otherwise empty.
-  std::string remark;
+  /// Durations such as "2.6-3.7 s", or nothing if there is no failover, outage or split brain.
+  std::optional<std::string> after;
+  std::optional<std::string> outage;
+  std::optional<std::string> split_brain;
+  /// The reason why a failure causes no failover.
+  std::optional<std::string> why_no_failover;
 };
+/// Stands in the table and in the timeline for a duration that does not apply.
+inline constexpr const char *no_duration = "-";
+/// Precedes ForecastText::why_no_failover in the table and in the timeline.
+inline constexpr const char *no_failover_prefix = "no failover: ";
 ForecastText text_of(const simulation::ClusterForecast &cluster, const simulation::Forecast &forecast);
+
+/// In the last two, a node is master or backup while its check fails. Only drawn_spans() returns them.
+enum class SpanState : std::uint8_t { init, backup, master, fault, gone, failing_master, failing_backup };
+/// Returns the value in JSON, which is also the class in SVG.
+std::string_view name_of(SpanState state);
 
 /// The state of a node during part of a timeline.
 struct Span {
-  /// "MASTER", "BACKUP", "FAULT", "INIT", or "gone"
-  std::string_view state;
+  SpanState state = SpanState::gone;
   /// Seconds since the event. An earlier state begins at most `seconds_before_event` seconds before it.
   double from = 0;
   double to = 0;
@@ -59,9 +68,6 @@ inline constexpr double seconds_before_event = 1;
 std::vector<std::vector<Span>> spans_of(const simulation::ClusterPlan &plan, const simulation::Timeline &timeline);
 /// Returns the second since the event from which a check of the node fails, which is at least -`seconds_before_event`.
 std::optional<double> fails_from(const simulation::Timeline &timeline, std::size_t node);
-/// The states of spans in which a node is master or backup while its check fails. JSON does not use them.
-inline constexpr std::string_view failing_master = "FAILING";
-inline constexpr std::string_view failing_backup = "FAILING_BACKUP";
 /// Returns spans_of(), with the states `failing_master` and `failing_backup` where they apply.
 std::vector<std::vector<Span>> drawn_spans(const simulation::ClusterPlan &plan, const simulation::Timeline &timeline);
 

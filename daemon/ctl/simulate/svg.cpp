@@ -141,7 +141,9 @@ std::string bands(const Spans &spans, const Scale &scale, double top, double hei
   std::string drawn;
   for (auto from = edges.begin(); std::next(from) != edges.end(); ++from) {
     const double to = *std::next(from);
-    const auto holds = [&](const Span &span) { return span.state == "MASTER" && span.from <= *from && span.to >= to; };
+    const auto holds = [&](const Span &span) {
+      return span.state == SpanState::master && span.from <= *from && span.to >= to;
+    };
     const auto is_master = [&](const std::vector<Span> &lane) { return std::ranges::any_of(lane, holds); };
     const auto holders = std::ranges::count_if(spans, is_master);
     if (holders == 1 || scale.at(to) - scale.at(*from) < 1) continue;
@@ -150,20 +152,34 @@ std::string bands(const Spans &spans, const Scale &scale, double top, double hei
   return drawn;
 }
 
-/// Draws a state from `left` on: that of a master and FAULT at the full height of the lane, the others as thin lines.
-std::string shape_of(std::string_view state, double left, double length, double top) {
+/// How something is drawn in a lane.
+struct Appearance {
+  enum class Shape : std::uint8_t { full_height, thin, dotted };
+  /// The class in the style sheet.
+  std::string_view kind;
+  Shape shape = Shape::full_height;
+};
+
+Appearance appearance_of(SpanState state) {
+  using enum Appearance::Shape;
+  if (state == SpanState::gone) return {name_of(state), dotted};
+  const bool is_thin = state == SpanState::backup || state == SpanState::init || state == SpanState::failing_backup;
+  return {name_of(state), is_thin ? thin : full_height};
+}
+
+std::string shape_of(const Appearance &appearance, double left, double length, double top) {
   constexpr double thin_height = 4;
   const double middle = top + lane_height / 2;
-  if (state == "gone") return line(left, middle, left + length, middle, "gone");
-  if (state == "BACKUP" || state == "INIT" || state == failing_backup)
-    return bar(left, middle - thin_height / 2, length, thin_height, state);
-  return bar(left, top, length, lane_height, state);
+  const auto &[kind, shape] = appearance;
+  if (shape == Appearance::Shape::dotted) return line(left, middle, left + length, middle, kind);
+  if (shape == Appearance::Shape::thin) return bar(left, middle - thin_height / 2, length, thin_height, kind);
+  return bar(left, top, length, lane_height, kind);
 }
 
 std::string lane(const std::vector<Span> &spans, const Scale &scale, double top) {
   std::string drawn;
   for (const auto &span : spans)
-    drawn += shape_of(span.state, scale.at(span.from), scale.at(span.to) - scale.at(span.from), top);
+    drawn += shape_of(appearance_of(span.state), scale.at(span.from), scale.at(span.to) - scale.at(span.from), top);
   return drawn;
 }
 
@@ -179,7 +195,7 @@ std::string earliest(const Forecast &forecast, const Spans &spans, const Scale &
   const double min = base::in_seconds(forecast.after->min);
   for (std::size_t node = 0; node < spans.size(); ++node)
     for (const auto &span : spans[node])
-      if (span.state == "MASTER" && span.from > min &&
+      if (span.state == SpanState::master && span.from > min &&
           std::ranges::find(forecast.before, node) == forecast.before.end())
         return bar(scale.at(min), top + static_cast<double>(node) * lane_pitch, scale.at(span.from) - scale.at(min),
                    lane_height, "early");
@@ -204,13 +220,13 @@ std::vector<Caption> captions(const ClusterForecast &cluster, const Forecast &fo
   std::vector<Caption> all;
   if (!forecast.moves())
     all.push_back({forecast.is_failure ? "bad" : "soft", label.masters + " master"});
-  else if (label.after == "-")
+  else if (!label.after)
     all.push_back({"soft", "master: " + label.masters});
   else
-    all.push_back({"soft", fmt::format("master after {}: {}", label.after, label.masters)});
-  if (!label.remark.empty()) all.push_back({"bad small", label.remark.substr(label.remark.find(": ") + 2)});
-  if (label.outage != "-") all.push_back({"bad", fmt::format("outage: {}", label.outage)});
-  if (label.split_brain != "-") all.push_back({"two", fmt::format("split brain: {}", label.split_brain)});
+    all.push_back({"soft", fmt::format("master after {}: {}", *label.after, label.masters)});
+  if (label.why_no_failover) all.push_back({"bad small", *label.why_no_failover});
+  if (label.outage) all.push_back({"bad", fmt::format("outage: {}", *label.outage)});
+  if (label.split_brain) all.push_back({"two", fmt::format("split brain: {}", *label.split_brain)});
   return all;
 }
 
@@ -297,21 +313,26 @@ class Drawing {
 
   void add_legend() {
     struct Entry {
-      std::string_view kind;
+      Appearance appearance;
       std::string_view label;
     };
+    const auto entries = std::to_array<Entry>({{appearance_of(SpanState::master), "master"},
+                                               {{"early"}, "master, depending on timing"},
+                                               {appearance_of(SpanState::failing_master), "master, check fails"},
+                                               {appearance_of(SpanState::backup), "backup"},
+                                               {appearance_of(SpanState::failing_backup), "backup, check fails"},
+                                               {appearance_of(SpanState::fault), "fault"},
+                                               {appearance_of(SpanState::gone), "not running"},
+                                               {{"none"}, "outage"},
+                                               {{"both"}, "split brain"}});
     double x = margin;
-    for (const auto &[kind, label] :
-         {Entry{"MASTER", "master"}, Entry{"early", "master, depending on timing"},
-          Entry{failing_master, "master, check fails"}, Entry{"BACKUP", "backup"},
-          Entry{failing_backup, "backup, check fails"}, Entry{"FAULT", "fault"}, Entry{"gone", "not running"},
-          Entry{"none", "outage"}, Entry{"both", "split brain"}}) {
+    for (const auto &[appearance, label] : entries) {
       const double width = 22 + width_of(label, small_character);
       if (x + width > right_) {
         x = margin;
         y_ += lane_pitch;
       }
-      body_ += shape_of(kind, x, 16, y_) + text(x + 22, y_ + 10, "small", label);
+      body_ += shape_of(appearance, x, 16, y_) + text(x + 22, y_ + 10, "small", label);
       x += width + 20;
     }
     y_ += 30;

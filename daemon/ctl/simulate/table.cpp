@@ -28,8 +28,8 @@ std::string range_text(const Range &range) {
   return fmt::format("{:.{}f}-{:.{}f} s", min, digits, max, digits);
 }
 
-std::string brief(const Range &range) {
-  if (range.max == base::Duration{0}) return "-";
+std::optional<std::string> brief(const Range &range) {
+  if (range.max == base::Duration{0}) return std::nullopt;
   return base::in_seconds(range.max) < 0.1 ? "< 0.1 s" : range_text(range);
 }
 
@@ -61,7 +61,7 @@ bool ends_in_fault(const simulation::Timeline &timeline, const simulation::Insta
 }
 
 /// Explains why there is no failover: "lb1 has priority 200, lb2 100".
-std::string why_no_failover(const ClusterPlan &plan, const Forecast &forecast) {
+std::optional<std::string> why_no_failover(const ClusterPlan &plan, const Forecast &forecast) {
   std::string others;
   for (const auto &ref : plan.routers.front()) {
     const auto &name = plan.nodes[ref.node].name;
@@ -75,9 +75,8 @@ std::string why_no_failover(const ClusterPlan &plan, const Forecast &forecast) {
   }
   const auto master = std::ranges::find(plan.routers.front(), forecast.before.front(), &simulation::InstanceRef::node);
   const auto &own = forecast.worst.priorities[master->node];
-  if (own.empty() || others.empty()) return {};
-  return fmt::format("no failover: {} has priority {}{}", plan.nodes[master->node].name, own[master->instance].value(),
-                     others);
+  if (own.empty() || others.empty()) return std::nullopt;
+  return fmt::format("{} has priority {}{}", plan.nodes[master->node].name, own[master->instance].value(), others);
 }
 
 std::string router_name(const simulation::RouterName &router) {
@@ -86,10 +85,10 @@ std::string router_name(const simulation::RouterName &router) {
 }
 
 Row row_of(const ClusterForecast &cluster, const Forecast &forecast) {
-  auto words = text_of(cluster, forecast);
-  Row row{{title_of(cluster.plan, forecast.scenario), std::move(words.masters), std::move(words.after),
-           std::move(words.outage), std::move(words.split_brain)}};
-  if (!words.remark.empty()) row.notes.push_back(std::move(words.remark));
+  const auto words = text_of(cluster, forecast);
+  Row row{{title_of(cluster.plan, forecast.scenario), words.masters, words.after.value_or(no_duration),
+           words.outage.value_or(no_duration), words.split_brain.value_or(no_duration)}};
+  if (words.why_no_failover) row.notes.push_back(no_failover_prefix + *words.why_no_failover);
   return row;
 }
 
@@ -123,16 +122,17 @@ std::string failover_order(const ClusterForecast &cluster) {
 
 ForecastText text_of(const ClusterForecast &cluster, const Forecast &forecast) {
   const auto &plan = cluster.plan;
-  ForecastText words{.masters = masters_of(plan, forecast),
-                     .after = forecast.after && forecast.moves() ? range_text(*forecast.after) : "-",
-                     .outage = forecast.is_outage_endless ? std::string{until_fixed} : brief(forecast.outage),
-                     .split_brain = forecast.has_split_brain() ? brief(forecast.two) : "-",
-                     .remark = {}};
+  ForecastText words{
+      .masters = masters_of(plan, forecast),
+      .after = forecast.after && forecast.moves() ? std::optional{range_text(*forecast.after)} : std::nullopt,
+      .outage = forecast.is_outage_endless ? std::string{until_fixed} : brief(forecast.outage),
+      .split_brain = forecast.has_split_brain() ? brief(forecast.two) : std::nullopt,
+      .why_no_failover = {}};
   if (forecast.may_end_with(2))
     words.split_brain = forecast.worst.over_at ? fmt::format("{} + {:.1f} s", until_fixed,
                                                              std::ceil(base::in_seconds(forecast.two.max) * 10) / 10)
                                                : std::string{until_fixed};
-  if (!forecast.moves() && forecast.is_failure) words.remark = why_no_failover(plan, forecast);
+  if (!forecast.moves() && forecast.is_failure) words.why_no_failover = why_no_failover(plan, forecast);
   return words;
 }
 

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <utility>
 
@@ -14,9 +15,33 @@ using simulation::ClusterPlan;
 using simulation::StateSample;
 using simulation::Timeline;
 
-std::string_view state_of(const StateSample &sample) {
+struct SpanText {
+  std::string_view name;
+  /// The character in the timeline.
+  char mark;
+};
+/// One row for each SpanState.
+constexpr auto span_texts = std::to_array<SpanText>({{"INIT", 'I'},
+                                                     {"BACKUP", 'b'},
+                                                     {"MASTER", 'M'},
+                                                     {"FAULT", 'F'},
+                                                     {"gone", 'x'},
+                                                     {"FAILING", '!'},
+                                                     {"FAILING_BACKUP", '?'}});
+
+char mark_of(SpanState state) { return span_texts[static_cast<std::size_t>(state)].mark; }
+
+SpanState state_of(const StateSample &sample) {
+  if (!sample.is_running) return SpanState::gone;
   // A master that is stopping gracefully still answers for its VIPs.
-  return sample.is_running ? sample.answers ? "MASTER" : to_string(sample.state) : "gone";
+  if (sample.answers) return SpanState::master;
+  switch (sample.state) {
+    case vrrp::State::backup: return SpanState::backup;
+    case vrrp::State::master: return SpanState::master;
+    case vrrp::State::fault: return SpanState::fault;
+    case vrrp::State::init: break;
+  }
+  return SpanState::init;
 }
 
 /// Returns the seconds from the event to the last change that it caused.
@@ -29,16 +54,9 @@ double last_change(const ClusterPlan &plan, const Timeline &timeline) {
 }
 
 /// Returns the state that is drawn while a check of the node fails.
-std::string_view with_failing_check(std::string_view state) {
-  if (state == "MASTER") return failing_master;
-  return state == "BACKUP" ? failing_backup : state;
-}
-
-char mark_of(std::string_view state) {
-  if (state == "gone") return 'x';
-  if (state == failing_master) return '!';
-  if (state == failing_backup) return '?';
-  return state == "BACKUP" ? 'b' : state.front();
+SpanState with_failing_check(SpanState state) {
+  if (state == SpanState::master) return SpanState::failing_master;
+  return state == SpanState::backup ? SpanState::failing_backup : state;
 }
 
 /// Draws the timeline as text, with a fixed time for each character.
@@ -108,12 +126,14 @@ std::vector<Line> lines_of(const ClusterPlan &plan, const Timeline &timeline) {
 
 }  // namespace
 
+std::string_view name_of(SpanState state) { return span_texts[static_cast<std::size_t>(state)].name; }
+
 std::vector<std::vector<Span>> spans_of(const ClusterPlan &plan, const Timeline &timeline) {
   const double end = last_change(plan, timeline) + 2;
   std::vector<std::vector<Span>> all(plan.nodes.size());
   for (const auto &ref : plan.routers.front()) {
     auto &spans = all[ref.node];
-    spans.push_back({.state = "gone", .from = -seconds_before_event, .to = end});
+    spans.push_back({.state = SpanState::gone, .from = -seconds_before_event, .to = end});
     for (const auto &sample : timeline.samples) {
       if (sample.ref != ref) continue;
       const double at = std::max(base::in_seconds(sample.at - timeline.event_at), -seconds_before_event);
@@ -165,9 +185,10 @@ std::string simulated_timeline(const simulation::ClusterForecast &cluster, const
   for (const auto &[at, line] : lines_of(plan, forecast.worst))
     text += fmt::format("{:7.3f} s  {}\n", base::in_seconds(at - forecast.worst.event_at), line);
   const auto words = text_of(cluster, forecast);
-  text += fmt::format("\nnew master: {}   after: {}   outage: {}   split brain: {}\n", words.masters, words.after,
-                      words.outage, words.split_brain);
-  return words.remark.empty() ? text : text + words.remark + "\n";
+  text += fmt::format("\nnew master: {}   after: {}   outage: {}   split brain: {}\n", words.masters,
+                      words.after.value_or(no_duration), words.outage.value_or(no_duration),
+                      words.split_brain.value_or(no_duration));
+  return words.why_no_failover ? text + no_failover_prefix + *words.why_no_failover + "\n" : text;
 }
 
 }  // namespace sempervivum::ctl

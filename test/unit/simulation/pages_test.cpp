@@ -63,8 +63,8 @@ TEST_CASE("a backup whose check fails is not drawn as a healthy one") {
   const auto all = forecast_all(tracked("weight 2", "200"), tracked("weight 2", "100"));
   const auto &both = *std::ranges::find(all[0].forecasts, "chk fails on lb2 as well",
                                         [](const auto &one) { return one.scenario.name; });
-  CHECK(ctl::drawn_spans(all[0].plan, both.worst)[1].back().state == ctl::failing_backup);
-  CHECK(ctl::spans_of(all[0].plan, both.worst)[1].back().state == "BACKUP");
+  CHECK(ctl::drawn_spans(all[0].plan, both.worst)[1].back().state == ctl::SpanState::failing_backup);
+  CHECK(ctl::spans_of(all[0].plan, both.worst)[1].back().state == ctl::SpanState::backup);
   CHECK_THAT(ctl::simulated_timeline(all[0], both), has_substring("b???"));
 }
 
@@ -154,8 +154,8 @@ TEST_CASE("a timeline shows the states and the reasons") {
   CHECK(timeline.find("lb1  MMMMM") != std::string::npos);
   CHECK(timeline.find(" s  lb2  master is silent: taking over with priority 90") != std::string::npos);
   const auto spans = ctl::spans_of(all[0].plan, dies.worst);
-  CHECK(spans[0].back().state == "gone");
-  CHECK(spans[1].back().state == "MASTER");
+  CHECK(spans[0].back().state == ctl::SpanState::gone);
+  CHECK(spans[1].back().state == ctl::SpanState::master);
 }
 
 }  // namespace pages_test
