@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "base/text.hpp"
 #include "checkers/plan/messages.hpp"
 #include "parser/model/defaults.hpp"
 
@@ -38,11 +39,6 @@ template <class T>
 std::optional<T> first_of(const std::optional<T> &a, const std::optional<T> &b, const std::optional<T> &c) {
   if (a) return a;
   return b ? b : c;
-}
-
-std::string lower_case(std::string text) {
-  std::ranges::transform(text, text.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return text;
 }
 
 /// Completes a `host` block with the settings of its SMTP_CHECK that do not concern the connection.
@@ -180,7 +176,7 @@ class Planner {
     page.sni = url.sni_name.value_or(check.sni_name.value_or(check.enable_sni ? virtual_host : ""));
     page.statuses = url.status_code;
     if (page.statuses.empty()) page.statuses.push_back({});
-    page.digest = lower_case(url.digest.value_or(""));
+    page.digest = base::lower_case(url.digest.value_or(""));
     page.regex = pattern(url);
     page.tls_compliant = url.tls_compliant.value_or(check.tls_compliant);
     return page;

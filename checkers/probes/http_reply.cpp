@@ -18,21 +18,10 @@ constexpr std::size_t status_digits = 3;
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
-std::string_view trimmed(std::string_view text) {
-  const auto first = text.find_first_not_of(blanks);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(blanks) - first + 1);
-}
-
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-
-/// `name` is in lower case.
-bool is_named(std::string_view field, std::string_view name) { return std::ranges::equal(field, name, {}, lower); }
-
 /// Returns the second word of the status line as a number, or 0. The first word is ignored.
 unsigned status_of(std::string_view line) {
   line.remove_prefix(std::min(line.find_first_of(blanks), line.size()));
-  line = trimmed(line);
+  line = base::trimmed(line, blanks);
   const auto word = line.substr(0, line.find_first_of(blanks));
   if (word.size() != status_digits || !std::ranges::all_of(word, is_digit)) return 0;
   return base::leading_number<unsigned>(word);
@@ -86,9 +75,9 @@ HttpHeader read_header(std::string_view header) {
     const auto line = base::take_field(header, '\n');
     const auto colon = line.find(':');
     const auto name = colon == std::string_view::npos ? std::string_view{} : line.substr(0, colon);
-    if (is_named(name, "transfer-encoding")) ambiguous = true;
-    if (!is_named(name, "content-length")) continue;
-    const auto length = base::parse_number<std::uint64_t>(trimmed(line.substr(colon + 1)));
+    if (base::equal_ignoring_case(name, "transfer-encoding")) ambiguous = true;
+    if (!base::equal_ignoring_case(name, "content-length")) continue;
+    const auto length = base::parse_number<std::uint64_t>(base::trimmed(line.substr(colon + 1), blanks));
     if (!length || (found.length && found.length != length)) ambiguous = true;
     found.length = length;
   }

@@ -9,10 +9,7 @@ namespace {
 
 constexpr std::string_view header_blanks = " \t";
 
-std::string_view without_header_blanks(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(header_blanks), text.size()));
-  return text.substr(0, text.find_last_not_of(header_blanks) + 1);
-}
+std::string_view without_header_blanks(std::string_view text) { return trimmed(text, header_blanks); }
 
 bool has_command_with_crlf(std::string_view text) {
   while (!text.empty())

@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "base/clock.hpp"
 #include "base/denial.hpp"
 #include "base/process.hpp"
 #include "checkers/probes/deadline.hpp"
@@ -31,7 +32,7 @@ std::optional<base::Duration> processor_time_of(pid_t pid) {
   clockid_t clock{};
   timespec time{};
   if (clock_getcpuclockid(pid, &clock) != 0 || clock_gettime(clock, &time) != 0) return std::nullopt;
-  return std::chrono::seconds{time.tv_sec} + std::chrono::nanoseconds{time.tv_nsec};
+  return base::from_timespec(time);
 }
 
 /// Runs in the forked process. Where a security policy or a missing /proc prevents the exec, the checks still run.

@@ -14,6 +14,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/clock.hpp"
 #include "daemon/log/line_stamp.hpp"
 #include "daemon/options/exit_code.hpp"
 
@@ -27,12 +28,7 @@ constexpr char end_of_lines = '\0';
 constexpr int read_retry_milliseconds = 10;
 
 timespec wall_time_after(std::chrono::milliseconds time) {
-  const auto end = (std::chrono::system_clock::now() + time).time_since_epoch();
-  const auto seconds = std::chrono::floor<std::chrono::seconds>(end);
-  timespec after{};
-  after.tv_sec = static_cast<time_t>(seconds.count());
-  after.tv_nsec = static_cast<long>(std::chrono::nanoseconds{end - seconds}.count());
-  return after;
+  return base::to_timespec((std::chrono::system_clock::now() + time).time_since_epoch());
 }
 
 }  // namespace

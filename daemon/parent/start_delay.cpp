@@ -4,6 +4,7 @@
 
 #include <ctime>
 
+#include "base/clock.hpp"
 #include "daemon/host/stop_signal.hpp"
 
 namespace sempervivum::daemon {
@@ -41,8 +42,7 @@ bool StartDelay::is_stopped_within(std::chrono::milliseconds time) const {
   sigemptyset(&signals);
   sigaddset(&signals, SIGTERM);
   if (!ignores_sigint_) sigaddset(&signals, SIGINT);
-  const timespec timeout{.tv_sec = static_cast<time_t>(time.count() / 1000),
-                         .tv_nsec = static_cast<long>(time.count() % 1000) * 1'000'000};
+  const auto timeout = base::to_timespec(time);
   siginfo_t info{};
   if (sigtimedwait(&signals, &info, &timeout) < 0) return false;
   log_stop_signal(log_, info.si_signo, info.si_pid, info.si_uid);

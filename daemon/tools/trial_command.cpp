@@ -53,8 +53,7 @@ std::string with_masked_urls(std::string_view line) {
 }
 
 std::string masked_dialogue_line(std::string_view line) {
-  std::string lower{line.substr(0, line.find(':') + 1)};
-  std::ranges::transform(lower, lower.begin(), [](unsigned char one) { return static_cast<char>(std::tolower(one)); });
+  const auto lower = base::lower_case(line.substr(0, line.find(':') + 1));
   if (std::ranges::find(secret_headers, lower) != secret_headers.end())
     return fmt::format("{} ...", line.substr(0, lower.size()));
   return parser::printable(with_masked_urls(line).substr(0, max_dialogue_line_size));

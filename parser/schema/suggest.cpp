@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/address.hpp"
+#include "base/text.hpp"
 #include "parser/findings/invisible.hpp"
 #include "parser/grammar/atoms.hpp"
 #include "parser/grammar/characters.hpp"
@@ -24,9 +25,7 @@ namespace {
 /// A longer word cannot be a misspelt keyword. EditDistance needs a bit for each letter.
 constexpr std::size_t max_misspelt_length = 64;
 
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-
-bool same(char left, char right) { return lower(left) == lower(right); }
+bool same(char left, char right) { return base::to_lower(left) == base::to_lower(right); }
 
 /// Whether `negated` is `word` with a prefix that reverses its meaning.
 bool negates(std::string_view negated, std::string_view word) {
@@ -76,7 +75,7 @@ class EditDistance {
  private:
   using Mask = std::uint64_t;
 
-  static std::size_t index_of(char letter) { return static_cast<unsigned char>(lower(letter)); }
+  static std::size_t index_of(char letter) { return static_cast<unsigned char>(base::to_lower(letter)); }
   std::size_t count(Mask mask) const { return static_cast<std::size_t>(std::popcount(mask & all_places_)); }
 
   Mask all_places_ = 0;

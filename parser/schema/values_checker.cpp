@@ -7,6 +7,7 @@
 #include <cctype>
 #include <span>
 
+#include "base/text.hpp"
 #include "parser/grammar/atoms.hpp"
 #include "parser/grammar/quoting.hpp"
 #include "parser/schema/values.hpp"
@@ -121,11 +122,7 @@ bool read_span(const Word &word, const ReadContext &reading, GroupEntry &entry) 
   return true;
 }
 
-std::optional<int> hex_digit(char c) {
-  const auto byte = static_cast<unsigned char>(c);
-  if (std::isxdigit(byte) == 0) return std::nullopt;
-  return std::isdigit(byte) != 0 ? byte - '0' : std::tolower(byte) - 'a' + 10;
-}
+std::optional<int> hex_digit(char c) { return base::parse_number<int>({&c, 1}, 16); }
 
 /// Appends the byte that one or two digits stand for. Returns false if one of them is not a digit.
 bool append_hex_byte(std::string_view digits, bool allows_wildcards, BytePattern &pattern) {

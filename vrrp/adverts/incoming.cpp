@@ -5,6 +5,7 @@
 #include <cstring>
 #include <ctime>
 
+#include "base/clock.hpp"
 #include "vrrp/packet/ipv4_packet.hpp"
 
 namespace sempervivum::vrrp {
@@ -47,7 +48,7 @@ std::optional<std::chrono::nanoseconds> kernel_stamp(msghdr &header) {
     if (cmsg->cmsg_level != SOL_SOCKET || cmsg->cmsg_type != SCM_TIMESTAMPNS) continue;
     timespec time{};
     std::memcpy(&time, CMSG_DATA(cmsg), sizeof time);
-    return std::chrono::seconds{time.tv_sec} + std::chrono::nanoseconds{time.tv_nsec};
+    return base::from_timespec(time);
   }
   return std::nullopt;
 }

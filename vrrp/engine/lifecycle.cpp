@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "base/clock.hpp"
 #include "vrrp/engine/engine.hpp"
 #include "vrrp/plan/messages.hpp"
 
@@ -15,7 +16,7 @@ namespace {
 base::Duration since_boot() {
   timespec time{};
   clock_gettime(CLOCK_BOOTTIME, &time);
-  return std::chrono::seconds{time.tv_sec} + std::chrono::nanoseconds{time.tv_nsec};
+  return base::from_timespec(time);
 }
 
 /// With -D, logs the addresses that the instances' interfaces have at the start.

@@ -35,10 +35,9 @@ Lease::State Lease::state() const {
 
 Lease::State Lease::renew(base::Duration length) const {
   if (!timer_.is_open()) return State::unused;
-  const auto seconds = std::chrono::floor<std::chrono::seconds>(length);
   itimerspec after{};
-  after.it_value.tv_sec = static_cast<time_t>(seconds.count());
-  after.it_value.tv_nsec = std::max(1L, static_cast<long>(std::chrono::nanoseconds{length - seconds}.count()));
+  // A time of zero would disarm the timer.
+  after.it_value = base::to_timespec(length == base::Duration::zero() ? base::Duration{1} : length);
   itimerspec before{};
   return timerfd_settime(timer_.number(), 0, &after, &before) == 0 ? lease_state(before) : State::unused;
 }
