@@ -10,6 +10,7 @@
 
 #include "base/denial.hpp"
 #include "base/text.hpp"
+#include "base/vrrp_facts.hpp"
 #include "base/whole_file.hpp"
 
 namespace sempervivum::netlink {
@@ -31,7 +32,7 @@ constexpr BuiltinName builtin_names[] = {
     {Kind::protocol, "boot", RTPROT_BOOT},
     {Kind::protocol, "static", RTPROT_STATIC},
     {Kind::protocol, "ra", RTPROT_RA},
-    {Kind::protocol, "keepalived", RTPROT_KEEPALIVED},
+    {Kind::protocol, "keepalived", base::keepalived_protocol},
     {Kind::scope, "global", RT_SCOPE_UNIVERSE},
     {Kind::scope, "site", RT_SCOPE_SITE},
     {Kind::scope, "link", RT_SCOPE_LINK},

@@ -14,6 +14,7 @@
 
 #include "base/address.hpp"
 #include "base/strong.hpp"
+#include "base/vrrp_facts.hpp"
 #include "netlink/address.hpp"
 #include "netlink/batch.hpp"
 #include "netlink/encap.hpp"
@@ -90,8 +91,7 @@ enum class RouteType : std::uint8_t {
   xresolve = RTN_XRESOLVE,
 };
 
-/// The protocol number that marks our routes and rules.
-inline constexpr std::uint8_t keepalived_protocol = RTPROT_KEEPALIVED;
+using base::keepalived_protocol;
 
 struct NextHop {
   /// The gateway has the route's family; since Linux 5.2 an IPv4 route may have an IPv6 one. Without a gateway the

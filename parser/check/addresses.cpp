@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "base/vrrp_facts.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/model/defaults.hpp"
 
@@ -61,15 +62,12 @@ void check_prefixes(std::span<const VirtualAddress *const> addresses, Diagnostic
 /// Like keepalived, this subtracts an Ethernet header and eight bytes of authentication.
 std::size_t advert_capacity(const Config &config, const VrrpInstance &instance) {
   constexpr std::size_t mtu = 1500;
-  constexpr std::size_t ethernet_header = 14;
-  constexpr std::size_t advert_header = 8;
-  constexpr std::size_t max_count = 255;
-  const bool ipv6 = deduced_family(instance) == base::Family::ipv6;
-  auto overhead = ethernet_header + advert_header + (ipv6 ? 40U : 20U);
-  if (deduced_version(config, instance) == VrrpVersion::v2) overhead += 8;
-  if (instance.authentication && instance.authentication->type == AuthType::ah) overhead += 24;
-  if (instance.auth_hmac) overhead += 28;
-  return std::min(max_count, (mtu - overhead) / (ipv6 ? 16U : 4U));
+  const auto family = deduced_family(instance) == base::Family::ipv6 ? base::Family::ipv6 : base::Family::ipv4;
+  auto overhead = base::ethernet_header_size + base::ip_header_size(family) + base::advert_header_size;
+  if (deduced_version(config, instance) == VrrpVersion::v2) overhead += base::auth_data_size;
+  if (instance.authentication && instance.authentication->type == AuthType::ah) overhead += base::ah_header_size;
+  if (instance.auth_hmac) overhead += base::hmac_trailer_size;
+  return std::min(base::max_advert_addresses, (mtu - overhead) / base::address_size(family));
 }
 
 void check_advert_capacity(const Config &config, const VrrpInstance &instance, Diagnostics &diagnostics) {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 
+#include "base/vrrp_facts.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/grammar/atoms.hpp"
 #include "parser/model/route_faults.hpp"
@@ -17,8 +18,8 @@ namespace {
 /// Tracked routes and rules always get keepalived's own protocol number.
 template <class Line>
 void check_protocol(const Line &line, Diagnostics &diagnostics) {
-  constexpr unsigned own_protocol = 18;
-  if (line.no_track || !line.protocol || line.protocol == "keepalived" || read_unsigned(*line.protocol) == own_protocol)
+  if (line.no_track || !line.protocol || line.protocol == "keepalived" ||
+      read_unsigned(*line.protocol) == base::keepalived_protocol)
     return;
   diagnostics.add(FindingId::ignored_setting, line.span, "`protocol` is ignored unless the line has `no_track`",
                   "remove it, or add `no_track`");

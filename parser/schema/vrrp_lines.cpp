@@ -3,6 +3,7 @@
 
 #include <array>
 
+#include "base/vrrp_facts.hpp"
 #include "parser/grammar/atoms.hpp"
 #include "parser/schema/tables.hpp"
 
@@ -29,9 +30,7 @@ bool read_link_name(Arguments &arguments, ReadContext &reading, std::optional<st
 std::string_view vmac_address_error(const std::optional<base::HardwareAddress> &address) {
   if (!address || address->bytes().size() > 6) return "a MAC address has 6 octets, or 5 to which the VRID is appended";
   if ((address->bytes().front() & std::byte{1}) != std::byte{}) return "it is a multicast address";
-  const auto text = address->to_string();
-  const bool reserved = text.starts_with("00:00:5e:00:01") || text.starts_with("00:00:5e:00:02");
-  return reserved ? "VRRP reserves it for the default addresses" : std::string_view{};
+  return base::has_virtual_mac_prefix(*address) ? "VRRP reserves it for the default addresses" : std::string_view{};
 }
 
 /// Reads a word of use_vmac that is not an option: a MAC address or the interface name.

@@ -23,6 +23,7 @@
 #include <span>
 
 #include "base/expected.hpp"
+#include "base/vrrp_facts.hpp"
 #include "vrrp/auth/keyed_digest.hpp"
 #include "vrrp/packet/advert.hpp"
 
@@ -30,7 +31,7 @@ namespace sempervivum::vrrp {
 
 /// The IP protocol number of the authentication header.
 inline constexpr std::uint8_t ah_protocol = 51;
-inline constexpr std::size_t ah_header_size = 24;
+using base::ah_header_size;
 using AhHeader = std::array<std::byte, ah_header_size>;
 
 /// The authentication header of one instance. Its sequence number survives a reload.

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/vrrp_facts.hpp"
 #include "vrrp/dump/data_dump_objects.hpp"
 #include "vrrp/dump/shown_instance.hpp"
 
@@ -31,13 +32,10 @@ std::vector<SocketUsers> users_by_socket(const DumpView &view) {
 
 /// As in keepalived, the size includes the IP header for IPv4 but not for IPv6.
 std::size_t shown_advert_size(const InstancePlan &plan) {
-  constexpr std::size_t vrrp_header = 8;
-  constexpr std::size_t ipv4_header = 20;
-  constexpr std::size_t ah_header = 24;
-  const auto size = vrrp_header + plan.addresses.size() * base::address_size(plan.family);
+  const auto size = base::advert_header_size + plan.addresses.size() * base::address_size(plan.family);
   if (plan.family == base::Family::ipv6) return size;
-  return size + ipv4_header + (plan.router.version == Version::v2 ? plan.auth_data.size() : 0) +
-         (plan.auth == AuthType::ah ? ah_header : 0);
+  return size + base::ipv4_header_size + (plan.router.version == Version::v2 ? plan.auth_data.size() : 0) +
+         (plan.auth == AuthType::ah ? base::ah_header_size : 0);
 }
 
 std::size_t shown_buffer_size(const DumpView &view, const InstancePlan &plan) {

@@ -11,13 +11,15 @@ using base::Family;
 using base::IpAddress;
 using Bytes = std::span<const std::byte>;
 
-constexpr std::size_t header_size = 8;
-constexpr std::size_t auth_data_size = std::tuple_size_v<AuthData>;
+using base::advert_header_size;
+using base::auth_data_size;
+using base::ethernet_header_size;
+using base::ip_header_size;
+
 constexpr std::size_t checksum_offset = 6;
 constexpr std::uint8_t advertisement_type = 1;
 /// The payload of the shortest Ethernet frame.
 constexpr std::size_t minimal_frame = 46;
-constexpr std::size_t ethernet_header_size = 14;
 constexpr std::uint16_t max_v3_interval = 0x0fff;
 
 constexpr std::array<RejectText, reject_reason_count> reject_texts{{
@@ -84,14 +86,12 @@ bool has_auth_data(Version version, Family family) { return version == Version::
 
 /// Returns the size of the header and the authentication data.
 std::size_t bare_size(Version version, Family family) {
-  return header_size + (has_auth_data(version, family) ? auth_data_size : 0);
+  return advert_header_size + (has_auth_data(version, family) ? auth_data_size : 0);
 }
 
 std::size_t message_size(Version version, Family family, std::size_t addresses) {
   return bare_size(version, family) + addresses * base::address_size(family);
 }
-
-constexpr std::size_t ip_header_size(Family family) { return family == Family::ipv4 ? ipv4_header_size : 40; }
 
 /// Returns how many addresses fit into `capacity` bytes, of which `taken` are in use, and into the count field.
 std::size_t addresses_fitting(std::size_t capacity, std::size_t taken, Family family) {
@@ -118,7 +118,7 @@ bool has_trailer(Bytes message, Family family, Trailer trailer) {
 }
 
 std::optional<RejectReason> length_fault(Bytes message, Family family, Trailer trailer) {
-  if (message.size() < header_size) return RejectReason::truncated;
+  if (message.size() < advert_header_size) return RejectReason::truncated;
   if (!is_known(version_of(message))) return std::nullopt;
   const auto expected = claimed_size(message, family);
   if (message.size() < expected) return RejectReason::truncated;
@@ -151,11 +151,11 @@ Advert read(Bytes message, Family family) {
   advert.priority = base::Priority{octet(message, 2)};
   advert.interval = interval_of(message, advert.version);
   const auto packed = octet(message, 3) * base::address_size(family);
-  advert.addresses = AddressList{family, message.subspan(header_size, packed)};
+  advert.addresses = AddressList{family, message.subspan(advert_header_size, packed)};
   if (advert.version == Version::v3) return advert;
   advert.auth = static_cast<AuthType>(octet(message, 4));
   if (!has_auth_data(advert.version, family)) return advert;
-  std::ranges::copy(message.subspan(header_size + packed, auth_data_size), advert.auth_data.begin());
+  std::ranges::copy(message.subspan(advert_header_size + packed, auth_data_size), advert.auth_data.begin());
   return advert;
 }
 
@@ -311,7 +311,7 @@ std::size_t encode(const Advert &advert, const IpAddress &source, const IpAddres
   put_octet(message, 2, advert.priority.value());
   put_octet(message, 3, static_cast<unsigned>(addresses.size()));
   put_interval(advert, message);
-  auto rest = std::ranges::copy(addresses.packed(), message.subspan(header_size).begin()).out;
+  auto rest = std::ranges::copy(addresses.packed(), message.subspan(advert_header_size).begin()).out;
   if (has_auth_data(advert.version, family)) rest = std::ranges::copy(advert.auth_data, rest).out;
   std::ranges::copy(advert.trailer, rest);
   put_checksum(advert, source, destination, message, scope);

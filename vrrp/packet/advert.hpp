@@ -29,6 +29,7 @@
 #include "base/clock.hpp"
 #include "base/expected.hpp"
 #include "base/strong.hpp"
+#include "base/vrrp_facts.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -39,10 +40,8 @@ enum class AuthType : std::uint8_t { none = 0, pass = 1, ah = 2 };
 inline constexpr std::uint8_t ip_protocol = 112;
 /// The TTL or hop limit every multicast advert must arrive with (RFC 9568 5.1.1.3).
 inline constexpr std::uint8_t required_ttl = 255;
-/// The size of the trailer that auth_hmac appends to an advert (vrrp/auth/auth_hmac.hpp).
-inline constexpr std::size_t hmac_trailer_size = 28;
-/// The address count of an advert has one octet.
-inline constexpr std::size_t max_addresses = 255;
+using base::hmac_trailer_size;
+inline constexpr std::size_t max_addresses = base::max_advert_addresses;
 /// The size of a header, the maximum number of IPv6 addresses, and a trailer.
 inline constexpr std::size_t max_advert_size = 8 + max_addresses * 16 + hmac_trailer_size;
 
@@ -68,7 +67,7 @@ class AddressList {
   std::span<const std::byte> packed_;
 };
 
-using AuthData = std::array<std::byte, 8>;
+using AuthData = std::array<std::byte, base::auth_data_size>;
 
 struct Advert {
   Version version = Version::v3;
@@ -84,7 +83,7 @@ struct Advert {
   std::span<const std::byte> trailer{};
 };
 
-inline constexpr std::size_t ipv4_header_size = 20;
+using base::ipv4_header_size;
 using Ipv4Header = std::array<std::byte, ipv4_header_size>;
 
 /// The metadata of a received packet, from its IP header and the socket.

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "base/vrrp_facts.hpp"
 #include "vrrp/packet/packet_writer.hpp"
 
 namespace sempervivum::vrrp {
@@ -13,7 +14,6 @@ namespace {
 
 constexpr std::size_t ethernet_size = 6;
 constexpr std::size_t infiniband_size = 20;
-constexpr std::size_t ipv6_header_size = 40;
 constexpr std::uint8_t hop_limit = 255;  // RFC 4861 section 7.1.2: others are dropped
 constexpr std::uint8_t router_flag = 0x80;
 constexpr std::uint8_t override_flag = 0x20;
@@ -84,7 +84,7 @@ std::size_t build_neighbour_message(const Announcement &announcement, std::span<
   writer.put8(probed ? ND_OPT_SOURCE_LINKADDR : ND_OPT_TARGET_LINKADDR);
   writer.put8(static_cast<unsigned>(units));
   writer.put_padded(announcement.hardware.bytes(), units * 8 - 2);
-  const auto message = frame.subspan(ipv6_header_size, payload);
+  const auto message = frame.subspan(base::ipv6_header_size, payload);
   const auto sum = sum_pseudo_header(announcement.address, group, IPPROTO_ICMPV6, payload) + sum_words(message);
   ByteWriter{message.subspan(2)}.put16(finish_checksum(sum));
   return writer.used();

@@ -8,6 +8,7 @@
 #include <array>
 #include <utility>
 
+#include "base/vrrp_facts.hpp"
 #include "vrrp/plan/plan.hpp"
 
 namespace sempervivum::vrrp {
@@ -16,9 +17,6 @@ namespace {
 
 constexpr std::size_t max_name_length = IF_NAMESIZE - 1;
 constexpr std::size_t mac_size = 6;
-constexpr std::array mac_beginning{std::byte{0}, std::byte{0}, std::byte{0x5e}, std::byte{0}};
-
-std::byte family_octet(base::Family family) { return family == base::Family::ipv4 ? std::byte{1} : std::byte{2}; }
 
 /// Accepts six octets, or five to which the VRID is appended. The standard virtual MACs are reserved, and are refused.
 std::optional<base::HardwareAddress> given_mac(const parser::Vmac &vmac, base::Vrid vrid) {
@@ -113,17 +111,14 @@ std::string link_name(const std::string &prefix, const std::string &number, base
 }
 
 base::HardwareAddress virtual_mac(base::Family family, base::Vrid vrid) {
-  std::vector octets(mac_beginning.begin(), mac_beginning.end());
-  octets.push_back(family_octet(family));
+  const auto prefix = base::virtual_mac_prefix(family);
+  std::vector octets(prefix.begin(), prefix.end());
   octets.push_back(std::byte{vrid.value()});
   return base::HardwareAddress{octets};
 }
 
 bool is_virtual_mac(const base::HardwareAddress &address) {
-  const auto octets = address.bytes();
-  if (octets.size() != mac_size || !std::ranges::equal(octets.first(mac_beginning.size()), mac_beginning)) return false;
-  const auto kind = octets[mac_beginning.size()];
-  return kind == family_octet(base::Family::ipv4) || kind == family_octet(base::Family::ipv6);
+  return address.bytes().size() == mac_size && base::has_virtual_mac_prefix(address);
 }
 
 VirtualLinkPlanner::VirtualLinkPlanner(const parser::Config &config, const HostInterfaces &host)
