@@ -122,8 +122,8 @@ std::string IprouteNames::to_text(Kind kind) const {
 }
 
 std::optional<std::uint32_t> IprouteNames::find(Kind kind, std::string_view text) const {
-  const auto number = parse(text, kind == Kind::dsfield ? 16 : 10);
-  if (number && kind != Kind::dsfield) return number;
+  const auto number = parse(text, base::is_always_hexadecimal(kind) ? 16 : 10);
+  if (number && !base::is_always_hexadecimal(kind)) return number;
   // A name in rt_dsfield may consist of hexadecimal digits, as EF does. So the names are tried first, and text above
   // 0xff is an unknown name, not a number.
   if (const auto at = numbers_.find({kind, std::string{text}}); at != numbers_.end()) return at->second;

@@ -11,13 +11,14 @@
 #include <utility>
 #include <vector>
 
+#include "base/routing_name.hpp"
+
 namespace sempervivum::netlink {
 
 class IprouteNames {
  public:
   /// `ip_protocol` is for the names of protocols(5), which read() leaves to the caller.
-  enum class Kind : std::uint8_t { table, protocol, scope, realm, dsfield, group, ip_protocol };
-  static constexpr std::size_t kind_count = static_cast<std::size_t>(Kind::ip_protocol) + 1;
+  using Kind = base::RoutingNameKind;
 
   /// Reads the files that exist in `directories`. A later directory overrides an earlier one. A file overrides its *.d
   /// fragments, because FRR's fragment defines "static" as 196 while the main file defines it as 4.

@@ -1,12 +1,16 @@
 #include "netlink/link.hpp"
 
+#include <linux/ethtool.h>
 #include <linux/if_link.h>
 #include <linux/ip.h>
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>
+#include <linux/sockios.h>
 #include <net/if.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 
+#include <cerrno>
 #include <span>
 #include <string_view>
 
@@ -34,8 +38,8 @@ constexpr std::uint16_t detail_attribute = 1;
 
 Parsed<void> read_detail(std::string_view kind, const Attribute &attribute, std::uint32_t &detail) {
   if (attribute.type != detail_attribute) return {};
-  if (kind == "macvlan" || kind == "vrf") return read_into(attribute.value, detail);
-  return kind == "ipvlan" ? assign(read<std::uint16_t>(attribute.value), detail) : Parsed<void>{};
+  if (kind == Macvlan::name || kind == "vrf") return read_into(attribute.value, detail);
+  return kind == Ipvlan::name ? assign(read<std::uint16_t>(attribute.value), detail) : Parsed<void>{};
 }
 
 Parsed<void> read_information(Bytes value, Link &link) {
@@ -175,5 +179,16 @@ void set_link_up(Batch &batch, const LinkReference &link, bool up) {
 }
 
 void remove_link(Batch &batch, const LinkReference &link) { begin(batch, RTM_DELLINK, link); }
+
+base::SystemResult<std::string> driver_of(base::Fd socket, std::string_view interface) {
+  ethtool_drvinfo driver{};
+  driver.cmd = ETHTOOL_GDRVINFO;
+  ifreq request{};
+  interface.copy(request.ifr_name, sizeof request.ifr_name - 1);
+  request.ifr_data = reinterpret_cast<char *>(&driver);
+  if (ioctl(socket.number(), SIOCETHTOOL, &request) != 0)
+    return base::unexpected(base::SystemError{errno, "ask for the driver of an interface"});
+  return std::string{driver.driver};
+}
 
 }  // namespace sempervivum::netlink

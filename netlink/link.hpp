@@ -14,6 +14,8 @@
 #include <vector>
 
 #include "base/address.hpp"
+#include "base/expected.hpp"
+#include "base/fd.hpp"
 #include "base/strong.hpp"
 #include "netlink/batch.hpp"
 #include "netlink/message.hpp"
@@ -106,6 +108,13 @@ struct Ipvlan {
 
   bool operator==(const Ipvlan &) const = default;
 };
+
+/// `kind` is a Link::kind or the result of driver_of().
+constexpr bool is_macvlan_or_ipvlan(std::string_view kind) { return kind == Macvlan::name || kind == Ipvlan::name; }
+
+/// Asks the kernel for the driver of an interface, without netlink. `socket` is any socket of the interface's network
+/// namespace. The error is EOPNOTSUPP for an interface that does not name its driver.
+base::SystemResult<std::string> driver_of(base::Fd socket, std::string_view interface);
 
 struct NewLink {
   /// At most 15 characters.

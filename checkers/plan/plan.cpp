@@ -24,12 +24,9 @@ using parser::Service;
 
 constexpr std::uint32_t default_persistence = 360;
 
-/// Without a mark, an address range yields at most this many services (a /16). Further addresses are ignored.
-constexpr std::size_t max_range_size = 65536;
+constexpr std::size_t max_range_size = std::size_t{1} << parser::max_range_bits;
 
 // In the order of the parser's enumerators.
-constexpr auto schedulers = std::to_array<std::string_view>(
-    {"rr", "wrr", "lc", "wlc", "lblc", "sh", "mh", "dh", "fo", "ovf", "lblcr", "sed", "nq", "twos"});
 constexpr std::array<std::uint16_t, 3> protocols{IPPROTO_TCP, IPPROTO_UDP, IPPROTO_SCTP};
 constexpr std::array<netlink::IpvsForwarding, 3> forwardings{
     netlink::IpvsForwarding::nat, netlink::IpvsForwarding::direct, netlink::IpvsForwarding::tunnel};
@@ -76,7 +73,7 @@ std::uint32_t flags_of(const parser::VirtualServer &server, bool udp) {
   const bool maglev = server.lb_algo == parser::Scheduler::mh;
   std::uint32_t bits = 0;
   if (flags.ops && udp) bits |= IpvsService::one_packet;
-  if (flags.flag_1 || (source && flags.sh_fallback) || (maglev && flags.mh_fallback)) bits |= IpvsService::scheduler_1;
+  if (parser::has_fallback_flag(server)) bits |= IpvsService::scheduler_1;
   if (flags.flag_2 || (source && flags.sh_port) || (maglev && flags.mh_port)) bits |= IpvsService::scheduler_2;
   if (flags.flag_3) bits |= IpvsService::scheduler_3;
   return bits;
@@ -168,7 +165,7 @@ class ServicePlanner {
     IpvsService service;
     service.key = key;
     if (key.fwmark == 0) service.key.protocol = kernel_value(protocols, protocol_.value_or(parser::Protocol::udp));
-    service.scheduler = kernel_value(schedulers, server_.lb_algo.value_or(parser::Scheduler::wlc));
+    service.scheduler = parser::scheduler_name(server_);
     service.flags = flags_of(server_, udp);
     service.persistence_prefix = base::full_prefix(key.family);
     service.persistence_engine = server_.persistence_engine.value_or("");

@@ -9,19 +9,16 @@
 #include "checkers/plan/names.hpp"
 #include "checkers/plan/probe_name.hpp"
 #include "checkers/plan/succession.hpp"
+#include "parser/model/checker.hpp"
 
 namespace sempervivum::checkers {
 namespace {
 
 constexpr std::uint32_t sorry_weight = 1;
 
-bool hashes(const netlink::IpvsService &service) {
-  return service.scheduler == "sh" || service.scheduler == "mh" || service.scheduler == "dh";
-}
-
 /// Persistence and hashing choose a server even if its weight is 0, so a dead one has to leave the table.
 bool binds_clients(const netlink::IpvsService &service) {
-  return (service.flags & netlink::IpvsService::persistent) != 0 || hashes(service);
+  return (service.flags & netlink::IpvsService::persistent) != 0 || parser::is_hashing(service.scheduler);
 }
 
 void run(Effects &effects, const std::string &subject, const base::Rare<base::Command> &command) {
@@ -187,10 +184,9 @@ bool VirtualServer::depends_on(std::size_t server) const {
   return quorum_ && alive(server) && is_below_quorum(live_weight() - weight(server));
 }
 
-// The first scheduler flag is sh-fallback and mh-fallback. dh has no such flag.
 bool VirtualServer::refuses_clients_at_weight_0() const {
   const auto &entry = plan_->entries.front();
-  return hashes(entry) && (entry.scheduler == "dh" || (entry.flags & netlink::IpvsService::scheduler_1) == 0);
+  return parser::refuses_clients_at_weight_0(entry.scheduler, (entry.flags & netlink::IpvsService::scheduler_1) != 0);
 }
 
 std::int64_t VirtualServer::live_weight() const {

@@ -2,8 +2,6 @@
 
 #include <grp.h>
 #include <ifaddrs.h>
-#include <linux/ethtool.h>
-#include <linux/sockios.h>
 #include <net/if.h>
 #include <net/if_arp.h>
 #include <netdb.h>
@@ -26,6 +24,7 @@
 #include "daemon/options/version.hpp"
 #include "daemon/scripts/interpreter.hpp"
 #include "daemon/scripts/script_security.hpp"
+#include "netlink/link.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -41,21 +40,6 @@ Verdict verdict_of(ScriptProblem problem) {
     case ScriptProblem::not_executable: break;
   }
   return Verdict::not_executable;
-}
-
-netlink::IprouteNames::Kind names_kind(parser::RoutingNameKind kind) {
-  using Kind = netlink::IprouteNames::Kind;
-  using enum parser::RoutingNameKind;
-  switch (kind) {
-    case protocol: return Kind::protocol;
-    case scope: return Kind::scope;
-    case realm: return Kind::realm;
-    case dsfield: return Kind::dsfield;
-    case group: return Kind::group;
-    case ip_protocol: return Kind::ip_protocol;
-    case table: break;
-  }
-  return Kind::table;
 }
 
 std::multimap<base::IpAddress, std::string> own_addresses() {
@@ -98,11 +82,11 @@ bool ThisHost::group_exists(const std::string &name) const { return getgrnam(nam
 bool ThisHost::routing_name_exists(const parser::FileSettings &files, parser::RoutingNameKind kind,
                                    std::string_view text) const {
   if (kind == parser::RoutingNameKind::ip_protocol) return getprotobyname(std::string{text}.c_str()) != nullptr;
-  return routing_names(files).find(names_kind(kind), text).has_value();
+  return routing_names(files).find(kind, text).has_value();
 }
 
 std::string ThisHost::routing_names_error(const parser::FileSettings &files, parser::RoutingNameKind kind) const {
-  return routing_names(files).read_error(names_kind(kind));
+  return routing_names(files).read_error(kind);
 }
 
 const netlink::IprouteNames &ThisHost::routing_names(const parser::FileSettings &files) const {
@@ -144,18 +128,10 @@ std::string ThisHost::primary_interface_name(const std::string &name) const {
 }
 
 std::string ThisHost::driver_of(const std::string &name) const {
-  ethtool_drvinfo driver{};
-  driver.cmd = ETHTOOL_GDRVINFO;
-  ifreq request{};
-  name.copy(request.ifr_name, sizeof(request.ifr_name) - 1);
-  request.ifr_data = reinterpret_cast<char *>(&driver);
-  return ioctl(socket_.number(), SIOCETHTOOL, &request) == 0 ? std::string{driver.driver} : std::string{};
+  return netlink::driver_of(socket_.borrow(), name).value_or("");
 }
 
-bool ThisHost::is_virtual_link(const std::string &name) const {
-  const auto driver = driver_of(name);
-  return driver == "macvlan" || driver == "ipvlan";
-}
+bool ThisHost::is_virtual_link(const std::string &name) const { return netlink::is_macvlan_or_ipvlan(driver_of(name)); }
 
 std::optional<parser::LinkFacts> ThisHost::link(const std::string &name) const {
   ifreq request{};

@@ -14,13 +14,13 @@
 namespace sempervivum::daemon {
 namespace {
 
-using RouteNameKind = netlink::IprouteNames::Kind;
-constexpr auto route_name_kinds = netlink::IprouteNames::kind_count;
+using base::routing_name_kinds;
+using base::RoutingNameKind;
 
 void learn_ip_protocols(const std::vector<parser::Rule> &rules, netlink::IprouteNames &names) {
   for (const auto &rule : rules)
     if (const auto *entry = rule.ipproto ? getprotobyname(rule.ipproto->c_str()) : nullptr)
-      names.learn(RouteNameKind::ip_protocol, fmt::format("{} {}", entry->p_proto, *rule.ipproto));
+      names.learn(RoutingNameKind::ip_protocol, fmt::format("{} {}", entry->p_proto, *rule.ipproto));
 }
 
 }  // namespace
@@ -39,10 +39,10 @@ netlink::IprouteNames read_route_names(const parser::Config &config) {
 
 // The names of each kind are followed by the read error of each kind, which releases up to 0.3.0 skip and do not send.
 std::string HostFiles::serialise() const {
-  std::vector<std::string> names(2 * route_name_kinds);
-  for (std::size_t kind = 0; kind < route_name_kinds; ++kind) {
-    names[kind] = route_names.to_text(static_cast<RouteNameKind>(kind));
-    names[route_name_kinds + kind] = route_names.read_error(static_cast<RouteNameKind>(kind));
+  std::vector<std::string> names(2 * routing_name_kinds);
+  for (std::size_t kind = 0; kind < routing_name_kinds; ++kind) {
+    names[kind] = route_names.to_text(static_cast<RoutingNameKind>(kind));
+    names[routing_name_kinds + kind] = route_names.read_error(static_cast<RoutingNameKind>(kind));
   }
   ByteWriter out;
   out.put(names);
@@ -55,10 +55,10 @@ std::optional<HostFiles> HostFiles::deserialise(std::string_view bytes) {
   HostFiles files;
   std::vector<std::string> names;
   if (!in.read(names)) return std::nullopt;
-  names.resize(2 * route_name_kinds);
-  for (std::size_t kind = 0; kind < route_name_kinds; ++kind) {
-    files.route_names.learn(static_cast<RouteNameKind>(kind), names[kind]);
-    files.route_names.add_read_error(static_cast<RouteNameKind>(kind), names[route_name_kinds + kind]);
+  names.resize(2 * routing_name_kinds);
+  for (std::size_t kind = 0; kind < routing_name_kinds; ++kind) {
+    files.route_names.learn(static_cast<RoutingNameKind>(kind), names[kind]);
+    files.route_names.add_read_error(static_cast<RoutingNameKind>(kind), names[routing_name_kinds + kind]);
   }
   while (!in.at_end()) {
     std::string path;

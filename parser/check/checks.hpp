@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/routing_name.hpp"
 #include "parser/check/script_facts.hpp"
 #include "parser/findings/diagnostics.hpp"
 #include "parser/model/hmac_keys.hpp"
@@ -16,8 +17,7 @@
 
 namespace sempervivum::parser {
 
-/// The kinds of names that iproute2's files and protocols(5) map to numbers.
-enum class RoutingNameKind : std::uint8_t { table, protocol, scope, realm, dsfield, group, ip_protocol };
+using base::RoutingNameKind;
 
 /// Why the daemon would refuse the file that it finds at the path of a notify FIFO.
 enum class FifoObstacle : std::uint8_t { none, not_a_fifo, other_owner };

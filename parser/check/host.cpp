@@ -370,7 +370,7 @@ class NetworkCheck {
 
   /// A number must be in range, and a name must be defined on the host. The DS field is always hexadecimal.
   bool exists(RoutingNameKind kind, std::string_view text) const {
-    const bool bare = kind == RoutingNameKind::dsfield && !text.starts_with("0x");
+    const bool bare = base::is_always_hexadecimal(kind) && !text.starts_with("0x");
     const auto number = read_unsigned(bare ? fmt::format("0x{}", text) : std::string{text});
     if (number && *number <= largest(kind)) return true;
     // A name in rt_dsfield may consist of hexadecimal digits, so such text is looked up even if it is out of range.
@@ -397,9 +397,8 @@ class NetworkCheck {
   void word(RoutingNameKind kind, std::optional<std::string_view> text, SourceSpan span) {
     if (!text || exists(kind, *text)) return;
     const auto error = host_.routing_names_error(config_.global.files, kind);
-    if (error.empty()) return unknown(*text, kind_name(kind), span);
     diagnostics_.add(FindingId::unknown_name, span,
-                     fmt::format("the {} `{}` is unknown: cannot {}", kind_name(kind), *text, error));
+                     base::unknown_routing_name(fmt::format("{} `{}`", kind_name(kind), *text), error));
   }
 
   /// "[SOURCE/]REALM"

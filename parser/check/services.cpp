@@ -161,15 +161,11 @@ class ServiceCheck {
   /// A server drains with weight 0. The hashing schedulers still choose it, and then refuse the client.
   void drain() {
     if (server_.drain_timeout.value_or(base::Duration{}) == base::Duration{}) return;
-    const auto &flags = server_.flags;
-    // flag-1 is the kernel's name for both fallback flags.
-    std::string help;
-    if (server_.lb_algo == Scheduler::sh && !flags.sh_fallback && !flags.flag_1)
-      help = "add `sh-fallback` below `lb_algo`";
-    if (server_.lb_algo == Scheduler::mh && !flags.mh_fallback && !flags.flag_1)
-      help = "add `mh-fallback` below `lb_algo`";
-    if (server_.lb_algo == Scheduler::dh) help = "remove `drain_timeout`: the scheduler dh has no fallback";
-    if (help.empty()) return;
+    const auto scheduler = scheduler_name(server_);
+    if (!refuses_clients_at_weight_0(scheduler, has_fallback_flag(server_))) return;
+    auto help = server_.lb_algo == Scheduler::dh
+                    ? std::string{"remove `drain_timeout`: the scheduler dh has no fallback"}
+                    : fmt::format("add `{}-fallback` below `lb_algo`", scheduler);
     add_at(FindingId::drain_refuses_clients, "drain_timeout",
            "has a scheduler that would refuse the clients of a draining server, so drain_timeout has no effect",
            std::move(help));
@@ -293,8 +289,8 @@ std::string key_of(const VirtualServer &server) {
 
 void check_range_size(const GroupEntry &entry, Diagnostics &diagnostics) {
   if (entry.kind == Service::Kind::fwmark) return;
-  const auto network = [](const base::IpAddress &address) { return address.bytes().first(address.bytes().size() - 2); };
-  if (!std::ranges::equal(network(entry.first), network(entry.last)))
+  static_assert(max_range_bits == 16, "the message names the number");
+  if (!base::same_prefix(entry.first, entry.last, base::full_prefix(entry.first.family()) - max_range_bits))
     diagnostics.add(FindingId::ignored_value, entry.span, "only the first 65,536 addresses of this range are served",
                     "set nftables_ipvs in global_defs, and keep fwmark entries out of this group");
 }

@@ -1,6 +1,9 @@
 /// Virtual servers, real servers and their checks.
 #pragma once
 
+#include <array>
+#include <string_view>
+
 #include "parser/model/common.hpp"
 
 namespace sempervivum::parser {
@@ -54,6 +57,24 @@ struct ForwardingMethod {
 };
 
 enum class Scheduler : std::uint8_t { rr, wrr, lc, wlc, lblc, sh, mh, dh, fo, ovf, lblcr, sed, nq, twos };
+/// The names in a file and in the kernel, in the order of the enumerators.
+inline constexpr auto scheduler_names = std::to_array<std::string_view>(
+    {"rr", "wrr", "lc", "wlc", "lblc", "sh", "mh", "dh", "fo", "ovf", "lblcr", "sed", "nq", "twos"});
+
+/// Returns whether the scheduler chooses a server by a hash, and so even one with weight 0.
+constexpr bool is_hashing(std::string_view scheduler) {
+  return scheduler == "sh" || scheduler == "mh" || scheduler == "dh";
+}
+
+/// Returns whether the scheduler refuses the clients of a server with weight 0, instead of choosing another server. The
+/// flag for a fallback has no effect on dh.
+constexpr bool refuses_clients_at_weight_0(std::string_view scheduler, bool has_fallback_flag) {
+  return is_hashing(scheduler) && (scheduler == "dh" || !has_fallback_flag);
+}
+
+/// Without a mark, an address range yields services for at most 2 to this power addresses. The others are ignored.
+inline constexpr unsigned max_range_bits = 16;
+
 enum class Protocol : std::uint8_t { tcp, udp, sctp };
 
 /// Timing and retries of checks. A check inherits unset values from its real server, and that from its virtual server.
@@ -293,6 +314,16 @@ struct VirtualServer {
 
   bool operator==(const VirtualServer &) const = default;
 };
+
+inline std::string_view scheduler_name(const VirtualServer &server) {
+  return scheduler_names[static_cast<std::size_t>(server.lb_algo.value_or(Scheduler::wlc))];
+}
+
+/// flag-1 is the kernel's name for both sh-fallback and mh-fallback.
+inline bool has_fallback_flag(const VirtualServer &server) {
+  return server.flags.flag_1 || (server.lb_algo == Scheduler::sh && server.flags.sh_fallback) ||
+         (server.lb_algo == Scheduler::mh && server.flags.mh_fallback);
+}
 
 /// SSL: the keys of SSL_GET checks.
 struct SslSettings {

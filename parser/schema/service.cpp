@@ -26,20 +26,11 @@ constexpr auto families =
     std::to_array<Choice>({{"inet", int(base::Family::ipv4)}, {"inet6", int(base::Family::ipv6)}});
 constexpr auto protocols =
     std::to_array<Choice>({{"TCP", int(Protocol::tcp)}, {"UDP", int(Protocol::udp)}, {"SCTP", int(Protocol::sctp)}});
-constexpr auto schedulers = std::to_array<Choice>({{"rr", int(Scheduler::rr)},
-                                                   {"wrr", int(Scheduler::wrr)},
-                                                   {"lc", int(Scheduler::lc)},
-                                                   {"wlc", int(Scheduler::wlc)},
-                                                   {"lblc", int(Scheduler::lblc)},
-                                                   {"sh", int(Scheduler::sh)},
-                                                   {"mh", int(Scheduler::mh)},
-                                                   {"dh", int(Scheduler::dh)},
-                                                   {"fo", int(Scheduler::fo)},
-                                                   {"ovf", int(Scheduler::ovf)},
-                                                   {"lblcr", int(Scheduler::lblcr)},
-                                                   {"sed", int(Scheduler::sed)},
-                                                   {"nq", int(Scheduler::nq)},
-                                                   {"twos", int(Scheduler::twos)}});
+constexpr auto schedulers = [] {
+  std::array<Choice, scheduler_names.size()> choices{};
+  for (std::size_t at = 0; at < choices.size(); ++at) choices[at] = {scheduler_names[at], static_cast<int>(at)};
+  return choices;
+}();
 
 // Values.
 

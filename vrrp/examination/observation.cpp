@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "netlink/link.hpp"
 #include "vrrp/kernel/primary_address.hpp"
 
 namespace sempervivum::vrrp {
@@ -19,8 +20,9 @@ using netlink::LinkFlag;
 const Link *real_link(std::string_view name, const std::vector<VirtualLinkPlan> &links, const LinkCache &link_cache) {
   const auto planned = std::ranges::find(links, name, &VirtualLinkPlan::name);
   const auto *link = link_cache.link(planned == links.end() ? name : std::string_view{planned->base});
-  return link != nullptr && link->kind == "macvlan" && is_virtual_mac(link->address) ? link_cache.link(link->lower)
-                                                                                     : link;
+  return link != nullptr && link->kind == netlink::Macvlan::name && is_virtual_mac(link->address)
+             ? link_cache.link(link->lower)
+             : link;
 }
 
 bool has_subnet_of(const Link &link, const base::IpAddress &vip, const LinkCache &link_cache, const OwnAddresses &own) {
@@ -68,7 +70,7 @@ bool has_as_master(const InstancePlan &plan, const PlannedAddress &vip, const Li
     return false;
   const auto *primary = link_cache.first_address(
       link->index, [](const netlink::Address &one) { return one.address.family() == base::Family::ipv4; });
-  const bool is_own = primary != nullptr && primary->address == address && link->kind != "macvlan" &&
+  const bool is_own = primary != nullptr && primary->address == address && link->kind != netlink::Macvlan::name &&
                       primary->protocol != netlink::keepalived_protocol;
   return !is_own;
 }
@@ -91,7 +93,7 @@ ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<V
     const auto *lower = real_link(name.view(), links, link_cache);
     if (upper == nullptr || lower == nullptr || upper == lower) return;
     if (lower == link) examined.virtual_links.insert(upper->index);
-    if (upper->kind == "macvlan") examined.vmacs.insert(upper->name);
+    if (upper->kind == netlink::Macvlan::name) examined.vmacs.insert(upper->name);
   };
   note_virtual_link(plan.interface);
   examined.has_vip = masters_vip(plan, link_cache).has_value();

@@ -26,7 +26,7 @@ const netlink::Link *link_with_vip(const InstancePlan &instance, PlannedAddress 
     return nullptr;
   const netlink::Link *found = nullptr;
   link_cache.for_each_link([&](const netlink::Link &link) {
-    if (link.lower == base->index && (link.kind == "macvlan" || link.kind == "ipvlan") && has_vip(link)) found = &link;
+    if (link.lower == base->index && netlink::is_macvlan_or_ipvlan(link.kind) && has_vip(link)) found = &link;
   });
   return found;
 }

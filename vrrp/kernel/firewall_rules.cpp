@@ -7,6 +7,7 @@
 
 #include <array>
 
+#include "netlink/link.hpp"
 #include "netlink/packet_filter.hpp"
 
 namespace sempervivum::vrrp {
@@ -203,7 +204,9 @@ class FirewallTable {
   }
 
   static FilterRule &from_macvlan(FilterRule &rule, VmacRules rules) {
-    return rules == VmacRules::all ? rule.load(NFT_META_OIFKIND).equals(padded_to_16("macvlan")) : rule;
+    return rules == VmacRules::all
+               ? rule.load(NFT_META_OIFKIND).equals(padded_to_16(FilterValue{netlink::Macvlan::name}))
+               : rule;
   }
 
   void drop(FilterRule &rule) const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "netlink/link.hpp"
 #include "vrrp/kernel/clean_up.hpp"
 #include "vrrp/kernel/primary_address.hpp"
 
@@ -145,7 +146,7 @@ void HostSetup::keep_own_addresses(const Plan &plan) {
 std::set<std::string> HostSetup::shared_interfaces() const {
   std::set<std::string> names;
   monitor_.link_cache().for_each_link([&](const netlink::Link &link) {
-    if (link.kind != "macvlan" || !is_virtual_mac(link.address) || links_.is_ours(link)) return;
+    if (link.kind != netlink::Macvlan::name || !is_virtual_mac(link.address) || links_.is_ours(link)) return;
     const auto *base = monitor_.link(link.lower);
     if (base != nullptr) names.insert(base->name);
   });

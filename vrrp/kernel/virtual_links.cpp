@@ -22,7 +22,7 @@ constexpr auto link_ready_timeout = std::chrono::seconds{1};
 /// Returns the lower link that a virtual link on `base` gets. The kernel does not stack macvlans and ipvlans, but uses
 /// the link below both.
 base::InterfaceIndex lowest_link_index(const netlink::Link &base) {
-  return base.kind == "macvlan" || base.kind == "ipvlan" ? base.lower : base.index;
+  return netlink::is_macvlan_or_ipvlan(base.kind) ? base.lower : base.index;
 }
 
 /// Returns whether the existing link matches the plan.

@@ -1,7 +1,5 @@
 #include "vrrp/plan/host_interfaces.hpp"
 
-#include <linux/ethtool.h>
-#include <linux/sockios.h>
 #include <net/if.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
@@ -12,31 +10,24 @@
 #include <string_view>
 
 #include "base/fd.hpp"
+#include "netlink/link.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
 
-/// Runs an interface ioctl, which fills `request`. Returns 0 or the errno.
-int ask_kernel(const base::InterfaceName &interface, unsigned long question, ifreq &request) {
-  const base::UniqueFd socket{::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
-  std::ranges::copy(interface.view().substr(0, IFNAMSIZ - 1), std::begin(request.ifr_name));
-  return socket && ioctl(socket.number(), question, &request) == 0 ? 0 : errno;
-}
+base::UniqueFd socket_for_ioctl() { return base::UniqueFd{::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)}; }
 
 std::size_t mtu_of(const base::InterfaceName &interface) {
   ifreq request{};
-  const bool known = ask_kernel(interface, SIOCGIFMTU, request) == 0 && request.ifr_mtu > 0;
+  interface.view().copy(request.ifr_name, sizeof request.ifr_name - 1);
+  const bool known = ioctl(socket_for_ioctl().number(), SIOCGIFMTU, &request) == 0 && request.ifr_mtu > 0;
   return known ? static_cast<std::size_t>(request.ifr_mtu) : default_mtu;
 }
 
 bool is_real_interface(const base::InterfaceName &interface) {
-  ethtool_drvinfo driver{};
-  driver.cmd = ETHTOOL_GDRVINFO;
-  ifreq request{};
-  request.ifr_data = reinterpret_cast<char *>(&driver);
-  const auto error = ask_kernel(interface, SIOCETHTOOL, request);
-  const std::string_view name{driver.driver};
-  return error == 0 ? name != "macvlan" && name != "ipvlan" : error == EOPNOTSUPP;
+  const auto socket = socket_for_ioctl();
+  const auto driver = netlink::driver_of(socket.borrow(), interface.view());
+  return driver ? !netlink::is_macvlan_or_ipvlan(*driver) : driver.error().code == EOPNOTSUPP;
 }
 
 }  // namespace

@@ -19,7 +19,7 @@ using netlink::Metric;
 using Kind = netlink::IprouteNames::Kind;
 
 /// One row per Kind.
-constexpr std::array<std::string_view, netlink::IprouteNames::kind_count> kind_names{
+constexpr std::array<std::string_view, base::routing_name_kinds> kind_names{
     "routing table", "routing protocol", "scope", "realm", "value of the DS field", "interface group", "IP protocol",
 };
 
@@ -34,8 +34,7 @@ class RouteNameResolver {
     const auto found = names_.find(kind, *text);
     if (found) return *found;
     const auto name = fmt::format("{} {}", kind_names[static_cast<std::size_t>(kind)], *text);
-    const auto error = names_.read_error(kind);
-    refuse(error.empty() ? "there is no " + name : fmt::format("the {} is unknown: cannot {}", name, error));
+    refuse(base::unknown_routing_name(name, names_.read_error(kind)));
     return otherwise;
   }
 
