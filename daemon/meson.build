@@ -156,7 +156,6 @@ daemon_lib = static_library('daemon',
   link_with: [dbus_lib, snmp_lib, api_lib, shared_host_lib],
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
-  override_options: program_optimization,
   dependencies: [precompiled['program'], vrrp_dep, checkers_dep, bfd_dep, parser_dep, netlink_dep, event_dep, base_dep, boost, fmt, threads, install_paths])
 
 daemon_dep = declare_dependency(
@@ -172,7 +171,7 @@ commit_source = vcs_tag(
 
 # In a unity build, main.cpp would be compiled again after each commit.
 keepalived = executable('keepalived', 'main.cpp', commit_source,
-  override_options: ['unity=off'] + program_optimization,
+  override_options: ['unity=off'],
   implicit_include_directories: false,
   dependencies: [precompiled['program'], daemon_dep],
   install: true,

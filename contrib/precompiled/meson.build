@@ -6,31 +6,26 @@
 use_precompiled = get_option('b_pch') and get_option('unity') == 'on' and compiler.get_id() == 'gcc'
 empty_source = files('empty.cpp')
 
+# The libraries whose headers each precompiled header includes.
 kinds = {
-  'library': {'roots': ['parser'], 'options': [], 'arguments': []},
-  'program': {
-    'roots': ['parser', 'netlink', 'event', 'vrrp', 'daemon'],
-    'options': program_optimization,
-    'arguments': program_arguments,
-  },
+  'library': ['parser'],
+  'program': ['parser', 'netlink', 'event', 'vrrp', 'daemon'],
 }
 
 precompiled = {}
-foreach name, kind : kinds
-  flags = declare_dependency(compile_args: kind['arguments'])
+foreach name, libraries : kinds
   if not use_precompiled
-    precompiled += {name: flags}
+    precompiled += {name: declare_dependency()}
     continue
   endif
   roots = []
-  foreach root : kind['roots']
+  foreach root : libraries
     roots += include_roots[root]
   endforeach
   holder = static_library(name + '_headers', empty_source,
     cpp_pch: f'./@name@_headers.hpp',
-    override_options: kind['options'],
     include_directories: roots,
-    dependencies: [flags, base_dep])
+    dependencies: base_dep)
   # GCC does not list a precompiled header among an object's dependencies, so an empty header with its time stands in.
   # Without -fpch-preprocess, ccache hashes the text of the headers, and needs no special settings.
   # In its depend mode it knows only the listed dependencies, so -fpch-deps adds the headers that were precompiled.
@@ -38,6 +33,5 @@ foreach name, kind : kinds
   precompiled += {name: declare_dependency(
     sources: stamp,
     include_directories: [holder.private_dir_include(), include_directories('.')],
-    compile_args: ['-fpch-deps', '-include', f'@name@_headers.hpp', '-include', f'@name@_stamp.hpp'],
-    dependencies: flags)}
+    compile_args: ['-fpch-deps', '-include', f'@name@_headers.hpp', '-include', f'@name@_stamp.hpp'])}
 endforeach

@@ -63,7 +63,6 @@ ctl_lib = static_library('ctl',
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
   link_with: [api_lib, shared_host_lib],
-  override_options: program_optimization,
   dependencies: [precompiled['program'], simulation_dep, vrrp_core_dep, checkers_plan_dep, parser_dep, base_dep, boost, fmt, install_paths])
 
 ctl_dep = declare_dependency(
@@ -73,7 +72,6 @@ ctl_dep = declare_dependency(
 
 keepalivedctl = executable('keepalivedctl', 'main.cpp',
   implicit_include_directories: false,
-  override_options: program_optimization,
   dependencies: [precompiled['program'], ctl_dep],
   install: true,
   install_dir: get_option('bindir'))

@@ -8,6 +8,5 @@ dbus_lib = static_library('dbus',
   bus_sources,
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
-  override_options: program_optimization,
   dependencies: [precompiled['program'], vrrp_dep, base_dep, boost, threads,
     libsystemd.partial_dependency(compile_args: true, includes: true)])

@@ -21,6 +21,5 @@ snmp_lib = static_library('snmp',
   snmp_sources,
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
-  override_options: program_optimization,
   dependencies: [precompiled['program'], vrrp_dep, checkers_dep, netlink_dep, base_dep, boost, threads,
     netsnmp.partial_dependency(compile_args: true, includes: true)])
