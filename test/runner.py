@@ -32,12 +32,17 @@ LOGS = ROOT / "build" / "logs"
 TAIL = 60
 CONSOLE = Console(sys.stdout)
 
-RELEASE, SANITIZED, CLANG = (ROOT / name for name in ("build", "build-sanitized", "build-clang"))
+QUICK, OPTIMIZED, SANITIZED, CLANG = (ROOT / name for name in ("build", "build-optimized", "build-sanitized", "build-clang"))
+# The option by which a program of test/ is given the optimised daemon.
+OPTIMIZED_DAEMON = f"--daemon={OPTIMIZED}/daemon/keepalived"
 SANITIZERS = ("-Db_sanitize=address,undefined", "-Db_lundef=false")
 # Each library as a few files: a build from nothing takes a fifth of the time.
 UNITY = ("--unity=on",)
 SETUP = {
-    RELEASE: UNITY,
+    # contrib/demo shares this build. -Og compiles much faster than -O2 and, unlike -O0, keeps FORTIFY.
+    QUICK: ("-Doptimization=g", *UNITY),
+    # As the packages are built.
+    OPTIMIZED: UNITY,
     # This builds in a third of the time of -O1 -g and still gives line numbers in traces. The checks at each use of a
     # pointer are left to the fuzzers. The program has a fixed address, because relocating the sanitizers' four million
     # records took most of a second at each start.
@@ -57,7 +62,7 @@ ENVIRONMENT = {
 COUNTING = ("-o", "console_output_style=count")
 # How many system tests run in parallel, and the factor for their timeouts. They keep more than one CPU busy, and
 # each worker takes 100 MB. The start of a sanitized daemon keeps a CPU busy for a while.
-WORKERS, SLACK = {RELEASE: "14", SANITIZED: "6"}, {RELEASE: 1, SANITIZED: 3}
+WORKERS, SLACK = {QUICK: "14", OPTIMIZED: "14", SANITIZED: "6"}, {QUICK: 1, OPTIMIZED: 1, SANITIZED: 3}
 FUZZ_SECONDS = 1200
 SECOND_CHANCES = 4
 # Marks the processes of this run, so that they are found even after reparenting.
@@ -82,7 +87,7 @@ def idle_priority():
     return idle if subprocess.run([*idle, "true"], stderr=subprocess.DEVNULL, check=False).returncode == 0 else ("nice", "-n", "19")
 
 
-def run(step, command, build=RELEASE):
+def run(step, command, build=OPTIMIZED):
     """Runs a command with its output in the step's log, and shows progress. Returns (exit status, log path)."""
     LOGS.mkdir(parents=True, exist_ok=True)
     log = log_of(step)
@@ -106,7 +111,7 @@ def report(step, count, log, begin):
     return count
 
 
-def step(name, command, counter=None, build=RELEASE):
+def step(name, command, counter=None, build=OPTIMIZED):
     """Runs and reports. Without a counter it is one test; with one, a non-zero exit
     status without a counted failure is a failure of its own. Exit status 77 counts
     as one skipped test."""
@@ -175,7 +180,7 @@ def pytest_command(directory, tests=()):
     return ["/usr/bin/python3", "-m", "pytest", "-c", f"test/{directory}/pytest.ini", *(tests or [f"test/{directory}"])]
 
 
-def pytest_step(name, directory, *arguments, build=RELEASE, tests=()):
+def pytest_step(name, directory, *arguments, build=OPTIMIZED, tests=()):
     results = results_of(name)
     results.unlink(missing_ok=True)
 
@@ -191,7 +196,7 @@ def pytest_step(name, directory, *arguments, build=RELEASE, tests=()):
 
 
 def system_options(build):
-    return f"--daemon={build}/daemon/keepalived", f"--slack={SLACK[build]}", f"--bytecode={RELEASE}/bytecode"
+    return f"--daemon={build}/daemon/keepalived", f"--slack={SLACK[build]}", f"--bytecode={QUICK}/bytecode"
 
 
 def side_by_side(build):
@@ -243,7 +248,7 @@ class BuildTasks:
 
 def timed_step():
     # They run alone already, so they get no second chance but that of test/system/timed.py.
-    return pytest_step(f"{RELEASE.name}: timed system tests", "system", "-m", "alone", *system_options(RELEASE))
+    return pytest_step(f"{OPTIMIZED.name}: timed system tests", "system", "-m", "alone", *system_options(OPTIMIZED))
 
 
 def trace_step():
@@ -262,7 +267,7 @@ TWIN_BALANCE = 100
 
 def twin_step(count, *options, name="beside keepalived"):
     return counting_step(f"{name}, {count:,} seeds",
-                         [ROOT / "test/twin/twin", "--whole", "--jobs", "24", "--seeds", "0", str(count), *options])
+                         [ROOT / "test/twin/twin", OPTIMIZED_DAEMON, "--whole", "--jobs", "24", "--seeds", "0", str(count), *options])
 
 
 # How many combinations of test/faults take about two minutes.
@@ -270,19 +275,21 @@ FAULTS = 220
 
 
 def faults_step(name, *arguments):
-    return counting_step(name, [ROOT / "test/faults/faults", *arguments])
+    return counting_step(name, [ROOT / "test/faults/faults", OPTIMIZED_DAEMON, *arguments])
 
 
-# Name and program of each test in a virtual machine.
-IN_MACHINES = (("traffic through IPVS", "traffic"), ("the guide for a first director", "guide"),
-               ("IPVS tables beside keepalived's", "tables"),
-               ("every check beside keepalived's", "checks"), ("VRRP's roles beside keepalived's", "roles"),
-               ("SNMP of load balancing beside keepalived's", "snmp"),
-               ("doctor on directors that lose their service", "directors"),
-               ("SELinux enforcing", "selinux"),
-               ("the package on a whole machine", "service", "--build", RELEASE))
+# Name, program and arguments of each test in a virtual machine.
+IN_MACHINES = (("traffic through IPVS", "traffic", OPTIMIZED_DAEMON),
+               ("the guide for a first director", "guide", OPTIMIZED_DAEMON),
+               ("IPVS tables beside keepalived's", "tables", OPTIMIZED_DAEMON),
+               ("every check beside keepalived's", "checks", OPTIMIZED_DAEMON),
+               ("VRRP's roles beside keepalived's", "roles", OPTIMIZED_DAEMON),
+               ("SNMP of load balancing beside keepalived's", "snmp", OPTIMIZED_DAEMON),
+               ("doctor on directors that lose their service", "directors", OPTIMIZED_DAEMON),
+               ("SELinux enforcing", "selinux", OPTIMIZED_DAEMON),
+               ("the package on a whole machine", "service", "--build", OPTIMIZED))
 # Under emulation, the full version of the last test takes seven minutes, which is too long.
-IN_BRIEF = ("the package on a machine, in brief", "service", "--build", RELEASE, "--brief")
+IN_BRIEF = ("the package on a machine, in brief", "service", "--build", OPTIMIZED, "--brief")
 
 
 def vm_step(name, command, *arguments):
@@ -299,7 +306,7 @@ def portability_step(name, program, *arguments):
 
 
 def rpm_step():
-    return counting_step("the RPM", [ROOT / "test/release/rpm", RELEASE])
+    return counting_step("the RPM", [ROOT / "test/release/rpm", OPTIMIZED])
 
 
 def tidy_step(*arguments):
@@ -310,15 +317,15 @@ def fuzz_steps():
     yield counting_step("the fuzzers", [ROOT / "test/fuzz/run", "--seconds", FUZZ_SECONDS, "--coverage"], step)
 
 
-def extended_tasks(release):
+def extended_tasks(optimized):
     """What --all adds. The tests that leave most CPU time come first, while there is much to compile. The checks that no
     task needs come last, and use the time that the sanitized tests leave."""
     return [
-        Task(Kind.TESTING, lambda: twin_step(TWIN), (release.product,)),
-        Task(Kind.TESTING, lambda: faults_step("injected failures, a sample", "--sample", FAULTS), (release.product,)),
-        Task(Kind.TESTING, rpm_step, (release.rest,)),
-        # It runs ninja in the release's directory.
-        Task(Kind.TESTING, lambda: vm_step(*IN_BRIEF), (release.rest,)),
+        Task(Kind.TESTING, lambda: twin_step(TWIN), (optimized.product,)),
+        Task(Kind.TESTING, lambda: faults_step("injected failures, a sample", "--sample", FAULTS), (optimized.product,)),
+        Task(Kind.TESTING, rpm_step, (optimized.rest,)),
+        # It runs ninja in the optimised build's directory.
+        Task(Kind.TESTING, lambda: vm_step(*IN_BRIEF), (optimized.rest,)),
         *BuildTasks(SANITIZED, "--first-cases").all,
         Task(Kind.COMPUTING, tidy_step),
         Task(Kind.COMPUTING, lambda: counting_step("syntax on Debian 13", [*idle_priority(), ROOT / "test/portability/syntax"])),
@@ -329,13 +336,13 @@ def extended_tasks(release):
 
 def tasks(options):
     """Returns the tasks, the most urgent first."""
-    # The tests take longer to compile than the daemon, so if they are built only once, it is the stricter build.
-    release = BuildTasks(RELEASE, units=not options.all)
-    quick = [Task(Kind.TESTING, lambda: pytest_step("linters", "lint")), *release.all]
+    linters = Task(Kind.TESTING, lambda: pytest_step("linters", "lint"))
     if not options.all and not options.long:
-        return quick
-    more = BuildTasks(SANITIZED).all if options.long else extended_tasks(release)
-    return [*quick, *more, Task(Kind.ALONE, timed_step, (release.product,))]
+        return [linters, *BuildTasks(QUICK, "--selection").all]
+    # The tests take longer to compile than the daemon, so if they are built only once, it is the stricter build.
+    optimized = BuildTasks(OPTIMIZED, units=not options.all)
+    more = BuildTasks(SANITIZED).all if options.long else extended_tasks(optimized)
+    return [linters, *optimized.all, *more, Task(Kind.ALONE, timed_step, (optimized.product,))]
 
 
 def long_steps():
@@ -356,15 +363,15 @@ def long_steps():
     yield vm_step("the release on arm64", "arm", "arm64")
     yield vm_step("Debian 13's build on armhf", "arm", "armhf")
     yield counting_step("the release in a bare Debian 11", [ROOT / "test/release/bare"])
-    yield counting_step("upgrades under systemd", [ROOT / "test/release/upgrade", RELEASE])
+    yield counting_step("upgrades under systemd", [ROOT / "test/release/upgrade", OPTIMIZED])
     yield counting_step("the container image", [ROOT / "test/release/container"])
     yield from fuzz_steps()
     yield step("the package from its source", [ROOT / "contrib/debian/build", LOGS / "package"])
-    yield step("50,000 seeds", [RELEASE / "test/sim/sim", "--seeds", "50000"])
-    yield step("all that can happen, deeper", [RELEASE / "test/sim/explore", "--deeper", "6"])
-    yield step("long ways, 50,000", [RELEASE / "test/sim/explore", "--walks", "50000"])
-    yield step("50,000 clusters from files", [RELEASE / "test/sim/clusters", "50000"])
-    yield pytest_step("long system tests", "system", *side_by_side(RELEASE), "-m", "long", *system_options(RELEASE))
+    yield step("50,000 seeds", [OPTIMIZED / "test/sim/sim", "--seeds", "50000"])
+    yield step("all that can happen, deeper", [OPTIMIZED / "test/sim/explore", "--deeper", "6"])
+    yield step("long ways, 50,000", [OPTIMIZED / "test/sim/explore", "--walks", "50000"])
+    yield step("50,000 clusters from files", [OPTIMIZED / "test/sim/clusters", "50000"])
+    yield pytest_step("long system tests", "system", *side_by_side(OPTIMIZED), "-m", "long", *system_options(OPTIMIZED))
     for machine in IN_MACHINES:
         yield vm_step(*machine)
     for bench in ("failover", "pairs", "start", "reload", "config", "growth", "vips", "scale", "checkers", "bfd", "page"):
@@ -381,7 +388,8 @@ def main():
     signal.signal(signal.SIGINT, on_interrupt)
     sys.stdout.reconfigure(errors="backslashreplace")
     parser = argparse.ArgumentParser(prog="test/run")
-    parser.add_argument("--all", action="store_true", help="also run the extended tests: sanitizers, timed tests, twin, virtual machine")
+    parser.add_argument("--all", action="store_true",
+                        help="also run the extended tests: all system tests, sanitizers, timed tests, twin, virtual machine")
     parser.add_argument("--long", action="store_true", help="run everything: also Clang, fuzzers and full benches")
     options = parser.parse_args()
     begin = time.monotonic()

@@ -23,12 +23,29 @@ NOTICEABLE_LOAD = 0.02
 KINDS = ("ours", "keepalived")
 # The daemon and the observers get a CPU each, so that they do not delay each other.
 DAEMON_CPU, OBSERVER_CPU = 0, 1
+BUILD_COMMAND = "meson setup build-optimized --unity=on -Dunit_tests=false && ninja -C build-optimized"
+
+
+def optimized_daemon(path):
+    """Refuses a daemon whose build directory is not optimised. An installed daemon has none, and is accepted."""
+    facts = pathlib.Path(path).resolve().parent.parent / "meson-info/intro-buildoptions.json"
+    if facts.is_file():
+        chosen = {option["name"]: option["value"] for option in json.loads(facts.read_text())}
+        if chosen["optimization"] not in ("2", "3") or chosen["b_sanitize"] not in ("none", []):
+            raise argparse.ArgumentTypeError(f"{path} is not an optimised build; make one with: {BUILD_COMMAND}")
+    if not os.access(path, os.X_OK):
+        raise argparse.ArgumentTypeError(f"{path} is not a program; build it with: {BUILD_COMMAND}")
+    return path
+
+
+def add_daemon_option(parser):
+    parser.add_argument("--daemon", type=optimized_daemon, default=str(ROOT / "build-optimized/daemon/keepalived"), help="our daemon")
 
 
 def options(description, events, extend=lambda parser: None):
     """`events` is None for a bench without --events. `extend` adds a bench's own options to the parser."""
     parser = argparse.ArgumentParser(description=description)
-    parser.add_argument("--daemon", default=str(ROOT / "build/daemon/keepalived"), help="our daemon")
+    add_daemon_option(parser)
     keepalived.add_option(parser)
     if events is not None:
         parser.add_argument("--events", type=int, default=events, help="how many events of each kind")

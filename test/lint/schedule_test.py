@@ -90,15 +90,15 @@ def test_only_the_steps_without_deadlines_have_idle_priority(steps):
     schedule.run(runner.tasks(argparse.Namespace(all=True, long=False)))
     idle = {name for name, command in steps.items() if command[0] == runner.idle_priority()[0]}
     assert idle == {name for name in steps if "compiling" in name or "syntax" in name or name == "clang-tidy"}
-    assert list(steps)[-1] == "build: timed system tests"
+    assert list(steps)[-1] == "build-optimized: timed system tests"
 
 
 def test_a_failed_test_of_a_group_is_repeated_by_its_own_name(steps, monkeypatch):
     failed = Count(5, 2, failures=("a_test.py::test_one[x@y]@group", "b_test.py::test_two[x@y]"))
-    runner.results_of("build: system tests").touch()
+    runner.results_of("build-optimized: system tests").touch()
     monkeypatch.setattr(runner.counts, "of_pytest", lambda _: failed)
     monkeypatch.setattr(runner, "pytest_step", lambda *_, build, tests=(): Count(len(tests), failures=tuple(tests)) if tests else failed)
-    system = runner.SystemTests(runner.RELEASE, ())
+    system = runner.SystemTests(runner.OPTIMIZED, ())
     total = system.run() + system.repeat_failed()
     assert total == Count(7, 0, repeated=2)
     assert total.failures == ("test/system/a_test.py::test_one[x@y]", "test/system/b_test.py::test_two[x@y]")

@@ -1,6 +1,8 @@
 """Fixtures for every system test: a laboratory and the two daemons that run in it."""
 
+import collections
 import contextlib
+import itertools
 import os
 import pathlib
 import sys
@@ -24,6 +26,7 @@ def pytest_addoption(parser):
     parser.addoption("--keepalived", default=str(keepalived.BINARY), help="the keepalived binary for the interoperability tests")
     parser.addoption("--slack", type=float, default=1.0, help="the factor by which all time limits are multiplied")
     parser.addoption("--first-cases", action="store_true", help="run only the first case of each test")
+    parser.addoption("--selection", action="store_true", help="run only the first two short tests of each file, with their first cases")
     parser.addoption("--bytecode", metavar="DIRECTORY", help="keep the compiled test files there, even with python3 -B")
 
 
@@ -58,11 +61,28 @@ def pytest_itemcollected(item):
     item.extra_keyword_matches.update(f"known_problem:{marker.args[0]}" for marker in item.iter_markers("known_problem"))
 
 
+def first_of_each(items, key, count=1):
+    """Returns the first `count` items for each value of `key`, in their order."""
+    seen = collections.defaultdict(itertools.count)
+    return [item for item in items if next(seen[key(item)]) < count]
+
+
+def first_cases(items):
+    """Later cases cover the same code of ours, or only keepalived's."""
+    return first_of_each(items, lambda item: (item.path, item.originalname))
+
+
+def selection(items):
+    """A file has one topic, and begins with its basic tests."""
+    short = [item for item in items if not any(map(item.get_closest_marker, ("alone", "lengthy", "long")))]
+    return first_of_each(first_cases(short), lambda item: item.path, 2)
+
+
 def pytest_collection_modifyitems(config, items):
-    """With --first-cases, drops later cases: they cover the same code of ours, or only keepalived's."""
     if config.getoption("--first-cases"):
-        first = {(item.path, item.originalname): item for item in reversed(items)}
-        items[:] = [item for item in items if first[item.path, item.originalname] is item]
+        items[:] = first_cases(items)
+    if config.getoption("--selection"):
+        items[:] = selection(items)
     if config.stash[OBSTACLE]:
         for item in items:
             item.add_marker(pytest.mark.skip(config.stash[OBSTACLE]))
