@@ -9,10 +9,10 @@ import textwrap
 from .laboratory import project_root
 from .operator_view import ctl_beside, masked
 
-BLOCK = re.compile(r"^    \S.*\n(?:\n*    .*\n)*", re.MULTILINE)
+BLOCK = re.compile(r"^ *```\w+\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)
 PROMPT = r"[a-z]+\d?[#$] "
 # A prompt with the host's name and a command, and the lines that follow it.
-EXAMPLE = re.compile(rf"^    (?={PROMPT})(\w+). (.*)\n((?:    (?!{PROMPT}).*\n)*)", re.MULTILINE)
+EXAMPLE = re.compile(rf"^(?={PROMPT})(\w+). (.*)\n((?:(?!{PROMPT}|```).*\n)*)", re.MULTILINE)
 # A reader repeats these commands until the hosts have reached the state that the page shows.
 QUERY = re.compile(r"keepalivedctl( (show|health|events|servers)\b.*)?|.*\bcurl .*")
 OTHER_FIREWALLS = ("firewall-cmd", "ufw")
@@ -34,6 +34,7 @@ def section(text, number):
 
 
 def blocks(text):
+    """Returns the contents of the fenced code blocks."""
     return [textwrap.dedent(block) for block in BLOCK.findall(text)]
 
 
@@ -75,7 +76,7 @@ def comparable(output):
 
 def run_example(host, command, shown, within=20):
     """Fails unless the command prints what is shown. A query has `within` seconds for that."""
-    expected = comparable(textwrap.dedent(shown))
+    expected = comparable(shown)
     if not QUERY.fullmatch(command):
         output = host.run("sh", "-ec", command)
         assert comparable(output) == expected, output

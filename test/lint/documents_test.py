@@ -8,6 +8,7 @@ import tree
 DOCUMENTS = [path for path in tree.files(".md") if path.parts[:2] != ("test", "data")]
 PAGES = "contrib/docs"
 NAMED = re.compile(r"`((?:test|contrib|daemon|parser|vrrp|netlink|checkers)/[\w./-]+)")
+FENCED = re.compile(r"^ *```\w+\n.*?^ *```$", re.MULTILINE | re.DOTALL)
 LINK = re.compile(r"\[[^\]]+\]\(([^)\s]+)\)")
 
 
@@ -32,7 +33,7 @@ def test_every_link_target_exists():
 
 
 def anchors(path):
-    headings = re.findall(r"^#+ (.*)", path.read_text(), re.MULTILINE)
+    headings = re.findall(r"^#+ (.*)", FENCED.sub("", path.read_text()), re.MULTILINE)
     return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
@@ -49,8 +50,18 @@ def test_every_page_is_linked_and_installed_and_links_only_to_installed_files():
     linked = {target.resolve() for target in links("README.md")}
     build = (tree.ROOT / PAGES / "meson.build").read_text()
     assert pages and [str(page) for page in pages if (tree.ROOT / page).resolve() not in linked] == []
-    assert set(re.findall(r"'([\w-]+\.md)'", build)) == {page.name for page in pages}
+    pictures = {target.name for page in pages for target in links(page) if target.suffix != ".md"}
+    installed = set(re.findall(r"'([\w-]+\.\w+)'", build))
+    assert {name for name in installed if name.endswith(".md")} == {page.name for page in pages}
+    assert pictures <= installed
     assert [str(target) for page in pages for target in links(page) if target.parent != tree.ROOT / PAGES] == []
+
+
+def test_every_code_block_of_a_page_is_fenced_and_names_its_language():
+    pages = [path for path in DOCUMENTS if path.parent.as_posix() in (".", PAGES)]
+    others = [(str(page), block) for page in pages
+              for block in re.findall(r"\n\n {4,}\S.*|```.*", FENCED.sub("", (tree.ROOT / page).read_text()))]
+    assert pages and others == []
 
 
 def cells(document):

@@ -14,14 +14,15 @@ from lab.operator_view import Operator
 
 ROOT = project_root()
 DOCUMENTS = [ROOT / "README.md", *sorted((ROOT / "contrib/docs").glob("*.md"))]
-# A prompt with a command, and the indented lines that follow it.
-EXAMPLE = re.compile(r"^    (?:lb\d)?[$#] (keepalived.*)\n((?:    (?!(?:lb\d)?[$#] ).*\n)*)", re.MULTILINE)
+# A prompt with a command, and the lines that follow it.
+EXAMPLE = re.compile(r"^(?:lb\d)?[$#] (keepalived.*)\n((?:(?!(?:lb\d)?[$#] ).*\n)*)", re.MULTILINE)
 
 
 def examples():
     for document in DOCUMENTS:
-        for command, printed in EXAMPLE.findall(document.read_text()):
-            yield shlex.split(re.split(r" [|&>#]", command)[0]), re.sub(r"^    ", "", printed, flags=re.MULTILINE)
+        for block in guide.blocks(document.read_text()):
+            for command, printed in EXAMPLE.findall(block):
+                yield shlex.split(re.split(r" [|&>#]", command)[0]), printed
 
 
 @pytest.fixture
