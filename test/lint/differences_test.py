@@ -1,23 +1,51 @@
-"""Each difference from keepalived in PAGE has tests that test/lint/differences.tsv names, and each row a reason and a cost."""
+"""Each difference from keepalived in PAGE has tests that test/lint/differences.tsv names, and each row a reason and a cost.
+
+A row or list item begins with its subject in bold. That is its name in TESTS, in upper or lower case.
+"""
 
 import pathlib
+import re
 
+import pytest
 import tree
 
 PAGE = pathlib.Path("contrib/docs/differences.md")
 TESTS = pathlib.Path("test/lint/differences.tsv")
-HEAD = ["what", "keepalived", "Sempervivum", "why", "who could be worse off"]
+OVERVIEW_HEAD = ["if you have", "what changes", "what to do"]
+HEAD = ["Sempervivum", "keepalived", "reason and cost"]
+SUBJECT = r"\*\*(.+?)\*\*"
+# What each column must hold: the subject and what we do, what keepalived does, and the reason before the cost.
+CELLS = [SUBJECT + r".*\w.*", r".*\w.*", r".*\w.*\. Cost: .*\w.*"]
 
 
-def rows():
+def parts():
+    """The overview, and the text of each section of the reference by its heading."""
+    overview, *sections = re.split(r"^## (.*)", (tree.ROOT / PAGE).read_text(), flags=re.MULTILINE)
+    return overview, dict(zip(sections[::2], sections[1::2]))
+
+
+def rows(text, head=HEAD):
     """The cells of each row of the tables, without their heads."""
-    cells = [[cell.strip() for cell in line.strip("|").split(" | ")] for line in tree.lines(PAGE) if line.startswith("| ")]
-    return [row for row in cells if row != HEAD]
+    cells = [[cell.strip() for cell in line.strip("|").split(" | ")] for line in text.splitlines() if line.startswith("| ")]
+    return [row for row in cells if row != head]
 
 
-def unnoticeable():
-    """The subject of each item in the lists of differences that have no known cost, and so no row."""
-    return {line.removeprefix("* ").partition(": ")[0] for line in tree.lines(PAGE) if line.startswith("* ")}
+def reference():
+    return "".join(parts()[1].values())
+
+
+def is_complete(row):
+    return len(row) == len(CELLS) and all(map(re.fullmatch, CELLS, row))
+
+
+def subjects():
+    """The subject of each row, and of each item in the lists of differences that have no known cost.
+
+    An entry without a subject yields its whole line, which TESTS does not name.
+    """
+    items = [line.removeprefix("* ") for line in reference().splitlines() if line.startswith("* ")]
+    entries = [row[0] for row in rows(reference())] + items
+    return [(found[1] if (found := re.match(SUBJECT, entry)) else entry).lower() for entry in entries]
 
 
 def listed_tests():
@@ -32,11 +60,29 @@ def has_test(path, name):
 
 
 def test_every_documented_difference_from_keepalived_has_a_reason_and_a_cost():
-    assert [row[0] for row in rows() if len(row) != len(HEAD) or not all(cell.strip(" |") for cell in row)] == []
+    assert rows(reference()) and [row[0] for row in rows(reference()) if not is_complete(row)] == []
+
+
+@pytest.mark.parametrize("column, text", [
+    (0, "Mails are sent in order."), (0, "**Mails**."), (1, ""),
+    (2, "The last one counts."), (2, "The last one counts. Cost: "), (2, "Cost: some are late.")])
+def test_a_row_that_lacks_a_part_is_incomplete(column, text):
+    row = ["**Mails** are sent in order.", "sends all at once", "The last one counts. Cost: some are late."]
+    assert is_complete(row)
+    row[column] = text
+    assert not is_complete(row)
+
+
+def test_the_overview_gives_advice_and_links_to_every_section_that_has_a_cost():
+    overview, sections = parts()
+    advice = rows(overview, OVERVIEW_HEAD)
+    assert [row for row in advice if len(row) != len(OVERVIEW_HEAD) or not all(cell.strip(" |") for cell in row)] == []
+    linked = {anchor for row in advice for anchor in re.findall(r"\]\(#([\w-]+)\)", row[0])}
+    assert linked == {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading, text in sections.items() if rows(text)}
 
 
 def test_the_list_of_tests_covers_exactly_the_documented_differences():
-    assert {row[0] for row in rows()} | unnoticeable() == {difference for difference, _, _ in listed_tests()}
+    assert sorted(subjects()) == sorted({difference.lower() for difference, _, _ in listed_tests()})
 
 
 def test_every_test_listed_for_a_difference_exists():
