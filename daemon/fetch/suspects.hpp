@@ -3,6 +3,7 @@
 /// Every probe that was in flight at a crash is a suspect. Suspects are repeated in a second process, so that the other
 /// checks go on. Each further crash halves the number of suspects that may run together, and an answer clears a
 /// suspect. One that runs alone gets a new process, and is the cause when that has crashed twice in a row.
+/// A kill by another program counts as a crash.
 #pragma once
 
 #include <cstddef>

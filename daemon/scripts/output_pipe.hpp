@@ -3,6 +3,7 @@
 /// A service that the script starts inherits the pipe, and would get SIGPIPE if the pipe lost its reader. So a `cat`
 /// process discards what is written after release(). It outlives the daemon, and exits when the last writer has closed
 /// the pipe. If `cat` cannot be started or is killed, this object discards the output for as long as it exists.
+/// If the daemon crashes before release(), no reader is left, and the service does get SIGPIPE.
 ///
 /// Thread: that of the io_context. Never blocks, and pauses between reads, so that endless output delays no advert.
 #pragma once
