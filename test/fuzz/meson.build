@@ -45,7 +45,7 @@ fuzz_targets = {
     'parsers': ['checkers/probes/http_reply.cpp', 'checkers/probes/page_search.cpp', 'checkers/probes/dns_probe.cpp',
       'checkers/probes/smtp_probe.cpp', 'checkers/probes/ping_probe.cpp', 'checkers/probes/udp_probe.cpp']},
   'config': {'dependencies': config_dependencies, 'cpp_args': fuzzed_as_text, 'generated': config_inputs,
-    'seeds': [root / 'test/corpus/own', root / 'test/data/mistakes', root / 'test/data/article', root / 'contrib/samples'],
+    'seeds': [root / 'test/corpus/own', root / 'test/data/mistakes', root / 'test/data/nginx_pair', root / 'contrib/samples'],
     'parsers': ['parser/grammar', 'parser/source', 'parser/schema', 'parser/check', 'parser/cluster', 'parser/output']},
   'handover': {'dependencies': [handover_dep], 'seeds': [root / 'test/data/stored'],
     'parsers': ['vrrp/engine/handover_state.cpp', 'daemon/api/record.hpp', 'daemon/ipc/handover.cpp',

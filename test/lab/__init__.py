@@ -17,7 +17,7 @@ test/system, test/bench and contrib/demo are built from these parts:
     echo_client a client asking once a millisecond
     web_client  a client requesting a page over and over
     syslog      what a node says to /dev/log
-    article     the five machines of the setup in test/data/article
+    nginx_pair  the five machines of the setup in test/data/nginx_pair
     frr, firewalld, network_manager, open_vswitch
                 these programs, each inside a node or the wire
     oracle      what must hold of a capture: one master, no gap

@@ -45,7 +45,7 @@ def test_without_namespaces_the_packages_of_the_system_tests_are_not_installed(t
 
 
 def test_without_namespaces_the_steps_that_need_them_are_skipped_with_the_reason(tmp_path):
-    code = ('total = runner.twin_step(1) + runner.pytest_step("system", "system", tests=["test/system/scripts/article_test.py"])\n'
+    code = ('total = runner.twin_step(1) + runner.pytest_step("system", "system", tests=["test/system/scripts/nginx_pair_test.py"])\n'
             "print(*total.reasons(), total, sep='\\n')")
     output = subprocess.run([*without(LACKING[0]), *runner_command(code, tmp_path)], cwd=tree.ROOT / "test", stdout=subprocess.PIPE,
                             text=True, check=True).stdout

@@ -1,6 +1,6 @@
-"""The article's pair with the x86-64 release, in the root of an old system.
+"""The pair of test/data/nginx_pair with the x86-64 release, in the root of an old system.
 
-The daemon and keepalivedctl run in that root. The article's check script needs bash, ps and nginx, so the root's
+The daemon and keepalivedctl run in that root. The check script needs bash, pgrep and nginx, so the root's
 /bin/bash is a few lines for BusyBox that start the real one in the machine's own root.
 """
 
@@ -13,22 +13,22 @@ import ssl
 import threading
 
 from checks import put, run
-from lab.article import INTERFACE, VIRTUAL_ADDRESS, Article
 from lab.laboratory import Laboratory
+from lab.nginx_pair import CONFIG, NginxPair, Setup
 
 PROGRAMS = ("busybox", "nginx", "curl", "tcpdump", "openssl")
 INSIDE = "/tmp/root"
 SHARED = ("/proc", "/run", "/dev", "/etc/keepalived", "/usr/local")
-CONFIG = "/etc/keepalived/keepalived.conf"
+SETUP = Setup()
 BASH = '#!/bin/busybox sh\nexec /bin/busybox chroot /proc/1/root /bin/bash "$@"\n'
 INIT_SCRIPT = f"""#!/bin/sh
 [ "$1" = start ] || start-stop-daemon --stop --pidfile /run/keepalived.pid --retry 10
 [ "$1" = stop ] || exec chroot {INSIDE} /usr/sbin/keepalived
 """
-AH_ADDRESS = "192.168.11.101"
+AH_ADDRESS = "192.0.2.11"
 AH_INSTANCE = f"""
 vrrp_instance VI_AH {{
-    interface {INTERFACE}
+    interface {SETUP.interface}
     virtual_router_id 101
     priority PRIORITY
     authentication {{
@@ -42,7 +42,7 @@ vrrp_instance VI_AH {{
 """
 PAGE = b"serial 4711\n"
 DIGEST = hashlib.md5(PAGE).hexdigest()
-SERVICE = """virtual_server 192.0.2.1 443 {{
+SERVICE = """virtual_server 198.51.100.1 443 {{
     real_server 127.0.0.1 {port} {{
         SSL_GET {{
             url {{
@@ -112,50 +112,50 @@ def wait_moved(address, source, target):
     source.node.wait_lacks(address, 20)
 
 
-def the_article_s_pair_serves_its_address(article):
-    article.a.service("start")
-    article.a.node.wait_holds(VIRTUAL_ADDRESS, 30)
-    article.b.service("start")
-    article.b.syslog.wait_logged("Entering BACKUP STATE", 30)
-    assert article.request() in ("192.168.11.13", "192.168.11.14")
-    assert not article.b.node.holds(VIRTUAL_ADDRESS)
+def the_pair_serves_its_address(pair):
+    pair.a.service("start")
+    pair.a.node.wait_holds(SETUP.vip, 30)
+    pair.b.service("start")
+    pair.b.syslog.wait_logged("Entering BACKUP STATE", 30)
+    assert pair.request() in SETUP.weights
+    assert not pair.b.node.holds(SETUP.vip)
 
 
-def the_daemon_has_loaded_the_old_glibc(article, glibc):
-    pid = article.a.namespace.path("/run/vrrp.pid").read_text().strip()
-    loaded = set(re.findall(r"/\S+\.so\S*", article.a.namespace.run("cat", f"/proc/{pid}/maps")))
+def the_daemon_has_loaded_the_old_glibc(pair, glibc):
+    pid = pair.a.namespace.path("/run/vrrp.pid").read_text().strip()
+    loaded = set(re.findall(r"/\S+\.so\S*", pair.a.namespace.run("cat", f"/proc/{pid}/maps")))
     assert any(name.endswith(f"/libc-{glibc}.so") for name in loaded) and all(name.startswith(INSIDE) for name in loaded), loaded
 
 
-def a_reload_adds_an_instance_with_ah(article):
-    for balancer, priority in ((article.a, "200"), (article.b, "100")):
+def a_reload_adds_an_instance_with_ah(pair):
+    for balancer, priority in ((pair.a, "200"), (pair.b, "100")):
         balancer.namespace.write(CONFIG, balancer.namespace.path(CONFIG).read_text() + AH_INSTANCE.replace("PRIORITY", priority))
         ctl(balancer, "reload")
-        article.a.node.wait_holds(AH_ADDRESS, 20)
-    assert not any(change.address == VIRTUAL_ADDRESS and not change.added for change in article.a.node.addresses.changes)
+        pair.a.node.wait_holds(AH_ADDRESS, 20)
+    assert not any(change.address == SETUP.vip and not change.added for change in pair.a.node.addresses.changes)
 
 
-def failover_moves_both_addresses(article):
+def failover_moves_both_addresses(pair):
     """The command succeeds only if it hears the next master, so the adverts with AH are accepted as well."""
-    output = ctl(article.a, "failover")
-    assert output.count("192.168.11.11 is master now") == 2, output
-    for address in (VIRTUAL_ADDRESS, AH_ADDRESS):
-        wait_moved(address, article.a, article.b)
-    assert article.request() in ("192.168.11.13", "192.168.11.14")
+    output = ctl(pair.a, "failover")
+    assert output.count(f"{pair.b.address} is master now") == 2, output
+    for address in (SETUP.vip, AH_ADDRESS):
+        wait_moved(address, pair.a, pair.b)
+    assert pair.request() in SETUP.weights
 
 
-def the_check_script_restarts_the_daemon_when_nginx_stops(article):
-    article.b.stop_nginx()
-    wait_moved(VIRTUAL_ADDRESS, article.b, article.a)
-    article.b.syslog.wait_logged("^Starting Keepalived", 30, count=2)
-    assert "restart keepalived" in article.b.monitor_log()
+def the_check_script_restarts_the_daemon_when_nginx_stops(pair):
+    pair.b.stop_nginx()
+    wait_moved(SETUP.vip, pair.b, pair.a)
+    pair.b.syslog.wait_logged("^Starting Keepalived", 30, count=2)
+    assert SETUP.nginx_started in pair.b.script_log()
 
 
-def ssl_get_checks_a_page_by_digest_and_regex(article, directory):
-    with tls_server(article.a.namespace, directory) as port:
+def ssl_get_checks_a_page_by_digest_and_regex(pair, directory):
+    with tls_server(pair.a.namespace, directory) as port:
         for wanted, verdict in ((f"digest {DIGEST}", "up"), ('regex "serial [0-9]{4}"', "up"), ('regex "serial [a-z]+"', "down")):
-            article.a.namespace.write("/run/try.conf", SERVICE.format(port=port, wanted=wanted))
-            output = ctl(article.a, "try", "/run/try.conf", "192.0.2.1:443", f"127.0.0.1:{port}", check=False)
+            pair.a.namespace.write("/run/try.conf", SERVICE.format(port=port, wanted=wanted))
+            output = ctl(pair.a, "try", "/run/try.conf", "198.51.100.1:443", f"127.0.0.1:{port}", check=False)
             assert "through TLS" in output and "200 OK" in output and output.endswith(f": {verdict}\n"), output
 
 
@@ -175,13 +175,13 @@ def check_pair(tally, root, directory, glibc, system=None):
     """`root` has the programs. The libraries, with this version of glibc, are in `root` too or in the directory `system`."""
     populate_root(root)
     put(directory / "init", INIT_SCRIPT)
-    with Laboratory() as lab, contextlib.closing(Article(lab, "/bin/false", directory / "init")) as article:
-        lab.watch.report = lambda: "\n".join(f"{one.name}: {line}" for one in (article.a, article.b) for line in one.words())
-        for balancer in (article.a, article.b):
+    with Laboratory() as lab, contextlib.closing(NginxPair(lab, SETUP, "/bin/false", directory / "init")) as pair:
+        lab.watch.report = lambda: "\n".join(f"{one.name}: {line}" for one in (pair.a, pair.b) for line in one.words())
+        for balancer in (pair.a, pair.b):
             mount_root(balancer.namespace, root, system)
-        tally.check(the_article_s_pair_serves_its_address, article)
-        tally.check(the_daemon_has_loaded_the_old_glibc, article, glibc)
+        tally.check(the_pair_serves_its_address, pair)
+        tally.check(the_daemon_has_loaded_the_old_glibc, pair, glibc)
         for check in (a_reload_adds_an_instance_with_ah, failover_moves_both_addresses,
                       the_check_script_restarts_the_daemon_when_nginx_stops):
-            tally.check(check, article)
-        tally.check(ssl_get_checks_a_page_by_digest_and_regex, article, directory)
+            tally.check(check, pair)
+        tally.check(ssl_get_checks_a_page_by_digest_and_regex, pair, directory)

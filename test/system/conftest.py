@@ -24,6 +24,8 @@ OBSTACLE = pytest.StashKey()
 def pytest_addoption(parser):
     parser.addoption("--daemon", default=str(ROOT / "build/daemon/keepalived"), help="the daemon under test")
     parser.addoption("--keepalived", default=str(keepalived.BINARY), help="the keepalived binary for the interoperability tests")
+    parser.addoption("--nginx-pair", metavar="DIRECTORY", default=str(ROOT / "test/data/nginx_pair"),
+                     help="the files that nginx_pair_test.py runs; see test/data/nginx_pair/README.md")
     parser.addoption("--slack", type=float, default=1.0, help="the factor by which all time limits are multiplied")
     parser.addoption("--first-cases", action="store_true", help="run only the first case of each test")
     parser.addoption("--selection", action="store_true", help="run only the first two short tests of each file, with their first cases")

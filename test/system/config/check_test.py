@@ -1,4 +1,4 @@
-"""--check and -t on the article's file, as a person at the prompt would use them."""
+"""--check and -t on the file of test/data/nginx_pair, as a person at the prompt would use them."""
 
 import json
 import os
@@ -11,7 +11,7 @@ from conftest import ROOT
 from lab.daemon import BINARY, CONFIG
 from lab.terminal import shown_on_a_terminal
 
-ARTICLE = ROOT / "test/data/article/keepalived.conf"
+NGINX_PAIR = ROOT / "test/data/nginx_pair/keepalived.conf"
 
 
 @pytest.fixture
@@ -23,14 +23,14 @@ def ours(binaries):
     return run
 
 
-def test_check_accepts_the_configuration_of_the_nginx_article(ours):
-    done = ours("--check", "-f", ARTICLE)
+def test_check_accepts_the_configuration_of_the_nginx_pair(ours):
+    done = ours("--check", "-f", NGINX_PAIR)
     assert done.returncode == 0 and "error" not in done.stdout
 
 
 def test_a_misspelt_keyword_is_located_and_the_right_one_suggested(ours, tmp_path):
     wrong = tmp_path / "keepalived.conf"
-    wrong.write_text(ARTICLE.read_text().replace("virtual_router_id", "virtual_router_idd"))
+    wrong.write_text(NGINX_PAIR.read_text().replace("virtual_router_id", "virtual_router_idd"))
     line, text = next((number, text) for number, text in enumerate(wrong.read_text().splitlines(), 1)
                       if "virtual_router_idd" in text)
     done = ours("--check", "-f", wrong)
@@ -57,7 +57,7 @@ def test_check_lists_every_error(ours, tmp_path):
 
 
 def test_check_needs_no_root_and_changes_nothing(node):
-    node.namespace.write("/tmp/keepalived.conf", ARTICLE.read_text())
+    node.namespace.write("/tmp/keepalived.conf", NGINX_PAIR.read_text())
     seen = "find /tmp /run -newer /tmp/keepalived.conf"
     before = node.run("sh", "-c", seen)
     node.run("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups",
@@ -72,15 +72,15 @@ def test_a_missing_file_is_an_error(ours):
 
 @pytest.mark.parametrize("change", (
     (r"^$", ""),
-    (r"priority 200", "priorityy 200"),
+    (r"priority 150", "priorityy 150"),
     (r"notification_email \{\s*\}", "enable_script_security\n script_user root"),
-), ids=("the article", "misspelt", "secured"))
+), ids=("unchanged", "misspelt", "secured"))
 def test_config_test_exits_as_keepalived_does(lab, binaries, change):
     codes = {}
     for kind, binary in binaries.items():
-        node = lab.node(kind, binary, interface="enp0s3", layers=("/usr",))
-        node.namespace.write("/usr/local/ha_nginx/ha_nginx.sh", "#!/bin/sh\n", mode=0o755)
-        node.namespace.write(CONFIG, re.sub(*change, ARTICLE.read_text()))
+        node = lab.node(kind, binary, interface="lan0", layers=("/usr",))
+        node.namespace.write("/usr/local/bin/watch_nginx.sh", "#!/bin/sh\n", mode=0o755)
+        node.namespace.write(CONFIG, re.sub(*change, NGINX_PAIR.read_text()))
         done = subprocess.run(node.namespace.command(BINARY, "-t", "-f", CONFIG), capture_output=True, timeout=20,
                               check=False)
         codes[kind] = done.returncode
@@ -213,7 +213,7 @@ def test_every_configuration_dump_is_valid_json_and_can_be_read_back(ours, tmp_p
         json.loads(dumped("--dump-config=json", conf), object_pairs_hook=reject_duplicate_keys)
     # The corpus tests cover reading a dump back; this test checks that the command prints it.
     again = tmp_path / "again.conf"
-    again.write_bytes(dumped("--dump-config", ARTICLE))
+    again.write_bytes(dumped("--dump-config", NGINX_PAIR))
     assert dumped("--dump-config", again) == again.read_bytes() != b""
 
 
@@ -295,9 +295,9 @@ def test_hostile_includes_are_reported_and_skipped(ours, tmp_path):
 @pytest.mark.known_problem("strict")
 def test_check_reports_a_vip_that_would_not_answer(ours, tmp_path):
     strict = tmp_path / "keepalived.conf"
-    strict.write_text(ARTICLE.read_text().replace("global_defs {", "global_defs {\n vrrp_strict", 1))
+    strict.write_text(NGINX_PAIR.read_text().replace("global_defs {", "global_defs {\n vrrp_strict", 1))
     done = ours("--check", "-f", strict)
-    assert "192.168.11.100 will not answer: strict mode drops packets to virtual addresses" in done.stdout
+    assert "192.0.2.10 will not answer: strict mode drops packets to virtual addresses" in done.stdout
     assert "remove vrrp_strict; or use `version 3` and `accept` on all nodes" in done.stdout
 
 

@@ -11,45 +11,45 @@ using Lines = std::vector<std::string>;
 
 namespace {
 
-parse::Loaded article() {
+parse::Loaded nginx_pair() {
   parse::DiskFiles files;
   parse::LoadOptions options;
-  options.source.file = ARTICLE_DATA "/keepalived.conf";
+  options.source.file = NGINX_PAIR_DATA "/keepalived.conf";
   return load(options, files);
 }
 
 }  // namespace
 
-TEST_CASE("the article's configuration is valid and is parsed to the expected values") {
-  const auto loaded = article();
+TEST_CASE("the nginx pair's configuration is valid and is parsed to the expected values") {
+  const auto loaded = nginx_pair();
   CAPTURE(parse::rendered(loaded));
   CHECK(loaded.valid());
   CHECK(loaded.runnable());
-  CHECK(loaded.config.global.router_id == "ha_nginx");
+  CHECK(loaded.config.global.router_id == "shop_front");
   REQUIRE(loaded.config.scripts.size() == 1);
   const auto &script = loaded.config.scripts.front();
-  CHECK(script.name == "ha_nginx");
-  CHECK(script.script->argv == Lines{"/usr/local/ha_nginx/ha_nginx.sh"});
+  CHECK(script.name == "watch_nginx");
+  CHECK(script.script->argv == Lines{"/usr/local/bin/watch_nginx.sh"});
   CHECK(script.interval == 2s);
   CHECK(script.timeout == base::Duration{2s});
   REQUIRE(loaded.config.instances.size() == 1);
   const auto &instance = loaded.config.instances.front();
-  CHECK(instance.name == "VI_1");
+  CHECK(instance.name == "shop");
   CHECK(instance.state == parse::InitialState::backup);
-  CHECK(instance.interface == "enp0s3");
-  CHECK(instance.virtual_router_id == base::Vrid{100});
-  CHECK(instance.priority == base::Priority{200});
+  CHECK(instance.interface == "lan0");
+  CHECK(instance.virtual_router_id == base::Vrid{42});
+  CHECK(instance.priority == base::Priority{150});
   CHECK(instance.nopreempt);
   CHECK(instance.advert_int == base::Duration{1s});
   CHECK(instance.version == parse::VrrpVersion::v2);
   REQUIRE(instance.authentication);
   CHECK(instance.authentication->type == parse::AuthType::pass);
-  CHECK(instance.authentication->password == "1234");
+  CHECK(instance.authentication->password == "7305");
   REQUIRE(instance.virtual_ipaddress.size() == 1);
-  CHECK(instance.virtual_ipaddress.front().prefix.address == base::IpAddress::parse("192.168.11.100"));
+  CHECK(instance.virtual_ipaddress.front().prefix.address == base::IpAddress::parse("192.0.2.10"));
   CHECK(instance.virtual_ipaddress.front().prefix.length == 24);
   REQUIRE(instance.track_script.size() == 1);
-  CHECK(instance.track_script.front().name == "ha_nginx");
+  CHECK(instance.track_script.front().name == "watch_nginx");
 }
 
 TEST_CASE("a misspelt keyword is named with line and column and the right one suggested") {

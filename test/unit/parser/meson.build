@@ -1,7 +1,7 @@
 parser_data = declare_dependency(compile_args: [
   '-DMISTAKES_DATA="' + meson.project_source_root() / 'test/data/mistakes' + '"',
   '-DADVICE_DATA="' + meson.project_source_root() / 'test/data/advice' + '"',
-  '-DARTICLE_DATA="' + meson.project_source_root() / 'test/data/article' + '"',
+  '-DNGINX_PAIR_DATA="' + meson.project_source_root() / 'test/data/nginx_pair' + '"',
 ])
 unit_tests += {'parser': {
   'sources': files('advice_test.cpp', 'bounds_test.cpp', 'cluster_test.cpp', 'complaints_test.cpp', 'needless_test.cpp', 'file_reader_test.cpp', 'findings_test.cpp',
