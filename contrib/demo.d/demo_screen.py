@@ -10,16 +10,16 @@ from collections.abc import Iterable
 
 WIDTH = 80
 COLUMNS = (10, 9, 9, 9)
-COLOURS = {"MASTER": "1;32", "backup": "36", "fault": "1;31", "–": "90",
-           "lost": "1;31", "good": "1;32", "bad": "1;31", "dim": "90", "head": "1"}
+COLOURS = {"MASTER": "1;32", "backup": "36", "stopping": "1;31", "–": "90", "good": "1;32", "bad": "1;31", "dim": "90", "head": "1"}
 TEXT_WIDTH = WIDTH - sum(COLUMNS) - 2
 ASCII = str.maketrans("─┬└┴–✔✘", "-+++-+!")
 DIAGRAM = """\
-  client ── VIP .100 ──┬── A .10  nginx ──┬── web .13
-                       └── B .11  nginx ──┴── web .14
+  client ── VIP 192.0.2.10 ──┬── A 192.0.2.1, nginx ──┬── web server 1
+                             └── B 192.0.2.2, nginx ──┴── web server 2
 
-  The network is 192.168.11.0/24. A and B have the file of getting-started.md,
-  with `fall 1`: a check every 2 s, no weight, and nopreempt."""
+  A and B have the keepalived.conf of test/data/nginx_pair, with the priorities
+  150 and 100 and `nopreempt`. A script checks nginx every 2 s. If nginx has
+  died, the script starts it and runs `service keepalived restart`."""
 
 
 def can_encode(text: str) -> bool:
@@ -70,6 +70,10 @@ class Screen:
         for text in output.splitlines():
             self.line(textwrap.fill(text, WIDTH, subsequent_indent="    ", break_on_hyphens=False))
 
+    def remark(self, text: str) -> None:
+        """Draws a remark of the demo on the output of a command."""
+        self.line(self.paint(textwrap.fill(text, WIDTH, break_on_hyphens=False), "dim"))
+
     def next_steps(self, ctl: pathlib.Path) -> None:
         self.line()
         self.line(self.paint("  Next: set up a pair with contrib/docs/getting-started.md, or check your files:", "head"))
@@ -100,12 +104,12 @@ class Screen:
             self._out.flush()
             self._status_shown = True
 
-    def figure(self, name: str, value: str, text: str) -> None:
-        self.line(f"  {self.paint(name.ljust(10), 'dim')}{value:>9}  {text}")
-
-    def verdict(self, good: bool, text: str) -> None:
+    def conclude(self, good: bool, text: str) -> None:
+        """Draws a result, and ends the demo if it is bad."""
         wrapped = "\n    ".join(textwrap.wrap(text, WIDTH - 4))
         self.line(f"  {self.paint('✔', 'good') if good else self.paint('✘', 'bad')} {wrapped}")
+        if not good:
+            sys.exit(1)
 
     def _clear_status(self) -> None:
         if self._status_shown:

@@ -34,7 +34,7 @@ def without(*capabilities):
 @pytest.fixture
 def start(tmp_path, binaries):
     """Returns a function that starts the demo, with a prefix that takes rights away."""
-    for name in ("test/lab", "test/data/article", "contrib/demo.d", "contrib/sysv", "contrib/samples"):
+    for name in ("test/lab", "test/data/nginx_pair", "contrib/demo.d", "contrib/sysv"):
         shutil.copytree(ROOT / name, tmp_path / name)
     shutil.copy(ROOT / "contrib/demo", tmp_path / "contrib")
     (tmp_path / "contrib/prepare").symlink_to("/bin/true")
@@ -58,36 +58,44 @@ def output_of(demo, status=0):
     return output
 
 
-@pytest.mark.lengthy
+def assert_in_order(output, *texts):
+    assert re.search(".*".join(map(re.escape, texts)), output, re.S), output
+
+
 def test_an_ordinary_user_sees_the_whole_demo(start):
     if subprocess.run([*USER, "unshare", "--map-root-user", "--mount", "true"], check=False).returncode != 0:
         pytest.skip("this machine gives an ordinary user no user namespace")
     output = output_of(start(USER, PYTHONIOENCODING="latin-1"))
-    assert output.isascii() and "?" not in output
-    _, check, forecast, failure, doctor, planned, fast = re.split(r"(?m)^  \d\. ", output)
-    assert all(len(part.splitlines()) <= 24 for part in (check, forecast, failure, planned)), output
-    assert "[check-without-failover]" in check and "web fails on A" in forecast and "A# keepalivedctl doctor" in doctor
-    for timeline in (failure, fast):
-        last, first = map(float, re.findall(r"([\d.]+) s .* the (?:last|first) answer", timeline))
-        outage = int(re.search(r"outage +([\d,]+) ms", timeline)[1].replace(",", ""))
-        assert outage / 1000 == pytest.approx(first - last, abs=0.011), timeline
-    assert [len(re.findall(r"(?m)^  outage +[\d,]+ ms", part)) for part in (failure, planned, fast)] == [1, 0, 1]
-    assert re.findall(r"outage +([\d,]+ ms)", failure) == re.findall(r"outage was ([\d,]+ ms)", fast)
-    assert re.search(r"keepalivedctl status\nB: OK.*keepalivedctl failover\n.*192.168.11.10 is master now.* requests, ", planned, re.S)
-    assert "getting-started.md" in fast.splitlines()[-2]
+    # The only question mark is that of the suggestion. Another one would stand for a character that was lost.
+    assert output.isascii() and output.count("?") == 1
+    _, check, failure, planned, comparison = re.split(r"(?m)^  \d\. ", output)
+    assert all(len(part.splitlines()) <= 24 for part in (check, failure, planned, comparison)), output
+    assert_in_order(check, "A# keepalived --check", "did you mean `nopreempt`?", "A# keepalived --check", "The corrected file is accepted")
+    assert_in_order(failure, "A has the VIP", "nginx dies on A", "A's script: nginx runs again", "B has the VIP", "answers through B",
+                    "B still has the VIP", "Requests go on", "`nopreempt` keeps the VIP on B")
+    restarted, kept = (float(re.findall(rf"([\d.]+) s .*{event}", failure)[-1]) for event in ("A is backup", "B still has the VIP"))
+    assert kept - restarted > 3 + (256 - 150) / 256, "the demo must outwait A's master down interval"
+    assert_in_order(planned, "keepalivedctl status\nB: OK", "keepalivedctl failover", "192.0.2.1 is master now", " requests, ")
+    assert "[vrid-differs]" in comparison and "getting-started.md" in comparison.splitlines()[-2]
 
 
 @pytest.mark.parametrize("lacking", [("sys_admin", "net_admin"), ("sys_admin",), ("net_admin",)], ids="+".join)
 def test_without_namespaces_the_demo_names_the_docker_options_and_shows_check_and_simulate(start, lacking):
     first, *rest = output_of(start(without(*lacking))).splitlines()
     assert first.endswith(DOCKER_OPTIONS) and "getting-started.md" in rest[-2]
-    for shown in ("keepalivedctl check A.conf B.conf", "[check-without-failover]", "keepalivedctl simulate A.conf B.conf", "A dies"):
-        assert any(shown in line for line in rest)
+    assert_in_order("\n".join(rest), "$ keepalived --check", "did you mean `nopreempt`", "The corrected file is accepted",
+                    "keepalivedctl check A.conf B.conf", "[vrid-differs]", "keepalivedctl simulate A.conf B.conf", "A dies")
+
+
+def test_the_demo_does_not_run_a_daemon_that_has_no_keepalivedctl(start):
+    """keepalived would take --check for -C, and start."""
+    output = start((), ("--daemon", "/bin/false")).communicate(timeout=60)[0]
+    assert "needs a build of Sempervivum" in output and "--check" not in output
 
 
 def test_ctrl_c_ends_the_demo_with_one_line_and_leaves_no_process(start, tmp_path, lab):
     demo = start(())
-    assert any("a client sends requests" in line for line in demo.stdout)
+    assert any("a client gets answers" in line for line in demo.stdout)
     os.killpg(demo.pid, signal.SIGINT)
     assert output_of(demo, 130).splitlines()[-1] == "contrib/demo: interrupted"
     lab.watch.poll(lambda: not list(traces.left(str(tmp_path))), 20, "the end of the demo's processes")
@@ -101,9 +109,9 @@ def test_the_demo_refuses_bad_input_before_it_builds(start, options, message):
 
 
 @pytest.mark.parametrize("requests, good, ending", [
-    ([(1, 2, "page"), (2, 3, "page")], True, "2 requests, 0 lost"),
-    ([(1, 2, "page"), (2, 3, None)], True, "VRRP cannot move a connection"),
-    ([(2, 3, None), (3, 4, None)], False, "2 requests, 2 lost"),
+    ([(1, 2, "page"), (2, 3, "page")], True, "2 requests, 0 lost."),
+    ([(1, 2, "page"), (2, 3, None)], True, "VRRP cannot move a connection."),
+    ([(2, 3, None), (3, 4, None)], False, "2 requests, 2 lost."),
 ])
 def test_a_planned_failover_may_lose_only_the_connection_that_is_open_during_the_move(requests, good, ending):
     verdict, text = evaluate_requests(requests, moved=2.5)
