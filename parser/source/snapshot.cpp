@@ -1,7 +1,8 @@
 // The snapshot that the parent keeps and passes to its children. Numbers are varints: seven bits per byte, least
 // significant first, with the top bit clear in the last byte. Each is stored plus one, so that "none" (all bits set) is
-// short. Texts are prefixed with their length. Both ends are the same program, so there is a magic string but no
-// versioning.
+// short. Texts are prefixed with their length.
+//
+// A handover sends these bytes to another release, so the format must not change. test/data/stored has a sample.
 #include <algorithm>
 #include <optional>
 

@@ -7,6 +7,7 @@
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/api/override_files.hpp"
 #include "daemon/api/recording_json.hpp"
+#include "daemon/config/configuration.hpp"
 #include "daemon/ctl/report/report.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/ipc/events.hpp"
@@ -57,6 +58,30 @@ TEST_CASE("the snapshot in the handover dialogue has 32-bit numbers and counted 
   const std::uint32_t two = 2;
   const std::string number{reinterpret_cast<const char *>(&two), sizeof two};
   CHECK(daemon::ByteWriter{}.put(uid_t{2}, gid_t{2}, "ab").take() == number + number + number + "ab");
+}
+
+TEST_CASE("the configuration that e68f3e69 hands over is read, and written as it was") {
+  const auto bytes = data_file("stored/e68f3e69.snapshot");
+  const auto configuration = daemon::from_snapshot(bytes, {}).value();
+  const auto &instance = configuration->config.instances.at(0);
+  CHECK((instance.name == "site" && instance.virtual_routes.size() == 1));
+  const auto &script = configuration->config.scripts.at(0);
+  const auto command = configuration->commands.find(*script.script, script.user).value();
+  CHECK(command == base::Command{"/usr/bin/test", {"/usr/bin/test", "-e", "/run/web"}, 65534, 65534});
+  CHECK(configuration->names.mail_server == base::IpAddress::parse("192.0.2.25"));
+  CHECK(configuration->names.fifo_owners.at("/run/keepalived.fifo").user == 65534);
+  CHECK(configuration->files.keys.at("/etc/keepalived/site.key").content.starts_with("a-key-only-for-this-sample"));
+  CHECK(configuration->files.route_names.find(base::RoutingNameKind::table, "isp") == 77U);
+
+  const auto source = parser::Source::deserialise(daemon::source_of(*configuration)).value();
+  CHECK(source.files().back().name == "/etc/keepalived/site.conf");
+  CHECK(source.files().back().included_at.line == 13);
+  CHECK(source.expansions().front().name == "$VRID");
+  // The host's files follow. They have gained read errors, which e68f3e69 skips.
+  CHECK(bytes.starts_with(
+      daemon::ByteWriter{}
+          .put(source.serialise(), configuration->commands.serialise(), configuration->names.serialise())
+          .take()));
 }
 
 TEST_CASE("the texts that programs of different releases compare are those of e68f3e69") {
