@@ -183,6 +183,8 @@ def test_dont_release_ipvs_leaves_the_marks(director):
 
 def test_a_new_checker_process_keeps_the_marks(director):
     daemon = renumbered(director)
+    # The kill would lose the lines that the process has not written yet.
+    director.watch.until(lambda: sum("Gained quorum" in line for line in daemon.log) == 3, 20, "the log of the reload")
     os.kill(daemon.child("Healthcheck"), signal.SIGKILL)
     director.watch.until(lambda: sum("Gained quorum" in line for line in daemon.log) == 5, 20, "a new checker process")
     director.stays(BOTH, 0.5, "fwmark 1002")

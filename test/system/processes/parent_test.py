@@ -174,7 +174,8 @@ def test_a_late_answer_to_a_reload_does_not_delay_the_stop_of_the_checkers(balan
 
 def test_a_crashed_child_is_restarted_although_the_disk_is_full(node):
     daemon = node.start(CONFIG)
-    node.wait_holds(ADDRESS)
+    # The VIP comes before the log line, which the kill would lose.
+    daemon.wait_state("MASTER")
     node.run("sh", "-c", FILL_DISK)
     os.kill(node.daemon.child(), signal.SIGKILL)
     daemon.wait_states(["MASTER"] * 2)
