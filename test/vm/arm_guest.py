@@ -15,7 +15,7 @@ import pytest
 
 import fetch_test
 from balancer import BOTH, ONE, TWO, service, tcp
-from handover_test import restart
+from handovers import restart
 from interop_test import TRACKERS
 from keepalivedctl import CTL, ctl, ctl_beside, output_of_ctl
 from kernel_director import Director

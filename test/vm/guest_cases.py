@@ -13,6 +13,9 @@ import machine  # noqa: E402
 # The places of the two programs in a build directory. The cases find them in the directory `build` of the share.
 PROGRAMS = ("daemon/keepalived", "daemon/ctl/keepalivedctl")
 LIMIT = 1800
+# The cases also use parts of the system tests of these two subjects.
+PYTEST = ("env", "PYTHONPATH=test:test/system/checkers:test/system/vrrp", "/usr/bin/python3", "-B", "-m", "pytest",
+          "-c", "test/system/pytest.ini", "--rootdir=test/vm")
 
 
 def run(root, share, programs, pytest_arguments, **boot_options):
@@ -22,8 +25,7 @@ def run(root, share, programs, pytest_arguments, **boot_options):
         shutil.copy(program, share / "build" / name)
     for name in ("test/lab", "test/system", "test/vm"):
         shutil.copytree(ROOT / name, share / name)
-    command = ["env", "PYTHONPATH=test:test/system/support", "/usr/bin/python3", "-B", "-m", "pytest", "-c", "test/system/pytest.ini",
-               "--rootdir=test/vm", "--verbose", "--tb=short", "--junitxml=results.xml", *pytest_arguments]
+    command = [*PYTEST, "--verbose", "--tb=short", "--junitxml=results.xml", *pytest_arguments]
     status = machine.boot(root, machine.command_line(command, share), share=share, limit=LIMIT, **boot_options)
     count = counts.of_pytest(share / "results.xml") if (share / "results.xml").exists() else counts.Count()
     if status != 0 and not count.failed:

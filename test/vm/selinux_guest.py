@@ -11,7 +11,7 @@ import pytest
 
 import fetch_test
 from balancer import ONE, TWO, service
-from handover_test import restart
+from handovers import restart
 from keepalivedctl import CTL, ctl, output_of_ctl
 from kernel_director import Director
 from lab import config
