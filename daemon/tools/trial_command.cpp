@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 #include <boost/asio/io_context.hpp>
-#include <cctype>
 #include <cstdio>
 #include <string_view>
 
