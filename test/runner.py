@@ -3,7 +3,7 @@
 Each step writes its whole output to build/logs/STEP.log and one line here; what
 failed is shown at its end. Catch2 and pytest cases are counted one by one, every
 other test as one. What this machine cannot run is counted as skipped, with its reason.
-schedule.py decides which steps run at the same time.
+schedule.py decides which steps run at the same time, and long_run.py remembers the results of --long.
 """
 
 import argparse
@@ -21,10 +21,12 @@ import sys
 import time
 
 import counts
+import long_run
 import schedule
 from console import Console
 from counts import Count
 from lab import keepalived, rights, traces
+from long_run import Step
 from schedule import Kind, Task
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
@@ -278,18 +280,21 @@ def faults_step(name, *arguments):
     return counting_step(name, [ROOT / "test/faults/faults", OPTIMIZED_DAEMON, *arguments])
 
 
-# Name, program and arguments of each test in a virtual machine.
-IN_MACHINES = (("traffic through IPVS", "traffic", OPTIMIZED_DAEMON),
-               ("the guide for a first director", "guide", OPTIMIZED_DAEMON),
-               ("IPVS tables beside keepalived's", "tables", OPTIMIZED_DAEMON),
-               ("every check beside keepalived's", "checks", OPTIMIZED_DAEMON),
-               ("VRRP's roles beside keepalived's", "roles", OPTIMIZED_DAEMON),
-               ("SNMP of load balancing beside keepalived's", "snmp", OPTIMIZED_DAEMON),
-               ("doctor on directors that lose their service", "directors", OPTIMIZED_DAEMON),
-               ("SELinux enforcing", "selinux", OPTIMIZED_DAEMON),
-               ("the package on a whole machine", "service", "--build", OPTIMIZED))
+# Usual minutes, name, program and arguments of each test in a virtual machine.
+IN_MACHINES = ((5, "traffic through IPVS", "traffic", OPTIMIZED_DAEMON),
+               (5, "the guide for a first director", "guide", OPTIMIZED_DAEMON),
+               (5, "IPVS tables beside keepalived's", "tables", OPTIMIZED_DAEMON),
+               (5, "every check beside keepalived's", "checks", OPTIMIZED_DAEMON),
+               (5, "VRRP's roles beside keepalived's", "roles", OPTIMIZED_DAEMON),
+               (5, "SNMP of load balancing beside keepalived's", "snmp", OPTIMIZED_DAEMON),
+               (5, "doctor on directors that lose their service", "directors", OPTIMIZED_DAEMON),
+               (5, "SELinux enforcing", "selinux", OPTIMIZED_DAEMON),
+               (5, "the package on a whole machine", "service", "--build", OPTIMIZED))
 # Under emulation, the full version of the last test takes seven minutes, which is too long.
 IN_BRIEF = ("the package on a machine, in brief", "service", "--build", OPTIMIZED, "--brief")
+# The programs of test/bench, with their usual minutes.
+BENCHES = {"failover": 20, "pairs": 20, "start": 2, "reload": 4, "config": 1, "growth": 2, "vips": 3, "scale": 25, "checkers": 20,
+           "bfd": 2, "page": 1}
 
 
 def vm_step(name, command, *arguments):
@@ -313,8 +318,8 @@ def tidy_step(*arguments):
     return counting_step("clang-tidy", [*idle_priority(), ROOT / "test/lint/tidy", *arguments], step)
 
 
-def fuzz_steps():
-    yield counting_step("the fuzzers", [ROOT / "test/fuzz/run", "--seconds", FUZZ_SECONDS, "--coverage"], step)
+def fuzz_step(name):
+    return counting_step(f"the fuzzer {name}", [ROOT / "test/fuzz/run", "--seconds", FUZZ_SECONDS, "--coverage", name], step)
 
 
 def extended_tasks(optimized):
@@ -334,48 +339,81 @@ def extended_tasks(optimized):
     ]
 
 
+def lint_step():
+    return pytest_step("linters", "lint")
+
+
 def tasks(options):
-    """Returns the tasks, the most urgent first."""
-    linters = Task(Kind.TESTING, lambda: pytest_step("linters", "lint"))
-    if not options.all and not options.long:
+    """Returns the tasks of a run without --long, the most urgent first."""
+    linters = Task(Kind.TESTING, lint_step)
+    if not options.all:
         return [linters, *BuildTasks(QUICK, "--selection").all]
-    # The tests take longer to compile than the daemon, so if they are built only once, it is the stricter build.
-    optimized = BuildTasks(OPTIMIZED, units=not options.all)
-    more = BuildTasks(SANITIZED).all if options.long else extended_tasks(optimized)
-    return [linters, *optimized.all, *more, Task(Kind.ALONE, timed_step, (optimized.product,))]
+    # The tests take longer to compile than the daemon, so they are built only once, in the stricter build.
+    optimized = BuildTasks(OPTIMIZED, units=False)
+    return [linters, *optimized.all, *extended_tasks(optimized), Task(Kind.ALONE, timed_step, (optimized.product,))]
+
+
+def clang_step():
+    built = build_step(CLANG)
+    return built if built.failed else meson_step(CLANG, ("unit",))
+
+
+def simulation_step():
+    runs = {"50,000 seeds": ("sim", "--seeds", "50000"), "all that can happen, deeper": ("explore", "--deeper", "6"),
+            "long ways, 50,000": ("explore", "--walks", "50000"), "50,000 clusters from files": ("clusters", "50000")}
+    return sum((step(name, [OPTIMIZED / "test/sim" / program, *arguments]) for name, (program, *arguments) in runs.items()), Count())
+
+
+def long_system_step():
+    return pytest_step("long system tests", "system", *side_by_side(OPTIMIZED), "-m", "long", *system_options(OPTIMIZED))
+
+
+def bench_step(name):
+    return namespace_step(f"bench {name}", [ROOT / "test/bench" / name])
+
+
+@functools.cache
+def optimized_build():
+    return build_step(OPTIMIZED)
+
+
+def with_optimized(function, *arguments, **options):
+    """Returns a step's function that first brings the optimised build up to date."""
+    return lambda: optimized_build() if optimized_build().failed else function(*arguments, **options)
 
 
 def long_steps():
-    """What --long runs after its tasks, one step at a time."""
-    yield tidy_step("--all")
-    yield twin_step(TWIN_LONG)
-    yield twin_step(TWIN_BALANCE, "--balance", name="virtual servers")
-    yield faults_step("injected failures")
-    built = build_step(CLANG)
-    yield built
-    if not built.failed:
-        yield meson_step(CLANG, ("unit",))
-    yield portability_step("syntax on Debian 13, with the tests", "syntax", "--tests")
-    yield portability_step("syntax on armhf", "syntax", "--architecture=armhf", "--tests")
-    yield portability_step("unit tests on arm64", "arm64")
-    yield rpm_step()
-    yield counting_step("the release", [ROOT / "test/release/portable"])
-    yield vm_step("the release on arm64", "arm", "arm64")
-    yield vm_step("Debian 13's build on armhf", "arm", "armhf")
-    yield counting_step("the release in a bare Debian 11", [ROOT / "test/release/bare"])
-    yield counting_step("upgrades under systemd", [ROOT / "test/release/upgrade", OPTIMIZED])
-    yield counting_step("the container image", [ROOT / "test/release/container"])
-    yield from fuzz_steps()
-    yield step("the package from its source", [ROOT / "contrib/debian/build", LOGS / "package"])
-    yield step("50,000 seeds", [OPTIMIZED / "test/sim/sim", "--seeds", "50000"])
-    yield step("all that can happen, deeper", [OPTIMIZED / "test/sim/explore", "--deeper", "6"])
-    yield step("long ways, 50,000", [OPTIMIZED / "test/sim/explore", "--walks", "50000"])
-    yield step("50,000 clusters from files", [OPTIMIZED / "test/sim/clusters", "50000"])
-    yield pytest_step("long system tests", "system", *side_by_side(OPTIMIZED), "-m", "long", *system_options(OPTIMIZED))
-    for machine in IN_MACHINES:
-        yield vm_step(*machine)
-    for bench in ("failover", "pairs", "start", "reload", "config", "growth", "vips", "scale", "checkers", "bfd", "page"):
-        yield namespace_step(f"bench {bench}", [ROOT / "test/bench" / bench])
+    """The steps of --long in their order."""
+    bound, release = functools.partial, ROOT / "test/release"
+    fuzzers = sorted(path.name for path in (ROOT / "test/fuzz/corpus").iterdir())
+    return [
+        Step("linters", 1, lint_step),
+        Step("optimized", 30, lambda: schedule.run(BuildTasks(OPTIMIZED).all)),
+        Step("sanitized", 35, lambda: schedule.run(BuildTasks(SANITIZED).all)),
+        Step("timed", 2, with_optimized(timed_step)),
+        Step("system-long", 10, with_optimized(long_system_step)),
+        Step("simulation", 10, with_optimized(simulation_step)),
+        Step("twin", 30, with_optimized(twin_step, TWIN_LONG)),
+        Step("twin-balance", 3, with_optimized(twin_step, TWIN_BALANCE, "--balance", name="virtual servers")),
+        Step("faults", 30, with_optimized(faults_step, "injected failures")),
+        Step("tidy", 30, bound(tidy_step, "--all")),
+        Step("clang", 40, clang_step),
+        Step("syntax", 10, bound(portability_step, "syntax on Debian 13, with the tests", "syntax", "--tests")),
+        Step("syntax-armhf", 10, bound(portability_step, "syntax on armhf", "syntax", "--architecture=armhf", "--tests")),
+        Step("unit-arm64", 30, bound(portability_step, "unit tests on arm64", "arm64")),
+        Step("package", 10, bound(step, "the package from its source", [ROOT / "contrib/debian/build", LOGS / "package"])),
+        Step("rpm", 1, with_optimized(rpm_step)),
+        Step("release", 20, bound(counting_step, "the release", [release / "portable"])),
+        Step("release-arm64", 17, bound(vm_step, "the release on arm64", "arm", "arm64")),
+        Step("armhf", 23, bound(vm_step, "Debian 13's build on armhf", "arm", "armhf")),
+        Step("bare", 20, bound(counting_step, "the release in a bare Debian 11", [release / "bare"])),
+        Step("upgrade", 38, with_optimized(counting_step, "upgrades under systemd", [release / "upgrade", OPTIMIZED])),
+        Step("container", 10, bound(counting_step, "the container image", [release / "container"])),
+        *(Step(f"fuzz-{name}", FUZZ_SECONDS // 60 + 2, bound(fuzz_step, name), needs_one_cpu=True) for name in fuzzers),
+        *(Step(f"vm-{program}", minutes, with_optimized(vm_step, name, program, *arguments))
+          for minutes, name, program, *arguments in IN_MACHINES),
+        *(Step(f"bench-{name}", minutes, with_optimized(bench_step, name)) for name, minutes in BENCHES.items()),
+    ]
 
 
 def on_interrupt(*_):
@@ -384,18 +422,33 @@ def on_interrupt(*_):
     os._exit(130)
 
 
-def main():
-    signal.signal(signal.SIGINT, on_interrupt)
-    sys.stdout.reconfigure(errors="backslashreplace")
+def parse_options():
     parser = argparse.ArgumentParser(prog="test/run")
     parser.add_argument("--all", action="store_true",
                         help="also run the extended tests: all system tests, sanitizers, timed tests, twin, virtual machine")
     parser.add_argument("--long", action="store_true", help="run everything: also Clang, fuzzers and full benches")
-    options = parser.parse_args()
-    begin = time.monotonic()
-    total = schedule.run(tasks(options))
-    total += sum(long_steps() if options.long else (), Count())
+    parser.add_argument("--list", action="store_true", help="list the steps of --long with their durations and last results")
+    parser.add_argument("steps", nargs="*", metavar="STEP", help="run only these steps of --long")
+    options = parser.parse_intermixed_args()
+    try:
+        options.steps = long_run.select(long_steps(), options.steps)
+    except ValueError as error:
+        parser.error(str(error))
+    return options
+
+
+def main():
+    signal.signal(signal.SIGINT, on_interrupt)
+    sys.stdout.reconfigure(errors="backslashreplace")
+    options, begin = parse_options(), time.monotonic()
+    long = long_run.LongRun(LOGS.with_name("long"), long_run.commit_of(ROOT))
+    if options.list:
+        print(*long.summary(options.steps), sep="\n")
+        return 0
+    total = long.run(options.steps) if options.long else schedule.run(tasks(options))
     total += trace_step()
+    if options.long:
+        print("", *long.summary(long_steps()), sep="\n")
     print(f"\nin {(time.monotonic() - begin) / 60:.1f} minutes, logs in {LOGS}")
     print(*(f"failed: {name}" for name in total.failures[:TAIL]), *total.reasons(), total, sep="\n")
     sys.exit(1 if total.failed else 0)
