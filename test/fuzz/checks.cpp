@@ -1,9 +1,15 @@
 // Any bytes as what a checked server answers: every reader ends, reads nothing outside
 // them, and comes to an outcome; however they are cut into pieces it is the same one. As in
 // keepalived, though, a pattern sees a header only together with the bytes that arrive with it.
+//
+// An input that begins with "smtp", "ping4" or "ping6" is also played to the real probe of that kind. The next letter
+// says how the server ends: "s" stays silent, "r" repeats itself, and any other closes. A "|" separates the pieces.
+#include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <cstdlib>
 #include <span>
+#include <string>
 #include <string_view>
 
 #include "checkers/probes/dns_probe.hpp"
@@ -11,11 +17,13 @@
 #include "checkers/probes/ping_probe.hpp"
 #include "checkers/probes/smtp_probe.hpp"
 #include "checkers/probes/udp_probe.hpp"
+#include "scripted_server.hpp"
 
 namespace {
 
 using namespace sempervivum;
 using namespace sempervivum::checkers;
+using fuzz::ServerScript;
 
 void expect(bool held) {
   if (!held) std::abort();
@@ -63,6 +71,47 @@ void read_mail_server(std::string_view answer) {
   expect(!code || (*code >= 0 && *code <= 999));
 }
 
+ServerScript script_of(std::string_view text) {
+  ServerScript script;
+  if (text.empty()) return script;
+  if (text[0] == 's') script.end = ServerScript::End::stays_silent;
+  // Short pieces would take a second to reach the limit of a reply.
+  constexpr std::size_t min_repeated_size = 512;
+  if (text[0] == 'r' && text.size() > min_repeated_size) script.end = ServerScript::End::repeats;
+  for (std::size_t begin = 1, end = 0; begin < text.size(); begin = end + 1) {
+    end = std::min(text.find('|', begin), text.size());
+    if (end > begin) script.pieces.push_back(text.substr(begin, end - begin));
+  }
+  return script;
+}
+
+template <class Probe>
+bool passes(Probe plan, base::Family family, const ServerScript &script) {
+  using namespace std::chrono_literals;
+  plan.target.address = base::IpAddress::any(family);
+  plan.target.timeout = script.end == ServerScript::End::stays_silent ? base::Duration{1ms} : base::Duration{1h};
+  const auto outcome = fuzz::play(script, [&](ProbeTools tools) { return probe(plan, tools, base::Instant::max()); });
+  expect(outcome.kind != Outcome::Kind::untried && outcome.why.empty() == (outcome.kind == Outcome::Kind::good));
+  return outcome.kind == Outcome::Kind::good;
+}
+
+void talk_to_mail_server(const ServerScript &script) {
+  std::string sent;
+  for (const auto piece : script.pieces) sent += piece;
+  if (passes(SmtpProbe{}, base::Family::ipv4, script))
+    expect(sent.find("220") != std::string::npos && sent.find("250") != std::string::npos);
+}
+
+void ping(base::Family family, const ServerScript &script) {
+  const char type = family == base::Family::ipv4 ? '\x00' : '\x81';
+  const bool has_reply = std::ranges::any_of(script.pieces, [type](std::string_view piece) {
+    return piece.size() >= 8 && piece[0] == type && piece[6] == 0 && piece[7] == 1;
+  });
+  const bool passed = passes(PingProbe{}, family, script);
+  // The short timeout for a silent server may expire before its reply is read.
+  expect(passed == has_reply || (has_reply && script.end == ServerScript::End::stays_silent));
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t *data, std::size_t size) {
@@ -73,9 +122,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t *data, std::size_t size
   const auto answer = evaluate_dns_answer(bytes, 0x1234);
   expect(answer.code <= 15);
   if (const auto question = encode_question(0x1234, text, 1)) expect(question->size() <= 12 + 255 + 4);
-  is_echo_reply(base::Family::ipv6, bytes, 1);
   UdpProbe probe;
   probe.reply = parser::BytePattern{"ok", "\xff"};
   expect(evaluate_udp_reply(probe, bytes).kind == Outcome::Kind::bad || size <= probe.max_reply_length);
+  if (text.starts_with("smtp")) talk_to_mail_server(script_of(text.substr(4)));
+  if (text.starts_with("ping4")) ping(base::Family::ipv4, script_of(text.substr(5)));
+  if (text.starts_with("ping6")) ping(base::Family::ipv6, script_of(text.substr(5)));
   return 0;
 }

@@ -1,6 +1,7 @@
 # The fuzzers. Each has a source file and a directory in corpus/ that are named after it, and a row here:
 #   dependencies  the libraries that it needs
 #   parsers       the files and directories of the product whose line coverage test/fuzz/run reports (optional)
+#   sources       more source files (optional)
 #   seeds         more directories of inputs (optional)
 #   generated     the dictionary and the directory of seeds that a target makes (optional)
 #   cpp_args      (optional)
@@ -41,7 +42,7 @@ fuzz_targets = {
   'advert': {'dependencies': [vrrp_core_dep], 'parsers': ['vrrp/packet/advert.cpp']},
   'answers': {'dependencies': [answers_dep], 'parsers': ['daemon/fetch/fetch_messages.cpp', 'daemon/fetch/frames.cpp']},
   'bfd': {'dependencies': [bfd_core_dep], 'parsers': ['daemon/bfd/packet.cpp', 'daemon/bfd/session.cpp']},
-  'checks': {'dependencies': [checkers_dep],
+  'checks': {'dependencies': [checkers_dep], 'sources': files('scripted_server.cpp'),
     'parsers': ['checkers/probes/http_reply.cpp', 'checkers/probes/page_search.cpp', 'checkers/probes/dns_probe.cpp',
       'checkers/probes/smtp_probe.cpp', 'checkers/probes/ping_probe.cpp', 'checkers/probes/udp_probe.cpp']},
   'config': {'dependencies': config_dependencies, 'cpp_args': fuzzed_as_text, 'generated': config_inputs,
@@ -67,7 +68,7 @@ foreach name, target : fuzz_targets
     options += '-dict=' + generated[0].full_path()
     inputs += generated[1].full_path()
   endif
-  fuzz_target = executable('fuzz_' + name, name + '.cpp', fuzz_driver,
+  fuzz_target = executable('fuzz_' + name, name + '.cpp', target.get('sources', []), fuzz_driver,
     implicit_include_directories: false,
     cpp_args: target.get('cpp_args', []),
     link_args: fuzz_link_args,
