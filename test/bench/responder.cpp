@@ -3,10 +3,14 @@
 // certificate for TLS. It reads lines: "await COUNT" prints
 // "ready" once so many different addresses have been checked; "begin" starts counting,
 // "end" prints how many checks came and how late after a second since the one before to
-// the same address, in milliseconds.
+// the same address, in milliseconds. It needs CAP_NET_RAW and CAP_NET_ADMIN.
 #include <arpa/inet.h>
 #include <fmt/format.h>
+#include <linux/filter.h>
+#include <net/ethernet.h>
 #include <netinet/in.h>
+#include <netinet/ip.h>
+#include <netinet/tcp.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <signal.h>
@@ -17,7 +21,9 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <cstddef>
 #include <cstdlib>
+#include <cstring>
 #include <memory>
 #include <string_view>
 #include <unordered_map>
@@ -29,11 +35,11 @@
 namespace {
 
 using sempervivum::base::UniqueFd;
-using Clock = std::chrono::steady_clock;
 using Milliseconds = std::chrono::duration<double, std::milli>;
 
 constexpr Milliseconds period{1000};
 constexpr int backlog = 8192;
+constexpr int capture_buffer = 16 << 20;
 constexpr std::string_view answer = "HTTP/1.0 200 OK\r\nContent-Length: 2\r\n\r\nok";
 
 class Tally {
@@ -50,11 +56,10 @@ class Tally {
     count_ = 0;
   }
 
-  void record(std::uint32_t address) {
+  void record(std::uint32_t address, std::chrono::nanoseconds now) {
     if (met_.insert(address).second) report_ready();
     if (!counting_) return;
     ++count_;
-    const auto now = Clock::now();
     const auto [last, fresh] = last_.try_emplace(address, now);
     if (fresh) return;
     late_.push_back(Milliseconds{now - last->second} - period);
@@ -89,7 +94,47 @@ class Tally {
   bool counting_ = false;
   std::size_t count_ = 0;
   std::vector<Milliseconds> late_;
-  std::unordered_map<std::uint32_t, Clock::time_point> last_;
+  std::unordered_map<std::uint32_t, std::chrono::nanoseconds> last_;
+};
+
+/// The SYN of each check, with the kernel's timestamp. The time of accept(2) would not do: this one process does the
+/// TLS handshakes of all servers, so it accepts late when several checks begin together.
+class SynCapture {
+ public:
+  SynCapture() : socket_{socket(AF_PACKET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, htons(ETH_P_IP))} {
+    // The namespace has no other traffic than TCP without IP options.
+    std::array<sock_filter, 4> only_syn{{BPF_STMT(BPF_LD | BPF_B | BPF_ABS, sizeof(iphdr) + offsetof(tcphdr, th_flags)),
+                                         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, TH_SYN, 0, 1),
+                                         BPF_STMT(BPF_RET | BPF_K, sizeof(iphdr)), BPF_STMT(BPF_RET | BPF_K, 0)}};
+    set(SO_ATTACH_FILTER, sock_fprog{only_syn.size(), only_syn.data()});
+    set(SO_RCVBUFFORCE, capture_buffer);
+    set(SO_TIMESTAMPNS, 1);
+  }
+
+  void drain_into(Tally &tally) {
+    for (;;) {
+      iphdr header{};
+      iovec part{&header, sizeof header};
+      alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(timespec))> control{};
+      msghdr message{};
+      message.msg_iov = &part;
+      message.msg_iovlen = 1;
+      message.msg_control = control.data();
+      message.msg_controllen = control.size();
+      if (recvmsg(socket_.number(), &message, 0) < 0) return;
+      timespec stamp{};
+      std::memcpy(&stamp, control.data() + CMSG_LEN(0), sizeof stamp);
+      tally.record(header.daddr, std::chrono::seconds{stamp.tv_sec} + std::chrono::nanoseconds{stamp.tv_nsec});
+    }
+  }
+
+ private:
+  template <class Value>
+  void set(int option, const Value &value) {
+    if (setsockopt(socket_.number(), SOL_SOCKET, option, &value, sizeof value) != 0) std::exit(1);
+  }
+
+  UniqueFd socket_;
 };
 
 class TlsServer {
@@ -176,13 +221,10 @@ class Responder {
   }
 
   void accept_all() {
+    syns_.drain_into(tally_);
     for (;;) {
       const int fd = accept4(listener_.number(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
       if (fd < 0) return;
-      sockaddr_in own{};
-      socklen_t size = sizeof own;
-      getsockname(fd, reinterpret_cast<sockaddr *>(&own), &size);
-      tally_.record(own.sin_addr.s_addr);
       watch(fd);
     }
   }
@@ -191,12 +233,14 @@ class Responder {
     std::array<char, 64> room{};
     const auto size = read(STDIN_FILENO, room.data(), room.size());
     if (size <= 0) ended_ = true;
+    syns_.drain_into(tally_);
     const std::string_view word{room.data(), size > 0 ? static_cast<std::size_t>(size) : 0};
     if (word.starts_with("await ")) tally_.await(static_cast<std::size_t>(std::atol(room.data() + 6)));
     if (word.starts_with("begin")) tally_.begin();
     if (word.starts_with("end")) tally_.end();
   }
 
+  SynCapture syns_;
   UniqueFd listener_;
   UniqueFd epoll_;
   std::unique_ptr<TlsServer> tls_;
