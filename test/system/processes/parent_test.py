@@ -11,7 +11,7 @@ from balancer import Balancer
 from lab import config
 from lab.daemon import OPTIONS
 from lab.mail_server import MailServer
-from lab.namespace import children, signal_each
+from lab.namespace import children, signal_each, status_of
 
 ADDRESS = config.V3.virtual_address
 CONFIG = config.whole(config.pair_instance(config.V3, 1, config.OWNER))
@@ -122,7 +122,8 @@ def test_a_new_daemon_kills_the_hung_child_of_a_killed_parent(node):
     os.kill(daemon.pid, signal.SIGKILL)
     daemon.wait_parent_exit()
     node.start(CONFIG).wait_state("MASTER", within=20)
-    assert not os.path.exists(f"/proc/{child}")
+    # The node's first process reaps the orphan when it gets the CPU.
+    assert status_of(child).get("State", "gone").split()[0] in ("gone", "Z", "X")
     assert node.daemon.logged(r"^Process \d+ has outlived its daemon, and still holds /run/vrrp.pid: killed")
 
 
