@@ -2,13 +2,24 @@
 
 import collections
 import dataclasses
+import math
 
-REFERENCE = "keepalived"
+# The control is a second site of keepalived's.
+REFERENCE, CONTROL = "keepalived", "control"
 VERDICTS = BETTER, EQUAL, UNSURE, WORSE = "better", "equal", "unsure", "worse"
 # Unserved seconds that make no difference.
 TOLERANCE = 1.0
-# The share of the seeds without notify scripts and --handover that luck may make worse.
+# The share of the seeds without notify scripts and --handover that luck may make worse, beyond those of the control.
 PLAIN_WORSE = 0.05
+# How many standard deviations of the control count as chance.
+DEVIATIONS = 2
+# What a seed adds to each total that is limited by chance.
+LIMITED = {
+    "unserved seconds": lambda trial, name: trial.results[name].unserved,
+    "wrong ends": lambda trial, name: int(bool(trial.results[name].wrong)),
+    "more worse seeds than better ones": lambda trial, name: 0 if name == REFERENCE else SCORES.get(trial.verdicts[name].word, 0),
+}
+SCORES = {WORSE: 1, BETTER: -1}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -77,15 +88,17 @@ def plain_counts(trials, name):
     return sum(trial.is_worse(name) for trial in plain), len(plain)
 
 
+def limits(trials):
+    """Yields (what is counted, our total, its limit). The control differs from keepalived by chance alone, so its
+    differences in the single seeds tell how far a total may stray."""
+    tried = [trial for trial in trials if trial.results]
+    for what, figure in LIMITED.items():
+        chance = DEVIATIONS * math.hypot(*(figure(trial, CONTROL) - figure(trial, REFERENCE) for trial in tried))
+        yield what, sum(figure(trial, "ours") for trial in tried), sum(figure(trial, REFERENCE) for trial in tried) + chance
+    (ours, plain), (control, _) = plain_counts(trials, "ours"), plain_counts(trials, CONTROL)
+    yield "worse seeds without notify scripts and --handover", ours, control + PLAIN_WORSE * plain
+
+
 def failures(trials):
     yield from (f"seed {trial.seed} was not tried: {trial.obstacle}" for trial in trials if trial.obstacle)
-    ours, theirs = totals(trials, "ours"), totals(trials, REFERENCE)
-    if ours["unserved"] > theirs["unserved"]:
-        yield f"{ours['unserved']:.1f} s unserved, keepalived {theirs['unserved']:.1f} s"
-    if ours["wrong"] > theirs["wrong"]:
-        yield f"{ours['wrong']} wrong ends, keepalived {theirs['wrong']}"
-    if ours[WORSE] > ours[BETTER]:
-        yield f"{ours[WORSE]} seeds are worse, and only {ours[BETTER]} better"
-    worse, plain = plain_counts(trials, "ours")
-    if worse > PLAIN_WORSE * plain:
-        yield f"{worse} of the {plain} seeds without notify scripts and --handover are worse"
+    yield from (f"{round(ours, 1)} {what}, {limit:.1f} allowed" for what, ours, limit in limits(trials) if ours > limit)

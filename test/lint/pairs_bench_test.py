@@ -10,7 +10,7 @@ sys.path.append(str(tree.ROOT / "test/bench"))
 import pairs_plan  # noqa: E402
 import pairs_verdict  # noqa: E402
 from pairs_meter import Meter, Result, Sample  # noqa: E402
-from pairs_verdict import BETTER, EQUAL, REFERENCE, WORSE, Trial, Verdict  # noqa: E402
+from pairs_verdict import BETTER, CONTROL, EQUAL, REFERENCE, WORSE, Trial, Verdict  # noqa: E402
 
 USUAL = Result(unserved=3.0, moves=1)
 
@@ -19,8 +19,8 @@ def sites(ours):
     return {REFERENCE: USUAL, "ours": ours}
 
 
-def trial(word=EQUAL, ours=USUAL, is_plain=False):
-    return Trial(1, is_plain, sites(ours), {"ours": Verdict(word)})
+def trial(word=EQUAL, ours=USUAL, is_plain=False, control=USUAL, control_word=EQUAL):
+    return Trial(1, is_plain, {**sites(ours), CONTROL: control}, {"ours": Verdict(word), CONTROL: Verdict(control_word)})
 
 
 def test_a_full_run_draws_every_event_and_every_feature_with_both_families():
@@ -59,10 +59,22 @@ def test_a_site_is_worse_or_better_only_if_two_runs_agree(first, second, expecte
 
 @pytest.mark.parametrize("trials, expected", [
     ([trial(WORSE), trial(BETTER)], []),
-    ([trial(ours=Result(3.5))], ["3.5 s unserved, keepalived 3.0 s"]),
-    ([trial(ours=Result(wrong="unserved"))], ["1 wrong ends, keepalived 0"]),
-    ([trial(WORSE)], ["1 seeds are worse, and only 0 better"]),
-    ([trial(WORSE, is_plain=True), trial(BETTER)], ["1 of the 1 seeds without notify scripts and --handover are worse"]),
+    ([trial(ours=Result(3.5))], ["3.5 unserved seconds, 3.0 allowed"]),
+    ([trial(ours=Result(wrong="unserved"))], ["1 wrong ends, 0.0 allowed"]),
+    ([trial(WORSE)], ["1 more worse seeds than better ones, 0.0 allowed"]),
+    ([trial(WORSE, is_plain=True), trial(BETTER)], ["1 worse seeds without notify scripts and --handover, 0.1 allowed"]),
     ([Trial(7, True, obstacle="the machine is too busy")], ["seed 7 was not tried: the machine is too busy"])])
 def test_each_limit_can_fail(trials, expected):
     assert list(pairs_verdict.failures(trials)) == expected
+
+
+def test_a_site_that_strays_no_more_than_the_control_passes():
+    strayed = Result(5.0, wrong="unserved")
+    assert list(pairs_verdict.failures([trial(WORSE, strayed, True, strayed, WORSE), trial()])) == []
+
+
+def test_chance_grows_more_slowly_than_a_steady_loss():
+    """The control strays by a second in both directions, and ours always loses half of that."""
+    two = [trial(ours=Result(3.5), control=Result(unserved)) for unserved in (2.0, 4.0)]
+    assert list(pairs_verdict.failures(two * 2)) == []
+    assert list(pairs_verdict.failures(two * 50)) == ["350.0 unserved seconds, 320.0 allowed"]
