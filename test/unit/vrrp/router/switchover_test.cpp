@@ -119,6 +119,12 @@ const std::vector<GroupRow> group_rows{
     {"but only if all may",
      "start; expire a master_down; expire b master_down; switchover; wait 100; hear a 10.0.0.8 90; hear b 10.0.0.8 110",
      "back", "", "BACKUP BACKUP"},
+    {"otherwise the failback ends the hold, and they preempt normally",
+     "start; expire a master_down; expire b master_down; switchover; wait 100; hear a 10.0.0.8 90; "
+     "hear b 10.0.0.8 110; back",
+     "hear b 10.0.0.8 90", "b preempting BACKUP>BACKUP", "BACKUP BACKUP"},
+    {"after a failback during the move all stay master", masters_switch_over, "back",
+     "a send 100; a no_other_master MASTER>MASTER; b send 100; b no_other_master MASTER>MASTER", "MASTER MASTER"},
     {"a new group of the same members ends the move", masters_switch_over, "start",
      "a send 100; a no_other_master MASTER>MASTER; b send 100; b no_other_master MASTER>MASTER", "MASTER MASTER"},
 };
@@ -142,6 +148,17 @@ TEST_CASE("a sync group performs a manual failover as a whole") {
   CHECK(bench.states() == row.states);
 }
 
+TEST_CASE("a new group that ends a half-finished switchover leaves no member held") {
+  GroupBench bench{{Tweak{}, Tweak{}}};
+  bench.run(masters_switch_over);
+  bench.run("hear a 10.0.0.8 90");
+  REQUIRE(bench.router(0).is_held_backup());
+  bench.run("start");
+  CHECK(bench.states() == "BACKUP BACKUP");
+  CHECK_FALSE(bench.router(0).is_held_backup());
+  CHECK_FALSE(bench.router(1).is_held_backup());
+}
+
 TEST_CASE("after a pause a switchover ends only for a successor that still advertises") {
   const auto [queued, end] = GENERATE(table<std::string_view, std::string_view>({
       {"hear 10.0.0.8 90 1000 1100", "switched_over MASTER>BACKUP; notify backup"},
@@ -154,6 +171,16 @@ TEST_CASE("after a pause a switchover ends only for a successor that still adver
   bench.run("start; expire master_down; switchover; wait 1900");
   bench.run(queued);
   CHECK(bench.run("expire advert").ends_with(end));
+}
+
+TEST_CASE("the successor of a cancelled switchover does not make the master step down at a later stall") {
+  Bench bench;
+  bench.run(switching_over);
+  // An advert that was queued leaves the decision to the timer, and the failback comes first.
+  bench.run("hear 10.0.0.8 90 1000 50; back");
+  REQUIRE(bench.router().state() == State::master);
+  bench.run("wait 4000; expire advert");
+  CHECK(bench.router().state() == State::master);
 }
 
 TEST_CASE("a held backup waits as others do if it has one unicast peer") {

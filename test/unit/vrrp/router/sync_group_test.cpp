@@ -213,6 +213,16 @@ TEST_CASE("a lower-priority advert for one member makes all members announce the
   CHECK(bench.router(0).deadline(Timer::announce_lower) == bench.router(1).deadline(Timer::announce_lower));
 }
 
+TEST_CASE("if a change of health makes one member step down after a stall, the others follow") {
+  GroupBench bench{listening_pair};
+  // Only the first member knows a peer, so the second alone would stay master.
+  bench.run("start; hear a 10.0.0.8 102; expire a master_down; expire b master_down; expire a master_down; wait 4000");
+  REQUIRE(bench.states() == "MASTER MASTER");
+  GroupEffects effects;
+  bench.group().set_health(0, {.ready = false, .faulted = false}, bench.now(), effects);
+  CHECK(bench.states() == "BACKUP BACKUP");
+}
+
 TEST_CASE("a member added to a master group becomes master without a new group notification") {
   GroupBench bench{pair};
   bench.run(mastering);
