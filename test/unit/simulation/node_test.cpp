@@ -133,4 +133,19 @@ TEST_CASE("members of a sync group move together") {
   CHECK(node.state(1) == State::backup);
 }
 
+TEST_CASE("a stopped sync group keeps its VIPs for a successor, unless it has a stop script") {
+  const bool has_stop_script = GENERATE(false, true);
+  const std::string notify = has_stop_script ? "notify_stop /bin/stopped\n" : "";
+  const Files files{{"vrrp_sync_group G { group { VI_1\n VI_2 }\n" + notify + "}\n" + instance("priority 100") +
+                     instance("priority 100", "VI_2", 52)}};
+  const auto plans = files.plans();
+  Node node{plans[0].nodes[0].plan, {own, own}};
+  node.start(start);
+  run(node, start + 5s);
+  REQUIRE(node.answers(0));
+  node.stop(start + 5s);
+  CHECK(node.answers(0) == !has_stop_script);
+  CHECK(node.answers(1) == !has_stop_script);
+}
+
 }  // namespace node_test
