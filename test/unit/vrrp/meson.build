@@ -74,6 +74,7 @@ unit_tests += {'vrrp': {
     'track/process_monitor_test.cpp',
     'track/script_monitor_test.cpp',
     'track/source_presence_test.cpp',
+    'track/trackers_test.cpp',
     'adverts/counters_test.cpp',
     'adverts/incoming_test.cpp',
     'engine/deferred_effects_test.cpp',

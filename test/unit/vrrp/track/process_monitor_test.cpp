@@ -4,6 +4,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <boost/asio/io_context.hpp>
 #include <chrono>
@@ -128,6 +129,20 @@ TEST_CASE("a tracker that is added during a resource shortage has no verdict unt
     CHECK(kernel.monitor.verdict("added") == vrrp::Verdict::unknown);
   }
   CHECK(kernel.wait_for([&] { return kernel.monitor.verdict("added") == vrrp::Verdict::good; }, 10s));
+}
+
+TEST_CASE("a shortage that keeps the processes from being read is logged once") {
+  Kernel kernel;
+  kernel.watch();
+  {
+    const test::WithoutDescriptors shortage;
+    kernel.deliver({ProcessEvent::Kind::changed, getpid()});
+    kernel.deliver({ProcessEvent::Kind::lost});
+  }
+  const auto is_warning = [](const std::string &line) {
+    return line.starts_with("Tracked processes keep their last result for now: cannot read /proc");
+  };
+  CHECK(std::ranges::count_if(kernel.book.lines, is_warning) == 1);
 }
 
 }  // namespace process_monitor_test

@@ -263,6 +263,19 @@ TEST_CASE("a run that lacks resources has no result, and is repeated before the 
   }
 }
 
+TEST_CASE("only the first result after a shortage is logged as its end") {
+  const auto runs_again = "Track script chk runs again";
+  Bench bench;
+  bench.watch({script("chk", 1h)});
+  verdict_after_run(bench, {});
+  verdict_after_run(bench, {Kind::not_started, EAGAIN});
+  CHECK_FALSE(bench.book.has(runs_again));
+  verdict_after_run(bench, {});
+  CHECK(bench.book.count(runs_again) == 1);
+  verdict_after_run(bench, {});
+  CHECK(bench.book.count(runs_again) == 1);
+}
+
 TEST_CASE("a script that cannot be executed counts as successful, except in the first run after an ordinary one") {
   Bench bench;
   bench.watch({script("chk", 1h)});
