@@ -1,7 +1,10 @@
 // The engine against the kernel: one instance, in a network namespace of its own.
 #include "vrrp/engine/engine.hpp"
 
+#include <algorithm>
+
 #include "engine_fixture.hpp"
+#include "problem_texts.hpp"
 
 namespace engine_test {
 
@@ -202,6 +205,60 @@ TEST_CASE("a reload of the base priority clamps the effective priority as a star
   plan.instances[0].router.priority = base::Priority{200};
   fixture.engine->reload(plan);
   CHECK(fixture.engine->find("VI_1")->router().priority() == base::Priority{220});
+}
+
+TEST_CASE("a track script that a reload adds runs at once, and its failure is a fault") {
+  IN_NETWORK_NAMESPACE
+  make_link();
+  EngineFixture fixture;
+  auto plan = owner_plan();
+  fixture.engine->start(plan);
+  REQUIRE(fixture.wait_for("192.0.2.100"));
+  plan.scripts = {{.name = "chk", .command = sempervivum::test::command("/chk"), .interval = std::chrono::hours{1}}};
+  plan.instances[0].add_tracker({vrrp::TrackKind::script, "chk", 0});
+  fixture.engine->reload(plan);
+  REQUIRE(fixture.runner.started == std::vector<std::string>{"/chk"});
+  fixture.runner.end({base::RunResult::Kind::exited, 1});
+  CHECK(fixture.wait_line("(VI_1) Entering FAULT STATE"));
+  CHECK(fixture.wait_without("192.0.2.100"));
+}
+
+TEST_CASE("after a reload the engine reports the track scripts and the BFD sessions of the new plan") {
+  IN_NETWORK_NAMESPACE
+  make_link();
+  EngineFixture fixture;
+  auto plan = owner_plan();
+  plan.scripts = {{.name = "old", .command = sempervivum::test::command("/old"), .interval = std::chrono::hours{1}}};
+  fixture.engine->start(plan);
+  REQUIRE(fixture.wait_for("192.0.2.100"));
+  plan.scripts[0].name = "new";
+  plan.trackers.sessions.emplace_back().name = "far";
+  fixture.engine->reload(plan);
+  REQUIRE(fixture.engine->tracked_scripts().size() == 1);
+  CHECK(fixture.engine->tracked_scripts().front().name == "new");
+  CHECK(fixture.engine->running_results().sessions.contains("far"));
+}
+
+TEST_CASE("a unicast instance warns while its source address is lost") {
+  IN_NETWORK_NAMESPACE
+  make_link();
+  ip("addr add 192.0.2.7/24 dev lan0");
+  EngineFixture fixture;
+  auto plan = owner_plan();
+  plan.instances[0].source = sempervivum::test::ip_address("192.0.2.7");
+  plan.instances[0].peers.emplace_back().address = sempervivum::test::ip_address("192.0.2.8");
+  fixture.engine->start(plan);
+  REQUIRE(fixture.wait_for("192.0.2.100"));
+  const auto warns = [&] {
+    return std::ranges::any_of(sempervivum::test::problem_texts(*fixture.engine->find("VI_1")), [](const auto &text) {
+      return text.starts_with("WARNING source_missing: this host has lost 192.0.2.7");
+    });
+  };
+  CHECK_FALSE(warns());
+  ip("addr del 192.0.2.7/24 dev lan0");
+  CHECK(run_until(fixture.io, warns));
+  ip("addr add 192.0.2.7/24 dev lan0");
+  CHECK(run_until(fixture.io, [&] { return !warns(); }));
 }
 
 TEST_CASE("VIPs left by an earlier run are removed at the start") {

@@ -1,4 +1,6 @@
 // Sync groups in the engine: members on two links, each the owner of its address.
+#include <algorithm>
+
 #include "engine_fixture.hpp"
 
 namespace group_test {
@@ -99,6 +101,19 @@ TEST_CASE("a member that is deleted leaves the others as they are") {
   CHECK(sempervivum::test::run_until(fixture.io, [&] { return !fixture.has(wan_address, "wan0"); }));
   CHECK(fixture.has(lan_address));
   CHECK(fixture.book.count("(A) Entering MASTER STATE") == 1);
+}
+
+TEST_CASE("the recorded inputs of a member that is deleted end with its stop") {
+  AT_GROUP_SITE;
+  auto plan = grouped();
+  plan.instances.pop_back();
+  plan.groups.clear();
+  fixture.engine->reload(plan);
+  const auto runs = fixture.engine->recorded_runs();
+  const auto deleted = std::ranges::find(runs, "B", &vrrp::RecordedRun::name);
+  REQUIRE(deleted != runs.end());
+  REQUIRE_FALSE(deleted->inputs.empty());
+  CHECK(deleted->inputs.back().input.what == vrrp::RouterInput::What::stop);
 }
 
 TEST_CASE("a new member joins a master group without an election") {
