@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "catch.hpp"
 #include "simulation/files.hpp"
@@ -29,6 +30,16 @@ TEST_CASE("a preview knows whether the peers' adverts would still be accepted") 
   const auto changes = vrrp::preview_reload(old, fresh);
   REQUIRE_FALSE(changes.empty());
   CHECK(changes.back().keeps_peers == keeps_peers);
+}
+
+TEST_CASE("a preview lists the VIPs that an instance gains and loses") {
+  const auto old = Files{{instance("virtual_ipaddress { 10.0.0.100/24 }")}}.plans().at(0).nodes[0].plan;
+  const auto lines = "virtual_ipaddress { 10.0.0.101/24 }\n virtual_ipaddress_excluded { 10.0.0.102/32 }";
+  const auto fresh = Files{{instance(lines)}}.plans().at(0).nodes[0].plan;
+  const auto changes = vrrp::preview_reload(old, fresh);
+  REQUIRE(changes.size() == 1);
+  CHECK(changes[0].new_addresses == std::vector<std::string>{"10.0.0.101/24", "10.0.0.102/32"});
+  CHECK(changes[0].lost_addresses == std::vector<std::string>{"10.0.0.100/24"});
 }
 
 }  // namespace reload_preview_test
