@@ -194,6 +194,23 @@ TEST_CASE("with omega the shutdown sends notifications") {
                                                                    "run qdown", "> VS [10.0.0.1]:tcp:80 DOWN"});
 }
 
+TEST_CASE("the scripts of a firewall mark have one queue for each family") {
+  const auto subject_of = [](const std::string &service, const std::string &server) {
+    VirtualServer started{only_service("virtual_server " + service + " {\n protocol TCP\n quorum_up \"/n qup\"\n" +
+                                       " real_server " + server + " 80 {\n }\n}\n"),
+                          {}};
+    Effects effects;
+    started.start(effects);
+    const auto script =
+        std::ranges::find_if(effects, [](const auto &effect) { return std::holds_alternative<RunScript>(effect); });
+    REQUIRE(script != effects.end());
+    return std::get<RunScript>(*script).subject;
+  };
+  CHECK(subject_of("fwmark 7", "192.0.2.10") == "FWM 7");
+  CHECK(subject_of("fwmark 7", "2001:db8::10") == "FWM 7 inet6");
+  CHECK(subject_of("2001:db8::1 80", "2001:db8::10") == "[2001:db8::1]:tcp:80");
+}
+
 TEST_CASE("the table matches the quorum after any sequence of server changes") {
   std::mt19937 random{11};
   VirtualServer service{only_service(with_sorry), {}};
