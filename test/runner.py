@@ -322,6 +322,14 @@ def fuzz_step(name):
     return counting_step(f"the fuzzer {name}", [ROOT / "test/fuzz/run", "--seconds", FUZZ_SECONDS, "--coverage", name], step)
 
 
+def newer_compiler_step():
+    """Checks the syntax with the newest compiler and Boost that this machine can get. Debian 13's lie between the release's
+    and Debian 12's, and --long tries all."""
+    if shutil.which("micromamba"):
+        return counting_step("syntax with the release's compiler", [*idle_priority(), ROOT / "test/release/syntax"], step)
+    return counting_step("syntax on Debian 13", [*idle_priority(), ROOT / "test/portability/syntax"])
+
+
 def extended_tasks(optimized):
     """What --all adds. The tests that leave most CPU time come first, while there is much to compile. The checks that no
     task needs come last, and use the time that the sanitized tests leave."""
@@ -333,9 +341,7 @@ def extended_tasks(optimized):
         Task(Kind.TESTING, lambda: vm_step(*IN_BRIEF), (optimized.rest,)),
         *BuildTasks(SANITIZED, "--first-cases").all,
         Task(Kind.COMPUTING, tidy_step),
-        Task(Kind.COMPUTING, lambda: counting_step("syntax on Debian 13", [*idle_priority(), ROOT / "test/portability/syntax"])),
-        Task(Kind.COMPUTING, lambda: counting_step("syntax with the release's compiler",
-                                                   [*idle_priority(), ROOT / "test/release/syntax"], step)),
+        Task(Kind.COMPUTING, newer_compiler_step),
     ]
 
 
