@@ -74,7 +74,8 @@ def test_the_list_has_every_bench_and_no_name_twice():
     assert len(names) == len(set(names)) and set(names) >= benches | {"fuzz-config", "upgrade"}
 
 
-@pytest.mark.parametrize("arguments, message", [(["--long", "--list", "twine"], "there is no step twine"), (["twin"], "unknown option twin")])
+@pytest.mark.parametrize("arguments, message", [(["--long", "--list", "twine"], "there is no step twine"),
+                                                (["twin"], "unknown option twin")])
 def test_a_wrong_name_is_refused(arguments, message):
     done = subprocess.run([tree.ROOT / "test/run", *arguments], stderr=subprocess.PIPE, text=True, check=False)
     assert done.returncode == 2 and message in done.stderr
