@@ -17,6 +17,7 @@
 #include "checkers/probes/ping_probe.hpp"
 #include "checkers/probes/smtp_probe.hpp"
 #include "checkers/probes/udp_probe.hpp"
+#include "sample.hpp"
 #include "scripted_server.hpp"
 
 namespace {
@@ -75,9 +76,10 @@ ServerScript script_of(std::string_view text) {
   ServerScript script;
   if (text.empty()) return script;
   if (text[0] == 's') script.end = ServerScript::End::stays_silent;
-  // Short pieces would take a second to reach the limit of a reply.
+  // Repetitions are slow, and short ones would take a second to reach the limit of a reply.
   constexpr std::size_t min_repeated_size = 512;
-  if (text[0] == 'r' && text.size() > min_repeated_size) script.end = ServerScript::End::repeats;
+  if (text[0] == 'r' && text.size() > min_repeated_size && fuzz::is_in_sample(text))
+    script.end = ServerScript::End::repeats;
   for (std::size_t begin = 1, end = 0; begin < text.size(); begin = end + 1) {
     end = std::min(text.find('|', begin), text.size());
     if (end > begin) script.pieces.push_back(text.substr(begin, end - begin));

@@ -2,14 +2,12 @@
 // file of that name, so that includes are reached.
 //
 // Three more properties each need another parse: its snapshot and its dump read back as the same, and it can be
-// compared with what another node reads. With FUZZ_SAMPLE=N in the environment, only one of N inputs is tested for
-// them. test/fuzz/run sets that while it searches, and then replays every input that it has kept without it.
+// compared with what another node reads. A search tests them for only a sample of the inputs.
 #include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
-#include <functional>
 #include <string>
 #include <string_view>
 
@@ -19,11 +17,13 @@
 #include "parser/output/render.hpp"
 #include "parser/output/render_machine.hpp"
 #include "parser/reload_loss.hpp"
+#include "sample.hpp"
 #include "table_host.hpp"
 
 namespace {
 
 using namespace sempervivum::parser;
+using sempervivum::fuzz::is_in_sample;
 
 constexpr std::string_view separator = "\n%%% ";
 
@@ -43,12 +43,6 @@ std::map<std::string, std::string> split_files(std::string_view bytes) {
     name = bytes.substr(0, line);
     bytes.remove_prefix(std::min(line + 1, bytes.size()));
   }
-}
-
-/// The input's bytes decide, so that each run of it does the same.
-bool is_in_sample(std::string_view bytes, std::size_t rarer_by = 1) {
-  static const char *const sample = std::getenv("FUZZ_SAMPLE");
-  return sample == nullptr || std::hash<std::string_view>{}(bytes) % (std::stoul(sample) * rarer_by) == 0;
 }
 
 LoadOptions options_of_node() {
