@@ -394,7 +394,7 @@ def long_steps():
     fuzzers = sorted(path.name for path in (ROOT / "test/fuzz/corpus").iterdir())
     return [
         Step("linters", 1, lint_step),
-        Step("optimized", 30, lambda: schedule.run(BuildTasks(OPTIMIZED).all)),
+        Step("optimized", 22, lambda: schedule.run(BuildTasks(OPTIMIZED).all)),
         Step("sanitized", 35, lambda: schedule.run(BuildTasks(SANITIZED).all)),
         Step("timed", 2, with_optimized(timed_step)),
         Step("system-long", 10, with_optimized(long_system_step)),
