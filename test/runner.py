@@ -289,7 +289,7 @@ IN_MACHINES = ((5, "traffic through IPVS", "traffic", OPTIMIZED_DAEMON),
                (5, "SNMP of load balancing beside keepalived's", "snmp", OPTIMIZED_DAEMON),
                (5, "doctor on directors that lose their service", "directors", OPTIMIZED_DAEMON),
                (5, "SELinux enforcing", "selinux", OPTIMIZED_DAEMON),
-               (5, "the package on a whole machine", "service", "--build", OPTIMIZED))
+               (7, "the package on a whole machine", "service", "--build", OPTIMIZED))
 # Under emulation, the full version of the last test takes seven minutes, which is too long.
 IN_BRIEF = ("the package on a machine, in brief", "service", "--build", OPTIMIZED, "--brief")
 # The programs of test/bench, with their usual minutes.
@@ -397,10 +397,10 @@ def long_steps():
         Step("optimized", 22, lambda: schedule.run(BuildTasks(OPTIMIZED).all)),
         Step("sanitized", 35, lambda: schedule.run(BuildTasks(SANITIZED).all)),
         Step("timed", 2, with_optimized(timed_step)),
-        Step("system-long", 10, with_optimized(long_system_step)),
+        Step("system-long", 35, with_optimized(long_system_step)),
         Step("simulation", 10, with_optimized(simulation_step)),
         Step("twin", 30, with_optimized(twin_step, TWIN_LONG)),
-        Step("twin-balance", 3, with_optimized(twin_step, TWIN_BALANCE, "--balance", name="virtual servers")),
+        Step("twin-balance", 1, with_optimized(twin_step, TWIN_BALANCE, "--balance", name="virtual servers")),
         Step("faults", 30, with_optimized(faults_step, "injected failures")),
         Step("tidy", 30, bound(tidy_step, "--all")),
         Step("clang", 40, clang_step),

@@ -13,13 +13,13 @@ TOLERANCE = 1.0
 PLAIN_WORSE = 0.05
 # How many standard deviations of the control count as chance.
 DEVIATIONS = 2
+SCORES = {WORSE: 1, BETTER: -1}
 # What a seed adds to each total that is limited by chance.
 LIMITED = {
     "unserved seconds": lambda trial, name: trial.results[name].unserved,
     "wrong ends": lambda trial, name: int(bool(trial.results[name].wrong)),
     "more worse seeds than better ones": lambda trial, name: 0 if name == REFERENCE else SCORES.get(trial.verdicts[name].word, 0),
 }
-SCORES = {WORSE: 1, BETTER: -1}
 
 
 @dataclasses.dataclass(frozen=True)
