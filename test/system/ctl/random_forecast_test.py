@@ -71,6 +71,8 @@ class RandomCluster(Cluster):
             self.lab.network.reconnect(node)
             self.record_absence(name, False, "eth0")
             self.record_absence(name, False)
+        # Otherwise the VIPs that `first` had in the last event would count as its election.
+        self.wait(set())
         self.start(first)
         self.wait({first})
         for name in self.nodes.keys() - {first}:

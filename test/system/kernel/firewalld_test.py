@@ -49,7 +49,8 @@ def test_the_commands_of_the_guide_admit_adverts_and_clients(lab, pair, mode, zo
     # A VMAC does not inherit the zone of its interface, so the reader repeats the commands for it.
     if "use_vmac" in pair.lines and zone == "other-zone":
         commands += commands.replace("eth0", "vrrp.51")
-    pair.b.run("sh", "-ec", commands)
+    for command in commands.splitlines():
+        pair.b.run("sh", "-ec", command)
     assert_roles(pair.a, pair.b, pair.protocol)
 
     assert pair.a.daemon.stop() == 0
