@@ -5,6 +5,7 @@
 // "end" prints how many checks came and how late after a second since the one before to
 // the same address, in milliseconds. It needs CAP_NET_RAW and CAP_NET_ADMIN.
 #include <arpa/inet.h>
+#include <err.h>
 #include <fmt/format.h>
 #include <linux/filter.h>
 #include <net/ethernet.h>
@@ -131,7 +132,7 @@ class SynCapture {
  private:
   template <class Value>
   void set(int option, const Value &value) {
-    if (setsockopt(socket_.number(), SOL_SOCKET, option, &value, sizeof value) != 0) std::exit(1);
+    if (setsockopt(socket_.number(), SOL_SOCKET, option, &value, sizeof value) != 0) err(1, "cannot capture SYNs");
   }
 
   UniqueFd socket_;

@@ -46,11 +46,6 @@ def text(count, interval, priority):
     return "".join(parts)
 
 
-def cpu_time(pid):
-    """Seconds of CPU time of a process and its threads, to the nanosecond (clock_getcpuclockid(3))."""
-    return time.clock_gettime((~pid << 3) | 2)
-
-
 def tree(pid):
     return [pid, *itertools.chain.from_iterable(map(tree, children(pid)))]
 

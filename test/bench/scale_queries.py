@@ -12,6 +12,7 @@ import sys
 
 import common
 import scale_lab
+from lab.namespace import cpu_time
 
 COUNT, INTERVAL, PRIORITY = 1000, 1, 255
 RATE = 10
@@ -64,9 +65,9 @@ def measure_one(machine, kind, jitter):
         machine.watch.observe(SETTLING)
         asker = ask(machine) if kind == ASKED else None
         vrrp, everybody = machine.processes()[1], machine.processes()
-        before = [scale_lab.cpu_time(vrrp), sum(map(scale_lab.cpu_time, everybody))]
+        before = [cpu_time(vrrp), sum(map(cpu_time, everybody))]
         machine.watch.observe(WINDOW)
-        after = [scale_lab.cpu_time(vrrp), sum(map(scale_lab.cpu_time, everybody))]
+        after = [cpu_time(vrrp), sum(map(cpu_time, everybody))]
         memory = scale_lab.memory(everybody)
         figures = Measurement(*((late - early) / WINDOW for early, late in zip(before, after)), memory, jitter(machine, JITTER_WINDOW))
         assert asker is None or asker.poll() is None, "a question was not answered"

@@ -12,6 +12,7 @@ import os
 import pathlib
 import signal
 import subprocess
+import time
 
 CLONE_NEWNET = 0x40000000
 # What reading /proc/PID raises if the process has ended.
@@ -127,6 +128,11 @@ def set_namespace(namespace):
     libc = ctypes.CDLL(None, use_errno=True)
     if libc.setns(namespace.fileno(), CLONE_NEWNET) != 0:
         raise OSError(ctypes.get_errno(), "setns")
+
+
+def cpu_time(pid):
+    """Seconds of CPU time of a process and its threads, to the nanosecond (clock_getcpuclockid(3))."""
+    return time.clock_gettime((~pid << 3) | 2)
 
 
 def children(pid):
