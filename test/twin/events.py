@@ -245,7 +245,7 @@ def length_of(host: Host, address: str) -> str:
 
 @kind(2)
 def virtual_routes_removed(host: Host) -> None:
-    host.ip("route flush 172.16.0.0/12 proto 18", "route flush table 77")
+    host.ip("route flush root 172.16.0.0/12 proto 18", "route flush table 77")
 
 
 @kind(1)

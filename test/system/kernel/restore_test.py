@@ -134,6 +134,20 @@ def test_a_removed_no_track_vip_is_not_restored(node):
     assert not node.holds(ADDRESS) and node.daemon.states() == ["BACKUP", "MASTER"]
 
 
+def test_a_vip_that_is_removed_while_its_link_is_down_returns_with_the_link(node):
+    node.start(config.pair(config.V3, 1, 100, "dont_track_primary"))
+    node.wait_holds(ADDRESS)
+    node.cut()
+    node.daemon.wait_logged("eth0 down")
+    remove(node)
+    node.wait_lacks(ADDRESS)
+    node.lab.watch.observe(MOMENT)
+    assert not node.holds(ADDRESS)
+    node.reconnect()
+    node.wait_holds(ADDRESS)
+    assert node.daemon.states() == ["BACKUP", "MASTER"]
+
+
 def test_only_links_in_use_are_logged(subject):
     subject.run("sh", "-ec", "ip link add lan1 up type veth peer name lan2; ip link set lan2 up")
     subject.start(config.pair(config.V3, 1, 100, config.block("track_interface", "lan1 weight 5")),

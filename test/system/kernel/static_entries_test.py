@@ -76,6 +76,15 @@ def test_externally_removed_entries_are_restored(running):
     assert running.daemon.states() == ["BACKUP", "MASTER"]
 
 
+def test_a_static_route_and_rule_are_restored_in_a_file_without_a_track_group(node):
+    node.start(text(addresses=(), routes=("10.21.0.0/16 dev eth0",), rules=("from 10.1.0.0/16 table 100",)))
+    node.wait_holds("10.9.0.100")
+    before = present(node)
+    node.run("ip", "route", "delete", "10.21.0.0/16")
+    node.run("ip", "rule", "delete", "preference", "16384")
+    wait_present(node, before)
+
+
 def test_untracked_entries_are_not_restored(running):
     # A route that disappears together with an address of its interface counts as lost with it, and is restored. So the
     # daemon sees the two removals apart.
