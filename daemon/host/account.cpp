@@ -7,16 +7,9 @@
 #include <memory>
 
 namespace sempervivum::daemon {
-namespace {
-
-struct StreamCloser {
-  void operator()(std::FILE *stream) const { std::fclose(stream); }
-};
-
-}  // namespace
 
 Account unprivileged_account(const std::string &password_file) {
-  const std::unique_ptr<std::FILE, StreamCloser> stream{std::fopen(password_file.c_str(), "re")};
+  const std::unique_ptr<std::FILE, int (*)(std::FILE *)> stream{std::fopen(password_file.c_str(), "re"), std::fclose};
   passwd entry{};
   passwd *found = nullptr;
   std::array<char, 16384> line{};
