@@ -281,13 +281,13 @@ def faults_step(name, *arguments):
 
 
 # Usual minutes, name, program and arguments of each test in a virtual machine.
-IN_MACHINES = ((5, "traffic through IPVS", "traffic", OPTIMIZED_DAEMON),
-               (5, "the guide for a first director", "guide", OPTIMIZED_DAEMON),
-               (5, "IPVS tables beside keepalived's", "tables", OPTIMIZED_DAEMON),
+IN_MACHINES = ((2, "traffic through IPVS", "traffic", OPTIMIZED_DAEMON),
+               (2, "the guide for a first director", "guide", OPTIMIZED_DAEMON),
+               (3, "IPVS tables beside keepalived's", "tables", OPTIMIZED_DAEMON),
                (5, "every check beside keepalived's", "checks", OPTIMIZED_DAEMON),
-               (5, "VRRP's roles beside keepalived's", "roles", OPTIMIZED_DAEMON),
+               (2, "VRRP's roles beside keepalived's", "roles", OPTIMIZED_DAEMON),
                (5, "SNMP of load balancing beside keepalived's", "snmp", OPTIMIZED_DAEMON),
-               (5, "doctor on directors that lose their service", "directors", OPTIMIZED_DAEMON),
+               (10, "doctor on directors that lose their service", "directors", OPTIMIZED_DAEMON),
                (5, "SELinux enforcing", "selinux", OPTIMIZED_DAEMON),
                (7, "the package on a whole machine", "service", "--build", OPTIMIZED))
 # Under emulation, the full version of the last test takes seven minutes, which is too long.
@@ -397,11 +397,11 @@ def long_steps():
         Step("optimized", 22, lambda: schedule.run(BuildTasks(OPTIMIZED).all)),
         Step("sanitized", 35, lambda: schedule.run(BuildTasks(SANITIZED).all)),
         Step("timed", 2, with_optimized(timed_step)),
-        Step("system-long", 35, with_optimized(long_system_step)),
-        Step("simulation", 10, with_optimized(simulation_step)),
-        Step("twin", 30, with_optimized(twin_step, TWIN_LONG)),
+        Step("system-long", 31, with_optimized(long_system_step)),
+        Step("simulation", 4, with_optimized(simulation_step)),
+        Step("twin", 17, with_optimized(twin_step, TWIN_LONG)),
         Step("twin-balance", 1, with_optimized(twin_step, TWIN_BALANCE, "--balance", name="virtual servers")),
-        Step("faults", 30, with_optimized(faults_step, "injected failures")),
+        Step("faults", 15, with_optimized(faults_step, "injected failures")),
         Step("tidy", 30, bound(tidy_step, "--all")),
         Step("clang", 40, clang_step),
         Step("syntax", 10, bound(portability_step, "syntax on Debian 13, with the tests", "syntax", "--tests")),
@@ -410,7 +410,7 @@ def long_steps():
         Step("package", 10, bound(step, "the package from its source", [ROOT / "contrib/debian/build", LOGS / "package"])),
         Step("rpm", 1, with_optimized(rpm_step)),
         Step("release", 20, bound(counting_step, "the release", [release / "portable"])),
-        Step("release-arm64", 17, bound(vm_step, "the release on arm64", "arm", "arm64")),
+        Step("release-arm64", 9, bound(vm_step, "the release on arm64", "arm", "arm64")),
         Step("armhf", 23, bound(vm_step, "Debian 13's build on armhf", "arm", "armhf")),
         Step("bare", 20, bound(counting_step, "the release in a bare Debian 11", [release / "bare"])),
         Step("upgrade", 38, with_optimized(counting_step, "upgrades under systemd", [release / "upgrade", OPTIMIZED])),
