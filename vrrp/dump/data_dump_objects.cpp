@@ -194,7 +194,7 @@ void write_static(DumpPage &page, std::string_view title, const DumpView &view, 
       texts.emplace(own[at].span.line, std::move(found[at]));
   }
   if (!texts.empty()) page.section(title);
-  for (const auto &[line, text] : texts) page.line("     {}", text);
+  for (const auto &[line, entry] : texts) page.line("     {}", entry);
 }
 
 void write_static_groups(DumpPage &page, const DumpView &view) {
