@@ -155,11 +155,11 @@ TEST_CASE("each variable of a list counts as an iteration") {
 }
 
 TEST_CASE("nested repetitions are read if they reach the limit but do not exceed it") {
-  const auto load_with_limit = [](const std::string &text, std::size_t limit) {
+  const auto load_with_limit = [](const std::string &text, std::size_t expansions) {
     MemoryFiles files{{{"main.conf", text}}};
     LoadOptions options;
     options.source.file = std::string{"main.conf"};
-    options.source.limits.expansions = limit;
+    options.source.limits.expansions = expansions;
     return load(options, files);
   };
   const std::string nest = "~SEQ(A,4) ~LST(B,x,y) ~SEQ(C,3) use_pid_dir\n";
