@@ -10,17 +10,20 @@
 root = meson.project_source_root()
 
 config_dependencies = [parser_dep, declare_dependency(include_directories: include_directories('../corpus'))]
-config_inputs = custom_target('config_inputs',
-  command: [
-    executable('write_config_inputs', 'config_inputs.cpp',
-      implicit_include_directories: false,
-      link_args: get_option('fuzz') ? ['-fsanitize=fuzzer-no-link'] : [],
-      dependencies: config_dependencies,
-      build_by_default: false),
-    '@INPUT@', '@OUTPUT@'],
-  input: files('../corpus/keyword_contexts.conf', '../corpus/keywords.tsv',
-    '../corpus/complaint_contexts.conf', '../corpus/complaints.tsv'),
-  output: ['config.dict', 'config_seeds'])
+write_config_inputs = executable('write_config_inputs', 'config_inputs.cpp',
+  implicit_include_directories: false,
+  link_args: get_option('fuzz') ? ['-fsanitize=fuzzer-no-link'] : [],
+  dependencies: config_dependencies,
+  build_by_default: false)
+# Only libFuzzer needs these files, and a cross build cannot run the program that writes them.
+config_inputs = []
+if get_option('fuzz')
+  config_inputs = custom_target('config_inputs',
+    command: [write_config_inputs, '@INPUT@', '@OUTPUT@'],
+    input: files('../corpus/keyword_contexts.conf', '../corpus/keywords.tsv',
+      '../corpus/complaint_contexts.conf', '../corpus/complaints.tsv'),
+    output: ['config.dict', 'config_seeds'])
+endif
 
 # With libFuzzer's instrumentation the daemon's whole library would take longer to compile than all the rest.
 answers_dep = daemon_dep
