@@ -27,12 +27,12 @@ from space import Space  # noqa: E402
 PORT = 8001
 PER_SERVICE = 100
 TIMEOUT = 300
-STARTS = 3
 CHANGED = 7
 CHECKS = {"TCP_CHECK": "TCP_CHECK {\n }",
           **{kind: kind + " {\n url {\n path /x\n status_code 200\n }\n }" for kind in ("HTTP_GET", "SSL_GET")}}
 # The CPU time varies from process to process, by more than a comparison of two builds may tolerate.
 ROUNDS_WITH_STAND_IN = 5
+ROUNDS_WITH_KERNEL = 3
 
 
 def address(number):
@@ -185,12 +185,6 @@ def running(binary, responder_command, stand_in):
         space.close()
 
 
-def start_once(run, kind, size):
-    taken = run.start(kind, size)
-    run.stop()
-    return taken
-
-
 def measure_all(run, kind, size, seconds):
     figures = {"start_s": run.start(kind, size)}
     run.await_round(size)
@@ -201,12 +195,11 @@ def row(job, kind, size, turns):
     """Each figure is the median of its runs. The order of the daemons changes with each of `turns`."""
     responder = [job["responder"], str(PORT), *[job["key"]] * (kind == "SSL_GET")]
     runs = {who: [] for who in job["binaries"]}
-    for number in range(ROUNDS_WITH_STAND_IN if job["stand_in"] else STARTS):
+    for _ in range(ROUNDS_WITH_STAND_IN if job["stand_in"] else ROUNDS_WITH_KERNEL):
         for who in list(runs)[::next(turns)]:
             with running(job["binaries"][who], responder, job["stand_in"]) as run:
-                is_whole = job["stand_in"] or number == STARTS - 1
-                runs[who].append(measure_all(run, kind, size, job["seconds"]) if is_whole else {"start_s": start_once(run, kind, size)})
-    medians = {who: {name: statistics.median(one[name] for one in some if name in one) for name in some[-1]} for who, some in runs.items()}
+                runs[who].append(measure_all(run, kind, size, job["seconds"]))
+    medians = {who: {name: statistics.median(one[name] for one in some) for name in some[-1]} for who, some in runs.items()}
     return {"kind": kind, "size": size, **medians, "runs": runs}
 
 
