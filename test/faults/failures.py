@@ -14,6 +14,7 @@ import shutil
 import signal
 import subprocess
 
+import strace
 from lab.kernel import SETTINGS
 from lab.namespace import GONE, status_of
 from scenarios import TRACKED
@@ -95,12 +96,7 @@ def traced(testbed, sign, *options):
         yield struck
         assert tracer.poll() in (None, 0), f"strace has ended with status {tracer.returncode}"
     finally:
-        tracer.terminate()
-        try:
-            tracer.wait(5)
-        except subprocess.TimeoutExpired:
-            tracer.kill()
-            tracer.wait()
+        strace.detach(tracer, testbed.processes)
     with open(output, errors="replace") as lines:
         struck += [line.rstrip() for line in lines if sign in line]
 

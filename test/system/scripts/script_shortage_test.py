@@ -2,7 +2,6 @@
 
 import contextlib
 import resource
-import signal
 import time
 
 import pytest
@@ -91,7 +90,6 @@ def test_a_script_process_stuck_before_its_exec_does_not_block_the_next_run(ours
     ours.wait_holds(ADDRESS)
     trace = ours.namespace.path("/run/lab/trace")
     # setpgid is the first system call of a script's process.
-    with strace.attached(ours.daemon.child(), "-f", "-o", trace, "-e", "trace=setpgid", "-e", "inject=setpgid:delay_enter=60s",
-                         stop_signal=signal.SIGKILL):
+    with strace.attached(ours.daemon.child(), "-f", "-o", trace, "-e", "trace=setpgid", "-e", "inject=setpgid:delay_enter=60s"):
         ours.lab.watch.poll(lambda: trace.read_text().count("setpgid(") > 1, 15, "the next run", 0.1)
     ours.daemon.wait_states(["BACKUP", "MASTER", "FAULT", "BACKUP", "MASTER"], 15)
