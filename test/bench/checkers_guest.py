@@ -21,7 +21,7 @@ TEST = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(TEST / "vm"), str(TEST / "system/support"), str(TEST)]
 
 from ipvs_stand_in import IpvsStandIn  # noqa: E402
-from lab.namespace import children  # noqa: E402
+from lab.namespace import children, cpu_time  # noqa: E402
 from space import Space  # noqa: E402
 
 PORT = 8001
@@ -120,17 +120,17 @@ class Run:
         self.child = int(pid.read_text())
         return taken
 
-    def texts(self, name):
-        """A file of /proc, for the checking process and for its fetch process."""
-        return [pathlib.Path(f"/proc/{pid}/{name}").read_text() for pid in (self.child, *children(self.child))]
+    def processes(self):
+        """The checking process and its fetch process."""
+        return self.child, *children(self.child)
 
     def cpu(self):
         """Seconds that they have run."""
-        return sum(int(text.split()[0]) for text in self.texts("schedstat")) / 1e9
+        return sum(map(cpu_time, self.processes()))
 
     def memory(self):
         """Returns the private dirty memory in KiB. Unlike program text, the kernel cannot drop it."""
-        fields = "".join(self.texts("smaps_rollup")).splitlines()
+        fields = "".join(pathlib.Path(f"/proc/{pid}/smaps_rollup").read_text() for pid in self.processes()).splitlines()
         return sum(int(line.split()[1]) for line in fields if line.startswith("Private_Dirty"))
 
     def command_responder(self, word):
