@@ -207,6 +207,8 @@ def main():
     job, output = json.loads(sys.argv[1]), pathlib.Path(sys.argv[2])
     if not job["stand_in"]:
         subprocess.run(["modprobe", "-a", "ip_vs", "ip_vs_rr"], check=False)
+    # The text of a program that has just been linked counts as dirty memory until it is on the disk.
+    os.sync()
     rows, turns = [], itertools.cycle((1, -1))
     for kind, size in job["rows"]:
         rows.append(row(job, kind, size, turns))
