@@ -44,11 +44,11 @@ def service_address(number):
     return f"192.0.{service // 250}.{service % 250 + 1}"
 
 
-def configuration(kind, size, changed=False):
+def configuration(kind, size, delay_loop, changed=False):
     lines = ["global_defs {\n script_user root\n}\n"]
     for number in range(size):
         if number % PER_SERVICE == 0:
-            lines.append(f"virtual_server {service_address(number)} 80 {{\n delay_loop 1\n lb_algo rr\n"
+            lines.append(f"virtual_server {service_address(number)} 80 {{\n delay_loop {delay_loop}\n lb_algo rr\n"
                          " lb_kind NAT\n protocol TCP\n connect_timeout 20\n")
         weight = CHANGED if changed and number == size - 1 else 1
         lines.append(f" real_server {address(number)} {PORT} {{\n weight {weight}\n {CHECKS[kind]}\n }}\n")
@@ -59,6 +59,8 @@ def configuration(kind, size, changed=False):
 
 class KernelTable:
     environment = {}
+    # An emulator makes about 500 web checks a second. With more, the time of a reload is a matter of chance.
+    delay_loop = 30
 
     def __init__(self, space):
         self._space = space
@@ -81,6 +83,8 @@ class KernelTable:
 
 
 class StandInTable:
+    delay_loop = 1
+
     def __init__(self, directory):
         self._table = IpvsStandIn(directory)
         self.environment, self.close = self._table.environment, self._table.close
@@ -109,7 +113,7 @@ class Run:
 
     def start(self, kind, size):
         config = self.directory / "conf"
-        config.write_text(configuration(kind, size))
+        config.write_text(configuration(kind, size, self.table.delay_loop))
         pid = self.directory / "checkers.pid"
         pid.unlink(missing_ok=True)
         with self.space.network():
@@ -158,7 +162,7 @@ class Run:
                 "memory_kib": self.memory()}
 
     def reload(self, kind, size):
-        (self.directory / "conf").write_text(configuration(kind, size, changed=True))
+        (self.directory / "conf").write_text(configuration(kind, size, self.table.delay_loop, changed=True))
         self.process.send_signal(signal.SIGHUP)
         return self.wait(lambda: self.table.weight(size - 1) == CHANGED)
 
@@ -185,10 +189,12 @@ def running(binary, responder_command, stand_in):
         space.close()
 
 
-def measure_all(run, kind, size, seconds):
+def measure_all(run, kind, size, job):
     figures = {"start_s": run.start(kind, size)}
-    run.await_round(size)
-    return {**figures, **run.measure(seconds), "reload_s": run.reload(kind, size), "stop_s": run.stop()}
+    if job["stand_in"]:
+        run.await_round(size)
+        figures |= run.measure(job["seconds"])
+    return {**figures, "reload_s": run.reload(kind, size), "stop_s": run.stop()}
 
 
 def row(job, kind, size, turns):
@@ -198,7 +204,7 @@ def row(job, kind, size, turns):
     for _ in range(ROUNDS_WITH_STAND_IN if job["stand_in"] else ROUNDS_WITH_KERNEL):
         for who in list(runs)[::next(turns)]:
             with running(job["binaries"][who], responder, job["stand_in"]) as run:
-                runs[who].append(measure_all(run, kind, size, job["seconds"]))
+                runs[who].append(measure_all(run, kind, size, job))
     medians = {who: {name: statistics.median(one[name] for one in some) for name in some[-1]} for who, some in runs.items()}
     return {"kind": kind, "size": size, **medians, "runs": runs}
 
