@@ -293,8 +293,8 @@ IN_MACHINES = ((2, "traffic through IPVS", "traffic", OPTIMIZED_DAEMON),
 # Under emulation, the full version of the last test takes seven minutes, which is too long.
 IN_BRIEF = ("the package on a machine, in brief", "service", "--build", OPTIMIZED, "--brief")
 # The programs of test/bench, with their usual minutes.
-BENCHES = {"failover": 20, "pairs": 20, "start": 2, "reload": 4, "config": 1, "growth": 2, "vips": 3, "scale": 25, "checkers": 20,
-           "bfd": 2, "page": 1}
+BENCHES = {"failover": 37, "pairs": 17, "start": 2, "reload": 4, "config": 1, "growth": 5, "vips": 11, "scale": 39, "checkers": 14,
+           "bfd": 3, "page": 1}
 
 
 def vm_step(name, command, *arguments):
@@ -402,19 +402,19 @@ def long_steps():
         Step("twin", 17, with_optimized(twin_step, TWIN_LONG)),
         Step("twin-balance", 1, with_optimized(twin_step, TWIN_BALANCE, "--balance", name="virtual servers")),
         Step("faults", 15, with_optimized(faults_step, "injected failures")),
-        Step("tidy", 30, bound(tidy_step, "--all")),
+        Step("tidy", 40, bound(tidy_step, "--all")),
         Step("clang", 40, clang_step),
         Step("syntax", 10, bound(portability_step, "syntax on Debian 13, with the tests", "syntax", "--tests")),
         Step("syntax-armhf", 10, bound(portability_step, "syntax on armhf", "syntax", "--architecture=armhf", "--tests")),
         Step("unit-arm64", 30, bound(portability_step, "unit tests on arm64", "arm64")),
-        Step("package", 10, bound(step, "the package from its source", [ROOT / "contrib/debian/build", LOGS / "package"])),
+        Step("package", 15, bound(step, "the package from its source", [ROOT / "contrib/debian/build", LOGS / "package"])),
         Step("rpm", 1, with_optimized(rpm_step)),
         Step("release", 20, bound(counting_step, "the release", [release / "portable"])),
         Step("release-arm64", 9, bound(vm_step, "the release on arm64", "arm", "arm64")),
         Step("armhf", 23, bound(vm_step, "Debian 13's build on armhf", "arm", "armhf")),
         Step("bare", 20, bound(counting_step, "the release in a bare Debian 11", [release / "bare"])),
         Step("upgrade", 38, with_optimized(counting_step, "upgrades under systemd", [release / "upgrade", OPTIMIZED])),
-        Step("container", 10, bound(counting_step, "the container image", [release / "container"])),
+        Step("container", 15, bound(counting_step, "the container image", [release / "container"])),
         *(Step(f"fuzz-{name}", FUZZ_SECONDS // 60 + 2, bound(fuzz_step, name), needs_one_cpu=True) for name in fuzzers),
         *(Step(f"vm-{program}", minutes, with_optimized(vm_step, name, program, *arguments))
           for minutes, name, program, *arguments in IN_MACHINES),
