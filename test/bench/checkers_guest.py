@@ -59,7 +59,7 @@ def configuration(kind, size, delay_loop, changed=False):
 
 class KernelTable:
     environment = {}
-    # An emulator makes about 500 web checks a second. With more, the time of a reload is a matter of chance.
+    # In an emulator, keepalived makes about 500 web checks a second. With more, the time of a reload is a matter of chance.
     delay_loop = 30
 
     def __init__(self, space):
