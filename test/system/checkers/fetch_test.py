@@ -327,13 +327,9 @@ def test_a_call_that_the_filter_forbids_is_no_verdict(balancer):
     balancer.serve("127.0.1.1", FINE)
     daemon = balancer.start(service(SERVICE, get(), ONE, more=" alpha"))
     balancer.wait({ONE: 1})
-    refusal = ("strace", "-qq", "-o", "/dev/null", "-e", "inject=recvfrom:error=EPERM", "-p", str(fetch_process(balancer)))
-    with subprocess.Popen(refusal) as tracer:
-        try:
-            daemon.wait_logged("a system call is forbidden", 30)
-            balancer.stays({ONE: 1})
-        finally:
-            tracer.terminate()
+    with strace.attached(fetch_process(balancer), "-o", "/dev/null", "-e", "inject=recvfrom:error=EPERM"):
+        daemon.wait_logged("a system call is forbidden", 30)
+        balancer.stays({ONE: 1})
 
 
 def test_checks_run_where_the_kernel_has_no_filter(balancer):

@@ -15,15 +15,23 @@ from lab.namespace import GONE, descendants, status_of
 DETACH_TIMEOUT, DETACH_PAUSE = 10, 0.005
 
 
-def may_be_in_a_failing_call(pid, tracer):
+def threads_of(pid):
+    try:
+        return os.listdir(f"/proc/{pid}/task")
+    except GONE:
+        return []
+
+
+def may_be_in_a_failing_call(thread, tracer):
     """strace gives such a call the number -1. The kernel does not show the call of a thread that is running."""
-    with contextlib.suppress(*GONE):
-        for thread in os.listdir(f"/proc/{pid}/task"):
-            if pathlib.Path(f"/proc/{thread}/syscall").read_text().split()[0] in ("-1", "running"):
-                status = status_of(thread)
-                if status.get("TracerPid") == str(tracer.pid) and status["State"][0] not in "ZX":
-                    return True
-    return False
+    try:
+        call = pathlib.Path(f"/proc/{thread}/syscall").read_text().split()[0]
+    except GONE:
+        return False
+    if call not in ("-1", "running"):
+        return False
+    status = status_of(thread)
+    return status.get("TracerPid") == str(tracer.pid) and status["State"][0] not in "ZX"
 
 
 def detach(tracer, processes):
@@ -36,7 +44,7 @@ def detach(tracer, processes):
         while tracer.poll() is None:
             os.kill(tracer.pid, signal.SIGSTOP)
             os.waitid(os.P_PID, tracer.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
-            if not any(may_be_in_a_failing_call(pid, tracer) for pid in processes()):
+            if not any(may_be_in_a_failing_call(thread, tracer) for pid in processes() for thread in threads_of(pid)):
                 return
             assert time.monotonic() < deadline, "strace cannot detach: a process is always in a failing call"
             os.kill(tracer.pid, signal.SIGCONT)
