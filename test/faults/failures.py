@@ -16,7 +16,7 @@ import subprocess
 
 import strace
 from lab.kernel import SETTINGS
-from lab.namespace import GONE, status_of
+from lab.namespace import GONE, status_of, threads_of
 from scenarios import TRACKED
 from testbed import MAIN, NAMES
 
@@ -72,10 +72,8 @@ def unavailable_reason():
 
 def is_traced(pid, tracer):
     """Whether all of its threads are; None if it has ended."""
-    with contextlib.suppress(*GONE):
-        threads = [status_of(task) for task in os.listdir(f"/proc/{pid}/task")]
-        if living := [thread for thread in threads if thread.get("State", "Z")[0] not in "ZX"]:
-            return all(thread["TracerPid"] == str(tracer) for thread in living)
+    if living := [thread for thread in map(status_of, threads_of(pid)) if thread.get("State", "Z")[0] not in "ZX"]:
+        return all(thread["TracerPid"] == str(tracer) for thread in living)
 
 
 def is_attached(pids, tracer):

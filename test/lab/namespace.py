@@ -135,13 +135,21 @@ def cpu_time(pid):
     return time.clock_gettime((~pid << 3) | 2)
 
 
-def children(pid):
-    """The processes `pid` has started, oldest first."""
+def threads_of(pid):
+    """The ids of the threads of `pid`; none if the process is gone."""
     try:
-        return [int(child) for task in pathlib.Path(f"/proc/{pid}/task").iterdir()
-                for child in (task / "children").read_text().split()]
+        return [int(thread) for thread in os.listdir(f"/proc/{pid}/task")]
     except GONE:
         return []
+
+
+def children(pid):
+    """The processes `pid` has started, oldest first."""
+    found = []
+    for thread in threads_of(pid):
+        with contextlib.suppress(*GONE):
+            found += map(int, pathlib.Path(f"/proc/{pid}/task/{thread}/children").read_text().split())
+    return found
 
 
 def descendants(pid):

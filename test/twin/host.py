@@ -27,6 +27,7 @@ from rival import GROUP4, GROUP6, Rival, open_port
 from scripts import CALLS, RUN_DIRECTORY, SCRIPTS, sleepers
 
 from lab import dumps
+from lab.namespace import threads_of
 from lab.packets import Advert, decode
 
 FILE, LOG, FIFO = (f"{RUN_DIRECTORY}/{name}" for name in ("keepalived.conf", "log", "fifo"))
@@ -469,10 +470,9 @@ def read(path: str) -> str:
 def has_work() -> bool:
     """Whether a thread of another process of this host runs, waits for the CPU or the kernel, or is stopped."""
     for process in filter(str.isdigit, os.listdir("/proc")):
-        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # a script that has just ended
-            threads = os.listdir(f"/proc/{process}/task") if process != "1" else []
-            if any(read(f"/proc/{process}/task/{one}/stat").rpartition(") ")[2].startswith(("R", "D", "T")) for one in threads):
-                return True
+        threads = threads_of(process) if process != "1" else []
+        if any(read(f"/proc/{process}/task/{one}/stat").rpartition(") ")[2].startswith(("R", "D", "T")) for one in threads):
+            return True
     return False
 
 

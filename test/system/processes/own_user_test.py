@@ -8,7 +8,7 @@ import pytest
 from keepalivedctl import CTL, ctl, ctl_beside
 from lab import config, dumps
 from lab.daemon import OPTIONS
-from lab.namespace import children, status_of
+from lab.namespace import children, status_of, threads_of
 
 pytestmark = pytest.mark.ours
 
@@ -36,10 +36,6 @@ def started(node, text=CONFIG, **options):
     return daemon
 
 
-def threads_of(pid):
-    return [status_of(task) for task in os.listdir(f"/proc/{pid}/task")]
-
-
 def ids_of(status):
     """The one user and the one group that a thread has, whether as real, effective or saved id."""
     (user,), (group,) = set(status["Uid"].split()), set(status["Gid"].split())
@@ -59,7 +55,9 @@ def test_the_bfd_process_and_the_status_process_are_unprivileged(node, account):
     for pid, capabilities in ((daemon.child("BFD"), BFD_CAPABILITIES), (server, 0)):
         assert int(status_of(pid)["CapEff"], 16) == capabilities
         assert not is_dumpable(pid)
-        for thread in threads_of(pid):
+        threads = threads_of(pid)
+        assert pid in threads
+        for thread in map(status_of, threads):
             assert (ids_of(thread), thread["Groups"].strip(), thread["NoNewPrivs"]) == (account, "", "1")
             assert int(thread["CapPrm"], 16) & ~capabilities == 0
 

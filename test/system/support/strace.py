@@ -9,17 +9,10 @@ import time
 
 import pytest
 
-from lab.namespace import GONE, descendants, status_of
+from lab.namespace import GONE, descendants, status_of, threads_of
 
 # In seconds.
 DETACH_TIMEOUT, DETACH_PAUSE = 10, 0.005
-
-
-def threads_of(pid):
-    try:
-        return os.listdir(f"/proc/{pid}/task")
-    except GONE:
-        return []
 
 
 def may_be_in_a_failing_call(thread, tracer):
