@@ -8,6 +8,7 @@ namespace sempervivum::simulation {
 namespace {
 
 using base::Instant;
+using vrrp::State;
 using Kind = NodeEvent::Kind;
 
 constexpr std::chrono::microseconds advert_latency{200};
@@ -88,8 +89,11 @@ void Cluster::apply_event(const NodeEvent &node_event) {
 Instant Cluster::next_of(std::size_t node) {
   const auto due = nodes_[node].next();
   if (!preferred_ || node == preferred_ || due == Instant::max()) return due;
+  if (collision_end_ && due < *collision_end_) return due;
   const auto rank = node < preferred_ ? node + 1 : node;
-  return due + timer_lag * static_cast<int>(rank);
+  // Nodes that have unseated each other restart their timers up to one latency apart, which would cancel a short lag.
+  const auto lag = collision_end_ ? timer_lag + advert_latency : timer_lag;
+  return due + lag * static_cast<int>(rank);
 }
 
 Instant Cluster::next() {
@@ -173,6 +177,8 @@ void Cluster::record_states(std::size_t node) {
                                     .answers = machine.answers(at),
                                     .is_running = machine.is_running() && !machine.is_frozen()};
     if (current_state.has_same_state(states_[node][at])) continue;
+    const bool takes_over = current_state.state == State::master && states_[node][at].state != State::master;
+    if (takes_over && collision_end_ == Instant::max()) collision_end_ = now_ + advert_latency;
     states_[node][at] = current_state;
     timeline_.push_back(current_state);
   }

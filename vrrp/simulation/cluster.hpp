@@ -83,6 +83,8 @@ class Cluster {
   /// From now on the timers of all other nodes fire a little late, each later than the one before it, so
   /// that `node` wins every race.
   void prefer(std::size_t node) { preferred_ = node; }
+  /// Suspends prefer() for the next takeover, so that backups whose timers end together all become master.
+  void allow_collision() { collision_end_ = base::Instant::max(); }
   /// Calls action(node, now) for anything that a `NodeEvent` cannot express, such as a command and its reply.
   void act(std::size_t node, const std::function<void(Node &node, base::Instant now)> &action);
   void run_for(base::Duration length) { run_until(now_ + length); }
@@ -131,6 +133,8 @@ class Cluster {
   std::deque<Node> nodes_;
   std::vector<bool> cut_off_;
   std::optional<std::size_t> preferred_;
+  /// The end of the takeover that allow_collision() concerns. No timer fires late before it.
+  std::optional<base::Instant> collision_end_;
   std::deque<Packet> in_flight_;
   /// Whether each BFD session is up, and the changes that the nodes have yet to detect.
   std::vector<std::vector<bool>> sessions_;

@@ -29,6 +29,8 @@ struct Phases {
   std::size_t end = 0;
   /// The node that wins ties from the event on.
   std::size_t preferred = 0;
+  /// No node wins the first tie. Sync groups with crossed priorities then unseat each other.
+  bool collides = false;
 };
 
 /// The result of one run for one virtual router.
@@ -54,6 +56,7 @@ std::vector<Phases> phases(const Scenario &scenario, std::size_t nodes) {
     for (const auto first : all.first(checks > 0 ? all.size() : 1))
       for (const auto second : all.first(checks > 1 ? all.size() : 1)) found.push_back({advert, first, second});
   for (std::size_t end = 1; scenario.is_partition && end <= nodes; ++end) found.push_back({.end = end});
+  if (nodes > 2) found.push_back({.collides = true});
   return found;
 }
 
@@ -113,6 +116,7 @@ Timeline run_scenario(const ClusterPlan &plan, const Scenario &scenario, const P
   prepare(cluster, scenario.before);
   cluster.prefer(phases.preferred);
   await_phase(cluster, phases.advert);
+  if (phases.collides) cluster.allow_collision();
   timeline.event_at = cluster.now();
   timeline.fails_from = check_failures(plan, scenario, timeline.event_at);
   inject_events(cluster, scenario.event, phases);

@@ -7,7 +7,8 @@
 ///
 /// Each scenario is run several times: right after an advert of the master, right before the next, and in between, and
 /// likewise relative to the runs of the failing checks. It is also run once for each node with that node winning every
-/// tie, so a result that depends on chance is listed with all its alternatives.
+/// tie, and once with tied backups taking over at the same moment. So a result that depends on chance is listed with
+/// its alternatives.
 #pragma once
 
 #include <optional>

@@ -161,6 +161,25 @@ TEST_CASE("either of two backups with one priority may take over") {
   CHECK(forecast_scenario(files.plans()[0], "lb1 dies").masters == std::vector<Succession>{{Holders{1}}, {Holders{2}}});
 }
 
+TEST_CASE("sync groups with crossed priorities may take over at once and unseat each other") {
+  const auto node = [](const std::string &first, const std::string &second) {
+    return instance("priority " + first) + instance("priority " + second, "VI_2", 52) +
+           "vrrp_sync_group G { group { VI_1\n VI_2 } }\n";
+  };
+  // A group waits for its lowest priority: three intervals and (256 - 70)/256 s, and that again after a collision.
+  const auto [second, third, longest] = GENERATE_REF(table<std::string, std::string, base::Duration>({
+      {node("70", "120"), node("120", "70"), 2 * 3727ms},
+      {node("120", "70"), node("70", "70"), 2 * 3727ms},
+      {node("70", "70"), node("70", "70"), 3727ms},
+  }));
+  const Files files{{node("150", "150"), second, third}};
+  const auto dies = forecast_scenario(files.plans()[0], "lb1 dies");
+  CHECK(dies.no_master.min < 2732ms);
+  CHECK(std::chrono::abs(dies.no_master.max - longest) < tolerance);
+  CHECK_FALSE(dies.is_outage_endless);
+  CHECK_FALSE(dies.has_split_brain());
+}
+
 TEST_CASE("a tracker with reverse is failing while the node is healthy") {
   const std::string weight = GENERATE("0", "60", "-60");
   const auto [definition, track, event] = GENERATE(table<std::string, std::string, std::string>({
