@@ -268,7 +268,8 @@ class Host:
             for pid in doomed:
                 with contextlib.suppress(ProcessLookupError):  # a script that has just ended
                     os.kill(pid, number)
-        self.until(lambda: self.pid is None, CUT_OFF)
+        # keepalived refuses to start while the pid of its old child exists, even as a zombie.
+        self.until(lambda: self.pid is None and not any(pathlib.Path(f"/proc/{pid}").exists() for pid in doomed), CUT_OFF)
 
     # Waiting.
 
