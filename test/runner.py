@@ -66,6 +66,8 @@ COUNTING = ("-o", "console_output_style=count")
 # each worker takes 100 MB. The start of a sanitized daemon keeps a CPU busy for a while.
 WORKERS, SLACK = {QUICK: "14", OPTIMIZED: "14", SANITIZED: "6"}, {QUICK: 1, OPTIMIZED: 1, SANITIZED: 3}
 FUZZ_SECONDS = 1200
+# The minutes that a fuzzer's builds and its coverage add, where they are more than usual.
+FUZZ_OVERHEAD = {"config": 20}
 SECOND_CHANCES = 4
 # Marks the processes of this run, so that they are found even after reparenting.
 MARK = f"run-{os.getpid()}"
@@ -415,7 +417,8 @@ def long_steps():
         Step("bare", 20, bound(counting_step, "the release in a bare Debian 11", [release / "bare"])),
         Step("upgrade", 38, with_optimized(counting_step, "upgrades under systemd", [release / "upgrade", OPTIMIZED])),
         Step("container", 15, bound(counting_step, "the container image", [release / "container"])),
-        *(Step(f"fuzz-{name}", FUZZ_SECONDS // 60 + 2, bound(fuzz_step, name), needs_one_cpu=True) for name in fuzzers),
+        *(Step(f"fuzz-{name}", FUZZ_SECONDS // 60 + FUZZ_OVERHEAD.get(name, 2), bound(fuzz_step, name), needs_one_cpu=True)
+          for name in fuzzers),
         *(Step(f"vm-{program}", minutes, with_optimized(vm_step, name, program, *arguments))
           for minutes, name, program, *arguments in IN_MACHINES),
         *(Step(f"bench-{name}", minutes, with_optimized(bench_step, name)) for name, minutes in BENCHES.items()),
