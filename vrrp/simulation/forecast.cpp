@@ -56,7 +56,6 @@ std::vector<Phases> phases(const Scenario &scenario, std::size_t nodes) {
     for (const auto first : all.first(checks > 0 ? all.size() : 1))
       for (const auto second : all.first(checks > 1 ? all.size() : 1)) found.push_back({advert, first, second});
   for (std::size_t end = 1; scenario.is_partition && end <= nodes; ++end) found.push_back({.end = end});
-  if (nodes > 2) found.push_back({.collides = true});
   return found;
 }
 
@@ -333,6 +332,11 @@ Forecast forecast_scenario(const ClusterPlan &plan, const Scenario &scenario) {
   }
   for (std::size_t node = 0; node < plan.nodes.size(); ++node)
     add_run(run_scenario(with_highest_address(plan, node), scenario, {.advert = 0.5, .preferred = node}));
+  const auto without_collision = forecast.outage.max;
+  // A pair has only one backup.
+  for (std::size_t node = 0; plan.nodes.size() > 2 && node < plan.nodes.size(); ++node)
+    add_run(run_scenario(with_highest_address(plan, node), scenario, {.preferred = node, .collides = true}));
+  forecast.collision_prolongs_outage = forecast.outage.max > without_collision + max_orderly_overlap;
   if (scenario.is_partition && forecast.may_end_with(2))
     forecast.two = {Duration{0}, forecast.two.max + neighbour_delay(plan)};
   return forecast;

@@ -7,7 +7,7 @@
 ///
 /// Each scenario is run several times: right after an advert of the master, right before the next, and in between, and
 /// likewise relative to the runs of the failing checks. It is also run once for each node with that node winning every
-/// tie, and once with tied backups taking over at the same moment. So a result that depends on chance is listed with
+/// tie, and again with tied backups taking over at the same moment. So a result that depends on chance is listed with
 /// its alternatives.
 #pragma once
 
@@ -66,6 +66,8 @@ struct Forecast {
   Range outage{};
   /// The outage may last until the failure is repaired, so `outage` is limited only by the end of the run.
   bool is_outage_endless = false;
+  /// The outage is longest if two backups take over at the same moment.
+  bool collision_prolongs_outage = false;
   /// The run with the longest outage, or else with the slowest failover.
   Timeline worst{};
 

@@ -17,6 +17,8 @@ using simulation::Holders;
 using simulation::Range;
 
 constexpr std::string_view until_fixed = "until fixed";
+constexpr const char *collision_note =
+    "two backups may take over at once and unseat each other; if that repeats, the outage is longer";
 
 /// Rounds outwards, so that the printed range contains the real one. Times below a second have two decimals.
 std::string range_text(const Range &range) {
@@ -89,6 +91,7 @@ Row row_of(const ClusterForecast &cluster, const Forecast &forecast) {
   Row row{{title_of(cluster.plan, forecast.scenario), words.masters, words.after.value_or(no_duration),
            words.outage.value_or(no_duration), words.split_brain.value_or(no_duration)}};
   if (words.why_no_failover) row.notes.push_back(no_failover_prefix + *words.why_no_failover);
+  if (forecast.collision_prolongs_outage && !forecast.is_outage_endless) row.notes.emplace_back(collision_note);
   return row;
 }
 

@@ -41,6 +41,12 @@ inline std::string instance(const std::string &lines, const std::string &name = 
          "\n virtual_ipaddress { 10.0.0." + std::to_string(vrid) + "/24 }\n" + lines + "\n}\n";
 }
 
+/// A sync group of two instances with these priorities.
+inline std::string sync_group(int first, int second) {
+  return instance("priority " + std::to_string(first)) + instance("priority " + std::to_string(second), "VI_2", 52) +
+         "vrrp_sync_group G { group { VI_1\n VI_2 } }\n";
+}
+
 /// A check every two seconds, with this weight.
 inline std::string script(const std::string &weight) {
   return "vrrp_script chk { script /bin/check\n interval 2\n" + weight + "\n}\n";

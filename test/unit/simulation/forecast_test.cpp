@@ -89,11 +89,7 @@ TEST_CASE("an address owner has no manual failover") {
 }
 
 TEST_CASE("a sync group fails over as a whole") {
-  const auto node = [](const std::string &priority) {
-    return instance("priority " + priority) + instance("priority " + priority, "VI_2", 52) +
-           "vrrp_sync_group G { group { VI_1\n VI_2 } }\n";
-  };
-  const Files files{{node("100"), node("90")}};
+  const Files files{{sync_group(100, 100), sync_group(90, 90)}};
   const auto moved = forecast_scenario(files.plans()[0], "lb1 gives way by order");
   CHECK(moved.masters == std::vector<Succession>{{Holders{1}}});
   CHECK(moved.no_master.max == 0s);
@@ -162,20 +158,18 @@ TEST_CASE("either of two backups with one priority may take over") {
 }
 
 TEST_CASE("sync groups with crossed priorities may take over at once and unseat each other") {
-  const auto node = [](const std::string &first, const std::string &second) {
-    return instance("priority " + first) + instance("priority " + second, "VI_2", 52) +
-           "vrrp_sync_group G { group { VI_1\n VI_2 } }\n";
-  };
   // A group waits for its lowest priority: three intervals and (256 - 70)/256 s, and that again after a collision.
-  const auto [second, third, longest] = GENERATE_REF(table<std::string, std::string, base::Duration>({
-      {node("70", "120"), node("120", "70"), 2 * 3727ms},
-      {node("120", "70"), node("70", "70"), 2 * 3727ms},
-      {node("70", "70"), node("70", "70"), 3727ms},
+  const auto [second, third, longest] = GENERATE(table<std::string, std::string, base::Duration>({
+      {sync_group(70, 120), sync_group(120, 70), 2 * 3727ms},
+      {sync_group(120, 70), sync_group(70, 70), 2 * 3727ms},
+      {sync_group(70, 70), sync_group(120, 70), 2 * 3727ms},
+      {sync_group(70, 70), sync_group(70, 70), 3727ms},
   }));
-  const Files files{{node("150", "150"), second, third}};
+  const Files files{{sync_group(150, 150), second, third}};
   const auto dies = forecast_scenario(files.plans()[0], "lb1 dies");
   CHECK(dies.no_master.min < 2732ms);
   CHECK(std::chrono::abs(dies.no_master.max - longest) < tolerance);
+  CHECK(dies.collision_prolongs_outage == (longest > 3727ms));
   CHECK_FALSE(dies.is_outage_endless);
   CHECK_FALSE(dies.has_split_brain());
 }

@@ -44,6 +44,15 @@ TEST_CASE("the forecast explains why a failure moves no VIP") {
   CHECK(line_of(table, "chk fails on lb1").ends_with("\n      no failover: lb1 has priority 200, lb2 102"));
 }
 
+TEST_CASE("the table says when the longest outage comes from a collision") {
+  const auto row = [](const std::string &third) {
+    const Files files{{sync_group(150, 150), sync_group(70, 120), third}};
+    return line_of(ctl::simulated_table(simulation::forecast_all(files.plans())), "lb1 dies");
+  };
+  CHECK(row(sync_group(120, 70)).find("\n      two backups may take over at once") != std::string::npos);
+  CHECK(row(sync_group(60, 110)).find('\n') == std::string::npos);
+}
+
 TEST_CASE("the time on a master whose check fails is an outage") {
   const auto moves = forecast_all(tracked("weight -20", "100"), tracked("weight -20", "90"));
   const auto &fails =
