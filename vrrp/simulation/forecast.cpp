@@ -131,6 +131,7 @@ Timeline run_scenario(const ClusterPlan &plan, const Scenario &scenario, const P
   for (std::size_t node = 0; node < plan.nodes.size(); ++node) {
     timeline.decisions.push_back(cluster.node(node).decisions());
     timeline.priorities.push_back(cluster.node(node).priorities());
+    timeline.sources.push_back(plan.nodes[node].sources);
   }
   return timeline;
 }

@@ -40,6 +40,8 @@ struct Timeline {
   std::vector<std::vector<Decision>> decisions;
   /// The final priorities by node and instance; empty for a node whose daemon is not running.
   std::vector<std::vector<base::Priority>> priorities;
+  /// The source addresses in this run, by node and instance. Those that no file states can differ from the plan's.
+  std::vector<std::vector<base::IpAddress>> sources;
   base::Instant event_at{};
   /// The time of the scenario's end, if it has one.
   std::optional<base::Instant> over_at;

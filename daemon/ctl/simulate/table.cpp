@@ -51,8 +51,10 @@ std::string names_of(const ClusterPlan &plan, const simulation::Succession &succ
 
 std::string masters_of(const ClusterPlan &plan, const Forecast &forecast) {
   if (!forecast.moves()) return names_of(plan, forecast.before) + " stays";
+  const bool has_commas = std::ranges::any_of(forecast.masters, [](const auto &one) { return one.size() > 1; });
+  const auto *between = has_commas ? "; or " : " or ";
   std::string names;
-  for (const auto &succession : forecast.masters) names += (names.empty() ? "" : " or ") + names_of(plan, succession);
+  for (const auto &succession : forecast.masters) names += (names.empty() ? "" : between) + names_of(plan, succession);
   return names;
 }
 

@@ -101,9 +101,9 @@ struct Line {
 };
 
 /// Replaces the source addresses of the nodes with their names.
-std::string with_names(std::string text, const ClusterPlan &plan) {
+std::string with_names(std::string text, const ClusterPlan &plan, const Timeline &timeline) {
   for (const auto &ref : plan.routers.front()) {
-    const auto address = plan.nodes[ref.node].sources[ref.instance].to_string();
+    const auto address = timeline.sources[ref.node][ref.instance].to_string();
     const auto at = text.find(" " + address);
     if (at == std::string::npos) continue;
     const auto end = at + 1 + address.size();
@@ -119,7 +119,7 @@ std::vector<Line> lines_of(const ClusterPlan &plan, const Timeline &timeline) {
     for (const auto &decision : timeline.decisions[ref.node])
       if (decision.instance == ref.instance && decision.at >= timeline.event_at)
         lines.push_back({decision.at, fmt::format("{}  {}", plan.nodes[ref.node].name,
-                                                  with_names(to_string(decision.explanation), plan))});
+                                                  with_names(to_string(decision.explanation), plan, timeline))});
   std::ranges::stable_sort(lines, {}, &Line::at);
   return lines;
 }

@@ -53,6 +53,21 @@ TEST_CASE("the table says when the longest outage comes from a collision") {
   CHECK(row(sync_group(60, 110)).find('\n') == std::string::npos);
 }
 
+TEST_CASE("a timeline names the nodes whichever of them has the highest address in its run") {
+  const Files files{{sync_group(150, 150), sync_group(70, 120), sync_group(120, 70)}};
+  const auto all = simulation::forecast_all(files.plans());
+  REQUIRE_FALSE(all[0].forecasts.empty());
+  for (const auto &forecast : all[0].forecasts)
+    CHECK(ctl::simulated_timeline(all[0], forecast).find("240.0.0.") == std::string::npos);
+}
+
+TEST_CASE("alternatives with several masters in turn are set apart") {
+  const Files files{{instance("priority 100"), instance("priority 90"), instance("priority 90")}};
+  const auto table = ctl::simulated_table(simulation::forecast_all(files.plans()));
+  CHECK(line_of(table, "lb1 dies").find(" lb2 or lb3 ") != std::string::npos);
+  CHECK(line_of(table, "lb1 freezes").find(" lb2, then lb1; or lb3, then lb1 ") != std::string::npos);
+}
+
 TEST_CASE("the time on a master whose check fails is an outage") {
   const auto moves = forecast_all(tracked("weight -20", "100"), tracked("weight -20", "90"));
   const auto &fails =
