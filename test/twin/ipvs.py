@@ -32,6 +32,9 @@ class WithSyncDaemons(IpvsStandIn):
             return super()._carry_out(command, data)
         daemon = attributes(data[DAEMON])
         role = number(daemon[ROLE])
+        # At each reload keepalived asks for a daemon without an interface, which the kernel refuses.
+        if command == NEW_DAEMON and not daemon[INTERFACE].rstrip(b"\0"):
+            raise OSError(errno.ENODEV, "interface")
         if (role in self.sync_daemons) == (command == NEW_DAEMON):
             raise OSError(errno.EEXIST if command == NEW_DAEMON else errno.ESRCH, "daemon")
         if self.sync_daemons.pop(role, None) is None:
