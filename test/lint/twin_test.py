@@ -5,7 +5,7 @@ import sys
 import pytest
 import tree
 
-sys.path += [str(tree.ROOT / "test/twin"), str(tree.ROOT / "test")]
+sys.path[:0] = [str(tree.ROOT / "test/twin"), str(tree.ROOT / "test")]
 
 import compare  # noqa: E402
 import table  # noqa: E402

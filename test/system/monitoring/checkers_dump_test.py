@@ -31,6 +31,8 @@ def settled_dump(binary, directory):
         balancer = Balancer(lab, binary, directory)
         node = balancer.node
         balancer.serve("127.0.1.1", b"HTTP/1.0 200 OK\r\n\r\nis ok\n")
+        node.run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=test",
+                 "-keyout", "/run/lab/ca.key", "-out", "/run/lab/ca.pem")
         node.namespace.write("/run/lab/load", "-2\n")
         node.namespace.write("/run/lab/out", "1\n")
         balancer.start(TEXT, (*OPTIONS, "--no-syslog")).wait_logged("Startup complete", 20)
