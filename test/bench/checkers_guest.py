@@ -1,7 +1,7 @@
 """The daemons check the same servers, one after the other, row by row. It runs in the virtual machine, or on this one
 with a stand-in for the IPVS table.
 
-    checkers_guest.py JOB OUTPUT      JOB is the JSON object that test/bench/checkers makes
+    python3 -m bench.checkers_guest JOB OUTPUT      JOB is the JSON object that test/bench/checkers makes
 """
 
 import contextlib
@@ -17,12 +17,9 @@ import sys
 import tempfile
 import time
 
-TEST = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(TEST / "vm"), str(TEST / "system/support"), str(TEST)]
-
-from ipvs_stand_in import IpvsStandIn  # noqa: E402
-from lab.namespace import children, cpu_time  # noqa: E402
-from space import Space  # noqa: E402
+from lab.namespace import children, cpu_time
+from system.support.ipvs_stand_in import IpvsStandIn
+from vm.space import Space
 
 PORT = 8001
 PER_SERVICE = 100

@@ -10,11 +10,9 @@ import subprocess
 import sys
 import time
 
+from lab import keepalived
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "test"))
-
-from lab import keepalived  # noqa: E402
-
 BUSY_LIMIT = 0.15
 # In seconds. No operator notices a smaller difference in a start, a reload or the time of an advert.
 NOTICEABLE = 0.005

@@ -4,8 +4,8 @@ The configuration is the usual one: `killall -0 nginx` with interval 2, prioriti
 requests a page every 10 ms. The master preempts when its nginx is back, so one pair serves for all its events.
 """
 
-import common
-from failover_pair import TIMEOUT
+from bench import common
+from bench.failover_pair import TIMEOUT
 from lab import config
 from lab.daemon import OPTIONS
 from lab.laboratory import Laboratory

@@ -1,7 +1,7 @@
 """The addresses and the files of a site of test/bench/pairs."""
 
+from bench.pairs_plan import VRID
 from lab.config import SHELL, block, whole
-from pairs_plan import VRID
 
 # The last numbers of addresses. Those of the nodes are drawn.
 CLIENT, FOREIGN_ROUTER, VIP, FOREIGN_VIP = 50, 60, 100, 200

@@ -6,8 +6,8 @@ import dataclasses
 import functools
 import time
 
-from pairs_plan import PREEMPT_DELAY
-from pairs_site import Site
+from bench.pairs_plan import PREEMPT_DELAY
+from bench.pairs_site import Site
 
 # All times are in seconds, and the first event is at 0.
 # The time between two requests of the client.

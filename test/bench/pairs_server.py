@@ -4,9 +4,9 @@ import collections
 import signal
 import time
 
+from bench.pairs_config import BROKEN, NOTIFIED, NOTIFY, NOTIFY_SCRIPT, SERVICE, WARMING_UP
 from lab.daemon import OPTIONS
 from lab.namespace import descendants, signal_each
-from pairs_config import BROKEN, NOTIFIED, NOTIFY, NOTIFY_SCRIPT, SERVICE, WARMING_UP
 
 # Seconds from a boot to the start of the daemon, and from that to the next command.
 BOOT_TIME, START_TIME = 0.2, 0.4

@@ -1,12 +1,12 @@
 """A site of test/bench/pairs: two or three nodes, what the events do to them, and what is wrong with them."""
 
+from bench.pairs_config import FOREIGN_ROUTER, VIP, address, foreign_file, node_file
+from bench.pairs_meter import Meter, Sample
+from bench.pairs_plan import PAUSES
+from bench.pairs_server import Server
+from bench.pairs_switch import Client, Switch, ports
 from lab.laboratory import Laboratory
 from lab.packets import VRRP
-from pairs_config import FOREIGN_ROUTER, VIP, address, foreign_file, node_file
-from pairs_meter import Meter, Sample
-from pairs_plan import PAUSES
-from pairs_server import Server
-from pairs_switch import Client, Switch, ports
 
 
 class Site:

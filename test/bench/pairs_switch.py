@@ -1,8 +1,8 @@
 """The networks of a site of test/bench/pairs, and the client on the first of them."""
 
+from bench.pairs_config import CLIENT, VIP, address, with_prefix
 from lab import echo_client
 from lab.network import Network
-from pairs_config import CLIENT, VIP, address, with_prefix
 
 EMPTY_FILTER = ["add table bridge site",
                 *(f"add chain bridge site {hook} {{ type filter hook {hook} priority 0; }}" for hook in ("prerouting", "forward")),

@@ -6,8 +6,8 @@ The master has the higher priority and comes back after each stop, so one pair m
 import dataclasses
 import os
 
-import common
-from failover_pair import TIMEOUT, CPUS, REST
+from bench import common
+from bench.failover_pair import CPUS, REST, TIMEOUT
 from lab import config
 from lab.echo_client import EchoClient, longest_wait
 from lab.laboratory import Laboratory

@@ -14,7 +14,7 @@ import pathlib
 import subprocess
 import time
 
-import common
+from bench import common
 from lab.daemon import Daemon
 from lab.namespace import Namespace, children
 from lab.syslog import Syslog

@@ -10,8 +10,7 @@ import statistics
 import subprocess
 import sys
 
-import common
-import scale_lab
+from bench import common, scale_lab
 from lab.namespace import cpu_time
 
 COUNT, INTERVAL, PRIORITY = 1000, 1, 255

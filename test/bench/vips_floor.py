@@ -17,7 +17,8 @@ import subprocess
 import sys
 import time
 
-import common
+from bench import common
+from lab.programs import module_command
 
 RTMGRP = 0x10 | 0x100  # IPv4 and IPv6 addresses
 RTM_NEWADDR, RTM_DELADDR = 20, 21
@@ -46,7 +47,7 @@ class Watcher:
 
     def __init__(self, namespace, added, count):
         self._process = subprocess.Popen(
-            namespace.command_from_outside(sys.executable, pathlib.Path(__file__).resolve(), "watch",
+            namespace.command_from_outside(*module_command("bench.vips_floor"), "watch",
                                            "added" if added else "removed", str(count)),
             stdout=subprocess.PIPE, text=True)
         assert self._process.stdout.readline() == "watching\n"
@@ -68,7 +69,7 @@ class Floor:
         """Seconds from the first to the last."""
         watcher = Watcher(self._namespace, added, len(self._addresses))
         subprocess.run(self._namespace.command_from_outside(
-            sys.executable, pathlib.Path(__file__).resolve(), "set", "added" if added else "removed",
+            *module_command("bench.vips_floor"), "set", "added" if added else "removed",
             self._interface, *self._addresses), check=True)
         first, last = watcher.wait(within)
         return last - first

@@ -5,9 +5,9 @@ import fnmatch
 import itertools
 import random
 
-from events import EVENTS, Event
-from failures import CALLS, FAILURES, NONE, Failure
-from scenarios import SCENARIOS, Scenario
+from faults.events import EVENTS, Event
+from faults.failures import CALLS, FAILURES, NONE, Failure
+from faults.scenarios import SCENARIOS, Scenario
 
 # Each scenario has the events that reach code which the scenarios before it do not.
 PAIRS = {

@@ -6,7 +6,7 @@ import os
 import signal
 from collections.abc import Callable
 
-from scenarios import Situation
+from faults.scenarios import Situation
 
 DEFAULT = Situation()
 HANDOVER = ("--handover=4",)

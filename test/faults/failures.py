@@ -14,11 +14,11 @@ import shutil
 import signal
 import subprocess
 
-import strace
+from faults.scenarios import TRACKED
+from faults.testbed import MAIN, NAMES
 from lab.kernel import SETTINGS
 from lab.namespace import GONE, status_of, threads_of
-from scenarios import TRACKED
-from testbed import MAIN, NAMES
+from system.support import strace
 
 # Each kind of system call, and the errors that its manual page gives for a shortage. "?" marks what some architectures
 # lack. EAGAIN of a send is left to the stalls, which fill the sockets for real: if it is injected, no event ever says

@@ -6,14 +6,14 @@ import re
 import signal
 import subprocess
 
-import scenarios
-from balancer import KERNEL, LIBRARY, PRELOADED
-from ipvs_stand_in import WEIGHT, IpvsStandIn, number
+from faults import scenarios
+from faults.scenarios import FILES, Situation
+from faults.servers import Server
 from lab import kernel
 from lab.daemon import OPTIONS
 from lab.namespace import GONE, children, status_of
-from scenarios import FILES, Situation
-from servers import Server
+from system.support.balancer import KERNEL, LIBRARY, PRELOADED
+from system.support.ipvs_stand_in import WEIGHT, IpvsStandIn, number
 
 CTL = "/run/lab/keepalivedctl"
 MAIN = f"{FILES}/main.conf"

@@ -9,9 +9,9 @@ import shutil
 import tempfile
 import time
 
-from failures import NONE
+from faults.failures import NONE
+from faults.testbed import COMMANDS, Testbed
 from lab.laboratory import Laboratory
-from testbed import COMMANDS, Testbed
 
 # In seconds. The failure outlasts the master down interval of 1.8 s, and so does the time for which a state must stay
 # right: a master that has stopped advertising looks right at first.

@@ -5,6 +5,7 @@ test/system, test/bench and contrib/demo are built from these parts:
     watch       the one event loop: every wait is for an event, with a deadline
     probe       whether this machine allows namespaces; rights is the same for Python
     keepalived  Debian's keepalived, unpacked
+    programs    the command that runs a module of test/
     traces      what tests left outside their namespaces
     namespace   a machine's own network, mounts, processes; gone with its holder
     network     the bridge that joins nodes; links go up and down here

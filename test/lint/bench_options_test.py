@@ -2,14 +2,11 @@
 
 import json
 import subprocess
-import sys
 
 import pytest
-import tree
 
-sys.path.append(str(tree.ROOT / "test/bench"))
-
-import common  # noqa: E402
+from bench import common
+from lint import tree
 
 BENCHES = sorted(path.name for path in tree.scripts(".py", "python3") if path.parent.name == "bench" and not path.suffix)
 

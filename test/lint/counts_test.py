@@ -5,12 +5,10 @@ import subprocess
 import sys
 
 import pytest
-import tree
 
-sys.path.insert(0, str(tree.ROOT / "test"))
-
-import counts  # noqa: E402
-from counts import Count  # noqa: E402
+import counts
+from counts import Count
+from lint import tree
 
 CATCH = """<TestCase name="a"><OverallResult success="true"/></TestCase>
 <TestCase name="b"><Warning>
@@ -28,7 +26,7 @@ def test_is_known_to_fail(): assert False
 # A host that steals 50 ms during each run of a test.
 THIEF = """import itertools
 from lab import host
-pytest_plugins = ["timed"]
+pytest_plugins = ["system.timed"]
 host.stolen_time = itertools.count(0, 0.05).__next__
 """
 # Each test would pass in a second run.
@@ -61,9 +59,8 @@ def test_a_failed_test_in_a_subdirectory_is_named_by_its_path(tmp_path):
 def test_a_timed_test_is_repeated_only_if_cpu_steal_explains_its_lateness(tmp_path):
     (tmp_path / "conftest.py").write_text(THIEF)
     (tmp_path / "test_some.py").write_text(TIMED)
-    paths = f"{tree.ROOT}/test:{tree.ROOT}/test/system"
     subprocess.run([sys.executable, "-B", "-m", "pytest", "--junitxml=results.xml"], cwd=tmp_path, capture_output=True, check=False,
-                   env={**os.environ, "PYTHONPATH": paths})
+                   env={**os.environ, "PYTHONPATH": str(tree.ROOT / "test")})
     assert counts.of_pytest(tmp_path / "results.xml") == Count(1, 2, repeated=1)
 
 

@@ -7,7 +7,8 @@ import pathlib
 import re
 
 import pytest
-import tree
+
+from lint import tree
 
 PAGE = pathlib.Path("contrib/docs/differences.md")
 TESTS = pathlib.Path("test/lint/differences.tsv")

@@ -2,7 +2,7 @@
 
 import re
 
-import tree
+from lint import tree
 
 # Those of test/data are data.
 DOCUMENTS = [path for path in tree.files(".md") if path.parts[:2] != ("test", "data")]

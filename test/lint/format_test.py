@@ -4,7 +4,8 @@ import shutil
 import subprocess
 
 import pytest
-import tree
+
+from lint import tree
 
 
 @pytest.mark.skipif(not shutil.which("clang-format-16"), reason="no clang-format-16, and other versions format differently")

@@ -4,7 +4,8 @@ import json
 import subprocess
 
 import pytest
-import tree
+
+from lint import tree
 
 MAX_FUNCTION = 60
 

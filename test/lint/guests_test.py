@@ -1,14 +1,11 @@
 """The cases that only test/run --long runs in a virtual machine find the modules that they import."""
 
 import subprocess
-import sys
 
 import pytest
-import tree
 
-sys.path.append(str(tree.ROOT / "test/vm"))
-
-import guest_cases  # noqa: E402
+from lint import tree
+from vm import guest_cases
 
 
 @pytest.mark.parametrize("file", ("arm_guest.py", "selinux_guest.py"))

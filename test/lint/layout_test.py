@@ -4,7 +4,8 @@ import pathlib
 import re
 
 import pytest
-import tree
+
+from lint import tree
 
 TOP_LEVEL_DIRECTORIES = {"daemon", "parser", "vrrp", "netlink", "checkers", "test", "contrib", ".ci"}
 TOP_LEVEL_FILES = {"README.md", "CONTRIBUTING.md", "LICENSE", "meson.build", "meson_options.txt",

@@ -4,13 +4,11 @@ import subprocess
 import sys
 
 import pytest
-import tree
 
-sys.path.append(str(tree.ROOT / "test"))
-
-import long_run  # noqa: E402
-from counts import Count  # noqa: E402
-from long_run import LongRun, Step  # noqa: E402
+import long_run
+from counts import Count
+from lint import tree
+from long_run import LongRun, Step
 
 COUNTS = {"good": Count(2, 0, ("no ipvlan",)), "bad": Count(1, 1, failures=("bad: a case",)), "lacking": Count(skipped=("no qemu",))}
 

@@ -2,13 +2,8 @@
 
 import os
 import subprocess
-import sys
 
-import tree
-
-sys.path.append(str(tree.ROOT / "test"))
-
-from lab import namespace  # noqa: E402
+from lab import namespace
 
 
 def ended_process():

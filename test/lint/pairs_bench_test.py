@@ -1,16 +1,11 @@
 """The draws, the figures and the verdicts of test/bench/pairs. No daemon runs here."""
 
-import sys
 
 import pytest
-import tree
 
-sys.path.append(str(tree.ROOT / "test/bench"))
-
-import pairs_plan  # noqa: E402
-import pairs_verdict  # noqa: E402
-from pairs_meter import Meter, Result, Sample  # noqa: E402
-from pairs_verdict import BETTER, CONTROL, EQUAL, REFERENCE, WORSE, Trial, Verdict  # noqa: E402
+from bench import pairs_plan, pairs_verdict
+from bench.pairs_meter import Meter, Result, Sample
+from bench.pairs_verdict import BETTER, CONTROL, EQUAL, REFERENCE, WORSE, Trial, Verdict
 
 USUAL = Result(unserved=3.0, moves=1)
 

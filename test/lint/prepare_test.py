@@ -4,7 +4,8 @@ import shutil
 import subprocess
 
 import pytest
-import tree
+
+from lint import tree
 
 REAL = ("sh", "dpkg", "sed", "tr", "head", "sort", "mktemp", "rm", "dirname", "cat", "chmod", "grep", "xargs", "find", "fold",
         "setsid", "mv", "ln", "mkdir", "touch", "echo")

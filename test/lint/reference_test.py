@@ -6,7 +6,7 @@ files of notes. RFCs, manuals and files of the repository may be named.
 
 import re
 
-import tree
+from lint import tree
 
 CODES = (
     re.compile(r"(?<![-\w.:/=])[A-Z]{1,2}\d{1,2}(?![\w:=]|\.\d)"),

@@ -6,7 +6,8 @@ import signal
 import subprocess
 
 import pytest
-import tree
+
+from lint import tree
 
 # Root drops these capabilities. Any other user lacks them anyway.
 LACKING = ("-sys_admin,-net_admin", "-sys_admin", "-net_admin")

@@ -2,19 +2,15 @@
 
 import argparse
 import io
-import sys
 import threading
 
 import pytest
-import tree
 
-sys.path.insert(0, str(tree.ROOT / "test"))
-
-import runner  # noqa: E402
-import schedule  # noqa: E402
-from console import Console  # noqa: E402
-from counts import Count  # noqa: E402
-from schedule import Kind, Task  # noqa: E402
+import runner
+import schedule
+from console import Console
+from counts import Count
+from schedule import Kind, Task
 
 
 def task(kind, *needs):

@@ -3,7 +3,7 @@
 import os
 import subprocess
 
-import tree
+from lint import tree
 
 PYTHON = tree.scripts(".py", "python3")
 # These flake8 checks are a matter of taste. One-line functions are allowed.

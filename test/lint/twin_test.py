@@ -1,18 +1,13 @@
 """What the twin's tables excuse, and which findings fail a case. No daemon runs here."""
 
-import sys
 
 import pytest
-import tree
 
-sys.path[:0] = [str(tree.ROOT / "test/twin"), str(tree.ROOT / "test")]
-
-import compare  # noqa: E402
-import table  # noqa: E402
-from events import Event  # noqa: E402
-from generate import Case  # noqa: E402
-from host import Checkpoint  # noqa: E402
-from outcome import Finding, Outcome  # noqa: E402
+from twin import compare, table
+from twin.events import Event
+from twin.generate import Case
+from twin.host import Checkpoint
+from twin.outcome import Finding, Outcome
 
 FILE = """vrrp_instance A {
     interface eth0

@@ -10,14 +10,11 @@ import pathlib
 import platform
 import shutil
 import subprocess
-import sys
+
+import counts
+from vm import machine
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
-sys.path += [str(SOURCE / "test"), str(SOURCE / "test/vm")]
-
-import counts  # noqa: E402
-import machine  # noqa: E402
-
 SUITE = "trixie"
 TOOLS = ("base-files", "dash", "coreutils", "util-linux", "sed", "meson", "ninja-build")
 LIBRARIES = ("pkgconf", "libboost-dev", "libmnl-dev", "libssl-dev", "libpcre2-dev", "libfmt-dev", "libexpected-dev",

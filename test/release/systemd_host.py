@@ -5,10 +5,10 @@ import pathlib
 import signal
 import subprocess
 
-from checks import run
 from lab.namespace import signal_each
 from lab.user_manager import own_control_group, remove_control_group
-from systems import processes_named
+from release.checks import run
+from release.systems import processes_named
 
 PROGRAMS = ("systemd-nspawn", "findmnt")
 PACKAGES = ("systemd", "systemd-sysv", "dbus", "iproute2", "procps", "curl")

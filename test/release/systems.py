@@ -2,9 +2,10 @@
 
 import platform
 
-from checks import require, skip
 from lab.namespace import children, status_of
-from portability.debian_root import bootstrap, machine
+from portability.debian_root import bootstrap
+from release.checks import require, skip
+from vm import machine
 
 
 def own_suite():

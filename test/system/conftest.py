@@ -9,14 +9,12 @@ import sys
 
 import pytest
 
-pytest_plugins = ["order", "timed"]
+from lab import keepalived, rights
+from lab.laboratory import Laboratory
+from system.support.frames import Sender
+
+pytest_plugins = ["system.order", "system.timed"]
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "test"))
-
-from frames import Sender  # noqa: E402
-from lab import keepalived, rights  # noqa: E402
-from lab.laboratory import Laboratory  # noqa: E402
-
 # Why this machine cannot run the system tests, or None.
 OBSTACLE = pytest.StashKey()
 

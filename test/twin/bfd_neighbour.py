@@ -4,7 +4,7 @@ import contextlib
 import socket
 import struct
 
-from sandbox import in_peer_namespace
+from twin.sandbox import in_peer_namespace
 
 PORT, SOURCE_PORT, HOST = 3784, 49152, "10.9.0.1"
 PACKET = struct.Struct("!BBBBIIIII")

@@ -6,12 +6,12 @@ import pathlib
 import re
 from collections.abc import Callable
 
-from configuration import instances, parse, sync_instance
-from generate import Case
-from host import Checkpoint, head
-from outcome import Finding, Outcome
-from rules import violations
-from table import OURS, RULE, STATE, THEIRS, UNREPORTED, Explanation, state_text
+from twin.configuration import instances, parse, sync_instance
+from twin.generate import Case
+from twin.host import Checkpoint, head
+from twin.outcome import Finding, Outcome
+from twin.rules import violations
+from twin.table import OURS, RULE, STATE, THEIRS, UNREPORTED, Explanation, state_text
 
 # The result of checking a file is compared regardless of which configuration runs.
 TEST = "-t ends with"

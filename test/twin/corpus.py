@@ -4,9 +4,9 @@ import pathlib
 import random
 from collections.abc import Iterable, Iterator
 
-import events
-from events import Event
-from generate import Case
+from twin import events
+from twin.events import Event
+from twin.generate import Case
 
 
 def cases(directory: pathlib.Path, seeds: Iterable[int]) -> Iterator[Case]:

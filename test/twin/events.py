@@ -5,8 +5,8 @@ import random
 import signal
 from collections.abc import Callable
 
-from configuration import Instance, instances, parse
-from host import CHILD_PID, INTERFACES, PARENT_PID, ROUTE, Host, has_virtual_servers
+from twin.configuration import Instance, instances, parse
+from twin.host import CHILD_PID, INTERFACES, PARENT_PID, ROUTE, Host, has_virtual_servers
 
 # A script runs once a second, and its failure must be seen.
 SCRIPT = 1.4

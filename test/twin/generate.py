@@ -13,10 +13,10 @@ import random
 import subprocess
 from typing import Any
 
-import events
-from configuration import Line, block, parse, render
-from events import Event
-from host import FIFO, INTERFACES, RUN_DIRECTORY, own_addresses
+from twin import events
+from twin.configuration import Line, block, parse, render
+from twin.events import Event
+from twin.host import FIFO, INTERFACES, RUN_DIRECTORY, own_addresses
 
 RARE = 3
 PER_MILLE = 1000

@@ -17,18 +17,17 @@ import subprocess
 import time
 from collections.abc import Callable, Iterable
 
-import rtnetlink
-from bfd_neighbour import BfdNeighbour
-from sandbox import in_peer_namespace, set_sysctl
-from configuration import Instance, instances, parse
-from ipvs import Table
-from real_servers import RealServers
-from rival import GROUP4, GROUP6, Rival, open_port
-from scripts import CALLS, RUN_DIRECTORY, SCRIPTS, sleepers
-
 from lab import dumps
 from lab.namespace import threads_of
 from lab.packets import Advert, decode
+from twin import rtnetlink
+from twin.bfd_neighbour import BfdNeighbour
+from twin.configuration import Instance, instances, parse
+from twin.ipvs import Table
+from twin.real_servers import RealServers
+from twin.rival import GROUP4, GROUP6, Rival, open_port
+from twin.sandbox import in_peer_namespace, set_sysctl
+from twin.scripts import CALLS, RUN_DIRECTORY, SCRIPTS, sleepers
 
 FILE, LOG, FIFO = (f"{RUN_DIRECTORY}/{name}" for name in ("keepalived.conf", "log", "fifo"))
 PARENT_PID, CHILD_PID, CHECKERS_PID = (f"{RUN_DIRECTORY}/{name}.pid" for name in ("parent", "vrrp", "checkers"))

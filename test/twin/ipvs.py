@@ -2,12 +2,9 @@
 
 import errno
 import os
-import pathlib
 import subprocess
-import sys
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system/support"))
-from ipvs_stand_in import FLAGS, SCHEDULER, IpvsStandIn, attributes, number, packed  # noqa: E402
+from system.support.ipvs_stand_in import FLAGS, SCHEDULER, IpvsStandIn, attributes, number, packed
 
 TIMEOUT, NETMASK, ENGINE = 8, 9, 11
 METHODS = {0: "NAT", 1: "local", 2: "tunnel", 3: "route", 4: "bypass"}

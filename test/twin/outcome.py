@@ -3,7 +3,7 @@
 import dataclasses
 import re
 
-from table import RULE
+from twin.table import RULE
 
 
 @dataclasses.dataclass(frozen=True)

@@ -4,14 +4,14 @@ import dataclasses
 import pathlib
 import signal
 
-from sandbox import Sandbox
-from compare import evaluate
-from events import Event
-from generate import Case
-from host import LOG, Checkpoint, Host, has_virtual_servers, read
-from outcome import Outcome
-from replayed import difference
-from table import Explanation
+from twin.compare import evaluate
+from twin.events import Event
+from twin.generate import Case
+from twin.host import LOG, Checkpoint, Host, has_virtual_servers, read
+from twin.outcome import Outcome
+from twin.replayed import difference
+from twin.sandbox import Sandbox
+from twin.table import Explanation
 
 END = Event("stop")
 # Dumps are compared until the first event that is not one of these. keepalived's dump keeps traces of what else

@@ -6,7 +6,7 @@ import struct
 import subprocess
 from collections.abc import Callable
 
-from sandbox import in_peer_namespace
+from twin.sandbox import in_peer_namespace
 
 # By their ports. Each has an address of its own, for without NAT all have the service's port.
 ADDRESSES = {8001: "10.9.0.11", 8002: "10.9.0.12", 8003: "10.9.0.13"}

@@ -5,7 +5,7 @@ import json
 import operator
 import pathlib
 
-from host import PARENT_PID, RUN_DIRECTORY, Host, read
+from twin.host import PARENT_PID, RUN_DIRECTORY, Host, read
 
 REPORT, SOCKET = f"{RUN_DIRECTORY}/report", PARENT_PID.replace(".pid", ".sock")
 # A report's times are rounded.

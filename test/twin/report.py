@@ -4,8 +4,8 @@ import difflib
 import itertools
 import re
 
-from generate import Case
-from outcome import Finding
+from twin.generate import Case
+from twin.outcome import Finding
 
 MAX_LINES, WIDTH, ALIKE = 12, 180, 4
 

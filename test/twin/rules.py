@@ -8,8 +8,8 @@ import dataclasses
 import re
 from collections.abc import Iterator
 
-from configuration import Instance, instances, parse, sync_instance
-from host import INTERFACES, Checkpoint, own_addresses
+from twin.configuration import Instance, instances, parse, sync_instance
+from twin.host import INTERFACES, Checkpoint, own_addresses
 
 KERNEL = ("links", "settings", "addresses", "first", "routes", "rules", "table")
 OWN = {address.split("/")[0] for name in INTERFACES for address in own_addresses(name)}

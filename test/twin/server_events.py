@@ -3,10 +3,10 @@
 import random
 import signal
 
-from configuration import Instance
-from events import WITH_SERVERS, kind
-from host import CHECKERS_PID, Host
-from real_servers import ADDRESSES, MANNERS, REFUSES, HEALTHY
+from twin.configuration import Instance
+from twin.events import WITH_SERVERS, kind
+from twin.host import CHECKERS_PID, Host
+from twin.real_servers import ADDRESSES, HEALTHY, MANNERS, REFUSES
 
 # A silent server costs the whole connect_timeout, twice.
 SILENCE = 0.5

@@ -4,11 +4,11 @@ import dataclasses
 import functools
 from collections.abc import Callable, Iterator
 
-from configuration import Line, parse
-from events import Event
-from extras import in_every_file
-from generate import Case
-from outcome import Finding
+from twin.configuration import Line, parse
+from twin.events import Event
+from twin.extras import in_every_file
+from twin.generate import Case
+from twin.outcome import Finding
 
 Cut = Callable[[Case], Case]
 # Runs several cases in parallel, because they mostly wait, and returns the findings of each.

@@ -2,11 +2,11 @@
 
 import random
 
-import server_events  # noqa: F401: its events may be drawn
-from configuration import Line, block, parse, render
-from generate import Generator, trackers
-from host import FIFO, RUN_DIRECTORY
-from real_servers import ADDRESSES, SORRY
+from twin import server_events  # noqa: F401: its events may be drawn
+from twin.configuration import Line, block, parse, render
+from twin.generate import Generator, trackers
+from twin.host import FIFO, RUN_DIRECTORY
+from twin.real_servers import ADDRESSES, SORRY
 
 GROUP = "SHOP"
 KEYS = ("10.0.5.1 80", "10.0.5.2 80", "fwmark 7", f"group {GROUP}")

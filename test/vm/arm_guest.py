@@ -13,17 +13,17 @@ import time
 
 import pytest
 
-import fetch_test
-from balancer import BOTH, ONE, TWO, service, tcp
-from handovers import restart
-from interop_test import TRACKERS
-from keepalivedctl import CTL, ctl, ctl_beside, output_of_ctl
-from kernel_director import Director
 from lab import config
 from lab.daemon import OPTIONS
 from lab.laboratory import Laboratory, project_root
 from lab.namespace import children, status_of
-from pairs import HIGH, LOW, Pair
+from system.checkers import fetch_test
+from system.support.balancer import BOTH, ONE, TWO, service, tcp
+from system.support.handovers import restart
+from system.support.keepalivedctl import CTL, ctl, ctl_beside, output_of_ctl
+from system.support.pairs import HIGH, LOW, Pair
+from system.vrrp.interop_test import TRACKERS
+from vm.kernel_director import Director
 
 BINARIES = {"ours": project_root() / "build/daemon/keepalived", "keepalived": "/usr/sbin/keepalived"}
 PROTOCOLS = {one.name: dataclasses.replace(one, interval=1) for one in config.PROTOCOLS}

@@ -2,7 +2,7 @@
 (real_servers.py), each in a network namespace of its own, through start, failure, return and
 flapping. Writes down each one's log, scripts' arguments, FIFO lines and verdicts.
 
-    checks_guest.py DAEMON KEEPALIVED OUTPUT
+    python3 -m vm.checks_guest DAEMON KEEPALIVED OUTPUT
 """
 
 import json
@@ -12,7 +12,7 @@ import sys
 import tempfile
 import time
 
-from real_servers import KINDS, RealServers, configuration
+from vm.real_servers import KINDS, RealServers, configuration
 
 MODULES = ("ip_vs", "ip_vs_rr")
 DEADLINE = 120

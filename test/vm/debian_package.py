@@ -2,7 +2,7 @@
 
 import subprocess
 
-import machine
+from vm import machine
 
 ROOT = machine.HERE.parents[1]
 # Nothing is compiled for these.

@@ -2,20 +2,15 @@
 
 import pathlib
 import shutil
-import sys
+
+import counts
+from vm import machine
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "test"))
-
-import counts  # noqa: E402
-import machine  # noqa: E402
-
 # The places of the two programs in a build directory. The cases find them in the directory `build` of the share.
 PROGRAMS = ("daemon/keepalived", "daemon/ctl/keepalivedctl")
 LIMIT = 1800
-# The cases also use parts of the system tests of these two subjects.
-PYTEST = ("env", "PYTHONPATH=test:test/system/checkers:test/system/vrrp", "/usr/bin/python3", "-B", "-m", "pytest",
-          "-c", "test/system/pytest.ini", "--rootdir=test/vm")
+PYTEST = ("/usr/bin/python3", "-B", "-m", "pytest", "-c", "test/system/pytest.ini", "--rootdir=test/vm")
 
 
 def run(root, share, programs, pytest_arguments, **boot_options):

@@ -1,15 +1,12 @@
 """In the machine: the hosts of contrib/docs/first-director.md; see director.
 
-    guide_guest.py DAEMON
+    python3 -m vm.guide_guest DAEMON
 """
 
-import pathlib
 import sys
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
-
-from lab import guide  # noqa: E402
-from lab.laboratory import Laboratory  # noqa: E402
+from lab import guide
+from lab.laboratory import Laboratory
 
 PAGE = guide.page("first-director.md")
 # Every firewall admits the replies to the host's own connections, which the health checks need.

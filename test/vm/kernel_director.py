@@ -2,7 +2,7 @@
 
 import re
 
-from balancer import CHECKERS, Balancer
+from system.support.balancer import CHECKERS, Balancer
 
 
 class KernelTable:

@@ -14,7 +14,8 @@ import time
 
 from aiosmtpd.controller import Controller
 from aiosmtpd.handlers import Sink
-from space import Space
+
+from vm.space import Space
 
 TIMEOUT = 180
 WEB, TLS, MAIL, NAMES, PLAIN, DATAGRAMS = 8080, 8443, 2525, 5353, 8001, 8002

@@ -1,7 +1,7 @@
 """Runs in the guest and records how load balancing depends on VRRP state, namespaces and global settings. Each scene
 returns lines that must be equal for both daemons.
 
-    roles_guest.py OUTPUT BINARY
+    python3 -m vm.roles_guest OUTPUT BINARY
 """
 
 import contextlib
@@ -14,7 +14,7 @@ import sys
 import tempfile
 import time
 
-from space import Space
+from vm.space import Space
 
 MODULES = ("ip_vs", "ip_vs_rr", "dummy")
 TIMEOUT = 60

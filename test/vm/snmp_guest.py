@@ -1,7 +1,7 @@
 """Runs in the guest and records the SNMP values and traps of a daemon's virtual servers: at start, after two servers
 fail and recover, after a weight is set, and at stop.
 
-    snmp_guest.py OUTPUT BINARY...
+    python3 -m vm.snmp_guest OUTPUT BINARY...
 
 Writes [{event: {name: "TYPE: value"}, "traps": [...]}] in the order of the binaries.
 """
@@ -15,11 +15,8 @@ import sys
 import tempfile
 import time
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent)]
-
-from lab.snmp import KEEPALIVED, SOCKET, Snmp  # noqa: E402
-from lab.watch import Watch  # noqa: E402
+from lab.snmp import KEEPALIVED, SOCKET, Snmp
+from lab.watch import Watch
 
 MODULES = ("ip_vs", "ip_vs_rr", "ip_vs_wrr", "ip_vs_wlc", "ip_vs_mh", "ip_vs_sh", "dummy")
 TIMEOUT = 90

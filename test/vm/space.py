@@ -1,12 +1,8 @@
 """Network namespaces within the machine, for guests' programs."""
 
-import pathlib
 import subprocess
-import sys
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-
-from lab.namespace import network_of  # noqa: E402
+from lab.namespace import network_of
 
 
 class Space:

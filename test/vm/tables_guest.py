@@ -1,7 +1,7 @@
 """In the machine: runs a daemon on every configuration of services.py, each in network
 namespaces of its own, and writes down the IPVS tables after every event.
 
-    tables_guest.py DAEMON OUTPUT [EXPECTED]
+    python3 -m vm.tables_guest DAEMON OUTPUT [EXPECTED]
 
 EXPECTED is another daemon's output: with it each event is waited for until the table is
 the one expected (with a deadline); without it until it has not changed for a while.
@@ -15,8 +15,8 @@ import sys
 import tempfile
 import time
 
-from services import NEWCOMER, NEWCOMER6, PORT, SERVERS, SERVERS6, SERVICES
-from space import Space
+from vm.services import NEWCOMER, NEWCOMER6, PORT, SERVERS, SERVERS6, SERVICES
+from vm.space import Space
 
 MODULES = ("ip_vs", "ip_vs_rr", "ip_vs_wrr", "ip_vs_lc", "ip_vs_wlc", "ip_vs_lblc", "ip_vs_lblcr", "ip_vs_sh", "ip_vs_mh",
            "ip_vs_dh", "ip_vs_fo", "ip_vs_ovf", "ip_vs_sed", "ip_vs_nq", "ip_vs_pe_sip")

@@ -1,7 +1,7 @@
 """In the machine: a director, three real servers and a client in network namespaces, and
 requests through IPVS while servers come and go; see traffic.
 
-    traffic_guest.py DAEMON servers|group|handover|all
+    python3 -m vm.traffic_guest DAEMON servers|group|handover|all
 """
 
 import asyncio
@@ -16,7 +16,7 @@ import tempfile
 import threading
 import time
 
-from space import Space
+from vm.space import Space
 
 MODULES = ("ip_vs", "ip_vs_rr", "ipip", "bridge")
 SERVERS = ("10.1.0.11", "10.1.0.12", "10.1.0.13")

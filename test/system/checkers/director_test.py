@@ -6,11 +6,11 @@ import signal
 
 import pytest
 
-from balancer import BOTH, CHECKERS, ONE, PRELOADED, THREE, TWO, VIP, Balancer, service, tcp
-from doctor_setups import ctl
-from keepalivedctl import CTL, ctl_beside
 from lab import config, keepalived
 from lab.daemon import OPTIONS
+from system.support.balancer import BOTH, CHECKERS, ONE, PRELOADED, THREE, TWO, VIP, Balancer, service, tcp
+from system.support.doctor_setups import ctl
+from system.support.keepalivedctl import CTL, ctl_beside
 
 WHOLE = (*OPTIONS, "--no-syslog")
 HANDOVER = (*WHOLE, "--handover=20")

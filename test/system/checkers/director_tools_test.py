@@ -8,8 +8,8 @@ import subprocess
 
 import pytest
 
-from balancer import ONE, THREE, TWO, Balancer, service
-from keepalivedctl import CTL, ctl, ctl_beside
+from system.support.balancer import ONE, THREE, TWO, Balancer, service
+from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
 pytestmark = pytest.mark.ours
 

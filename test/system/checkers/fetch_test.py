@@ -14,11 +14,11 @@ import time
 
 import pytest
 
-import strace
-from balancer import BOTH, CHECKERS, ONE, PRELOADED, THREE, TWO, Balancer, service, tcp
-from keepalivedctl import CTL, ctl, ctl_beside
 from lab.daemon import BINARY
 from lab.namespace import children, status_of
+from system.support import strace
+from system.support.balancer import BOTH, CHECKERS, ONE, PRELOADED, THREE, TWO, Balancer, service, tcp
+from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
 pytestmark = pytest.mark.ours
 

@@ -9,11 +9,10 @@ import subprocess
 
 import pytest
 
-import older_successor
-import strace
-from balancer import BOTH, CHECKERS, ONE, PRELOADED, TWO, Balancer, service, tcp
-from keepalivedctl import CTL, ctl, ctl_beside
 from lab import config, dumps, keepalived
+from system.support import older_successor, strace
+from system.support.balancer import BOTH, CHECKERS, ONE, PRELOADED, TWO, Balancer, service, tcp
+from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
 HANDOVER = (*CHECKERS, "--handover=20")
 PORTS = (80, 443, 22)

@@ -10,7 +10,7 @@ import pytest
 
 from lab import config
 from lab.daemon import BINARY, CONFIG
-from script_setups import HEALTHY, set_health, tracking
+from system.support.script_setups import HEALTHY, set_health, tracking
 
 
 def findings(node, text):

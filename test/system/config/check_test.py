@@ -6,10 +6,10 @@ import re
 import subprocess
 
 import pytest
-from conftest import ROOT
 
 from lab.daemon import BINARY, CONFIG
 from lab.terminal import shown_on_a_terminal
+from system.conftest import ROOT
 
 NGINX_PAIR = ROOT / "test/data/nginx_pair/keepalived.conf"
 

@@ -6,9 +6,9 @@ import subprocess
 
 import pytest
 
-from keepalivedctl import ctl_beside
 from lab import config
 from lab.daemon import BINARY, CONFIG, OPTIONS
+from system.support.keepalivedctl import ctl_beside
 
 CTL, KEY_FILE = "/run/lab/keepalivedctl", "/run/lab/key"
 ADDRESS = config.V3.virtual_address

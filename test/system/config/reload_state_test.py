@@ -8,7 +8,7 @@ import pytest
 
 from lab import kernel
 from lab.daemon import ENTERING
-from reload_walks import WALKS
+from system.support.reload_walks import WALKS
 
 HEAD = re.compile(r"vrrp_instance (\S+) {\n.*\n +interface (\S+)\n +virtual_router_id (\d+)")
 PEER = re.compile(r"(?m)^ +10\.9\.0\.\d+$")

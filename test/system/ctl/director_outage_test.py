@@ -8,8 +8,8 @@ import socket
 
 import pytest
 
-from director_outages import BESIDE, HAS_IPVS, OUTAGES, SILENT_ARP, VIP, VIP6, Site, is_connected, sh
 from lab import keepalived
+from system.support.director_outages import BESIDE, HAS_IPVS, OUTAGES, SILENT_ARP, VIP, VIP6, Site, is_connected, sh
 
 HEALTHY = {
     "nat": lambda site: site.nat(),

@@ -5,11 +5,11 @@ import socket
 
 import pytest
 
-from doctor_setups import MODES, V4, V6, FaultyPair, case, ctl, doctor, drop_adverts, with_ctl
 from lab import config
 from lab.daemon import CONFIG, OPTIONS
-from reload_walks import WALKS
-from vmac_cases import CASES
+from system.support.doctor_setups import MODES, V4, V6, FaultyPair, case, ctl, doctor, drop_adverts, with_ctl
+from system.support.reload_walks import WALKS
+from system.support.vmac_cases import CASES
 
 
 @pytest.fixture

@@ -10,10 +10,10 @@ import subprocess
 
 import pytest
 
-from keepalivedctl import CTL, SOCKET, ctl, ctl_beside
 from lab import config
 from lab.daemon import OPTIONS
-from status_setups import CHECK, SECRET, started
+from system.support.keepalivedctl import CTL, SOCKET, ctl, ctl_beside
+from system.support.status_setups import CHECK, SECRET, started
 
 MASTER = config.pair(config.V3, 1, 200)
 

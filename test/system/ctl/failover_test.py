@@ -8,9 +8,9 @@ import signal
 
 import pytest
 
-from keepalivedctl import CTL, Command, ctl_beside
 from lab import config
 from lab.echo_client import EchoClient, outage
+from system.support.keepalivedctl import CTL, Command, ctl_beside
 
 PLAIN = dataclasses.replace(config.PROTOCOLS[0], authentication="")
 FAST = config.V3

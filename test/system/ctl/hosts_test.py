@@ -5,12 +5,12 @@ import json
 import re
 
 import pytest
-from doctor_setups import MODES
 
 from lab import config, keepalived, ssh_site
 from lab.daemon import BINARY, CONFIG, OPTIONS
 from lab.operator_view import ctl_beside
 from lab.terminal import shown_on_a_terminal
+from system.support.doctor_setups import MODES
 
 pytestmark = pytest.mark.skipif(bool(ssh_site.obstacle()), reason=str(ssh_site.obstacle()))
 CTL = f"{ssh_site.BIN}/keepalivedctl"

@@ -5,11 +5,11 @@ import signal
 
 import pytest
 
-from balancer import Balancer
-from keepalivedctl import CTL, ctl, ctl_beside
 from lab import config
 from lab.daemon import BINARY, CONFIG, OPTIONS
-from status_setups import MASTER, started
+from system.support.balancer import Balancer
+from system.support.keepalivedctl import CTL, ctl, ctl_beside
+from system.support.status_setups import MASTER, started
 
 SCRIPT = "/run/checks/ok"
 NOBODY = 65534

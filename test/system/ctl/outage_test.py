@@ -5,10 +5,10 @@ import json
 import subprocess
 
 import pytest
-from outages import CTL, SECOND_VIP, VERSION_2, VIP, OUTAGES, Pair, password
 
 from lab import ssh_site
 from lab.daemon import CONFIG
+from system.support.outages import CTL, OUTAGES, SECOND_VIP, VERSION_2, VIP, Pair, password
 
 # These findings name a symptom whose cause is elsewhere.
 UNSEEN = {"not-heard-there", "address-in-use", "vip-unanswered", "no-master"}

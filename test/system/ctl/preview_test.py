@@ -8,10 +8,10 @@ import subprocess
 
 import pytest
 
-from balancer import BOTH, ONE, THREE, TWO, Balancer, service, tcp
-from keepalivedctl import CTL, ctl, ctl_beside
 from lab import config
-from status_setups import MASTER, started
+from system.support.balancer import BOTH, ONE, THREE, TWO, Balancer, service, tcp
+from system.support.keepalivedctl import CTL, ctl, ctl_beside
+from system.support.status_setups import MASTER, started
 
 ADDRESS = config.V3.virtual_address
 OTHER = "/run/lab/other.conf"

@@ -7,10 +7,10 @@ import subprocess
 
 import pytest
 
-from cluster_failures import TIMEOUT, Cluster
-from cluster_setups import ADDRESS, TROUBLE, Setup
-from keepalivedctl import ctl_beside
 from lab import config
+from system.support.cluster_failures import TIMEOUT, Cluster
+from system.support.cluster_setups import ADDRESS, TROUBLE, Setup
+from system.support.keepalivedctl import ctl_beside
 
 PROTOCOL = dataclasses.replace(config.V3, interval=0.2)
 SECOND_ADDRESS = "10.9.0.101"

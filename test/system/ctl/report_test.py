@@ -8,10 +8,10 @@ import subprocess
 
 import pytest
 
-from keepalivedctl import CTL, ctl, ctl_beside
 from lab import config
 from lab.daemon import CONFIG, OPTIONS
-from status_setups import started
+from system.support.keepalivedctl import CTL, ctl, ctl_beside
+from system.support.status_setups import started
 
 FILE = "/run/lab/night.report"
 HANDOVER = (*OPTIONS, "--handover=3")

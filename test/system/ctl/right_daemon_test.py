@@ -7,9 +7,9 @@ import subprocess
 
 import pytest
 
-from keepalivedctl import CTL, ctl_beside
 from lab import config
 from lab.daemon import OPTIONS, Daemon
+from system.support.keepalivedctl import CTL, ctl_beside
 
 CONF = "/run/lab/keepalived.conf"
 ADDRESS = config.V3.virtual_address

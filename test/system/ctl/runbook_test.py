@@ -4,8 +4,8 @@ import contextlib
 
 import pytest
 
-from keepalivedctl import ctl_beside
-from runbooks import RETIRED_VIP, SETUPS, Site
+from system.support.keepalivedctl import ctl_beside
+from system.support.runbooks import RETIRED_VIP, SETUPS, Site
 
 
 @pytest.mark.lengthy

@@ -8,9 +8,9 @@ import subprocess
 
 import pytest
 
-from balancer import BOTH, ONE, TWO, Balancer, service, tcp
-from keepalivedctl import CTL, ctl, ctl_beside
 from lab.namespace import children
+from system.support.balancer import BOTH, ONE, TWO, Balancer, service, tcp
+from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
 SERVICE = "192.0.2.1:80"
 NAME = "[192.0.2.1]:tcp:80"

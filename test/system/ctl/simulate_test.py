@@ -10,11 +10,11 @@ import time
 
 import pytest
 
-from cluster_failures import Cluster
-from cluster_setups import SETUPS
-from conftest import ROOT
-from keepalivedctl import ctl_beside
 from lab import config
+from system.conftest import ROOT
+from system.support.cluster_failures import Cluster
+from system.support.cluster_setups import SETUPS
+from system.support.keepalivedctl import ctl_beside
 
 # Allowance for delays that a forecast omits: scheduling, adding an address, reading the clock.
 MARGIN = 0.1

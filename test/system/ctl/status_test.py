@@ -11,11 +11,11 @@ import subprocess
 
 import pytest
 
-from keepalivedctl import CTL, SOCKET, ctl, ctl_beside
 from lab import config
 from lab.daemon import BINARY, OPTIONS
 from lab.namespace import children, status_of
-from status_setups import CHECK, MASTER, SECRET, started
+from system.support.keepalivedctl import CTL, SOCKET, ctl, ctl_beside
+from system.support.status_setups import CHECK, MASTER, SECRET, started
 
 CONTROL = "/run/keepalived/control.sock"
 ADDRESS = config.V3.virtual_address

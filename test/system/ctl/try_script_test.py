@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from keepalivedctl import CTL, Command, ctl, ctl_beside
 from lab import config
+from system.support.keepalivedctl import CTL, Command, ctl, ctl_beside
 
 SCRIPT = "/run/lab/check"
 # Only the output of a try is a pipe, so an ordinary run ends at this line.

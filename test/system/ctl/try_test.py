@@ -5,8 +5,8 @@ import socket
 
 import pytest
 
-from balancer import Balancer, service
-from keepalivedctl import CTL, ctl, ctl_beside
+from system.support.balancer import Balancer, service
+from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
 SERVICE, SERVER = "192.0.2.1:80", "127.0.1.1:8001"
 FILE = "/run/lab/try.conf"

@@ -1,5 +1,6 @@
 """contrib/demo, with the rights that people have: those of an ordinary user, and those of a container."""
 
+import json
 import os
 import re
 import shutil
@@ -8,14 +9,10 @@ import subprocess
 import sys
 
 import pytest
-from conftest import ROOT
-from keepalivedctl import ctl_beside
 
 from lab import traces
-
-sys.path.append(str(ROOT / "contrib/demo.d"))
-
-from demo_live import evaluate_requests  # noqa: E402
+from system.conftest import ROOT
+from system.support.keepalivedctl import ctl_beside
 
 pytestmark = pytest.mark.ours
 
@@ -114,5 +111,6 @@ def test_the_demo_refuses_bad_input_before_it_builds(start, options, message):
     ([(2, 3, None), (3, 4, None)], False, "2 requests, 2 lost."),
 ])
 def test_a_planned_failover_may_lose_only_the_connection_that_is_open_during_the_move(requests, good, ending):
-    verdict, text = evaluate_requests(requests, moved=2.5)
+    code = f"import demo_live, json; print(json.dumps(demo_live.evaluate_requests({requests}, moved=2.5)))"
+    verdict, text = json.loads(subprocess.check_output([sys.executable, "-B", "-c", code], cwd=ROOT / "contrib/demo.d"))
     assert verdict == good and text.endswith(ending)

@@ -3,10 +3,10 @@
 import re
 
 import pytest
-from conftest import ROOT
 
 from lab import config, keepalived
 from lab.daemon import BINARY, CONFIG
+from system.conftest import ROOT
 
 ADDRESS = config.V3.virtual_address
 PID_FILE = "/run/keepalived.pid"

@@ -8,10 +8,10 @@ import subprocess
 import xml.etree.ElementTree
 
 import pytest
-from conftest import ROOT
 
 from lab import config, guide
 from lab.operator_view import Operator
+from system.conftest import ROOT
 
 # Each worker that gets one of these tests has to configure a build.
 pytestmark = [pytest.mark.ours, pytest.mark.xdist_group("install")]

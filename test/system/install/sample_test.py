@@ -6,10 +6,10 @@ import pathlib
 import pytest
 
 from lab import guide
-from balancer import PRELOADED, Balancer
-from doctor_setups import ctl
-from keepalivedctl import CTL, ctl_beside
 from lab.daemon import BINARY, OPTIONS
+from system.support.balancer import PRELOADED, Balancer
+from system.support.doctor_setups import ctl
+from system.support.keepalivedctl import CTL, ctl_beside
 
 SAMPLES = pathlib.Path(__file__).resolve().parents[3] / "contrib/samples"
 ADDRESSES = {"ipv6.conf": "2001:db8::10"}

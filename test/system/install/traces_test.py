@@ -4,9 +4,9 @@ import subprocess
 import sys
 
 import pytest
-from conftest import ROOT
 
 from lab import traces
+from system.conftest import ROOT
 
 LABORATORY = """
 from lab.laboratory import Laboratory

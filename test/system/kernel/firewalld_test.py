@@ -6,9 +6,9 @@ import socket
 
 import pytest
 
-from doctor_setups import FaultyPair, ctl, doctor
 from lab import config, firewalld, guide
-from neighbours import TIMEOUT, V4, V6, assert_roles, needs
+from system.support.doctor_setups import FaultyPair, ctl, doctor
+from system.support.neighbours import TIMEOUT, V4, V6, assert_roles, needs
 
 ZONES = {"default-zone": "public", "other-zone": "internal", "no-zone": None}
 MODES = {

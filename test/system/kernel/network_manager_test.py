@@ -7,8 +7,8 @@ import pytest
 
 from lab import config, network_manager
 from lab.network_manager import NetworkManager
-from neighbours import TIMEOUT, V4, V6, assert_answers, assert_roles, needs
-from pairs import HIGH, LOW
+from system.support.neighbours import TIMEOUT, V4, V6, assert_answers, assert_roles, needs
+from system.support.pairs import HIGH, LOW
 
 MODES = {
     "ipv4": (V4, ()),

@@ -8,13 +8,13 @@ import os
 
 import pytest
 
-from doctor_setups import ctl, with_ctl
-from keepalivedctl import Command
 from lab import config, open_vswitch
 from lab.daemon import OPTIONS
-from switch_port import Port
-from neighbours import TIMEOUT, V4, V6, assert_answers, assert_roles, needs
-from pairs import HIGH, LOW
+from system.support.doctor_setups import ctl, with_ctl
+from system.support.keepalivedctl import Command
+from system.support.neighbours import TIMEOUT, V4, V6, assert_answers, assert_roles, needs
+from system.support.pairs import HIGH, LOW
+from system.support.switch_port import Port
 
 MODES = {
     "vmac6": (V6, ("use_vmac",)),

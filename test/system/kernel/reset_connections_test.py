@@ -15,10 +15,10 @@ import time
 
 import pytest
 
-from keepalivedctl import CTL, ctl_beside
 from lab import config, old_kernel
 from lab.capture import ETH_P_ALL, attach_filter
 from lab.daemon import OPTIONS
+from system.support.keepalivedctl import CTL, ctl_beside
 
 IPV4, IPV6 = config.PROTOCOLS[1:3]
 VIP, PORT = IPV4.virtual_address, 80

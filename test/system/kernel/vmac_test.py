@@ -7,7 +7,7 @@ import pytest
 
 from lab import config, keepalived, oracle
 from lab.echo_client import EchoClient
-from vmac_cases import CASES, instance
+from system.support.vmac_cases import CASES, instance
 
 SETTINGS = ("net.ipv4.conf.{}.arp_ignore", "net.ipv4.conf.{}.arp_filter", "net.ipv4.conf.{}.rp_filter",
             "net.ipv4.conf.{}.accept_local", "net.ipv4.conf.{}.promote_secondaries", "net.ipv6.conf.{}.disable_ipv6")

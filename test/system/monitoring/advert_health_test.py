@@ -2,8 +2,8 @@
 
 import pytest
 
-from keepalivedctl import CTL, ctl, ctl_beside
 from lab import config
+from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
 UNICAST = config.pair(config.V3, 1, 150, "unicast_src_ip 10.8.1.2", config.block("unicast_peer", "10.9.0.2"))
 

@@ -5,10 +5,10 @@ import signal
 
 import pytest
 
-from balancer import Balancer
 from lab import dumps, keepalived
 from lab.daemon import OPTIONS
 from lab.laboratory import Laboratory
+from system.support.balancer import Balancer
 
 TEXT = (pathlib.Path(__file__).parents[2] / "data/check_dump.conf").read_text()
 FILE = "/tmp/keepalived_check.data"

@@ -7,13 +7,14 @@ import signal
 import stat
 
 import pytest
-from balancer import CHECKERS, Balancer, service, tcp
-from dump_cases import ADDRESS, CASES, EVERYTHING
+
 from lab import config, dumps, keepalived
 from lab.daemon import OPTIONS
 from lab.laboratory import Laboratory
 from lab.namespace import children
 from lab.operator_view import Operator
+from system.support.balancer import CHECKERS, Balancer, service, tcp
+from system.support.dump_cases import ADDRESS, CASES, EVERYTHING
 
 JSON_SIGNAL, CLEAR_SIGNAL = signal.SIGRTMIN + 2, signal.SIGRTMAX - 1
 FILES = (dumps.PARENT, dumps.DATA, dumps.STATS, dumps.JSON)

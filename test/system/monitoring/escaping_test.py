@@ -7,11 +7,11 @@ import subprocess
 import xml.dom.minidom
 
 import pytest
-from balancer import Balancer, service
 
 from lab import config
 from lab.daemon import OPTIONS
 from lab.operator_view import SOCKET, Operator
+from system.support.balancer import Balancer, service
 
 PIECES = (b"\xfc", b"\xe5\x8c", b"\xed\xa0\x80", b"\x9b", b"\xc2\x9b", b"\x1b[2J", b"\x07", b"\x08", b"\x7f", b"\xe2\x80\xae",
           "北京".encode(), b"]]>", b"<b>", b"&amp;", b"'", b",", b"%s", b"x")

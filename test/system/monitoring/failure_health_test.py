@@ -6,11 +6,11 @@ import time
 
 import pytest
 
-import strace
-from balancer import ONE, Balancer, service
-from keepalivedctl import CTL, ctl_beside
 from lab import config
 from lab.daemon import CONFIG
+from system.support import strace
+from system.support.balancer import ONE, Balancer, service
+from system.support.keepalivedctl import CTL, ctl_beside
 
 ADDRESS = config.V3.virtual_address
 

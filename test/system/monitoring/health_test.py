@@ -9,13 +9,13 @@ import socket
 
 import pytest
 
-import ipvs_stand_in as ipvs
-from balancer import BOTH, ONE, TWO, Balancer, Shortage, service, tcp
-from frames import advert3, frame
 from lab import config
 from lab.daemon import BINARY, CONFIG, OPTIONS
 from lab.health import assert_health_agrees
 from lab.operator_view import Operator
+from system.support import ipvs_stand_in as ipvs
+from system.support.balancer import BOTH, ONE, TWO, Balancer, Shortage, service, tcp
+from system.support.frames import advert3, frame
 
 OK, WARNING, CRITICAL = range(3)
 YES, NO = 0, 1

@@ -9,13 +9,13 @@ import subprocess
 
 import pytest
 
-import strace
-from handovers import HANDOVER, restart
-from snmp_config import EVERYTHING
 from lab import config, keepalived, oracle
 from lab.daemon import OPTIONS
 from lab.laboratory import Laboratory
 from lab.snmp import KEEPALIVED, RFC2787, RFC6527, SOCKET, Snmp
+from system.support import strace
+from system.support.handovers import HANDOVER, restart
+from system.support.snmp_config import EVERYTHING
 
 ENABLE = ("enable_snmp_vrrp", "enable_snmp_rfc", "enable_traps", f"snmp_socket {SOCKET}")
 WHOLE = EVERYTHING.replace("router_id lab", "\n    ".join(("router_id lab", *ENABLE)))

@@ -12,12 +12,12 @@ import signal
 
 import pytest
 
-from balancer import PRELOADED
-from keepalivedctl import ctl
 from lab.browser import Browser
 from lab.config import block, instance, whole
-from status_setups import started
-from web_site import URL, Site, director
+from system.support.balancer import PRELOADED
+from system.support.keepalivedctl import ctl
+from system.support.status_setups import started
+from system.support.web_site import URL, Site, director
 
 NAME = "<script>"
 BEFORE = ("lb1", "OK", "1 of 2 instances is master", f"{NAME} eth0, VRID 51 10.9.0.100/24 MASTER for", "this node priority 150",

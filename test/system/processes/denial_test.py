@@ -5,10 +5,10 @@ import subprocess
 
 import pytest
 
-from balancer import ONE, service
-from doctor_setups import ctl, with_ctl
 from lab import config
 from lab.daemon import BINARY, CONFIG
+from system.support.balancer import ONE, service
+from system.support.doctor_setups import ctl, with_ctl
 
 pytestmark = pytest.mark.ours
 

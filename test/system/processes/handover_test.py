@@ -7,10 +7,10 @@ import socket
 
 import pytest
 
-from handovers import HANDOVER, restart
 from lab import config
 from lab.daemon import OPTIONS
 from lab.echo_client import EchoClient
+from system.support.handovers import HANDOVER, restart
 
 FAST = dataclasses.replace(config.V3, interval=0.01)
 # Adverts every 10 ms need realtime scheduling.

@@ -5,8 +5,8 @@ import signal
 
 import pytest
 
-from keepalivedctl import CTL, ctl, ctl_beside
 from lab import config
+from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
 ADDRESS = config.V3.virtual_address
 CONFIG = config.pair(config.V3, 1, 100)

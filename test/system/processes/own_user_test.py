@@ -5,10 +5,10 @@ import signal
 
 import pytest
 
-from keepalivedctl import CTL, ctl, ctl_beside
 from lab import config, dumps
 from lab.daemon import OPTIONS
 from lab.namespace import children, status_of, threads_of
+from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
 pytestmark = pytest.mark.ours
 

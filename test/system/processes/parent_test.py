@@ -7,11 +7,11 @@ import subprocess
 
 import pytest
 
-from balancer import Balancer
 from lab import config
 from lab.daemon import OPTIONS
 from lab.mail_server import MailServer
 from lab.namespace import children, signal_each, status_of
+from system.support.balancer import Balancer
 
 ADDRESS = config.V3.virtual_address
 CONFIG = config.whole(config.pair_instance(config.V3, 1, config.OWNER))

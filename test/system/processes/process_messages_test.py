@@ -7,11 +7,11 @@ import subprocess
 
 import pytest
 
-from keepalivedctl import ctl_beside
 from lab import config
 from lab.config import bfd_session as session
 from lab.daemon import BINARY, CONFIG
 from lab.namespace import children
+from system.support.keepalivedctl import ctl_beside
 
 ADDRESS = config.V3.virtual_address
 ALONE = config.pair(config.V3, 1, 150)

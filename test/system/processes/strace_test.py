@@ -3,7 +3,7 @@
 import subprocess
 import sys
 
-import strace
+from system.support import strace
 
 # It prints each error once, until its input ends.
 OPENS_ALL_THE_TIME = """

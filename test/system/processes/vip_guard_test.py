@@ -5,10 +5,10 @@ import signal
 
 import pytest
 
-from keepalivedctl import ctl_beside
 from lab import config
 from lab.daemon import OPTIONS
-from pairs import Pair
+from system.support.keepalivedctl import ctl_beside
+from system.support.pairs import Pair
 
 ADDRESS = config.V3.virtual_address
 ALONE = config.pair(config.V3, 1, 150)

@@ -8,10 +8,10 @@ The files are those of test/data/nginx_pair, or of the directory that --nginx-pa
 import collections
 
 import pytest
-from conftest import ROOT
 
 from lab import keepalived, oracle
 from lab.nginx_pair import NginxPair, Setup
+from system.conftest import ROOT
 
 INIT_SCRIPTS = {"ours": ROOT / "contrib/sysv/keepalived", "Debian's": keepalived.FILES / "etc/init.d/keepalived"}
 

@@ -6,11 +6,11 @@ import time
 
 import pytest
 
-import older_successor
-from balancer import CHECKERS, ONE, Balancer, service, tcp
-from keepalivedctl import CTL, ctl_beside
 from lab import config
 from lab.daemon import OPTIONS
+from system.support import older_successor
+from system.support.balancer import CHECKERS, ONE, Balancer, service, tcp
+from system.support.keepalivedctl import CTL, ctl_beside
 
 ADDRESS = config.V3.virtual_address
 LOG = "/run/lab/steps"

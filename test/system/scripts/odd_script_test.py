@@ -5,11 +5,10 @@ import subprocess
 
 import pytest
 
-from balancer import BOTH, ONE, TWO, Balancer, service
 from lab import config
 from lab.operator_view import Operator
-from script_setups import ADDRESS, HEALTHY, set_health, tracking, wait_priority
-from script_setups import script as script_block
+from system.support.balancer import BOTH, ONE, TWO, Balancer, service
+from system.support.script_setups import ADDRESS, HEALTHY, script as script_block, set_health, tracking, wait_priority
 
 CHECK, RUNS = "/run/lab/check", "/run/lab/runs"
 CHECK_BODY = f"echo >> {RUNS}\ntest -e {HEALTHY}\n"

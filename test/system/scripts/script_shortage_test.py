@@ -6,8 +6,8 @@ import time
 
 import pytest
 
-import strace
 from lab import config
+from system.support import strace
 
 ADDRESS = config.V3.virtual_address
 HANGING, LOCAL, NOTIFY = "/run/lab/hanging", "/run/lab/local", "/run/lab/notify"

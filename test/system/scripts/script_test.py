@@ -3,7 +3,7 @@
 import pytest
 
 from lab import config, oracle
-from script_setups import ADDRESS, HEALTHY, set_health, tracking, wait_priority
+from system.support.script_setups import ADDRESS, HEALTHY, set_health, tracking, wait_priority
 
 RUNS = "/run/lab/runs"
 

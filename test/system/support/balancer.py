@@ -8,8 +8,8 @@ import ssl
 import struct
 import threading
 
-from ipvs_stand_in import ERROR, FAMILY, IpvsStandIn, message
 from lab.daemon import OPTIONS
+from system.support.ipvs_stand_in import ERROR, FAMILY, IpvsStandIn, message
 
 LIBRARY, KERNEL = "/run/ipvs.so", "/run/ipvs"
 # A sanitizer would want to be the first library.

@@ -6,8 +6,8 @@ import re
 import signal
 import time
 
-from cluster_setups import NUMBER, PRIORITIES, SERVICE, TROUBLE, bfd_neighbour
-from keepalivedctl import CTL
+from system.support.cluster_setups import NUMBER, PRIORITIES, SERVICE, TROUBLE, bfd_neighbour
+from system.support.keepalivedctl import CTL
 
 SERVICE_PID = "/run/lab/service.pid"
 # The upper limit for a failover in any of the clusters.

@@ -10,12 +10,12 @@ import subprocess
 import threading
 from collections.abc import Callable
 
-from balancer import KERNEL, LIBRARY, PRELOADED, accept
-from doctor_setups import ctl
-from ipvs_stand_in import IpvsStandIn
-from keepalivedctl import CTL, ctl_beside
 from lab import config
 from lab.daemon import OPTIONS
+from system.support.balancer import KERNEL, LIBRARY, PRELOADED, accept
+from system.support.doctor_setups import ctl
+from system.support.ipvs_stand_in import IpvsStandIn
+from system.support.keepalivedctl import CTL, ctl_beside
 
 # Without it the director has the stand-in, which forwards nothing. test/vm/directors provides such a kernel.
 HAS_IPVS = pathlib.Path("/proc/net/ip_vs").exists()

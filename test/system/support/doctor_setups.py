@@ -7,10 +7,10 @@ import subprocess
 
 import pytest
 
-from keepalivedctl import CTL, ctl_beside
 from lab import config
 from lab.daemon import CONFIG
-from reload_walks import KEYS
+from system.support.keepalivedctl import CTL, ctl_beside
+from system.support.reload_walks import KEYS
 
 V4, V6 = config.PROTOCOLS[1:3]
 MODES = {

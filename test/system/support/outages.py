@@ -6,8 +6,8 @@ import signal
 import socket
 from collections.abc import Callable
 
-from keepalivedctl import ctl_beside
 from lab import config
+from system.support.keepalivedctl import ctl_beside
 
 CTL, CHECK, NOTIFY = "/run/lab/bin/keepalivedctl", "/run/lab/bin/check", "/run/lab/bin/notify"
 VIP, SECOND_VIP = "10.9.0.100", "10.9.0.101"

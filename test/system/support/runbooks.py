@@ -3,12 +3,12 @@
 import dataclasses
 import re
 
-from balancer import KERNEL, LIBRARY, PRELOADED, service
-from ipvs_stand_in import IpvsStandIn
 from lab import config, ssh_site
 from lab.config import block
 from lab.daemon import SANITIZER
 from lab.laboratory import project_root
+from system.support.balancer import KERNEL, LIBRARY, PRELOADED, service
+from system.support.ipvs_stand_in import IpvsStandIn
 
 SCRIPTS = project_root() / "test/data/runbooks"
 ETC, LOG, PROGRAM = "/etc/keepalived", "/run/lab/log", "/run/lab/script"

@@ -1,7 +1,6 @@
-#!/usr/bin/python3
 """A pair of directors with their status pages. Run as a program, it makes README's picture in about three minutes:
 
-    test/system/support/web_site.py build/daemon/keepalived contrib/docs/status-page.png
+    PYTHONPATH=test /usr/bin/python3 -m system.support.web_site build/daemon/keepalived contrib/docs/status-page.png
 """
 
 import contextlib
@@ -11,15 +10,13 @@ import sys
 import tempfile
 import threading
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
-
-from balancer import KERNEL, LIBRARY, PRELOADED, accept  # noqa: E402
-from ipvs_stand_in import IpvsStandIn  # noqa: E402
-from keepalivedctl import CTL, ctl, ctl_beside  # noqa: E402
-from lab.browser import Browser  # noqa: E402
-from lab.config import block, instance, whole  # noqa: E402
-from lab.exporter import PORT, Exporter  # noqa: E402
-from lab.laboratory import Laboratory  # noqa: E402
+from lab.browser import Browser
+from lab.config import block, instance, whole
+from lab.exporter import PORT, Exporter
+from lab.laboratory import Laboratory
+from system.support.balancer import KERNEL, LIBRARY, PRELOADED, accept
+from system.support.ipvs_stand_in import IpvsStandIn
+from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
 URL = f"http://127.0.0.1:{PORT}/"
 BROKEN = "/run/lab/broken"

@@ -4,7 +4,7 @@ import os
 import signal
 
 from lab import config, oracle
-from pairs import HIGH, LOW
+from system.support.pairs import HIGH, LOW
 
 ROUTERS = 200
 

@@ -6,7 +6,7 @@ import pytest
 
 from lab import config
 from lab.bfd_neighbours import Bird, Frr, Keepalived, Session
-from neighbours import needs
+from system.support.neighbours import needs
 
 ADDRESSES = {"IPv4": ("10.9.0.1", "10.9.0.2"), "IPv6": ("fd00:9::1", "fd00:9::2")}
 MARKS = {Keepalived: (), Frr: needs(Frr.BINARY), Bird: needs(Bird.BINARY)}

@@ -5,10 +5,10 @@ import re
 import signal
 
 import pytest
-from frames import advert2, advert3, frame
 
 from lab import config
 from lab.line_reader import LineReader
+from system.support.frames import advert2, advert3, frame
 
 DATA, FIFO = "/tmp/keepalived.data", "/run/lab/fifo"
 ADDRESS = config.V3.virtual_address

@@ -6,10 +6,10 @@ import struct
 
 import pytest
 
-from doctor_setups import MODES, V4, V6, FaultyPair, case, ctl, doctor, drop_adverts, with_ctl
 from lab import config
 from lab.daemon import OPTIONS
-from switch_port import ADVERTISEMENT, ARP, ICMPV6, IPV6, Port
+from system.support.doctor_setups import MODES, V4, V6, FaultyPair, case, ctl, doctor, drop_adverts, with_ctl
+from system.support.switch_port import ADVERTISEMENT, ARP, ICMPV6, IPV6, Port
 
 SOLICITED, OVERRIDE = 0x40, 0x20
 BROADCAST, RESPONDER = b"\xff" * 6, bytes.fromhex("0200000000fe")

@@ -2,11 +2,11 @@
 
 import pytest
 
-from doctor_setups import ctl, with_ctl
 from lab import config, oracle
 from lab.frr import Vrrpd
-from neighbours import TIMEOUT, V4, V6, assert_answers, assert_only_master, needs
-from pairs import HIGH, LOW
+from system.support.doctor_setups import ctl, with_ctl
+from system.support.neighbours import TIMEOUT, V4, V6, assert_answers, assert_only_master, needs
+from system.support.pairs import HIGH, LOW
 
 MODES = {
     "v2": (config.Protocol("v2", 2, 4, 1), ()),

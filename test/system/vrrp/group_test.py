@@ -7,7 +7,7 @@ one node down is a link of that node's own, which the other node knows nothing o
 import pytest
 
 from lab import config, oracle
-from pairs import PAIRINGS
+from system.support.pairs import PAIRINGS
 
 VRIDS = (51, 52)
 ADDRESSES = ("10.9.0.100", "10.9.0.101")

@@ -4,9 +4,9 @@ Every bad packet claims priority 254: a router that used one would stop being ma
 """
 
 import pytest
-from frames import advert2, advert3, frame, hostile_v2, hostile_v3, noise, noise6
 
 from lab import config, oracle
+from system.support.frames import advert2, advert3, frame, hostile_v2, hostile_v3, noise, noise6
 
 V2, V3, V3_IPV6 = config.PROTOCOLS[:3]
 

@@ -4,7 +4,7 @@ owners, weights, priorities changed by reload, odd lines. kernel_state_test.py c
 import pytest
 
 from lab import config
-from pairs import HIGH, LOW, Pair, every_pair
+from system.support.pairs import HIGH, LOW, Pair, every_pair
 
 GOOD, NUMBER = "/run/lab/good", "/run/lab/number"
 LOSS = HIGH - LOW + 20

@@ -6,9 +6,9 @@ test/README.md explains the tags of the known_problem marker.
 import random
 
 import pytest
-from frames import advert3, frame
 
 from lab import config
+from system.support.frames import advert3, frame
 
 ADDRESS = config.V3.virtual_address
 VIRTUAL_MAC = "00:00:5e:00:02:33"

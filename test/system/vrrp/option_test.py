@@ -8,7 +8,7 @@ import socket
 import pytest
 
 from lab import config, oracle
-from pairs import HIGH, LOW, Pair
+from system.support.pairs import HIGH, LOW, Pair
 
 KEYS = ("0123456789abcdef0123456789abcdef", "fedcba9876543210fedcba9876543210")
 V3, UNICAST = config.V3, config.PROTOCOLS[4]

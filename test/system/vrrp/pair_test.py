@@ -7,7 +7,7 @@ master; two masters would show as an alternation.
 import pytest
 
 from lab import oracle
-from pairs import HIGH, LOW, MARGIN, Pair, every_pair
+from system.support.pairs import HIGH, LOW, MARGIN, Pair, every_pair
 
 
 @pytest.fixture

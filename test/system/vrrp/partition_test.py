@@ -3,9 +3,9 @@
 import dataclasses
 
 import pytest
-from partitions import ONE_BURST, drop_adverts, pass_adverts
 
 from lab import config
+from system.support.partitions import ONE_BURST, drop_adverts, pass_adverts
 
 FAMILIES = pytest.mark.parametrize("protocol", config.PROTOCOLS[1:3], ids=lambda protocol: protocol.name)
 PROMPT = "sending one advert"

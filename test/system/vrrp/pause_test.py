@@ -6,11 +6,11 @@ import re
 import signal
 
 import pytest
-from keepalivedctl import CTL, Command, ctl, ctl_beside
-from partitions import ONE_BURST, drop_adverts, pass_adverts
 
 from lab import config
 from lab.daemon import OPTIONS
+from system.support.keepalivedctl import CTL, Command, ctl, ctl_beside
+from system.support.partitions import ONE_BURST, drop_adverts, pass_adverts
 
 # With this interval a busy machine does not look like a pause.
 PROTOCOL = dataclasses.replace(config.V3, interval=0.5)

@@ -4,10 +4,10 @@ import json
 import signal
 
 import pytest
-from keepalivedctl import CTL, ctl, ctl_beside
 
 from lab import config
 from lab.daemon import OPTIONS
+from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
 PROTOCOL = config.V3
 ADDRESS, OTHER = PROTOCOL.virtual_address, "10.9.0.200"

@@ -1,0 +1,1 @@
+"""The benchmarks, which measure beside keepalived in the same run."""

@@ -1,0 +1,1 @@
+"""Failing system calls, and stalled or killed processes, in a running pair."""

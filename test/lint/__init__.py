@@ -1,0 +1,1 @@
+"""The style rules, the linters, and the tests of the test programs."""

@@ -1,0 +1,1 @@
+"""Builds for other releases of Debian and for other architectures."""

@@ -1,0 +1,1 @@
+"""System tests of load balancing and its health checks."""

@@ -1,0 +1,1 @@
+"""System tests of checking and reloading a configuration."""

@@ -1,0 +1,1 @@
+"""System tests of the packages, the service files and the guides."""

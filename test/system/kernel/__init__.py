@@ -1,0 +1,1 @@
+"""System tests of what the daemon changes in the kernel."""

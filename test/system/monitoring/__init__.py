@@ -1,0 +1,1 @@
+"""System tests of health, metrics, dumps, D-Bus and SNMP."""

@@ -1,0 +1,1 @@
+"""System tests of the daemon's processes, its starts and its stops."""

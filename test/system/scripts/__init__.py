@@ -1,0 +1,1 @@
+"""System tests of track scripts, notify scripts, FIFOs and mail."""

@@ -1,0 +1,1 @@
+"""The helpers that several files of system tests share."""

@@ -1,0 +1,1 @@
+"""System tests of VRRP and BFD on the wire."""

@@ -1,0 +1,1 @@
+"""Random configurations and events, run with keepalived and with our daemon."""
