@@ -70,7 +70,8 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
               [this](const auto &instance, const auto &text) { report_link_wait(instance, text); }},
       notify_scripts_{io, runner, timers_, log, {.wait = options.notify_wait}, notify_callbacks()},
       notifier_{notify_scripts_, options.messenger, options.observer},
-      state_counter_{io, options.report, [this](std::string_view name, State state) { on_state_change(name, state); }},
+      state_counter_{io, options.report, [this](std::string_view name, State state) { on_state_change(name, state); },
+                     [this] { return count_in_maintenance(); }},
       instance_dependencies_{.io = io_,
                              .log = log_,
                              .timers = timers_,
@@ -120,9 +121,17 @@ std::vector<InstanceDriver *> Engine::drivers() const {
   return all;
 }
 
+unsigned Engine::count_in_maintenance() const {
+  return static_cast<unsigned>(std::ranges::count_if(instances_, [this](const auto &instance) {
+    return instance->router().state() == State::fault &&
+           commands_.overrides().maintenance_of(instance->plan().name) != nullptr;
+  }));
+}
+
 CommandExecutor::Callbacks Engine::command_callbacks() {
   const auto refresh_all = [this](base::Instant now) {
     for (const auto &instance : instances_) refresh(*instance, now);
+    state_counter_.on_maintenance();
   };
   const auto set_deadline = [this](std::optional<base::Instant> deadline) {
     if (deadline)

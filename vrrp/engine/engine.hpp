@@ -197,6 +197,7 @@ class Engine final : private Instance::Listener {
   void resume_instances(const HandoverState &handover_state, base::Instant now);
   void check_host_setup();
   std::vector<InstanceDriver *> drivers() const;
+  unsigned count_in_maintenance() const;
   CommandExecutor::Callbacks command_callbacks();
   EarlyRunner::Dependencies early_runner_dependencies();
 

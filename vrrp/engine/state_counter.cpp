@@ -2,28 +2,31 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace sempervivum::vrrp {
-namespace {
 
-constexpr std::array shown{State::master, State::backup, State::fault};
-
-}  // namespace
-
-std::string to_string(const StateCounts &counts) {
+std::string to_string(const StateCounts &counts, unsigned in_maintenance) {
   std::string line;
-  for (const auto state : shown) {
-    const auto count = counts[static_cast<std::size_t>(state)];
-    if (count > 0) line += fmt::format("{}{} {}", line.empty() ? "" : ", ", count, to_string(state));
-  }
+  const auto add = [&line](unsigned count, std::string_view name) {
+    if (count > 0) line += fmt::format("{}{} {}", line.empty() ? "" : ", ", count, name);
+  };
+  for (const auto state : {State::master, State::backup})
+    add(counts[static_cast<std::size_t>(state)], to_string(state));
+  const auto in_fault = counts[static_cast<std::size_t>(State::fault)];
+  const auto planned = std::min(in_maintenance, in_fault);
+  add(planned, "MAINT");
+  add(in_fault - planned, to_string(State::fault));
   return line.empty() ? "no instance" : line;
 }
 
-StateCounter::StateCounter(boost::asio::io_context &io, Report report, Follower follower)
+StateCounter::StateCounter(boost::asio::io_context &io, Report report, Follower follower,
+                           CountMaintenance count_maintenance)
     : report_{std::move(report)},
       follower_{std::move(follower)},
-      report_later_{io, [this] { report_(to_string(counts_)); }} {}
+      count_maintenance_{std::move(count_maintenance)},
+      report_later_{io, [this] { report_(to_string(counts_, count_maintenance_ ? count_maintenance_() : 0)); }} {}
 
 void StateCounter::move(std::string_view instance, State from, State to) {
   if (from == to) return;
@@ -32,6 +35,10 @@ void StateCounter::move(std::string_view instance, State from, State to) {
   if (left > 0) --left;
   ++counts_[static_cast<std::size_t>(to)];
   if (report_) report_later_.ask();
+}
+
+void StateCounter::on_maintenance() {
+  if (report_ && counts_[static_cast<std::size_t>(State::fault)] > 0) report_later_.ask();
 }
 
 }  // namespace sempervivum::vrrp

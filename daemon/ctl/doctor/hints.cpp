@@ -21,10 +21,11 @@ std::optional<DoctorNote> unheard_peer_hint(const vrrp::ExaminedInstance &instan
     return std::nullopt;
   const auto dropped = plan.unicast() ? fmt::format("IP protocol {}", vrrp::advert_protocol(plan))
                                       : std::string{"multicast, as clouds do: use unicast_peer"};
+  const auto *const ordinary = status->nopreempt ? "was started before its peers" : "has the highest priority";
   return DoctorNote{plan.name,
-                    "it has state BACKUP, is master and has never heard a peer; unless it has the highest priority, "
-                    "the peer is down or the network drops " +
-                        dropped,
+                    fmt::format("it has state BACKUP, is master and has never heard a peer, which is normal if it {}; "
+                                "otherwise the peer is down or the network drops {}",
+                                ordinary, dropped),
                     daemon::no_peer_note};
 }
 

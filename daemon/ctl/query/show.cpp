@@ -1,9 +1,12 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <cstdio>
 #include <string>
 
+#include "base/escape.hpp"
 #include "base/host_name.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/api/health.hpp"
@@ -56,6 +59,25 @@ std::string title(const daemon::StatusPage &page) {
   return fmt::format("{}: {}\n", page.node.empty() ? base::short_host_name() : page.node, daemon::headline(page));
 }
 
+bool is_shown_in_table(const daemon::Problem &problem) {
+  using enum daemon::ProblemKind;
+  constexpr std::array kinds{fault,       group_fault, check_fails, check_dropped,
+                             maintenance, hold,        vip_missing, split_brain};
+  return std::ranges::count(kinds, problem.kind) > 0;
+}
+
+/// Returns a line for each problem that neither the title nor the table of instances shows.
+std::string other_problems(const daemon::StatusPage &page) {
+  constexpr std::size_t max_listed = 5;
+  std::string text;
+  std::size_t count = 0;
+  for (std::size_t at = 1; at < page.problems.size(); ++at)
+    if (!is_shown_in_table(page.problems[at]) && ++count <= max_listed)
+      text += fmt::format("also: {}\n", base::for_terminal(page.problems[at].text));
+  if (count > max_listed) text += fmt::format("and {} more ('keepalivedctl health' lists them)\n", count - max_listed);
+  return text;
+}
+
 }  // namespace
 
 int show(const Invocation &invocation) {
@@ -68,9 +90,11 @@ int show(const Invocation &invocation) {
   if (!page) return exit_no_answer;
   auto style = invocation.style;
   style.only = invocation.arguments;
-  if (invocation.format == Format::text && !style.csv) print(title(*page));
+  const bool has_title = invocation.format == Format::text && !style.csv;
+  if (has_title) print(title(*page));
   std::erase_if(page->instances, [&](const vrrp::InstanceStatus &one) { return !is_wanted(one, style.only); });
   print(invocation.format == Format::json ? record::to_json(*page) : instance_table(*page, style));
+  if (has_title && style.only.empty()) print(other_problems(*page));
   if (!page->instances.empty() || style.only.empty()) return exit_yes;
   return unknown_name(exit_no, style.only.front());
 }
