@@ -9,6 +9,7 @@ api_lib = static_library('api',
   'record.cpp',
   'routes.cpp',
   'override_files.cpp',
+  'unready_starts.cpp',
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
   dependencies: [precompiled['library'], vrrp_core_dep, parser_dep, base_dep, boost, fmt, install_paths])

@@ -56,6 +56,9 @@ int ChildProcess::run() {
   if (status != exit_ok) return status;
   engine_.when_applied(lifeline_.guard([this] { channel_.send({ControlMessage::Kind::started}); }));
   io_.run();
+  // The events of the stop are still queued. After a handover the parent has gone.
+  if (auto lines = engine_.unsent_events(); !lines.empty() && !handover_server_)
+    channel_.send({.kind = ControlMessage::Kind::event_history, .body = std::move(lines)});
   log_.info(messages::child_stopped);
   return exit_ok;
 }
@@ -223,6 +226,7 @@ void ChildProcess::hand_over(ControlMessage message) {
   }
   handover_server_ = std::move(*opened);
   if (!ends_checks_) runner_.let_checks_finish();
+  if (message.text == starts_no_checks) engine_.stop_track_scripts();
   engine_.await_successor();
   prctl(PR_SET_PDEATHSIG, 0);
   pid_file_ = PidFile{};

@@ -105,6 +105,8 @@ class Engine {
   virtual void decommission() {}
   /// Is called when the process begins to wait for a handover.
   virtual void await_successor() {}
+  /// Starts no more track scripts, and keeps their results.
+  virtual void stop_track_scripts() {}
   /// Handles a dump signal. An engine ignores the kinds that it does not support.
   virtual void dump(DumpKind) {}
 };

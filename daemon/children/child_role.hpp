@@ -13,6 +13,8 @@ namespace sempervivum::daemon {
 
 /// The text of a hand_over message to a child that has to wait for vrrp::time_to_release() if no successor comes.
 inline constexpr std::string_view stops_after_vrrp = "after vrrp";
+/// The text of a hand_over message to a VRRP process that must start no more track scripts.
+inline constexpr std::string_view starts_no_checks = "no checks";
 
 /// Comes with SIGTERM as its value if the child has to end its check scripts. A message could arrive too late.
 inline constexpr int stop_and_end_checks = 1;

@@ -126,6 +126,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
   set_up_sync(configuration);
   apply_known_sessions(configuration);
   engine_->script_monitor().set_probations(configuration.commands.probations());
+  engine_->script_monitor().delay_restored_scripts(configuration.inherited_script_delay);
   engine_->start(with_options(plan(configuration), options_));
   trim_heap_later();
   return exit_ok;

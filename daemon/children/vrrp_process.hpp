@@ -51,6 +51,7 @@ class VrrpProcess final : public Engine {
   std::string unsent_events() const override { return events_.unsent_lines(); }
   void report(const std::string &what, const ReportCallback &to) override;
   void add_problems(base::Problems &problems) const override;
+  void stop_track_scripts() override { engine_->script_monitor().stop(); }
   void dump(DumpKind kind) override;
 
   /// Builds the plan that the VRRP process runs for this configuration.

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/clock.hpp"
 #include "base/expected.hpp"
 #include "base/log.hpp"
 #include "daemon/config/host_files.hpp"
@@ -42,6 +43,8 @@ struct Configuration {
   /// The scripts that do not run, and why. Only the parent has these.
   std::vector<UnusedScript> unused_scripts{};
   HostFiles files{};
+  /// The first run of the track scripts that a handover continues waits for this time. It is filled in like `sessions`.
+  base::Duration inherited_script_delay{};
 };
 
 struct ConfigurationLine {

@@ -21,7 +21,7 @@
 /// - `awaits_script`: the child is stopping, and waits for a notify script. Its timeout starts again.
 /// - `overrides`: the body has the VRRP process's holds and maintenance, whenever they change.
 /// - `events`: see ipc/events.hpp.
-/// - `event_history`: the body has the events that the child has got from its predecessor.
+/// - `event_history`: the body has the events that the child has got from its predecessor, or its own last ones.
 ///
 /// The BFD process also sends each `session` straight to the children that track it. A child that starts asks for all
 /// of them with `report_wanted` (children/session_feed.hpp).

@@ -72,6 +72,7 @@ class EventSender {
 };
 
 /// The last 1000 events, kept in the parent so that they survive reloads, restarts of children and handovers.
+/// parent/event_store.hpp carries them across other restarts.
 ///
 /// Pure, except that it reads the clocks.
 class EventHistory {

@@ -17,6 +17,8 @@ enum class ChildKind : unsigned char { checkers, vrrp, bfd };
 /// The names of two children in the status page, in events and in the messages to the status process.
 inline constexpr std::string_view checkers_child = "checkers";
 inline constexpr std::string_view vrrp_child = "vrrp";
+/// The name in the event of a stop.
+inline constexpr std::string_view parent_process_name = "keepalived";
 
 struct ChildTraits {
   ChildKind kind;

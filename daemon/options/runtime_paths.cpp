@@ -41,6 +41,14 @@ std::string stop_marker_path(const Options &options, const parser::ProcessSettin
   return parent_pid_path(options, settings) + ".stopping";
 }
 
+std::string event_file_path(const Options &options, const parser::ProcessSettings &settings) {
+  return parent_pid_path(options, settings) + ".events";
+}
+
+std::string restart_series_path(const Options &options, const parser::ProcessSettings &settings) {
+  return parent_pid_path(options, settings) + ".restarts";
+}
+
 std::string child_pid_path(ChildKind kind, const Options &options, const parser::ProcessSettings &settings) {
   const auto &given = options.*traits(kind).given_pid_file;
   return given ? *given : default_path(traits(kind).pid_file, options, settings);

@@ -25,6 +25,12 @@ std::string parent_pid_path(const Options &options, const parser::ProcessSetting
 /// The file that a parent locks from the beginning of its stop until its exit, next to its pid file.
 std::string stop_marker_path(const Options &options, const parser::ProcessSettings &settings);
 
+/// The file with the event history, next to the parent's pid file.
+std::string event_file_path(const Options &options, const parser::ProcessSettings &settings);
+
+/// The file that describes the last quick restarts of a daemon with --handover, next to the parent's pid file.
+std::string restart_series_path(const Options &options, const parser::ProcessSettings &settings);
+
 /// Like parent_pid_path(), for a child and its own option.
 std::string child_pid_path(ChildKind kind, const Options &options, const parser::ProcessSettings &settings);
 

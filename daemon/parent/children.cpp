@@ -110,12 +110,12 @@ void Children::enter_child(const Child &child, base::UniqueFd control, pid_t par
 
 /// VRRP stops first. IPVS must keep balancing while this node still answers for a VIP, and the BFD sessions must stay
 /// up while a peer takes over.
-void Children::stop(StopRequest request, base::Fd service_socket) {
+void Children::stop(const StopRequest &request, base::Fd service_socket) {
   stopping_ = true;
   ends_checks_ = request.ends_checks;
   auto &vrrp = (*this)[ChildKind::vrrp];
   auto &checkers = (*this)[ChildKind::checkers];
-  if (request.may_stay) hand_over(vrrp, {}, service_socket);
+  if (request.may_stay) hand_over(vrrp, request.starts_no_checks ? starts_no_checks : "", service_socket);
   if (request.may_stay && (vrrp.is_handing_over() || !vrrp.running())) {
     hand_over(checkers, vrrp.is_handing_over() ? stops_after_vrrp : "", service_socket);
     hand_over((*this)[ChildKind::bfd], {}, service_socket);

@@ -15,6 +15,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "base/fd.hpp"
@@ -48,8 +49,12 @@ struct StopRequest {
   bool may_stay = false;
   /// They end the check scripts that run, which could otherwise start the daemon again.
   bool ends_checks = false;
+  /// The VRRP process starts no track script while it waits for a successor (restart_series.hpp).
+  bool starts_no_checks = false;
   /// The process that has sent the signal, or 0 if there is none in this pid namespace.
   pid_t sender = 0;
+  /// Describes who wants the stop, for its event. It is empty if the daemon stops by itself.
+  std::string asked_by{};
 };
 
 class Children {
@@ -80,7 +85,7 @@ class Children {
 
   /// Stops all children, and kills those that remain after child_wait_time. `service_socket` tells those that wait
   /// for a successor whether the service is stopped or restarted.
-  void stop(StopRequest request, base::Fd service_socket);
+  void stop(const StopRequest &request, base::Fd service_socket);
   /// Sends SIGTERM to all children except the VRRP process and those that stay.
   void stop_others();
 

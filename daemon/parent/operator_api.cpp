@@ -40,6 +40,7 @@ OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, Op
       commands_{io},
       override_store_{io, log, sockets_.control.path},
       unready_starts_{unready_starts_path(options, configurations.running().config.process)},
+      event_store_{io, log, event_file_path(options, configurations.running().config.process), events_},
       files_{io, options, [this] { send_own_status(); }},
       report_writer_{io, configurations, events_},
       status_service_{io, log, [this](const std::string &what) { on_status_request(what); }},
@@ -81,16 +82,16 @@ void OperatorApi::on_message(Child &child, ControlMessage message) {
   switch (message.kind) {
     case ControlMessage::Kind::events:
       for (const auto &event : read_events(message.text)) events_.add(event);
-      return send_new_events();
+      return on_new_events();
     case ControlMessage::Kind::event_history:
       events_.inherit(message.body);
       resends_events_ = true;
-      return send_new_events();
+      return on_new_events();
     case ControlMessage::Kind::report: return on_status(child, message.text, std::move(message.body));
     case ControlMessage::Kind::problems:
       return status_service_.pass_on(fmt::format("{}{}", problems_name, child.facts().pid_file),
                                      std::move(message.body));
-    case ControlMessage::Kind::ready: return unready_starts_.on_ready();
+    case ControlMessage::Kind::ready: unready_starts_.on_ready(); return on_new_events();
     case ControlMessage::Kind::command_reply: return commands_.on_reply(message);
     case ControlMessage::Kind::overrides:
       // They arrive before the answer to the command that has changed them.
@@ -240,6 +241,12 @@ void OperatorApi::on_reload_end(const ReloadResult &result, std::size_t skipped_
 
 void OperatorApi::add_event(EventKind kind, const std::string &name, const std::string &text) {
   events_.add({.at = base::Clock::now(), .kind = kind, .name = name, .text = text});
+  on_new_events();
+}
+
+/// The runs of a restart loop are not stored, because they would soon displace the events that tell how it began.
+void OperatorApi::on_new_events() {
+  if (!unready_starts_.problem(base::Clock::now())) event_store_.on_change();
   send_new_events();
 }
 

@@ -12,16 +12,17 @@
 #include <vector>
 
 #include "daemon/api/preview.hpp"
+#include "daemon/api/unready_starts.hpp"
 #include "daemon/ipc/command.hpp"
 #include "daemon/ipc/events.hpp"
 #include "daemon/ipc/side_process.hpp"
 #include "daemon/parent/children.hpp"
 #include "daemon/parent/control_service.hpp"
+#include "daemon/parent/event_store.hpp"
 #include "daemon/parent/file_comparison.hpp"
 #include "daemon/parent/override_store.hpp"
 #include "daemon/parent/report_writer.hpp"
 #include "daemon/parent/status_service.hpp"
-#include "daemon/parent/unready_starts.hpp"
 #include "daemon/parent/vip_guard.hpp"
 
 namespace sempervivum::daemon {
@@ -54,6 +55,8 @@ class OperatorApi {
   void add_event(EventKind kind, const std::string &name, const std::string &text);
   /// Sends a child the events that it does not have yet, for its successor in a handover.
   void pass_on_events(Child &child);
+  /// Stores the events for the next daemon, and then calls `done`.
+  void save_events(std::function<void()> done) { event_store_.flush(std::move(done)); }
 
   /// Returns the holds and the maintenance that a new VRRP process starts with.
   const std::string &stored_overrides() const { return override_store_.text(); }
@@ -83,6 +86,7 @@ class OperatorApi {
                      const HttpServer::Respond &respond);
   /// `after` is the id of the last event that the status process has. If it is empty, the answer is sent at once.
   void on_events_request(std::string_view after);
+  void on_new_events();
   void send_new_events();
 
   boost::asio::io_context &io_;
@@ -104,6 +108,7 @@ class OperatorApi {
   OverrideStore override_store_;
   UnreadyStarts unready_starts_;
   EventHistory events_;
+  EventStore event_store_;
   /// The status process waits for the events after this one.
   std::optional<EventHistory::Id> awaited_after_;
   /// Events have been inherited, which may be older than those that the status process has.

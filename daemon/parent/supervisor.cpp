@@ -81,6 +81,7 @@ Supervisor::Supervisor(const Options &options, OperatorSockets sockets, base::Lo
                  guard_,
                  std::move(preview),
                  [this](ReloadRule rule) { reload_.request(rule); }},
+      restarts_{restart_series_path(options, running().config.process), base::Clock::now()},
       dump_job_{make_dump_job(io_, log, [this] { return write_parent_dump(options_, running()); })},
       overrides_removal_{io_, hung_disk_timeout, [this] { return remove_server_overrides(options_, running()); },
                          [](const std::optional<std::string> &) {}} {
@@ -113,6 +114,9 @@ ExitStatusOrChildRole Supervisor::run(std::function<void(pid_t sender)> on_stop)
   on_stop_ = std::move(on_stop);
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   if (options_.handover) service_socket_ = manager_.store_socket();
+  if (restarts_.delays_scripts())
+    log_.info("The last restarts came at equal intervals. The track scripts wait for {} s, to see if one asks for them",
+              RestartSeries::script_delay.count());
   start_children();
   auto &role = children_.role();
   if (!role) {
@@ -128,6 +132,7 @@ ExitStatusOrChildRole Supervisor::run(std::function<void(pid_t sender)> on_stop)
   }
   role->configuration->sessions = sessions_;
   role->configuration->overrides = operators_.stored_overrides();
+  if (restarts_.delays_scripts()) role->configuration->inherited_script_delay = RestartSeries::script_delay;
   return std::move(*role);
 }
 
@@ -192,7 +197,27 @@ void Supervisor::on_stop_signal(const signalfd_siginfo &info) {
   if (children_.is_stopping()) return;
   const auto sender = static_cast<pid_t>(info.ssi_pid);
   log_stop_signal(log_, static_cast<int>(info.ssi_signo), sender, info.ssi_uid);
-  stop(exit_ok, {.may_stay = !is_final_stop_announced(), .ends_checks = is_systemd(sender), .sender = sender});
+  const bool may_restart = !is_final_stop_announced();
+  const auto script = find_asking_script(sender, may_restart);
+  if (script && may_restart && options_.handover)
+    log_.info("There is no handover, so that the VIPs move: {} has asked for this stop", *script);
+  const bool is_sender_known = sender != 0 && sender != getpid();
+  stop(exit_ok, {.may_stay = may_restart && !script,
+                 .ends_checks = is_systemd(sender),
+                 .starts_no_checks = may_restart && restarts_.delays_scripts(),
+                 .sender = sender,
+                 .asked_by = script.value_or(is_sender_known ? pid_with_name(sender) : "a signal")});
+}
+
+/// Describes the daemon's own script that has asked for this stop, if there is one. Such a script wants a failover.
+std::optional<std::string> Supervisor::find_asking_script(pid_t sender, bool may_restart) {
+  if (running().commands.empty()) return std::nullopt;
+  const auto seen = script_behind_stop(sender);
+  const bool is_recorded = options_.handover && may_restart && !running().config.scripts.empty();
+  if (is_recorded) restarts_.on_stop(base::Clock::now(), seen.has_value());
+  if (seen) return "the script with " + pid_with_name(*seen);
+  if (is_recorded && restarts_.is_by_script()) return "a track script that restarts the daemon at each run";
+  return std::nullopt;
 }
 
 void Supervisor::dump() {
@@ -316,6 +341,9 @@ void Supervisor::stop(int status, StopRequest request) {
   reload_.abandon();
   operators_.stop();
   request.may_stay = request.may_stay && can_hand_over();
+  if (!request.may_stay)
+    operators_.add_event(EventKind::process, std::string{parent_process_name},
+                         request.asked_by.empty() ? "stops" : "stops at the request of " + request.asked_by);
   // A child answers `hand_over` only after it has read these, so the parent does not exit too early.
   for (auto &child : children_)
     if (request.may_stay && child.running()) operators_.pass_on_events(child);
@@ -327,7 +355,7 @@ void Supervisor::stop(int status, StopRequest request) {
 void Supervisor::exit_if_alone() {
   if (!children_.is_stopping() || children_.any_running()) return;
   guard_.release();
-  if (guard_.is_idle()) io_.stop();
+  if (guard_.is_idle()) operators_.save_events([this] { io_.stop(); });
 }
 
 }  // namespace sempervivum::daemon

@@ -12,6 +12,8 @@
 #include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <string>
 #include <variant>
 
 #include "base/retry.hpp"
@@ -22,6 +24,7 @@
 #include "daemon/parent/children.hpp"
 #include "daemon/parent/operator_api.hpp"
 #include "daemon/parent/reload.hpp"
+#include "daemon/parent/restart_series.hpp"
 #include "daemon/parent/vip_guard.hpp"
 #include "event/signals.hpp"
 
@@ -66,6 +69,7 @@ class Supervisor {
   void on_bfd_report(const ControlMessage &message);
   void watchdog_tick();
   void on_stop_signal(const signalfd_siginfo &info);
+  std::optional<std::string> find_asking_script(pid_t sender, bool may_restart);
   bool can_hand_over() const;
   void stop(int status, StopRequest request);
   void exit_if_alone();
@@ -85,6 +89,7 @@ class Supervisor {
   VipGuard guard_;
   Reload reload_;
   OperatorApi operators_;
+  RestartSeries restarts_;
   boost::asio::steady_timer watchdog_timer_{io_};
   boost::asio::steady_timer trim_timer_{io_};
 

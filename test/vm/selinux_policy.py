@@ -24,7 +24,8 @@ CLASSES = {
 }
 ATTRIBUTES = "domain file_type filesystem_type non_auth_file_type non_security_file_type"
 # The daemon may search a directory of admin_home_t, and do nothing else with that type.
-FILE_TYPES = "admin_home_t usr_t proc_t tmpfs_t tmp_t var_t var_lib_t var_run_t keepalived_exec_t keepalived_var_run_t"
+FILE_TYPES = ("admin_home_t usr_t proc_t sysctl_t sysctl_kernel_t tmpfs_t tmp_t var_t var_lib_t var_run_t keepalived_exec_t "
+              "keepalived_var_run_t")
 MANAGE_FILES = "~{ entrypoint execute execute_no_trans watch }"
 # Each release of RHEL has the rules of those before it too.
 RULES = {

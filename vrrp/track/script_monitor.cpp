@@ -54,6 +54,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
       : monitor_{monitor},
         plan_{std::move(plan)},
         tracker_{plan_.rise, plan_.fall, plan_.init_fail},
+        delayed_run_{monitor.timers_, [this](base::Instant now) { run(now); }},
         next_run_{monitor.timers_, [this](base::Instant now) { run_due(now); }},
         timeout_{monitor.timers_,
                  [this](base::Instant) {
@@ -91,9 +92,14 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     is_excused_ = was_on_probation && verdict == Verdict::good;
   }
 
-  void begin(base::Duration second_run, base::Instant now) {
-    run(now);
-    due_ = now + second_run;
+  /// `second_run` counts from the first run, which waits for `delay`.
+  void begin(base::Duration second_run, base::Instant now, base::Duration delay = {}) {
+    delayed_run_.cancel();
+    if (delay > base::Duration::zero())
+      delayed_run_.arm(now + delay);
+    else
+      run(now);
+    due_ = now + delay + second_run;
     next_run_.arm(due_);
   }
 
@@ -116,6 +122,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   }
 
   void stop() {
+    delayed_run_.cancel();
     next_run_.cancel();
     timeout_.cancel();
     retry_.reset();
@@ -250,6 +257,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   ScriptMonitor &monitor_;
   ScriptPlan plan_;
   ScriptTracker tracker_;
+  event::Alarm delayed_run_;
   event::Alarm next_run_;
   event::Alarm timeout_;
   /// It is armed while the turn is lent.
@@ -296,9 +304,11 @@ void ScriptMonitor::watch(const std::vector<ScriptPlan> &scripts, base::Instant 
     }
     auto watched = std::make_shared<Watched>(*this, plan);
     watched_.emplace(plan.name, watched);
-    if (const auto known_as = restored_verdicts_.find(plan.name); known_as != restored_verdicts_.end())
-      watched->restore(known_as->second, restored_probations_.contains(plan.name));
-    watched->begin(second_run_offset(at, scripts.size(), plan.interval), now);
+    const auto restored = restored_verdicts_.find(plan.name);
+    const bool is_restored = restored != restored_verdicts_.end();
+    if (is_restored) watched->restore(restored->second, restored_probations_.contains(plan.name));
+    watched->begin(second_run_offset(at, scripts.size(), plan.interval), now,
+                   is_restored ? restored_delay_ : base::Duration{});
   }
   restored_verdicts_.clear();
   restored_probations_.clear();

@@ -65,6 +65,8 @@ class ScriptMonitor {
   void set_probations(base::Probations probations) { probations_ = std::move(probations); }
   /// Takes the predecessor's verdicts() and on_probation() in a handover. Call it before the first watch().
   void restore(std::map<std::string, Verdict> verdicts, std::set<std::string> on_probation);
+  /// Lets the scripts with a restored verdict begin their schedule later. Call it before the first watch().
+  void delay_restored_scripts(base::Duration delay) { restored_delay_ = delay; }
   /// Returns the names of the scripts whose probation has not ended.
   std::set<std::string> on_probation() const;
   /// Returns the verdicts of the watched scripts.
@@ -110,6 +112,7 @@ class ScriptMonitor {
   std::map<std::string, std::shared_ptr<Watched>> watched_;
   std::map<std::string, Verdict> restored_verdicts_;
   std::set<std::string> restored_probations_;
+  base::Duration restored_delay_{};
   base::Probations probations_;
 };
 

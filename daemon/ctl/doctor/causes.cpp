@@ -137,6 +137,12 @@ std::optional<Cause> moving_vip(const vrrp::ExaminedInstance &instance, const In
   std::string help;
   std::string_view fault;
   for (const auto &event : evidence.events) {
+    // An administrator's restarts move the VIP too, so only the moves since the last stop count.
+    if (event.kind == daemon::EventKind::process && event.name == daemon::parent_process_name) {
+      moves = 0;
+      help.clear();
+      fault = {};
+    }
     if (event.name != status.name || now - event.at > period) continue;
     if (event.kind == daemon::EventKind::fault) fault = event.text;
     // When an instance leaves FAULT, its last fault event is "fault cleared", which explains no later move.
@@ -212,7 +218,7 @@ class CauseList {
     auto of_file = file_causes(evidence_.file_findings, symptoms_);
     if (const auto &page = evidence_.daemon.page)
       for (const auto &problem : page->problems)
-        if (!handled_.contains(problem.text)) add(cause_of(problem, {}, false));
+        if (!handled_.contains(problem.text) && !is_restart_loop(problem)) add(cause_of(problem, {}, false));
     // The findings of the file say the same with a line number.
     std::erase_if(causes_, [&](const Cause &one) {
       return (one.name == name_of(ProblemKind::lines_skipped) && has_error(evidence_.file_findings)) ||
@@ -244,6 +250,13 @@ class CauseList {
   bool daemon_hangs() const {
     const auto &[presence, page] = evidence_.daemon;
     return presence == Presence::hangs || (page && !page->live);
+  }
+
+  /// The texts of the daemon and of the file of starts differ in their numbers.
+  bool is_restart_loop(const daemon::Problem &problem) const {
+    const auto &own = evidence_.daemon.page->daemon.problems;
+    return evidence_.restart_loop && own && problem.kind == ProblemKind::waiting &&
+           std::ranges::count(*own, problem.text, &daemon::Problem::text) > 0;
   }
 
   bool has_strict_finding() const {
@@ -314,7 +327,21 @@ class CauseList {
     }
   }
 
+  void add_restart_loop(const RestartLoop &loop) {
+    add({"restart-loop",
+         loop.goes_on ? FindingLevel::error : FindingLevel::warning,
+         {},
+         loop.text,
+         "a track script may restart the daemon at each run, because its service does not start; repair that service\n"
+         "the log names who has asked for each stop, and the script that was running",
+         CauseSource::health,
+         loop.goes_on ? Rank::daemon : Rank::other});
+  }
+
   void add_daemon() {
+    const auto &loop = evidence_.restart_loop;
+    if (loop) add_restart_loop(*loop);
+    if (loop && loop->goes_on) return;
     const auto presence = evidence_.daemon.presence;
     if (presence == Presence::hangs)
       add(cause_of({daemon::HealthLevel::critical, "keepalived does not answer", ProblemKind::process_hangs}, {},

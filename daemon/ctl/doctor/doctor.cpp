@@ -3,12 +3,16 @@
 
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
 
+#include "base/process_identity.hpp"
 #include "daemon/api/record.hpp"
+#include "daemon/api/unready_starts.hpp"
 #include "daemon/ctl/common/client.hpp"
+#include "daemon/ctl/common/daemons.hpp"
 #include "daemon/ctl/doctor/actions.hpp"
 #include "daemon/ctl/doctor/causes.hpp"
 #include "daemon/ctl/doctor/daemon.hpp"
@@ -17,6 +21,7 @@
 #include "daemon/ctl/doctor/file.hpp"
 #include "daemon/ctl/doctor/report.hpp"
 #include "daemon/host/net_namespace.hpp"
+#include "daemon/options/runtime_paths.hpp"
 #include "netlink/monitor.hpp"
 #include "parser/output/render.hpp"
 #include "vrrp/examination/examination.hpp"
@@ -113,13 +118,36 @@ bool can_be_examined(const parser::Loaded &loaded) {
          });
 }
 
+/// Selects the daemon, and enters its network namespace. If it exits meanwhile, the choice is made again.
+base::Expected<ExaminedDaemon, std::string> join_daemon(const Invocation &invocation) {
+  constexpr int max_choices = 3;
+  for (int choice = 1;; ++choice) {
+    auto found = select_daemon(invocation);
+    if (!found) return found;
+    std::optional<std::string> error;
+    if (found->config.file.empty()) {
+      error = found->config.warning;
+    } else if (found->pid != 0) {
+      if (const auto joined = daemon::join_network_namespace(found->pid); !joined) error = joined.error().message();
+    }
+    const bool has_exited = found->pid != 0 && !base::is_keepalived(found->pid);
+    if (has_exited && choice < max_choices) continue;
+    if (error) return base::unexpected(std::move(*error));
+    return found;
+  }
+}
+
+/// `count_before` is the number of starts before the examination.
+std::optional<RestartLoop> restart_loop(const std::string &starts_file, unsigned count_before) {
+  const daemon::UnreadyStarts starts{starts_file};
+  auto problem = starts.problem(base::Clock::now());
+  if (!problem) return std::nullopt;
+  return RestartLoop{std::move(problem->text), starts.count() > count_before};
+}
+
 base::Expected<DoctorReport, std::string> examine_node(const Invocation &invocation) {
-  auto found = select_daemon(invocation);
+  auto found = join_daemon(invocation);
   if (!found) return base::unexpected(found.error());
-  if (found->config.file.empty()) return base::unexpected(found->config.warning);
-  if (found->pid != 0)
-    if (const auto joined = daemon::join_network_namespace(found->pid); !joined)
-      return base::unexpected(joined.error().message());
   const auto [loaded, is_from_daemon] = read_config(*found, !invocation.arguments.empty());
   const auto &file = found->config.file;
   const bool is_usable = can_be_examined(loaded);
@@ -133,6 +161,9 @@ base::Expected<DoctorReport, std::string> examine_node(const Invocation &invocat
       return base::unexpected(entered.error().message());
   Evidence evidence{.file = file, .is_from_daemon = is_from_daemon, .file_findings = file_findings(loaded)};
   const auto before = found->view;
+  const auto starts_file =
+      daemon::unready_starts_path(options_of_daemon(command_line_of(found->pid)), loaded.config.process);
+  const auto starts_before = daemon::UnreadyStarts{starts_file}.count();
   DirectorWatch watch{loaded.config, before.presence != Presence::absent};
   if (!loaded.config.instances.empty())
     if (const auto done = examine_host(loaded.config, evidence); !done) return base::unexpected(done.error());
@@ -141,6 +172,7 @@ base::Expected<DoctorReport, std::string> examine_node(const Invocation &invocat
   // Without a VRRP socket, only its services show a daemon that runs in a container.
   if (evidence.instances.empty()) evidence.seen.daemon_runs = !evidence.director.second.services.empty();
   if (before.page) refresh(*found);
+  if (!loaded.config.instances.empty()) evidence.restart_loop = restart_loop(starts_file, starts_before);
   evidence.events = fetch_events(*found);
   evidence.daemon = std::move(found->view);
   add_states(before, evidence);

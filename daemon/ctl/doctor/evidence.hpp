@@ -41,12 +41,21 @@ struct FileFinding {
   std::string script{};
 };
 
+/// The daemon is started again and again, and never gets ready.
+struct RestartLoop {
+  /// As `health` reports it.
+  std::string text{};
+  /// It has started once more during the examination.
+  bool goes_on = false;
+};
+
 struct Evidence {
   std::string file{};
   /// The file differs from what the daemon runs, and the daemon's configuration was examined.
   bool is_from_daemon = false;
   std::vector<FileFinding> file_findings{};
   DaemonView daemon{};
+  std::optional<RestartLoop> restart_loop{};
   /// The daemon's recent events, oldest first.
   std::vector<daemon::EventRecord> events{};
   std::vector<vrrp::ExaminedInstance> instances{};

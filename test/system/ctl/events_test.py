@@ -107,6 +107,34 @@ def test_an_event_subscriber_continues_after_a_daemon_restart(lab, node):
         subscriber.end()
 
 
+def test_events_outlast_a_stop_and_a_crash_but_not_a_reboot(lab, node):
+    file = node.namespace.path("/run/keepalived.pid.events")
+    takeovers = lambda: sum(one["to"] == "MASTER" for one in events(node))
+    started(node).wait_state("MASTER")
+    node.daemon.stop()
+    started(node).wait_state("MASTER")
+    lab.watch.poll(lambda: file.read_text().count('"to":"MASTER"') == 2, 10, "the second takeover is stored")
+    node.daemon.kill()
+    started(node).wait_state("MASTER")
+    lab.watch.poll(lambda: takeovers() == 3, 10, "the takeovers of three daemons")
+    assert [one["to"] for one in events(node) if one["from"] == "MASTER"][-1] == "INIT"
+    assert len(texts(node, "process")) == 1 and texts(node, "process")[0].startswith("stops at the request of ")
+    assert ctl(node, "health")[0] == 0
+    node.daemon.stop()
+    file.write_text(file.read_text().replace('"boot":"', '"boot":"earlier'))
+    started(node).wait_state("MASTER")
+    lab.watch.poll(lambda: takeovers() == 1, 10, "only the takeover of this boot")
+
+
+def test_doctor_does_not_count_the_moves_of_earlier_runs(lab, node):
+    for _ in range(3):
+        started(node).wait_state("MASTER")
+        node.daemon.stop()
+    started(node).wait_state("MASTER")
+    node.wait_holds("10.9.0.100")
+    assert "vip-moves" not in ctl(node, "doctor")[1]
+
+
 def test_a_master_that_fails_gives_up_the_vips_and_says_why(lab, node):
     members = (config.instance("advert_int 0.1", config.block("virtual_ipaddress", f"10.9.0.{vrid}/24"), *lines,
                                name=f"VI_{vrid}", vrid=vrid)

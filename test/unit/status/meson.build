@@ -25,6 +25,7 @@ unit_tests += {'status': {
     'tables_test.cpp',
     'web_history_test.cpp',
     'web_page_test.cpp',
+    'unready_starts_test.cpp',
     'unused_configuration_test.cpp',
   ),
   'dependencies': [ctl_dep, daemon_dep, status_data],

@@ -1,5 +1,6 @@
 /// Counts the starts of the VRRP process since its instances were last ready. A file carries the count from one daemon
-/// to the next, because each start of a loop looks like an ordinary one.
+/// to the next, because each start of a loop looks like an ordinary one. `doctor` reads that file too, because a daemon
+/// in such a loop seldom answers.
 #pragma once
 
 #include <optional>
@@ -21,6 +22,7 @@ class UnreadyStarts {
   void on_ready();
   /// Returns a warning if the starts are too many, and have gone on for too long, to be those of an operator.
   std::optional<base::Problem> problem(base::Instant now) const;
+  unsigned count() const { return count_; }
 
  private:
   bool is_current(base::Instant now) const;

@@ -1,4 +1,4 @@
-#include "daemon/parent/unready_starts.hpp"
+#include "daemon/api/unready_starts.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

@@ -1,0 +1,80 @@
+#include "daemon/parent/restart_series.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <cstddef>
+#include <string_view>
+#include <tuple>
+#include <utility>
+
+#include "base/text.hpp"
+#include "base/whole_file.hpp"
+
+namespace sempervivum::daemon {
+namespace {
+
+/// Two times are equal if they differ by less. This must stay well below RestartSeries::script_delay.
+constexpr std::chrono::seconds series_tolerance{1};
+/// A longer run of the daemon, or a longer pause between two runs, ends the series.
+constexpr std::chrono::minutes max_series_step{1};
+constexpr std::size_t max_series_file_size = 64;
+
+std::int64_t whole_milliseconds_of(base::Duration time) {
+  return std::chrono::floor<std::chrono::milliseconds>(time).count();
+}
+
+}  // namespace
+
+RestartSeries::RestartSeries(std::string path, base::Instant now) : path_{std::move(path)}, first_run_{now} {
+  const auto text = base::read_start(path_, max_series_file_size);
+  if (!text) return;
+  unlink(path_.c_str());
+  std::string_view rest = *text;
+  const auto next = [&rest] { return base::leading_number<std::int64_t>(base::take_field(rest, ' '), -1); };
+  const auto stage = next();
+  const auto time_to_stop = next();
+  const auto stopped_at = next();
+  const auto started_at = whole_milliseconds_of(now.time_since_epoch());
+  const auto max_step = whole_milliseconds_of(max_series_step);
+  if (stage < 0 || stage > static_cast<std::int64_t>(Stage::by_script)) return;
+  if (time_to_stop < 0 || time_to_stop > max_step) return;
+  // A time in the future is from an earlier boot.
+  if (stopped_at < 0 || stopped_at > started_at || started_at - stopped_at > max_step) return;
+  stage_ = static_cast<Stage>(stage);
+  time_to_stop_ = std::chrono::milliseconds{time_to_stop};
+  if (delays_scripts()) first_run_ += script_delay;
+}
+
+void RestartSeries::on_stop(base::Instant now, bool is_by_script) {
+  if (is_by_script) {
+    stage_ = Stage::by_script;
+    time_to_stop_ = {};
+  } else {
+    advance(now - first_run_);
+  }
+  if (stage_ == Stage::none) return;
+  const auto text = fmt::format("{} {} {}\n", static_cast<int>(stage_), whole_milliseconds_of(time_to_stop_),
+                                whole_milliseconds_of(now.time_since_epoch()));
+  // After a failure the next stop begins a new series.
+  std::ignore = base::replace_file(path_, text, {.mode = base::owner_only, .sync = false});
+}
+
+void RestartSeries::advance(base::Duration time) {
+  if (time < base::Duration::zero() || time > max_series_step) {
+    stage_ = Stage::none;
+    return;
+  }
+  // The limit is wider here, because a few handovers in between would let this node preempt its peer.
+  if (stage_ == Stage::by_script && time < time_to_stop_ + script_delay) return;
+  const bool is_equal = std::chrono::abs(time - time_to_stop_) < series_tolerance;
+  if (is_equal && stage_ == Stage::once)
+    stage_ = Stage::repeated;
+  else if (is_equal && stage_ == Stage::repeated)
+    stage_ = Stage::by_script;
+  else
+    stage_ = Stage::once;
+  time_to_stop_ = time;
+}
+
+}  // namespace sempervivum::daemon
