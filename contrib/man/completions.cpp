@@ -3,12 +3,34 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstddef>
+#include <span>
+
+#include "base/text.hpp"
 
 namespace sempervivum::manual {
 namespace {
 
 using base::Argument;
 using base::OptionSpec;
+using Options = std::span<const OptionSpec>;
+
+/// These pipelines print the names that the running daemon knows, one on each line. They suit all three shells.
+constexpr std::string_view instance_names =
+    R"(keepalivedctl --json 2>/dev/null | grep -oE '"name":"[^"]*","interface"|"group":"[^"]+"' | cut -d '"' -f 4 | sort -u)";
+constexpr std::string_view script_names =
+    R"(keepalivedctl --json 2>/dev/null | grep -o '"kind":"script","name":"[^"]*"' | cut -d '"' -f 8 | sort -u)";
+
+/// What may stand at one position after a command.
+struct Offer {
+  /// Each is followed by a blank.
+  std::string words{};
+  bool has_instances = false;
+  bool has_scripts = false;
+  bool has_files = false;
+  /// It holds for all later positions too.
+  bool repeats = false;
+};
 
 /// Makes a text safe within single quotes and within the brackets of zsh.
 std::string description(std::string_view help) {
@@ -41,13 +63,94 @@ std::string command_names(const Program &program) {
   return names;
 }
 
-std::string zsh_entries(const OptionSpec &option) {
+/// Returns the options for a line without a command: those of the default command, and those of no command.
+std::vector<OptionSpec> general_options(const Program &program) {
+  auto options = program.options;
+  std::erase_if(options, [&program](const OptionSpec &option) {
+    const auto takes_it = [&option](const Program::Command &command) {
+      return std::ranges::count(command.options, option.letter, &OptionSpec::letter) > 0;
+    };
+    return std::ranges::any_of(program.commands, takes_it) && !takes_it(program.commands.front());
+  });
+  return options;
+}
+
+/// Adds an argument such as "on|off" or "NAME...".
+void add_argument(std::string_view argument, const Program &program, Offer &offer) {
+  offer.repeats = offer.repeats || argument.ends_with("...");
+  while (!argument.empty()) {
+    const auto choice = base::trimmed(base::take_field(argument, '|'), ".");
+    offer.has_instances = offer.has_instances || choice == "NAME";
+    offer.has_scripts = offer.has_scripts || choice == "SCRIPT";
+    offer.has_files = offer.has_files || choice == "FILE";
+    if (choice == "COMMAND") offer.words += command_names(program);
+    if (choice == base::lower_case(choice)) offer.words += fmt::format("{} ", choice);
+  }
+}
+
+/// Returns an offer for each position after the command.
+std::vector<Offer> offers_of(const Program::Command &command, const Program &program) {
+  std::vector<Offer> offers;
+  std::size_t position = 0;
+  for (auto rest = command.arguments; !rest.empty();) {
+    const auto argument = base::trimmed(base::take_field(rest, ' '), "[]");
+    if (argument == "|") position = 0;
+    if (argument == "|" || argument.starts_with('-')) continue;
+    if (position == offers.size()) offers.emplace_back();
+    add_argument(argument, program, offers[position++]);
+  }
+  return offers;
+}
+
+std::string bash_pattern(const OptionSpec &option) {
+  return option.letter != 0 ? fmt::format("-{}|--{}", option.letter, option.name) : fmt::format("--{}", option.name);
+}
+
+/// Returns the cases for the value of an option. An optional value follows only "=".
+std::string bash_value_cases(Options options) {
+  std::string cases;
+  for (const auto &option : options) {
+    if (option.argument == Argument::none) continue;
+    const auto pattern = option.argument == Argument::required ? bash_pattern(option) + "|" : "";
+    const auto offer = takes_file(option) ? "files=yes" : fmt::format("words='{}'", choices_of(option));
+    cases += fmt::format("    {}--{}=) {} ;;\n", pattern, option.name, offer);
+  }
+  return cases;
+}
+
+std::string bash_options(Options options) {
+  std::string words;
+  for (const auto &option : options) words += fmt::format("--{} ", option.name);
+  return fmt::format("options='{}'", words);
+}
+
+/// Returns the cases for "COMMAND/POSITION".
+std::string bash_argument_cases(const Program &program) {
+  std::string cases;
+  for (const auto &command : program.commands) {
+    const auto options = bash_options(command.options);
+    std::size_t position = 0;
+    for (const auto &offer : offers_of(command, program)) {
+      const auto pattern = offer.repeats ? "*" : std::to_string(position++);
+      const auto names = offer.has_instances ? instance_names : script_names;
+      cases += fmt::format("        {}/{}) {} words='{}'{}{} ;;\n", command.name, pattern, options, offer.words,
+                           offer.has_files ? " files=yes" : "",
+                           offer.has_instances || offer.has_scripts ? fmt::format(" names=$({})", names) : "");
+    }
+    cases += fmt::format("        {}/*) {} ;;\n", command.name, options);
+  }
+  return cases +
+         fmt::format("        *) {} words='{}' ;;\n", bash_options(general_options(program)), command_names(program));
+}
+
+std::string zsh_entries(const OptionSpec &option, std::string_view prefix) {
   const bool is_required = option.argument == Argument::required;
   const auto help = description(option.help);
+  const auto choices = choices_of(option);
+  const auto action = takes_file(option) ? "_files" : choices.empty() ? "" : fmt::format("({})", choices);
   const auto entry = [&](const std::string &name, std::string_view join, bool has_value) {
-    const auto value = fmt::format("{}:{}:{}", is_required ? "" : ":", description(option.argument_name),
-                                   takes_file(option) ? "_files" : "");
-    return fmt::format(" \\\n  '{}{}[{}]{}'", name, has_value ? join : "", help, has_value ? value : "");
+    const auto value = fmt::format("{}:{}:{}", is_required ? "" : ":", description(option.argument_name), action);
+    return fmt::format(" \\\n  '{}{}{}[{}]{}'", prefix, name, has_value ? join : "", help, has_value ? value : "");
   };
   auto text = entry(fmt::format("--{}", option.name), is_required ? "=" : "=-", option.argument != Argument::none);
   if (option.letter == 0) return text;
@@ -55,52 +158,115 @@ std::string zsh_entries(const OptionSpec &option) {
                       is_required || option.argument == Argument::optional);
 }
 
-}  // namespace
-
-std::string bash_completion(const Program &program) {
-  auto words = command_names(program);
-  std::string cases;
-  for (const auto &option : program.options) {
-    words += fmt::format("--{} ", option.name);
-    const auto names =
-        option.letter != 0 ? fmt::format("-{}|--{}", option.letter, option.name) : fmt::format("--{}", option.name);
-    if (takes_file(option))
-      cases += fmt::format("    {}) compopt -o filenames; COMPREPLY=($(compgen -f -- \"$word\")) ;;\n", names);
-    else if (const auto choices = choices_of(option); !choices.empty())
-      cases += fmt::format("    {}) COMPREPLY=($(compgen -W '{}' -- \"$word\")) ;;\n", names, choices);
-  }
-  return fmt::format(R"(_{0}() {{
-  local word=${{COMP_WORDS[COMP_CWORD]}} before=${{COMP_WORDS[COMP_CWORD-1]}}
-  [ "$word" = = ] && word= || {{ [ "$before" = = ] && before=${{COMP_WORDS[COMP_CWORD-2]}}; }}
-  case $before in
-{1}    *) COMPREPLY=($(compgen -W '{2}' -- "$word")) ;;
-  esac
-}}
-complete -o default -F _{0} {0}
-)",
-                     program.name, cases, words);
+std::string zsh_arguments(Options options) {
+  std::string text = "_arguments -s";
+  for (const auto &option : options) text += zsh_entries(option, "");
+  return text;
 }
 
-std::string zsh_completion(const Program &program) {
-  auto text = fmt::format("#compdef {}\n_arguments -s", program.name);
-  for (const auto &option : program.options) text += zsh_entries(option);
-  if (!program.commands.empty()) text += fmt::format(" \\\n  '1:command:({})'", command_names(program));
-  return text + " \\\n  '*:file:_files'\n";
+std::string zsh_case(const Program::Command &command, const Program &program) {
+  auto text = fmt::format("{}) {}", command.name, zsh_arguments(command.options));
+  for (const auto &offer : offers_of(command, program))
+    text += fmt::format(" \\\n  '{}:argument:{{compadd -- {}{}{}{}}}'", offer.repeats ? "*" : "", offer.words,
+                        offer.has_instances ? "$(_keepalivedctl_instances) " : "",
+                        offer.has_scripts ? "$(_keepalivedctl_scripts) " : "", offer.has_files ? "; _files" : "");
+  return text + " ;;\n";
 }
 
-std::string fish_completion(const Program &program) {
+std::string fish_options(const Program &program, std::string_view condition, Options options) {
   std::string text;
-  for (const auto &command : program.commands)
-    text += fmt::format("complete -c {} -n __fish_use_subcommand -f -a {} -d '{}'\n", program.name, command.name,
-                        description(command.help));
-  for (const auto &option : program.options) {
+  for (const auto &option : options) {
     const auto letter = option.letter != 0 ? fmt::format(" -s {}", option.letter) : std::string{};
     std::string_view argument = "-f";
-    if (option.argument == Argument::required) argument = takes_file(option) ? "-r" : "-x";
-    text += fmt::format("complete -c {}{} -l {} {} -d '{}'\n", program.name, letter, option.name, argument,
+    if (option.argument == Argument::required) argument = takes_file(option) ? "-r -F" : "-x";
+    text += fmt::format("complete -c {}{}{} -l {} {} -d '{}'\n", program.name, condition, letter, option.name, argument,
                         description(option.help));
   }
   return text;
+}
+
+/// fish gets the arguments of all positions at once.
+std::string fish_command(const Program::Command &command, const Program &program) {
+  const auto condition = fmt::format(" -n '__fish_seen_subcommand_from {}'", command.name);
+  auto text = fmt::format("complete -c {} -n __fish_use_subcommand -a {} -d '{}'\n", program.name, command.name,
+                          description(command.help));
+  for (const auto &offer : offers_of(command, program))
+    text += fmt::format("complete -c {}{}{} -a '{}{}{}'\n", program.name, condition, offer.has_files ? " -F" : "",
+                        offer.words, offer.has_instances ? "(__keepalivedctl_instances) " : "",
+                        offer.has_scripts ? "(__keepalivedctl_scripts)" : "");
+  return text + fish_options(program, condition, command.options);
+}
+
+}  // namespace
+
+// bash splits a word at "=", ":" and "@". The daemon's names are compared as they are, because compgen would expand
+// them.
+std::string bash_completion(const Program &program) {
+  std::string with_value;
+  for (const auto &option : program.options)
+    if (option.argument == Argument::required) with_value += bash_pattern(option) + "|";
+  return fmt::format(R"(_{0}() {{
+  local word=${{COMP_WORDS[COMP_CWORD]}} before=${{COMP_WORDS[COMP_CWORD-1]}}
+  local command= position=0 at name options= words= names= files=
+  if [ "$word" = = ]; then word= before+==; elif [ "$before" = = ]; then before=${{COMP_WORDS[COMP_CWORD-2]}}=; fi
+  for ((at = 1; at < COMP_CWORD; at++)); do
+    case ${{COMP_WORDS[at-1]}} in {1}=|:|@) continue ;; esac
+    case ${{COMP_WORDS[at]}} in
+      -*|=|:|@) ;;
+      *) if [ -z "$command" ]; then command=${{COMP_WORDS[at]}}; else position=$((position + 1)); fi ;;
+    esac
+  done
+  case $before in
+{2}    *)
+      case $command/$position in
+{3}      esac
+      if [[ $word == -* || -z $words$names$files ]]; then words=$options names= files=; fi ;;
+  esac
+  mapfile -t COMPREPLY < <(compgen -W "$words" -- "$word")
+  while read -r name; do [[ -z $name || $name != "$word"* ]] || COMPREPLY+=("$name"); done <<<"$names"
+  if [ -n "$files" ]; then
+    compopt -o filenames
+    mapfile -t -O "${{#COMPREPLY[@]}}" COMPREPLY < <(compgen -f -- "$word")
+  fi
+}}
+complete {4}-F _{0} {0}
+)",
+                     program.name, with_value, bash_value_cases(program.options), bash_argument_cases(program),
+                     program.commands.empty() ? "-o default " : "");
+}
+
+std::string zsh_completion(const Program &program) {
+  const auto general = general_options(program);
+  if (program.commands.empty())
+    return fmt::format("#compdef {}\n{} \\\n  '*:file:_files'\n", program.name, zsh_arguments(general));
+  // The options of other commands may stand before the command. "!" makes zsh accept them without offering them.
+  auto before_command = zsh_arguments(general);
+  for (const auto &option : program.options)
+    if (std::ranges::count(general, option.letter, &OptionSpec::letter) == 0)
+      before_command += zsh_entries(option, "!");
+  std::string cases;
+  for (const auto &command : program.commands) cases += zsh_case(command, program);
+  return fmt::format(R"(#compdef {}
+_keepalivedctl_instances() {{ {}; }}
+_keepalivedctl_scripts() {{ {}; }}
+local context state state_descr line
+local -A opt_args
+{} \
+  '(-)1:command:({})' '(-)*:: :->arguments' && return
+[[ $state == arguments ]] || return 1
+case $line[1] in
+{}esac
+)",
+                     program.name, instance_names, script_names, before_command, command_names(program), cases);
+}
+
+std::string fish_completion(const Program &program) {
+  if (program.commands.empty()) return fish_options(program, "", program.options);
+  auto text = fmt::format(
+      "function __keepalivedctl_instances; {}; end\nfunction __keepalivedctl_scripts; {}; end\ncomplete -c {} -f\n",
+      instance_names, script_names, program.name);
+  for (const auto &command : program.commands) text += fish_command(command, program);
+  return text + fish_options(program, " -n __fish_use_subcommand", general_options(program));
 }
 
 }  // namespace sempervivum::manual

@@ -9,6 +9,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "completions.hpp"
 #include "daemon/ctl/commands.hpp"
@@ -115,7 +116,11 @@ std::string manual_page(std::istream &source) {
 Program program_called(std::string_view name) {
   if (name == "keepalived") return {name, base::specs_of(daemon::option_table()), {}};
   Program program{name, base::specs_of(ctl::options()), {}};
-  for (const auto &command : ctl::commands()) program.commands.push_back({command.name, command.help});
+  for (const auto &command : ctl::commands()) {
+    auto options = program.options;
+    std::erase_if(options, [&command](const base::OptionSpec &option) { return !command.takes(option.letter); });
+    program.commands.push_back({command.name, command.arguments, command.help, std::move(options)});
+  }
   return program;
 }
 
