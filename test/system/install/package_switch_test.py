@@ -71,6 +71,7 @@ def make_ours(directory):
     put(tree / "usr/sbin/keepalived", "#!/bin/sh\n", 0o755)
     put(tree / "etc/init.d/keepalived", (ROOT / "contrib/sysv/keepalived").read_text(), 0o755)
     put(tree / "etc/keepalived/keepalived.conf.sample", "\n")
+    put(tree / "usr/share/zsh/site-functions/_keepalivedctl", "#compdef keepalivedctl\n")
     for name in ("keepalived", "sempervivum"):
         put(tree / "etc/default" / name, (ROOT / "contrib/default" / name).read_text())
     for unit in (ROOT / "contrib/systemd").glob("*.in"):
@@ -168,6 +169,19 @@ def test_the_package_creates_the_user_and_the_file_for_its_options(packages, tmp
     ours; grep -q '^sempervivum:.*:/nonexistent:/usr/sbin/nologin$' /etc/passwd && look user
     grep -q ^SEMPERVIVUM_ARGS= /etc/default/sempervivum && look file"""
     assert after(packages, tmp_path, steps) == [f"user {BOTH}", f"file {BOTH}"]
+
+
+@pytest.mark.parametrize("directory", ("/usr/local/sbin", "/usr/local/bin"))
+def test_the_installation_warns_of_a_keepalived_that_comes_first_in_the_path(packages, tmp_path, directory):
+    steps = f"""PATH=/usr/sbin:/usr/bin:/sbin:/bin; rm -f /usr/local/*bin/keepalived; ln -s /usr/sbin/keepalived {directory}
+    ours 2>/tmp/errors; grep -q Warning /tmp/errors || look silent
+    rm {directory}/keepalived; cp /bin/true {directory}/keepalived
+    ours 2>/tmp/errors; grep -q '^Warning: {directory}/keepalived comes before' /tmp/errors && look warned"""
+    assert after(packages, tmp_path, steps) == [f"silent {BOTH}", f"warned {BOTH}"]
+
+
+def test_the_package_has_the_completions_where_the_zsh_of_debian_looks(packages):
+    assert "./usr/share/zsh/vendor-completions/_keepalivedctl\n" in run("dpkg-deb", "--contents", packages / "sempervivum.deb")
 
 
 def test_the_installation_succeeds_if_the_user_cannot_be_created(packages, tmp_path):

@@ -59,6 +59,12 @@ def test_the_unit_has_no_watchdog_that_a_pause_could_trip(service):
     assert service.show("WatchdogUSec") == "0"
 
 
+def test_the_unit_sets_each_variable_of_its_command_and_a_file_takes_precedence(node, service):
+    service.start(PLAIN, "--handover")
+    environment = node.run("cat", f"/proc/{service.show('MainPID')}/environ").split("\0")
+    assert {"KEEPALIVED_OPTIONS=", "SEMPERVIVUM_ARGS=--handover"} <= set(environment)
+
+
 def test_systemd_does_not_stop_the_service_if_a_child_is_killed_for_lack_of_memory(service):
     service.start(PLAIN)
     assert service.show("OOMPolicy") == "continue"
