@@ -27,6 +27,7 @@ from console import Console
 from counts import Count
 from lab import keepalived, rights, traces
 from long_run import Step
+from release.minimal_root import root_for_tests
 from schedule import Kind, Task
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
@@ -184,7 +185,12 @@ def pytest_command(directory, tests=()):
     return ["/usr/bin/python3", "-m", "pytest", "-c", f"test/{directory}/pytest.ini", *(tests or [f"test/{directory}"])]
 
 
-def pytest_step(name, directory, *arguments, build=OPTIMIZED, tests=()):
+def on_this_machine(*command):
+    return list(command)
+
+
+def pytest_step(name, directory, *arguments, build=OPTIMIZED, tests=(), place=on_this_machine):
+    """`place` turns a command into one that runs where the tests are meant to."""
     results = results_of(name)
     results.unlink(missing_ok=True)
 
@@ -196,7 +202,7 @@ def pytest_step(name, directory, *arguments, build=OPTIMIZED, tests=()):
         with contextlib.suppress(keepalived.Unavailable):
             keepalived.unpack()
         command = traces.isolated(*command)
-    return step(name, command, count, build)
+    return step(name, place(*command), count, build)
 
 
 def system_options(build):
@@ -212,8 +218,8 @@ class SystemTests:
     """The system tests that do not measure time. A few failed ones are repeated on their own, because other load may
     have delayed them. They are named, and count as passed only if they pass then."""
 
-    def __init__(self, build, options):
-        self._name, self._build, self._options = f"{build.name}: system tests", build, options
+    def __init__(self, build, options, name=None, place=on_this_machine):
+        self._name, self._build, self._options, self._place = name or f"{build.name}: system tests", build, options, place
         self._to_repeat = []
 
     def run(self):
@@ -221,7 +227,7 @@ class SystemTests:
         subprocess.run([*pytest_command("system"), "--collect-only", *system_options(self._build)], stdin=subprocess.DEVNULL,
                        capture_output=True, cwd=ROOT, env=environment_of(self._build), check=False)
         count = pytest_step(self._name, "system", *side_by_side(self._build), "-m", "not alone and not long", *self._options,
-                            *system_options(self._build), build=self._build)
+                            *system_options(self._build), build=self._build, place=self._place)
         failed = counts.of_pytest(results_of(self._name)).failures if results_of(self._name).is_file() else ()
         if not 0 < len(failed) <= SECOND_CHANCES or count.failed != len(failed):
             return count
@@ -233,7 +239,8 @@ class SystemTests:
     def repeat_failed(self):
         if not self._to_repeat:
             return Count()
-        return pytest_step(f"{self._name} alone", "system", *system_options(self._build), build=self._build, tests=self._to_repeat)
+        return pytest_step(f"{self._name} alone", "system", *system_options(self._build), build=self._build, tests=self._to_repeat,
+                           place=self._place)
 
 
 class BuildTasks:
@@ -351,14 +358,39 @@ def lint_step():
     return pytest_step("linters", "lint")
 
 
+class MinimalTasks:
+    """The tasks that run the linters and the selection of system tests in a minimal Debian, which has only the packages that
+    test/run installs. Where there can be no such root, they run on this machine. `product` is the task that builds the programs."""
+
+    def __init__(self, product):
+        self._root, self._made = root_for_tests(ROOT), Count()
+        system = SystemTests(OPTIMIZED, ("--selection",), "minimal root: system tests", self._command)
+        making = Task(Kind.TESTING, self._make_root)
+        self.all = [making, Task(Kind.TESTING, lambda: pytest_step("minimal root: linters", "lint", place=self._command), (making,)),
+                    Task(Kind.TESTING, system.run, (making, product)), Task(Kind.ALONE, system.repeat_failed, (making, product)),
+                    Task(Kind.ALONE, self._remove_root)]
+
+    def _make_root(self):
+        """The last task returns its count, so that the tests also run after a failed check of the build dependencies."""
+        self._made = counting_step("minimal root: packages", [ROOT / "test/release/minimal"])
+        return Count()
+
+    def _remove_root(self):
+        self._root.remove()
+        return self._made
+
+    def _command(self, *words):
+        return list(words) if self._made.skipped else self._root.command("env", "PYTHONDONTWRITEBYTECODE=1", *words)
+
+
 def tasks(options):
     """Returns the tasks of a run without --long, the most urgent first."""
-    linters = Task(Kind.TESTING, lint_step)
     if not options.all:
-        return [linters, *BuildTasks(QUICK, "--selection").all]
+        return [Task(Kind.TESTING, lint_step), *BuildTasks(QUICK, "--selection").all]
     # The tests take longer to compile than the daemon, so they are built only once, in the stricter build.
-    optimized = BuildTasks(OPTIMIZED, units=False)
-    return [linters, *optimized.all, *extended_tasks(optimized), Task(Kind.ALONE, timed_step, (optimized.product,))]
+    optimized = BuildTasks(OPTIMIZED, "--without-selection", units=False)
+    return [*MinimalTasks(optimized.product).all, *optimized.all, *extended_tasks(optimized),
+            Task(Kind.ALONE, timed_step, (optimized.product,))]
 
 
 def clang_step():
@@ -410,12 +442,14 @@ def long_steps():
         Step("syntax-armhf", 10, bound(portability_step, "syntax on armhf", "syntax", "--architecture=armhf", "--tests")),
         Step("unit-arm64", 30, bound(portability_step, "unit tests on arm64", "arm64")),
         Step("package", 15, bound(step, "the package from its source", [ROOT / "contrib/debian/build", LOGS / "package"])),
+        Step("readme", 70, bound(counting_step, "README on bare Debian 12 and 13", [release / "readme"])),
         Step("rpm", 1, with_optimized(rpm_step)),
         Step("release", 20, bound(counting_step, "the release", [release / "portable"])),
         Step("release-arm64", 9, bound(vm_step, "the release on arm64", "arm", "arm64")),
         Step("armhf", 23, bound(vm_step, "Debian 13's build on armhf", "arm", "armhf")),
         Step("bare", 20, bound(counting_step, "the release in a bare Debian 11", [release / "bare"])),
         Step("upgrade", 38, with_optimized(counting_step, "upgrades under systemd", [release / "upgrade", OPTIMIZED])),
+        Step("tutorial", 4, with_optimized(counting_step, "the tutorial's pair under systemd", [release / "tutorial", OPTIMIZED])),
         Step("container", 15, bound(counting_step, "the container image", [release / "container"])),
         *(Step(f"fuzz-{name}", FUZZ_SECONDS // 60 + FUZZ_OVERHEAD.get(name, 2), bound(fuzz_step, name), needs_one_cpu=True)
           for name in fuzzers),

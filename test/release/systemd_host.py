@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 
@@ -23,6 +24,11 @@ exec systemd-nspawn --quiet --boot --directory=/tmp/root --register=no --keep-un
 """
 POWER_OFF = signal.SIGRTMIN + 4
 ON_FAILURE = "trap '[ $? = 0 ] || journalctl --lines=30' EXIT; "
+
+
+def dependencies(packages):
+    """Returns the names of the packages on which these .deb files depend."""
+    return sorted({word.split()[0] for package in packages for word in run("dpkg-deb", "--field", package, "Depends").split(",")})
 
 
 class SystemdHost:
@@ -51,6 +57,10 @@ class SystemdHost:
         return run("nsenter", "--target", self.first_process(), "--mount", "--pid", "--net", "--uts", "--ipc", "--root", "--wd",
                    "env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "DEBIAN_FRONTEND=noninteractive", "sh", "-ec", ON_FAILURE + script,
                    start_new_session=True, timeout=300).strip()
+
+    def install(self, package):
+        shutil.copy(package, self.path("/root/package.deb"))
+        return self.run("apt-get install -y /root/package.deb")
 
     def show(self, unit, name):
         return self.run(f"systemctl show --value --property={name} {unit}")

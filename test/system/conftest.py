@@ -27,6 +27,7 @@ def pytest_addoption(parser):
     parser.addoption("--slack", type=float, default=1.0, help="the factor by which all time limits are multiplied")
     parser.addoption("--first-cases", action="store_true", help="run only the first case of each test")
     parser.addoption("--selection", action="store_true", help="run only the first two short tests of each file, with their first cases")
+    parser.addoption("--without-selection", action="store_true", help="run only the tests that --selection leaves out")
     parser.addoption("--bytecode", metavar="DIRECTORY", help="keep the compiled test files there, even with python3 -B")
 
 
@@ -83,6 +84,9 @@ def pytest_collection_modifyitems(config, items):
         items[:] = first_cases(items)
     if config.getoption("--selection"):
         items[:] = selection(items)
+    if config.getoption("--without-selection"):
+        selected = set(selection(items))
+        items[:] = [item for item in items if item not in selected]
     if config.stash[OBSTACLE]:
         for item in items:
             item.add_marker(pytest.mark.skip(config.stash[OBSTACLE]))
