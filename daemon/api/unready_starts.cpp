@@ -37,32 +37,52 @@ UnreadyStarts::UnreadyStarts(std::string path) : path_{std::move(path)} {
   count_ = next();
   first_ = base::Instant{std::chrono::seconds{next()}};
   last_ = base::Instant{std::chrono::seconds{next()}};
+  follows_script_ = next() == 1;
 }
 
 /// A time in the future is from an earlier boot.
 bool UnreadyStarts::is_current(base::Instant now) const { return last_ <= now && now - last_ <= max_period_of_loop; }
 
 void UnreadyStarts::on_start(base::Instant now) {
-  count_ = is_current(now) ? count_ + 1 : 1;
+  count_ = is_current(now) && !is_ready_ ? count_ + 1 : 1;
   if (count_ == 1) first_ = now;
   last_ = now;
-  const auto text = fmt::format("{} {} {}\n", count_, whole_seconds_of(first_), whole_seconds_of(last_));
+  is_ready_ = false;
+  write(false);
+}
+
+void UnreadyStarts::write(bool is_stopped_by_script) const {
+  const auto text = fmt::format("{} {} {}{}\n", count_, whole_seconds_of(first_), whole_seconds_of(last_),
+                                is_stopped_by_script ? " 1" : "");
   // The next start tries again, so a failure only delays the warning.
   std::ignore = base::replace_file(path_, text, {.mode = base::owner_only, .sync = false});
 }
 
 void UnreadyStarts::on_ready() {
+  is_ready_ = true;
+  if (!follows_script_) end_if_ready();
+}
+
+void UnreadyStarts::end_if_ready() {
+  if (!is_ready_) return;
   count_ = 0;
   unlink(path_.c_str());
 }
 
+// A request that an earlier daemon's script has left in the background is not recognised as a script's.
+void UnreadyStarts::on_stop(base::Instant now, bool is_by_script) {
+  const bool continues_series = follows_script_ && count_ > 0;
+  if (!is_by_script && !continues_series) return;
+  if (count_ == 0) last_ = now;
+  write(true);
+}
+
 std::optional<base::Problem> UnreadyStarts::problem(base::Instant now) const {
   if (count_ < min_starts_of_loop || last_ - first_ < min_duration_of_loop || !is_current(now)) return std::nullopt;
-  return base::Problem{
-      base::HealthLevel::warning,
-      fmt::format("keepalived has started {} times in {:.0f} s without getting ready; its log says what stops it",
-                  count_, base::in_seconds(now - first_)),
-      base::ProblemKind::waiting};
+  return base::Problem{base::HealthLevel::warning,
+                       fmt::format("keepalived has started {} times in {:.0f} s; its log says what stops it", count_,
+                                   base::in_seconds(now - first_)),
+                       base::ProblemKind::waiting};
 }
 
 }  // namespace sempervivum::daemon

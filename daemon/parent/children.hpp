@@ -51,6 +51,8 @@ struct StopRequest {
   bool ends_checks = false;
   /// The VRRP process starts no track script while it waits for a successor (restart_series.hpp).
   bool starts_no_checks = false;
+  /// One of the daemon's own scripts has asked for the stop.
+  bool is_by_script = false;
   /// The process that has sent the signal, or 0 if there is none in this pid namespace.
   pid_t sender = 0;
   /// Describes who wants the stop, for its event. It is empty if the daemon stops by itself.

@@ -24,6 +24,8 @@ namespace {
 constexpr base::Duration min_request_interval = std::chrono::milliseconds{150};
 /// Limits the wait for a disk or name service that hangs.
 constexpr std::chrono::seconds preview_timeout{30};
+/// A daemon that has been ready for this time is in no restart loop.
+constexpr std::chrono::seconds stable_run_time{10};
 
 }  // namespace
 
@@ -72,6 +74,24 @@ void OperatorApi::open() {
   control_service_.open(sockets_.control);
 }
 
+void OperatorApi::stop(bool is_by_script) {
+  previews_.clear();
+  stable_timer_.cancel();
+  if (children_.is_needed(ChildKind::vrrp)) unready_starts_.on_stop(base::Clock::now(), is_by_script);
+}
+
+void OperatorApi::on_ready() {
+  // The stop has settled the count already.
+  if (children_.is_stopping()) return;
+  unready_starts_.on_ready();
+  on_new_events();
+  lifeline_.call_after(stable_timer_, stable_run_time, [this] {
+    const bool was_in_loop = unready_starts_.problem(base::Clock::now()).has_value();
+    unready_starts_.end_if_ready();
+    if (was_in_loop) on_new_events();
+  });
+}
+
 void OperatorApi::on_death(const Child &child) {
   commands_.end(child.kind());
   const bool starts_again = options_.respawn && !children_.is_stopping() && children_.is_needed(child.kind());
@@ -91,7 +111,7 @@ void OperatorApi::on_message(Child &child, ControlMessage message) {
     case ControlMessage::Kind::problems:
       return status_service_.pass_on(fmt::format("{}{}", problems_name, child.facts().pid_file),
                                      std::move(message.body));
-    case ControlMessage::Kind::ready: unready_starts_.on_ready(); return on_new_events();
+    case ControlMessage::Kind::ready: return on_ready();
     case ControlMessage::Kind::command_reply: return commands_.on_reply(message);
     case ControlMessage::Kind::overrides:
       // They arrive before the answer to the command that has changed them.
@@ -181,7 +201,8 @@ void OperatorApi::send_own_status() {
                  .errors = configurations_.running().errors.size()}};
   auto own_problems =
       unused_configuration(configurations_.running().config, options_, *report.daemon.config_file, built_in_features());
-  if (auto loop = unready_starts_.problem(base::Clock::now()); loop && children_.is_needed(ChildKind::vrrp))
+  auto loop = unready_starts_.problem(base::Clock::now());
+  if (loop && !unready_starts_.is_ready() && children_.is_needed(ChildKind::vrrp))
     own_problems.push_back(std::move(*loop));
   if (!own_problems.empty()) report.daemon.problems = std::move(own_problems);
   if (children_.is_stopping()) report.daemon.stopping = true;

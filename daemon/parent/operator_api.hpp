@@ -2,6 +2,7 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <cstddef>
 #include <functional>
 #include <map>
@@ -11,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/lifeline.hpp"
 #include "daemon/api/preview.hpp"
 #include "daemon/api/unready_starts.hpp"
 #include "daemon/ipc/command.hpp"
@@ -43,8 +45,9 @@ class OperatorApi {
               std::function<void(ReloadRule)> request_reload);
 
   void open();
-  /// Ends the dry runs that are in progress.
-  void stop() { previews_.clear(); }
+  /// Ends the dry runs that are in progress. `is_by_script` means that one of the daemon's scripts has asked for the
+  /// stop.
+  void stop(bool is_by_script);
 
   /// Handles a child's events, status reports and answers to commands, and ignores its other messages.
   void on_message(Child &child, ControlMessage message);
@@ -86,6 +89,7 @@ class OperatorApi {
                      const HttpServer::Respond &respond);
   /// `after` is the id of the last event that the status process has. If it is empty, the answer is sent at once.
   void on_events_request(std::string_view after);
+  void on_ready();
   void on_new_events();
   void send_new_events();
 
@@ -119,6 +123,8 @@ class OperatorApi {
   ReportWriter report_writer_;
   StatusService status_service_;
   ControlService control_service_;
+  boost::asio::steady_timer stable_timer_{io_};
+  base::Lifeline lifeline_;
 };
 
 }  // namespace sempervivum::daemon

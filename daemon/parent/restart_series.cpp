@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <chrono>
 #include <cstddef>
 #include <string_view>
 #include <tuple>
@@ -14,8 +15,10 @@
 namespace sempervivum::daemon {
 namespace {
 
-/// Two times are equal if they differ by less. This must stay well below RestartSeries::script_delay.
-constexpr std::chrono::seconds series_tolerance{1};
+constexpr std::chrono::milliseconds first_script_delay{3000};
+constexpr std::chrono::milliseconds second_script_delay{1500};
+/// Two times are equal if they differ by less. This must stay below half of the shorter delay.
+constexpr std::chrono::milliseconds series_tolerance{700};
 /// A longer run of the daemon, or a longer pause between two runs, ends the series.
 constexpr std::chrono::minutes max_series_step{1};
 constexpr std::size_t max_series_file_size = 64;
@@ -43,7 +46,12 @@ RestartSeries::RestartSeries(std::string path, base::Instant now) : path_{std::m
   if (stopped_at < 0 || stopped_at > started_at || started_at - stopped_at > max_step) return;
   stage_ = static_cast<Stage>(stage);
   time_to_stop_ = std::chrono::milliseconds{time_to_stop};
-  if (delays_scripts()) first_run_ += script_delay;
+  first_run_ += script_delay();
+}
+
+base::Duration RestartSeries::script_delay() const {
+  if (stage_ == Stage::repeated) return first_script_delay;
+  return stage_ == Stage::delayed_once ? second_script_delay : base::Duration::zero();
 }
 
 void RestartSeries::on_stop(base::Instant now, bool is_by_script) {
@@ -61,16 +69,19 @@ void RestartSeries::on_stop(base::Instant now, bool is_by_script) {
 }
 
 void RestartSeries::advance(base::Duration time) {
+  // A stop before the delayed scripts have run is not theirs.
   if (time < base::Duration::zero() || time > max_series_step) {
     stage_ = Stage::none;
     return;
   }
   // The limit is wider here, because a few handovers in between would let this node preempt its peer.
-  if (stage_ == Stage::by_script && time < time_to_stop_ + script_delay) return;
+  if (stage_ == Stage::by_script && time < time_to_stop_ + first_script_delay) return;
   const bool is_equal = std::chrono::abs(time - time_to_stop_) < series_tolerance;
   if (is_equal && stage_ == Stage::once)
     stage_ = Stage::repeated;
   else if (is_equal && stage_ == Stage::repeated)
+    stage_ = Stage::delayed_once;
+  else if (is_equal && stage_ == Stage::delayed_once)
     stage_ = Stage::by_script;
   else
     stage_ = Stage::once;

@@ -2,14 +2,14 @@
 /// handover such restarts would never move the VIP.
 ///
 /// Each daemon runs its scripts as it starts, so such a script stops every daemon after the same time. A loop of an
-/// administrator does that too. After two equal times the next daemon therefore runs its scripts later. The script is
-/// the cause only if the stop then comes later as well.
+/// administrator does that too. After two equal times the next two daemons therefore run their scripts late, each by
+/// another delay. The script is the cause only if both stops follow these delays. One delay would not do, because an
+/// administrator may well pause for it by chance.
 ///
 /// A file carries the series from one daemon to the next. It has the stage, the time until the stop and the time of
 /// the stop, in milliseconds of CLOCK_MONOTONIC.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <string>
 
@@ -19,22 +19,21 @@ namespace sempervivum::daemon {
 
 class RestartSeries {
  public:
-  static constexpr std::chrono::seconds script_delay{3};
-
   /// Reads the file and removes it, so that a stop which is not recorded ends the series. `now` is the daemon's start.
   RestartSeries(std::string path, base::Instant now);
 
   /// Records a stop that may be a restart. `is_by_script` is set if the script's request has been seen.
   void on_stop(base::Instant now, bool is_by_script);
 
-  /// Returns whether the next scripts must wait for `script_delay`: after the start those of this daemon, and after
-  /// on_stop() those of its successor.
-  bool delays_scripts() const { return stage_ == Stage::repeated; }
+  /// Returns how long the first run of the scripts must wait: after the start in this daemon, and after on_stop() in
+  /// its successor.
+  base::Duration script_delay() const;
+  bool delays_scripts() const { return script_delay() > base::Duration::zero(); }
   /// Returns whether a script has asked for the stop that on_stop() has recorded.
   bool is_by_script() const { return stage_ == Stage::by_script; }
 
  private:
-  enum class Stage : std::uint8_t { none, once, repeated, by_script };
+  enum class Stage : std::uint8_t { none, once, repeated, delayed_once, by_script };
 
   /// `time` is that from the first run of the scripts to the stop.
   void advance(base::Duration time);

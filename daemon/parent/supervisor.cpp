@@ -44,6 +44,11 @@ base::SystemResult<void> write_parent_dump(const Options &options, const Configu
                     parent_dump(configuration, options));
 }
 
+std::string stop_event_text(const StopRequest &request) {
+  const auto text = request.asked_by.empty() ? "stops" : "stops at the request of " + request.asked_by;
+  return request.may_stay ? text + ", and gives up its VIPs unless a new daemon takes over" : text;
+}
+
 std::string remove_server_overrides(const Options &options, const Configuration &configuration) {
   unlink(server_overrides_path(options, configuration.config.process).c_str());
   return {};
@@ -115,8 +120,9 @@ ExitStatusOrChildRole Supervisor::run(std::function<void(pid_t sender)> on_stop)
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   if (options_.handover) service_socket_ = manager_.store_socket();
   if (restarts_.delays_scripts())
-    log_.info("The last restarts came at equal intervals. The track scripts wait for {} s, to see if one asks for them",
-              RestartSeries::script_delay.count());
+    log_.info(
+        "The last restarts came at equal intervals. The track scripts wait for {:g} s, to see if one asks for them",
+        base::in_seconds(restarts_.script_delay()));
   start_children();
   auto &role = children_.role();
   if (!role) {
@@ -132,7 +138,7 @@ ExitStatusOrChildRole Supervisor::run(std::function<void(pid_t sender)> on_stop)
   }
   role->configuration->sessions = sessions_;
   role->configuration->overrides = operators_.stored_overrides();
-  if (restarts_.delays_scripts()) role->configuration->inherited_script_delay = RestartSeries::script_delay;
+  role->configuration->inherited_script_delay = restarts_.script_delay();
   return std::move(*role);
 }
 
@@ -205,6 +211,7 @@ void Supervisor::on_stop_signal(const signalfd_siginfo &info) {
   stop(exit_ok, {.may_stay = may_restart && !script,
                  .ends_checks = is_systemd(sender),
                  .starts_no_checks = may_restart && restarts_.delays_scripts(),
+                 .is_by_script = script.has_value(),
                  .sender = sender,
                  .asked_by = script.value_or(is_sender_known ? pid_with_name(sender) : "a signal")});
 }
@@ -216,7 +223,7 @@ std::optional<std::string> Supervisor::find_asking_script(pid_t sender, bool may
   const bool is_recorded = options_.handover && may_restart && !running().config.scripts.empty();
   if (is_recorded) restarts_.on_stop(base::Clock::now(), seen.has_value());
   if (seen) return "the script with " + pid_with_name(*seen);
-  if (is_recorded && restarts_.is_by_script()) return "a track script that restarts the daemon at each run";
+  if (is_recorded && restarts_.is_by_script()) return "a track script that seems to restart the daemon at each run";
   return std::nullopt;
 }
 
@@ -339,11 +346,9 @@ void Supervisor::stop(int status, StopRequest request) {
     manager_.failed(status == exit_permission ? EPERM : EINVAL);
   manager_.stopping();
   reload_.abandon();
-  operators_.stop();
+  operators_.stop(request.is_by_script);
   request.may_stay = request.may_stay && can_hand_over();
-  if (!request.may_stay)
-    operators_.add_event(EventKind::process, std::string{parent_process_name},
-                         request.asked_by.empty() ? "stops" : "stops at the request of " + request.asked_by);
+  operators_.add_event(EventKind::process, std::string{parent_process_name}, stop_event_text(request));
   // A child answers `hand_over` only after it has read these, so the parent does not exit too early.
   for (auto &child : children_)
     if (request.may_stay && child.running()) operators_.pass_on_events(child);

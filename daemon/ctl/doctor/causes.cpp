@@ -144,6 +144,7 @@ std::optional<Cause> moving_vip(const vrrp::ExaminedInstance &instance, const In
       fault = {};
     }
     if (event.name != status.name || now - event.at > period) continue;
+    if (event.reason == reason_name(vrrp::Why::inherited)) continue;
     if (event.kind == daemon::EventKind::fault) fault = event.text;
     // When an instance leaves FAULT, its last fault event is "fault cleared", which explains no later move.
     if (event.from == vrrp::State::fault && event.to != vrrp::State::fault) fault = {};

@@ -41,7 +41,7 @@ struct FileFinding {
   std::string script{};
 };
 
-/// The daemon is started again and again, and never gets ready.
+/// The daemon is started again and again.
 struct RestartLoop {
   /// As `health` reports it.
   std::string text{};

@@ -126,6 +126,14 @@ def test_events_outlast_a_stop_and_a_crash_but_not_a_reboot(lab, node):
     lab.watch.poll(lambda: takeovers() == 1, 10, "only the takeover of this boot")
 
 
+def test_a_stop_that_waits_in_vain_for_a_handover_is_an_event(lab, node):
+    started(node, options=(*OPTIONS, "--handover=1")).wait_state("MASTER")
+    node.daemon.stop_without_successor()
+    started(node)
+    (text,) = texts(node, "process")
+    assert text.endswith("gives up its VIPs unless a new daemon takes over")
+
+
 def test_doctor_does_not_count_the_moves_of_earlier_runs(lab, node):
     for _ in range(3):
         started(node).wait_state("MASTER")

@@ -79,7 +79,7 @@ def test_a_check_that_asks_at_each_run_without_waiting_moves_the_vip(lab, node, 
     add_backup(node, peer)
     node.namespace.write(DEAD, "")
     wait_moved(node, peer)
-    lab.watch.poll(lambda: service.count_logged(NO_HANDOVER + "a track script that restarts") >= 3, 30, "more ordinary stops")
+    lab.watch.poll(lambda: service.count_logged(NO_HANDOVER + "a track script") >= 3, 30, "more ordinary stops")
 
 
 @needs_systemd
@@ -91,12 +91,14 @@ def test_restarts_of_an_administrator_hand_over_while_a_slow_check_runs(lab, nod
         lab.watch.poll(lambda count=count: service.count_logged("resumed as MASTER") == count, 10, "the handover")
     assert all(change.added for change in node.addresses.changes)
     assert service.count_logged("The track scripts wait for 3 s") > 0 and service.count_logged(NO_HANDOVER) == 0
+    assert "vip-moves" not in ctl(node, "doctor", CONFIG)[1]
 
 
 @needs_systemd
 @pytest.mark.lengthy
-def test_doctor_names_a_restart_loop_and_the_events_keep_its_beginning(lab, node, peer, service):
-    service.start(with_check(node, f"[ ! -e {DEAD} ] || {SYSTEMCTL}"))
+@pytest.mark.parametrize("request_", (SYSTEMCTL, f"(sleep 1; {SYSTEMCTL}) &"), ids=("never ready", "ready in each run"))
+def test_doctor_names_a_restart_loop_and_the_events_keep_its_beginning(lab, node, peer, service, request_):
+    service.start(with_check(node, f"[ ! -e {DEAD} ] || {request_}"))
     add_backup(node, peer)
     node.namespace.write(DEAD, "")
     lab.watch.poll(lambda: service.count_logged("Starting Keepalived") > 13, 60, "a loop of ten seconds")
@@ -108,4 +110,6 @@ def test_doctor_names_a_restart_loop_and_the_events_keep_its_beginning(lab, node
     assert '"to":"MASTER"' in stored and node.namespace.path("/run/keepalived.pid.events").read_text() == stored
     node.run("rm", DEAD)
     lab.watch.poll(lambda: ctl(node, "health", "ready")[0] == 0, 20, "a daemon gets ready")
-    assert "restart-loop" not in ctl(node, "doctor", CONFIG)[1]
+    lab.watch.poll(lambda: ctl(node, "health")[0] == 0, 5, "health ignores the earlier runs")
+    lab.watch.poll(lambda: "restart-loop" not in ctl(node, "doctor", CONFIG)[1], 30, "the end of the loop")
+    lab.watch.poll(lambda: node.namespace.path("/run/keepalived.pid.events").read_text() != stored, 10, "events are stored again")

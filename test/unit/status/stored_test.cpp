@@ -12,6 +12,7 @@
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/ipc/events.hpp"
 #include "daemon/ipc/handover_scripts.hpp"
+#include "daemon/parent/event_store.hpp"
 #include "daemon/temporary_directory.hpp"
 #include "status/data.hpp"
 #include "vrrp/engine/handover_state.hpp"
@@ -144,6 +145,15 @@ TEST_CASE("the events of a handover keep their ids, and one that was never sent 
   REQUIRE(all.size() == 5);
   CHECK(history.lines_after(0).starts_with(text.substr(0, text.find("{\"at\""))));
   CHECK(all.back().text == "manual failover: now held as backup, without preemption");
+}
+
+TEST_CASE("version 1 of the file of events is read, and written as it was") {
+  const auto text = data_file("stored/version-1.event-file");
+  const std::string boot = "00000000-0000-4000-8000-000000000000";
+  daemon::EventHistory history;
+  daemon::read_event_file(text, boot, history);
+  CHECK(history.after(0).back().to == State::init);
+  CHECK(daemon::event_file_text(history, boot) == text);
 }
 
 TEST_CASE("a report of 8759a178 keeps that release's decisions for a stall and for priority 255") {

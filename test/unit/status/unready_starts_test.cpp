@@ -42,4 +42,22 @@ TEST_CASE("readiness, a long pause and a reboot end the count of starts") {
   CHECK_FALSE(warns({10, 20, 30, 40, 35}));
 }
 
+TEST_CASE("the count goes on through ready daemons that a script stops, until one has stayed up") {
+  const test::TemporaryDirectory directory;
+  const auto path = directory.path("starts");
+  base::Instant now{std::chrono::seconds{100}};
+  for (int run = 0; run < 6; ++run, now += std::chrono::seconds{3}) {
+    daemon::UnreadyStarts count{path};
+    count.on_start(now);
+    count.on_ready();
+    count.on_stop(now, run == 0);
+  }
+  daemon::UnreadyStarts last{path};
+  last.on_start(now);
+  last.on_ready();
+  CHECK(daemon::UnreadyStarts{path}.problem(now));
+  last.end_if_ready();
+  CHECK_FALSE(daemon::UnreadyStarts{path}.problem(now));
+}
+
 }  // namespace unready_starts_test

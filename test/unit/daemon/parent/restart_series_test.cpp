@@ -25,7 +25,7 @@ class Host {
   char restart(Asker asker, base::Duration after) {
     RestartSeries series{path_, now_};
     now_ += after;
-    if (asker != Asker::administrator && series.delays_scripts()) now_ += RestartSeries::script_delay;
+    if (asker != Asker::administrator) now_ += series.script_delay();
     series.on_stop(now_, asker == Asker::seen_script);
     now_ += 1s;
     if (series.is_by_script()) return 'o';
@@ -49,9 +49,9 @@ class Host {
 
 }  // namespace
 
-TEST_CASE("a script that asks at each run gets ordinary stops from its fourth request on") {
+TEST_CASE("a script that asks at each run gets ordinary stops from its fifth request on") {
   const base::Duration time = GENERATE(base::Duration{20ms}, 900ms, 3s, 25s);
-  CHECK(Host{}.restarts(Asker::script, {1h, time, time + 300ms, time, time, time + 2s, time}) == "hhHoooo");
+  CHECK(Host{}.restarts(Asker::script, {1h, time, time + 300ms, time, time, time + 2s, time}) == "hhHHooo");
 }
 
 TEST_CASE("an administrator's loop hands over at any pace") {
@@ -61,13 +61,20 @@ TEST_CASE("an administrator's loop hands over at any pace") {
   }
 }
 
+TEST_CASE("an administrator's loop hands over with one pause of any length") {
+  const base::Duration pace = GENERATE(base::Duration{0s}, 1s, 10s);
+  for (base::Duration pause = 0s; pause < 6s; pause += 100ms)
+    CHECK(Host{}.restarts(Asker::administrator, {pace, pace, pace + pause, pace, pace, pace}).find('o') ==
+          std::string::npos);
+}
+
 TEST_CASE("restarts at different intervals delay no script") {
   CHECK(Host{}.restarts(Asker::administrator, {1h, 2s, 5s, 1s, 30s}) == "hhhhh");
 }
 
 TEST_CASE("the ordinary stops end when a daemon has run for longer") {
   Host host;
-  CHECK(host.restarts(Asker::script, {1s, 1s, 1s, 1s}) == "hHoo");
+  CHECK(host.restarts(Asker::script, {1s, 1s, 1s, 1s, 1s}) == "hHHoo");
   CHECK(host.restart(Asker::administrator, 10s) == 'h');
 }
 
@@ -80,7 +87,7 @@ TEST_CASE("a request that was seen also covers the next one, if that comes at on
 
 TEST_CASE("a long pause and a reboot end a series of restarts") {
   Host host;
-  CHECK(host.restarts(Asker::script, {1s, 1s, 1s}) == "hHo");
+  CHECK(host.restarts(Asker::script, {1s, 1s, 1s, 1s}) == "hHHo");
   host.wait(GENERATE(base::Duration{2min}, -500s));
   CHECK(host.restart(Asker::script, 1s) == 'h');
 }
@@ -88,7 +95,7 @@ TEST_CASE("a long pause and a reboot end a series of restarts") {
 TEST_CASE("a damaged file is no series of restarts") {
   Host host;
   host.write(
-      GENERATE("", "3", "9 1000 999000", "3 -5 999000", "3 99999999999999999 999000", "3 1000 -9223372036854775807"));
+      GENERATE("", "4", "9 1000 999000", "4 -5 999000", "4 99999999999999999 999000", "4 1000 -9223372036854775807"));
   CHECK(host.restart(Asker::script, 1s) == 'h');
 }
 
