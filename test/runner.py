@@ -376,8 +376,7 @@ class MinimalTasks:
         return Count()
 
     def _remove_root(self):
-        self._root.remove()
-        return self._made
+        return self._made + step("minimal root: removal", ["rm", "-rf", self._root.path.parent], Count)
 
     def _command(self, *words):
         return list(words) if self._made.skipped else self._root.command("env", "PYTHONDONTWRITEBYTECODE=1", *words)

@@ -89,11 +89,21 @@ def test_only_the_steps_without_deadlines_have_idle_priority(steps):
     assert list(steps)[-1] == "build-optimized: timed system tests"
 
 
+@pytest.mark.parametrize("made, is_in_root", ((Count(3), True), (Count(2, 1), True), (Count(skipped=("no mirror",)), False)))
+def test_the_linters_and_the_selection_run_in_the_minimal_root_or_else_on_this_machine(steps, monkeypatch, made, is_in_root):
+    monkeypatch.setattr(runner, "counting_step", lambda *_: made)
+    product = Task(Kind.COMPUTING, Count)
+    total = schedule.run([product, *runner.MinimalTasks(product).all])
+    assert (total.failed, total.skipped) == (made.failed, made.skipped)
+    for name in ("minimal root: linters", "minimal root: system tests"):
+        assert (runner.root_for_tests(runner.ROOT).path in steps[name]) == is_in_root
+
+
 def test_a_failed_test_of_a_group_is_repeated_by_its_own_name(steps, monkeypatch):
     failed = Count(5, 2, failures=("a_test.py::test_one[x@y]@group", "b_test.py::test_two[x@y]"))
     runner.results_of("build-optimized: system tests").touch()
     monkeypatch.setattr(runner.counts, "of_pytest", lambda _: failed)
-    monkeypatch.setattr(runner, "pytest_step", lambda *_, build, tests=(): Count(len(tests), failures=tuple(tests)) if tests else failed)
+    monkeypatch.setattr(runner, "pytest_step", lambda *_, tests=(), **__: Count(len(tests), failures=tuple(tests)) if tests else failed)
     system = runner.SystemTests(runner.OPTIMIZED, ())
     total = system.run() + system.repeat_failed()
     assert total == Count(7, 0, repeated=2)
