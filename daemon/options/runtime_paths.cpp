@@ -42,7 +42,8 @@ std::string stop_marker_path(const Options &options, const parser::ProcessSettin
 }
 
 std::string event_file_path(const Options &options, const parser::ProcessSettings &settings) {
-  return parent_pid_path(options, settings) + ".events";
+  auto path = control_socket_path(options, settings);
+  return path.replace(path.rfind("control.sock"), std::string::npos, "events");
 }
 
 std::string restart_series_path(const Options &options, const parser::ProcessSettings &settings) {

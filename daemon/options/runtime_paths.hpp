@@ -25,7 +25,7 @@ std::string parent_pid_path(const Options &options, const parser::ProcessSetting
 /// The file that a parent locks from the beginning of its stop until its exit, next to its pid file.
 std::string stop_marker_path(const Options &options, const parser::ProcessSettings &settings);
 
-/// The file with the event history, next to the parent's pid file.
+/// The file with the event history: /run/keepalived/events, or NAME.events beside a daemon's own sockets.
 std::string event_file_path(const Options &options, const parser::ProcessSettings &settings);
 
 /// The file that describes the last quick restarts of a daemon with --handover, next to the parent's pid file.

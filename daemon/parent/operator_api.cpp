@@ -85,10 +85,10 @@ void OperatorApi::on_ready() {
   if (children_.is_stopping()) return;
   unready_starts_.on_ready();
   on_new_events();
+  if (unready_starts_.count() == 0) return;
   lifeline_.call_after(stable_timer_, stable_run_time, [this] {
-    const bool was_in_loop = unready_starts_.problem(base::Clock::now()).has_value();
     unready_starts_.end_if_ready();
-    if (was_in_loop) on_new_events();
+    on_new_events();
   });
 }
 

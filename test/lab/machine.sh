@@ -18,9 +18,17 @@ hide_state() {
   mount -t tmpfs -o mode=755 tmpfs $state || exit 1
 }
 [ ! -d $state ] || hide_state
+# A layer hides the mounts below it, and the clone may be one. So the outer files there get a second name first.
+for folder in "$@"; do
+  for order in "$@"; do
+    case $order in *="$folder"/*) [ ! -f "${order#*=}" ] || place "/run/outer${order#*=}" "${order#*=}" || exit 1 ;; esac
+  done
+done
 for order in "$@"; do
+  outer=${order#*=}
+  [ ! -f "/run/outer$outer" ] || outer=/run/outer$outer
   case $order in
-    *=*) place "${order%%=*}" "${order#*=}" ;;
+    *=*) place "${order%%=*}" "$outer" ;;
     *) layer "$order" ;;
   esac || exit 1
 done

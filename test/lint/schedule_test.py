@@ -96,7 +96,7 @@ def test_the_linters_and_the_selection_run_in_the_minimal_root_or_else_on_this_m
     total = schedule.run([product, *runner.MinimalTasks(product).all])
     assert (total.failed, total.skipped) == (made.failed, made.skipped)
     for name in ("minimal root: linters", "minimal root: system tests"):
-        assert (runner.root_for_tests(runner.ROOT).path in steps[name]) == is_in_root
+        assert (str(runner.root_for_tests(runner.ROOT).path) in steps[name]) == is_in_root
 
 
 def test_a_failed_test_of_a_group_is_repeated_by_its_own_name(steps, monkeypatch):

@@ -108,7 +108,7 @@ def test_an_event_subscriber_continues_after_a_daemon_restart(lab, node):
 
 
 def test_events_outlast_a_stop_and_a_crash_but_not_a_reboot(lab, node):
-    file = node.namespace.path("/run/keepalived.pid.events")
+    file = node.namespace.path("/run/keepalived/events")
     takeovers = lambda: sum(one["to"] == "MASTER" for one in events(node))
     started(node).wait_state("MASTER")
     node.daemon.stop()

@@ -25,7 +25,7 @@ AS_RELEASED = pytest.mark.parametrize("installed", ["/usr"], indirect=True)
 # version's src/core/load-fragment-gperf.gperf.m4 before adding it. systemd 239 (RHEL 8) knows them all.
 SYSTEMD_219 = {
     "Unit": {"Description", "Documentation", "After", "Wants"},
-    "Service": {"Type", "EnvironmentFile", "ExecStart", "ExecReload", "ExecStop", "KillMode", "Restart", "RestartSec",
+    "Service": {"Type", "Environment", "EnvironmentFile", "ExecStart", "ExecReload", "ExecStop", "KillMode", "Restart", "RestartSec",
                 "RestartForceExitStatus", "StartLimitInterval", "FileDescriptorStoreMax", "NotifyAccess",
                 "User", "NoNewPrivileges", "ProtectSystem", "ProtectHome",
                 "PrivateTmp", "PrivateDevices", "CapabilityBoundingSet", "RestrictAddressFamilies",
@@ -194,8 +194,10 @@ def test_the_commands_for_the_tarball_give_a_new_host_its_services(downloaded, i
 def test_the_commands_for_the_tarball_replace_a_daemon_in_usr_local(downloaded):
     downloaded.namespace.write("/usr/local/sbin/keepalived", "the old daemon", 0o755)
     downloaded.namespace.write("/etc/init.d/keepalived", "#!/bin/sh\nexec /usr/local/sbin/keepalived\n", 0o755)
+    downloaded.namespace.write("/usr/local/share/man/man8/keepalived.8", "the old manual")
     address = configure(downloaded, LOCAL)
     follow_tarball_section(downloaded, 1)
+    assert downloaded.run("ls", "/usr/local/share/man/man8").split().count("keepalived.8") == 0
     downloaded.wait_holds(address)
     assert address in downloaded.run("/usr/local/bin/keepalivedctl")
     downloaded.run("systemd-analyze", "verify", "--man=no", "keepalived-metrics.service")

@@ -102,14 +102,14 @@ def test_doctor_names_a_restart_loop_and_the_events_keep_its_beginning(lab, node
     add_backup(node, peer)
     node.namespace.write(DEAD, "")
     lab.watch.poll(lambda: service.count_logged("Starting Keepalived") > 13, 60, "a loop of ten seconds")
-    stored = node.namespace.path("/run/keepalived.pid.events").read_text()
+    stored = node.namespace.path("/run/keepalived/events").read_text()
     starts = service.count_logged("Starting Keepalived")
     while service.count_logged("Starting Keepalived") < starts + 5:
         names = [one["name"] for one in json.loads(ctl(node, "doctor", "--json", CONFIG)[1])["findings"]]
         assert names.count("restart-loop") == 1 and "waiting" not in names
-    assert '"to":"MASTER"' in stored and node.namespace.path("/run/keepalived.pid.events").read_text() == stored
+    assert '"to":"MASTER"' in stored and node.namespace.path("/run/keepalived/events").read_text() == stored
     node.run("rm", DEAD)
     lab.watch.poll(lambda: ctl(node, "health", "ready")[0] == 0, 20, "a daemon gets ready")
     lab.watch.poll(lambda: ctl(node, "health")[0] == 0, 5, "health ignores the earlier runs")
     lab.watch.poll(lambda: "restart-loop" not in ctl(node, "doctor", CONFIG)[1], 30, "the end of the loop")
-    lab.watch.poll(lambda: node.namespace.path("/run/keepalived.pid.events").read_text() != stored, 10, "events are stored again")
+    lab.watch.poll(lambda: node.namespace.path("/run/keepalived/events").read_text() != stored, 10, "events are stored again")

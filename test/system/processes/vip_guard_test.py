@@ -195,8 +195,10 @@ def test_a_healthy_master_does_not_wake_its_parent(lab, node):
         with open(f"/proc/{node.daemon.pid}/status") as status:
             return next(line for line in status if line.startswith("voluntary_ctxt_switches"))
     node.start(config.pair(config.V3, 1, 150, "advert_int 0.5"))
-    # The parent trims its heap a second after the start.
-    lab.wait_adverts(4, within=20)
+    # The parent trims its heap a second after the start, and stores its events a second after the takeover.
+    events = node.namespace.path("/run/keepalived/events")
+    lab.watch.poll(lambda: events.exists() and '"to":"MASTER"' in events.read_text(), 20, "the takeover is stored")
+    lab.wait_adverts(2, within=20)
     before = switches()
     lab.wait_adverts(8, within=20)
     assert switches() == before
