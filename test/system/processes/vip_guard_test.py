@@ -198,7 +198,8 @@ def test_a_healthy_master_does_not_wake_its_parent(lab, node):
     # The parent trims its heap a second after the start, and stores its events a second after the takeover.
     events = node.namespace.path("/run/keepalived/events")
     lab.watch.poll(lambda: events.exists() and '"to":"MASTER"' in events.read_text(), 20, "the takeover is stored")
-    lab.wait_adverts(2, within=20)
+    # The cancelled timeout of that write wakes it once more, a second later.
+    lab.wait_adverts(4, within=20)
     before = switches()
     lab.wait_adverts(8, within=20)
     assert switches() == before
