@@ -101,7 +101,10 @@ void OperatorApi::on_death(const Child &child) {
 void OperatorApi::on_message(Child &child, ControlMessage message) {
   switch (message.kind) {
     case ControlMessage::Kind::events:
-      for (const auto &event : read_events(message.text)) events_.add(event);
+      for (const auto &event : read_events(message.text)) {
+        events_.add(event);
+        has_been_master_ = has_been_master_ || (event.decision && event.decision->to == vrrp::State::master);
+      }
       return on_new_events();
     case ControlMessage::Kind::event_history:
       events_.inherit(message.body);
@@ -266,8 +269,9 @@ void OperatorApi::add_event(EventKind kind, const std::string &name, const std::
 }
 
 /// The runs of a restart loop are not stored, because they would soon displace the events that tell how it began.
+/// A run that has held a VIP is stored all the same.
 void OperatorApi::on_new_events() {
-  if (!unready_starts_.problem(base::Clock::now())) event_store_.on_change();
+  if (has_been_master_ || !unready_starts_.problem(base::Clock::now())) event_store_.on_change();
   send_new_events();
 }
 

@@ -113,6 +113,7 @@ class OperatorApi {
   UnreadyStarts unready_starts_;
   EventHistory events_;
   EventStore event_store_;
+  bool has_been_master_ = false;
   /// The status process waits for the events after this one.
   std::optional<EventHistory::Id> awaited_after_;
   /// Events have been inherited, which may be older than those that the status process has.
