@@ -348,6 +348,10 @@ void Supervisor::stop(int status, StopRequest request) {
   reload_.abandon();
   operators_.stop(request.is_by_script);
   request.may_stay = request.may_stay && can_hand_over();
+  if (const auto &vrrp = children_[ChildKind::vrrp]; request.may_stay && vrrp.running() && !vrrp.has_started()) {
+    log_.info("There is no handover, because the VRRP process has not completed its start");
+    request.may_stay = false;
+  }
   operators_.add_event(EventKind::process, std::string{parent_process_name}, stop_event_text(request));
   // A child answers `hand_over` only after it has read these, so the parent does not exit too early.
   for (auto &child : children_)
