@@ -41,7 +41,7 @@ CASES = (("keepalivedctl ", "show maintenance doctor", "on VI_1 --svg"),
          ("keepalivedctl -s /run/keepalived/status.sock maintenance --for 2h on ", "VI_1", "on off show"),
          ("keepalivedctl failover --", "--back --force", "--svg --listen"),
          ("keepalivedctl failover VI_1 V", "VI_1", "chk"),
-         ("keepalivedctl try c", "chk", "check"),
+         ("keepalivedctl try ", "chk keepalived", "check VI_1"),
          ("keepalivedctl health ", "live ready", "VI_1"),
          ("keepalivedctl help fail", "failover", "show"),
          ("keepalivedctl server ", "drain off ready", "on"),
@@ -60,7 +60,8 @@ def host(lab, binaries):
 
 
 def with_path(*words):
-    return "env", f"PATH={os.path.dirname(CTL)}:/usr/bin:/bin", *words
+    """The shells offer the files of the working directory too, so that is one with known files."""
+    return "env", "--chdir=/run/lab/completions", f"PATH={os.path.dirname(CTL)}:/usr/bin:/bin", *words
 
 
 def mistakes(offered):
