@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <utility>
 
@@ -101,10 +102,7 @@ void OperatorApi::on_death(const Child &child) {
 void OperatorApi::on_message(Child &child, ControlMessage message) {
   switch (message.kind) {
     case ControlMessage::Kind::events:
-      for (const auto &event : read_events(message.text)) {
-        events_.add(event);
-        has_been_master_ = has_been_master_ || (event.decision && event.decision->to == vrrp::State::master);
-      }
+      for (const auto &event : read_events(message.text)) events_.add(event);
       return on_new_events();
     case ControlMessage::Kind::event_history:
       events_.inherit(message.body);
@@ -271,8 +269,15 @@ void OperatorApi::add_event(EventKind kind, const std::string &name, const std::
 /// The runs of a restart loop are not stored, because they would soon displace the events that tell how it began.
 /// A run that has held a VIP is stored all the same.
 void OperatorApi::on_new_events() {
-  if (has_been_master_ || !unready_starts_.problem(base::Clock::now())) event_store_.on_change();
+  if (!unready_starts_.problem(base::Clock::now()) || has_been_master()) event_store_.on_change();
   send_new_events();
+}
+
+/// A run that takes over from a master has no event that leads to MASTER, but one that leaves it.
+bool OperatorApi::has_been_master() const {
+  return std::ranges::any_of(events_.after(last_earlier_event_), [](const EventRecord &event) {
+    return event.from == vrrp::State::master || event.to == vrrp::State::master;
+  });
 }
 
 void OperatorApi::pass_on_events(Child &child) {

@@ -91,6 +91,7 @@ class OperatorApi {
   void on_events_request(std::string_view after);
   void on_ready();
   void on_new_events();
+  bool has_been_master() const;
   void send_new_events();
 
   boost::asio::io_context &io_;
@@ -113,7 +114,8 @@ class OperatorApi {
   UnreadyStarts unready_starts_;
   EventHistory events_;
   EventStore event_store_;
-  bool has_been_master_ = false;
+  /// The last event that the store has read.
+  EventHistory::Id last_earlier_event_ = events_.last();
   /// The status process waits for the events after this one.
   std::optional<EventHistory::Id> awaited_after_;
   /// Events have been inherited, which may be older than those that the status process has.
