@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 #include <vector>
 
 #include "base/process_identity.hpp"
@@ -19,7 +20,7 @@ namespace {
 /// The process of a script has the name of its file, so the last one is the init script.
 constexpr std::array<std::string_view, 3> service_commands{"systemctl", "service", "keepalived"};
 /// Pids are used again, so the parents that are read one by one could form a circle.
-constexpr int max_ancestors = 64;
+constexpr std::size_t max_ancestors = 64;
 
 bool is_service_command(std::string_view name) { return std::ranges::count(service_commands, name) > 0; }
 
@@ -30,15 +31,21 @@ bool names_own_service(std::string_view word, std::string_view control_groups) {
   return word == "keepalived" || control_groups.find(fmt::format("/{}{}\n", word, suffix)) != std::string_view::npos;
 }
 
-/// Returns the first process below the daemon's own ones on the way to `process`, if that is a descendant of this one.
-/// The parent is a subreaper, so that includes a command that a script has left in the background.
-std::optional<pid_t> script_of(pid_t process) {
-  std::optional<pid_t> script;
-  for (int step = 0; step < max_ancestors && process > 0; ++step) {
-    if (process == getpid()) return script;
-    if (!base::is_keepalived(process)) script = process;
-    process = base::parent_process(process);
+/// Returns the processes from a child of this one down to `process`, or none if `process` is no descendant.
+/// The parent is a subreaper, so a command that a script has left in the background is a descendant too.
+std::vector<pid_t> line_of_descent(pid_t process) {
+  std::vector<pid_t> line;
+  for (; line.size() < max_ancestors && process > 0; process = base::parent_process(process)) {
+    if (process == getpid()) return {line.rbegin(), line.rend()};
+    line.push_back(process);
   }
+  return {};
+}
+
+/// Returns the first process below the daemon's own ones on the way to `process`.
+std::optional<pid_t> script_of(pid_t process) {
+  for (const auto descendant : line_of_descent(process))
+    if (!base::is_keepalived(descendant)) return descendant;
   return std::nullopt;
 }
 
