@@ -83,6 +83,7 @@ ParentCallbacks ChildProcess::parent_callbacks() {
       .inherit_events =
           [this](std::string lines) { channel_.send({.kind = Kind::event_history, .body = std::move(lines)}); },
       .report_ready = [this] { channel_.send({Kind::ready}); },
+      .report_first_result = [this] { channel_.send_latest({Kind::first_script_result}); },
       .find_predecessor = [this] { return find_predecessor(); }};
 }
 

@@ -57,6 +57,8 @@ struct ParentCallbacks {
   std::function<void(std::string lines)> inherit_events;
   /// Reports that each instance is master or knows one.
   std::function<void()> report_ready;
+  /// Reports that the first run of a track script has ended.
+  std::function<void()> report_first_result;
   /// Connects to a process that waits for a handover. It blocks, and fails only for a shortage.
   std::function<HandoverClient::Found()> find_predecessor;
 };

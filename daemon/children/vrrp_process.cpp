@@ -127,6 +127,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
   apply_known_sessions(configuration);
   engine_->script_monitor().set_probations(configuration.commands.probations());
   engine_->script_monitor().delay_restored_scripts(configuration.inherited_script_delay);
+  if (options_.handover) engine_->script_monitor().on_first_result(std::move(parent.report_first_result));
   engine_->start(with_options(plan(configuration), options_));
   trim_heap_later();
   return exit_ok;

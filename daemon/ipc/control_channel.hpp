@@ -14,6 +14,7 @@
 /// From a child to the parent:
 /// - `started`, and `status` with a line for the service manager.
 /// - `ready`: for the first time, each instance of the VRRP process is master or knows one.
+/// - `first_script_result`: the first run of a track script has ended (parent/restart_series.hpp).
 /// - `reloaded`: the text is empty once the configuration is applied, and otherwise says why it is refused.
 /// - `reload_postponed`: the text names a shortage. The parent sends the configuration again later.
 /// - `session`: a SessionReport of the BFD process.
@@ -85,7 +86,8 @@ struct ControlMessage {
     event_history,
     ready,
     /// The status process may not execute the daemon's program, and exits.
-    exec_denied
+    exec_denied,
+    first_script_result
   };
   Kind kind = Kind::started;
   /// At most 4096 bytes.

@@ -17,8 +17,8 @@ namespace {
 
 constexpr std::chrono::milliseconds first_script_delay{3000};
 constexpr std::chrono::milliseconds second_script_delay{1500};
-/// Two times are equal if they differ by less. This must stay below half of the shorter delay.
-constexpr std::chrono::milliseconds series_tolerance{700};
+/// Two times are equal if they differ by less. Below half a second, pauses of whole seconds cannot follow both delays.
+constexpr std::chrono::milliseconds series_tolerance{400};
 /// A longer run of the daemon, or a longer pause between two runs, ends the series.
 constexpr std::chrono::minutes max_series_step{1};
 constexpr std::size_t max_series_file_size = 64;
@@ -45,7 +45,7 @@ RestartSeries::RestartSeries(std::string path, base::Instant now) : path_{std::m
   // A time in the future is from an earlier boot.
   if (stopped_at < 0 || stopped_at > started_at || started_at - stopped_at > max_step) return;
   stage_ = static_cast<Stage>(stage);
-  time_to_stop_ = std::chrono::milliseconds{time_to_stop};
+  last_stop_ = {.time = std::chrono::milliseconds{time_to_stop}, .is_at_end_of_run = next() == 1};
   first_run_ += script_delay();
 }
 
@@ -57,35 +57,37 @@ base::Duration RestartSeries::script_delay() const {
 void RestartSeries::on_stop(base::Instant now, bool is_by_script) {
   if (is_by_script) {
     stage_ = Stage::by_script;
-    time_to_stop_ = {};
+    last_stop_ = {};
   } else {
-    advance(now - first_run_);
+    advance({.time = now - first_run_,
+             .is_at_end_of_run = last_first_result_ && now - *last_first_result_ < series_tolerance});
   }
   if (stage_ == Stage::none) return;
-  const auto text = fmt::format("{} {} {}\n", static_cast<int>(stage_), whole_milliseconds_of(time_to_stop_),
-                                whole_milliseconds_of(now.time_since_epoch()));
+  const auto text = fmt::format("{} {} {}{}\n", static_cast<int>(stage_), whole_milliseconds_of(last_stop_.time),
+                                whole_milliseconds_of(now.time_since_epoch()), last_stop_.is_at_end_of_run ? " 1" : "");
   // After a failure the next stop begins a new series.
   std::ignore = base::replace_file(path_, text, {.mode = base::owner_only, .sync = false});
 }
 
-void RestartSeries::advance(base::Duration time) {
+void RestartSeries::advance(Stop stop) {
   // A stop before the delayed scripts have run is not theirs.
-  if (time < base::Duration::zero() || time > max_series_step) {
+  if (stop.time < base::Duration::zero() || stop.time > max_series_step) {
     stage_ = Stage::none;
     return;
   }
   // The limit is wider here, because a few handovers in between would let this node preempt its peer.
-  if (stage_ == Stage::by_script && time < time_to_stop_ + first_script_delay) return;
-  const bool is_equal = std::chrono::abs(time - time_to_stop_) < series_tolerance;
-  if (is_equal && stage_ == Stage::once)
+  if (stage_ == Stage::by_script && (stop.is_at_end_of_run || stop.time < last_stop_.time + first_script_delay)) return;
+  const bool is_alike = std::chrono::abs(stop.time - last_stop_.time) < series_tolerance ||
+                        (stop.is_at_end_of_run && last_stop_.is_at_end_of_run);
+  if (is_alike && stage_ == Stage::once)
     stage_ = Stage::repeated;
-  else if (is_equal && stage_ == Stage::repeated)
+  else if (is_alike && stage_ == Stage::repeated)
     stage_ = Stage::delayed_once;
-  else if (is_equal && stage_ == Stage::delayed_once)
+  else if (is_alike && stage_ == Stage::delayed_once)
     stage_ = Stage::by_script;
   else
     stage_ = Stage::once;
-  time_to_stop_ = time;
+  last_stop_ = stop;
 }
 
 }  // namespace sempervivum::daemon

@@ -120,9 +120,8 @@ ExitStatusOrChildRole Supervisor::run(std::function<void(pid_t sender)> on_stop)
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   if (options_.handover) service_socket_ = manager_.store_socket();
   if (restarts_.delays_scripts())
-    log_.info(
-        "The last restarts came at equal intervals. The track scripts wait for {:g} s, to see if one asks for them",
-        base::in_seconds(restarts_.script_delay()));
+    log_.info("The last restarts came in the same way. The track scripts wait for {:g} s, to see if one asks for them",
+              base::in_seconds(restarts_.script_delay()));
   start_children();
   auto &role = children_.role();
   if (!role) {
@@ -295,6 +294,7 @@ void Supervisor::on_message(Child &child, ControlMessage message) {
     case ControlMessage::Kind::status: return manager_.status(message.text);
     case ControlMessage::Kind::alive: return child.on_alive();
     case ControlMessage::Kind::awaits_script: return child.on_awaits_script(children_.stop_timeout());
+    case ControlMessage::Kind::first_script_result: return restarts_.on_first_result(base::Clock::now());
     case ControlMessage::Kind::handed_over:
       if (!child.is_handing_over()) return;
       log_.info("{} child process({}) keeps running for a handover", child.facts().name, child.pid());

@@ -226,7 +226,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
         monitor_.log_.warning("Track script {0}: {1}; 'keepalivedctl try {0}' shows its output", plan_.name,
                               describe(result));
     }
-    result_from_ = began_;
+    const bool is_first = std::exchange(result_from_, began_) == base::Instant::min();
     const bool has_changed = tracker_.report(result.ok());
     // Until `fall` is reached, the verdict is still the one that the probation gave.
     is_excused_ = probation_ || (was_excused && !result.ok() && !has_changed);
@@ -235,6 +235,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     else if (is_excused_ != was_excused)
       monitor_.changed_(plan_.name);
     if (monitor_.on_result_) monitor_.on_result_();
+    if (is_first && monitor_.on_first_result_) monitor_.on_first_result_();
   }
 
   /// Ends the probation, unless it excuses the run.

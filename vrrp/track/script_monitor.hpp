@@ -80,6 +80,8 @@ class ScriptMonitor {
   void return_turn(const std::string &script);
   /// Sets the function that is called after each result, and after `Changed`. It may be empty.
   void on_result(std::function<void()> callback) { on_result_ = std::move(callback); }
+  /// Sets the function that is called after the first result of each script. It may be empty.
+  void on_first_result(std::function<void()> callback) { on_first_result_ = std::move(callback); }
   /// Starts no more runs, and keeps the verdicts.
   void stop();
 
@@ -109,6 +111,7 @@ class ScriptMonitor {
   base::Log log_;
   Changed changed_;
   std::function<void()> on_result_;
+  std::function<void()> on_first_result_;
   std::map<std::string, std::shared_ptr<Watched>> watched_;
   std::map<std::string, Verdict> restored_verdicts_;
   std::set<std::string> restored_probations_;

@@ -73,9 +73,11 @@ def test_one_restart_by_a_check_moves_the_vip_with_the_init_script(lab, node, pe
 
 
 @needs_systemd
-def test_a_check_that_asks_at_each_run_without_waiting_moves_the_vip(lab, node, peer, service):
+@pytest.mark.parametrize("work", ("", "rm /run/lab/turn && sleep 0.7 || touch /run/lab/turn"), ids=("steady", "each second run is slow"))
+def test_a_check_that_asks_at_each_run_without_waiting_moves_the_vip(lab, node, peer, service, work):
     # The command is no descendant of the daemon, so only the series of restarts shows who asks.
-    service.start(with_check(node, f"[ ! -e {DEAD} ] || systemd-run --user --no-block -p DefaultDependencies=no {SYSTEMCTL}"), "--handover")
+    request = f"systemd-run --user --no-block -p DefaultDependencies=no {SYSTEMCTL}"
+    service.start(with_check(node, f"[ -e {DEAD} ] || exit 0\n{work}\n{request}"), "--handover")
     add_backup(node, peer)
     node.namespace.write(DEAD, "")
     wait_moved(node, peer)

@@ -15,7 +15,8 @@ using daemon::RestartSeries;
 
 namespace {
 
-enum class Asker : unsigned char { administrator, script, seen_script };
+/// A `script` still runs at the stop. Beside an administrator, a quick script runs.
+enum class Asker : unsigned char { administrator, script, last_line_of_script, seen_script };
 
 /// Runs one daemon after the other.
 class Host {
@@ -24,8 +25,10 @@ class Host {
   /// for one to a daemon that delays its scripts, and "o" for an ordinary stop.
   char restart(Asker asker, base::Duration after) {
     RestartSeries series{path_, now_};
-    now_ += after;
-    if (asker != Asker::administrator) now_ += series.script_delay();
+    const auto first_run = now_ + series.script_delay();
+    now_ = after + (asker == Asker::administrator ? now_ : first_run);
+    const auto first_result = asker == Asker::last_line_of_script ? now_ - 10ms : first_run + 10ms;
+    if (asker != Asker::script && first_result <= now_) series.on_first_result(first_result);
     series.on_stop(now_, asker == Asker::seen_script);
     now_ += 1s;
     if (series.is_by_script()) return 'o';
@@ -52,6 +55,17 @@ class Host {
 TEST_CASE("a script that asks at each run gets ordinary stops from its fifth request on") {
   const base::Duration time = GENERATE(base::Duration{20ms}, 900ms, 3s, 25s);
   CHECK(Host{}.restarts(Asker::script, {1h, time, time + 300ms, time, time, time + 2s, time}) == "hhHHooo");
+}
+
+TEST_CASE("a script that asks as it ends is found however long its runs take") {
+  CHECK(Host{}.restarts(Asker::last_line_of_script, {1h, 20ms, 2s, 500ms, 4s, 9s, 1s}) == "hhHHooo");
+}
+
+TEST_CASE("an administrator's restarts hand over with any pauses of whole seconds") {
+  for (base::Duration first = 0s; first < 5s; first += 1s)
+    for (base::Duration second = 0s; second < 8s; second += 1s)
+      for (base::Duration third = 0s; third < 8s; third += 1s)
+        REQUIRE(Host{}.restarts(Asker::administrator, {first, first, second, third}).back() != 'o');
 }
 
 TEST_CASE("an administrator's loop hands over at any pace") {
