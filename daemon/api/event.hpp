@@ -31,6 +31,10 @@ enum class EventKind : std::uint8_t {
 };
 BOOST_DESCRIBE_ENUM(EventKind, decision, fault, second_master, check, server, bfd, reload, process, lost, notify)
 
+/// The reasons in the event of the daemon's stop. An ordinary stop has none.
+inline constexpr std::string_view stop_by_script = "script";
+inline constexpr std::string_view stop_for_handover = "handover";
+
 struct EventRecord {
   /// A replayed decision has no id.
   record::Omittable<std::uint64_t> id{};
@@ -42,7 +46,7 @@ struct EventRecord {
   std::optional<vrrp::State> from{};
   std::optional<vrrp::State> to{};
   std::string text{};
-  /// The name of a decision's reason (vrrp::reason_name()). Earlier releases do not write it.
+  /// The name of a decision's reason (vrrp::reason_name()), or a stop's. Earlier releases do not write it.
   record::Omittable<std::string> reason{};
 };
 BOOST_DESCRIBE_STRUCT(EventRecord, (), (id, at, kind, name, from, to, text, reason))

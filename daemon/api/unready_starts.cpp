@@ -63,10 +63,13 @@ void UnreadyStarts::on_ready() {
   if (!follows_script_) end_if_ready();
 }
 
-void UnreadyStarts::end_if_ready() {
-  if (!is_ready_) return;
+void UnreadyStarts::end() {
   count_ = 0;
   unlink(path_.c_str());
+}
+
+void UnreadyStarts::end_if_ready() {
+  if (is_ready_) end();
 }
 
 // A request that an earlier daemon's script has left in the background is not recognised as a script's.

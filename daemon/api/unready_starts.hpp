@@ -24,7 +24,9 @@ class UnreadyStarts {
   void on_start(base::Instant now);
   /// Ends the count, unless a script has stopped the last daemon.
   void on_ready();
-  /// Ends the count, and removes the file, if the daemon is ready. Call it when that has lasted.
+  /// Ends the count, and removes the file. A handover does that, because it interrupts nothing.
+  void end();
+  /// Calls end() if the daemon is ready. Call it when that has lasted.
   void end_if_ready();
   /// Lets the count go on in the next daemon if a script has asked for this stop, or has begun the present series.
   void on_stop(base::Instant now, bool is_by_script);

@@ -82,8 +82,9 @@ class EventHistory {
   static constexpr std::size_t max_events = 1000;
 
   void add(const ChildEvent &event);
-  /// Merges the lines of a predecessor. An event keeps its id, or gets a new one if it has none. Known events and lines
-  /// that cannot be read are skipped.
+  /// The event keeps its id, or gets a new one if it has none.
+  void insert(EventRecord event);
+  /// Merges the lines of a predecessor. Known events and lines that cannot be read are skipped.
   void inherit(std::string_view lines);
   /// Returns 0 if there are no events.
   Id last() const { return entries_.empty() ? 0 : entries_.rbegin()->first; }
@@ -93,8 +94,6 @@ class EventHistory {
   std::string lines_after(Id known) const;
 
  private:
-  void insert(EventRecord event);
-
   std::map<Id, EventRecord> entries_;
 };
 

@@ -28,6 +28,17 @@ constexpr std::chrono::seconds preview_timeout{30};
 /// A daemon that has been ready for this time is in no restart loop.
 constexpr std::chrono::seconds stable_run_time{10};
 
+EventRecord stop_event(const StopRequest &request, double at) {
+  EventRecord event{.at = at, .kind = EventKind::process, .name = std::string{parent_process_name}, .text = "stops"};
+  if (!request.asked_by.empty()) event.text += " at the request of " + request.asked_by;
+  if (request.is_by_script) event.reason = std::string{stop_by_script};
+  if (request.may_stay) {
+    event.text += ", and gives up its VIPs unless a new daemon takes over";
+    event.reason = std::string{stop_for_handover};
+  }
+  return event;
+}
+
 }  // namespace
 
 OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, OperatorSockets sockets, base::Log log,
@@ -75,10 +86,16 @@ void OperatorApi::open() {
   control_service_.open(sockets_.control);
 }
 
-void OperatorApi::stop(bool is_by_script) {
+void OperatorApi::stop(const StopRequest &request) {
   previews_.clear();
   stable_timer_.cancel();
-  if (children_.is_needed(ChildKind::vrrp)) unready_starts_.on_stop(base::Clock::now(), is_by_script);
+  const auto now = base::Clock::now();
+  if (request.may_stay)
+    unready_starts_.end();
+  else if (children_.is_needed(ChildKind::vrrp))
+    unready_starts_.on_stop(now, request.is_by_script);
+  events_.insert(stop_event(request, base::wall_time(now)));
+  on_new_events();
 }
 
 void OperatorApi::on_ready() {

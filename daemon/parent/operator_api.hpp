@@ -45,9 +45,8 @@ class OperatorApi {
               std::function<void(ReloadRule)> request_reload);
 
   void open();
-  /// Ends the dry runs that are in progress. `is_by_script` means that one of the daemon's scripts has asked for the
-  /// stop.
-  void stop(bool is_by_script);
+  /// Ends the dry runs that are in progress, and records the stop.
+  void stop(const StopRequest &request);
 
   /// Handles a child's events, status reports and answers to commands, and ignores its other messages.
   void on_message(Child &child, ControlMessage message);

@@ -44,11 +44,6 @@ base::SystemResult<void> write_parent_dump(const Options &options, const Configu
                     parent_dump(configuration, options));
 }
 
-std::string stop_event_text(const StopRequest &request) {
-  const auto text = request.asked_by.empty() ? "stops" : "stops at the request of " + request.asked_by;
-  return request.may_stay ? text + ", and gives up its VIPs unless a new daemon takes over" : text;
-}
-
 std::string remove_server_overrides(const Options &options, const Configuration &configuration) {
   unlink(server_overrides_path(options, configuration.config.process).c_str());
   return {};
@@ -346,13 +341,12 @@ void Supervisor::stop(int status, StopRequest request) {
     manager_.failed(status == exit_permission ? EPERM : EINVAL);
   manager_.stopping();
   reload_.abandon();
-  operators_.stop(request.is_by_script);
   request.may_stay = request.may_stay && can_hand_over();
   if (const auto &vrrp = children_[ChildKind::vrrp]; request.may_stay && vrrp.running() && !vrrp.has_started()) {
     log_.info("There is no handover, because the VRRP process has not completed its start");
     request.may_stay = false;
   }
-  operators_.add_event(EventKind::process, std::string{parent_process_name}, stop_event_text(request));
+  operators_.stop(request);
   // A child answers `hand_over` only after it has read these, so the parent does not exit too early.
   for (auto &child : children_)
     if (request.may_stay && child.running()) operators_.pass_on_events(child);

@@ -137,8 +137,8 @@ std::optional<Cause> moving_vip(const vrrp::ExaminedInstance &instance, const In
   std::string help;
   std::string_view fault;
   for (const auto &event : evidence.events) {
-    // An administrator's restarts move the VIP too, so only the moves since the last stop count.
-    if (event.kind == daemon::EventKind::process && event.name == daemon::parent_process_name) {
+    // An administrator's restarts move the VIP too, so only the moves since the last ordinary stop count.
+    if (event.kind == daemon::EventKind::process && event.name == daemon::parent_process_name && !event.reason) {
       moves = 0;
       help.clear();
       fault = {};

@@ -3,6 +3,7 @@
 import contextlib
 import json
 import re
+import time
 
 import pytest
 
@@ -17,6 +18,8 @@ needs_systemd = pytest.mark.skipif(not user_manager.is_available(), reason="need
 ADDRESS = config.V3.virtual_address
 DEAD, INIT_SCRIPT = "/run/lab/dead", "/run/lab/init.d/keepalived"
 SYSTEMCTL = "systemctl --user restart keepalived"
+# Starts count as a loop after ten seconds.
+LOOP_SECONDS = 12
 NO_HANDOVER = "There is no handover, so that the VIPs move: "
 
 
@@ -94,6 +97,34 @@ def test_restarts_of_an_administrator_hand_over_while_a_slow_check_runs(lab, nod
     assert all(change.added for change in node.addresses.changes)
     assert service.count_logged("The track scripts wait for 3 s") > 0 and service.count_logged(NO_HANDOVER) == 0
     assert "vip-moves" not in ctl(node, "doctor", CONFIG)[1]
+
+
+@needs_systemd
+@pytest.mark.lengthy
+def test_handovers_of_a_node_that_never_gets_ready_are_no_restart_loop(lab, node, service):
+    service.start(with_check(node, "exit 1"), "--handover")
+    began = time.monotonic()
+    while time.monotonic() < began + LOOP_SECONDS:
+        lab.watch.poll(lambda: "FAULT" in ctl(node, "show")[1], 20, "the fault")
+        service.request("restart")
+    assert service.count_logged("Starting Keepalived") > 4
+    assert "restart-loop" not in ctl(node, "doctor", CONFIG)[1] and "has started" not in ctl(node, "health")[1]
+
+
+@needs_systemd
+def test_doctor_counts_the_moves_across_the_restarts_of_a_script_and_a_handover(lab, node, service):
+    service.start(with_check(node, f"rm {DEAD} || exit 0\n{SYSTEMCTL}"), "--handover")
+    for count in (1, 2):
+        node.wait_holds(ADDRESS)
+        node.namespace.write(DEAD, "")
+        lab.watch.poll(lambda count=count: service.count_logged("Entering MASTER STATE") > count, 20, "the next takeover")
+    # A stop in the first 3 s would count as the script's too.
+    lab.wait_adverts(35)
+    service.request("restart")
+    lab.watch.poll(lambda: '"reason":"inherited"' in ctl(node, "events", "--json")[1], 20, "the handover")
+    events = [json.loads(line) for line in ctl(node, "events", "--json")[1].splitlines()]
+    assert [one["reason"] for one in events if one["kind"] == "process"] == ["script", "script", "handover"]
+    assert "came or went 5 times" in ctl(node, "doctor", CONFIG)[1]
 
 
 @needs_systemd
