@@ -59,6 +59,13 @@ vrrp::Plan with_options(vrrp::Plan plan, const Options &options) {
   return plan;
 }
 
+void set_up_scripts(vrrp::ScriptMonitor &scripts, const Configuration &configuration, const Options &options,
+                    std::function<void()> report_first_result) {
+  scripts.set_probations(configuration.commands.probations());
+  scripts.delay_restored_scripts(configuration.inherited_script_delay);
+  if (options.handover) scripts.on_first_result(std::move(report_first_result));
+}
+
 /// Removes what a killed process has left, although this one does not start.
 void clean_up_after_refusal(base::Log log, const Options &options, const parser::Config &config) {
   if (!options.release_vrrp) return;
@@ -125,9 +132,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
   observer_.configure(configuration);
   set_up_sync(configuration);
   apply_known_sessions(configuration);
-  engine_->script_monitor().set_probations(configuration.commands.probations());
-  engine_->script_monitor().delay_restored_scripts(configuration.inherited_script_delay);
-  if (options_.handover) engine_->script_monitor().on_first_result(std::move(parent.report_first_result));
+  set_up_scripts(engine_->script_monitor(), configuration, options_, std::move(parent.report_first_result));
   engine_->start(with_options(plan(configuration), options_));
   trim_heap_later();
   return exit_ok;
