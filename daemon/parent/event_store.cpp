@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "base/directory.hpp"
 #include "base/text.hpp"
 #include "base/whole_file.hpp"
 
@@ -66,6 +67,7 @@ void EventStore::write() {
     return;
   }
   const auto save = [this]() -> std::string {
+    if (const auto created = base::create_directory_of(path_); !created) return created.error().message();
     const auto saved =
         base::replace_file(path_, event_file_text(history_, boot_), {.mode = base::owner_only, .sync = false});
     return saved ? "" : saved.error().message();
