@@ -51,7 +51,7 @@ ChildProcess::ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole
 }
 
 int ChildProcess::run() {
-  tune();
+  apply_global_settings();
   const int status = engine_.start(*configuration_, parent_callbacks());
   if (status != exit_ok) return status;
   engine_.when_applied(lifeline_.guard([this] { channel_.send({ControlMessage::Kind::started}); }));
@@ -156,11 +156,15 @@ void ChildProcess::reload(std::string snapshot, const DnsResults &names,
   if (const auto accepted = engine_.reload(**configuration); !accepted) return done(accepted.error());
   configuration_ = std::move(*configuration);
   runner_.unrunnable().clear();
-  tune();
+  apply_global_settings();
   engine_.when_applied([done = std::move(done)] { done({}); });
 }
 
-void ChildProcess::tune() { tuner_.apply(configuration_->config.global.*traits(kind_).tuning); }
+void ChildProcess::apply_global_settings() {
+  const auto &global = configuration_->config.global;
+  tuner_.apply(global.*traits(kind_).tuning);
+  runner_.starter().configure(global.enable_script_security);
+}
 
 void ChildProcess::update_names(const std::string &text) {
   const auto found = DnsResults::deserialise(text);

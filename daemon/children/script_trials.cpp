@@ -98,6 +98,8 @@ class ScriptTrials::Trial {
     wait_limit_.cancel();
     result_.seconds = base::in_seconds(base::Clock::now() - began_);
     if (answer_ && run.lacked_resources()) return refuse(trial_shortage_reply({run.code, "start " + result_.path}));
+    const auto *moved = runner_.starter().move_of(script_.command.path, script_.command.user);
+    if (moved != nullptr) result_.path = moved->path.empty() ? script_.command.argv.front() : moved->path;
     result_.ok = run.ok();
     if (const auto verdict = monitor_.verdict(script_.name); verdict != vrrp::Verdict::unknown)
       result_.ordinary_ok = verdict == vrrp::Verdict::good;

@@ -36,13 +36,14 @@ std::string describe_script_end(const base::RunResult &result) {
 }  // namespace
 
 Shortage run_and_wait(std::string_view what, const parser::OptionalCommand &script,
-                      const std::optional<base::Duration> &timeout, const ResolvedCommands &commands,
+                      const std::optional<base::Duration> &timeout, const Configuration &configuration,
                       base::Log log) try {
-  const auto command = script ? commands.find(*script, std::nullopt) : std::nullopt;
+  const auto command = script ? configuration.commands.find(*script, std::nullopt) : std::nullopt;
   if (!command) return std::nullopt;
   boost::asio::io_context io{1};
   if (const auto prepared = base::prepare_loop(io); !prepared) return prepared.error().message();
   ScriptRunner runner{io};
+  runner.starter().configure(configuration.config.global.enable_script_security);
   const auto limit = timeout.value_or(default_startup_script_timeout);
   const auto last_start = base::Clock::now() + limit;
   std::function<void()> start;

@@ -17,7 +17,7 @@ namespace sempervivum::daemon {
 /// shortage is repeated for as long as the timeout. A failure is logged. A SIGTERM to the parent ends the wait, but not
 /// the script. Returns the cause if not even the event loop for the wait could be created.
 [[nodiscard]] Shortage run_and_wait(std::string_view what, const parser::OptionalCommand &script,
-                                    const std::optional<base::Duration> &timeout, const ResolvedCommands &commands,
+                                    const std::optional<base::Duration> &timeout, const Configuration &configuration,
                                     base::Log log);
 
 }  // namespace sempervivum::daemon

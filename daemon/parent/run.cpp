@@ -288,7 +288,7 @@ class Parent {
     logging_.start_relays();
     warn_if_threads_fail(log_);
     const auto run_startup_script = [&] {
-      return run_and_wait("startup_script", global.startup_script, global.startup_script_timeout, commands, log_);
+      return run_and_wait("startup_script", global.startup_script, global.startup_script_timeout, *configuration, log_);
     };
     if (!start_delay_.repeat_while_short(run_startup_script)) return exit_ok;
     const auto links = link_former_sockets(options_, configuration->config.process);
@@ -340,7 +340,7 @@ class Parent {
   void run_shutdown_script(const Configuration &running) const {
     const auto &global = running.config.global;
     const auto shortage =
-        run_and_wait("shutdown_script", global.shutdown_script, global.shutdown_script_timeout, running.commands, log_);
+        run_and_wait("shutdown_script", global.shutdown_script, global.shutdown_script_timeout, running, log_);
     if (shortage) log_.warning("shutdown_script could not be started: {}", *shortage);
   }
 

@@ -95,7 +95,7 @@ ScriptRunner::ScriptRunner(boost::asio::io_context &io, ExitDetection exit_detec
       exit_detection_{exit_detection},
       log_{log},
       unrunnable_{log},
-      starter_{io},
+      starter_{io, log},
       sigchld_retry_{io, [this] { watch_sigchld(); }} {}
 
 ScriptRunner::~ScriptRunner() {
@@ -263,7 +263,8 @@ bool ScriptRunner::collect(Position run) {
 void ScriptRunner::finish(Position run, base::RunResult result) {
   if (run->timed_out && !has_survived_timeout(result, base::Clock::now() - *run->timed_out))
     result.kind = base::RunResult::Kind::timed_out;
-  if (!run->is_redirected && !run->is_adopted) unrunnable_.on_result(run->script, result);
+  if (!run->is_redirected && !run->is_adopted)
+    unrunnable_.on_result(run->script, result, starter_.move_of(run->script.first, run->script.second));
   if (ends_checks_ && run->is_check()) run->done = nullptr;
   const auto done = std::move(run->done);
   runs_.erase(run);

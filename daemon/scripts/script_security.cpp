@@ -155,6 +155,14 @@ CheckedScript ScriptSecurity::check(const parser::Command &command, const std::o
   return result;
 }
 
+CheckedScript ScriptSecurity::check_again(const base::Command &command) const {
+  CheckedScript result;
+  parser::Command configured;
+  configured.argv = command.argv;
+  result.command = program(configured, {command.user, command.group}, result);
+  return result;
+}
+
 std::optional<base::Command> ScriptSecurity::program(const parser::Command &command, const UserFacts &user,
                                                      CheckedScript &result) const {
   const auto &name = command.argv.front();

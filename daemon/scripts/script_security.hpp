@@ -53,6 +53,8 @@ class ScriptSecurity {
 
   /// `user` comes from the script's `user` keyword. A user named after the command takes precedence.
   CheckedScript check(const parser::Command &command, const std::optional<parser::Identity> &user);
+  /// Locates and checks the program of a command anew, for the user that it has. It looks up no name of a user.
+  CheckedScript check_again(const base::Command &command) const;
   /// Looks up `identity`, or the default script user if none is given. Returns nothing if the user does not exist.
   std::optional<UserFacts> user(const std::optional<parser::Identity> &identity);
   /// Returns the default script user, or the daemon's own user if it does not exist. While script_user is not set and

@@ -33,8 +33,8 @@ bool ScriptStarter::Start::is_slow(base::Instant now) const {
   return now - began >= (thread->child().pid != 0 ? slow_exec : hung_start);
 }
 
-ScriptStarter::ScriptStarter(boost::asio::io_context &io)
-    : io_{io}, context_{std::make_shared<StartContext>()}, done_{io}, slow_timer_{io} {
+ScriptStarter::ScriptStarter(boost::asio::io_context &io, base::Log log)
+    : io_{io}, log_{log}, context_{std::make_shared<StartContext>()}, done_{io}, slow_timer_{io} {
   context_->environment = script_environment();
   // Each start tries again, and reports the error.
   std::ignore = context_->open();
@@ -60,7 +60,13 @@ void ScriptStarter::start_remaining() {
   }
 }
 
+void ScriptStarter::configure(bool must_be_secure) {
+  must_be_secure_ = must_be_secure;
+  moves_.clear();
+}
+
 ScriptStarter::Id ScriptStarter::start(StartRequest request, Started started) {
+  request.must_be_secure = must_be_secure_;
   const auto id = ++last_id_;
   waiting_.push_back({id, std::move(request), std::move(started)});
   advance();
@@ -79,7 +85,7 @@ bool ScriptStarter::interrupt(Id id, int signal) {
            other.is_slow(now);
   };
   if (start == waiting_.end() || std::ranges::none_of(active_, blocks)) return false;
-  finish(waiting_, start, base::unexpected(base::SystemError{ETIMEDOUT, "execute " + start->request.command.path}));
+  finish(waiting_, start, {base::unexpected(base::SystemError{ETIMEDOUT, "execute " + start->request.command.path})});
   deliver_later();
   return true;
 }
@@ -136,9 +142,10 @@ const ScriptStarter::Start *ScriptStarter::awaited_start(base::Instant now) cons
 void ScriptStarter::begin(Starts::iterator start) {
   auto ready = context_->open();
   if (ready && probe_failed_) ready = probe();
-  if (!ready) return finish(waiting_, start, base::unexpected(ready.error()));
+  if (!ready) return finish(waiting_, start, {base::unexpected(ready.error())});
   if (const auto provided = provide_thread(); !provided) {
-    if (!threads_never_work(provided.error().code)) return finish(waiting_, start, base::unexpected(provided.error()));
+    if (!threads_never_work(provided.error().code))
+      return finish(waiting_, start, {base::unexpected(provided.error())});
     base::Spawner spawner{context_->limits};
     return finish(waiting_, start, context_->spawn(spawner, start->request, nullptr));
   }
@@ -167,9 +174,25 @@ bool ScriptStarter::threads_never_work(int error) {
   return now - *threads_fail_since_ >= thread_timeout;
 }
 
-void ScriptStarter::finish(Starts &list, Starts::iterator start, StartResult result) {
-  start->result = std::move(result);
+void ScriptStarter::finish(Starts &list, Starts::iterator start, StartOutcome outcome) {
+  record_move(start->request.command, std::move(outcome.moved));
+  start->result = std::move(outcome.result);
   finished_.splice(finished_.end(), list, start);
+}
+
+void ScriptStarter::record_move(const base::Command &command, std::optional<MovedScript> moved) {
+  if (!moved) {
+    if (!moves_.empty()) moves_.erase({command.path, command.user});
+    return;
+  }
+  auto &known = moves_[{command.path, command.user}];
+  if (known != *moved) log_.info("{}", moved->line);
+  known = std::move(*moved);
+}
+
+const MovedScript *ScriptStarter::move_of(const std::string &path, uid_t user) const {
+  const auto found = moves_.find({path, user});
+  return found == moves_.end() ? nullptr : &found->second;
 }
 
 // It waits only while a start is in progress, so that an idle event loop can return.

@@ -20,11 +20,15 @@
 #include <cstdint>
 #include <functional>
 #include <list>
+#include <map>
 #include <memory>
 #include <optional>
+#include <string>
+#include <utility>
 
 #include "base/descriptor.hpp"
 #include "base/lifeline.hpp"
+#include "base/log.hpp"
 #include "base/process.hpp"
 #include "daemon/scripts/starter_thread.hpp"
 
@@ -40,11 +44,14 @@ class ScriptStarter {
   static constexpr std::size_t max_starts_per_path = 2;
   static constexpr std::chrono::seconds thread_timeout{10};
 
-  explicit ScriptStarter(boost::asio::io_context &io);
+  /// `log` receives the lines about programs that have moved.
+  explicit ScriptStarter(boost::asio::io_context &io, base::Log log = {});
   /// Waits up to one second for the queued programs to start, and calls their callbacks. It does not wait for an exec
   /// that hangs, and kills such a program if it has a time limit.
   ~ScriptStarter();
 
+  /// Takes enable_script_security of a start or a reload, for programs that have moved. Until then it counts as set.
+  void configure(bool must_be_secure);
   /// `started` is called at most once, from the event loop or the destructor.
   Id start(StartRequest request, Started started);
   /// Sends `signal` to a program whose exec hangs, or fails its start with ETIMEDOUT if it waits behind such an exec.
@@ -52,6 +59,8 @@ class ScriptStarter {
   [[nodiscard]] bool interrupt(Id id, int signal);
   /// Fails if the host lacks the resources to load a program. Nothing is started then until it succeeds again.
   base::SystemResult<void> probe();
+  /// Returns where the last start has found this program, or null if it was at its path.
+  const MovedScript *move_of(const std::string &path, uid_t user) const;
 
  private:
   struct Start {
@@ -77,13 +86,18 @@ class ScriptStarter {
   void begin(Starts::iterator start);
   base::SystemResult<void> provide_thread();
   bool threads_never_work(int error);
-  void finish(Starts &list, Starts::iterator start, StartResult result);
+  void finish(Starts &list, Starts::iterator start, StartOutcome outcome);
+  void record_move(const base::Command &command, std::optional<MovedScript> moved);
   void wait();
   void deliver();
   void deliver_later();
   void start_remaining();
 
   boost::asio::io_context &io_;
+  base::Log log_;
+  bool must_be_secure_ = true;
+  /// The programs that had moved at their last start, by their old path and their user.
+  std::map<std::pair<std::string, uid_t>, MovedScript> moves_;
   std::shared_ptr<StartContext> context_;
   base::Descriptor done_;
   Starts waiting_;

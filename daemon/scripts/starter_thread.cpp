@@ -10,6 +10,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/denial.hpp"
 #include "base/retry.hpp"
 #include "base/shortage.hpp"
 
@@ -25,12 +26,23 @@ base::SystemResult<void> StartContext::open() {
   return {};
 }
 
-StartResult StartContext::spawn(base::Spawner &spawner, const StartRequest &request,
-                                base::StartingChild *starting) const {
-  if (const auto probed = base::probe_for_shortage(); !probed) return base::unexpected(probed.error());
+StartOutcome StartContext::spawn(base::Spawner &spawner, const StartRequest &request,
+                                 base::StartingChild *starting) const {
+  if (const auto probed = base::probe_for_shortage(); !probed) return {base::unexpected(probed.error())};
   const auto borrow = [](const SharedFd &stream) { return stream ? stream->borrow() : base::Fd{}; };
-  return spawner.spawn({&request.command, environment.get(), null.borrow(), request.time_limit, request.want_pidfd,
-                        starting, borrow(request.streams.input), borrow(request.streams.output)});
+  const auto execute = [&](const base::Command &command) {
+    return spawner.spawn({&command, environment.get(), null.borrow(), request.time_limit, request.want_pidfd, starting,
+                          borrow(request.streams.input), borrow(request.streams.output)});
+  };
+  auto spawned = execute(request.command);
+  if (spawned || !base::is_missing(spawned.error().code)) return {std::move(spawned)};
+  auto moved = find_moved_script(ThisSystem{}, request.command, request.must_be_secure);
+  if (!moved) return {std::move(spawned)};
+  if (moved->path.empty())
+    return {base::unexpected(base::SystemError{EACCES, "execute " + request.command.path}), std::move(moved)};
+  auto command = request.command;
+  command.path = moved->path;
+  return {execute(command), std::move(moved)};
 }
 
 /// `request` and `result` belong to the thread from the post of `wakeup` until it sets `has_result`.
@@ -63,7 +75,7 @@ struct StarterThread::Shared {
   const std::shared_ptr<const StartContext> context;
   sem_t wakeup{};
   StartRequest request;
-  std::optional<StartResult> result;
+  std::optional<StartOutcome> result;
   std::atomic<bool> has_result = false;
   std::atomic<bool> closed = false;
   base::StartingChild child;
@@ -86,7 +98,7 @@ void StarterThread::start(StartRequest request) {
   sem_post(&shared_->wakeup);
 }
 
-std::optional<StartResult> StarterThread::take_result() {
+std::optional<StartOutcome> StarterThread::take_result() {
   if (!shared_->has_result.exchange(false)) return std::nullopt;
   return std::exchange(shared_->result, std::nullopt);
 }

@@ -12,6 +12,7 @@
 #include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/process.hpp"
+#include "daemon/scripts/moved_script.hpp"
 #include "event/side_thread.hpp"
 
 namespace sempervivum::daemon {
@@ -31,9 +32,17 @@ struct StartRequest {
   std::chrono::seconds time_limit{0};
   bool want_pidfd = true;
   Redirections streams{};
+  /// The rule for a program that has moved (moved_script.hpp). ScriptStarter sets it.
+  bool must_be_secure = true;
 };
 
 using StartResult = base::SystemResult<base::Spawned>;
+
+struct StartOutcome {
+  StartResult result;
+  /// Set if the program has moved.
+  std::optional<MovedScript> moved{};
+};
 
 /// What all starts of a process share. It does not change once open() has succeeded.
 struct StartContext {
@@ -46,8 +55,8 @@ struct StartContext {
   /// Opens the descriptors that are not open yet.
   base::SystemResult<void> open();
   /// Blocks until the exec. It starts nothing while the host is short of descriptors, because the program would fail
-  /// in a way that looks like its own result.
-  StartResult spawn(base::Spawner &spawner, const StartRequest &request, base::StartingChild *starting) const;
+  /// in a way that looks like its own result. A program whose file is gone is looked up again.
+  StartOutcome spawn(base::Spawner &spawner, const StartRequest &request, base::StartingChild *starting) const;
 };
 
 class StarterThread {
@@ -62,7 +71,7 @@ class StarterThread {
   /// The previous result must have been taken.
   void start(StartRequest request);
   /// Returns nothing while the start is in progress.
-  std::optional<StartResult> take_result();
+  std::optional<StartOutcome> take_result();
   /// Returns the child that has not completed its exec yet.
   const base::StartingChild &child() const;
   /// Ends the thread, and waits up to `timeout` for that.

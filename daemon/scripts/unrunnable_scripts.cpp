@@ -7,23 +7,23 @@
 
 namespace sempervivum::daemon {
 
-void UnrunnableScripts::on_result(const Script &script, const base::RunResult &result) {
+void UnrunnableScripts::on_result(const Script &script, const base::RunResult &result, const MovedScript *moved) {
   if (result.lacked_resources()) return;
   const auto &path = script.first;
   if (!result.is_unrunnable()) {
-    if (results_.erase(script) > 0) log_.info("Script {} runs again", path);
+    if (causes_.erase(script) > 0) log_.info("Script {} runs again", path);
     return;
   }
-  if (std::exchange(results_[script], result) == result) return;
+  const auto cause = base::why_not_run(result) + (moved == nullptr ? "" : ". " + moved->line);
+  if (std::exchange(causes_[script], cause) == cause) return;
   if (result.kind == base::RunResult::Kind::not_started)
     log_.warning(messages::script_exec_failed, path, result.code, base::errno_text(result.code));
-  log_.warning("Script {} cannot be run: {}", path, base::why_not_run(result));
+  log_.warning("Script {} cannot be run: {}", path, cause);
 }
 
 void UnrunnableScripts::add_problems(base::Problems &problems) const {
-  for (const auto &[script, result] : results_)
-    problems.warn(base::ProblemKind::script_unusable,
-                  fmt::format("script {} cannot be run: {}", script.first, base::why_not_run(result)));
+  for (const auto &[script, cause] : causes_)
+    problems.warn(base::ProblemKind::script_unusable, fmt::format("script {} cannot be run: {}", script.first, cause));
 }
 
 }  // namespace sempervivum::daemon

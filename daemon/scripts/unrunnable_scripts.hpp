@@ -11,6 +11,7 @@
 #include "base/log.hpp"
 #include "base/problem.hpp"
 #include "base/script.hpp"
+#include "daemon/scripts/moved_script.hpp"
 
 namespace sempervivum::daemon {
 
@@ -22,15 +23,17 @@ class UnrunnableScripts {
   explicit UnrunnableScripts(base::Log log) : log_{log} {}
 
   /// Logs each change: a script that cannot be run, a new cause, and a script that runs again.
-  void on_result(const Script &script, const base::RunResult &result);
+  /// `moved` is null unless the script has moved.
+  void on_result(const Script &script, const base::RunResult &result, const MovedScript *moved);
   /// Forgets all scripts, because a reload may have removed them.
-  void clear() { results_.clear(); }
+  void clear() { causes_.clear(); }
   /// Adds each script: "script /opt/check cannot be run: Permission denied".
   void add_problems(base::Problems &problems) const;
 
  private:
   base::Log log_;
-  std::map<Script, base::RunResult> results_;
+  /// Why each script cannot be run.
+  std::map<Script, std::string> causes_;
 };
 
 }  // namespace sempervivum::daemon

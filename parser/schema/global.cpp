@@ -141,7 +141,7 @@ constexpr auto global_rows = std::to_array<Keyword>({
          "Refuses to run a script as root if a non-root user could modify it."),
     value("use_symlink_paths", boolean(), member<&G::use_symlink_paths>,
           "Runs scripts by their configured path. Otherwise symbolic links are resolved, except one that is in the "
-          "directory of its file.",
+          "directory of its file, and again when the resolved file is gone.",
           "false", "2.3.0"),
     missing_not_fatal(lifecycle_script_row("startup_script", member<&G::startup_script>,
                                            "Script to run at startup. The child processes start after it has exited, "

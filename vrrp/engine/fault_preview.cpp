@@ -173,7 +173,8 @@ std::set<std::string> new_scripts(const Plan &before, const Plan &after) {
   for (const auto &script : before.scripts) running.emplace(script.name, &script.command);
   std::set<std::string> names;
   for (const auto &script : after.scripts)
-    if (const auto found = running.find(script.name); found == running.end() || *found->second != script.command)
+    if (const auto found = running.find(script.name);
+        found == running.end() || !is_same_script(*found->second, script.command))
       names.insert(script.name);
   return names;
 }

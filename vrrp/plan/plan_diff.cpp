@@ -77,4 +77,8 @@ PlanDiff diff(const std::vector<InstanceKey> &before, const std::vector<Instance
   return result;
 }
 
+bool is_same_script(const base::Command &before, const base::Command &after) {
+  return before.argv == after.argv && before.user == after.user && before.group == after.group;
+}
+
 }  // namespace sempervivum::vrrp

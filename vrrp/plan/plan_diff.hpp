@@ -25,4 +25,8 @@ std::vector<InstanceKey> keys_of(const std::vector<InstancePlan> &instances);
 
 PlanDiff diff(const std::vector<InstanceKey> &before, const std::vector<InstanceKey> &after);
 
+/// Returns whether a track script keeps its verdict at a reload. The resolved path does not count, because each update
+/// of a ConfigMap changes it.
+bool is_same_script(const base::Command &before, const base::Command &after);
+
 }  // namespace sempervivum::vrrp

@@ -6,6 +6,7 @@
 #include "base/retry.hpp"
 #include "base/shell_status.hpp"
 #include "vrrp/plan/messages.hpp"
+#include "vrrp/plan/plan_diff.hpp"
 #include "vrrp/track/script_phase.hpp"
 
 namespace sempervivum::vrrp {
@@ -298,7 +299,7 @@ void ScriptMonitor::watch(const std::vector<ScriptPlan> &scripts, base::Instant 
   for (std::size_t at = 0; at < scripts.size(); ++at) {
     const auto &plan = scripts[at];
     const auto known = before.find(plan.name);
-    if (known != before.end() && known->second->plan().command == plan.command) {
+    if (known != before.end() && is_same_script(known->second->plan().command, plan.command)) {
       known->second->reconfigure(plan);
       watched_.insert(std::move(*known));
       continue;

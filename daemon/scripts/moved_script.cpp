@@ -1,0 +1,27 @@
+#include "daemon/scripts/moved_script.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "daemon/scripts/script_security.hpp"
+
+namespace sempervivum::daemon {
+
+std::optional<MovedScript> find_moved_script(const SystemView &system, const base::Command &command,
+                                             bool must_be_secure) {
+  if (system.real_path(command.path)) return std::nullopt;
+  parser::GlobalDefs global;
+  global.enable_script_security = must_be_secure;
+  auto checked = ScriptSecurity{system, global}.check_again(command);
+  if (checked.problem == ScriptProblem::not_found) return std::nullopt;
+  const auto &name = command.argv.front();
+  if (!checked.command)
+    return MovedScript{{},
+                       fmt::format("Script {} leads to another file now, which is not run: {}", name, checked.reason)};
+  auto line = fmt::format("Script {} leads to {} now", name, checked.command->path);
+  if (checked.problem == ScriptProblem::insecure) line += ", which is unsafe: " + checked.reason;
+  return MovedScript{std::move(checked.command->path), std::move(line)};
+}
+
+}  // namespace sempervivum::daemon
