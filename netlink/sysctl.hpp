@@ -20,7 +20,8 @@ std::string interface_setting(base::Family family, std::string_view interface, s
 
 /// Fails with ENOENT (no such setting or interface) or EINVAL (the value is not a single integer).
 base::SystemResult<std::int64_t> read_sysctl(const std::string &path);
-/// Fails with EINVAL (out of range), or with EACCES or EROFS (permission denied).
+/// Fails with EINVAL (out of range), or with EACCES or EROFS (permission denied). Where the file may not be written, as
+/// in a container, an Ipv4Setting (link.hpp) of a real interface is made by netlink, which waits for the RTNL lock.
 base::SystemResult<void> write_sysctl(const std::string &path, std::int64_t value);
 
 /// Reference-counted changes of sysctls.

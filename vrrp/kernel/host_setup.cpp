@@ -84,7 +84,8 @@ void HostSetup::apply_pending_plan() {
   links_.remove_unplanned(std::exchange(stale_links_, {}), plan.links);
   settings_.share(shared_interfaces());
   shared_networks_.set_plan(plan, monitor_.link_cache());
-  settings_.set_wanted(wanted_settings(plan, shared_networks_.interfaces()), ipv4_vmacs(plan));
+  settings_.set_wanted(wanted_settings(plan, shared_networks_.interfaces()), ipv4_vmacs(plan),
+                       receives_on_ipv4_vmac(plan));
   keep_own_addresses(plan);
   static_resources_.set_wanted(plan.static_resources);
   firewall_.set_wanted(plan.firewall);
@@ -208,6 +209,7 @@ void HostSetup::add_problems(base::Problems &problems) const {
   if (start_retry_.is_failing()) problems.warn(base::ProblemKind::kernel_error, start_failure_);
   for (const auto &failure : {links_.failure(), settings_.failure(), firewall_.failure()})
     if (!failure.empty()) problems.warn(base::ProblemKind::kernel_error, failure);
+  settings_.add_problems(problems);
   if (firewall_.lacks_tables())
     problems.warn(base::ProblemKind::filter_missing,
                   "another program has removed our nftables rules; a reload restores them");

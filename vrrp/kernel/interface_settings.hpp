@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "base/problem.hpp"
 #include "base/retry.hpp"
 #include "netlink/sysctl.hpp"
 #include "vrrp/plan/plan.hpp"
@@ -26,6 +27,8 @@ using WantedSettings = std::map<std::string, std::int64_t>;
 WantedSettings wanted_settings(const Plan &plan, const std::set<base::InterfaceName> &promoting = {});
 /// Returns the names of the plan's IPv4 VMACs, which need rp_filter off.
 std::set<std::string> ipv4_vmacs(const Plan &plan);
+/// Returns whether an instance receives its adverts on an IPv4 VMAC. Even a loose rp_filter drops those of a backup.
+bool receives_on_ipv4_vmac(const Plan &plan);
 
 /// Sets sysctls, and restores their original values when they are no longer needed or the process ends. A failure is
 /// logged once. What a shortage prevents is repeated until it holds.
@@ -41,7 +44,7 @@ class InterfaceSettings {
   /// Replaces the set of wanted sysctls. If there are `vmacs`, it also sets all/rp_filter to 0 and moves its value to
   /// each other interface. The kernel uses the higher of the two values, so this is the only way to turn the filter off
   /// on a VMAC.
-  void set_wanted(WantedSettings wanted, std::set<std::string> vmacs);
+  void set_wanted(WantedSettings wanted, std::set<std::string> vmacs, bool receives_on_vmac = false);
   /// Adds promote_secondaries of these interfaces to the wanted sysctls.
   void promote_secondaries(const std::set<base::InterfaceName> &interfaces);
   /// Until unrestrict_arp(), each interface uses only its own addresses in ARP requests and replies. It applies to all
@@ -69,6 +72,8 @@ class InterfaceSettings {
   bool idle() const { return !retry_.is_failing(); }
   /// Describes the failure that is being retried; empty if there is none.
   const std::string &failure() const { return failure_; }
+  /// Adds each sysctl that could not be set, for as long as it is needed and has another value.
+  void add_problems(base::Problems &problems) const;
 
  private:
   void apply();
@@ -86,11 +91,14 @@ class InterfaceSettings {
   WantedSettings rp_filters_;
   /// The wanted sysctls that are still to be set.
   WantedSettings unset_;
+  /// The errno values of the wanted sysctls that the kernel has refused for good, by path.
+  std::map<std::string, int> refused_;
   /// The paths that are held for an interface that has been replaced since.
   std::set<std::string> outdated_;
   /// The original values of inherit() that are still to be taken over.
   std::map<std::string, std::int64_t> inherited_;
   bool must_plan_rp_filters_ = false;
+  bool receives_on_vmac_ = false;
   bool restricts_arp_ = false;
   bool may_have_reset_routes_ = false;
   /// The file is only removed from now on, so that a full /run cannot hold up the stop.

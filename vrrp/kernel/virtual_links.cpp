@@ -342,7 +342,9 @@ void VirtualLinks::on_set_up(ManagedLink &managed, Errors errors) {
 void VirtualLinks::configure_ipv6(ManagedLink &managed) {
   const auto &plan = managed.plan;
   const auto set = [&](const char *setting, std::int64_t value) {
-    const auto done = netlink::write_sysctl(netlink::interface_setting(base::Family::ipv6, plan.name, setting), value);
+    const auto path = netlink::interface_setting(base::Family::ipv6, plan.name, setting);
+    if (netlink::read_sysctl(path) == value) return;
+    const auto done = netlink::write_sysctl(path, value);
     if (netlink::failed_transiently(done))
       set_up_later(managed, done.error().message());
     else if (!done && done.error().code != ENOENT)
