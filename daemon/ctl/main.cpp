@@ -3,10 +3,12 @@
 #include <exception>
 #include <span>
 
+#include "base/pid_namespace.hpp"
 #include "daemon/ctl/commands.hpp"
 
 int main(int argc, char *argv[]) try {
   using namespace sempervivum::ctl;
+  sempervivum::base::end_at_stop_signals();
   const std::span words{argv, static_cast<std::size_t>(argc)};
   const auto parsed = parse(words);
   // A check such as `pgrep -f haproxy` must not find the command `try chk_haproxy`, and succeed because of it.

@@ -5,6 +5,8 @@
 #include <cerrno>
 #include <system_error>
 
+#include "base/pid_namespace.hpp"
+
 namespace sempervivum::event {
 namespace {
 
@@ -40,6 +42,7 @@ void block_signals() {
 }
 
 void unblock_signals() {
+  base::end_at_stop_signals();
   const auto set = handled_signals();
   pthread_sigmask(SIG_UNBLOCK, &set, nullptr);
 }
