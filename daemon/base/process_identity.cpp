@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <cstdint>
 #include <fstream>
 #include <string>
 
@@ -34,5 +35,12 @@ bool is_keepalived(pid_t pid) {
 std::string process_name(pid_t pid) { return process_status_field(pid, "Name:\t"); }
 
 pid_t parent_process(pid_t pid) { return leading_number<pid_t>(process_status_field(pid, "PPid:\t")); }
+
+bool handles_signal(pid_t pid, int number) {
+  const auto mask = [pid](std::string_view label) {
+    return parse_number<std::uint64_t>(process_status_field(pid, label), 16).value_or(0);
+  };
+  return ((mask("SigCgt:\t") | mask("SigBlk:\t")) >> (number - 1) & 1) != 0;
+}
 
 }  // namespace sempervivum::base

@@ -20,4 +20,7 @@ std::string process_name(pid_t pid);
 /// Returns 0 if the process is gone, or has no parent in this pid namespace.
 pid_t parent_process(pid_t pid);
 
+/// Returns whether the process has a handler for this signal, or blocks it to read it from a descriptor.
+bool handles_signal(pid_t pid, int number);
+
 }  // namespace sempervivum::base

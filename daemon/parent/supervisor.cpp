@@ -17,6 +17,7 @@
 #include "base/shortage.hpp"
 #include "daemon/dump/dump.hpp"
 #include "daemon/dump/global_dump.hpp"
+#include "daemon/host/container.hpp"
 #include "daemon/host/heap.hpp"
 #include "daemon/host/pid_file.hpp"
 #include "daemon/host/stop_signal.hpp"
@@ -114,8 +115,10 @@ ExitStatusOrChildRole Supervisor::run(std::function<void(pid_t sender)> on_stop)
   on_stop_ = std::move(on_stop);
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   if (options_.handover) service_socket_ = manager_.store_socket();
+  if (options_.handover && exit_ends_container(own_process_place(), 0))
+    log_.warning("--handover has no effect, because a container ends with its daemon");
   if (restarts_.delays_scripts())
-    log_.info("The last restarts came in the same way. The track scripts wait for {:g} s, to see if one asks for them",
+    log_.info("The last restarts had the same timing. The track scripts wait for {:g} s, to see if one asks for them",
               base::in_seconds(restarts_.script_delay()));
   start_children();
   auto &role = children_.role();
@@ -197,7 +200,7 @@ void Supervisor::on_stop_signal(const signalfd_siginfo &info) {
   if (children_.is_stopping()) return;
   const auto sender = static_cast<pid_t>(info.ssi_pid);
   log_stop_signal(log_, static_cast<int>(info.ssi_signo), sender, info.ssi_uid);
-  const bool may_restart = !is_final_stop_announced();
+  const bool may_restart = !is_final_stop_announced() && !ends_container(sender);
   const auto script = find_asking_script(sender, may_restart);
   if (script && may_restart && options_.handover)
     log_.info("There is no handover, so that the VIPs move: {} has asked for this stop", *script);
@@ -208,6 +211,12 @@ void Supervisor::on_stop_signal(const signalfd_siginfo &info) {
                  .is_by_script = script.has_value(),
                  .sender = sender,
                  .asked_by = script.value_or(is_sender_known ? pid_with_name(sender) : "a signal")});
+}
+
+bool Supervisor::ends_container(pid_t sender) const {
+  if (!exit_ends_container(own_process_place(), sender)) return false;
+  if (options_.handover) log_.info("There is no handover, because the container ends with this stop");
+  return true;
 }
 
 /// Describes the daemon's own script that has asked for this stop, if there is one. Such a script wants a failover.
@@ -268,7 +277,7 @@ void Supervisor::on_death(Child &child, int wait_status) {
   if (death.permanent != 0) return stop(death.permanent, {});
   if (!options_.respawn) {
     log_.error(messages::child_exiting, child.facts().name, pid);
-    return stop(exit_ok, {.may_stay = true});
+    return stop(exit_ok, {.may_stay = !ends_container(0)});
   }
   child.restart_later(exited);
 }

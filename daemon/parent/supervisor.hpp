@@ -69,6 +69,7 @@ class Supervisor {
   void on_bfd_report(const ControlMessage &message);
   void watchdog_tick();
   void on_stop_signal(const signalfd_siginfo &info);
+  bool ends_container(pid_t sender) const;
   std::optional<std::string> find_asking_script(pid_t sender, bool may_restart);
   bool can_hand_over() const;
   void stop(int status, StopRequest request);

@@ -9,6 +9,7 @@ unit_tests += {'daemon': {
     'fetch/fetch_messages_test.cpp',
     'fetch/suspects_test.cpp',
     'host/account_test.cpp',
+    'host/container_test.cpp',
     'host/pid_file_test.cpp',
     'host/privileges_test.cpp',
     'host/service_manager_test.cpp',
