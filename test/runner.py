@@ -323,6 +323,14 @@ def rpm_step():
     return counting_step("the RPM", [ROOT / "test/release/rpm", OPTIMIZED])
 
 
+def engine_step(engine):
+    """The images are built first, because the tests have no network."""
+    prepared = namespace_step(f"the images for {engine}", [ROOT / "test/engines/prepare", engine, OPTIMIZED])
+    if not prepared.passed:
+        return prepared
+    return prepared + pytest_step(f"the manifests on {engine}", "engines", tests=[f"test/engines/{engine}_test.py"], place=traces.isolated)
+
+
 def tidy_step(*arguments):
     return counting_step("clang-tidy", [*idle_priority(), ROOT / "test/lint/tidy", *arguments], step)
 
@@ -450,6 +458,8 @@ def long_steps():
         Step("upgrade", 38, with_optimized(counting_step, "upgrades under systemd", [release / "upgrade", OPTIMIZED])),
         Step("tutorial", 4, with_optimized(counting_step, "the tutorial's pair under systemd", [release / "tutorial", OPTIMIZED])),
         Step("container", 15, bound(counting_step, "the container image", [release / "container"])),
+        Step("podman", 8, with_optimized(engine_step, "podman")),
+        Step("kubernetes", 9, with_optimized(engine_step, "kubernetes")),
         *(Step(f"fuzz-{name}", FUZZ_SECONDS // 60 + FUZZ_OVERHEAD.get(name, 2), bound(fuzz_step, name), needs_one_cpu=True)
           for name in fuzzers),
         *(Step(f"vm-{program}", minutes, with_optimized(vm_step, name, program, *arguments))

@@ -15,7 +15,9 @@ MARK = "LABORATORY"
 SETTINGS = pathlib.Path("/proc/sys/net")
 # The kernel counts or regenerates these values.
 MOVING = ("nf_conntrack_count", "stable_secret", "ipv4/tcp_fastopen_key", "ipv4/route/flush", "ipv6/route/flush")
-KERNEL = ("core_pattern", "hostname", "domainname")
+# The settings of the whole machine that the daemon, the laboratory or a kubelet might change.
+MACHINE = ("kernel/core_pattern", "kernel/hostname", "kernel/domainname", "kernel/panic", "kernel/panic_on_oops",
+           "kernel/keys/root_maxkeys", "kernel/keys/root_maxbytes", "vm/overcommit_memory", "vm/panic_on_oom")
 
 
 def isolated(*command):
@@ -35,7 +37,7 @@ def mounts():
 
 def settings():
     """Returns {name: value}. The settings that belong to the host are read-only here, and are left out."""
-    found = {f"kernel/{name}": pathlib.Path("/proc/sys/kernel", name).read_text().strip() for name in KERNEL}
+    found = {name: path.read_text().strip() for name in MACHINE if (path := SETTINGS.parent / name).exists()}
     for path in SETTINGS.rglob("*"):
         name = str(path.relative_to(SETTINGS))
         if path.is_file() and path.stat().st_mode & 0o600 == 0o600 and not name.endswith(MOVING):
