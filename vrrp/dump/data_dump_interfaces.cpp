@@ -278,7 +278,9 @@ class InterfacePages {
     const bool was_ready = original(name, "arp_ignore") == 1 && original(name, "arp_filter") == 1;
     const auto promoted = original(name, "promote_secondaries");
     page_.line("   Reset ARP config counter {}", was_ready ? 0 : use.ipv4_vmacs);
-    page_.line("   Original arp_ignore {}", present(name, "arp_ignore"));
+    // keepalived 2.2.7 leaves the default on an IPv6 VMAC.
+    const bool is_ours_for_ipv6 = use.ours != nullptr && use.ours->family == base::Family::ipv6;
+    page_.line("   Original arp_ignore {}", present(is_ours_for_ipv6 ? "default" : name, "arp_ignore"));
     page_.line("   Original arp_filter {}", present(name, "arp_filter"));
     const auto promoters = promoted != 0 ? 0 : use.promoters;
     const bool has_changed = promoters > 0 && page_.shows_state();

@@ -60,10 +60,16 @@ bool Firewall::lacks_tables() const {
 
 void Firewall::on_netlink_change(const netlink::Change &change) {
   if (!blocked_.empty() && std::holds_alternative<netlink::AddressRemoved>(change)) unblock_later_.ask();
-  const auto *added = std::get_if<netlink::LinkAdded>(&change);
-  if (added == nullptr || has_new_interface_ || !plan_.needs_index_of(added->link.name)) return;
-  has_new_interface_ = true;
+  if (lacks_element_ || !needs_element(change)) return;
+  lacks_element_ = true;
   flush_later_.ask();
+}
+
+bool Firewall::needs_element(const netlink::Change &change) const {
+  if (const auto *added = std::get_if<netlink::LinkAdded>(&change)) return plan_.needs_index_of(added->link.name);
+  const auto *added = std::get_if<netlink::AddressAdded>(&change);
+  return added != nullptr && is_copied_link_local(added->address, monitor_.link_cache()) &&
+         plan_.vmacs6.contains(monitor_.link(added->address.link)->name);
 }
 
 void Firewall::on_request(const Resources &removed, const Resources &added) {
@@ -113,11 +119,11 @@ void Firewall::change_sets(netlink::Batch transaction) {
 }
 
 void Firewall::flush() {
-  if (has_new_interface_) apply();
+  if (lacks_element_) apply();
 }
 
 void Firewall::apply() {
-  has_new_interface_ = false;
+  lacks_element_ = false;
   generation_.reset();
   families_.clear();
   blocked_ = plan_.vips;

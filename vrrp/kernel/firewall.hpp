@@ -1,9 +1,9 @@
 /// Keeps our nftables tables in line with the plan.
 ///
 /// The tables are replaced in one transaction, so no packet sees an intermediate state. That happens at start, at a
-/// reload and when an interface of the plan appears. A failover changes only the sets: a VIP enters its set before it
-/// is added to its interface, and leaves the set after it is gone from there. A transaction that fails for a shortage
-/// is repeated until it succeeds.
+/// reload, and when an interface of the plan or a VMAC's source address appears. A failover changes only the sets: a
+/// VIP enters its set before it is added to its interface, and leaves the set after it is gone from there. A
+/// transaction that fails for a shortage is repeated until it succeeds.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -37,7 +37,7 @@ class Firewall {
   void on_netlink_change(const netlink::Change &change);
   /// Must be called before the kernel is asked to remove and add these resources.
   void on_request(const Resources &removed, const Resources &added);
-  /// Updates the sets now if an interface has appeared.
+  /// Updates the sets now if they lack an element.
   void flush();
 
   /// Asks the kernel whether a table that we have installed is gone. False if that cannot be found out.
@@ -48,6 +48,7 @@ class Firewall {
   std::string failure() const { return idle() ? std::string{} : "set the nftables rules: " + failure_; }
 
  private:
+  bool needs_element(const netlink::Change &change) const;
   void apply();
   base::SystemResult<void> find_stale();
   base::SystemResult<void> install();
@@ -74,7 +75,8 @@ class Firewall {
   /// The generation of the ruleset that the commit of plan_ made; nothing if it failed.
   std::optional<std::uint32_t> generation_;
   VmacRules vmac_rules_ = VmacRules::all;
-  bool has_new_interface_ = false;
+  /// The sets need an element for a new interface or for a VMAC's new source address.
+  bool lacks_element_ = false;
   event::OncePerTurn flush_later_;
   event::OncePerTurn unblock_later_;
   base::Retry retry_;

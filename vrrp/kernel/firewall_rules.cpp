@@ -28,7 +28,9 @@ constexpr FilterType icmpv6_type_type{29, 1};
 constexpr FilterType ipv6_and_index_type{8 << 6 | 20, 16 + 4};
 constexpr FilterType ipv6_and_name_type{8 << 6 | 41, 16 + IFNAMSIZ};
 
-/// Types of ICMPv6 (RFC 4861, RFC 9777). The C library's header for them conflicts with the kernel's.
+/// Types of ICMPv6 (RFC 2710, RFC 4861, RFC 9777). The C library's header for them conflicts with the kernel's.
+constexpr std::uint8_t listener_report_v1 = 131;
+constexpr std::uint8_t listener_done = 132;
 constexpr std::uint8_t router_solicitation = 133;
 constexpr std::uint8_t neighbour_solicitation = 135;
 constexpr std::uint8_t neighbour_advert = 136;
@@ -36,6 +38,7 @@ constexpr std::uint8_t listener_report = 143;
 
 constexpr PacketField ipv4_protocol{NFT_PAYLOAD_NETWORK_HEADER, 9, 1};
 constexpr PacketField icmpv6_type{NFT_PAYLOAD_TRANSPORT_HEADER, 0, 1};
+constexpr PacketField neighbour_target{NFT_PAYLOAD_TRANSPORT_HEADER, 8, 16};
 
 /// The parameters that differ between packets to a VIP and packets from it.
 struct FilterDirection {
@@ -129,17 +132,31 @@ class FirewallTable {
   void filter_ipv6_vmacs(VmacRules rules) {
     add_vmac_map(plan_.vmacs6);
     FilterElements vmacs;
-    for (const auto &[vmac, base] : plan_.vmacs6)
-      if (const auto index = index_value(vmac, links_)) vmacs.try_emplace(*index);
+    FilterElements copies;
+    for (const auto &[vmac, base] : plan_.vmacs6) {
+      const auto index = index_value(vmac, links_);
+      if (!index) continue;
+      vmacs.try_emplace(*index);
+      links_.for_each_address(links_.link(vmac)->index, [&](const netlink::Address &one) {
+        if (is_copied_link_local(one, links_)) copies.try_emplace(address_value(one.address) + *index);
+      });
+    }
     table_.add_set("vmac_set", iface_index_type, vmacs);
+    table_.add_set("parent_link_local", ipv6_and_index_type, copies);
 
     const auto icmpv6_from_macvlan = [rules](FilterRule &&rule, std::uint8_t type) -> FilterRule & {
       return from_macvlan(load_icmpv6_type(std::move(rule)).equals(filter_value(type)), rules);
     };
-    drop(icmpv6_from_macvlan(table_.add_rule(from_vip.chain), listener_report)
-             .load(to_vip.ipv6_address)
+    for (const auto type : {listener_report, listener_report_v1, listener_done})
+      drop(icmpv6_from_macvlan(table_.add_rule(from_vip.chain), type)
+               .load(to_vip.ipv6_address)
+               .load(NFT_META_OIF, NFT_REG_2)
+               .duplicate(vmac_map));
+    // keepalived tests the source address, and so drops a master's proxy adverts too.
+    drop(icmpv6_from_macvlan(table_.add_rule(from_vip.chain), neighbour_advert)
+             .load(neighbour_target)
              .load(NFT_META_OIF, NFT_REG_2)
-             .duplicate(vmac_map));
+             .in_set("parent_link_local"));
     drop(icmpv6_from_macvlan(table_.add_rule(from_vip.chain), router_solicitation)
              .load(NFT_META_OIF)
              .in_set("vmac_set"));
@@ -221,6 +238,13 @@ class FirewallTable {
 };
 
 }  // namespace
+
+bool is_copied_link_local(const netlink::Address &address, const netlink::LinkCache &links) {
+  if (address.address.family() != base::Family::ipv6 || !address.address.is_link_local()) return false;
+  const auto *link = links.link(address.link);
+  const auto *lower = link == nullptr ? nullptr : links.link_below(*link);
+  return lower != nullptr && links.can_send(lower->index, address.address);
+}
 
 std::vector<base::Family> add_firewall_tables(netlink::Batch &batch, const FirewallPlan &plan,
                                               const FilteredVips &blocked, const netlink::LinkCache &links,

@@ -1,6 +1,7 @@
 /// The nf_tables requests that create the tables of a FirewallPlan. Pure.
 ///
-/// Tables, chains, sets and rules are those of keepalived, as `nft list ruleset` shows them.
+/// Tables, chains, sets and rules are those of keepalived, as `nft list ruleset` shows them. Only the rules for
+/// MLD and neighbour adverts of VMACs have another form.
 #pragma once
 
 #include <cstdint>
@@ -25,6 +26,9 @@ enum class VmacRules : std::uint8_t {
   /// `dup` needs Linux 4.3 and a module of its own.
   none,
 };
+
+/// Returns whether the address is a virtual link's copy of a link-local address of the interface below it.
+bool is_copied_link_local(const netlink::Address &address, const netlink::LinkCache &links);
 
 /// The sets get the VIPs of `blocked`. Elements that need the index of an interface that `links` does not have are left
 /// out. Returns the families that get a table.

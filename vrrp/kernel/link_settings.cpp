@@ -10,9 +10,10 @@ netlink::LinkSettings kind_settings(const VirtualLinkPlan &plan) {
   settings.ipv4 = {{tag, own_link_tag}};
   if (!std::holds_alternative<netlink::Macvlan>(plan.kind)) return settings;
   settings.addresses = netlink::AddressGeneration::none;
+  // An IPv6 VMAC too would answer ARP for the host's other addresses.
+  settings.ipv4.emplace_back(arp_ignore, 1);
   if (plan.family == base::Family::ipv4)
-    settings.ipv4.insert(settings.ipv4.end(),
-                         {{arp_ignore, 1}, {accept_local, 1}, {rp_filter, 0}, {promote_secondaries, 1}});
+    settings.ipv4.insert(settings.ipv4.end(), {{accept_local, 1}, {rp_filter, 0}, {promote_secondaries, 1}});
   return settings;
 }
 

@@ -12,7 +12,7 @@ namespace sempervivum::vrrp {
 /// The netlink::Link::tag of our virtual links, by which a later run tells them from those of an administrator.
 inline constexpr std::uint32_t own_link_tag = 0x56525250;  // "VRRP"
 
-/// Returns the settings that depend only on the kind and family of the link. They are the same as keepalived's.
+/// Returns the settings that depend only on the kind and family of the link. They are those of keepalived 2.3.
 netlink::LinkSettings kind_settings(const VirtualLinkPlan &plan);
 
 /// Returns the changes that give `link` the VRF and the group of its base interface, or nothing if it has them.

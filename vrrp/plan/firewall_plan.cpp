@@ -57,9 +57,11 @@ FirewallPlan firewall_plan(const parser::Config &config, const Plan &plan) {
                         .counters = given.nftables_counters};
   for (const auto &instance : plan.instances)
     if (instance.vip_use.traffic != VipTraffic::accepted) add_addresses(instance, given.nftables_ifindex, firewall);
-  for (const auto &link : plan.links)
-    if (std::holds_alternative<netlink::Macvlan>(link.kind))
-      (link.family == base::Family::ipv4 ? firewall.vmacs4 : firewall.vmacs6)[link.name] = link.base;
+  for (const auto &link : plan.links) {
+    if (!std::holds_alternative<netlink::Macvlan>(link.kind)) continue;
+    if (link.family == base::Family::ipv4) firewall.vmacs4[link.name] = link.base;
+    if (link.ipv6) firewall.vmacs6[link.name] = link.base;
+  }
   return firewall;
 }
 

@@ -3,9 +3,9 @@
 /// Without accept, a master that is not the address owner neither receives packets for its VIPs nor sends any from
 /// them, except for neighbour discovery (RFC 9568 section 6.1, Accept_Mode). IGMP and MLD reports of a VMAC are sent on
 /// its base interface, or a switch would learn the virtual MAC at a backup's port. Router solicitations of a VMAC are
-/// dropped.
+/// dropped, and so are its neighbour adverts for the link-local address of its base.
 ///
-/// The rules are the same as keepalived's. The sets have a VIP only while this node holds it (firewall.hpp), because a
+/// The sets have a VIP only while this node holds it (firewall.hpp), because a
 /// backup may have the same address on another interface.
 #pragma once
 
@@ -38,7 +38,7 @@ struct FirewallPlan {
   std::int32_t priority = -1;
   /// Every drop rule has a counter.
   bool counters = false;
-  /// The base interface of each VMAC, for each family.
+  /// The base interface of each VMAC, for each family that it has.
   std::map<std::string, std::string> vmacs4{};
   std::map<std::string, std::string> vmacs6{};
   FilteredVips vips{};

@@ -8,7 +8,7 @@ import subprocess
 
 import pytest
 
-from lab import config, keepalived
+from lab import config
 from lab.daemon import OPTIONS
 
 
@@ -53,10 +53,11 @@ def masters(node, count):
 
 
 def without_additions_of_2_3(rules):
-    """keepalived 2.3 has two things for IPv6 VMACs that 2.2.7 and ours lack: it drops neighbour advertisements for
-    the parent's link-local address, and it moves MLDv1 reports to the parent as well as those of MLDv2."""
+    """keepalived 2.3 and ours have two things for IPv6 VMACs that 2.2.7 lacks, each in its own form. They drop neighbour
+    advertisements for the parent's link-local address, and move the messages of MLDv1 to the parent as well as those of
+    MLDv2. silent_backup_test.py tests their effect."""
     return {(table, place, text.replace("@mld-report", "mld2-listener-report")) for table, place, text in rules
-            if place not in ("set parent_link_local {", "set mld-report {") and "@parent_link_local" not in text}
+            if place not in ("set parent_link_local {", "set mld-report {") and not re.search("@parent_link_local|type mld-", text)}
 
 
 @pytest.mark.parametrize("case", CASES.values(), ids=CASES)
@@ -68,12 +69,10 @@ def test_the_nftables_rules_match_keepalived(lab, binaries, case):
         node.start(config.whole(*blocks, globals_=globals_))
         masters(node, len(blocks))
         lab.wait_adverts(3, node.name)
-        found[kind] = ruleset(node)
+        found[kind] = without_additions_of_2_3(ruleset(node))
         node.daemon.stop()
         assert ruleset(node) == set()
         lab.network.cut(node)
-    if keepalived.is_2_3(binaries):
-        found["keepalived"] = without_additions_of_2_3(found["keepalived"])
     assert found["ours"] == found["keepalived"] != set()
 
 

@@ -1,7 +1,6 @@
 """Virtual MACs: interfaces, addresses, settings and adverts as keepalived has them, and beside it."""
 
 import json
-import socket
 
 import pytest
 
@@ -43,11 +42,10 @@ def snapshot(node):
     return links(node), sorted(entry.replace(f'"{own[1]}"', '"own"') for entry in found), sysctls
 
 
-def as_2_2_sets(sysctls):
-    """keepalived 2.3 sets arp_ignore on the VMACs of IPv6 too; 2.2.7 and ours set it only on those of IPv4, which
-    are the ones with accept_local."""
-    return [line.replace("= 1", "= 0") if ".vrrp" in line and "arp_ignore" in line
-            and line.replace("arp_ignore", "accept_local") not in sysctls else line for line in sysctls]
+def as_2_3_sets(sysctls, links):
+    """keepalived 2.3 and ours set arp_ignore on all VMACs; 2.2.7 sets it only on those of IPv4."""
+    keys = tuple(f".{link['ifname'].replace('.', '/')}.arp_ignore = 0" for link in links if link["address"])
+    return [line.replace("= 0", "= 1") if line.endswith(keys) else line for line in sysctls]
 
 
 def masters(node, count):
@@ -73,8 +71,8 @@ def test_vmac_interfaces_and_addresses_match_keepalived(lab, binaries, blocks):
         if kind == "ours":
             assert (links(node), settings(node), addresses(node)) == before, "nothing stays behind"
         lab.network.cut(node)
-    if keepalived.is_2_3(binaries):
-        found["keepalived"] = (*found["keepalived"][:2], as_2_2_sets(found["keepalived"][2]))
+    if not keepalived.is_2_3(binaries):
+        found["keepalived"] = (*found["keepalived"][:2], as_2_3_sets(found["keepalived"][2], found["keepalived"][0]))
     for ours, theirs in zip(found["ours"], found["keepalived"]):
         assert ours == theirs
 
@@ -174,29 +172,6 @@ def test_a_left_over_vmac_of_another_kind_is_replaced(node):
     node.wait_holds("10.9.0.100")
     (vmac,) = [link for link in links(node) if link["ifname"] == "vrrp.51"]
     assert (vmac["address"], vmac["mode"]) == ("00:00:5e:00:01:33", "private")
-
-
-def test_a_backup_sends_nothing_from_its_vmac(lab, binaries):
-    """A switch would send it the master's traffic. Membership reports for the advert group are allowed."""
-    master, backup = (lab.node(name, binaries["ours"]) for name in "ab")
-    master.start(config.whole(instance("use_vmac", priority=200)))
-    master.wait_holds("10.9.0.100")
-    with backup.namespace.network():
-        listener = socket.socket(socket.AF_PACKET, socket.SOCK_RAW | socket.SOCK_NONBLOCK, socket.htons(0x0003))
-    listener.bind(("eth0", 0))
-    reports = []
-
-    def receive():
-        frame, where = listener.recvfrom(2048)
-        if where[2] == socket.PACKET_OUTGOING and frame[12:14] == b"\x08\x00" and frame[23] == socket.IPPROTO_IGMP:
-            reports.append(frame[6:12].hex(":"))
-        return True
-    lab.watch.add(listener, receive)
-    backup.start(config.whole(instance("use_vmac")))
-    lab.watch.until(lambda: reports, 15, "a report of the group")
-    lab.watch.remove(listener)
-    listener.close()
-    assert not [mac for mac in reports if mac.startswith("00:00:5e")]
 
 
 def test_a_foreign_interface_is_left_alone(node):
