@@ -134,16 +134,27 @@ void Instance::release_obsolete(const InstancePlan &fresh) {
 void Instance::on_new_plan() {
   port_.apply_plan();
   if (router().state() != State::master) return;
-  hold_resources();
+  if (hold_resources()) schedule_second_burst();
   announce_extra();
+}
+
+void Instance::schedule_second_burst() {
+  const auto delay = plan().router.announce.delay;
+  if (delay.count() == 0) return;
+  second_burst_ = std::make_unique<event::Alarm>(dependencies_.timers,
+                                                 [this](base::Instant) { announce(plan().router.announce.repeat); });
+  second_burst_->arm(base::Clock::now() + delay);
 }
 
 void Instance::complete() {
   if (router().state() == State::master && resources_.is_outdated()) hold_resources();
 }
 
-void Instance::hold_resources() {
-  if (resources_.hold(plan().resources(), plan().name)) announce(plan().router.announce.repeat);
+/// Returns whether a VIP was added.
+bool Instance::hold_resources() {
+  const bool has_added = resources_.hold(plan().resources(), plan().name);
+  if (has_added) announce(plan().router.announce.repeat);
+  return has_added;
 }
 
 void Instance::record_lag(base::Duration lag) {
@@ -265,8 +276,7 @@ void Instance::perform(const AddAddresses &, base::Priority) {
 }
 
 void Instance::perform(const RemoveAddresses &, base::Priority) {
-  burst_ = {};
-  extra_.reset();
+  stop_announcing();
   log_removing(dependencies_.log, plan());
   resources_.release(plan().resources(), plan().name);
 }
@@ -351,10 +361,15 @@ void Instance::count(const Explain &decision) {
   if (incidents_) incidents_->findings.clear();
 }
 
-/// Stops announcing the VIPs, because the successor is about to announce them.
-void Instance::on_resigning() {
+void Instance::stop_announcing() {
   burst_ = {};
   extra_.reset();
+  second_burst_.reset();
+}
+
+/// The successor is about to announce the VIPs.
+void Instance::on_resigning() {
+  stop_announcing();
   set_accept_local(false);
 }
 

@@ -211,7 +211,9 @@ class Instance final : public InstanceDriver,
   void report_split_brain(const std::string &rival, std::string_view how);
   void count_second_master(std::string text);
   void count(const Explain &decision);
-  void hold_resources();
+  bool hold_resources();
+  void schedule_second_burst();
+  void stop_announcing();
   void remove_leftover_vips();
   void announce_extra();
   void set_accept_local(bool answers);
@@ -243,6 +245,8 @@ class Instance final : public InstanceDriver,
   base::Rare<Incidents> incidents_;
   FlapDetector flaps_;
   std::unique_ptr<ExtraAnnouncements> extra_;
+  /// Repeats the announcements after a reload has added a VIP.
+  std::unique_ptr<event::Alarm> second_burst_;
   /// Exists while the plan needs its source address.
   std::unique_ptr<SourceWatch> source_watch_;
   double last_transition_ = 0;

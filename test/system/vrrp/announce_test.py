@@ -192,3 +192,12 @@ def test_an_address_owner_repeats_its_first_garps_twice(node):
     node.lab.watch.until(lambda: len(node.lab.capture.announcements(ADDRESS)) >= 15, 10, "three bursts")
     node.lab.wait_adverts(2)
     assert len(node.lab.capture.announcements(ADDRESS)) == 15
+
+
+def test_a_vip_that_a_reload_adds_gets_the_second_burst(node):
+    start(node, "garp_master_delay 1")
+    node.lab.watch.until(lambda: len(node.lab.capture.announcements(ADDRESS)) == 10, 5, "both bursts of the takeover")
+    node.reload(config.pair(config.V3, 1, 100, "garp_master_delay 1").replace(f"{ADDRESS}/24", f"{ADDRESS}/24\n10.9.0.101/24"))
+    node.lab.watch.until(lambda: len(node.lab.capture.announcements("10.9.0.101")) == 10, 5, "both bursts of the reload")
+    (first, first_count), (second, _) = bursts(node, "10.9.0.101", apart=0.5)
+    assert first_count == 5 and second - first > 0.5
