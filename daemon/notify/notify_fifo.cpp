@@ -132,6 +132,7 @@ void NotifyFifo::connect() {
     return log_.error("Cannot use notify FIFO {}: {}", settings_.path, refusal_);
   }
   fifo_.assign(std::move(*fifo));
+  if (reader_) return restart_reader();
   if (settings_.reader) reader_.emplace(io_, log_, starter_, with_path(*settings_.reader, settings_.path));
   if (!queued_.empty()) wait();
 }
@@ -140,7 +141,16 @@ NotifyFifo::~NotifyFifo() {
   flush();
   if (!queued_.empty()) lost_ += queued_.size();
   report_lost();
-  if (created_) unlink(settings_.path.c_str());
+  if (created_ && !is_unlinked()) unlink(settings_.path.c_str());
+}
+
+/// Returns whether another process has removed the FIFO from its path, or has put another file there.
+bool NotifyFifo::is_unlinked() const {
+  struct stat opened {};
+  struct stat named {};
+  if (!fifo_.is_open() || fstat(fifo_.number(), &opened) != 0) return false;
+  if (lstat(settings_.path.c_str(), &named) != 0) return errno == ENOENT;
+  return named.st_dev != opened.st_dev || named.st_ino != opened.st_ino;
 }
 
 base::SystemResult<base::UniqueFd> NotifyFifo::open() {
@@ -166,6 +176,13 @@ void NotifyFifo::write(std::string_view line) {
   std::string text{line};
   text += '\n';
   if (is_paused() || !queued_.empty() || !put(text)) queue(std::move(text));
+}
+
+void NotifyFifo::reload() {
+  if (!is_unlinked()) return restart_reader();
+  fifo_.close();
+  created_ = false;
+  connect();
 }
 
 void NotifyFifo::restart_reader() {

@@ -94,12 +94,15 @@ class NotifyFifo {
   void write(std::string_view line);
   /// Restarts the script at a reload. The FIFO stays open, so other readers see no end of file. Lines are queued until
   /// the old script has exited, because it would consume them without acting on them.
-  void restart_reader();
+  /// A FIFO that is gone from its path is opened anew.
+  void reload();
   /// Leaves the FIFO in the file system at exit, because the successor and the readers continue to use it.
   void keep() { created_ = false; }
 
  private:
   void connect();
+  bool is_unlinked() const;
+  void restart_reader();
   base::SystemResult<base::UniqueFd> open();
   bool is_paused() const { return reader_ && reader_->is_restarting(); }
   [[nodiscard]] bool put(std::string_view bytes);

@@ -189,3 +189,28 @@ def test_a_fifo_that_nobody_reads_delays_nothing(node, slack):
     reader = read_from(node)
     reader.wait_line('INSTANCE "VI_1" MASTER_PRIORITY 150')
     assert reader.lines[:2] == instance("BACKUP", "MASTER", priority=150)
+
+
+@pytest.mark.parametrize("change", (f"rm {FIFO}", f"rm {FIFO}; mkfifo -m 600 {FIFO}"), ids=("removed", "replaced"))
+def test_a_reload_restores_a_fifo_that_is_gone_from_its_path(subject, change):
+    subject.start(with_fifo(f"vrrp_notify_fifo {FIFO}"))
+    subject.wait_holds(ADDRESS)
+    subject.run("sh", "-ec", change)
+    subject.reload()
+    subject.daemon.wait_logged("Reload complete")
+    reader = read_from(subject)
+    subject.cut()
+    reader.wait_line('INSTANCE "VI_1" FAULT 100')
+
+
+def test_the_script_of_a_restored_fifo_is_replaced_without_a_zombie(node):
+    node.namespace.write(READER, READING, mode=0o755)
+    node.start(with_fifo(f"vrrp_notify_fifo {FIFO}", f"vrrp_notify_fifo_script {READER}"))
+    record = node.namespace.path(RECORD)
+    node.lab.watch.poll(lambda: record.exists() and "MASTER" in record.read_text(), 5, "the first script reads")
+    node.run("rm", FIFO)
+    node.reload()
+    node.daemon.wait_logged("Reload complete")
+    node.cut()
+    node.lab.watch.poll(lambda: "FAULT" in record.read_text(), 5, "the second script reads")
+    assert not exists(node, f"/proc/{record.read_text().split()[0]}")
