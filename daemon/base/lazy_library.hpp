@@ -5,11 +5,17 @@
 
 #include <dlfcn.h>
 
+#include <span>
+
 namespace sempervivum::base {
 
 class LazyLibrary {
  public:
-  explicit LazyLibrary(const char *file) : handle_{dlopen(file, RTLD_NOW | RTLD_LOCAL)} {}
+  /// Loads the first of the files that can be loaded.
+  explicit LazyLibrary(std::span<const char *const> files) {
+    for (const auto *file : files)
+      if (handle_ == nullptr) handle_ = dlopen(file, RTLD_NOW | RTLD_LOCAL);
+  }
 
   /// The address of a symbol, or null if it was not found. It converts to any pointer type.
   class SymbolAddress {
@@ -40,7 +46,7 @@ class LazyLibrary {
   bool complete() const { return complete_; }
 
  private:
-  void *handle_;
+  void *handle_ = nullptr;
   bool complete_ = true;
 };
 

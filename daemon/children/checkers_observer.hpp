@@ -39,6 +39,9 @@ class CheckersObserver {
   void set_predecessor(pid_t process) { predecessor_ = process; }
   /// Picks up host names that have been resolved since configure().
   void update_names();
+  void add_problems(base::Problems &problems) const {
+    if (snmp_) snmp_->add_problems(problems);
+  }
   void on_state_change(const checkers::ReportStateChange &change);
 
  private:

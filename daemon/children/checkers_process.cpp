@@ -226,6 +226,7 @@ void CheckersProcess::add_problems(base::Problems &problems) const {
   marker_.add_problems(problems);
   runner_.add_problems(problems);
   messenger_.add_problems(problems);
+  observer_.add_problems(problems);
 }
 
 /// Saves the overrides of real servers. Until that succeeds they apply only for as long as this process runs.

@@ -158,6 +158,11 @@ void VrrpObserver::update_names() {
   snmp_data_ = std::move(snmp_data);
 }
 
+void VrrpObserver::add_problems(base::Problems &problems) const {
+  if (snmp_) snmp_->add_problems(problems);
+  if (bus_) bus_->add_problems(problems);
+}
+
 void VrrpObserver::set_plan(const vrrp::Plan &plan) {
   const bool reloaded = std::exchange(running_, true);
   if (!reloaded) since_ = base::Clock::now();

@@ -50,6 +50,7 @@ class VrrpObserver final : public vrrp::Observer {
   void set_predecessor(pid_t process) { predecessor_ = process; }
   /// Picks up host names that have been resolved since configure().
   void update_names();
+  void add_problems(base::Problems &problems) const;
   void set_plan(const vrrp::Plan &plan) override;
   void on_notice(const vrrp::Notice &notice, const vrrp::Instance *instance) override;
   void on_decision(const std::string &instance, const vrrp::Explain &decision, const std::string &cause,

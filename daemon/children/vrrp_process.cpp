@@ -271,6 +271,7 @@ void VrrpProcess::add_problems(base::Problems &problems) const {
   engine_->add_problems(problems);
   sync_.add_problems(problems);
   messenger_.add_problems(problems);
+  observer_.add_problems(problems);
 }
 
 VrrpObserver::Callbacks VrrpProcess::observer_callbacks() {

@@ -20,6 +20,7 @@
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/problem.hpp"
 #include "daemon/dbus/bus_names.hpp"
 #include "event/message_queue.hpp"
 #include "event/service_thread.hpp"
@@ -73,6 +74,7 @@ struct BusChannel {
   event::MessageQueue<BusMessage> message_queue{event::OpenLater{}};
   /// The service is ending or has failed for good, so further messages are dropped.
   std::atomic<bool> closed = false;
+  std::atomic<bool> lacks_library = false;
   // The thread calls these functions, which post their work to the event loop.
   std::function<void(BusRequest)> request;
   std::function<void(std::string instance)> announce;
@@ -95,6 +97,10 @@ class Bus {
   ~Bus();
 
   const BusSettings &settings() const { return channel_->settings; }
+  void add_problems(base::Problems &problems) const {
+    if (channel_->lacks_library)
+      problems.warn(base::ProblemKind::feature_missing, "the library for D-Bus cannot be loaded; the log names it");
+  }
   /// Replaces the published instances. An object whose path is unchanged keeps its state.
   void show(std::vector<BusInstance> instances) {
     channel_->post_message(bus_message::Instances{std::move(instances)});

@@ -3,14 +3,16 @@
 
 #include <systemd/sd-bus.h>
 
+#include <array>
+
 #include "base/lazy_library.hpp"
 
 namespace sempervivum::daemon {
 
 struct BusLibrary {
-  static constexpr auto file_name = "libsystemd.so.0";
+  static constexpr std::array file_names{"libsystemd.so.0"};
 
-  base::LazyLibrary file{file_name};
+  base::LazyLibrary file{file_names};
 
   decltype(sd_bus_open_system) *open_system = file.find("sd_bus_open_system");
   decltype(sd_bus_flush_close_unref) *close = file.find("sd_bus_flush_close_unref");

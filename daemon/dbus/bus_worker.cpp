@@ -34,6 +34,7 @@ std::string reason(int result) { return base::errno_text(-result); }
 
 void serve_bus(BusChannel &channel) {
   if (const auto library = event::load_library<BusLibrary>(channel.closed)) return BusWorker{*library, channel}.run();
+  channel.lacks_library = true;
   if (!channel.closed.exchange(true)) channel.log_error("DBus: " + event::load_failure_text<BusLibrary>());
 }
 

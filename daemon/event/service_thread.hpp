@@ -7,6 +7,7 @@
 #pragma once
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <atomic>
 #include <chrono>
@@ -69,7 +70,8 @@ std::unique_ptr<const Library> load_library(const std::atomic<bool> &closed) {
 /// reports a file that it may not open as a missing one.
 template <class Library>
 std::string load_failure_text() {
-  return fmt::format("cannot load {}: it is missing or incompatible, or access to it is denied", Library::file_name);
+  return fmt::format("cannot load {}: it is missing or incompatible, or access to it is denied",
+                     fmt::join(Library::file_names, " or "));
 }
 
 }  // namespace sempervivum::event

@@ -25,6 +25,7 @@
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/problem.hpp"
 #include "daemon/snmp/snmp_value.hpp"
 #include "event/message_queue.hpp"
 #include "event/service_thread.hpp"
@@ -84,6 +85,7 @@ struct SnmpChannel {
   event::MessageQueue<SnmpMessage> message_queue{event::OpenLater{}};
   /// The service is ending or has failed for good, so further messages are dropped.
   std::atomic<bool> closed = false;
+  std::atomic<bool> lacks_library = false;
   // The thread calls these functions, which post their work to the event loop.
   /// Requests a snapshot, which arrives through the message queue.
   std::function<void()> request_snapshot;
@@ -109,6 +111,10 @@ class SnmpAgent {
   ~SnmpAgent();
 
   const SnmpSettings &settings() const { return channel_->settings; }
+  void add_problems(base::Problems &problems) const {
+    if (channel_->lacks_library)
+      problems.warn(base::ProblemKind::feature_missing, "the library for SNMP cannot be loaded; the log names it");
+  }
   void send(SnmpTraps traps) { channel_->post_message(std::move(traps)); }
 
  private:

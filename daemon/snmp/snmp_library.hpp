@@ -8,14 +8,17 @@
 #include <net-snmp/agent/net-snmp-agent-includes.h>
 #include <net-snmp/library/large_fd_set.h>
 
+#include <array>
+
 #include "base/lazy_library.hpp"
 
 namespace sempervivum::daemon {
 
 struct SnmpLibrary {
-  static constexpr auto file_name = "libnetsnmpagent.so.40";
+  /// The names in net-snmp 5.9 to 5.9.4, and in 5.9.5.
+  static constexpr std::array file_names{"libnetsnmpagent.so.40", "libnetsnmpagent.so.45"};
 
-  base::LazyLibrary file{file_name};
+  base::LazyLibrary file{file_names};
 
   decltype(::netsnmp_ds_set_boolean) *ds_set_boolean = file.find("netsnmp_ds_set_boolean");
   decltype(::netsnmp_ds_set_int) *ds_set_int = file.find("netsnmp_ds_set_int");

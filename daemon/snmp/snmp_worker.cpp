@@ -80,6 +80,7 @@ void serve_snmp(SnmpChannel &channel) {
   static std::mutex one_at_a_time;
   const std::lock_guard lock{one_at_a_time};
   if (const auto library = event::load_library<SnmpLibrary>(channel.closed)) return SnmpWorker{*library, channel}.run();
+  channel.lacks_library = true;
   if (!channel.closed.exchange(true))
     channel.log_line(base::Severity::error, "SNMP: " + event::load_failure_text<SnmpLibrary>());
 }

@@ -37,7 +37,7 @@ constexpr std::array general_texts{
     GeneralText{ProblemKind::fetch_failed, "the process that runs web checks has failed"},
     GeneralText{ProblemKind::ssl_file, "a file of the SSL block cannot be loaded"},
     GeneralText{ProblemKind::nothing_runs, "the daemon runs no instance and no service"},
-    GeneralText{ProblemKind::feature_missing, "this build lacks a configured feature"},
+    GeneralText{ProblemKind::feature_missing, "a configured feature is not available"},
     GeneralText{ProblemKind::service_missing, "a service is missing from IPVS, or empty"},
     GeneralText{ProblemKind::not_checked, "the check of a real server cannot run"}};
 

@@ -7,6 +7,7 @@ import pytest
 
 from lab import config
 from lab.daemon import BINARY, CONFIG
+from lab.snmp import SOCKET, Snmp
 from system.support.balancer import ONE, service
 from system.support.doctor_setups import ctl, with_ctl
 
@@ -97,8 +98,30 @@ def test_a_denied_library_is_not_just_called_missing(node):
     library = "libnetsnmpagent.so.40"
     deny(node, library_path(library))
     daemon = node.start(text(globals_=("enable_snmp_vrrp",)), prefix=CONFINED)
-    daemon.wait_logged(f"SNMP: cannot load {library}: .* access to it is denied")
+    daemon.wait_logged(f"SNMP: cannot load {library}.*: .* access to it is denied")
     node.wait_holds(VIP)
+
+
+@pytest.mark.parametrize("feature, library, keyword", (("SNMP", "libnetsnmpagent.so.40", "enable_snmp_vrrp"),
+                                                       ("D-Bus", "libsystemd.so.0", "enable_dbus")))
+def test_health_warns_of_a_feature_whose_library_cannot_be_loaded(lab, binaries, feature, library, keyword):
+    node = with_ctl(lab, binaries, "a")
+    deny(node, library_path(library))
+    node.start(text(globals_=(keyword,)), prefix=CONFINED).wait_state("MASTER")
+    warning = f"WARNING, the library for {feature} cannot be loaded"
+    node.lab.watch.poll(lambda: warning in ctl(node, "health")[1], 20, warning)
+
+
+def test_snmp_loads_the_library_under_the_name_of_net_snmp_5_9_5(node):
+    library = library_path("libnetsnmpagent.so.40")
+    node.run("install", "-D", library, "/run/lab/lib/libnetsnmpagent.so.45")
+    snmp = Snmp(node)
+    try:
+        deny(node, library)
+        node.start(text(globals_=("enable_snmp_vrrp", f"snmp_socket {SOCKET}")), prefix=(*CONFINED, "env", "LD_LIBRARY_PATH=/run/lab/lib"))
+        snmp.wait_for("2.3.1.4.1", "INTEGER: 2")
+    finally:
+        snmp.close()
 
 
 @pytest.mark.parametrize("denied", ("/run/lab/modprobe", "/proc/sys/kernel/modprobe"))
