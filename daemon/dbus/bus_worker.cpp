@@ -16,6 +16,9 @@ namespace sempervivum::daemon {
 namespace {
 
 constexpr int retry_after_ms = 5000;
+/// The predecessor in a handover keeps the service's name until it exits, so a name that is taken is soon tried again.
+constexpr int quick_retry_after_ms = 100;
+constexpr unsigned max_quick_retries = 30;
 
 struct Request {
   std::string_view method;
@@ -58,12 +61,13 @@ void BusWorker::connect() {
   bus_.reset(bus);
   if (result >= 0) result = library_.request_name(bus, channel_.settings.service.c_str(), 0);
   if (result >= 0) result = publish_all();
+  is_retry_quick_ = result == -EEXIST && ++name_conflicts_ <= max_quick_retries;
   if (result >= 0) {
     connect_error_logged_ = false;
     return emit(bus_names::started);
   }
   disconnect();
-  if (!std::exchange(connect_error_logged_, true))
+  if (!is_retry_quick_ && !std::exchange(connect_error_logged_, true))
     channel_.log_error(fmt::format("DBus: cannot offer {}: {}", channel_.settings.service, reason(result)));
 }
 
@@ -105,7 +109,7 @@ void BusWorker::wait() {
 /// Returns the timeout for poll(2) in milliseconds.
 int BusWorker::poll_timeout() const {
   std::uint64_t deadline = std::numeric_limits<std::uint64_t>::max();
-  if (!bus_) return retry_after_ms;
+  if (!bus_) return is_retry_quick_ ? quick_retry_after_ms : retry_after_ms;
   if (library_.timeout(bus_.get(), &deadline) < 0 || deadline == std::numeric_limits<std::uint64_t>::max()) return -1;
   const auto now = std::chrono::duration_cast<std::chrono::microseconds>(base::Clock::now().time_since_epoch());
   const auto left = static_cast<std::int64_t>(deadline) - now.count();

@@ -81,6 +81,8 @@ class BusWorker {
   std::multimap<std::string, Instances::value_type *> by_name_;
   bool closing_ = false;
   bool connect_error_logged_ = false;
+  unsigned name_conflicts_ = 0;
+  bool is_retry_quick_ = false;
 };
 
 }  // namespace sempervivum::daemon

@@ -7,6 +7,7 @@ import pytest
 from lab import config, keepalived
 from lab.bus import Bus
 from lab.laboratory import Laboratory, project_root
+from system.support.handovers import HANDOVER, restart
 
 POLICY = (pathlib.Path(project_root()) / "contrib/dbus/org.keepalived.Vrrp1.conf").read_text()
 ROOT = "/org/keepalived/Vrrp1"
@@ -180,3 +181,12 @@ def test_an_instance_with_a_vmac_is_named_for_its_interface_and_keeps_its_former
     bus_node.wait_signal((former, "VrrpStatusChange", [2]))
     for path in (FIRST, former):
         assert bus_node.bus.properties(path)["State"]["data"] == [2, "Master"]
+
+
+def test_the_service_returns_after_a_handover_without_an_error(bus_node):
+    node = bus_node.node
+    node.start(text(), HANDOVER)
+    bus_node.wait_signal((FIRST, "VrrpStatusChange", [2]))
+    _, new = restart(node, text())
+    bus_node.wait_signal((GENERAL, "VrrpStarted", []), 2)
+    assert FIRST in bus_node.bus.tree() and not new.logged("DBus: cannot")
