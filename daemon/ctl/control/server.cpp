@@ -82,9 +82,11 @@ std::string remaining_connections(const Drain &drain) {
                      drain.persistent);
 }
 
-int report_drain_result(const Drain &drain) {
+int report_drain_result(const Invocation &invocation, const Drain &drain) {
   switch (drain.kind) {
-    case Drain::Kind::empty: print("no connection is active\n"); return exit_yes;
+    case Drain::Kind::empty:
+      if (invocation.format == Format::text) print("no connection is active\n");
+      return exit_yes;
     case Drain::Kind::busy: return fail_with(exit_no, remaining_connections(drain));
     case Drain::Kind::failed:
       return fail_with(exit_no, "the server's check has failed, and it was removed from IPVS with its connections");
@@ -136,7 +138,7 @@ int server(const Invocation &invocation) {
     if (!answer) return answer.error();
     print_server_state(invocation, *answer);
   }
-  return report_drain_result(drain);
+  return report_drain_result(invocation, drain);
 }
 
 }  // namespace sempervivum::ctl

@@ -194,6 +194,12 @@ def test_json_output_has_the_same_result(balancing):
     assert [server.get("order", {}).get("state") for server in listed["servers"]] == ["drain", None]
 
 
+@pytest.mark.parametrize("state, printed", (("drain", ["drain"]), ("off", ["drain", "off"])))
+def test_json_output_with_wait_has_only_json(balancing, state, printed):
+    status, output, _ = server_command(balancing, state, SERVICE, ONE, "--wait", "--json")
+    assert (status, [json.loads(line)["state"] for line in output.splitlines()]) == (0, printed)
+
+
 def test_an_override_ends_with_the_last_virtual_server(balancing):
     assert server_command(balancing, "off", SERVICE, ONE)[0] == 0
     balancing.reload("global_defs {\n router_id idle\n}\n")
