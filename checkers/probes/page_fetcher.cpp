@@ -9,6 +9,14 @@
 #include "parser/schema/secrets.hpp"
 
 namespace sempervivum::checkers {
+namespace {
+
+bool lacks_key(const std::optional<parser::SslSettings> &ssl, const TlsKeys &keys) {
+  return ssl && ((ssl->ca && keys.ca.empty()) || (ssl->certificate && keys.certificate.empty()) ||
+                 (ssl->key && keys.key.empty()));
+}
+
+}  // namespace
 
 std::optional<FetchSetup> fetch_setup(const Plan &plan, const TlsFiles &files) {
   std::optional<FetchSetup> setup;
@@ -16,7 +24,8 @@ std::optional<FetchSetup> fetch_setup(const Plan &plan, const TlsFiles &files) {
     for (const auto &server : service.servers)
       for (const auto &check : server.checks) {
         const auto *http = std::get_if<HttpProbe>(&check.probe);
-        if (http != nullptr && http->tls) return FetchSetup{true, files.keys, !files.errors.empty()};
+        if (http != nullptr && http->tls)
+          return FetchSetup{true, files.keys, !files.errors.empty() && lacks_key(plan.tls, files.keys)};
         if (http != nullptr) setup.emplace();
       }
   return setup;

@@ -22,7 +22,7 @@ struct FetchSetup {
   bool uses_tls = false;
   /// Empty without TLS.
   TlsKeys keys{};
-  /// A file of the SSL block cannot be loaded, so an SSL_GET that fails after the connect is `untried`.
+  /// A file of the SSL block has never been loaded, so an SSL_GET that fails after the connect is `untried`.
   bool lacks_file = false;
 
   bool operator==(const FetchSetup &) const = default;

@@ -83,7 +83,8 @@ std::string_view help_for(ProblemKind kind) {
     case ProblemKind::server_down: return "keepalivedctl servers shows why";
     case ProblemKind::fetch_failed: return "keepalivedctl servers shows whether a real server causes it";
     case ProblemKind::ssl_file:
-      return "correct that file, which needs no reload; until then SSL_GET fails only if it cannot connect";
+      return "correct that file, which needs no reload; without its earlier contents SSL_GET fails only if it cannot "
+             "connect";
     case ProblemKind::server_missing: return "keepalivedctl server ready SERVICE SERVER restores it";
     default: return {};
   }

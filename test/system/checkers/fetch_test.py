@@ -457,6 +457,25 @@ def test_without_an_ssl_file_only_the_connect_can_fail(balancer, tmp_path, file,
     balancer.watch.poll(lambda: "ssl_file" not in problems(balancer), 20, "the warning ends")
 
 
+def test_with_the_earlier_contents_of_a_lost_ssl_file_a_wrong_answer_fails(balancer, tmp_path):
+    context, answers = balancer.tls_context(tmp_path), [FINE]
+    make_client_key(balancer, "own")
+
+    def answer(connection):
+        with context.wrap_socket(connection, server_side=True) as stream:
+            stream.recv(4096)
+            stream.sendall(answers[-1])
+    balancer.serve("127.0.1.1", answer)
+    text = f"SSL {{\n ca {KEYS}/own.crt\n}}\n" + service(SERVICE, get("SSL_GET"), ONE)
+    balancer.start(text)
+    balancer.wait({ONE: 1})
+    balancer.node.run("rm", f"{KEYS}/own.crt")
+    balancer.reload(text)
+    balancer.watch.poll(lambda: "ssl_file" in problems(balancer), 20, "health warns")
+    answers.append(BUSY)
+    balancer.wait({})
+
+
 def test_an_ssl_file_that_no_check_needs_is_no_problem(balancer):
     balancer.serve("127.0.1.1", FINE)
     balancer.start(f"SSL {{\n key {KEYS}/key\n}}\n" + service(SERVICE, get(), ONE)).wait_logged("Startup complete", 20)
