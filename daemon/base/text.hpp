@@ -32,6 +32,13 @@ inline std::string_view take_field(std::string_view &text, char separator) {
   return field;
 }
 
+/// Quotes a word for a POSIX shell.
+inline std::string shell_quoted(std::string_view word) {
+  std::string text{"'"};
+  for (const char one : word) text += one == '\'' ? std::string{"'\\''"} : std::string{one};
+  return text + "'";
+}
+
 /// Removes the characters of `blanks` from both ends.
 constexpr std::string_view trimmed(std::string_view text, std::string_view blanks) {
   text.remove_prefix(std::min(text.find_first_not_of(blanks), text.size()));

@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "base/text.hpp"
 #include "vrrp/auth/auth_ah.hpp"
 #include "vrrp/auth/auth_hmac.hpp"
 #include "vrrp/driver/plan_advert.hpp"
@@ -57,7 +58,7 @@ std::string filter_help(const std::vector<FilterChain> &chains, const SeenRouter
     return fmt::format(
         "firewall-cmd --permanent --zone=\"$(firewall-cmd --get-zone-of-interface={})\" "
         "--add-protocol={} && firewall-cmd --reload",
-        interface, router.protocol == ah_protocol ? "ah" : "vrrp");
+        base::shell_quoted(interface), router.protocol == ah_protocol ? "ah" : "vrrp");
   if (std::ranges::any_of(chains, [](const FilterChain &chain) { return chain.name.starts_with("ufw"); }))
     return fmt::format("ufw allow from {} to {}", source.to_string(), destination.to_string());
   const std::string_view other_family = source.family() == base::Family::ipv4 ? "ip6" : "ip";

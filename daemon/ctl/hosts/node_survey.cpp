@@ -76,7 +76,7 @@ std::string SurveyedNode::other_program() const {
 
 std::string ctl_command(const Host &host, const Invocation &invocation, std::string_view words) {
   if (invocation.socket.empty()) return fmt::format("{} {}", host.keepalivedctl(), words);
-  return fmt::format("{} -s {} {}", host.keepalivedctl(), shell_quoted(invocation.socket), words);
+  return fmt::format("{} -s {} {}", host.keepalivedctl(), base::shell_quoted(invocation.socket), words);
 }
 
 std::vector<SurveyedNode> survey(const Invocation &invocation) {

@@ -20,6 +20,7 @@
 
 #include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/text.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/common/client.hpp"
 
@@ -127,7 +128,7 @@ class SshCall {
 std::string Host::keepalivedctl() const {
   std::error_code error;
   const auto program = std::filesystem::read_symlink("/proc/self/exe", error);
-  return is_local && !error ? shell_quoted(program) : "keepalivedctl";
+  return is_local && !error ? base::shell_quoted(program.native()) : "keepalivedctl";
 }
 
 std::string_view RemoteRun::json() const {
@@ -159,12 +160,6 @@ std::vector<RemoteRun> run_on(const std::vector<RemoteCommand> &commands, base::
   return runs;
 }
 
-std::string shell_quoted(const std::string &word) {
-  std::string text{"'"};
-  for (const char one : word) text += one == '\'' ? std::string{"'\\''"} : std::string{one};
-  return text + "'";
-}
-
 std::string script_command(std::string_view script) {
   // A stale pid file may name any program. The rule for the name is that of base::is_keepalived().
   constexpr std::string_view prologue = R"sh(printf '\000'
@@ -172,7 +167,7 @@ PATH=$PATH:/usr/local/sbin:/usr/sbin
 { pid=$(cat /run/keepalived.pid) && tr '\0' '\n' <"/proc/$pid/cmdline" | head -n 1 |
   grep -Eq '(^|/)keepalived[-0-9]*(\.[^/]*)?$'; } 2>/dev/null || pid=
 )sh";
-  return "sh -c " + shell_quoted(fmt::format("{}{}", prologue, script));
+  return "sh -c " + base::shell_quoted(fmt::format("{}{}", prologue, script));
 }
 
 // The user's shell finds the program, because sudo's own search path may lack /usr/local/bin.

@@ -49,9 +49,6 @@ struct RemoteRun {
 /// is killed. ssh never prompts for a password.
 std::vector<RemoteRun> run_on(const std::vector<RemoteCommand> &commands, base::Duration limit);
 
-/// Quotes a word for a POSIX shell.
-std::string shell_quoted(const std::string &word);
-
 /// Returns a simple command that runs a shell script. The script has the daemon's directories in its PATH, and in $pid
 /// the process of the system's daemon, or nothing if that does not run.
 std::string script_command(std::string_view script);

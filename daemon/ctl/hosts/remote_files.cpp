@@ -90,9 +90,9 @@ std::string RemoteFiles::fetch_command() const {
   if (wanted_.empty()) return {};
   std::string patterns;
   for (const auto &pattern : wanted_)
-    if (patterns.size() < max_pattern_bytes) patterns += " " + shell_quoted(pattern);
-  return fmt::format("sh -c {0} sh{1} || {{ [ $? = 77 ] && sudo -n sh -c {0} sh{1}; }}", shell_quoted(fetch_script),
-                     patterns);
+    if (patterns.size() < max_pattern_bytes) patterns += " " + base::shell_quoted(pattern);
+  return fmt::format("sh -c {0} sh{1} || {{ [ $? = 77 ] && sudo -n sh -c {0} sh{1}; }}",
+                     base::shell_quoted(fetch_script), patterns);
 }
 
 bool RemoteFiles::store(std::string_view output) {

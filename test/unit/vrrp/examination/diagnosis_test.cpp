@@ -302,7 +302,7 @@ TEST_CASE("the hint for a packet filter depends on the names of tables and chain
   CHECK(fixture.help() == "ufw allow from 192.0.2.2 to 224.0.0.18");
   fixture.seen.chains.push_back({"inet", "firewalld", "filter_INPUT", true});
   CHECK(fixture.help() ==
-        "firewall-cmd --permanent --zone=\"$(firewall-cmd --get-zone-of-interface=eth0)\" "
+        "firewall-cmd --permanent --zone=\"$(firewall-cmd --get-zone-of-interface='eth0')\" "
         "--add-protocol=vrrp && firewall-cmd --reload");
 }
 
