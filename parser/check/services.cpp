@@ -260,7 +260,12 @@ class ServiceCheck {
 
   void port(const RealServer &real) {
     const auto port = real.service.port.value_or(0);
-    if (port != 0 && keeps_port(real.lvs_method, server_.lb_kind) && is_other_port(port))
+    const bool is_unused = port != 0 && keeps_port(real.lvs_method, server_.lb_kind) && is_other_port(port);
+    if (is_unused && !has_addresses())
+      add(FindingId::ignored_setting, real.span,
+          "only NAT can change the port; with a firewall mark only the checks use it",
+          "write port 0, and give each check a connect_port");
+    else if (is_unused)
       add(FindingId::service_conflict, real.span, "only NAT can change the port; the virtual server's is used");
     if (real.uthreshold.value_or(0) != 0 && real.lthreshold.value_or(0) > *real.uthreshold)
       add(FindingId::thresholds, locator_.of(real.span, "lthreshold"),

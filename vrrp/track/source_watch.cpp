@@ -19,11 +19,10 @@ bool SourceWatch::check(const InstancePlan &plan, const RouterState &router, bas
 void SourceWatch::add_problems(const InstancePlan &plan, base::Problems &problems) const {
   if (!plan.needs_source() || plan.track_source || !presence_.has_been_present()) return;
   if (locate(plan) != SourceLocation::nowhere) return;
-  problems.warn(
-      base::ProblemKind::source_missing,
-      fmt::format(
-          "this host has lost {}, the source address of its adverts; that moves the VIPs only with track_src_ip",
-          plan.source->to_string()));
+  problems.warn(base::ProblemKind::source_missing,
+                fmt::format("this host has lost {}, the source address of its adverts, so it may miss its peers' "
+                            "adverts and become a second master; track_src_ip would make that a fault",
+                            plan.source->to_string()));
 }
 
 SourceLocation SourceWatch::locate(const InstancePlan &plan) const {
