@@ -81,21 +81,22 @@ void OwnedResources::set_resolution(Resolution resolution) {
   held_ = std::move(resolution.held);
 }
 
-RestoreLimit &OwnedResources::limit(const std::string &what) {
+RestoreLimit &OwnedResources::limit(const ResourceKey &key) {
   if (!limits_) limits_.emplace();
-  return (*limits_)[what];
+  return (*limits_)[key];
 }
 
-bool OwnedResources::is_refused(const std::string &what, int code) const {
+bool OwnedResources::is_refused(const ResourceKey &key, int code) const {
   if (!absent_) return false;
-  const auto at = absent_->refused.find(what);
-  return at != absent_->refused.end() && at->second == code;
+  const auto at = absent_->refused.find(key);
+  return at != absent_->refused.end() && at->second.code == code;
 }
 
 std::vector<std::string> OwnedResources::refusals() const {
   std::vector<std::string> all;
   if (!absent_) return all;
-  for (const auto &[what, code] : absent_->refused) all.push_back(what + ": " + base::errno_text(code));
+  for (const auto &[key, error] : absent_->refused)
+    all.push_back(error.description + ": " + base::errno_text(error.code));
   const auto wait = [&](const auto &planned) { all.push_back(describe(planned) + ": no such interface yet"); };
   std::ranges::for_each(absent_->unresolved.addresses, wait);
   std::ranges::for_each(absent_->unresolved.routes, wait);
@@ -104,9 +105,9 @@ std::vector<std::string> OwnedResources::refusals() const {
 }
 
 /// Returns whether a resource must stay absent, which it must once it has been `removed` on purpose.
-bool OwnedResources::leaves_alone(const std::string &what, bool removed) {
-  if (removed && base::Clock::now() >= absent_.made().restores_all_until) absent_->left_alone.insert(what);
-  return absent_ && absent_->left_alone.contains(what);
+bool OwnedResources::leaves_alone(const ResourceKey &key, bool removed) {
+  if (removed && base::Clock::now() >= absent_.made().restores_all_until) absent_->left_alone.insert(key);
+  return absent_ && absent_->left_alone.contains(key);
 }
 
 /// Returns whether a resource had been left alone.
@@ -216,8 +217,12 @@ bool Reconciler::holds(const netlink::AddressKey &address) const {
 }
 
 bool Reconciler::is_refused(const PlannedAddress &address) const {
+  // The prefix length of `address` is 0, so the first key from there on has the same address, if any has.
   return std::ranges::any_of(refused_, [&](const OwnedResources *owned) {
-    return owned->absent_ && owned->absent_->refused.contains(describe(address));
+    if (!owned->absent_) return false;
+    const auto next = owned->absent_->refused.lower_bound(resource_key(address));
+    const auto *found = next == owned->absent_->refused.end() ? nullptr : std::get_if<OwnAddress>(&next->first);
+    return found != nullptr && found->interface == address.interface && found->key.address == address.address.address;
   });
 }
 
@@ -268,12 +273,12 @@ void Reconciler::send(OwnedResources &owned, ResourceBatch request, const std::s
 void Reconciler::handle_reply(const OwnedResources::PendingRequest &asked,
                               std::span<const netlink::RequestError> errors) {
   auto *owned = all_owned_.contains(asked.requester) ? asked.requester : nullptr;
-  std::map<std::string, int> refused;
+  OwnedResources::Refused refused;
   for (const auto &error : errors) {
     const auto subject = asked.subjects.at(error.index, error.code);
     if (subject.harmless || !subject.adding) continue;
-    if (owned == nullptr || !owned->is_refused(subject.text, error.code)) log_failure(asked.owner, subject, error);
-    refused.emplace(subject.text, error.code);
+    if (owned == nullptr || !owned->is_refused(subject.key, error.code)) log_failure(asked.owner, subject, error);
+    refused.emplace(subject.key, OwnedResources::KernelError{subject.text, error.code});
   }
   if (owned == nullptr) return;
   if (asked.extent == Extent::all_missing) on_success(*owned, asked, refused);
@@ -285,12 +290,13 @@ void Reconciler::handle_reply(const OwnedResources::PendingRequest &asked,
 
 /// Handles the reply to a request for all missing resources: each one that was not refused is now present.
 void Reconciler::on_success(OwnedResources &owned, const OwnedResources::PendingRequest &asked,
-                            const std::map<std::string, int> &refused) {
+                            const OwnedResources::Refused &refused) {
   bool new_address = false;
   const auto mark_present = [&](const auto &planned) {
-    const auto what = describe(planned);
-    if (refused.contains(what)) return false;
-    if (owned.absent_ && owned.absent_->refused.contains(what)) log_.info("({}) {} is set now", asked.owner, what);
+    const auto key = resource_key(planned);
+    if (refused.contains(key)) return false;
+    if (owned.absent_ && owned.absent_->refused.contains(key))
+      log_.info("({}) {} is set now", asked.owner, describe(planned));
     return true;
   };
   const auto &added = asked.subjects.added();

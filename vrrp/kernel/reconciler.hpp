@@ -104,23 +104,28 @@ class OwnedResources {
  private:
   friend class Reconciler;
   struct PendingRequest;
+  struct KernelError {
+    std::string description;
+    int code = 0;
+  };
+  using Refused = std::map<ResourceKey, KernelError>;
   /// The wanted resources that are missing, except those about to be restored. There are rarely any.
   struct Absent {
     /// The resources that wait for an interface.
     Resources unresolved;
-    /// The errno of each resource that the kernel refused in the last request, keyed by describe().
-    std::map<std::string, int> refused;
-    /// The describe() texts of the no_track resources that were removed externally, and of replaced routes.
-    std::set<std::string> left_alone;
+    /// The resources that the kernel refused in the last request.
+    Refused refused;
+    /// The no_track resources that were removed externally, and the replaced routes.
+    std::set<ResourceKey> left_alone;
     /// Until then no resource is left alone.
     base::Instant restores_all_until{};
   };
   void set_resolution(Resolution resolution);
   const Resources &held() const { return contents(held_); }
-  RestoreLimit &limit(const std::string &what);
+  RestoreLimit &limit(const ResourceKey &key);
   bool waits() const { return absent_ && !absent_->unresolved.empty(); }
-  bool is_refused(const std::string &what, int code) const;
-  bool leaves_alone(const std::string &what, bool removed);
+  bool is_refused(const ResourceKey &key, int code) const;
+  bool leaves_alone(const ResourceKey &key, bool removed);
   bool restore_all_until(base::Instant end);
   void forget_refusals();
   void follow_names();
@@ -137,8 +142,7 @@ class OwnedResources {
   std::uint64_t generation_ = 0;
   /// The last request; null once the kernel has replied.
   PendingRequest *pending_ = nullptr;
-  /// Keyed by describe().
-  base::Rare<std::map<std::string, RestoreLimit>> limits_;
+  base::Rare<std::map<ResourceKey, RestoreLimit>> limits_;
 };
 
 class Reconciler {
@@ -230,7 +234,7 @@ class Reconciler {
   void send(OwnedResources &owned, ResourceBatch request, const std::string &owner, Extent extent = Extent::some);
   void handle_reply(const OwnedResources::PendingRequest &asked, std::span<const netlink::RequestError> errors);
   void on_success(OwnedResources &owned, const OwnedResources::PendingRequest &asked,
-                  const std::map<std::string, int> &refused);
+                  const OwnedResources::Refused &refused);
   void log_failure(const std::string &owner, const ResourceBatch::Subject &subject,
                    const netlink::RequestError &error) const;
   void handle_removal_reply(const ResourceBatch::Subjects &subjects, std::span<const netlink::RequestError> errors);
@@ -260,7 +264,7 @@ class Reconciler {
               std::vector<Planned> &missing) const;
   Resources missing(OwnedResources &owned, const KernelChanges &gone) const;
   void restore(OwnedResources &owned, Resources missing, const KernelChanges &gone, base::Instant now);
-  bool may_restore(OwnedResources &owned, const std::string &what, base::Instant now);
+  bool may_restore(OwnedResources &owned, const ResourceKey &key, const std::string &what, base::Instant now);
   void report_removal(const OwnedResources &owned, const std::string &text) const;
   bool awaits_host_address(const PlannedAddress &planned) const;
   void compare_all(base::Duration pause = soon);

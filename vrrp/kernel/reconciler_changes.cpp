@@ -16,11 +16,16 @@ bool has_come_up(const netlink::Change &change) {
   return changed != nullptr && !changed->before.is_up() && changed->after.is_up();
 }
 
-/// Returns the descriptions of the tracked resources that are among `removed`.
-std::vector<std::string> tracked_among(const Resources &missing, const auto &removed) {
-  std::vector<std::string> found;
+struct RemovedResource {
+  ResourceKey key;
+  std::string text;
+};
+
+/// Returns the tracked resources that are among `removed`.
+std::vector<RemovedResource> tracked_among(const Resources &missing, const auto &removed) {
+  std::vector<RemovedResource> found;
   const auto add = [&](const auto &planned) {
-    if (planned.track && removed.has(planned)) found.push_back(describe(planned));
+    if (planned.track && removed.has(planned)) found.push_back({resource_key(planned), describe(planned)});
   };
   std::ranges::for_each(missing.addresses, add);
   std::ranges::for_each(missing.routes, add);
@@ -124,7 +129,8 @@ void Reconciler::gather(OwnedResources &owned, const std::vector<Planned> &held,
     const bool has_gone = gone.all.has(planned);
     if ((!has_gone && !gone.everything) || is_present(planned) || !can_exist(planned)) continue;
     const bool is_given_up = !planned.track && gone.by_others.has(planned) && !gone.explains(planned);
-    if (!owned.leaves_alone(describe(planned), is_given_up || gone.replaced.has(planned))) missing.push_back(planned);
+    if (!owned.leaves_alone(resource_key(planned), is_given_up || gone.replaced.has(planned)))
+      missing.push_back(planned);
   }
 }
 
@@ -140,16 +146,17 @@ Resources Reconciler::missing(OwnedResources &owned, const KernelChanges &gone) 
 void Reconciler::restore(OwnedResources &owned, Resources missing, const KernelChanges &gone, base::Instant now) {
   auto removed = tracked_among(missing, gone.by_others);
   if (!removed.empty() && owned.is_notified_ && owned.is_notified_()) {
-    report_removal(
-        owned, removed.front() + " was removed by another process: stepping down, so that MASTER is notified again");
+    report_removal(owned, removed.front().text +
+                              " was removed by another process: stepping down, so that MASTER is notified again");
     return owned.give_up_(now);
   }
   // The election of keepalived would set the untracked resources too, including those removed while it lasts.
   const bool spares_election = !removed.empty() && owned.kind_ == OwnedResources::Kind::resource;
   if (spares_election && owned.restore_all_until(now + election_time)) compare_all(election_time);
   if (gone.everything) return send(owned, {nullptr, share(std::move(missing))}, *owned.owner_, Extent::all_missing);
-  const auto repeated = std::erase_if(removed, [&](const auto &what) { return owned.limit(what).continues_last(now); });
-  if (!std::ranges::all_of(removed, [&](const auto &what) { return may_restore(owned, what, now); }))
+  const auto repeated =
+      std::erase_if(removed, [&](const auto &one) { return owned.limit(one.key).continues_last(now); });
+  if (!std::ranges::all_of(removed, [&](const auto &one) { return may_restore(owned, one.key, one.text, now); }))
     return owned.give_up_(now);
   const auto must_wait = [this](const PlannedAddress &planned) { return awaits_host_address(planned); };
   if (owned.kind_ == OwnedResources::Kind::resource && std::ranges::any_of(missing.addresses, must_wait))
@@ -160,9 +167,10 @@ void Reconciler::restore(OwnedResources &owned, Resources missing, const KernelC
 }
 
 /// Counts and logs an external removal. Returns whether the resource is to be restored now.
-bool Reconciler::may_restore(OwnedResources &owned, const std::string &what, base::Instant now) {
+bool Reconciler::may_restore(OwnedResources &owned, const ResourceKey &key, const std::string &what,
+                             base::Instant now) {
   const bool static_resource = owned.kind_ == OwnedResources::Kind::static_resource;
-  if (owned.limit(what).removed(now) == Restore::put_back) {
+  if (owned.limit(key).removed(now) == Restore::put_back) {
     if (static_resource)
       log_.warning(messages::static_restored, what);
     else

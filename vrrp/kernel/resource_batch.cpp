@@ -29,19 +29,19 @@ constexpr std::array gone_rule{ENOENT, EINVAL};
 using Part = ResourceBatch::Subject;
 
 Part subject(bool adding, const PlannedAddress &planned, int code) {
-  return {adding, describe(planned),
+  return {adding, resource_key(planned), describe(planned),
           adding ? name_with_number("RTM_NEWADDR", RTM_NEWADDR) : name_with_number("RTM_DELADDR", RTM_DELADDR),
           adding ? code == EEXIST : contains(gone_address, code)};
 }
 
 Part subject(bool adding, const PlannedRoute &planned, int code) {
-  return {adding, describe(planned),
+  return {adding, resource_key(planned), describe(planned),
           adding ? name_with_number("RTM_NEWROUTE", RTM_NEWROUTE) : name_with_number("RTM_DELROUTE", RTM_DELROUTE),
           adding ? code == EEXIST : contains(gone_route, code)};
 }
 
 Part subject(bool adding, const PlannedRule &planned, int code) {
-  return {adding, describe(planned),
+  return {adding, resource_key(planned), describe(planned),
           adding ? name_with_number("RTM_NEWRULE", RTM_NEWRULE) : name_with_number("RTM_DELRULE", RTM_DELRULE),
           adding ? code == EEXIST : contains(gone_rule, code)};
 }

@@ -19,6 +19,7 @@ class ResourceBatch {
 
   struct Subject {
     bool adding = false;
+    ResourceKey key;
     /// The describe() text of the resource.
     std::string text;
     /// The netlink message type, such as RTM_NEWADDR.

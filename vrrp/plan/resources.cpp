@@ -115,6 +115,12 @@ const Resources &contents(const SharedResources &holdings) {
   return holdings ? *holdings : nothing;
 }
 
+ResourceKey resource_key(const PlannedRoute &planned) {
+  RouteIdentity identity{planned.route.key(), {}, planned.interfaces};
+  for (const auto &hop : planned.route.hops) identity.gateways.push_back(hop.gateway);
+  return identity;
+}
+
 std::string describe(const PlannedAddress &planned) {
   return "address " + planned.address.address.to_string() + " on " + planned.interface.text();
 }

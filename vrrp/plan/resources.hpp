@@ -3,7 +3,9 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "base/interface_name.hpp"
@@ -70,6 +72,21 @@ struct Resources {
 using SharedResources = std::shared_ptr<const Resources>;
 SharedResources share(Resources resources);
 const Resources &contents(const SharedResources &holdings);
+
+/// Routes with the same key differ in their next hops.
+struct RouteIdentity {
+  netlink::RouteKey key;
+  std::vector<std::optional<base::IpAddress>> gateways;
+  std::vector<std::string> interfaces;
+
+  auto operator<=>(const RouteIdentity &) const = default;
+};
+
+/// Tells one resource from all others. It has no link index, so it survives a recreated interface.
+using ResourceKey = std::variant<OwnAddress, RouteIdentity, netlink::Rule>;
+inline ResourceKey resource_key(const PlannedAddress &planned) { return OwnAddress{planned}; }
+ResourceKey resource_key(const PlannedRoute &planned);
+inline ResourceKey resource_key(const PlannedRule &planned) { return planned.rule; }
 
 /// "address 10.9.0.100 on eth0"
 std::string describe(const PlannedAddress &planned);

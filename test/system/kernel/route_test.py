@@ -209,6 +209,15 @@ def test_promote_secondaries_is_set_while_the_daemon_runs(subject):
     assert subject.run("sysctl", "-n", setting) == "0\n"
 
 
+def test_routes_that_differ_only_in_their_metric_are_two_resources(node):
+    master(node, config.block("virtual_routes", "10.22.0.0/16 dev eth0 metric 1 no_track", "10.22.0.0/16 dev eth0 metric 2"))
+    metrics = lambda: [route["metric"] for route in json.loads(node.run("ip", "-json", "route", "show", "10.22.0.0/16"))]
+    node.run("ip", "route", "delete", "10.22.0.0/16", "metric", "1")
+    node.lab.wait_adverts(2)
+    node.run("ip", "route", "delete", "10.22.0.0/16", "metric", "2")
+    node.lab.watch.poll(lambda: 2 in metrics(), 5, "the tracked route returns")
+
+
 def test_a_line_with_an_unknown_name_is_reported_and_skipped(node):
     master(node, config.block("virtual_routes", "10.24.0.0/16 dev eth0 table nonsense"))
     node.daemon.wait_logged(r"\(VI_1\) route 10.24.0.0/16 dev eth0: there is no routing table nonsense; left out")
