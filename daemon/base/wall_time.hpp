@@ -30,6 +30,25 @@ Instant wall_epoch(const Monotonic &monotonic = {}, const Wall &wall = {}) {
 /// Converts an instant of the monotonic clock to wall-clock time.
 inline double wall_time(Instant at) { return in_seconds(at - wall_epoch()); }
 
+/// A moment whose age is shown. Its time of day follows the steps of the wall clock, so that the age stays true.
+/// Between the steps it is always the same number, because monitors compare it.
+class Moment {
+ public:
+  /// `time_of_day` is in seconds since 1970, by the present clock.
+  explicit Moment(double time_of_day = seconds_since_1970())
+      : time_of_day_{time_of_day}, epoch_{in_seconds(wall_epoch().time_since_epoch())} {}
+
+  double time_of_day() const {
+    constexpr double smallest_step = 0.01;
+    const auto step = epoch_ - in_seconds(wall_epoch().time_since_epoch());
+    return std::abs(step) < smallest_step ? time_of_day_ : time_of_day_ + std::round(step * 1e3) / 1e3;
+  }
+
+ private:
+  double time_of_day_;
+  double epoch_;
+};
+
 /// Rounds to milliseconds by default, so that two conversions of one instant give the same number.
 inline double rounded(double seconds, double per_second = 1e3) { return std::round(seconds * per_second) / per_second; }
 

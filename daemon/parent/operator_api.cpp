@@ -206,12 +206,12 @@ void OperatorApi::send_own_status() {
   ParentReport report{
       .daemon = {.version = std::string{own_version()},
                  .pid = getpid(),
-                 .started = base::rounded(reloads_.started),
+                 .started = base::rounded(reloads_.started.time_of_day()),
                  .config_file = (std::filesystem::path{source.working_directory} / source.file).string(),
                  .config_id = source.built_ins.config_id},
       .reload = {.ok = reloads_.ok,
-                 .at = base::rounded(reloads_.at),
-                 .succeeded_at = base::rounded(reloads_.succeeded_at),
+                 .at = base::rounded(reloads_.at.time_of_day()),
+                 .succeeded_at = base::rounded(reloads_.succeeded_at.time_of_day()),
                  .file_is_newer = files_.differs(),
                  .skipped_errors = reloads_.skipped_errors,
                  .delayed_by = reload_delayed_by_,
@@ -260,7 +260,7 @@ void OperatorApi::execute(ChildKind kind, ControlCommand command, ReplyCallback 
 }
 
 void OperatorApi::on_reload_begin() {
-  reloads_.read_at = base::seconds_since_1970();
+  reloads_.read_at = base::Moment{};
   waiting_ = std::exchange(waiting_for_next_, {});
 }
 
@@ -268,7 +268,7 @@ void OperatorApi::on_reload_end(const ReloadResult &result, std::size_t skipped_
   reload_delayed_by_.reset();
   reloads_.ok = result.taken;
   reloads_.skipped_errors = skipped_errors;
-  reloads_.at = base::seconds_since_1970();
+  reloads_.at = base::Moment{};
   if (result.taken) {
     reloads_.succeeded_at = reloads_.read_at;
     files_.reset();

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/lifeline.hpp"
+#include "base/wall_time.hpp"
 #include "daemon/api/preview.hpp"
 #include "daemon/api/unready_starts.hpp"
 #include "daemon/ipc/command.hpp"
@@ -64,13 +65,12 @@ class OperatorApi {
   const std::string &stored_overrides() const { return override_store_.text(); }
 
  private:
-  /// Times are seconds since 1970.
   struct ReloadRecord {
-    double started = base::seconds_since_1970();
+    base::Moment started;
     /// When the last reload began to read the files, and when the last successful one did.
-    double read_at = started;
-    double succeeded_at = started;
-    double at = started;
+    base::Moment read_at = started;
+    base::Moment succeeded_at = started;
+    base::Moment at = started;
     bool ok = true;
     std::size_t skipped_errors = 0;
   };

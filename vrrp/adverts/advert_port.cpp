@@ -188,7 +188,7 @@ void AdvertPort::receive(Bytes packet, const Arrival &arrival) {
   if (!members_.admit(owner_.plan, arrival.source, theirs)) return ignore_foreign(theirs, arrival);
   log_differences(found, *opened);
   const HeardAdvert advert{arrival.source, opened->advert.priority, opened->advert.interval};
-  heard_.record(advert.sender, advert.priority, arrival.stamp, !theirs.has_same(ours));
+  heard_.record(advert.sender, advert.priority, arrival.at, !theirs.has_same(ours));
   ++owner_.counters.adverts_received;
   if (advert.priority == base::resign_priority) ++owner_.counters.zero_priority_received;
   const auto missing = owner_.router.in_switchover() ? missing_vip(owner_.plan, theirs, mtu_) : std::nullopt;
@@ -247,7 +247,7 @@ std::optional<RejectReason> AdvertPort::validate(const Opened &opened, Mismatch 
 void AdvertPort::count_rejected(RejectReason reason, const Arrival &arrival, bool is_foreign) {
   owner_.counters.count(reason);
   owner_.listener.on_rejected(reason, arrival, is_foreign);
-  if (reason != RejectReason::own_packet) heard_.record_rejected(arrival.source, reason, arrival.stamp);
+  if (reason != RejectReason::own_packet) heard_.record_rejected(arrival.source, reason, arrival.at);
   owner_.counters.last_rejected = reason;
 }
 

@@ -20,8 +20,8 @@ namespace sempervivum::vrrp {
 
 struct HeardRouter {
   base::IpAddress address;
-  /// The kernel's timestamp of the last advert, since 1970.
-  std::chrono::nanoseconds at{0};
+  /// The arrival of the last advert.
+  base::Instant at{};
   /// The priority of the last accepted advert, if there was one.
   std::optional<base::Priority> priority{};
   /// The reason why the last advert was rejected, if it was.
@@ -34,14 +34,12 @@ class HeardRouters {
  public:
   static constexpr std::size_t max_routers = 8;
 
-  /// Adverts may be recorded in any order; one that is older than the sender's last is ignored.
-  void record(const base::IpAddress &sender, base::Priority priority, std::chrono::nanoseconds at,
-              bool other_vips = false);
-  void record_rejected(const base::IpAddress &sender, RejectReason reason, std::chrono::nanoseconds at);
+  void record(const base::IpAddress &sender, base::Priority priority, base::Instant at, bool other_vips = false);
+  void record_rejected(const base::IpAddress &sender, RejectReason reason, base::Instant at);
   std::span<const HeardRouter> all() const { return heard_; }
 
  private:
-  HeardRouter *find_or_add(const base::IpAddress &sender, std::chrono::nanoseconds at);
+  HeardRouter &find_or_add(const base::IpAddress &sender, base::Instant at);
 
   std::vector<HeardRouter> heard_;
 };

@@ -48,7 +48,7 @@ TrackerStatus tracker_status(const Track &track, const ScriptMonitor &scripts) {
   status.early_runs = scripts.early_runs(status.name);
   status.cannot_run = scripts.why_unrunnable(status.name);
   if (const auto turn = scripts.turn(status.name)) {
-    status.since = shown_time(turn->at);
+    status.since = shown_time(turn->at.time_of_day());
     status.why = describe(turn->run);
     if (turn->run.kind == base::RunResult::Kind::exited) status.exit_status = turn->run.code;
   }
@@ -56,7 +56,7 @@ TrackerStatus tracker_status(const Track &track, const ScriptMonitor &scripts) {
 }
 
 HeardStatus heard_status(const HeardRouter &router) {
-  HeardStatus status{router.address, shown_time(base::in_seconds(router.at)), router.priority};
+  HeardStatus status{router.address, shown_time(router.at), router.priority};
   if (router.rejected) status.rejected = describe(*router.rejected).text;
   status.other_vips = router.other_vips;
   return status;

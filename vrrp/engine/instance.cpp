@@ -72,7 +72,7 @@ void Instance::resume(const HandoverState::Instance &before, base::Instant now) 
   port_.resume(before.sequence, before.members);
   InstanceDriver::resume(before.memory, now);
   if (before.entered.count() != 0 && router().state() == before.memory.state)
-    last_transition_ = std::chrono::duration<double>{before.entered}.count();
+    last_transition_.emplace(base::in_seconds(before.entered));
   // The input record restarts from the resumed state.
   recorded_ = {};
   if (router().state() != State::master) return remove_leftover_vips();
@@ -107,7 +107,7 @@ HandoverState::Instance Instance::handover_record() const {
           .memory = router().snapshot(),
           .sequence = port_.sequence(),
           .unsent = burst_.unsent(),
-          .entered = std::chrono::round<std::chrono::microseconds>(std::chrono::duration<double>{last_transition_}),
+          .entered = std::chrono::round<std::chrono::microseconds>(std::chrono::duration<double>{last_transition()}),
           .members = port_.members().all()};
 }
 
@@ -354,7 +354,7 @@ void Instance::count(const Explain &decision) {
   }
   if (decision.from == decision.to) return;
   // resume() has the time of an inherited state, unless the previous release did not send it.
-  if (decision.why != Why::inherited || last_transition_ == 0) last_transition_ = base::seconds_since_1970();
+  if (decision.why != Why::inherited || !last_transition_) last_transition_.emplace();
   ++counters_.transitions;
   if (decision.to == State::master) ++counters_.became_master;
   if (decision.from == State::master) ++counters_.released_master;

@@ -19,6 +19,7 @@
 #include "base/log.hpp"
 #include "base/rare.hpp"
 #include "base/retry.hpp"
+#include "base/wall_time.hpp"
 #include "event/timers.hpp"
 #include "vrrp/adverts/advert_port.hpp"
 #include "vrrp/adverts/counters.hpp"
@@ -114,7 +115,7 @@ class Instance final : public InstanceDriver,
   /// Returns the descriptor of its socket, or -1 if it has none.
   int descriptor() const { return port_.descriptor(); }
   /// Returns the time of the last state change in seconds since 1970; 0 if there was none.
-  double last_transition() const { return last_transition_; }
+  double last_transition() const { return last_transition_ ? last_transition_->time_of_day() : 0; }
   /// Returns the reason of its last takeover, if any. Why::master_resigned stands for a takeover after a resignation.
   std::optional<Why> mastered_by() const { return mastered_by_; }
   /// Returns the last decision other than a priority change or a near miss.
@@ -249,7 +250,7 @@ class Instance final : public InstanceDriver,
   std::unique_ptr<event::Alarm> second_burst_;
   /// Exists while the plan needs its source address.
   std::unique_ptr<SourceWatch> source_watch_;
-  double last_transition_ = 0;
+  std::optional<base::Moment> last_transition_;
   /// When it started or left FAULT, unless it has heard a master since.
   base::Instant joined_at_ = base::Instant::min();
   std::optional<Why> mastered_by_;

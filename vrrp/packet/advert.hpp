@@ -97,7 +97,7 @@ struct Arrival {
   base::Instant at{};
   /// How long before `at` the packet was queued, if the process was late in reading it. A clock step can falsify this.
   base::Duration queued_for{};
-  /// The kernel's timestamp, since 1970. It orders packets by arrival.
+  /// The kernel's timestamp, since 1970.
   std::chrono::nanoseconds stamp{0};
   /// The IPv4 header as received, which the authentication header covers; zeros for IPv6.
   Ipv4Header ip_header{};

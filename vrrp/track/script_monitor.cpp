@@ -251,7 +251,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   }
 
   void report_change(const base::RunResult &result) {
-    turn_ = {result, base::seconds_since_1970()};
+    turn_ = {result, base::Moment{}};
     monitor_.log_.info(messages::script_verdict, plan_.name, result.ok() ? "succeeded" : failure(result));
     monitor_.changed_(plan_.name);
   }

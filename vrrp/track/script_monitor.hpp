@@ -30,6 +30,7 @@
 #include "base/probation.hpp"
 #include "base/problem.hpp"
 #include "base/script.hpp"
+#include "base/wall_time.hpp"
 #include "event/timers.hpp"
 #include "vrrp/driver/early_callbacks.hpp"
 #include "vrrp/driver/tracking.hpp"
@@ -43,8 +44,7 @@ std::string describe(const base::RunResult &run);
 /// The run that last changed a script's verdict.
 struct VerdictChange {
   base::RunResult run;
-  /// Seconds since 1970.
-  double at = 0;
+  base::Moment at{};
 };
 
 class ScriptMonitor {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <iterator>
 #include <optional>
 #include <set>
@@ -144,7 +145,7 @@ std::optional<Cause> moving_vip(const vrrp::ExaminedInstance &instance, const In
       help.clear();
       fault = {};
     }
-    if (event.name != status.name || now - event.at > period) continue;
+    if (event.name != status.name || std::abs(now - event.at) > period) continue;
     if (event.reason == reason_name(vrrp::Why::inherited)) continue;
     if (event.kind == daemon::EventKind::fault) fault = event.text;
     // When an instance leaves FAULT, its last fault event is "fault cleared", which explains no later move.
