@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/clock.hpp"
 #include "daemon/api/record.hpp"
 #include "vrrp/dump/instance_status.hpp"
 #include "vrrp/router/effect.hpp"
@@ -48,6 +49,8 @@ struct EventRecord {
   std::string text{};
   /// The name of a decision's reason (vrrp::reason_name()), or a stop's. Earlier releases do not write it.
   record::Omittable<std::string> reason{};
+  /// `at` by the monotonic clock, which only the parent's history has.
+  std::optional<base::Instant> instant{};
 };
 BOOST_DESCRIBE_STRUCT(EventRecord, (), (id, at, kind, name, from, to, text, reason))
 

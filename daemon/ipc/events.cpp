@@ -87,6 +87,7 @@ void EventHistory::insert(EventRecord event) {
   const auto now = static_cast<Id>(base::seconds_since_1970() * 1e6);
   const auto id = event.id.value_or(std::max(now, last() + 1));
   event.id = id;
+  event.instant = base::wall_epoch() + std::chrono::round<base::Duration>(std::chrono::duration<double>{event.at});
   entries_.try_emplace(id, std::move(event));
   if (entries_.size() > max_events) entries_.erase(entries_.begin());
 }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/host_name.hpp"
+#include "base/wall_time.hpp"
 #include "daemon/api/report_lines.hpp"
 #include "daemon/api/report_names.hpp"
 #include "daemon/options/version.hpp"
@@ -54,8 +55,11 @@ void ReportWriter::finish(const std::string &record) {
   if (clients_.empty() || writing_) return;
   const auto write = [this, record] {
     auto lines = first_line() + configuration_line(configurations_.running().config);
-    for (const auto &event : events_.after(0))
+    for (auto &event : events_.after(0)) {
+      // A replay compares the events with the inputs, whose times are by the present wall clock.
+      if (event.instant) event.at = base::wall_time(*event.instant);
       lines += record::to_json(ReportLine{.kind = LineKind::event, .event = event});
+    }
     return lines + record;
   };
   const auto done = [this](const std::optional<std::string> &report) {
