@@ -27,7 +27,7 @@ constexpr const char *maintenance_key = "maintenance";
 
 json::array list_of(const InstanceOverrides::List &overrides) {
   json::array list;
-  for (const auto &[instance, by, since, until, awaits_other, master, master_priority] : overrides) {
+  for (const auto &[instance, by, since, until, awaits_other, master, master_priority, is_given_here] : overrides) {
     json::object one{
         {"instance", instance}, {"by", by}, {"since", since}, {"until", until}, {"awaits_other", awaits_other}};
     if (master) {

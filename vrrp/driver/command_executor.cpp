@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <unordered_map>
 #include <utility>
 
@@ -12,6 +13,10 @@ namespace sempervivum::vrrp {
 namespace {
 
 using base::Instant;
+
+/// In seconds. The end of a maintenance is a time of day, and the wall clock may step before it.
+constexpr double clock_poll_interval = 5;
+constexpr double smallest_clock_step = 1;
 
 bool is_master(const InstanceDriver &instance) { return instance.router().state() == State::master; }
 
@@ -278,7 +283,7 @@ bool CommandExecutor::advance(Pending &pending, Instant now) {
   if (command.kind != OperatorCommand::Kind::maintenance || !command.names.empty() || !all_done) return true;
   // One entry for the whole node also covers the instances that a reload adds.
   for (const auto &name : pending.provisional) overrides_.end_maintenance(name);
-  overrides_.maintain({.instance = {}, .by = command.by, .since = callbacks_.time_of_day(now), .until = command.until});
+  maintain({}, command, now);
   return true;
 }
 
@@ -361,8 +366,22 @@ void CommandExecutor::record_maintenance(Pending &pending, const std::string &in
   } else {
     for (auto &other : pending_) std::erase(other.provisional, instance);
   }
+  maintain(instance, command, now);
+}
+
+void CommandExecutor::maintain(const std::string &instance, const OperatorCommand &command, Instant now) {
+  const auto since = follow_clock(now);
   overrides_.maintain(
-      {.instance = instance, .by = command.by, .since = callbacks_.time_of_day(now), .until = command.until});
+      {.instance = instance, .by = command.by, .since = since, .until = command.until, .is_given_here = true});
+}
+
+/// Returns the time of day. A step of the wall clock since the last call is applied to the maintenance.
+double CommandExecutor::follow_clock(Instant now) {
+  const auto time_of_day = callbacks_.time_of_day(now);
+  const auto offset = time_of_day - base::in_seconds(now.time_since_epoch());
+  if (const auto step = offset - std::exchange(clock_offset_, offset); std::abs(step) > smallest_clock_step)
+    overrides_.follow_clock(step);
+  return time_of_day;
 }
 
 /// Ends the holds whose master fails, drops those of routers that have become master, and updates the others.
@@ -397,13 +416,12 @@ void CommandExecutor::publish(Instant now) {
 void CommandExecutor::schedule_next_end(Instant now) {
   const auto end = overrides_.next_end();
   if (end <= 0) return callbacks_.set_deadline(std::nullopt);
-  const std::chrono::duration<double> remaining{end - callbacks_.time_of_day(now)};
+  const std::chrono::duration<double> remaining{std::min(end - callbacks_.time_of_day(now), clock_poll_interval)};
   callbacks_.set_deadline(now + std::chrono::ceil<base::Duration>(remaining));
 }
 
-// An end is a time of day, so the timer can fire before it if the clock was set back.
 void CommandExecutor::expire(Instant now) {
-  overrides_.expire(callbacks_.time_of_day(now));
+  overrides_.expire(follow_clock(now));
   schedule_next_end(now);
   publish(now);
 }

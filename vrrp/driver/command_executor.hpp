@@ -128,12 +128,16 @@ class CommandExecutor {
   Outcome conclude(Pending &pending, Waiting &waiting, InstanceDriver &instance, base::Instant now);
   void check_successor(Pending &pending, InstanceDriver &instance, base::Instant now);
   void record_maintenance(Pending &pending, const std::string &instance, base::Instant now);
+  void maintain(const std::string &instance, const OperatorCommand &command, base::Instant now);
+  double follow_clock(base::Instant now);
   void review_holds(base::Instant now);
   void publish(base::Instant now);
   void schedule_next_end(base::Instant now);
 
   Callbacks callbacks_;
   InstanceOverrides overrides_;
+  /// The time of day minus the monotonic time, in seconds, at the last follow_clock().
+  double clock_offset_ = 0;
   /// As last passed to Callbacks::keep.
   InstanceOverrides kept_;
   std::vector<Pending> pending_;

@@ -55,6 +55,13 @@ bool InstanceOverrides::expire(double now) {
          0;
 }
 
+void InstanceOverrides::follow_clock(double step) {
+  for (auto &one : maintenance_) {
+    if (one.is_given_here) one.since += step;
+    if (one.is_given_here && one.until > 0) one.until += step;
+  }
+}
+
 double InstanceOverrides::next_end() const {
   double next = 0;
   for (const auto &one : maintenance_)

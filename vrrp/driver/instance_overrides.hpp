@@ -29,6 +29,8 @@ struct InstanceOverride {
   /// For a hold: the master that the instance follows, and the highest priority received from it.
   std::optional<base::IpAddress> master{};
   base::Priority master_priority{};
+  /// The command was given to this process, by the clock that it has seen since. That is not stored.
+  bool is_given_here = false;
 
   bool operator==(const InstanceOverride &) const = default;
 };
@@ -59,6 +61,8 @@ class InstanceOverrides {
   bool retain(const std::function<bool(std::string_view instance)> &exists);
   /// Ends the maintenance that has expired at `now`.
   bool expire(double now);
+  /// Moves the times of the maintenance that was given to this process, so that a step of the clock keeps its length.
+  void follow_clock(double step);
   /// Returns the time of the next expiry; 0 if there is none.
   double next_end() const;
 

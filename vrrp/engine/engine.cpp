@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "base/wall_time.hpp"
 #include "vrrp/plan/messages.hpp"
 #include "vrrp/track/instance_health.hpp"
 #include "vrrp/track/interface_facts.hpp"
@@ -140,7 +141,7 @@ CommandExecutor::Callbacks Engine::command_callbacks() {
       maintenance_end_.cancel();
   };
   return {.instances = [this] { return drivers(); },
-          .time_of_day = [](base::Instant) { return base::seconds_since_1970(); },
+          .time_of_day = base::wall_time,
           .refresh = refresh_all,
           .keep = options_.store_overrides,
           .set_deadline = set_deadline};
