@@ -310,10 +310,15 @@ bool keeps_advertising(const SeenRouter &router) {
 }
 
 DoctorFinding refusal_finding(const IpAddress &sender, const std::string &reason) {
+  std::string help = "compare the nodes' files with keepalivedctl check FILE FILE";
+  if (reason == describe(RejectReason::auth_ext_stale).text)
+    help = "the nodes' clocks differ by more than time_window: synchronise them";
+  if (reason == describe(RejectReason::auth_ext_replay).text)
+    help = "that node's clock may have been set back; if so, restart the daemon here";
   return {.kind = FindingKind::advert_refused,
           .other = sender.to_string(),
           .text = fmt::format("adverts of {} are refused: {}", sender.to_string(), reason),
-          .help = reason + "; compare the nodes' files with keepalivedctl check FILE FILE"};
+          .help = reason + "; " + help};
 }
 
 void check_routers(const ExaminedInstance &instance, const Observation &seen, Diagnosis &result) {
