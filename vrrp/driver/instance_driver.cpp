@@ -200,7 +200,9 @@ Health InstanceDriver::without_dip(Health health) const {
 }
 
 void InstanceDriver::set_health(const Health &evaluated, Instant now) {
-  const auto health = without_dip(evaluated);
+  auto health = without_dip(evaluated);
+  // A reload may replace the check that fails. The fault then stays until the new check has a result.
+  if (!health.ready && health.faults.empty() && router_.snapshot().ready) health.faults = health_.faults;
   if (health == health_) return;
   // A failing check may be the reason for the stop, so only a lost link ends the wait for a successor.
   if (router_.in_graceful_stop() && std::ranges::none_of(health.faults, blocks_adverts, &Fault::reason)) return;

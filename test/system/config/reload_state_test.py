@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from lab import kernel
+from lab import config, kernel
 from lab.daemon import ENTERING
 from system.support.reload_walks import WALKS
 
@@ -121,3 +121,14 @@ def test_a_reload_produces_the_same_kernel_state_as_a_fresh_start(host, subject)
     assert not host.daemon.logged("removed by another process|cannot (set|remove)")
     assert host.daemon.stop() == 0
     assert kernel.difference(kernel.state(host), clean) == {}
+
+
+def test_an_instance_stays_in_fault_until_a_replaced_check_has_a_result(node):
+    def text(seconds, *lines):
+        check = config.block("vrrp_script chk", f"script \"/bin/sh -c 'sleep {seconds}; exit 1'\"", "interval 3")
+        return config.whole(check, config.pair_instance(config.V3, 1, 100, config.block("track_script", "chk"), *lines))
+    node.start(text(0)).wait_state("FAULT")
+    node.reload(text(1, "notify_master /usr/bin/true"))
+    failures = lambda: sum("VRRP_Script(chk) failed" in line for line in node.daemon.log)
+    node.lab.watch.until(lambda: failures() == 2, 10, "the result of the new check")
+    assert node.daemon.states() == ["FAULT"]
