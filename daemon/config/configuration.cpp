@@ -89,8 +89,8 @@ std::vector<std::string> error_messages_of(const parser::Diagnostics &diagnostic
   return texts;
 }
 
-std::string describe_first_new_error(const Configuration &running, const parser::Loaded &fresh) {
-  std::multiset<std::string_view> known{running.errors.begin(), running.errors.end()};
+std::string describe_first_new_error(const std::vector<std::string> &before, const parser::Loaded &fresh) {
+  std::multiset<std::string_view> known{before.begin(), before.end()};
   for (const auto &finding : fresh.diagnostics.findings()) {
     if (finding.implied || finding.kind().severity != parser::Severity::error) continue;
     if (known.extract(finding.message)) continue;
@@ -109,6 +109,15 @@ void find_losses_in_text(const Configuration &running, const parser::Loaded &fre
   const auto before = parser::load_snapshot(source, {}, &running.files.keys);
   if (!fresh.valid()) loaded.loss = parser::find_reload_loss(before, fresh).value_or("");
   if (parser::has_become_empty(before, fresh)) loaded.silent_loss = "is empty";
+}
+
+/// The running configuration is judged with the routing names that it has, because the reload would read them anew.
+void find_errors_on_host(const Configuration &running, LoadedConfiguration &loaded) {
+  const auto fresh = check_source(source_of(*loaded.configuration));
+  if (fresh.valid()) return;
+  const auto before = error_messages_of(check_source(source_of(running), running.files.route_names).diagnostics);
+  loaded.new_errors_on_host = count_new_errors(before, error_messages_of(fresh.diagnostics));
+  if (loaded.first_new_error.empty()) loaded.first_new_error = describe_first_new_error(before, fresh);
 }
 
 /// Returns a file of the running configuration that an include skips now, because it cannot be read. Unlike a file that
@@ -157,7 +166,7 @@ LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles
   // A missing file would be reported twice: as the first line and as a finding.
   if (loaded.lines.size() > 1 && loaded.lines[1].text == loaded.lines[0].text)
     loaded.lines.erase(loaded.lines.begin() + 1);
-  if (running != nullptr) loaded.first_new_error = describe_first_new_error(*running, parsed);
+  if (running != nullptr) loaded.first_new_error = describe_first_new_error(running->errors, parsed);
   if (loaded.exit_status != exit_ok) return loaded;
   if (running != nullptr) find_losses_in_text(*running, parsed, loaded);
   if (const auto file = running != nullptr ? find_unreadable_file(*running, parsed, files) : std::nullopt)
@@ -196,12 +205,13 @@ std::string_view source_of(const Configuration &configuration) {
 // Scripts and users are looked up by calls that report a shortage as "not found", so the host is probed before and
 // after.
 LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier,
-                                       const Configuration *running) {
+                                       const Configuration *running, ReloadRule rule) {
   LoadedConfiguration loaded;
   parser::DiskFiles files;
   auto probe = base::probe_for_shortage();
   if (probe) {
     loaded = read_configuration(options, files, earlier, running);
+    if (running != nullptr && rule == ReloadRule::strict && loaded.configuration) find_errors_on_host(*running, loaded);
     probe = base::probe_for_shortage();
   }
   if (probe && !files.shortage()) return loaded;
@@ -298,7 +308,8 @@ std::optional<ReloadRefusal> reason_to_refuse(const Configuration &running, cons
   if (const auto *fixed = fixed_setting(running.config.process, loaded.configuration->config.process))
     return refusal(fmt::format("{} can only be changed by a restart", fixed), "");
   if (rule == ReloadRule::tolerant) return std::nullopt;
-  if (count > 0) return for_errors(count, ". With --force the wrong lines are skipped and the rest is applied");
+  if (const auto all = std::max(count, loaded.new_errors_on_host); all > 0)
+    return for_errors(all, ". With --force the wrong lines are skipped and the rest is applied");
   if (loaded.silent_loss.empty()) return std::nullopt;
   return refusal("the new configuration " + loaded.silent_loss, "; the running one stays. With --force it is applied");
 }

@@ -47,6 +47,15 @@ struct Configuration {
   base::Duration inherited_script_delay{};
 };
 
+/// What makes a reload fail.
+enum class ReloadRule : std::uint8_t {
+  /// Any new error, and a silent loss. This suits an operator, who sees the reply and can correct the file.
+  strict,
+  /// Only errors that would remove something that runs. A program that sends SIGHUP never learns of a refusal, so all
+  /// its later changes would be lost too.
+  tolerant,
+};
+
 struct ConfigurationLine {
   base::Severity severity = base::Severity::info;
   std::string text;
@@ -70,6 +79,8 @@ struct LoadedConfiguration {
   std::string silent_loss{};
   /// The kind and line of the first error that the running configuration does not have: "bad-number in line 7".
   std::string first_new_error{};
+  /// The number of new errors if the facts of this host count too. Only a strict reload looks for them.
+  std::size_t new_errors_on_host = 0;
 };
 
 /// Returns the input for parser::load_snapshot(), which contains secrets. It is empty if the snapshot is damaged.
@@ -78,7 +89,7 @@ std::string_view source_of(const Configuration &configuration);
 /// Reads the configuration files and the HostFiles, and checks the scripts. For `earlier`, see resolve_local_names().
 /// In a reload, `running` is the configuration to be replaced.
 LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier = {},
-                                       const Configuration *running = nullptr);
+                                       const Configuration *running = nullptr, ReloadRule rule = ReloadRule::tolerant);
 
 /// Reads the files and returns whether their statements differ from those of `running`. It may wait for a disk.
 /// Returns nothing if a shortage leaves that unknown.
@@ -101,15 +112,6 @@ base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::s
 
 /// Returns the number of errors that are in `after` but not in `before`.
 std::size_t count_new_errors(std::vector<std::string> before, std::vector<std::string> after);
-
-/// What makes a reload fail.
-enum class ReloadRule : std::uint8_t {
-  /// Any new error, and a silent loss. This suits an operator, who sees the reply and can correct the file.
-  strict,
-  /// Only errors that would remove something that runs. A program that sends SIGHUP never learns of a refusal, so all
-  /// its later changes would be lost too.
-  tolerant,
-};
 
 struct ReloadRefusal {
   /// The line for the log and for root, which may quote the configuration.

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string_view>
 #include <system_error>
+#include <utility>
 
 #include "base/denial.hpp"
 #include "base/host_name.hpp"
@@ -81,8 +82,8 @@ parser::Loaded check_file(const std::string &file, const std::string &config_id)
   return check_file(options, CheckScope::this_host, files);
 }
 
-parser::Loaded check_source(std::string_view snapshot) {
-  const ThisHost host;
+parser::Loaded check_source(std::string_view snapshot, std::optional<netlink::IprouteNames> names) {
+  const ThisHost host{std::move(names)};
   parser::LoadOptions options;
   options.host = &host;
   return parser::load_snapshot(snapshot, options);

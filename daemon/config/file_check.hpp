@@ -2,10 +2,12 @@
 /// so that they report the same findings.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "daemon/options/options.hpp"
+#include "netlink/iproute_names.hpp"
 #include "parser/load.hpp"
 
 namespace sempervivum::daemon {
@@ -41,6 +43,7 @@ parser::Loaded check_file(const Options &options, CheckScope scope, parser::File
 parser::Loaded check_file(const std::string &file, const std::string &config_id);
 
 /// The same for the preprocessed source of a running daemon. It lacks the findings about includes and parameters.
-parser::Loaded check_source(std::string_view snapshot);
+/// `names` replace those of iproute2's files.
+parser::Loaded check_source(std::string_view snapshot, std::optional<netlink::IprouteNames> names = {});
 
 }  // namespace sempervivum::daemon

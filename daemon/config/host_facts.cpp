@@ -17,6 +17,7 @@
 #include <filesystem>
 #include <fstream>
 #include <string_view>
+#include <utility>
 
 #include "base/denial.hpp"
 #include "daemon/host/net_namespace.hpp"
@@ -71,7 +72,8 @@ bool is_hidden(const SystemView &system, const std::string &path) {
 
 }  // namespace
 
-ThisHost::ThisHost() : socket_{socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)} {}
+ThisHost::ThisHost(std::optional<netlink::IprouteNames> names)
+    : names_{std::move(names)}, socket_{socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)} {}
 
 bool ThisHost::is_built_with(parser::Feature feature) const {
   return feature == parser::Feature::snmp ? built_in_features().snmp : built_in_features().dbus;

@@ -18,7 +18,8 @@ namespace sempervivum::daemon {
 class ThisHost final : public parser::HostFacts {
  public:
   /// Interfaces and addresses are looked up in the current network namespace.
-  ThisHost();
+  /// `names` replace those of iproute2's files.
+  explicit ThisHost(std::optional<netlink::IprouteNames> names = {});
 
   bool is_built_with(parser::Feature feature) const override;
   bool user_exists(const std::string &name) const override;

@@ -19,7 +19,8 @@ constexpr std::chrono::seconds reader_restart_time{5};
 
 std::string serialise_reading(const LoadedConfiguration &loaded) {
   ByteWriter out;
-  out.put(loaded.shortage, loaded.exit_status, loaded.loss, loaded.silent_loss, loaded.first_new_error, loaded.lines);
+  out.put(loaded.shortage, loaded.exit_status, loaded.loss, loaded.silent_loss, loaded.first_new_error,
+          loaded.new_errors_on_host, loaded.lines);
   if (const auto &fresh = loaded.configuration)
     out.put(fresh->snapshot, fresh->errors, fresh->digest, fresh->random_seed, fresh->unused_scripts);
   return out.take();
@@ -32,7 +33,7 @@ std::optional<ConfigReading::Result> deserialise_reading(std::string_view bytes)
   std::vector<std::string> errors;
   ByteReader in{bytes};
   if (!in.read(loaded.shortage, loaded.exit_status, loaded.loss, loaded.silent_loss, loaded.first_new_error,
-               loaded.lines, snapshot, errors))
+               loaded.new_errors_on_host, loaded.lines, snapshot, errors))
     return loaded;
   auto configuration = from_snapshot(std::move(snapshot));
   if (!configuration) return ConfigReading::Result{base::unexpected(std::move(configuration.error()))};

@@ -27,7 +27,7 @@ Reload::Reload(boost::asio::io_context &io, base::Log log, base::Log transcript,
       callbacks_{std::move(callbacks)},
       clock_{io, log, [this] { request(ReloadRule::tolerant); }},
       names_{io, log, [this] { distribute_names(); }},
-      reading_{io, [this, read = std::move(load)] { return read(configurations_.running()); },
+      reading_{io, [this, read = std::move(load)] { return read(configurations_.running(), rule_); },
                [this](ConfigReading::Result loaded) { on_loaded(std::move(loaded)); },
                [this](const std::string &cause) { report_delay(cause); }},
       startup_errors_{configurations.running().errors} {}

@@ -25,7 +25,7 @@ namespace sempervivum::daemon {
 class Reload {
  public:
   /// Reads the configuration files. It is called in a side process.
-  using Load = std::function<LoadedConfiguration(const Configuration &running)>;
+  using Load = std::function<LoadedConfiguration(const Configuration &running, ReloadRule rule)>;
 
   struct Callbacks {
     std::function<void()> began;

@@ -126,7 +126,7 @@ std::string reload_preview(const Options &options, const Configuration &running,
                            ReloadRule rule, const vrrp::RunningResults &results) {
   auto chosen = options;
   if (!file.empty()) chosen.config_file = file;
-  const auto loaded = load_configuration(chosen, {}, &running);
+  const auto loaded = load_configuration(chosen, {}, &running, rule);
   const auto refusal = reason_to_refuse(running, loaded, rule);
   const auto why = refusal ? refusal->line : missing_interface(running.config, loaded.configuration->config);
   ReloadPreview preview{.ok = why.empty(), .file = chosen.config_file, .why = why, .findings = findings_of(chosen)};

@@ -180,8 +180,8 @@ class Parent {
   }
 
   /// Runs in a side process.
-  LoadedConfiguration load_again(const ResolvedNames &first, const Configuration &running) {
-    auto loaded = load_configuration(options_, first, &running);
+  LoadedConfiguration load_again(const ResolvedNames &first, const Configuration &running, ReloadRule rule) {
+    auto loaded = load_configuration(options_, first, &running, rule);
     if (loaded.shortage.empty()) saved_config_->on_loaded(loaded);
     return loaded;
   }
@@ -326,7 +326,9 @@ class Parent {
         OperatorSockets{status_socket_settings(options_, process, log_),
                         {.path = control_socket_path(options_, process)}},
         log_, logging_.syslog(), manager_, configuration,
-        [this, names = configuration->names](const Configuration &running) { return load_again(names, running); },
+        [this, names = configuration->names](const Configuration &running, ReloadRule rule) {
+          return load_again(names, running, rule);
+        },
         [this](const Configuration &running, const std::string &file, ReloadRule rule,
                const vrrp::RunningResults &results) { return reload_preview(options_, running, file, rule, results); });
     return std::nullopt;

@@ -166,3 +166,13 @@ def test_the_event_of_a_refusal_names_the_cause_and_quotes_no_value(lab, node):
     status, _, error = ctl(node, "reload")
     assert status == 1 and "[unknown-interface]" in error and error.count("refused") == 1
     lab.watch.poll(lambda: "refused: interface eth9 of" in reload_events(node)[-1], 5, "the event names the interface")
+
+
+@pytest.mark.parametrize("block", (config.block("virtual_routes", "10.24.0.0/16 dev eth0 table nonsense"),
+                                   config.block("virtual_ipaddress_excluded", "10.9.0.101/24 dev eth0:1")))
+def test_a_reload_applies_an_error_of_this_host_only_by_force(node, block):
+    started(node).wait_state("MASTER")
+    node.namespace.write(CONFIG, config.pair(config.V3, 1, 200, block))
+    assert "error: " in assert_refused(node, "the new configuration has 1 error")
+    assert ctl(node, "reload", "--force")[0] == 0
+    assert ctl(node, "reload")[0] == 0, "the error is no longer new"
