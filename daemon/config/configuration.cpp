@@ -14,6 +14,7 @@
 #include "daemon/api/preview.hpp"
 #include "daemon/config/file_check.hpp"
 #include "daemon/config/lost_check.hpp"
+#include "daemon/config/lost_file.hpp"
 #include "daemon/config/resolved_commands.hpp"
 #include "daemon/host/system_view.hpp"
 #include "daemon/ipc/byte_stream.hpp"
@@ -120,21 +121,6 @@ void find_errors_on_host(const Configuration &running, LoadedConfiguration &load
   if (loaded.first_new_error.empty()) loaded.first_new_error = describe_first_new_error(before, fresh);
 }
 
-/// Returns a file of the running configuration that an include skips now, because it cannot be read. Unlike a file that
-/// is missing or empty, it may still have its statements. The files are read again, because the finding for a denied
-/// directory names only the pattern of the include.
-std::optional<std::string> find_unreadable_file(const Configuration &running, const parser::Loaded &fresh,
-                                                parser::FileReader &files) {
-  const auto &findings = fresh.diagnostics.findings();
-  if (std::ranges::find(findings, parser::FindingId::include_skipped, &parser::Finding::id) == findings.end())
-    return std::nullopt;
-  const auto before = parser::Source::deserialise(source_of(running));
-  if (!before) return std::nullopt;
-  for (const auto &file : before->files())
-    if (const auto text = files.read(file.name); !text && text.error().is_read_error()) return file.name;
-  return std::nullopt;
-}
-
 std::vector<std::string> script_changes(const std::vector<UnusedScript> &before,
                                         const std::vector<UnusedScript> &after) {
   std::vector<std::string> lines;
@@ -169,8 +155,8 @@ LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles
   if (running != nullptr) loaded.first_new_error = describe_first_new_error(running->errors, parsed);
   if (loaded.exit_status != exit_ok) return loaded;
   if (running != nullptr) find_losses_in_text(*running, parsed, loaded);
-  if (const auto file = running != nullptr ? find_unreadable_file(*running, parsed, files) : std::nullopt)
-    loaded.silent_loss = fmt::format("would lose the statements of {}, which cannot be read", *file);
+  if (const auto file = running != nullptr ? find_lost_file(source_of(*running), parsed, files) : std::nullopt)
+    loaded.silent_loss = "would lose the statements of " + *file;
   const ThisSystem system;
   ScriptSecurity security{system, parsed.config.global};
   auto survey = resolve_commands(parsed.config, security);

@@ -74,6 +74,43 @@ def test_a_reload_accepts_an_include_that_was_retired(node, retire):
     node.wait_lacks("10.9.0.77")
 
 
+@pytest.mark.parametrize("slip, cause", (
+    ("chmod +x /run/lab/part.conf", "which is executable"),
+    (f"sed -i s/part.conf/prat.conf/ {CONFIG}", "while a new include line matches nothing"),
+    (f"""sed -i 's|/run/lab/part.conf|"&"|' {CONFIG}""", "while a new include line matches nothing")))
+def test_a_reload_loses_an_included_file_with_statements_only_by_force(node, slip, cause):
+    node.namespace.write("/run/lab/part.conf", config.block("static_ipaddress", "10.9.0.77/24 dev eth0"))
+    started(node, MASTER + "include /run/lab/part.conf\n")
+    node.wait_holds("10.9.0.77")
+    node.run("sh", "-c", slip)
+    status, _, error = ctl(node, "reload")
+    assert status == 1 and f"would lose the statements of /run/lab/part.conf, {cause}" in error
+    assert ctl(node, "reload", "--force")[0] == 0
+    node.wait_lacks("10.9.0.77")
+
+
+@pytest.mark.parametrize("deploy", (
+    f"cp -r r1 r2; sed -i s/77/78/ r2/parts/one.conf; sed -i s/r1/r2/ {CONFIG}",
+    f"cat r1/parts/one.conf >> {CONFIG}; sed -i s/parts/empty/ {CONFIG}",
+    f"sed -i /parts/d {CONFIG}; rm r1/more/two.conf",
+    "chmod +x r1/more/two.conf"), ids=("next release", "inlined", "two deletions", "executable comment"))
+def test_a_reload_accepts_other_changes_after_which_an_include_reads_nothing(node, deploy):
+    node.namespace.write("/run/lab/r1/parts/one.conf", config.block("static_ipaddress", "10.9.0.77/24 dev eth0"))
+    node.namespace.write("/run/lab/r1/more/two.conf", "# nothing yet\n")
+    started(node, MASTER + "".join(f"include /run/lab/r1/{name}/*.conf\n" for name in ("parts", "more", "local")))
+    node.run("sh", "-ec", f"cd /run/lab; {deploy}")
+    status, _, error = ctl(node, "reload")
+    assert status == 0, error
+
+
+def test_a_reload_accepts_an_include_line_that_was_deleted(node):
+    node.namespace.write("/run/lab/part.conf", config.block("static_ipaddress", "10.9.0.77/24 dev eth0"))
+    unmatched = "include /run/lab/conf.d/*.conf\n"
+    started(node, MASTER + unmatched + "include /run/lab/part.conf\n")
+    node.namespace.write(CONFIG, MASTER + unmatched)
+    assert ctl(node, "reload")[0] == 0
+
+
 def test_check_does_not_fail_for_a_script_that_only_its_caller_cannot_see(node):
     node.run("chmod", "700", "/run/checks")
     started(node, CHECKED)
