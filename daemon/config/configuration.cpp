@@ -140,6 +140,13 @@ const char *fixed_setting(const parser::ProcessSettings &before, const parser::P
   return before.instance != after.instance ? "instance" : nullptr;
 }
 
+void run_reload_check(const Options &options, parser::FileReader &files, LoadedConfiguration &loaded) {
+  const auto tested = check_file(options, CheckScope::config_test, files);
+  auto result = parser::render_test(tested.diagnostics, tested.source, options.all_config);
+  loaded.fails_test = result.exit_code != exit_ok;
+  loaded.test_output = std::move(result.text);
+}
+
 LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles &files,
                                        const std::optional<ResolvedNames> &earlier, const Configuration *running) {
   const auto reading = source_options(options);
@@ -153,6 +160,9 @@ LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles
   if (loaded.lines.size() > 1 && loaded.lines[1].text == loaded.lines[0].text)
     loaded.lines.erase(loaded.lines.begin() + 1);
   if (running != nullptr) loaded.first_new_error = describe_first_new_error(running->errors, parsed);
+  if (parsed.config.global.files.reload_check_config ||
+      (running != nullptr && running->config.global.files.reload_check_config))
+    run_reload_check(options, files, loaded);
   if (loaded.exit_status != exit_ok) return loaded;
   if (running != nullptr) find_losses_in_text(*running, parsed, loaded);
   if (const auto file = running != nullptr ? find_lost_file(source_of(*running), parsed, files) : std::nullopt)
@@ -174,6 +184,7 @@ LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles
                                                                        error_messages_of(parsed.diagnostics)});
   loaded.configuration->unused_scripts = std::move(survey.unused);
   loaded.configuration->files = std::move(host_files);
+  loaded.configuration->has_failed_test = loaded.fails_test;
   loaded.configuration->digest = digest_of(parsed.source);
   loaded.configuration->random_seed = reading.built_ins.random_seed;
   if (const auto lost = running != nullptr ? find_lost_check(*running, *loaded.configuration, options) : std::nullopt)
@@ -288,8 +299,14 @@ std::optional<ReloadRefusal> reason_to_refuse(const Configuration &running, cons
     if (!loaded.first_new_error.empty()) result.cause += fmt::format(" ({})", loaded.first_new_error);
     return result;
   };
+  const auto count = loaded.configuration ? count_new_errors(running.errors, loaded.configuration->errors) : 1;
+  // keepalived does not start with a file that has the keyword and fails -t. We do, so its faults must not block
+  // reloads.
+  if (const auto &log = running.config.global.files.reload_check_config;
+      log && loaded.fails_test && (count > 0 || !running.has_failed_test))
+    return refusal(std::string{messages::validation_failed},
+                   fmt::format(messages::validation_log, log->empty() ? "/dev/null" : *log));
   if (loaded.exit_status != 0 || !loaded.configuration) return for_errors(1, "");
-  const auto count = count_new_errors(running.errors, loaded.configuration->errors);
   if (count > 0 && !loaded.loss.empty()) return for_errors(count, ", because " + loaded.loss);
   if (const auto *fixed = fixed_setting(running.config.process, loaded.configuration->config.process))
     return refusal(fmt::format("{} can only be changed by a restart", fixed), "");

@@ -45,6 +45,8 @@ struct Configuration {
   HostFiles files{};
   /// The first run of the track scripts that a handover continues waits for this time. It is filled in like `sessions`.
   base::Duration inherited_script_delay{};
+  /// The file has reload_check_config, and failed -t when it was read. Only the parent knows that.
+  bool has_failed_test = false;
 };
 
 /// What makes a reload fail.
@@ -81,6 +83,9 @@ struct LoadedConfiguration {
   std::string first_new_error{};
   /// The number of new errors if the facts of this host count too. Only a strict reload looks for them.
   std::size_t new_errors_on_host = 0;
+  /// The verdict and the output of -t. It runs only if this file or the running one has reload_check_config.
+  bool fails_test = false;
+  std::string test_output{};
 };
 
 /// Returns the input for parser::load_snapshot(), which contains secrets. It is empty if the snapshot is damaged.

@@ -35,9 +35,11 @@ inline constexpr Text not_taken_over = "Process {} could not hand over: starting
 inline constexpr Text child_hangs = "{} child process({}) has not answered for {} s: killed";
 
 // Reload.
-inline constexpr Text reloading = "Reloading ...";          // [k] parent
-inline constexpr Text child_reloading = "Reloading";        // [k] child
-inline constexpr Text reload_complete = "Reload complete";  // [k]
+inline constexpr Text reloading = "Reloading ...";                         // [k] parent
+inline constexpr Text child_reloading = "Reloading";                       // [k] child
+inline constexpr Text reload_complete = "Reload complete";                 // [k]
+inline constexpr Text validation_failed = "New config failed validation";  // [k]
+inline constexpr Text validation_log = ", see {} for details";             // [k] follows it
 inline constexpr Text reload_failed = "Reload failed: {}; the running configuration stays";
 inline constexpr Text reload_delayed = "The reload is delayed and will be tried again: {}";
 inline constexpr Text reload_scheduled = "Scheduling reload for {}";                      // [k]

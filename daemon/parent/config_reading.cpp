@@ -20,7 +20,7 @@ constexpr std::chrono::seconds reader_restart_time{5};
 std::string serialise_reading(const LoadedConfiguration &loaded) {
   ByteWriter out;
   out.put(loaded.shortage, loaded.exit_status, loaded.loss, loaded.silent_loss, loaded.first_new_error,
-          loaded.new_errors_on_host, loaded.lines);
+          loaded.new_errors_on_host, loaded.fails_test, loaded.lines);
   if (const auto &fresh = loaded.configuration)
     out.put(fresh->snapshot, fresh->errors, fresh->digest, fresh->random_seed, fresh->unused_scripts);
   return out.take();
@@ -33,12 +33,13 @@ std::optional<ConfigReading::Result> deserialise_reading(std::string_view bytes)
   std::vector<std::string> errors;
   ByteReader in{bytes};
   if (!in.read(loaded.shortage, loaded.exit_status, loaded.loss, loaded.silent_loss, loaded.first_new_error,
-               loaded.new_errors_on_host, loaded.lines, snapshot, errors))
+               loaded.new_errors_on_host, loaded.fails_test, loaded.lines, snapshot, errors))
     return loaded;
   auto configuration = from_snapshot(std::move(snapshot));
   if (!configuration) return ConfigReading::Result{base::unexpected(std::move(configuration.error()))};
   loaded.configuration = std::move(*configuration);
   loaded.configuration->errors = std::move(errors);
+  loaded.configuration->has_failed_test = loaded.fails_test;
   in.read(loaded.configuration->digest, loaded.configuration->random_seed, loaded.configuration->unused_scripts);
   return loaded;
 } catch (const std::bad_alloc &) {

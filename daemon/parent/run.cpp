@@ -182,7 +182,9 @@ class Parent {
   /// Runs in a side process.
   LoadedConfiguration load_again(const ResolvedNames &first, const Configuration &running, ReloadRule rule) {
     auto loaded = load_configuration(options_, first, &running, rule);
-    if (loaded.shortage.empty()) saved_config_->on_loaded(loaded);
+    if (!loaded.shortage.empty()) return loaded;
+    saved_config_->on_loaded(loaded);
+    write_test_log(running, loaded);
     return loaded;
   }
 

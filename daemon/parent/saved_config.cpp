@@ -1,15 +1,26 @@
 #include "daemon/parent/saved_config.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/denial.hpp"
 #include "base/directory.hpp"
+#include "base/whole_file.hpp"
 #include "daemon/dump/dump.hpp"
 #include "daemon/options/runtime_paths.hpp"
 
 namespace sempervivum::daemon {
+
+void write_test_log(const Configuration &running, LoadedConfiguration &loaded) {
+  const auto path = running.config.global.files.reload_check_config.value_or("");
+  if (path.empty()) return;
+  const base::UniqueFd file{
+      open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0644)};
+  if (!file || !base::write_all(file.borrow(), loaded.test_output))
+    loaded.lines.push_back({base::Severity::error, "Cannot " + base::SystemError{errno, "write " + path}.message()});
+}
 
 void SavedConfig::on_loaded(LoadedConfiguration &loaded) {
   if (loaded.configuration) {

@@ -29,4 +29,8 @@ class SavedConfig {
   std::optional<std::string> reload_file_;
 };
 
+/// Writes the output of -t to the file that the running reload_check_config names, if any. A failure goes into
+/// `loaded.lines`, and refuses no reload.
+void write_test_log(const Configuration &running, LoadedConfiguration &loaded);
+
 }  // namespace sempervivum::daemon

@@ -357,9 +357,9 @@ constexpr auto global_rows = std::to_array<Keyword>({
     needless(value("random_seed", exact(integer(0, uint32_limit)), member<&G::random_seed>,
                    "Seed of the random number generator."),
              "random numbers are only used for the start times of checks and for values that must be unpredictable"),
-    needless(value("reload_check_config", maybe(path("[LOGFILE]")), member<&G::files, &Q::reload_check_config>,
-                   "Checks the configuration before a reload and writes the errors to this file."),
-             "every reload checks the configuration first and logs the errors"),
+    value("reload_check_config", maybe(path("[LOGFILE]")), member<&G::files, &Q::reload_check_config>,
+          "Refuses every reload of a file that fails -t, also by SIGHUP and with --force. Each reload replaces the "
+          "contents of LOGFILE with the output of that test. The keyword of the running configuration counts."),
     no_extra_words(missing_not_fatal(
         value("reload_time_file", path(), member<&G::files, &Q::reload_time_file>,
               "File with the time of the next reload: HH:MM:SS or YYYY-MM-DD HH:MM:SS. Append Z for UTC."))),

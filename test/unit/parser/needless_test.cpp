@@ -38,7 +38,6 @@ const Names needless{
     "virtual_server/real_server/MISC_CHECK/connect_timeout",
     "virtual_server/real_server/MISC_CHECK/fwmark",
     "global_defs/random_seed",
-    "global_defs/reload_check_config",
     "global_defs/tmp_config_directory",
     "global_defs/vrrp_netlink_cmd_rcv_bufs_force",
     "global_defs/vrrp_netlink_monitor_rcv_bufs_force",
