@@ -315,8 +315,8 @@ class NetworkCheck {
 
   void polled(const std::string &name, SourceSpan span) {
     if (config_.global.dynamic_interfaces == DynamicInterfaces::no && !known(name))
-      diagnostics_.add(FindingId::no_such_interface, span,
-                       fmt::format("there is no interface {}; the daemon will not start here", name));
+      diagnostics_.add(FindingId::no_such_interface, span, fmt::format("there is no interface {}", name),
+                       "remove the line");
   }
 
   void instance(const VrrpInstance &instance) {

@@ -164,7 +164,8 @@ constexpr auto url_rows = std::to_array<Keyword>({
     silent(value("regex_max_offset", exact(integer(0, uint32_limit, "BYTES")), member<&Url::regex_max_offset>,
                  "The match must not begin after this offset.")),
     needless(silent(options("regex_stack", parent_object, stack_line, "Stack of the pattern matcher, in bytes.")),
-             "a search has no separate stack, and ends without a result after a second or 2,000,000 steps"),
+             "a search has no separate stack, and ends without a result after a second, 2,000,000 steps or at its "
+             "memory limit"),
 });
 constexpr auto ssl_url_rows =
     url_rows +

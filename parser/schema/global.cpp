@@ -356,7 +356,7 @@ constexpr auto global_rows = std::to_array<Keyword>({
                          "Permission bits to clear in new files: a number, or names such as IRWXO|IWGRP.", "0177")),
     needless(value("random_seed", exact(integer(0, uint32_limit)), member<&G::random_seed>,
                    "Seed of the random number generator."),
-             "random numbers are only used for the start times of checks and for values that must be unpredictable"),
+             "as in keepalived, ${_RANDOM} is seeded from the time"),
     value("reload_check_config", maybe(path("[LOGFILE]")), member<&G::files, &Q::reload_check_config>,
           "Refuses every reload of a file that fails -t, also by SIGHUP and with --force. Each reload replaces the "
           "contents of LOGFILE with the output of that test. The keyword of the running configuration counts."),

@@ -221,7 +221,8 @@ constexpr Binding checked{[](void *object, Arguments &arguments, ReadContext &re
                           member<Member>.write};
 
 inline constexpr auto versions = std::to_array<Choice>({{"2", 2}, {"3", 3}});
-inline constexpr std::string_view nothing_polled = "the kernel reports link state changes; nothing is polled";
+inline constexpr std::string_view nothing_polled =
+    "the kernel reports each change of a link at once; interface_up_down_delays hides short losses";
 
 inline constexpr std::int64_t uint32_limit = 4294967295;
 inline constexpr std::int64_t int32_limit = 2147483647;
