@@ -28,6 +28,8 @@ struct Command {
   std::vector<std::string> argv;
   uid_t user = 0;
   gid_t group = 0;
+  /// The supplementary groups. If there are none, `group` takes their place.
+  std::vector<gid_t> groups{};
 
   bool operator==(const Command &) const = default;
 };

@@ -83,7 +83,8 @@ int CheckersProcess::start(const Configuration &configuration, ParentCallbacks p
     return exit_status_for(engine.error().code);
   }
   engine_ = std::move(*engine);
-  if (*predecessor) engine_->notify_scripts().inherit((*predecessor)->take_notify_scripts());
+  if (*predecessor)
+    engine_->notify_scripts().inherit(configuration.commands.with_groups((*predecessor)->take_notify_scripts()));
   apply_configuration(configuration);
   overrides_file_ = ServerOverridesFile{server_overrides_path(options_, configuration.config.process)};
   if (auto stored = overrides_file_.read())

@@ -173,7 +173,7 @@ std::optional<vrrp::HandoverState> VrrpProcess::inherit(const std::function<void
   else
     log_.warning(messages::not_taken_over, handover_client_->predecessor());
   if (!handover_state) handover_client_->wait_for_exit();
-  engine_->notify_scripts().inherit(handover_client_->take_notify_scripts());
+  engine_->notify_scripts().inherit(configuration_->commands.with_groups(handover_client_->take_notify_scripts()));
   inherit_events(handover_client_->take_event_history());
   handover_client_.reset();
   return handover_state;

@@ -14,6 +14,7 @@ namespace {
 
 /// The key of a command begins with the name of a user, which has no line feed.
 constexpr std::string_view probation_record = "\nprobation";
+constexpr std::string_view groups_record = "\ngroups";
 
 std::string key_of(const parser::Command &command, const std::optional<parser::Identity> &user) {
   ByteWriter key;
@@ -190,10 +191,20 @@ std::optional<base::Command> ResolvedCommands::find(const parser::Command &comma
   return found != entries_.end() ? found->second : std::nullopt;
 }
 
+std::vector<event::NotifyEvent> ResolvedCommands::with_groups(std::vector<event::NotifyEvent> events) const {
+  std::map<std::string, std::vector<gid_t>> groups;
+  for (const auto &[key, command] : entries_)
+    if (command && !command->groups.empty()) groups.emplace(base::probation_key(*command), command->groups);
+  for (auto &event : events)
+    for (auto &script : event.scripts) script.command.groups = groups[base::probation_key(script.command)];
+  return events;
+}
+
 // Each entry is two strings: the key and the command. An empty command must not run.
 //
-// A predecessor in a handover runs this table for a moment, and may know no probations. It takes the record of one for
-// the key of a command that it never looks up. A check without an interpreter is hidden from it, because it would fail.
+// A predecessor in a handover runs this table for a moment, and may know no probations or groups. It takes such a
+// record for the key of a command that it never looks up. A check without an interpreter is hidden from it, because it
+// would fail.
 std::string ResolvedCommands::serialise() const {
   ByteWriter out;
   for (const auto &[key, command] : entries_) {
@@ -201,13 +212,23 @@ std::string ResolvedCommands::serialise() const {
     const auto *probation = found == probations_.end() ? nullptr : &found->second;
     const bool lacks_interpreter = probation != nullptr && probation->until == base::Probation::Until::started;
     out.put(key, command && !lacks_interpreter ? bytes_of(*command) : "");
-    if (probation == nullptr) continue;
-    ByteWriter record;
-    record.put(probation_record, key, bytes_of(*command), std::uint32_t{lacks_interpreter}, probation->why,
-               probation->advice);
-    out.put(record.take(), "");
+    if (probation != nullptr)
+      out.put(ByteWriter{}
+                  .put(probation_record, key, bytes_of(*command), std::uint32_t{lacks_interpreter}, probation->why,
+                       probation->advice)
+                  .take(),
+              "");
+    if (command && !command->groups.empty()) out.put(ByteWriter{}.put(groups_record, key, command->groups).take(), "");
   }
   return out.take();
+}
+
+/// Returns false if the bytes are no record of supplementary groups.
+bool ResolvedCommands::read_groups(std::string_view record) {
+  ByteReader in{record};
+  std::string_view mark;
+  std::string key;
+  return in.read(mark) && mark == groups_record && in.read(key) && entries_[key] && in.read(entries_[key]->groups);
 }
 
 /// Returns false if the bytes are no record of a probation.
@@ -235,7 +256,8 @@ base::Expected<ResolvedCommands, std::string> ResolvedCommands::deserialise(std:
     const bool complete = in.read(key, value);
     auto command = read_command(value);
     if (!complete || (!value.empty() && !command)) return base::unexpected(std::string{"a damaged list of commands"});
-    if (!resolved.read_probation(key)) resolved.entries_[std::move(key)] = std::move(command);
+    if (!resolved.read_probation(key) && !resolved.read_groups(key))
+      resolved.entries_[std::move(key)] = std::move(command);
   }
   return resolved;
 }

@@ -15,6 +15,7 @@
 #include "base/script.hpp"
 #include "daemon/api/unused_script.hpp"
 #include "daemon/scripts/script_security.hpp"
+#include "event/notify_event.hpp"
 #include "parser/model/common.hpp"
 #include "parser/model/model.hpp"
 
@@ -33,6 +34,8 @@ class ResolvedCommands {
   std::optional<base::Command> find(const parser::Command &command, const std::optional<parser::Identity> &user) const;
 
   base::Probations probations() const;
+  /// Gives the notify scripts of a handover their supplementary groups, which its format lacks.
+  std::vector<event::NotifyEvent> with_groups(std::vector<event::NotifyEvent> events) const;
 
   bool empty() const { return entries_.empty(); }
 
@@ -43,6 +46,7 @@ class ResolvedCommands {
 
  private:
   bool read_probation(std::string_view record);
+  bool read_groups(std::string_view record);
 
   std::map<std::string, std::optional<base::Command>> entries_;
   /// It has the keys of `entries_`.

@@ -33,6 +33,12 @@ std::string standard_path() {
   return text.data();
 }
 
+const passwd *password_entry(const std::string &user) {
+  if (const auto *entry = getpwnam(user.c_str())) return entry;
+  const auto id = base::parse_number<unsigned>(user);
+  return id ? getpwuid(*id) : nullptr;
+}
+
 }  // namespace
 
 std::optional<FileFacts> ThisSystem::facts(const std::string &path) const {
@@ -63,11 +69,18 @@ std::optional<base::ScriptHeader> ThisSystem::script_header(const std::string &p
 }
 
 std::optional<UserFacts> ThisSystem::user(const std::string &name) const {
-  if (const auto *entry = getpwnam(name.c_str())) return UserFacts{entry->pw_uid, entry->pw_gid};
+  if (const auto *entry = password_entry(name)) return UserFacts{entry->pw_uid, entry->pw_gid};
   const auto id = base::parse_number<unsigned>(name);
-  if (!id) return std::nullopt;
-  const auto *entry = getpwuid(*id);
-  return UserFacts{*id, entry != nullptr ? entry->pw_gid : static_cast<gid_t>(*id)};
+  return id ? std::optional{UserFacts{*id, *id}} : std::nullopt;
+}
+
+std::vector<gid_t> ThisSystem::groups_of(const std::string &user) const {
+  const auto *entry = password_entry(user);
+  if (entry == nullptr) return {};
+  int count = NGROUPS_MAX;
+  std::vector<gid_t> groups(NGROUPS_MAX);
+  if (getgrouplist(std::string{entry->pw_name}.c_str(), entry->pw_gid, groups.data(), &count) < 0) return groups;
+  return {groups.begin(), groups.begin() + count};
 }
 
 std::optional<gid_t> ThisSystem::group(const std::string &name) const {

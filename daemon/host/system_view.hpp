@@ -46,6 +46,8 @@ class SystemView {
   /// Looks up a user by name or number. The result has the user's primary group.
   virtual std::optional<UserFacts> user(const std::string &name) const = 0;
   virtual std::optional<gid_t> group(const std::string &name) const = 0;
+  /// Returns the user's primary group and all groups that list the user; none if there is no such user.
+  virtual std::vector<gid_t> groups_of(const std::string &user) const = 0;
   /// Returns the directories that are searched for a command name without a slash.
   virtual std::vector<std::string> search_path() const = 0;
   /// Returns the effective user and group of this process.
@@ -61,6 +63,7 @@ class ThisSystem final : public SystemView {
   std::optional<base::ScriptHeader> script_header(const std::string &path) const override;
   std::optional<UserFacts> user(const std::string &name) const override;
   std::optional<gid_t> group(const std::string &name) const override;
+  std::vector<gid_t> groups_of(const std::string &user) const override;
   std::vector<std::string> search_path() const override;
   UserFacts self() const override;
 };

@@ -91,7 +91,8 @@ bool is_keepaliveds_redirection(const std::string &word) {
 }
 
 bool is_numeric_identity(const parser::Identity &identity) {
-  return base::parse_number<unsigned>(identity.user) || base::parse_number<unsigned>(identity.group.value_or(""));
+  return base::parse_number<unsigned>(identity.user) ||
+         base::parse_number<unsigned>(identity.group_name().value_or(""));
 }
 
 /// Returns the name in PATH that leads to the program. Many programs act by their name: pidof is a link to killall5.
@@ -151,7 +152,11 @@ CheckedScript ScriptSecurity::check(const parser::Command &command, const std::o
   if (!run_as) return result;
   result.command =
       parser::is_redirection_command(command.argv) ? redirection(command, *run_as) : program(command, *run_as, result);
-  if (result.command) result.disabled_by_keepalived = why_keepalived_disables(command, user, *result.command);
+  if (!result.command) return result;
+  const auto &named = command.run_as ? command.run_as : user ? user : global_.script_user;
+  if (global_.set_supplementary_groups || (named && named->has_colon()))
+    result.command->groups = system_.groups_of(named ? named->user : default_user);
+  result.disabled_by_keepalived = why_keepalived_disables(command, named, *result.command);
   return result;
 }
 
@@ -194,8 +199,7 @@ std::optional<base::Probation> ScriptSecurity::why_keepalived_disables(const par
     return base::Probation{
         .why = fmt::format("keepalived does not run `{}`, because it has no path and its user is not root", name),
         .advice = full_path_advice(found, system_)};
-  const auto &named = command.run_as ? command.run_as : user ? user : global_.script_user;
-  if (named && is_numeric_identity(*named))
+  if (user && is_numeric_identity(*user))
     return base::Probation{.why = "keepalived does not run a script whose user or group is a number",
                            .advice = "write the name of the user and of the group"};
   return std::nullopt;
@@ -257,8 +261,8 @@ std::optional<UserFacts> ScriptSecurity::find_default(CheckedScript &result) con
 
 std::optional<UserFacts> ScriptSecurity::look_up(const parser::Identity &identity) const {
   auto user = system_.user(identity.user);
-  if (!user || !identity.group) return user;
-  const auto group = system_.group(*identity.group);
+  if (!user || !identity.group_name()) return user;
+  const auto group = system_.group(*identity.group_name());
   if (!group) return std::nullopt;
   user->group = *group;
   return user;

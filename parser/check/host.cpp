@@ -90,7 +90,7 @@ class HostCheck {
     const auto &user = config_.global.script_user;
     if (!user) return;
     const bool good = host_.user_exists(user->user);
-    if (good && (!user->group || host_.group_exists(*user->group))) return;
+    if (good && (!user->group_name() || host_.group_exists(*user->group_name()))) return;
     unknown_user_ = true;
     diagnostics_.add(FindingId::unknown_user, config_.global.script_user_span,
                      fmt::format("script_user {}: there is no such {}", user->user, good ? "group" : "user"),

@@ -19,8 +19,14 @@ namespace sempervivum::parser {
 /// A user and group by name, as written; daemon/ resolves them.
 struct Identity {
   std::string user;
+  /// GROUP, `:GROUP` or `:`. The colon asks for the user's supplementary groups.
   std::optional<std::string> group;
 
+  bool has_colon() const { return group && group->starts_with(':'); }
+  std::optional<std::string> group_name() const {
+    if (!has_colon()) return group;
+    return *group == ":" ? std::nullopt : std::optional{group->substr(1)};
+  }
   bool operator==(const Identity &) const = default;
 };
 

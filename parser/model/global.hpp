@@ -176,6 +176,7 @@ struct GlobalDefs {
   SourceSpan script_user_span;
   bool enable_script_security = false;
   bool use_symlink_paths = false;
+  bool set_supplementary_groups = false;
   OptionalCommand startup_script;
   std::optional<base::Duration> startup_script_timeout;
   OptionalCommand shutdown_script;

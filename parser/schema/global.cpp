@@ -139,6 +139,10 @@ constexpr auto global_rows = std::to_array<Keyword>({
                             "(keepalived_script if it exists, else the daemon's user)")),
     flag("enable_script_security", member<&G::enable_script_security>,
          "Refuses to run a script as root if a non-root user could modify it."),
+    value("set_supplementary_groups", boolean(), member<&G::set_supplementary_groups>,
+          "Gives every script the supplementary groups of its user. For one script or for script_user, write `:` in "
+          "place of GROUP, or `:GROUP`.",
+          "false", "2.4.4"),
     value("use_symlink_paths", boolean(), member<&G::use_symlink_paths>,
           "Runs scripts by their configured path. Otherwise symbolic links are resolved, except one that is in the "
           "directory of its file, and again when the resolved file is gone.",

@@ -60,6 +60,7 @@ class FakeSystem final : public SystemView {
     const auto found = groups.find(name);
     return found != groups.end() ? std::optional{found->second} : std::nullopt;
   }
+  std::vector<gid_t> groups_of(const std::string &) const override { return {}; }
   std::vector<std::string> search_path() const override { return {"/opt/empty", "/bin", "/usr/bin"}; }
   UserFacts self() const override { return own; }
 };
