@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <ctime>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string_view>
 #include <system_error>
@@ -20,7 +21,8 @@
 namespace sempervivum::daemon {
 namespace {
 
-std::optional<std::string> environment(std::string_view name) {
+std::optional<std::string> environment(const decltype(Options::environment) &given, std::string_view name) {
+  if (const auto found = given.find(name); found != given.end()) return found->second;
   const char *value = std::getenv(std::string{name}.c_str());
   if (value == nullptr) return std::nullopt;
   return value;
@@ -53,7 +55,7 @@ parser::SourceOptions source_options(const Options &options) {
           .working_directory = current_directory(),
           .built_ins = {
               .config_id = options.config_id.empty() ? parser::config_id_of(base::host_name()) : options.config_id,
-              .environment = environment,
+              .environment = std::bind_front(environment, options.environment),
               .random_seed = static_cast<std::uint32_t>(std::time(nullptr))}};
 }
 
@@ -73,12 +75,9 @@ parser::Loaded check_file(const Options &options, CheckScope scope, parser::File
   return loaded;
 }
 
-parser::Loaded check_file(const std::string &file, const std::string &config_id) {
-  Options options;
-  options.config_file = file;
-  options.config_id = config_id;
+parser::Loaded check_file(const Options &options) {
   PipedFiles files;
-  files.add(file);
+  files.add(options.config_file);
   return check_file(options, CheckScope::this_host, files);
 }
 

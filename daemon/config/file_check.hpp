@@ -39,8 +39,8 @@ enum class CheckScope : unsigned char {
 /// Reads and checks `options.config_file` as a daemon with these options would read it.
 parser::Loaded check_file(const Options &options, CheckScope scope, parser::FileReader &files);
 
-/// Returns what `keepalived --check -f FILE -i CONFIG_ID` finds. An empty id stands for this host's name.
-parser::Loaded check_file(const std::string &file, const std::string &config_id);
+/// Returns what `keepalived --check` finds with these options.
+parser::Loaded check_file(const Options &options);
 
 /// The same for the preprocessed source of a running daemon. It lacks the findings about includes and parameters.
 /// `names` replace those of iproute2's files.

@@ -11,6 +11,7 @@
 #include <sys/types.h>
 
 #include <chrono>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -47,6 +48,8 @@ struct Options {
   bool config_file_given = false;
   std::string config_id;  // empty: the node name up to its first dot
   bool all_config = false;
+  /// Variables for ${_ENV NAME}, which take precedence over this process's. keepalivedctl fills in those of the daemon.
+  std::map<std::string, std::string, std::less<>> environment;
 
   bool run_vrrp = true;
   bool run_checkers = true;

@@ -33,9 +33,11 @@ int check(const Invocation &invocation) {
   const auto config = daemon_config(invocation.socket);
   if (!config) return fail_with(exit_usage, config.error());
   if (!config->warning.empty()) print_error(config->warning + "\n");
+  const auto process = daemon_pid_for(status_socket(invocation.socket));
   options.config_file = config->file;
   options.config_id = config->config_id;
-  const auto running = options_of_daemon(command_line_of(daemon_pid_for(status_socket(invocation.socket))));
+  options.environment = reading_options(*config, process).environment;
+  const auto running = options_of_daemon(command_line_of(process));
   options.net_namespace = running.net_namespace;
   options.all_config = running.all_config;
   options.snmp = running.snmp;

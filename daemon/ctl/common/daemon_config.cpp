@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <fstream>
 #include <utility>
 #include <vector>
 
@@ -40,6 +41,16 @@ void add_ssl_problems(const daemon::StatusPage &page, std::string &warning) {
 
 daemon::Options options_of_daemon(std::vector<std::string> words) {
   return words.empty() ? daemon::Options{} : daemon::parse_options(argv_of(words)).options;
+}
+
+daemon::Options reading_options(const DaemonConfig &config, pid_t process) {
+  daemon::Options options;
+  options.config_file = config.file;
+  options.config_id = config.config_id;
+  std::ifstream variables{fmt::format("/proc/{}/environ", process)};
+  for (std::string name, value; std::getline(variables, name, '=') && std::getline(variables, value, '\0');)
+    options.environment.emplace(name, value);
+  return options;
 }
 
 base::Expected<DaemonConfig, std::string> config_of_daemon(const daemon::DaemonReport &report, pid_t process) {

@@ -24,6 +24,9 @@ struct DaemonConfig {
 /// Reads the command line of a daemon, which begins with its program. An empty one gives the defaults.
 daemon::Options options_of_daemon(std::vector<std::string> words);
 
+/// Returns the options with which the daemon `process` reads the file. Only root can read its environment.
+daemon::Options reading_options(const DaemonConfig &config, pid_t process);
+
 /// Returns the file that a daemon reports, or else the one that the command line of `process` names. Without either it
 /// is the default file. The error is a message for the user.
 base::Expected<DaemonConfig, std::string> config_of_daemon(const daemon::DaemonReport &report, pid_t process);

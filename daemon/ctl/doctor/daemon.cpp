@@ -89,7 +89,7 @@ ExaminedConfig read_config(const ExaminedDaemon &daemon, bool wants_file) {
         {.socket = control_socket(daemon.status_socket), .target = daemon::running_source_path, .method = "POST"});
     if (reply.kind == Reply::Kind::answered && reply.status == 200) return {daemon::check_source(reply.body), true};
   }
-  return {daemon::check_file(daemon.config.file, daemon.config.config_id)};
+  return {daemon::check_file(reading_options(daemon.config, daemon.pid))};
 }
 
 }  // namespace sempervivum::ctl

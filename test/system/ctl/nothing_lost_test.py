@@ -59,6 +59,12 @@ def test_check_without_a_file_fails_for_what_the_host_lacks(node, change, kind):
     assert ctl(node, "check", CONFIG)[0] == 0
 
 
+def test_check_and_doctor_use_the_environment_of_the_daemon(node):
+    started(node, MASTER.replace("eth0", "${_ENV LINK}"), prefix=("env", "LINK=eth0")).wait_state("MASTER")
+    assert ctl(node, "check") == (0, "", "")
+    assert json.loads(ctl(node, "doctor", "--json")[1])["findings"] == []
+
+
 def test_check_finds_a_program_that_is_only_in_the_path_of_a_service(node):
     started(node, CHECKED.replace(SCRIPT, "true"))
     node.run("env", "PATH=/nowhere", CTL, "check")
