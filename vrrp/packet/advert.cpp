@@ -269,6 +269,9 @@ bool may_be_a_master(RejectReason reason) {
     case auth_ext_unknown_key:
     case auth_ext_invalid_hmac:
     case auth_ext_stale:
+    case auth_ext_replay:
+    case ttl:
+    case unicast_source:
     case kind: return true;
     default: return false;
   }

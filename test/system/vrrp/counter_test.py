@@ -64,7 +64,7 @@ def test_every_dropped_advert_has_its_reason_counted(node, raw_sender):
     after = counters(node)
     changed = {name: after[name] - before[name] for name in after if after[name] != before[name]}
     assert changed.pop("Adverts sent") >= 2 and changed.pop("Worst lag", 0) >= 0
-    assert sorted(changed.values()) == [1, 1, 1, 2], changed  # TTL twice, version, and that makes a second master
+    assert changed == {"invalid TTL or hop limit": 2, "wrong VRRP version": 1, "Adverts of second masters": 3, "Second masters": 1}
     assert before["Transitions"] == 2 and before["Send errors"] == 0
 
 
