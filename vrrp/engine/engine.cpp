@@ -347,6 +347,7 @@ void Engine::check_host_setup() {
 // What the engine has failed to do.
 
 void Engine::add_problems(base::Problems &problems) const {
+  for (const auto &what : plan_.left_out) problems.warn(base::ProblemKind::lines_skipped, what + "; left out");
   host_setup_.add_problems(problems);
   scripts_.add_problems(problems);
   trackers_.files().add_problems(problems);
