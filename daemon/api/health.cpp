@@ -205,8 +205,11 @@ void HealthCheck::backup(const InstanceStatus &instance) {
       warn(Kind::vips_differ, fmt::format("the master {} advertises other VIPs than {} has here",
                                           router.address.to_string(), instance.name));
   const auto &vip = instance.stray_vip;
-  if (vip && now_ - instance.since.value_or(started_) > release_grace && !is_master_of(*vip))
-    warn(Kind::stray_vip, fmt::format("{} is backup, and this host has its VIP {}", instance.name, vip->to_string()));
+  if (!vip || now_ - instance.since.value_or(started_) <= release_grace || is_master_of(*vip)) return;
+  const auto where =
+      instance.stray_interface ? fmt::format(" on {}, without arp_ignore", *instance.stray_interface) : "";
+  warn(Kind::stray_vip,
+       fmt::format("{} is backup, and this host has its VIP {}{}", instance.name, vip->to_string(), where));
 }
 
 bool HealthCheck::is_master_of(const base::IpAddress &address) const {

@@ -224,6 +224,8 @@ struct InstanceStatus {
   std::optional<std::uint32_t> flapping{};
   /// In FAULT the instance follows no master. This is the one that it hears nevertheless.
   base::Omittable<MasterStatus> heard_master{};
+  /// The interface of `stray_vip`, if that is not the VIP's own and the host answers ARP for it.
+  base::Omittable<std::string> stray_interface{};
 
   /// Only for SNMP: why the instance last became master, and why it last dropped a packet.
   std::optional<Why> mastered_by{};
@@ -244,6 +246,6 @@ BOOST_DESCRIBE_STRUCT(InstanceStatus, (),
                        group, faults, held, tracked, counters, source, peers, heard, refused, waits, second_master,
                        second_master_at, near_failover_at, statistics, garp_delay, maintenance, dropped_trackers,
                        findings, nopreempt, preempt_delay, vip_traffic, without_vip, stray_vip, second_master_address,
-                       flapping, heard_master))
+                       flapping, heard_master, stray_interface))
 
 }  // namespace sempervivum::vrrp

@@ -6,6 +6,7 @@
 #include "base/wall_time.hpp"
 #include "vrrp/dump/statistics.hpp"
 #include "vrrp/examination/observation.hpp"
+#include "vrrp/examination/other_interface.hpp"
 #include "vrrp/track/instance_health.hpp"
 
 namespace sempervivum::vrrp {
@@ -131,7 +132,8 @@ void add_peer_status(InstanceStatus &status, const Instance &instance) {
   status.flapping = instance.flaps().flapping(now);
 }
 
-InstanceStatus full_status(const DumpView &view, const Instance &instance, const TrackerResults &results) {
+InstanceStatus full_status(const DumpView &view, const Instance &instance, const TrackerResults &results,
+                           const OtherInterfaces &others) {
   const auto &plan = instance.plan();
   auto status = basic_status(instance);
   status.name = plan.name;
@@ -156,6 +158,10 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
   status.vip_traffic = plan.vip_use.traffic;
   status.without_vip = plan.vip_use.without_vip;
   if (!status.is_master()) status.stray_vip = masters_vip(plan, view.link_cache);
+  if (const auto answered = status.is_master() || status.stray_vip ? std::nullopt : others.answered_vip(plan)) {
+    status.stray_vip = answered->first;
+    status.stray_interface = answered->second;
+  }
   add_peer_status(status, instance);
   return status;
 }
@@ -164,9 +170,10 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
 
 std::vector<InstanceStatus> take_instances(const DumpView &view, std::size_t first, std::size_t count) {
   const auto results = view.trackers.results(view.scripts);
+  const OtherInterfaces others{view.link_cache};
   std::vector<InstanceStatus> all;
   for (auto index = first; index < view.instances.size() && all.size() < count; ++index)
-    all.push_back(full_status(view, *view.instances[index], results));
+    all.push_back(full_status(view, *view.instances[index], results, others));
   return all;
 }
 

@@ -28,6 +28,13 @@ void ask_netlink(int bus, netlink::Batch request, const std::function<void(const
   if (channel) std::ignore = netlink::request_and_wait(*channel, std::move(request), visit, std::chrono::seconds{1});
 }
 
+/// Returns the larger of the interface's own value and that of `all`.
+std::optional<std::int64_t> setting_in_force(const std::string &link, std::string_view setting) {
+  const auto all = netlink::read_sysctl(netlink::interface_setting(base::Family::ipv4, "all", setting));
+  const auto own = netlink::read_sysctl(netlink::interface_setting(base::Family::ipv4, link, setting));
+  return all ? std::optional{std::max(*all, own.value_or(0))} : std::nullopt;
+}
+
 netlink::Parsed<void> take_chain_attribute(const netlink::Attribute &attribute, FilterChain &chain) {
   if (attribute.type == NFTA_CHAIN_TABLE) chain.table = netlink::read_text(attribute.value);
   if (attribute.type == NFTA_CHAIN_NAME) chain.name = netlink::read_text(attribute.value);
@@ -93,12 +100,20 @@ std::uint64_t reverse_path_drops() {
 }
 
 RpFilter rp_filter_of(const std::string &link) {
-  const auto value_of = [](const std::string &name) {
-    return netlink::read_sysctl(netlink::interface_setting(base::Family::ipv4, name, "rp_filter")).value_or(0);
-  };
-  const auto mode = std::max(value_of("all"), value_of(link));
+  const auto mode = setting_in_force(link, "rp_filter").value_or(0);
   if (mode == 0) return RpFilter::off;
   return mode == 1 ? RpFilter::strict : RpFilter::loose;
+}
+
+bool answers_all_arp(const std::string &link) {
+  if (setting_in_force(link, "arp_ignore") != 0 || setting_in_force(link, "arp_filter") != 0) return false;
+  bool has_filter = std::ifstream{"/proc/self/net/arp_tables_names"}.peek() != EOF;
+  for (const auto family : std::array<std::uint8_t, 3>{NFPROTO_ARP, NFPROTO_NETDEV, NFPROTO_BRIDGE}) {
+    netlink::Batch request;
+    request.begin(NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETCHAIN, NLM_F_DUMP, nfgenmsg{family, NFNETLINK_V0, 0});
+    ask_netlink(NETLINK_NETFILTER, std::move(request), [&](const netlink::Message &) { has_filter = true; });
+  }
+  return !has_filter;
 }
 
 std::string name_of_link(base::InterfaceIndex link) {

@@ -17,6 +17,10 @@ std::uint64_t reverse_path_drops();
 /// Returns the mode that applies to an interface: the larger of its own value and that of `all`.
 RpFilter rp_filter_of(const std::string &link);
 
+/// Returns whether the interface answers ARP for the addresses of other interfaces: it has neither arp_ignore nor
+/// arp_filter, and the host has no chain of arptables or nftables that sees ARP.
+bool answers_all_arp(const std::string &link);
+
 /// Returns an empty name if there is no such interface.
 std::string name_of_link(base::InterfaceIndex link);
 

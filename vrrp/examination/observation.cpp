@@ -45,9 +45,7 @@ std::string other_link_with_subnet(const Link &link, const base::IpAddress &vip,
 
 std::optional<AddressProbe> probe_for(const base::IpAddress &address, const Link *link, const LinkCache &link_cache,
                                       const OwnAddresses &own) {
-  if (link == nullptr || !link->is_up() || link->has(LinkFlag::no_arp) || link->hardware_type != ARPHRD_ETHER ||
-      is_virtual_mac(link->address))
-    return std::nullopt;
+  if (link == nullptr || !uses_arp(*link) || is_virtual_mac(link->address)) return std::nullopt;
   AddressProbe probe{address,       link->index, link->name,
                      link->address, {},          other_link_with_subnet(*link, address, link_cache, own)};
   if (address.family() == base::Family::ipv4) return probe;
@@ -119,6 +117,10 @@ ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<V
     if (one.address.family() == plan.family && !own.is_virtual(one)) examined.own_addresses.push_back(one.address);
   });
   return examined;
+}
+
+bool uses_arp(const Link &link) {
+  return link.is_up() && !link.has(LinkFlag::no_arp) && link.hardware_type == ARPHRD_ETHER;
 }
 
 void find_shared_vips(std::span<ExaminedInstance> instances) {

@@ -90,6 +90,9 @@ struct ExaminedInstance {
 ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<VirtualLinkPlan> &links,
                                    const netlink::LinkCache &link_cache, const OwnAddresses &own);
 
+/// Returns whether the interface is up, and has ARP and neighbour discovery.
+bool uses_arp(const netlink::Link &link);
+
 /// Fills ExaminedInstance::vrids_with_same_vip.
 void find_shared_vips(std::span<ExaminedInstance> instances);
 

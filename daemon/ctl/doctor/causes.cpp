@@ -297,6 +297,12 @@ class CauseList {
       if (!is_new || problem.kind == ProblemKind::check_fails || is_explained(problem.kind, diagnosis)) continue;
       auto cause = cause_of(problem, status.name, diagnosis.has(FindingKind::no_master));
       if (problem.kind == ProblemKind::fault) cause.help = fault_help(status);
+      if (problem.kind == ProblemKind::stray_vip && status.stray_interface) {
+        cause.level = FindingLevel::error;
+        cause.rank = Rank::seen;
+        cause.help =
+            "it answers ARP for the VIP: sysctl -w net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2";
+      }
       add(std::move(cause));
     }
   }

@@ -74,7 +74,9 @@ class Joiner {
     const auto lacks_master = [](const RouterMember &one) { return one.has(FindingKind::no_master); };
     if (sees_all_ && std::ranges::all_of(members, lacks_master)) add_no_master(members);
     for (const auto &member : members) {
-      const auto has_vip_too = [&](const RouterMember &one) { return &one != &member && one.adverts->has_vip; };
+      const auto has_vip_too = [&](const RouterMember &one) {
+        return &one != &member && (one.adverts->has_vip || one.has(FindingKind::stray_vip));
+      };
       const bool is_peers_vip = std::ranges::any_of(members, has_vip_too);
       if (is_explained && is_peers_vip)
         for (const auto kind : symptom_kinds) replace(member, kind, std::nullopt);
