@@ -91,6 +91,7 @@ struct TrackerStatus {
   std::optional<bool> ok{};
   int weight = 0;
   /// For a script: the time and the outcome of the run that changed its result, and whether it runs now.
+  /// For processes that fail, `why` says how many match.
   std::optional<double> since{};
   std::string why{};
   bool running = false;

@@ -1,5 +1,7 @@
 #include "vrrp/dump/status.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 
@@ -39,11 +41,27 @@ TrackerKind tracker_kind(FaultReason reason) {
   }
 }
 
-TrackerStatus tracker_status(const Track &track, const ScriptMonitor &scripts) {
+/// Any user may read the text, so it has no arguments of the command.
+std::string process_count_text(const std::string &tracker, const DumpView &view) {
+  const auto &all = view.plan.trackers.processes;
+  const auto plan = std::ranges::find(all, tracker, &ProcessPlan::name);
+  const auto *quorum = view.trackers.processes().quorum(tracker);
+  if (plan == all.end() || plan->command.empty() || quorum == nullptr) return {};
+  const auto &program = plan->command.front();
+  const bool is_above = quorum->count() > plan->max_count;
+  return fmt::format("the number of processes with the {} {}{} is {}, and {} is {}",
+                     plan->full_command ? "command line" : "name", program.substr(0, program.find(' ')),
+                     plan->command.size() > 1 || program.find(' ') != program.npos ? " ..." : "", quorum->count(),
+                     is_above ? "quorum_max" : "quorum", is_above ? plan->max_count : plan->min_count);
+}
+
+TrackerStatus tracker_status(const Track &track, const DumpView &view) {
+  const auto &scripts = view.scripts;
   TrackerStatus status{.kind = tracker_kind(track.reason),
                        .name = std::string{track.subject},
                        .weight = track.reverse ? -track.weight : track.weight};
   if (track.verdict != Verdict::unknown) status.ok = (track.verdict == Verdict::good) != track.reverse;
+  if (status.kind == TrackerKind::process && status.ok == false) status.why = process_count_text(status.name, view);
   if (track.reason != FaultReason::tracked_script_failed) return status;
   status.running = scripts.is_running(status.name);
   status.early_runs = scripts.early_runs(status.name);
@@ -146,7 +164,7 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
   for (const auto &address : plan.excluded) status.addresses.push_back(address_status(address, true, view.link_cache));
   for (const auto &fault : instance.health().faults) status.faults.push_back(describe(FaultSet{fault}));
   for (const auto &track : tracks(plan, view.link_cache, results))
-    status.tracked.push_back(tracker_status(track, view.scripts));
+    status.tracked.push_back(tracker_status(track, view));
   status.dropped_trackers = plan.dropped_trackers;
   status.refused = instance.refusals();
   status.waits = !instance.health().ready || instance.router().awaits_link();

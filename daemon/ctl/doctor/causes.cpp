@@ -93,6 +93,8 @@ std::string_view help_for(ProblemKind kind) {
 
 /// Says why each failing tracker fails, where the daemon knows it.
 std::string tracker_help(const vrrp::TrackerStatus &tracker) {
+  if (tracker.kind == vrrp::TrackerKind::process && !tracker.why.empty())
+    return fmt::format("{}: {}; compare with ps -eo comm,args\n", tracker.name, tracker.why);
   if (tracker.kind != vrrp::TrackerKind::script) return {};
   return fmt::format("{0}: {1}; keepalivedctl try {0} shows its output\n", tracker.name,
                      tracker.why.empty() ? "it fails" : tracker.why);
