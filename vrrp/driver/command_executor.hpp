@@ -86,6 +86,7 @@ class CommandExecutor {
   /// Returns the first name in the command that is neither an instance nor a sync group.
   std::optional<std::string> unknown(const OperatorCommand &command) const;
   void execute(OperatorCommand command, Done done, base::Instant now);
+  bool has_command() const { return !pending_.empty(); }
   /// Whether poll() has to be called after the decisions of a router.
   bool is_watching() const { return !pending_.empty() || !overrides_.held().empty(); }
   void poll(base::Instant now);

@@ -245,7 +245,7 @@ void Engine::on_announcement(base::InterfaceIndex link, const base::IpAddress &a
   if (interface == nullptr || !own_.is_planned(address)) return;
   const auto now = base::Clock::now();
   split_brain_repair_.on_announcement(now);
-  examiner_.on_announcement(address, sender, may_be_echo);
+  examiner_.on_announcement(address, sender, may_be_echo, commands_.has_command());
   stop_sequence_.on_announcement(interface->name, address, now);
 }
 

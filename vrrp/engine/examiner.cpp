@@ -17,6 +17,8 @@ namespace {
 
 /// A healthy peer steps down within this time.
 constexpr std::chrono::seconds time_to_settle{1};
+/// A successor's first advert precedes its announcements, but arrives at another socket.
+constexpr std::chrono::milliseconds time_to_read_advert{50};
 constexpr std::chrono::seconds first_repeats{10};
 constexpr std::chrono::seconds later_repeats{60};
 /// The delay before an examination that has failed for a shortage, or has lacked probes, is repeated.
@@ -97,11 +99,12 @@ void Examiner::on_state_change(std::string_view instance, State state) {
   schedule_check(due);
 }
 
-void Examiner::on_announcement(const base::IpAddress &address, const base::HardwareAddress &sender, bool may_be_echo) {
+void Examiner::on_announcement(const base::IpAddress &address, const base::HardwareAddress &sender, bool may_be_echo,
+                               bool is_urgent) {
   if (stopped_) return;
   if (announced_.size() < max_announced_vips && announced_[address].size() < max_announcers)
     announced_[address].insert({sender, may_be_echo});
-  schedule_check(base::Clock::now() + time_to_settle);
+  schedule_check(base::Clock::now() + (is_urgent ? time_to_read_advert : time_to_settle));
 }
 
 void Examiner::schedule_check(base::Instant time) {
@@ -174,6 +177,7 @@ void Examiner::begin(std::span<const Instance *const> chosen) {
   for (const auto *instance : chosen) {
     round_->instances.push_back(
         examined_instance(instance->plan(), dependencies_.links, dependencies_.link_cache, dependencies_.own));
+    round_->instances.back().awaits_successor = instance->router().in_switchover();
     scheduled_[instance->plan().name].due.reset();
   }
   round_->host = host_addresses(dependencies_.link_cache, dependencies_.own);

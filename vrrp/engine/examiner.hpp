@@ -47,8 +47,10 @@ class Examiner {
   ~Examiner();
 
   void on_state_change(std::string_view instance, State state);
-  /// `may_be_echo` is the result of announce/echo_counter.hpp.
-  void on_announcement(const base::IpAddress &address, const base::HardwareAddress &sender, bool may_be_echo);
+  /// `may_be_echo` is the result of announce/echo_counter.hpp. During a manual failover the check `is_urgent`, because
+  /// a successor whose adverts are filtered here stops sending them when this master resumes.
+  void on_announcement(const base::IpAddress &address, const base::HardwareAddress &sender, bool may_be_echo,
+                       bool is_urgent);
   /// Cancels the running examination, and starts no further one.
   void stop();
 

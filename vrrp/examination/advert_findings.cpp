@@ -323,7 +323,8 @@ DoctorFinding refusal_finding(const IpAddress &sender, const std::string &reason
 
 void check_routers(const ExaminedInstance &instance, const Observation &seen, Diagnosis &result) {
   for (const auto &router : seen.routers)
-    if (is_on_link(instance, router) && keeps_advertising(router)) RouterCheck{instance, seen, router, result}.run();
+    if (is_on_link(instance, router) && (instance.awaits_successor || keeps_advertising(router)))
+      RouterCheck{instance, seen, router, result}.run();
   // A router that has our VIP under another VRID is a peer. A free VRID here would make two masters.
   std::set<std::string> peers;
   for (const auto &finding : result.findings)

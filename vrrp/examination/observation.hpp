@@ -81,6 +81,8 @@ struct ExaminedInstance {
   std::set<std::string> vmacs{};
   /// The VRIDs of the file's other instances on `link` that have one of its VIPs. Only keepalivedctl fills it.
   std::set<base::Vrid> vrids_with_same_vip{};
+  /// The master has resigned for a manual failover, so even a single advert comes from another master.
+  bool awaits_successor = false;
 
   bool is_reported_backup() const { return reported && reported->state != State::master; }
   bool operator==(const ExaminedInstance &) const = default;

@@ -32,7 +32,9 @@ void print_outcomes(const daemon::VrrpReply &result, unsigned status, std::strin
       print_error(line);
   }
   if (std::ranges::any_of(result.outcomes, no_peer_took_over))
-    print_error("'keepalivedctl doctor' looks for the cause\n");
+    print_error(
+        "if a peer did take over, its adverts were lost or a packet filter drops them; 'keepalivedctl doctor' looks "
+        "for the cause\n");
   if (status == daemon::status_not_saved)
     print_error("this will be forgotten at a restart: keepalived cannot write its state file; see its log\n");
 }

@@ -130,7 +130,8 @@ void describe_service(const Evidence &evidence, DoctorReport &report) {
     report.not_examined.push_back("whether these ports, which are bound to ::, accept IPv4: " + port_list(doubtful));
   if (!is_balanced && plan.vip_use.traffic == vrrp::VipTraffic::accepted && ports.size() == ports.count(vrrp::ssh_port))
     report.notes.push_back({plan.name, no_port_note(vip, evidence.seen), "no-listener", true});
-  report.not_examined.emplace_back("whether this host's packet filter lets clients reach those ports");
+  report.not_examined.emplace_back(
+      "whether this host's packet filter lets clients reach those ports, and would let a peer's adverts in");
 }
 
 std::string heading(const DoctorReport &report) {
