@@ -49,7 +49,7 @@ groups:
           unless on (ip_address) (
             (keepalived:vip:configured unless on (instance, ip_address) keepalived_vrrp_state)
             and on (ip_address) (
-              keepalived_vrrp_state == 1
+              (keepalived_vrrp_state == 1 or (keepalived_vrrp_state and on (instance, iname) keepalived_vrrp_standby == 1))
               unless on (instance, iname) increase(keepalived_advertisements_received_total[1m]) == 0
             )
           )
@@ -62,13 +62,17 @@ groups:
         expr: >
           max without (ip_address, intf) (keepalived_vrrp_state) == 3
           unless on (instance, iname) keepalived_vrrp_maintenance == 1
+          unless on (instance, iname) keepalived_vrrp_standby == 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.iname }} on {{ $labels.instance }} is in FAULT state and cannot take over"
 
       - alert: KeepalivedCheckFails
-        expr: keepalived_script_status == 0 unless on (instance) keepalived_vrrp_maintenance == 1
+        expr: >
+          keepalived_script_status == 0
+          unless on (instance) keepalived_vrrp_maintenance == 1
+          unless on (instance, name) keepalived_script_standby == 1
         for: 2m
         labels: {severity: warning}
         annotations:

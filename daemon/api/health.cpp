@@ -77,6 +77,7 @@ class HealthCheck {
   void add(const Omittable<std::vector<Problem>> &problems);
   void waiting(std::string_view name, std::string_view for_what, double since, std::string_view cause = {});
   void fault(const InstanceStatus &instance);
+  void standby(const InstanceStatus &instance);
   void master(const InstanceStatus &instance);
   void backup(const InstanceStatus &instance);
   void recent_trouble(const InstanceStatus &instance);
@@ -151,19 +152,21 @@ void HealthCheck::instance(const InstanceStatus &instance) {
   if (instance.flapping)
     warn(Kind::flapping, fmt::format("{} keeps moving: {} failovers within {} minutes", instance.name,
                                      *instance.flapping, vrrp::FlapDetector::window.count()));
-  if (instance.state == State::fault) return fault(instance);
+  if (instance.state == State::fault && !instance.standby) return fault(instance);
   if (instance.state == State::master) master(instance);
-  if (instance.state == State::backup) backup(instance);
+  if (instance.state == State::backup || instance.standby) backup(instance);
   if (instance.vip_traffic == vrrp::VipTraffic::service_blocked)
     warn(Kind::vip_blocked, fmt::format("strict mode drops the packets to the VIPs of {}", instance.name));
   if (instance.state == State::init) waiting(instance.name, "has been in INIT", since, awaited_result(instance));
   if (instance.awaits_link())
     waiting(instance.name, "has waited for its link", since);
+  else if (instance.standby)
+    standby(instance);
   else if (instance.state == State::backup && !instance.master)
     waiting(instance.name, "has heard no master", since);
   for (const auto &tracker : instance.tracked)
-    if (tracker.ok == false) warn(Kind::check_fails, fmt::format("{} fails", tracker.name));
-  if (const auto &command = instance.held; command && is_held_back(instance))
+    if (tracker.is_failing()) warn(Kind::check_fails, fmt::format("{} fails", tracker.name));
+  if (const auto &command = instance.held; command && !instance.standby && is_held_back(instance))
     warn(Kind::hold,
          fmt::format("preemption is disabled since the failover by {} at {}", command->by, time_text(*command)));
   recent_trouble(instance);
@@ -175,6 +178,13 @@ void HealthCheck::fault(const InstanceStatus &instance) {
     return fail(Kind::group_fault,
                 fmt::format("{} is in fault with its sync group {}{}", instance.name, *instance.group, cause));
   fail(Kind::fault, instance.name + " is in fault" + cause);
+}
+
+void HealthCheck::standby(const InstanceStatus &instance) {
+  if (instance.waits)
+    waiting(instance.name, "has been starting", started_, awaited_result(instance));
+  else if (!instance.heard_master)
+    fail(Kind::no_master, instance.name + " is a standby, and hears no master");
 }
 
 void HealthCheck::master(const InstanceStatus &instance) {
@@ -200,8 +210,9 @@ void HealthCheck::master(const InstanceStatus &instance) {
 }
 
 void HealthCheck::backup(const InstanceStatus &instance) {
+  const auto master = instance.known_master();
   for (const auto &router : instance.heard)
-    if (router.other_vips && !router.rejected && instance.master && instance.master->address == router.address)
+    if (router.other_vips && !router.rejected && master && master->address == router.address)
       warn(Kind::vips_differ, fmt::format("the master {} advertises other VIPs than {} has here",
                                           router.address.to_string(), instance.name));
   const auto &vip = instance.stray_vip;

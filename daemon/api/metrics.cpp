@@ -77,6 +77,9 @@ constexpr std::array instance_metrics{
     Metric{{"vrrp_held", "1 if preemption is disabled after a manual failover."},
            "gauge",
            [](const InstanceStatus &one) -> Sample { return one.held.has_value(); }},
+    Metric{{"vrrp_standby", "1 if a role check keeps the instance from being master, and it hears a master."},
+           "gauge",
+           [](const InstanceStatus &one) -> Sample { return one.is_sound_standby(); }},
     Metric{{"near_failovers_total", "Adverts that arrived only just before a takeover."},
            "counter",
            [](const InstanceStatus &one) -> Sample { return one.counters.near_failovers; }},
@@ -236,6 +239,8 @@ std::string metrics_text(const StatusPage &page) {
                 [](const auto &script) { return script.ok.value_or(false); });
   write_scripts(text, page, {"script_state", "1 while the tracked script runs."},
                 [](const auto &script) { return script.running; });
+  write_scripts(text, page, {"script_standby", "1 if the script is a role check that says standby."},
+                [](const auto &script) { return script.standby.has_value(); });
   write_servers(text, page);
   write_health(text, page);
   text.begin({"config_last_reload_successful", "0 if the last reload was refused."}, "gauge");

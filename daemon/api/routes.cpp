@@ -37,6 +37,8 @@ HttpAnswer ready(const StatusPage &page, std::string_view) { return probe(page, 
 /// Describes a node that has instances, no problem, and is master of none.
 std::string standby_summary(const StatusPage &page) {
   if (!page.ready) return "waiting for the election of a master";
+  const auto standby = std::ranges::find_if(page.instances, &vrrp::InstanceStatus::is_sound_standby);
+  if (standby != page.instances.end()) return standby->name + " is a standby, and hears a master";
   if (page.instances.size() == 1)
     return fmt::format("{} is backup and ready to take over", page.instances.front().name);
   return fmt::format("all {} instances are backup and ready to take over", page.instances.size());

@@ -227,6 +227,10 @@ constexpr std::array table{
               set<&Options::log_addresses, true>},
     OptionRow{0, "status", required, "all|root|GROUP|off", "who may query the daemon's status with keepalivedctl (all)",
               keep<&Options::status_for>},
+    OptionRow{0, "role-check", required, "SCRIPT",
+              "the vrrp_script SCRIPT asks whether this node is the primary, so health accepts its failure on a "
+              "standby; may be repeated",
+              [](Parsed &parsed, Value value) { parsed.options.role_checks.emplace_back(value); }},
     OptionRow{'x', "snmp", none, "", "serve SNMP", set<&Options::snmp, true>},
     OptionRow{'A', "snmp-agent-socket", required, "ADDRESS", "the AgentX master to connect to",
               keep<&Options::snmp_socket>},

@@ -86,6 +86,8 @@ struct Options {
   std::optional<mode_t> umask;
   std::optional<std::string> net_namespace;
 
+  /// --role-check: the names of the vrrp_scripts that fail on a healthy standby.
+  std::vector<std::string> role_checks;
   /// --status: the users who may query the status: all, root, off (none), or a group.
   std::string status_for = "all";
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -48,6 +49,11 @@ std::vector<Problem> unused_configuration(const parser::Config &config, const Op
   if (!built_in.snmp && (options.snmp || snmp.vrrp || snmp.checker || snmp.rfc || snmp.rfcv2 || snmp.rfcv3))
     problems.push_back(lacking_feature("SNMP", options.snmp ? "the option --snmp" : "the configuration"));
   if (!built_in.dbus && config.global.dbus.enable) problems.push_back(lacking_feature("D-Bus", "the configuration"));
+  for (const auto &name : options.role_checks)
+    if (std::ranges::count(config.scripts, name, &parser::Script::name) == 0)
+      problems.push_back({HealthLevel::warning,
+                          fmt::format("the option --role-check names {}, which is no vrrp_script", name),
+                          ProblemKind::role_check_unknown});
   return problems;
 }
 

@@ -101,9 +101,14 @@ struct TrackerStatus {
   std::optional<std::string> cannot_run{};
   /// The exit status of the run that `why` describes, if it exited. Earlier releases do not send it.
   base::Omittable<int> exit_status{};
+  /// True for a role check that says "not the primary" while the instance is not master.
+  base::Omittable<bool> standby{};
+
+  /// Returns whether it fails in a way that is a problem.
+  bool is_failing() const { return ok == false && !standby; }
 };
 BOOST_DESCRIBE_STRUCT(TrackerStatus, (),
-                      (kind, name, ok, weight, since, why, running, early_runs, cannot_run, exit_status))
+                      (kind, name, ok, weight, since, why, running, early_runs, cannot_run, exit_status, standby))
 
 /// The last advert received from another router.
 struct HeardStatus {
@@ -223,10 +228,12 @@ struct InstanceStatus {
   std::optional<base::IpAddress> second_master_address{};
   /// The number of recent failovers, if the VIPs keep moving (vrrp/engine/flap_detector.hpp).
   std::optional<std::uint32_t> flapping{};
-  /// In FAULT the instance follows no master. This is the one that it hears nevertheless.
+  /// In FAULT the instance follows no master. This is the one that it hears nevertheless. A standby has it too.
   base::Omittable<MasterStatus> heard_master{};
   /// The interface of `stray_vip`, if that is not the VIP's own and the host answers ARP for it.
   base::Omittable<std::string> stray_interface{};
+  /// True if the instance is backup with a role check that says "not the primary", or in FAULT only for that reason.
+  base::Omittable<bool> standby{};
 
   /// Only for SNMP: why the instance last became master, and why it last dropped a packet.
   std::optional<Why> mastered_by{};
@@ -235,6 +242,7 @@ struct InstanceStatus {
   bool is_master() const { return state == State::master; }
   /// Returns whether its FAULT is planned work, which tables show as MAINT.
   bool is_in_maintenance() const { return state == State::fault && maintenance.has_value(); }
+  bool is_sound_standby() const { return standby && heard_master; }
   /// Returns the master that the instance is, follows or hears.
   std::optional<MasterStatus> known_master() const {
     if (heard_master) return *heard_master;
@@ -247,6 +255,6 @@ BOOST_DESCRIBE_STRUCT(InstanceStatus, (),
                        group, faults, held, tracked, counters, source, peers, heard, refused, waits, second_master,
                        second_master_at, near_failover_at, statistics, garp_delay, maintenance, dropped_trackers,
                        findings, nopreempt, preempt_delay, vip_traffic, without_vip, stray_vip, second_master_address,
-                       flapping, heard_master, stray_interface))
+                       flapping, heard_master, stray_interface, standby))
 
 }  // namespace sempervivum::vrrp

@@ -55,7 +55,7 @@ std::string process_count_text(const std::string &tracker, const DumpView &view)
                      is_above ? "quorum_max" : "quorum", is_above ? plan->max_count : plan->min_count);
 }
 
-TrackerStatus tracker_status(const Track &track, const DumpView &view) {
+TrackerStatus tracker_status(const Track &track, const DumpView &view, bool is_master) {
   const auto &scripts = view.scripts;
   TrackerStatus status{.kind = tracker_kind(track.reason),
                        .name = std::string{track.subject},
@@ -63,6 +63,7 @@ TrackerStatus tracker_status(const Track &track, const DumpView &view) {
   if (track.verdict != Verdict::unknown) status.ok = (track.verdict == Verdict::good) != track.reverse;
   if (status.kind == TrackerKind::process && status.ok == false) status.why = process_count_text(status.name, view);
   if (track.reason != FaultReason::tracked_script_failed) return status;
+  if (!is_master && status.ok == false && scripts.tells_role(status.name)) status.standby = true;
   status.running = scripts.is_running(status.name);
   status.early_runs = scripts.early_runs(status.name);
   status.cannot_run = scripts.why_unrunnable(status.name);
@@ -134,7 +135,8 @@ void add_peer_status(InstanceStatus &status, const Instance &instance) {
   const auto now = base::Clock::now();
   for (const auto &peer : instance.plan().peers) status.peers.push_back(peer.address);
   for (const auto &heard : instance.heard().all()) status.heard.push_back(heard_status(heard));
-  if (status.state == State::fault) status.heard_master = heard_master(instance, now);
+  if (status.state == State::fault || status.standby) status.heard_master = heard_master(instance, now);
+  if (status.standby && instance.awaits_first_advert(now)) status.waits = true;
   if (const auto due = router.deadline(Timer::master_down);
       due && status.state == State::backup && !router.awaits_link())
     status.takes_over_in = base::rounded(std::max(base::in_seconds(*due - now), 0.0));
@@ -164,7 +166,9 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
   for (const auto &address : plan.excluded) status.addresses.push_back(address_status(address, true, view.link_cache));
   for (const auto &fault : instance.health().faults) status.faults.push_back(describe(FaultSet{fault}));
   for (const auto &track : tracks(plan, view.link_cache, results))
-    status.tracked.push_back(tracker_status(track, view));
+    status.tracked.push_back(tracker_status(track, view, status.is_master()));
+  const bool lacks_role = std::ranges::any_of(status.tracked, [](const auto &one) { return one.standby.has_value(); });
+  if ((status.state == State::backup && lacks_role) || instance.is_faulted_by_role(view.scripts)) status.standby = true;
   status.dropped_trackers = plan.dropped_trackers;
   status.refused = instance.refusals();
   status.waits = !instance.health().ready || instance.router().awaits_link();

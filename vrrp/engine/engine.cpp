@@ -183,9 +183,10 @@ Health Engine::health(Instance &instance) {
 }
 
 bool Engine::is_ready() const {
-  const auto has_master = [](const auto &instance) {
+  const auto has_master = [this](const auto &instance) {
     const auto &router = instance->router();
-    return router.state() == State::master || (router.state() == State::backup && router.master());
+    return router.state() == State::master || (router.state() == State::backup && router.master()) ||
+           instance->is_faulted_by_role(scripts_);
   };
   return !instances_.empty() && std::ranges::all_of(instances_, has_master);
 }

@@ -245,6 +245,19 @@ bool Instance::check_source() {
   return source_watch_->check(plan(), router().snapshot(), base::Clock::now());
 }
 
+bool Instance::is_faulted_by_role(const ScriptMonitor &scripts) const {
+  if (router().state() != State::fault) return false;
+  const auto is_role = [&](const Fault &fault) {
+    return fault.reason == FaultReason::tracked_script_failed && scripts.tells_role(fault.subject);
+  };
+  const auto has_no_other = [&](const InstanceDriver *one) {
+    return std::ranges::all_of(one->health().faults, is_role);
+  };
+  const auto has_fault = [](const InstanceDriver *one) { return !one->health().faults.empty(); };
+  if (group() == nullptr) return has_fault(this) && has_no_other(this);
+  return std::ranges::all_of(group()->members(), has_no_other) && std::ranges::any_of(group()->members(), has_fault);
+}
+
 void Instance::add_problems(base::Problems &problems) const {
   if (source_watch_) source_watch_->add_problems(plan(), problems);
 }

@@ -43,6 +43,7 @@
 #include "vrrp/notify/observer.hpp"
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/router/input_record.hpp"
+#include "vrrp/track/script_monitor.hpp"
 #include "vrrp/track/source_watch.hpp"
 
 namespace sempervivum::vrrp {
@@ -128,6 +129,12 @@ class Instance final : public InstanceDriver,
   }
   /// Returns the sender of that advert.
   std::optional<base::IpAddress> second_master_address() const { return incidents_ ? incidents_->rival : std::nullopt; }
+  /// Returns whether it is in FAULT only because role checks, its own or its sync group's, deny the role.
+  bool is_faulted_by_role(const ScriptMonitor &scripts) const;
+  /// Returns whether it has received no advert, and has not run for long enough to expect one.
+  bool awaits_first_advert(base::Instant now) const {
+    return !last_advert() && now < created_at_ + router().master_down_interval();
+  }
   const FlapDetector &flaps() const { return flaps_; }
   /// Returns when, as backup, it last nearly took over.
   std::optional<base::Instant> near_failover_at() const {
@@ -251,6 +258,7 @@ class Instance final : public InstanceDriver,
   /// Exists while the plan needs its source address.
   std::unique_ptr<SourceWatch> source_watch_;
   std::optional<base::Moment> last_transition_;
+  base::Instant created_at_ = base::Clock::now();
   /// When it started or left FAULT, unless it has heard a master since.
   base::Instant joined_at_ = base::Instant::min();
   std::optional<Why> mastered_by_;

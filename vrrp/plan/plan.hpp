@@ -154,6 +154,8 @@ struct ScriptPlan {
   unsigned rise = 1;
   unsigned fall = 1;
   bool init_fail = false;
+  /// The option --role-check names it.
+  bool is_role_check = false;
 
   bool operator==(const ScriptPlan &) const = default;
 };

@@ -75,6 +75,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   int shortage() const { return shortage_; }
   bool is_on_probation() const { return probation_.has_value(); }
   bool is_excused() const { return is_excused_; }
+  bool tells_role() const { return plan_.is_role_check && has_answered_ && !is_excused_; }
 
   std::optional<std::string> excuse() const {
     if (!probation_ || !is_excused_) return std::nullopt;
@@ -218,6 +219,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     if (std::exchange(reported_, true)) return;
     const bool was_excused = is_excused_;
     judge_probation(run);
+    has_answered_ = run.kind == RunKind::exited && shell_status_meaning(run).empty();
     const auto result = probation_ || run.is_unrunnable() ? base::RunResult{} : run;
     retry_.reset();
     if (std::exchange(shortage_, 0) != 0) monitor_.log_.info("Track script {} runs again", plan_.name);
@@ -268,6 +270,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   /// It is empty once the probation has ended.
   std::optional<base::Probation> probation_;
   bool is_excused_ = false;
+  /// False if the last run that counted has timed out, was killed, or could not run its command.
+  bool has_answered_ = true;
   /// The errno that kept the last run from starting, or 0.
   int shortage_ = 0;
   base::Instant due_;
@@ -391,6 +395,11 @@ void ScriptMonitor::add_problems(base::Problems &problems) const {
 bool ScriptMonitor::is_excused(const std::string &script) const {
   if (const auto at = watched_.find(script); at != watched_.end()) return at->second->is_excused();
   return restored_probations_.contains(script) && verdict(script) == Verdict::good;
+}
+
+bool ScriptMonitor::tells_role(const std::string &script) const {
+  const auto at = watched_.find(script);
+  return at != watched_.end() && at->second->tells_role();
 }
 
 std::optional<std::string> ScriptMonitor::why_unrunnable(const std::string &script) const {

@@ -97,6 +97,8 @@ class ScriptMonitor {
   std::optional<VerdictChange> turn(const std::string &script) const;
   /// Returns whether the script is good only because of its probation.
   bool is_excused(const std::string &script) const;
+  /// Returns whether the script is a role check whose last run has answered, and has not hung or failed to run.
+  bool tells_role(const std::string &script) const;
   /// Returns why the last run counted as successful although it has checked nothing.
   std::optional<std::string> why_unrunnable(const std::string &script) const;
   /// Adds each script whose last run lacked resources, and each that has failed during a probation that has not ended.

@@ -107,7 +107,7 @@ std::string try_advice(const vrrp::TrackerStatus &script) {
 }
 
 std::string failing(const vrrp::TrackerStatus &tracker, double now) {
-  auto text = tracker.name + " fails";
+  auto text = tracker.name + (tracker.standby ? " says standby" : " fails");
   if (tracker.since) text += " for " + age(tracker.since, now);
   if (!tracker.why.empty()) text += ": " + tracker.why;
   // Only the script's output names the command that its shell could not run.
@@ -117,7 +117,7 @@ std::string failing(const vrrp::TrackerStatus &tracker, double now) {
 
 /// Returns a line for each problem of the instance.
 std::vector<std::string> notes(const daemon::StatusPage &page, const InstanceStatus &instance, double now) {
-  auto lines = instance.faults;
+  auto lines = instance.standby ? std::vector<std::string>{} : instance.faults;
   if (instance.awaits_link())
     lines.push_back(
         fmt::format("waits for {} to pass packets, {}", instance.interface.view(), age(instance.since, now)));
@@ -284,6 +284,7 @@ std::string shown_state(const ServerReport &server) {
 }
 
 std::string shown_state(const InstanceStatus &instance) {
+  if (instance.state == vrrp::State::fault && instance.is_sound_standby()) return "STANDBY";
   return instance.is_in_maintenance() ? "MAINT" : record::to_text(instance.state);
 }
 

@@ -72,6 +72,9 @@ std::string_view help_for(ProblemKind kind) {
     case ProblemKind::hold: return "keepalivedctl failover --back ends the hold";
     case ProblemKind::check_dropped:
     case ProblemKind::script_unusable: return "correct the cause, and run keepalivedctl reload";
+    case ProblemKind::no_master:
+      return "if no node is the primary, promote one; otherwise run keepalivedctl doctor on the primary";
+    case ProblemKind::role_check_unknown: return "correct the option, and restart keepalived";
     case ProblemKind::no_vip: return "add a virtual_ipaddress block, or no_virtual_ipaddress if that is intended";
     case ProblemKind::vrid_in_use:
       return "if that is another cluster, give this one a free virtual_router_id\n"
@@ -104,7 +107,7 @@ std::string fault_help(const InstanceStatus &instance) {
   std::string help;
   for (std::size_t at = 1; at < instance.faults.size(); ++at) help += "another fault: " + instance.faults[at] + "\n";
   for (const auto &tracker : instance.tracked)
-    if (tracker.ok == false) help += tracker_help(tracker);
+    if (tracker.is_failing()) help += tracker_help(tracker);
   return help;
 }
 
@@ -310,18 +313,19 @@ class CauseList {
   }
 
   void record_symptoms(const InstanceStatus &status) {
-    if (status.state == vrrp::State::fault && !status.maintenance) symptoms_.in_fault.insert(status.name);
+    if (status.state == vrrp::State::fault && !status.maintenance && !status.standby)
+      symptoms_.in_fault.insert(status.name);
     if (!status.dropped_trackers.empty()) symptoms_.lacks_tracker.insert(status.name);
     symptoms_.broken_scripts.insert(status.dropped_trackers.begin(), status.dropped_trackers.end());
     for (const auto &tracker : status.tracked)
-      if (tracker.ok == false || tracker.cannot_run) symptoms_.broken_scripts.insert(tracker.name);
+      if (tracker.is_failing() || tracker.cannot_run) symptoms_.broken_scripts.insert(tracker.name);
   }
 
   /// A master whose service fails is an outage, which health cannot tell from the moment before a failover.
   void add_failing_checks(const InstanceStatus &status) {
-    if (status.state == vrrp::State::fault) return;
+    if (status.state == vrrp::State::fault && !status.standby) return;
     for (const auto &tracker : status.tracked) {
-      if (tracker.ok != false) continue;
+      if (!tracker.is_failing()) continue;
       Cause cause{name_of(ProblemKind::check_fails), FindingLevel::warning, status.name,
                   tracker.name + " fails",           tracker_help(tracker), CauseSource::health};
       if (status.is_master() &&

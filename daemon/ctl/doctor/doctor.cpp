@@ -84,7 +84,8 @@ base::Expected<void, std::string> examine_host(const parser::Config &config, Evi
 }
 
 vrrp::ReportedState reported_state(const vrrp::InstanceStatus &status, double now) {
-  vrrp::ReportedState reported{status.state, status.state == vrrp::State::backup && status.master};
+  vrrp::ReportedState reported{status.state,
+                               (status.state == vrrp::State::backup && status.master) || status.is_sound_standby()};
   reported.is_starting = status.state == vrrp::State::init || (status.waits && status.state == vrrp::State::backup);
   for (const auto &router : status.heard) {
     if (!router.rejected || !router.is_current(now)) continue;

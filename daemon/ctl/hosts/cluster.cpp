@@ -174,7 +174,9 @@ std::string node_problem(const NodeAnswer &node, const daemon::Problem &problem)
 /// Warns if the VIP might not survive the next failure, from each node's health of its instance.
 void evaluate_redundancy(const Views &views, SharedAddress &address) {
   std::vector<std::string> all;
-  const auto is_backup = [](const View &view) { return view.instance->state == vrrp::State::backup; };
+  const auto is_backup = [](const View &view) {
+    return view.instance->state == vrrp::State::backup || view.instance->standby;
+  };
   if (views.size() > 1 && std::ranges::none_of(views, is_backup)) all.emplace_back("no backup can take over");
   auto not_repeated = all;
   for (const auto &view : views) {
@@ -231,8 +233,9 @@ void evaluate_vip(const Views &views, SharedAddress &address) {
     return conclude_with(HealthLevel::critical, describe_no_master(views));
   }
   // If a backup still receives adverts, the silent node is a working master.
-  const bool has_adverts =
-      std::ranges::any_of(views, [](const View &view) { return view.instance != nullptr && view.instance->master; });
+  const bool has_adverts = std::ranges::any_of(views, [](const View &view) {
+    return view.instance != nullptr && (view.instance->master || view.instance->is_sound_standby());
+  });
   if (masters.empty() && !has_adverts)
     return conclude_with(HealthLevel::critical,
                          fmt::format("{}, {} does not answer", describe_no_master(views), fmt::join(silent, ", ")));

@@ -41,7 +41,7 @@ header, .heading { display: flex; flex-wrap: wrap; justify-content: space-betwee
 .ok, .MASTER, .up { --tone: var(--good) }
 .warning, .MAINT, .drain, .off, .sorry, .checked { --tone: var(--warn) }
 .critical, .FAULT, .down, .missing, .empty { --tone: var(--bad) }
-.unknown, .INIT, .BACKUP { --tone: var(--soft) }
+.unknown, .INIT, .BACKUP, .STANDBY { --tone: var(--soft) }
 table { width: 100%; border-spacing: 0; table-layout: fixed }
 th, td { padding: .6rem 0 .6rem 1rem; text-align: left; vertical-align: top }
 th:last-child, td:last-child { padding-right: 1rem }

@@ -208,6 +208,8 @@ class InstanceTable {
         html_.add("<div>{} <b class=\"warning\">CANNOT RUN</b></div>", check.name);
       else if (!check.ok.has_value())
         html_.add("<div>{} has no result</div>", check.name);
+      else if (check.standby)
+        html_.add("<div>{} says standby</div>", check.name);
       else if (!*check.ok)
         html_.add("<div>{} <b class=\"critical\">FAILS</b></div>", check.name);
     }
