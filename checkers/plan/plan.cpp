@@ -113,14 +113,17 @@ std::vector<netlink::DestinationRange> marked_ranges(const parser::Config &confi
 }
 
 /// Returns the IPVS keys of a virtual server without their protocol: one key, or all of its group's. A mark has the
-/// family of its group entry, of ip_family, or of the first real server. An undefined group gives no keys.
+/// family of its group entry, of ip_family, or of the first real server. A group that is undefined or too large gives
+/// no keys.
 std::vector<IpvsServiceKey> service_keys(const parser::Config &config, const parser::VirtualServer &server,
                                          std::size_t max_per_range) {
   const auto &service = server.service;
   if (service.kind == Service::Kind::address) return {key_of(service.address, service.port.value_or(0))};
   if (service.kind == Service::Kind::fwmark) return {key_of(service.fwmark, mark_family(server))};
   std::vector<IpvsServiceKey> keys;
-  for (const auto &entry : group_entries(config, server)) {
+  const auto entries = group_entries(config, server);
+  if (max_per_range > 1 && parser::has_too_many_addresses(entries)) return keys;
+  for (const auto &entry : entries) {
     if (entry.kind == Service::Kind::fwmark)
       keys.push_back(key_of(entry.fwmark, entry.family.value_or(mark_family(server))));
     else

@@ -292,17 +292,26 @@ std::string key_of(const VirtualServer &server) {
   return fmt::format("{} {}", name_of(server.service), protocol);
 }
 
+constexpr const char *marking_advice = "set nftables_ipvs in global_defs, and keep fwmark entries out of this group";
+
 void check_range_size(const GroupEntry &entry, Diagnostics &diagnostics) {
   if (entry.kind == Service::Kind::fwmark) return;
   static_assert(max_range_bits == 16, "the message names the number");
   if (!base::same_prefix(entry.first, entry.last, base::full_prefix(entry.first.family()) - max_range_bits))
     diagnostics.add(FindingId::ignored_value, entry.span, "only the first 65,536 addresses of this range are served",
-                    "set nftables_ipvs in global_defs, and keep fwmark entries out of this group");
+                    marking_advice);
 }
 
 void check_service_group(const VirtualServerGroup &group, const GlobalDefs &global, Diagnostics &diagnostics) {
-  if (!global.firewall.nftables_ipvs || std::ranges::count(group.entries, Service::Kind::fwmark, &GroupEntry::kind) > 0)
+  if (!global.firewall.nftables_ipvs ||
+      std::ranges::count(group.entries, Service::Kind::fwmark, &GroupEntry::kind) > 0) {
     for (const auto &entry : group.entries) check_range_size(entry, diagnostics);
+    if (has_too_many_addresses(group.entries))
+      diagnostics.add(FindingId::out_of_range, group.span,
+                      fmt::format("virtual_server_group {} has more than {} addresses, and is not served", group.name,
+                                  max_group_addresses),
+                      marking_advice);
+  }
   if (group.entries.empty())
     diagnostics.add(FindingId::empty_group, group.span,
                     fmt::format("virtual_server_group {} has no entries and is ignored", group.name));

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <array>
+#include <span>
 #include <string_view>
 
 #include "parser/model/common.hpp"
@@ -74,6 +75,10 @@ constexpr bool refuses_clients_at_weight_0(std::string_view scheduler, bool has_
 
 /// Without a mark, an address range yields services for at most 2 to this power addresses. The others are ignored.
 inline constexpr unsigned max_range_bits = 16;
+/// Without a mark, a group with more addresses than this is left out, because each address is a service.
+inline constexpr std::size_t max_group_addresses = 262'144;
+
+bool has_too_many_addresses(std::span<const GroupEntry> entries);
 
 enum class Protocol : std::uint8_t { tcp, udp, sctp };
 

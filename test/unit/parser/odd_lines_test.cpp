@@ -226,4 +226,15 @@ TEST_CASE("a range of a group is reported if only a part of it is served") {
   CHECK_FALSE(is_reported("10.48.0.1"));
 }
 
+TEST_CASE("a group with too many addresses is an error, unless it gets a mark") {
+  const auto is_refused = [](int networks, const std::string &global) {
+    std::string text = "global_defs {\n" + global + "\n}\nvirtual_server_group g {\n";
+    for (int number = 0; number < networks; ++number) text += "10." + std::to_string(number) + ".0.0/16 80\n";
+    return parse::found(parse::text(text + "}\n"), "out-of-range");
+  };
+  CHECK_FALSE(is_refused(4, ""));
+  CHECK(is_refused(5, ""));
+  CHECK_FALSE(is_refused(5, "nftables_ipvs"));
+}
+
 }  // namespace odd_lines_test
