@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -41,6 +42,8 @@ struct NodePlan {
   /// The source address of each instance's adverts; guessed if no file configures it.
   std::vector<base::IpAddress> sources{};
   std::vector<Session> sessions{};
+  /// The interfaces that are not simulated, each with the one that plays the same part (similarity.hpp).
+  std::map<std::string, std::string> omitted_links{};
 };
 
 /// An instance on a node.

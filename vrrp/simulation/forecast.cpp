@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <tuple>
 #include <utility>
 
@@ -277,13 +278,27 @@ std::vector<std::size_t> succession(const ClusterPlan &plan, std::size_t preferr
 }
 
 ClusterForecast forecast_cluster(const ClusterPlan &cluster) {
-  ClusterForecast result{.plan = without_duplicates(cluster)};
+  ClusterForecast result{.plan = without_similar_links(without_duplicates(cluster))};
   const auto &plan = result.plan;
   result.at_rest = at_rest(plan);
   for (std::size_t node = 0; node < plan.nodes.size(); ++node)
     if (auto order = succession(plan, node); std::ranges::find(result.successions, order) == result.successions.end())
       result.successions.push_back(std::move(order));
-  for (const auto &scenario : scenarios(plan)) result.forecasts.push_back(forecast_scenario(plan, scenario));
+  // Omitted interfaces share the forecast of the one that stands for them.
+  std::map<std::pair<std::size_t, std::string>, Forecast> by_link;
+  for (const auto &scenario : scenarios(plan)) {
+    auto simulated = scenario;
+    auto &event = simulated.event.front();
+    const auto &omitted = plan.nodes[event.node].omitted_links;
+    if (event.kind != NodeEvent::Kind::link_fails || !omitted.contains(event.object)) {
+      result.forecasts.push_back(forecast_scenario(plan, scenario));
+      continue;
+    }
+    event.object = omitted.at(event.object);
+    const auto [known, is_new] = by_link.try_emplace({event.node, event.object});
+    if (is_new) known->second = forecast_scenario(plan, simulated);
+    result.forecasts.emplace_back(known->second).scenario = scenario;
+  }
   return result;
 }
 

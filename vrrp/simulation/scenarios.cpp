@@ -84,7 +84,9 @@ class ScenarioBuilder {
     if (allows_manual_failover()) add({{Kind::manual_failover, master_}});
     add({{Kind::starts, master_}}, {{Kind::dies, master_}});
     add_late_port();
-    for (const auto &link : links_of(plan_.nodes[master_].plan)) add({{Kind::link_fails, master_, link}});
+    auto links = links_of(plan_.nodes[master_].plan);
+    for (const auto &[omitted, kept] : plan_.nodes[master_].omitted_links) links.insert(omitted);
+    for (const auto &link : links) add({{Kind::link_fails, master_, link}});
     for (const auto &failure : tracked_failures(master_)) add_failure(failure);
     add_stall();
     add_partition();
@@ -190,7 +192,7 @@ class ScenarioBuilder {
 }  // namespace
 
 std::string text_of(const ClusterPlan &plan, const NodeEvent &node_event) {
-  const auto &[name, machine, sources, sessions] = plan.nodes[node_event.node];
+  const auto &[name, machine, sources, sessions, omitted_links] = plan.nodes[node_event.node];
   const auto &object = node_event.object;
   switch (node_event.kind) {
     case Kind::dies: return name + " dies";

@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <boost/mp11/tuple.hpp>
 #include <boost/pfr/tuple_size.hpp>
+#include <iterator>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -108,6 +111,8 @@ struct Role {
   /// The nodes that accept its adverts.
   std::vector<std::size_t> receivers;
   Behaviour behaviour;
+  /// How many instances of the virtual router have a lower source address, if that stands in place of `source`.
+  std::ptrdiff_t source_rank = 0;
 
   bool operator==(const Role &) const = default;
 };
@@ -120,6 +125,52 @@ std::vector<std::optional<std::size_t>> group_indexes(const vrrp::Plan &plan) {
   return indexes;
 }
 
+/// Returns the roles of each virtual router.
+std::vector<std::vector<Role>> roles_of(const ClusterPlan &plan) {
+  std::vector<std::vector<std::optional<std::size_t>>> groups;
+  groups.reserve(plan.nodes.size());
+  for (const auto &node : plan.nodes) groups.push_back(group_indexes(node.plan));
+  std::vector<std::vector<Role>> all;
+  for (const auto &router : plan.routers) {
+    auto &roles = all.emplace_back();
+    for (const auto &[node, index] : router) {
+      const auto &instance = plan.instance({node, index});
+      std::vector<std::size_t> receivers;
+      for (const auto &receiver : plan.receivers[node][index]) receivers.push_back(receiver.node);
+      roles.push_back({node, instance.base_interface.text(), groups[node][index], plan.nodes[node].sources[index],
+                       std::move(receivers), behaviour_of(plan.nodes[node].plan, instance)});
+    }
+  }
+  return all;
+}
+
+/// A node and one of its interfaces.
+using Port = std::pair<std::size_t, std::string>;
+/// The interfaces by which the instances of a virtual router reach each other.
+using Segment = std::vector<Port>;
+
+Segment segment_of(const std::vector<Role> &roles) {
+  Segment segment;
+  for (const auto &role : roles) segment.emplace_back(role.node, role.interface);
+  return segment;
+}
+
+/// Removes what names a segment from the roles on it. Of the source addresses only the order and the kind are left,
+/// unless BFD sessions refer to them.
+void append_anonymous(const ClusterPlan &plan, const VirtualRouter &router, const std::vector<Role> &roles,
+                      std::vector<Role> &all) {
+  for (std::size_t at = 0; at < roles.size(); ++at) {
+    auto &role = all.emplace_back(roles[at]);
+    for (auto &tracker : role.behaviour.settings.trackers)
+      if (tracker.kind == vrrp::TrackKind::interface && tracker.name == role.interface) tracker.name.clear();
+    role.interface.clear();
+    const auto &instance = plan.instance(router[at]);
+    if (!plan.nodes[role.node].sessions.empty() || (!instance.source && !instance.unicast())) continue;
+    role.source_rank = std::ranges::count_if(roles, [&](const Role &other) { return other.source < role.source; });
+    role.source = {};
+  }
+}
+
 }  // namespace
 
 bool are_alike(const ClusterPlan &left, const ClusterPlan &right) {
@@ -129,26 +180,49 @@ bool are_alike(const ClusterPlan &left, const ClusterPlan &right) {
 }
 
 ClusterPlan without_duplicates(const ClusterPlan &plan) {
-  std::vector<std::vector<std::optional<std::size_t>>> groups;
-  groups.reserve(plan.nodes.size());
-  for (const auto &node : plan.nodes) groups.push_back(group_indexes(node.plan));
-  std::vector<std::vector<Role>> known;
+  const auto roles = roles_of(plan);
   std::vector<VirtualRouter> kept;
-  for (const auto &router : plan.routers) {
-    std::vector<Role> roles;
-    for (const auto &[node, index] : router) {
-      const auto &[name, node_plan, sources, sessions] = plan.nodes[node];
-      const auto &instance = node_plan.instances[index];
-      std::vector<std::size_t> receivers;
-      for (const auto &receiver : plan.receivers[node][index]) receivers.push_back(receiver.node);
-      roles.push_back({node, instance.base_interface.text(), groups[node][index], sources[index], std::move(receivers),
-                       behaviour_of(node_plan, instance)});
-    }
-    if (std::ranges::find(known, roles) != known.end()) continue;
-    known.push_back(std::move(roles));
-    kept.push_back(router);
-  }
+  for (auto one = roles.begin(); one != roles.end(); ++one)
+    if (std::find(roles.begin(), one, *one) == one)
+      kept.push_back(plan.routers[static_cast<std::size_t>(one - roles.begin())]);
   return with_routers(plan, kept);
+}
+
+ClusterPlan without_similar_links(const ClusterPlan &plan) {
+  // The first segment's instances are those that are shown, and the third has others before it.
+  constexpr std::size_t segments_per_part = 3;
+  const auto roles = roles_of(plan);
+  std::map<Segment, std::vector<Role>> parts;
+  std::map<Port, std::set<Segment>> users;
+  for (std::size_t at = 0; at < roles.size(); ++at) {
+    const auto segment = segment_of(roles[at]);
+    append_anonymous(plan, plan.routers[at], roles[at], parts[segment]);
+    for (const auto &role : roles[at]) {
+      users[{role.node, role.interface}].insert(segment);
+      for (const auto &tracker : role.behaviour.settings.trackers_of(vrrp::TrackKind::interface))
+        users[{role.node, tracker.name}].insert(segment);
+    }
+  }
+  std::vector<Segment> simulated;
+  std::map<Port, std::string> omitted;
+  std::vector<VirtualRouter> kept;
+  for (std::size_t at = 0; at < roles.size(); ++at) {
+    const auto segment = segment_of(roles[at]);
+    const bool is_private = std::ranges::all_of(segment, [&](const Port &port) { return users[port].size() == 1; });
+    std::vector<Segment> alike;
+    std::ranges::copy_if(simulated, std::back_inserter(alike),
+                         [&](const Segment &one) { return parts[one] == parts[segment]; });
+    const bool is_known = std::ranges::count(alike, segment) > 0;
+    if (is_private && !is_known && alike.size() == segments_per_part) {
+      for (std::size_t port = 0; port < segment.size(); ++port) omitted[segment[port]] = alike.back()[port].second;
+      continue;
+    }
+    if (is_private && !is_known) simulated.push_back(segment);
+    kept.push_back(plan.routers[at]);
+  }
+  auto reduced = with_routers(plan, kept);
+  for (const auto &[port, name] : omitted) reduced.nodes[port.first].omitted_links.emplace(port.second, name);
+  return reduced;
 }
 
 }  // namespace sempervivum::simulation

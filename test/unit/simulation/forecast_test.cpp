@@ -1,6 +1,9 @@
 #include "vrrp/simulation/forecast.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <tuple>
 
 #include "catch.hpp"
 #include "simulation/files.hpp"
@@ -213,6 +216,39 @@ TEST_CASE("a node that is stopped is a failure for the BFD session of its peer")
   CHECK(stopped.before == Holders{0});
   REQUIRE(stopped.masters.size() == 1);
   CHECK(stopped.masters.front().back().empty());
+}
+
+TEST_CASE("interfaces that play the same part get the forecasts that a run with all of them gives") {
+  const std::string lines = GENERATE("", "nopreempt", "use_vmac", "track_interface { vlan2 }");
+  const bool is_unicast = GENERATE(false, true);
+  const auto file = [&](int node) {
+    std::string text;
+    std::string members;
+    for (int vlan = 1; vlan <= 6; ++vlan) {
+      const auto peers =
+          fmt::format("unicast_src_ip 10.{0}.0.{1}\nunicast_peer {{ 10.{0}.0.{2} }}", vlan, node, 3 - node);
+      text += fmt::format(
+          "vrrp_instance VI_{0} {{\ninterface vlan{0}\nvirtual_router_id {0}\npriority {1}\n"
+          "virtual_ipaddress {{ 10.{0}.0.9/24 }}\n{2}\n{3}\n}}\n",
+          vlan, 200 - 50 * node, is_unicast ? peers : "", vlan == 2 && lines.starts_with("track") ? "" : lines);
+      members += fmt::format("VI_{}\n", vlan);
+    }
+    return text + "vrrp_sync_group G { group {\n" + members + "} }\n";
+  };
+  const auto plans = Files{{file(1), file(2)}}.plans();
+  const auto whole = simulation::scenarios(plans.at(0));
+  const auto reduced = simulation::forecast_all(plans).at(0);
+  CAPTURE(lines, is_unicast);
+  // A unicast instance tracks its VMAC, which is then an event of its own.
+  CHECK((reduced.plan.routers.size() == plans.at(0).routers.size()) == (is_unicast && lines == "use_vmac"));
+  REQUIRE(reduced.forecasts.size() == whole.size());
+  for (std::size_t at = 0; at < whole.size(); ++at) {
+    const auto expected = simulation::forecast_scenario(plans.at(0), whole[at]);
+    const auto &found = reduced.forecasts[at];
+    CHECK(title_of(reduced.plan, found.scenario) == title_of(plans.at(0), whole[at]));
+    CHECK(std::tie(found.masters, found.after, found.no_master, found.two, found.outage) ==
+          std::tie(expected.masters, expected.after, expected.no_master, expected.two, expected.outage));
+  }
 }
 
 }  // namespace forecast_test
