@@ -177,10 +177,19 @@ void Instance::on_timer(Timer timer, base::Instant now) {
   expire(timer, now);
 }
 
+bool Instance::ignores_adverts() const {
+  return router().state() == State::master && router().priority() == base::owner_priority &&
+         plan().router.owner_ignore_adverts && !router().in_switchover() && !router().in_graceful_stop();
+}
+
 void Instance::on_advert(const HeardAdvert &advert, const Arrival &arrival,
                          const std::optional<base::IpAddress> &missing) {
   // Only an owner answers a queued advert before its timer has fired.
   if (router().priority() == base::owner_priority) check_links_after_stall(arrival.at);
+  // An advert that the router ignores causes no decision, from which check_for_rival() would learn of it.
+  if (ignores_adverts() && advert.priority != base::resign_priority &&
+      !incidents_.made().rivals.has_crossed(advert.sender, arrival.at))
+    on_second_master_advert(advert.sender, fmt::format("priority {}", advert.priority.value()), arrival.at);
   InstanceDriver::on_advert(advert, arrival.at, arrival.queued_for, missing);
 }
 
@@ -193,6 +202,8 @@ void Instance::on_input(const Router &router, const RouterInput &input) {
 void Instance::on_decision(const Explain &decision, base::Instant at) {
   if (ends_stall(router(), decision, at)) incidents_.made().woke_at = at;
   if (incidents_ && decision.to == State::master) incidents_->woke_at.reset();
+  if (ignores_adverts() && decision.why != Why::priority_changed)
+    incidents_.made().rivals.on_preempted(std::nullopt, at);
   // A second master that keeps advertising causes the same decision with every advert.
   if (last_decision_ != decision) dependencies_.observer.on_decision(plan().name, decision, cause_of(decision), at);
 }

@@ -203,6 +203,7 @@ class Instance final : public InstanceDriver,
   void on_hold_ending(const HeardAdvert &master) override;
   void on_advert_changed() override { dependencies_.listener.on_decision(); }
   void on_reset_changed() override { dependencies_.listener.on_reset_changed(*this); }
+  bool ignores_adverts() const;
   void check_links_after_stall(base::Instant now);
   void on_timer(Timer timer, base::Instant now);
   void record_lag(base::Duration lag);
