@@ -209,6 +209,11 @@ def test_promote_secondaries_is_set_while_the_daemon_runs(subject):
     assert subject.run("sysctl", "-n", setting) == "0\n"
 
 
+def test_a_tos_is_hexadecimal(node):
+    master(node, config.block("virtual_rules", "from all tos 10 table 7 preference 506"))
+    assert "tos 0x10" in node.run("ip", "-Numeric", "rule", "show", "preference", "506")
+
+
 def test_routes_that_differ_only_in_their_metric_are_two_resources(node):
     master(node, config.block("virtual_routes", "10.22.0.0/16 dev eth0 metric 1 no_track", "10.22.0.0/16 dev eth0 metric 2"))
     metrics = lambda: [route["metric"] for route in json.loads(node.run("ip", "-json", "route", "show", "10.22.0.0/16"))]

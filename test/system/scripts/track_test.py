@@ -99,6 +99,13 @@ def test_a_tracked_file_is_initialised_at_start(subject, before, init, after):
     assert subject.namespace.path(NUMBER).read_text().strip() == after
 
 
+def test_a_reload_does_not_write_an_init_file(node):
+    node.start(config.pair(config.V3, 1, 90)).wait_state("MASTER")
+    node.reload(tracking_file("weight 1", "init_file 7"))
+    wait_priority(node, 100)
+    assert not node.namespace.path(NUMBER).exists()
+
+
 def test_without_its_directory_a_file_is_not_tracked(request, subject, binaries):
     own = config.pair_instance(config.V3, 1, 100, config.block("track_file", "tf"))
     subject.start(config.whole(config.block("track_file tf", "file /run/nowhere/number", "weight 0"), own))

@@ -69,3 +69,10 @@ def test_a_unicast_peer_is_followed_whatever_its_vips(nodes):
     unicast = config.PROTOCOLS[4]
     high.start(with_other_vip(1, 150, unicast)).wait_state("MASTER")
     low.start(config.pair(unicast, 2, 100)).wait_logged("follows 10.9.0.1")
+
+
+def test_a_master_without_addresses_is_followed(nodes):
+    high, low, _ = nodes
+    high.start(config.whole(config.instance("priority 200", "advert_int 0.1", "no_virtual_ipaddress"))).wait_state("MASTER")
+    low.start(config.pair(PROTOCOL, 2, 100)).wait_logged("follows 10.9.0.1")
+    assert not low.holds(ADDRESS)
