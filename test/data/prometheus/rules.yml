@@ -160,3 +160,21 @@ tests:
       - expr: keepalived_lvs_vip_conn
         eval_time: 30s
         exp_samples: [{labels: 'keepalived_lvs_vip_conn{instance="lb1", addr="10.0.0.1:443", proto="6"}', value: 11}]
+
+  - name: a standby fires no alert while it hears a master, also if that master does not answer Prometheus
+    interval: 15s
+    input_series:
+      - {series: 'up{instance="db1"}', values: "1x40"}
+      - {series: 'keepalived_vrrp_state{instance="db1", iname="db", ip_address="10.0.0.100/24"}', values: "2x10 stale"}
+      - {series: 'keepalived_vrrp_state{instance="db2", iname="db", ip_address="10.0.0.100/24"}', values: "3x80"}
+      - {series: 'keepalived_vrrp_standby{instance="db2", iname="db"}', values: "1x36 0x43"}
+      - {series: 'keepalived_advertisements_received_total{instance="db2", iname="db"}', values: "0+15x36 540x43"}
+      - {series: 'keepalived_script_status{instance="db2", name="primary"}', values: "0x80"}
+      - {series: 'keepalived_script_standby{instance="db2", name="primary"}', values: "1x80"}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 8m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="KeepalivedNoMaster"}', value: 1}
+          - {labels: '{alertname="KeepalivedFault"}', value: 1}

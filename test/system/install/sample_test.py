@@ -30,7 +30,8 @@ def prepared(node):
     return node
 
 
-@pytest.mark.parametrize("sample", sorted(path.name for path in SAMPLES.iterdir()))
+# The sample for Redis needs that program; role_check_test.py runs it.
+@pytest.mark.parametrize("sample", sorted({path.name for path in SAMPLES.iterdir()} - {"database.conf"}))
 def test_each_sample_configuration_is_valid_and_runs(lab, binaries, tmp_path, sample):
     balancer = Balancer(lab, binaries["ours"], tmp_path, {CTL: ctl_beside(binaries["ours"])})
     node = prepared(balancer.node)
