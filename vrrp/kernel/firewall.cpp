@@ -60,19 +60,17 @@ bool Firewall::lacks_tables() const {
 
 void Firewall::on_netlink_change(const netlink::Change &change) {
   if (!blocked_.empty() && std::holds_alternative<netlink::AddressRemoved>(change)) unblock_later_.ask();
-  if (lacks_element_ || !needs_element(change)) return;
-  lacks_element_ = true;
-  flush_later_.ask();
-}
-
-bool Firewall::needs_element(const netlink::Change &change) const {
-  if (const auto *added = std::get_if<netlink::LinkAdded>(&change)) return plan_.needs_index_of(added->link.name);
-  const auto *added = std::get_if<netlink::AddressAdded>(&change);
-  return added != nullptr && is_copied_link_local(added->address, monitor_.link_cache()) &&
-         plan_.vmacs6.contains(monitor_.link(added->address.link)->name);
+  if (const auto *added = std::get_if<netlink::LinkAdded>(&change))
+    has_new_interface_ = has_new_interface_ || plan_.needs_index_of(added->link.name);
+  if (const auto *added = std::get_if<netlink::AddressAdded>(&change))
+    has_new_source_ = has_new_source_ || (is_copied_link_local(added->address, monitor_.link_cache()) &&
+                                          plan_.vmacs6.contains(monitor_.link(added->address.link)->name));
+  if (has_new_interface_ || has_new_source_) flush_later_.ask();
 }
 
 void Firewall::on_request(const Resources &removed, const Resources &added) {
+  // A VMAC reports the solicited-node group of an address as soon as it has that address.
+  if (has_new_interface_ && !added.addresses.empty()) apply();
   if (plan_.vips.empty()) return;
   for (const auto &planned : removed.addresses)
     if (requested_.erase(filtered_vip(planned.interface, planned.address)) != 0) unblock_later_.ask();
@@ -119,11 +117,11 @@ void Firewall::change_sets(netlink::Batch transaction) {
 }
 
 void Firewall::flush() {
-  if (lacks_element_) apply();
+  if (has_new_interface_ || has_new_source_) apply();
 }
 
 void Firewall::apply() {
-  lacks_element_ = false;
+  has_new_interface_ = has_new_source_ = false;
   generation_.reset();
   families_.clear();
   blocked_ = plan_.vips;

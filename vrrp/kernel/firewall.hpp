@@ -48,7 +48,6 @@ class Firewall {
   std::string failure() const { return idle() ? std::string{} : "set the nftables rules: " + failure_; }
 
  private:
-  bool needs_element(const netlink::Change &change) const;
   void apply();
   base::SystemResult<void> find_stale();
   base::SystemResult<void> install();
@@ -75,8 +74,9 @@ class Firewall {
   /// The generation of the ruleset that the commit of plan_ made; nothing if it failed.
   std::optional<std::uint32_t> generation_;
   VmacRules vmac_rules_ = VmacRules::all;
-  /// The sets need an element for a new interface or for a VMAC's new source address.
-  bool lacks_element_ = false;
+  /// The sets lack the element of a new interface, or of a VMAC's new source address.
+  bool has_new_interface_ = false;
+  bool has_new_source_ = false;
   event::OncePerTurn flush_later_;
   event::OncePerTurn unblock_later_;
   base::Retry retry_;
