@@ -271,6 +271,10 @@ bool Instance::is_faulted_by_role(const ScriptMonitor &scripts) const {
 
 void Instance::add_problems(base::Problems &problems) const {
   if (source_watch_) source_watch_->add_problems(plan(), problems);
+  const auto *link = dependencies_.monitor.link(plan().base_interface.view());
+  if (router().state() == State::master && !plan().track_primary && link != nullptr && !link->is_up())
+    problems.warn(base::ProblemKind::link_down,
+                  fmt::format("{} is master, and no peer can hear it because {} is down", plan().name, link->name));
 }
 
 // Effects.

@@ -74,6 +74,7 @@ std::string_view help_for(ProblemKind kind) {
     case ProblemKind::script_unusable: return "correct the cause, and run keepalivedctl reload";
     case ProblemKind::no_master:
       return "if no node is the primary, promote one; otherwise run keepalivedctl doctor on the primary";
+    case ProblemKind::link_down: return "with dont_track_primary that is no fault, so a peer that runs is master too";
     case ProblemKind::role_check_unknown: return "correct the option, and restart keepalived";
     case ProblemKind::no_vip: return "add a virtual_ipaddress block, or no_virtual_ipaddress if that is intended";
     case ProblemKind::vrid_in_use:

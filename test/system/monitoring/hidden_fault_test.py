@@ -67,6 +67,14 @@ def test_an_owner_that_ignores_adverts_does_not_report_the_master_that_it_replac
     assert ctl(nodes[0], "health")[0] == 0
 
 
+def test_a_master_whose_untracked_link_is_down_warns_until_it_is_back(nodes, problem):
+    nodes[0].start(config.pair(config.V3, 1, 100, "dont_track_primary")).wait_state("MASTER")
+    nodes[0].cut()
+    assert "eth0 is down" in problem(nodes[0], "link_down")
+    nodes[0].reconnect()
+    nodes[0].lab.watch.poll(lambda: ctl(nodes[0], "health")[0] == 0, 10, "the warning ends")
+
+
 def test_a_backup_that_answers_arp_for_a_vip_on_another_interface_is_reported(nodes, problem):
     start_pair(nodes)
     nodes[1].run("ip", "address", "add", f"{VIP}/32", "dev", "lo")
