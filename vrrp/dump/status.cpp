@@ -184,6 +184,11 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
     status.stray_vip = answered->first;
     status.stray_interface = answered->second;
   }
+  // An owner keeps its own address as backup. That is a mistake only beside a second owner, which it will not preempt.
+  if (status.state == State::backup && status.master && status.master->priority == base::owner_priority &&
+      plan.router.priority == base::owner_priority)
+    for (const auto &vip : plan.addresses)
+      if (address_status(vip, false, view.link_cache).present) status.stray_vip = vip.address.address;
   add_peer_status(status, instance);
   return status;
 }

@@ -67,6 +67,12 @@ def test_an_owner_that_ignores_adverts_does_not_report_the_master_that_it_replac
     assert ctl(nodes[0], "health")[0] == 0
 
 
+def test_an_owner_that_follows_a_second_owner_of_its_address_warns(nodes, problem):
+    for node, state in ((nodes[1], "MASTER"), (nodes[0], "BACKUP")):
+        node.start(config.pair(config.V3, node.number, config.OWNER).replace(VIP, "10.9.0.1")).wait_state(state)
+    assert problem(nodes[0], "stray_vip").endswith("has its VIP 10.9.0.1")
+
+
 def test_a_master_whose_untracked_link_is_down_warns_until_it_is_back(nodes, problem):
     nodes[0].start(config.pair(config.V3, 1, 100, "dont_track_primary")).wait_state("MASTER")
     nodes[0].cut()
