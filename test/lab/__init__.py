@@ -13,8 +13,10 @@ test/system, test/bench and contrib/demo are built from these parts:
     capture     every frame at the port of its sender, stamped by the kernel
     kernel      everything else a daemon may change there
     addresses   who holds which address, from netlink
+    rtnetlink   a snapshot of links, addresses, routes and rules, as lines of text
     daemon      a keepalived-compatible process in a node, with its log
     config      configuration texts
+    config_tree a configuration text as a tree, and its instances
     echo_client a client asking once a millisecond
     web_client  a client requesting a page over and over
     syslog      what a node says to /dev/log

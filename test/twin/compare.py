@@ -6,7 +6,7 @@ import pathlib
 import re
 from collections.abc import Callable
 
-from twin.configuration import instances, parse, sync_instance
+from lab.config_tree import instances, parse, sync_instance
 from twin.generate import Case
 from twin.host import Checkpoint, head
 from twin.outcome import Finding, Outcome

@@ -5,7 +5,7 @@ import random
 import signal
 from collections.abc import Callable
 
-from twin.configuration import Instance, instances, parse
+from lab.config_tree import Instance, instances, parse
 from twin.host import CHILD_PID, INTERFACES, PARENT_PID, ROUTE, Host, has_virtual_servers
 
 # A script runs once a second, and its failure must be seen.

@@ -5,7 +5,7 @@ import dataclasses
 import random
 from collections.abc import Callable
 
-from twin.configuration import Line, block, instances, parse, render
+from lab.config_tree import Line, block, instances, parse, render
 from twin.events import Event
 from twin.generate import Case
 from twin.scripts import CHECKS, NOTIFY_SCRIPTS, RUN_DIRECTORY

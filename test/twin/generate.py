@@ -13,8 +13,8 @@ import random
 import subprocess
 from typing import Any
 
+from lab.config_tree import Line, block, parse, render
 from twin import events
-from twin.configuration import Line, block, parse, render
 from twin.events import Event
 from twin.host import FIFO, INTERFACES, RUN_DIRECTORY, own_addresses
 

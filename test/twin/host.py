@@ -17,12 +17,11 @@ import subprocess
 import time
 from collections.abc import Callable, Iterable
 
-from lab import dumps
+from lab import dumps, rtnetlink
+from lab.config_tree import Instance, instances, parse
 from lab.namespace import threads_of
 from lab.packets import Advert, decode
-from twin import rtnetlink
 from twin.bfd_neighbour import BfdNeighbour
-from twin.configuration import Instance, instances, parse
 from twin.ipvs import Table
 from twin.real_servers import RealServers
 from twin.rival import GROUP4, GROUP6, Rival, open_port

@@ -5,8 +5,8 @@ import ipaddress
 import socket
 import struct
 
+from lab.config_tree import Instance
 from lab.packets import Advert
-from twin.configuration import Instance
 
 GROUP4, GROUP6 = "224.0.0.18", "ff02::12"
 VRRP = 112

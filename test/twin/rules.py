@@ -8,7 +8,7 @@ import dataclasses
 import re
 from collections.abc import Iterator
 
-from twin.configuration import Instance, instances, parse, sync_instance
+from lab.config_tree import Instance, instances, parse, sync_instance
 from twin.host import INTERFACES, Checkpoint, own_addresses
 
 KERNEL = ("links", "settings", "addresses", "first", "routes", "rules", "table")

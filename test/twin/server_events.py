@@ -3,7 +3,7 @@
 import random
 import signal
 
-from twin.configuration import Instance
+from lab.config_tree import Instance
 from twin.events import WITH_SERVERS, kind
 from twin.host import CHECKERS_PID, Host
 from twin.real_servers import ADDRESSES, HEALTHY, MANNERS, REFUSES

@@ -4,7 +4,7 @@ import dataclasses
 import functools
 from collections.abc import Callable, Iterator
 
-from twin.configuration import Line, parse
+from lab.config_tree import Line, parse
 from twin.events import Event
 from twin.extras import in_every_file
 from twin.generate import Case

@@ -2,8 +2,8 @@
 
 import random
 
+from lab.config_tree import Line, block, parse, render
 from twin import server_events  # noqa: F401: its events may be drawn
-from twin.configuration import Line, block, parse, render
 from twin.generate import Generator, trackers
 from twin.host import FIFO, RUN_DIRECTORY
 from twin.real_servers import ADDRESSES, SORRY
