@@ -24,6 +24,8 @@ test/system, test/bench and contrib/demo are built from these parts:
     frr, firewalld, network_manager, open_vswitch
                 these programs, each inside a node or the wire
     oracle      what must hold of a capture: one master, no gap
+    health_oracle, truth
+                what `keepalivedctl health` may say in the real state of the nodes, and that state
     laboratory  all of it together
 
 The laboratory itself uses only Python's standard library and Debian's iproute2, tcpdump and util-linux.

@@ -21,6 +21,7 @@ from lab import dumps, rtnetlink
 from lab.config_tree import Instance, instances, parse
 from lab.namespace import threads_of
 from lab.packets import Advert, decode
+from lab.truth import CURRENT
 from twin.bfd_neighbour import BfdNeighbour
 from twin.ipvs import Table
 from twin.real_servers import RealServers
@@ -33,8 +34,6 @@ PARENT_PID, CHILD_PID, CHECKERS_PID = (f"{RUN_DIRECTORY}/{name}.pid" for name in
 OPTIONS = ("-n", "-l", "-D", "-G", "-f", FILE, "-p", PARENT_PID, "-r", CHILD_PID, "-c", CHECKERS_PID)
 INTERFACES = {"eth0": 9, "eth1": 8}
 CUT_OFF, CUT_OFF_OF_TWO_MASTERS = 12.0, 3.0
-# For so many intervals after an advert its sender counts as sending.
-CURRENT = 2.5
 # A step of the loop waits for 0.1 s at most, so one that takes this long was delayed.
 HELD_UP = 0.2
 # A failure is known after a delay_loop, two attempts and the time between them.
@@ -59,7 +58,8 @@ class Checkpoint:
     routers, both by (VRID, family); `lonely` are the routers with packet loss in either direction. `states` are the
     instances' states as the daemon reports them. `called` are the scripts since the event, unordered, because
     keepalived runs them concurrently. `again` describes how a replay differed from the run. `refusal` is the log line
-    of a refused reload, `crash` is keepalived's report of its first crash, and `dumps` are by path."""
+    of a refused reload, `crash` is keepalived's report of its first crash, and `dumps` are by path. `health` describes
+    a wrong verdict of keepalivedctl."""
 
     event: str
     lines: dict[str, list[str]]
@@ -74,13 +74,14 @@ class Checkpoint:
     crash: str = ""
     again: str = ""
     dumps: dict[str, str] = dataclasses.field(default_factory=dict)
+    health: str = ""
 
 
 class Host:
     def __init__(self, binary: str | None, timeout: float, own_options: tuple[str, ...] = ()) -> None:
         self.binary, self.timeout = binary, timeout
-        self._is_ours = binary is not None and (pathlib.Path(binary).parent / "ctl/keepalivedctl").exists()
-        self._options = [*OPTIONS, *(own_options if self._is_ours else ())]
+        self.is_ours = binary is not None and (pathlib.Path(binary).parent / "ctl/keepalivedctl").exists()
+        self.options = [*OPTIONS, *(own_options if self.is_ours else ())]
         self.neighbour: BfdNeighbour | None = None
         # The running configuration; `file` is what the daemon would read now.
         self.configuration = self.file = ""
@@ -108,7 +109,7 @@ class Host:
     def _create_links(self) -> None:
         pathlib.Path(RUN_DIRECTORY).mkdir()
         for name, script in SCRIPTS.items():
-            self.write(name, *script.for_daemon(self._is_ours))
+            self.write(name, *script.for_daemon(self.is_ours))
         self.write("tracked/file", "0\n")
         for path in (FIFO, CALLS):
             os.mkfifo(path)
@@ -177,7 +178,7 @@ class Host:
 
     def configure(self, text: str) -> None:
         self.file = text
-        self.write("keepalived.conf", text if self._is_ours else OWN_KEYWORDS.sub("", text))
+        self.write("keepalived.conf", text if self.is_ours else OWN_KEYWORDS.sub("", text))
         if (has_virtual_servers(text) or "lvs_sync_daemon" in text) and not self.table:
             self.table = Table(RUN_DIRECTORY)
         if has_virtual_servers(text) and not self.servers:
@@ -231,7 +232,7 @@ class Host:
         self._update_rivals(self.file)
         output = [(os.POSIX_SPAWN_OPEN, 1, LOG, os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o644), (os.POSIX_SPAWN_DUP2, 1, 2)]
         environment = {"PATH": os.environ["PATH"], **(self.table.environment if self.table else {})}
-        options = [self.binary, *self._options, *([] if self.servers else ["-P"])]
+        options = [self.binary, *self.options, *([] if self.servers else ["-P"])]
         self.pid = os.posix_spawn(self.binary, options, environment, file_actions=output)
         self.wait_notified(3)
 
@@ -302,7 +303,7 @@ class Host:
             if now < begin + CUT_OFF and (now - before > HELD_UP or ((silent_since or now >= rests_at()) and has_work())):
                 delayed = now
             if now >= rests_at():
-                self._rested_at, self._snapshot = now, rtnetlink.snapshot(self._netlink)
+                self._rested_at, self._snapshot = now, self.snapshot()
                 self._read(0)
                 if now >= rests_at():
                     return
@@ -416,10 +417,21 @@ class Host:
 
     # The checkpoint.
 
+    def snapshot(self) -> rtnetlink.Snapshot:
+        return rtnetlink.snapshot(self._netlink)
+
+    def senders(self) -> set[tuple[int, int]]:
+        """Returns the VRID and the family of each advert that is being sent now."""
+        self._read(0)
+        return set(self._current_adverts(time.monotonic()))
+
     def advertisers(self) -> dict[tuple[int, int], tuple[Advert, str]]:
         """Returns the senders of adverts at the end of the last wait_idle()."""
+        return self._current_adverts(self._rested_at)
+
+    def _current_adverts(self, at: float) -> dict[tuple[int, int], tuple[Advert, str]]:
         return {key: (advert, sender) for key, (stamp, advert, sender) in self.last.items()
-                if advert.priority and self._rested_at - stamp < CURRENT * advert.interval * self.timeout}
+                if advert.priority and at - stamp < CURRENT * advert.interval * self.timeout}
 
     def checkpoint(self, event: str) -> Checkpoint:
         """Must follow a wait_idle()."""

@@ -4,6 +4,7 @@ import dataclasses
 import pathlib
 import signal
 
+from twin import health
 from twin.compare import evaluate
 from twin.events import Event
 from twin.generate import Case
@@ -33,7 +34,8 @@ def play(case: Case, binary: str | None, timeout: float) -> tuple[list[Checkpoin
         host.wait_idle(event.quiet(host) if binary and host.pid is not None else 0.02)
         checkpoint = host.checkpoint(str(event))
         compares_dumps = compares_dumps and event.kind.startswith(UNEVENTFUL)
-        found.append(dataclasses.replace(checkpoint, again=again, dumps=host.dumps() if compares_dumps and checkpoint.runs else {}))
+        dumps = host.dumps() if compares_dumps and checkpoint.runs else {}
+        found.append(dataclasses.replace(checkpoint, again=again, dumps=dumps, health=health.violation(host, checkpoint)))
     return found, read(LOG)
 
 

@@ -26,6 +26,8 @@ def violations(here: Checkpoint, bare: Checkpoint) -> Iterator[str]:
     yield from two_masters(here, found)
     if here.again:
         yield f"lived again: {here.again}"
+    if here.health:
+        yield here.health
     yield from answers_for_virtual_links(here, bare)
     if here.runs:
         for one in found:
@@ -122,9 +124,12 @@ def neighbours(name: str) -> list[str]:
 
 def fault_without_reason(here: Checkpoint, found: list[Instance]) -> Iterator[str]:
     """No instance is in FAULT if the host is intact and neither it nor a member of its group tracks anything else."""
-    if is_intact(here) and "unicast_fault_no_peer" not in here.configuration:
-        yield from (f"{one.name} is in fault for no reason" for one in found
-                    if here.states.get(one.name) == "FAULT" and can_be_master(here, found if has_group(here) else [one]))
+    yield from (f"{one.name} is in fault for no reason" for one in found
+                if here.states.get(one.name) == "FAULT" and has_no_reason_for_fault(here, found if has_group(here) else [one]))
+
+
+def has_no_reason_for_fault(here: Checkpoint, found: list[Instance]) -> bool:
+    return is_intact(here) and "unicast_fault_no_peer" not in here.configuration and can_be_master(here, found)
 
 
 def has_group(here: Checkpoint) -> bool:
