@@ -24,7 +24,8 @@ class Sample:
 @dataclasses.dataclass(frozen=True)
 class Result:
     """`unserved` and `shared` are seconds: without service, and with the VIP on several nodes. `notified` counts the
-    runs of notify scripts. `wrong` says what is wrong at the end. `timeline` has (time, Sample) for each change."""
+    runs of notify scripts. `wrong` says what is wrong at the end. `timeline` has (time, Sample) for each change.
+    `health` describes a wrong verdict of keepalivedctl at the end."""
 
     unserved: float = 0.0
     shared: float = 0.0
@@ -33,6 +34,7 @@ class Result:
     wrong: str = ""
     timeline: list = dataclasses.field(default_factory=list)
     log: list = dataclasses.field(default_factory=list)
+    health: str = ""
 
     def __str__(self):
         return f"{self.unserved:4.1f} {self.shared:4.1f} {self.moves} {self.notified:2} {self.wrong or 'right'}"

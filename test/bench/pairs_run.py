@@ -80,7 +80,9 @@ def run_once(daemons, reference, setup, events, shift):
     with contextlib.ExitStack() as resources:
         sites = [Site(name, its_daemons, reference, setup, events, resources) for name, its_daemons in daemons.items()]
         play(sites, schedule(setup, events, shift), quiet_time(setup))
-        return {site.name: site.result() for site in sites}
+        # All figures are taken first, so that the questions to our daemons change none of them.
+        results = {site: site.result() for site in sites}
+        return {site.name: dataclasses.replace(result, health=site.wrong_health()) for site, result in results.items()}
 
 
 def run(daemons, reference, setup, events, shift=0.0):

@@ -5,6 +5,7 @@ import signal
 import time
 
 from bench.pairs_config import BROKEN, NOTIFIED, NOTIFY, NOTIFY_SCRIPT, SERVICE, WARMING_UP
+from lab import truth
 from lab.daemon import OPTIONS
 from lab.namespace import descendants, signal_each
 
@@ -16,10 +17,10 @@ TIMEOUT = 30
 class Server:
     """`node` is a node of the laboratory. As with a service manager, each command waits for the one before it."""
 
-    def __init__(self, node, has_handover):
-        self.node = node
+    def __init__(self, node, is_ours, has_handover):
+        self.node, self._is_ours = node, is_ours
         self.is_on = self._is_paused = False
-        self._options = (*OPTIONS, "--handover") if has_handover else OPTIONS
+        self._options = (*OPTIONS, "--handover") if is_ours and has_handover else OPTIONS
         self._configuration = ""
         self._commands = collections.deque()
         self._is_ready = lambda: False
@@ -65,6 +66,10 @@ class Server:
             daemon.signal_all(number)
         if self.is_on:
             signal_each(descendants(self.node.namespace.pid), number)
+
+    def truth(self):
+        """Returns the real state, for lab.health_oracle."""
+        return truth.truth_of_node(self.node, self._configuration, self._is_ours, not self.node.namespace.path(BROKEN).exists())
 
     # The service manager.
 

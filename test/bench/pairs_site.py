@@ -5,7 +5,9 @@ from bench.pairs_meter import Meter, Sample
 from bench.pairs_plan import PAUSES
 from bench.pairs_server import Server
 from bench.pairs_switch import Client, Switch, ports
+from lab import truth
 from lab.laboratory import Laboratory
+from lab.operator_view import ctl_beside
 from lab.packets import VRRP
 
 
@@ -29,7 +31,8 @@ class Site:
                          for number, detail in enumerate(foreign)}
 
     def _add_server(self, name, host, binary, is_ours):
-        server = Server(self._switch.add_node(name, host, binary), self.setup.handover and is_ours)
+        node = self._switch.add_node(name, host, binary, {truth.CTL: ctl_beside(binary)} if is_ours else None)
+        server = Server(node, is_ours, self.setup.handover)
         self._resources.callback(server.close)
         for network in self.setup.networks:
             self._switch.set_link(server.node, network, False)
@@ -154,6 +157,15 @@ class Site:
 
     def result(self):
         return self.meter.result(sum(len(server.notified()) for server in self._servers.values()), self.fault(), self._logs())
+
+    def wrong_health(self):
+        """Describes a wrong verdict of `keepalivedctl health` in a site that is at rest, or returns ""."""
+        observe = lambda: [server.truth() for server in self._servers.values() if server.is_on]
+        if not any(node.is_asked for node in observe()):
+            return ""
+        # The client has cleared the capture, which needs this long to have the adverts of every master again.
+        self._lab.watch.observe(truth.CURRENT * self.setup.interval)
+        return truth.judge(self._lab, observe)
 
     def _logs(self):
         return [f"{node.name}: {line}" for node in self._lab.nodes.values() for daemon in node.daemons for line in daemon.log]

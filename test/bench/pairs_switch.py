@@ -22,9 +22,9 @@ class Switch:
             resources.callback(self._networks[-1].close)
         self._dropped = []
 
-    def add_node(self, name, host, daemon=None):
+    def add_node(self, name, host, daemon=None, binds=None):
         """The MAC address follows from `host`, so that it survives a reboot and orders the link-local addresses."""
-        node = self._lab.node(name, daemon, addresses=())
+        node = self._lab.node(name, daemon, addresses=(), binds=binds)
         commands = []
         for number, network in enumerate(self._networks):
             if number > 0:

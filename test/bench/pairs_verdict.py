@@ -36,13 +36,14 @@ class Verdict:
 @dataclasses.dataclass(frozen=True)
 class Trial:
     """One seed: the Result of each site in the first run, and the Verdict of each but the reference. Both are empty if
-    it was not tried, and `obstacle` then says why."""
+    it was not tried, and `obstacle` then says why. `wrong_health` has the wrong verdicts of keepalivedctl in any run."""
 
     seed: int
     is_plain: bool
     results: dict = dataclasses.field(default_factory=dict)
     verdicts: dict = dataclasses.field(default_factory=dict)
     obstacle: str = ""
+    wrong_health: tuple = ()
 
     def is_worse(self, name):
         return name in self.verdicts and self.verdicts[name].word == WORSE
@@ -99,6 +100,12 @@ def limits(trials):
     yield "worse seeds without notify scripts and --handover", ours, control + PLAIN_WORSE * plain
 
 
+def wrong_health(*runs):
+    """`runs` have the Result of each site by its name."""
+    return tuple(dict.fromkeys(f"{name}: {result.health}" for results in runs for name, result in results.items() if result.health))
+
+
 def failures(trials):
+    yield from (f"seed {trial.seed}, {wrong}" for trial in trials for wrong in trial.wrong_health)
     yield from (f"seed {trial.seed} was not tried: {trial.obstacle}" for trial in trials if trial.obstacle)
     yield from (f"{round(ours, 1)} {what}, {limit:.1f} allowed" for what, ours, limit in limits(trials) if ours > limit)

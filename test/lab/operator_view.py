@@ -19,8 +19,9 @@ esac
 
 
 def ctl_beside(daemon):
-    """Returns the path of the keepalivedctl that was built with this daemon."""
-    return pathlib.Path(daemon).resolve().parent / "ctl/keepalivedctl"
+    """Returns the path of the keepalivedctl that was built with this daemon, or installed with it."""
+    directory = pathlib.Path(daemon).resolve().parent
+    return directory.parent / "bin/keepalivedctl" if directory.name == "sbin" else directory / "ctl/keepalivedctl"
 
 
 class Operator:

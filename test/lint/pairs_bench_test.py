@@ -63,6 +63,11 @@ def test_each_limit_can_fail(trials, expected):
     assert list(pairs_verdict.failures(trials)) == expected
 
 
+def test_a_wrong_verdict_of_health_in_either_run_fails():
+    wrong = pairs_verdict.wrong_health(sites(USUAL), sites(Result(health="a says CRITICAL")))
+    assert list(pairs_verdict.failures([Trial(7, True, wrong_health=wrong)])) == ["seed 7, ours: a says CRITICAL"]
+
+
 def test_a_site_that_strays_no_more_than_the_control_passes():
     strayed = Result(5.0, wrong="unserved")
     assert list(pairs_verdict.failures([trial(WORSE, strayed, True, strayed, WORSE), trial()])) == []
