@@ -9,13 +9,13 @@ import subprocess
 from faults import scenarios
 from faults.scenarios import FILES, Situation
 from faults.servers import Server
-from lab import kernel
+from lab import kernel, truth
 from lab.daemon import OPTIONS
 from lab.namespace import GONE, children, status_of
+from lab.truth import CTL
 from system.support.balancer import KERNEL, LIBRARY, PRELOADED
 from system.support.ipvs_stand_in import WEIGHT, IpvsStandIn, number
 
-CTL = "/run/lab/keepalivedctl"
 MAIN = f"{FILES}/main.conf"
 QUIET = (*OPTIONS, "--no-syslog")
 PID_FILES = {"parent": "keepalived", "vrrp": "vrrp", "checkers": "checkers", "bfd": "bfd"}
@@ -52,7 +52,8 @@ class Testbed:
         binds = {CTL: binary.parent / "ctl/keepalivedctl"}
         if self._table:
             binds |= {LIBRARY: self._table.environment["LD_PRELOAD"], KERNEL: self._table.environment["IPVS_STAND_IN"]}
-        self.a, self.b = lab.node("a", binary, addresses=(), binds=binds, layers=("/var/lib",)), lab.node("b", binary)
+        self.a = lab.node("a", binary, addresses=(), binds=binds, layers=("/var/lib",))
+        self.b = lab.node("b", binary, binds={CTL: binds[CTL]})
         self._configure_link()
         self.a.run("sh", "-c", f"mkdir {FILES} && mount -t tmpfs -o mode=755 tmpfs {FILES}")
         self.a.namespace.write(scenarios.NOTIFY, NOTIFY_SCRIPT, 0o755)
@@ -132,6 +133,13 @@ class Testbed:
         are left out, because a new master joins some for a few seconds."""
         found = kernel.state(self.a)
         return {f"{kind} {PORT_INDEX.sub('', line)}" for kind in found.keys() - {"groups"} for line in found[kind]}
+
+    def truths(self):
+        """The real state of both nodes, for lab.health_oracle. Maintenance is no failure of the host."""
+        is_intact = self.situation.but(maintenance=False).state != "FAULT"
+        own = truth.truth_of_node(self.a, self.scenario.text(self.situation), is_intact=is_intact)
+        # The priority is all that differs between the peer's files.
+        return [own, truth.truth_of_node(self.b, self.scenario.peer_text(self.situation.but(peer="weak")))]
 
     def processes(self):
         """The outer ids of the processes in node a that run the daemon's program."""

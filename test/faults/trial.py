@@ -11,6 +11,7 @@ import time
 
 from faults.failures import NONE
 from faults.testbed import COMMANDS, Testbed
+from lab import truth
 from lab.laboratory import Laboratory
 
 # In seconds. The failure outlasts the master down interval of 1.8 s, and so does the time for which a state must stay
@@ -95,11 +96,13 @@ class Trial:
             goals.append(Goal(self._scenario.facts(event.before), before))
         self._reach(goals, RECOVERY, STEADY)
         self.snapshot = frozenset(testbed.snapshot())
+        self._judge_health()
 
         # A reload could repair what no longer reacts, so the way back comes first.
         self.step = "when the event is undone"
         if event.before.running:
             self._go_to(event.before, before)
+            self._judge_health()
         if self._scenario.paired and event.before.state == "MASTER":
             self.step = "when the peer preempts later"
             self._go_to(event.before.but(peer="strong"))
@@ -107,8 +110,13 @@ class Trial:
             self._go_to(event.before.but(peer="absent"))
         self.step = "after a later reload"
         self._go_to(testbed.situation.but(marked=True))
+        self._judge_health()
         self.step = "after the final stop"
         self._go_to(testbed.situation.but(running=False, unplugged=False), untouched)
+
+    def _judge_health(self):
+        if wrong := truth.judge(self._stage.lab, self._stage.truths):
+            raise WrongState(wrong)
 
     def _untouched(self):
         """The snapshot without a daemon. The kernel reports the carrier of a new link with a delay."""
