@@ -179,12 +179,13 @@ void AdvertPort::report(const base::SystemResult<void> &sent) {
 
 void AdvertPort::receive(Bytes packet, const Arrival &arrival) {
   const auto opened = open(packet, arrival);
-  if (!opened) return reject(opened.error(), arrival, false);
+  if (!opened)
+    return reject(opened.error(), arrival,
+                  opened.error() == RejectReason::ttl && !is_rival_but_for_ttl(packet, arrival));
   const auto &theirs = opened->advert.addresses;
   const AddressList ours{owner_.plan.family, packed_addresses_};
   Mismatch found;
-  if (const auto reason = validate(*opened, found))
-    return reject(*reason, arrival, theirs.size() > 0 && ours.size() > 0 && !theirs.shares_any(ours));
+  if (const auto reason = validate(*opened, found)) return reject(*reason, arrival, !may_be_rival(opened->advert));
   if (!members_.admit(owner_.plan, arrival.source, theirs)) return ignore_foreign(theirs, arrival);
   log_differences(found, *opened);
   const HeardAdvert advert{arrival.source, opened->advert.priority, opened->advert.interval};
@@ -194,6 +195,19 @@ void AdvertPort::receive(Bytes packet, const Arrival &arrival) {
   const auto missing = owner_.router.in_switchover() ? missing_vip(owner_.plan, theirs, mtu_) : std::nullopt;
   if (missing) successors_vips_.made().assign(theirs.packed().begin(), theirs.packed().end());
   owner_.listener.on_advert(advert, arrival, missing);
+}
+
+/// An advert with none of our VIPs comes from another cluster, and a resignation from no master.
+bool AdvertPort::may_be_rival(const Advert &advert) const {
+  const AddressList ours{owner_.plan.family, packed_addresses_};
+  return advert.priority != base::resign_priority &&
+         (advert.addresses.size() == 0 || ours.size() == 0 || advert.addresses.shares_any(ours));
+}
+
+bool AdvertPort::is_rival_but_for_ttl(Bytes packet, Arrival arrival) const {
+  arrival.ttl = required_ttl;
+  const auto advert = decode(packet, arrival, trailer_ ? Trailer::hmac : Trailer::none);
+  return advert && may_be_rival(*advert);
 }
 
 /// Verifies and removes the authentication header, if there is one, and decodes the advert.

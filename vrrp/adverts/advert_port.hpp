@@ -47,7 +47,7 @@ class AdvertPort final : private Endpoint::Subscriber {
     virtual void on_advert(const HeardAdvert &advert, const Arrival &arrival,
                            const std::optional<base::IpAddress> &missing) = 0;
     /// Called for each rejected advert.
-    /// `is_foreign`: the advert lists none of our VIPs, so it belongs to another cluster with the same VRID.
+    /// `is_foreign`: the advert is a resignation, or belongs to another cluster with the same VRID.
     virtual void on_rejected(RejectReason reason, const Arrival &arrival, bool is_foreign) = 0;
   };
   /// The parts of the instance that the port uses. All of them outlive the port.
@@ -116,6 +116,8 @@ class AdvertPort final : private Endpoint::Subscriber {
   void report(const base::SystemResult<void> &sent) override;
 
   void receive(std::span<const std::byte> packet, const Arrival &arrival) override;
+  bool may_be_rival(const Advert &advert) const;
+  bool is_rival_but_for_ttl(std::span<const std::byte> packet, Arrival arrival) const;
   base::Expected<Opened, RejectReason> open(std::span<const std::byte> packet, const Arrival &arrival);
   base::Expected<Advert, RejectReason> read(std::span<const std::byte> message, const Arrival &arrival);
   Expectation expectation(const Arrival &arrival) const;

@@ -7,6 +7,7 @@ import pytest
 from lab import config
 from lab.health import assert_health_agrees
 from lab.operator_view import Operator
+from system.support import frames
 from system.support.doctor_setups import ctl, drop_adverts, with_ctl
 
 VIP = config.V3.virtual_address
@@ -50,6 +51,17 @@ def test_masters_that_drop_each_others_adverts_are_critical(nodes, problem, mist
     for node in nodes:
         node.daemon.wait_state("MASTER")
         assert "hears another master" in problem(node, "split_brain")
+
+
+@pytest.mark.parametrize("fields, status", (({"addrlist": ["10.9.0.200"]}, 0), ({"priority": 0}, 0), ({}, 2)),
+                         ids=("another cluster", "resignation", "master"))
+def test_an_advert_with_a_wrong_ttl_counts_only_if_it_is_that_of_a_second_master(lab, nodes, fields, status):
+    nodes[0].start(config.pair(config.V3, 1, 100).replace("advert_int 0.1", "advert_int 1")).wait_state("MASTER")
+    sender = frames.Sender(lab.node("sender"))
+    sender.send(frames.frame(frames.advert3(**fields), ttl=64))
+    sender.close()
+    nodes[0].daemon.wait_logged("dropped an advert")
+    assert ctl(nodes[0], "health")[0] == status
 
 
 def test_an_owner_that_ignores_adverts_reports_a_second_master(nodes, problem):
