@@ -21,11 +21,11 @@ PREFIX = re.compile(r"[0-9a-f.:]+/\d+")
 
 @functools.lru_cache(maxsize=8)
 def demands(configuration):
-    """Returns each instance with the lines of its routes and of its rules. `no_track` asks the daemon not to look after
-    one, so those are left out."""
+    """Returns each instance with the lines of its routes and of its rules. The daemon does not look after those with
+    `no_track` and after routes without `dev`, so these are left out."""
     root = parse(configuration)
     tracked = lambda block, keyword: [line for line in block.items(keyword) if "no_track" not in line.split()]
-    return [(one, tracked(block, "virtual_routes"), tracked(block, "virtual_rules"))
+    return [(one, [line for line in tracked(block, "virtual_routes") if "dev" in line.split()], tracked(block, "virtual_rules"))
             for one, block in zip(instances(root), root.all("vrrp_instance"))]
 
 
