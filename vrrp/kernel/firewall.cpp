@@ -62,9 +62,12 @@ void Firewall::on_netlink_change(const netlink::Change &change) {
   if (!blocked_.empty() && std::holds_alternative<netlink::AddressRemoved>(change)) unblock_later_.ask();
   if (const auto *added = std::get_if<netlink::LinkAdded>(&change))
     has_new_interface_ = has_new_interface_ || plan_.needs_index_of(added->link.name);
-  if (const auto *added = std::get_if<netlink::AddressAdded>(&change))
-    has_new_source_ = has_new_source_ || (is_copied_link_local(added->address, monitor_.link_cache()) &&
-                                          plan_.vmacs6.contains(monitor_.link(added->address.link)->name));
+  if (const auto *added = std::get_if<netlink::AddressAdded>(&change); added && is_own_link_local(added->address)) {
+    const auto is_above = [&](const auto &vmac) {
+      return monitor_.link(vmac.second) == monitor_.link(added->address.link);
+    };
+    has_new_source_ = has_new_source_ || std::ranges::any_of(plan_.vmacs6, is_above);
+  }
   if (has_new_interface_ || has_new_source_) flush_later_.ask();
 }
 

@@ -74,7 +74,7 @@ class Firewall {
   /// The generation of the ruleset that the commit of plan_ made; nothing if it failed.
   std::optional<std::uint32_t> generation_;
   VmacRules vmac_rules_ = VmacRules::all;
-  /// The sets lack the element of a new interface, or of a VMAC's new source address.
+  /// The sets lack the element of a new interface, or of a new link-local address below a VMAC.
   bool has_new_interface_ = false;
   bool has_new_source_ = false;
   event::OncePerTurn flush_later_;

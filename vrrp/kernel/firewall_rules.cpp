@@ -9,6 +9,7 @@
 
 #include "netlink/link.hpp"
 #include "netlink/packet_filter.hpp"
+#include "vrrp/kernel/primary_address.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -137,8 +138,10 @@ class FirewallTable {
       const auto index = index_value(vmac, links_);
       if (!index) continue;
       vmacs.try_emplace(*index);
-      links_.for_each_address(links_.link(vmac)->index, [&](const netlink::Address &one) {
-        if (is_copied_link_local(one, links_)) copies.try_emplace(address_value(one.address) + *index);
+      const auto *below = links_.link(base);
+      if (below == nullptr) continue;
+      links_.for_each_address(below->index, [&](const netlink::Address &one) {
+        if (is_own_link_local(one)) copies.try_emplace(address_value(one.address) + *index);
       });
     }
     table_.add_set("vmac_set", iface_index_type, vmacs);
@@ -239,11 +242,9 @@ class FirewallTable {
 
 }  // namespace
 
-bool is_copied_link_local(const netlink::Address &address, const netlink::LinkCache &links) {
-  if (address.address.family() != base::Family::ipv6 || !address.address.is_link_local()) return false;
-  const auto *link = links.link(address.link);
-  const auto *lower = link == nullptr ? nullptr : links.link_below(*link);
-  return lower != nullptr && links.can_send(lower->index, address.address);
+bool is_own_link_local(const netlink::Address &address) {
+  return address.address.family() == base::Family::ipv6 && address.address.is_link_local() &&
+         !is_marked_virtual(address);
 }
 
 std::vector<base::Family> add_firewall_tables(netlink::Batch &batch, const FirewallPlan &plan,

@@ -27,8 +27,8 @@ enum class VmacRules : std::uint8_t {
   none,
 };
 
-/// Returns whether the address is a virtual link's copy of a link-local address of the interface below it.
-bool is_copied_link_local(const netlink::Address &address, const netlink::LinkCache &links);
+/// Returns whether the address is a link-local one of the host, which a VMAC above its interface may copy.
+bool is_own_link_local(const netlink::Address &address);
 
 /// The sets get the VIPs of `blocked`. Elements that need the index of an interface that `links` does not have are left
 /// out. Returns the families that get a table.
