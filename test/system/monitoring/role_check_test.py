@@ -63,7 +63,7 @@ GROUP = (config.instance("advert_int 0.1", config.block("virtual_ipaddress", "10
 def test_a_standby_that_hears_a_master_is_ok_in_every_output(nodes, operator, tmp_path, lines, blocks, state):
     start_pair(nodes, *lines, blocks=blocks)
     standby = nodes[1]
-    assert standby.daemon.states() == [state]
+    standby.daemon.wait_states([state])
     assert [ctl(standby, *words)[0] for words in (("health", "ready"), ("health", "live"), ("doctor",))] == [0, 0, 0]
     assert json.loads(ctl(standby, "doctor", "--json")[1])["findings"] == []
     for command in ("health", "doctor"):
