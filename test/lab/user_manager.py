@@ -1,5 +1,6 @@
 """The unit of contrib/systemd under a systemd of a node's own. That is a user manager, so nothing has to boot."""
 
+import errno
 import os
 import pathlib
 import re
@@ -36,6 +37,18 @@ def own_control_group():
 def remove_control_group(group):
     for directory, _, _ in os.walk(group, topdown=False):
         os.rmdir(directory)
+
+
+def members_of(group):
+    """Returns the processes of a control group and its subgroups. systemd may remove an empty subgroup meanwhile."""
+    members = []
+    for directory, _, _ in os.walk(group):
+        try:
+            members += map(int, pathlib.Path(directory, "cgroup.procs").read_text().split())
+        except OSError as error:
+            if error.errno not in (errno.ENOENT, errno.ENODEV):
+                raise
+    return members
 
 
 def is_available():
@@ -81,8 +94,7 @@ class UserManager:
 
     def _kill_members(self):
         """Returns whether the manager and all that it has started are gone."""
-        members = [int(pid) for file in self._group.rglob("cgroup.procs") for pid in file.read_text().split()]
-        signal_each(members, signal.SIGKILL)
+        signal_each(members_of(self._group), signal.SIGKILL)
         return "populated 0" in (self._group / "cgroup.events").read_text()
 
     def _systemctl(self, *words, **options):
