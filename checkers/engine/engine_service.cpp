@@ -54,7 +54,7 @@ Details Engine::details() const {
 }
 
 Status Engine::status() const {
-  Status status{.plan = plan_, .services = {}, .written = table_.settled_table(), .refused = table_.refusals()};
+  Status status{.plan = plan_, .services = {}, .written = table_.settled_table(), .refused = table_.kernel_errors()};
   for (const auto &service : services_) {
     auto &added = status.services.emplace_back(service->status());
     for (std::size_t server = 0; !overrides_.all().empty() && server < added.servers.size(); ++server)

@@ -132,7 +132,7 @@ netlink::IpvsTableState IpvsUpdater::settled_table() const {
   return settled;
 }
 
-std::map<netlink::IpvsServiceKey, std::string> IpvsUpdater::refusals() const {
+std::map<netlink::IpvsServiceKey, std::string> IpvsUpdater::kernel_errors() const {
   auto texts = refusal_texts_;
   std::erase_if(texts, [this](const auto &text) { return !refused_.contains(text.first); });
   return texts;

@@ -58,7 +58,7 @@ class IpvsUpdater {
   /// Returns the services that are settled, as they are wanted.
   netlink::IpvsTableState settled_table() const;
   /// Returns the first change that the kernel has refused in each of our services, with the reason.
-  std::map<netlink::IpvsServiceKey, std::string> refusals() const;
+  std::map<netlink::IpvsServiceKey, std::string> kernel_errors() const;
   /// Records the changes that are sent from now on, for as long as the result lives.
   std::shared_ptr<OwnChanges> record_changes();
 

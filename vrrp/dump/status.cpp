@@ -67,10 +67,10 @@ TrackerStatus tracker_status(const Track &track, const DumpView &view, bool is_m
   status.running = scripts.is_running(status.name);
   status.early_runs = scripts.early_runs(status.name);
   status.cannot_run = scripts.why_unrunnable(status.name);
-  if (const auto turn = scripts.turn(status.name)) {
-    status.since = shown_time(turn->at.time_of_day());
-    status.why = describe(turn->run);
-    if (turn->run.kind == base::RunResult::Kind::exited) status.exit_status = turn->run.code;
+  if (const auto change = scripts.last_change(status.name)) {
+    status.since = shown_time(change->at.time_of_day());
+    status.why = describe(change->run);
+    if (change->run.kind == base::RunResult::Kind::exited) status.exit_status = change->run.code;
   }
   return status;
 }
@@ -170,7 +170,7 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
   const bool lacks_role = std::ranges::any_of(status.tracked, [](const auto &one) { return one.standby.has_value(); });
   if ((status.state == State::backup && lacks_role) || instance.is_faulted_by_role(view.scripts)) status.standby = true;
   status.dropped_trackers = plan.dropped_trackers;
-  status.refused = instance.refusals();
+  status.refused = instance.kernel_errors();
   status.waits = !instance.health().ready || instance.router().awaits_link();
   status.garp_delay = std::lrint(base::in_seconds(plan.router.announce.delay));
   status.nopreempt = plan.router.nopreempt;

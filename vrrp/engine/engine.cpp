@@ -324,10 +324,10 @@ void Engine::refresh_trackers(TrackKind kind, const std::string &name) {
 }
 
 void Engine::report_script_result(const std::string &script) {
-  const auto turn = scripts_.turn(script);
-  if (!turn) return;
+  const auto change = scripts_.last_change(script);
+  if (!change) return;
   options_.observer.on_remark(
-      {Remark::Kind::check, script, turn->run.ok() ? "succeeds" : "fails: " + describe(turn->run)});
+      {Remark::Kind::check, script, change->run.ok() ? "succeeds" : "fails: " + describe(change->run)});
 }
 
 void Engine::refresh(Instance &instance, base::Instant now) {

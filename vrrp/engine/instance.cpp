@@ -358,8 +358,8 @@ void Instance::perform(const Notify &effect, base::Priority priority) {
                                 plan().notify, this);
 }
 
-std::vector<std::string> Instance::refusals() const {
-  auto all = resources_.refusals();
+std::vector<std::string> Instance::kernel_errors() const {
+  auto all = resources_.kernel_errors();
   // Only a master sends again, and so learns that the error is over.
   if (router().state() == State::master && !port_.send_error().empty()) all.push_back(port_.send_error());
   return all;

@@ -147,7 +147,7 @@ class Instance final : public InstanceDriver,
   /// Stores the findings, and logs and counts the new ones.
   void set_findings(std::vector<DoctorFinding> findings);
   /// Returns the kernel's current errors for its addresses, routes, rules and adverts.
-  std::vector<std::string> refusals() const;
+  std::vector<std::string> kernel_errors() const;
 
   /// Sets the health that start() needs. A member of a sync group is then started by its group.
   void set_initial_health(const Health &health, base::Instant now);

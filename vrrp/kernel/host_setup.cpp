@@ -260,8 +260,8 @@ bool StaticResources::has_addresses(const netlink::LinkCache &link_cache) const 
 
 void StaticResources::add_problems(base::Problems &problems) const {
   for (const auto &static_resource : static_resources_)
-    for (const auto &refusal : static_resource->owned.refusals())
-      problems.warn(base::ProblemKind::kernel_error, "static " + refusal);
+    for (const auto &error : static_resource->owned.kernel_errors())
+      problems.warn(base::ProblemKind::kernel_error, "static " + error);
 }
 
 void StaticResources::release() {

@@ -92,7 +92,7 @@ bool OwnedResources::is_refused(const ResourceKey &key, int code) const {
   return at != absent_->refused.end() && at->second.code == code;
 }
 
-std::vector<std::string> OwnedResources::refusals() const {
+std::vector<std::string> OwnedResources::kernel_errors() const {
   std::vector<std::string> all;
   if (!absent_) return all;
   for (const auto &[key, error] : absent_->refused)

@@ -97,7 +97,7 @@ class OwnedResources {
   /// is called, and none after release() or destruction.
   void when_applied(std::function<void()> then);
   /// Returns the wanted resources that cannot be set, each with its error text.
-  std::vector<std::string> refusals() const;
+  std::vector<std::string> kernel_errors() const;
   /// Sets whether externally removed resources are restored. Turning it on restores all missing ones.
   void set_restoring(bool insistent);
 
@@ -157,7 +157,7 @@ class Reconciler {
   /// Returns whether the kernel has replied to all requests, and no removal is left that a shortage has prevented.
   bool idle() const;
   /// Adds the changes that are being retried. A VIP whose removal has failed, or is waiting in a socket that cannot
-  /// send or receive, is critical. Refused additions are in OwnedResources::refusals().
+  /// send or receive, is critical. Refused additions are in OwnedResources::kernel_errors().
   void add_problems(base::Problems &problems) const;
   /// Returns a number that increases with each change of an interface.
   std::uint64_t generation() const { return generation_; }

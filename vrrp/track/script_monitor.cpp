@@ -69,7 +69,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   Verdict verdict() const { return tracker_.verdict(); }
   unsigned result() const { return tracker_.result(); }
   bool is_running() const { return running_; }
-  const std::optional<VerdictChange> &turn() const { return turn_; }
+  const std::optional<VerdictChange> &last_change() const { return last_change_; }
   ScriptState state() const { return {tracker_.settled_verdict(), plan_.interval, result_from_, plan_.fall}; }
   std::uint64_t early_runs() const { return early_runs_; }
   int shortage() const { return shortage_; }
@@ -253,7 +253,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   }
 
   void report_change(const base::RunResult &result) {
-    turn_ = {result, base::Moment{}};
+    last_change_ = {result, base::Moment{}};
     monitor_.log_.info(messages::script_verdict, plan_.name, result.ok() ? "succeeded" : failure(result));
     monitor_.changed_(plan_.name);
   }
@@ -289,7 +289,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   /// Runs that lacked resources do not count.
   std::optional<base::RunResult> last_run_;
   int last_status_ = 0;
-  std::optional<VerdictChange> turn_;
+  std::optional<VerdictChange> last_change_;
 };
 
 ScriptMonitor::ScriptMonitor(boost::asio::io_context &io, base::ScriptRunner &runner, event::Timers &timers,
@@ -407,9 +407,9 @@ std::optional<std::string> ScriptMonitor::why_unrunnable(const std::string &scri
   return at == watched_.end() ? std::nullopt : at->second->why_unrunnable();
 }
 
-std::optional<VerdictChange> ScriptMonitor::turn(const std::string &script) const {
+std::optional<VerdictChange> ScriptMonitor::last_change(const std::string &script) const {
   const auto at = watched_.find(script);
-  return at == watched_.end() ? std::nullopt : at->second->turn();
+  return at == watched_.end() ? std::nullopt : at->second->last_change();
 }
 
 }  // namespace sempervivum::vrrp

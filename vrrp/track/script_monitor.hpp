@@ -94,7 +94,7 @@ class ScriptMonitor {
   /// Returns the number of runs that run_now() has started.
   std::uint64_t early_runs(const std::string &script) const;
   /// Returns nothing until a run in this process has changed the verdict.
-  std::optional<VerdictChange> turn(const std::string &script) const;
+  std::optional<VerdictChange> last_change(const std::string &script) const;
   /// Returns whether the script is good only because of its probation.
   bool is_excused(const std::string &script) const;
   /// Returns whether the script is a role check whose last run has answered, and has not hung or failed to run.
