@@ -5,6 +5,9 @@
 ///
 ///     batch.begin(RTM_NEWADDR, NLM_F_CREATE, ifaddrmsg{...});
 ///     batch.put(IFA_LOCAL, address.bytes());
+///
+/// libmnl writes the headers and the attributes. Strings and nests are ours: libmnl needs a string with a terminating
+/// NUL, and keeps a pointer to an open nest, which would dangle when the buffer grows.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,9 @@
 /// A non-blocking netlink socket of any netlink family, based on libmnl.
 ///
 /// It sets the socket options, sends whole datagrams, and checks that received ones come from the kernel.
+///
+/// libmnl opens the socket and sends, and it builds the requests (batch.hpp). Receiving is ours, because
+/// mnl_socket_recvfrom() reports neither the sender nor the size of a truncated datagram.
 #pragma once
 
 #include <linux/filter.h>

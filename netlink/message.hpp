@@ -4,6 +4,9 @@
 /// length is checked before use, and an error leaves the view unchanged. No alignment is assumed. Numbers are in host
 /// byte order, and addresses inside attributes in network byte order.
 ///
+/// libmnl's parser is not used, because it needs an aligned buffer, and its iterators take a wrong length for the end
+/// of the data. These functions report that error, and the fuzzers netlink and ipvs run them.
+///
 /// The layout (netlink(7)) is a header of 16 bytes, a family header (ifinfomsg, ifaddrmsg …), and attributes of 4 + n
 /// bytes, each padded to a multiple of 4.
 #pragma once

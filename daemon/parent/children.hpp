@@ -80,7 +80,9 @@ class Children {
   /// Is set only in a newly forked child, which must then return to the event loop without further action.
   std::optional<ChildRole> &role() { return role_; }
 
-  /// Keeps trying if the process cannot be created.
+  /// Returns twice, as fork(2) does: in the parent, and in the new child, where role() is then set. The child unwinds
+  /// through the parent's callers, so each caller must return at once, or test role() before it does anything else.
+  /// If the process cannot be created, the attempt is repeated later.
   void spawn(Child &child);
   /// Returns how long a child may take to exit: child_wait_time.
   base::Duration stop_timeout() const;

@@ -74,8 +74,8 @@ class HostFacts {
   virtual bool has_address(const base::IpAddress &) const { return false; }
   /// Returns the addresses of an interface, including those with a label.
   virtual std::vector<base::IpAddress> addresses_of(const std::string &) const { return {}; }
-  /// Whether the kernel treats the address as local, which a route of type local is enough for. True if that is
-  /// unknown.
+  /// Whether an interface has the address, or a route of type local covers it. Returns true if the kernel cannot be
+  /// asked.
   virtual bool is_local(const base::IpAddress &address) const { return has_address(address); }
   /// `run_as` is null when neither the keyword nor script_user names one.
   virtual ScriptFacts script(const Command &command, const Identity *run_as, const GlobalDefs &global) const = 0;

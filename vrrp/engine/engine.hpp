@@ -7,6 +7,16 @@
 /// reload() applies the difference between two plans: instances that stay keep
 /// their state, timers, sockets and addresses; reload(the same plan) does nothing.
 ///
+/// The Engine owns its parts by value, and the parts refer to each other. A part is therefore declared after all that
+/// it uses, and is destroyed before them. The order has four groups:
+///   1. the kernel's interfaces and the timers: monitor_, socket_, timers_, sockets_;
+///   2. the services that all instances share, such as reconciler_, pacer_ and notifier_, which
+///      instance_dependencies_ refers to; then the trackers;
+///   3. instances_, each of which owns its router, its timers and its claim on the reconciler's resources;
+///   4. the parts that act on instances: commands_, examiner_, resetter_, groups_, stop_sequence_.
+/// An earlier part that needs a later one calls back into the Engine, as through Instance::Listener. An instance and
+/// its sync group refer to each other directly.
+///
 /// Thread: the one that runs the io_context. Only open() blocks: it reads the kernel's links and addresses before the
 /// loop runs.
 #pragma once

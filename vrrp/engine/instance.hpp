@@ -1,8 +1,12 @@
 /// One running vrrp_instance: the InstanceDriver (driver/instance_driver.hpp) connected to the host.
 ///
-/// An Instance passes packets and deadlines to the driver, and decides nothing itself. It sends adverts and sets timers
-/// at once, and defers the other effects (deferred_effects.hpp): VIP changes, announcements, log lines and notify
-/// scripts.
+/// An Instance passes packets and deadlines to the driver, which decides the state and the priority. The Instance sends
+/// adverts and sets timers at once. It defers the other effects (deferred_effects.hpp): VIP changes, announcements, log
+/// lines and notify scripts.
+///
+/// The Instance also reacts to each decision with rules of its own, in perform(const Explain &). They detect a second
+/// master, announce the source address, send the advert that takes the VIPs back from a refused successor, and set the
+/// sysctl accept_local. The simulation does not run these rules, so only the system tests cover them.
 ///
 /// Thread: the protocol thread only. Allocates nothing per packet.
 #pragma once

@@ -5,8 +5,8 @@
 /// its base interface, or a switch would learn the virtual MAC at a backup's port. Router solicitations of a VMAC are
 /// dropped, and so are its neighbour adverts for the link-local address of its base.
 ///
-/// The sets have a VIP only while this node holds it (firewall.hpp), because a
-/// backup may have the same address on another interface.
+/// The sets have a VIP only while this node holds it (firewall.hpp), because a backup may have the same address on
+/// another interface.
 #pragma once
 
 #include <cstdint>

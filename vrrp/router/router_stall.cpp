@@ -126,7 +126,7 @@ void Router::listen_as_master(Step &step) {
   explain(own, Why::stalled_alone, vars_.state);
 }
 
-/// If the timer fires an advert interval late, that is another stall.
+/// Sends no advert until `end`. If the timer for `end` fires an advert interval late, the process has stalled again.
 void Router::listen_until(Instant end, Step &step) {
   arm(Timer::advert, end, step);
   vars_.stall_deadline = end + vars_.config.advert_interval;

@@ -376,7 +376,7 @@ class CauseList {
   const Evidence &evidence_;
   std::vector<Cause> causes_;
   Symptoms symptoms_;
-  /// The texts of the problems that have been seen with their instances.
+  /// The problems that were handled as part of an instance, by their text. They are not listed again for the node.
   std::set<std::string> handled_;
   bool lacks_master_ = false;
 };

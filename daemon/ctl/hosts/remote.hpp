@@ -31,9 +31,9 @@ struct RemoteRun {
   std::string output = {};
   /// The text of standard error.
   std::string error = {};
-  /// The time limit that it had.
+  /// The time that the command was allowed to take.
   base::Duration limit{};
-  /// When it was started, and when its last output arrived, in seconds since 1970 by this host's clock.
+  /// When the command was started, and when its last output arrived, in seconds since 1970 by this host's clock.
   double started_at = 0;
   double answered_at = 0;
 

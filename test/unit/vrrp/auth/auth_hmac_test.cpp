@@ -27,7 +27,7 @@ struct Image {
   ChecksumScope scope;
 };
 
-// Made by keepalived 2.4.2 (compat/auth_hmac.md).
+// Made by keepalived 2.4.2.
 const std::vector<Image> images{
     {"IPv4", "198.51.100.10", "224.0.0.18", "c0000264", "3133c80100644402c0000264",
      "010100006800000080000000"
