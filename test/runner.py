@@ -452,6 +452,7 @@ def long_steps():
         Step("readme", 70, bound(counting_step, "README on bare Debian 12 and 13", [release / "readme"])),
         Step("rpm", 1, with_optimized(rpm_step)),
         Step("release", 20, bound(counting_step, "the release", [release / "portable"])),
+        Step("repository", 15, bound(counting_step, "the repository, with apt and dnf", [release / "repository"])),
         Step("release-arm64", 9, bound(vm_step, "the release on arm64", "arm", "arm64")),
         Step("armhf", 23, bound(vm_step, "Debian 13's build on armhf", "arm", "armhf")),
         Step("bare", 20, bound(counting_step, "the release in a bare Debian 11", [release / "bare"])),

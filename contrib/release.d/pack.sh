@@ -21,6 +21,10 @@ choose_formats() {
   choose_format rpm rpmbuild checkmodule semodule_package
 }
 
+has_format() {
+  case "$formats " in *" $1 "*) ;; *) return 1 ;; esac
+}
+
 # The tar of RHEL 7 cannot sort, so it is given a sorted list.
 pack_tarball() {
   name=sempervivum-$("$root/contrib/tools/version")

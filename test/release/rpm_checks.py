@@ -90,7 +90,7 @@ class Host:
         put(root / "bin/groupadd", ADD_NAME.format("group"), 0o755)
         put(root / "bin/useradd", ADD_NAME.format("passwd"), 0o755)
         put(root / "dnf.conf", "[main]\n")
-        for name in ("etc/selinux/config", "dev/null", "run/utmp", "state/made"):
+        for name in ("etc/selinux/config", "dev/null", "run/utmp", "state/made", "etc/yum.repos.d/none.repo"):
             put(root / name, "")
         shutil.copy(shutil.which("busybox"), root / "bin")
         for name in ("sh", "cp", "rm", "grep"):
@@ -99,9 +99,13 @@ class Host:
         for name in SETTINGS:
             put(root / name, "edited\n")
 
+    def dnf_command(self):
+        """Returns the command that is dnf for this root. It has the dummy packages, and the repositories of the root's /etc."""
+        return ["dnf", "-y", "--noplugins", f"--config={self.root}/dnf.conf", "--releasever=9", f"--installroot={self.root}",
+                f"--setopt=reposdir={self.root}/etc/yum.repos.d", f"--repofrompath=dummy,{self.repository}", "--setopt=dummy.gpgcheck=0"]
+
     def dnf(self, *arguments):
-        output = run("unshare", "--net", "dnf", "-y", "--noplugins", "--nogpgcheck", f"--config={self.root}/dnf.conf", "--releasever=9",
-                     f"--installroot={self.root}", "--setopt=reposdir=/dev/null", f"--repofrompath=dummy,{self.repository}", *arguments)
+        output = run("unshare", "--net", *self.dnf_command(), *arguments)
         assert "scriptlet failed" not in output and "not found" not in output, output
 
     def start_service(self):
