@@ -7,7 +7,7 @@ import pytest
 
 from lint import tree
 
-TOP_LEVEL_DIRECTORIES = {"daemon", "parser", "vrrp", "netlink", "checkers", "test", "contrib", ".ci"}
+TOP_LEVEL_DIRECTORIES = {"daemon", "parser", "vrrp", "netlink", "checkers", "test", "contrib", ".ci", ".github"}
 TOP_LEVEL_FILES = {"README.md", "CONTRIBUTING.md", "LICENSE", "meson.build", "meson_options.txt",
                    ".clang-format", ".clang-tidy", ".gitignore"}
 MAX_LINES = 600
