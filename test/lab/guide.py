@@ -38,6 +38,18 @@ def blocks(text):
     return [textwrap.dedent(block) for block in BLOCK.findall(text)]
 
 
+def rows(text):
+    """Returns the cells of each row of the first table, without its head."""
+    table = re.search(r"^\|---.*\n((?:\|.*\n)+)", text, re.MULTILINE)[1]
+    return [line.strip("| ").split(" | ") for line in table.splitlines()]
+
+
+def restarting_checks():
+    """Returns what restarting-checks.md says of each command: whether the VIP leaves the node, and whether its daemon runs again."""
+    return {command.strip("`"): (vip == "moves", daemon.startswith("runs again"))
+            for command, vip, daemon in rows(page("restarting-checks.md"))}
+
+
 def first_file():
     """Returns the configuration of getting-started.md."""
     return blocks(page("getting-started.md"))[0]

@@ -1,0 +1,59 @@
+"""Follows contrib/docs/restarting-checks.md on two hosts with nginx. test/release/tutorial runs its table under systemd."""
+
+import pytest
+
+from lab import guide
+
+PAGE = guide.page("restarting-checks.md")
+VIP = "192.0.2.10"
+NGINX = "pid /run/nginx.pid;\nevents {}\nhttp { server { listen 80; } }\n"
+TIMEOUT = 30
+
+pytestmark = pytest.mark.ours
+
+
+def wait_health(host, text):
+    host.lab.watch.poll(lambda: text in host.run("keepalivedctl", "health", check=False), TIMEOUT, f"{host.name} says {text!r}")
+
+
+def start_pair(lab, daemon, page):
+    """Returns the master and the backup."""
+    hosts = []
+    for number, role in ((1, "is master"), (2, "ready to take over")):
+        host = guide.installed_host(lab, f"lb{number}", f"192.0.2.{number}/24", daemon, "meta l4proto 112 accept")
+        host.namespace.write("/etc/nginx/nginx.conf", NGINX)
+        host.run("systemctl", "start", "nginx")
+        guide.follow(host, page)
+        wait_health(host, role)
+        hosts.append(host)
+    return hosts
+
+
+def daemon_pid(host):
+    return host.run("cat", "/run/keepalived.pid")
+
+
+def test_the_check_that_fails_moves_the_vip_and_leaves_a_backup(lab, binaries):
+    master, backup = start_pair(lab, binaries["ours"], PAGE)
+    before = daemon_pid(master)
+    master.run("systemctl", "stop", "nginx")
+    backup.wait_holds(VIP, TIMEOUT)
+    wait_health(master, "ready to take over")
+    assert daemon_pid(master) == before and not master.holds(VIP) and master.run("pgrep", "-x", "nginx")
+
+
+@pytest.mark.parametrize("command", guide.restarting_checks())
+def test_a_command_in_the_check_does_what_the_table_says(lab, binaries, command):
+    vip_leaves, runs_again = guide.restarting_checks()[command]
+    master, backup = start_pair(lab, binaries["ours"], PAGE.replace("\nexit 1\n", f"\n{command}\n"))
+    before = daemon_pid(master)
+    master.run("systemctl", "stop", "nginx")
+    backup.wait_holds(VIP, TIMEOUT)
+    if not runs_again:
+        lab.watch.poll(lambda: not master.run("pgrep", "-x", "keepalived", check=False), TIMEOUT, "the daemon has ended")
+        lab.wait_adverts(3, backup.name)
+        assert not master.run("pgrep", "-x", "keepalived", check=False) and master.holds(VIP) != vip_leaves
+        master.run("systemctl", "start", "keepalived")
+    wait_health(master, "ready to take over")
+    master.wait_lacks(VIP)
+    assert daemon_pid(master) != before and backup.holds(VIP)
