@@ -1,6 +1,7 @@
-"""Each difference from keepalived in PAGE has tests that test/lint/differences.tsv names, and each row a reason and a cost.
+"""Each difference from keepalived in PAGE has tests that test/lint/differences.tsv names, and each row a reason, a cost and a remedy.
 
-A row or list item begins with its subject in bold. That is its name in TESTS, in upper or lower case.
+A row or list item begins with the terms to search for, each in backticks, and then has its subject in bold. A subject that
+begins with such a term needs no other. The subject is the entry's name in TESTS, in upper or lower case.
 """
 
 import pathlib
@@ -13,10 +14,10 @@ from lint import tree
 PAGE = pathlib.Path("contrib/docs/differences.md")
 TESTS = pathlib.Path("test/lint/differences.tsv")
 OVERVIEW_HEAD = ["if you have", "what changes", "what to do"]
-HEAD = ["Sempervivum", "keepalived", "reason and cost"]
-SUBJECT = r"\*\*(.+?)\*\*"
-# What each column must hold: the subject and what we do, what keepalived does, and the reason before the cost.
-CELLS = [SUBJECT + r".*\w.*", r".*\w.*", r".*\w.*\. Cost: .*\w.*"]
+HEAD = ["Sempervivum", "keepalived", "reason, cost and remedy"]
+SUBJECT = r"(?:`[^`]+`(?:, `[^`]+`)*: |(?=\*\*`))\*\*(.+?)\*\*"
+# What each column must hold: the subject and what we do, what keepalived does, and the reason, the cost and the remedy.
+CELLS = [SUBJECT + r".*\w.*", r".*\w.*", r".*\w.*\. Cost: .*\w.*\. Remedy: .*\w.*"]
 
 
 def parts():
@@ -60,15 +61,16 @@ def has_test(path, name):
     return wanted in (tree.ROOT / path).read_text()
 
 
-def test_every_documented_difference_from_keepalived_has_a_reason_and_a_cost():
+def test_every_documented_difference_from_keepalived_has_a_reason_a_cost_and_a_remedy():
     assert rows(reference()) and [row[0] for row in rows(reference()) if not is_complete(row)] == []
 
 
 @pytest.mark.parametrize("column, text", [
-    (0, "Mails are sent in order."), (0, "**Mails**."), (1, ""),
-    (2, "The last one counts."), (2, "The last one counts. Cost: "), (2, "Cost: some are late.")])
+    (0, "`smtp_alert`: Mails are sent in order."), (0, "**Mails** are sent in order."), (0, "`smtp_alert`: **Mails**."), (1, ""),
+    (2, "The last one counts. Remedy: none."), (2, "The last one counts. Cost: some are late."),
+    (2, "The last one counts. Cost: some are late. Remedy: "), (2, "Cost: some are late. Remedy: none.")])
 def test_a_row_that_lacks_a_part_is_incomplete(column, text):
-    row = ["**Mails** are sent in order.", "sends all at once", "The last one counts. Cost: some are late."]
+    row = ["`smtp_alert`: **Mails** are sent in order.", "sends all at once", "The last one counts. Cost: some are late. Remedy: none."]
     assert is_complete(row)
     row[column] = text
     assert not is_complete(row)
