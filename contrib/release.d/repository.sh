@@ -4,37 +4,81 @@
 # sign ARGUMENT...: runs gpg with the key. Its output is not captured, so that it can ask for a passphrase.
 sign() { gpg --yes --quiet --armor --digest-algo SHA256 --local-user "$key" "$@"; }
 
-# Fails before the build if the release could not be signed as it should be.
-check_key() {
-  if [ -z "$key" ]; then
-    [ ! -e "$output/SHA256SUMS.asc" ] ||
-      fail "$output is a signed repository, and its clients would refuse an unsigned index; give --key, or another directory" 2
-    return
-  fi
+is_signed() { [ -e "$output/signing-key.asc" ]; }
+
+# fingerprints ARGUMENT...: prints the fingerprint of each primary key that gpg lists with these arguments.
+fingerprints() {
+  gpg --batch --with-colons "$@" 2>/dev/null | awk -F : '$1 == "fpr" && previous ~ /^(sec|pub)$/ { print $10 } { previous = $1 }'
+}
+
+# A name may match several keys. The fingerprint makes gpg, rpmsign and the exported key agree.
+resolve_key() {
   command -v gpg >/dev/null || unavailable "--key needs gpg"
   ! has_format rpm || command -v rpmsign >/dev/null || unavailable "--key needs rpmsign; install rpm or rpm-sign"
-  # A name may match several keys. The fingerprint makes gpg, rpmsign and the exported key agree.
-  matches=$(gpg --batch --with-colons --list-secret-keys -- "$key" 2>/dev/null |
-    awk -F : '$1 == "fpr" && previous == "sec" { print $10 } { previous = $1 }')
+  matches=$(fingerprints --list-secret-keys -- "$key")
   [ -n "$matches" ] || fail "gpg has no secret key $key; gpg --list-secret-keys shows those that it has" 2
   [ "$(echo "$matches" | wc -l)" = 1 ] || fail "gpg has several secret keys for $key; give the fingerprint of one" 2
   key=$matches
-  sign --detach-sign --output "$work/signature-test" /dev/null || fail "gpg cannot sign with the key $key" 2
+  sign --detach-sign --output "$work/signature-test" /dev/null ||
+    fail "gpg cannot sign with the key $key; it may have expired, or need a passphrase for which gpg cannot ask" 2
+}
+
+# Fails before the build if the clients of OUTPUT would refuse the result, or a part of it.
+check_key() {
+  [ -z "$key" ] || resolve_key
+  if is_signed; then
+    [ -n "$key" ] || fail "$output is a signed repository; give its --key, or another directory" 2
+    [ "$(fingerprints --show-keys "$output/signing-key.asc")" = "$key" ] ||
+      fail "$output is signed with another key, and its clients would refuse $key; give that key, or another directory" 2
+  elif [ -n "$key" ]; then
+    version=$("$root/contrib/tools/version")
+    earlier=$(find "$output/" -maxdepth 1 \( -name 'sempervivum_*.deb' -o -name 'sempervivum-*.rpm' \) ! -name "sempervivum?${version}[_-]*")
+    [ -z "$earlier" ] || fail "$output has unsigned packages of another version; remove them, or give another directory" 2
+  fi
 }
 
 # The rpm of RHEL 7 checks a package's contents only by the older kind of signature. rpm 4.16 and later omit that kind
-# unless they are asked for it.
+# unless they are asked for it. Without a terminal, rpmsign warns unless GPG_TTY is set.
 sign_rpms() {
   older_kind=$(rpmsign --help | grep -o -e --rpmv3 || true)
+  [ -t 0 ] || export GPG_TTY="${GPG_TTY:-}"
   for package in "$packed"/*.rpm; do
     [ -e "$package" ] || continue
     rpmsign --addsign ${older_kind:+"$older_kind"} --define "_gpg_name $key" --define "__gpg $(command -v gpg)" \
-      --define "_gpg_digest_algo sha256" --define "_dbpath $work/rpm-database" "$package" >/dev/null || fail "rpmsign cannot sign $package"
+      --define "_gpg_digest_algo sha256" --define "_dbpath $work/rpm-database" "$package" >/dev/null ||
+      fail "rpmsign cannot sign $package; if gpg has forgotten the passphrase during the build, run this command again"
   done
 }
 
+# deliver DIRECTORY NAME: copies a file to the same name in OUTPUT. No client gets half of it, even after an interruption.
+deliver() {
+  mkdir -p "$(dirname "$output/$2")"
+  cp "$1/$2" "$output/.new"
+  mv "$output/.new" "$output/$2"
+}
+
+# Clients have the checksum of a published file, so a signed repository keeps it.
+deliver_packages() {
+  for name in $(cd "$packed" && echo *); do
+    if is_signed && [ -e "$output/$name" ]; then
+      leave_out "The new $name" "the repository keeps the published file; raise the version to replace it"
+    else
+      deliver "$packed" "$name"
+    fi
+    (cd "$output" && sha256sum "$name") >>"$indexes/SHA256SUMS"
+  done
+}
+
+# expect_listed COUNT PACKAGE...: the tools that write an index skip a package that they cannot read, and do not fail.
+expect_listed() {
+  count=$1
+  shift
+  [ "$count" = $# ] || fail "only $count of these packages can be read; remove the damaged ones: $*"
+}
+
 index_for_apt() {
-  (cd "$output" && for package in sempervivum_*.deb; do apt-ftparchive packages "$package" || exit; done) >"$indexes/Packages"
+  for package in "$@"; do (cd "$output" && apt-ftparchive packages "${package##*/}"); done >"$indexes/Packages"
+  expect_listed "$(grep -c '^Filename: ' "$indexes/Packages")" "$@"
   gzip -n -c "$indexes/Packages" >"$indexes/Packages.gz"
   apt-ftparchive -o APT::FTPArchive::Release::Origin=Sempervivum -o APT::FTPArchive::Release::Label=Sempervivum \
     release "$indexes" >"$work/Release"
@@ -44,15 +88,18 @@ index_for_apt() {
 
 # The yum of RHEL 7 cannot read zstd, the default of newer versions.
 index_for_dnf() {
-  (cd "$output" && printf '%s\n' sempervivum-*.rpm) >"$work/rpms"
+  basename -a "$@" >"$work/rpms"
   step "making the index for dnf" createrepo_c --general-compress-type gz --pkglist "$work/rpms" --outputdir "$indexes" "$output"
+  expect_listed "$(zcat "$indexes"/repodata/*primary.xml.gz | grep -c '^<package ')" "$@"
   [ -z "$key" ] || sign --detach-sign --output "$indexes/repodata/repomd.xml.asc" "$indexes/repodata/repomd.xml"
 }
 
-# index CLIENT PROGRAM PACKAGE...: writes an index if OUTPUT has a package for it.
+# index CLIENT PROGRAM PACKAGE...: writes an index if there is a package for it.
 index() {
-  [ -e "$3" ] || return 0
-  if command -v "$2" >/dev/null; then "index_for_$1"; else leave_out "The index for $1" "this host lacks $2"; fi
+  client=$1 indexer=$2
+  shift 2
+  [ -e "$1" ] || return 0
+  if command -v "$indexer" >/dev/null; then "index_for_$client" "$@"; else leave_out "The index for $client" "this host lacks $indexer"; fi
 }
 
 # The indexes are made in WORK, and replace those of OUTPUT only when all are complete and signed. They list the earlier
@@ -62,15 +109,15 @@ publish() {
   rm -rf "$indexes"
   mkdir "$indexes"
   [ -z "$key" ] || ! has_format rpm || sign_rpms
-  (cd "$packed" && sha256sum sempervivum*) >"$indexes/SHA256SUMS"
-  cp "$packed"/* "$output"
+  deliver_packages
   index apt apt-ftparchive "$output"/sempervivum_*.deb
   index dnf createrepo_c "$output"/sempervivum-*.rpm
   if [ -n "$key" ]; then
     sign --detach-sign --output "$indexes/SHA256SUMS.asc" "$indexes/SHA256SUMS"
     gpg --armor --export-options export-minimal --export "$key" >"$indexes/signing-key.asc"
   fi
-  cp -R "$indexes"/* "$output"
+  # In this order, repomd.xml follows the files that it names, and signing-key.asc comes last.
+  for name in $(cd "$indexes" && find . -type f | LC_ALL=C sort); do deliver "$indexes" "$name"; done
 }
 
 report_signature() {
