@@ -38,6 +38,11 @@ def blocks(text):
     return [textwrap.dedent(block) for block in BLOCK.findall(text)]
 
 
+def shell_blocks(text):
+    """Returns the lines of each block of shell commands."""
+    return [block.splitlines() for block in blocks(text) if f"```sh\n{block}" in text]
+
+
 def rows(text):
     """Returns the cells of each row of the first table, without its head."""
     table = re.search(r"^\|---.*\n((?:\|.*\n)+)", text, re.MULTILINE)[1]

@@ -18,9 +18,8 @@ def commands_of(name):
 
 
 def test_two_jobs_run_the_blocks_of_the_readme():
-    blocks = re.findall(r"(?ms)^```sh\n(.*?)^```", (tree.ROOT / "README.md").read_text())
-    assert [commands_of("demo"), commands_of("switch")] == [[line.partition("#")[0].strip() for line in block.splitlines()]
-                                                            for block in blocks]
+    blocks = guide.shell_blocks((tree.ROOT / "README.md").read_text())
+    assert [commands_of("demo"), commands_of("switch")] == [[line.partition("#")[0].strip() for line in lines] for lines in blocks]
 
 
 def test_the_image_is_built_and_saved_as_its_page_says():
