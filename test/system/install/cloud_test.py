@@ -12,6 +12,7 @@ import socket
 import pytest
 
 from lab import guide
+from system.support.keepalivedctl import wait_health
 
 PAGE = guide.page("cloud.md")
 VIP, PROVIDER, API_PORT = "192.0.2.10", "192.0.2.50", 8080
@@ -76,8 +77,7 @@ class Cloud:
         return next(name for name, listener in self._services.items() if listener is service)
 
     def wait_health(self, name, text):
-        self.lab.watch.poll(lambda: text in self.lab.nodes[name].run("keepalivedctl", "health", check=False), TIMEOUT,
-                            f"the health of {name} has {text!r}")
+        wait_health(self.lab.nodes[name], text, program="keepalivedctl")
 
     def fail_over(self, source, target):
         """Returns while the script of the new master waits for the provider."""

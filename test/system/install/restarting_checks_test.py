@@ -3,6 +3,7 @@
 import pytest
 
 from lab import guide
+from system.support.keepalivedctl import wait_health
 
 PAGE = guide.page("restarting-checks.md")
 VIP = "192.0.2.10"
@@ -10,10 +11,6 @@ NGINX = "pid /run/nginx.pid;\nevents {}\nhttp { server { listen 80; } }\n"
 TIMEOUT = 30
 
 pytestmark = pytest.mark.ours
-
-
-def wait_health(host, text):
-    host.lab.watch.poll(lambda: text in host.run("keepalivedctl", "health", check=False), TIMEOUT, f"{host.name} says {text!r}")
 
 
 def start_pair(lab, daemon, page):
@@ -24,7 +21,7 @@ def start_pair(lab, daemon, page):
         host.namespace.write("/etc/nginx/nginx.conf", NGINX)
         host.run("systemctl", "start", "nginx")
         guide.follow(host, page)
-        wait_health(host, role)
+        wait_health(host, role, program="keepalivedctl")
         hosts.append(host)
     return hosts
 
@@ -38,7 +35,7 @@ def test_the_check_that_fails_moves_the_vip_and_leaves_a_backup(lab, binaries):
     before = daemon_pid(master)
     master.run("systemctl", "stop", "nginx")
     backup.wait_holds(VIP, TIMEOUT)
-    wait_health(master, "ready to take over")
+    wait_health(master, "ready to take over", program="keepalivedctl")
     assert daemon_pid(master) == before and not master.holds(VIP) and master.run("pgrep", "-x", "nginx")
 
 
@@ -54,6 +51,6 @@ def test_a_command_in_the_check_does_what_the_table_says(lab, binaries, command)
         lab.wait_adverts(3, backup.name)
         assert not master.run("pgrep", "-x", "keepalived", check=False) and master.holds(VIP) != vip_leaves
         master.run("systemctl", "start", "keepalived")
-    wait_health(master, "ready to take over")
+    wait_health(master, "ready to take over", program="keepalivedctl")
     master.wait_lacks(VIP)
     assert daemon_pid(master) != before and backup.holds(VIP)

@@ -3,7 +3,7 @@
 import pytest
 
 from lab import config
-from system.support.keepalivedctl import CTL, ctl, ctl_beside
+from system.support.keepalivedctl import CTL, ctl_beside, wait_health
 
 UNICAST = config.pair(config.V3, 1, 150, "unicast_src_ip 10.8.1.2", config.block("unicast_peer", "10.9.0.2"))
 
@@ -11,10 +11,6 @@ UNICAST = config.pair(config.V3, 1, 150, "unicast_src_ip 10.8.1.2", config.block
 @pytest.fixture
 def node(lab, binaries):
     return lab.node("a", binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])})
-
-
-def wait_health(node, text):
-    node.lab.watch.poll(lambda: text in ctl(node, "health")[1], 10, f"health: {text}", 0.2)
 
 
 @pytest.mark.parametrize("change", ("ip address {} 10.8.1.2/32 dev eth0", "ip route {} local 10.8.1.2 dev eth0"))
@@ -40,4 +36,4 @@ def test_a_refused_advert_is_a_warning_only_on_a_master(node, peer):
     peer.start(config.pair(config.V3, 2, 200))
     node.daemon.wait_states(["BACKUP", "MASTER", "BACKUP"])
     node.run("nft", "delete table ip site")
-    node.lab.watch.poll(lambda: "send advert" not in ctl(node, "health")[1], 10, "the warning ends", 0.2)
+    wait_health(node, "send advert", lacking=True)

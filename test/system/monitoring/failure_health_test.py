@@ -10,7 +10,7 @@ from lab import config
 from lab.daemon import CONFIG
 from system.support import strace
 from system.support.balancer import ONE, Balancer, service
-from system.support.keepalivedctl import CTL, ctl_beside
+from system.support.keepalivedctl import CTL, ctl_beside, wait_health
 
 ADDRESS = config.V3.virtual_address
 
@@ -18,10 +18,6 @@ ADDRESS = config.V3.virtual_address
 @pytest.fixture
 def node(lab, binaries):
     return lab.node("a", binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])})
-
-
-def wait_health(node, text, lacking=False):
-    node.lab.watch.poll(lambda: (text in node.run(CTL, "health", check=False)) != lacking, 20, f"health: {text}", 0.2)
 
 
 def test_rules_that_another_program_has_flushed_are_a_warning_until_a_reload(node):

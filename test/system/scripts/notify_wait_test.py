@@ -10,7 +10,7 @@ from lab import config
 from lab.daemon import OPTIONS
 from system.support import older_successor
 from system.support.balancer import CHECKERS, ONE, Balancer, service, tcp
-from system.support.keepalivedctl import CTL, ctl_beside
+from system.support.keepalivedctl import CTL, ctl_beside, wait_health
 
 ADDRESS = config.V3.virtual_address
 LOG = "/run/lab/steps"
@@ -61,10 +61,6 @@ def steps(node):
 
 def wait_step(node, step):
     node.lab.watch.poll(lambda: step in steps(node), 15, f"the step '{step}'", 0.02)
-
-
-def wait_health(node, text):
-    node.lab.watch.poll(lambda: text in node.run(CTL, "health", check=False), 15, f"health: {text}", 0.2)
 
 
 def test_by_default_notify_master_does_not_wait_for_a_slow_notify_backup(node):

@@ -8,6 +8,7 @@ from lab import operator_view
 from lab.namespace import children
 
 CTL = "/run/lab/keepalivedctl"
+HEALTH_TIMEOUT = 20
 SOCKET = "/run/keepalived/status.sock"
 ctl_beside = operator_view.ctl_beside
 
@@ -24,6 +25,12 @@ def output_of_ctl(node, *words):
     status, output, errors = ctl(node, *words)
     assert status == 0, output + errors
     return output
+
+
+def wait_health(node, text, *, lacking=False, program=CTL):
+    """Waits until the output of `health` has the text, or lacks it. A host that follows a guide names its own program."""
+    node.lab.watch.poll(lambda: (text in node.run(program, "health", check=False)) != lacking, HEALTH_TIMEOUT,
+                        f"the health of {node.name} {'lacks' if lacking else 'has'} {text!r}", 0.2)
 
 
 class Command:
