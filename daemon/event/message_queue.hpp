@@ -2,6 +2,7 @@
 ///
 /// Any thread may call put(); only the receiving thread may call the rest. The queue is lock-free, so a realtime thread
 /// never waits for one that is not scheduled. The descriptor is readable while messages are queued.
+/// put() signals after it has queued the message, so the receiver can also wake up and find the queue empty.
 #pragma once
 
 #include <poll.h>
@@ -63,7 +64,7 @@ class MessageQueue {
     return take_entries();
   }
 
-  /// Blocks until there is a message.
+  /// Blocks until the descriptor is readable.
   void wait() const {
     pollfd source{signal_.number(), POLLIN, 0};
     poll(&source, 1, -1);

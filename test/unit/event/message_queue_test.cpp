@@ -55,6 +55,8 @@ TEST_CASE("messages from concurrent threads all arrive, in each thread's order")
     }
   }
   for (auto &thread : threads) thread.join();
+  // A sender may have signalled after its last message was taken.
+  CHECK(message_queue.take().empty());
   CHECK_FALSE(readable(message_queue.descriptor()));
 }
 
