@@ -21,7 +21,7 @@ def start_pair(lab, daemon, page):
         host.namespace.write("/etc/nginx/nginx.conf", NGINX)
         host.run("systemctl", "start", "nginx")
         guide.follow(host, page)
-        wait_health(host, role, program="keepalivedctl")
+        wait_health(host, role, TIMEOUT, program="keepalivedctl")
         hosts.append(host)
     return hosts
 
@@ -35,7 +35,7 @@ def test_the_check_that_fails_moves_the_vip_and_leaves_a_backup(lab, binaries):
     before = daemon_pid(master)
     master.run("systemctl", "stop", "nginx")
     backup.wait_holds(VIP, TIMEOUT)
-    wait_health(master, "ready to take over", program="keepalivedctl")
+    wait_health(master, "ready to take over", TIMEOUT, program="keepalivedctl")
     assert daemon_pid(master) == before and not master.holds(VIP) and master.run("pgrep", "-x", "nginx")
 
 
@@ -51,6 +51,6 @@ def test_a_command_in_the_check_does_what_the_table_says(lab, binaries, command)
         lab.wait_adverts(3, backup.name)
         assert not master.run("pgrep", "-x", "keepalived", check=False) and master.holds(VIP) != vip_leaves
         master.run("systemctl", "start", "keepalived")
-    wait_health(master, "ready to take over", program="keepalivedctl")
+    wait_health(master, "ready to take over", TIMEOUT, program="keepalivedctl")
     master.wait_lacks(VIP)
     assert daemon_pid(master) != before and backup.holds(VIP)

@@ -14,6 +14,7 @@ from system.support.keepalivedctl import CTL, ctl_beside, wait_health
 
 ADDRESS = config.V3.virtual_address
 LOG = "/run/lab/steps"
+HEALTH_TIMEOUT = 15
 PATIENT = (*OPTIONS, "--notify-wait=60")
 # The script notes its begin and its end. In between it waits for as long as the file of its argument exists.
 GATED = f"""#!/bin/sh
@@ -67,13 +68,13 @@ def test_by_default_notify_master_does_not_wait_for_a_slow_notify_backup(node):
     node.start(gated(node, "backup", "master", held=["backup"]))
     wait_step(node, "master ends")
     assert not node.daemon.logged("waits for|start beside it")
-    wait_health(node, "OK")
+    wait_health(node, "OK", HEALTH_TIMEOUT)
     release(node, "backup")
     node.daemon.wait_logged("notify script /run/lab/gated ended after the script of a later state had started")
-    wait_health(node, "--notify-wait")
+    wait_health(node, "--notify-wait", HEALTH_TIMEOUT)
     assert steps(node) == ["backup begins", "master begins", "master ends", "backup ends"]
     node.cut()
-    wait_health(node, "interface down")
+    wait_health(node, "interface down", HEALTH_TIMEOUT)
     assert "--notify-wait" not in node.run(CTL, "health", check=False)
 
 
@@ -84,7 +85,7 @@ def test_with_a_long_wait_a_slow_notify_backup_does_not_undo_notify_master(lab, 
     release(node, "backup")
     wait_step(node, "master ends")
     assert steps(node) == ["backup begins", "backup ends", "master begins", "master ends"]
-    wait_health(node, "OK")
+    wait_health(node, "OK", HEALTH_TIMEOUT)
 
 
 @pytest.mark.skipif(not shutil.which("redis-server"), reason="redis-server is not installed")
@@ -168,7 +169,7 @@ def test_a_handover_ends_the_overdue_script_of_a_state_that_is_over(node, states
     hand_over(node, lambda: node.start(text, options=options))
     wait_step(node, "backup is terminated")
     node.lab.watch.observe(1)
-    wait_health(node, "OK")
+    wait_health(node, "OK", HEALTH_TIMEOUT)
     assert "master is terminated" not in steps(node)
 
 

@@ -8,7 +8,6 @@ from lab import operator_view
 from lab.namespace import children
 
 CTL = "/run/lab/keepalivedctl"
-HEALTH_TIMEOUT = 20
 SOCKET = "/run/keepalived/status.sock"
 ctl_beside = operator_view.ctl_beside
 
@@ -27,9 +26,9 @@ def output_of_ctl(node, *words):
     return output
 
 
-def wait_health(node, text, *, lacking=False, program=CTL):
+def wait_health(node, text, within=20, *, lacking=False, program=CTL):
     """Waits until the output of `health` has the text, or lacks it. A host that follows a guide names its own program."""
-    node.lab.watch.poll(lambda: (text in node.run(program, "health", check=False)) != lacking, HEALTH_TIMEOUT,
+    node.lab.watch.poll(lambda: (text in node.run(program, "health", check=False)) != lacking, within,
                         f"the health of {node.name} {'lacks' if lacking else 'has'} {text!r}", 0.2)
 
 
