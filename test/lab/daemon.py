@@ -11,6 +11,8 @@ from .namespace import children, descendants, signal_each, status_of
 BINARY = "/run/lab/keepalived"
 CONFIG = "/run/lab/keepalived.conf"
 OPTIONS = ("--dont-fork", "--log-console", "--log-detail")
+# With these options, a pause of the machine does not end the wait for a notify script.
+PATIENT = (*OPTIONS, "--notify-wait=60")
 TIMESTAMP = re.compile(r"^\w{3} \w{3} [ \d]\d [\d:]{8} \d{4}: ")
 SANITIZER = re.compile(r"ERROR: \w+Sanitizer|runtime error:")
 ENTERING = re.compile(r"\((?P<instance>[^)]+)\) Entering (?P<state>MASTER|BACKUP|FAULT) STATE")

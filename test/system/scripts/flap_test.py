@@ -11,6 +11,7 @@ import re
 import pytest
 
 from lab import config
+from lab.daemon import PATIENT
 from lab.line_reader import LineReader
 
 NAMES, FLAPS = tuple(f"VI_{number}" for number in range(8)), 125
@@ -68,12 +69,13 @@ def is_part_of(some, every):
 @pytest.mark.alone
 @pytest.mark.known_problem("order")
 def test_a_thousand_flaps_are_notified_in_order_and_end_with_the_current_state(node):
+    """By default a script would be waited for during three advert intervals, or 60 ms, and the next one would then start."""
     node.run("mkfifo", "/run/lab/never")
     node.namespace.write(SCRIPT, SLOW, mode=0o755)
     set_turn(node, 0)
     turn = config.block("track_file turn", f"file {TURN}", "weight 1")
     node.start(config.whole(turn, *(instance(*one) for one in enumerate(NAMES)),
-                            globals_=("script_user root", f"notify_fifo {FIFO}")))
+                            globals_=("script_user root", f"notify_fifo {FIFO}")), options=PATIENT)
     node.lab.watch.until(lambda: node.namespace.path(FIFO).exists(), 5, "the FIFO")
     reader = LineReader(node.namespace, FIFO, node.lab.watch)
     for turn in range(1, FLAPS + 1):

@@ -3,7 +3,7 @@
 import pytest
 
 from lab import config
-from lab.daemon import OPTIONS
+from lab.daemon import OPTIONS, PATIENT
 
 LOG = "/run/lab/notified"
 SCRIPT = "/run/lab/notify.sh"
@@ -24,7 +24,6 @@ wait
 ADDRESS = config.V3.virtual_address
 EACH_STATE = tuple(f'notify_{state} "{SCRIPT} {state} was entered"'
                    for state in ("backup", "master", "fault", "stop"))
-PATIENT = (*OPTIONS, "--notify-wait=60")
 GENERAL = f'notify "{SCRIPT}"'
 
 

@@ -7,7 +7,7 @@ import time
 import pytest
 
 from lab import config
-from lab.daemon import OPTIONS
+from lab.daemon import OPTIONS, PATIENT
 from system.support import older_successor
 from system.support.balancer import CHECKERS, ONE, Balancer, service, tcp
 from system.support.keepalivedctl import CTL, ctl_beside, wait_health
@@ -15,7 +15,6 @@ from system.support.keepalivedctl import CTL, ctl_beside, wait_health
 ADDRESS = config.V3.virtual_address
 LOG = "/run/lab/steps"
 HEALTH_TIMEOUT = 15
-PATIENT = (*OPTIONS, "--notify-wait=60")
 # The script notes its begin and its end. In between it waits for as long as the file of its argument exists.
 GATED = f"""#!/bin/sh
 trap 'echo "$1 is terminated" >> {LOG}; exit 143' TERM
