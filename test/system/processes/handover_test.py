@@ -52,9 +52,10 @@ def hand_over_many_times(lab, node, peer, count, slack):
         prober.close()
     lab.watch.drain()
     adverts = lab.capture.adverts()
+    # The limit comes first, because a silence also makes the peer advertise.
+    assert longest_silence([advert for advert in adverts if advert.node == node.name]) < 2.5 * FAST.interval * slack
     assert {advert.node for advert in adverts} == {node.name}
     assert {advert.priority for advert in adverts} == {200}
-    assert longest_silence(adverts) < 2.5 * FAST.interval * slack
     assert not node.addresses.changes
     # Exactly one more series follows five seconds after the takeover, from whichever process runs then.
     assert len(lab.capture.announcements()) in (0, 5)
