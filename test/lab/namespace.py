@@ -19,6 +19,8 @@ CLONE_NEWNET = 0x40000000
 GONE = (FileNotFoundError, ProcessLookupError)
 
 FIRST_PROCESS = pathlib.Path(__file__).with_name("machine.sh")
+# This program comes first in each new network namespace, and runs its arguments.
+IPV4_SETTINGS = pathlib.Path(__file__).with_name("ipv4_settings.sh")
 NAMESPACES = ("--net", "--mount", "--uts", "--ipc", "--pid")
 # Debian 13's keepalived does not start without its build options. It finds them under its own path with this suffix.
 BUILD_OPTIONS = ".config-opts"
@@ -39,7 +41,7 @@ class Namespace:
         pairs = [f"{inside}={os.path.abspath(outer)}" for inside, outer in with_build_options(binds or {}).items()]
         self._holder = subprocess.Popen(
             ["unshare", *NAMESPACES, "--fork", "--mount-proc", "--kill-child",
-             "/bin/sh", FIRST_PROCESS, name, *layers, *pairs],
+             IPV4_SETTINGS, "/bin/sh", FIRST_PROCESS, name, *layers, *pairs],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, cwd="/")
         if self._holder.stdout.readline() != b"ready\n":
             raise RuntimeError(f"{name}: cannot make namespaces; test/lab/probe names the cause")
@@ -92,6 +94,11 @@ class Namespace:
         for directory in directories:
             if self.path(directory).is_dir():
                 self.run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", directory)
+
+    def add_named_network(self, name):
+        """Adds a network namespace that `ip netns` knows in here, where the sources may be hidden."""
+        self.run("ip", "netns", "add", name)
+        self.run("nsenter", f"--net=/run/netns/{name}", "sh", "-c", IPV4_SETTINGS.read_text())
 
     def switch_off_ipv6(self):
         """Writes from a process in the namespace, because /proc/sys/net belongs to the namespace of the opener."""

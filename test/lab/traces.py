@@ -12,6 +12,7 @@ import subprocess
 import sys
 
 MARK = "LABORATORY"
+IPV4_SETTINGS = str(pathlib.Path(__file__).with_name("ipv4_settings.sh"))
 SETTINGS = pathlib.Path("/proc/sys/net")
 # The kernel counts or regenerates these values.
 MOVING = ("nf_conntrack_count", "stable_secret", "ipv4/tcp_fastopen_key", "ipv4/route/flush", "ipv6/route/flush")
@@ -22,7 +23,7 @@ MACHINE = ("kernel/core_pattern", "kernel/hostname", "kernel/domainname", "kerne
 
 def isolated(*command):
     """Returns the command line that runs `command` in a network of its own and checks that it leaves no trace there."""
-    return ["unshare", "--net", "--mount", "--uts", sys.executable, "-I", "-B", __file__, *command]
+    return ["unshare", "--net", "--mount", "--uts", IPV4_SETTINGS, sys.executable, "-I", "-B", __file__, *command]
 
 
 def links():

@@ -1,4 +1,4 @@
-"""A function in namespaces of its own, by fork alone: no program is started for it.
+"""A function in namespaces of its own, by fork alone: no interpreter is started for it.
 
 The function is the first process of its PID namespace, so with its end the kernel
 ends everything that it has started, and with the last of them goes the network.
@@ -10,10 +10,13 @@ import os
 import pathlib
 import pickle
 import signal
+import subprocess
 import sys
 import traceback
 from collections.abc import Callable, Iterator
 from typing import Any
+
+from lab.namespace import IPV4_SETTINGS
 
 NEW_NET, NEW_ALL = 0x40000000, 0x40000000 | 0x00020000 | 0x20000000 | 0x04000000 | 0x08000000
 RECURSIVE_PRIVATE, BIND = 1 << 14 | 1 << 18, 1 << 12
@@ -104,11 +107,15 @@ def isolate(kept: pathlib.Path | None) -> None:
     """Files and processes of its own, and a second network: the other end of the cables."""
     mount("none", "/", "none", RECURSIVE_PRIVATE)
     mount("proc", "/proc", "proc")
+    # The mounts may hide the sources.
+    set_ipv4 = ["sh", "-c", IPV4_SETTINGS.read_text()]
     for directory in filter(os.path.isdir, ("/run", "/tmp", "/var/lib/keepalived")):
         mount_empty(directory, kept)
+    subprocess.run(set_ipv4, check=True)
     disable_dad()
     own = os.open("/proc/self/ns/net", os.O_RDONLY)
     check_errno(LIBC.unshare(NEW_NET))
+    subprocess.run(set_ipv4, check=True)
     disable_dad()
     path = pathlib.Path("/run/netns", WIRE)
     path.parent.mkdir()

@@ -25,6 +25,9 @@ if use_precompiled
     compile_args: ['-fpch-deps', '-include', 'test_headers.hpp', '-include', 'test_stamp.hpp'])
 endif
 
+configure_file(input: 'ipv4_settings.hpp.in', output: 'ipv4_settings.hpp',
+  configuration: {'SCRIPT': import('fs').read('../lab/ipv4_settings.sh')})
+
 unit_tests = {}
 subdir('base')
 subdir('event')

@@ -13,15 +13,18 @@
 
 #include "base/fd.hpp"
 #include "catch.hpp"
+#include "ipv4_settings.hpp"
 
 namespace sempervivum::test {
 
 /// The calling process is in a fresh namespace until the end of the scope. The
 /// kernel removes the namespace, and all in it, with its last user.
+/// Its IPv4 settings do not depend on the host's.
 class NetworkNamespace {
  public:
   NetworkNamespace() : home_{::open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC)} {
     entered_ = home_.is_open() && unshare(CLONE_NEWNET) == 0;
+    if (entered_) CHECK(std::system(ipv4_settings_script) == 0);
   }
   NetworkNamespace(const NetworkNamespace &) = delete;
   NetworkNamespace &operator=(const NetworkNamespace &) = delete;

@@ -124,7 +124,7 @@ def test_the_suggested_command_protects_a_key_file(node):
 
 def test_check_advises_running_as_root_for_a_key_script_or_namespace_that_it_cannot_read(node):
     node.namespace.write(KEY_FILE, "k" * 32, 0o600)
-    node.run("ip", "netns", "add", "inner")
+    node.namespace.add_named_network("inner")
     node.run("install", "-D", "/bin/true", "/run/closed/check")
     node.run("chmod", "700", "/run/closed")
     for kind, text in (("hmac-key-unread", WITH_KEY_FILE), ("hidden-namespace", "net_namespace inner\n"),

@@ -246,7 +246,7 @@ def test_interfaces_are_checked_in_the_configured_network_namespace(node):
     """This matches -t of 2.2.7. A user who may not enter the namespace gets a message."""
     conf = ("vrrp_instance A {\n interface inner0\n virtual_router_id 5\n virtual_ipaddress {\n  198.51.100.9/24\n"
             " }\n}\n")
-    node.run("ip", "netns", "add", "inner")
+    node.namespace.add_named_network("inner")
     node.run("ip", "-n", "inner", "link", "add", "inner0", "type", "veth", "peer", "name", "inner1")
     node.namespace.write("/tmp/plain.conf", conf)
     node.namespace.write("/tmp/inner.conf", "net_namespace inner\n" + conf)

@@ -139,7 +139,7 @@ def test_check_does_not_fail_for_an_interface_that_the_daemon_will_create(node):
 
 
 def test_check_looks_for_interfaces_in_the_namespace_of_the_daemons_option(node):
-    node.run("ip", "netns", "add", "inner")
+    node.namespace.add_named_network("inner")
     node.run("ip", "-n", "inner", "link", "add", "inner0", "type", "veth", "peer", "name", "inner1")
     started(node, MASTER.replace("eth0", "inner0"), options=(*OPTIONS, "--namespace", "inner"))
     assert ctl(node, "check")[0] == ctl(node, "check", user=NOBODY)[0] == 0

@@ -8,6 +8,7 @@ import subprocess
 import pytest
 
 from lab.laboratory import project_root
+from lab.namespace import IPV4_SETTINGS
 
 
 @pytest.fixture
@@ -75,5 +76,6 @@ def test_the_examples_of_the_configuration_have_no_finding_on_any_host(build, bi
     for example in examples:
         file.write_text(re.sub(r'"/usr/[\w/-]+', '"/usr/bin/true', example))
         for node in ("first", "second"):
-            printed = output("unshare", "--net", "sh", "-c", f"{host} && {binaries['ours']} --check=json -i {node} {file}")
+            printed = output("unshare", "--net", IPV4_SETTINGS, "sh", "-c",
+                             f"{host} && {binaries['ours']} --check=json -i {node} {file}")
             assert [one["message"] for one in json.loads(printed)["findings"] if one["severity"] != "note"] == []

@@ -11,6 +11,7 @@ import subprocess
 import pytest
 
 from lab import keepalived
+from lab.namespace import IPV4_SETTINGS
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 # Each worker that gets one of these tests has to make the packages.
@@ -18,7 +19,7 @@ pytestmark = [pytest.mark.ours, pytest.mark.xdist_group("packages")]
 
 # Runs in namespaces of its own, with a tmpfs over which a copy of the root is laid. What the packages'
 # scripts do to processes, devices or the network reaches nothing of this machine.
-APART = ("unshare", "--mount", "--pid", "--net", "--ipc", "--uts", "--fork", "--kill-child")
+APART = ("unshare", "--mount", "--pid", "--net", "--ipc", "--uts", "--fork", "--kill-child", IPV4_SETTINGS)
 STAGE = r'''
 set -e
 mount --make-rprivate /

@@ -57,8 +57,9 @@ def test_changes_by_other_programs_are_no_failure(node):
     """The node plays the host."""
     node.run("ip", "netns", "add", "earlier")
     command = traces.isolated("sh", "-c", "echo started; cat")
-    command[command.index(traces.__file__)] = "/run/lab/traces.py"
-    node.namespace.write("/run/lab/traces.py", (ROOT / "test/lab/traces.py").read_text())
+    for outer, name in ((traces.__file__, "traces.py"), (traces.IPV4_SETTINGS, "ipv4_settings.sh")):
+        command[command.index(outer)] = f"/run/lab/{name}"
+        node.namespace.write(f"/run/lab/{name}", (ROOT / "test/lab" / name).read_text(), 0o755)
     with subprocess.Popen(node.namespace.command(*command), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as run:
         assert run.stdout.readline() == "started\n"
         node.run("sh", "-ec", "; ".join(("ip netns delete earlier", *CHANGES.values())))
