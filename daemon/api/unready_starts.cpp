@@ -74,8 +74,7 @@ void UnreadyStarts::end_if_ready() {
 
 // A request that an earlier daemon's script has left in the background is not recognised as a script's.
 void UnreadyStarts::on_stop(base::Instant now, bool is_by_script) {
-  const bool continues_series = follows_script_ && count_ > 0;
-  if (!is_by_script && !continues_series) return;
+  if (!is_by_script && !continues_series()) return;
   if (count_ == 0) last_ = now;
   write(true);
 }

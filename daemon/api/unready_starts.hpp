@@ -30,6 +30,8 @@ class UnreadyStarts {
   void end_if_ready();
   /// Lets the count go on in the next daemon if a script has asked for this stop, or has begun the present series.
   void on_stop(base::Instant now, bool is_by_script);
+  /// Returns whether a script has begun the present series of starts, and so may be behind the next stop too.
+  bool continues_series() const { return follows_script_ && count_ > 0; }
   bool is_ready() const { return is_ready_; }
   /// Returns a warning if the starts are too many, and have gone on for too long, to be those of an operator.
   std::optional<base::Problem> problem(base::Instant now) const;

@@ -53,6 +53,8 @@ struct StopRequest {
   bool starts_no_checks = false;
   /// One of the daemon's own scripts has asked for the stop.
   bool is_by_script = false;
+  /// The daemon is a platform's, which may never use its pid file again, so no files are to stay beside that.
+  bool leaves_no_files = false;
   /// The process that has sent the signal, or 0 if there is none in this pid namespace.
   pid_t sender = 0;
   /// Describes who wants the stop, for its event. It is empty if the daemon stops by itself.

@@ -1,5 +1,7 @@
 #include "daemon/parent/event_store.hpp"
 
+#include <unistd.h>
+
 #include <chrono>
 #include <cstddef>
 #include <utility>
@@ -54,6 +56,11 @@ void EventStore::on_change() {
   if (!std::exchange(has_changed_, true)) lifeline_.call_after(timer_, event_write_delay, [this] { write(); });
 }
 
+void EventStore::discard() {
+  is_discarded_ = true;
+  on_change();
+}
+
 void EventStore::flush(std::function<void()> done) {
   on_flushed_ = std::move(done);
   has_changed_ = has_changed_ || has_failed_;
@@ -67,6 +74,10 @@ void EventStore::write() {
     return;
   }
   const auto save = [this]() -> std::string {
+    if (is_discarded_) {
+      unlink(path_.c_str());
+      return "";
+    }
     if (const auto created = base::create_directory_of(path_); !created) return created.error().message();
     const auto saved =
         base::replace_file(path_, event_file_text(history_, boot_), {.mode = base::owner_only, .sync = false});

@@ -37,6 +37,8 @@ class EventStore {
   EventStore &operator=(const EventStore &) = delete;
 
   void on_change();
+  /// From now on, a write removes the file instead.
+  void discard();
   /// Writes what has changed without a delay, and calls `done` when that has succeeded or failed.
   void flush(std::function<void()> done);
 
@@ -53,6 +55,7 @@ class EventStore {
   /// The history has changed since the last write began.
   bool has_changed_ = false;
   bool has_failed_ = false;
+  bool is_discarded_ = false;
   std::unique_ptr<SideProcess> writing_;
   std::function<void()> on_flushed_;
   boost::asio::steady_timer timer_{io_};

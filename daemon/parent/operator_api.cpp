@@ -90,7 +90,10 @@ void OperatorApi::stop(const StopRequest &request) {
   previews_.clear();
   stable_timer_.cancel();
   const auto now = base::Clock::now();
-  if (request.may_stay)
+  const bool discards = request.leaves_no_files && !unready_starts_.continues_series();
+  // A handover needs no file, because the children carry the events.
+  if (discards) event_store_.discard();
+  if (request.may_stay || discards)
     unready_starts_.end();
   else if (children_.is_needed(ChildKind::vrrp))
     unready_starts_.on_stop(now, request.is_by_script);

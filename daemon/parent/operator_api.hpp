@@ -58,7 +58,7 @@ class OperatorApi {
   void add_event(EventKind kind, const std::string &name, const std::string &text);
   /// Sends a child the events that it does not have yet, for its successor in a handover.
   void pass_on_events(Child &child);
-  /// Stores the events for the next daemon, and then calls `done`.
+  /// Stores the events for the next daemon, or removes their file if the stop leaves none, and then calls `done`.
   void save_events(std::function<void()> done) { event_store_.flush(std::move(done)); }
 
   /// Returns the holds and the maintenance that a new VRRP process starts with.

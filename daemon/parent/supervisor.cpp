@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <filesystem>
 #include <new>
 #include <system_error>
 #include <utility>
@@ -26,6 +27,7 @@
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
+#include "daemon/options/socket_paths.hpp"
 #include "daemon/parent/dump_job.hpp"
 #include "vrrp/kernel/clean_up.hpp"
 
@@ -50,6 +52,12 @@ std::string remove_server_overrides(const Options &options, const Configuration 
   return {};
 }
 
+/// A unit or an init script may name the system's pid file, also by way of /var/run.
+bool has_own_pid_file(const Options &options) {
+  std::error_code missing;
+  return options.parent_pid_file && !std::filesystem::equivalent(*options.parent_pid_file, system_pid_path(), missing);
+}
+
 }  // namespace
 
 Supervisor::EventLoop::EventLoop() : boost::asio::io_context{1} { value_or_throw(base::prepare_loop(*this)); }
@@ -58,6 +66,7 @@ Supervisor::Supervisor(const Options &options, OperatorSockets sockets, base::Lo
                        ServiceManager &manager, std::shared_ptr<Configuration> configuration, Reload::Load load,
                        OperatorApi::Preview preview)
     : options_{options},
+      has_own_pid_file_{has_own_pid_file(options)},
       transcript_{log},
       log_{transcript_.log()},
       manager_{manager},
@@ -341,6 +350,12 @@ bool Supervisor::can_hand_over() const {
   return probed.has_value();
 }
 
+/// A platform such as OpenStack Neutron runs a daemon with its own pid file for each router, and signals it to stop.
+/// A script or systemd may be restarting such a daemon instead.
+bool Supervisor::is_stop_by_platform(const StopRequest &request) const {
+  return has_own_pid_file_ && !request.is_by_script && !manager_.is_present() && !is_systemd(request.sender);
+}
+
 void Supervisor::stop(int status, StopRequest request) {
   if (children_.is_stopping()) return;
   status_ = status;
@@ -355,6 +370,7 @@ void Supervisor::stop(int status, StopRequest request) {
     log_.info("There is no handover, because the VRRP process has not completed its start");
     request.may_stay = false;
   }
+  request.leaves_no_files = is_stop_by_platform(request);
   operators_.stop(request);
   // A child answers `hand_over` only after it has read these, so the parent does not exit too early.
   for (auto &child : children_)

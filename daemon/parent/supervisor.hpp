@@ -72,10 +72,12 @@ class Supervisor {
   bool ends_container(pid_t sender) const;
   std::optional<std::string> find_asking_script(pid_t sender, bool may_restart);
   bool can_hand_over() const;
+  bool is_stop_by_platform(const StopRequest &request) const;
   void stop(int status, StopRequest request);
   void exit_if_alone();
 
   const Options &options_;
+  bool has_own_pid_file_;
   ReloadTranscript transcript_;
   base::Log log_;
   ServiceManager &manager_;
