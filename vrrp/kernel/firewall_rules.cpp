@@ -6,6 +6,8 @@
 #include <linux/netfilter.h>
 
 #include <array>
+#include <map>
+#include <string>
 
 #include "netlink/link.hpp"
 #include "netlink/packet_filter.hpp"
@@ -133,7 +135,7 @@ class FirewallTable {
   void filter_ipv6_vmacs(VmacRules rules) {
     add_vmac_map(plan_.vmacs6);
     FilterElements vmacs;
-    FilterElements copies;
+    VmacsByAddress copies;
     for (const auto &[vmac, base] : plan_.vmacs6) {
       const auto index = index_value(vmac, links_);
       if (!index) continue;
@@ -141,11 +143,11 @@ class FirewallTable {
       const auto *below = links_.link(base);
       if (below == nullptr) continue;
       links_.for_each_address(below->index, [&](const netlink::Address &one) {
-        if (is_own_link_local(one)) copies.try_emplace(address_value(one.address) + *index);
+        if (is_own_link_local(one)) copies[address_value(one.address)].try_emplace(*index);
       });
     }
     table_.add_set("vmac_set", iface_index_type, vmacs);
-    table_.add_set("parent_link_local", ipv6_and_index_type, copies);
+    add_parent_chain(copies);
 
     const auto icmpv6_from_macvlan = [rules](FilterRule &&rule, std::uint8_t type) -> FilterRule & {
       return from_macvlan(load_icmpv6_type(std::move(rule)).equals(filter_value(type)), rules);
@@ -155,11 +157,7 @@ class FirewallTable {
                .load(to_vip.ipv6_address)
                .load(NFT_META_OIF, NFT_REG_2)
                .duplicate(vmac_map));
-    // keepalived tests the source address, and so drops a master's proxy adverts too.
-    drop(icmpv6_from_macvlan(table_.add_rule(from_vip.chain), neighbour_advert)
-             .load(neighbour_target)
-             .load(NFT_META_OIF, NFT_REG_2)
-             .in_set("parent_link_local"));
+    icmpv6_from_macvlan(table_.add_rule(from_vip.chain), neighbour_advert).verdict(NFT_JUMP, parent_chain);
     drop(icmpv6_from_macvlan(table_.add_rule(from_vip.chain), router_solicitation)
              .load(NFT_META_OIF)
              .in_set("vmac_set"));
@@ -192,6 +190,25 @@ class FirewallTable {
   }
 
  private:
+  /// The indexes of the VMACs above the interfaces that have a link-local address.
+  using VmacsByAddress = std::map<FilterValue, FilterElements>;
+  static constexpr auto parent_chain = "parent_link_local";
+
+  /// Adds the chain that drops a VMAC's neighbour adverts for an address of its parent. keepalived tests the source
+  /// address instead of the target, and so drops a master's proxy adverts too.
+  ///
+  /// Each address has a rule, because nft 1.0.6 lists the target as raw bytes, and cannot load a lookup of those in a
+  /// set of addresses. Each has its own set of VMACs, because the same address may be a VIP on another link.
+  void add_parent_chain(const VmacsByAddress &copies) {
+    table_.add_chain(parent_chain);
+    unsigned number = 0;
+    for (const auto &[address, vmacs] : copies) {
+      const auto set = "parent_vmacs_" + std::to_string(++number);
+      table_.add_set(set.c_str(), iface_index_type, vmacs);
+      drop(table_.add_rule(parent_chain).load(neighbour_target).equals(address).load(NFT_META_OIF).in_set(set.c_str()));
+    }
+  }
+
   void add_vip_set(const VipSetRow &row) {
     table_.add_set(row.name, row.type, vip_elements(row.set, blocked_, links_), 0, plan_.vips.size());
   }

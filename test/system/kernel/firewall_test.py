@@ -57,7 +57,8 @@ def without_additions_of_2_3(rules):
     advertisements for the parent's link-local address, and move the messages of MLDv1 to the parent as well as those of
     MLDv2. silent_backup_test.py tests their effect."""
     return {(table, place, text.replace("@mld-report", "mld2-listener-report")) for table, place, text in rules
-            if place not in ("set parent_link_local {", "set mld-report {") and not re.search("@parent_link_local|type mld-", text)}
+            if not re.fullmatch(r"(chain parent_link_local|set (parent_link_local|parent_vmacs_\d+|mld-report)) \{", place)
+            and not re.search("(@|jump )parent_link_local|type mld-", text)}
 
 
 @pytest.mark.parametrize("case", CASES.values(), ids=CASES)

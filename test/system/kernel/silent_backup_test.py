@@ -129,3 +129,13 @@ def test_a_master_answers_for_an_address_that_it_proxies_on_its_vmac(lab, node):
     finally:
         sender.close()
         sent.close()
+
+
+def test_a_master_answers_for_a_vip_that_is_its_own_address_on_another_link(lab, node):
+    client = lab.node("b")
+    node.run("sh", "-ec", "ip link add lan1 up type veth peer name lan2; ip link set lan2 up; ip address add fe80::100/64 dev lan1")
+    other = config.instance("advert_int 0.1", "use_vmac", config.block("virtual_ipaddress", "fe80::200/64"), name="VI_2", vrid=52)
+    node.start(config.whole(config.pair_instance(V6, 1, 200, "use_vmac"), other.replace("eth0", "lan1")))
+    node.wait_holds(V6.virtual_address)
+    node.wait_holds("fe80::200")
+    client.run("ping", "-c", "1", "-w", "10", "fe80::100%eth0")
