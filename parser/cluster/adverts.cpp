@@ -181,6 +181,8 @@ class AdvertComparison {
   void peers() {
     for (auto member = router_.begin(); member != router_.end(); ++member)
       for (auto other = std::next(member); other != router_.end(); ++other) {
+        // Without peers a node uses multicast, whatever its unicast_src_ip is.
+        if (member->instance->unicast_peer.empty() || other->instance->unicast_peer.empty()) continue;
         if (shares_source(*member, *other)) continue;
         lacks_peer(*member, *other);
         lacks_peer(*other, *member);

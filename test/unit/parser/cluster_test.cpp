@@ -380,4 +380,9 @@ TEST_CASE("a finding in a file that nodes share is reported once") {
   CHECK(parse::rendered(loaded[1]).find("`nonsense`") == std::string::npos);
 }
 
+TEST_CASE("nodes with a source address and no peers hear each other by multicast") {
+  const auto *other_source = GENERATE("unicast_src_ip 10.0.0.2", "unicast_src_ip 10.0.0.1", "");
+  CHECK(Nodes{{node(100, "unicast_src_ip 10.0.0.1"), node(90, other_source)}}.findings().empty());
+}
+
 }  // namespace cluster_test
