@@ -59,15 +59,6 @@ std::string_view advice(Verdict verdict, const Command &command) {
   return {};
 }
 
-/// Returns the commands of the vrrp_script blocks that nothing tracks, and that therefore never run.
-std::set<const Command *> untracked_commands(const Config &config) {
-  const auto tracked = tracked_script_names(config);
-  std::set<const Command *> commands;
-  for (const auto &script : config.scripts)
-    if (script.script && !tracked.contains(script.name)) commands.insert(&*script.script);
-  return commands;
-}
-
 class HostCheck {
  public:
   HostCheck(const Config &config, const SettingLocator &locator, const HostFacts &host, Diagnostics &diagnostics)

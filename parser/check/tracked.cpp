@@ -123,4 +123,12 @@ std::set<std::string_view> tracked_script_names(const Config &config) {
   return names;
 }
 
+std::set<const Command *> untracked_commands(const Config &config) {
+  auto unclaimed = tracked_script_names(config);
+  std::set<const Command *> commands;
+  for (const auto &script : config.scripts)
+    if (script.script && unclaimed.erase(script.name) == 0) commands.insert(&*script.script);
+  return commands;
+}
+
 }  // namespace sempervivum::parser

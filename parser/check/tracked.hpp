@@ -117,4 +117,8 @@ class PriorityRange {
 /// Returns the names in the track_script lists of all instances and sync groups.
 std::set<std::string_view> tracked_script_names(const Config &config);
 
+/// Returns the commands of the vrrp_script blocks that never run: nothing tracks them, or an earlier block has their
+/// name.
+std::set<const Command *> untracked_commands(const Config &config);
+
 }  // namespace sempervivum::parser

@@ -115,8 +115,21 @@ void resolve(VirtualServer &server) {
 
 void clamp(Weight &weight) { weight.value = std::clamp(weight.value, -253, 253); }
 
+/// Removes each block or line that follows a complete one of its name. keepalived's search finds only the first.
+template <class Named, class IsComplete>
+void keep_first(std::vector<Named> &objects, IsComplete is_complete) {
+  std::set<std::string, std::less<>> seen;
+  std::erase_if(objects, [&](const Named &object) { return is_complete(object) && !seen.insert(object.name).second; });
+}
+
+template <class Named>
+void keep_first(std::vector<Named> &objects) {
+  keep_first(objects, [](const Named &) { return true; });
+}
+
 void resolve(std::vector<Script> &scripts) {
   std::erase_if(scripts, [](const Script &script) { return !script.script; });
+  keep_first(scripts);
   for (auto &script : scripts) {
     set_if_unset(script.timeout, script.interval);
     clamp(script.weight);
@@ -153,12 +166,6 @@ void keep_defined(std::vector<Track> &tracks, const Definitions &known) {
     if (found == known.end()) return true;
     return found->second.is_set() && track.span.is_set() && found->second.line > track.span.line;
   });
-}
-
-/// Keeps only the first line for each tracked object.
-void keep_first(std::vector<Track> &tracks) {
-  std::set<std::string, std::less<>> seen;
-  std::erase_if(tracks, [&](const Track &track) { return !seen.insert(track.name).second; });
 }
 
 template <class Tracker>
@@ -353,6 +360,8 @@ bool has_own_target(const SmtpCheck &check) {
 void resolve_defaults(Config &config) {
   resolve(config.global);
   resolve(config.scripts);
+  keep_first(config.track_files, [](const TrackFile &file) { return file.file.has_value(); });
+  keep_first(config.track_processes, [](const TrackProcess &process) { return !process.process.empty(); });
   resolve(config.bfd_instances);
   resolve(config.static_addresses);
   remove_invalid(config.static_routes);

@@ -213,8 +213,8 @@ class Builder {
     if (names_.emplace(statement.keyword->inside, name.text).second) return false;
     const bool unique = statement.keyword->unique;
     diagnostics().add(unique ? FindingId::duplicate : FindingId::repeated_name, name.span,
-                      fmt::format("{} `{}` is already defined{}", statement.keyword->name, name.text,
-                                  unique ? "; this one is ignored" : ""));
+                      fmt::format("{} `{}` is already defined; {}", statement.keyword->name, name.text,
+                                  unique ? "this one is ignored" : "the name refers to the first one"));
     return unique;
   }
 

@@ -79,4 +79,14 @@ TEST_CASE("a file is interpreted as keepalived interprets it") {
   CHECK(has_line(dump, line));
 }
 
+TEST_CASE("of two trackers with one name the first is used, and the file stays valid") {
+  const auto [block, setting] = GENERATE(table<std::string, std::string>(
+      {{"vrrp_script", "script"}, {"track_file", "file"}, {"vrrp_track_process", "process"}}));
+  const auto head = block + " s {\n" + setting;
+  const auto loaded = parse::text(head + " /first\n}\n" + head + " /second\n}\n");
+  CHECK(loaded.config == parse::text(head + " /first\n}\n").config);
+  CHECK(parse::found(loaded, "repeated-name"));
+  CHECK(loaded.valid());
+}
+
 }  // namespace meaning_test
