@@ -2,6 +2,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
+#include <set>
 
 #include "parser/check/checks.hpp"
 
@@ -22,6 +24,17 @@ void check_on_host(const Config &config, const SettingLocator &locator, const Ho
   check_paths(config, locator, host, diagnostics);
   check_features(config, locator, host, diagnostics);
   check_host(config, locator, host, diagnostics);
+}
+
+/// The other warnings about such a line take half of the keyword for a value, so their advice is wrong.
+void hide_effects_of_split_keywords(Diagnostics &diagnostics) {
+  std::set<std::uint32_t> lines;
+  for (const auto &finding : diagnostics.findings())
+    if (finding.id == FindingId::split_keyword) lines.insert(finding.span.line);
+  diagnostics.mark_implied([&](const Finding &finding) {
+    return lines.contains(finding.span.line) &&
+           (finding.id == FindingId::superfluous_word || finding.id == FindingId::notify_not_found);
+  });
 }
 
 bool is_empty(const Source &source) {
@@ -61,6 +74,7 @@ void check_config(const Config &config, const Source &source, const HostFacts *h
     diagnostics.add(FindingId::unknown_namespace, {}, fmt::format("there is no network namespace {}", *net_namespace));
   else if (host)
     check_on_host(config, locator, *host, network, diagnostics);
+  hide_effects_of_split_keywords(diagnostics);
   if (diagnostics.count(Severity::error) == 0 && is_empty(source))
     diagnostics.add(FindingId::empty_file, {}, fmt::format("{} has no statements", source.files().front().name),
                     "a reload with this file removes all addresses and services");

@@ -79,6 +79,7 @@ enum class FindingId : std::uint8_t {
   extra_close_brace,
   misplaced_keyword,
   former_keyword,
+  split_keyword,
   // values
   missing_parameter,
   missing_value,

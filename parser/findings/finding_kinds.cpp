@@ -59,6 +59,8 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "A keyword that belongs in another block."},
     {former_keyword, "former-keyword", warning, C::unknown_keyword, false,
      "An obsolete or renamed keyword that no longer has any effect."},
+    {split_keyword, "split-keyword", warning, C::none, false,
+     "A keyword with a blank in it, whose first half is another keyword."},
     {missing_parameter, "missing-parameter", error, C::missing_parameter, true,
      "A keyword without the value it needs; the daemon does not start."},
     {missing_value, "missing-value", error, C::general, false,

@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <bitset>
+#include <cctype>
 #include <map>
 #include <set>
 #include <string>
 #include <utility>
 
+#include "parser/grammar/characters.hpp"
 #include "parser/schema/suggest.hpp"
 #include "parser/schema/unknown_option.hpp"
 #include "parser/schema/values.hpp"
@@ -39,12 +41,13 @@ class Builder {
   Builder(const Source &source, const Tree &tree, Diagnostics &diagnostics, bool testing, const Config &config)
       : source_{source}, tree_{tree}, reading_{diagnostics, testing, false, false, nullptr, nullptr, &config} {}
 
-  void block(void *object, std::uint32_t begin, std::uint32_t end) {
+  void block(const KeywordTable &table, void *object, std::uint32_t begin, std::uint32_t end) {
     std::set<const Keyword *> seen;
     for (auto at = begin; at < end; at = tree_[at].end) {
       const auto &statement = tree_[at];
       if (!statement.keyword) continue;  // reported when the tree was built
       const auto &keyword = *statement.keyword;
+      report_split_keyword(table, statement);
       const bool again = keyword.repeated != Repeated::last_wins && !seen.insert(&keyword).second;
       if (again) repeated(keyword, span(statement));
       if (!again || keyword.repeated == Repeated::last_reported) read_statement(object, statement, at);
@@ -152,6 +155,22 @@ class Builder {
                         begins_foreign_comment(word->text) ? line_advice(word->text) : "remove it");
   }
 
+  /// The first half of `preempt delay` or `notify master` is a keyword too, so the statement is read as that one.
+  void report_split_keyword(const KeywordTable &table, const BoundStatement &statement) {
+    // `virtual_server group` is valid, and so is any word as a name.
+    if (statement.keyword->shape == Shape::block || statement.keyword->takes.kind == Argument::Kind::word) return;
+    const auto rest = without_outer_blanks(text(statement).substr(first_word(text(statement)).size()));
+    // Most values are numbers, addresses or paths, which need no search.
+    if (rest.empty() || std::isalpha(static_cast<unsigned char>(rest.front())) == 0) return;
+    const auto *meant = find_split_keyword(table, text(statement));
+    if (meant == nullptr) return;
+    diagnostics()
+        .add(FindingId::split_keyword, span(statement),
+             fmt::format("this line is read as `{}`, and the next word as its value", statement.keyword->name),
+             split_keyword_advice(*meant))
+        .meant = meant->name;
+  }
+
   /// Looks up `name` among the keywords of the statement's own block.
   const Keyword *sibling(const BoundStatement &statement, std::string_view name) const {
     for (const auto *table : all_keyword_tables()) {
@@ -189,7 +208,7 @@ class Builder {
       return keyword.opens.discard(parent);
     report_extra_words(arguments, statement);
     reserve_nested(object, at + 1, statement.end);
-    block(object, at + 1, statement.end);
+    block(*keyword.inside, object, at + 1, statement.end);
   }
 
   /// Reserves memory for the nested blocks, to avoid moving hundreds of them repeatedly. It covers only the first
@@ -376,7 +395,8 @@ void reserve_blocks(Config &config, const Tree &tree) {
 Config build_config(const Source &source, const Tree &tree, Diagnostics &diagnostics, bool testing) {
   Config config;
   reserve_blocks(config, tree);
-  Builder{source, tree, diagnostics, testing, config}.block(&config, 0, static_cast<std::uint32_t>(tree.size()));
+  Builder{source, tree, diagnostics, testing, config}.block(root_table, &config, 0,
+                                                            static_cast<std::uint32_t>(tree.size()));
   return config;
 }
 

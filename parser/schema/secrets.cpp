@@ -13,6 +13,7 @@
 #include "parser/grammar/quoting.hpp"
 #include "parser/grammar/words.hpp"
 #include "parser/schema/command_secrets.hpp"
+#include "parser/schema/suggest.hpp"
 
 namespace sempervivum::parser {
 
@@ -358,7 +359,7 @@ bool is_block_of_secrets(std::string_view keyword) {
 std::string masked_unknown_statement(std::string_view statement, std::string_view meant) {
   LineMasker masker{statement};
   masker.mask_after_keywords();
-  const auto keyword = statement.substr(0, find_where(is_blank, statement));
+  const auto keyword = statement.substr(0, find_where(is_blank, statement, split_keyword_size(statement, meant)));
   // An address, or the comment of another language, is not a misspelt keyword.
   if (keyword.size() == statement.size() || std::ranges::none_of(keyword, is_ascii_letter)) return masker.take();
   if (const auto *values = find_secret_keyword(meant.empty() ? keyword : meant))

@@ -319,11 +319,38 @@ std::string successor_advice(const Keyword &row) {
   return row.alias_of.empty() ? std::string{row.successor} : fmt::format("use `{}`", row.alias_of);
 }
 
+std::size_t split_keyword_size(std::string_view statement, std::string_view keyword) {
+  std::size_t size = 0;
+  for (const char letter : keyword) {
+    if (letter == '_') continue;
+    size = statement.find_first_not_of("_ \t", size);
+    if (size == statement.npos || base::to_lower(statement[size]) != base::to_lower(letter)) return 0;
+    ++size;
+  }
+  const bool ends_word = size == statement.size() || is_blank(statement[size]);
+  return ends_word && find_where(is_blank, statement) < size ? size : 0;
+}
+
+const Keyword *find_split_keyword(const KeywordTable &table, std::string_view statement) {
+  const Keyword *longest = nullptr;
+  for (const auto &row : table.rows) {
+    if (row.positional || split_keyword_size(statement, row.name) == 0) continue;
+    if (longest == nullptr || row.name.size() > longest->name.size()) longest = &row;
+  }
+  return longest;
+}
+
+std::string split_keyword_advice(const Keyword &meant) {
+  return fmt::format("did you mean `{}`? A keyword has no blank in it", meant.name);
+}
+
 KeywordAdvice advise_on_keyword(const KeywordTable &table, std::string_view statement) {
   const auto word = first_word(statement);
   const auto seen = visible_text(statement);
   if (const auto *hidden = find_keyword(table, first_word(without_outer_blanks(seen))))
     return {"retype it", hidden->name, false};
+  if (const auto *split = find_split_keyword(table, statement))
+    return {split_keyword_advice(*split), split->name, false};
   if (const auto *assigned = find_keyword(table, word.substr(0, word.find('='))))
     return {std::string{assignment_advice}, assigned->name, false};
   if (const auto *renamed = find_renamed(table, statement))

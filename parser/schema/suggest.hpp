@@ -56,6 +56,13 @@ std::string option_advice(std::string_view word, std::span<const std::string_vie
 /// Returns a hint for a line with merge markers, or the comments or separators of another language; otherwise empty.
 std::string line_advice(std::string_view word);
 
+/// Returns how many bytes at the beginning of the statement spell `keyword` with a blank in it, as `auth pass` and
+/// `smtp_ server` do. Returns 0 if the statement does not begin that way.
+std::size_t split_keyword_size(std::string_view statement, std::string_view keyword);
+/// Returns the longest keyword of the table that the statement spells that way, or null.
+const Keyword *find_split_keyword(const KeywordTable &table, std::string_view statement);
+std::string split_keyword_advice(const Keyword &meant);
+
 /// Advice for a line that does not begin with a keyword of its block.
 struct KeywordAdvice {
   std::string help;

@@ -5,6 +5,7 @@
 #include <random>
 
 #include "catch.hpp"
+#include "parse.hpp"
 
 namespace suggest_test {
 
@@ -79,6 +80,31 @@ TEST_CASE("the suggestion for a word of any length is the one that the whole tab
     CAPTURE(word, texts);
     REQUIRE(nearest(word, candidates) == nearest_by_definition(word, candidates));
   }
+}
+
+TEST_CASE("a keyword with a blank in it is named, and only its secret value is hidden") {
+  const auto [conf, shown, meant] = GENERATE(table<std::string, std::string, std::string>({
+      {parse::instance("authentication {\nauth type PASS\nauth_pass sesame\n}"), "auth type PASS", "auth_type"},
+      {parse::instance("authentication {\nauth_type PASS\nauth pass sesame\n}"), "auth pass ******", "auth_pass"},
+      {parse::instance("authentication {\nauth _pass sesame\n}"), "auth _pass ******", "auth_pass"},
+      {"global_defs {\nsmtp_ server 192.0.2.1\n}\n", "smtp_ server 192.0.2.1", "smtp_server"},
+      {parse::instance("advert int 1"), "advert int 1", "advert_int"},
+      {parse::instance("no preempt"), "no preempt", "nopreempt"},
+      {parse::instance("track script {\nchk\n}"), "track script", "track_script"},
+      {parse::instance("garp master refresh repeat 2"), "refresh repeat 2", "garp_master_refresh_repeat"},
+      {parse::instance("notify_ master \"/x sesame\""), "notify_ master \"/x ******\"", "notify_master"},
+      {parse::instance("notify master \"/x sesame\""), "notify master", "notify_master"},
+      {"vrrp instance VI_1 {\n}\n", "vrrp instance VI_1", "vrrp_instance"},
+  }));
+  const auto text = parse::rendered(parse::text(conf));
+  CAPTURE(text);
+  CHECK(text.find("did you mean `" + meant + "`?") != text.npos);
+  CHECK(text.find(shown) != text.npos);
+  CHECK(text.find("sesame") == text.npos);
+}
+
+TEST_CASE("the second half of a keyword is not reported as a word to remove") {
+  CHECK(parse::findings(parse::text(parse::instance("preempt delay 5"))) == std::vector<std::string>{"split-keyword"});
 }
 
 }  // namespace suggest_test
