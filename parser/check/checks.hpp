@@ -104,7 +104,7 @@ void check_small_weights(const Config &config, const SettingLocator &locator, Di
 void check_groups(const Config &config, Diagnostics &diagnostics);
 void check_routes(const Config &config, Diagnostics &diagnostics);
 /// Shell syntax in commands, which are run without a shell.
-void check_commands(const Config &config, Diagnostics &diagnostics);
+void check_commands(const Config &config, const Source &source, Diagnostics &diagnostics);
 /// Whether the word that is read as the command's user, or as its program, is shell syntax. check_commands() reports
 /// that.
 bool has_shell_syntax_as_user(const Command &command);

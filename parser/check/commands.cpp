@@ -11,8 +11,11 @@
 #include <string>
 #include <string_view>
 
+#include "base/text.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/check/script_facts.hpp"
+#include "parser/check/shell_syntax.hpp"
+#include "parser/grammar/words.hpp"
 #include "parser/schema/command_secrets.hpp"
 #include "parser/schema/secrets.hpp"
 #include "parser/schema/suggest.hpp"
@@ -23,51 +26,31 @@ namespace {
 
 using CommandLine = std::vector<std::string>;
 
-/// Whether the program passes its arguments to a local or remote shell.
-bool invokes_shell(std::string_view word) {
-  constexpr auto shells = std::to_array<std::string_view>({"sh", "bash", "dash", "ash", "zsh", "ksh", "busybox", "ssh",
-                                                           "su", "runuser", "eval", "watch", "xargs", "parallel"});
-  return std::ranges::find(shells, program_name(word)) != shells.end();
+/// Only the written text shows which characters are in quotes.
+std::optional<ShellSyntax> syntax_of(const Command &command, const Source &source) {
+  const auto written = source.text(command.span);
+  const auto split = split_escaped(written);
+  if (is_redirection_command(command.argv) || split.words.empty()) return std::nullopt;
+  const auto syntax = find_intended_syntax(split.words.front().text);
+  return syntax ? syntax : find_lost_backslash(without_grouping_quotes(written));
 }
 
-/// `>`, `2>&1`, `>>/var/log/x`, `<file`; but `>5`, `>=` and `<title>` may be arguments.
-bool is_redirection(std::string_view word) {
-  const auto arrow = word.find_first_of("<>");
-  if (arrow == std::string_view::npos || arrow > 1) return false;
-  if (arrow == 1 && word[0] != '&' && (word[0] < '0' || word[0] > '9')) return false;
-  const auto target = word.substr(std::min(word.find_first_not_of("<>", arrow), word.size()));
-  return target.empty() || target.front() == '&' || target.front() == '/';
-}
-
-/// $NAME or ${NAME} in capitals, as is usual for environment variables.
-bool is_variable(std::string_view word) {
-  constexpr std::string_view capitals = "ABCDEFGHIJKLMNOPQRSTUVWXYZ_0123456789{}";
-  return word.size() > 2 && word.front() == '$' && word.find_first_not_of(capitals, 1) == std::string_view::npos;
-}
-
+/// For a word whose quotes are gone. If it has a blank, it was in quotes of its own.
 bool is_shell_syntax(std::string_view word) {
-  constexpr auto operators = std::to_array<std::string_view>({"|", "||", "&", "&&", "|&"});
-  if (word.find_first_of(" \t\n") != std::string_view::npos) return false;  // it was in quotes of its own
-  return std::ranges::find(operators, word) != operators.end() || is_redirection(word) || is_variable(word) ||
-         word.find("$(") != std::string_view::npos || word.starts_with('`') ||
-         (word.size() > 1 && word.ends_with(';') && !word.ends_with("\\;"));
+  return word.find_first_of(" \t\n") == word.npos && find_intended_syntax(word);
 }
 
-/// Returns the first word that is shell syntax, or null.
-const std::string *shell_word(const CommandLine &argv) {
-  if (is_redirection_command(argv) || std::ranges::any_of(argv, invokes_shell)) return nullptr;
-  const auto found = std::ranges::find_if(argv, is_shell_syntax);
-  if (found != argv.end()) return &*found;
-  // A lone `;` is valid for find(1), where it ends -exec.
-  const auto separator = std::ranges::find(argv, ";");
-  return separator != argv.end() && program_name(argv.front()) != "find" ? &*separator : nullptr;
-}
-
-/// Returns the part of a masked word that makes it shell syntax.
-std::string_view syntax_of(std::string_view word) {
-  for (const std::string_view syntax : {"$(", "$", ">", "<", ";"})
-    if (word.find(syntax) != word.npos) return syntax;
-  return "a backquote";
+/// Makes each `|` a word of its own.
+CommandLine with_separate_pipes(const CommandLine &argv) {
+  CommandLine words;
+  for (std::string_view rest : argv) {
+    while (rest.find('|') != rest.npos && rest.find("||") == rest.npos) {
+      if (const auto part = base::take_field(rest, '|'); !part.empty()) words.emplace_back(part);
+      words.emplace_back("|");
+    }
+    if (!rest.empty() || words.empty()) words.emplace_back(rest);
+  }
+  return words;
 }
 
 bool names_connection(std::string_view word) {
@@ -140,17 +123,25 @@ bool check_identity(const Command &command, bool gets_arguments, Diagnostics &di
   return true;
 }
 
-void check_shell_syntax(const Command &command, CommandRole role, bool gets_arguments, Diagnostics &diagnostics) {
-  const auto *word = shell_word(command.argv);
-  if (!word) return;
-  const auto shown = masked_command(command.argv);
-  const auto index = static_cast<std::size_t>(word - command.argv.data());
-  const auto syntax = shown[index] == *word ? std::string_view{*word} : syntax_of(*word);
-  const auto use = index == 0 ? std::string{"read as the name of a program"}
-                              : fmt::format("handed to {} as an argument", shown.front());
-  auto help = role == CommandRole::notify ? std::string{} : always_succeeds(command.argv);
-  if (help.empty()) help = shell_advice(command.argv, gets_arguments, true);
-  diagnostics.add(FindingId::shell_syntax, command.span, fmt::format("no shell runs this: `{}` is {}", syntax, use),
+std::string effect_of(const ShellSyntax &syntax, const CommandLine &argv) {
+  if (syntax.name == backslash_syntax) return "a backslash begins an escape even in single quotes";
+  const auto shown = masked_command(argv);
+  const bool is_public = syntax.word < argv.size() && shown[syntax.word] == argv[syntax.word];
+  const auto name = is_public ? fmt::format("`{}`", argv[syntax.word]) : std::string{syntax.name};
+  if (syntax.word == 0) return name + " is read as the name of a program";
+  return fmt::format("{} is handed to {} as an argument", name, shown.front());
+}
+
+void check_shell_syntax(const Command &command, const Source &source, CommandRole role, bool gets_arguments,
+                        Diagnostics &diagnostics) {
+  const auto syntax = syntax_of(command, source);
+  if (!syntax) return;
+  auto help = role == CommandRole::notify ? std::string{} : always_succeeds(with_separate_pipes(command.argv));
+  // A proposal is made of the arguments, which have lost their quotes and backslashes.
+  const bool may_propose =
+      without_grouping_quotes(source.text(command.span)).find_first_of("'\"\\") == std::string::npos;
+  if (help.empty()) help = shell_advice(command.argv, gets_arguments, may_propose);
+  diagnostics.add(FindingId::shell_syntax, command.span, "no shell runs this: " + effect_of(*syntax, command.argv),
                   std::move(help));
 }
 
@@ -168,9 +159,11 @@ bool has_shell_syntax_as_user(const Command &command) {
   return command.run_as && (is_shell_syntax(command.run_as->user) || command.argv.back().ends_with('>'));
 }
 
-bool has_shell_syntax_as_program(const Command &command) { return shell_word(command.argv) == command.argv.data(); }
+bool has_shell_syntax_as_program(const Command &command) {
+  return !is_redirection_command(command.argv) && is_shell_syntax(command.argv.front());
+}
 
-void check_commands(const Config &config, Diagnostics &diagnostics) {
+void check_commands(const Config &config, const Source &source, Diagnostics &diagnostics) {
   const auto with_arguments = commands_with_appended_arguments(config);
   for_each_command(config, [&](const Command &command, const Identity *, CommandRole role) {
     if (begins_with_typographic_quote(command.argv.front())) {
@@ -182,7 +175,7 @@ void check_commands(const Config &config, Diagnostics &diagnostics) {
     }
     const bool gets_arguments = with_arguments.contains(&command);
     if (!check_identity(command, gets_arguments, diagnostics))
-      check_shell_syntax(command, role, gets_arguments, diagnostics);
+      check_shell_syntax(command, source, role, gets_arguments, diagnostics);
   });
 }
 

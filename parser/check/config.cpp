@@ -53,7 +53,7 @@ void check_config(const Config &config, const Source &source, const HostFacts *h
   const bool namespace_missing = host && net_namespace && !host->namespace_exists(*net_namespace);
   const auto *network = host && net_namespace && !namespace_missing ? host->within(*net_namespace) : host;
   const SettingLocator locator{source};
-  check_commands(config, diagnostics);
+  check_commands(config, source, diagnostics);
   check_globals(config, locator, diagnostics);
   check_links(config, locator, diagnostics);
   check_instances(config, locator, network, diagnostics);
