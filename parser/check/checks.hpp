@@ -97,6 +97,8 @@ void check_vrids(const Config &config, Diagnostics &diagnostics);
 void check_addresses(const Config &config, Diagnostics &diagnostics);
 void check_authentication(const Config &config, const SettingLocator &locator, Diagnostics &diagnostics);
 void check_trackers(const Config &config, Diagnostics &diagnostics);
+/// Scripts without a weight that connect to a VIP of the instance that tracks them.
+void check_scripts_that_ask_vips(const Config &config, Diagnostics &diagnostics);
 void check_weights(const Config &config, Diagnostics &diagnostics);
 /// Weights of a master that may be too small for a failover. Only a comparison with the other nodes' files can confirm
 /// it.

@@ -61,6 +61,7 @@ void check_config(const Config &config, const Source &source, const HostFacts *h
   check_addresses(config, diagnostics);
   check_authentication(config, locator, diagnostics);
   check_trackers(config, diagnostics);
+  check_scripts_that_ask_vips(config, diagnostics);
   check_weights(config, diagnostics);
   check_groups(config, diagnostics);
   check_routes(config, diagnostics);

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "parser/check/probed_addresses.hpp"
 #include "parser/cluster/nodes.hpp"
 #include "parser/grammar/atoms.hpp"
 #include "parser/model/defaults.hpp"
@@ -33,37 +34,10 @@ std::string rough_time(base::Duration duration) {
   return write_decimal(std::max<std::int64_t>(tenths, 1), 1) + " s";
 }
 
-/// Splits a command into words, including those of an inline shell script.
-std::vector<std::string_view> split_command(const Command &command) {
-  std::vector<std::string_view> words;
-  for (std::string_view rest : command.argv)
-    while (!rest.empty()) {
-      const auto end = std::min(rest.find_first_of(" \t'\";|&()"), rest.size());
-      if (end > 0) words.push_back(rest.substr(0, end));
-      rest.remove_prefix(std::min(end + 1, rest.size()));
-    }
-  return words;
-}
-
-bool is_network_client(std::string_view word) {
-  constexpr std::array<std::string_view, 9> programs{"ping", "ping6", "fping",  "arping", "curl",
-                                                     "wget", "nc",    "telnet", "ncat"};
-  return std::ranges::find(programs, word.substr(word.rfind('/') + 1)) != programs.end();
-}
-
-/// The address in "http://192.0.2.1:80/x", "192.0.2.1:80" or "192.0.2.1".
-std::optional<base::IpAddress> address_in(std::string_view word) {
-  if (const auto scheme = word.find("://"); scheme != std::string_view::npos) word.remove_prefix(scheme + 3);
-  if (const auto address = base::IpAddress::parse(word)) return address;
-  return base::IpAddress::parse(word.substr(0, word.find_first_of(":/")));
-}
-
 /// Returns the fixed remote address that a check command probes, if there is one.
 std::optional<base::IpAddress> probed_host(const Command &command) {
-  const auto words = split_command(command);
-  if (std::ranges::none_of(words, is_network_client)) return std::nullopt;
-  for (const auto word : words)
-    if (const auto address = address_in(word); address && !address->is_loopback() && !address->is_any()) return address;
+  for (const auto &address : probed_addresses(command))
+    if (!address.is_loopback() && !address.is_any()) return address;
   return std::nullopt;
 }
 
@@ -74,7 +48,7 @@ const Command *command_of(const Member &member, const Tracked &tracked) {
 
 /// Such a check causes a failover without failing.
 bool stops_the_daemon(const Command &command) {
-  const auto words = split_command(command);
+  const auto words = command_words(command);
   const auto has = [&](std::string_view word) { return std::ranges::find(words, word, program_name) != words.end(); };
   return (has("keepalived") || has("keepalived.service")) && (has("stop") || has("killall") || has("pkill"));
 }

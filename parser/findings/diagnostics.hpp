@@ -121,6 +121,7 @@ enum class FindingId : std::uint8_t {
   unknown_tracked_object,
   defined_later,
   unused_script,
+  check_needs_vip,
   weight_range,
   weight_without_effect,
   weight_ignored,

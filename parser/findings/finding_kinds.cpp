@@ -119,6 +119,8 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {defined_later, "defined-later", error, C::general, false,
      "A reference to an object that is defined later; keepalived ignores the reference."},
     {unused_script, "unused-script", warning, C::none, false, "A vrrp_script that nothing tracks and that never runs."},
+    {check_needs_vip, "check-needs-vip", warning, C::none, false,
+     "A tracked script without a weight that asks its own instance's VIP. While no node has that VIP, none takes it."},
     {weight_range, "weight-range", error, C::general, false, "A weight out of range."},
     {weight_without_effect, "weight-without-effect", warning, C::none, false,
      "A weight that can never cause a failover."},

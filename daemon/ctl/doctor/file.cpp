@@ -55,6 +55,7 @@ Explains explained_by(FindingId id) {
     case FindingId::strict_mode:
     case FindingId::owner_priority: return Explains::two_masters;
     case FindingId::shell_syntax:
+    case FindingId::check_needs_vip:
     case FindingId::unquoted_command:
     case FindingId::typographic_quotes:
     case FindingId::odd_quotes:

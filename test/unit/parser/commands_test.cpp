@@ -38,4 +38,29 @@ TEST_CASE("a search that would find itself in a shell is recognised without blan
   CHECK(parse::rendered(tracking("ps -ef|grep nginx")).find("pidof NAME") != std::string::npos);
 }
 
+TEST_CASE("a check that asks its own VIP is reported unless it has a weight") {
+  const auto *command = GENERATE("curl -k https://192.0.2.100:6443", "/usr/bin/nc -z 192.0.2.100 80",
+                                 "dig @192.0.2.100 a.test", "mysqladmin -h192.0.2.100 ping", "</dev/tcp/192.0.2.100/80",
+                                 "/bin/sh -c 'wget http://u:p@192.0.2.100/ || exit 1'");
+  CAPTURE(command);
+  CHECK(parse::found(tracking(command), "check-needs-vip"));
+  CHECK_FALSE(parse::found(tracking(command, "weight -20"), "check-needs-vip"));
+}
+
+TEST_CASE("a check that only names the VIP, or asks another address, is not reported") {
+  const auto *command = GENERATE("/check 192.0.2.100", "curl http://192.0.2.10/", "curl http://localhost/192.0.2.100",
+                                 "curl -H 'Host: 192.0.2.100' localhost", "/bin/sh -c 'dig a.test | grep 192.0.2.100'",
+                                 "/bin/sh -c '! ip a | grep 192.0.2.100 || curl 192.0.2.100'");
+  CAPTURE(command);
+  CHECK_FALSE(parse::found(tracking(command), "check-needs-vip"));
+}
+
+TEST_CASE("the VIP of another instance counts only in the same sync group") {
+  const auto conf = "vrrp_script s {\n script \"curl http://[fd00::1]:80/\"\n}\n" +
+                    parse::instance("track_script {\n s\n}") +
+                    "vrrp_instance B {\n interface eth0\n virtual_router_id 2\n virtual_ipaddress {\n fd00::1\n}\n}\n";
+  CHECK_FALSE(parse::found(parse::text(conf), "check-needs-vip"));
+  CHECK(parse::found(parse::text(conf + "vrrp_sync_group G {\n group {\n VI_1\n B\n}\n}\n"), "check-needs-vip"));
+}
+
 }  // namespace commands_test

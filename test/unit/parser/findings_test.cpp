@@ -47,6 +47,7 @@ const std::multimap<std::string_view, std::string> examples{
     {"bad-repetition", "~SEQ(X, 1, -1, 5) a\n"},
     {"unterminated-quote", global("router_id \"a")},
     {"split-keyword", parse::instance("notify master /x")},
+    {"check-needs-vip", script("", "\"curl 192.0.2.100\"") + parse::instance(tracking)},
     {"nul-byte", std::string{"a\0b\n", 4}},
     {"nul-file", std::string(512, '\0')},
     {"byte-order-mark", "\xef\xbb\xbf# saved by another editor\n"},
