@@ -8,7 +8,7 @@ endif
 subdir('docs')
 
 # The directories in which the service looks for keepalived/keepalived.conf and sysconfig/keepalived, in the order of
-# the daemon's usual_config_files().
+# the daemon's default_config_files().
 is_system_prefix = get_option('prefix') in ['/usr', '/']
 first_etc = is_system_prefix ? sysconfdir : get_option('prefix') / 'etc'
 second_etc = is_system_prefix ? '/usr/local/etc' : sysconfdir

@@ -9,7 +9,7 @@
 #include <span>
 
 #include "daemon/config/check_report.hpp"
-#include "daemon/config/file_check.hpp"
+#include "daemon/config/default_config.hpp"
 #include "daemon/fetch/fetch_server.hpp"
 #include "daemon/options/command_names.hpp"
 #include "daemon/options/commit.hpp"
@@ -43,7 +43,7 @@ void report(const ParsedOptions &parsed) {
   std::fflush(stdout);
 }
 
-/// Without -f, selects the first default file that exists, and warns if the second one exists too.
+/// Without -f, selects one of the default files, and warns if others exist too.
 void find_config_file(ParsedOptions &parsed) {
   auto &options = parsed.options;
   const std::array reading{Action::run, Action::check, Action::config_test, Action::dump_config};

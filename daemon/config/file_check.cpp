@@ -1,7 +1,5 @@
 #include "daemon/config/file_check.hpp"
 
-#include <fmt/format.h>
-
 #include <cstdint>
 #include <cstdlib>
 #include <ctime>
@@ -12,11 +10,9 @@
 #include <system_error>
 #include <utility>
 
-#include "base/denial.hpp"
 #include "base/host_name.hpp"
 #include "daemon/config/host_facts.hpp"
 #include "daemon/config/piped_files.hpp"
-#include "daemon/options/runtime_paths.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -34,20 +30,6 @@ std::string current_directory() {
 }
 
 }  // namespace
-
-DefaultConfig find_default_config() {
-  namespace fs = std::filesystem;
-  std::error_code ignored;
-  const auto [first, second] = default_config_files(fs::read_symlink("/proc/self/exe", ignored).native());
-  const bool has_second = fs::exists(second, ignored);
-  std::error_code error;
-  const bool has_first = fs::exists(first, error);
-  // The attempt to read the file reports the denial.
-  if (!has_second && base::is_denial(error.value())) return {first, {}};
-  if (!has_first) return {has_second ? second : std::string{default_config_file}, {}};
-  if (!has_second || fs::equivalent(first, second, ignored)) return {first, {}};
-  return {first, fmt::format("Reading {} and ignoring {}", first, second)};
-}
 
 parser::SourceOptions source_options(const Options &options) {
   return {.file = options.config_file,

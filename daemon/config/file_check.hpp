@@ -1,4 +1,4 @@
-/// Finds and reads a configuration file, and checks it against this host. The daemon and keepalivedctl share this code,
+/// Reads a configuration file, and checks it against this host. The daemon and keepalivedctl share this code,
 /// so that they report the same findings.
 #pragma once
 
@@ -11,17 +11,6 @@
 #include "parser/load.hpp"
 
 namespace sempervivum::daemon {
-
-struct DefaultConfig {
-  /// The file that the daemon reads without -f. It need not exist.
-  std::string file;
-  /// A warning that the other default file exists too and is ignored, or empty.
-  std::string warning;
-};
-
-/// Selects the first of default_config_files() that exists. The daemon and keepalivedctl get the same result, because
-/// they are installed under the same prefix.
-DefaultConfig find_default_config();
 
 /// Returns the parser's options for the files that the command line names.
 parser::SourceOptions source_options(const Options &options);

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "daemon/options/install_paths.hpp"
 #include "daemon/options/socket_paths.hpp"
 
@@ -23,14 +25,17 @@ SocketPaths socket_paths(const Options &options, const parser::ProcessSettings &
 
 }  // namespace
 
-std::array<std::string, 2> default_config_files(std::string_view program) {
+std::vector<std::string> default_config_files(std::string_view program) {
   const auto below = [](std::string_view prefix) { return fmt::format("{}/etc/keepalived/keepalived.conf", prefix); };
   const auto directory = program.substr(0, program.rfind('/'));
   const auto prefix = directory.substr(0, directory.rfind('/'));
   // Some distributions make sbin a link to bin.
   const bool installed = directory.ends_with("/sbin") || directory.ends_with("/bin");
-  if (installed && !prefix.empty() && prefix != "/usr") return {below(prefix), default_config_file};
-  return {default_config_file, below("/usr/local")};
+  std::vector<std::string> files;
+  if (installed && !prefix.empty() && prefix != "/usr") files.push_back(below(prefix));
+  for (const auto &file : {std::string{default_config_file}, below("/usr/local")})
+    if (std::ranges::find(files, file) == files.end()) files.push_back(file);
+  return files;
 }
 
 std::string parent_pid_path(const Options &options, const parser::ProcessSettings &settings) {

@@ -1,7 +1,6 @@
 /// The paths of a running daemon's files. Pure.
 #pragma once
 
-#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -13,10 +12,10 @@
 
 namespace sempervivum::daemon {
 
-/// The two configuration files that are tried without -f, in their order, for the program at the absolute path
-/// `program`. Installed under a prefix other than /usr, it tries PREFIX/etc and then /etc, as keepalived does.
-/// Anywhere else it tries /etc and then /usr/local/etc, where a keepalived built from source has its file.
-std::array<std::string, 2> default_config_files(std::string_view program);
+/// The configuration files that are tried without -f, in their order, for the program at the absolute path `program`:
+/// those in PREFIX/etc if the prefix is not /usr, in /etc, and in /usr/local/etc. keepalived 2.2.7 reads the last one
+/// if it is built from source, whatever its prefix is.
+std::vector<std::string> default_config_files(std::string_view program);
 
 /// Returns the value of -p, or else /run/keepalived.pid. With use_pid_dir, instance or net_namespace the default is
 /// /run/keepalived[/NETNS]/keepalived[_INSTANCE].pid.

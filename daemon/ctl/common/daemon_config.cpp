@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/config/file_check.hpp"
+#include "daemon/config/default_config.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/common/daemons.hpp"
 #include "daemon/options/options.hpp"
@@ -15,14 +15,15 @@
 namespace sempervivum::ctl {
 namespace {
 
-DaemonConfig default_daemon_config(std::string config_id) {
-  auto found = daemon::find_default_config();
+DaemonConfig default_daemon_config(std::string config_id, std::string program = {}) {
+  auto found = daemon::find_default_config(std::move(program));
   return {std::move(found.file), std::move(config_id), std::move(found.warning)};
 }
 
 base::Expected<DaemonConfig, std::string> config_by_command_line(pid_t process) {
   const auto options = options_of_daemon(command_line_of(process));
-  if (!options.config_file_given) return default_daemon_config(options.config_id);
+  // Before a switch, keepalivedctl runs from an unpacked archive, and not below the daemon's prefix.
+  if (!options.config_file_given) return default_daemon_config(options.config_id, program_of(process));
   if (std::filesystem::path{options.config_file}.is_absolute())
     return DaemonConfig{options.config_file, options.config_id};
   // A daemon changes its directory after the start.

@@ -111,6 +111,12 @@ std::vector<std::string> command_line_of(pid_t process) {
   return words;
 }
 
+std::string program_of(pid_t process) {
+  if (const auto program = proc_link(std::to_string(process), "exe"); !program.empty()) return program;
+  const auto words = command_line_of(process);
+  return !words.empty() && words.front().starts_with('/') ? words.front() : "";
+}
+
 std::vector<char *> argv_of(std::vector<std::string> &words) {
   std::vector<char *> argv;
   argv.reserve(words.size());

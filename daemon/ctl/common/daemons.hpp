@@ -37,6 +37,9 @@ std::string control_socket(const std::string &given);
 /// Returns the argv of a process, or nothing if it cannot be read.
 std::vector<std::string> command_line_of(pid_t process);
 
+/// Returns the absolute path from which a process was started, or an empty string if this user cannot learn it.
+std::string program_of(pid_t process);
+
 /// Returns pointers into `words`, as getopt takes them.
 std::vector<char *> argv_of(std::vector<std::string> &words);
 

@@ -12,7 +12,7 @@
 
 #include "base/clock.hpp"
 #include "daemon/api/override_files.hpp"
-#include "daemon/config/file_check.hpp"
+#include "daemon/config/default_config.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/common/config_file.hpp"
 

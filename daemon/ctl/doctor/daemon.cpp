@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "daemon/api/report_names.hpp"
+#include "daemon/config/default_config.hpp"
 #include "daemon/config/file_check.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/common/daemons.hpp"

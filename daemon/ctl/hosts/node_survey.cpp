@@ -15,11 +15,13 @@
 namespace sempervivum::ctl {
 namespace {
 
-/// Prints the host name, the first line of the daemon's --version, and the arguments of the running daemon, one on each
-/// line. Only root may run the program of the process; for another user the installed one stands in.
+/// Prints the host name, the daemon's path, the first line of its --version, and the arguments of the running daemon,
+/// one on each line. Only root may run the program of the process; for another user the installed one stands in.
 constexpr const char *identify_script = R"sh(uname -n
 [ "$pid" ] || exit 0
 program=/proc/$pid/exe
+path=$(readlink "$program" || command -v "$(tr '\0' '\n' <"/proc/$pid/cmdline" | head -n 1)")
+echo "$path"
 [ -x "$program" ] || program=keepalived
 echo "$("$program" --version 2>&1 | head -n 1)"
 tr '\0' '\n' <"/proc/$pid/cmdline")sh";
@@ -58,6 +60,7 @@ void read_identity(std::string_view lines, bool selects_daemon, SurveyedNode &no
   node.host_name = base::take_field(lines, '\n');
   // The process is the system's daemon, which is not the one that -s selects.
   if (selects_daemon || lines.empty()) return;
+  node.program = base::take_field(lines, '\n');
   const auto version = base::take_field(lines, '\n');
   node.runs_keepalived = !node.page && version.find("Sempervivum") == std::string_view::npos &&
                          (version.starts_with("Keepalived") || !node.has_keepalivedctl);

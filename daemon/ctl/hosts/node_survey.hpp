@@ -31,6 +31,8 @@ struct SurveyedNode {
   double round_trip = 0;
   /// identify_daemons() fills these for a node whose page does not tell them.
   std::string host_name{};
+  /// The path of the system's daemon; empty if it is unknown.
+  std::string program{};
   /// The arguments of the system's daemon; empty if it does not run.
   std::vector<std::string> command_line{};
   /// Its daemon is keepalived and not Sempervivum.

@@ -2,6 +2,7 @@ unit_tests += {'daemon': {
   'sources': files(
     'children/sync_daemon_test.cpp',
     'config/configuration_test.cpp',
+    'config/default_config_test.cpp',
     'config/lost_check_test.cpp',
     'dbus/bus_names_test.cpp',
     'dump/dump_test.cpp',

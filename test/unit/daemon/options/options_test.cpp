@@ -47,7 +47,7 @@ TEST_CASE("the default options are keepalived's") {
 }
 
 TEST_CASE("a program installed under its own prefix looks there first for its configuration") {
-  using Files = std::array<std::string, 2>;
+  using Files = std::vector<std::string>;
   const std::string usual = "/etc/keepalived/keepalived.conf";
   for (const auto *program : {"/usr/sbin/keepalived", "/usr/bin/keepalived", "/sbin/keepalived",
                               "/home/me/build/daemon/keepalived", "/opt/cabin/keepalived", ""}) {
@@ -56,7 +56,7 @@ TEST_CASE("a program installed under its own prefix looks there first for its co
   }
   CHECK(default_config_files("/usr/local/sbin/keepalived") == Files{"/usr/local" + usual, usual});
   CHECK(default_config_files("/usr/local/bin/keepalived") == Files{"/usr/local" + usual, usual});
-  CHECK(default_config_files("/opt/ha/sbin/keepalived") == Files{"/opt/ha" + usual, usual});
+  CHECK(default_config_files("/opt/ha/sbin/keepalived") == Files{"/opt/ha" + usual, usual, "/usr/local" + usual});
 }
 
 TEST_CASE("a file on the command line is used as given, even if it is the default one") {
