@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdlib>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -84,24 +85,59 @@ std::vector<parser::Loaded> check_each(const Options &options, CheckScope scope,
   return loaded;
 }
 
-/// Checks each file and then compares them. Files that form no cluster are checked against this host instead.
-int check_cluster(const Options &options, PipedFiles &reader) {
+/// Reports the findings of several files and of their comparison.
+int report_cluster(std::span<parser::Loaded> loaded, const Options &options) {
   const auto &files = options.files_to_check;
-  auto loaded = check_each(options, CheckScope::any_host, reader);
   const auto names = parser::node_names(files, parser::config_id_of(base::host_name()));
   std::vector<parser::NodeFile> nodes;
   for (std::size_t at = 0; at < files.size(); ++at)
     if (std::ranges::find(files, files[at]) == files.begin() + static_cast<std::ptrdiff_t>(at))
       nodes.push_back({names[at], &loaded[at]});
-  const auto comparison = parser::compare_nodes(nodes);
-  if (!comparison) {
-    const auto note = parser::unrelated_nodes(nodes);
-    return report_findings(check_each(options, CheckScope::this_host, reader), nodes.size() > 1 ? &note : nullptr,
-                           options, success_line(files));
+  auto comparison = parser::compare_nodes(nodes);
+  const auto scope = fmt::format("{}{}", comparison ? " in or between the files" : "",
+                                 options.check_host ? "" : "; their hosts were not examined");
+  if (comparison) parser::hide_shared_findings(loaded);
+  if (!comparison && nodes.size() > 1) comparison = parser::unrelated_nodes(nodes);
+  return report_findings(loaded, comparison ? &*comparison : nullptr, options, success_line(files, scope));
+}
+
+/// A service finds programs in directories that the PATH of cron or of an ordinary user lacks.
+void append_service_path() {
+  const char *own = std::getenv("PATH");
+  const std::string service = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+  setenv("PATH", (own == nullptr ? service : own + (":" + service)).c_str(), 1);
+}
+
+/// Returns the exit status for files without errors. `lacks` are kinds of findings.
+int report_lacks(const std::vector<std::string_view> &lacks) {
+  if (lacks.empty()) return exit_ok;
+  const auto why =
+      fmt::format("the check fails, because this host lacks what the file needs: {}\n", fmt::join(lacks, ", "));
+  // The exit status is the verdict, also if the reader has closed the pipe.
+  std::ignore = base::write_all(base::Fd{STDERR_FILENO}, why);
+  return exit_fatal;
+}
+
+/// These files are yet to be started, and a start without the source address leads to FAULT state.
+std::vector<std::string_view> lacks_at_start(std::span<const parser::Loaded> files) {
+  std::set<std::string_view> lacks;
+  for (const auto &file : files) {
+    for (const auto name : file.diagnostics.lacks()) lacks.insert(name);
+    if (const auto id = parser::FindingId::foreign_source; file.diagnostics.seen(id)) lacks.insert(kind_of(id).name);
   }
-  parser::hide_shared_findings(loaded);
-  return report_findings(loaded, &*comparison, options,
-                         success_line(files, " in or between the files; their hosts were not examined"));
+  return {lacks.begin(), lacks.end()};
+}
+
+/// The daemon may be able to read a file that this user cannot.
+bool prevents_start(const parser::Finding &finding) {
+  return finding.kind().fatal && !finding.allows_start && finding.id != parser::FindingId::file_unreadable &&
+         finding.id != parser::FindingId::include_unreadable;
+}
+
+void report_failing_start(const parser::Loaded &file) {
+  if (std::ranges::none_of(file.diagnostics.findings(), prevents_start)) return;
+  // The exit status is the verdict, also if the reader has closed the pipe.
+  std::ignore = base::write_all(base::Fd{STDOUT_FILENO}, "the daemon would not start on this host with this file\n");
 }
 
 }  // namespace
@@ -117,18 +153,13 @@ int check_nodes(std::span<const parser::Loaded> loaded, std::span<const std::str
 }
 
 int run_host_check(const Options &options) {
+  append_service_path();
   auto own = options;
   own.files_to_check = {options.config_file};
   PipedFiles reader;
   const auto loaded = check_each(own, CheckScope::this_host, reader);
   const auto status = report_findings(loaded, nullptr, own, success_line(own.files_to_check));
-  const auto lacks = loaded.front().diagnostics.lacks();
-  if (status != exit_ok || lacks.empty()) return status;
-  const auto why =
-      fmt::format("the check fails, because this host lacks what the file needs: {}\n", fmt::join(lacks, ", "));
-  // The exit status is the verdict, also if the reader has closed the pipe.
-  std::ignore = base::write_all(base::Fd{STDERR_FILENO}, why);
-  return exit_fatal;
+  return status == exit_ok ? report_lacks(loaded.front().diagnostics.lacks()) : status;
 }
 
 int run_check(const Options &options) {
@@ -137,9 +168,13 @@ int run_check(const Options &options) {
   PipedFiles reader;
   if (options.config_file_given || !options.files_to_check.empty())
     for (const auto &argument : all.files_to_check) reader.add(parser::parse_node_argument(argument).file);
-  if (all.files_to_check.size() > 1) return check_cluster(all, reader);
-  return report_findings(check_each(all, CheckScope::this_host, reader), nullptr, all,
-                         success_line(all.files_to_check));
+  if (all.check_host) append_service_path();
+  const bool is_single = all.files_to_check.size() == 1;
+  auto loaded = check_each(all, is_single || all.check_host ? CheckScope::this_host : CheckScope::any_host, reader);
+  const auto status =
+      is_single ? report_findings(loaded, nullptr, all, success_line(all.files_to_check)) : report_cluster(loaded, all);
+  if (is_single && all.style == Style::text) report_failing_start(loaded.front());
+  return status == exit_ok && all.check_host ? report_lacks(lacks_at_start(loaded)) : status;
 }
 
 }  // namespace sempervivum::daemon

@@ -80,6 +80,8 @@ void apply_check(Parsed &parsed, Value value) {
   parsed.options.action = Action::check;
   if (value == "strict")
     parsed.options.check_strict = true;
+  else if (value == "host")
+    parsed.options.check_host = true;
   else if (value == "json")
     parsed.options.style = Style::json;
   else if (value == "sarif")
@@ -162,7 +164,7 @@ constexpr std::array table{
     OptionRow{0, "all", none, "", "start every child process, even if it has no configuration",
               set<&Options::run_all, true>},
     OptionRow{'s', "namespace", required, "NAME", "run in the network namespace NAME", keep<&Options::net_namespace>},
-    OptionRow{0, "check", optional, "strict|json|sarif|sarif-merged",
+    OptionRow{0, "check", optional, "strict|host|json|sarif|sarif-merged",
               "check the configuration or each FILE, compare the FILEs of a cluster's nodes, explain any problems, "
               "and exit",
               apply_check},

@@ -1,7 +1,7 @@
 /// The command line: keepalived's letters and long names, read by getopt_long.
 ///
 /// One constexpr table (option_table()) declares every option; the parser, the help text and the documentation are
-/// generated from it. Differences from keepalived: `--check[=strict|json|sarif|sarif-merged]` validates the
+/// generated from it. Differences from keepalived: `--check[=strict|host|json|sarif|sarif-merged]` validates the
 /// configuration (in keepalived it is the long form of -C), and the long form of -C is `--checkers-only`.
 ///
 /// Parsing is a pure function of argv. It continues after a wrong option, so that all errors are reported; the exit
@@ -116,6 +116,8 @@ struct Options {
   std::vector<std::string> files_to_check;
   /// --check=strict: warnings count as errors.
   bool check_strict = false;
+  /// --check=host: each file has to run on this host.
+  bool check_host = false;
   /// --check=json, --check=sarif, --dump-config=json.
   Style style = Style::text;
   /// -tFILE: the file that receives the messages instead of stderr.

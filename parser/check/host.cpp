@@ -268,10 +268,12 @@ class NetworkCheck {
     const bool own = missing.use == Use::own;
     // A missing interface may exist on the host that the file is for, but an alias is always an error.
     const auto primary = host_.primary_interface_name(name);
-    diagnostics_.add(primary.empty() ? FindingId::unknown_interface : FindingId::interface_alias, missing.span,
-                     fmt::format("({}) there is no interface {}{}; {}", missing.owner, name, times,
-                                 own ? "the daemon will not start here" : "whatever needs it waits until it exists"),
-                     advice(name, primary, missing.use));
+    diagnostics_
+        .add(primary.empty() ? FindingId::unknown_interface : FindingId::interface_alias, missing.span,
+             fmt::format("({}) there is no interface {}{}; {}", missing.owner, name, times,
+                         own ? "the daemon will not start here" : "whatever needs it waits until it exists"),
+             advice(name, primary, missing.use))
+        .allows_start = !own;
     if (primary.empty() && (own || !may_be_own_link(config_, name)))
       diagnostics_.record_lack(FindingId::unknown_interface);
   }
@@ -298,16 +300,18 @@ class NetworkCheck {
     if (address.dev) return use("static_ipaddress", *address.dev, address.span, use_by(address));
     const auto otherwise = config_.global.default_interface.value_or("eth0");
     if (!known(otherwise))
-      diagnostics_.add(
-          FindingId::no_such_interface, address.span,
-          fmt::format("there is no interface {}, which this address is for; the daemon will not start here", otherwise),
-          "name its interface with `dev`, or all of them with default_interface in global_defs");
+      diagnostics_
+          .add(FindingId::no_such_interface, address.span,
+               fmt::format("there is no interface {}, which this address is for", otherwise),
+               "name its interface with `dev`, or all of them with default_interface in global_defs")
+          .allows_start = true;
   }
 
   void polled(const std::string &name, SourceSpan span) {
     if (config_.global.dynamic_interfaces == DynamicInterfaces::no && !known(name))
-      diagnostics_.add(FindingId::no_such_interface, span, fmt::format("there is no interface {}", name),
-                       "remove the line");
+      diagnostics_
+          .add(FindingId::no_such_interface, span, fmt::format("there is no interface {}", name), "remove the line")
+          .allows_start = true;
   }
 
   void instance(const VrrpInstance &instance) {

@@ -273,6 +273,8 @@ struct Finding {
   /// The finding is a consequence of another one (a misspelt keyword is also a missing one). It counts for the result,
   /// but is not shown.
   bool implied = false;
+  /// The daemon starts all the same, although other findings of this kind are fatal.
+  bool allows_start = false;
 
   const FindingKind &kind() const { return kind_of(id); }
 };

@@ -283,7 +283,7 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {interface_alias, "interface-alias", error, C::general, true,
      "An alias or alternative name of an interface; the daemon needs its primary name."},
     {no_such_interface, "no-such-interface", error, C::bad_interface, true,
-     "A required interface does not exist; the daemon does not start."},
+     "The interface of a static address, or one in a list of link settings, does not exist."},
     {unsuitable_interface, "unsuitable-interface", warning, C::general, false,
      "An interface of the wrong kind, such as one without multicast for multicast adverts."},
     {vip_is_only_address, "vip-is-only-address", warning, C::none, false,

@@ -1,9 +1,6 @@
 // keepalivedctl check. It runs no other program, so it cannot start a daemon.
 #include <signal.h>
 
-#include <cstdlib>
-#include <string>
-
 #include "daemon/config/check_report.hpp"
 #include "daemon/ctl/check/actions.hpp"
 #include "daemon/ctl/common/client.hpp"
@@ -11,16 +8,6 @@
 #include "daemon/ctl/common/daemons.hpp"
 
 namespace sempervivum::ctl {
-namespace {
-
-/// A service finds programs in directories that the PATH of cron or of an ordinary user lacks.
-void append_service_path() {
-  const char *own = std::getenv("PATH");
-  const std::string service = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-  setenv("PATH", (own == nullptr ? service : own + (":" + service)).c_str(), 1);
-}
-
-}  // namespace
 
 int check(const Invocation &invocation) {
   daemon::Options options;
@@ -41,7 +28,6 @@ int check(const Invocation &invocation) {
   options.net_namespace = running.net_namespace;
   options.all_config = running.all_config;
   options.snmp = running.snmp;
-  append_service_path();
   return daemon::run_host_check(options);
 }
 

@@ -316,7 +316,7 @@ def test_files_of_a_clusters_nodes_are_compared(ours, tmp_path):
 
 @pytest.mark.parametrize("vrid, guesses", ((6, []), (5, ["possible-pair"])))
 def test_files_on_different_networks_get_a_warning_if_the_rest_agrees(ours, tmp_path, vrid, guesses):
-    kinds = ["unknown-interface", "unknown-interface", "not-compared", *guesses]
+    kinds = ["not-compared", *guesses]
     for number, own_vrid in ((1, 5), (2, vrid)):
         (tmp_path / f"{number}.conf").write_text(
             f"vrrp_instance A {{\n interface nowhere0\n virtual_router_id {own_vrid}\n priority {number}\n"

@@ -1,0 +1,83 @@
+"""When a check judges a file by the local host, and the lines that contrib/docs/check.md has for other tools."""
+
+import re
+import subprocess
+
+import pytest
+
+from lab import guide
+
+pytestmark = pytest.mark.ours
+
+PAGE = guide.page("check.md")
+NO_START = "the daemon would not start on this host with this file"
+FILE = """vrrp_instance site {
+    interface eth0
+    virtual_router_id 51
+    nopreempt
+    virtual_ipaddress {
+        192.0.2.10/24
+    }
+}
+"""
+
+
+@pytest.fixture
+def host(lab, binaries):
+    return guide.installed_host(lab, "lb1", "192.0.2.1/24", binaries["ours"])
+
+
+def run(host, command, mode=0o644, **files):
+    """Returns the exit status and the output of a command in a directory that has each file as NAME.conf."""
+    for name, text in files.items():
+        host.namespace.write(f"/tmp/{name}.conf", text, mode)
+    done = subprocess.run(host.namespace.command("sh", "-c", f"cd /tmp; {command} 2>&1"), capture_output=True, text=True, timeout=60)
+    return done.returncode, done.stdout
+
+
+def shown(key):
+    return re.search(rf"^ +{key}: (.*)", PAGE, re.MULTILINE)[1].strip('"')
+
+
+@pytest.mark.parametrize("line, finding, status", [
+    ("interface eth9", "unknown-interface", 1),
+    ("notify /missing", "notify-not-found", 1),
+    ("unicast_src_ip 192.0.2.2\nunicast_peer {\n192.0.2.3\n}", "foreign-source", 1),
+    ("priorty 5", "unknown-keyword", 1),
+    ("notify /bin/true", "script-security-off", 0)])
+def test_the_line_for_ansible_fails_for_what_the_host_lacks_and_passes_other_warnings(host, line, finding, status):
+    got, text = run(host, shown("validate") % "new.conf", int(shown("mode"), 8), new=FILE.replace("nopreempt", line))
+    assert got == status and f"[{finding}]" in text, text
+
+
+def test_the_line_for_pre_commit_compares_the_files_and_ignores_the_host(host):
+    foreign = FILE.replace("eth0", "eth9")
+    assert run(host, shown("entry"), lb1=foreign, lb2=foreign)[0] == 0
+    status, text = run(host, shown("entry"), lb2=foreign.replace("51", "52"))
+    assert status == 1 and "[vrid-differs]" in text
+
+
+@pytest.mark.parametrize("text, status, starts", [
+    (FILE.replace("eth0", "eth9"), 0, False),
+    (FILE.replace("virtual_router_id 51", ""), 1, False),
+    (FILE.replace("nopreempt", "track_interface {\neth9\n}"), 0, True),
+    (FILE + "interface_up_down_delays {\neth9 1\n}\n", 1, True),
+    (FILE + "global_defs {\ndefault_interface eth9\n}\nstatic_ipaddress {\n192.0.2.9\n}\n", 1, True)],
+    ids=["own", "vrid", "tracked", "delayed", "static"])
+def test_the_last_line_of_a_plain_check_says_if_the_daemon_would_not_start(host, text, status, starts):
+    got, output = run(host, "keepalived --check a.conf", a=text)
+    assert got == status and (output.splitlines()[-1] != NO_START) == starts, output
+    daemon = host.start(text, binary="/usr/sbin/keepalived")
+    if starts:
+        daemon.wait_logged("Entering")
+    else:
+        daemon.wait_exit()
+
+
+@pytest.mark.parametrize("files", ["a.conf a.conf", "a.conf copy.conf", "a.conf other.conf"])
+def test_several_files_are_judged_by_this_host_only_on_request(host, files):
+    text = FILE.replace("eth0", "eth9")
+    other = text.replace("site", "shop").replace("51", "52").replace("192.0.2", "198.51.100")
+    assert run(host, f"keepalived --check=strict {files}", a=text, copy=text, other=other)[0] == 0
+    status, output = run(host, f"keepalived --check=host {files}")
+    assert status == 1 and "[unknown-interface]" in output
