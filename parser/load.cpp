@@ -28,6 +28,7 @@ Loaded check_and_complete(Loaded loaded, const LoadOptions &options, std::option
   }
   if (key_files) loaded.key_files = std::move(*key_files);
   if (options.fast_failover) check_fast_failover(loaded.config, SettingLocator{loaded.source}, loaded.diagnostics);
+  if (options.replaced) check_switch(*options.replaced, loaded.config, loaded.source, options.host, loaded.diagnostics);
   resolve_defaults(loaded.config);
   loaded.diagnostics.sort();
   mask_secrets(loaded.source, loaded.diagnostics);

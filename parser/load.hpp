@@ -14,6 +14,7 @@
 #include <string_view>
 
 #include "parser/check/checks.hpp"
+#include "parser/check/old_releases.hpp"
 #include "parser/findings/diagnostics.hpp"
 #include "parser/model/model.hpp"
 #include "parser/source/file_reader.hpp"
@@ -36,6 +37,8 @@ struct LoadOptions {
   bool fast_failover = false;
   /// Reads and checks the key files of auth_hmac. It is not for the configuration of another node.
   bool reads_key_files = false;
+  /// Also reports what changes with the switch from this keepalived.
+  std::optional<ReplacedDaemon> replaced{};
 };
 
 struct Loaded {

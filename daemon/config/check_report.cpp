@@ -152,14 +152,12 @@ int check_nodes(std::span<const parser::Loaded> loaded, std::span<const std::str
                          hosts_pass ? success_line(names, comparison ? " in or between the files" : "") : "");
 }
 
-int run_host_check(const Options &options) {
+int run_host_check(const Options &options, const std::optional<parser::ReplacedDaemon> &replaced) {
   append_service_path();
-  auto own = options;
-  own.files_to_check = {options.config_file};
-  PipedFiles reader;
-  const auto loaded = check_each(own, CheckScope::this_host, reader);
-  const auto status = report_findings(loaded, nullptr, own, success_line(own.files_to_check));
-  return status == exit_ok ? report_lacks(loaded.front().diagnostics.lacks()) : status;
+  parser::DiskFiles reader;
+  const auto loaded = check_file(options, CheckScope::this_host, reader, replaced);
+  const auto status = report_findings({&loaded, 1}, nullptr, options, success_line({&options.config_file, 1}));
+  return status == exit_ok ? report_lacks(loaded.diagnostics.lacks()) : status;
 }
 
 int run_check(const Options &options) {

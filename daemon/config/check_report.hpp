@@ -1,6 +1,7 @@
 /// `keepalived --check` and `keepalivedctl check`. They need no root and change nothing.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 
@@ -23,7 +24,8 @@ int check_nodes(std::span<const parser::Loaded> loaded, std::span<const std::str
                 const Options &options);
 
 /// Like run_check(), for the file of this host's daemon and with that daemon's options. It also returns 1 if this host
-/// cannot provide a script, user, interface or feature that the daemon needs, and says so on stderr.
-int run_host_check(const Options &options);
+/// cannot provide a script, user, interface or feature that the daemon needs, and says so on stderr. `replaced` is that
+/// daemon, if it is a keepalived.
+int run_host_check(const Options &options, const std::optional<parser::ReplacedDaemon> &replaced);
 
 }  // namespace sempervivum::daemon

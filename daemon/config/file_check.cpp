@@ -41,7 +41,8 @@ parser::SourceOptions source_options(const Options &options) {
               .random_seed = static_cast<std::uint32_t>(std::time(nullptr))}};
 }
 
-parser::Loaded check_file(const Options &options, CheckScope scope, parser::FileReader &files) {
+parser::Loaded check_file(const Options &options, CheckScope scope, parser::FileReader &files,
+                          const std::optional<parser::ReplacedDaemon> &replaced) {
   const ThisHost host;
   const bool testing = scope == CheckScope::config_test;
   const bool is_local = scope != CheckScope::any_host;
@@ -50,17 +51,18 @@ parser::Loaded check_file(const Options &options, CheckScope scope, parser::File
                               .host = is_local ? &host : nullptr,
                               .net_namespace = options.net_namespace,
                               .fast_failover = options.fast_failover && !testing,
-                              .reads_key_files = is_local},
+                              .reads_key_files = is_local,
+                              .replaced = replaced},
                              files);
   if (is_local && options.snmp && !host.is_built_with(parser::Feature::snmp))
     parser::report_missing_feature(parser::Feature::snmp, "--snmp", {}, loaded.diagnostics);
   return loaded;
 }
 
-parser::Loaded check_file(const Options &options) {
+parser::Loaded check_file(const Options &options, const std::optional<parser::ReplacedDaemon> &replaced) {
   PipedFiles files;
   files.add(options.config_file);
-  return check_file(options, CheckScope::this_host, files);
+  return check_file(options, CheckScope::this_host, files, replaced);
 }
 
 parser::Loaded check_source(std::string_view snapshot, std::optional<netlink::IprouteNames> names) {

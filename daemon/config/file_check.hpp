@@ -25,11 +25,13 @@ enum class CheckScope : unsigned char {
   any_host,
 };
 
-/// Reads and checks `options.config_file` as a daemon with these options would read it.
-parser::Loaded check_file(const Options &options, CheckScope scope, parser::FileReader &files);
+/// Reads and checks `options.config_file` as a daemon with these options would read it. With `replaced`, the findings
+/// include what changes with the switch from that keepalived.
+parser::Loaded check_file(const Options &options, CheckScope scope, parser::FileReader &files,
+                          const std::optional<parser::ReplacedDaemon> &replaced = {});
 
 /// Returns what `keepalived --check` finds with these options.
-parser::Loaded check_file(const Options &options);
+parser::Loaded check_file(const Options &options, const std::optional<parser::ReplacedDaemon> &replaced = {});
 
 /// The same for the preprocessed source of a running daemon. It lacks the findings about includes and parameters.
 /// `names` replace those of iproute2's files.

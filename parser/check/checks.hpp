@@ -86,6 +86,9 @@ class HostFacts {
 bool is_already_reported(const Config &config, const VrrpInstance &instance, std::string_view keyword,
                          const Diagnostics &diagnostics);
 
+/// Whether strict mode drops the packets to the VIPs, although the instance has no `no_accept`.
+bool has_strictly_blocked_vips(const Config &config, const VrrpInstance &instance);
+
 void check_instances(const Config &config, const SettingLocator &locator, const HostFacts *host,
                      Diagnostics &diagnostics);
 /// Settings of global_defs that contradict each other or name something undefined.

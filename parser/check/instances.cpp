@@ -188,10 +188,9 @@ class InstanceCheck {
         !first->prefix.address.is_link_local())
       diagnostics_.add(FindingId::strict_mode, first->span,
                        "in strict mode the first IPv6 virtual address must be link-local");
-    const bool accepts = instance_.accept && deduced_version(config_, instance_) == VrrpVersion::v3;
-    if (instance_.accept && !accepts && !owner)
+    if (instance_.accept && deduced_version(config_, instance_) != VrrpVersion::v3 && !owner)
       add(FindingId::strict_mode, "accept", "in strict mode `accept` has no effect in VRRP version 2");
-    if (!accepts && !owner && !instance_.no_accept && first != nullptr) unreachable(*first);
+    if (has_strictly_blocked_vips(config_, instance_)) unreachable(instance_.virtual_ipaddress.front());
   }
 
   /// With the global vrrp_strict this is shown once, however many instances there are.
@@ -347,6 +346,12 @@ bool is_already_reported(const Config &config, const VrrpInstance &instance, std
   const bool last = &instance == &config.instances.back();
   const auto *next = last ? nullptr : &instance + 1;
   return diagnostics.explained(keyword, instance.span.line, next ? next->span.line : UINT32_MAX);
+}
+
+bool has_strictly_blocked_vips(const Config &config, const VrrpInstance &instance) {
+  const bool accepts = instance.accept && deduced_version(config, instance) == VrrpVersion::v3;
+  return is_strict(config, instance) && !accepts && !is_owner(instance) && !instance.no_accept &&
+         !instance.virtual_ipaddress.empty();
 }
 
 void check_instances(const Config &config, const SettingLocator &locator, const HostFacts *host,

@@ -27,7 +27,7 @@ constexpr auto filter_programs =
 struct ShellWord {
   /// The word with a dot for each quote, and for each character that a quote or a backslash protects.
   std::string active;
-  /// The characters that follow a backslash in single quotes.
+  /// The characters whose backslash a shell reads otherwise: any in single quotes, and a blank, quote or backslash.
   std::string after_backslashes;
 };
 
@@ -57,7 +57,7 @@ std::vector<ShellWord> split_as_shell(std::string_view line) {
     bool is_active = false;
     if (one == '\\' && at + 1 < line.size()) {
       ++at;
-      if (quote == '\'') word.after_backslashes += line[at];
+      if (quote == '\'' || has_text(" \\\"'", line.substr(at, 1))) word.after_backslashes += line[at];
     } else if (one == quote) {
       quote = '\0';
     } else if (quote == '\0' && (one == '"' || one == '\'')) {
@@ -149,7 +149,7 @@ std::string_view intended_syntax(std::string_view word, const WordContext &conte
 /// A `$` at the end of a word is literal. Programs read `\.` and `\n` much as they read the character itself.
 bool is_changed_by_shell(const ShellWord &word) {
   const std::string_view active = word.active;
-  return active.find_first_of("|&;<>()`") != active.npos || active.starts_with('#') ||
+  return active.find_first_of("|&;<>()`") != active.npos || active.find_first_of("#~") == 0 ||
          has_text(active.substr(0, active.size() - 1), "$") ||
          word.after_backslashes.find_first_not_of(".nrt") != active.npos;
 }

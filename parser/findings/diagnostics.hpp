@@ -213,6 +213,10 @@ enum class FindingId : std::uint8_t {
   service_missing,
   possible_pair,
   not_compared,
+  // the switch from an old keepalived
+  switch_splits_pair,
+  switch_breaks_service,
+  switch_changes_behaviour,
   // the host
   unknown_namespace,
   hidden_namespace,

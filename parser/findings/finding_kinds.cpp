@@ -274,6 +274,13 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "Across nodes: instances that agree in name, interface and virtual router ID, with VIPs on different networks."},
     {not_compared, "not-compared", note, C::none, false,
      "Across nodes: a file that shares no virtual router or virtual server with the others."},
+    {switch_splits_pair, "switch-splits-pair", error, C::none, false,
+     "Beside an old keepalived: after the switch of one node, both nodes would be master."},
+    {switch_breaks_service, "switch-breaks-service", error, C::none, false,
+     "Beside an old keepalived: the switch would silence a VIP, cause FAULT state, change the meaning of a command, or "
+     "select another file."},
+    {switch_changes_behaviour, "switch-changes-behaviour", warning, C::none, false,
+     "Beside an old keepalived: after the switch, something begins to run or becomes stricter."},
     {unknown_namespace, "unknown-namespace", error, C::none, true, "The network namespace does not exist."},
     {hidden_namespace, "hidden-namespace", note, C::none, false,
      "Interfaces are not checked, for lack of permission to enter the network namespace."},

@@ -28,7 +28,7 @@ int check(const Invocation &invocation) {
   options.net_namespace = running.net_namespace;
   options.all_config = running.all_config;
   options.snmp = running.snmp;
-  return daemon::run_host_check(options);
+  return daemon::run_host_check(options, config->replaced);
 }
 
 }  // namespace sempervivum::ctl

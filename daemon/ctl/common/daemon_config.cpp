@@ -10,6 +10,7 @@
 #include "daemon/config/default_config.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/common/daemons.hpp"
+#include "daemon/ctl/common/replaced_daemon.hpp"
 #include "daemon/options/options.hpp"
 
 namespace sempervivum::ctl {
@@ -29,6 +30,13 @@ base::Expected<DaemonConfig, std::string> config_by_command_line(pid_t process) 
   // A daemon changes its directory after the start.
   return base::unexpected(fmt::format("keepalived ({}) was started with the relative path {}: name the file", process,
                                       options.config_file));
+}
+
+void add_replaced_daemon(pid_t process, DaemonConfig &config) {
+  if (const auto replaced = find_replaced_daemon(process, config.file))
+    config.replaced = *replaced;
+  else
+    config.warning += (config.warning.empty() ? "" : "\n") + replaced.error();
 }
 
 /// keepalivedctl has no TLS library, so only the daemon knows whether the contents of those files are valid.
@@ -56,8 +64,11 @@ daemon::Options reading_options(const DaemonConfig &config, pid_t process) {
 
 base::Expected<DaemonConfig, std::string> config_of_daemon(const daemon::DaemonReport &report, pid_t process) {
   if (report.config_file) return DaemonConfig{*report.config_file, report.config_id.value_or("")};
-  if (process != 0) return config_by_command_line(process);
-  return default_daemon_config({});
+  if (process == 0) return default_daemon_config({});
+  auto config = config_by_command_line(process);
+  // Only Sempervivum reports a version.
+  if (config && !report.version) add_replaced_daemon(process, *config);
+  return config;
 }
 
 base::Expected<DaemonConfig, std::string> daemon_config(const std::string &socket) {

@@ -3,12 +3,14 @@
 
 #include <sys/types.h>
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/expected.hpp"
 #include "daemon/api/page.hpp"
 #include "daemon/options/options.hpp"
+#include "parser/check/old_releases.hpp"
 
 namespace sempervivum::ctl {
 
@@ -16,9 +18,11 @@ struct DaemonConfig {
   std::string file;
   /// The id for `@` conditions; empty for this host's name.
   std::string config_id{};
-  /// Says why `file` may not be the one that the user means, or which SSL files the daemon cannot load. It may be
-  /// empty.
+  /// Says why `file` may not be the one that the user means, which SSL files the daemon cannot load, or why its release
+  /// is unknown. It may be empty.
   std::string warning{};
+  /// Set if the daemon is a keepalived of a known release.
+  std::optional<parser::ReplacedDaemon> replaced{};
 };
 
 /// Reads the command line of a daemon, which begins with its program. An empty one gives the defaults.

@@ -114,7 +114,11 @@ std::vector<std::string> command_line_of(pid_t process) {
 std::string program_of(pid_t process) {
   if (const auto program = proc_link(std::to_string(process), "exe"); !program.empty()) return program;
   const auto words = command_line_of(process);
-  return !words.empty() && words.front().starts_with('/') ? words.front() : "";
+  if (words.empty() || words.front().starts_with('.')) return {};
+  // An absolute name replaces the directory.
+  for (const auto *directory : {"/usr/local/sbin", "/usr/sbin"})
+    if (const auto program = fs::path{directory} / words.front(); path_exists(program)) return program;
+  return {};
 }
 
 std::vector<char *> argv_of(std::vector<std::string> &words) {

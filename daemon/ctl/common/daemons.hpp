@@ -37,7 +37,8 @@ std::string control_socket(const std::string &given);
 /// Returns the argv of a process, or nothing if it cannot be read.
 std::vector<std::string> command_line_of(pid_t process);
 
-/// Returns the absolute path from which a process was started, or an empty string if this user cannot learn it.
+/// Returns the absolute path of a daemon's program, or an empty string. Only root can ask the kernel, so for another
+/// user the name on the command line is looked up.
 std::string program_of(pid_t process);
 
 /// Returns pointers into `words`, as getopt takes them.

@@ -76,7 +76,7 @@ base::Expected<ExaminedDaemon, std::string> select_daemon(const Invocation &invo
     return !invocation.socket.empty() || is_same_file(one.config.file, wanted.file);
   });
   if (found != all.end()) {
-    found->config = {wanted.file, wanted.config_id.empty() ? found->config.config_id : wanted.config_id};
+    if (has_file) found->config = {wanted.file, wanted.config_id.empty() ? found->config.config_id : wanted.config_id};
     return std::move(*found);
   }
   if (!has_file && !all.empty())
@@ -90,7 +90,7 @@ ExaminedConfig read_config(const ExaminedDaemon &daemon, bool wants_file) {
         {.socket = control_socket(daemon.status_socket), .target = daemon::running_source_path, .method = "POST"});
     if (reply.kind == Reply::Kind::answered && reply.status == 200) return {daemon::check_source(reply.body), true};
   }
-  return {daemon::check_file(reading_options(daemon.config, daemon.pid))};
+  return {daemon::check_file(reading_options(daemon.config, daemon.pid), daemon.config.replaced)};
 }
 
 }  // namespace sempervivum::ctl

@@ -149,6 +149,7 @@ std::optional<RestartLoop> restart_loop(const std::string &starts_file, unsigned
 base::Expected<DoctorReport, std::string> examine_node(const Invocation &invocation) {
   auto found = join_daemon(invocation);
   if (!found) return base::unexpected(found.error());
+  if (!found->config.warning.empty()) print_error(found->config.warning + "\n");
   const auto [loaded, is_from_daemon] = read_config(*found, !invocation.arguments.empty());
   const auto &file = found->config.file;
   const bool is_usable = can_be_examined(loaded);

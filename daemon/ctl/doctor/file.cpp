@@ -90,6 +90,9 @@ bool can_hide_an_outage(FindingId id) {
 std::optional<Rank> rank_among(const Symptoms &symptoms, const FileFinding &finding) {
   const auto &instance = finding.instance;
   const auto certain = [](bool holds) { return holds ? std::optional{Rank::mistake} : std::nullopt; };
+  // Both nodes still agree, but the examination reads the peer's adverts as this daemon would.
+  if (finding.id == FindingId::switch_splits_pair && !symptoms.two_masters.empty()) return Rank::mistake;
+  if (is_about_switch(finding.id)) return Rank::other;
   switch (explained_by(finding.id)) {
     case Explains::silent_vip: return certain(symptoms.is_service_blocked);
     case Explains::missing_vip: return certain(symptoms.lacks_vip.contains(instance));

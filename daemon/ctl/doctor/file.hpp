@@ -29,8 +29,8 @@ struct Symptoms {
   bool is_service_blocked = false;
 };
 
-/// A finding that explains a symptom is reported with it. Without one only the errors are reported, and the findings
-/// about checks that would not notice a dead service.
+/// A finding that explains a symptom is reported with it. Without one only the errors are reported, what a switch would
+/// change, and the findings about checks that would not notice a dead service.
 std::vector<Cause> file_causes(std::span<const FileFinding> findings, const Symptoms &symptoms);
 
 }  // namespace sempervivum::ctl

@@ -53,6 +53,7 @@ void prepare_config(const SurveyedNode &node, const Invocation &invocation, Node
   config.options.source.built_ins = {.config_id = options.config_id};
   config.options.fast_failover = invocation.fast_failover.has_value();
   if (!options.config_file_given) config.default_files = daemon::default_config_files(node.program);
+  if (node.keepalived_release) config.options.replaced = parser::ReplacedDaemon{*node.keepalived_release};
   if (!node.is_reached || (!node.page && !invocation.socket.empty()))
     config.failure = why_unavailable(node);
   else if (!options.config_file.starts_with('/'))
@@ -106,6 +107,9 @@ std::string check_remarks(const SurveyedNode &node, const NodeConfig &config) {
     lines += fmt::format("{} {}; its file is judged as this release reads it\n", name, program);
   else if (!node.page)
     lines += fmt::format("{} {}; {} is checked\n", name, why_unavailable(node), config.options.source.file);
+  if (node.runs_keepalived && !node.keepalived_release)
+    lines +=
+        fmt::format("{} has a keepalived of an unknown release, so what a switch would change is not checked\n", name);
   if (!node.has_keepalivedctl)
     lines += fmt::format("{} has no keepalivedctl, so its interfaces, users and scripts are not looked up\n", name);
   if (node.page && node.page->reload.file_is_newer)

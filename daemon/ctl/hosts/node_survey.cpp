@@ -3,34 +3,28 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <tuple>
 
 #include "base/shell_status.hpp"
 #include "base/text.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/common/client.hpp"
+#include "daemon/ctl/common/replaced_daemon.hpp"
 #include "daemon/ctl/hosts/local_host.hpp"
 
 namespace sempervivum::ctl {
 namespace {
 
-/// Prints the host name, the daemon's path, the first line of its --version, and the arguments of the running daemon,
-/// one on each line. Only root may run the program of the process; for another user the installed one stands in.
+/// Prints the host name, the daemon's path, the version texts in its program, and its arguments, one on each line. As
+/// in replaced_daemon.hpp, the program is read and never run.
 constexpr const char *identify_script = R"sh(uname -n
 [ "$pid" ] || exit 0
 program=/proc/$pid/exe
 path=$(readlink "$program" || command -v "$(tr '\0' '\n' <"/proc/$pid/cmdline" | head -n 1)")
 echo "$path"
-[ -x "$program" ] || program=keepalived
-echo "$("$program" --version 2>&1 | head -n 1)"
+[ -r "$program" ] || program=$path
+echo $([ -f "$program" ] && LC_ALL=C grep -aoE '[(]Sempervivum|Keepalived v[0-9.]+' "$program")
 tr '\0' '\n' <"/proc/$pid/cmdline")sh";
-
-std::array<unsigned, 3> version_numbers(std::string_view version) {
-  std::array<unsigned, 3> numbers{};
-  for (auto &number : numbers) number = base::leading_number<unsigned>(base::take_field(version, '.'));
-  return numbers;
-}
 
 SurveyedNode surveyed_node(Host host, const RemoteRun &run) {
   SurveyedNode node{.host = std::move(host)};
@@ -62,8 +56,9 @@ void read_identity(std::string_view lines, bool selects_daemon, SurveyedNode &no
   if (selects_daemon || lines.empty()) return;
   node.program = base::take_field(lines, '\n');
   const auto version = base::take_field(lines, '\n');
-  node.runs_keepalived = !node.page && version.find("Sempervivum") == std::string_view::npos &&
-                         (version.starts_with("Keepalived") || !node.has_keepalivedctl);
+  node.keepalived_release = keepalived_release_in(version);
+  node.runs_keepalived =
+      !node.page && !is_sempervivum_program(version) && (node.keepalived_release || !node.has_keepalivedctl);
   while (!lines.empty()) node.command_line.emplace_back(base::take_field(lines, '\n'));
 }
 
@@ -73,7 +68,7 @@ std::string SurveyedNode::other_program() const {
   if (runs_keepalived) return "runs keepalived";
   if (!page || !page->daemon.version) return {};
   const auto &version = *page->daemon.version;
-  const bool is_older = version_numbers(version) < version_numbers(SEMPERVIVUM_VERSION);
+  const bool is_older = parse_release(version) < parse_release(SEMPERVIVUM_VERSION);
   return is_older ? fmt::format("runs an older release ({})", version) : "";
 }
 

@@ -10,6 +10,7 @@
 #include "daemon/api/page.hpp"
 #include "daemon/ctl/common/invocation.hpp"
 #include "daemon/ctl/hosts/remote.hpp"
+#include "parser/check/old_releases.hpp"
 
 namespace sempervivum::ctl {
 
@@ -37,6 +38,8 @@ struct SurveyedNode {
   std::vector<std::string> command_line{};
   /// Its daemon is keepalived and not Sempervivum.
   bool runs_keepalived = false;
+  /// The release of that keepalived, if it is known.
+  std::optional<parser::Release> keepalived_release{};
 
   /// Returns "runs keepalived" or "runs an older release (0.2.0)", and an empty string for any other node.
   std::string other_program() const;

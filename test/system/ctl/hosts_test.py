@@ -10,6 +10,7 @@ from lab import config, keepalived, ssh_site
 from lab.daemon import BINARY, CONFIG, OPTIONS
 from lab.operator_view import ctl_beside
 from lab.terminal import shown_on_a_terminal
+from system.support import old_keepalived
 from system.support.doctor_setups import MODES
 
 pytestmark = pytest.mark.skipif(bool(ssh_site.obstacle()), reason=str(ssh_site.obstacle()))
@@ -137,6 +138,18 @@ def test_doctor_finds_nothing_between_three_healthy_nodes(lab, binaries, mode):
     status, text, _ = cluster.ctl(hosts, "doctor", "--json")
     assert (status, json.loads(text)["findings"]) == (0, []), text
     assert cluster.ctl(hosts, "health")[0] == 0
+
+
+def test_check_finds_the_release_and_the_file_of_an_old_keepalived_without_running_it(lab, binaries):
+    cluster = Cluster(lab, binaries, "ours", "keepalived")
+    old, text = cluster.nodes[1], FILE.replace("state BACKUP", 'notify_stop "/bin/true && /bin/true"')
+    cluster.start(text)
+    old.namespace.write("/run/old/etc/keepalived/keepalived.conf", old_keepalived.SAMPLE)
+    old.namespace.write("/etc/keepalived/keepalived.conf", text)
+    old_keepalived.start(old, "1.3.5", program="/run/old/sbin/keepalived")
+    status, output, _ = cluster.ctl("lb1,lb2", "check")
+    assert status == 1 and re.findall(r"(?m)^(\S+):\d+:\d+: error: keepalived 1.3.5", output) == ["lb2:/etc/keepalived/keepalived.conf"]
+    assert not old.namespace.path(old_keepalived.WAS_RUN).exists()
 
 
 def test_doctor_joins_a_node_that_runs_keepalived_and_has_keepalivedctl(lab, binaries):

@@ -361,7 +361,8 @@ TEST_CASE("every kind of finding is reported for its example") {
   }
   for (const auto &kind : all_finding_kinds()) {
     CAPTURE(kind.name);
-    CHECK(found.contains(kind.name));
+    // old_releases_test.cpp has an example for each rule of a switch.
+    CHECK((found.contains(kind.name) || is_about_switch(kind.id)));
     CHECK(kind.meaning.ends_with('.'));
   }
 }
