@@ -47,10 +47,12 @@ jobs:
       - name: Prepare the host of a site
         run: |
           echo 'APT::Get::Assume-Yes "true";' >/etc/apt/apt.conf.d/90assume-yes
+          apt-get install curl
           install -D -m 644 contrib/samples/web-server.conf /etc/keepalived/keepalived.conf
       - run: contrib/debian/build
+      - run: dpkg-deb -x sempervivum_*.deb build-deb
+      - run: build-deb/usr/bin/keepalivedctl check
       - run: apt install ./sempervivum_*.deb
-      - run: keepalived --check
       - run: service keepalived restart
 
   tests:

@@ -19,6 +19,7 @@ OTHER_FIREWALLS = ("firewall-cmd", "ufw")
 SYSTEMCTL = """#!/bin/sh -e
 action=$1
 shift
+if [ "$action" = cat ]; then exec cat "/etc/systemd/system/$1.service"; fi
 if [ "$action $1" = "enable --now" ]; then action=start; shift; fi
 for unit; do "/etc/init.d/$unit" "$action" </dev/null >/dev/null 2>&1; done
 """

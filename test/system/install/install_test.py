@@ -12,6 +12,7 @@ import pytest
 from lab import config, guide
 from lab.operator_view import Operator
 from system.conftest import ROOT
+from system.support import old_keepalived
 
 # Each worker that gets one of these tests has to configure a build.
 pytestmark = [pytest.mark.ours, pytest.mark.xdist_group("install")]
@@ -191,17 +192,23 @@ def test_the_commands_for_the_tarball_give_a_new_host_its_services(downloaded, i
 
 
 @AS_RELEASED
-def test_the_commands_for_the_tarball_replace_a_daemon_in_usr_local(downloaded):
-    downloaded.namespace.write("/usr/local/sbin/keepalived", "the old daemon", 0o755)
-    downloaded.namespace.write("/etc/init.d/keepalived", "#!/bin/sh\nexec /usr/local/sbin/keepalived\n", 0o755)
+@pytest.mark.parametrize("prefix, etc, is_in_unit", [("/usr/local", ETC, True), ("/usr/local/keepalived", LOCAL, True),
+                                                     ("/usr/local/keepalived", ETC, False)])
+def test_the_commands_for_the_tarball_replace_a_daemon_in_usr_local(downloaded, prefix, etc, is_in_unit):
+    daemon, script = f"{prefix}/sbin/keepalived", "/etc/init.d/keepalived"
+    old_keepalived.start(downloaded, "2.0.19", program=daemon)
+    downloaded.namespace.write(script, f"#!/bin/sh\nkill $(cat /run/keepalived.pid)\nrm /run/keepalived.pid\nexec {daemon}\n", 0o755)
+    downloaded.namespace.write("/etc/systemd/system/keepalived.service", f"[Service]\nExecStart={daemon if is_in_unit else script} -D\n")
+    downloaded.namespace.write(f"{prefix}/etc{CONFIG}", old_keepalived.SAMPLE)
     downloaded.namespace.write("/usr/local/share/man/man8/keepalived.8", "the old manual")
-    address = configure(downloaded, LOCAL)
+    address = configure(downloaded, etc)
     follow_tarball_section(downloaded, 1)
     assert downloaded.run("ls", "/usr/local/share/man/man8").split().count("keepalived.8") == 0
     downloaded.wait_holds(address)
     assert address in downloaded.run("/usr/local/bin/keepalivedctl")
     downloaded.run("systemd-analyze", "verify", "--man=no", "keepalived-metrics.service")
-    assert downloaded.run("cat", "/usr/local/sbin/keepalived.old") == "the old daemon"
+    assert "v2.0.19" in downloaded.run(f"{daemon}.old", "--version")
+    assert f"ignoring {prefix}/etc{CONFIG} (keepalived's unedited sample)" in downloaded.run(daemon, "-t")
 
 
 def test_a_second_installation_keeps_what_was_edited_and_restores_what_is_missing(installed, tmp_path):

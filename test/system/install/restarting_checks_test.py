@@ -2,25 +2,36 @@
 
 import pytest
 
-from lab import guide
+from lab import config, guide
 from system.support.keepalivedctl import wait_health
 
 PAGE = guide.page("restarting-checks.md")
 VIP = "192.0.2.10"
 NGINX = "pid /run/nginx.pid;\nevents {}\nhttp { server { listen 80; } }\n"
 TIMEOUT = 30
+SCRIPT = "/etc/keepalived/check-nginx"
+FILE = config.block("vrrp_script nginx", f"script {SCRIPT}", "interval 2") + "\n" + config.block(
+    "vrrp_instance site", "interface eth0", "virtual_router_id 100", "nopreempt", config.block("virtual_ipaddress", f"{VIP}/24"),
+    config.block("track_script", "nginx"))
 
 pytestmark = pytest.mark.ours
 
 
-def start_pair(lab, daemon, page):
+def write_check(host, last_line):
+    host.namespace.write(f"{SCRIPT}.new", f"#!/bin/sh\npgrep -x nginx >/dev/null && exit 0\nsystemctl start nginx\n{last_line}\n", 0o755)
+    host.run("mv", f"{SCRIPT}.new", SCRIPT)
+
+
+def start_pair(lab, daemon, command):
     """Returns the master and the backup."""
     hosts = []
     for number, role in ((1, "is master"), (2, "ready to take over")):
         host = guide.installed_host(lab, f"lb{number}", f"192.0.2.{number}/24", daemon, "meta l4proto 112 accept")
         host.namespace.write("/etc/nginx/nginx.conf", NGINX)
         host.run("systemctl", "start", "nginx")
-        guide.follow(host, page)
+        host.namespace.write("/etc/keepalived/keepalived.conf", FILE)
+        write_check(host, command)
+        host.run("systemctl", "start", "keepalived")
         wait_health(host, role, TIMEOUT, program="keepalivedctl")
         hosts.append(host)
     return hosts
@@ -31,8 +42,11 @@ def daemon_pid(host):
 
 
 def test_the_check_that_fails_moves_the_vip_and_leaves_a_backup(lab, binaries):
-    master, backup = start_pair(lab, binaries["ours"], PAGE)
+    master, backup = start_pair(lab, binaries["ours"], "service keepalived restart")
     before = daemon_pid(master)
+    (last_line,) = guide.blocks(PAGE)
+    for host in (backup, master):
+        write_check(host, last_line)
     master.run("systemctl", "stop", "nginx")
     backup.wait_holds(VIP, TIMEOUT)
     wait_health(master, "ready to take over", TIMEOUT, program="keepalivedctl")
@@ -42,7 +56,7 @@ def test_the_check_that_fails_moves_the_vip_and_leaves_a_backup(lab, binaries):
 @pytest.mark.parametrize("command", guide.restarting_checks())
 def test_a_command_in_the_check_does_what_the_table_says(lab, binaries, command):
     vip_leaves, runs_again = guide.restarting_checks()[command]
-    master, backup = start_pair(lab, binaries["ours"], PAGE.replace("\nexit 1\n", f"\n{command}\n"))
+    master, backup = start_pair(lab, binaries["ours"], command)
     before = daemon_pid(master)
     master.run("systemctl", "stop", "nginx")
     backup.wait_holds(VIP, TIMEOUT)
