@@ -36,6 +36,10 @@ void AdvertPort::apply_plan() {
     trailer_ = std::make_unique<HmacAuth>(*plan.hmac, plan.peers.size());
 }
 
+void AdvertPort::resynchronise() {
+  if (header_) header_->resynchronise();
+}
+
 void AdvertPort::resume(std::uint32_t sequence, std::span<const base::IpAddress> members) {
   if (header_) header_->resume(sequence);
   for (const auto &member : members) members_.add(member);
@@ -214,6 +218,7 @@ bool AdvertPort::is_rival_but_for_ttl(Bytes packet, Arrival arrival) const {
 base::Expected<AdvertPort::Opened, RejectReason> AdvertPort::open(Bytes packet, const Arrival &arrival) {
   Opened opened{.advert = {}, .message = packet, .arrival = arrival};
   if (header_) {
+    if (owner_.router.state() == State::fault) resynchronise();
     const auto message = header_->open(arrival.ip_header, packet);
     if (!message) return base::unexpected(message.error());
     opened.message = *message;

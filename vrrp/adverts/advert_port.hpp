@@ -80,6 +80,10 @@ class AdvertPort final : private Endpoint::Subscriber {
   /// Returns the last AH sequence number, or 0 without AH.
   std::uint32_t sequence() const { return header_ ? header_->sequence() : 0; }
   const ClusterMembers &members() const { return members_; }
+  /// A master that restarts begins a new series of AH sequence numbers, unless a backup takes over and continues the
+  /// old one. A router in FAULT cannot, so it accepts any number. Call this when it leaves FAULT, because it may have
+  /// received nothing meanwhile.
+  void resynchronise();
   /// Continues from the state of a previous process.
   void resume(std::uint32_t sequence, std::span<const base::IpAddress> members);
   /// See AdvertSocket::receive_backlog.

@@ -1,6 +1,7 @@
 #include "vrrp/auth/auth_ah.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "vrrp/packet/packet_writer.hpp"
 
@@ -90,7 +91,8 @@ base::Expected<Bytes, RejectReason> AhAuth::open(const Ipv4Header &ip, Bytes pay
   const auto digest = ah_digest_of(digest_, ip, expected, advert);
   std::ranges::copy(Bytes{digest}.first(ah_digest_size), expected.begin() + ah_digest_offset);
   if (!same_digest(expected, received)) return base::unexpected(RejectReason::auth_failure);
-  if (sequence <= sequence_) return base::unexpected(RejectReason::auth_sequence);
+  const bool accepts_any = std::exchange(accepts_any_sequence_, false);
+  if (sequence <= sequence_ && !accepts_any) return base::unexpected(RejectReason::auth_sequence);
   sequence_ = sequence;
   return advert;
 }

@@ -41,7 +41,10 @@ class AhAuth {
   explicit AhAuth(const AuthData &password);
 
   /// Advances the sequence number once per advert; all unicast peers get the same number.
-  void next_advert() { ++sequence_; }
+  void next_advert() {
+    ++sequence_;
+    accepts_any_sequence_ = false;
+  }
   /// Returns the header for `advert`. The IPv4 header `ip` must be complete except for its checksum, with protocol 51
   /// and a length that includes this header.
   AhHeader seal(const Ipv4Header &ip, std::span<const std::byte> advert);
@@ -51,6 +54,8 @@ class AhAuth {
   base::Expected<std::span<const std::byte>, RejectReason> open(const Ipv4Header &ip,
                                                                 std::span<const std::byte> payload);
 
+  /// Lets the next authentic advert set the sequence number, unless this router sends one first.
+  void resynchronise() { accepts_any_sequence_ = true; }
   /// Applies a password that a reload has changed.
   void set_password(const AuthData &password);
   /// Returns the last number sent or received.
@@ -61,6 +66,7 @@ class AhAuth {
  private:
   KeyedDigest digest_;
   std::uint32_t sequence_ = 0;
+  bool accepts_any_sequence_ = false;
 };
 
 }  // namespace sempervivum::vrrp

@@ -200,6 +200,7 @@ void Instance::on_input(const Router &router, const RouterInput &input) {
 }
 
 void Instance::on_decision(const Explain &decision, base::Instant at) {
+  if (decision.from == State::fault) port_.resynchronise();
   if (ends_stall(router(), decision, at)) incidents_.made().woke_at = at;
   if (incidents_ && decision.to == State::master) incidents_->woke_at.reset();
   if (ignores_adverts() && decision.why != Why::priority_changed)

@@ -151,4 +151,19 @@ TEST_CASE("a packet without room for the header is too short") {
   CHECK(receiver.open(parsed.arrival.ip_header, parsed.payload.first(23)).error() == RejectReason::truncated);
 }
 
+TEST_CASE("after a resynchronisation one authentic advert may have an earlier number") {
+  AhAuth receiver{password("abc")};
+  receiver.resume(1000);
+  receiver.resynchronise();
+  SECTION("and the series continues from it") {
+    CHECK(open(receiver, captures[0]));
+    CHECK(open(receiver, captures[0]).error() == RejectReason::auth_sequence);
+    CHECK(open(receiver, captures[2]));
+  }
+  SECTION("unless this router has sent an advert since") {
+    receiver.next_advert();
+    CHECK(open(receiver, captures[0]).error() == RejectReason::auth_sequence);
+  }
+}
+
 }  // namespace auth_ah_test
