@@ -426,6 +426,15 @@ void CommandExecutor::expire(Instant now) {
   publish(now);
 }
 
+void CommandExecutor::rename(const NewNames &names) {
+  overrides_.rename(names);
+  for (auto &pending : pending_) {
+    for (auto &name : pending.command.names) apply_new_name(names, name);
+    for (auto &waiting : pending.instances) apply_new_name(names, waiting.instance);
+    for (auto &name : pending.provisional) apply_new_name(names, name);
+  }
+}
+
 void CommandExecutor::retain(Instant now) {
   const InstancesByName all{callbacks_.instances()};
   overrides_.retain([&all](std::string_view instance) { return all.find(instance) != nullptr; });

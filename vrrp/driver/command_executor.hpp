@@ -95,6 +95,8 @@ class CommandExecutor {
 
   /// A reload has removed the instance.
   void forget(std::string_view instance) { overrides_.release(instance); }
+  /// A reload renames instances. Their overrides, and the commands that are under way, follow them.
+  void rename(const NewNames &names);
   /// Drops the entries of instances that do not exist, after a start or a reload.
   void retain(base::Instant now);
   /// Before a handover: cancels the switchovers that are under way.

@@ -17,6 +17,18 @@ bool remove(InstanceOverrides::List &list, std::string_view instance) {
 
 }  // namespace
 
+void apply_new_name(const NewNames &names, std::string &name) {
+  if (const auto found = names.find(name); found != names.end()) name = found->second;
+}
+
+void InstanceOverrides::rename(const NewNames &names) {
+  for (auto *list : {&held_, &maintenance_}) {
+    for (const auto &[old_name, new_name] : names)
+      if (!names.contains(new_name)) remove(*list, new_name);
+    for (auto &entry : *list) apply_new_name(names, entry.instance);
+  }
+}
+
 void InstanceOverrides::hold(InstanceOverride entry) {
   remove(held_, entry.instance);
   held_.push_back(std::move(entry));

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -35,6 +36,12 @@ struct InstanceOverride {
   bool operator==(const InstanceOverride &) const = default;
 };
 
+/// The new names of instances, by their old names.
+using NewNames = std::map<std::string, std::string>;
+
+/// Leaves a name that has no entry as it is.
+void apply_new_name(const NewNames &names, std::string &name);
+
 class InstanceOverrides {
  public:
   using List = std::vector<InstanceOverride>;
@@ -46,6 +53,8 @@ class InstanceOverrides {
   /// are separate entries, each with its own end.
   void hold(InstanceOverride entry);
   void maintain(InstanceOverride entry);
+  /// Lets the entries follow their instances. One that takes the name of a removed instance does not get its entries.
+  void rename(const NewNames &names);
   /// Returns null if the instance is not held.
   const InstanceOverride *hold_of(std::string_view instance) const;
   /// Returns the maintenance of the instance or of the whole node, whichever lasts longer; null if there is none.

@@ -179,7 +179,7 @@ class Engine final : private Instance::Listener {
   void apply_prepared();
   void confirm_applied();
   void change_instances(Plan plan);
-  std::vector<InstanceKey> running_keys() const;
+  std::vector<InstanceIdentity> running_identities() const;
   void stop_removed(const Instances &before, const PlanDiff &difference, base::Instant now);
   std::vector<Instance *> reconfigure_kept(Instances &before, Plan &plan, const PlanDiff &difference,
                                            base::Instant now);

@@ -188,7 +188,7 @@ std::vector<FaultChange> preview_faults(const ProbedPlan &before, const ProbedPl
     was_kept[at] = kept_in_fault.contains(old_instances[at].name);
   std::vector<bool> is_kept(instances.size());
   std::vector<std::optional<std::size_t>> origins(instances.size());
-  for (const auto &[old, fresh] : diff(keys_of(old_instances), keys_of(instances)).kept) {
+  for (const auto &[old, fresh] : diff(identities_of(old_instances), identities_of(instances)).kept) {
     origins[fresh] = old;
     is_kept[fresh] = was_kept[old];
   }

@@ -169,9 +169,10 @@ void Engine::change_instances(Plan plan) {
   const auto now = base::Clock::now();
   apply_settings(plan);
   const bool trackers_changed = watch_trackers(plan.trackers, false);
-  const auto difference = diff(running_keys(), keys_of(plan.instances));
+  const auto difference = diff(running_identities(), identities_of(plan.instances));
   auto before = std::exchange(instances_, {});
   stop_removed(before, difference, now);
+  commands_.rename(difference.renamed);
 
   distribute_plan(plan);
   const bool moved = own_.update();
@@ -194,11 +195,11 @@ void Engine::change_instances(Plan plan) {
   store_plan(std::move(plan));
 }
 
-std::vector<InstanceKey> Engine::running_keys() const {
-  std::vector<InstanceKey> keys;
-  keys.reserve(instances_.size());
-  for (const auto &instance : instances_) keys.push_back(instance->plan().key());
-  return keys;
+std::vector<InstanceIdentity> Engine::running_identities() const {
+  std::vector<InstanceIdentity> identities;
+  identities.reserve(instances_.size());
+  for (const auto &instance : instances_) identities.push_back(identity_of(instance->plan()));
+  return identities;
 }
 
 void Engine::stop_removed(const Instances &before, const PlanDiff &difference, base::Instant now) {

@@ -82,7 +82,7 @@ std::vector<std::string> scripts_at(Event event, const InstancePlan &instance) {
 
 std::vector<InstanceChange> preview_reload(const Plan &before, const Plan &after) {
   using enum InstanceChange::Kind;
-  const auto difference = diff(keys_of(before.instances), keys_of(after.instances));
+  const auto difference = diff(identities_of(before.instances), identities_of(after.instances));
   std::vector<InstanceChange> changes;
   std::map<std::string, const InstancePlan *> removed_marks;
   for (const auto at : difference.removed) {

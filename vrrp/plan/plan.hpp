@@ -35,7 +35,7 @@
 
 namespace sempervivum::vrrp {
 
-/// Identifies an instance across a reload. The name is not part of it.
+/// What an instance is on the wire. plan_diff.hpp says how a reload uses it.
 struct InstanceKey {
   base::Vrid vrid;
   base::Family family = base::Family::ipv4;

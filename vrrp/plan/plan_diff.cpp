@@ -1,79 +1,81 @@
 #include "vrrp/plan/plan_diff.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
+#include <numeric>
 #include <utility>
 
 namespace sempervivum::vrrp {
 namespace {
 
-/// Unicast instances may share a key: they are matched in order.
-using Index = std::map<InstanceKey, std::vector<std::size_t>>;
+using Identities = std::vector<InstanceIdentity>;
 
-Index index_by_key(const std::vector<InstanceKey> &keys) {
-  Index index;
-  for (std::size_t at = 0; at < keys.size(); ++at) index[keys[at]].push_back(at);
-  return index;
+/// What two instances must have in common, besides the rest of their keys.
+struct PairingRule {
+  bool same_name;
+  /// Otherwise one of them must leave its source address to the interface. The address in unicast_src_ip is usually
+  /// that same one.
+  bool same_source;
+
+  InstanceIdentity compared_part(InstanceIdentity identity) const {
+    if (!same_name) identity.name.clear();
+    if (!same_source && identity.key.unicast) identity.key.unicast_source.reset();
+    return identity;
+  }
+};
+
+/// Each rule pairs the instances that those before it have left.
+constexpr std::array<PairingRule, 4> pairing_rules{{
+    {.same_name = true, .same_source = true},
+    {.same_name = false, .same_source = true},
+    {.same_name = true, .same_source = false},
+    {.same_name = false, .same_source = false},
+}};
+
+std::vector<std::size_t> indices_by_key(const Identities &identities) {
+  std::vector<std::size_t> indices(identities.size());
+  std::iota(indices.begin(), indices.end(), std::size_t{0});
+  std::ranges::sort(indices, {}, [&](std::size_t at) { return std::pair{identities[at].key, at}; });
+  return indices;
 }
 
-/// Pairs the instances in order. Unpaired ones are removed or added.
-void match(const std::vector<std::size_t> &before, const std::vector<std::size_t> &after, PlanDiff &result) {
-  const auto kept = std::min(before.size(), after.size());
-  for (std::size_t at = 0; at < kept; ++at) result.kept.emplace_back(before[at], after[at]);
-  result.removed.insert(result.removed.end(), before.begin() + static_cast<std::ptrdiff_t>(kept), before.end());
-  result.added.insert(result.added.end(), after.begin() + static_cast<std::ptrdiff_t>(kept), after.end());
-}
-
-InstanceKey without_source(InstanceKey key) {
-  key.unicast_source.reset();
-  return key;
-}
-
-/// Pairs the removed and added unicast instances that differ only in that one of them leaves its source address to
-/// the interface. The address in unicast_src_ip is usually that same one.
-void match_default_sources(const std::vector<InstanceKey> &before, const std::vector<InstanceKey> &after,
-                           PlanDiff &result) {
-  Index added;
-  for (const auto at : result.added)
-    if (after[at].unicast) added[without_source(after[at])].push_back(at);
+/// Moves the pairs that satisfy the rule from `removed` and `added` to `kept`.
+void pair_by(const PairingRule &rule, const Identities &before, const Identities &after, PlanDiff &result) {
+  std::map<InstanceIdentity, std::vector<std::size_t>> added;
+  for (const auto at : result.added) added[rule.compared_part(after[at])].push_back(at);
   std::vector<bool> is_paired(after.size());
-  std::vector<std::size_t> removed;
-  for (const auto old : result.removed) {
-    const auto &candidates = added[without_source(before[old])];
+  for (const auto old : std::exchange(result.removed, {})) {
+    const auto &candidates = added[rule.compared_part(before[old])];
     const auto fresh = std::ranges::find_if(candidates, [&](std::size_t at) {
-      return !is_paired[at] && (!before[old].unicast_source || !after[at].unicast_source);
+      return !is_paired[at] && (rule.same_source || !before[old].key.unicast_source || !after[at].key.unicast_source);
     });
     if (fresh == candidates.end()) {
-      removed.push_back(old);
+      result.removed.push_back(old);
       continue;
     }
     is_paired[*fresh] = true;
     result.kept.emplace_back(old, *fresh);
   }
-  result.removed = std::move(removed);
   std::erase_if(result.added, [&](std::size_t at) -> bool { return is_paired[at]; });
 }
 
 }  // namespace
 
-std::vector<InstanceKey> keys_of(const std::vector<InstancePlan> &instances) {
-  std::vector<InstanceKey> keys;
-  for (const auto &instance : instances) keys.push_back(instance.key());
-  return keys;
+InstanceIdentity identity_of(const InstancePlan &instance) { return {instance.key(), instance.name}; }
+
+Identities identities_of(const std::vector<InstancePlan> &instances) {
+  Identities identities;
+  for (const auto &instance : instances) identities.push_back(identity_of(instance));
+  return identities;
 }
 
-PlanDiff diff(const std::vector<InstanceKey> &before, const std::vector<InstanceKey> &after) {
-  PlanDiff result;
-  const auto old_index = index_by_key(before);
-  const auto new_index = index_by_key(after);
-  static const std::vector<std::size_t> none;
-  for (const auto &[key, old] : old_index) {
-    const auto fresh = new_index.find(key);
-    match(old, fresh == new_index.end() ? none : fresh->second, result);
-  }
-  for (const auto &[key, fresh] : new_index)
-    if (!old_index.contains(key)) match(none, fresh, result);
-  match_default_sources(before, after, result);
+PlanDiff diff(const Identities &before, const Identities &after) {
+  PlanDiff result{.removed = indices_by_key(before), .added = indices_by_key(after), .kept = {}, .renamed = {}};
+  for (const auto &rule : pairing_rules) pair_by(rule, before, after, result);
+  std::ranges::sort(result.kept, {}, [&](const auto &pair) { return std::pair{before[pair.first].key, pair.first}; });
+  for (const auto &[old, fresh] : result.kept)
+    if (before[old].name != after[fresh].name) result.renamed.emplace(before[old].name, after[fresh].name);
   return result;
 }
 

@@ -1,16 +1,30 @@
-/// Computes which instances a reload removes, adds and keeps. Pure.
+/// States when an object of VRRP is the same before and after a reload, and so keeps its state. Pure.
 ///
-/// Instances are matched by InstanceKey (VRID, family, interface, unicast or not) and never by name, so renaming an
-/// instance causes no failover. Neither does adding or removing unicast_src_ip.
+///   * An instance is known by its InstanceKey, so a new name causes no failover. Neither does adding or removing
+///     unicast_src_ip. Among instances with equal keys the names decide, and then the order. Holds and maintenance
+///     follow the instance.
+///   * A sync group is known by its list of members, or else by its name.
+///   * A tracked script, process, file or BFD session is known by its name, whatever its settings are.
+///
+/// A handover has no rules of its own. The old process applies the new file as a reload, so both use the same names.
 #pragma once
 
 #include <cstddef>
+#include <map>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "vrrp/plan/plan.hpp"
 
 namespace sempervivum::vrrp {
+
+struct InstanceIdentity {
+  InstanceKey key;
+  std::string name;
+
+  auto operator<=>(const InstanceIdentity &) const = default;
+};
 
 struct PlanDiff {
   /// Indices into the old plan.
@@ -19,11 +33,15 @@ struct PlanDiff {
   std::vector<std::size_t> added;
   /// The old and the new index of each instance that stays, whether or not it has changed.
   std::vector<std::pair<std::size_t, std::size_t>> kept;
+  /// The new names of those that stay under another name, by their old names.
+  std::map<std::string, std::string> renamed;
 };
 
-std::vector<InstanceKey> keys_of(const std::vector<InstancePlan> &instances);
+InstanceIdentity identity_of(const InstancePlan &instance);
+std::vector<InstanceIdentity> identities_of(const std::vector<InstancePlan> &instances);
 
-PlanDiff diff(const std::vector<InstanceKey> &before, const std::vector<InstanceKey> &after);
+/// Each list of the result is in the order of the keys.
+PlanDiff diff(const std::vector<InstanceIdentity> &before, const std::vector<InstanceIdentity> &after);
 
 /// Returns whether a track script keeps its verdict at a reload. The resolved path does not count, because each update
 /// of a ConfigMap changes it.

@@ -76,4 +76,14 @@ TEST_CASE("timed maintenance ends on time") {
   CHECK(overrides.maintenance_of("VI_3") != nullptr);
 }
 
+TEST_CASE("holds and maintenance follow instances that swap their names, and stay off one that takes a free name") {
+  sempervivum::vrrp::InstanceOverrides overrides;
+  overrides.hold({.instance = "A", .by = "root"});
+  overrides.maintain({.instance = "B", .by = "root"});
+  overrides.maintain({.instance = "removed", .by = "root"});
+  overrides.rename({{"A", "B"}, {"B", "A"}, {"C", "removed"}});
+  CHECK(overrides.held() == sempervivum::vrrp::InstanceOverrides::List{{.instance = "B", .by = "root"}});
+  CHECK(overrides.maintenance() == sempervivum::vrrp::InstanceOverrides::List{{.instance = "A", .by = "root"}});
+}
+
 }  // namespace instance_overrides_test
