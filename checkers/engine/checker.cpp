@@ -66,6 +66,11 @@ void Checker::reconfigure(std::shared_ptr<const CheckPlan> plan, base::Duration 
   if (waits && when() > base::Clock::now() + plan_->verdict.delay_loop) start(delay);
 }
 
+void Checker::succeed(const Checker &before) {
+  verdict_.continue_count(before.verdict_);
+  last_ = before.last_;
+}
+
 std::optional<SkippedProbe> Checker::skipped() const {
   if (!obstacle_ || obstacle_->retry) return std::nullopt;
   return SkippedProbe{fmt::format("{}: {}", probe_name(plan_->probe).log, obstacle_->why), obstacle_->at,

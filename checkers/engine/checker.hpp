@@ -67,6 +67,8 @@ class Checker final : private ProbeListener, private event::Deadline {
   /// Applies the new timing of the same check after a reload. If the next probe is further away than the new interval,
   /// it starts after `delay` instead.
   void reconfigure(std::shared_ptr<const CheckPlan> plan, base::Duration delay, CheckListener &listener, CheckId id);
+  /// Takes the count and the last outcome of the check that a reload has edited into this one.
+  void succeed(const Checker &before);
   const CheckPlan &plan() const { return *plan_; }
   const Verdict &verdict() const { return verdict_; }
   CheckId id() const { return {server_, check_}; }

@@ -21,6 +21,9 @@ namespace {
 
 /// The maximum initial delay of a check that starts in an inherited down state.
 constexpr base::Duration max_recheck_delay = std::chrono::seconds{1};
+/// So many edited checks run at once, and the others within their warmup. Checks that start together stay together, and
+/// many of them would overload a backend that the servers share.
+constexpr int max_immediate_checks = 8;
 
 std::shared_ptr<const CheckPlan> check_plan(const std::shared_ptr<const Plan> &plan, const ServicePlan &service,
                                             CheckId id) {
@@ -115,6 +118,7 @@ void Engine::when_settled(std::function<void()> done) {
 
 void Engine::start_checks(const std::vector<Service *> &before) {
   stage_ = Stage::checking;
+  edited_checks_ = 0;
   for (std::size_t index = 0; index < services_.size(); ++index) start_checks(*services_[index], before[index]);
   follow_addresses();
   apply_known_verdicts();
@@ -227,30 +231,36 @@ void Engine::start_checks(Service &service, Service *before) {
     const auto origins = old != VirtualServer::npos ? predecessors(before->plan().servers[old], servers[server])
                                                     : std::vector<Predecessor>{};
     for (std::size_t check = 0; check < servers[server].checks.size(); ++check) {
-      const bool same = old != VirtualServer::npos && origins[check].same;
-      start_check(
-          service, {server, check},
-          same ? std::move(before->checks[before->virtual_server.number({old, origins[check].index})]) : nullptr);
+      const auto origin = old != VirtualServer::npos ? origins[check] : Predecessor{};
+      std::unique_ptr<Checker> previous;
+      if (origin.index != Predecessor::none)
+        previous = std::move(before->checks[before->virtual_server.number({old, origin.index})]);
+      if (origin.same)
+        continue_check(service, {server, check}, std::move(previous));
+      else
+        start_check(service, {server, check}, previous.get());
     }
   }
   service.checks.shrink_to_fit();
 }
 
-void Engine::start_check(Service &service, CheckId id, std::unique_ptr<Checker> before) {
-  const auto &server = service.plan().servers[id.server];
-  auto plan = check_plan(plan_, service.plan(), id);
-  auto &location = service.checks.emplace_back(std::move(before));
+void Engine::continue_check(Service &service, CheckId id, std::unique_ptr<Checker> unchanged) {
+  const auto plan = check_plan(plan_, service.plan(), id);
+  auto &checker = *service.checks.emplace_back(std::move(unchanged));
+  checker.reconfigure(plan, random_delay(plan->warmup), service, id);
+  // It may have been suspended by an ha_suspend that the reload has removed.
+  if (!checker.running() && !service.suspended)
+    checker.start(first_delay(*plan, service.virtual_server.assumption(id)));
+}
+
+void Engine::start_check(Service &service, CheckId id, const Checker *edited) {
+  const auto plan = check_plan(plan_, service.plan(), id);
   const auto &assumed = service.virtual_server.assumption(id);
-  const bool is_new = !location;
-  if (is_new)
-    location = std::make_unique<Checker>(tools_, plan, assumed, service, id);
-  else
-    location->reconfigure(plan, random_delay(plan->warmup), service, id);
-  // An existing checker may have been suspended by an ha_suspend that the reload has removed.
-  if (!location->running() && !service.suspended) location->start(first_delay(*plan, assumed));
-  if (!is_new) return;
-  const auto name = server.name();
-  dependencies_.log.info(messages::activating, name, service.plan().name);
+  auto &checker = *service.checks.emplace_back(std::make_unique<Checker>(tools_, plan, assumed, service, id));
+  if (edited != nullptr) checker.succeed(*edited);
+  const bool is_immediate = edited != nullptr && ++edited_checks_ <= max_immediate_checks;
+  if (!service.suspended) checker.start(is_immediate ? base::Duration::zero() : first_delay(*plan, assumed));
+  dependencies_.log.info(messages::activating, service.plan().servers[id.server].name(), service.plan().name);
 }
 
 /// A server that is down only because it was down before is checked soon.

@@ -126,8 +126,9 @@ class Engine {
   /// `before` has the predecessor of each service after a reload, or nullptr.
   void start_checks(const std::vector<Service *> &before);
   void start_checks(Service &service, Service *before);
-  /// `before` is the checker of the same check before a reload, or nullptr.
-  void start_check(Service &service, CheckId id, std::unique_ptr<Checker> before);
+  void continue_check(Service &service, CheckId id, std::unique_ptr<Checker> unchanged);
+  /// `edited` is the checker of this check before a reload has edited it, or nullptr.
+  void start_check(Service &service, CheckId id, const Checker *edited);
   base::Duration first_delay(const CheckPlan &plan, const Assumption &assumed);
   void preset_verdicts(VirtualServer &virtual_server) const;
   void apply_known_verdicts();
@@ -194,6 +195,8 @@ class Engine {
   base::Retry setup_retry_{dependencies_.loop, [this] { repeat_setup(); }};
   /// The failures of that setup that were logged since the last reload.
   std::set<std::string> setup_errors_;
+  /// The number of checks that the last reload has edited.
+  int edited_checks_ = 0;
   std::minstd_rand random_;
   base::Lifeline lifeline_;
 };

@@ -3,6 +3,7 @@
 #include <map>
 #include <string_view>
 #include <tuple>
+#include <variant>
 
 namespace sempervivum::checkers {
 namespace {
@@ -22,6 +23,21 @@ void pair(const ServerPlan &before, const ServerPlan &now, std::vector<bool> &ta
   }
 }
 
+/// Returns whether two probes are of one kind, and ask the same address and port or run the same program.
+bool has_same_subject(const Probe &before, const Probe &now) {
+  const auto compare = [&now]<class Kind>(const Kind &old) {
+    const auto *fresh = std::get_if<Kind>(&now);
+    if (fresh == nullptr) return false;
+    if constexpr (requires { old.target; })
+      return old.target.address == fresh->target.address && old.target.port == fresh->target.port;
+    else if constexpr (requires { old.command; })
+      return old.command->argv.front() == fresh->command->argv.front();
+    else
+      return false;
+  };
+  return std::visit(compare, before);
+}
+
 using Identity = std::tuple<std::string_view, std::optional<parser::Protocol>, std::optional<base::Family>>;
 
 Identity identity(const ServicePlan &service) {
@@ -36,6 +52,7 @@ std::vector<Predecessor> predecessors(const ServerPlan &before, const ServerPlan
   std::vector<Predecessor> found(now.checks.size());
   std::vector<bool> taken(before.checks.size());
   pair(before, now, taken, found, true, [](const Probe &old, const Probe &probe) { return old == probe; });
+  pair(before, now, taken, found, false, has_same_subject);
   pair(before, now, taken, found, false,
        [](const Probe &old, const Probe &probe) { return old.index() == probe.index(); });
   return found;

@@ -1,4 +1,9 @@
-/// Matches the services and checks after a reload with those before it. Pure.
+/// States when an object of a director is the same before and after a reload, and so keeps its state. Pure.
+///
+///   * A service is known by its name, its protocol and the family of its mark. The addresses of a group may change.
+///   * A real server is known by its address and port within its service.
+///   * A check is known by its kind within its server. Among checks of one kind their settings decide, then the
+///     address and port or the program, and then the order.
 #pragma once
 
 #include <cstddef>
@@ -19,12 +24,10 @@ struct Predecessor {
   bool operator==(const Predecessor &) const = default;
 };
 
-/// Returns the predecessor of each check of `now`. Changed checks are paired by kind and order. No check is the
-/// predecessor of two.
+/// Returns the predecessor of each check of `now`. No check is the predecessor of two.
 std::vector<Predecessor> predecessors(const ServerPlan &before, const ServerPlan &now);
 
-/// Returns the previous index of each service of `now`. A service is identified by its name, its protocol and the
-/// family of its mark. The addresses of a group may change.
+/// Returns the previous index of each service of `now`.
 std::vector<std::size_t> predecessors(const Plan &before, const Plan &now);
 
 }  // namespace sempervivum::checkers

@@ -65,6 +65,9 @@ class Verdict {
   /// `config` may change at a reload; the state and the failure count are kept. `round` must not change.
   Decision record(CheckResult result, const VerdictConfig &config, const Round &round = {});
 
+  /// Continues the count of a check that a reload has edited. The round begins anew, because its urls may differ.
+  void continue_count(const Verdict &before) { failures_ = before.failures_; }
+
   bool up() const { return up_; }
   /// Whether a failure or a whole round of successes has been recorded.
   bool checked() const { return checked_; }

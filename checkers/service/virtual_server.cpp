@@ -447,6 +447,9 @@ void VirtualServer::inherit(std::size_t server, const VirtualServer &before, std
     if (index != Predecessor::none) checks_[number(id)] = before.checks_[before.number({old, index})];
     if (index != Predecessor::none && !same) assume(id, {check_up(id), true});
     if (index == Predecessor::none && is_probed(plan.checks[check].probe)) assume(id, {before.alive(old), true});
+    // Without misc_dynamic no later result would take the script's weight back.
+    const auto *program = std::get_if<MiscProbe>(&plan.checks[check].probe);
+    if (program != nullptr && !program->dynamic) checks_[number(id)].contribution = {};
   }
   update_alive(server);
 }

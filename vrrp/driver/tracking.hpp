@@ -18,6 +18,8 @@ namespace sempervivum::vrrp {
 /// `assumed_bad` is a fault wherever `bad` is one, and adds no weight.
 enum class Verdict : std::uint8_t { unknown, assumed_bad, good, bad };
 
+constexpr bool has_result(Verdict verdict) { return verdict == Verdict::good || verdict == Verdict::bad; }
+
 /// A vrrp_script's history as one number, 0..rise+fall-1: good from `rise` up.
 ///
 /// A change to good sets it to the maximum and a change to bad sets it to 0, so it takes `fall` consecutive failures or

@@ -43,8 +43,8 @@ std::vector<InstanceIdentity> identities_of(const std::vector<InstancePlan> &ins
 /// Each list of the result is in the order of the keys.
 PlanDiff diff(const std::vector<InstanceIdentity> &before, const std::vector<InstanceIdentity> &after);
 
-/// Returns whether a track script keeps its verdict at a reload. The resolved path does not count, because each update
-/// of a ConfigMap changes it.
+/// Returns false if a reload has edited the command of a track script, which then runs at once. The resolved path does
+/// not count, because each update of a ConfigMap changes it.
 bool is_same_script(const base::Command &before, const base::Command &after);
 
 }  // namespace sempervivum::vrrp

@@ -43,7 +43,7 @@ void ProcessMonitor::watch(const std::vector<ProcessPlan> &processes, const Proc
   subscribe();
   for (const auto &plan : processes) {
     auto expire = [this, index = tracked_.size()](base::Instant) { expired(index); };
-    const auto same = std::ranges::find(before, plan, &Tracked::plan);
+    const auto same = std::ranges::find(before, plan.name, [](const Tracked &one) { return one.plan.name; });
     const bool is_known = same != before.end() && same->is_counted;
     tracked_.push_back({plan, is_known ? same->quorum : Quorum{plan, 0},
                         std::make_unique<event::Alarm>(timers_, std::move(expire)), is_known});

@@ -111,10 +111,21 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     tracker_.set_limits(plan_.rise, plan_.fall);
     if (probation_) probation_ = configured_probation();
     if (interval != plan_.interval) next_run_.arm(due_ += plan_.interval - interval);
-    const bool ok = verdict() == Verdict::good;
-    monitor_.log_.info(fmt::runtime(ok ? messages::script_carried_ok : messages::script_carried_failed), plan_.name);
+    log_kept_verdict();
     // An operator who has repaired a check reloads, and should not wait for a long interval.
     if (verdict() == Verdict::bad) run_again();
+  }
+
+  /// Takes the verdict and the count of the script whose command a reload has edited.
+  void succeed(const Watched &before) {
+    if (!has_result(before.verdict())) return;
+    tracker_ = before.tracker_;
+    tracker_.set_limits(plan_.rise, plan_.fall);
+    is_excused_ = before.is_excused_;
+    has_answered_ = before.has_answered_;
+    last_status_ = before.last_status_;
+    last_change_ = before.last_change_;
+    log_kept_verdict();
   }
 
   void run_now(base::Instant now) {
@@ -151,6 +162,11 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   }
 
  private:
+  void log_kept_verdict() const {
+    const bool ok = verdict() == Verdict::good;
+    monitor_.log_.info(fmt::runtime(ok ? messages::script_carried_ok : messages::script_carried_failed), plan_.name);
+  }
+
   std::optional<base::Probation> configured_probation() const {
     const auto found = monitor_.probations_.find(base::probation_key(plan_.command));
     return found == monitor_.probations_.end() ? std::nullopt : std::optional{found->second};
@@ -310,6 +326,11 @@ void ScriptMonitor::watch(const std::vector<ScriptPlan> &scripts, base::Instant 
     }
     auto watched = std::make_shared<Watched>(*this, plan);
     watched_.emplace(plan.name, watched);
+    if (known != before.end()) {
+      watched->succeed(*known->second);
+      watched->begin(edited_run_offset(at, scripts.size(), plan.interval), now);
+      continue;
+    }
     const auto restored = restored_verdicts_.find(plan.name);
     const bool is_restored = restored != restored_verdicts_.end();
     if (is_restored) watched->restore(restored->second, restored_probations_.contains(plan.name));

@@ -58,8 +58,8 @@ class ScriptMonitor {
   ScriptMonitor &operator=(const ScriptMonitor &) = delete;
   ~ScriptMonitor();
 
-  /// Replaces the set of scripts. A script with an unchanged name and command keeps its verdict, its schedule and its
-  /// running process.
+  /// Replaces the set of scripts. A script with an unchanged name keeps its verdict and its count. If its command has
+  /// changed, it runs at once, and a run of the old command no longer counts.
   void watch(const std::vector<ScriptPlan> &scripts, base::Instant now);
   /// Sets the probations that the next watch() applies.
   void set_probations(base::Probations probations) { probations_ = std::move(probations); }

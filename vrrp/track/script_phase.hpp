@@ -16,4 +16,10 @@ constexpr base::Duration second_run_offset(std::size_t index, std::size_t count,
   return interval / 2 + interval / slots * slot;
 }
 
+/// The same for a script whose command a reload has edited. The delays are spread between 0.5 and 1 interval, because
+/// an operator may be waiting for `rise` or `fall`.
+constexpr base::Duration edited_run_offset(std::size_t index, std::size_t count, base::Duration interval) {
+  return interval - interval / static_cast<base::Duration::rep>(2 * count) * static_cast<base::Duration::rep>(index);
+}
+
 }  // namespace sempervivum::vrrp

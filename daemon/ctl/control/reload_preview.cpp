@@ -90,7 +90,7 @@ std::string fault_line(const vrrp::FaultChange &change, const vrrp::InstanceStat
   const auto causes = fmt::format("{}", fmt::join(change.causes, ", "));
   if (change.change == vrrp::FaultOutcome::leaves) return "leaves FAULT, which it has for this cause: " + causes;
   if (change.change == vrrp::FaultOutcome::unknown)
-    return fmt::format("unknown whether it will be in FAULT: that depends on the first result of {}", causes);
+    return fmt::format("unknown whether it will be in FAULT: that depends on the next results of {}", causes);
   if (!change.was) return "starts in FAULT: " + causes;
   return fmt::format("enters FAULT and {}: {}", live.is_master() ? "releases its VIPs" : "cannot take over", causes);
 }

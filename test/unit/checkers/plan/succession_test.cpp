@@ -55,4 +55,11 @@ TEST_CASE("a changed check is paired with the previous check of the same type") 
   CHECK(checks(tcp(1), " DNS_CHECK {\n }\n") == std::vector<Predecessor>{{none, false}});
 }
 
+TEST_CASE("an edited check is paired with the one that had its port or its program") {
+  CHECK(checks(tcp(1) + tcp(2), " TCP_CHECK {\n connect_port 2\n connect_timeout 9\n }\n") ==
+        std::vector<Predecessor>{{1, false}});
+  const auto misc = [](const std::string &command) { return " MISC_CHECK {\n misc_path \"" + command + "\"\n }\n"; };
+  CHECK(checks(misc("/bin/true") + misc("/bin/false"), misc("/bin/false -q")) == std::vector<Predecessor>{{1, false}});
+}
+
 }  // namespace succession_test

@@ -201,7 +201,7 @@ TEST_CASE("a run that does not end fails once, when it should have been killed")
   CHECK(bench.changed.size() == 1);
 }
 
-TEST_CASE("a reload keeps the verdict of an unchanged command and starts a changed one anew") {
+TEST_CASE("a reload keeps the verdicts, and runs a changed command at once") {
   Bench bench;
   bench.watch({script("same", 1h), script("other", 1h)});
   bench.runner.end();
@@ -212,7 +212,7 @@ TEST_CASE("a reload keeps the verdict of an unchanged command and starts a chang
   same.fall = 3;
   bench.watch({same, other});
   CHECK(bench.monitor.verdict("same") == Verdict::good);
-  CHECK(bench.monitor.verdict("other") == Verdict::unknown);
+  CHECK(bench.monitor.verdict("other") == Verdict::good);
   CHECK(bench.book.has("VRRP_Script(same) considered successful on reload"));
   CHECK(bench.runner.started.size() == 3);
 }
@@ -288,6 +288,23 @@ TEST_CASE("a script that cannot be executed counts as successful, except in the 
   CHECK(verdict_after({Kind::exited, 1}) == Verdict::bad);
   CHECK(verdict_after({Kind::not_started, ETXTBSY}) == Verdict::bad);
   CHECK(verdict_after({Kind::shell_failed, 127}) == Verdict::good);
+}
+
+TEST_CASE("an edited script keeps its verdict and its count, and a run of the old command no longer counts") {
+  Bench bench;
+  auto plan = script("chk", 1h);
+  plan.fall = 2;
+  plan.init_fail = true;
+  bench.watch({plan});
+  verdict_after_run(bench, {});
+  verdict_after_run(bench, {Kind::exited, 1});
+  plan.command.argv.emplace_back("--quiet");
+  bench.watch({plan});
+  REQUIRE(bench.runner.running() == 2);
+  bench.runner.end({Kind::exited, 1});
+  CHECK(bench.monitor.verdict("chk") == Verdict::good);
+  bench.runner.end({Kind::exited, 1});
+  CHECK(bench.monitor.verdict("chk") == Verdict::bad);
 }
 
 }  // namespace script_monitor_test
