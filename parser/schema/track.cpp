@@ -28,7 +28,8 @@ constexpr auto script_rows = std::to_array<Keyword>({
     value("fall", integer(1, int32_limit), member<&Script::fall>,
           "Number of consecutive failures after which the script counts as failing.", "1"),
     value("user", identity(), member<&Script::user>, "User and group the script runs as.", "(script_user)"),
-    flag("init_fail", member<&Script::init_fail>, "The script counts as failing until it has succeeded."),
+    flag("init_fail", member<&Script::init_fail>,
+         "For an instance that starts, the script counts as failing until it has succeeded."),
 });
 
 using Sync = SyncGroup;

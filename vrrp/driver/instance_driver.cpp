@@ -89,7 +89,10 @@ void InstanceDriver::start(Instant now) {
   apply({.what = What::start, .ready = health_.ready, .faulted = member_health().faulted, .at = now});
 }
 
-void InstanceDriver::resume(const RouterState &memory, Instant now) {
+// The state has no priority. While results are missing, a master assumes the best and any other router the worst.
+void InstanceDriver::resume(const RouterState &memory, const Health &health, Instant now) {
+  pending_weights_.keep_priority(memory.state == State::master ? base::owner_priority.value() : 0);
+  set_initial_health(pending_weights_.apply(health), now);
   Effects effects;
   router_.resume(memory, now, effects);
   for (const auto &effect : effects) on_effect(effect);
@@ -97,11 +100,13 @@ void InstanceDriver::resume(const RouterState &memory, Instant now) {
 
 void InstanceDriver::run_ungrouped(Instant now) {
   router_.set_may_become_master(true);
-  apply({.what = What::fault, .faulted = member_health().faulted, .at = now});
+  apply(fault_input(now));
   if (health_.ready) apply({.what = What::ready, .at = now});
 }
 
 void InstanceDriver::reconfigure(InstancePlan plan, Instant now) {
+  // A tracker with a weight may replace the one that has caused the fault.
+  pending_weights_.keep_priority(router_.state() == State::fault ? 0 : health_.unclamped);
   plan_ = std::move(plan);
   on_new_plan();
   apply({.what = What::reload, .at = now, .config = std::make_shared<const RouterConfig>(router_config(plan_))});
@@ -191,18 +196,12 @@ void InstanceDriver::set_link_passes(bool passes, Instant now) {
 
 void InstanceDriver::expire(Timer timer, Instant now) { apply({.what = What::timer, .timer = timer, .at = now}); }
 
-/// After a reload a new script has no result for a moment, and its weight is missing. With --fast-failover one advert
-/// of that priority would move the VIPs, so a master keeps its priority until the result is there.
-Health InstanceDriver::without_dip(Health health) const {
-  if (plan_.router.fast_failover && router_.state() == State::master)
-    health.priority = std::max(health.priority, std::min(health.best_case, health_.priority));
-  return health;
+RouterInput InstanceDriver::fault_input(Instant now) const {
+  return {.what = What::fault, .faulted = member_health().means_fault(router_.state() == State::fault), .at = now};
 }
 
 void InstanceDriver::set_health(const Health &evaluated, Instant now) {
-  auto health = without_dip(evaluated);
-  // A reload may replace the check that fails. The fault then stays until the new check has a result.
-  if (!health.ready && health.faults.empty() && router_.snapshot().ready) health.faults = health_.faults;
+  const auto health = pending_weights_.apply(evaluated);
   if (health == health_) return;
   // A failing check may be the reason for the stop, so only a lost link ends the wait for a successor.
   if (router_.in_graceful_stop() && std::ranges::none_of(health.faults, blocks_adverts, &Fault::reason)) return;
@@ -210,10 +209,11 @@ void InstanceDriver::set_health(const Health &evaluated, Instant now) {
   on_new_health(before);
   repeat_lost_resignation(now);
   apply(priority_input(health.priority, now));
-  const RouterInput fault{.what = What::fault, .faulted = !health.faults.empty(), .at = now};
-  if (group_ != nullptr) return apply(fault);
-  if (before.faults.empty() != health.faults.empty()) apply(fault);
-  if (health.ready && !before.ready) apply({.what = What::ready, .at = now});
+  if (group_ != nullptr) return apply(fault_input(now));
+  const bool has_become_ready = health.ready && !before.ready;
+  const bool may_end_fault = has_become_ready && router_.state() == State::fault;
+  if (before.faults.empty() != health.faults.empty() || may_end_fault) apply(fault_input(now));
+  if (has_become_ready) apply({.what = What::ready, .at = now});
 }
 
 /// A master that loses its link cannot resign. It does so when it can send again, if its peers are still waiting for

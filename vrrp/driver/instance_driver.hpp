@@ -79,8 +79,8 @@ class InstanceDriver {
   /// Sets the health that start() needs. A member of a sync group is then started by its group.
   void set_initial_health(const Health &health, base::Instant now);
   void start(base::Instant now);
-  /// Instead of start(): continues from the state that another process has handed over.
-  void resume(const RouterState &memory, base::Instant now);
+  /// Instead of these two: continues from the state that another process has handed over.
+  void resume(const RouterState &memory, const Health &health, base::Instant now);
   /// Makes the instance depend on its own health only: after resume(), or when a reload has dissolved its sync group.
   void run_ungrouped(base::Instant now);
   void reconfigure(InstancePlan plan, base::Instant now);
@@ -142,7 +142,7 @@ class InstanceDriver {
  private:
   friend GroupDriver;
 
-  Health without_dip(Health health) const;
+  RouterInput fault_input(base::Instant now) const;
   bool may_be_prompt(const HeardAdvert &advert, base::Instant now);
   bool distrusts_checks(const HeardAdvert &advert);
   void refuse(const Refusal &refusal, base::Instant now);
@@ -152,6 +152,7 @@ class InstanceDriver {
   InstancePlan plan_;
   Router router_;
   Health health_;
+  PendingWeights pending_weights_;
   base::Instant link_proven_at_ = base::Instant::min();
   Effects &scratch_;
   GroupDriver *group_ = nullptr;

@@ -28,19 +28,19 @@ int sum(const Facts &facts) {
   return total;
 }
 
-/// Returns how much the first results of the trackers that have none can add to the priority.
-int pending_gain(const Facts &facts) {
-  int gain = 0;
-  for (const auto &track : facts.tracks)
-    if (track.verdict == Verdict::unknown || track.verdict == Verdict::assumed_bad)
-      gain += std::max(track.reverse ? -track.weight : track.weight, 0);
-  return gain;
+WeightRange pending_weights(const Facts &facts) {
+  WeightRange range;
+  if (facts.base_priority == base::owner_priority) return range;
+  for (const auto &track : facts.tracks) {
+    if (has_result(track.verdict)) continue;
+    const int weight = track.reverse ? -track.weight : track.weight;
+    range.least += std::min(weight, 0);
+    range.most += std::max(weight, 0);
+  }
+  return range;
 }
 
-base::Priority clamp(base::Priority base_priority, int total) {
-  if (base_priority == base::owner_priority) return base_priority;
-  return base::Priority{static_cast<std::uint8_t>(std::clamp(total, 1, 254))};
-}
+base::Priority clamp(int total) { return base::Priority{static_cast<std::uint8_t>(std::clamp(total, 1, 254))}; }
 
 void add_interface_faults(const InterfaceFacts &facts, FaultSet &faults) {
   const std::string name{facts.name};
@@ -101,12 +101,28 @@ bool is_pending(const Track &track) { return track.weight == 0 && track.verdict 
 
 Health evaluate(const Facts &facts) {
   const int total = sum(facts);
-  return {.priority = clamp(facts.base_priority, total),
+  return {.priority = facts.base_priority == base::owner_priority ? base::owner_priority : clamp(total),
           .unclamped = total,
           .faults = collect(facts),
           .ready = std::ranges::none_of(facts.tracks, is_pending),
           .sound = facts.interface.up && std::ranges::all_of(facts.tracks, is_sound),
-          .best_case = clamp(facts.base_priority, total + pending_gain(facts))};
+          .pending = pending_weights(facts)};
+}
+
+void PendingWeights::keep_priority(int unclamped) {
+  kept_priority_ = unclamped;
+  range_ = {};
+}
+
+Health PendingWeights::apply(Health health) {
+  if (health.pending == WeightRange{}) kept_priority_.reset();
+  if (!kept_priority_) return health;
+  if (std::exchange(range_, health.pending) != health.pending)
+    weight_ = std::clamp(*kept_priority_ - health.unclamped, range_.least, range_.most);
+  health.unclamped += weight_;
+  health.priority = clamp(health.unclamped);
+  kept_priority_ = health.unclamped;
+  return health;
 }
 
 }  // namespace sempervivum::vrrp

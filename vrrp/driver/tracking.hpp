@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 
@@ -84,6 +85,14 @@ struct Facts {
   std::span<const Fault> others;
 };
 
+/// The least and the most that the first results of some trackers can add to a priority.
+struct WeightRange {
+  int least = 0;
+  int most = 0;
+
+  bool operator==(const WeightRange &) const = default;
+};
+
 /// The result of evaluate().
 struct Health {
   /// 1..254, or an owner's 255.
@@ -95,12 +104,29 @@ struct Health {
   bool ready = true;
   /// The interface is up, and no tracker of any weight fails or is unknown.
   bool sound = true;
-  /// The highest priority that the first results of the trackers without a result can give.
-  base::Priority best_case{};
+  /// The weights of the trackers without a result.
+  WeightRange pending{};
 
   bool operator==(const Health &) const = default;
 };
 
 Health evaluate(const Facts &facts);
+
+/// Stands in for the weights of trackers that have no result after a reload or a handover. Such a tracker may replace
+/// one that counted, and the missing weight would move the VIPs.
+class PendingWeights {
+ public:
+  /// The trackers without a result count so that the priority is as near to this one as their weights allow.
+  void keep_priority(int unclamped);
+  /// Returns the health with those weights. The other trackers change the priority as always.
+  Health apply(Health health);
+
+ private:
+  /// It is empty once every tracker has a result.
+  std::optional<int> kept_priority_;
+  /// The range from which `weight_` was chosen.
+  WeightRange range_;
+  int weight_ = 0;
+};
 
 }  // namespace sempervivum::vrrp

@@ -165,7 +165,9 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
     status.addresses.push_back(address_status(address, false, view.link_cache));
   for (const auto &address : plan.excluded) status.addresses.push_back(address_status(address, true, view.link_cache));
   for (const auto &fault : instance.health().faults) status.faults.push_back(describe(FaultSet{fault}));
-  for (const auto &track : tracks(plan, view.link_cache, results))
+  auto own_results = results;
+  own_results.is_running = takes_part(instance.router().state());
+  for (const auto &track : tracks(plan, view.link_cache, own_results))
     status.tracked.push_back(tracker_status(track, view, status.is_master()));
   const bool lacks_role = std::ranges::any_of(status.tracked, [](const auto &one) { return one.standby.has_value(); });
   if ((status.state == State::backup && lacks_role) || instance.is_faulted_by_role(view.scripts)) status.standby = true;

@@ -171,11 +171,13 @@ void Engine::apply_binding(Instance &instance) {
   instance.apply_binding(find_binding(instance.plan(), monitor_.link_cache(), own_));
 }
 
-/// Must be called after apply_binding().
-Health Engine::health(Instance &instance) {
+/// Must be called after apply_binding(). For `is_running`, see TrackerResults.
+Health Engine::health(Instance &instance, bool is_running) {
   const auto sends_from_anywhere = [this](base::Family family) { return nonlocal_bind_.is_allowed(family); };
   const Host host{monitor_.link_cache(), own_, sends_from_anywhere, instance.check_source()};
-  auto health = evaluate_health(instance.plan(), host, trackers_.results(scripts_),
+  auto results = trackers_.results(scripts_);
+  results.is_running = is_running;
+  auto health = evaluate_health(instance.plan(), host, results,
                                 {instance.socket_error(), commands_.overrides().maintenance_of(instance.plan().name)});
   const bool must_poll = std::ranges::any_of(health.faults, needs_polling, &Fault::reason);
   if (must_poll && !fault_poll_.is_armed()) fault_poll_.arm(base::Clock::now() + fault_poll_interval);
@@ -333,7 +335,7 @@ void Engine::report_script_result(const std::string &script) {
 void Engine::refresh(Instance &instance, base::Instant now) {
   if (stop_sequence_.is_cleaning_up()) return;
   apply_binding(instance);
-  instance.set_health(health(instance), now);
+  instance.set_health(health(instance, takes_part(instance.router().state())), now);
   instance.complete();
   check_host_setup();
 }

@@ -200,10 +200,10 @@ class Engine final : private Instance::Listener {
   void refresh_trackers(TrackKind kind, const std::string &name);
   void apply_binding(Instance &instance);
   void on_unknown_vrid(base::Vrid vrid, const Arrival &arrival) const;
-  Health health(Instance &instance);
+  Health health(Instance &instance, bool is_running);
   void start_instances(Plan plan);
   void store_plan(Plan plan);
-  void restore_trackers(const HandoverState &handover_state);
+  void prepare_starts(const std::vector<GroupPlan> &groups, base::Instant now);
   void resume_instances(const HandoverState &handover_state, base::Instant now);
   void check_host_setup();
   std::vector<InstanceDriver *> drivers() const;

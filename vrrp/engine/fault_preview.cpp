@@ -44,11 +44,12 @@ class FaultPredictor {
       if (host.link_cache.link(link.name) == nullptr) future_links_.emplace(link.name, &link);
   }
 
-  /// `is_kept_in_fault` has an entry for each instance of the plan, and so has the result.
-  std::vector<PredictedFaults> predict(const std::vector<bool> &is_kept_in_fault) const {
+  /// Each argument has an entry for each instance of the plan, and so has the result.
+  std::vector<PredictedFaults> predict(const std::vector<bool> &is_kept_in_fault,
+                                       const std::vector<bool> &is_running) const {
     std::vector<PredictedFaults> all;
     for (std::size_t at = 0; at < plan_.instances.size(); ++at) {
-      all.push_back(predict(on_existing_links(plan_.instances[at])));
+      all.push_back(predict(on_existing_links(plan_.instances[at]), is_running[at]));
       if (is_kept_in_fault[at]) all.back().known.emplace_back("maintenance, or no socket");
     }
     for (const auto &group : plan_.groups) spread(group, all);
@@ -58,6 +59,8 @@ class FaultPredictor {
  private:
   Verdict script_verdict(const std::string &name) const {
     if (!new_scripts_.contains(name)) return running_verdict(host_.running.scripts, name);
+    // An edited script keeps its verdict only until its new command has run.
+    if (host_.running.scripts.contains(name)) return Verdict::unknown;
     const auto &script = *std::ranges::find(plan_.scripts, name, &ScriptPlan::name);
     return ScriptTracker{script.rise, script.fall, script.init_fail}.verdict();
   }
@@ -112,15 +115,17 @@ class FaultPredictor {
     return describe(FaultSet{fault});
   }
 
-  PredictedFaults predict(const InstancePlan &instance) const {
+  PredictedFaults predict(const InstancePlan &instance, bool is_running) const {
+    auto results = results_;
+    results.is_running = is_running;
     const bool has_planned_source = gets_source(instance);
     const Host host{host_.link_cache, own_, host_.sends_from_anywhere,
                     has_planned_source || (instance.needs_source() && host_.has_local_source(instance))};
     PredictedFaults predicted;
-    for (const auto &fault : evaluate_health(instance, host, results_).faults)
+    for (const auto &fault : evaluate_health(instance, host, results).faults)
       if (fault.reason != FaultReason::no_source_address || !has_planned_source)
         predicted.known.push_back(cause_of(fault));
-    for (const auto &track : tracks(instance, host_.link_cache, results_))
+    for (const auto &track : tracks(instance, host_.link_cache, results))
       if (is_pending(track)) predicted.unknown.emplace_back(track.subject);
     return predicted;
   }
@@ -187,13 +192,17 @@ std::vector<FaultChange> preview_faults(const ProbedPlan &before, const ProbedPl
   for (std::size_t at = 0; at < old_instances.size(); ++at)
     was_kept[at] = kept_in_fault.contains(old_instances[at].name);
   std::vector<bool> is_kept(instances.size());
+  std::vector<bool> is_running(instances.size());
   std::vector<std::optional<std::size_t>> origins(instances.size());
   for (const auto &[old, fresh] : diff(identities_of(old_instances), identities_of(instances)).kept) {
     origins[fresh] = old;
+    is_running[fresh] = true;
     is_kept[fresh] = was_kept[old];
   }
-  const auto old_faults = FaultPredictor{before, before.plan, host}.predict(was_kept);
-  const auto faults = FaultPredictor{after, before.plan, host}.predict(is_kept);
+  const auto old_faults =
+      FaultPredictor{before, before.plan, host}.predict(was_kept, std::vector<bool>(old_instances.size(), true));
+  const auto faults =
+      FaultPredictor{after, before.plan, host}.predict(is_kept, with_group_members(is_running, after.plan.groups));
   std::vector<FaultChange> changes;
   for (std::size_t at = 0; at < instances.size(); ++at) {
     const auto origin = origins[at];

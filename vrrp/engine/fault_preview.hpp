@@ -62,7 +62,7 @@ BOOST_DESCRIBE_STRUCT(FaultChange, (), (name, was, change, causes, scripts))
 
 std::vector<FaultChange> preview_faults(const ProbedPlan &before, const ProbedPlan &after, const PreviewHost &host);
 
-/// Returns the tracked scripts that begin without a result, because they have not run with this command.
+/// Returns the tracked scripts whose next result is unknown, because they have not run with this command.
 std::set<std::string> new_scripts(const Plan &before, const Plan &after);
 
 }  // namespace sempervivum::vrrp

@@ -17,7 +17,6 @@ namespace {
 
 /// Returns whether the router starts or leaves FAULT. After a handover it only continues.
 bool joins_election(const Explain &decision) {
-  const auto takes_part = [](State state) { return state == State::backup || state == State::master; };
   return !takes_part(decision.from) && takes_part(decision.to) && decision.why != Why::inherited;
 }
 
@@ -68,9 +67,10 @@ void Instance::set_initial_health(const Health &health, base::Instant now) {
 }
 
 // For a member of a sync group, the group applies the health afterwards.
-void Instance::resume(const HandoverState::Instance &before, base::Instant now) {
+void Instance::resume(const HandoverState::Instance &before, const Health &health, base::Instant now) {
+  if (!health.faults.empty()) report_faults(health.faults);
   port_.resume(before.sequence, before.members);
-  InstanceDriver::resume(before.memory, now);
+  InstanceDriver::resume(before.memory, health, now);
   if (before.entered.count() != 0 && router().state() == before.memory.state)
     last_transition_.emplace(base::in_seconds(before.entered));
   // The input record restarts from the resumed state.

@@ -155,8 +155,8 @@ class Instance final : public InstanceDriver,
 
   /// Sets the health that start() needs. A member of a sync group is then started by its group.
   void set_initial_health(const Health &health, base::Instant now);
-  /// Replaces start() after a handover: continues from the state in the previous process.
-  void resume(const HandoverState::Instance &before, base::Instant now);
+  /// Replaces that and start() after a handover: continues from the state in the previous process.
+  void resume(const HandoverState::Instance &before, const Health &health, base::Instant now);
   HandoverState::Instance handover_record() const;
   /// Master only: sends an advert now, to restart the backups' master down timers.
   void send_advert_now();

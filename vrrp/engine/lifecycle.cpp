@@ -100,12 +100,8 @@ void Engine::start_instances(Plan plan) {
   for (auto &instance : plan.instances) instances_.push_back(make_instance(std::move(instance)));
   for (const auto &instance : instances_) apply_binding(*instance);
   // In a handover neither process sends adverts from here to the end of this function.
-  const auto handover_state = options_.inherit();
-  if (handover_state) restore_trackers(*handover_state);
-  for (const auto &instance : instances_) instance->set_initial_health(health(*instance), now);
-  if (handover_state) resume_instances(*handover_state, now);
-  for (const auto &instance : instances_)
-    if (!instance->router().started()) prober_.begin(*instance, startup_delay_ends_);
+  if (const auto handover_state = options_.inherit()) resume_instances(*handover_state, now);
+  prepare_starts(plan.groups, now);
   commands_.restore_holds(base::Clock::now());
   groups_.arrange(std::move(plan.groups), instances_, now);
   for (const auto &instance : instances_) {
@@ -118,6 +114,19 @@ void Engine::start_instances(Plan plan) {
   scripts_.watch(plan.scripts, now);
   commands_.retain(base::Clock::now());
   store_plan(std::move(plan));
+}
+
+/// Gives each instance that has no state yet its first health, and lets it wait for its link.
+void Engine::prepare_starts(const std::vector<GroupPlan> &groups, base::Instant now) {
+  std::vector<bool> is_running;
+  for (const auto &instance : instances_) is_running.push_back(takes_part(instance->router().state()));
+  is_running = with_group_members(std::move(is_running), groups);
+  for (std::size_t at = 0; at < instances_.size(); ++at) {
+    auto &instance = *instances_[at];
+    if (instance.router().started()) continue;
+    instance.set_initial_health(health(instance, is_running[at]), now);
+    prober_.begin(instance, std::max(now, startup_delay_ends_));
+  }
 }
 
 /// Stores the plan, and frees the entries that were moved into the instances.
@@ -181,7 +190,11 @@ void Engine::change_instances(Plan plan) {
   const auto changed = reconfigure_kept(before, plan, difference, now);
   start_added(plan, difference, now);
 
-  for (auto *instance : changed) refresh(*instance, now);
+  // A failing tracker may move to another member of a sync group, so faults end last.
+  for (auto *instance : changed)
+    if (instance->health().faults.empty()) refresh(*instance, now);
+  for (auto *instance : changed)
+    if (!instance->health().faults.empty()) refresh(*instance, now);
   for (const auto &instance : instances_)
     if (trackers_changed || moved) refresh(*instance, now);
   for (const auto &instance : instances_) {
@@ -232,11 +245,10 @@ std::vector<Instance *> Engine::reconfigure_kept(Instances &before, Plan &plan, 
 /// A sync group starts its own members.
 void Engine::start_added(Plan &plan, const PlanDiff &difference, base::Instant now) {
   for (const auto at : difference.added) {
-    auto &instance = *(instances_[at] = make_instance(std::move(plan.instances[at])));
-    apply_binding(instance);
-    instance.set_initial_health(health(instance), now);
-    prober_.begin(instance, std::max(now, startup_delay_ends_));
+    instances_[at] = make_instance(std::move(plan.instances[at]));
+    apply_binding(*instances_[at]);
   }
+  prepare_starts(plan.groups, now);
   groups_.arrange(std::move(plan.groups), instances_, now);
   for (const auto at : difference.added)
     if (instances_[at]->group() == nullptr) instances_[at]->start(now);
@@ -250,7 +262,7 @@ void Engine::repeat_states(const PlanDiff &difference) {
 RunningResults Engine::running_results() const {
   RunningResults results;
   for (const auto &[name, verdict] : scripts_.verdicts())
-    if (verdict != Verdict::unknown) results.scripts.emplace(name, verdict == Verdict::good);
+    if (has_result(verdict)) results.scripts.emplace(name, verdict == Verdict::good);
   for (const auto &session : plan_.trackers.sessions)
     results.sessions.emplace(session.name, trackers_.is_session_up(session.name));
   for (const auto &instance : instances_) {
@@ -289,19 +301,15 @@ HandoverState Engine::hand_over() {
   return handover_state;
 }
 
-/// Restores the last results of the trackers.
-void Engine::restore_trackers(const HandoverState &handover_state) {
+void Engine::resume_instances(const HandoverState &handover_state, base::Instant now) {
   scripts_.restore(handover_state.scripts, handover_state.scripts_on_probation);
   for (const auto &[session, up] : handover_state.sessions) trackers_.restore_bfd(session, up);
-}
-
-void Engine::resume_instances(const HandoverState &handover_state, base::Instant now) {
   host_setup_.settings().inherit(handover_state.settings);
   groups_.restore(handover_state.groups);
   for (const auto &instance : instances_) {
     const auto *before = handover_state.find(instance->plan().name, instance->plan().router.vrid);
     if (before == nullptr) continue;
-    instance->resume(*before, now);
+    instance->resume(*before, health(*instance, takes_part(before->memory.state)), now);
     report_inherited_state(*instance, options_.observer);
   }
 }

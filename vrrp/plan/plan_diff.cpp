@@ -79,6 +79,13 @@ PlanDiff diff(const Identities &before, const Identities &after) {
   return result;
 }
 
+std::vector<bool> with_group_members(std::vector<bool> is_running, const std::vector<GroupPlan> &groups) {
+  for (const auto &group : groups)
+    if (std::ranges::any_of(group.members, [&](std::size_t at) -> bool { return is_running[at]; }))
+      for (const auto at : group.members) is_running[at] = true;
+  return is_running;
+}
+
 bool is_same_script(const base::Command &before, const base::Command &after) {
   return before.argv == after.argv && before.user == after.user && before.group == after.group;
 }

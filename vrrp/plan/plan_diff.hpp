@@ -43,6 +43,10 @@ std::vector<InstanceIdentity> identities_of(const std::vector<InstancePlan> &ins
 /// Each list of the result is in the order of the keys.
 PlanDiff diff(const std::vector<InstanceIdentity> &before, const std::vector<InstanceIdentity> &after);
 
+/// `is_running` has an entry for each instance of a plan. Returns it with the other members of their sync groups: a new
+/// member continues in the state of its group, and has no start of its own.
+std::vector<bool> with_group_members(std::vector<bool> is_running, const std::vector<GroupPlan> &groups);
+
 /// Returns false if a reload has edited the command of a track script, which then runs at once. The resolved path does
 /// not count, because each update of a ConfigMap changes it.
 bool is_same_script(const base::Command &before, const base::Command &after);

@@ -18,6 +18,8 @@ namespace sempervivum::vrrp {
 /// `init`: before start() or while a tracker has not reported yet.
 enum class State : std::uint8_t { init, backup, master, fault };
 inline constexpr std::size_t state_count = 4;
+/// Returns whether a router in this state takes part in elections.
+constexpr bool takes_part(State state) { return state == State::backup || state == State::master; }
 /// Returns the name that notify scripts and the log use, such as "MASTER".
 std::string_view to_string(State state);
 

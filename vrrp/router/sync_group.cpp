@@ -17,6 +17,10 @@ bool is_announcement(const GroupEffect &effect) { return std::holds_alternative<
 
 bool is_master(const SyncGroup::Member &member) { return member.router->state() == State::master; }
 
+bool is_in_fault(const SyncGroup::Member &member) { return member.router->state() == State::fault; }
+
+bool is_in_election(const SyncGroup::Member &member) { return takes_part(member.router->state()); }
+
 bool starts_as_master(const SyncGroup::Member &member) { return member.router->starts_as_master(); }
 
 }  // namespace
@@ -50,11 +54,15 @@ void SyncGroup::start(Instant now, GroupEffects &effects) {
   const bool masters = running_are_masters();
   set_all_may_become_master(false);
   open_for_owners();
+  const bool is_running = std::ranges::any_of(members_, is_in_election);
+  was_faulted_ = !is_running && std::ranges::any_of(members_, is_in_fault);
   const auto all = health();
+  const bool is_ready = all.ready || is_running;
   for (std::size_t member = 0; member < members_.size(); ++member)
     pass(member, effects, [&](Router &router, Effects &own) {
-      if (!router.started()) return router.start(all.ready, all.faulted, now, own);
+      if (!router.started()) return router.start(is_ready, all.faulted, now, own);
       router.set_fault(all.faulted, now, own, members_[member].health.faulted ? Why::faulted : Why::group_faulted);
+      if (is_ready && !router.snapshot().ready) router.set_ready(now, own);
     });
   set_all_may_become_master(false);
   bring_together(masters, now, effects);
@@ -115,6 +123,7 @@ void SyncGroup::set_priority(std::size_t member, base::Priority effective, Insta
 
 void SyncGroup::set_health(std::size_t member, const MemberHealth &fresh, Instant now, GroupEffects &effects) {
   const auto before = health();
+  was_faulted_ = before.faulted;
   members_[member].health = fresh;
   if (ending_) return end_faulty(member, now, effects);
   const auto after = health();
@@ -230,7 +239,7 @@ void SyncGroup::share_announcement(std::size_t leader, std::size_t mark, Instant
 
 /// Brings new members and those that ran before a reload into one state.
 void SyncGroup::bring_together(bool running_are_masters, Instant now, GroupEffects &effects) {
-  const bool join = all_want() || (running_are_masters && health().ready);
+  const bool join = all_want() || running_are_masters;
   if (!join && !is_split()) return;
   for (std::size_t member = 0; member < members_.size(); ++member)
     pass(member, effects, [&](Router &router, Effects &own) {
@@ -280,7 +289,9 @@ void SyncGroup::open_for_owners() {
 
 /// Returns whether at least one member is running, and all running members are master.
 bool SyncGroup::running_are_masters() const {
-  const auto is_other = [](const Member &member) { return member.router->started() && !is_master(member); };
+  const auto is_other = [](const Member &member) {
+    return member.router->state() != State::init && !is_master(member);
+  };
   return std::ranges::any_of(members_, is_master) && std::ranges::none_of(members_, is_other);
 }
 
@@ -298,8 +309,9 @@ bool SyncGroup::all_want(std::optional<std::size_t> but) const {
 }
 
 MemberHealth SyncGroup::health() const {
-  return {.ready = std::ranges::all_of(members_, [](const Member &member) { return member.health.ready; }),
-          .faulted = std::ranges::any_of(members_, [](const Member &member) { return member.health.faulted; })};
+  const MemberHealth all{.ready = std::ranges::all_of(members_, &MemberHealth::ready, &Member::health),
+                         .faulted = std::ranges::any_of(members_, &MemberHealth::faulted, &Member::health)};
+  return {.ready = all.ready, .faulted = all.means_fault(was_faulted_)};
 }
 
 /// Notifies the group if its state has changed. At the start this precedes the members' effects.

@@ -8,7 +8,7 @@
 ///   * A member that loses to a better master, or steps down after a stall, takes all others to backup. They do not
 ///     resign, because another node is master.
 ///   * A member that steps down or has a fault makes all others resign too. The group is in fault while any member has
-///     a fault, and in init while any member waits for a tracker.
+///     a fault. At its start it is in init while any member waits for a tracker.
 ///   * If one member hears a lower priority master, all announce their VIPs.
 ///
 /// In a graceful stop the members are independent: each keeps its VIPs until its own successor advertises (router.hpp).
@@ -45,6 +45,10 @@ using GroupEffects = std::vector<GroupEffect>;
 struct MemberHealth {
   bool ready = true;
   bool faulted = false;
+
+  /// A tracker without a result moves no VIP, in an instance or a group. It causes no fault, and it lets none end,
+  /// because it may replace the tracker that failed.
+  bool means_fault(bool was_fault) const { return faulted || (was_fault && !ready); }
 };
 
 class SyncGroup {
@@ -58,7 +62,7 @@ class SyncGroup {
   explicit SyncGroup(std::vector<Member> members, State state = State::init);
 
   /// Starts the members that are not running, and brings all into one state. After a reload, new members join running
-  /// masters; if the running members differ, all go to backup.
+  /// masters without waiting for their trackers; if the running members differ, all go to backup.
   void start(base::Instant now, GroupEffects &effects);
 
   // The inputs of Router, for one member.
@@ -117,6 +121,8 @@ class SyncGroup {
 
   std::vector<Member> members_;
   State state_;
+  /// The group had a fault before its start, or before the last change of a member's health.
+  bool was_faulted_ = false;
   /// Set during a graceful stop.
   std::optional<Event> ending_;
   Effects scratch_;

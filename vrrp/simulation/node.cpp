@@ -92,9 +92,12 @@ void Node::begin(const std::vector<vrrp::RouterState> &inherited, const std::vec
     one.router().set_own_address(sources_[at]);
     one.router().set_observer(observer_);
     one.router().set_startup_delay(startup_delay_ends_);
+    if (!inherited.empty() && inherited[at].state != State::init) {
+      one.resume(inherited[at], evaluate_health(at), now_);
+      continue;
+    }
     one.set_initial_health(evaluate_health(at), now_);
-    if (!inherited.empty() && inherited[at].state != State::init) one.resume(inherited[at], now_);
-    if (!one.router().started()) await_link(one);
+    await_link(one);
   }
   commands_->restore_holds(now_);
   for (const auto &plan : plan_->groups) {

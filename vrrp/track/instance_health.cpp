@@ -10,6 +10,12 @@ namespace {
 
 bool is_up(const netlink::Link *link, const TrackerResults &results) { return link != nullptr && results.is_up(*link); }
 
+Verdict script_verdict(const std::string &name, bool reverse, const TrackerResults &results) {
+  if (reverse && results.is_excused(name)) return Verdict::bad;
+  const auto verdict = results.script(name);
+  return results.is_running && !has_result(verdict) ? Verdict::unknown : verdict;
+}
+
 bool lacks_source(const InstancePlan &plan, const Host &host) {
   if (!plan.needs_source() || host.source_counts_as_present || has_configured_source(plan, host.link_cache))
     return false;
@@ -60,8 +66,7 @@ std::vector<Track> tracks(const InstancePlan &plan, const std::function<bool(con
     };
     switch (rule.kind) {
       case TrackKind::script:
-        add(FaultReason::tracked_script_failed,
-            rule.reverse && results.is_excused(name) ? Verdict::bad : results.script(name));
+        add(FaultReason::tracked_script_failed, script_verdict(name, rule.reverse, results));
         break;
       case TrackKind::interface:
         add(FaultReason::tracked_interface_down, is_link_up(name) ? Verdict::good : Verdict::bad);

@@ -26,6 +26,8 @@ struct TrackerResults {
   std::function<bool(const netlink::Link &link)> is_up = [](const netlink::Link &link) { return link.is_up(); };
   /// Returns whether a script is good only because of its probation. It then counts as passing with `reverse` too.
   std::function<bool(const std::string &script)> is_excused = [](const std::string &) { return false; };
+  /// The instance or its sync group takes part in elections already, so init_fail does not apply to it.
+  bool is_running = false;
 };
 
 /// The current state of the host.

@@ -51,7 +51,8 @@ class Bench final : private EffectsBuffer, public vrrp::InstanceDriver {
   static vrrp::Health health_of(std::uint8_t priority, std::uint8_t best_case) {
     vrrp::Health health;
     health.priority = base::Priority{priority};
-    health.best_case = base::Priority{best_case};
+    health.unclamped = priority;
+    health.pending.most = best_case - priority;
     return health;
   }
 
@@ -272,6 +273,7 @@ TEST_CASE("a restart does not take the VIP back from a node that has taken over"
 TEST_CASE("a master keeps its priority while a new weighted script has no result") {
   Bench bench{State::master};
   bench.adverts.clear();
+  bench.reconfigure(bench.plan(), bench.now);
   bench.set_health(Bench::health_of(40, 100), bench.now);
   CHECK(bench.router().priority().value() == 100);
   bench.set_health(Bench::health_of(30, 90), bench.now);

@@ -147,12 +147,28 @@ TEST_CASE("a reload with other limits keeps the verdict") {
   CHECK(failing.result() == 0);
 }
 
-TEST_CASE("the best case adds the weights that scripts without a result can still give") {
+TEST_CASE("the health has the weights that scripts without a result can still give") {
   const std::vector<Track> tracks{script(60, Verdict::unknown), script(5, Verdict::assumed_bad),
                                   script(-20, Verdict::unknown), script(30, Verdict::bad)};
   const auto health = evaluate({base::Priority{100}, {.name = "eth0"}, tracks, {}});
   CHECK(health.priority.value() == 100);
-  CHECK(health.best_case.value() == 165);
+  CHECK(health.pending == WeightRange{-20, 65});
+}
+
+TEST_CASE("scripts without a result keep the priority, and hide no change of another tracker") {
+  PendingWeights weights;
+  const auto priority_with = [&](Verdict first, Verdict second, Verdict other) {
+    const std::vector<Track> tracks{script(-20, first), script(-20, second), script(-5, other)};
+    return int{weights.apply(evaluate({base::Priority{100}, {.name = "eth0"}, tracks, {}})).priority.value()};
+  };
+  CHECK(priority_with(Verdict::unknown, Verdict::unknown, good) == 100);
+  weights.keep_priority(80);
+  CHECK(priority_with(Verdict::unknown, Verdict::unknown, good) == 80);
+  CHECK(priority_with(Verdict::unknown, Verdict::unknown, bad) == 75);
+  CHECK(priority_with(bad, Verdict::unknown, bad) == 75);
+  CHECK(priority_with(bad, bad, bad) == 55);
+  weights.keep_priority(0);
+  CHECK(priority_with(good, Verdict::unknown, good) == 80);
 }
 
 TEST_CASE("tracked objects determine the priority, the faults and the readiness") {

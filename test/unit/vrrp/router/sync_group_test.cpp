@@ -252,4 +252,31 @@ TEST_CASE("running members in different states all become backup") {
   CHECK(backup.state() == State::backup);
 }
 
+TEST_CASE("a new member without a result joins the masters, and its first result changes nothing") {
+  GroupBench bench{pair};
+  bench.run(mastering);
+  Router fresh{bench_config(), address("10.0.0.5")};
+  auto members = enlist({&bench.router(0), &bench.router(1), &fresh});
+  members.back().health.ready = false;
+  SyncGroup group{members, bench.group().state()};
+  GroupEffects effects;
+  group.start(bench.now(), effects);
+  CHECK(bench.states() == "MASTER MASTER");
+  CHECK(fresh.state() == State::master);
+  effects.clear();
+  group.set_health(2, {}, bench.now(), effects);
+  CHECK(effects.empty());
+}
+
+TEST_CASE("a group's fault does not end while a member lacks a result") {
+  GroupBench bench{pair};
+  bench.run("start; fault a");
+  GroupEffects effects;
+  bench.group().set_health(1, {.ready = false, .faulted = false}, bench.now(), effects);
+  bench.group().set_health(0, {}, bench.now(), effects);
+  CHECK(bench.states() == "FAULT FAULT");
+  bench.group().set_health(1, {}, bench.now(), effects);
+  CHECK(bench.states() == "BACKUP BACKUP");
+}
+
 }  // namespace sync_group_test
