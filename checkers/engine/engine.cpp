@@ -76,14 +76,22 @@ void Engine::inherit_services(const Plan &former) {
   inherit_services(std::move(keys));
 }
 
+/// Does all that belongs only to a cold start.
+void Engine::start_cold() {
+  if (options_.initialises_files) files_.initialise(plan_->files);
+  if (plan_->flush_at_start) table_.flush();
+}
+
 void Engine::start(Plan plan, const std::optional<HandoverState> &inherited) {
   dependencies_.log.info(messages::initializing_ipvs);
   plan_ = std::make_shared<const Plan>(std::move(plan));
   overrides_.keep_only(*plan_);
-  if (inherited) restore_settings(*inherited);
+  if (inherited)
+    restore_settings(*inherited);
+  else
+    start_cold();
   apply_settings(*plan_);
-  files_.watch(plan_->files, !inherited);
-  if (plan_->flush_at_start && !inherited) table_.flush();
+  files_.watch(plan_->files);
   for (std::size_t index = 0; index < plan_->services.size(); ++index) services_.push_back(make_service(plan_, index));
   share_entries();
   Effects effects;
@@ -167,7 +175,7 @@ void Engine::reload(Plan plan) {
   const auto old_plan = std::exchange(plan_, std::make_shared<const Plan>(std::move(plan)));
   overrides_.keep_only(*plan_);
   apply_settings(*plan_);
-  files_.watch(plan_->files, false);
+  files_.watch(plan_->files);
   const auto origins = predecessors(*old_plan, *plan_);
   Effects effects;
   const std::set<std::size_t> kept{origins.begin(), origins.end()};
@@ -378,7 +386,7 @@ void Engine::halt() {
   for (const auto &service : services_)
     for (const auto &check : service->checks) check->suspend();
   dependencies_.pages.configure(std::nullopt);
-  files_.watch({}, false);
+  files_.watch({});
   host_.reset();
   setup_retry_.reset();
   drained_.cancel();

@@ -48,6 +48,8 @@ class Engine {
     bool keep_table_at_stop = false;
     /// The option --notify-wait.
     std::optional<base::Duration> notify_wait{};
+    /// False if the daemon ran before this process, so that the tracked files are in use.
+    bool initialises_files = true;
   };
   struct Dependencies {
     boost::asio::io_context &loop;
@@ -122,6 +124,7 @@ class Engine {
   Engine(const Dependencies &dependencies, const Options &options, netlink::IpvsTable table,
          netlink::IpvsTableState ipvs_table);
 
+  void start_cold();
   std::unique_ptr<Service> make_service(const std::shared_ptr<const Plan> &plan, std::size_t index);
   /// `before` has the predecessor of each service after a reload, or nullptr.
   void start_checks(const std::vector<Service *> &before);

@@ -76,7 +76,7 @@ int CheckersProcess::start(const Configuration &configuration, ParentCallbacks p
   const auto inherited = *predecessor ? take_over(**predecessor, configuration) : std::nullopt;
   if (*predecessor) parent.inherit_events((*predecessor)->take_event_history());
   if (inherited) sync_.inherit();
-  auto engine = open(configuration.config);
+  auto engine = open(configuration);
   if (!engine) {
     log_.error(checkers::messages::no_ipvs, engine.error().message());
     if (engine.error().code == ENOENT) log_.error(checkers::messages::no_ipvs_hint);
@@ -142,7 +142,7 @@ std::string CheckersProcess::hand_over() {
   return record::to_json(CheckersHandover{engine_->hand_over(), runner_.on_probation()});
 }
 
-base::SystemResult<std::unique_ptr<checkers::Engine>> CheckersProcess::open(const parser::Config &config) {
+base::SystemResult<std::unique_ptr<checkers::Engine>> CheckersProcess::open(const Configuration &configuration) {
   const checkers::Engine::Dependencies dependencies{
       io_,
       log_,
@@ -157,8 +157,9 @@ base::SystemResult<std::unique_ptr<checkers::Engine>> CheckersProcess::open(cons
         events_.add({.at = base::Clock::now(), .kind = EventKind::notify, .name = subject, .text = text});
       }};
   const checkers::Engine::Options options{.keep_table_at_stop = !options_.release_ipvs,
-                                          .notify_wait = options_.notify_wait};
-  return open_for_ipvs(config, [&] { return checkers::Engine::open(dependencies, options); });
+                                          .notify_wait = options_.notify_wait,
+                                          .initialises_files = !configuration.joins_running_daemon};
+  return open_for_ipvs(configuration.config, [&] { return checkers::Engine::open(dependencies, options); });
 }
 
 void CheckersProcess::on_state_change(const checkers::ReportStateChange &change) {

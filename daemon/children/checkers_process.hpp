@@ -54,7 +54,7 @@ class CheckersProcess final : public Engine {
   void execute(const ControlCommand &command, const ReplyCallback &answer) override;
 
  private:
-  base::SystemResult<std::unique_ptr<checkers::Engine>> open(const parser::Config &config);
+  base::SystemResult<std::unique_ptr<checkers::Engine>> open(const Configuration &configuration);
   std::optional<checkers::HandoverState> take_over(HandoverClient &client, const Configuration &configuration);
   void apply_configuration(const Configuration &configuration);
   void on_state_change(const checkers::ReportStateChange &change);

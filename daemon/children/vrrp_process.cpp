@@ -82,43 +82,22 @@ VrrpProcess::VrrpProcess(boost::asio::io_context &io, base::Log log, ScriptRunne
 int VrrpProcess::start(const Configuration &configuration, ParentCallbacks parent) {
   events_.send_with(std::move(parent.send_events));
   report_ready_ = std::move(parent.report_ready);
-  if (configuration.has_run) remember_interfaces(configuration.config);
+  auto predecessor = parent.find_predecessor();
+  if (!predecessor) {
+    log_.error(messages::cannot_run, predecessor.error().message());
+    return exit_shortage;
+  }
+  // This decides between a handover and a cold start. The host is read afterwards, because the predecessor changes it.
+  if (*predecessor) begin_handover(std::move(**predecessor), configuration);
+  if (handover_client_ || configuration.has_run) remember_interfaces(configuration.config);
   const auto obstacle = why_unrunnable(configuration.config);
   if (!obstacle.empty()) {
     log_.error(messages::cannot_run, obstacle);
     clean_up_after_refusal(log_, options_, configuration.config);
     return exit_config;
   }
-  auto predecessor = parent.find_predecessor();
-  if (!predecessor) {
-    log_.error(messages::cannot_run, predecessor.error().message());
-    return exit_shortage;
-  }
-  handover_client_ = std::move(*predecessor);
-  if (handover_client_) observer_.set_predecessor(handover_client_->predecessor());
   auto_priority_.emplace(configuration.config.global, log_);
-  const auto &buffers = configuration.config.global.vrrp_netlink;
-  auto engine = vrrp::Engine::open(
-      io_, log_, runner_,
-      {.keep_addresses_at_stop = !options_.release_vrrp,
-       .log_addresses = options_.log_addresses,
-       .examines_masters = options_.examine_masters,
-       .notify_wait = options_.notify_wait,
-       .late = [this](base::Duration lag) { auto_priority_->on_timer_lag(lag); },
-       .command_buffer = buffers.cmd.value_or(0),
-       .monitor_buffer = buffers.monitor.value_or(0),
-       .saved_settings_file = saved_settings_path(options_, configuration.config.process),
-       .process_events = descriptors_.process_events,
-       .lease = descriptors_.lease,
-       .messenger = messenger_,
-       .observer = observer_,
-       .report = std::move(parent.show_status),
-       .inherit = [this, pass_on = std::move(parent.inherit_events)] { return inherit(pass_on); },
-       .applied = [this] { on_applied(); },
-       .follower = [this](std::string_view instance, vrrp::State state) { sync_.on_instance_state(instance, state); },
-       .overrides = known_overrides(configuration),
-       .store_overrides = [keep = std::move(parent.store_overrides)](
-                              const vrrp::InstanceOverrides &overrides) { keep(to_json(overrides)); }});
+  auto engine = vrrp::Engine::open(io_, log_, runner_, engine_options(configuration, parent));
   if (!engine) {
     log_.error(messages::cannot_run, engine.error().message());
     return exit_status_for(engine.error().code);
@@ -128,7 +107,6 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
   indexed_config_.emplace(configuration.config);
   hold_ = hold_policy(configuration.config);
   remember_interfaces(configuration.config);
-  configure_predecessor(configuration);
   set_up_messenger(configuration);
   observer_.configure(configuration);
   set_up_sync(configuration);
@@ -139,13 +117,41 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
   return exit_ok;
 }
 
-void VrrpProcess::configure_predecessor(const Configuration &configuration) {
-  if (handover_client_ && !handover_client_->send_configuration(configuration.snapshot)) {
-    log_.warning(messages::not_taken_over, handover_client_->predecessor());
-    handover_client_->wait_for_exit();
-    handover_client_.reset();
+/// Has the predecessor apply the configuration. If it cannot, it stops, and this process starts cold.
+void VrrpProcess::begin_handover(HandoverClient client, const Configuration &configuration) {
+  observer_.set_predecessor(client.predecessor());
+  if (!client.send_configuration(configuration.snapshot)) {
+    log_.warning(messages::not_taken_over, client.predecessor());
+    return client.wait_for_exit();
   }
-  if (handover_client_) sync_.inherit();
+  handover_client_ = std::move(client);
+  sync_.inherit();
+}
+
+vrrp::Engine::Options VrrpProcess::engine_options(const Configuration &configuration, const ParentCallbacks &parent) {
+  const auto &buffers = configuration.config.global.vrrp_netlink;
+  vrrp::Engine::Options options{
+      .keep_addresses_at_stop = !options_.release_vrrp,
+      .log_addresses = options_.log_addresses,
+      .examines_masters = options_.examine_masters,
+      .notify_wait = options_.notify_wait,
+      .late = [this](base::Duration lag) { auto_priority_->on_timer_lag(lag); },
+      .command_buffer = buffers.cmd.value_or(0),
+      .monitor_buffer = buffers.monitor.value_or(0),
+      .saved_settings_file = saved_settings_path(options_, configuration.config.process),
+      .process_events = descriptors_.process_events,
+      .lease = descriptors_.lease,
+      .messenger = messenger_,
+      .observer = observer_,
+      .report = parent.show_status,
+      .initialises_files = !configuration.joins_running_daemon,
+      .applied = [this] { on_applied(); },
+      .follower = [this](std::string_view instance, vrrp::State state) { sync_.on_instance_state(instance, state); },
+      .overrides = known_overrides(configuration),
+      .store_overrides =
+          [keep = parent.store_overrides](const vrrp::InstanceOverrides &overrides) { keep(to_json(overrides)); }};
+  if (handover_client_) options.inherit = [this, pass_on = parent.inherit_events] { return inherit(pass_on); };
+  return options;
 }
 
 void VrrpProcess::on_applied() {
@@ -166,7 +172,6 @@ void VrrpProcess::trim_heap_later() {
 }
 
 std::optional<vrrp::HandoverState> VrrpProcess::inherit(const std::function<void(std::string lines)> &inherit_events) {
-  if (!handover_client_) return std::nullopt;
   auto handover_state = vrrp::decode_handover_state(handover_client_->claim());
   if (handover_state)
     log_.info("Taking over from process {}: {} instances keep their state", handover_client_->predecessor(),

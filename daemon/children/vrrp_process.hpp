@@ -61,7 +61,8 @@ class VrrpProcess final : public Engine {
   VrrpObserver::Callbacks observer_callbacks();
   void answer(BusRequest request);
   void trim_heap_later();
-  void configure_predecessor(const Configuration &configuration);
+  void begin_handover(HandoverClient client, const Configuration &configuration);
+  vrrp::Engine::Options engine_options(const Configuration &configuration, const ParentCallbacks &parent);
   void on_applied();
   void report_if_ready();
   void apply_known_sessions(const Configuration &configuration);

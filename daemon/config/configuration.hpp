@@ -47,6 +47,8 @@ struct Configuration {
   base::Duration inherited_script_delay{};
   /// The file has reload_check_config, and failed -t when it was read. Only the parent knows that.
   bool has_failed_test = false;
+  /// The child starts after a crash, or because a reload or a handover adds it. It is filled in like `sessions`.
+  bool joins_running_daemon = false;
 };
 
 /// What makes a reload fail.

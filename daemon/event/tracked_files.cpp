@@ -59,7 +59,7 @@ TrackedFiles::TrackedFiles(boost::asio::io_context &io, base::Log log, Changed c
       watch_{io, [this](const std::string &path, const std::string &lost) { on_change(path, lost); }},
       retry_{io, [this] { repeat(); }} {}
 
-void TrackedFiles::watch(const std::vector<TrackedFile> &files, bool at_start) {
+void TrackedFiles::watch(const std::vector<TrackedFile> &files) {
   std::set<std::string> paths;
   for (const auto &file : files) paths.insert(file.path);
   watch_.keep_only(paths);
@@ -71,16 +71,18 @@ void TrackedFiles::watch(const std::vector<TrackedFile> &files, bool at_start) {
     const auto old = before.find(file.name);
     const bool known = old != before.end() && old->second.path == file.path;
     auto tracked = known ? old->second : Tracked{file.path};
-    if (at_start && file.initial_value) initialise(file, tracked);
     if (follow(file)) files_.emplace(file.name, std::move(tracked));
   }
   for (auto &[name, file] : files_) read_number(name, file);
 }
 
-void TrackedFiles::initialise(const TrackedFile &file, Tracked &tracked) {
-  if (!needs_initial_value(file)) return;
-  tracked.unwritten = Unwritten{*file.initial_value};
-  write_initial_value(tracked);
+void TrackedFiles::initialise(const std::vector<TrackedFile> &files) {
+  for (const auto &file : files) {
+    if (!file.initial_value || !needs_initial_value(file)) continue;
+    Tracked tracked{.path = file.path, .unwritten = Unwritten{*file.initial_value}};
+    write_initial_value(tracked);
+    files_.emplace(file.name, std::move(tracked));
+  }
 }
 
 void TrackedFiles::write_initial_value(Tracked &file) {

@@ -47,8 +47,10 @@ class TrackedFiles {
 
   TrackedFiles(boost::asio::io_context &io, base::Log log, Changed changed);
 
-  /// Replaces the set of tracked files. With `at_start` it also writes their init_file values.
-  void watch(const std::vector<TrackedFile> &files, bool at_start);
+  /// Writes the init_file values. Call it before the first watch(), with the same files.
+  void initialise(const std::vector<TrackedFile> &files);
+  /// Replaces the set of tracked files.
+  void watch(const std::vector<TrackedFile> &files);
 
   /// Returns nothing if the file cannot be watched.
   std::optional<int> number(const std::string &name) const;
@@ -70,7 +72,6 @@ class TrackedFiles {
     std::string failure{};
   };
 
-  void initialise(const TrackedFile &file, Tracked &tracked);
   void write_initial_value(Tracked &file);
   void repeat();
   [[nodiscard]] bool follow(const TrackedFile &file);

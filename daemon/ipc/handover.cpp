@@ -229,10 +229,14 @@ HandoverClient::Found HandoverClient::find(const std::string &pid_file) {
   return HandoverClient{std::move(socket), who};
 }
 
-bool HandoverClient::wait_until_gone(const std::string &pid_file) {
+bool HandoverClient::has_socket(const std::string &pid_file) {
   const auto address = address_of(pid_file);
+  return address && is_in_use(*address);
+}
+
+bool HandoverClient::wait_until_gone(const std::string &pid_file) {
   const auto end = base::Clock::now() + 2 * pid_file_interval + predecessor_exit_timeout;
-  while (address && is_in_use(*address)) {
+  while (has_socket(pid_file)) {
     if (base::Clock::now() >= end) return false;
     std::this_thread::sleep_for(base::Retry::first_delay);
   }

@@ -113,6 +113,8 @@ class HandoverClient {
   /// Returns nothing if no predecessor is waiting. Fails if a shortage leaves that unknown, or if one is waiting and
   /// the connection is denied.
   static Found find(const std::string &pid_file);
+  /// Returns whether the socket of a predecessor exists, without connecting to it.
+  static bool has_socket(const std::string &pid_file);
   /// Waits until a predecessor that cannot be reached has given up. Returns false after 8 s, because any user may have
   /// taken the name of the socket.
   [[nodiscard]] static bool wait_until_gone(const std::string &pid_file);

@@ -22,7 +22,7 @@ class TrackerProbe {
       : plan_{plan},
         files_{io, base::Log{}, ignore_change},
         processes_{io, timers, base::Log{}, ignore_change, open_no_events} {
-    files_.watch(plan.trackers.files, false);
+    files_.watch(plan.trackers.files);
     processes_.watch(plan.trackers.processes, {});
   }
 

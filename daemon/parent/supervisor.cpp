@@ -12,6 +12,7 @@
 #include <new>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include "base/descriptor.hpp"
 #include "base/line_limit.hpp"
@@ -145,6 +146,7 @@ ExitStatusOrChildRole Supervisor::run(std::function<void(pid_t sender)> on_stop)
   role->configuration->sessions = sessions_;
   role->configuration->overrides = operators_.stored_overrides();
   role->configuration->inherited_script_delay = restarts_.script_delay();
+  role->configuration->joins_running_daemon = has_begun_work_;
   return std::move(*role);
 }
 
@@ -169,7 +171,21 @@ void Supervisor::clean_up_after_vrrp_crash() {
     unlink(pid_file.c_str());
 }
 
+/// Returns whether the VRRP and the checker process are both needed, and only one of them has a predecessor.
+bool Supervisor::handover_adds_child() const {
+  if (!children_.is_needed(ChildKind::vrrp) || !children_.is_needed(ChildKind::checkers)) return false;
+  std::vector<std::string> waiting;
+  for (const auto kind : {ChildKind::vrrp, ChildKind::checkers})
+    if (auto path = child_pid_path(kind, options_, running().config.process); HandoverClient::has_socket(path))
+      waiting.push_back(std::move(path));
+  if (waiting.size() != 1) return false;
+  // Any user can take the name of the socket. Only a connection shows its owner.
+  const auto predecessor = HandoverClient::find(waiting.front());
+  return predecessor && predecessor->has_value();
+}
+
 void Supervisor::start_children() {
+  has_begun_work_ = handover_adds_child();
   has_checkers_ = children_.is_needed(ChildKind::checkers);
   if (options_.run_checkers && !has_checkers_) remove_server_overrides(options_, running());
   children_.warn_if_idle();
@@ -298,6 +314,8 @@ void Supervisor::on_message(Child &child, ControlMessage message) {
       if (child.kind() == ChildKind::vrrp) guard_.on_started();
       if (child.kind() == ChildKind::bfd) bfd_files_.on_started(child.pid());
       child.configuration()->has_run = true;
+      if (std::ranges::none_of(children_, &Child::is_starting) && std::ranges::none_of(children_, &Child::has_died))
+        has_begun_work_ = true;
       announce_start();
       // A child that was started with an older configuration has yet to answer the reload.
       if (child.configuration() == configurations_.upcoming()) reload_.on_answer(child, {});

@@ -59,6 +59,7 @@ class Supervisor {
   void clean_up_after_vrrp_crash();
   void dump();
   void take_last_messages(Child &child);
+  bool handover_adds_child() const;
   void start_children();
   void on_configuration_settled();
   void announce_start();
@@ -102,6 +103,8 @@ class Supervisor {
   base::Retry manager_retry_{io_, [this] { manager_.flush(); }};
   std::function<void(pid_t sender)> on_stop_;
   bool has_checkers_ = false;
+  /// The first children have all started, or those of a previous daemon still run.
+  bool has_begun_work_ = false;
   bool announced_ = false;
   int status_ = 0;
   /// Reaches end of file when the service is stopped, but not when it is restarted. It is open only with --handover.

@@ -102,8 +102,11 @@ class Engine final : private Instance::Listener {
     Observer &observer = null_observer();
     /// Called when the number of instances in each state changes.
     StateCounter::Report report = {};
-    /// Called once, when everything is ready to run, for the handover state of a previous process.
-    std::function<std::optional<HandoverState>()> inherit = [] { return std::nullopt; };
+    /// False if the daemon ran before this process, so that the tracked files are in use.
+    bool initialises_files = true;
+    /// It is empty for a cold start. Otherwise the engine continues the work of a previous process, and calls this once
+    /// for the state, when everything is ready to run. Instances without a state start as if a reload had added them.
+    std::function<std::optional<HandoverState>()> inherit = {};
     /// Called when the plan of a start or a reload is in force.
     std::function<void()> applied = [] {};
     /// Called for every state change of an instance. It must not call back into the engine.
@@ -188,7 +191,7 @@ class Engine final : private Instance::Listener {
   bool has_notify_script(const std::string &subject, const base::Command &command) const;
   void repeat_states(const PlanDiff &difference);
 
-  bool watch_trackers(const TrackerPlan &plan, bool at_start);
+  bool watch_trackers(const TrackerPlan &plan);
   void on_interface_change(const netlink::Change &change);
   void on_host_change(const netlink::Change &change);
   bool uses(const netlink::Link &link) const;
@@ -202,6 +205,7 @@ class Engine final : private Instance::Listener {
   void on_unknown_vrid(base::Vrid vrid, const Arrival &arrival) const;
   Health health(Instance &instance, bool is_running);
   void start_instances(Plan plan);
+  void start_cold(const Plan &plan, base::Instant now);
   void store_plan(Plan plan);
   void prepare_starts(const std::vector<GroupPlan> &groups, base::Instant now);
   void resume_instances(const HandoverState &handover_state, base::Instant now);

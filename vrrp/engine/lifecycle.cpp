@@ -86,13 +86,20 @@ EarlyRunner::Dependencies Engine::early_runner_dependencies() {
   return {timers_, scripts_, options_.observer, log_, [this] { return drivers(); }, notified_until};
 }
 
-void Engine::start_instances(Plan plan) {
-  const auto now = base::Clock::now();
-  apply_settings(plan);
-  watch_trackers(plan.trackers, true);
-  if (plan.fast_failover) early_runner_.emplace(*plan.fast_failover, early_runner_dependencies());
+/// Does all that belongs only to a cold start.
+void Engine::start_cold(const Plan &plan, base::Instant now) {
+  if (options_.initialises_files) trackers_.initialise_files(plan.trackers);
   startup_delay_ends_ = now + startup_wait(plan);
   source_announcer_.set_startup_delay(startup_delay_ends_);
+}
+
+void Engine::start_instances(Plan plan) {
+  const auto now = base::Clock::now();
+  const bool is_handover = options_.inherit != nullptr;
+  if (!is_handover) start_cold(plan, now);
+  apply_settings(plan);
+  watch_trackers(plan.trackers);
+  if (plan.fast_failover) early_runner_.emplace(*plan.fast_failover, early_runner_dependencies());
   distribute_plan(plan);
   own_.update();
   log_own_addresses(log_, plan, monitor_.link_cache(), own_);
@@ -100,7 +107,7 @@ void Engine::start_instances(Plan plan) {
   for (auto &instance : plan.instances) instances_.push_back(make_instance(std::move(instance)));
   for (const auto &instance : instances_) apply_binding(*instance);
   // In a handover neither process sends adverts from here to the end of this function.
-  if (const auto handover_state = options_.inherit()) resume_instances(*handover_state, now);
+  if (const auto state = is_handover ? options_.inherit() : std::nullopt) resume_instances(*state, now);
   prepare_starts(plan.groups, now);
   commands_.restore_holds(base::Clock::now());
   groups_.arrange(std::move(plan.groups), instances_, now);
@@ -161,9 +168,9 @@ std::unique_ptr<Instance> Engine::make_instance(InstancePlan plan) {
 }
 
 /// Returns whether the trackers have changed.
-bool Engine::watch_trackers(const TrackerPlan &plan, bool at_start) {
-  if (!at_start && plan == plan_.trackers) return false;
-  trackers_.watch(plan, at_start);
+bool Engine::watch_trackers(const TrackerPlan &plan) {
+  if (plan == plan_.trackers) return false;
+  trackers_.watch(plan);
   const auto now = base::Clock::now();
   monitor_.link_cache().for_each_link([&](const netlink::Link &link) { trackers_.on_link_state(link, now); });
   return true;
@@ -177,7 +184,7 @@ void Engine::change_instances(Plan plan) {
   if (early_runner_) early_runner_->on_reload();
   const auto now = base::Clock::now();
   apply_settings(plan);
-  const bool trackers_changed = watch_trackers(plan.trackers, false);
+  const bool trackers_changed = watch_trackers(plan.trackers);
   const auto difference = diff(running_identities(), identities_of(plan.instances));
   auto before = std::exchange(instances_, {});
   stop_removed(before, difference, now);

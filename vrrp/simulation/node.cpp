@@ -85,7 +85,7 @@ void Node::begin(const std::vector<vrrp::RouterState> &inherited, const std::vec
   commands_.emplace(command_callbacks());
   waiter_.emplace(waiter_callbacks());
   if (plan_->fast_failover) early_.emplace(*plan_->fast_failover, early_callbacks());
-  startup_delay_ends_ = now_ + plan_->startup_delay;
+  startup_delay_ends_ = inherited.empty() ? now_ + plan_->startup_delay : now_;
   commands_->restore(stored_overrides_, now_);
   for (std::size_t at = 0; at < plan_->instances.size(); ++at) {
     auto &one = instances_.emplace_back(*this, at);

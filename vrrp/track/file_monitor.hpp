@@ -12,8 +12,8 @@ class FileMonitor : public event::TrackedFiles {
  public:
   using TrackedFiles::TrackedFiles;
 
-  /// Replaces the set of watched files. With `at_start` it also initialises them (init_file).
-  void watch(const std::vector<FilePlan> &files, bool at_start);
+  void initialise(const std::vector<FilePlan> &files);
+  void watch(const std::vector<FilePlan> &files);
 };
 
 }  // namespace sempervivum::vrrp

@@ -14,9 +14,9 @@ Trackers::Trackers(boost::asio::io_context &io, event::Timers &timers, base::Log
                  }},
       delays_{timers, [this](const std::string &name) { changed_(TrackKind::interface, name); }} {}
 
-void Trackers::watch(const TrackerPlan &plan, bool at_start) {
+void Trackers::watch(const TrackerPlan &plan) {
   delays_.set(plan.delays);
-  files_.watch(plan.files, at_start);
+  files_.watch(plan.files);
   processes_.watch(plan.processes, plan.process_buffer);
 }
 

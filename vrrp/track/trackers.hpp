@@ -69,8 +69,10 @@ class Trackers {
   Trackers(const Trackers &) = delete;
   Trackers &operator=(const Trackers &) = delete;
 
-  /// Replaces the trackers. With `at_start` it also initialises the files (init_file).
-  void watch(const TrackerPlan &plan, bool at_start);
+  /// Applies init_file. Call it before the first watch().
+  void initialise_files(const TrackerPlan &plan) { files_.initialise(plan.files); }
+  /// Replaces the trackers.
+  void watch(const TrackerPlan &plan);
   /// Records the state of a link that the kernel reports.
   void on_link_state(const netlink::Link &link, base::Instant now) { delays_.on_link_state(link, now); }
   /// Records the state of a BFD session. A session is down until it is first reported.

@@ -37,7 +37,11 @@ struct Channel {
     std::ofstream{file()} << text << '\n';
   }
   fs::path file() const { return folder() / "flag"; }
-  void watch() { files.watch({{.name = "flag", .path = file().string()}}, false); }
+  void start(const sempervivum::event::TrackedFile &tracked) {
+    files.initialise({tracked});
+    files.watch({tracked});
+  }
+  void watch() { files.watch({{.name = "flag", .path = file().string()}}); }
   bool becomes(int number) {
     const auto deadline = std::chrono::steady_clock::now() + 10s;
     while (files.number("flag") != number && std::chrono::steady_clock::now() < deadline) io.run_one_until(deadline);
@@ -126,7 +130,7 @@ TEST_CASE("a file whose directory is missing at the start is not tracked") {
 
 TEST_CASE("a file on a file system without inotify support is refused") {
   Channel channel;
-  channel.files.watch({{.name = "load", .path = "/proc/loadavg"}}, false);
+  channel.files.watch({{.name = "load", .path = "/proc/loadavg"}});
   CHECK_FALSE(channel.files.number("load"));
   CHECK(channel.book.has("Track file load is not tracked: its file system does not support inotify"));
 }
@@ -166,7 +170,7 @@ TEST_CASE("a change is detected after the inotify queue overflows") {
 TEST_CASE("at start a file gets its initial value unless it already has one") {
   Channel channel;
   const auto start = [&](bool overwrite) {
-    channel.files.watch({{"flag", channel.file().string(), 7, overwrite}}, true);
+    channel.start({"flag", channel.file().string(), 7, overwrite});
     return channel.files.number("flag");
   };
   channel.put("3");
@@ -199,8 +203,7 @@ TEST_CASE("a file is initialised and watched once descriptors are available") {
   const bool is_written_meanwhile = GENERATE(false, true);
   {
     const test::WithoutDescriptors none;
-    channel.files.watch({{.name = "flag", .path = channel.file().string(), .initial_value = 7, .overwrite = true}},
-                        true);
+    channel.start({.name = "flag", .path = channel.file().string(), .initial_value = 7, .overwrite = true});
     CHECK(channel.files.number("flag") == 7);
   }
   if (is_written_meanwhile) channel.put("42");
