@@ -96,6 +96,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
     clean_up_after_refusal(log_, options_, configuration.config);
     return exit_config;
   }
+  override_relay_.emplace(io_, log_, control_socket_path(options_, configuration.config.process));
   auto_priority_.emplace(configuration.config.global, log_);
   auto engine = vrrp::Engine::open(io_, log_, runner_, engine_options(configuration, parent));
   if (!engine) {
@@ -129,6 +130,10 @@ void VrrpProcess::begin_handover(HandoverClient client, const Configuration &con
 }
 
 vrrp::Engine::Options VrrpProcess::engine_options(const Configuration &configuration, const ParentCallbacks &parent) {
+  const auto store_overrides = [this, keep = parent.store_overrides](const vrrp::InstanceOverrides &overrides) {
+    keep(to_json(overrides));
+    override_relay_->on_change(overrides);
+  };
   const auto &buffers = configuration.config.global.vrrp_netlink;
   vrrp::Engine::Options options{
       .keep_addresses_at_stop = !options_.release_vrrp,
@@ -147,11 +152,14 @@ vrrp::Engine::Options VrrpProcess::engine_options(const Configuration &configura
       .initialises_files = !configuration.joins_running_daemon,
       .applied = [this] { on_applied(); },
       .follower = [this](std::string_view instance, vrrp::State state) { sync_.on_instance_state(instance, state); },
-      .overrides = known_overrides(configuration),
-      .store_overrides =
-          [keep = parent.store_overrides](const vrrp::InstanceOverrides &overrides) { keep(to_json(overrides)); }};
+      .overrides = known_overrides(configuration, parent),
+      .store_overrides = store_overrides};
   if (handover_client_) options.inherit = [this, pass_on = parent.inherit_events] { return inherit(pass_on); };
   return options;
+}
+
+void VrrpProcess::when_applied(const std::function<void()> &done) {
+  engine_->when_applied([this, done] { override_relay_->write(done); });
 }
 
 void VrrpProcess::on_applied() {
@@ -225,7 +233,12 @@ void VrrpProcess::on_bfd_report(const SessionReport &report) {
   if (engine_) engine_->report_bfd(report.session, report.event);
 }
 
-vrrp::InstanceOverrides VrrpProcess::known_overrides(const Configuration &configuration) {
+vrrp::InstanceOverrides VrrpProcess::known_overrides(const Configuration &configuration,
+                                                     const ParentCallbacks &parent) const {
+  if (auto relayed = handover_client_ ? override_relay_->read() : std::nullopt) {
+    parent.store_overrides(to_json(*relayed));
+    return std::move(*relayed);
+  }
   vrrp::InstanceOverrides overrides;
   if (!configuration.overrides.empty()) read_overrides(configuration.overrides, overrides);
   return overrides;

@@ -14,6 +14,7 @@
 
 #include "base/log.hpp"
 #include "daemon/children/child_process.hpp"
+#include "daemon/children/override_relay.hpp"
 #include "daemon/children/script_trials.hpp"
 #include "daemon/children/sync_daemon.hpp"
 #include "daemon/children/vrrp_observer.hpp"
@@ -41,11 +42,12 @@ class VrrpProcess final : public Engine {
 
   int start(const Configuration &configuration, ParentCallbacks parent) override;
   base::Expected<void, std::string> reload(const Configuration &configuration) override;
-  void when_applied(const std::function<void()> &done) override { engine_->when_applied(done); }
+  void when_applied(const std::function<void()> &done) override;
   void update_names(const Configuration &configuration) override;
   void on_bfd_report(const SessionReport &report) override;
   void stop(std::function<void()> done) override;
   void execute(const ControlCommand &command, const ReplyCallback &answer) override;
+  void await_successor() override { override_relay_->on_parent_leaving(); }
   std::string hand_over() override;
   event::NotifyScripts *notify_scripts() override { return engine_ ? &engine_->notify_scripts() : nullptr; }
   std::string unsent_events() const override { return events_.unsent_lines(); }
@@ -67,7 +69,7 @@ class VrrpProcess final : public Engine {
   void report_if_ready();
   void apply_known_sessions(const Configuration &configuration);
   std::optional<vrrp::HandoverState> inherit(const std::function<void(std::string lines)> &inherit_events);
-  static vrrp::InstanceOverrides known_overrides(const Configuration &configuration);
+  vrrp::InstanceOverrides known_overrides(const Configuration &configuration, const ParentCallbacks &parent) const;
   std::string dump_text(DumpKind kind) const;
   void log_configuration() const;
   void set_up_messenger(const Configuration &configuration);
@@ -90,6 +92,7 @@ class VrrpProcess final : public Engine {
   std::optional<AutoPriority> auto_priority_;
   /// The connection to the predecessor, until the engine has started.
   std::optional<HandoverClient> handover_client_;
+  std::optional<OverrideRelay> override_relay_;
   SyncDaemon sync_{io_, log_, ChildKind::vrrp, options_};
   std::unique_ptr<vrrp::Engine> engine_;
   /// The interfaces of the instances that run now, or that ran in an earlier VRRP process.
