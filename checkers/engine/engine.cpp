@@ -62,20 +62,6 @@ Engine::Engine(const Dependencies &dependencies, const Options &options, netlink
 
 Engine::~Engine() = default;
 
-void Engine::inherit_services(const Plan &former) {
-  const auto &table = table_.table_at_start();
-  std::set<netlink::IpvsServiceKey> keys;
-  for (const auto &service : former.services) {
-    for (const auto &entry : service.entries) keys.insert(entry.key);
-    for (const auto &range : service.marked) {
-      const auto end = table.upper_bound(range.key_at(range.last));
-      for (auto found = table.lower_bound(range.key_at(range.first)); found != end; ++found)
-        if (found->first.port == range.port) keys.insert(found->first);
-    }
-  }
-  inherit_services(std::move(keys));
-}
-
 /// Does all that belongs only to a cold start.
 void Engine::start_cold() {
   if (options_.initialises_files) files_.initialise(plan_->files);

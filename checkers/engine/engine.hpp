@@ -27,6 +27,7 @@
 #include "base/script.hpp"
 #include "checkers/engine/checker.hpp"
 #include "checkers/plan/server_choice.hpp"
+#include "checkers/plan/succession.hpp"
 #include "checkers/probes/page_fetcher.hpp"
 #include "checkers/probes/ping_probe.hpp"
 #include "checkers/service/server_overrides.hpp"
@@ -86,8 +87,8 @@ class Engine {
 
   /// Makes start() remove those of the services that its plan lacks.
   void inherit_services(std::set<netlink::IpvsServiceKey> keys) { table_.mark_as_ours(std::move(keys)); }
-  /// The same for the services that a process with this plan may have had, also if it could set no marks.
-  void inherit_services(const Plan &former);
+  /// The same for the services that a process with this plan may have had.
+  void inherit_services(const Plan &former) { inherit_services(services_of(former, table_.table_at_start())); }
   /// `inherited` is the state of a predecessor with the same plan. With it, nothing is flushed and no script runs.
   void start(Plan plan, const std::optional<HandoverState> &inherited);
   void reload(Plan plan);

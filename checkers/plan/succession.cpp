@@ -72,4 +72,17 @@ std::vector<std::size_t> predecessors(const Plan &before, const Plan &now) {
   return found;
 }
 
+std::set<netlink::IpvsServiceKey> services_of(const Plan &former, const netlink::IpvsTableState &table) {
+  std::set<netlink::IpvsServiceKey> keys;
+  for (const auto &service : former.services) {
+    for (const auto &entry : service.entries) keys.insert(entry.key);
+    for (const auto &range : service.marked) {
+      const auto end = table.upper_bound(range.key_at(range.last));
+      for (auto found = table.lower_bound(range.key_at(range.first)); found != end; ++found)
+        if (found->first.port == range.port) keys.insert(found->first);
+    }
+  }
+  return keys;
+}
+
 }  // namespace sempervivum::checkers

@@ -7,9 +7,11 @@
 #pragma once
 
 #include <cstddef>
+#include <set>
 #include <vector>
 
 #include "checkers/plan/plan.hpp"
+#include "netlink/ipvs_table.hpp"
 
 namespace sempervivum::checkers {
 
@@ -29,5 +31,8 @@ std::vector<Predecessor> predecessors(const ServerPlan &before, const ServerPlan
 
 /// Returns the previous index of each service of `now`.
 std::vector<std::size_t> predecessors(const Plan &before, const Plan &now);
+
+/// Returns the IPVS services that a process with this plan may have left in `table`, also if it could set no marks.
+std::set<netlink::IpvsServiceKey> services_of(const Plan &former, const netlink::IpvsTableState &table);
 
 }  // namespace sempervivum::checkers

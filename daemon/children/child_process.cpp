@@ -2,6 +2,7 @@
 
 #include <signal.h>
 #include <sys/prctl.h>
+#include <unistd.h>
 
 #include <cerrno>
 
@@ -9,9 +10,11 @@
 #include "base/shortage.hpp"
 #include "daemon/api/health.hpp"
 #include "daemon/api/record.hpp"
+#include "daemon/children/checkers_clean_up.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
+#include "daemon/options/runtime_paths.hpp"
 #include "vrrp/plan/stop_hold.hpp"
 
 namespace sempervivum::daemon {
@@ -59,8 +62,19 @@ int ChildProcess::run() {
   // The events of the stop are still queued. After a handover the parent has gone.
   if (auto lines = engine_.unsent_events(); !lines.empty() && !handover_server_)
     channel_.send({.kind = ControlMessage::Kind::event_history, .body = std::move(lines)});
+  if (kind_ == ChildKind::vrrp && handover_server_ && stopping_) clean_up_after_checkers_crash();
   log_.info(messages::child_stopped);
   return exit_ok;
+}
+
+/// No successor has come. Only a checker process that was killed has left its pid file.
+void ChildProcess::clean_up_after_checkers_crash() {
+  // The parent may kill that process only later. It then finds this socket closed, and cleans up itself.
+  handover_server_.reset();
+  const auto &config = configuration_->config;
+  const auto pid_path = child_pid_path(ChildKind::checkers, options_, config.process);
+  if (needs_checkers(config, options_) && access(pid_path.c_str(), F_OK) == 0)
+    clean_up_after_checkers(log_, options_, *configuration_, {});
 }
 
 ParentCallbacks ChildProcess::parent_callbacks() {

@@ -138,6 +138,7 @@ class ChildProcess {
   void hand_over(ControlMessage message);
   void on_unclaimed(const std::string &pid_path, base::Duration delay);
   void release_table(const std::string &pid_path);
+  void clean_up_after_checkers_crash();
   void apply_global_settings();
   void stop();
   void end_notify_waits();

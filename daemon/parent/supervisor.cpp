@@ -17,6 +17,7 @@
 #include "base/descriptor.hpp"
 #include "base/line_limit.hpp"
 #include "base/shortage.hpp"
+#include "daemon/children/checkers_clean_up.hpp"
 #include "daemon/dump/dump.hpp"
 #include "daemon/dump/global_dump.hpp"
 #include "daemon/host/container.hpp"
@@ -141,6 +142,7 @@ ExitStatusOrChildRole Supervisor::run(std::function<void(pid_t sender)> on_stop)
   }
   if (!role) {
     clean_up_after_vrrp_crash();
+    clean_up_after_checkers_crash();
     return status_;
   }
   role->configuration->sessions = sessions_;
@@ -169,6 +171,16 @@ void Supervisor::clean_up_after_vrrp_crash() {
   vrrp::clean_up(log_, saved_settings_path(options_, running().config.process), vrrp::firewall_table(running().config));
   if (const auto pid_file = child_pid_path(ChildKind::vrrp, options_, running().config.process); !is_running(pid_file))
     unlink(pid_file.c_str());
+}
+
+/// While the VRRP process waits for a handover, its VIPs need the services. It removes them if no successor comes.
+void Supervisor::clean_up_after_checkers_crash() {
+  const auto &crashed_with = children_[ChildKind::checkers].crashed_with();
+  if (crashed_with.empty()) return;
+  if (options_.handover &&
+      HandoverClient::has_socket(child_pid_path(ChildKind::vrrp, options_, running().config.process)))
+    return;
+  clean_up_after_checkers(log_, options_, running(), crashed_with);
 }
 
 /// Returns whether the VRRP and the checker process are both needed, and only one of them has a predecessor.

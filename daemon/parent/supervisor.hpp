@@ -57,6 +57,7 @@ class Supervisor {
   Reload::Callbacks reload_callbacks();
   void run_loop();
   void clean_up_after_vrrp_crash();
+  void clean_up_after_checkers_crash();
   void dump();
   void take_last_messages(Child &child);
   bool handover_adds_child() const;
