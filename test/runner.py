@@ -27,6 +27,7 @@ from console import Console
 from counts import Count
 from lab import keepalived, rights, traces
 from long_run import Step
+from release.earlier import RELEASES
 from release.minimal_root import root_for_tests
 from schedule import Kind, Task
 
@@ -281,7 +282,7 @@ def twin_step(count, *options, name="beside keepalived"):
                          [ROOT / "test/twin/twin", OPTIMIZED_DAEMON, "--whole", "--jobs", "24", "--seeds", "0", str(count), *options])
 
 
-# How many combinations of test/faults take about two minutes.
+# How many combinations of test/faults take about two minutes. The cells of the continuity matrix add two more.
 FAULTS = 220
 
 
@@ -442,7 +443,8 @@ def long_steps():
         Step("simulation", 4, with_optimized(simulation_step)),
         Step("twin", 22, with_optimized(twin_step, TWIN_LONG)),
         Step("twin-balance", 1, with_optimized(twin_step, TWIN_BALANCE, "--balance", name="virtual servers")),
-        Step("faults", 25, with_optimized(faults_step, "injected failures")),
+        Step("faults", 35, with_optimized(faults_step, "injected failures")),
+        Step("faults-upgrade", 7, with_optimized(faults_step, "continuity in an upgrade", "--upgrade-from", RELEASES[-1], "*/upgrade*")),
         Step("tidy", 40, bound(tidy_step, "--all")),
         Step("clang", 40, clang_step),
         Step("syntax", 10, bound(portability_step, "syntax on Debian 13, with the tests", "syntax", "--tests")),

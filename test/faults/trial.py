@@ -33,8 +33,8 @@ class Outcome:
     wrong: str = ""
     # How often the failure has struck.
     strikes: int = 0
-    # Node a after the event.
-    snapshot: frozenset = frozenset()
+    # What the trials with this control are compared with: node a after the event, or the record of a cell.
+    snapshot: object = frozenset()
     log: str = ""
 
 

@@ -1,5 +1,6 @@
 /* Preloaded into a program (LD_PRELOAD), this moves its wall clock and the time stamps of its packets.
-   The target of the symbolic link that CLOCK_OFFSET names is the offset in seconds. */
+   The target of the symbolic link that CLOCK_OFFSET names is the offset in seconds.
+   With BOOTED_AT, the host seems to have booted at that second of its real uptime. */
 #define _GNU_SOURCE
 #include <errno.h>
 #include <stdlib.h>
@@ -21,6 +22,8 @@ static time_t offset(void) {
 int clock_gettime(clockid_t clock, struct timespec *now) {
   if (syscall(SYS_clock_gettime, clock, now) != 0) return -1;
   if (clock == CLOCK_REALTIME) now->tv_sec += offset();
+  const char *booted_at = clock == CLOCK_BOOTTIME ? getenv("BOOTED_AT") : NULL;
+  if (booted_at) now->tv_sec -= atol(booted_at);
   return 0;
 }
 
