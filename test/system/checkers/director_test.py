@@ -1,4 +1,4 @@
-"""A director over restarts with --handover, and its sync daemons."""
+"""A director over reloads, stops and restarts with --handover, and its sync daemons."""
 
 import json
 import os
@@ -10,6 +10,7 @@ from lab import config, keepalived
 from lab.daemon import OPTIONS
 from system.support.balancer import BOTH, CHECKERS, ONE, PRELOADED, THREE, TWO, VIP, Balancer, service, tcp
 from system.support.doctor_setups import ctl
+from system.support.ipvs_stand_in import DEL_SERVICE
 from system.support.keepalivedctl import CTL, ctl_beside
 
 WHOLE = (*OPTIONS, "--no-syslog")
@@ -162,3 +163,37 @@ def test_ipvs_timeouts_survive_a_handover_and_are_restored_at_the_stop(balancer)
     assert 45 in balancer.kernel.timeouts.values()
     new.stop()
     assert balancer.kernel.timeouts == before
+
+
+def start_with_full_table(balancer, *options):
+    daemon = balancer.start(director(SYNC_ALONE, "child_wait_time 2"), (*WHOLE, *options))
+    daemon.wait_logged("Startup complete")
+    balancer.wait(BOTH)
+    wait_daemons(balancer, {"master": 7, "backup": 7})
+    return daemon
+
+
+@pytest.mark.parametrize("options, left", [((), None), (("--handover=4",), None), (("--dont-release-ipvs",), BOTH)])
+def test_a_stop_removes_the_services_of_a_checker_process_that_hangs(balancer, options, left):
+    daemon = start_with_full_table(balancer, *options)
+    os.kill(daemon.child("Healthcheck"), signal.SIGSTOP)
+    daemon.stop(20)
+    assert balancer.kernel.servers(VIP) == left
+    assert left or not balancer.kernel.daemons
+
+
+def test_a_handover_keeps_the_services_of_a_checker_process_that_hangs(balancer):
+    daemon = start_with_full_table(balancer, "--handover=20")
+    os.kill(daemon.child("Healthcheck"), signal.SIGSTOP)
+    restart(balancer, None)
+    assert balancer.kernel.servers(VIP) == BOTH and DEL_SERVICE not in balancer.kernel.changes
+
+
+def test_an_edited_check_runs_at_once(balancer):
+    def checked_by(program):
+        check = config.block("MISC_CHECK", f"misc_path {program}", "delay_loop 3600", "warmup 3600")
+        return config.whole(service("192.0.2.1 80", check, ONE, TWO), globals_=("script_user root",))
+    balancer.start(checked_by("/bin/true")).wait_logged("Startup complete")
+    balancer.wait(BOTH)
+    balancer.reload(checked_by("/bin/false"))
+    balancer.wait({})

@@ -180,6 +180,13 @@ def test_dont_release_ipvs_leaves_the_marks(director):
     assert director.marks() == [1000, 0, 0] and director.kernel.servers("fwmark 1000") == BOTH
 
 
+def test_the_marks_of_a_dead_checker_process_are_removed_at_the_stop(director):
+    daemon = renumbered(director, (*CHECKERS, "--dont-respawn"))
+    os.kill(daemon.child("Healthcheck"), signal.SIGKILL)
+    daemon.wait_exit()
+    assert director.marks() == [0, 0, 0] and not director.kernel.snapshot()
+
+
 def test_a_new_checker_process_keeps_the_marks(director):
     daemon = renumbered(director)
     # The kill would lose the lines that the process has not written yet.

@@ -156,3 +156,12 @@ def test_a_dry_run_needs_a_running_parent_but_no_child(lab, node, binaries):
     older = lab.node("b", binaries["keepalived"], binds={CTL: ctl_beside(binaries["ours"])})
     older.start(config.pair(config.V3, 2, 100)).wait_state("BACKUP")
     assert "it is an older one or Debian's" in ctl(older, "reload", "--dry-run")[2]
+
+
+def test_a_dry_run_applies_init_fail_only_to_an_instance_that_starts(node):
+    started(node).wait_state("MASTER")
+    tracking = config.block("track_script", "chk")
+    added = config.instance(tracking, config.block("virtual_ipaddress", "10.9.0.77/24"), name="VI_2", vrid=77)
+    text = config.block("vrrp_script chk", "script /bin/true", "init_fail") + MASTER.replace("interface", tracking + "interface") + added
+    faults = json.loads(preview(node, text, "--json")[1])["faults"]
+    assert {one["name"]: one["change"] for one in faults} == {"VI_1": "unknown", "VI_2": "enters"}

@@ -1,5 +1,8 @@
 """Tracked files, processes and flapping links: what they do to priority and state."""
 
+import os
+import signal
+
 import pytest
 
 from lab import config, keepalived
@@ -104,6 +107,16 @@ def test_a_reload_does_not_write_an_init_file(node):
     node.reload(tracking_file("weight 1", "init_file 7"))
     wait_priority(node, 100)
     assert not node.namespace.path(NUMBER).exists()
+
+
+def test_a_new_vrrp_process_does_not_overwrite_an_init_file(node):
+    daemon = node.start(tracking_file("weight 1", "init_file 7 overwrite"))
+    daemon.wait_state("MASTER")
+    assert node.namespace.path(NUMBER).read_text() == "7\n"
+    node.namespace.write(NUMBER, "9\n")
+    os.kill(daemon.child(), signal.SIGKILL)
+    daemon.wait_states(["BACKUP", "MASTER"] * 2, 20)
+    assert node.namespace.path(NUMBER).read_text() == "9\n"
 
 
 def test_without_its_directory_a_file_is_not_tracked(request, subject, binaries):

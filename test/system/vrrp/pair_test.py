@@ -6,7 +6,7 @@ master; two masters would show as an alternation.
 
 import pytest
 
-from lab import oracle
+from lab import config, oracle
 from system.support.pairs import HIGH, LOW, MARGIN, Pair, every_pair
 
 
@@ -109,3 +109,18 @@ def test_preempt_delay_defers_preemption(pair):
     assert pair.masters() == ["high", "low", "high"]
     longest = delay + pair.protocol.interval + pair.protocol.master_down(HIGH) + MARGIN * pair.slack
     assert delay <= taken.first - first_seen < longest
+
+
+@pytest.mark.lengthy
+def test_with_ah_a_node_whose_link_was_down_follows_a_master_that_has_restarted(lab, node, peer):
+    protocol = next(one for one in config.PROTOCOLS if one.authentication == "AH")
+    peer.start(config.pair(protocol, 2, LOW)).wait_state("MASTER")
+    node.start(config.pair(protocol, 1, HIGH, "nopreempt"))
+    lab.wait_adverts(8, within=20)
+    node.cut()
+    node.daemon.wait_state("FAULT")
+    peer.daemon.stop()
+    peer.start(config.pair(protocol, 2, LOW)).wait_state("MASTER")
+    node.reconnect()
+    lab.wait_adverts(6, within=20)
+    assert node.daemon.states() == ["BACKUP", "FAULT", "BACKUP"]

@@ -251,4 +251,15 @@ TEST_CASE("a weight that a check script has set survives a restart of the proces
   CHECK(table_of(next) == table_of(before));
 }
 
+TEST_CASE("the weight from a script ends at the reload that removes misc_dynamic") {
+  const std::string check = " MISC_CHECK {\n misc_path /bin/true\n";
+  VirtualServer before{service("", check + " misc_dynamic\n }\n"), {}};
+  start(before);
+  after([&](Effects &to) { before.set_contribution({0, 0}, {7, true}, to); });
+  REQUIRE(table_of(before) != both);
+  VirtualServer next{service("", check + " }\n"), {}};
+  succeed(next, before);
+  CHECK(table_of(next) == both);
+}
+
 }  // namespace virtual_server_reload_test
