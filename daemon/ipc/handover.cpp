@@ -160,6 +160,8 @@ void HandoverServer::hand_over(Successor successor) {
   if (!file || !write_memory_file(file->borrow(), callbacks_.handover_state())) return give_up();
   pass_on_scripts(successor);
   pass_on_events();
+  // The successor may need the name for its own handover before this process has exited.
+  listener_.close();
   if (!send_message(connection_, {Kind::handover_state, {}, std::move(*file)})) return give_up();
   limit_.cancel();
   service_socket_.reset();
