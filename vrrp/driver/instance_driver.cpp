@@ -105,8 +105,13 @@ void InstanceDriver::run_ungrouped(Instant now) {
 }
 
 void InstanceDriver::reconfigure(InstancePlan plan, Instant now) {
-  // A tracker with a weight may replace the one that has caused the fault.
-  pending_weights_.keep_priority(router_.state() == State::fault ? 0 : health_.unclamped);
+  switch (router_.state()) {
+    case State::backup: pending_weights_.keep_backup_priority(health_.unclamped); break;
+    case State::master: pending_weights_.keep_priority(health_.unclamped); break;
+    // A tracker with a weight may replace the one that has caused the fault.
+    case State::fault: pending_weights_.keep_priority(0); break;
+    case State::init: break;
+  }
   plan_ = std::move(plan);
   on_new_plan();
   apply({.what = What::reload, .at = now, .config = std::make_shared<const RouterConfig>(router_config(plan_))});
@@ -202,7 +207,8 @@ RouterInput InstanceDriver::fault_input(Instant now) const {
 
 void InstanceDriver::set_health(const Health &evaluated, Instant now) {
   const auto health = pending_weights_.apply(evaluated);
-  if (health == health_) return;
+  // A reload moves the router's priority with the configured one, which a weight may have made up for.
+  if (health == health_ && health.priority == router_.priority()) return;
   // A failing check may be the reason for the stop, so only a lost link ends the wait for a successor.
   if (router_.in_graceful_stop() && std::ranges::none_of(health.faults, blocks_adverts, &Fault::reason)) return;
   const auto before = std::exchange(health_, health);

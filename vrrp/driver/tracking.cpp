@@ -13,12 +13,6 @@ int contribution(const Track &track) {
   return track.reverse ? -track.weight : track.weight;
 }
 
-bool is_fault(const Track &track) {
-  if (track.weight != 0) return false;
-  if (track.reverse) return track.verdict == Verdict::good;
-  return track.verdict == Verdict::bad || track.verdict == Verdict::assumed_bad;
-}
-
 bool is_sound(const Track &track) { return track.verdict == (track.reverse ? Verdict::bad : Verdict::good); }
 
 int sum(const Facts &facts) {
@@ -97,6 +91,12 @@ void ScriptTracker::restore(Verdict verdict) {
   }
 }
 
+bool is_fault(const Track &track) {
+  if (track.weight != 0) return false;
+  if (track.reverse) return track.verdict == Verdict::good;
+  return track.verdict == Verdict::bad || track.verdict == Verdict::assumed_bad;
+}
+
 bool is_pending(const Track &track) { return track.weight == 0 && track.verdict == Verdict::unknown; }
 
 Health evaluate(const Facts &facts) {
@@ -112,12 +112,21 @@ Health evaluate(const Facts &facts) {
 void PendingWeights::keep_priority(int unclamped) {
   kept_priority_ = unclamped;
   range_ = {};
+  may_rise_ = true;
+}
+
+void PendingWeights::keep_backup_priority(int unclamped) {
+  keep_priority(unclamped);
+  may_rise_ = false;
 }
 
 Health PendingWeights::apply(Health health) {
-  if (health.pending == WeightRange{}) kept_priority_.reset();
+  auto range = health.pending;
+  if (!may_rise_ && !health.ready && health.priority != base::owner_priority)
+    range.least -= base::owner_priority.value();
+  if (range == WeightRange{}) kept_priority_.reset();
   if (!kept_priority_) return health;
-  if (std::exchange(range_, health.pending) != health.pending)
+  if (std::exchange(range_, range) != range)
     weight_ = std::clamp(*kept_priority_ - health.unclamped, range_.least, range_.most);
   health.unclamped += weight_;
   health.priority = clamp(health.unclamped);

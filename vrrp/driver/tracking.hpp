@@ -64,6 +64,7 @@ struct Track {
   Verdict verdict = Verdict::unknown;
 };
 
+bool is_fault(const Track &track);
 /// Returns whether the tracker has no result yet, and its result decides about a fault.
 bool is_pending(const Track &track);
 
@@ -118,6 +119,9 @@ class PendingWeights {
  public:
   /// The trackers without a result count so that the priority is as near to this one as their weights allow.
   void keep_priority(int unclamped);
+  /// The same for a backup. A tracker without a weight keeps its priority from rising too, so that it preempts no
+  /// master before that tracker has a result.
+  void keep_backup_priority(int unclamped);
   /// Returns the health with those weights. The other trackers change the priority as always.
   Health apply(Health health);
 
@@ -127,6 +131,7 @@ class PendingWeights {
   /// The range from which `weight_` was chosen.
   WeightRange range_;
   int weight_ = 0;
+  bool may_rise_ = true;
 };
 
 }  // namespace sempervivum::vrrp

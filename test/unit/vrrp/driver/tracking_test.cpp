@@ -171,6 +171,19 @@ TEST_CASE("scripts without a result keep the priority, and hide no change of ano
   CHECK(priority_with(good, Verdict::unknown, good) == 80);
 }
 
+TEST_CASE("the priority of a backup does not rise before a script without a weight has a result") {
+  PendingWeights weights;
+  const auto priority_with = [&](Verdict verdict) {
+    const std::vector<Track> tracks{script(0, verdict)};
+    return int{weights.apply(evaluate({base::Priority{150}, {.name = "eth0"}, tracks, {}})).priority.value()};
+  };
+  weights.keep_backup_priority(200);
+  CHECK(priority_with(Verdict::unknown) == 150);
+  weights.keep_backup_priority(70);
+  CHECK(priority_with(Verdict::unknown) == 70);
+  CHECK(priority_with(good) == 150);
+}
+
 TEST_CASE("tracked objects determine the priority, the faults and the readiness") {
   const auto &row = GENERATE(from_range(priority_cases));
   INFO(row.what);
