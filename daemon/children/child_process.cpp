@@ -4,6 +4,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 
 #include "base/denial.hpp"
@@ -16,6 +17,7 @@
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
 #include "vrrp/plan/stop_hold.hpp"
+#include "vrrp/track/file_monitor.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -26,6 +28,16 @@ std::vector<int> watched_signals() {
 
 /// This is less than any child_wait_time.
 constexpr std::chrono::milliseconds awaited_script_interval{250};
+
+/// Applies init_file when a process starts in a running daemon. Only new files have no value that could be continued.
+void initialise_new_files(boost::asio::io_context &io, base::Log log, const parser::Config &before,
+                          const parser::Config &after) {
+  auto files = vrrp::tracker_plan(after).files;
+  std::erase_if(files, [known = vrrp::tracker_plan(before).files](const vrrp::FilePlan &file) {
+    return std::ranges::count(known, file.path, &vrrp::FilePlan::path) > 0;
+  });
+  vrrp::FileMonitor{io, log, [](const std::string &) {}}.initialise(files);
+}
 
 }  // namespace
 
@@ -49,6 +61,7 @@ ChildProcess::ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole
   } else {
     from_bfd_.emplace(io_, std::move(kind_ == ChildKind::vrrp ? role.vrrp_feed : role.checkers_feed),
                       [this](const SessionReport &report) { engine_.on_bfd_report(report); });
+    if (role.joined) initialise_new_files(io_, log_, role.joined->config, configuration_->config);
   }
   wait_for_reports();
 }
@@ -167,6 +180,7 @@ void ChildProcess::reload(std::string snapshot, const DnsResults &names,
   if (const auto &known = configuration_->names; known.is_host_resolved)
     (*configuration)->names.merge({.mail_server = std::nullopt, .host = known.host});
   (*configuration)->names.merge(names);
+  if (handover_server_) initialise_new_files(io_, log_, configuration_->config, (*configuration)->config);
   if (const auto accepted = engine_.reload(**configuration); !accepted) return done(accepted.error());
   configuration_ = std::move(*configuration);
   runner_.unrunnable().clear();

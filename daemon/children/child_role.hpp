@@ -34,6 +34,8 @@ struct ChildRole {
   base::UniqueFd lease = {};
   /// The configurations that crashed predecessors may have applied, wholly or in part.
   ConfigurationSet crashed_with = {};
+  /// The configuration that the other children have run so far, if this one joins a running daemon.
+  std::shared_ptr<Configuration> joined = {};
 };
 
 }  // namespace sempervivum::daemon

@@ -149,6 +149,7 @@ ExitStatusOrChildRole Supervisor::run(std::function<void(pid_t sender)> on_stop)
   role->configuration->overrides = operators_.stored_overrides();
   role->configuration->inherited_script_delay = restarts_.script_delay();
   role->configuration->joins_running_daemon = has_begun_work_;
+  if (has_begun_work_) role->joined = configurations_.accepted;
   return std::move(*role);
 }
 

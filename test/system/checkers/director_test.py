@@ -197,3 +197,11 @@ def test_an_edited_check_runs_at_once(balancer):
     balancer.wait(BOTH)
     balancer.reload(checked_by("/bin/false"))
     balancer.wait({})
+
+
+def test_a_reload_that_starts_the_checker_process_writes_a_new_init_file(balancer):
+    routing = config.pair(config.V3, 1, 200)
+    balancer.start(routing, WHOLE).wait_logged("Startup complete")
+    tracked = config.block("track_file extra", "file /run/lab/extra", "weight 1", "init_file 4")
+    balancer.reload(routing + tracked + service("192.0.2.1 80", config.block("FILE_CHECK", "track_file extra"), ONE))
+    balancer.wait({ONE: 5})

@@ -6,6 +6,8 @@ import signal
 import pytest
 
 from lab import config, keepalived
+from lab.daemon import OPTIONS
+from system.support.handovers import HANDOVER, restart
 
 NUMBER = "/run/lab/number"
 ADDRESS = config.V3.virtual_address
@@ -107,6 +109,12 @@ def test_a_reload_does_not_write_an_init_file(node):
     node.reload(tracking_file("weight 1", "init_file 7"))
     wait_priority(node, 100)
     assert not node.namespace.path(NUMBER).exists()
+
+
+def test_a_handover_writes_the_init_file_that_it_adds(node):
+    node.start(config.pair(config.V3, 1, 100), HANDOVER).wait_state("MASTER")
+    _, new = restart(node, tracking_file("weight 1", "init_file 7"), OPTIONS)
+    new.wait_logged("resumed as MASTER with priority 107")
 
 
 def test_a_new_vrrp_process_does_not_overwrite_an_init_file(node):
