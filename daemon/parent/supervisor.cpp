@@ -1,6 +1,7 @@
 #include "daemon/parent/supervisor.hpp"
 
 #include <signal.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -58,6 +59,18 @@ std::string remove_server_overrides(const Options &options, const Configuration 
 bool has_own_pid_file(const Options &options) {
   std::error_code missing;
   return options.parent_pid_file && !std::filesystem::equivalent(*options.parent_pid_file, system_pid_path(), missing);
+}
+
+/// A child that runs out of memory dies in various ways. Its configuration is not to blame if the parent gets no memory
+/// either.
+bool is_caused_by_shortage(const ChildDeath &death) {
+  if (death.shortage) return true;
+  if (death.permanent != 0) return false;
+  constexpr std::size_t probe_size = std::size_t{1} << 20U;
+  void *probe = mmap(nullptr, probe_size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  if (probe == MAP_FAILED) return true;
+  munmap(probe, probe_size);
+  return false;
 }
 
 }  // namespace
@@ -310,7 +323,8 @@ void Supervisor::on_death(Child &child, int wait_status) {
   if (!death.text.empty()) log_.error("{}", death.text);
   operators_.add_event(EventKind::process, std::string{child.facts().pid_file},
                        death.text.empty() ? "has ended" : death.text);
-  if (death.shortage && !exited.had_started) return child.retry_start();
+  const bool was_applying_file = !exited.had_started || (configurations_.candidate && options_.respawn);
+  if (was_applying_file && is_caused_by_shortage(death)) return child.retry_start();
   if (options_.respawn && reload_.on_death(child, pid, death.permanent != 0)) return;
   if (death.permanent != 0) return stop(death.permanent, {});
   if (!options_.respawn) {
