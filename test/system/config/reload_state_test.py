@@ -124,11 +124,11 @@ def test_a_reload_produces_the_same_kernel_state_as_a_fresh_start(host, subject)
 
 
 def test_an_instance_stays_in_fault_until_a_replaced_check_has_a_result(node):
-    def text(seconds, *lines):
-        check = config.block("vrrp_script chk", f"script \"/bin/sh -c 'sleep {seconds}; exit 1'\"", "interval 3")
-        return config.whole(check, config.pair_instance(config.V3, 1, 100, config.block("track_script", "chk"), *lines))
-    node.start(text(0)).wait_state("FAULT")
-    node.reload(text(1, "notify_master /usr/bin/true"))
-    failures = lambda: sum("VRRP_Script(chk) failed" in line for line in node.daemon.log)
-    node.lab.watch.until(lambda: failures() == 2, 10, "the result of the new check")
-    assert node.daemon.states() == ["FAULT"]
+    def text(name, seconds, status, *lines):
+        check = config.block(f"vrrp_script {name}", f"script \"/bin/sh -c 'sleep {seconds}; exit {status}'\"", "interval 3")
+        return config.whole(check, config.pair_instance(config.V3, 1, 100, config.block("track_script", name), *lines))
+    node.start(text("chk", 0, 1)).wait_state("FAULT")
+    for name in ("chk", "renamed"):
+        node.reload(text(name, 1, 2, "notify_master /usr/bin/true"))
+        node.daemon.wait_logged(f"Script `{name}` now returning 2")
+        assert node.daemon.states() == ["FAULT"]
