@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -36,6 +37,15 @@ std::vector<int> weights_of(const InstancePlan &plan) {
   for (const auto &tracker : plan.trackers)
     if (tracker.weight != 0) weights.push_back(tracker.weight);
   return weights;
+}
+
+/// Returns the highest priority that a backup can have had, if it has followed its master and would have preempted a
+/// lower one.
+std::optional<base::Priority> backup_priority_limit(const RouterState &memory, const RouterConfig &config) {
+  const bool is_preempting =
+      memory.may_preempt || memory.deadlines[static_cast<std::size_t>(Timer::preempt_delay)] != never;
+  if (memory.state != State::backup || !memory.master || config.nopreempt || is_preempting) return std::nullopt;
+  return memory.master->priority;
 }
 
 }  // namespace
@@ -91,7 +101,11 @@ void InstanceDriver::start(Instant now) {
 
 // The state has no priority. While results are missing, a master assumes the best and any other router the worst.
 void InstanceDriver::resume(const RouterState &memory, const Health &health, Instant now) {
-  pending_weights_.keep_priority(memory.state == State::master ? base::owner_priority.value() : 0);
+  const int worst = health.unclamped + health.pending.least;
+  if (const auto limit = backup_priority_limit(memory, plan_.router))
+    pending_weights_.keep_backup_priority(std::min(worst, int{limit->value()}));
+  else
+    pending_weights_.keep_priority(memory.state == State::master ? base::owner_priority.value() : worst);
   set_initial_health(pending_weights_.apply(health), now);
   Effects effects;
   router_.resume(memory, now, effects);

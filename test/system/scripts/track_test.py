@@ -117,6 +117,20 @@ def test_a_handover_writes_the_init_file_that_it_adds(node):
     new.wait_logged("resumed as MASTER with priority 107")
 
 
+@pytest.mark.parametrize("hands_over", (False, True))
+def test_a_backup_whose_priority_is_raised_waits_for_its_new_check(node, peer, hands_over):
+    peer.start(config.pair(config.V3, 2, 90)).wait_state("MASTER")
+    node.start(config.pair(config.V3, 1, 80), HANDOVER).wait_logged("follows 10.9.0.2")
+    check = config.block("vrrp_script chk", "script \"/bin/sh -c 'sleep 3; exit 1'\"", "interval 10")
+    text = config.whole(check, config.pair_instance(config.V3, 1, 100, config.block("track_script", "chk")))
+    if hands_over:
+        restart(node, text, OPTIONS)
+    else:
+        node.reload(text)
+    node.daemon.wait_state("FAULT")
+    assert not node.lab.capture.adverts(node=node.name)
+
+
 def test_a_new_vrrp_process_does_not_overwrite_an_init_file(node):
     daemon = node.start(tracking_file("weight 1", "init_file 7 overwrite"))
     daemon.wait_state("MASTER")
