@@ -152,11 +152,13 @@ void CommandExecutor::restore(InstanceOverrides overrides, Instant now) {
 }
 
 void CommandExecutor::restore_holds(Instant now) {
-  const InstancesByName all{callbacks_.instances()};
-  for (const auto &hold : overrides_.held())
-    if (auto *instance = all.find(hold.instance); instance != nullptr && !is_master(*instance))
-      instance->router().restore_hold(hold.awaits_other);
+  for (auto *instance : callbacks_.instances())
+    if (!is_master(*instance)) restore_hold(*instance);
   review_holds(now);
+}
+
+void CommandExecutor::restore_hold(InstanceDriver &instance) const {
+  if (const auto *hold = overrides_.hold_of(instance.plan().name)) instance.router().restore_hold(hold->awaits_other);
 }
 
 std::optional<std::string> CommandExecutor::unknown(const OperatorCommand &command) const {

@@ -82,6 +82,8 @@ class CommandExecutor {
   void restore(InstanceOverrides overrides, base::Instant now);
   /// Applies the restored holds. Call it before the instances start, or after they have been resumed.
   void restore_holds(base::Instant now);
+  /// The same for an instance that a reload adds. It may replace a held one under the same name.
+  void restore_hold(InstanceDriver &instance) const;
 
   /// Returns the first name in the command that is neither an instance nor a sync group.
   std::optional<std::string> unknown(const OperatorCommand &command) const;
@@ -93,8 +95,6 @@ class CommandExecutor {
   /// Ends the timed maintenance that is due.
   void expire(base::Instant now);
 
-  /// A reload has removed the instance.
-  void forget(std::string_view instance) { overrides_.release(instance); }
   /// A reload renames instances. Their overrides, and the commands that are under way, follow them.
   void rename(const NewNames &names);
   /// Drops the entries of instances that do not exist, after a start or a reload.

@@ -227,7 +227,6 @@ void Engine::stop_removed(const Instances &before, const PlanDiff &difference, b
     groups_.remove_member(*before[at]);
     before[at]->stop(Event::deleted, now);
     prober_.forget(*before[at]);
-    commands_.forget(before[at]->plan().name);
   }
   deferred_effects_.finish();
 }
@@ -254,6 +253,7 @@ void Engine::start_added(Plan &plan, const PlanDiff &difference, base::Instant n
   for (const auto at : difference.added) {
     instances_[at] = make_instance(std::move(plan.instances[at]));
     apply_binding(*instances_[at]);
+    commands_.restore_hold(*instances_[at]);
   }
   prepare_starts(plan.groups, now);
   groups_.arrange(std::move(plan.groups), instances_, now);

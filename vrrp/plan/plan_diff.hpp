@@ -2,7 +2,7 @@
 ///
 ///   * An instance is known by its InstanceKey, so a new name causes no failover. Neither does adding or removing
 ///     unicast_src_ip. Among instances with equal keys the names decide, and then the order. Holds and maintenance
-///     follow the instance.
+///     follow the instance, and pass to a new instance that replaces it under the same name.
 ///   * A sync group is known by its list of members, or else by its name.
 ///   * A tracked script, process, file or BFD session is known by its name, whatever its settings are.
 ///

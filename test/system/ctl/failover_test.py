@@ -320,6 +320,17 @@ def test_failover_on_a_backup_reports_the_hold(lab, node, peer):
     lab.watch.until(lambda: "now held as backup" in ctl(node, "events")[1], 10, "the hold is an event")
 
 
+def test_a_hold_passes_to_the_instance_that_replaces_the_held_one(lab, node, peer):
+    start_pair(lab, node, peer)
+    assert ctl(node, "failover")[0] == 0
+    node.reload(config.pair(FAST, node.number, 200, "use_vmac"))
+    node.daemon.wait_logged("Reload complete")
+    lab.wait_adverts(30)
+    assert node.daemon.states().count("MASTER") == 1
+    assert ctl(node, "failover", "--back")[0] == 0
+    node.wait_holds(FAST.virtual_address)
+
+
 def test_a_node_in_maintenance_shows_its_master_while_there_is_one(lab, node, peer):
     start_pair(lab, node, peer)
     assert ctl(node, "maintenance", "on")[0] == 0
