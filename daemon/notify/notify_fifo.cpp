@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <signal.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -17,6 +18,7 @@ namespace sempervivum::daemon {
 namespace {
 
 constexpr std::chrono::seconds fifo_script_kill_delay{1};
+constexpr std::chrono::milliseconds last_line_timeout{500};
 constexpr std::chrono::milliseconds poll_interval{10};
 
 base::SystemError fifo_error(const char *action) { return {errno, action}; }
@@ -51,14 +53,23 @@ void FifoReader::start() {
   });
 }
 
-void FifoReader::restart(std::function<void()> ended) {
+void FifoReader::restart(std::function<bool()> has_read_all, std::function<void()> ended) {
   const bool was_restarting = is_restarting();
+  has_read_all_ = std::move(has_read_all);
   ended_ = std::move(ended);
-  if (!was_restarting && !starting_) end_script();
+  if (!was_restarting && !starting_) await_last_line(base::Clock::now() + last_line_timeout);
+}
+
+// The first look is delayed too, because another process may be writing the lines of the same reload.
+void FifoReader::await_last_line(base::Instant latest) {
+  pidfd_.close();
+  lifeline_.call_after(timer_, poll_interval, [this, latest] {
+    if (pid_ == 0 || has_read_all_() || base::Clock::now() >= latest) return end_script();
+    await_last_line(latest);
+  });
 }
 
 void FifoReader::end_script() {
-  pidfd_.close();
   if (pid_ > 0) kill(-pid_, SIGTERM);
   await_end(base::Clock::now() + fifo_script_kill_delay);
 }
@@ -89,7 +100,7 @@ void FifoReader::begin(StartResult spawned) {
   else
     log_.error("Cannot start notify FIFO script {}: {}", command_.path, base::errno_text(spawned.error().code));
   pid_ = spawned ? spawned->pid : 0;
-  if (is_restarting()) return end_script();
+  if (is_restarting()) return await_last_line(base::Clock::now() + last_line_timeout);
   if (!spawned || !spawned->pidfd) return;
   pidfd_.assign(std::move(spawned->pidfd));
   wait();
@@ -153,6 +164,12 @@ bool NotifyFifo::is_unlinked() const {
   return named.st_dev != opened.st_dev || named.st_ino != opened.st_ino;
 }
 
+/// The VRRP process and the checker process both write to notify_fifo, so it can fill while this one is paused.
+bool NotifyFifo::is_empty() const {
+  int unread = 0;
+  return !fifo_.is_open() || ioctl(fifo_.number(), FIONREAD, &unread) != 0 || unread == 0;
+}
+
 base::SystemResult<base::UniqueFd> NotifyFifo::open() {
   const auto *path = settings_.path.c_str();
   if (mkfifo(path, 0644) == 0)
@@ -187,9 +204,10 @@ void NotifyFifo::reload() {
 
 void NotifyFifo::restart_reader() {
   if (!reader_) return;
-  reader_->restart([this] {
+  const auto write_queued = [this] {
     if (!queued_.empty()) wait();
-  });
+  };
+  reader_->restart([this] { return is_empty(); }, write_queued);
 }
 
 /// A line is shorter than PIPE_BUF, so the write is atomic.

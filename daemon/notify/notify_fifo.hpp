@@ -44,12 +44,14 @@ class FifoReader {
   FifoReader(boost::asio::io_context &io, base::Log log, ScriptStarter &starter, base::Command command);
   ~FifoReader();
 
-  /// Sends SIGTERM, and SIGKILL a second later. Calls `ended` when the old script has exited.
-  void restart(std::function<void()> ended);
+  /// Waits briefly for `has_read_all`, because a script that is ended in the middle of a line would leave the rest of
+  /// it to the next one. Then sends SIGTERM, and SIGKILL a second later. Calls `ended` when the old script has exited.
+  void restart(std::function<bool()> has_read_all, std::function<void()> ended);
   bool is_restarting() const { return ended_ != nullptr; }
 
  private:
   void start();
+  void await_last_line(base::Instant latest);
   void end_script();
   void await_end(base::Instant kill_at);
   void begin(StartResult spawned);
@@ -62,6 +64,7 @@ class FifoReader {
   base::Command command_;
   base::Descriptor pidfd_;
   boost::asio::steady_timer timer_;
+  std::function<bool()> has_read_all_;
   std::function<void()> ended_;
   bool starting_ = false;
   ScriptStarter::Id start_ = 0;
@@ -102,6 +105,7 @@ class NotifyFifo {
  private:
   void connect();
   bool is_unlinked() const;
+  bool is_empty() const;
   void restart_reader();
   base::SystemResult<base::UniqueFd> open();
   bool is_paused() const { return reader_ && reader_->is_restarting(); }

@@ -6,7 +6,10 @@
 #include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
+#include <chrono>
+#include <cstdint>
 #include <filesystem>
+#include <fstream>
 
 #include "catch.hpp"
 #include "daemon/temporary_directory.hpp"
@@ -99,6 +102,31 @@ TEST_CASE("the reader script is terminated even if its FIFO is closed right afte
   bool ended = false;
   while (!ended && waitpid(-1, &status, __WALL) > 0) ended = WIFSIGNALED(status) && WTERMSIG(status) == SIGTERM;
   CHECK(ended);
+}
+
+TEST_CASE("a reload lets the reader script read the line of another process, for half a second") {
+  using namespace std::chrono_literals;
+  FifoFixture fixture;
+  auto settings = fixture.settings();
+  const auto starts = fixture.directory.path("starts");
+  settings.reader = base::Command{"/bin/sh", {"sh", "-c", "echo >> $0; exec sleep 20", starts}, geteuid(), getegid()};
+  NotifyFifo fifo{fixture.io, base::Log{fixture.book}, fixture.starter, settings};
+  const auto has_started = [&](std::uintmax_t times) {
+    const auto is_reached = [&] {
+      return std::filesystem::exists(starts) && std::filesystem::file_size(starts) == times;
+    };
+    for (const auto end = base::Clock::now() + 10s; !is_reached() && base::Clock::now() < end;) {
+      fixture.io.restart();
+      fixture.io.run_for(10ms);
+    }
+    return is_reached();
+  };
+  REQUIRE(has_started(1));
+  std::ofstream{fixture.path} << "never read\n";
+  const auto reloaded_at = base::Clock::now();
+  fifo.reload();
+  REQUIRE(has_started(2));
+  CHECK(base::Clock::now() - reloaded_at >= 500ms);
 }
 
 TEST_CASE("lines are queued while a resource shortage prevents opening the FIFO") {
