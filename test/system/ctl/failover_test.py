@@ -331,6 +331,14 @@ def test_a_hold_passes_to_the_instance_that_replaces_the_held_one(lab, node, pee
     node.wait_holds(FAST.virtual_address)
 
 
+def test_an_address_owner_that_replaces_a_held_instance_is_not_held(lab, node, peer):
+    start_pair(lab, node, peer)
+    assert ctl(node, "failover")[0] == 0
+    node.reload(config.pair(FAST, node.number, 255, "use_vmac"))
+    node.wait_holds(FAST.virtual_address)
+    assert "held" not in ctl(node, "show")[1]
+
+
 def test_a_node_in_maintenance_shows_its_master_while_there_is_one(lab, node, peer):
     start_pair(lab, node, peer)
     assert ctl(node, "maintenance", "on")[0] == 0
