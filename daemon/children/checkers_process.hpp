@@ -44,6 +44,7 @@ class CheckersProcess final : public Engine {
   void update_names(const Configuration &configuration) override;
   void on_bfd_report(const SessionReport &report) override;
   void stop(std::function<void()> done) override;
+  void await_successor() override { messenger_.await_successor(); }
   void prepare_hand_over(Successor successor, const std::function<void()> &done) override;
   std::string hand_over() override;
   event::NotifyScripts *notify_scripts() override { return engine_ ? &engine_->notify_scripts() : nullptr; }

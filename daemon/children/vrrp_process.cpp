@@ -193,6 +193,11 @@ std::optional<vrrp::HandoverState> VrrpProcess::inherit(const std::function<void
   return handover_state;
 }
 
+void VrrpProcess::await_successor() {
+  override_relay_->on_parent_leaving();
+  messenger_.await_successor();
+}
+
 std::string VrrpProcess::hand_over() {
   messenger_.keep_fifos();
   return engine_ ? vrrp::encode(engine_->hand_over()) : std::string{};

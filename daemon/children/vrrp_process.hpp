@@ -47,7 +47,7 @@ class VrrpProcess final : public Engine {
   void on_bfd_report(const SessionReport &report) override;
   void stop(std::function<void()> done) override;
   void execute(const ControlCommand &command, const ReplyCallback &answer) override;
-  void await_successor() override { override_relay_->on_parent_leaving(); }
+  void await_successor() override;
   std::string hand_over() override;
   event::NotifyScripts *notify_scripts() override { return engine_ ? &engine_->notify_scripts() : nullptr; }
   std::string unsent_events() const override { return events_.unsent_lines(); }

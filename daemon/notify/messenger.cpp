@@ -54,7 +54,7 @@ void Messenger::configure(const MessengerSettings &settings) {
   fifos_ = std::move(kept);
   for (std::size_t at = 0; at < fifos_.size(); ++at)
     if (fifos_[at])
-      fifos_[at]->reload();
+      fifos_[at]->reload(reader_grace_);
     else
       fifos_[at] = std::make_unique<NotifyFifo>(io_, log_, starter_, settings.fifos[at]);
   ownerless_fifos_ = settings.ownerless_fifos;

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
+#include <chrono>
 #include <memory>
 #include <optional>
 #include <string>
@@ -45,6 +46,8 @@ class Messenger final : public base::Messenger {
 
   void configure(const MessengerSettings &settings);
   void configure_mail(const std::optional<MailSettings> &settings);
+  /// A reload now ends the scripts at once, because they must not take the lines that this process writes at its exit.
+  void await_successor() { reader_grace_ = {}; }
   /// Leaves the FIFOs in the file system at exit, for a handover.
   void keep_fifos() {
     for (const auto &fifo : fifos_) fifo->keep();
@@ -62,6 +65,7 @@ class Messenger final : public base::Messenger {
   boost::asio::io_context &io_;
   base::Log log_;
   ScriptStarter &starter_;
+  base::Duration reader_grace_ = std::chrono::milliseconds{500};
   std::vector<std::unique_ptr<NotifyFifo>> fifos_;
   std::vector<std::string> ownerless_fifos_;
   std::unique_ptr<Mailer> mailer_;

@@ -18,7 +18,6 @@ namespace sempervivum::daemon {
 namespace {
 
 constexpr std::chrono::seconds fifo_script_kill_delay{1};
-constexpr std::chrono::milliseconds last_line_timeout{500};
 constexpr std::chrono::milliseconds poll_interval{10};
 
 base::SystemError fifo_error(const char *action) { return {errno, action}; }
@@ -53,19 +52,21 @@ void FifoReader::start() {
   });
 }
 
-void FifoReader::restart(std::function<bool()> has_read_all, std::function<void()> ended) {
+void FifoReader::restart(base::Duration grace, std::function<bool()> has_read_all, std::function<void()> ended) {
   const bool was_restarting = is_restarting();
+  grace_ends_ = base::Clock::now() + grace;
   has_read_all_ = std::move(has_read_all);
   ended_ = std::move(ended);
-  if (!was_restarting && !starting_) await_last_line(base::Clock::now() + last_line_timeout);
+  if (!was_restarting && !starting_) await_last_line();
 }
 
 // The first look is delayed too, because another process may be writing the lines of the same reload.
-void FifoReader::await_last_line(base::Instant latest) {
+void FifoReader::await_last_line() {
   pidfd_.close();
-  lifeline_.call_after(timer_, poll_interval, [this, latest] {
-    if (pid_ == 0 || has_read_all_() || base::Clock::now() >= latest) return end_script();
-    await_last_line(latest);
+  if (base::Clock::now() >= grace_ends_) return end_script();
+  lifeline_.call_after(timer_, poll_interval, [this] {
+    if (pid_ == 0 || has_read_all_()) return end_script();
+    await_last_line();
   });
 }
 
@@ -100,7 +101,7 @@ void FifoReader::begin(StartResult spawned) {
   else
     log_.error("Cannot start notify FIFO script {}: {}", command_.path, base::errno_text(spawned.error().code));
   pid_ = spawned ? spawned->pid : 0;
-  if (is_restarting()) return await_last_line(base::Clock::now() + last_line_timeout);
+  if (is_restarting()) return await_last_line();
   if (!spawned || !spawned->pidfd) return;
   pidfd_.assign(std::move(spawned->pidfd));
   wait();
@@ -143,7 +144,7 @@ void NotifyFifo::connect() {
     return log_.error("Cannot use notify FIFO {}: {}", settings_.path, refusal_);
   }
   fifo_.assign(std::move(*fifo));
-  if (reader_) return restart_reader();
+  if (reader_) return restart_reader({});
   if (settings_.reader) reader_.emplace(io_, log_, starter_, with_path(*settings_.reader, settings_.path));
   if (!queued_.empty()) wait();
 }
@@ -195,19 +196,20 @@ void NotifyFifo::write(std::string_view line) {
   if (is_paused() || !queued_.empty() || !put(text)) queue(std::move(text));
 }
 
-void NotifyFifo::reload() {
-  if (!is_unlinked()) return restart_reader();
+void NotifyFifo::reload(base::Duration grace) {
+  if (!is_unlinked()) return restart_reader(grace);
   fifo_.close();
   created_ = false;
   connect();
 }
 
-void NotifyFifo::restart_reader() {
+void NotifyFifo::restart_reader(base::Duration grace) {
   if (!reader_) return;
+  const auto has_read_all = [this] { return is_empty(); };
   const auto write_queued = [this] {
     if (!queued_.empty()) wait();
   };
-  reader_->restart([this] { return is_empty(); }, write_queued);
+  reader_->restart(grace, has_read_all, write_queued);
 }
 
 /// A line is shorter than PIPE_BUF, so the write is atomic.

@@ -44,14 +44,14 @@ class FifoReader {
   FifoReader(boost::asio::io_context &io, base::Log log, ScriptStarter &starter, base::Command command);
   ~FifoReader();
 
-  /// Waits briefly for `has_read_all`, because a script that is ended in the middle of a line would leave the rest of
-  /// it to the next one. Then sends SIGTERM, and SIGKILL a second later. Calls `ended` when the old script has exited.
-  void restart(std::function<bool()> has_read_all, std::function<void()> ended);
+  /// Waits up to `grace` for `has_read_all`. Then sends SIGTERM, and SIGKILL a second later. Calls `ended` when the old
+  /// script has exited.
+  void restart(base::Duration grace, std::function<bool()> has_read_all, std::function<void()> ended);
   bool is_restarting() const { return ended_ != nullptr; }
 
  private:
   void start();
-  void await_last_line(base::Instant latest);
+  void await_last_line();
   void end_script();
   void await_end(base::Instant kill_at);
   void begin(StartResult spawned);
@@ -64,6 +64,7 @@ class FifoReader {
   base::Command command_;
   base::Descriptor pidfd_;
   boost::asio::steady_timer timer_;
+  base::Instant grace_ends_;
   std::function<bool()> has_read_all_;
   std::function<void()> ended_;
   bool starting_ = false;
@@ -98,7 +99,9 @@ class NotifyFifo {
   /// Restarts the script at a reload. The FIFO stays open, so other readers see no end of file. Lines are queued until
   /// the old script has exited, because it would consume them without acting on them.
   /// A FIFO that is gone from its path is opened anew.
-  void reload();
+  /// The old script gets up to `grace` to empty the FIFO, because a script that is ended in the middle of a line leaves
+  /// the rest of it to the next one.
+  void reload(base::Duration grace);
   /// Leaves the FIFO in the file system at exit, because the successor and the readers continue to use it.
   void keep() { created_ = false; }
 
@@ -106,7 +109,7 @@ class NotifyFifo {
   void connect();
   bool is_unlinked() const;
   bool is_empty() const;
-  void restart_reader();
+  void restart_reader(base::Duration grace);
   base::SystemResult<base::UniqueFd> open();
   bool is_paused() const { return reader_ && reader_->is_restarting(); }
   [[nodiscard]] bool put(std::string_view bytes);

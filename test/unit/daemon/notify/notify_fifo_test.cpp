@@ -10,8 +10,10 @@
 #include <cstdint>
 #include <filesystem>
 #include <fstream>
+#include <tuple>
 
 #include "catch.hpp"
+#include "daemon/notify/messenger.hpp"
 #include "daemon/temporary_directory.hpp"
 #include "fake_runner.hpp"
 #include "without_descriptors.hpp"
@@ -43,6 +45,16 @@ std::string read_all(const base::UniqueFd &fifo) {
 
 base::UniqueFd open_reader(const std::string &path) {
   return base::UniqueFd{open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC)};
+}
+
+void reap_children_of_other_tests() {
+  while (waitpid(-1, nullptr, __WALL | WNOHANG) > 0) continue;
+}
+
+bool a_child_ends_by_sigterm() {
+  for (int status = 0; waitpid(-1, &status, __WALL) > 0;)
+    if (WIFSIGNALED(status) && WTERMSIG(status) == SIGTERM) return true;
+  return false;
 }
 
 }  // namespace
@@ -91,20 +103,34 @@ TEST_CASE("a file that is not our FIFO is left untouched") {
 }
 
 TEST_CASE("the reader script is terminated even if its FIFO is closed right after the start") {
-  int status = 0;
-  while (waitpid(-1, &status, __WALL | WNOHANG) > 0) continue;  // what other tests have left
+  reap_children_of_other_tests();
   {
     FifoFixture fixture;
     auto settings = fixture.settings();
     settings.reader = base::Command{"/bin/sh", {"sh", "-c", "exec sleep 10"}, geteuid(), getegid()};
     const NotifyFifo fifo{fixture.io, base::Log{fixture.book}, fixture.starter, settings};
   }
-  bool ended = false;
-  while (!ended && waitpid(-1, &status, __WALL) > 0) ended = WIFSIGNALED(status) && WTERMSIG(status) == SIGTERM;
-  CHECK(ended);
+  CHECK(a_child_ends_by_sigterm());
 }
 
-TEST_CASE("a reload lets the reader script read the line of another process, for half a second") {
+TEST_CASE("the reload of a handover ends the reader script at once") {
+  reap_children_of_other_tests();
+  FifoFixture fixture;
+  auto settings = fixture.settings();
+  settings.reader = base::Command{"/bin/sh", {"sh", "-c", "exec sleep 10"}, geteuid(), getegid()};
+  daemon::Messenger messenger{fixture.io, base::Log{fixture.book}, fixture.starter};
+  messenger.configure({{settings}, std::nullopt});
+  // Programs start in the order of the calls, so the reader runs when this one does.
+  bool has_started = false;
+  std::ignore = fixture.starter.start({base::Command{"/bin/true", {"true"}, geteuid(), getegid()}},
+                                      [&](const auto &) { has_started = true; });
+  while (!has_started) REQUIRE(fixture.io.run_one() > 0);
+  messenger.await_successor();
+  messenger.configure({{settings}, std::nullopt});
+  CHECK(a_child_ends_by_sigterm());
+}
+
+TEST_CASE("a reload lets the reader script read the line of another process, for a limited time") {
   using namespace std::chrono_literals;
   FifoFixture fixture;
   auto settings = fixture.settings();
@@ -124,7 +150,7 @@ TEST_CASE("a reload lets the reader script read the line of another process, for
   REQUIRE(has_started(1));
   std::ofstream{fixture.path} << "never read\n";
   const auto reloaded_at = base::Clock::now();
-  fifo.reload();
+  fifo.reload(500ms);
   REQUIRE(has_started(2));
   CHECK(base::Clock::now() - reloaded_at >= 500ms);
 }
