@@ -1,5 +1,8 @@
 """One case of a lasting mistake: makes it in a pair of our daemons, mends it, and judges `health` at each point of rest."""
 
+import contextlib
+
+from faults import routers
 from faults.mistakes import AT_START
 from faults.testbed import QUIET
 from faults.trial import TIMEOUT, Outcome, WrongState
@@ -22,16 +25,22 @@ class Trial:
         for name in "ab":
             lab.node(name, binary, binds={truth.CTL: ctl_beside(binary), **binds}, layers=("/etc",))
             self._execute(name, self._mistake.mend)
+        self._routers = [lab.node(routers.NAME)] if self._mistake.router else []
 
     def run(self):
         late = self._case.place if self._case.moment == AT_START else ""
         self._start([name for name in "ab" if name not in late])
         self._judge(0 if late else REST)
         self.step = "with the mistake"
-        self._change(True)
-        self._start(late)
-        self._judge(REST_WITH_MISTAKE)
-        self.has_harmed = any(health_oracle.troubles(self._observe()))
+        with contextlib.ExitStack() as running:
+            for node in self._routers:
+                running.callback(routers.RunningRouter(node, self._mistake.router).close)
+                self._lab.watch.until(lambda: self._lab.capture.adverts(node=node.name), TIMEOUT, "the router advertises")
+            self._change(True)
+            self._start(late)
+            self._judge(REST_WITH_MISTAKE)
+            nodes = self._observe()
+        self.has_harmed = any(health_oracle.troubles(nodes)) or any(health_oracle.conflicts(nodes))
         if self._case.is_harmful and not self.has_harmed:
             raise WrongState("it has done no harm")
         self.step = "when the mistake is mended"
@@ -65,12 +74,15 @@ class Trial:
         host.namespace.run("sh", "-c", self._case.filled(commands, name))
 
     def _observe(self):
-        return [truth.truth_of_node(node, self._files[name], is_intact=not (self._mistake.faults and name in self._mistaken))
-                for name, node in self._lab.nodes.items()]
+        pair = [truth.truth_of_node(self._lab.nodes[name], file, is_intact=not (self._mistake.faults and name in self._mistaken))
+                for name, file in self._files.items()]
+        return [*pair, *map(truth.truth_of_router, self._routers)]
 
     def _judge(self, rest):
         wrong = truth.judge(self._lab, self._observe, rest, self._prefix)
-        self.notes += [f"{self.step}: {one}: {truth.ask(self._lab.nodes[one.name], self._prefix)}" for one in self._observe()]
+        for one in self._observe():
+            verdict = "a router" if one.is_router else truth.ask(self._lab.nodes[one.name], self._prefix)
+            self.notes.append(f"{self.step}: {one}: {verdict}")
         if wrong:
             raise WrongState(wrong)
 

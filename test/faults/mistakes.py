@@ -8,6 +8,7 @@ import itertools
 import random
 import string
 
+from faults import routers
 from lab import config, wall_clock
 from lab.config import Protocol, block
 
@@ -30,6 +31,7 @@ SETUPS = {
     "unicast": (dataclasses.replace(V3, unicast=True), ()),
     "unicast6": (dataclasses.replace(IPV6, unicast=True), ()),
     "vmac": (V3, ("use_vmac",)),
+    "vmac2": (V2, ("use_vmac",)),
     "vmac6": (IPV6, ("use_vmac",)),
     "nopreempt": (V3, ("nopreempt",)),
     # Node a has the priority 255, and ignores adverts as in strict mode.
@@ -61,6 +63,8 @@ class Mistake:
     then: str = ""
     # Whether it is a reason for FAULT.
     faults: bool = False
+    # A router that is on the link for as long as the mistake lasts.
+    router: routers.Router | None = None
 
 
 def added(*lines):
@@ -89,6 +93,11 @@ def vip_on(device, setups, arp_ignore=0, **more):
 
 def slow_clock(**more):
     return Mistake(make=f"ln -s -- -60 {wall_clock.OFFSET}", mend=f"rm -f {wall_clock.OFFSET}", **more)
+
+
+def beside(router, setups, **more):
+    """At the moment `start` the router is there before both nodes."""
+    return Mistake(setups, router=router, places="ab", **more)
 
 
 ROUTE, RULE = "10.50.0.0/24 dev eth0", "from 10.50.0.0/24"
@@ -161,7 +170,19 @@ STRAY_VIPS = {
     "ignored-vip-on-lo": vip_on("lo", "v3", arp_ignore=1, harms=""),
     "silent-vip-on-lo": vip_on("lo", "ipv6 vmac", harms=""),
 }
-MISTAKES = DROPPED_ADVERTS | UNHEARD_ADVERTS | UNKNOWN_NAMES | STRAY_VIPS
+VIP, FOREIGN_VIP, FOREIGN_VIP6 = V2.virtual_address, "10.9.0.254", "fe80::254"
+ROUTERS = {
+    "md5-master": beside(routers.with_md5(VIP), "v2 pass v3 vmac2"),
+    "other-checksum-master": beside(routers.without_pseudo_header(VIP), "v3 vmac"),
+    # Beside a running master it would never advertise.
+    "silent-master": beside(routers.old_keepalived(VIP), "pass", moments=(AT_START,)),
+    # These belong to another cluster, and do harm only to a VMAC.
+    "foreign-md5": beside(routers.with_md5(FOREIGN_VIP), "v2 v3 vmac2", harms=""),
+    "foreign-checksum": beside(routers.without_pseudo_header(FOREIGN_VIP6), "ipv6 vmac6", harms=""),
+    "carp": beside(routers.carp(FOREIGN_VIP, 0), "v2 v3 vmac2 vmac", harms=""),
+    "carp-with-skew": beside(routers.carp(FOREIGN_VIP, 100), "v2 vmac2", harms=""),
+}
+MISTAKES = DROPPED_ADVERTS | UNHEARD_ADVERTS | UNKNOWN_NAMES | STRAY_VIPS | ROUTERS
 
 
 @dataclasses.dataclass(frozen=True)
@@ -185,7 +206,9 @@ class Case:
 
     @property
     def is_harmful(self):
-        """With nopreempt, node a may stay backup if it starts second."""
+        """With nopreempt, node a may stay backup if it starts second. Every router uses the MAC of a VMAC."""
+        if self.mistake.router and "use_vmac" in SETUPS[self.setup][1]:
+            return True
         return self.place in self.mistake.harms.split() and (self.setup, self.place, self.moment) != ("nopreempt", "a", AT_START)
 
     def filled(self, text, node):

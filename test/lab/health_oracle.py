@@ -6,9 +6,15 @@ A node is a master of a VIP if it advertises the VIP or answers for it. The rule
   * A master that lacks a VIP, route or rule of its file must not say OK.
   * Neither may a node that answers for a VIP which only another node advertises.
   * If none of this is the case, a daemon on an intact host must say OK or WARNING.
+
+A router has no `health` that could report in the place of ours, so two more rules apply beside one:
+
+  * A master must say CRITICAL if a router advertises its VIP.
+  * A node must not say OK if it sends its adverts from the same MAC as a router.
 """
 
 import dataclasses
+import itertools
 import json
 import time
 
@@ -27,7 +33,7 @@ NO_REST = "health cannot be judged, because the nodes do not come to rest"
 class Truth:
     """The real state of a node. `vips` are those of its file, and `advertised` and `answered` are sets of VIPs too.
     `lacks` names what it should have as a master. It `is_asked` if it runs our daemon with a status socket, and it
-    `is_intact` if no link or tracked object has failed."""
+    `is_intact` if no link or tracked object has failed. `macs` are the sources of its adverts."""
 
     name: str
     vips: frozenset = frozenset()
@@ -36,6 +42,8 @@ class Truth:
     lacks: tuple = ()
     is_asked: bool = True
     is_intact: bool = True
+    is_router: bool = False
+    macs: frozenset = frozenset()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -79,8 +87,23 @@ def troubles(nodes):
     yield from ((f"{node.name} is master without {node.lacks[0]}", [node], NOTICE) for node in asked if node.lacks)
 
 
+def conflicts(nodes):
+    """Yields what is wrong between a node and a router, that node, and the levels that it may have."""
+    for router, node in itertools.product([one for one in nodes if one.is_router], [one for one in nodes if one.is_asked]):
+        for vip in sorted(node.advertised & router.advertised):
+            yield f"{router.name} is master of {vip} too", node, (CRITICAL,)
+        for mac in sorted(node.macs & router.macs):
+            yield f"{router.name} uses its MAC {mac} too", node, (WARNING, CRITICAL)
+
+
 def violations(nodes, verdicts):
     """`nodes` has the Truth of each node, and `verdicts` the Verdict of each one that is asked, by its name."""
+    beside_routers = [Violation(f"{node.name} says {verdicts[node.name]}, although {what}")
+                      for what, node, levels in conflicts(nodes) if verdicts[node.name].level not in levels]
+    return beside_routers + general_violations(nodes, verdicts)
+
+
+def general_violations(nodes, verdicts):
     found = list(troubles(nodes))
     if not found:
         return [Violation(f"{node.name} says {verdicts[node.name]}, although all is sound") for node in nodes

@@ -11,11 +11,13 @@ ICMP = 1
 ICMPV6 = 58
 ARP_REQUEST = 1
 NEIGHBOUR_ADVERTISEMENT = 136
+# CARP looks like version 2 with seven addresses, but lacks the authentication data. The bytes after its head are no addresses.
+CARP_WORDS, CARP_BODY = 7, 28
 
 
 @dataclasses.dataclass(frozen=True)
 class Advert:
-    """A VRRP advertisement; `interval` in seconds, `stamp` when its sender sent it."""
+    """A VRRP advertisement; `interval` in seconds, `stamp` when its sender sent it, `mac` the source of its frame."""
 
     stamp: float
     node: str
@@ -27,6 +29,7 @@ class Advert:
     destination: str
     ttl: int
     addresses: tuple
+    mac: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -53,7 +56,8 @@ def decode(frame, stamp, node):
     if len(frame) < 34:
         return None
     reader = ETHERTYPES.get(frame[12:14])
-    return reader(frame[14:], stamp, node) if reader else None
+    value = reader(frame[14:], stamp, node) if reader else None
+    return dataclasses.replace(value, mac=frame[6:12].hex(":")) if isinstance(value, Advert) else value
 
 
 def decode_arp(packet, stamp, node):
@@ -101,7 +105,8 @@ def decode_vrrp(message, stamp, node, source, destination, ttl):
     version, vrid, priority, count = message[0] >> 4, message[1], message[2], message[3]
     interval = message[5] if version == 2 else (struct.unpack_from("!H", message, 4)[0] & 0xFFF) / 100
     width = 16 if ":" in source else 4
-    packed = [message[8 + i * width:8 + (i + 1) * width] for i in range(count)]
+    is_carp = (version, count, len(message)) == (2, CARP_WORDS, 8 + CARP_BODY)
+    packed = [] if is_carp else [message[8 + i * width:8 + (i + 1) * width] for i in range(count)]
     addresses = tuple(str(ipaddress.ip_address(one)) for one in packed if len(one) == width)
     return Advert(stamp, node, version, vrid, priority, interval, source, destination, ttl, addresses)
 

@@ -69,12 +69,12 @@ def truth_of(name, configuration, snapshot, senders, **facts):
     return Truth(name, frozenset(vips), frozenset(advertised), frozenset(answered), tuple(lacks), **facts)
 
 
-def senders_of(node):
-    """Returns the (VRID, family) of the adverts that a node of the laboratory is sending."""
+def current_adverts(node):
+    """Returns the adverts that a node of the laboratory is sending, by their (VRID, family)."""
     node.lab.watch.drain()
     now = time.time()
     last = {(one.vrid, 6 if ":" in one.source else 4): one for one in node.lab.capture.adverts(node=node.name)}
-    return {key for key, one in last.items() if one.priority and now - one.stamp < CURRENT * one.interval}
+    return {key: one for key, one in last.items() if now - one.stamp < CURRENT * one.interval}
 
 
 def truth_of_node(node, configuration, is_ours=True, is_intact=True):
@@ -83,7 +83,19 @@ def truth_of_node(node, configuration, is_ours=True, is_intact=True):
         snapshot = rtnetlink.snapshot(source)
         snapshot["settings"].append(f"all ipv4 arp_ignore = {ARP_IGNORE.read_text().strip()}")
     runs = bool(node.daemons) and node.daemon.exit_code is None
-    return truth_of(node.name, configuration, snapshot, senders_of(node), is_asked=is_ours and runs, is_intact=is_intact)
+    adverts = {key: one for key, one in current_adverts(node).items() if one.priority}
+    return truth_of(node.name, configuration, snapshot, adverts.keys(), is_asked=is_ours and runs, is_intact=is_intact,
+                    macs=frozenset(one.mac for one in adverts.values()))
+
+
+def truth_of_router(node):
+    """The same for a node that has no file. An address that it has advertised counts for as long as it keeps the address,
+    so a master that falls silent stays one. The priority is ignored, because a master of CARP has 0 in that place."""
+    current = current_adverts(node).values()
+    listed = lambda adverts: frozenset(address for one in adverts for address in one.addresses)
+    kept = listed(node.lab.capture.adverts(node=node.name)) & node.addresses.held
+    return Truth(node.name, advertised=listed(current) | kept, answered=kept, is_asked=False, is_router=True,
+                 macs=frozenset(one.mac for one in current))
 
 
 def ask(node, prefix=()):

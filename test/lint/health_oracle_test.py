@@ -2,11 +2,13 @@
 
 import dataclasses
 import json
+import time
+import types
 
 import pytest
 
-from faults import mistakes
-from lab import config, health_oracle, truth
+from faults import mistakes, routers
+from lab import config, health_oracle, packets, truth
 from lab.health_oracle import CRITICAL, NOTICE, NOTICE_OF_NO_MASTER, OK, UNKNOWN, WARNING, Truth, Verdict
 
 VIP = "10.9.0.100"
@@ -46,6 +48,31 @@ SOUND, SPLIT = [master("a"), backup("b")], [master("a"), master("b")]
 def test_the_rules(nodes, levels, expected):
     found = health_oracle.violations(nodes, dict(zip("ab", map(Verdict, levels))))
     assert "; ".join(one.text for one in found) == expected
+
+
+MAC = "00:00:5e:00:01:33"
+MACS = frozenset({MAC})
+WITH_VMAC = [master("a", macs=MACS), backup("b")]
+
+
+def router(*addresses, macs=MACS):
+    return Truth("router", advertised=frozenset(addresses), answered=frozenset(addresses), is_asked=False, is_router=True, macs=macs)
+
+
+@pytest.mark.parametrize("nodes, levels, expected", [
+    ([*SOUND, router(VIP)], (CRITICAL, OK), ""),
+    ([*SOUND, router(VIP)], (WARNING, OK), f"a says WARNING, although router is master of {VIP} too"),
+    ([*SOUND, router(VIP)], (OK, CRITICAL), f"a says OK, although router is master of {VIP} too"),
+    ([backup("a"), backup("b"), router(VIP)], (OK, OK), ""),
+    ([*SOUND, router(mistakes.FOREIGN_VIP)], (OK, WARNING), ""),
+    ([*SOUND, router(mistakes.FOREIGN_VIP)], (CRITICAL, OK), "a says CRITICAL, although all is sound"),
+    ([*WITH_VMAC, router()], (WARNING, OK), ""),
+    ([*WITH_VMAC, router()], (OK, WARNING), f"a says OK, although router uses its MAC {MAC} too"),
+    ([*WITH_VMAC, router()], (CRITICAL, OK), "a says CRITICAL, although all is sound"),
+    ([*WITH_VMAC, router(VIP)], (CRITICAL, OK), ""),
+    ([*WITH_VMAC, router(macs=frozenset())], (OK, OK), "")])
+def test_the_rules_beside_a_router(nodes, levels, expected):
+    test_the_rules(nodes, levels, expected)
 
 
 @pytest.mark.parametrize("status, kinds, expected", [
@@ -96,8 +123,30 @@ def test_a_host_answers_for_a_vip_on_another_interface_without_arp_ignore(settin
     assert observed([f"lo {VIP}/32"], settings=[setting]) == dataclasses.replace(backup("a"), answered=answered)
 
 
-def test_each_mistake_changes_a_file_or_a_host():
-    assert [one.name for one in mistakes.everything() for node in one.place
+def observed_router(kind, age=0, keeps_address=True):
+    """Returns the Truth of a router whose last frame is `age` seconds old."""
+    one = mistakes.ROUTERS[kind].router
+    adverts = [packets.decode(one.frame(), time.time() - age, routers.NAME)]
+    lab = types.SimpleNamespace(watch=types.SimpleNamespace(drain=list), capture=types.SimpleNamespace(adverts=lambda node: adverts))
+    addresses = types.SimpleNamespace(held={one.address} if keeps_address else set())
+    return truth.truth_of_router(types.SimpleNamespace(name=routers.NAME, lab=lab, addresses=addresses))
+
+
+@pytest.mark.parametrize("kind, expected", [
+    ("md5-master", router(VIP)), ("other-checksum-master", router(VIP)), ("silent-master", router(VIP)),
+    ("foreign-md5", router(mistakes.FOREIGN_VIP)), ("carp", router()), ("carp-with-skew", router()),
+    ("foreign-checksum", router(mistakes.FOREIGN_VIP6, macs=frozenset({"00:00:5e:00:02:33"})))])
+def test_a_router_is_master_of_what_its_frames_list(kind, expected):
+    assert observed_router(kind) == expected
+
+
+def test_a_silent_router_is_master_for_as_long_as_it_keeps_the_vip():
+    assert observed_router("silent-master", age=60) == router(VIP, macs=frozenset())
+    assert observed_router("silent-master", age=60, keeps_address=False) == router(macs=frozenset())
+
+
+def test_each_mistake_changes_a_file_or_a_host_or_adds_a_router():
+    assert [one.name for one in mistakes.everything() for node in one.place if not one.mistake.router
             if one.file(node, True) == one.file(node, False) and not one.filled(one.mistake.make, node)] == []
 
 
