@@ -37,6 +37,8 @@ if get_option('systemd').allowed()
       install_data(unit, install_dir: unit_dir, install_tag: 'service')
     endif
   endforeach
+  # This example is not with the documents, because minimal systems leave those out.
+  install_data('systemd/without-root.conf', install_dir: datadir / 'sempervivum', install_tag: 'service')
 endif
 
 if get_option('sysv').disable_auto_if(get_option('prefix') != '/usr').allowed()
