@@ -1,10 +1,12 @@
 #include "daemon/api/override_files.hpp"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
+#include <optional>
 #include <system_error>
 #include <utility>
 
@@ -54,14 +56,23 @@ std::string state_file_text(const char *key, const InstanceOverrides::List &over
   return json::serialize(json::object{{"version", 1}, {key, list_of(overrides)}}) + "\n";
 }
 
-base::SystemResult<void> save(const std::string &path, const char *key, const InstanceOverrides::List &overrides) {
+std::optional<uid_t> owner_of_directory(const std::string &file) {
+  struct stat status {};
+  if (stat(std::filesystem::path{file}.parent_path().c_str(), &status) != 0) return std::nullopt;
+  return status.st_uid;
+}
+
+base::SystemResult<void> save(const std::string &path, const char *key, const InstanceOverrides::List &overrides,
+                              FileOwner owner) {
   base::repair_directory_of(path);
   // On a read-only file system unlink fails even if there is no such file.
   if (overrides.empty() && access(path.c_str(), F_OK) != 0 && base::is_missing(errno)) return {};
   if (overrides.empty() && (unlink(path.c_str()) == 0 || errno == ENOENT)) return {};
   if (overrides.empty()) return base::unexpected(base::SystemError{errno, "write " + path});
   if (auto created = base::create_directory_of(path); !created) return created;
-  return base::replace_file(path, state_file_text(key, overrides), {.mode = base::owner_only, .sync = true});
+  const auto user = owner == FileOwner::of_directory ? owner_of_directory(path) : std::nullopt;
+  return base::replace_file(path, state_file_text(key, overrides),
+                            {.mode = base::owner_only, .sync = true, .owner = user});
 }
 
 }  // namespace
@@ -116,14 +127,16 @@ StoredOverrides load_overrides(const OverrideFiles &files) {
     base::repair_directory_of(path);
     const auto text = base::read_file(path);
     if (!text && !base::is_missing(text.error().code)) record.read_errors.push_back(text.error());
+    if (!text && access(path.c_str(), F_OK) == 0) record.unreadable = path;
     if (text && !read_overrides(*text, record.overrides)) record.damaged = path;
   }
   return record;
 }
 
-base::SystemResult<void> save_overrides(const OverrideFiles &files, const InstanceOverrides &overrides) {
-  auto held = save(files.held, held_key, overrides.held());
-  auto maintenance = save(files.maintenance, maintenance_key, overrides.maintenance());
+base::SystemResult<void> save_overrides(const OverrideFiles &files, const InstanceOverrides &overrides,
+                                        FileOwner owner) {
+  auto held = save(files.held, held_key, overrides.held(), owner);
+  auto maintenance = save(files.maintenance, maintenance_key, overrides.maintenance(), owner);
   return maintenance ? std::move(held) : std::move(maintenance);
 }
 

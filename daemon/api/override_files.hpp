@@ -5,6 +5,7 @@
 /// A missing, unreadable or damaged file reads as empty. `keepalivedctl` writes the same files for a stopped daemon.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,9 +36,15 @@ struct StoredOverrides {
   /// The path of a file that exists but cannot be parsed; otherwise empty.
   std::string damaged;
   std::vector<base::SystemError> read_errors;
+  /// The path of a file that is known to exist and cannot be read; otherwise empty.
+  std::string unreadable;
 };
 StoredOverrides load_overrides(const OverrideFiles &files);
+
+/// A daemon without root owns the directory, and must be able to read what root has written for it.
+enum class FileOwner : std::uint8_t { writer, of_directory };
 /// Replaces each file atomically, or removes it if it would have no entries.
-base::SystemResult<void> save_overrides(const OverrideFiles &files, const vrrp::InstanceOverrides &overrides);
+base::SystemResult<void> save_overrides(const OverrideFiles &files, const vrrp::InstanceOverrides &overrides,
+                                        FileOwner owner = FileOwner::writer);
 
 }  // namespace sempervivum::daemon

@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -26,6 +27,8 @@ struct FileReplacement {
   /// If it is set, it moves the complete temporary file to the path in place of rename(). It returns false with errno
   /// set on failure.
   std::function<bool(const std::string &temporary)> move_into_place{};
+  /// The user to whom the file is given, if this process has the right to do so.
+  std::optional<uid_t> owner{};
 };
 
 /// Replaces a file atomically with a new one of this process's user. The temporary file is in the same directory and

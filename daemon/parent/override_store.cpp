@@ -19,7 +19,15 @@ OverrideStore::OverrideStore(boost::asio::io_context &io, base::Log log, const s
   if (!record.damaged.empty()) log_.warning("Saved holds or maintenance are lost: {} is damaged", record.damaged);
   for (const auto &error : record.read_errors)
     log_.error("Saved holds or maintenance cannot be applied: {}", error.message());
+  unreadable_ = record.unreadable;
   text_ = written_ = to_json(record.overrides);
+}
+
+void OverrideStore::add_problems(std::vector<base::Problem> &problems) const {
+  if (unreadable_.empty()) return;
+  problems.push_back({base::HealthLevel::warning,
+                      "saved holds or maintenance are not applied: " + unreadable_ + " cannot be read",
+                      base::ProblemKind::state_unreadable});
 }
 
 void OverrideStore::keep(std::string text) {
@@ -58,6 +66,7 @@ void OverrideStore::finish(const std::optional<std::string> &error) {
     log_.error("Holds and maintenance cannot be saved and will be forgotten at a restart: {}",
                error.value_or("the write did not complete within 5 s"));
   if (!failed_ && retry_.is_failing()) log_.info("Holds and maintenance are saved now");
+  if (!failed_) unreadable_.clear();
   // A process that waits for a disk may not be killable, so after a timeout more of them would only pile up.
   const bool timed_out = base::Clock::now() - write_began_ >= store_write_timeout;
   if (failed_ && !timed_out)

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "base/problem.hpp"
 #include "base/retry.hpp"
 #include "daemon/api/override_files.hpp"
 #include "daemon/ipc/side_process.hpp"
@@ -32,6 +33,8 @@ class OverrideStore {
   void keep(std::string text);
   /// Calls `done` when the current state has been written, or writing has failed.
   void when_written(std::function<void(bool written)> done);
+  /// Adds a file that could not be read at the start, until a later write has replaced it.
+  void add_problems(std::vector<base::Problem> &problems) const;
 
  private:
   void write();
@@ -40,6 +43,7 @@ class OverrideStore {
   boost::asio::io_context &io_;
   base::Log log_;
   OverrideFiles files_;
+  std::string unreadable_;
   std::string text_;
   /// The text of the last write, which is on disk unless `failed_` is set.
   std::string written_;

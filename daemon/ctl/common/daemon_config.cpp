@@ -39,10 +39,11 @@ void add_replaced_daemon(pid_t process, DaemonConfig &config) {
     config.warning += (config.warning.empty() ? "" : "\n") + replaced.error();
 }
 
-/// keepalivedctl has no TLS library, so only the daemon knows whether the contents of those files are valid.
-void add_ssl_problems(const daemon::StatusPage &page, std::string &warning) {
+/// Adds what only the daemon knows. keepalivedctl has no TLS library, and it may have rights that the daemon lacks.
+void add_daemons_problems(const daemon::StatusPage &page, std::string &warning) {
+  using enum daemon::ProblemKind;
   for (const auto &problem : page.problems)
-    if (problem.kind == daemon::ProblemKind::ssl_file)
+    if (problem.kind == ssl_file || problem.kind == script_unusable || problem.kind == check_dropped)
       warning += fmt::format("{}warning: the running daemon reports {}", warning.empty() ? "" : "\n", problem.text);
 }
 
@@ -76,7 +77,7 @@ base::Expected<DaemonConfig, std::string> daemon_config(const std::string &socke
   const auto page = status_page_in(request_status(path)).value_or(daemon::StatusPage{});
   if (const auto process = daemon_pid_for(path); page.daemon.config_file || process != 0) {
     auto config = config_of_daemon(page.daemon, process);
-    if (config) add_ssl_problems(page, config->warning);
+    if (config) add_daemons_problems(page, config->warning);
     return config;
   }
   if (!socket.empty())

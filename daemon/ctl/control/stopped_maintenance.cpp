@@ -110,7 +110,7 @@ int store_maintenance(const Invocation &invocation, const MaintenanceChange &cha
     else
       overrides.end_maintenance(name);
   }
-  const auto saved = daemon::save_overrides(files, overrides);
+  const auto saved = daemon::save_overrides(files, overrides, daemon::FileOwner::of_directory);
   if (!saved) return fail_with(exit_no, fmt::format("{}, and {}", not_running, saved.error().message()));
   const auto who = change.names.empty() ? std::string{"it"} : fmt::format("{}", fmt::join(*instances, ", "));
   print(fmt::format("{}: {} will be in {} when it starts\n", not_running, who, change.on ? "maintenance" : "service"));

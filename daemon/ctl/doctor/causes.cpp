@@ -76,6 +76,8 @@ std::string_view help_for(ProblemKind kind) {
       return "if no node is the primary, promote one; otherwise run keepalivedctl doctor on the primary";
     case ProblemKind::link_down: return "with dont_track_primary that is no fault, so a peer that runs is master too";
     case ProblemKind::role_check_unknown: return "correct the option, and restart keepalived";
+    case ProblemKind::state_unreadable:
+      return "give the file to the daemon's user or remove it, and restart keepalived";
     case ProblemKind::no_vip: return "add a virtual_ipaddress block, or no_virtual_ipaddress if that is intended";
     case ProblemKind::vrid_in_use:
       return "if that is another cluster, give this one a free virtual_router_id\n"

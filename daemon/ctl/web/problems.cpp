@@ -40,6 +40,7 @@ constexpr std::array general_texts{
     GeneralText{ProblemKind::nothing_runs, "the daemon runs no instance and no service"},
     GeneralText{ProblemKind::feature_missing, "a configured feature is not available"},
     GeneralText{ProblemKind::service_missing, "a service is missing from IPVS, or empty"},
+    GeneralText{ProblemKind::state_unreadable, "saved holds or maintenance cannot be read"},
     GeneralText{ProblemKind::not_checked, "the check of a real server cannot run"}};
 
 constexpr std::array public_faults{FaultReason::interface_missing,
