@@ -234,7 +234,7 @@ void HealthCheck::recent_trouble(const InstanceStatus &instance) {
   const auto &name = instance.name;
   if (!instance.refused.empty()) warn(Kind::kernel_error, fmt::format("{}: {}", name, instance.refused.front()));
   for (const auto &router : instance.heard)
-    if (router.is_foreign() && router.is_current(now_))
+    if (router.is_foreign() && router.other_vips && router.is_current(now_))
       warn(Kind::vrid_in_use, fmt::format("{} ignores {}, which uses VRID {} for other VIPs", name,
                                           router.address.to_string(), instance.vrid.value()));
   if (instance.second_master) return;

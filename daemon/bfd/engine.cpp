@@ -46,6 +46,7 @@ struct Engine::Running {
   bool started = false;
   /// The session was up in a process that has died.
   bool resumes = false;
+  base::LineLimit refusal_limit{};
   event::Alarm alarm;
 };
 
@@ -254,7 +255,19 @@ Engine::Running *Engine::find(std::uint16_t port, const Packet &packet, const Ar
   return at == sessions_.end() ? nullptr : at->get();
 }
 
+/// A refused packet of a neighbour explains why its session stays down.
+void Engine::warn_of_neighbour(const Reject &reject, const Arrival &arrival) {
+  // After our restart the neighbour uses the old discriminator until its detection time is over.
+  if (reject.reason == RejectReason::no_session && reject.found != 0) return;
+  const auto now = base::Clock::now();
+  for (const auto &one : sessions_)
+    if (one->plan.neighbor == arrival.source && one->session.state() != State::up && one->refusal_limit.admit(now))
+      log_.warning("BFD session {} is down, and a packet of its neighbour {} was refused: {}", one->plan.name,
+                   arrival.source.to_string(), to_string(reject));
+}
+
 void Engine::refuse(const Reject &reject, const Arrival &arrival) {
+  warn_of_neighbour(reject, arrival);
   if (!reject_limits_[static_cast<std::size_t>(reject.reason)].admit(base::Clock::now())) return;
   const auto words = to_string(reject);
   const auto source = arrival.source.to_string();

@@ -84,6 +84,7 @@ class Engine {
   void on_send_result(Running &one, int error);
   void receive(std::uint16_t port, const Arrival &arrival);
   Running *find(std::uint16_t port, const Packet &packet, const Arrival &arrival) const;
+  void warn_of_neighbour(const Reject &reject, const Arrival &arrival);
   void refuse(const Reject &reject, const Arrival &arrival);
   std::uint32_t choose_discriminator() const;
 

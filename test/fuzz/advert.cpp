@@ -1,5 +1,6 @@
 // Any bytes as a VRRP message, from any sender: decode() reads nothing outside
-// them, and what it accepts survives being written and read again.
+// them, and what it accepts survives being written and read again. Neither does
+// read_claimed(), which must agree with decode() on each valid advert.
 //
 // Input: one byte of flags, then the message. A fuzzer hardly guesses
 // checksums, so one flag makes the target correct the checksum.
@@ -92,6 +93,18 @@ void require_round_trip(const Advert &advert, const Arrival &arrival, ChecksumSc
   require(again && same(advert, *again));
 }
 
+void require_sound_claim(const Bytes &message, base::Family family, const Advert *valid) {
+  const auto claimed = read_claimed(message, family);
+  require(claimed.has_value() == (message.size() >= 8));
+  if (!claimed) return;
+  const auto &listed = claimed->addresses;
+  require(listed.size() <= claimed->address_count && 8 + listed.packed().size() <= message.size());
+  for (std::size_t at = 0; at < listed.size(); ++at) require(listed.contains(listed[at]));
+  if (valid == nullptr) return;
+  require(!claimed->is_carp && claimed->vrid == valid->vrid && claimed->priority == valid->priority &&
+          claimed->interval == valid->interval && std::ranges::equal(listed.packed(), valid->addresses.packed()));
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t *data, std::size_t size) {
@@ -107,6 +120,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t *data, std::size_t size
   const auto advert = decode(message, arrival);
   // A message with a corrected checksum may be rejected for any other reason.
   require(advert || !given.fix_checksum || advert.error() != RejectReason::checksum);
+  require_sound_claim(message, arrival.source.family(), advert ? &*advert : nullptr);
   if (!advert) return 0;
   require_round_trip(*advert, arrival, scope);
   const std::array<std::byte, 32> own{};

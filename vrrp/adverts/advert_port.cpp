@@ -183,13 +183,11 @@ void AdvertPort::report(const base::SystemResult<void> &sent) {
 
 void AdvertPort::receive(Bytes packet, const Arrival &arrival) {
   const auto opened = open(packet, arrival);
-  if (!opened)
-    return reject(opened.error(), arrival,
-                  opened.error() == RejectReason::ttl && !is_rival_but_for_ttl(packet, arrival));
+  if (!opened) return reject(opened.error(), packet, arrival);
   const auto &theirs = opened->advert.addresses;
   const AddressList ours{owner_.plan.family, packed_addresses_};
   Mismatch found;
-  if (const auto reason = validate(*opened, found)) return reject(*reason, arrival, !may_be_rival(opened->advert));
+  if (const auto reason = validate(*opened, found)) return reject(*reason, packet, arrival);
   if (!members_.admit(owner_.plan, arrival.source, theirs)) return ignore_foreign(theirs, arrival);
   log_differences(found, *opened);
   const HeardAdvert advert{arrival.source, opened->advert.priority, opened->advert.interval};
@@ -201,17 +199,15 @@ void AdvertPort::receive(Bytes packet, const Arrival &arrival) {
   owner_.listener.on_advert(advert, arrival, missing);
 }
 
-/// An advert with none of our VIPs comes from another cluster, and a resignation from no master.
-bool AdvertPort::may_be_rival(const Advert &advert) const {
+/// If either side has no VIPs, the clusters cannot be told apart.
+Rejection::Sender AdvertPort::sender_of(const ClaimedAdvert &claimed, const base::IpAddress &source) const {
+  using enum Rejection::Sender;
+  if (claimed.is_carp) return carp;
+  if (is_foreign_advert(owner_.plan, source, claimed.addresses)) return other_cluster;
+  const bool is_own = source == source_ && claimed.priority == owner_.router.priority();
+  if (is_own || claimed.priority == base::resign_priority) return other;
   const AddressList ours{owner_.plan.family, packed_addresses_};
-  return advert.priority != base::resign_priority &&
-         (advert.addresses.size() == 0 || ours.size() == 0 || advert.addresses.shares_any(ours));
-}
-
-bool AdvertPort::is_rival_but_for_ttl(Bytes packet, Arrival arrival) const {
-  arrival.ttl = required_ttl;
-  const auto advert = decode(packet, arrival, trailer_ ? Trailer::hmac : Trailer::none);
-  return advert && may_be_rival(*advert);
+  return claimed.address_count == 0 || ours.size() == 0 || claimed.addresses.shares_any(ours) ? master : other;
 }
 
 /// Verifies and removes the authentication header, if there is one, and decodes the advert.
@@ -263,27 +259,33 @@ std::optional<RejectReason> AdvertPort::validate(const Opened &opened, Mismatch 
   return trailer_->verify(opened.message, opened.advert.trailer, opened.arrival.source, wall_time());
 }
 
-void AdvertPort::count_rejected(RejectReason reason, const Arrival &arrival, bool is_foreign) {
-  owner_.counters.count(reason);
-  owner_.listener.on_rejected(reason, arrival, is_foreign);
-  if (reason != RejectReason::own_packet) heard_.record_rejected(arrival.source, reason, arrival.at);
-  owner_.counters.last_rejected = reason;
+void AdvertPort::count_rejected(const Rejection &rejection, const Arrival &arrival) {
+  owner_.counters.count(rejection.reason);
+  owner_.counters.last_rejected = rejection.reason;
+  if (rejection.reason == RejectReason::own_packet) return;
+  owner_.listener.on_rejected(rejection, arrival, heard_.record_rejected(arrival.source, rejection, arrival.at));
 }
 
 void AdvertPort::ignore_foreign(const AddressList &vips, const Arrival &arrival) {
-  count_rejected(RejectReason::address_list, arrival, true);
+  count_rejected({RejectReason::address_list, Rejection::Sender::other_cluster}, arrival);
   if (admit(RejectReason::address_list, arrival))
     owner_.log.warning("({}) ignoring the adverts of {}: it uses VRID {} for {}, and for none of our VIPs",
                        owner_.plan.name, arrival.source.to_string(), owner_.plan.router.vrid.value(),
                        vips[0].to_string());
 }
 
-void AdvertPort::reject(RejectReason reason, const Arrival &arrival, bool is_foreign) {
-  count_rejected(reason, arrival, is_foreign);
+void AdvertPort::reject(RejectReason reason, Bytes packet, const Arrival &arrival) {
+  const auto &plan = owner_.plan;
+  Rejection rejection{.reason = reason};
+  if (const auto claimed = read_claimed(advert_in(packet, advert_protocol(plan)), plan.family)) {
+    rejection.sender = sender_of(*claimed, arrival.source);
+    rejection.interval = std::max<base::Duration>(claimed->interval, plan.router.advert_interval);
+  }
+  count_rejected(rejection, arrival);
   const auto suppressed = admit(reason, arrival);
   if (!suppressed) return;
-  const auto &words = describe(reason).text;
-  const auto &name = owner_.plan.name;
+  const auto words = rejection.text();
+  const auto &name = plan.name;
   if (*suppressed > 0)
     owner_.log.warning("({}) dropped {} more adverts since the last message: {}", name, *suppressed, words);
   owner_.log.warning("({}) dropped an advert from {}: {}", name, arrival.source.to_string(), words);
@@ -306,6 +308,8 @@ void AdvertPort::log_differences(const Mismatch &found, const Opened &opened) {
     owner_.log.warning("({}) {} advertises every {} s, but our advert_int is {} s", owner_.plan.name,
                        arrival.source.to_string(), base::in_seconds(opened.advert.interval),
                        base::in_seconds(owner_.plan.router.advert_interval));
+  if (has_other_checksum(owner_.plan, opened.advert) && admit(RejectReason::checksum, arrival))
+    owner_.log.warning("({}) {} {}", owner_.plan.name, arrival.source.to_string(), other_checksum_text(owner_.plan));
 }
 
 }  // namespace sempervivum::vrrp

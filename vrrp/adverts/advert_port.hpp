@@ -46,9 +46,9 @@ class AdvertPort final : private Endpoint::Subscriber {
     /// `missing`: a VIP that the sender lacks. It is looked for only during a switchover.
     virtual void on_advert(const HeardAdvert &advert, const Arrival &arrival,
                            const std::optional<base::IpAddress> &missing) = 0;
-    /// Called for each rejected advert.
-    /// `is_foreign`: the advert is a resignation, or belongs to another cluster with the same VRID.
-    virtual void on_rejected(RejectReason reason, const Arrival &arrival, bool is_foreign) = 0;
+    /// Called for each rejected advert but our own.
+    /// `is_of_master`: its sender keeps advertising one of our VIPs.
+    virtual void on_rejected(const Rejection &rejection, const Arrival &arrival, bool is_of_master) = 0;
   };
   /// The parts of the instance that the port uses. All of them outlive the port.
   struct Owner {
@@ -120,15 +120,14 @@ class AdvertPort final : private Endpoint::Subscriber {
   void report(const base::SystemResult<void> &sent) override;
 
   void receive(std::span<const std::byte> packet, const Arrival &arrival) override;
-  bool may_be_rival(const Advert &advert) const;
-  bool is_rival_but_for_ttl(std::span<const std::byte> packet, Arrival arrival) const;
+  Rejection::Sender sender_of(const ClaimedAdvert &claimed, const base::IpAddress &source) const;
   base::Expected<Opened, RejectReason> open(std::span<const std::byte> packet, const Arrival &arrival);
   base::Expected<Advert, RejectReason> read(std::span<const std::byte> message, const Arrival &arrival);
   Expectation expectation(const Arrival &arrival) const;
   std::optional<RejectReason> validate(const Opened &opened, Mismatch &found);
-  void reject(RejectReason reason, const Arrival &arrival, bool is_foreign);
+  void reject(RejectReason reason, std::span<const std::byte> packet, const Arrival &arrival);
   void ignore_foreign(const AddressList &vips, const Arrival &arrival);
-  void count_rejected(RejectReason reason, const Arrival &arrival, bool is_foreign);
+  void count_rejected(const Rejection &rejection, const Arrival &arrival);
   std::optional<std::uint64_t> admit(RejectReason reason, const Arrival &arrival);
   void log_differences(const Mismatch &found, const Opened &opened);
 

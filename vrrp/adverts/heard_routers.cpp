@@ -12,10 +12,19 @@ void HeardRouters::record(const base::IpAddress &sender, base::Priority priority
   router.other_vips = other_vips;
 }
 
-void HeardRouters::record_rejected(const base::IpAddress &sender, RejectReason reason, base::Instant at) {
+bool HeardRouters::record_rejected(const base::IpAddress &sender, const Rejection &rejection, base::Instant at) {
+  // A sender that is silent for longer has stopped advertising.
+  constexpr int max_silent_intervals = 4;
+  const auto known = std::ranges::find(heard_, sender, &HeardRouter::address);
+  const auto silence = known == heard_.end() ? base::Duration::max() : at - known->at;
+  const bool is_replay =
+      rejection.reason == RejectReason::auth_ext_replay || rejection.reason == RejectReason::auth_sequence;
+  if (is_replay && silence < rejection.interval && !known->rejected) return false;
   auto &router = find_or_add(sender, at);
-  router.rejected = reason;
-  router.other_vips = reason == RejectReason::address_list;
+  const auto before = std::exchange(router.rejected, rejection);
+  router.other_vips = rejection.reason == RejectReason::address_list;
+  return rejection.sender == Rejection::Sender::master && before && before->sender == rejection.sender &&
+         silence < max_silent_intervals * rejection.interval;
 }
 
 HeardRouter &HeardRouters::find_or_add(const base::IpAddress &sender, base::Instant at) {

@@ -6,8 +6,10 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <span>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -18,14 +20,32 @@
 
 namespace sempervivum::vrrp {
 
+/// A dropped packet with an instance's VRID. Its sender is judged by what it claims, and not by the reason.
+struct Rejection {
+  enum class Sender : std::uint8_t {
+    other,          // it resigns, is this instance, or cannot be told
+    master,         // it advertises one of the instance's VIPs
+    other_cluster,  // it advertises only other addresses
+    carp,
+  };
+
+  RejectReason reason = RejectReason::truncated;
+  Sender sender = Sender::other;
+  /// The longer of its advert interval and ours.
+  base::Duration interval{};
+
+  bool is_foreign() const { return sender == Sender::other_cluster || sender == Sender::carp; }
+  std::string_view text() const { return sender == Sender::carp ? "it is CARP, and not VRRP" : describe(reason).text; }
+};
+
 struct HeardRouter {
   base::IpAddress address;
   /// The arrival of the last advert.
   base::Instant at{};
   /// The priority of the last accepted advert, if there was one.
   std::optional<base::Priority> priority{};
-  /// The reason why the last advert was rejected, if it was.
-  std::optional<RejectReason> rejected{};
+  /// Set if the last advert was rejected.
+  std::optional<Rejection> rejected{};
   /// The last advert listed other VIPs than ours, and was accepted or was rejected for that reason.
   bool other_vips = false;
 };
@@ -35,7 +55,9 @@ class HeardRouters {
   static constexpr std::size_t max_routers = 8;
 
   void record(const base::IpAddress &sender, base::Priority priority, base::Instant at, bool other_vips = false);
-  void record_rejected(const base::IpAddress &sender, RejectReason reason, base::Instant at);
+  /// Returns whether the sender keeps advertising one of our VIPs. A single packet may have crossed our first advert.
+  /// A copy of an advert that was just accepted is not recorded.
+  bool record_rejected(const base::IpAddress &sender, const Rejection &rejection, base::Instant at);
   std::span<const HeardRouter> all() const { return heard_; }
 
  private:

@@ -15,8 +15,7 @@ constexpr std::size_t default_receive_buffer = std::size_t{1} << 20;
 
 /// Skips the authentication header, if there is one.
 base::Vrid vrid_of(const SocketKey &key, std::span<const std::byte> message) {
-  const auto before = key.protocol == ah_protocol ? ah_header_size : 0;
-  return claimed_vrid(message.subspan(std::min(before, message.size())));
+  return claimed_vrid(advert_in(message, key.protocol));
 }
 
 }  // namespace

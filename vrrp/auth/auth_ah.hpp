@@ -17,6 +17,7 @@
 /// Thread: one at a time.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -33,6 +34,11 @@ namespace sempervivum::vrrp {
 inline constexpr std::uint8_t ah_protocol = 51;
 using base::ah_header_size;
 using AhHeader = std::array<std::byte, ah_header_size>;
+
+/// Returns the advert in an IP payload of this protocol, without any authentication header.
+inline std::span<const std::byte> advert_in(std::span<const std::byte> payload, std::uint8_t protocol) {
+  return protocol == ah_protocol ? payload.subspan(std::min(payload.size(), ah_header_size)) : payload;
+}
 
 /// The authentication header of one instance. Its sequence number survives a reload.
 class AhAuth {

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <optional>
 #include <span>
+#include <string_view>
 #include <vector>
 
 #include "vrrp/auth/auth_ah.hpp"
@@ -30,6 +31,18 @@ inline std::uint8_t advert_protocol(const InstancePlan &plan) {
 inline bool may_have_old_checksum(const InstancePlan &plan, RejectReason reason) {
   return reason == RejectReason::checksum && plan.unicast() && plan.family == base::Family::ipv4 &&
          plan.router.version == Version::v3 && plan.old_checksum != OldChecksum::never;
+}
+
+/// Returns whether the advert has the form of checksum that the instance does not send. We accept both forms, but its
+/// sender may not.
+inline bool has_other_checksum(const InstancePlan &plan, const Advert &advert) {
+  return advert.checksum.value_or(plan.checksum) != plan.checksum;
+}
+/// Describes that form after the name of the sender, with the remedy.
+inline std::string_view other_checksum_text(const InstancePlan &plan) {
+  if (plan.checksum == ChecksumScope::with_pseudo_header)
+    return "computes its checksum without the pseudo header, and may drop our adverts: set v3_checksum_as_v2";
+  return "computes its checksum with the pseudo header, and may drop our adverts: remove v3_checksum_as_v2";
 }
 
 /// Returns the first advertised VIP of the plan that another router's advert does not list. An advert that is full at

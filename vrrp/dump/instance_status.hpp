@@ -117,15 +117,18 @@ struct HeardStatus {
   std::optional<base::Priority> priority{};
   /// The reason why the advert was dropped. It is text because another version may have other reasons.
   std::optional<std::string> rejected{};
-  /// The last advert listed other VIPs than the instance has, and was accepted or was dropped for that reason.
+  /// The last advert listed other VIPs than the instance has, and was accepted or was dropped for that reason. It is
+  /// also set for a foreign router that has the instance's virtual MAC.
   bool other_vips = false;
+  /// True if the advert was dropped, and lists only other addresses or is CARP. Earlier releases do not send it.
+  base::Omittable<bool> foreign{};
 
   /// Returns whether it is a router of another cluster with the same VRID, which the instance ignores.
-  bool is_foreign() const { return rejected && other_vips; }
+  bool is_foreign() const { return foreign || (rejected && other_vips); }
   /// Returns whether it was heard within a minute before `now`.
   bool is_current(double now) const { return now - at.value_or(0) < 60; }
 };
-BOOST_DESCRIBE_STRUCT(HeardStatus, (), (address, at, priority, rejected, other_vips))
+BOOST_DESCRIBE_STRUCT(HeardStatus, (), (address, at, priority, rejected, other_vips, foreign))
 
 /// The counters that keepalived does not have; see vrrp/adverts/counters.hpp.
 struct CounterStatus {

@@ -75,10 +75,16 @@ TrackerStatus tracker_status(const Track &track, const DumpView &view, bool is_m
   return status;
 }
 
-HeardStatus heard_status(const HeardRouter &router) {
+HeardStatus heard_status(const HeardRouter &router, bool has_virtual_mac) {
   HeardStatus status{router.address, shown_time(router.at), router.priority};
-  if (router.rejected) status.rejected = describe(*router.rejected).text;
   status.other_vips = router.other_vips;
+  const auto &rejected = router.rejected;
+  if (rejected) status.rejected = rejected->text();
+  if (!rejected || !rejected->is_foreign()) return status;
+  status.foreign = true;
+  // These packets come from devices that always use the virtual MAC. keepalived uses it only on request.
+  if (rejected->sender == Rejection::Sender::carp || rejected->reason == RejectReason::auth_type_unknown)
+    status.other_vips = has_virtual_mac;
   return status;
 }
 
@@ -130,11 +136,13 @@ base::Omittable<MasterStatus> heard_master(const Instance &instance, base::Insta
 }
 
 /// Adds what the instance knows of other routers.
-void add_peer_status(InstanceStatus &status, const Instance &instance) {
+void add_peer_status(InstanceStatus &status, const Instance &instance, const netlink::LinkCache &link_cache) {
   const auto &router = instance.router();
   const auto now = base::Clock::now();
   for (const auto &peer : instance.plan().peers) status.peers.push_back(peer.address);
-  for (const auto &heard : instance.heard().all()) status.heard.push_back(heard_status(heard));
+  const auto *link = link_cache.link(status.interface.view());
+  const bool has_virtual_mac = link != nullptr && is_virtual_mac(link->address);
+  for (const auto &heard : instance.heard().all()) status.heard.push_back(heard_status(heard, has_virtual_mac));
   if (status.state == State::fault || status.standby) status.heard_master = heard_master(instance, now);
   if (status.standby && instance.awaits_first_advert(now)) status.waits = true;
   if (const auto due = router.deadline(Timer::master_down);
@@ -191,7 +199,7 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
       plan.router.priority == base::owner_priority)
     for (const auto &vip : plan.addresses)
       if (address_status(vip, false, view.link_cache).present) status.stray_vip = vip.address.address;
-  add_peer_status(status, instance);
+  add_peer_status(status, instance, view.link_cache);
   return status;
 }
 

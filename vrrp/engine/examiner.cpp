@@ -23,6 +23,7 @@ constexpr std::chrono::seconds first_repeats{10};
 constexpr std::chrono::seconds later_repeats{60};
 /// The delay before an examination that has failed for a shortage, or has lacked probes, is repeated.
 constexpr std::chrono::seconds after_shortage{2};
+constexpr std::chrono::minutes rejection_age{1};
 constexpr unsigned quick_repeats = 10;
 constexpr std::size_t examined_per_link = 8;
 constexpr std::size_t examined_at_once = 32;
@@ -34,10 +35,25 @@ bool followed_heard_master(const Instance &instance) {
   return instance.mastered_by() == Why::master_resigned || instance.mastered_by() == Why::preempted;
 }
 
+/// A master whose adverts were dropped counts for a minute, and then for as long as the examinations confirm it.
+ReportedState reported_state_of(const Instance &instance, base::Instant now) {
+  ReportedState reported{instance.router().state()};
+  for (const auto &router : instance.heard().all()) {
+    if (!router.rejected) continue;
+    const bool is_confirmed =
+        std::ranges::count(instance.findings(), router.address.to_string(), &DoctorFinding::other) > 0;
+    if (router.rejected->is_foreign())
+      reported.ignored.push_back(router.address);
+    else if (router.rejected->sender == Rejection::Sender::master && (now - router.at < rejection_age || is_confirmed))
+      reported.rejected.emplace_back(router.address, router.rejected->text());
+  }
+  return reported;
+}
+
 /// Adds the earlier findings that rest on probes, because an examination that lacks probes cannot refute them.
 void keep_holders(std::vector<DoctorFinding> &findings, std::span<const DoctorFinding> earlier) {
   for (const auto &one : earlier)
-    if (one.kind == FindingKind::address_in_use &&
+    if ((one.kind == FindingKind::address_in_use || one.kind == FindingKind::advert_refused) &&
         std::ranges::find(findings, one.other, &DoctorFinding::other) == findings.end())
       findings.push_back(one);
 }
@@ -178,6 +194,7 @@ void Examiner::begin(std::span<const Instance *const> chosen) {
     round_->instances.push_back(
         examined_instance(instance->plan(), dependencies_.links, dependencies_.link_cache, dependencies_.own));
     round_->instances.back().awaits_successor = instance->router().in_switchover();
+    round_->instances.back().reported = reported_state_of(*instance, base::Clock::now());
     scheduled_[instance->plan().name].due.reset();
   }
   round_->host = host_addresses(dependencies_.link_cache, dependencies_.own);

@@ -457,10 +457,10 @@ void Instance::perform(const Explain &decision, base::Priority) {
 
 // The detection of a second master (split brain).
 
-void Instance::on_rejected(RejectReason reason, const Arrival &arrival, bool is_foreign) {
-  if (reason != RejectReason::own_packet) on_any_advert(arrival.at);
-  if (router().state() == State::master && may_be_a_master(reason) && !is_foreign)
-    on_second_master_advert(arrival.source, describe(reason).text, arrival.at);
+void Instance::on_rejected(const Rejection &rejection, const Arrival &arrival, bool is_of_master) {
+  on_any_advert(arrival.at);
+  if (router().state() == State::master && is_of_master)
+    on_second_master_advert(arrival.source, rejection.text(), arrival.at);
 }
 
 /// Returns whether the advert is a prompt of the master that this one has replaced because it was silent.

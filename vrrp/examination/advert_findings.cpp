@@ -110,6 +110,7 @@ class RouterCheck {
       if (vip) report_other_vrid(*vip);
       return;
     }
+    if (router_.is_carp) return check_carp();
     if (!vip && !is_addressed_to(instance_, router_)) return;
     if (plan_.source == router_.arrival.source) return report_copied_source();
     if (!vip && !plan_.addresses.empty() && !router_.addresses.empty() && !is_listed_peer())
@@ -170,6 +171,19 @@ class RouterCheck {
            fmt::format("{} uses VRID {} on {} for {}, and for none of our VIPs", sender_, router_.vrid.value(),
                        router_.link_name, router_.addresses.front().to_string()),
            free_vrid_help() + "\nif it is a peer, write the same virtual_ipaddress on all nodes");
+  }
+
+  /// CARP has the virtual MAC of its VHID. That does no harm to an instance without a VMAC.
+  void check_carp() {
+    const bool has_vmac = !instance_.vmacs.empty();
+    if (!has_vmac && !is_addressed_to(instance_, router_)) return;
+    result_.add(
+        {.kind = FindingKind::vrid_in_use,
+         .is_error = has_vmac,
+         .other = sender_,
+         .text = fmt::format("{} runs CARP on {} with our VRID {} as its VHID{}", sender_, router_.link_name,
+                             router_.vrid.value(), has_vmac ? ", and so takes the packets for our virtual MAC" : ""),
+         .help = free_vrid_help()});
   }
 
   std::string free_vrid_help() const {
@@ -279,7 +293,14 @@ class RouterCheck {
 
   /// If our adverts are not sent, that is the cause, and it is reported elsewhere.
   void check_second_master() {
-    if (sent_adverts(instance_, seen_) < 2) return;
+    const auto advert = decode(router_.payload, router_.arrival, plan_.hmac ? Trailer::hmac : Trailer::none);
+    const auto checksum = advert && has_other_checksum(plan_, *advert)
+                              ? fmt::format("{} {}", sender_, other_checksum_text(plan_))
+                              : std::string{};
+    if (sent_adverts(instance_, seen_) < 2) {
+      if (!checksum.empty()) result_.notes.push_back({checksum, true});
+      return;
+    }
     const auto &destination = router_.arrival.destination;
     const auto &first = instance_.first_address;
     // keepalived binds its unicast socket to the source address, which is the interface's first one by default.
@@ -291,7 +312,8 @@ class RouterCheck {
     report(FindingKind::not_heard_there,
            fmt::format("this host is master, and {} keeps advertising with priority {}", sender_,
                        router_.priority.value()),
-           fmt::format("the cause cannot be seen from this host: run keepalivedctl doctor on {}", sender_));
+           checksum.empty() ? "the cause cannot be seen from this host: run keepalivedctl doctor on " + sender_
+                            : checksum);
   }
 
   const ExaminedInstance &instance_;
@@ -305,7 +327,7 @@ class RouterCheck {
 }  // namespace
 
 bool keeps_advertising(const SeenRouter &router) {
-  return router.count >= 2 && router.priority != base::resign_priority &&
+  return router.count >= 2 && (router.is_carp || router.priority != base::resign_priority) &&
          router.silent_for < 2 * router.interval + std::chrono::milliseconds{300};
 }
 
@@ -315,6 +337,8 @@ DoctorFinding refusal_finding(const IpAddress &sender, const std::string &reason
     help = "the nodes' clocks differ by more than time_window: synchronise them";
   if (reason == describe(RejectReason::auth_ext_replay).text)
     help = "that node's clock may have been set back; if so, restart the daemon here";
+  if (reason == describe(RejectReason::auth_type_unknown).text)
+    help = "that router has its vendor's authentication, such as Cisco's MD5: set plain text or none there";
   return {.kind = FindingKind::advert_refused,
           .other = sender.to_string(),
           .text = fmt::format("adverts of {} are refused: {}", sender.to_string(), reason),
@@ -323,7 +347,7 @@ DoctorFinding refusal_finding(const IpAddress &sender, const std::string &reason
 
 void check_routers(const ExaminedInstance &instance, const Observation &seen, Diagnosis &result) {
   for (const auto &router : seen.routers)
-    if (is_on_link(instance, router) && (instance.awaits_successor || keeps_advertising(router)))
+    if (concerns(instance, router) && (instance.awaits_successor || keeps_advertising(router)))
       RouterCheck{instance, seen, router, result}.run();
   // A router that has our VIP under another VRID is a peer. A free VRID here would make two masters.
   std::set<std::string> peers;
@@ -336,8 +360,8 @@ void check_routers(const ExaminedInstance &instance, const Observation &seen, Di
 
 const SeenRouter *heard_master(const ExaminedInstance &instance, const Observation &seen) {
   const auto found = std::ranges::find_if(seen.routers, [&](const SeenRouter &router) {
-    if (!is_on_link(instance, router) || router.impostor || is_own_address(instance, router.arrival.source) ||
-        is_ignored(instance, router))
+    if (!concerns(instance, router) || router.impostor || router.is_carp ||
+        is_own_address(instance, router.arrival.source) || is_ignored(instance, router))
       return false;
     return shared_vip(instance.plan, router) || (has_same_vrid(instance, router) && is_addressed_to(instance, router));
   });

@@ -123,9 +123,14 @@ class Diagnoser {
       }
   }
 
-  /// The examination misses a second master whose interval is longer than ours, but the daemon has heard it.
+  /// The examination misses a second master whose interval is longer than ours, but the daemon has heard it. A master
+  /// of keepalived 1.3.5 to 2.1.5 even falls silent while it drops our adverts.
   void report_rejected() {
-    for (const auto &[sender, reason] : instance_.reported->rejected) result_.add(refusal_finding(sender, reason));
+    for (const auto &[sender, reason] : instance_.reported->rejected) {
+      auto finding = refusal_finding(sender, reason);
+      finding.split_brain = reason;
+      result_.add(std::move(finding));
+    }
   }
 
   std::string holder_help() const {

@@ -231,8 +231,7 @@ class Examination {
     const auto link = link_of(from);
     // A list of unicast peers may include this host.
     if (from.sll_pkttype == PACKET_OUTGOING && !host_.contains(router->arrival.destination, link))
-      for (const auto where : {link, InterfaceIndex{}})
-        ++seen_.sent[{where, router->arrival.source.family(), router->vrid}];
+      count_sent(link, router->vrid, router->arrival);
     if (!is_from_elsewhere(from) || !(links_.contains(link) || links_.contains({}))) return;
     if (host_.contains(router->arrival.source, link)) {
       // A port in hairpin mode reflects the adverts of our own VMAC.
@@ -247,6 +246,14 @@ class Examination {
     router->arrival.at = base::Clock::now();
     router->arrival.stamp = std::chrono::system_clock::now().time_since_epoch();
     routers_[key] = std::move(*router);
+  }
+
+  void count_sent(InterfaceIndex link, base::Vrid vrid, const Arrival &way) {
+    for (const auto where : {link, InterfaceIndex{}}) {
+      ++seen_.sent[{where, way.source.family(), vrid}];
+      if (!way.destination.is_multicast())
+        ++seen_.sent_by_path[{where, vrid, UnicastPath{way.source, way.destination}}];
+    }
   }
 
   /// Unrelated routers have a separate budget, so that they cannot displace routers with one of our VRIDs or VIPs.

@@ -22,7 +22,6 @@ using FrameBytes = std::span<const std::byte>;
 constexpr std::uint32_t ipv6_header_bytes = 40;
 constexpr std::uint32_t ipv6_next_header = 6;
 constexpr std::uint32_t ipv4_protocol_field = 9;
-constexpr std::size_t advert_header_bytes = 8;
 constexpr std::size_t arp_packet_bytes = 28;
 /// The sender's protocol address in ARP over Ethernet, and the target in a neighbour advertisement.
 constexpr std::size_t arp_sender_field = sizeof(arphdr) + ETH_ALEN;
@@ -146,25 +145,20 @@ std::vector<sock_filter> answer_frame_filter(const std::set<base::InterfaceIndex
                            load_byte(ipv6_header_bytes), skip_if(ND_NEIGHBOR_ADVERT, 0, 1)});
 }
 
-std::span<const std::byte> advert_in(FrameBytes payload, std::uint8_t protocol) {
-  return protocol == ah_protocol ? payload.subspan(std::min(payload.size(), ah_header_size)) : payload;
-}
-
 std::optional<SeenRouter> read_advert_frame(FrameBytes packet) {
   const auto parsed = parse_either_family(packet);
   if (!parsed || (parsed->protocol != ip_protocol && parsed->protocol != ah_protocol)) return std::nullopt;
-  const auto message = advert_in(parsed->payload, parsed->protocol);
-  if (message.size() < advert_header_bytes) return std::nullopt;
+  const auto claimed = read_claimed(advert_in(parsed->payload, parsed->protocol), parsed->arrival.source.family());
+  if (!claimed) return std::nullopt;
   SeenRouter router{.arrival = parsed->arrival,
                     .protocol = parsed->protocol,
                     .payload = {parsed->payload.begin(), parsed->payload.end()},
-                    .vrid = claimed_vrid(message),
-                    .priority = base::Priority{byte_at(message, 2)},
-                    .version = unsigned{byte_at(message, 0)} >> 4U};
-  router.interval = base::Centiseconds{router.version == 2 ? 100U * byte_at(message, 5) : word_at(message, 4) & 0xfffU};
-  const auto listed = AddressList{parsed->arrival.source.family(), message.subspan(advert_header_bytes)};
-  for (std::size_t at = 0; at < std::min<std::size_t>(listed.size(), byte_at(message, 3)); ++at)
-    router.addresses.push_back(listed[at]);
+                    .vrid = claimed->vrid,
+                    .priority = claimed->priority,
+                    .version = claimed->version,
+                    .interval = claimed->interval,
+                    .is_carp = claimed->is_carp};
+  for (std::size_t at = 0; at < claimed->addresses.size(); ++at) router.addresses.push_back(claimed->addresses[at]);
   return router;
 }
 

@@ -19,9 +19,6 @@ namespace sempervivum::vrrp {
 std::vector<sock_filter> advert_frame_filter(const std::set<base::InterfaceIndex> &links);
 std::vector<sock_filter> answer_frame_filter(const std::set<base::InterfaceIndex> &links);
 
-/// Returns the advert in an IP payload of this protocol, without any authentication header.
-std::span<const std::byte> advert_in(std::span<const std::byte> payload, std::uint8_t protocol);
-
 /// Parses an IPv4 or IPv6 packet as an advert without validating it.
 std::optional<SeenRouter> read_advert_frame(std::span<const std::byte> packet);
 

@@ -79,6 +79,14 @@ bool is_on_host(const base::IpAddress &address, const LinkCache &link_cache) {
   return found;
 }
 
+/// Chooses as SocketPool::dispatch() does: by the peer and, among the instances that have it, by the own address.
+bool is_of_other_instance(const ExaminedInstance &instance, const UnicastPath &path) {
+  const auto &plan = instance.plan;
+  if (std::ranges::count(plan.peers, path.peer, &Peer::address) == 0)
+    return plan.unicast() && std::ranges::count(instance.paths_of_others, path.peer, &UnicastPath::peer) > 0;
+  return plan.source != path.own && std::ranges::count(instance.paths_of_others, path) > 0;
+}
+
 }  // namespace
 
 ExaminedInstance examined_instance(const InstancePlan &plan, const std::vector<VirtualLinkPlan> &links,
@@ -134,6 +142,15 @@ void find_shared_vips(std::span<ExaminedInstance> instances) {
         if (other != instance) instance->vrids_with_same_vip.insert(other->plan.router.vrid);
 }
 
+void find_shared_vrids(std::span<ExaminedInstance> instances) {
+  for (auto &instance : instances)
+    for (const auto &other : instances) {
+      if (&other == &instance || other.link != instance.link || other.plan.router.vrid != instance.plan.router.vrid)
+        continue;
+      for (const auto &peer : other.plan.peers) instance.paths_of_others.push_back({other.plan.source, peer.address});
+    }
+}
+
 std::optional<base::IpAddress> masters_vip(const InstancePlan &plan, const LinkCache &link_cache) {
   for (const auto *list : {&plan.addresses, &plan.excluded})
     for (const auto &vip : *list)
@@ -171,13 +188,28 @@ bool is_on_link(const ExaminedInstance &instance, const SeenRouter &router) {
          (instance.link == base::InterfaceIndex{} || instance.link == router.link);
 }
 
+bool concerns(const ExaminedInstance &instance, const SeenRouter &router) {
+  return is_on_link(instance, router) &&
+         (router.vrid != instance.plan.router.vrid ||
+          !is_of_other_instance(instance, {router.arrival.destination, router.arrival.source}));
+}
+
 bool has_same_vrid(const ExaminedInstance &instance, const SeenRouter &router) {
-  return router.vrid == instance.plan.router.vrid && is_on_link(instance, router);
+  return router.vrid == instance.plan.router.vrid && concerns(instance, router);
 }
 
 unsigned sent_adverts(const ExaminedInstance &instance, const Observation &seen) {
-  const auto sent = seen.sent.find({instance.link, instance.plan.family, instance.plan.router.vrid});
-  return sent == seen.sent.end() ? 0 : sent->second;
+  const auto &plan = instance.plan;
+  const auto sent = seen.sent.find({instance.link, plan.family, plan.router.vrid});
+  if (sent == seen.sent.end()) return 0;
+  auto count = sent->second;
+  for (const auto &[key, on_path] : seen.sent_by_path) {
+    const auto &[link, vrid, path] = key;
+    if (link == instance.link && vrid == plan.router.vrid && path.peer.family() == plan.family &&
+        is_of_other_instance(instance, path))
+      count -= on_path;
+  }
+  return count;
 }
 
 std::set<std::uint16_t> open_ports(const base::IpAddress &address, const Observation &seen) {

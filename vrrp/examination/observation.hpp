@@ -42,7 +42,7 @@ struct ReportedState {
   State state = State::init;
   /// It is backup, and hears a master.
   bool follows_master = false;
-  /// The routers whose adverts it has rejected within the last minute, with the reasons.
+  /// The routers whose adverts it has rejected recently, with the reasons.
   std::vector<std::pair<base::IpAddress, std::string>> rejected{};
   /// It waits for its startup delay, its first checks or its link.
   bool is_starting = false;
@@ -50,6 +50,14 @@ struct ReportedState {
   std::vector<base::IpAddress> ignored{};
 
   bool operator==(const ReportedState &) const = default;
+};
+
+/// The two ends of unicast adverts. `own` is empty if the instance has no configured source.
+struct UnicastPath {
+  std::optional<base::IpAddress> own;
+  base::IpAddress peer;
+
+  auto operator<=>(const UnicastPath &) const = default;
 };
 
 struct ExaminedInstance {
@@ -71,7 +79,7 @@ struct ExaminedInstance {
   bool has_any_vip = false;
   /// False if the plan names a source address that the host does not have.
   bool has_source = true;
-  /// Only keepalivedctl fills it, and only if the daemon answers.
+  /// keepalivedctl fills it only if the daemon answers.
   std::optional<ReportedState> reported{};
   /// The address on `link` from which adverts are sent by default.
   std::optional<base::IpAddress> first_address{};
@@ -81,6 +89,8 @@ struct ExaminedInstance {
   std::set<std::string> vmacs{};
   /// The VRIDs of the file's other instances on `link` that have one of its VIPs. Only keepalivedctl fills it.
   std::set<base::Vrid> vrids_with_same_vip{};
+  /// The paths of the file's other instances on `link` that have its VRID. Only keepalivedctl fills it.
+  std::vector<UnicastPath> paths_of_others{};
   /// The master has resigned for a manual failover, so even a single advert comes from another master.
   bool awaits_successor = false;
 
@@ -97,6 +107,8 @@ bool uses_arp(const netlink::Link &link);
 
 /// Fills ExaminedInstance::vrids_with_same_vip.
 void find_shared_vips(std::span<ExaminedInstance> instances);
+/// Fills ExaminedInstance::paths_of_others.
+void find_shared_vrids(std::span<ExaminedInstance> instances);
 
 /// Returns the first VIP that the host has and that only a master would have. VIPs on lo and those of an address owner
 /// do not count.
@@ -135,6 +147,7 @@ struct SeenRouter {
   base::Priority priority{};
   unsigned version = 0;
   base::Duration interval{};
+  bool is_carp = false;
   std::vector<base::IpAddress> addresses{};
   unsigned count = 0;
   /// The time from its last advert to the end of the examination.
@@ -182,6 +195,8 @@ struct Observation {
   std::set<std::string> not_listened_for{};
   /// The number of adverts that this host sent to others. Link 0 has the total of all interfaces.
   std::map<std::tuple<base::InterfaceIndex, base::Family, base::Vrid>, unsigned> sent{};
+  /// The same for unicast adverts, by their path.
+  std::map<std::tuple<base::InterfaceIndex, base::Vrid, UnicastPath>, unsigned> sent_by_path{};
   std::vector<AddressHolder> holders{};
   /// The VIPs for which no probe could be sent, so that `holders` says nothing about them.
   std::set<std::pair<base::InterfaceIndex, base::IpAddress>> unprobed{};
@@ -203,7 +218,9 @@ struct Observation {
 
 /// Returns whether the router has the instance's interface and family.
 bool is_on_link(const ExaminedInstance &instance, const SeenRouter &router);
-/// Returns whether the router has the instance's VRID, interface and family.
+/// Like is_on_link(), but false for a peer of another unicast instance with the same VRID.
+bool concerns(const ExaminedInstance &instance, const SeenRouter &router);
+/// Returns whether the router concerns the instance, and has its VRID.
 bool has_same_vrid(const ExaminedInstance &instance, const SeenRouter &router);
 /// Returns how many adverts of the instance have left this host.
 unsigned sent_adverts(const ExaminedInstance &instance, const Observation &seen);

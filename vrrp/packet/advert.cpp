@@ -21,6 +21,9 @@ constexpr std::uint8_t advertisement_type = 1;
 /// The payload of the shortest Ethernet frame.
 constexpr std::size_t minimal_frame = 46;
 constexpr std::uint16_t max_v3_interval = 0x0fff;
+/// CARP has the length of its counter and HMAC where VRRP has the address count. A VRRP advert would be longer.
+constexpr std::uint8_t carp_auth_words = 7;
+constexpr std::size_t carp_size = advert_header_size + std::size_t{4} * carp_auth_words;
 
 constexpr std::array<RejectText, reject_reason_count> reject_texts{{
     {"packet_len_err", "packet too short"},
@@ -73,13 +76,19 @@ Bytes checksummed_bytes(Bytes message, std::size_t trailer, Family family) {
   return family == Family::ipv6 ? message : message.first(message.size() - trailer);
 }
 
+/// The forms of the checksum that are correct for a message.
+struct ValidChecksums {
+  bool message_only = false;
+  bool with_pseudo_header = false;
+};
+
 /// The sum over a message with a correct checksum is all ones.
-bool has_valid_checksum(Bytes message, Version version, const Arrival &arrival) {
+ValidChecksums valid_checksums(Bytes message, Version version, const Arrival &arrival) {
   const auto sum = sum_words(message);
+  const auto pseudo_header = sum_pseudo_header(arrival.source, arrival.destination, ip_protocol, message.size());
   const bool ipv4 = arrival.source.family() == Family::ipv4;
-  const bool holds_alone = ipv4 && fold_sum(sum) == 0xffff;
-  if (holds_alone || (ipv4 && version == Version::v2)) return holds_alone;
-  return fold_sum(sum + sum_pseudo_header(arrival.source, arrival.destination, ip_protocol, message.size())) == 0xffff;
+  return {.message_only = ipv4 && fold_sum(sum) == 0xffff,
+          .with_pseudo_header = (!ipv4 || version == Version::v3) && fold_sum(sum + pseudo_header) == 0xffff};
 }
 
 bool has_auth_data(Version version, Family family) { return version == Version::v2 && family == Family::ipv4; }
@@ -117,14 +126,20 @@ bool has_trailer(Bytes message, Family family, Trailer trailer) {
   return trailer == Trailer::hmac && message.size() == claimed_size(message, family) + hmac_trailer_size;
 }
 
+bool has_unknown_auth(Bytes message) {
+  return static_cast<Version>(version_of(message)) == Version::v2 &&
+         octet(message, 4) > static_cast<std::uint8_t>(AuthType::ah);
+}
+
 std::optional<RejectReason> length_fault(Bytes message, Family family, Trailer trailer) {
   if (message.size() < advert_header_size) return RejectReason::truncated;
   if (!is_known(version_of(message))) return std::nullopt;
   const auto expected = claimed_size(message, family);
   if (message.size() < expected) return RejectReason::truncated;
   if (has_trailer(message, family, trailer)) return std::nullopt;
-  if (message.size() > expected && !is_frame_padding(message.size(), expected, family)) return RejectReason::length;
-  return std::nullopt;
+  if (message.size() == expected || is_frame_padding(message.size(), expected, family)) return std::nullopt;
+  // A vendor's authentication, such as Cisco's MD5, appends its digest.
+  return has_unknown_auth(message) ? RejectReason::auth_type_unknown : RejectReason::length;
 }
 
 base::Centiseconds interval_of(Bytes message, Version version) {
@@ -135,9 +150,8 @@ base::Centiseconds interval_of(Bytes message, Version version) {
 std::optional<RejectReason> header_fault(Bytes message, const Arrival &arrival) {
   if (arrival.destination.is_multicast() && arrival.ttl != required_ttl) return RejectReason::ttl;
   if (!is_known(version_of(message))) return RejectReason::version;
+  if (has_unknown_auth(message)) return RejectReason::auth_type_unknown;
   const auto version = static_cast<Version>(version_of(message));
-  const bool v2 = version == Version::v2;
-  if (v2 && octet(message, 4) > static_cast<std::uint8_t>(AuthType::ah)) return RejectReason::auth_type_unknown;
   if (interval_of(message, version).count() == 0) return RejectReason::interval;
   if ((octet(message, 0) & 0x0f) != advertisement_type) return RejectReason::type;
   return std::nullopt;
@@ -255,28 +269,6 @@ AddressList AddressList::first(std::size_t count) const {
 
 RejectText describe(RejectReason reason) { return reject_texts[static_cast<std::size_t>(reason)]; }
 
-bool may_be_a_master(RejectReason reason) {
-  using enum RejectReason;
-  switch (reason) {
-    case version:
-    case checksum:
-    case interval:
-    case auth_type_unknown:
-    case auth_type_mismatch:
-    case auth_failure:
-    case auth_ext_missing:
-    case auth_ext_malformed:
-    case auth_ext_unknown_key:
-    case auth_ext_invalid_hmac:
-    case auth_ext_stale:
-    case auth_ext_replay:
-    case ttl:
-    case unicast_source:
-    case kind: return true;
-    default: return false;
-  }
-}
-
 base::Expected<Advert, RejectReason> decode(Bytes message, const Arrival &arrival, Trailer trailer) {
   const auto family = arrival.source.family();
   if (const auto fault = length_fault(message, family, trailer)) return base::unexpected(*fault);
@@ -285,9 +277,26 @@ base::Expected<Advert, RejectReason> decode(Bytes message, const Arrival &arriva
   auto advert = read(message.first(size), family);
   if (has_trailer(message, family, trailer)) advert.trailer = message.subspan(size);
   const auto covered = checksummed_bytes(message.first(size + advert.trailer.size()), advert.trailer.size(), family);
-  if (!has_valid_checksum(covered, advert.version, arrival)) return base::unexpected(RejectReason::checksum);
+  const auto valid = valid_checksums(covered, advert.version, arrival);
+  if (!valid.message_only && !valid.with_pseudo_header) return base::unexpected(RejectReason::checksum);
   if (advert.vrid.value() == 0) return base::unexpected(RejectReason::vrid);
+  if (advert.version == Version::v3 && family == Family::ipv4 && valid.message_only != valid.with_pseudo_header)
+    advert.checksum = valid.message_only ? ChecksumScope::message_only : ChecksumScope::with_pseudo_header;
   return advert;
+}
+
+std::optional<ClaimedAdvert> read_claimed(Bytes message, Family family) {
+  if (message.size() < advert_header_size) return std::nullopt;
+  const bool v2 = version_of(message) == static_cast<std::uint8_t>(Version::v2);
+  const bool is_carp = v2 && octet(message, 3) == carp_auth_words && message.size() == carp_size;
+  const std::size_t count = is_carp ? 0 : octet(message, 3);
+  return ClaimedAdvert{.version = version_of(message),
+                       .vrid = claimed_vrid(message),
+                       .priority = base::Priority{octet(message, 2)},
+                       .interval = interval_of(message, v2 ? Version::v2 : Version::v3),
+                       .address_count = count,
+                       .addresses = AddressList{family, message.subspan(advert_header_size)}.first(count),
+                       .is_carp = is_carp};
 }
 
 base::Vrid claimed_vrid(Bytes message) { return base::Vrid{message.size() < 2 ? std::uint8_t{0} : octet(message, 1)}; }

@@ -69,6 +69,10 @@ class AddressList {
 
 using AuthData = std::array<std::byte, base::auth_data_size>;
 
+/// Selects the VRRPv3 IPv4 checksum for sending. RFC 9568 section 5.2.8 omits the pseudo header, but keepalived and
+/// others read RFC 5798 as including it. We include it unless v3_checksum_as_v2 is set, and accept both forms.
+enum class ChecksumScope : std::uint8_t { with_pseudo_header, message_only };
+
 struct Advert {
   Version version = Version::v3;
   base::Vrid vrid;
@@ -81,6 +85,22 @@ struct Advert {
   AddressList addresses;
   /// A view of the auth_hmac trailer; empty if there is none.
   std::span<const std::byte> trailer{};
+  /// Set by decode() for VRRPv3 over IPv4: the form of the checksum, unless both forms hold.
+  std::optional<ChecksumScope> checksum{};
+};
+
+/// What a message says of itself. Nothing in it is validated.
+struct ClaimedAdvert {
+  unsigned version = 0;
+  base::Vrid vrid{};
+  base::Priority priority{};
+  base::Centiseconds interval{};
+  /// The number of addresses that the message announces, and those of them that it has.
+  std::size_t address_count = 0;
+  AddressList addresses{};
+  /// CARP has the protocol number and the header of VRRPv2. Its VHID is `vrid`, and its skew is `priority`. It has a
+  /// counter and an HMAC in place of addresses, so it lists none.
+  bool is_carp = false;
 };
 
 using base::ipv4_header_size;
@@ -140,12 +160,6 @@ struct RejectText {
   std::string_view text;
 };
 RejectText describe(RejectReason reason);
-/// Returns whether a packet rejected for this reason may be the advert of a second master with another configuration.
-bool may_be_a_master(RejectReason reason);
-
-/// Selects the VRRPv3 IPv4 checksum for sending. RFC 9568 section 5.2.8 omits the pseudo header, but keepalived and
-/// others read RFC 5798 as including it. We include it unless v3_checksum_as_v2 is set, and accept both forms.
-enum class ChecksumScope : std::uint8_t { with_pseudo_header, message_only };
 
 /// Selects whether an auth_hmac trailer may follow the message. The IPv4 checksum excludes the trailer; the IPv6
 /// checksum, which the kernel computes, includes it.
@@ -156,6 +170,9 @@ enum class Trailer : std::uint8_t { none, hmac };
 /// exactly 28 extra bytes are the trailer, which is not verified here.
 base::Expected<Advert, RejectReason> decode(std::span<const std::byte> message, const Arrival &arrival,
                                             Trailer trailer = Trailer::none);
+
+/// Reads any message that has a whole header, and never reads outside it.
+std::optional<ClaimedAdvert> read_claimed(std::span<const std::byte> message, base::Family family);
 
 /// Returns the VRID of a message for dispatch, without validating the rest; 0 if the message is too short.
 base::Vrid claimed_vrid(std::span<const std::byte> message);

@@ -26,7 +26,7 @@ std::vector<base::IpAddress> heard_senders(const vrrp::ExaminedInstance &instanc
   std::set<base::IpAddress> senders;
   for (const auto &router : seen.routers) {
     const bool has_our_vip = std::ranges::find_first_of(router.addresses, report.vips) != router.addresses.end();
-    if (vrrp::is_on_link(instance, router) && !router.impostor && (router.vrid == report.vrid || has_our_vip))
+    if (vrrp::concerns(instance, router) && !router.impostor && (router.vrid == report.vrid || has_our_vip))
       senders.insert(router.arrival.source);
   }
   // Adverts that arrive through a tunnel are seen only after the packet filter.

@@ -63,6 +63,7 @@ base::Expected<void, std::string> examine_host(const parser::Config &config, Evi
   for (const auto &one : plan.instances)
     instances.push_back(vrrp::examined_instance(one, plan.links, monitor->link_cache(), own));
   vrrp::find_shared_vips(instances);
+  vrrp::find_shared_vrids(instances);
   evidence.subnets = own_subnets(monitor->link_cache(), own);
   for (const auto &one : config.instances)
     if (one.state != parser::InitialState::master) evidence.with_state_backup.insert(one.name);

@@ -24,8 +24,10 @@ struct DoctorRouter {
   std::vector<base::IpAddress> addresses;
   /// Our instance with that VRID.
   std::optional<std::string> instance;
+  /// True if it runs CARP: `vrid` is then its VHID, and `priority` its skew.
+  record::Omittable<bool> carp{};
 };
-BOOST_DESCRIBE_STRUCT(DoctorRouter, (), (interface, vrid, from, priority, version, interval, addresses, instance))
+BOOST_DESCRIBE_STRUCT(DoctorRouter, (), (interface, vrid, from, priority, version, interval, addresses, instance, carp))
 
 /// A remark about something that could not be checked, or that is a mistake only at some sites.
 struct DoctorNote {

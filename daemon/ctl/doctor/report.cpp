@@ -35,7 +35,7 @@ std::string router_table(const std::vector<DoctorRouter> &routers) {
     if (all.size() > max_listed) listed += fmt::format(" and {} more", all.size() - max_listed);
     rows.push_back(
         {{router.interface, std::to_string(router.vrid.value()), router.from.to_string(),
-          std::to_string(router.priority.value()), std::to_string(router.version),
+          std::to_string(router.priority.value()), router.carp ? "CARP" : std::to_string(router.version),
           fmt::format("{:g} s", router.interval), listed, base::for_terminal(router.instance.value_or("-"))}});
   }
   return layout(rows);
@@ -52,6 +52,7 @@ std::vector<DoctorRouter> heard_routers(const Evidence &evidence) {
     routers.push_back({router.link_name, router.vrid, router.arrival.source, router.priority, router.version,
                        base::in_seconds(router.interval), router.addresses,
                        ours == instances.end() ? std::nullopt : std::optional{ours->plan.name}});
+    if (router.is_carp) routers.back().carp = true;
   }
   return routers;
 }

@@ -34,6 +34,18 @@ bool is_addressed_to(const AdvertReport &adverts, const RouterMember &member) {
          overlap(adverts.destinations, member.report->addresses);
 }
 
+/// Returns whether the member exchanges no packets with two or more others, although those hear each other.
+bool is_cut_off(const RouterMember &member, std::span<const RouterMember> members) {
+  const auto hears = [](const RouterMember &listener, const RouterMember &speaker) {
+    return overlap(listener.adverts->heard, speaker.adverts->sources);
+  };
+  const auto is_with_the_rest = [&](const RouterMember &other) {
+    const auto is_in_touch = [&](const RouterMember &one) { return hears(one, other) || hears(other, one); };
+    return &other == &member || (!is_in_touch(member) && std::ranges::any_of(members, is_in_touch));
+  };
+  return members.size() > 2 && member.adverts->vip_answered == false && std::ranges::all_of(members, is_with_the_rest);
+}
+
 class PathCheck {
  public:
   PathCheck(const RouterMember &sender, const RouterMember &receiver, std::span<const RouterMember> members)
@@ -105,8 +117,23 @@ class PathCheck {
     return cause;
   }
 
+  /// With more than two nodes, an answer for the VIP may come from a third one, and says nothing about this path.
+  std::optional<Cause> cut_off_node() const {
+    for (const auto *member : {&sender_, &receiver_})
+      if (is_cut_off(*member, members_))
+        return finding(
+            "network-is-split",
+            place_of(*member) +
+                " is cut off: it exchanges no adverts with the other nodes, which hear each "
+                "other, and it gets no answer for the VIP",
+            fmt::format("check the VLAN and the switch port or bridge of {}{}", place_of(*member),
+                        sent_.is_unicast() ? "; if its peers are routed, allow IP protocol 112 on the way" : ""));
+    return std::nullopt;
+  }
+
   /// A unicast advert leaves only after the peer's address has been resolved.
   Cause unsent_adverts() const {
+    if (auto cause = cut_off_node()) return std::move(*cause);
     const auto text = fmt::format("{} is master, and no advert for {} leaves it", sender_.node, receiver_.node);
     if (sent_.vip_answered == true || heard_.vip_answered == true)
       return finding(
@@ -133,6 +160,7 @@ class PathCheck {
   }
 
   Cause lost_adverts() const {
+    if (auto cause = cut_off_node()) return std::move(*cause);
     const auto text = not_reaching() + ": the network between them drops them";
     const bool passes_back = heard_.sent >= 2 && hears(sender_, receiver_);
     if (!passes_back && heard_.vip_answered == false && sent_.has_vip && !sent_.is_unicast())
@@ -186,9 +214,10 @@ const Cause *RouterMember::find(vrrp::FindingKind kind) const {
 std::vector<Cause> path_findings(std::span<const RouterMember> members) {
   std::vector<Cause> all;
   for (const auto &sender : members)
-    for (const auto &receiver : members)
-      if (auto cause = &sender == &receiver ? std::nullopt : PathCheck{sender, receiver, members}.run())
-        all.push_back(std::move(*cause));
+    for (const auto &receiver : members) {
+      auto cause = &sender == &receiver ? std::nullopt : PathCheck{sender, receiver, members}.run();
+      if (cause && std::ranges::count(all, cause->text, &Cause::text) == 0) all.push_back(std::move(*cause));
+    }
   return all;
 }
 

@@ -97,6 +97,27 @@ TEST_CASE("a backup that does not list the other backup as a unicast peer is nam
   CHECK(causes[0].finding.text.starts_with("lb2 sends its adverts to 10.0.0.1, and lb3's eth0 has 10.0.0.3"));
 }
 
+TEST_CASE("a node that is cut off from two others is reported once") {
+  auto nodes = std::vector{master(1), master(2), deaf_backup(3)};
+  instance_of(nodes[0]).vip_answered = false;
+  instance_of(nodes[2]).heard = {address("10.0.0.2")};
+  SECTION("multicast") {}
+  SECTION("unicast, which is not sent without address resolution") {
+    instance_of(nodes[0]).destinations = {address("10.0.0.2"), address("10.0.0.3")};
+    instance_of(nodes[1]).destinations = {address("10.0.0.1"), address("10.0.0.3")};
+    instance_of(nodes[2]).destinations = {address("10.0.0.1"), address("10.0.0.2")};
+    instance_of(nodes[0]).sent = 0;
+  }
+  REQUIRE(names_of(nodes) == Names{"network-is-split"});
+  CHECK(ctl::joint_causes(nodes, {}).front().finding.text.starts_with("lb1's eth0 is cut off"));
+}
+
+TEST_CASE("a node that still gets answers for the VIP is not cut off") {
+  auto nodes = std::vector{master(1), master(2), deaf_backup(3)};
+  instance_of(nodes[2]).heard = {address("10.0.0.2")};
+  CHECK(names_of(nodes) == Names(3, "network-drops-adverts"));
+}
+
 TEST_CASE("a cause that many instances share is reported once") {
   auto nodes = std::vector{master(1), deaf_backup(2)};
   for (auto &node : nodes)

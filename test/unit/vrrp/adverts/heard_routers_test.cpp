@@ -7,6 +7,7 @@ namespace heard_routers_test {
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using vrrp::HeardRouters;
+using vrrp::Rejection;
 using vrrp::RejectReason;
 using vrrp::SecondMaster;
 
@@ -21,13 +22,43 @@ constexpr base::Priority priority{100};
 TEST_CASE("a peer is recorded with its last advert, whether or not that was accepted") {
   HeardRouters heard;
   heard.record(router(1), priority, at(1));
-  heard.record_rejected(router(1), RejectReason::auth_failure, at(2));
+  heard.record_rejected(router(1), {RejectReason::auth_failure}, at(2));
   REQUIRE(heard.all().size() == 1);
   CHECK(heard.all()[0].at == at(2));
-  CHECK(heard.all()[0].rejected == RejectReason::auth_failure);
+  CHECK(heard.all()[0].rejected.value().reason == RejectReason::auth_failure);
   heard.record(router(1), priority, at(3));
   CHECK_FALSE(heard.all()[0].rejected);
   CHECK(heard.all()[0].priority == priority);
+}
+
+TEST_CASE("a sender is a master from its second dropped advert on, whatever the reason") {
+  for (std::size_t index = 0; index < vrrp::reject_reason_count; ++index) {
+    const Rejection rejection{static_cast<RejectReason>(index), Rejection::Sender::master, 1s};
+    INFO(rejection.text());
+    HeardRouters heard;
+    CHECK_FALSE(heard.record_rejected(router(1), rejection, at(1)));
+    CHECK_FALSE(heard.record_rejected(router(2), rejection, at(2)));
+    CHECK(heard.record_rejected(router(1), rejection, at(2)));
+    CHECK_FALSE(heard.record_rejected(router(1), rejection, at(9)));
+  }
+}
+
+TEST_CASE("a sender that claims none of our VIPs is never a master") {
+  using enum Rejection::Sender;
+  const Rejection rejection{RejectReason::checksum, GENERATE(other, other_cluster, carp), 1s};
+  HeardRouters heard;
+  for (int second = 1; second <= 3; ++second) CHECK_FALSE(heard.record_rejected(router(1), rejection, at(second)));
+}
+
+TEST_CASE("the copy of an accepted advert is not recorded, but a later replay is") {
+  const Rejection replay{GENERATE(RejectReason::auth_ext_replay, RejectReason::auth_sequence),
+                         Rejection::Sender::master, 1s};
+  HeardRouters heard;
+  heard.record(router(1), priority, at(1));
+  heard.record_rejected(router(1), replay, at(1) + 1ms);
+  CHECK_FALSE(heard.all()[0].rejected);
+  heard.record_rejected(router(1), replay, at(2));
+  CHECK(heard.all()[0].rejected);
 }
 
 TEST_CASE("a full table evicts the router that has been silent longest") {

@@ -52,7 +52,7 @@ struct DiagnosisFixture {
                               .priority = base::Priority{150},
                               .addresses = {family, packed}};
     std::vector<std::byte> payload(vrrp::encoded_size(advert));
-    vrrp::encode(advert, host(2), destination, payload);
+    vrrp::encode(advert, host(2), destination, payload, theirs.checksum);
     seen.routers = {{.link = eth0,
                      .link_name = "eth0",
                      .arrival = {.source = host(2), .destination = destination},
@@ -106,6 +106,23 @@ struct DiagnosisFixture {
   }
   DiagnosisFixture &other_vip() {
     return their([this](auto &plan) { plan.addresses = {test::planned(host(200).to_string())}; });
+  }
+  DiagnosisFixture &carp() {
+    router().is_carp = true;
+    router().priority = base::Priority{0};
+    router().addresses.clear();
+    return *this;
+  }
+  /// A second unicast instance has our VRID, and is master on this host.
+  DiagnosisFixture &other_unicast_master(const base::IpAddress &peer) {
+    std::array instances{unicast().us, us};
+    instances.back().plan.source = host(11);
+    instances.back().plan.peers = {{peer}};
+    vrrp::find_shared_vrids(instances);
+    us = instances.front();
+    seen.sent[{eth0, family, us.plan.router.vrid}] = 3;
+    seen.sent_by_path[{eth0, us.plan.router.vrid, vrrp::UnicastPath{host(11), peer}}] = 3;
+    return *this;
   }
   vrrp::SeenRouter &router() { return seen.routers.front(); }
 
@@ -218,6 +235,11 @@ const Case cases[] = {
        s.us.plan.peers = {{s.host(3)}};
      },
      "no-master"},
+    {"CARP with our VRID", [](DiagnosisFixture &s) { s.master().carp().seen.holders.clear(); }, "vrid-in-use"},
+    {"CARP, and no master", [](DiagnosisFixture &s) { s.carp().seen.holders.clear(); }, "vrid-in-use no-master"},
+    {"CARP with another VHID", [](DiagnosisFixture &s) { s.other_vrid().master().carp().seen.holders.clear(); }, ""},
+    {"our VRID in an instance with another peer", [](DiagnosisFixture &s) { s.other_unicast_master(s.host(12)); }, ""},
+    {"our VRID in an instance with another source", [](DiagnosisFixture &s) { s.other_unicast_master(s.host(2)); }, ""},
     {"another cluster", [](DiagnosisFixture &s) { s.other_vip().other_vrid().master().seen.holders.clear(); }, ""},
     {"our VRID on another interface",
      [](DiagnosisFixture &s) {
@@ -310,6 +332,25 @@ TEST_CASE("the suggested VRID is used neither by a peer nor by this host") {
   DiagnosisFixture fixture{Family::ipv4};
   fixture.other_vip().seen.sent[{eth0, Family::ipv4, base::Vrid{52}}] = 3;
   CHECK(fixture.help().find("such as 53\n") != std::string::npos);
+}
+
+TEST_CASE("CARP with our VRID is an error only beside a VMAC") {
+  DiagnosisFixture fixture{Family::ipv4};
+  fixture.master().carp().seen.holders.clear();
+  CHECK_FALSE(vrrp::diagnose(fixture.us, fixture.seen).findings.at(0).is_error);
+  fixture.us.vmacs = {"vrrp.51"};
+  CHECK(vrrp::diagnose(fixture.us, fixture.seen).findings.at(0).is_error);
+}
+
+TEST_CASE("the other form of the checksum is a note on a backup, and explains a second master") {
+  DiagnosisFixture fixture{Family::ipv4};
+  fixture.their([](auto &plan) { plan.checksum = vrrp::ChecksumScope::message_only; });
+  CHECK(fixture.names() == "note");
+  CHECK(fixture.master().names() == "not-heard-there");
+  CHECK(fixture.help().ends_with("set v3_checksum_as_v2"));
+  std::swap(fixture.us.plan.checksum, fixture.theirs.checksum);
+  fixture.receive_peer_advert();
+  CHECK(fixture.help().ends_with("remove v3_checksum_as_v2"));
 }
 
 }  // namespace diagnosis_test

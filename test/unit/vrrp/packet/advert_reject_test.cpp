@@ -44,6 +44,9 @@ const std::vector<BadPacket> bad_packets{
     {"version 4 of whatever length", "10.0.0.2", group, 255, "413365010064a2c9", RejectReason::version},
     {"authentication type 3", "10.0.0.1", group, 255, "2133c801030147bdc0a80b640000000000000000",
      RejectReason::auth_type_unknown},
+    {"a vendor's authentication with its digest", "10.0.0.1", group, 255,
+     "2133c801fe010000c0a80b640000000000000000fe1c010000000a0000010000000000112233445566778899aabbccddeeff",
+     RejectReason::auth_type_unknown},
     {"v2 interval 0", "10.0.0.1", group, 255, "2133c80100004abec0a80b640000000000000000", RejectReason::interval},
     {"v3 interval 0", "10.0.0.2", group, 255, "313365010000b32dc0a80b64", RejectReason::interval},
     {"type 2", "10.0.0.2", group, 255, "323365010064b1c9c0a80b64", RejectReason::type},
@@ -94,6 +97,40 @@ TEST_CASE("each kind of bad packet has its own reason") {
   const auto advert = decode(from_hex(bad.message), arrival);
   REQUIRE_FALSE(advert);
   CHECK(describe(advert.error()).text == describe(bad.reason).text);
+}
+
+TEST_CASE("a bad packet claims the addresses that it announces and has") {
+  const auto addresses_of = [](std::string_view hex) {
+    const auto message = from_hex(hex);
+    return read_claimed(message, base::Family::ipv4).value().addresses.size();
+  };
+  CHECK_FALSE(read_claimed(from_hex("31336501006493"), base::Family::ipv4));
+  CHECK(addresses_of("313365020064b2c9c0a80b64c0a8") == 1);
+  CHECK(addresses_of("413365010064b2c9c0a80b64c0a80b65") == 1);
+  CHECK(addresses_of("313365000064b2c9c0a80b64") == 0);
+}
+
+TEST_CASE("CARP is told from an advert with seven addresses by its length") {
+  const auto family = GENERATE(base::Family::ipv4, base::Family::ipv6);
+  auto message = from_hex("2133000700010000" + std::string(56, 'a'));
+  const auto carp = read_claimed(message, family).value();
+  CHECK((carp.is_carp && carp.addresses.size() == 0 && carp.vrid.value() == 51));
+  message.resize(family == base::Family::ipv4 ? 44 : 120);
+  const auto advert = read_claimed(message, family).value();
+  CHECK((!advert.is_carp && advert.addresses.size() == 7));
+}
+
+TEST_CASE("a decoded advert of version 3 over IPv4 has the form of its checksum") {
+  const auto scope = GENERATE(ChecksumScope::with_pseudo_header, ChecksumScope::message_only);
+  const auto version = GENERATE(Version::v2, Version::v3);
+  const Advert advert{.version = version,
+                      .vrid = base::Vrid{51},
+                      .priority = base::Priority{100},
+                      .addresses = {base::Family::ipv4, own_list}};
+  const auto arrival = from("10.0.0.2");
+  Bytes message(encoded_size(advert));
+  encode(advert, arrival.source, arrival.destination, message, scope);
+  CHECK(decode(message, arrival).value().checksum == (version == Version::v3 ? std::optional{scope} : std::nullopt));
 }
 
 TEST_CASE("a unicast advert may come with any TTL") {
