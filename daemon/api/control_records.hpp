@@ -53,8 +53,10 @@ struct InstanceResult {
   record::Omittable<std::uint64_t> reset{};
   /// The number of connections that were ended without a reset; empty if there are none.
   record::Omittable<std::uint64_t> not_reset{};
+  /// A danger of the command, which is no reason to refuse it.
+  record::Omittable<std::string> warning{};
 };
-BOOST_DESCRIBE_STRUCT(InstanceResult, (), (instance, done, text, no_successor, reset, not_reset))
+BOOST_DESCRIBE_STRUCT(InstanceResult, (), (instance, done, text, no_successor, reset, not_reset, warning))
 
 /// The reply to a FailoverRequest or a MaintenanceRequest.
 struct VrrpReply {

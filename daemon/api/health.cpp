@@ -53,6 +53,13 @@ std::string awaited_result(const InstanceStatus &instance) {
   return first == instance.tracked.end() ? "" : fmt::format(": {} has no result yet", first->name);
 }
 
+/// A master whose role check has no weight is a primary. With a weight it may as well be a standby.
+std::string two_primaries_text(const InstanceStatus &instance, const vrrp::TrackerStatus &check,
+                               const base::IpAddress &master) {
+  return fmt::format("{} has two primaries{}: {} passes on this node, and {} is master", instance.name,
+                     check.weight == 0 ? "" : ", or its VIPs are on a standby", check.name, master.to_string());
+}
+
 class HealthCheck {
  public:
   HealthCheck(const StatusPage &page, double now)
@@ -215,6 +222,8 @@ void HealthCheck::backup(const InstanceStatus &instance) {
     if (router.other_vips && !router.rejected && master && master->address == router.address)
       warn(Kind::vips_differ, fmt::format("the master {} advertises other VIPs than {} has here",
                                           router.address.to_string(), instance.name));
+  if (const auto *check = instance.passing_role_check(); check != nullptr && instance.second_primary && master)
+    warn(Kind::two_primaries, two_primaries_text(instance, *check, master->address));
   const auto &vip = instance.stray_vip;
   if (!vip || now_ - instance.since.value_or(started_) <= release_grace || is_master_of(*vip)) return;
   const auto where =

@@ -56,6 +56,10 @@ InstanceResult instance_result(const vrrp::Outcome &outcome) {
   if (outcome.no_successor) result.no_successor = true;
   if (outcome.ended) result.reset = outcome.ended->reset;
   if (outcome.ended && outcome.ended->not_reset > 0) result.not_reset = outcome.ended->not_reset;
+  if (outcome.yields_to_standby)
+    result.warning =
+        "the role check says that this node is the primary, and its weight lets the VIPs go to a standby; unless "
+        "notify_master promotes that node, change the primary in the database";
   return result;
 }
 

@@ -176,9 +176,14 @@ class AddressComparison {
     int distance = 10;
     for (const auto &tracked : priorities.tracked())
       if (tracked.loss() > 0) distance = std::clamp(tracked.loss() - 1, 1, distance);
-    return priorities.base() > distance
-               ? fmt::format("give one node a lower priority, such as {}", priorities.base() - distance)
-               : fmt::format("give one node a higher priority, such as {}", priorities.base() + distance);
+    const bool lowers = priorities.base() > distance;
+    // With nopreempt a weight would move no VIP.
+    const bool has_weight = std::ranges::any_of(priorities.tracked(), [](const auto &one) { return one.loss() > 0; });
+    return fmt::format(
+        "if a node that returns must not take the VIPs back, as a former primary of a database, {}; otherwise give one "
+        "node a {} priority, such as {}",
+        has_weight ? "keep the priorities equal" : "write nopreempt and state BACKUP on all nodes",
+        lowers ? "lower" : "higher", priorities.base() + (lowers ? -distance : distance));
   }
 
   void report_equal_priorities(const Member &member, const Member &other) {

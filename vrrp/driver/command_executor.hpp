@@ -53,6 +53,8 @@ struct Outcome {
   bool no_successor = false;
   /// Empty unless the command has moved the VIPs to a peer.
   std::optional<EndedConnections> ended{};
+  /// This node was master and the primary of a database, and the weight of its role check lets a standby take over.
+  bool yields_to_standby = false;
 
   /// Sets `ended`, and adds its numbers to the text unless they are 0.
   void add_reset_connections(const EndedConnections &connections);

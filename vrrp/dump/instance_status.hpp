@@ -4,6 +4,7 @@
 /// Times are seconds since 1970, and durations are seconds. vrrp/dump/status.cpp fills the structs.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -103,12 +104,15 @@ struct TrackerStatus {
   base::Omittable<int> exit_status{};
   /// True for a role check that says "not the primary" while the instance is not master.
   base::Omittable<bool> standby{};
+  /// True for a role check that says "the primary".
+  base::Omittable<bool> primary{};
 
   /// Returns whether it fails in a way that is a problem.
   bool is_failing() const { return ok == false && !standby; }
 };
 BOOST_DESCRIBE_STRUCT(TrackerStatus, (),
-                      (kind, name, ok, weight, since, why, running, early_runs, cannot_run, exit_status, standby))
+                      (kind, name, ok, weight, since, why, running, early_runs, cannot_run, exit_status, standby,
+                       primary))
 
 /// The last advert received from another router.
 struct HeardStatus {
@@ -237,6 +241,8 @@ struct InstanceStatus {
   base::Omittable<std::string> stray_interface{};
   /// True if the instance is backup with a role check that says "not the primary", or in FAULT only for that reason.
   base::Omittable<bool> standby{};
+  /// True if the instance follows another master although its role checks pass, for longer than a switchover takes.
+  base::Omittable<bool> second_primary{};
 
   /// Only for SNMP: why the instance last became master, and why it last dropped a packet.
   std::optional<Why> mastered_by{};
@@ -245,6 +251,11 @@ struct InstanceStatus {
   bool is_master() const { return state == State::master; }
   /// Returns whether its FAULT is planned work, which tables show as MAINT.
   bool is_in_maintenance() const { return state == State::fault && maintenance.has_value(); }
+  /// Returns a role check that says "the primary", or null.
+  const TrackerStatus *passing_role_check() const {
+    const auto found = std::ranges::find_if(tracked, [](const auto &one) { return one.primary.has_value(); });
+    return found == tracked.end() || standby ? nullptr : &*found;
+  }
   bool is_sound_standby() const { return standby && heard_master; }
   /// Returns the master that the instance is, follows or hears.
   std::optional<MasterStatus> known_master() const {
@@ -258,6 +269,6 @@ BOOST_DESCRIBE_STRUCT(InstanceStatus, (),
                        group, faults, held, tracked, counters, source, peers, heard, refused, waits, second_master,
                        second_master_at, near_failover_at, statistics, garp_delay, maintenance, dropped_trackers,
                        findings, nopreempt, preempt_delay, vip_traffic, without_vip, stray_vip, second_master_address,
-                       flapping, heard_master, stray_interface, standby))
+                       flapping, heard_master, stray_interface, standby, second_primary))
 
 }  // namespace sempervivum::vrrp

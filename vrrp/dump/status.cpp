@@ -64,6 +64,7 @@ TrackerStatus tracker_status(const Track &track, const DumpView &view, bool is_m
   if (status.kind == TrackerKind::process && status.ok == false) status.why = process_count_text(status.name, view);
   if (track.reason != FaultReason::tracked_script_failed) return status;
   if (!is_master && status.ok == false && scripts.tells_role(status.name)) status.standby = true;
+  if (status.ok == true && scripts.tells_role(status.name)) status.primary = true;
   status.running = scripts.is_running(status.name);
   status.early_runs = scripts.early_runs(status.name);
   status.cannot_run = scripts.why_unrunnable(status.name);
@@ -160,6 +161,26 @@ void add_peer_status(InstanceStatus &status, const Instance &instance, const net
   status.flapping = instance.flaps().flapping(now);
 }
 
+/// In a switchover, an administrator may promote the new primary before the old one is demoted, and the old primary's
+/// check notices that only after `fall` runs.
+bool is_second_primary(const InstanceStatus &status, const ScriptMonitor &scripts) {
+  constexpr std::chrono::seconds switchover_time{10};
+  const auto *check = status.passing_role_check();
+  if (check == nullptr || status.state != State::backup || !status.master) return false;
+  const auto script = scripts.state(check->name);
+  const auto since = std::max(status.since.value_or(0), check->since.value_or(0));
+  return base::seconds_since_1970() - since > base::in_seconds(switchover_time + script.interval * script.fall);
+}
+
+/// A role check is listed as a fault only if nothing else explains the state, so that it hides no real fault.
+void add_role_and_faults(InstanceStatus &status, const Instance &instance, const ScriptMonitor &scripts) {
+  const bool lacks_role = std::ranges::any_of(status.tracked, [](const auto &one) { return one.standby.has_value(); });
+  if ((status.state == State::backup && lacks_role) || instance.is_faulted_by_role(scripts)) status.standby = true;
+  if (is_second_primary(status, scripts)) status.second_primary = true;
+  for (const auto &fault : instance.health().faults)
+    if (status.standby || !scripts.is_role_fault(fault)) status.faults.push_back(describe(FaultSet{fault}));
+}
+
 InstanceStatus full_status(const DumpView &view, const Instance &instance, const TrackerResults &results,
                            const OtherInterfaces &others) {
   const auto &plan = instance.plan();
@@ -172,13 +193,11 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
   for (const auto &address : plan.addresses)
     status.addresses.push_back(address_status(address, false, view.link_cache));
   for (const auto &address : plan.excluded) status.addresses.push_back(address_status(address, true, view.link_cache));
-  for (const auto &fault : instance.health().faults) status.faults.push_back(describe(FaultSet{fault}));
   auto own_results = results;
   own_results.is_running = takes_part(instance.router().state());
   for (const auto &track : tracks(plan, view.link_cache, own_results))
     status.tracked.push_back(tracker_status(track, view, status.is_master()));
-  const bool lacks_role = std::ranges::any_of(status.tracked, [](const auto &one) { return one.standby.has_value(); });
-  if ((status.state == State::backup && lacks_role) || instance.is_faulted_by_role(view.scripts)) status.standby = true;
+  add_role_and_faults(status, instance, view.scripts);
   status.dropped_trackers = plan.dropped_trackers;
   status.refused = instance.kernel_errors();
   status.waits = !instance.health().ready || instance.router().awaits_link();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 #include <utility>
 
 #include "base/wall_time.hpp"
@@ -72,7 +73,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
       notify_scripts_{io, runner, timers_, log, {.wait = options.notify_wait}, notify_callbacks()},
       notifier_{notify_scripts_, options.messenger, options.observer},
       state_counter_{io, options.report, [this](std::string_view name, State state) { on_state_change(name, state); },
-                     [this] { return count_in_maintenance(); }},
+                     [this] { return count_intended_faults(); }},
       instance_dependencies_{.io = io_,
                              .log = log_,
                              .timers = timers_,
@@ -107,6 +108,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
 void Engine::connect_parts() {
   if (options_.keep_addresses_at_stop) host_setup_.keep_leftovers();
   announcer_.on_sent([this](const Announcement &sent) { announcement_log_.on_sent(sent); });
+  scripts_.on_role_answer([this] { state_counter_.on_faults_changed(); });
   reconciler_.on_removal([this](const std::string &instance, const std::string &text) {
     options_.observer.on_remark({Remark::Kind::decision, instance, text});
   });
@@ -122,17 +124,37 @@ std::vector<InstanceDriver *> Engine::drivers() const {
   return all;
 }
 
-unsigned Engine::count_in_maintenance() const {
-  return static_cast<unsigned>(std::ranges::count_if(instances_, [this](const auto &instance) {
-    return instance->router().state() == State::fault &&
-           commands_.overrides().maintenance_of(instance->plan().name) != nullptr;
-  }));
+IntendedFaults Engine::count_intended_faults() const {
+  IntendedFaults intended;
+  for (const auto &instance : instances_) {
+    if (instance->router().state() != State::fault) continue;
+    if (commands_.overrides().maintenance_of(instance->plan().name) != nullptr)
+      ++intended.in_maintenance;
+    else if (instance->is_faulted_by_role(scripts_))
+      ++intended.standbys;
+  }
+  return intended;
+}
+
+/// The command is not refused, because some sites promote the standby in notify_master.
+void Engine::execute(OperatorCommand command, CommandExecutor::Done done) {
+  using Kind = OperatorCommand::Kind;
+  std::set<std::string> primaries;
+  if (command.kind == Kind::failover || command.kind == Kind::maintenance)
+    for (const auto &instance : instances_)
+      if (instance->yields_to_standby(scripts_)) primaries.insert(instance->plan().name);
+  auto with_warnings = [primaries, done = std::move(done)](std::vector<Outcome> outcomes) {
+    for (auto &outcome : outcomes) outcome.yields_to_standby = primaries.contains(outcome.instance);
+    done(outcomes);
+  };
+  resetter_.exempt(command.logins);
+  commands_.execute(std::move(command), resetter_.with_resets(std::move(with_warnings)), base::Clock::now());
 }
 
 CommandExecutor::Callbacks Engine::command_callbacks() {
   const auto refresh_all = [this](base::Instant now) {
     for (const auto &instance : instances_) refresh(*instance, now);
-    state_counter_.on_maintenance();
+    state_counter_.on_faults_changed();
   };
   const auto set_deadline = [this](std::optional<base::Instant> deadline) {
     if (deadline)

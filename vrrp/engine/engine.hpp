@@ -157,10 +157,7 @@ class Engine final : private Instance::Listener {
   /// Operator commands (driver/command_executor.hpp). unknown() returns a name that does not exist; such a command must
   /// not be executed.
   std::optional<std::string> unknown(const OperatorCommand &command) const { return commands_.unknown(command); }
-  void execute(OperatorCommand command, CommandExecutor::Done done) {
-    resetter_.exempt(command.logins);
-    commands_.execute(std::move(command), resetter_.with_resets(std::move(done)), base::Clock::now());
-  }
+  void execute(OperatorCommand command, CommandExecutor::Done done);
   /// Handles an event of a BFD session. It may be called before start().
   void report_bfd(const std::string &session, base::BfdEvent event);
 
@@ -211,7 +208,7 @@ class Engine final : private Instance::Listener {
   void resume_instances(const HandoverState &handover_state, base::Instant now);
   void check_host_setup();
   std::vector<InstanceDriver *> drivers() const;
-  unsigned count_in_maintenance() const;
+  IntendedFaults count_intended_faults() const;
   CommandExecutor::Callbacks command_callbacks();
   EarlyRunner::Dependencies early_runner_dependencies();
 

@@ -213,6 +213,7 @@ void Instance::report_faults(const FaultSet &faults) {
   if (!faults.empty()) dependencies_.log.info("({}) fault: {}", plan().name, describe(faults));
   const auto text = faults.empty() ? std::string{"fault cleared"} : describe(faults);
   dependencies_.observer.on_remark({Remark::Kind::fault, plan().name, text});
+  dependencies_.state_counter.on_faults_changed();
 }
 
 void Instance::announce_once() {
@@ -259,15 +260,21 @@ bool Instance::check_source() {
 
 bool Instance::is_faulted_by_role(const ScriptMonitor &scripts) const {
   if (router().state() != State::fault) return false;
-  const auto is_role = [&](const Fault &fault) {
-    return fault.reason == FaultReason::tracked_script_failed && scripts.tells_role(fault.subject);
-  };
+  const auto is_role = [&](const Fault &fault) { return scripts.is_role_fault(fault); };
   const auto has_no_other = [&](const InstanceDriver *one) {
     return std::ranges::all_of(one->health().faults, is_role);
   };
   const auto has_fault = [](const InstanceDriver *one) { return !one->health().faults.empty(); };
   if (group() == nullptr) return has_fault(this) && has_no_other(this);
   return std::ranges::all_of(group()->members(), has_no_other) && std::ranges::any_of(group()->members(), has_fault);
+}
+
+bool Instance::yields_to_standby(const ScriptMonitor &scripts) const {
+  const auto is_weighted_role = [&](const TrackRule &rule) {
+    return rule.kind == TrackKind::script && rule.weight != 0 && scripts.tells_role(rule.name) &&
+           (scripts.verdict(rule.name) == Verdict::good) != rule.reverse;
+  };
+  return router().state() == State::master && std::ranges::any_of(plan().trackers, is_weighted_role);
 }
 
 void Instance::add_problems(base::Problems &problems) const {

@@ -135,6 +135,8 @@ class Instance final : public InstanceDriver,
   std::optional<base::IpAddress> second_master_address() const { return incidents_ ? incidents_->rival : std::nullopt; }
   /// Returns whether it is in FAULT only because role checks, its own or its sync group's, deny the role.
   bool is_faulted_by_role(const ScriptMonitor &scripts) const;
+  /// Returns whether it is master with a passing role check that has a weight, so that a standby would take over.
+  bool yields_to_standby(const ScriptMonitor &scripts) const;
   /// Returns whether it has received no advert, and has not run for long enough to expect one.
   bool awaits_first_advert(base::Instant now) const {
     return !last_advert() && now < created_at_ + router().master_down_interval();

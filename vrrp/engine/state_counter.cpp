@@ -7,7 +7,7 @@
 
 namespace sempervivum::vrrp {
 
-std::string to_string(const StateCounts &counts, unsigned in_maintenance) {
+std::string to_string(const StateCounts &counts, const IntendedFaults &intended) {
   std::string line;
   const auto add = [&line](unsigned count, std::string_view name) {
     if (count > 0) line += fmt::format("{}{} {}", line.empty() ? "" : ", ", count, name);
@@ -15,18 +15,20 @@ std::string to_string(const StateCounts &counts, unsigned in_maintenance) {
   for (const auto state : {State::master, State::backup})
     add(counts[static_cast<std::size_t>(state)], to_string(state));
   const auto in_fault = counts[static_cast<std::size_t>(State::fault)];
-  const auto planned = std::min(in_maintenance, in_fault);
+  const auto planned = std::min(intended.in_maintenance, in_fault);
+  const auto standbys = std::min(intended.standbys, in_fault - planned);
+  add(standbys, "STANDBY");
   add(planned, "MAINT");
-  add(in_fault - planned, to_string(State::fault));
+  add(in_fault - planned - standbys, to_string(State::fault));
   return line.empty() ? "no instance" : line;
 }
 
-StateCounter::StateCounter(boost::asio::io_context &io, Report report, Follower follower,
-                           CountMaintenance count_maintenance)
+StateCounter::StateCounter(boost::asio::io_context &io, Report report, Follower follower, CountIntended count_intended)
     : report_{std::move(report)},
       follower_{std::move(follower)},
-      count_maintenance_{std::move(count_maintenance)},
-      report_later_{io, [this] { report_(to_string(counts_, count_maintenance_ ? count_maintenance_() : 0)); }} {}
+      count_intended_{std::move(count_intended)},
+      report_later_{io,
+                    [this] { report_(to_string(counts_, count_intended_ ? count_intended_() : IntendedFaults{})); }} {}
 
 void StateCounter::move(std::string_view instance, State from, State to) {
   if (from == to) return;
@@ -37,7 +39,7 @@ void StateCounter::move(std::string_view instance, State from, State to) {
   if (report_) report_later_.ask();
 }
 
-void StateCounter::on_maintenance() {
+void StateCounter::on_faults_changed() {
   if (report_ && counts_[static_cast<std::size_t>(State::fault)] > 0) report_later_.ask();
 }
 

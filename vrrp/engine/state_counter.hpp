@@ -20,31 +20,34 @@ namespace sempervivum::vrrp {
 /// Indexed by State.
 using StateCounts = std::array<unsigned, state_count>;
 
-/// Returns a text such as "1 MASTER, 2 BACKUP", or "no instance". `in_maintenance` of the instances in FAULT are shown
-/// as MAINT.
-std::string to_string(const StateCounts &counts, unsigned in_maintenance = 0);
+/// The instances in FAULT that are shown as MAINT, and as STANDBY.
+struct IntendedFaults {
+  unsigned in_maintenance = 0;
+  unsigned standbys = 0;
+};
+
+/// Returns a text such as "1 MASTER, 2 BACKUP", or "no instance".
+std::string to_string(const StateCounts &counts, const IntendedFaults &intended = {});
 
 class StateCounter {
  public:
   using Report = std::function<void(const std::string &line)>;
   using Follower = std::function<void(std::string_view instance, State state)>;
-  /// Counts the instances that are in FAULT and in maintenance.
-  using CountMaintenance = std::function<unsigned()>;
+  using CountIntended = std::function<IntendedFaults()>;
 
   /// If `report` is empty, nothing is posted to the loop.
-  StateCounter(boost::asio::io_context &io, Report report, Follower follower = {},
-               CountMaintenance count_maintenance = {});
+  StateCounter(boost::asio::io_context &io, Report report, Follower follower = {}, CountIntended count_intended = {});
   StateCounter(const StateCounter &) = delete;
   StateCounter &operator=(const StateCounter &) = delete;
 
   void move(std::string_view instance, State from, State to);
-  /// Reports the line again, because a maintenance may have begun or ended for an instance in FAULT.
-  void on_maintenance();
+  /// Reports the line again, because the reason for which an instance is in FAULT may have changed.
+  void on_faults_changed();
 
  private:
   Report report_;
   Follower follower_;
-  CountMaintenance count_maintenance_;
+  CountIntended count_intended_;
   StateCounts counts_{};
   event::OncePerTurn report_later_;
 };

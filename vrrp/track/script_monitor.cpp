@@ -234,6 +234,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   void report(const base::RunResult &run) {
     if (std::exchange(reported_, true)) return;
     const bool was_excused = is_excused_;
+    const bool has_told_role = tells_role();
     judge_probation(run);
     has_answered_ = run.kind == RunKind::exited && shell_status_meaning(run).empty();
     const auto result = probation_ || run.is_unrunnable() ? base::RunResult{} : run;
@@ -253,6 +254,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
       report_change(result);
     else if (is_excused_ != was_excused)
       monitor_.changed_(plan_.name);
+    if (tells_role() != has_told_role && monitor_.on_role_answer_) monitor_.on_role_answer_();
     if (monitor_.on_result_) monitor_.on_result_();
     if (is_first && monitor_.on_first_result_) monitor_.on_first_result_();
   }

@@ -33,6 +33,7 @@
 #include "base/wall_time.hpp"
 #include "event/timers.hpp"
 #include "vrrp/driver/early_callbacks.hpp"
+#include "vrrp/driver/fault.hpp"
 #include "vrrp/driver/tracking.hpp"
 #include "vrrp/plan/plan.hpp"
 
@@ -82,6 +83,8 @@ class ScriptMonitor {
   void on_result(std::function<void()> callback) { on_result_ = std::move(callback); }
   /// Sets the function that is called after the first result of each script. It may be empty.
   void on_first_result(std::function<void()> callback) { on_first_result_ = std::move(callback); }
+  /// Sets the function that is called when tells_role() changes for a script. It may be empty.
+  void on_role_answer(std::function<void()> callback) { on_role_answer_ = std::move(callback); }
   /// Starts no more runs, and keeps the verdicts.
   void stop();
 
@@ -99,6 +102,9 @@ class ScriptMonitor {
   bool is_excused(const std::string &script) const;
   /// Returns whether the script is a role check whose last run has answered, and has not hung or failed to run.
   bool tells_role(const std::string &script) const;
+  bool is_role_fault(const Fault &fault) const {
+    return fault.reason == FaultReason::tracked_script_failed && tells_role(fault.subject);
+  }
   /// Returns why the last run counted as successful although it has checked nothing.
   std::optional<std::string> why_unrunnable(const std::string &script) const;
   /// Adds each script whose last run lacked resources, and each that has failed during a probation that has not ended.
@@ -114,6 +120,7 @@ class ScriptMonitor {
   Changed changed_;
   std::function<void()> on_result_;
   std::function<void()> on_first_result_;
+  std::function<void()> on_role_answer_;
   std::map<std::string, std::shared_ptr<Watched>> watched_;
   std::map<std::string, Verdict> restored_verdicts_;
   std::set<std::string> restored_probations_;

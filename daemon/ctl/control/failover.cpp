@@ -30,6 +30,7 @@ void print_outcomes(const daemon::VrrpReply &result, unsigned status, std::strin
       print(line);
     else
       print_error(line);
+    if (outcome.warning) print_error(fmt::format("{}: warning: {}\n", outcome.instance, *outcome.warning));
   }
   if (std::ranges::any_of(result.outcomes, no_peer_took_over))
     print_error(

@@ -54,6 +54,7 @@ Rank rank_of(const daemon::Problem &problem, bool lacks_master) {
     case ProblemKind::maintenance:
     case ProblemKind::hold:
     case ProblemKind::waiting: return lacks_master ? Rank::state : Rank::other;
+    case ProblemKind::two_primaries: return Rank::state;
     case ProblemKind::group_fault:
     case ProblemKind::flapping:
     case ProblemKind::split_brain: return Rank::symptom;
@@ -74,6 +75,10 @@ std::string_view help_for(ProblemKind kind) {
     case ProblemKind::script_unusable: return "correct the cause, and run keepalivedctl reload";
     case ProblemKind::no_master:
       return "if no node is the primary, promote one; otherwise run keepalivedctl doctor on the primary";
+    case ProblemKind::two_primaries:
+      return "find out which node has the current data, and make the other one its replica\n"
+             "until then a restart or a failure of the master moves the VIP here; keepalivedctl maintenance on "
+             "prevents that";
     case ProblemKind::link_down: return "with dont_track_primary that is no fault, so a peer that runs is master too";
     case ProblemKind::role_check_unknown: return "correct the option, and restart keepalived";
     case ProblemKind::state_unreadable:

@@ -135,9 +135,10 @@ double split_brain_seconds(const Views &masters) {
   return ages[1];
 }
 
+std::string count_text(std::size_t count) { return count == 2 ? std::string{"two"} : std::to_string(count); }
+
 std::string describe_split_brain(const Views &views, const Views &masters) {
-  const auto count = masters.size() == 2 ? std::string{"two"} : std::to_string(masters.size());
-  auto text = fmt::format("{} masters for {}", count, duration_text(split_brain_seconds(masters)));
+  auto text = fmt::format("{} masters for {}", count_text(masters.size()), duration_text(split_brain_seconds(masters)));
   if (vrids_of(views).size() > 1) return text + ", " + different_vrids(views);
   for (const auto &one : masters)
     for (const auto &other : masters)
@@ -211,6 +212,17 @@ std::vector<std::string> problems_of_kind(const Views &views, daemon::ProblemKin
   return texts;
 }
 
+/// Returns the master and the backups whose role checks pass. A backup counts only when a switchover's time is over.
+std::vector<std::string> primaries_of(const Views &views) {
+  std::vector<std::string> names;
+  for (const auto &view : views) {
+    if (view.is_master() && view.instance->passing_role_check() != nullptr)
+      names.push_back(view.node->host + " (master)");
+    if (view.instance != nullptr && view.instance->second_primary) names.push_back(view.node->host);
+  }
+  return names;
+}
+
 void evaluate_vip(const Views &views, SharedAddress &address) {
   Views masters;
   std::ranges::copy_if(views, std::back_inserter(masters), &View::is_master);
@@ -243,6 +255,11 @@ void evaluate_vip(const Views &views, SharedAddress &address) {
     address.told = address.quoted = problems_of_kind(masters, daemon::ProblemKind::check_fails);
     return conclude_with(HealthLevel::critical,
                          fmt::format("stays on a failing node ({}): {}", fmt::join(address.quoted, ", "), *why));
+  }
+  if (const auto primaries = primaries_of(views); primaries.size() > 1) {
+    address.told = problems_of_kind(views, daemon::ProblemKind::two_primaries);
+    return conclude_with(HealthLevel::warning,
+                         fmt::format("{} primaries: {}", count_text(primaries.size()), fmt::join(primaries, ", ")));
   }
   if (vrids_of(views).size() > 1) return conclude_with(HealthLevel::warning, different_vrids(views));
   if (!lacking.empty())

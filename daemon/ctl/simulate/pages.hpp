@@ -28,7 +28,7 @@ std::string simulated_svg(ClusterForecasts clusters);
 // Helpers for all formats.
 
 inline constexpr std::string_view not_simulated =
-    "Not simulated: switches, ARP caches, lost packets, how long scripts really take.";
+    "Not simulated: switches, ARP caches, lost packets, how long scripts really take, and the roles of a database.";
 
 /// Returns "10.0.0.100 (VI_1)" for the first few virtual routers that behave alike, and the number of the others.
 std::string title_of(const simulation::ClusterForecast &cluster);

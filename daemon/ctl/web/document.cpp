@@ -68,6 +68,7 @@ tbody tr > * { border-top: 1px solid var(--line) }
 .bar, .key, .state { print-color-adjust: exact; forced-color-adjust: none }
 i.MASTER { height: 14px; background: var(--good) }
 i.BACKUP { height: 6px; background: var(--calm) }
+i.STANDBY { height: 6px; background: var(--soft) }
 i.FAULT { height: 24px; border-block: 2px solid var(--bad);
   background: repeating-linear-gradient(135deg, var(--bad) 0 3px, var(--card) 3px 4.5px) }
 i.MAINT { height: 14px; border-block: 2px solid var(--warn);

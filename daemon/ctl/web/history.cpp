@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <limits>
 #include <optional>
+#include <string>
 
 #include "daemon/ctl/web/problems.hpp"
 #include "daemon/options/child.hpp"
@@ -16,9 +18,9 @@ using daemon::EventRecord;
 using vrrp::State;
 using Events = std::span<const EventRecord *const>;
 
-constexpr std::array<std::string_view, 5> phase_names{"unknown", "BACKUP", "MASTER", "MAINT", "FAULT"};
-/// The daemon records a maintenance and the change of state that it causes at most this many seconds apart.
-constexpr double maintenance_margin = 1;
+constexpr std::array<std::string_view, 6> phase_names{"unknown", "BACKUP", "STANDBY", "MASTER", "MAINT", "FAULT"};
+/// The daemon records a maintenance or a fault and the change of state that it causes at most this many seconds apart.
+constexpr double event_margin = 1;
 
 /// An instance in INIT may as well have been stopped or removed.
 Phase phase_of(State state) {
@@ -86,21 +88,46 @@ std::vector<Period> maintenances(const vrrp::InstanceStatus &instance, Events ev
     const bool is_open = !all.empty() && std::isinf(all.back().end);
     if (tells_of_maintenance(*event).value_or(is_open) == is_open) continue;
     if (is_open)
-      all.back().end = event->at + maintenance_margin;
+      all.back().end = event->at + event_margin;
     else
-      all.push_back({event->at - maintenance_margin, open, Phase::maintenance});
+      all.push_back({event->at - event_margin, open, Phase::maintenance});
   }
   if (const auto &current = instance.maintenance)
-    all.push_back(
-        {current->since.value_or(instance.since.value_or(now)) - maintenance_margin, open, Phase::maintenance});
-  std::ranges::sort(all, {}, &Period::begin);
+    all.push_back({current->since.value_or(instance.since.value_or(now)) - event_margin, open, Phase::maintenance});
+  return all;
+}
+
+/// Returns whether a list of faults has only role checks of the instance.
+bool lists_only_roles(std::string faults, const vrrp::InstanceStatus &instance) {
+  const auto size = faults.size();
+  for (const auto &check : instance.tracked) {
+    const auto text = describe(vrrp::FaultSet{vrrp::Fault{vrrp::FaultReason::tracked_script_failed, check.name}});
+    if (const auto at = faults.find(text); at != std::string::npos && (check.standby || check.primary))
+      faults.erase(at, text.size());
+  }
+  return faults.size() < size && faults.find_first_not_of(", ") == std::string::npos;
+}
+
+/// Returns the times in which only role checks kept the instance in FAULT, with the margin.
+std::vector<Period> standby_times(const vrrp::InstanceStatus &instance, Events events, double now) {
+  std::vector<Period> all;
+  double since = instance.since.value_or(now);
+  std::optional<double> begin;
+  for (const auto *event : events) {
+    if (event->kind != EventKind::fault) continue;
+    if (begin) all.push_back({*begin - event_margin, event->at + event_margin, Phase::standby});
+    begin = lists_only_roles(event->text, instance) ? std::optional{event->at} : std::nullopt;
+    since = std::max(since, event->at);
+  }
+  // Only the status tells of a role check that hangs, and of the other members of a sync group.
+  if (instance.standby) all.push_back({begin.value_or(since) - event_margin, now, Phase::standby});
   return all;
 }
 
 /// Appends a period of FAULT, divided into the parts that were planned and those that were not.
 void append_fault(std::vector<Period> &periods, Period rest, std::span<const Period> planned) {
   for (const auto &work : planned) {
-    const Period part{std::max(work.begin, rest.begin), std::min(work.end, rest.end), Phase::maintenance};
+    const Period part{std::max(work.begin, rest.begin), std::min(work.end, rest.end), work.phase};
     if (part.begin >= part.end) continue;
     if (rest.begin < part.begin) periods.push_back({rest.begin, part.begin, Phase::fault});
     periods.push_back(part);
@@ -136,7 +163,9 @@ History::History(std::span<const EventRecord> events) {
 std::vector<Period> History::periods(const vrrp::InstanceStatus &instance, double now) const {
   const auto found = events_.find(instance.name);
   const auto events = found == events_.end() ? Events{} : Events{found->second};
-  const auto planned = maintenances(instance, events, now);
+  auto planned = maintenances(instance, events, now);
+  std::ranges::copy(standby_times(instance, events, now), std::back_inserter(planned));
+  std::ranges::sort(planned, {}, &Period::begin);
   std::vector<Period> all;
   for (const auto &period : state_periods(instance, events, deaths_, now)) {
     if (period.phase == Phase::fault)

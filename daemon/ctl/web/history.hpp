@@ -16,7 +16,7 @@
 namespace sempervivum::ctl::web {
 
 /// Of two phases that are too short for a cell of the bar, the later in this list is shown.
-enum class Phase : std::uint8_t { unknown, backup, master, maintenance, fault };
+enum class Phase : std::uint8_t { unknown, backup, standby, master, maintenance, fault };
 /// "MAINT"
 std::string_view to_string(Phase phase);
 

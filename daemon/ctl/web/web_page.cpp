@@ -30,7 +30,8 @@ constexpr unsigned status_unavailable = 503;
 constexpr std::size_t max_listed_problems = 8;
 constexpr std::size_t max_listed_vips = 3;
 constexpr std::size_t max_listed_good_checks = 4;
-constexpr std::array phases_in_legend{Phase::master, Phase::backup, Phase::fault, Phase::maintenance, Phase::unknown};
+constexpr std::array phases_in_legend{Phase::master, Phase::backup,      Phase::standby,
+                                      Phase::fault,  Phase::maintenance, Phase::unknown};
 
 /// How urgently a row needs attention, the most urgent first.
 enum class Urgency : std::uint8_t { critical, warning, planned, none };
@@ -155,8 +156,12 @@ class InstanceTable {
     for (const auto &row : rows) ++states[shown_state(*row.item)];
     begin_heading(html_, title, states);
     html_.add("<p class=\"legend note\">");
+    const bool has_roles = std::ranges::any_of(page_.instances, [](const InstanceStatus &one) {
+      return std::ranges::any_of(one.tracked, [](const auto &check) { return check.standby || check.primary; });
+    });
     for (const auto phase : phases_in_legend)
-      html_.add("<span class=\"key\"><i class=\"{0}\"></i>{0}</span> ", to_string(phase));
+      if (phase != Phase::standby || has_roles)
+        html_.add("<span class=\"key\"><i class=\"{0}\"></i>{0}</span> ", to_string(phase));
     html_.add("</p></div>\n");
     html_.add(
         "<table class=\"instances\"><thead><tr><th>Instance</th><th>State</th><th>Master</th><th>Checks</th>"

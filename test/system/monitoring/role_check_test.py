@@ -1,6 +1,7 @@
 """With --role-check, a standby is healthy for as long as it hears a master."""
 
 import json
+import re
 import shutil
 
 import pytest
@@ -74,7 +75,8 @@ def test_a_standby_that_hears_a_master_is_ok_in_every_output(nodes, operator, tm
     assert "keepalived_health_problems{" not in metrics
     check_alert(metrics, None, tmp_path)
     with Exporter(standby.namespace, standby.lab.watch, CTL) as exporter:
-        assert "FAILS" not in exporter.wait_text("primary says standby").text()
+        page = exporter.wait_text("primary says standby").text()
+        assert "FAILS" not in page and not re.search(r"FAULT \d", page)
         assert exporter.ask("/readyz").status == 200
 
 
@@ -100,6 +102,7 @@ def test_another_fault_of_a_standby_is_critical(nodes):
     start_pair(nodes)
     nodes[1].cut()
     wait_health(nodes[1], "CRITICAL, VI_1 is in fault")
+    assert "script failed" not in ctl(nodes[1], "health")[1] + ctl(nodes[1], "show")[1]
 
 
 def test_a_role_check_that_fails_on_a_master_is_reported(nodes):
@@ -111,6 +114,17 @@ def test_a_role_check_that_fails_on_a_master_is_reported(nodes):
 def test_a_manual_failover_to_a_standby_is_refused(nodes):
     start_pair(nodes)
     assert ctl(nodes[0], "failover")[0] == 1 and nodes[0].holds(config.V3.virtual_address)
+
+
+@pytest.mark.parametrize("words", (("failover",), ("maintenance", "on")), ids=" ".join)
+def test_a_move_to_a_standby_with_a_weight_is_carried_out_with_a_warning(nodes, words):
+    start_pair(nodes, "weight -20")
+    assert "warning" not in ctl(nodes[1], *words)[1]
+    ctl(nodes[1], "maintenance", "off")
+    wait_health(nodes[1], "OK")
+    status, output = ctl(nodes[0], *words, "--force")
+    assert status == 0 and "VI_1: warning: the role check says that this node is the primary" in output
+    nodes[1].wait_holds(config.V3.virtual_address)
 
 
 def test_an_unknown_name_is_a_warning(nodes, operator, tmp_path):
@@ -143,4 +157,4 @@ def test_the_vip_of_the_sample_follows_a_change_of_the_primary_of_redis(lab, bin
     assert first.run("redis-cli", "failover") == "OK\n"
     assert_primary(second, first)
     first.run("redis-cli", "shutdown", "nosave")
-    wait_health(first, "CRITICAL, database is in fault")
+    wait_health(first, "CRITICAL, database is in fault: tracked script failed (redis)")

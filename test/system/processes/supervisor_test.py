@@ -139,6 +139,17 @@ def test_a_daemon_that_forks_names_its_pid_only_if_systemd_has_started_it(node, 
     manager.wait([f"MAINPID={pid}", "READY=1"] if started_by_systemd else ["READY=1"])
 
 
+def test_the_status_line_tells_a_standby_from_a_role_check_that_gives_no_answer(node, manager):
+    node.namespace.write("/run/lab/answer", "exit 1")
+    check = config.block("vrrp_script primary", 'script "/bin/sh /run/lab/answer"', "interval 1")
+    own = config.pair_instance(config.V3, 1, 100, config.block("track_script", "primary"))
+    node.start(config.whole(check, own), (*OPTIONS, "--role-check=primary"), prefix=("env", "NOTIFY_SOCKET=/run/lab/notify"))
+    manager.wait_status("1 STANDBY")
+    manager.messages.clear()
+    node.namespace.write("/run/lab/answer", "exit 127")
+    manager.wait_status("1 FAULT")
+
+
 def test_the_watchdog_is_fed_and_the_children_are_monitored(node, manager):
     prefix = ("env", "NOTIFY_SOCKET=/run/lab/notify", "WATCHDOG_USEC=900000")
     daemon = node.start(CONFIG, prefix=prefix)

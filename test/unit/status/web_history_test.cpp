@@ -162,4 +162,23 @@ TEST_CASE("the bar of an instance that flaps all day has a bounded number of seg
   CHECK(std::ranges::count(segments, Phase::unknown, &Segment::phase) == 0);
 }
 
+TEST_CASE("the time in which only a role check fails is that of a standby") {
+  const vrrp::Fault role{vrrp::FaultReason::tracked_script_failed, "role"};
+  const vrrp::Fault dead{vrrp::FaultReason::tracked_script_failed, "redis"};
+  auto instance = in_state(State::fault, 800);
+  instance.tracked = {{.name = "role", .ok = false, .standby = true}, {.name = "redis", .ok = true}};
+  const std::vector events{started, faults(800, {role}), decided(800, State::backup, State::fault),
+                           faults(500, {role, dead}), faults(400, {role})};
+  const Periods past{period(900, 800, Phase::backup), period(800, 499, Phase::standby)};
+  SECTION("it is a standby now") {
+    instance.standby = true;
+    CHECK(periods_of(instance, events) ==
+          Periods{past[0], past[1], period(499, 401, Phase::fault), period(401, 0, Phase::standby)});
+    CHECK(periods_of(instance, {}) == Periods{period(800, 0, Phase::standby)});
+  }
+  SECTION("it is none now, as when another member of its sync group has failed") {
+    CHECK(periods_of(instance, events) == Periods{past[0], past[1], period(499, 0, Phase::fault)});
+  }
+}
+
 }  // namespace web_history_test

@@ -17,8 +17,9 @@ TEST_CASE("the summary counts states, masters first") {
   counts[static_cast<std::size_t>(State::master)] = 1;
   counts[static_cast<std::size_t>(State::fault)] = 3;
   CHECK(to_string(counts) == "1 MASTER, 2 BACKUP, 3 FAULT");
-  CHECK(to_string(counts, 1) == "1 MASTER, 2 BACKUP, 1 MAINT, 2 FAULT");
-  CHECK(to_string(counts, 4) == "1 MASTER, 2 BACKUP, 3 MAINT");
+  CHECK(to_string(counts, {.in_maintenance = 1}) == "1 MASTER, 2 BACKUP, 1 MAINT, 2 FAULT");
+  CHECK(to_string(counts, {.in_maintenance = 1, .standbys = 2}) == "1 MASTER, 2 BACKUP, 2 STANDBY, 1 MAINT");
+  CHECK(to_string(counts, {.in_maintenance = 4}) == "1 MASTER, 2 BACKUP, 3 MAINT");
 }
 
 TEST_CASE("all changes in one turn of the loop cause one report") {
