@@ -172,7 +172,7 @@ void HealthCheck::instance(const InstanceStatus &instance) {
   else if (instance.state == State::backup && !instance.master)
     waiting(instance.name, "has heard no master", since);
   for (const auto &tracker : instance.tracked)
-    if (tracker.is_failing()) warn(Kind::check_fails, fmt::format("{} fails", tracker.name));
+    if (tracker.is_failing()) warn(Kind::check_fails, tracker.failure_text());
   if (const auto &command = instance.held; command && !instance.standby && is_held_back(instance))
     warn(Kind::hold,
          fmt::format("preemption is disabled since the failover by {} at {}", command->by, time_text(*command)));
@@ -267,12 +267,12 @@ void HealthCheck::kernel_table(const ServiceReport &service) {
     return fail(Kind::service_missing, fmt::format("{} is empty: IPVS refuses to {}", name, *service.refused));
   if (service.refused) warn(Kind::kernel_error, "IPVS: " + *service.refused);
   const auto first = std::ranges::find_if(servers, &ServerReport::is_missing);
-  if (first == servers.end()) return;
   if (is_emptied(service))
-    return fail(
-        Kind::service_missing,
-        name +
-            " is empty: another program has removed its servers from IPVS; 'keepalivedctl server ready' restores each");
+    return fail(Kind::service_missing,
+                fmt::format("{} is empty: another program has {}; 'keepalivedctl server ready' restores each", name,
+                            first == servers.end() ? "given its servers the weight 0 in IPVS"
+                                                   : "removed its servers from IPVS"));
+  if (first == servers.end()) return;
   warn(Kind::server_missing, servers_are(*first, std::ranges::count_if(servers, &ServerReport::is_missing), service) +
                                  " missing: removed from IPVS by another program");
 }
@@ -339,7 +339,8 @@ std::string dropped_tracker_text(const StatusPage &page, const std::string &name
 }
 
 bool is_emptied(const ServiceReport &service) {
-  return std::ranges::any_of(service.servers, &ServerReport::is_missing) &&
+  const auto is_taken_out = [](const ServerReport &one) { return one.foreign && one.state == ServerState::up; };
+  return std::ranges::any_of(service.servers, is_taken_out) &&
          std::ranges::none_of(service.servers, takes_connections) &&
          !(service.foreign_servers && std::ranges::any_of(*service.foreign_servers, takes_connections));
 }

@@ -28,7 +28,8 @@ void sort_by_kind(std::vector<Problem> &problems);
 /// Says that an instance does not track `name`, with the cause if it is a script.
 std::string dropped_tracker_text(const StatusPage &page, const std::string &name);
 
-/// Returns whether another program has removed servers of the service, and has left none that takes connections.
+/// Returns whether another program has removed servers of the service or set their weights, and has left none that
+/// takes connections.
 bool is_emptied(const ServiceReport &service);
 
 /// Says why the kernel's table lacks a service that is `missing`.

@@ -109,6 +109,12 @@ struct TrackerStatus {
 
   /// Returns whether it fails in a way that is a problem.
   bool is_failing() const { return ok == false && !standby; }
+  /// A negative number in a tracked file may stand for a load as well as for a failure.
+  bool only_lowers_priority() const { return kind == TrackerKind::file && weight < 0; }
+  /// "chk_haproxy fails"
+  std::string failure_text() const {
+    return name + (only_lowers_priority() ? " lowers the priority by " + std::to_string(-weight) : " fails");
+  }
 };
 BOOST_DESCRIBE_STRUCT(TrackerStatus, (),
                       (kind, name, ok, weight, since, why, running, early_runs, cannot_run, exit_status, standby,

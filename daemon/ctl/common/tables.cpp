@@ -107,7 +107,7 @@ std::string try_advice(const vrrp::TrackerStatus &script) {
 }
 
 std::string failing(const vrrp::TrackerStatus &tracker, double now) {
-  auto text = tracker.name + (tracker.standby ? " says standby" : " fails");
+  auto text = tracker.standby ? tracker.name + " says standby" : tracker.failure_text();
   if (tracker.since) text += " for " + age(tracker.since, now);
   if (!tracker.why.empty()) text += ": " + tracker.why;
   // Only the script's output names the command that its shell could not run.

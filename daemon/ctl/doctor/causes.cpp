@@ -334,8 +334,12 @@ class CauseList {
     if (status.state == vrrp::State::fault && !status.standby) return;
     for (const auto &tracker : status.tracked) {
       if (!tracker.is_failing()) continue;
-      Cause cause{name_of(ProblemKind::check_fails), FindingLevel::warning, status.name,
-                  tracker.name + " fails",           tracker_help(tracker), CauseSource::health};
+      Cause cause{name_of(ProblemKind::check_fails),
+                  FindingLevel::warning,
+                  status.name,
+                  tracker.failure_text(),
+                  tracker_help(tracker),
+                  CauseSource::health};
       if (status.is_master() &&
           (tracker.kind == vrrp::TrackerKind::script || tracker.kind == vrrp::TrackerKind::process)) {
         symptoms_.failing_master.insert(status.name);

@@ -215,6 +215,8 @@ class InstanceTable {
         html_.add("<div>{} has no result</div>", check.name);
       else if (check.standby)
         html_.add("<div>{} says standby</div>", check.name);
+      else if (!*check.ok && check.only_lowers_priority())
+        html_.add("<div>{}</div>", check.failure_text());
       else if (!*check.ok)
         html_.add("<div>{} <b class=\"critical\">FAILS</b></div>", check.name);
     }

@@ -53,6 +53,22 @@ TEST_CASE("an instance that waits for the first result of a check names it") {
         "live unready WARNING: VI_1 has been in INIT for 40 s: slow has no result yet");
 }
 
+TEST_CASE("a tracked file that lowers the priority says by how much") {
+  const std::string load = R"(,"tracked":[{"kind":"file","name":"load","ok":false,"weight":-7}])";
+  CHECK(verdict(page_of("BACKUP", hears_a_master + load)) == "live ready WARNING: load lowers the priority by 7");
+}
+
+TEST_CASE("a second primary is a warning, which allows for a standby as master if the role check has a weight") {
+  const auto of = [](const std::string &weight, const std::string &more) {
+    const auto check = R"(,"tracked":[{"name":"role","ok":true,"primary":true,"weight":)" + weight + "}]";
+    return verdict(page_of("BACKUP", hears_a_master + check + more));
+  };
+  CHECK(of("0", "") == "live ready OK");
+  CHECK(of("0", R"(,"second_primary":true)") ==
+        "live ready WARNING: VI_1 has two primaries: role passes on this node, and 10.0.0.7 is master");
+  CHECK_THAT(of("-20", R"(,"second_primary":true)"), has_substring("two primaries, or its VIPs are on a standby"));
+}
+
 TEST_CASE("a degraded node is a warning") {
   const std::string heard = hears_a_master;
   CHECK(verdict(page_of("BACKUP", heard + R"(,"tracked":[{"name":"chk","ok":false,"weight":-20}])")) ==
@@ -206,7 +222,8 @@ TEST_CASE("a service is critical if the kernel lacks it or has no server for it"
   const std::string weightless = R"({"server":"b","foreign":{"change":"weight","weight":0}})";
   const std::string intact = R"({"server":"c","in_table":true})";
   const std::string refused = R"(,"refused":"add it: Invalid argument")";
-  CHECK(of(weightless) == "live ready OK");
+  CHECK(of(weightless + "," + intact) == "live ready OK");
+  CHECK_THAT(of(weightless), has_substring("CRITICAL: S is empty: another program has given its servers the weight 0"));
   CHECK(of(removed + "," + intact) == "live ready WARNING: a of S is missing: removed from IPVS by another program");
   CHECK(of(removed, R"(,"foreign_servers":[{"foreign":{"change":"added","weight":1}}])")
             .starts_with("live ready WARNING"));
