@@ -84,7 +84,8 @@ HeardStatus heard_status(const HeardRouter &router, bool has_virtual_mac) {
   if (!rejected || !rejected->is_foreign()) return status;
   status.foreign = true;
   // These packets come from devices that always use the virtual MAC. keepalived uses it only on request.
-  if (rejected->sender == Rejection::Sender::carp || rejected->reason == RejectReason::auth_type_unknown)
+  if (rejected->sender == Rejection::Sender::carp || rejected->reason == RejectReason::auth_type_unknown ||
+      rejected->reason == RejectReason::checksum)
     status.other_vips = has_virtual_mac;
   return status;
 }
