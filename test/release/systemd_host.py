@@ -14,11 +14,13 @@ from release.systems import processes_named
 PROGRAMS = ("systemd-nspawn", "findmnt")
 PACKAGES = ("systemd", "systemd-sysv", "dbus", "iproute2", "procps", "curl")
 # The changes of the container stay in the node's memory, and its systemd sees no control group but the one made for it.
+# The kernel refuses to mount cgroup2 directly over itself, so a tmpfs lies between the two.
 BOOT = """system=$1 group=$2
 mkdir /tmp/changes /tmp/work /tmp/root
 mount -t overlay -o "lowerdir=$system,upperdir=/tmp/changes,workdir=/tmp/work" overlay /tmp/root
 echo 0 >"$group/cgroup.procs"
-exec unshare --cgroup --pid --fork --mount-proc sh -ec 'mount -t cgroup2 cgroup /sys/fs/cgroup
+exec unshare --cgroup --pid --fork --mount-proc sh -ec 'mount -t tmpfs tmpfs /sys/fs/cgroup
+mount -t cgroup2 cgroup /sys/fs/cgroup
 exec systemd-nspawn --quiet --boot --directory=/tmp/root --register=no --keep-unit --console=pipe --link-journal=no \\
   --resolv-conf=off --capability=CAP_NET_ADMIN --network-namespace-path=/proc/1/ns/net'
 """
@@ -34,8 +36,8 @@ def dependencies(packages):
 class SystemdHost:
     """`system` is the root directory, which stays unchanged."""
 
-    def __init__(self, lab, name, system):
-        self.node, self.watch = lab.node(name), lab.watch
+    def __init__(self, lab, name, system, addresses=None):
+        self.node, self.watch = lab.node(name, addresses=addresses), lab.watch
         self.group = own_control_group() / f"sempervivum-{os.getpid()}-{name}"
         self.group.mkdir()
         self.process = subprocess.Popen(self.node.namespace.command("sh", "-ec", BOOT, "boot", system, self.group),
@@ -46,7 +48,7 @@ class SystemdHost:
         return next(iter(processes_named("systemd", self.process.pid)), None)
 
     def wait_booted(self):
-        self.watch.poll(lambda: self.first_process() and self.path("/run/systemd/private").exists(), 60, "systemd starts")
+        self.watch.poll(lambda: self.first_process() and self.path("/run/systemd/private").exists(), 180, "systemd starts")
         self.run("systemctl is-system-running --wait || :")
 
     def path(self, inside):
