@@ -143,6 +143,7 @@ class ServicePlanner {
   std::optional<ServicePlan> run(Marking marking) {
     plan_.name = service_name(server_.service, protocol_);
     if (marking == Marking::as_configured) plan_.marked = marked_ranges(config_, server_);
+    if (by_mark_) plan_.mark_protocol = server_.protocol;
     plan_.entries = entries();
     plan_.servers.reserve(server_.real_server.size());
     for (std::size_t index = 0; index < server_.real_server.size(); ++index) add(server_.real_server[index], index);

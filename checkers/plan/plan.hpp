@@ -216,6 +216,8 @@ struct ServicePlan {
   bool ha_suspend = false;
   bool smtp_alert = false;
   bool is_group = false;
+  /// The `protocol` that the file gives a firewall mark. IPVS ignores it, but it tells what the mark carries.
+  std::optional<parser::Protocol> mark_protocol;
   /// How long a server that a reload removes keeps its connections.
   base::Duration drain{0};
   base::Rare<base::Command> quorum_up;

@@ -103,10 +103,12 @@ struct ServiceReport {
   Omittable<std::string> refused{};
   /// The sorry server, while it takes the place of `servers`.
   Omittable<ServerReport> sorry_server{};
+  /// The protocol that the file gives a firewall mark, whose `protocol` is "none".
+  Omittable<std::string> mark_protocol{};
 };
 BOOST_DESCRIBE_STRUCT(ServiceReport, (),
                       (service, quorum, servers, title, needs, scheduler, protocol, missing, foreign_servers, refused,
-                       sorry_server))
+                       sorry_server, mark_protocol))
 
 struct ProcessReport {
   /// "vrrp", "checkers", "bfd" or "parent".

@@ -91,6 +91,7 @@ ServiceReport service_report(const checkers::ServicePlan &plan, const checkers::
   if (plan.entries.empty()) return report;
   report.scheduler.emplace(plan.entries.front().scheduler);
   if (!plan.servers.empty()) report.protocol.emplace(checkers::protocol_name(plan.servers.front().protocol));
+  if (plan.mark_protocol) report.mark_protocol.emplace(checkers::protocol_name(plan.mark_protocol));
   return report;
 }
 

@@ -94,7 +94,7 @@ class ServiceCheck {
       lacks("protocol", "has no protocol; UDP is used", "most services want `protocol TCP`");
     if (!has_addresses() && server_.protocol)
       add_at(FindingId::service_conflict, "protocol",
-             by_mark_ ? "is a firewall mark, so its protocol is ignored"
+             by_mark_ ? "is a firewall mark, so IPVS ignores its protocol; only keepalivedctl uses it"
                       : "has firewall marks only: its protocol is ignored");
     if (has_all_ports() && !server_.persistence_timeout)
       add(FindingId::service_conflict, "has no port, which needs persistence; persistence is enabled");

@@ -102,8 +102,9 @@ Drain drain_of_server(const daemon::ServiceReport &service, const daemon::Server
   if (!server.order) return {Drain::Kind::ready_again};
   if (!server.active) return {Drain::Kind::uncounted};
   if (server.state == daemon::ServerState::down && !server.in_table.value_or(true)) return {Drain::Kind::failed};
-  // IPVS counts every UDP flow as inactive.
-  const auto active = *server.active + (service.protocol.value_or("") == "udp" ? server.inactive.value_or(0) : 0);
+  // IPVS counts every UDP flow as inactive. So it does a closed TCP connection for minutes, which must not be awaited.
+  const bool is_udp = service.mark_protocol.value_or(service.protocol.value_or("")) == "udp";
+  const auto active = *server.active + (is_udp ? server.inactive.value_or(0) : 0);
   const auto persistent = server.persistent.value_or(0);
   return {active + persistent > 0 ? Drain::Kind::busy : Drain::Kind::empty, active, persistent};
 }

@@ -164,6 +164,15 @@ def test_drain_with_wait_returns_when_no_connection_is_active(balancing):
     assert process.returncode == 0
 
 
+@pytest.mark.parametrize("protocol, status", (("protocol UDP", 1), ("protocol TCP", 0), ("", 0)))
+def test_wait_counts_the_inactive_entries_of_a_mark_only_for_udp(balancer, protocol, status):
+    balancer.start(service("fwmark 7", tcp(), ONE, TWO).replace("protocol TCP", protocol))
+    balancer.wait(BOTH, "fwmark 7")
+    balancer.kernel.inactive[ONE] = 4
+    assert server_command(balancer, "drain", "FWM 7", ONE, "--wait=1s")[0] == status
+    assert json.loads(ctl(balancer.node, "servers", "--json")[1])[0]["protocol"] == "none"
+
+
 def test_off_with_wait_drains_the_connections_first(balancing):
     balancing.kernel.active[ONE] = 1
     process = waiting(balancing, "off", SERVICE, ONE, "--wait=5m")
