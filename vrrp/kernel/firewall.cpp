@@ -134,8 +134,8 @@ void Firewall::apply() {
   if (!done && !(repeats && retry_.is_failing()))
     log_.error("Cannot set the nftables rules for no_accept, strict mode and use_vmac: {}{}", done.error().message(),
                lacks_filter_feature(done) ? " (the kernel lacks nf_tables or a part of it)" : "");
+  failure_ = done ? std::string{} : done.error().message();
   if (!repeats) return retry_.reset();
-  failure_ = done.error().message();
   retry_.schedule();
 }
 

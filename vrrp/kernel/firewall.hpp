@@ -46,6 +46,8 @@ class Firewall {
   bool idle() const { return !retry_.is_failing(); }
   /// Describes the failure that is being retried; empty if there is none.
   std::string failure() const { return idle() ? std::string{} : "set the nftables rules: " + failure_; }
+  /// Why the kernel has refused the tables in a way that is not retried; empty if it has not.
+  std::string refusal() const { return idle() && !plan_.empty() ? failure_ : std::string{}; }
 
  private:
   void apply();
@@ -70,6 +72,7 @@ class Firewall {
   std::vector<base::Family> families_;
   /// The argument of remove_stale(), until the kernel has been asked for it.
   std::optional<std::string> stale_table_;
+  /// Why the last apply() has failed; empty after a success.
   std::string failure_;
   /// The generation of the ruleset that the commit of plan_ made; nothing if it failed.
   std::optional<std::uint32_t> generation_;

@@ -210,6 +210,9 @@ void HostSetup::add_problems(base::Problems &problems) const {
   for (const auto &failure : {links_.failure(), settings_.failure(), firewall_.failure()})
     if (!failure.empty()) problems.warn(base::ProblemKind::kernel_error, failure);
   settings_.add_problems(problems);
+  if (const auto refusal = firewall_.refusal(); !refusal.empty())
+    problems.warn(base::ProblemKind::filter_missing,
+                  "the kernel has refused our nftables rules: " + refusal + "; a reload tries again");
   if (firewall_.lacks_tables())
     problems.warn(base::ProblemKind::filter_missing,
                   "another program has removed our nftables rules; a reload restores them");

@@ -10,6 +10,7 @@ import pytest
 
 from lab import config
 from lab.daemon import OPTIONS
+from system.support.keepalivedctl import CTL, ctl_beside, wait_health
 
 
 def instance(*lines, addresses=("10.9.0.100/24",), priority=100, **which):
@@ -237,7 +238,7 @@ def start_with_old_nftables(lab, binary, directory, lacks):
     library = directory / "old_nftables.so"
     source = pathlib.Path(__file__).parents[1] / "support/old_nftables.c"
     subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source, "-ldl"], check=True)
-    node = lab.node("a", binary, binds={"/run/old_nftables.so": str(library)})
+    node = lab.node("a", binary, binds={"/run/old_nftables.so": str(library), CTL: ctl_beside(binary)})
     prefix = ("env", "LD_PRELOAD=/run/old_nftables.so", f"NFTABLES_LACKS={lacks}",
               f"ASAN_OPTIONS={os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0")
     node.start(config.whole(instance("use_vmac", "no_accept")), prefix=prefix)
@@ -257,9 +258,17 @@ def test_a_kernel_without_nft_dup_still_filters_the_vips(lab, binaries, tmp_path
     assert "igmp" not in str(ruleset(node))
     assert "ip daddr @vips drop" in str(ruleset(node))
     assert sum("VMACs send their own IGMP and MLD reports" in line for line in node.daemon.log) == 1
+    wait_health(node, "OK, ")
 
 
 def test_missing_kernel_support_for_nftables_sets_is_logged_as_the_cause(lab, binaries, tmp_path):
     node = start_with_old_nftables(lab, binaries["ours"], tmp_path, "lookup")
     assert tables(node) == []
     assert node.daemon.logged("Cannot set the nftables rules.*the kernel lacks nf_tables or a part of it")
+
+
+def test_health_warns_of_refused_rules_until_a_reload_succeeds(lab, binaries, tmp_path):
+    node = start_with_old_nftables(lab, binaries["ours"], tmp_path, "lookup")
+    wait_health(node, "WARNING, the kernel has refused our nftables rules")
+    node.reload(config.whole(instance()))
+    wait_health(node, "OK, ")
