@@ -80,12 +80,14 @@ bool refuses_arguments(const ParsedOptions &parsed, std::span<char *const> argv)
     return false;
   namespace fs = std::filesystem;
   const auto &word = parsed.unexpected.front();
+  const auto is_ctl = [](const std::string &one) { return fs::path{one}.filename() == "keepalivedctl"; };
   std::error_code ignored;
   const auto verdict = evaluate_stray_argument(
       {.word = word,
        .is_command = options.action == Action::run && sempervivum::ctl::is_command(word),
        .is_other_file = fs::is_regular_file(word, ignored) && !fs::equivalent(word, options.config_file, ignored),
-       .is_alone = argv.size() == 2},
+       .is_alone = argv.size() == 2,
+       .names_ctl = options.action == Action::run && std::ranges::any_of(parsed.unexpected, is_ctl)},
       options.config_file);
   print(stderr, verdict.message + "\n");
   return verdict.prevents_start;

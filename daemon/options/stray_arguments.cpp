@@ -6,6 +6,8 @@ namespace sempervivum::daemon {
 
 StrayVerdict evaluate_stray_argument(const StrayArgument &argument, const std::string &config_file) {
   const auto &word = argument.word;
+  if (argument.names_ctl)
+    return {"Nothing is started: keepalivedctl is a program of its own, and not an argument of keepalived", true};
   if (argument.is_command)
     return {fmt::format("Nothing is started: use 'keepalivedctl {}' for this command", word), true};
   if (argument.is_other_file && argument.is_alone)

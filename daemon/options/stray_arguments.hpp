@@ -13,6 +13,8 @@ struct StrayArgument {
   bool is_other_file = false;
   /// The command line has no other word.
   bool is_alone = false;
+  /// This argument or a later one is keepalivedctl itself, as in `podman run IMAGE keepalivedctl check`.
+  bool names_ctl = false;
 };
 
 struct StrayVerdict {
@@ -21,9 +23,9 @@ struct StrayVerdict {
   bool prevents_start = false;
 };
 
-/// A command of keepalivedctl prevents the start, which would take the VIPs on a node that was stopped for repair. So
-/// does `keepalived FILE`, which would run another file than it names. Any other command line may be that of a service
-/// that has always run, and only gets a hint. `config_file` is the file that the daemon reads. Pure.
+/// keepalivedctl or one of its commands prevents the start, which would take the VIPs on a node that was stopped for
+/// repair. So does `keepalived FILE`, which would run another file than it names. Any other command line may be that of
+/// a service that has always run, and only gets a hint. `config_file` is the file that the daemon reads. Pure.
 StrayVerdict evaluate_stray_argument(const StrayArgument &argument, const std::string &config_file);
 
 }  // namespace sempervivum::daemon

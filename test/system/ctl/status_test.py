@@ -84,6 +84,12 @@ def test_a_keepalivedctl_command_passed_to_keepalived_is_refused_with_a_hint(nod
     assert done.returncode == 1 and "keepalivedctl show" in done.stderr
 
 
+@pytest.mark.parametrize("words", (("keepalivedctl",), ("keepalivedctl", "check"), ("sudo", "/usr/bin/keepalivedctl", "show")))
+def test_keepalivedctl_as_an_argument_of_keepalived_is_refused(node, words):
+    done = subprocess.run(node.namespace.command("/run/lab/keepalived", *words), capture_output=True, text=True, timeout=60)
+    assert done.returncode == 1 and "Nothing is started: keepalivedctl is a program of its own" in done.stderr
+
+
 def test_the_status_shows_no_secret(node):
     text = config.whole(CHECK, config.pair_instance(config.V3, 1, 200, config.block("track_script", "chk"),
                                                     f'notify_master "/bin/true {SECRET}"'))
