@@ -84,7 +84,7 @@ void Checker::repeat_untried() {
 }
 
 void Checker::track_obstacle(const Outcome &outcome, base::Instant now) {
-  if (outcome.kind != Outcome::Kind::untried) return obstacle_.reset();
+  if (outcome.kind != Outcome::Kind::untried && !outcome.is_unrunnable()) return obstacle_.reset();
   if (!obstacle_) obstacle_ = std::make_unique<Obstacle>();
   obstacle_->why = outcome.why;
   obstacle_->at = now;

@@ -80,6 +80,8 @@ struct Outcome {
 
   /// `why` without its explanation, for the log lines whose wording is keepalived's.
   std::string_view bare_reason() const { return std::string_view{why}.substr(0, explanation); }
+  /// The script cannot be run. As in keepalived that counts as a success, although it says nothing about the server.
+  bool is_unrunnable() const { return kind == Kind::good && !why.empty(); }
   bool operator==(const Outcome &) const = default;
 };
 

@@ -132,9 +132,7 @@ std::string verdict(const CheckPlan &plan, const Trial &trial) {
   const auto &why = trial.outcome.why;
   const auto time = base::in_seconds(trial.taken);
   switch (trial.outcome.kind) {
-    case checkers::Outcome::Kind::good:
-      if (!why.empty()) return "counts as successful, because " + why;
-      return fmt::format("succeeds after {:.3f} s{}", time, weight(trial.outcome));
+    case checkers::Outcome::Kind::good: return fmt::format("succeeds after {:.3f} s{}", time, weight(trial.outcome));
     case checkers::Outcome::Kind::untried: return fmt::format("cannot be tried: {}", why);
     case checkers::Outcome::Kind::bad: break;
   }

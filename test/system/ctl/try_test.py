@@ -100,6 +100,13 @@ def test_try_reads_a_tracked_file_without_a_number_as_0(balancer, path, weight, 
     assert try_check(balancer, "FILE_CHECK {\n track_file f\n }", before=before)[0] == status
 
 
+def test_try_has_no_result_for_a_script_that_the_user_cannot_start(balancer):
+    check = "MISC_CHECK {\n misc_path /bin/false\n user root\n }"
+    balancer.node.namespace.write(FILE, service("192.0.2.1 80", check, SERVER))
+    status, output, _ = ctl(balancer.node, "try", FILE, SERVICE, SERVER, user=1000)
+    assert status == 3 and "cannot be tried: the script cannot be run" in output
+
+
 def test_a_servers_control_characters_do_not_reach_the_terminal(balancer):
     balancer.serve("127.0.1.1", "HTTP/1.0 200 OK\r\n\r\nred\x9b31m\n".encode())
     output = try_check(balancer, "HTTP_GET {\n url {\n path /\n regex red\n }\n }")[1]

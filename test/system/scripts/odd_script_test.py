@@ -214,3 +214,7 @@ def test_a_misc_check_runs_without_a_shebang_and_keeps_its_servers_when_it_break
     balancer.node.namespace.write(CHECK, "#!/bin/sh\r\n", mode=0o755)
     balancer.node.daemon.wait_logged(f"Script {CHECK} cannot be run")
     balancer.stays(BOTH)
+    servers = lambda: Operator(binaries["ours"], tmp_path).ask(balancer.node, "servers")[1]
+    lab.watch.poll(lambda: servers().count("  not checked  ") == 2, 10, "both servers are shown as not checked")
+    balancer.node.namespace.write(CHECK, CHECK_BODY, mode=0o755)
+    lab.watch.poll(lambda: "not checked" not in servers(), 10, "the script runs again")
