@@ -5,7 +5,10 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <cctype>
 #include <span>
+
+#include "base/text.hpp"
 
 namespace sempervivum::base {
 namespace {
@@ -121,6 +124,14 @@ std::string for_label(std::string_view text) {
     if (!one.is_valid || is_control(one)) return hex_escapes(one, "\\\\");
     return {};
   });
+}
+
+std::string for_shell(std::string_view word) {
+  const auto is_plain = [](char one) {
+    const auto byte = static_cast<unsigned char>(one);
+    return byte >= 0x80 || std::isalnum(byte) != 0 || std::string_view{"%+,-./:@_"}.find(one) != std::string_view::npos;
+  };
+  return !word.empty() && std::ranges::all_of(word, is_plain) ? std::string{word} : shell_quoted(word);
 }
 
 std::size_t columns(std::string_view text) {

@@ -26,6 +26,9 @@ std::string for_xml(std::string_view text);
 /// bytes that are not UTF-8, are spelt `\xNN`, so that different names remain different series.
 std::string for_label(std::string_view text);
 
+/// Returns one word of a command that the user may paste into a shell. It is quoted only if it has to be.
+std::string for_shell(std::string_view word);
+
 /// Returns how many columns of a terminal a text takes: two for East Asian characters, none for combining marks.
 std::size_t columns(std::string_view text);
 

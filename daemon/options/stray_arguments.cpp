@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "base/escape.hpp"
+
 namespace sempervivum::daemon {
 
 StrayVerdict evaluate_stray_argument(const StrayArgument &argument, const std::string &config_file) {
@@ -13,7 +15,7 @@ StrayVerdict evaluate_stray_argument(const StrayArgument &argument, const std::s
   if (argument.is_other_file && argument.is_alone)
     return {
         fmt::format("Nothing is started: 'keepalived -f {0}' runs this file, and 'keepalivedctl check {0}' checks it",
-                    word),
+                    base::for_shell(word)),
         true};
   return {fmt::format("Reading {}; -f names another file, and keepalivedctl has the commands", config_file), false};
 }

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "base/escape.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/check/tracked.hpp"
 #include "parser/grammar/atoms.hpp"
@@ -417,7 +418,7 @@ class NetworkCheck {
 std::string interpreter_advice(const InterpreterFacts &facts, std::string_view name) {
   if (facts.kind == InterpreterFacts::Kind::missing)
     return "install the interpreter, or correct the script's first line";
-  return fmt::format("convert it with `dos2unix {}`", name);
+  return fmt::format("convert it with `dos2unix {}`", base::for_shell(name));
 }
 
 void check_host(const Config &config, const SettingLocator &locator, const HostFacts &host, Diagnostics &diagnostics) {

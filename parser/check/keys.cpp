@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "base/escape.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/model/defaults.hpp"
 
@@ -20,7 +21,7 @@ void check_key(const HmacKey &key, const KeyFiles &files, Diagnostics &diagnosti
   if (const auto file = key.file ? files.find(*key.file) : files.end(); file != files.end() && file->second.is_shared)
     diagnostics.add(FindingId::hmac_key_exposed, key.span,
                     fmt::format("key {} in {} is accessible to group or others", key.id, *key.file),
-                    "chmod 600 " + *key.file);
+                    "chmod 600 " + base::for_shell(*key.file));
 }
 
 void check_active_key(const Config &config, const VrrpInstance &instance, const KeyFiles *files,

@@ -13,6 +13,7 @@
 #include <optional>
 
 #include "base/denial.hpp"
+#include "base/escape.hpp"
 #include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/shortage.hpp"
@@ -126,7 +127,7 @@ std::string FileFailure::message(std::string_view path) const {
 std::string FileFailure::advice(std::string_view path) const {
   if (kind != Cause::executable) return {};
   return fmt::format("a configuration file must not be executable (Windows shares make all files so): chmod a-x {}",
-                     path);
+                     base::for_shell(path));
 }
 
 KeyFile FileReader::read_key(const std::string &path) {

@@ -103,7 +103,7 @@ std::string heard(const InstanceStatus &instance, double now, bool raw) {
 }
 
 std::string try_advice(const vrrp::TrackerStatus &script) {
-  return fmt::format("; 'keepalivedctl try {}' shows more", script.name);
+  return fmt::format("; 'keepalivedctl try {}' shows more", base::for_shell(script.name));
 }
 
 std::string failing(const vrrp::TrackerStatus &tracker, double now) {

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/clock.hpp"
+#include "base/escape.hpp"
 #include "daemon/api/override_files.hpp"
 #include "daemon/config/default_config.hpp"
 #include "daemon/ctl/common/client.hpp"
@@ -36,7 +37,7 @@ StoppedConfig stopped_config(const Invocation &invocation) {
 }
 
 std::string unusable_config(const StoppedConfig &stopped) {
-  return fmt::format("{0} cannot be used: see keepalivedctl check {0}", stopped.file);
+  return fmt::format("{} cannot be used: see keepalivedctl check {}", stopped.file, base::for_shell(stopped.file));
 }
 
 daemon::OverrideFiles files_of_stopped(const Invocation &invocation, const StoppedConfig &stopped) {

@@ -81,6 +81,16 @@ def test_the_suggested_fix_for_a_script_file_makes_the_script_run(node):
         node.run(SCRIPT)
 
 
+def test_a_suggested_command_can_be_pasted_whatever_the_name_of_the_file(node):
+    odd = "/run/lab/a;b&(c)"
+    for text, content, pattern in (("include /run/lab/a*)\n", "", "chmod a-x .*"),
+                                   (WITH_KEY_FILE.replace(KEY_FILE, odd), "hex:" + "ab" * 32, "chmod 600 .*"),
+                                   (running(f'"{odd}"'), "#!/bin/sh\r\n", "dos2unix [^`]*")):
+        node.namespace.write(odd, content, 0o755)
+        command = re.search(pattern, findings(node, text))[0]
+        assert node.run("sh", "-c", f"printf '%s\\n' {command}").splitlines()[-1] == odd
+
+
 def test_the_suggested_fix_for_a_script_name_makes_the_daemon_find_it(node):
     node.namespace.write(SCRIPT, SOUND_SCRIPT, 0o755)
     for kind, role, written, words, advised in (

@@ -35,6 +35,14 @@ TEST_CASE("overlong, truncated and out-of-range sequences are not UTF-8") {
   CHECK(for_terminal("\xf4\x90\x80\x80") == R"(\xf4\x90\x80\x80)");
 }
 
+TEST_CASE("a word for a shell is quoted only if it has to be") {
+  CHECK(for_shell("/etc/keepalived/büro-1_a.conf") == "/etc/keepalived/büro-1_a.conf");
+  CHECK(for_shell("a b") == "'a b'");
+  CHECK(for_shell("up$(id)") == "'up$(id)'");
+  CHECK(for_shell("a'b") == R"('a'\''b')");
+  CHECK(for_shell("") == "''");
+}
+
 TEST_CASE("text width is counted in terminal columns") {
   CHECK(columns("Büro") == 4);
   CHECK(columns("北京") == 4);
