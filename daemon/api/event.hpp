@@ -54,6 +54,18 @@ struct EventRecord {
 };
 BOOST_DESCRIBE_STRUCT(EventRecord, (), (id, at, kind, name, from, to, text, reason))
 
+/// Reads one line of a list of events. It returns nothing for a line that no daemon can have written, because printing
+/// such an event would fail, and with it the whole list.
+inline std::optional<EventRecord> parse_event(std::string_view line) {
+  constexpr std::size_t max_line_size = std::size_t{64} * 1024;
+  // Nanoseconds since 1970 overflow soon after this, in the year 2262.
+  constexpr double latest_time = 9e9;
+  if (line.size() > max_line_size) return std::nullopt;
+  auto event = record::from_json<EventRecord>(line);
+  if (event && (event->at < 0 || event->at > latest_time)) return std::nullopt;
+  return event;
+}
+
 inline EventRecord decision_event(double at, const std::string &instance, const vrrp::Explain &decision,
                                   std::string_view cause = {}) {
   return {.at = at,

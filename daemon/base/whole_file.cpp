@@ -42,13 +42,15 @@ SystemResult<void> replace_file(const std::string &path, std::string_view text, 
 }
 
 SystemResult<std::string> read_file(const std::string &path) {
-  const UniqueFd file{open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+  constexpr std::size_t max_size = std::size_t{32} << 20U;
+  const UniqueFd file{open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC | O_NOCTTY)};
   std::string text;
   std::array<char, 4096> buffer;
   while (file) {
     const auto size = read(file.number(), buffer.data(), buffer.size());
     if (size == 0) return text;
     if (size < 0) break;
+    if (text.size() >= max_size) return unexpected(SystemError{EFBIG, "read " + path});
     text.append(buffer.data(), static_cast<std::size_t>(size));
   }
   return unexpected(SystemError{errno, "read " + path});

@@ -36,6 +36,8 @@ struct FileReplacement {
 /// a failure leaves it in place.
 SystemResult<void> replace_file(const std::string &path, std::string_view text, const FileReplacement &how);
 
+/// Reads a file of the host or of the daemon's state. A misplaced file must not stall the caller or exhaust its memory,
+/// so this does not wait for the writer of a FIFO, and fails with EFBIG beyond 32 MiB.
 SystemResult<std::string> read_file(const std::string &path);
 
 /// Like read_file(), but a file that does not exist is empty.

@@ -80,7 +80,7 @@ void EventHistory::add(const ChildEvent &event) { insert(event_record(event)); }
 
 void EventHistory::inherit(std::string_view lines) {
   while (!lines.empty())
-    if (auto event = record::from_json<EventRecord>(base::take_field(lines, '\n'))) insert(std::move(*event));
+    if (auto event = parse_event(base::take_field(lines, '\n'))) insert(std::move(*event));
 }
 
 void EventHistory::insert(EventRecord event) {

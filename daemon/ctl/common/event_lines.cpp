@@ -64,8 +64,7 @@ std::string EventLines::text(const daemon::EventRecord &event, const Invocation 
 std::vector<daemon::EventRecord> parse_events(std::string_view lines) {
   std::vector<daemon::EventRecord> events;
   while (!lines.empty())
-    if (auto event = record::from_json<daemon::EventRecord>(base::take_field(lines, '\n')))
-      events.push_back(std::move(*event));
+    if (auto event = daemon::parse_event(base::take_field(lines, '\n'))) events.push_back(std::move(*event));
   return events;
 }
 

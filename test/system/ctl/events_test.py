@@ -16,6 +16,7 @@ from system.support.keepalivedctl import CTL, SOCKET, ctl, ctl_beside
 from system.support.status_setups import CHECK, SECRET, started
 
 MASTER = config.pair(config.V3, 1, 200)
+STORED = "/run/keepalived/events"
 
 
 @pytest.fixture
@@ -236,3 +237,26 @@ def test_a_refused_subscription_is_reported_with_the_daemons_reason(node, replie
 def test_a_missing_event_source_is_reported(node, binaries):
     assert ctl(node, "events") == (3, "", "keepalivedctl: keepalived is not running\n")
     assert ctl(node, "events", "-n", "few")[0] == 2
+
+
+def test_fifos_in_place_of_the_events_and_of_routing_names_do_not_prevent_the_start(node):
+    names = "/run/lab/iproute/rt_tables.d"
+    node.run("sh", "-ec", f"mkdir -p /run/keepalived {names}; mkfifo {STORED} {names}/a.conf; echo 7 blue > {names}/b.conf")
+    instance = config.pair_instance(config.V3, 1, 200, config.block("virtual_routes", "192.0.2.0/24 dev eth0 table blue"))
+    node.start(config.whole(instance, globals_=("iproute_etc_dir /run/lab/iproute",))).wait_state("MASTER")
+    node.lab.watch.poll(lambda: node.run("ip", "route", "show", "table", "7", check=False).startswith("192.0.2.0"), 10, "the route")
+
+
+def test_a_huge_file_of_events_is_not_read(node):
+    node.run("sh", "-ec", f"mkdir -p /run/keepalived; truncate -s 100M {STORED}")
+    assert started(node).logged("The events of earlier runs are lost: .*File too large")
+
+
+def test_stored_events_that_no_daemon_can_have_written_are_skipped(node):
+    started(node).stop()
+    odd = ({"at": 1e300}, {"at": -1e300}, {"at": 1, "text": "x" * 20_000_000}, {"at": 1, "text": "sound"})
+    with node.namespace.path(STORED).open("a") as file:
+        file.writelines(json.dumps({"id": number, "kind": "bfd", **one}) + "\n" for number, one in enumerate(odd, 1))
+    started(node)
+    node.lab.watch.poll(lambda: texts(node, "bfd") == ["sound"], 10, "the stored events are listed")
+    assert ctl(node, "events")[0] == 0
