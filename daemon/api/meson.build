@@ -1,5 +1,6 @@
 # The status API, which the daemon shares with keepalivedctl. Boost.Beast and Boost.JSON are used header-only.
 api_lib = static_library('api',
+  'event_file.cpp',
   'health.cpp',
   'http_server.cpp',
   'json.cpp',

@@ -47,8 +47,7 @@ std::string stop_marker_path(const Options &options, const parser::ProcessSettin
 }
 
 std::string event_file_path(const Options &options, const parser::ProcessSettings &settings) {
-  auto path = control_socket_path(options, settings);
-  return path.replace(path.rfind("control.sock"), std::string::npos, "events");
+  return event_file_beside(control_socket_path(options, settings));
 }
 
 std::string restart_series_path(const Options &options, const parser::ProcessSettings &settings) {

@@ -33,6 +33,11 @@ inline SocketPaths sockets_beside(std::string_view pid_file) {
   return {fmt::format("{}.sock", pid_file), fmt::format("{}.control.sock", pid_file)};
 }
 
+/// The file with a daemon's events: `events` for control.sock, and NAME.events for NAME.control.sock.
+inline std::string event_file_beside(std::string_view control_socket) {
+  return fmt::format("{}events", control_socket.substr(0, control_socket.rfind("control.sock")));
+}
+
 /// /run/keepalived[/NETNS]/PROCESS[_INSTANCE].pid
 inline std::string pid_path_in_directory(std::string_view process, const std::string &net_namespace,
                                          const std::optional<std::string> &instance) {

@@ -3,45 +3,28 @@
 #include <unistd.h>
 
 #include <chrono>
-#include <cstddef>
 #include <utility>
 
 #include "base/directory.hpp"
-#include "base/text.hpp"
 #include "base/whole_file.hpp"
+#include "daemon/api/event_file.hpp"
 
 namespace sempervivum::daemon {
-
-/// The first line of the file.
-struct EventFileHeader {
-  int version = 0;
-  std::string boot{};
-};
-BOOST_DESCRIBE_STRUCT(EventFileHeader, (), (version, boot))
-
 namespace {
 
-constexpr int event_file_version = 1;
 /// The delay leaves the CPU to a failover, and limits the forks to one a second.
 constexpr std::chrono::seconds event_write_delay{1};
 /// The daemon's exit waits for the write.
 constexpr std::chrono::seconds event_write_timeout{1};
-constexpr std::size_t max_boot_id_size = 64;
-
-std::string boot_id() {
-  const auto text = base::read_start("/proc/sys/kernel/random/boot_id", max_boot_id_size).value_or("");
-  return std::string{base::trimmed(text, "\n")};
-}
 
 }  // namespace
 
 std::string event_file_text(const EventHistory &history, const std::string &boot) {
-  return record::to_json(EventFileHeader{event_file_version, boot}) + history.lines_after(0);
+  return event_file_header(boot) + history.lines_after(0);
 }
 
 void read_event_file(std::string_view text, const std::string &boot, EventHistory &history) {
-  const auto header = record::from_json<EventFileHeader>(base::take_field(text, '\n'));
-  if (header && header->version == event_file_version && header->boot == boot) history.inherit(text);
+  history.inherit(stored_event_lines(text, boot));
 }
 
 EventStore::EventStore(boost::asio::io_context &io, base::Log log, std::string path, EventHistory &history)

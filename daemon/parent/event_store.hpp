@@ -1,7 +1,4 @@
-/// Keeps the event history in a file, so that it outlasts a restart of the daemon.
-///
-/// The first line of the file is {"version":1,"boot":ID}, with the kernel's boot id. The events follow as GET
-/// /v1/events lists them. The file of another boot is ignored, because it may lie on a disk.
+/// Keeps the event history in a file, so that it outlasts a restart of the daemon. api/event_file.hpp has the format.
 ///
 /// A side process writes the file, so that the parent never waits for a disk. It does so a second after a change, and
 /// at the stop. After a failure, the next change or the stop tries again.

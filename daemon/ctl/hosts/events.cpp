@@ -23,7 +23,7 @@ void print_merged(std::span<const NodeHistory> histories, const Invocation &invo
 
 /// Returns what must be said about a node, as the rest of a sentence that begins with its name.
 std::string events_remark(const SurveyedNode &node, const std::optional<RemoteRun> &run) {
-  if (!run) return why_unavailable(node) + (node.runs_keepalived ? ", which keeps no events" : "");
+  if (!node.page) return why_unavailable(node) + (node.runs_keepalived ? ", which keeps no events" : "");
   auto program = node.other_program();
   if (run->status == exit_yes) return program;
   return fmt::format("{}gives no events: {}", program.empty() ? "" : program + ", and ", run->failure_reason());
@@ -35,23 +35,28 @@ int events_of_hosts(const Invocation &invocation) {
   auto nodes = survey(invocation);
   identify_daemons(nodes, invocation);
   const auto runs = run_on_some(nodes, ssh_timeout, [&](const SurveyedNode &node) {
-    return node.page ? ctl_command(node.host, invocation, "events --json") : "";
+    // A node whose daemon is down prints its stored events.
+    return node.has_keepalivedctl && !node.runs_keepalived ? ctl_command(node.host, invocation, "events --json") : "";
   });
   std::vector<NodeHistory> histories;
+  // The nodes whose daemon has answered; the clock of another node is unknown.
+  std::vector<NodeHistory> clocks;
   std::string remarks;
   for (std::size_t at = 0; at < nodes.size(); ++at) {
     const auto &node = nodes[at];
-    if (const auto &run = runs[at]; run && run->status == exit_yes)
-      histories.push_back({node.host.name, parse_events(run->json()), node.clock_offset, node.round_trip});
-    if (const auto remark = events_remark(node, runs[at]); !remark.empty())
+    const auto &run = runs[at];
+    if (run) histories.push_back({node.host.name, parse_events(run->json())});
+    if (node.page && run->status == exit_yes)
+      clocks.push_back({node.host.name, {}, node.clock_offset, node.round_trip});
+    if (const auto remark = events_remark(node, run); !remark.empty())
       remarks += fmt::format("{} {}\n", node.host.name, remark);
   }
   print_merged(histories, invocation);
-  if (const auto warning = clock_warning(histories); !warning.empty()) remarks += fmt::format("warning: {}\n", warning);
+  if (const auto warning = clock_warning(clocks); !warning.empty()) remarks += fmt::format("warning: {}\n", warning);
   // The remarks come last, where a long list does not push them off the screen.
   std::fflush(stdout);
   print_error(remarks);
-  return histories.size() == nodes.size() ? exit_yes : exit_no_answer;
+  return clocks.size() == nodes.size() ? exit_yes : exit_no_answer;
 }
 
 }  // namespace sempervivum::ctl

@@ -9,6 +9,8 @@
 #include <thread>
 
 #include "base/expected.hpp"
+#include "base/whole_file.hpp"
+#include "daemon/api/event_file.hpp"
 #include "daemon/api/routes.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/common/event_lines.hpp"
@@ -41,8 +43,9 @@ class Printer {
 
   std::uint64_t last() const { return last_; }
 
-  void print_last(std::string_view text, std::size_t count) {
+  void print_last(std::string_view text) {
     auto all = parse_events(text);
+    const auto count = invocation_.count.value_or(invocation_.follow ? default_follow_count : all.size());
     if (!all.empty()) last_ = all.back().id.value_or(last_);
     if (all.size() > count) all.erase(all.begin(), all.end() - static_cast<std::ptrdiff_t>(count));
     for (const auto &event : all) lines_.widen_for(event);
@@ -117,16 +120,28 @@ int follow(const std::string &path, Printer &printer) {
   return exit_no;
 }
 
+/// Prints the events that a daemon has left in its file. Returns a line about that file, or nothing if it has none.
+std::string print_stored_events(const std::string &socket, Printer &printer) {
+  const auto path = daemon::event_file_beside(control_socket(socket));
+  const auto text = base::read_optional_file(path);
+  if (!text) return fmt::format("\nits earlier events are not shown: {}", text.error().message());
+  printer.print_last(daemon::stored_event_lines(*text, daemon::boot_id()));
+  return printer.last() == 0 ? "" : fmt::format("\nthese events are from {}", path);
+}
+
 }  // namespace
 
 int events(const Invocation &invocation) {
   const auto socket = status_socket(invocation.socket);
   const auto reply = request_events(socket);
-  if (reply.kind != Reply::Kind::answered) return fail_with(exit_no_answer, why_no_reply(reply, socket));
-  if (reply.status != 200) return fail_with(exit_no_answer, refusal_reason(reply.status, reply.body));
   Printer printer{invocation};
-  printer.print_last(reply.body,
-                     invocation.count.value_or(invocation.follow ? default_follow_count : reply.body.size()));
+  if (reply.kind != Reply::Kind::answered) {
+    const auto stored = reply.kind == Reply::Kind::no_listener ? print_stored_events(socket, printer) : "";
+    // Stored events do not change the status, by which a script tells that the daemon is down.
+    return fail_with(exit_no_answer, why_no_reply(reply, socket) + stored);
+  }
+  if (reply.status != 200) return fail_with(exit_no_answer, refusal_reason(reply.status, reply.body));
+  printer.print_last(reply.body);
   return invocation.follow ? follow(socket, printer) : exit_yes;
 }
 

@@ -260,3 +260,21 @@ def test_stored_events_that_no_daemon_can_have_written_are_skipped(node):
     started(node)
     node.lab.watch.poll(lambda: texts(node, "bfd") == ["sound"], 10, "the stored events are listed")
     assert ctl(node, "events")[0] == 0
+
+
+def test_a_daemon_that_is_down_has_its_stored_events_and_status_3(node):
+    started(node).wait_state("MASTER")
+    node.daemon.stop()
+    down = "keepalivedctl: keepalived is not running\n"
+    status, output, errors = ctl(node, "events")
+    assert (status, errors) == (3, f"{down}these events are from {STORED}\n") and "-> MASTER" in output
+    assert ctl(node, "events", "-f") == ctl(node, "-s", SOCKET, "events") == (status, output, errors)
+    assert ctl(node, "events", "-n", "1")[1].count("\n") == 1
+    status, output, errors = ctl(node, "events", user=1000)
+    assert (status, output) == (3, "") and errors.startswith(down) and "Permission denied" in errors
+    stored = events(node)
+    started(node)
+    node.lab.watch.poll(lambda: events(node)[:len(stored)] == stored, 10, "the daemon lists the same events")
+    node.daemon.stop()
+    node.run("sed", "-i", '1s/"boot":"/&other/', STORED)
+    assert ctl(node, "events") == (3, "", down)

@@ -106,6 +106,14 @@ def test_events_are_merged_by_time(pair):
     assert [(row[5], row[6]) for row in rows] == [(event["text"], event["node"]) for event in events[-2:]]
 
 
+def test_events_include_those_of_a_node_whose_daemon_is_down(pair):
+    pair.start()
+    pair.nodes[1].daemon.stop()
+    status, text, remarks = pair.ctl("lb1,lb2", "events")
+    assert (status, remarks) == (3, "lb2 does not answer: keepalived is not running\n")
+    assert "lb1  VI_1" in text and re.search("lb2  keepalived +process +stops", text), text
+
+
 def test_events_warn_of_clocks_that_differ(pair):
     pair.start()
     pair.rewrite_answers(pair.nodes[1], r's/"time":[0-9.]+/"time":1000/')
