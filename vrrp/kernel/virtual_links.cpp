@@ -351,7 +351,7 @@ void VirtualLinks::configure_ipv6(ManagedLink &managed) {
       log_.warning(messages::setting_failed, done.error().message());
   };
   set("disable_ipv6", plan.ipv6 ? 0 : 1);
-  if (plan.copies_link_local) set("accept_ra", 0);
+  if (plan.ipv6 && std::holds_alternative<netlink::Macvlan>(plan.kind)) set("accept_ra", 0);
 }
 
 /// Completes the setup of a link that is up.

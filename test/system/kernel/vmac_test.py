@@ -259,9 +259,15 @@ def test_rp_filter_of_all_is_moved_to_each_interface_while_vmacs_exist(node):
     assert [read(name) for name in ("all", "eth0")] == ["1", "0"]
 
 
-def test_an_ipv6_vmac_has_accept_ra_off(node):
+@pytest.mark.parametrize("text", (
+    CASES["IPv6"][0],
+    instance("use_vmac", "vmac_xmit_base", addresses=("fe80::100/64", "fd00:9::100/64")),
+    instance("use_vmac", config.block("unicast_peer", "fd00:9::2"), addresses=("fe80::100/64", "fd00:9::100/64")),
+    instance("use_vmac", config.block("virtual_ipaddress_excluded", "fd00:9::100/64")),
+), ids=("multicast", "vmac_xmit_base", "unicast", "IPv4 instance"))
+def test_an_ipv6_vmac_has_accept_ra_off(node, text):
     node.run("sysctl", "-q", "-w", "net.ipv6.conf.default.accept_ra=1")
-    node.start(config.whole(CASES["IPv6"][0]))
+    node.start(config.whole(text))
     node.wait_holds("fd00:9::100")
     (vmac,) = [link["ifname"] for link in links(node) if link["link"] == "eth0"]
     assert node.run("sysctl", "-n", f"net.ipv6.conf.{vmac.replace('.', '/')}.accept_ra") == "0\n"
