@@ -112,7 +112,8 @@ ServiceChange changed(const ServicePlan &before, const ServicePlan &after) {
           .given = after.given,
           .servers = changes_of(tables, before, after),
           .scripts = scripts_of(effects),
-          .loses_quorum = loses_quorum};
+          .loses_quorum = loses_quorum,
+          .is_replaced = before.marked.empty() != after.marked.empty()};
 }
 
 /// Whether the two differ at most in their position in the configuration.

@@ -42,6 +42,8 @@ struct ServiceChange {
   /// Paths, without arguments.
   std::vector<std::string> scripts = {};
   bool loses_quorum = false;
+  /// nftables_ipvs begins or ceases to apply to the group, so other IPVS services take the place of its present ones.
+  bool is_replaced = false;
 };
 
 /// Unchanged services are omitted.

@@ -64,8 +64,11 @@ struct ServicePreview {
   std::vector<std::string> scripts{};
   /// True if the kernel's table lacks the service, so that the reload adds it again.
   record::Omittable<bool> restored{};
+  /// True if a group changes between a mark of nftables_ipvs and a service for each entry.
+  record::Omittable<bool> replaced{};
 };
-BOOST_DESCRIBE_STRUCT(ServicePreview, (), (service, change, loses_quorum, settings, servers, scripts, restored))
+BOOST_DESCRIBE_STRUCT(ServicePreview, (),
+                      (service, change, loses_quorum, settings, servers, scripts, restored, replaced))
 
 struct ReloadPreview {
   /// Whether the reload would be accepted. If not, `why` has the reason and `changes` is empty.

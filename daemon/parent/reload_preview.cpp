@@ -70,6 +70,7 @@ ServicePreview preview_of(const Dump &before, const Dump &after, const checkers:
                          .change = to_change(change.kind),
                          .loses_quorum = change.loses_quorum,
                          .scripts = change.scripts};
+  if (change.is_replaced) preview.replaced = true;
   for (const auto &server : change.servers)
     preview.servers.push_back({server.server, to_change(server.kind), {server.weight_before, server.weight}});
   if (preview.change == Change::changed)

@@ -132,6 +132,7 @@ Lines service_lines(const daemon::ServicePreview &change, const daemon::ServiceR
   if (change.change == Change::added) return {"is added"};
   if (change.change == Change::removed) return {"is removed, with all its connections"};
   Lines lines;
+  if (change.replaced.value_or(false)) lines.emplace_back("is replaced in IPVS, which ends all its connections");
   const bool is_restored = change.restored.value_or(false);
   if (is_restored) lines.emplace_back("is restored, because another program has removed it from IPVS");
   // A restored service gets all its servers, so what another program has done to them no longer matters.

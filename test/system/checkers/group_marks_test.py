@@ -10,6 +10,7 @@ import subprocess
 import pytest
 
 from lab import config, dumps, keepalived
+from lab.daemon import CONFIG
 from system.support import older_successor, strace
 from system.support.balancer import BOTH, CHECKERS, ONE, PRELOADED, TWO, Balancer, service, tcp
 from system.support.keepalivedctl import CTL, ctl, ctl_beside
@@ -164,6 +165,15 @@ def test_a_reload_keeps_the_marks_of_the_groups_that_stay(director):
     director.reload(file("mail", settings=()))
     director.wait_services("tcp 127.0.3.1:80")
     assert not director.tables()
+
+
+@pytest.mark.parametrize("before, after, is_replaced", (
+    ((), ("nftables_ipvs",), True), (("nftables_ipvs",), (), True), (("nftables_ipvs",), ("nftables_ipvs other",), False)))
+def test_a_dry_run_says_when_the_keyword_ends_the_connections_of_a_group(director, before, after, is_replaced):
+    director.run(file("web", settings=before))
+    director.node.namespace.write(CONFIG, file("web", settings=after))
+    status, output, _ = ctl(director.node, "reload", "--dry-run")
+    assert status == 0 and ("is replaced in IPVS, which ends all its connections" in output) == is_replaced, output
 
 
 def test_a_reload_without_a_change_leaves_the_counters(director):
