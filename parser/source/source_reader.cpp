@@ -245,7 +245,8 @@ class SourceReader {
           .add(FindingId::read_otherwise, first.part(repetition->header),
                "keepalived 2.4.3 refuses a repetition at the beginning of a parameter; it is read as by 2.2.7")
           .help = "write the repetition where the parameter is used";
-    generated(first, depth);
+    // The substitution has kept this line in the source, which counts it already.
+    statement(first, depth + 1);
     for (const auto &line : result.rest) generated(without_comment(line, source_), depth);
   }
 

@@ -154,6 +154,18 @@ TEST_CASE("each variable of a list counts as an iteration") {
   CHECK(parse::findings(loaded) == Lines{"expansion-too-large"});
 }
 
+TEST_CASE("parameters may expand to their limit in bytes") {
+  const auto exceeds_limit = [](std::size_t uses) {
+    MemoryFiles files{{{"main.conf", "$A=" + std::string(1000, 'x') + "\n" + repeated("$A\n", uses)}}};
+    LoadOptions options;
+    options.source.file = std::string{"main.conf"};
+    options.source.limits.bytes = 10'000;
+    return parse::found(load(options, files), "expansion-too-large");
+  };
+  CHECK_FALSE(exceeds_limit(10));
+  CHECK(exceeds_limit(11));
+}
+
 TEST_CASE("nested repetitions are read if they reach the limit but do not exceed it") {
   const auto load_with_limit = [](const std::string &text, std::size_t expansions) {
     MemoryFiles files{{{"main.conf", text}}};
