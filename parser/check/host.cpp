@@ -72,9 +72,11 @@ class HostCheck {
       command(given, run_as, role);
     });
     if (runnable_scripts_ > 0 && !config_.global.enable_script_security)
-      diagnostics_.add(FindingId::script_security_off, first_script_,
-                       "scripts are configured, but enable_script_security is not set in global_defs",
-                       "add `enable_script_security` and `script_user USER` to global_defs");
+      diagnostics_.add(
+          FindingId::script_security_off, first_script_,
+          "scripts are configured, but enable_script_security is not set in global_defs",
+          fmt::format("{}add `enable_script_security` and `script_user USER` to global_defs",
+                      has_unsafe_script_ ? "make the unsafe scripts safe first, or they will not run; then " : ""));
   }
 
  private:
@@ -174,6 +176,7 @@ class HostCheck {
     if (runnable_scripts_ == 0) first_script_ = given.span;
     runnable_scripts_ +=
         (runs || facts.verdict == Verdict::not_executable) && would_run(given) && !is_redirection_command(given.argv);
+    has_unsafe_script_ = has_unsafe_script_ || facts.verdict == Verdict::unsafe;
     interpreter(given, facts.interpreter, role);
     untried(given, facts, role);
     if (facts.verdict == Verdict::fine) return;
@@ -205,6 +208,8 @@ class HostCheck {
   std::set<const Command *> untracked_ = untracked_commands(config_);
   /// The number of script files that would run. keepalived warns about script security only if there is one.
   unsigned runnable_scripts_ = 0;
+  /// Whether enable_script_security would drop a script.
+  bool has_unsafe_script_ = false;
   /// Whether the missing default script user has been reported.
   bool unknown_user_ = false;
   SourceSpan first_script_;

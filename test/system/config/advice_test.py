@@ -91,6 +91,13 @@ def test_a_suggested_command_can_be_pasted_whatever_the_name_of_the_file(node):
         assert node.run("sh", "-c", f"printf '%s\\n' {command}").splitlines()[-1] == odd
 
 
+def test_script_security_is_not_advised_without_a_warning_while_it_would_drop_a_script(node):
+    text = tracking(command=SCRIPT, globals_=("script_user root",))
+    for mode, beginning in ((0o777, "make the unsafe scripts safe first"), (0o755, "add `enable_script_security`")):
+        node.namespace.write(SCRIPT, SOUND_SCRIPT, mode)
+        assert advice(findings(node, text), "script-security-off").startswith(beginning)
+
+
 def test_the_suggested_fix_for_a_script_name_makes_the_daemon_find_it(node):
     node.namespace.write(SCRIPT, SOUND_SCRIPT, 0o755)
     for kind, role, written, words, advised in (
