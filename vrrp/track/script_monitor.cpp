@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/escape.hpp"
 #include "base/retry.hpp"
 #include "base/shell_status.hpp"
 #include "vrrp/plan/messages.hpp"
@@ -218,7 +219,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     // The file may be in the middle of its replacement, so the first run that finds it unusable has no result.
     const auto before = std::exchange(last_run_, result);
     if (result.is_unrunnable() && before != result)
-      monitor_.log_.warning("Track script {0} checks nothing; 'keepalivedctl try {0}' shows why", plan_.name);
+      monitor_.log_.warning("Track script {} checks nothing; 'keepalivedctl try {}' shows why", plan_.name,
+                            base::for_shell(plan_.name));
     if (result.is_unrunnable() && before && !before->is_unrunnable()) return;
     report(result);
   }
@@ -243,8 +245,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     if (result.kind == RunKind::exited && result.code != std::exchange(last_status_, result.code)) {
       monitor_.log_.info(messages::script_status, plan_.name, result.code);
       if (!shell_status_meaning(result).empty())
-        monitor_.log_.warning("Track script {0}: {1}; 'keepalivedctl try {0}' shows its output", plan_.name,
-                              describe(result));
+        monitor_.log_.warning("Track script {}: {}; 'keepalivedctl try {}' shows its output", plan_.name,
+                              describe(result), base::for_shell(plan_.name));
     }
     const bool is_first = std::exchange(result_from_, began_) == base::Instant::min();
     const bool has_changed = tracker_.report(result.ok());

@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "base/escape.hpp"
 #include "daemon/api/health.hpp"
 #include "daemon/ctl/doctor/file.hpp"
 #include "daemon/options/child.hpp"
@@ -107,8 +108,8 @@ std::string tracker_help(const vrrp::TrackerStatus &tracker) {
   if (tracker.kind == vrrp::TrackerKind::process && !tracker.why.empty())
     return fmt::format("{}: {}; compare with ps -eo comm,args\n", tracker.name, tracker.why);
   if (tracker.kind != vrrp::TrackerKind::script) return {};
-  return fmt::format("{0}: {1}; keepalivedctl try {0} shows its output\n", tracker.name,
-                     tracker.why.empty() ? "it fails" : tracker.why);
+  return fmt::format("{}: {}; keepalivedctl try {} shows its output\n", tracker.name,
+                     tracker.why.empty() ? "it fails" : tracker.why, base::for_shell(tracker.name));
 }
 
 std::string fault_help(const InstanceStatus &instance) {

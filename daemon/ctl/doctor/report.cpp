@@ -57,10 +57,19 @@ std::vector<DoctorRouter> heard_routers(const Evidence &evidence) {
   return routers;
 }
 
+/// Returns whether the daemon reports that the kernel does not have its nftables rules.
+bool lacks_filter(const DaemonView &view) {
+  return view.page && std::ranges::any_of(view.page->processes, [](const daemon::ProcessReport &process) {
+           return process.problems &&
+                  std::ranges::count(*process.problems, base::ProblemKind::filter_missing, &base::Problem::kind) > 0;
+         });
+}
+
 /// Adds the notes that follow from the configuration or from a finding.
-void add_notes(const vrrp::InstancePlan &plan, const vrrp::Diagnosis &diagnosis, DoctorReport &report) {
+void add_notes(const vrrp::InstancePlan &plan, const vrrp::Diagnosis &diagnosis, const DaemonView &view,
+               DoctorReport &report) {
   for (const auto &note : diagnosis.notes) report.notes.push_back({plan.name, note.text, {}, note.may_explain});
-  if (plan.vip_use.traffic == vrrp::VipTraffic::refused)
+  if (plan.vip_use.traffic == vrrp::VipTraffic::refused && !lacks_filter(view))
     report.notes.push_back({plan.name, "it has no_accept, so its VIPs answer no ping and reach no service", {}, true});
   if (diagnosis.has(vrrp::FindingKind::filtered_here))
     report.notes.push_back({plan.name,
@@ -163,7 +172,7 @@ DoctorReport doctor_report(const Evidence &evidence) {
     auto &diagnosis = diagnoses.emplace_back(vrrp::diagnose(instance, evidence.seen));
     name_answering_server(evidence.director, diagnosis);
     adverts.push_back(advert_report(instance, diagnosis.examined, evidence));
-    add_notes(instance.plan, diagnosis, report);
+    add_notes(instance.plan, diagnosis, evidence.daemon, report);
     ++(diagnosis.examined ? report.examined_instances : report.skipped_instances);
     report.is_master = report.is_master || vrrp::sent_adverts(instance, evidence.seen) > 0;
   }

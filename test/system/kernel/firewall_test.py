@@ -10,7 +10,7 @@ import pytest
 
 from lab import config
 from lab.daemon import OPTIONS
-from system.support.keepalivedctl import CTL, ctl_beside, wait_health
+from system.support.keepalivedctl import CTL, ctl, ctl_beside, wait_health
 
 
 def instance(*lines, addresses=("10.9.0.100/24",), priority=100, **which):
@@ -270,5 +270,7 @@ def test_missing_kernel_support_for_nftables_sets_is_logged_as_the_cause(lab, bi
 def test_health_warns_of_refused_rules_until_a_reload_succeeds(lab, binaries, tmp_path):
     node = start_with_old_nftables(lab, binaries["ours"], tmp_path, "lookup")
     wait_health(node, "WARNING, the kernel has refused our nftables rules")
+    diagnosis = ctl(node, "doctor")[1]
+    assert "refused our nftables rules" in diagnosis and "answer no ping" not in diagnosis, diagnosis
     node.reload(config.whole(instance()))
     wait_health(node, "OK, ")
