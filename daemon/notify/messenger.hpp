@@ -46,7 +46,8 @@ class Messenger final : public base::Messenger {
 
   void configure(const MessengerSettings &settings);
   void configure_mail(const std::optional<MailSettings> &settings);
-  /// A reload now ends the scripts at once, because they must not take the lines that this process writes at its exit.
+  /// After this call, a reload ends the scripts at once. They must not take the lines that this process writes at
+  /// its exit.
   void await_successor() { reader_grace_ = {}; }
   /// Leaves the FIFOs in the file system at exit, for a handover.
   void keep_fifos() {
