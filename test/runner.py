@@ -299,6 +299,7 @@ IN_MACHINES = ((2, "traffic through IPVS", "traffic", OPTIMIZED_DAEMON),
                (5, "SNMP of load balancing beside keepalived's", "snmp", OPTIMIZED_DAEMON),
                (10, "doctor on directors that lose their service", "directors", OPTIMIZED_DAEMON),
                (5, "SELinux enforcing", "selinux", OPTIMIZED_DAEMON),
+               (10, "the daemon without root", "without-root", "--build", OPTIMIZED),
                (7, "the package on a whole machine", "service", "--build", OPTIMIZED))
 # Under emulation, the full version of the last test takes seven minutes, which is too long.
 IN_BRIEF = ("the package on a machine, in brief", "service", "--build", OPTIMIZED, "--brief")

@@ -284,6 +284,7 @@ def boot(root, command, *, share=None, systemd=False, memory=1024, limit=300, ke
         (guest / "command").write_text(command + "\n")
         (guest / "share").write_text(str(share or ""))
         shutil.copy(HERE / "guest_runner", guest / "runner")
+        shutil.copy(HERE / "guest_keep", guest / "keep")
         return run_machine(job, machine_command(job, root, share, systemd, memory, kernel_options, architecture), limit)
 
 
