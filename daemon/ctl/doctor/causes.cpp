@@ -76,10 +76,6 @@ std::string_view help_for(ProblemKind kind) {
     case ProblemKind::script_unusable: return "correct the cause, and run keepalivedctl reload";
     case ProblemKind::no_master:
       return "if no node is the primary, promote one; otherwise run keepalivedctl doctor on the primary";
-    case ProblemKind::two_primaries:
-      return "find out which node has the current data, and make the other one its replica\n"
-             "until then a restart or a failure of the master moves the VIP here; keepalivedctl maintenance on "
-             "prevents that";
     case ProblemKind::link_down: return "with dont_track_primary that is no fault, so a peer that runs is master too";
     case ProblemKind::role_check_unknown: return "correct the option, and restart keepalived";
     case ProblemKind::state_unreadable:
@@ -118,6 +114,16 @@ std::string fault_help(const InstanceStatus &instance) {
   for (const auto &tracker : instance.tracked)
     if (tracker.is_failing()) help += tracker_help(tracker);
   return help;
+}
+
+/// With a weight this node may be the only primary, which must not be kept from the VIP.
+std::string two_primaries_help(const InstanceStatus &instance) {
+  const std::string repair = "find out which node has the current data, and make the other one its replica";
+  if (const auto *check = instance.passing_role_check(); check != nullptr && check->weight != 0)
+    return "if the master is a standby, run keepalivedctl failover there, or promote it\notherwise " + repair;
+  return repair +
+         "\nuntil then a restart or a failure of the master moves the VIP here; keepalivedctl maintenance on prevents "
+         "that";
 }
 
 std::string failing_master_help(const InstanceStatus &instance) {
@@ -311,6 +317,7 @@ class CauseList {
       if (!is_new || problem.kind == ProblemKind::check_fails || is_explained(problem.kind, diagnosis)) continue;
       auto cause = cause_of(problem, status.name, diagnosis.has(FindingKind::no_master));
       if (problem.kind == ProblemKind::fault) cause.help = fault_help(status);
+      if (problem.kind == ProblemKind::two_primaries) cause.help = two_primaries_help(status);
       if (problem.kind == ProblemKind::stray_vip && status.stray_interface) {
         cause.level = FindingLevel::error;
         cause.rank = Rank::seen;

@@ -127,6 +127,15 @@ def test_a_move_to_a_standby_with_a_weight_is_carried_out_with_a_warning(nodes, 
     nodes[1].wait_holds(config.V3.virtual_address)
 
 
+@pytest.mark.lengthy
+def test_a_primary_whose_vip_is_on_a_standby_is_not_advised_to_stay_away(nodes):
+    start_pair(nodes, "weight -20")
+    assert ctl(nodes[0], "failover", "--force")[0] == 0
+    nodes[0].lab.watch.poll(lambda: "two_primaries" in ctl(nodes[0], "health", "--json")[1], 30, "the warning")
+    diagnosis = ctl(nodes[0], "doctor")[1]
+    assert "if the master is a standby" in diagnosis and "maintenance on" not in diagnosis
+
+
 def test_an_unknown_name_is_a_warning(nodes, operator, tmp_path):
     answer(nodes[0], "exit 0")
     nodes[0].start(text(nodes[0]), (*ROLE_CHECK, "--role-check=primery")).wait_state("MASTER")
