@@ -191,7 +191,8 @@ void AdvertPort::receive(Bytes packet, const Arrival &arrival) {
   if (!members_.admit(owner_.plan, arrival.source, theirs)) return ignore_foreign(theirs, arrival);
   log_differences(found, *opened);
   const HeardAdvert advert{arrival.source, opened->advert.priority, opened->advert.interval};
-  heard_.record(advert.sender, advert.priority, arrival.at, !theirs.has_same(ours));
+  heard_.record(advert.sender, advert.priority, arrival.at, !theirs.has_same(ours),
+                has_other_checksum(owner_.plan, opened->advert));
   ++owner_.counters.adverts_received;
   if (advert.priority == base::resign_priority) ++owner_.counters.zero_priority_received;
   const auto missing = owner_.router.in_switchover() ? missing_vip(owner_.plan, theirs, mtu_) : std::nullopt;

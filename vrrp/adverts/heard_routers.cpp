@@ -5,11 +5,13 @@
 
 namespace sempervivum::vrrp {
 
-void HeardRouters::record(const base::IpAddress &sender, base::Priority priority, base::Instant at, bool other_vips) {
+void HeardRouters::record(const base::IpAddress &sender, base::Priority priority, base::Instant at, bool other_vips,
+                          bool other_checksum) {
   auto &router = find_or_add(sender, at);
   router.priority = priority;
   router.rejected.reset();
   router.other_vips = other_vips;
+  router.other_checksum = other_checksum;
 }
 
 bool HeardRouters::record_rejected(const base::IpAddress &sender, const Rejection &rejection, base::Instant at) {

@@ -132,13 +132,15 @@ struct HeardStatus {
   bool other_vips = false;
   /// True if the advert was dropped, and lists only other addresses or is CARP. Earlier releases do not send it.
   base::Omittable<bool> foreign{};
+  /// True if the last accepted advert had the form of checksum that the instance does not send.
+  base::Omittable<bool> other_checksum{};
 
   /// Returns whether it is a router of another cluster with the same VRID, which the instance ignores.
   bool is_foreign() const { return foreign || (rejected && other_vips); }
   /// Returns whether it was heard within a minute before `now`.
   bool is_current(double now) const { return now - at.value_or(0) < 60; }
 };
-BOOST_DESCRIBE_STRUCT(HeardStatus, (), (address, at, priority, rejected, other_vips, foreign))
+BOOST_DESCRIBE_STRUCT(HeardStatus, (), (address, at, priority, rejected, other_vips, foreign, other_checksum))
 
 /// The counters that keepalived does not have; see vrrp/adverts/counters.hpp.
 struct CounterStatus {

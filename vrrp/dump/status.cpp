@@ -79,6 +79,7 @@ TrackerStatus tracker_status(const Track &track, const DumpView &view, bool is_m
 HeardStatus heard_status(const HeardRouter &router, bool has_virtual_mac) {
   HeardStatus status{router.address, shown_time(router.at), router.priority};
   status.other_vips = router.other_vips;
+  if (router.other_checksum) status.other_checksum = true;
   const auto &rejected = router.rejected;
   if (rejected) status.rejected = rejected->text();
   if (!rejected || !rejected->is_foreign()) return status;

@@ -28,7 +28,8 @@ class Diagnoser {
     check_routers(instance_, seen_, result_);
     if (instance_.has_vip && sent_ == 0) check_silence();
     // check_routers() reports nothing of a router that was heard only once, even if the daemon rejects its adverts.
-    if (!sees_master() || (is_rejected(master_) && result_.findings.empty())) check_holders();
+    const bool may_ignore_us = instance_.has_vip && instance_.reported && instance_.reported->other_checksum;
+    if (!sees_master() || ((is_rejected(master_) || may_ignore_us) && result_.findings.empty())) check_holders();
     if (!instance_.has_any_vip && !instance_.has_vip && sent_ == 0 && !seen_.answer_flood) check_absence();
     check_listeners();
     if (!sees_master()) check_subnets();
@@ -134,6 +135,8 @@ class Diagnoser {
   }
 
   std::string holder_help() const {
+    if (instance_.reported && instance_.reported->other_checksum)
+      return fmt::format("{} {}", instance_.reported->other_checksum->to_string(), other_checksum_text(plan_));
     return fmt::format(
         "the cause cannot be seen from this host; if that is a peer, run keepalivedctl doctor there\n"
         "if the peer says the same, and keepalivedctl check FILE FILE finds no difference, {}\n"

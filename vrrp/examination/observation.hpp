@@ -48,6 +48,8 @@ struct ReportedState {
   bool is_starting = false;
   /// The routers of other clusters with the same VRID, whose adverts it ignores.
   std::vector<base::IpAddress> ignored{};
+  /// A router that has sent the other form of the checksum. keepalived hardly advertises while it drops our adverts.
+  std::optional<base::IpAddress> other_checksum{};
 
   bool operator==(const ReportedState &) const = default;
 };

@@ -89,6 +89,7 @@ vrrp::ReportedState reported_state(const vrrp::InstanceStatus &status, double no
                                (status.state == vrrp::State::backup && status.master) || status.is_sound_standby()};
   reported.is_starting = status.state == vrrp::State::init || (status.waits && status.state == vrrp::State::backup);
   for (const auto &router : status.heard) {
+    if (router.other_checksum) reported.other_checksum = router.address;
     if (!router.rejected || !router.is_current(now)) continue;
     if (router.is_foreign())
       reported.ignored.push_back(router.address);

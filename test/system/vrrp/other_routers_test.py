@@ -77,6 +77,13 @@ def test_the_other_form_of_the_checksum_is_named(node, device):
         assert "set v3_checksum_as_v2" in examine(node)[1]["findings"][0]["help"]
 
 
+def test_the_checksum_is_named_beside_keepalived_which_falls_silent(lab, node, binaries):
+    peer = lab.node("b", binaries["keepalived"])
+    peer.start(config.whole(config.instance(*ONE_A_SECOND[:2], "priority 50"))).wait_state("MASTER")
+    start(node, "v3_checksum_as_v2", version=3)
+    assert "remove v3_checksum_as_v2" in examine(node)[1]["findings"][0]["help"]
+
+
 def test_a_master_that_falls_silent_is_a_second_master(lab, node, device):
     with running(device, routers.old_keepalived(VIP)):
         start(node)

@@ -351,6 +351,10 @@ TEST_CASE("the other form of the checksum is a note on a backup, and explains a 
   std::swap(fixture.us.plan.checksum, fixture.theirs.checksum);
   fixture.receive_peer_advert();
   CHECK(fixture.help().ends_with("remove v3_checksum_as_v2"));
+  fixture.us.reported = {.state = vrrp::State::master, .other_checksum = fixture.host(2)};
+  fixture.router().count = 1;
+  CHECK(fixture.help().ends_with("remove v3_checksum_as_v2"));
+  CHECK(fixture.unheard().help().ends_with("remove v3_checksum_as_v2"));
 }
 
 }  // namespace diagnosis_test
