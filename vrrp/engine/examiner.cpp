@@ -50,6 +50,13 @@ ReportedState reported_state_of(const Instance &instance, base::Instant now) {
   return reported;
 }
 
+/// Returns whether the router's last packet was dropped, and was no advert of a master.
+bool has_ceased(const Instance &instance, const std::string &router) {
+  return std::ranges::any_of(instance.heard().all(), [&](const HeardRouter &one) {
+    return one.address.to_string() == router && one.rejected && one.rejected->sender != Rejection::Sender::master;
+  });
+}
+
 /// Adds the earlier findings that rest on probes, because an examination that lacks probes cannot refute them.
 void keep_holders(std::vector<DoctorFinding> &findings, std::span<const DoctorFinding> earlier) {
   for (const auto &one : earlier)
@@ -268,6 +275,10 @@ void Examiner::conclude(Instance &instance, Diagnosis diagnosis) {
     return one.split_brain.empty() && one.kind != FindingKind::address_in_use;
   });
   if (diagnosis.lacks_probes) keep_holders(findings, instance.findings());
+  // A master whose adverts were dropped may have resigned during the examination.
+  std::erase_if(findings, [&](const DoctorFinding &one) {
+    return one.kind == FindingKind::advert_refused && has_ceased(instance, one.other);
+  });
   if (reflecting_.contains(instance.plan().base_interface)) scheduled.possible_echoes.clear();
   for (auto &finding : findings)
     // Some virtual networks answer ARP on behalf of a host, but they announce nothing.
