@@ -44,6 +44,8 @@ struct Fault {
 
 /// Sorted and without duplicates.
 using FaultSet = std::vector<Fault>;
+/// The text of the event that ends the last fault. The status page looks for it in stored events.
+inline constexpr std::string_view no_faults_text = "fault cleared";
 
 /// Returns whether the fault can end without a notification about the interface, so that it must be polled.
 bool needs_polling(FaultReason reason);

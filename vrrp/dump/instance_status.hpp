@@ -109,6 +109,7 @@ struct TrackerStatus {
 
   /// Returns whether it fails in a way that is a problem.
   bool is_failing() const { return ok == false && !standby; }
+  bool tells_role() const { return standby || primary; }
   /// A negative number in a tracked file may stand for a load as well as for a failure.
   bool only_lowers_priority() const { return kind == TrackerKind::file && weight < 0; }
   /// "chk_haproxy fails"

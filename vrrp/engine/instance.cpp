@@ -211,7 +211,7 @@ void Instance::on_decision(const Explain &decision, base::Instant at) {
 
 void Instance::report_faults(const FaultSet &faults) {
   if (!faults.empty()) dependencies_.log.info("({}) fault: {}", plan().name, describe(faults));
-  const auto text = faults.empty() ? std::string{"fault cleared"} : describe(faults);
+  const auto text = faults.empty() ? std::string{no_faults_text} : describe(faults);
   dependencies_.observer.on_remark({Remark::Kind::fault, plan().name, text});
   dependencies_.state_counter.on_faults_changed();
 }

@@ -97,31 +97,15 @@ std::vector<Period> maintenances(const vrrp::InstanceStatus &instance, Events ev
   return all;
 }
 
-/// Returns whether a list of faults has only role checks of the instance.
-bool lists_only_roles(std::string faults, const vrrp::InstanceStatus &instance) {
-  const auto size = faults.size();
+enum class Faults : std::uint8_t { none, only_roles, others };
+
+Faults kind_of(std::string faults, const vrrp::InstanceStatus &instance) {
+  if (faults == vrrp::no_faults_text) return Faults::none;
   for (const auto &check : instance.tracked) {
     const auto text = describe(vrrp::FaultSet{vrrp::Fault{vrrp::FaultReason::tracked_script_failed, check.name}});
-    if (const auto at = faults.find(text); at != std::string::npos && (check.standby || check.primary))
-      faults.erase(at, text.size());
+    if (const auto at = faults.find(text); at != std::string::npos && check.tells_role()) faults.erase(at, text.size());
   }
-  return faults.size() < size && faults.find_first_not_of(", ") == std::string::npos;
-}
-
-/// Returns the times in which only role checks kept the instance in FAULT, with the margin.
-std::vector<Period> standby_times(const vrrp::InstanceStatus &instance, Events events, double now) {
-  std::vector<Period> all;
-  double since = instance.since.value_or(now);
-  std::optional<double> begin;
-  for (const auto *event : events) {
-    if (event->kind != EventKind::fault) continue;
-    if (begin) all.push_back({*begin - event_margin, event->at + event_margin, Phase::standby});
-    begin = lists_only_roles(event->text, instance) ? std::optional{event->at} : std::nullopt;
-    since = std::max(since, event->at);
-  }
-  // Only the status tells of a role check that hangs, and of the other members of a sync group.
-  if (instance.standby) all.push_back({begin.value_or(since) - event_margin, now, Phase::standby});
-  return all;
+  return faults.find_first_not_of(", ") == std::string::npos ? Faults::only_roles : Faults::others;
 }
 
 /// Appends a period of FAULT, divided into the parts that were planned and those that were not.
@@ -160,11 +144,41 @@ History::History(std::span<const EventRecord> events) {
   }
 }
 
-std::vector<Period> History::periods(const vrrp::InstanceStatus &instance, double now) const {
+/// Returns the times in which only role checks kept the instance or its sync group in FAULT, with the margin.
+std::vector<Period> History::standby_times(const vrrp::InstanceStatus &instance, double now,
+                                           std::span<const vrrp::InstanceStatus> others) const {
+  // The pointers to the events are in the order of the list.
+  std::map<const EventRecord *, Faults> changes;
+  const auto add_changes = [&](const vrrp::InstanceStatus &member) {
+    if (!events_.contains(member.name)) return;
+    for (const auto *event : events_.at(member.name))
+      if (event->kind == EventKind::fault) changes.emplace(event, kind_of(event->text, member));
+  };
+  add_changes(instance);
+  for (const auto &other : others)
+    if (instance.group && other.group == instance.group) add_changes(other);
+  std::vector<Period> all;
+  std::map<std::string_view, Faults> of_members;
+  std::optional<double> begin;
+  double since = instance.since.value_or(now);
+  for (const auto &[event, faults] : changes) {
+    if (begin) all.push_back({*begin - event_margin, event->at + event_margin, Phase::standby});
+    of_members[event->name] = faults;
+    const auto worst = std::ranges::max_element(of_members, {}, [](const auto &one) { return one.second; })->second;
+    begin = worst == Faults::only_roles ? std::optional{event->at} : std::nullopt;
+    since = std::max(since, event->at);
+  }
+  // Only the status tells of a role check that hangs.
+  if (instance.standby) all.push_back({begin.value_or(since) - event_margin, now, Phase::standby});
+  return all;
+}
+
+std::vector<Period> History::periods(const vrrp::InstanceStatus &instance, double now,
+                                     std::span<const vrrp::InstanceStatus> others) const {
   const auto found = events_.find(instance.name);
   const auto events = found == events_.end() ? Events{} : Events{found->second};
   auto planned = maintenances(instance, events, now);
-  std::ranges::copy(standby_times(instance, events, now), std::back_inserter(planned));
+  std::ranges::copy(standby_times(instance, now, others), std::back_inserter(planned));
   std::ranges::sort(planned, {}, &Period::begin);
   std::vector<Period> all;
   for (const auto &period : state_periods(instance, events, deaths_, now)) {

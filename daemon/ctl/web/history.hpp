@@ -39,10 +39,15 @@ class History {
   /// `events` are those of GET /v1/events, in its order. They must outlive this object.
   explicit History(std::span<const daemon::EventRecord> events);
 
-  /// Returns the known periods of the day before `now`, oldest first. They do not overlap.
-  std::vector<Period> periods(const vrrp::InstanceStatus &instance, double now) const;
+  /// Returns the known periods of the day before `now`, oldest first. They do not overlap. `others` has at least the
+  /// other members of the instance's sync group.
+  std::vector<Period> periods(const vrrp::InstanceStatus &instance, double now,
+                              std::span<const vrrp::InstanceStatus> others = {}) const;
 
  private:
+  std::vector<Period> standby_times(const vrrp::InstanceStatus &instance, double now,
+                                    std::span<const vrrp::InstanceStatus> others) const;
+
   /// The decisions and faults of each instance.
   std::map<std::string_view, std::vector<const daemon::EventRecord *>> events_;
   /// When the VRRP process has died.

@@ -156,11 +156,8 @@ class InstanceTable {
     for (const auto &row : rows) ++states[shown_state(*row.item)];
     begin_heading(html_, title, states);
     html_.add("<p class=\"legend note\">");
-    const bool has_roles = std::ranges::any_of(page_.instances, [](const InstanceStatus &one) {
-      return std::ranges::any_of(one.tracked, [](const auto &check) { return check.standby || check.primary; });
-    });
     for (const auto phase : phases_in_legend)
-      if (phase != Phase::standby || has_roles)
+      if (phase != Phase::standby || has_roles_)
         html_.add("<span class=\"key\"><i class=\"{0}\"></i>{0}</span> ", to_string(phase));
     html_.add("</p></div>\n");
     html_.add(
@@ -241,7 +238,8 @@ class InstanceTable {
   }
 
   void bar(const InstanceStatus &instance) {
-    const auto periods = history_.periods(instance, page_.time);
+    const auto periods = history_.periods(instance, page_.time,
+                                          has_roles_ ? std::span{page_.instances} : std::span<const InstanceStatus>{});
     html_.add("</td><td><div class=\"bar\" aria-hidden=\"true\">");
     for (const auto &segment : bar_segments(periods, page_.time))
       html_.add("<i class=\"{}\" style=\"flex:{}\"></i>", to_string(segment.phase), segment.cells);
@@ -260,6 +258,9 @@ class InstanceTable {
   Document &html_;
   const StatusPage &page_;
   History history_;
+  bool has_roles_ = std::ranges::any_of(page_.instances, [](const InstanceStatus &one) {
+    return std::ranges::any_of(one.tracked, &vrrp::TrackerStatus::tells_role);
+  });
   std::array<std::string, axis_ages.size() - 1> marks_{duration_text(axis_ages[0]), duration_text(axis_ages[1]),
                                                        duration_text(axis_ages[2]), duration_text(axis_ages[3])};
 };

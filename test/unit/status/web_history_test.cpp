@@ -176,6 +176,17 @@ TEST_CASE("the time in which only a role check fails is that of a standby") {
           Periods{past[0], past[1], period(499, 401, Phase::fault), period(401, 0, Phase::standby)});
     CHECK(periods_of(instance, {}) == Periods{period(800, 0, Phase::standby)});
   }
+  SECTION("the other members of its sync group have been standbys too") {
+    instance.group = "G";
+    vrrp::InstanceStatus member{.name = "VI_2", .state = State::backup, .since = now - 300, .group = "G"};
+    auto all = events;
+    all.push_back(decided(800, State::backup, State::fault, Why::faulted, "VI_2"));
+    all.push_back({.at = now - 300, .kind = EventKind::fault, .name = "VI_1", .text = "fault cleared"});
+    all.push_back(decided(300, State::fault, State::backup, Why::recovered, "VI_2"));
+    CHECK(ctl::web::History{all}.periods(member, now, std::vector{instance}) ==
+          Periods{past[1], period(499, 401, Phase::fault), period(401, 300, Phase::standby),
+                  period(300, 0, Phase::backup)});
+  }
   SECTION("it is none now, as when another member of its sync group has failed") {
     CHECK(periods_of(instance, events) == Periods{past[0], past[1], period(499, 0, Phase::fault)});
   }
