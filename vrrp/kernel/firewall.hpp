@@ -46,8 +46,9 @@ class Firewall {
   bool idle() const { return !retry_.is_failing(); }
   /// Describes the failure that is being retried; empty if there is none.
   std::string failure() const { return idle() ? std::string{} : "set the nftables rules: " + failure_; }
-  /// Why the kernel has refused the tables in a way that is not retried; empty if it has not.
-  std::string refusal() const { return idle() && !plan_.empty() ? failure_ : std::string{}; }
+  /// Why the kernel has refused to filter VIPs in a way that is not retried; empty if it has not. A VMAC works without
+  /// its rules, so their refusal is only logged.
+  std::string refusal() const { return idle() && !plan_.vips.empty() ? failure_ : std::string{}; }
 
  private:
   void apply();
