@@ -66,6 +66,7 @@ def test_carp_is_named_and_has_no_addresses(node, device, lines, status):
     with running(device, routers.carp(OTHER, 0)):
         daemon.wait_logged("dropped an advert from 10.9.0.3: it is CARP")
         found, report = examine(node)
+        assert ("CARP" in ctl(node, "health")[1]) == bool(lines)
     assert [(one["carp"], one["addresses"]) for one in report["routers"]] == [(True, [])]
     assert found == status and ["runs CARP" in one["text"] for one in report["findings"]] == [True]
 
