@@ -55,12 +55,16 @@ def test_masters_that_drop_each_others_adverts_are_critical(nodes, problem, mist
 
 @pytest.mark.parametrize("fields, status", (({"addrlist": ["10.9.0.200"]}, 0), ({"priority": 0}, 0), ({}, 2)),
                          ids=("another cluster", "resignation", "master"))
-def test_an_advert_with_a_wrong_ttl_counts_only_if_it_is_that_of_a_second_master(lab, nodes, fields, status):
+def test_adverts_with_a_wrong_ttl_count_only_if_their_sender_keeps_advertising_the_vip(lab, nodes, fields, status):
     nodes[0].start(config.pair(config.V3, 1, 100).replace("advert_int 0.1", "advert_int 1")).wait_state("MASTER")
     sender = frames.Sender(lab.node("sender"))
-    sender.send(frames.frame(frames.advert3(**fields), ttl=64))
-    sender.close()
+    packet = frames.frame(frames.advert3(adv=1000, **fields), ttl=64)
+    sender.send(packet)
     nodes[0].daemon.wait_logged("dropped an advert")
+    assert ctl(nodes[0], "health")[0] == 0
+    sender.send(packet)
+    sender.close()
+    lab.watch.poll(lambda: '"invalid TTL or hop limit":2' in ctl(nodes[0], "show", "--json")[1], 5, "the second advert")
     assert ctl(nodes[0], "health")[0] == status
 
 

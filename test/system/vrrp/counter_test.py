@@ -32,10 +32,12 @@ def start(node, interval=0.1):
     return LineReader(node.namespace, FIFO, node.lab.watch)
 
 
-@pytest.mark.parametrize("theirs, how", ((advert3(priority=50), "priority 50"), (advert2(authtype=0), "wrong VRRP version")),
+# A sender of dropped adverts is a master from the second one on.
+@pytest.mark.parametrize("theirs, how, adverts",
+                         ((advert3(priority=50), "priority 50", 6), (advert2(authtype=0), "wrong VRRP version", 5)),
                          ids=("lower priority", "other version"))
 @pytest.mark.known_problem("rival")
-def test_a_second_master_is_reported_once_in_the_log_and_the_fifo_and_counted(node, raw_sender, theirs, how):
+def test_a_second_master_is_reported_once_in_the_log_and_the_fifo_and_counted(node, raw_sender, theirs, how, adverts):
     reader = start(node)
     node.wait_holds(ADDRESS)
     for _ in range(5):
@@ -49,7 +51,7 @@ def test_a_second_master_is_reported_once_in_the_log_and_the_fifo_and_counted(no
     raw_sender.send(frame(theirs))
     node.lab.watch.until(lambda: count_logged() == 2, 5, "logged again")
     counted = counters(node)
-    assert (counted["Second masters"], counted["Adverts of second masters"]) == (2, 6)
+    assert (counted["Second masters"], counted["Adverts of second masters"]) == (2, adverts)
     assert node.daemon.states() == ["BACKUP", "MASTER"]
 
 
@@ -58,13 +60,13 @@ def test_every_dropped_advert_has_its_reason_counted(node, raw_sender):
     node.wait_holds(ADDRESS)
     node.lab.wait_adverts(2, "a")
     before = counters(node)
-    for packet in (frame(advert3(), ttl=7), frame(advert3(), ttl=8), frame(advert2())):
+    for packet in (frame(advert3(adv=100), ttl=7), frame(advert3(adv=100), ttl=8), frame(advert2())):
         raw_sender.send(packet)
     node.lab.wait_adverts(2, "a")
     after = counters(node)
     changed = {name: after[name] - before[name] for name in after if after[name] != before[name]}
     assert changed.pop("Adverts sent") >= 2 and changed.pop("Worst lag", 0) >= 0
-    assert changed == {"invalid TTL or hop limit": 2, "wrong VRRP version": 1, "Adverts of second masters": 3, "Second masters": 1}
+    assert changed == {"invalid TTL or hop limit": 2, "wrong VRRP version": 1, "Adverts of second masters": 2, "Second masters": 1}
     assert before["Transitions"] == 2 and before["Send errors"] == 0
 
 
