@@ -30,8 +30,15 @@ SYSTEMD_219 = {
                 "RestartForceExitStatus", "StartLimitInterval", "FileDescriptorStoreMax", "NotifyAccess",
                 "User", "NoNewPrivileges", "ProtectSystem", "ProtectHome",
                 "PrivateTmp", "PrivateDevices", "CapabilityBoundingSet", "RestrictAddressFamilies",
-                "SystemCallErrorNumber"},
+                "SystemCallErrorNumber", "SystemCallFilter", "SystemCallArchitectures"},
     "Install": {"WantedBy"},
+}
+# systemd 219 ignores these settings. It does what OOMPolicy asks for, and without DynamicUser it needs the package's user.
+# The others only restrict the exporter further.
+IGNORED_BY_219 = {
+    "keepalived": {"OOMPolicy"},
+    "keepalived-metrics": {"DynamicUser", "RestrictNamespaces", "ProtectKernelTunables", "ProtectKernelModules",
+                           "ProtectControlGroups", "MemoryDenyWriteExecute", "LockPersonality"},
 }
 
 
@@ -139,8 +146,9 @@ def test_the_systemd_unit_has_no_condition_and_prefers_the_first_sysconfig_file(
 def test_systemd_219_and_the_installed_systemd_know_every_unit_setting(machine, installed, unit):
     settings = installed.settings(unit)
     assert {section for section, _, _ in settings} == set(SYSTEMD_219)
-    # systemd 219 ignores OOMPolicy, and does what it asks for. It ignores DynamicUser too, and needs the package's user.
-    assert {name for section, name, _ in settings if name not in SYSTEMD_219[section]} <= {"OOMPolicy", "DynamicUser"}
+    assert {name for section, name, _ in settings if name not in SYSTEMD_219[section]} == IGNORED_BY_219[unit]
+    # A systemd that does not know a group of an allow list would kill the process.
+    assert all(value.startswith("~") for value in installed.values(unit, "SystemCallFilter"))
     assert set(installed.values(unit, "ProtectSystem")) <= {"yes", "full"}
     machine.namespace.write(f"/tmp/{unit}.service", installed.unit_path(unit).read_text())
     output = machine.run("systemd-analyze", "verify", "--man=no", f"/tmp/{unit}.service").splitlines()
