@@ -43,7 +43,10 @@ SystemResult<void> replace_file(const std::string &path, std::string_view text, 
 
 SystemResult<std::string> read_file(const std::string &path) {
   constexpr std::size_t max_size = std::size_t{32} << 20U;
-  const UniqueFd file{open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC | O_NOCTTY)};
+  constexpr int flags = O_RDONLY | O_CLOEXEC | O_NOCTTY;
+  UniqueFd file{open(path.c_str(), flags | O_NONBLOCK)};
+  // A regular file fails in this way while another process has a lease on it, which the kernel ends after a while.
+  if (!file && errno == EAGAIN) file = UniqueFd{open(path.c_str(), flags)};
   std::string text;
   std::array<char, 4096> buffer;
   while (file) {

@@ -1,5 +1,6 @@
 """The key files of auth_hmac: the process that reads the configuration reads them, and nothing runs without its key."""
 
+import fcntl
 import os
 import signal
 import subprocess
@@ -157,13 +158,13 @@ def test_a_key_file_that_is_busy_delays_only_the_reload(node, peer):
 def test_a_blocking_iproute2_file_delays_only_the_reload(lab, node):
     node.start(config.pair(config.V3, 1, 200))
     node.wait_holds(ADDRESS)
-    node.run("sh", "-c", "mkdir /run/lab/names && mkfifo /run/lab/names/rt_tables")
+    node.namespace.write("/run/lab/names/rt_tables", "77 late\n")
     rule = config.block("virtual_rules", "to 10.7.0.0/24 ipproto tcp table late preference 5")
-    node.reload(config.whole(config.pair_instance(config.V3, 1, 200, rule), globals_=("iproute_etc_dir /run/lab/names",)))
-    # This open returns when the daemon has opened the other end, whose read then waits.
-    with open(node.namespace.path("/run/lab/names/rt_tables"), "w") as names:
+    with node.namespace.lease("/run/lab/names/rt_tables") as names:
+        node.reload(config.whole(config.pair_instance(config.V3, 1, 200, rule), globals_=("iproute_etc_dir /run/lab/names",)))
+        lab.watch.poll(lambda: fcntl.fcntl(names, fcntl.F_GETLEASE) != fcntl.F_WRLCK, 10, "the daemon opens the file")
         lab.wait_adverts(5, node.name)
-        names.write("77 late\n")
+        assert not node.daemon.logged("Reload complete")
     node.daemon.wait_logged("Reload complete")
     assert "ipproto tcp lookup 77" in node.run("ip", "rule")
 
