@@ -26,14 +26,14 @@ std::optional<IpAddress> shared_vip(const InstancePlan &plan, const SeenRouter &
   return std::nullopt;
 }
 
-/// Returns why the daemon would drop the router's last advert, or nothing if it would accept it.
-std::optional<RejectReason> refusal_of(const InstancePlan &plan, const SeenRouter &router) {
-  if (router.protocol != advert_protocol(plan)) return RejectReason::auth_type_mismatch;
+/// Returns the router's last advert if the daemon would accept it, and otherwise why it would drop it.
+base::Expected<Advert, RejectReason> accepted_advert(const InstancePlan &plan, const SeenRouter &router) {
+  if (router.protocol != advert_protocol(plan)) return base::unexpected(RejectReason::auth_type_mismatch);
   std::span<const std::byte> message = router.payload;
   auto arrival = router.arrival;
   if (plan.auth == AuthType::ah) {
     const auto opened = AhAuth{plan.auth_data}.open(arrival.ip_header, message);
-    if (!opened) return opened.error();
+    if (!opened) return base::unexpected(opened.error());
     message = *opened;
     arrival.authenticated = true;
   }
@@ -41,12 +41,15 @@ std::optional<RejectReason> refusal_of(const InstancePlan &plan, const SeenRoute
   auto advert = decode(message, arrival, trailer);
   if (!advert && may_have_old_checksum(plan, advert.error()))
     advert = decode(message, {.source = arrival.source, .destination = plan.multicast_group}, trailer);
-  if (!advert) return advert.error();
-  const auto found = mismatch(*advert, arrival, expectation_of(plan, {}, IpAddress::any(plan.family))).reject;
-  if (found || !plan.hmac) return found;
-  const WallTime at{std::chrono::duration_cast<WallTime::duration>(arrival.stamp)};
-  return HmacAuth{*plan.hmac, plan.peers.size()}.verify(message.first(message.size() - advert->trailer.size()),
-                                                        advert->trailer, arrival.source, at);
+  if (!advert) return advert;
+  auto reason = mismatch(*advert, arrival, expectation_of(plan, {}, IpAddress::any(plan.family))).reject;
+  if (!reason && plan.hmac) {
+    const WallTime at{std::chrono::duration_cast<WallTime::duration>(arrival.stamp)};
+    reason = HmacAuth{*plan.hmac, plan.peers.size()}.verify(message.first(message.size() - advert->trailer.size()),
+                                                            advert->trailer, arrival.source, at);
+  }
+  if (reason) return base::unexpected(*reason);
+  return advert;
 }
 
 /// Returns the commands that allow the router's adverts. They are derived from table and chain names, not from rules.
@@ -115,10 +118,11 @@ class RouterCheck {
     if (plan_.source == router_.arrival.source) return report_copied_source();
     if (!vip && !plan_.addresses.empty() && !router_.addresses.empty() && !is_listed_peer())
       return report_vrid_in_use();
-    if (is_dropped_here() || is_refused()) return;
+    const auto advert = accepted_advert(plan_, router_);
+    if (is_dropped_here() || is_refused(advert)) return;
     check_vips();
     if (plan_.unicast() && !is_listed_peer()) return report_unlisted_peer();
-    check_second_master();
+    check_second_master(*advert);
   }
 
  private:
@@ -235,12 +239,12 @@ class RouterCheck {
   }
 
   /// Returns whether the daemon would drop the router's adverts, and reports why.
-  bool is_refused() {
+  bool is_refused(const base::Expected<Advert, RejectReason> &advert) {
     const auto &destination = router_.arrival.destination;
     const bool is_other_group = destination.is_multicast() && destination != plan_.multicast_group;
     std::string refused;
-    if (const auto reason = refusal_of(plan_, router_))
-      refused = describe(*reason).text;
+    if (!advert)
+      refused = describe(advert.error()).text;
     else if (is_other_group)
       refused = fmt::format("they go to the multicast group {}", destination.to_string());
     if (refused.empty()) return false;
@@ -292,11 +296,9 @@ class RouterCheck {
   }
 
   /// If our adverts are not sent, that is the cause, and it is reported elsewhere.
-  void check_second_master() {
-    const auto advert = decode(router_.payload, router_.arrival, plan_.hmac ? Trailer::hmac : Trailer::none);
-    const auto checksum = advert && has_other_checksum(plan_, *advert)
-                              ? fmt::format("{} {}", sender_, other_checksum_text(plan_))
-                              : std::string{};
+  void check_second_master(const Advert &advert) {
+    const auto checksum =
+        has_other_checksum(plan_, advert) ? fmt::format("{} {}", sender_, other_checksum_text(plan_)) : std::string{};
     if (sent_adverts(instance_, seen_) < 2) {
       if (!checksum.empty()) result_.notes.push_back({checksum, true});
       return;
@@ -386,7 +388,7 @@ std::optional<std::string> vmac_filter_help(const ExaminedInstance &instance, co
 
 bool must_yield_to(const ExaminedInstance &instance, const Observation &seen, const SeenRouter &router) {
   return has_same_vrid(instance, router) && router.priority > instance.plan.router.priority &&
-         is_delivered(instance, seen, router) && !refusal_of(instance.plan, router);
+         is_delivered(instance, seen, router) && accepted_advert(instance.plan, router).has_value();
 }
 
 }  // namespace sempervivum::vrrp
