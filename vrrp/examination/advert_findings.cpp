@@ -194,7 +194,7 @@ class RouterCheck {
     std::bitset<256> used;
     for (const auto &router : seen_.routers)
       if (is_on_link(instance_, router)) used.set(router.vrid.value());
-    for (const auto &[key, count] : seen_.sent) used.set(std::get<base::Vrid>(key).value());
+    for (const auto &[key, adverts] : seen_.sent) used.set(std::get<base::Vrid>(key).value());
     for (std::size_t step = 1; step < used.size(); ++step)
       if (const auto vrid = (plan_.router.vrid.value() + step) % used.size(); vrid != 0 && !used[vrid])
         return fmt::format("if that is another cluster, give this one a free virtual_router_id, such as {}", vrid);

@@ -249,11 +249,9 @@ class Examination {
   }
 
   void count_sent(InterfaceIndex link, base::Vrid vrid, const Arrival &way) {
-    for (const auto where : {link, InterfaceIndex{}}) {
-      ++seen_.sent[{where, way.source.family(), vrid}];
-      if (!way.destination.is_multicast())
-        ++seen_.sent_by_path[{where, vrid, UnicastPath{way.source, way.destination}}];
-    }
+    std::optional<UnicastPath> path;
+    if (!way.destination.is_multicast()) path = UnicastPath{way.source, way.destination};
+    for (const auto where : {link, InterfaceIndex{}}) ++seen_.sent[{where, way.source.family(), vrid}][path];
   }
 
   /// Unrelated routers have a separate budget, so that they cannot displace routers with one of our VRIDs or VIPs.

@@ -202,13 +202,9 @@ unsigned sent_adverts(const ExaminedInstance &instance, const Observation &seen)
   const auto &plan = instance.plan;
   const auto sent = seen.sent.find({instance.link, plan.family, plan.router.vrid});
   if (sent == seen.sent.end()) return 0;
-  auto count = sent->second;
-  for (const auto &[key, on_path] : seen.sent_by_path) {
-    const auto &[link, vrid, path] = key;
-    if (link == instance.link && vrid == plan.router.vrid && path.peer.family() == plan.family &&
-        is_of_other_instance(instance, path))
-      count -= on_path;
-  }
+  unsigned count = 0;
+  for (const auto &[path, on_path] : sent->second)
+    if (!path || !is_of_other_instance(instance, *path)) count += on_path;
   return count;
 }
 

@@ -62,6 +62,9 @@ struct UnicastPath {
   auto operator<=>(const UnicastPath &) const = default;
 };
 
+/// Numbers of adverts. Multicast adverts have no path.
+using AdvertsByPath = std::map<std::optional<UnicastPath>, unsigned>;
+
 struct ExaminedInstance {
   InstancePlan plan;
   /// The interface below any VMAC. It is 0 if it is missing, or if a unicast instance has none.
@@ -195,10 +198,8 @@ struct Observation {
   std::set<std::tuple<base::InterfaceIndex, base::IpAddress, base::Vrid>> delivered{};
   /// The instances for which `delivered` is incomplete, because a raw socket could not be opened.
   std::set<std::string> not_listened_for{};
-  /// The number of adverts that this host sent to others. Link 0 has the total of all interfaces.
-  std::map<std::tuple<base::InterfaceIndex, base::Family, base::Vrid>, unsigned> sent{};
-  /// The same for unicast adverts, by their path.
-  std::map<std::tuple<base::InterfaceIndex, base::Vrid, UnicastPath>, unsigned> sent_by_path{};
+  /// The adverts that this host sent to others. Link 0 has the total of all interfaces.
+  std::map<std::tuple<base::InterfaceIndex, base::Family, base::Vrid>, AdvertsByPath> sent{};
   std::vector<AddressHolder> holders{};
   /// The VIPs for which no probe could be sent, so that `holders` says nothing about them.
   std::set<std::pair<base::InterfaceIndex, base::IpAddress>> unprobed{};

@@ -72,7 +72,7 @@ struct DiagnosisFixture {
   }
   DiagnosisFixture &master(unsigned sent = 3) {
     us.has_vip = true;
-    seen.sent[{eth0, family, us.plan.router.vrid}] = sent;
+    seen.sent[{eth0, family, us.plan.router.vrid}][std::nullopt] = sent;
     return *this;
   }
   DiagnosisFixture &unheard() {
@@ -120,8 +120,7 @@ struct DiagnosisFixture {
     instances.back().plan.peers = {{peer}};
     vrrp::find_shared_vrids(instances);
     us = instances.front();
-    seen.sent[{eth0, family, us.plan.router.vrid}] = 3;
-    seen.sent_by_path[{eth0, us.plan.router.vrid, vrrp::UnicastPath{host(11), peer}}] = 3;
+    seen.sent[{eth0, family, us.plan.router.vrid}][vrrp::UnicastPath{host(11), peer}] = 3;
     return *this;
   }
   vrrp::SeenRouter &router() { return seen.routers.front(); }
@@ -219,7 +218,7 @@ const Case cases[] = {
      "other-vrid"},
     {"the VIP of another instance that is master here",
      [](DiagnosisFixture &s) {
-       s.vip_in_two_instances().alone().master(0).seen.sent[{eth0, s.family, s.theirs.router.vrid}] = 3;
+       s.vip_in_two_instances().alone().master(0).seen.sent[{eth0, s.family, s.theirs.router.vrid}][std::nullopt] = 3;
      },
      ""},
     {"two VRIDs that the peer has swapped",
@@ -330,7 +329,7 @@ TEST_CASE("the hint for a packet filter depends on the names of tables and chain
 
 TEST_CASE("the suggested VRID is used neither by a peer nor by this host") {
   DiagnosisFixture fixture{Family::ipv4};
-  fixture.other_vip().seen.sent[{eth0, Family::ipv4, base::Vrid{52}}] = 3;
+  fixture.other_vip().seen.sent[{eth0, Family::ipv4, base::Vrid{52}}][std::nullopt] = 3;
   CHECK(fixture.help().find("such as 53\n") != std::string::npos);
 }
 
