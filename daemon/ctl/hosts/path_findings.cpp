@@ -34,13 +34,22 @@ bool is_addressed_to(const AdvertReport &adverts, const RouterMember &member) {
          overlap(adverts.destinations, member.report->addresses);
 }
 
+/// NAT may change the source of a unicast advert, so one from an address of no member counts as the speaker's.
+bool hears(const RouterMember &listener, const RouterMember &speaker, std::span<const RouterMember> members) {
+  const auto is_known = [members](const base::IpAddress &address) {
+    return std::ranges::any_of(members, [&](const auto &one) { return overlap(one.adverts->sources, {address}); });
+  };
+  const auto &heard = listener.adverts->heard;
+  const bool may_be_translated = speaker.adverts->is_unicast() || speaker.adverts->sources.empty();
+  return overlap(heard, speaker.adverts->sources) || (may_be_translated && !std::ranges::all_of(heard, is_known));
+}
+
 /// Returns whether the member exchanges no packets with two or more others, although those hear each other.
 bool is_cut_off(const RouterMember &member, std::span<const RouterMember> members) {
-  const auto hears = [](const RouterMember &listener, const RouterMember &speaker) {
-    return overlap(listener.adverts->heard, speaker.adverts->sources);
-  };
   const auto is_with_the_rest = [&](const RouterMember &other) {
-    const auto is_in_touch = [&](const RouterMember &one) { return hears(one, other) || hears(other, one); };
+    const auto is_in_touch = [&](const RouterMember &one) {
+      return hears(one, other, members) || hears(other, one, members);
+    };
     return &other == &member || (!is_in_touch(member) && std::ranges::any_of(members, is_in_touch));
   };
   return members.size() > 2 && member.adverts->vip_answered == false && std::ranges::all_of(members, is_with_the_rest);
@@ -55,7 +64,7 @@ class PathCheck {
     const bool is_master = sent_.state ? sent_.state == vrrp::State::master : sent_.sent >= 2;
     if (!sent_.examined || !heard_.examined) return std::nullopt;
     if (!is_master) return would_miss_the_receiver() ? std::optional{wrong_peer_of_backup()} : std::nullopt;
-    if (hears(receiver_, sender_)) return check_answers();
+    if (hears(receiver_, sender_, members_)) return check_answers();
     if (is_explained_by_a_node()) return std::nullopt;
     if (sent_.is_unicast() && !heard_.sources.empty() && !is_addressed_to(sent_, receiver_)) return wrong_peer();
     if (sent_.sent == 0) return sent_.is_unicast() ? std::optional{unsent_adverts()} : std::nullopt;
@@ -70,16 +79,6 @@ class PathCheck {
  private:
   Cause finding(std::string name, std::string text, std::string help) const {
     return {std::move(name), vrrp::FindingLevel::error, sent_.name, std::move(text), std::move(help)};
-  }
-
-  /// NAT may change the source of a unicast advert, so one from an unknown address counts as the sender's.
-  bool hears(const RouterMember &listener, const RouterMember &speaker) const {
-    const auto is_known = [this](const base::IpAddress &address) {
-      return std::ranges::any_of(members_, [&](const auto &one) { return overlap(one.adverts->sources, {address}); });
-    };
-    const auto &heard = listener.adverts->heard;
-    const bool may_be_translated = speaker.adverts->is_unicast() || speaker.adverts->sources.empty();
-    return overlap(heard, speaker.adverts->sources) || (may_be_translated && !std::ranges::all_of(heard, is_known));
   }
 
   bool is_explained_by_a_node() const {
@@ -162,7 +161,7 @@ class PathCheck {
   Cause lost_adverts() const {
     if (auto cause = cut_off_node()) return std::move(*cause);
     const auto text = not_reaching() + ": the network between them drops them";
-    const bool passes_back = heard_.sent >= 2 && hears(sender_, receiver_);
+    const bool passes_back = heard_.sent >= 2 && hears(sender_, receiver_, members_);
     if (!passes_back && heard_.vip_answered == false && sent_.has_vip && !sent_.is_unicast())
       return finding("network-is-split", text + ", and ARP or neighbour discovery for the VIP as well",
                      fmt::format("check that {} and {} are in the same VLAN, and the links between their switches",

@@ -112,6 +112,15 @@ TEST_CASE("a node that is cut off from two others is reported once") {
   CHECK(ctl::joint_causes(nodes, {}).front().finding.text.starts_with("lb1's eth0 is cut off"));
 }
 
+TEST_CASE("a node whose adverts may arrive through NAT is not cut off") {
+  auto nodes = std::vector{master(1), master(2), deaf_backup(3)};
+  for (auto &node : nodes)
+    instance_of(node).destinations = {address("10.0.0.1"), address("10.0.0.2"), address("10.0.0.3")};
+  instance_of(nodes[0]).vip_answered = false;
+  instance_of(nodes[2]).heard = {address("10.0.0.2"), address("198.51.100.1")};
+  CHECK(names_of(nodes) == Names(2, "network-drops-adverts"));
+}
+
 TEST_CASE("a node that still gets answers for the VIP is not cut off") {
   auto nodes = std::vector{master(1), master(2), deaf_backup(3)};
   instance_of(nodes[2]).heard = {address("10.0.0.2")};
