@@ -78,11 +78,20 @@ class RunningRouter:
         self._thread = threading.Thread(target=self._advertise)
         self._thread.start()
 
+    def resign(self):
+        """Sends an advert with priority 0, and none after it."""
+        self._stop_advertising()
+        message = self._router.message
+        self._port.send(dataclasses.replace(self._router, message=message[:2] + b"\0" + message[3:]).frame())
+
     def close(self):
-        self._ended.set()
-        self._thread.join()
+        self._stop_advertising()
         self._port.close()
         self._change_address("delete")
+
+    def _stop_advertising(self):
+        self._ended.set()
+        self._thread.join()
 
     def _change_address(self, verb):
         address = self._router.address

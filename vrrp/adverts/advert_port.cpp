@@ -191,8 +191,7 @@ void AdvertPort::receive(Bytes packet, const Arrival &arrival) {
   if (!members_.admit(owner_.plan, arrival.source, theirs)) return ignore_foreign(theirs, arrival);
   log_differences(found, *opened);
   const HeardAdvert advert{arrival.source, opened->advert.priority, opened->advert.interval};
-  heard_.record(advert.sender, advert.priority, arrival.at, !theirs.has_same(ours),
-                has_other_checksum(owner_.plan, opened->advert));
+  heard_.record(advert.sender, advert.priority, arrival.at, !theirs.has_same(ours), opened->advert.checksum);
   ++owner_.counters.adverts_received;
   if (advert.priority == base::resign_priority) ++owner_.counters.zero_priority_received;
   const auto missing = owner_.router.in_switchover() ? missing_vip(owner_.plan, theirs, mtu_) : std::nullopt;
@@ -309,7 +308,7 @@ void AdvertPort::log_differences(const Mismatch &found, const Opened &opened) {
     owner_.log.warning("({}) {} advertises every {} s, but our advert_int is {} s", owner_.plan.name,
                        arrival.source.to_string(), base::in_seconds(opened.advert.interval),
                        base::in_seconds(owner_.plan.router.advert_interval));
-  if (has_other_checksum(owner_.plan, opened.advert) && admit(RejectReason::checksum, arrival))
+  if (is_other_checksum(owner_.plan, opened.advert.checksum) && admit(RejectReason::checksum, arrival))
     owner_.log.warning("({}) {} {}", owner_.plan.name, arrival.source.to_string(), other_checksum_text(owner_.plan));
 }
 

@@ -6,12 +6,12 @@
 namespace sempervivum::vrrp {
 
 void HeardRouters::record(const base::IpAddress &sender, base::Priority priority, base::Instant at, bool other_vips,
-                          bool other_checksum) {
+                          std::optional<ChecksumScope> checksum) {
   auto &router = find_or_add(sender, at);
   router.priority = priority;
   router.rejected.reset();
   router.other_vips = other_vips;
-  router.other_checksum = other_checksum;
+  router.checksum = priority == base::resign_priority ? std::nullopt : checksum;
 }
 
 bool HeardRouters::record_rejected(const base::IpAddress &sender, const Rejection &rejection, base::Instant at) {

@@ -48,8 +48,8 @@ struct HeardRouter {
   std::optional<Rejection> rejected{};
   /// The last advert listed other VIPs than ours, and was accepted or was rejected for that reason.
   bool other_vips = false;
-  /// The last accepted advert had the form of checksum that we do not send.
-  bool other_checksum = false;
+  /// The form of the checksum in the last accepted advert, if it had only one and was no resignation.
+  std::optional<ChecksumScope> checksum{};
 };
 
 class HeardRouters {
@@ -57,7 +57,7 @@ class HeardRouters {
   static constexpr std::size_t max_routers = 8;
 
   void record(const base::IpAddress &sender, base::Priority priority, base::Instant at, bool other_vips = false,
-              bool other_checksum = false);
+              std::optional<ChecksumScope> checksum = {});
   /// Returns whether the sender keeps advertising one of our VIPs. A single packet may have crossed our first advert.
   /// A copy of an advert that was just accepted is not recorded.
   bool record_rejected(const base::IpAddress &sender, const Rejection &rejection, base::Instant at);

@@ -33,10 +33,10 @@ inline bool may_have_old_checksum(const InstancePlan &plan, RejectReason reason)
          plan.router.version == Version::v3 && plan.old_checksum != OldChecksum::never;
 }
 
-/// Returns whether the advert has the form of checksum that the instance does not send. We accept both forms, but its
-/// sender may not.
-inline bool has_other_checksum(const InstancePlan &plan, const Advert &advert) {
-  return advert.checksum.value_or(plan.checksum) != plan.checksum;
+/// Returns whether it is the form of checksum that the instance does not send. We accept both forms, but its sender
+/// may not.
+inline bool is_other_checksum(const InstancePlan &plan, std::optional<ChecksumScope> form) {
+  return form.value_or(plan.checksum) != plan.checksum;
 }
 /// Describes that form after the name of the sender, with the remedy.
 inline std::string_view other_checksum_text(const InstancePlan &plan) {

@@ -133,7 +133,7 @@ struct HeardStatus {
   bool other_vips = false;
   /// True if the advert was dropped, and lists only other addresses or is CARP. Earlier releases do not send it.
   base::Omittable<bool> foreign{};
-  /// True if the last accepted advert had the form of checksum that the instance does not send.
+  /// True if the last accepted advert had the form of checksum that the instance does not send, and was no resignation.
   base::Omittable<bool> other_checksum{};
 
   /// Returns whether it is a router of another cluster with the same VRID, which the instance ignores.

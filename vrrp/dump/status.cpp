@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "base/wall_time.hpp"
+#include "vrrp/driver/plan_advert.hpp"
 #include "vrrp/dump/statistics.hpp"
 #include "vrrp/examination/observation.hpp"
 #include "vrrp/examination/other_interface.hpp"
@@ -76,10 +77,10 @@ TrackerStatus tracker_status(const Track &track, const DumpView &view, bool is_m
   return status;
 }
 
-HeardStatus heard_status(const HeardRouter &router, bool has_virtual_mac) {
+HeardStatus heard_status(const HeardRouter &router, const InstancePlan &plan, bool has_virtual_mac) {
   HeardStatus status{router.address, shown_time(router.at), router.priority};
   status.other_vips = router.other_vips;
-  if (router.other_checksum) status.other_checksum = true;
+  if (is_other_checksum(plan, router.checksum)) status.other_checksum = true;
   const auto &rejected = router.rejected;
   if (rejected) status.rejected = rejected->text();
   if (!rejected || !rejected->is_foreign()) return status;
@@ -145,7 +146,8 @@ void add_peer_status(InstanceStatus &status, const Instance &instance, const net
   for (const auto &peer : instance.plan().peers) status.peers.push_back(peer.address);
   const auto *link = link_cache.link(status.interface.view());
   const bool has_virtual_mac = link != nullptr && is_virtual_mac(link->address);
-  for (const auto &heard : instance.heard().all()) status.heard.push_back(heard_status(heard, has_virtual_mac));
+  for (const auto &heard : instance.heard().all())
+    status.heard.push_back(heard_status(heard, instance.plan(), has_virtual_mac));
   if (status.state == State::fault || status.standby) status.heard_master = heard_master(instance, now);
   if (status.standby && instance.awaits_first_advert(now)) status.waits = true;
   if (const auto due = router.deadline(Timer::master_down);

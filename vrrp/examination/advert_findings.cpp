@@ -297,8 +297,9 @@ class RouterCheck {
 
   /// If our adverts are not sent, that is the cause, and it is reported elsewhere.
   void check_second_master(const Advert &advert) {
-    const auto checksum =
-        has_other_checksum(plan_, advert) ? fmt::format("{} {}", sender_, other_checksum_text(plan_)) : std::string{};
+    const auto checksum = is_other_checksum(plan_, advert.checksum)
+                              ? fmt::format("{} {}", sender_, other_checksum_text(plan_))
+                              : std::string{};
     if (sent_adverts(instance_, seen_) < 2) {
       if (!checksum.empty()) result_.notes.push_back({checksum, true});
       return;

@@ -134,15 +134,21 @@ class Diagnoser {
     }
   }
 
+  /// A silent router may be dropping our adverts, or may have been corrected and become backup.
+  std::string checksum_help() const {
+    if (!instance_.reported || !instance_.reported->other_checksum) return {};
+    return fmt::format("if that is {}, its last advert shows that it {}\notherwise ",
+                       instance_.reported->other_checksum->to_string(), other_checksum_text(plan_));
+  }
+
   std::string holder_help() const {
-    if (instance_.reported && instance_.reported->other_checksum)
-      return fmt::format("{} {}", instance_.reported->other_checksum->to_string(), other_checksum_text(plan_));
-    return fmt::format(
-        "the cause cannot be seen from this host; if that is a peer, run keepalivedctl doctor there\n"
-        "if the peer says the same, and keepalivedctl check FILE FILE finds no difference, {}\n"
-        "if it is no peer, look for a real server without arp_ignore, or another host with that address",
-        plan_.unicast() ? fmt::format("the network drops IP protocol {}", advert_protocol(plan_))
-                        : "a switch drops multicast: use unicast_peer");
+    return checksum_help() +
+           fmt::format(
+               "the cause cannot be seen from this host; if that is a peer, run keepalivedctl doctor there\n"
+               "if the peer says the same, and keepalivedctl check FILE FILE finds no difference, {}\n"
+               "if it is no peer, look for a real server without arp_ignore, or another host with that address",
+               plan_.unicast() ? fmt::format("the network drops IP protocol {}", advert_protocol(plan_))
+                               : "a switch drops multicast: use unicast_peer");
   }
 
   /// Looks for a VIP that neither this host nor another one has.

@@ -78,6 +78,30 @@ def test_the_other_form_of_the_checksum_is_named(node, device):
         assert "set v3_checksum_as_v2" in examine(node)[1]["findings"][0]["help"]
 
 
+def blames_a_checksum(node):
+    (instance,) = json.loads(ctl(node, "show", "--json")[1])["instances"]
+    (router,) = instance["heard"]
+    return router.get("other_checksum", False)
+
+
+def test_a_checksum_is_not_blamed_after_a_reload_has_adopted_its_form(node, device):
+    daemon = start(node, version=3)
+    with running(device, routers.without_pseudo_header(VIP)):
+        daemon.wait_logged("10.9.0.3 computes its checksum")
+    assert blames_a_checksum(node)
+    node.reload(config.whole(config.instance(*ONE_A_SECOND, "v3_checksum_as_v2"), version=3))
+    node.lab.watch.poll(lambda: not blames_a_checksum(node), 10, "the status has no other checksum")
+
+
+def test_a_checksum_is_not_blamed_after_its_router_has_resigned(node, device):
+    daemon = start(node, version=3)
+    with running(device, routers.without_pseudo_header(VIP)) as router:
+        daemon.wait_logged("10.9.0.3 computes its checksum")
+        assert blames_a_checksum(node)
+        router.resign()
+        node.lab.watch.poll(lambda: not blames_a_checksum(node), 10, "the status has no other checksum")
+
+
 def test_the_checksum_is_named_beside_keepalived_which_falls_silent(lab, node, binaries):
     peer = lab.node("b", binaries["keepalived"])
     peer.start(config.whole(config.instance(*ONE_A_SECOND[:2], "priority 50"))).wait_state("MASTER")

@@ -352,8 +352,10 @@ TEST_CASE("the other form of the checksum is a note on a backup, and explains a 
   CHECK(fixture.help().ends_with("remove v3_checksum_as_v2"));
   fixture.us.reported = {.state = vrrp::State::master, .other_checksum = fixture.host(2)};
   fixture.router().count = 1;
-  CHECK(fixture.help().ends_with("remove v3_checksum_as_v2"));
-  CHECK(fixture.unheard().help().ends_with("remove v3_checksum_as_v2"));
+  const auto help = fixture.help();
+  CHECK(help.starts_with("if that is " + fixture.host(2).to_string()));
+  CHECK(help.find("remove v3_checksum_as_v2\notherwise the cause cannot be seen") != std::string::npos);
+  CHECK(fixture.unheard().help() == help);
 }
 
 }  // namespace diagnosis_test
