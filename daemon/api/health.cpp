@@ -53,12 +53,6 @@ std::string awaited_result(const InstanceStatus &instance) {
   return first == instance.tracked.end() ? "" : fmt::format(": {} has no result yet", first->name);
 }
 
-/// Returns " (REASON)" if the router's adverts are dropped for more than their addresses, or else an empty string.
-std::string dropped_for(const vrrp::HeardStatus &router) {
-  const auto reason = router.rejected.value_or("");
-  return reason == describe(vrrp::RejectReason::address_list).text ? "" : " (" + reason + ")";
-}
-
 /// A master whose role check has no weight is a primary. With a weight it may as well be a standby.
 std::string two_primaries_text(const InstanceStatus &instance, const vrrp::TrackerStatus &check,
                                const base::IpAddress &master) {
@@ -249,9 +243,10 @@ void HealthCheck::recent_trouble(const InstanceStatus &instance) {
   const auto &name = instance.name;
   if (!instance.refused.empty()) warn(Kind::kernel_error, fmt::format("{}: {}", name, instance.refused.front()));
   for (const auto &router : instance.heard)
-    if (router.is_foreign() && router.other_vips && router.is_current(now_))
-      warn(Kind::vrid_in_use, fmt::format("{} ignores {}, which uses VRID {} for other VIPs{}", name,
-                                          router.address.to_string(), instance.vrid.value(), dropped_for(router)));
+    if (router.rejected && (router.other_vips || router.shares_mac) && router.is_current(now_))
+      warn(Kind::vrid_in_use,
+           fmt::format("{} ignores {}, which uses VRID {} for other VIPs{}", name, router.address.to_string(),
+                       instance.vrid.value(), router.shares_mac ? " (" + *router.rejected + ")" : ""));
   if (instance.second_master) return;
   if (is_recent(instance.second_master_at))
     warn(Kind::past_split_brain, fmt::format("{} had a second master within the hour", name));

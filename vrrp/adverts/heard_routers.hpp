@@ -35,6 +35,10 @@ struct Rejection {
   base::Duration interval{};
 
   bool is_foreign() const { return sender == Sender::other_cluster || sender == Sender::carp; }
+  /// Returns whether the sender is a device that always uses the virtual MAC. keepalived uses it only on request.
+  bool implies_virtual_mac() const {
+    return sender == Sender::carp || reason == RejectReason::auth_type_unknown || reason == RejectReason::checksum;
+  }
   std::string_view text() const { return sender == Sender::carp ? "it is CARP, and not VRRP" : describe(reason).text; }
 };
 

@@ -128,20 +128,22 @@ struct HeardStatus {
   std::optional<base::Priority> priority{};
   /// The reason why the advert was dropped. It is text because another version may have other reasons.
   std::optional<std::string> rejected{};
-  /// The last advert listed other VIPs than the instance has, and was accepted or was dropped for that reason. It is
-  /// also set for a foreign router that has the instance's virtual MAC.
+  /// The last advert listed other VIPs than the instance has, and was accepted or was dropped for that reason.
   bool other_vips = false;
   /// True if the advert was dropped, and lists only other addresses or is CARP. Earlier releases do not send it.
   base::Omittable<bool> foreign{};
   /// True if the last accepted advert had the form of checksum that the instance does not send, and was no resignation.
   base::Omittable<bool> other_checksum{};
+  /// True for a foreign router that has the instance's virtual MAC.
+  base::Omittable<bool> shares_mac{};
 
   /// Returns whether it is a router of another cluster with the same VRID, which the instance ignores.
   bool is_foreign() const { return foreign || (rejected && other_vips); }
   /// Returns whether it was heard within a minute before `now`.
   bool is_current(double now) const { return now - at.value_or(0) < 60; }
 };
-BOOST_DESCRIBE_STRUCT(HeardStatus, (), (address, at, priority, rejected, other_vips, foreign, other_checksum))
+BOOST_DESCRIBE_STRUCT(HeardStatus, (),
+                      (address, at, priority, rejected, other_vips, foreign, other_checksum, shares_mac))
 
 /// The counters that keepalived does not have; see vrrp/adverts/counters.hpp.
 struct CounterStatus {

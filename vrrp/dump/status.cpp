@@ -85,10 +85,7 @@ HeardStatus heard_status(const HeardRouter &router, const InstancePlan &plan, bo
   if (rejected) status.rejected = rejected->text();
   if (!rejected || !rejected->is_foreign()) return status;
   status.foreign = true;
-  // These packets come from devices that always use the virtual MAC. keepalived uses it only on request.
-  if (rejected->sender == Rejection::Sender::carp || rejected->reason == RejectReason::auth_type_unknown ||
-      rejected->reason == RejectReason::checksum)
-    status.other_vips = has_virtual_mac;
+  if (has_virtual_mac && rejected->implies_virtual_mac()) status.shares_mac = true;
   return status;
 }
 
