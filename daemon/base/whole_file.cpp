@@ -29,7 +29,7 @@ SystemResult<void> replace_file(const std::string &path, std::string_view text, 
   auto temporary = path + ".XXXXXX";
   const UniqueFd file{mkostemp(temporary.data(), O_CLOEXEC)};
   if (!file) return unexpected(SystemError{errno, "write " + path});
-  // Without that right the file stays ours, which is still better than no file.
+  // Without CAP_CHOWN the file stays ours, which is still better than no file.
   if (how.owner) std::ignore = fchown(file.number(), *how.owner, static_cast<gid_t>(-1));
   // The file is created as `owner_only`. Some file systems, such as FAT, refuse fchmod().
   const bool written = (how.mode == owner_only || fchmod(file.number(), how.mode) == 0) &&

@@ -43,6 +43,9 @@ struct Rejection {
 };
 
 struct HeardRouter {
+  /// How long the last advert says what its sender does.
+  static constexpr std::chrono::minutes current_for{1};
+
   base::IpAddress address;
   /// The arrival of the last advert.
   base::Instant at{};

@@ -14,11 +14,13 @@
 #include <vector>
 
 #include "base/address.hpp"
+#include "base/clock.hpp"
 #include "base/describe.hpp"
 #include "base/interface_name.hpp"
 #include "base/omittable.hpp"
 #include "base/strong.hpp"
 #include "base/text.hpp"
+#include "vrrp/adverts/heard_routers.hpp"
 #include "vrrp/examination/finding.hpp"
 #include "vrrp/packet/advert.hpp"
 #include "vrrp/plan/vip_use.hpp"
@@ -139,8 +141,7 @@ struct HeardStatus {
 
   /// Returns whether it is a router of another cluster with the same VRID, which the instance ignores.
   bool is_foreign() const { return foreign || (rejected && other_vips); }
-  /// Returns whether it was heard within a minute before `now`.
-  bool is_current(double now) const { return now - at.value_or(0) < 60; }
+  bool is_current(double now) const { return now - at.value_or(0) < base::in_seconds(HeardRouter::current_for); }
 };
 BOOST_DESCRIBE_STRUCT(HeardStatus, (),
                       (address, at, priority, rejected, other_vips, foreign, other_checksum, shares_mac))

@@ -23,7 +23,6 @@ constexpr std::chrono::seconds first_repeats{10};
 constexpr std::chrono::seconds later_repeats{60};
 /// The delay before an examination that has failed for a shortage, or has lacked probes, is repeated.
 constexpr std::chrono::seconds after_shortage{2};
-constexpr std::chrono::minutes rejection_age{1};
 constexpr unsigned quick_repeats = 10;
 constexpr std::size_t examined_per_link = 8;
 constexpr std::size_t examined_at_once = 32;
@@ -44,7 +43,8 @@ ReportedState reported_state_of(const Instance &instance, base::Instant now) {
         std::ranges::count(instance.findings(), router.address.to_string(), &DoctorFinding::other) > 0;
     if (router.rejected->is_foreign())
       reported.ignored.push_back(router.address);
-    else if (router.rejected->sender == Rejection::Sender::master && (now - router.at < rejection_age || is_confirmed))
+    else if (router.rejected->sender == Rejection::Sender::master &&
+             (now - router.at < HeardRouter::current_for || is_confirmed))
       reported.rejected.emplace_back(router.address, router.rejected->text());
   }
   return reported;
