@@ -274,3 +274,15 @@ def test_health_warns_of_refused_rules_until_a_reload_succeeds(lab, binaries, tm
     assert "refused our nftables rules" in diagnosis and "answer no ping" not in diagnosis, diagnosis
     node.reload(config.whole(instance()))
     wait_health(node, "OK, ")
+
+
+def test_refused_rules_of_a_vmac_are_only_logged(lab, binaries):
+    """Only its owner can change an owned table, which lasts until that program exits."""
+    node = lab.node("a", binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])})
+    with subprocess.Popen(node.namespace.command("nft", "-i"), stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as owner:
+        owner.stdin.write(b"add table ip keepalived { flags owner; }\n")
+        owner.stdin.flush()
+        lab.watch.poll(lambda: tables(node), 10, "the owned table")
+        node.start(config.whole(instance("use_vmac"))).wait_state("MASTER")
+        assert node.daemon.logged("Cannot set the nftables rules")
+        wait_health(node, "OK, ")

@@ -10,6 +10,7 @@ import pytest
 from faults import routers
 from lab import config
 from system.support.doctor_setups import ctl, with_ctl
+from twin.rival import open_port, packed
 
 VIP, OTHER = config.V3.virtual_address, "10.9.0.200"
 ONE_A_SECOND = config.block("virtual_ipaddress", VIP + "/24"), "advert_int 1", "priority 100"
@@ -114,6 +115,27 @@ def test_a_master_that_falls_silent_is_a_second_master(lab, node, device):
         start(node)
         lab.watch.poll(lambda: "adverts of 10.9.0.3 are refused" in ctl(node, "health")[1], 20, "health names the router")
         assert ctl(node, "health")[0] == 2
+
+
+def wait_for_last_probe(device):
+    """An examination sends three ARP probes for the VIP, which have no sender address."""
+    frames = []
+    with device.namespace.network(), open_port(device.interface) as port:
+        def count_probes():
+            with contextlib.suppress(BlockingIOError):
+                frames.extend(iter(lambda: port.recv(2048), b""))
+            return sum((one[12:14], one[28:32], one[38:42]) == (b"\x08\x06", bytes(4), packed(VIP)) for one in frames)
+        device.lab.watch.poll(lambda: count_probes() >= 3, 30, "three probes for the VIP")
+
+
+def test_a_refused_master_that_resigns_during_the_examination_is_not_reported(lab, node, device):
+    """With this interval the examination ends four seconds after its last probe, and a finding would last for ten more."""
+    with running(device, routers.old_keepalived(VIP)) as router:
+        node.start(config.whole(config.instance(ONE_A_SECOND[0], "advert_int 2"), version=2))
+        wait_for_last_probe(device)
+        router.resign()
+    lab.wait_adverts(4, node.name, within=20)
+    assert "are refused" not in ctl(node, "health")[1]
 
 
 def test_the_log_names_a_bfd_neighbour_with_authentication_once(node, device):
