@@ -10,6 +10,9 @@ sim_walks = get_option('b_sanitize') == 'none' ? '3000' : '100'
 explore_args = get_option('b_sanitize') == 'none' ? [] : ['--deeper', '-5']
 sim_seeds = get_option('b_sanitize') == 'none' ? '10000' : '500'
 test('invariants', sim, args: ['--seeds', sim_seeds], suite: 'sim', timeout: 300)
+if get_option('b_sanitize') == 'none'
+  test('pinned decisions', find_program('pinned'), args: sim, suite: 'sim', timeout: 300)
+endif
 # Rare runs: a stop while the advert of a second master is in flight, and refused successors.
 foreach seed : ['97570', '4021585', '4024911', '1027441', '3027742']
   test('seed ' + seed, sim, args: ['--seed', seed], suite: 'sim')

@@ -21,6 +21,7 @@ unit_tests += {'status': {
     'routes_test.cpp',
     'server_test.cpp',
     'status_page_test.cpp',
+    'stored_inputs_test.cpp',
     'stored_test.cpp',
     'tables_test.cpp',
     'web_history_test.cpp',
