@@ -14,91 +14,6 @@ using What = RouterInput::What;
 
 }  // namespace
 
-// The comment above each row names the input, and the source of its rule: a section of RFC 9568, keepalived's
-// behaviour, or our own design. The RFC has no state fault.
-// clang-format off
-const Router::Table Router::table{{
-  // init                backup                      master                           fault
-  // start: RFC 9568 6.4.1; keepalived for the start after a fault
-  {&Router::begin,       nullptr,                    nullptr,                         &Router::begin},
-  // fault: keepalived
-  {&Router::enter_fault, &Router::enter_fault,       &Router::enter_fault,            nullptr},
-  // resignation_received: RFC 9568 6.4.2 and 6.4.3
-  {nullptr,              &Router::await_resigned,    &Router::answer_resignation,     nullptr},
-  // lower_received: RFC 9568 6.4.2 and 6.4.3; keepalived for preempt_delay and the GARPs
-  {nullptr,              &Router::on_lower_priority, &Router::stay_master,            nullptr},
-  // equal_received: RFC 9568 6.4.2 and 6.4.3; keepalived for two owners
-  {nullptr,              &Router::follow,            &Router::break_tie,              nullptr},
-  // higher_received: RFC 9568 6.4.2 and 6.4.3
-  {nullptr,              &Router::follow,            &Router::lose_election,          nullptr},
-  // advert_due: RFC 9568 6.4.3
-  {nullptr,              nullptr,                    &Router::send_scheduled,         nullptr},
-  // master_down: RFC 9568 6.4.2; ours for the wait after a stall or for the link
-  {nullptr,              &Router::master_is_down,    nullptr,                         nullptr},
-  // preempt_delay_over: keepalived (preempt_delay)
-  {nullptr,              &Router::allow_preemption,  nullptr,                         nullptr},
-  // master_lost: ours (fast_takeover)
-  {nullptr,              &Router::await_lost,        nullptr,                         nullptr},
-  // announce_again_due: keepalived (garp_master_delay); ours for the early repeats
-  {nullptr,              nullptr,                    &Router::announce_again,         nullptr},
-  // announce_refresh_due: keepalived (garp_master_refresh)
-  {nullptr,              nullptr,                    &Router::announce_refresh,       nullptr},
-  // announce_lower_due: keepalived (garp_lower_prio_delay)
-  {nullptr,              nullptr,                    &Router::announce_lower,         nullptr},
-  // yield: keepalived (a removed VIP, route or rule; sync groups)
-  {nullptr,              nullptr,                    &Router::step_down,              nullptr},
-  // join_master: keepalived (sync groups)
-  {nullptr,              &Router::take_over,         nullptr,                         nullptr},
-  // join_backup: keepalived (sync groups)
-  {nullptr,              nullptr,                    &Router::fall_back,              nullptr},
-  // join_announcement: keepalived (sync groups)
-  {nullptr,              nullptr,                    &Router::announce_against_rival, nullptr},
-  // stop: RFC 9568 6.4.2 and 6.4.3
-  {&Router::end,         &Router::end,               &Router::end,                    &Router::end},
-}};
-
-// Neither the RFC nor keepalived has a switchover or a graceful stop. Listening is our form of timer_expired_backup.
-const Router::PhaseTable Router::phase_table{{
-  // listening                    switching_over                  stopping
-  // start: ours
-  {nullptr,                       nullptr,                        nullptr},
-  // fault: ours
-  {nullptr,                       &Router::enter_fault,           &Router::stop_without_successor},
-  // resignation_received: ours
-  {&Router::listen_for_successor, &Router::look_for_successor,    nullptr},
-  // lower_received: ours
-  {nullptr,                       &Router::hand_over,             &Router::stop_for_successor},
-  // equal_received: ours
-  {nullptr,                       &Router::hand_over,             &Router::stop_for_successor},
-  // higher_received: ours
-  {nullptr,                       &Router::hand_over,             &Router::stop_for_successor},
-  // advert_due: ours
-  {&Router::resume_adverts,       &Router::on_switchover_timeout, &Router::stop_without_successor},
-  // master_down: ours
-  {nullptr,                       nullptr,                        nullptr},
-  // preempt_delay_over: ours
-  {nullptr,                       nullptr,                        nullptr},
-  // master_lost: ours
-  {nullptr,                       nullptr,                        nullptr},
-  // announce_again_due: ours
-  {nullptr,                       nullptr,                        nullptr},
-  // announce_refresh_due: ours
-  {nullptr,                       nullptr,                        nullptr},
-  // announce_lower_due: ours
-  {nullptr,                       nullptr,                        nullptr},
-  // yield: ours
-  {nullptr,                       &Router::step_down,             nullptr},
-  // join_master: ours
-  {nullptr,                       &Router::cancel_switchover,     nullptr},
-  // join_backup: ours
-  {nullptr,                       &Router::fall_back,             nullptr},
-  // join_announcement: ours
-  {nullptr,                       nullptr,                        nullptr},
-  // stop: ours
-  {nullptr,                       &Router::end,                   &Router::cut_hold_short},
-}};
-// clang-format on
-
 Router::Router(const RouterConfig &config, const base::IpAddress &own_address)
     : vars_{.config = config,
             .own_address = own_address,
@@ -230,12 +145,6 @@ void Router::handle(Input input, Step step) {
   if (vars_.state == State::master && !awaits_successor() && !survives_stall(input, step)) return;
   const auto handler = handler_of(input);
   if (vars_.started && handler != nullptr) (this->*handler)(step);
-}
-
-Router::Handler Router::handler_of(Input input) const {
-  const auto row = static_cast<std::size_t>(input);
-  if (vars_.phase == MasterPhase::normal) return table[row][static_cast<std::size_t>(vars_.state)];
-  return phase_table[row][static_cast<std::size_t>(vars_.phase) - 1];
 }
 
 /// Applies the fault and ready flags. A fault takes precedence.

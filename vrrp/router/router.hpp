@@ -10,8 +10,11 @@
 ///   master down interval down_timer_adverts * master advert interval + skew
 /// v3 backups use the master's advertised interval; v2 backups use their own.
 ///
-/// The state table is in router.cpp; an input without an entry is ignored on purpose. Every decision produces exactly
-/// one Explain. Routine inputs (an advert of the known master, a periodic advert) produce none.
+/// The rules are in router_rules.cpp, and an input without a rule is ignored. A master that has stalled or is listening
+/// may first become backup (survives_stall()), and then follows the rules of a backup.
+///
+/// Every decision produces exactly one Explain. Routine inputs (an advert of the known master, a periodic advert)
+/// produce none.
 ///
 /// The effects of becoming master are, in order: SendAdvert, AddAddresses, Announce, timers, Explain, Notify. Those of
 /// leaving for a fault or a stop are: one SendAdvert{0}, RemoveAddresses, timers, Explain, Notify. A master that loses
@@ -33,7 +36,6 @@
 /// may have left VIPs behind.
 #pragma once
 
-#include <array>
 #include <optional>
 #include <utility>
 
@@ -195,8 +197,8 @@ class Router {
   base::Duration master_down_interval() const;
 
  private:
-  /// The rows of the state table. An advert's row depends on how its priority compares with ours; the handler breaks a
-  /// tie by address where that matters.
+  /// An input as the rules see it. That of an advert depends on how its priority compares with ours; the handler breaks
+  /// a tie by address where that matters.
   enum class Input : std::uint8_t {
     start,
     fault,
@@ -247,12 +249,7 @@ class Router {
   static constexpr std::chrono::milliseconds garp_repeat_delay{20};
 
   using Handler = void (Router::*)(Step &);
-  /// The handlers of each input in the states init, backup, master and fault.
-  using Table = std::array<std::array<Handler, state_count>, input_count>;
-  static const Table table;
-  /// The handlers of each input for a master that is listening, in a switchover, or stopping gracefully.
-  using PhaseTable = std::array<std::array<Handler, 3>, input_count>;
-  static const PhaseTable phase_table;
+  struct Rules;
 
   void report(const RouterInput &input) const {
     if (observer_ != nullptr) observer_->on_input(*this, input);
@@ -263,6 +260,7 @@ class Router {
     return vars_.state == State::master && vars_.phase == MasterPhase::normal && now < vars_.stall_deadline;
   }
   void handle(Input input, Step step);
+  /// Returns null if no rule applies.
   Handler handler_of(Input input) const;
   void apply_flags(Step step);
   Input rank(const HeardAdvert &advert) const;

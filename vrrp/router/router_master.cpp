@@ -1,4 +1,4 @@
-// The master state: the handlers of its column of the state table in router.cpp.
+// The master state: the handlers of its rules in router_rules.cpp.
 #include <algorithm>
 #include <utility>
 

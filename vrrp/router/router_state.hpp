@@ -2,6 +2,7 @@
 #pragma once
 
 #include <array>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 
@@ -23,6 +24,7 @@ enum class MasterPhase : std::uint8_t {
   /// Has resigned for a graceful stop, and keeps the VIPs until it hears the new master.
   stopping,
 };
+inline constexpr std::size_t master_phase_count = static_cast<std::size_t>(MasterPhase::stopping) + 1;
 
 /// A conflict with another router of priority 255.
 struct OwnerConflict {
