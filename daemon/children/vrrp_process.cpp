@@ -106,7 +106,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
   engine_ = std::move(*engine);
   configuration_ = &configuration;
   indexed_config_.emplace(configuration.config);
-  hold_ = hold_policy(configuration.config);
+  stop_policy_ = stop_policy(configuration.config);
   remember_interfaces(configuration.config);
   set_up_messenger(configuration);
   observer_.configure(configuration);
@@ -211,7 +211,7 @@ base::Expected<void, std::string> VrrpProcess::reload(const Configuration &confi
   set_up_messenger(configuration);
   configuration_ = &configuration;
   indexed_config_.emplace(configuration.config);
-  hold_ = hold_policy(configuration.config);
+  stop_policy_ = stop_policy(configuration.config);
   observer_.configure(configuration);
   apply_known_sessions(configuration);
   engine_->script_monitor().set_probations(configuration.commands.probations());
@@ -264,7 +264,7 @@ void VrrpProcess::stop(std::function<void()> done) {
   trials_.stop();
   // Connections must be synchronised for as long as this node receives traffic.
   auto end = [this, done = std::move(done)] { sync_.stop(done); };
-  if (engine_) return engine_->stop(hold_, std::move(end));
+  if (engine_) return engine_->stop(stop_policy_, std::move(end));
   boost::asio::post(io_, std::move(end));
 }
 
@@ -354,9 +354,9 @@ vrrp::Plan VrrpProcess::plan(const Configuration &configuration) {
                          vrrp::this_host());
 }
 
-vrrp::Hold VrrpProcess::hold_policy(const parser::Config &config) const {
-  if (!vrrp::has_time_to_hold(config)) return vrrp::Hold::off;
-  return options_.always_hold_addresses ? vrrp::Hold::always : vrrp::Hold::unless_notified;
+vrrp::StopPolicy VrrpProcess::stop_policy(const parser::Config &config) const {
+  if (!vrrp::has_time_to_hold(config)) return vrrp::StopPolicy::off;
+  return options_.always_hold_addresses ? vrrp::StopPolicy::always : vrrp::StopPolicy::unless_notified;
 }
 
 void VrrpProcess::remember_interfaces(const parser::Config &config) {

@@ -76,7 +76,7 @@ class VrrpProcess final : public Engine {
   void set_up_sync(const Configuration &configuration);
   /// Returns why the configuration cannot run, such as "interface eth7 of VI_1 does not exist", or an empty string.
   std::string why_unrunnable(const parser::Config &config) const;
-  vrrp::Hold hold_policy(const parser::Config &config) const;
+  vrrp::StopPolicy stop_policy(const parser::Config &config) const;
   void remember_interfaces(const parser::Config &config);
 
   boost::asio::io_context &io_;
@@ -97,7 +97,7 @@ class VrrpProcess final : public Engine {
   std::unique_ptr<vrrp::Engine> engine_;
   /// The interfaces of the instances that run now, or that ran in an earlier VRRP process.
   std::set<std::string> interfaces_;
-  vrrp::Hold hold_ = vrrp::Hold::off;
+  vrrp::StopPolicy stop_policy_ = vrrp::StopPolicy::off;
   /// ChildProcess owns it, and keeps it for as long as it is the running configuration.
   const Configuration *configuration_ = nullptr;
   std::optional<vrrp::IndexedConfig> indexed_config_;

@@ -28,10 +28,12 @@ GroupDriver::~GroupDriver() {
 
 void GroupDriver::start(base::Instant now) { apply(0, {.what = RouterInput::What::start, .at = now}); }
 
-void GroupDriver::shut_down(Hold hold, base::Instant now) {
-  const auto may_stop_gracefully = [hold](const InstanceDriver *member) { return member->may_stop_gracefully(hold); };
-  const bool in_graceful_stop =
-      (hold == Hold::always || !plan_.notify.has_stop_script()) && std::ranges::all_of(members_, may_stop_gracefully);
+void GroupDriver::shut_down(StopPolicy policy, base::Instant now) {
+  const auto may_stop_gracefully = [policy](const InstanceDriver *member) {
+    return member->may_stop_gracefully(policy);
+  };
+  const bool in_graceful_stop = (policy == StopPolicy::always || !plan_.notify.has_stop_script()) &&
+                                std::ranges::all_of(members_, may_stop_gracefully);
   apply(0, {.what = in_graceful_stop ? RouterInput::What::stop_gracefully : RouterInput::What::stop,
             .event = Event::stop,
             .at = now});

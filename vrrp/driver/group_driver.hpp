@@ -27,7 +27,7 @@ class GroupDriver {
   /// Starts the members that are not running, and brings the others into one state.
   void start(base::Instant now);
   /// Stops the group at shutdown. The members keep their VIPs until a successor advertises only if all of them may.
-  void shut_down(Hold hold, base::Instant now);
+  void shut_down(StopPolicy policy, base::Instant now);
   /// Sets another name or other scripts for the same members.
   void rename(GroupPlan plan) { plan_ = std::move(plan); }
   /// Handles an input of one member. For `fault` and `ready` it reads the member's health.

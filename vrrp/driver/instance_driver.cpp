@@ -57,8 +57,8 @@ std::string to_string(const Refusal &refusal) {
   return fmt::format("the checks of {} seem to fail (priority {})", sender, refusal.successor.priority.value());
 }
 
-Hold effective_hold(Hold hold, const Plan &plan) {
-  return hold == Hold::unless_notified && plan.has_notify_fifo ? Hold::off : hold;
+StopPolicy effective_stop_policy(StopPolicy policy, const Plan &plan) {
+  return policy == StopPolicy::unless_notified && plan.has_notify_fifo ? StopPolicy::off : policy;
 }
 
 InstanceDriver::InstanceDriver(InstancePlan plan, Effects &scratch)
@@ -279,13 +279,14 @@ void InstanceDriver::end_hold(const HeardAdvert &master, Instant now) {
   for (const auto &effect : effects) on_effect(effect);
 }
 
-bool InstanceDriver::may_stop_gracefully(Hold hold) const {
-  const bool allowed = hold == Hold::always || (hold == Hold::unless_notified && !plan_.notify.has_stop_script());
+bool InstanceDriver::may_stop_gracefully(StopPolicy policy) const {
+  const bool allowed =
+      policy == StopPolicy::always || (policy == StopPolicy::unless_notified && !plan_.notify.has_stop_script());
   return allowed && router_.state() == State::master && health_.sound;
 }
 
-void InstanceDriver::shut_down(Hold hold, Instant now) {
-  if (!may_stop_gracefully(hold)) return stop(Event::stop, now);
+void InstanceDriver::shut_down(StopPolicy policy, Instant now) {
+  if (!may_stop_gracefully(policy)) return stop(Event::stop, now);
   on_resigning();
   apply({.what = What::stop_gracefully, .event = Event::stop, .at = now});
 }

@@ -27,10 +27,10 @@ class GroupDriver;
 
 /// When a stop leaves the VIPs in place until another router has taken over. `unless_notified`: only if no
 /// script or FIFO is notified of the stop, because those may rely on running before the peer's scripts.
-enum class Hold : std::uint8_t { off, unless_notified, always };
+enum class StopPolicy : std::uint8_t { off, unless_notified, always };
 
 /// Returns the policy that applies under this plan, whose FIFOs concern all instances.
-Hold effective_hold(Hold hold, const Plan &plan);
+StopPolicy effective_stop_policy(StopPolicy policy, const Plan &plan);
 
 /// The priority of the single advert by which a former master makes the current one announce its VIPs.
 inline constexpr base::Priority prompt_priority{1};
@@ -113,9 +113,9 @@ class InstanceDriver {
   void watch_next_advert() { watches_advert_ = true; }
 
   /// Whether it is a healthy master that may keep its VIPs through a stop.
-  bool may_stop_gracefully(Hold hold) const;
+  bool may_stop_gracefully(StopPolicy policy) const;
   /// Stops an instance that is in no sync group at shutdown.
-  void shut_down(Hold hold, base::Instant now);
+  void shut_down(StopPolicy policy, base::Instant now);
   void stop(Event event, base::Instant now);
 
   /// Passes one input to the Router or to the sync group, and carries out the effects.

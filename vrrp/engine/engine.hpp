@@ -135,10 +135,9 @@ class Engine final : private Instance::Listener {
   bool is_ready() const;
   /// Returns nullptr if no instance has that name.
   const Instance *find(std::string_view instance) const;
-  /// Resigns, removes the VIPs and runs the stop scripts. With Hold::unless_notified a master keeps its VIPs until a
-  /// peer has them, unless scripts or FIFOs are notified of the stop: those may rely on running before the peer's.
+  /// Resigns, removes the VIPs and runs the stop scripts. `policy` says if a master keeps them until a peer has them.
   /// `done` is called when the kernel has confirmed and the scripts have ended or have had their time.
-  void stop(Hold hold, std::function<void()> done);
+  void stop(StopPolicy policy, std::function<void()> done);
   /// Returns the state for the successor. Each master first sends an advert, which gives the successor a full master
   /// down interval. The engine must not run afterwards, and its destructor leaves the kernel's state unchanged.
   HandoverState hand_over();

@@ -323,16 +323,16 @@ void Engine::resume_instances(const HandoverState &handover_state, base::Instant
 
 // The stop.
 
-void Engine::stop(Hold hold, std::function<void()> done) {
+void Engine::stop(StopPolicy policy, std::function<void()> done) {
   when_applied_.clear();
-  hold = effective_hold(hold, plan_);
+  policy = effective_stop_policy(policy, plan_);
   early_runner_.reset();
   scripts_.stop();
   notify_scripts_.on_stop();
   examiner_.stop();
   // A master that keeps its VIPs must notice if its link goes down.
-  if (!stop_sequence_.would_hold(hold) && !options_.log_addresses && !log_.detailed()) monitor_.stop_notifications();
-  stop_sequence_.begin(hold, std::move(done));
+  if (!stop_sequence_.would_hold(policy) && !options_.log_addresses && !log_.detailed()) monitor_.stop_notifications();
+  stop_sequence_.begin(policy, std::move(done));
 }
 
 }  // namespace sempervivum::vrrp

@@ -16,17 +16,17 @@ StopSequence::StopSequence(const Dependencies &dependencies, bool keep_addresses
       keep_addresses_{keep_addresses},
       end_of_holds_{dependencies.timers, [this](base::Instant now) { end_announced_holds(now); }} {}
 
-bool StopSequence::would_hold(Hold hold) const {
-  const auto may_hold = [hold](const auto &instance) { return instance->may_stop_gracefully(hold); };
+bool StopSequence::would_hold(StopPolicy policy) const {
+  const auto may_hold = [policy](const auto &instance) { return instance->may_stop_gracefully(policy); };
   return !keep_addresses_ && std::ranges::any_of(dependencies_.instances, may_hold);
 }
 
-void StopSequence::begin(Hold hold, std::function<void()> done) {
+void StopSequence::begin(StopPolicy policy, std::function<void()> done) {
   done_ = std::move(done);
   if (keep_addresses_)
     leave_all();
   else
-    shut_down_all(hold, base::Clock::now());
+    shut_down_all(policy, base::Clock::now());
   clean_up_if_all_stopped();
 }
 
@@ -39,10 +39,10 @@ void StopSequence::leave_all() {
   }
 }
 
-void StopSequence::shut_down_all(Hold hold, base::Instant now) {
+void StopSequence::shut_down_all(StopPolicy policy, base::Instant now) {
   for (const auto &instance : dependencies_.instances)
-    if (instance->group() == nullptr) instance->shut_down(hold, now);
-  for (const auto &group : dependencies_.groups.all()) group->shut_down(hold, now);
+    if (instance->group() == nullptr) instance->shut_down(policy, now);
+  for (const auto &group : dependencies_.groups.all()) group->shut_down(policy, now);
 }
 
 void StopSequence::on_announcement(const std::string &interface, const base::IpAddress &vip, base::Instant now) {

@@ -47,9 +47,9 @@ class StopSequence {
   StopSequence(const Dependencies &dependencies, bool keep_addresses);
 
   /// Returns whether begin() would make a master wait for its successor.
-  bool would_hold(Hold hold) const;
+  bool would_hold(StopPolicy policy) const;
   /// Calls `done` after the last step.
-  void begin(Hold hold, std::function<void()> done);
+  void begin(StopPolicy policy, std::function<void()> done);
   bool has_begun() const { return done_ || is_cleaning_up_; }
   /// Returns whether the first step is over: no instance waits for a successor any more.
   bool is_cleaning_up() const { return is_cleaning_up_; }
@@ -60,7 +60,7 @@ class StopSequence {
 
  private:
   void leave_all();
-  void shut_down_all(Hold hold, base::Instant now);
+  void shut_down_all(StopPolicy policy, base::Instant now);
   void end_announced_holds(base::Instant now);
   void clean_up_if_all_stopped();
   void release_host();

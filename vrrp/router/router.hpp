@@ -342,7 +342,7 @@ class Router {
 
   void set_held(bool held, Step &step);
   void stop_preempting(Step &step);
-  void hand_over(Step &step);
+  void on_successor_advert(Step &step);
   void switch_to_sender(Step &step);
   void on_switchover_timeout(Step &step);
   void cancel_switchover(Step &step);

@@ -85,9 +85,9 @@ struct Router::Rules {
     {MasterPhase::switching_over, Input::stop,                 &Router::end},                     // ours
     {MasterPhase::switching_over, Input::advert_due,           &Router::on_switchover_timeout},   // ours
     {MasterPhase::switching_over, Input::resignation_received, &Router::look_for_successor},      // ours
-    {MasterPhase::switching_over, Input::higher_received,      &Router::hand_over},               // ours
-    {MasterPhase::switching_over, Input::equal_received,       &Router::hand_over},               // ours
-    {MasterPhase::switching_over, Input::lower_received,       &Router::hand_over},               // ours
+    {MasterPhase::switching_over, Input::higher_received,      &Router::on_successor_advert},     // ours
+    {MasterPhase::switching_over, Input::equal_received,       &Router::on_successor_advert},     // ours
+    {MasterPhase::switching_over, Input::lower_received,       &Router::on_successor_advert},     // ours
     {MasterPhase::switching_over, Input::fault,                &Router::enter_fault},             // ours
     {MasterPhase::switching_over, Input::yield,                &Router::step_down},               // ours
     {MasterPhase::switching_over, Input::join_master,          &Router::cancel_switchover},       // ours

@@ -56,7 +56,7 @@ void Router::stop_preempting(Step &step) {
 }
 
 /// The sender of a queued advert may have resigned since, so the timer decides when the whole queue has been read.
-void Router::hand_over(Step &step) {
+void Router::on_successor_advert(Step &step) {
   if (!is_successor(step)) return;
   const auto end = std::max(step.now, vars_.refused_until.value_or(step.now));
   if (step.queued_for.count() == 0 && end == step.now) return switch_to_sender(step);

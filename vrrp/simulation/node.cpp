@@ -162,10 +162,10 @@ void Node::stop(Instant now) {
     early_.reset();
     checks_.clear();
     stopping_ = true;
-    const auto hold = effective_hold(vrrp::Hold::unless_notified, *plan_);
+    const auto policy = effective_stop_policy(vrrp::StopPolicy::unless_notified, *plan_);
     for (auto &one : instances_)
-      if (one.group() == nullptr) one.shut_down(hold, now);
-    for (auto &group : groups_) group.shut_down(hold, now);
+      if (one.group() == nullptr) one.shut_down(policy, now);
+    for (auto &group : groups_) group.shut_down(policy, now);
   });
 }
 

@@ -53,7 +53,7 @@ TEST_CASE("an owner adds its VIPs at once and removes them at stop") {
   CHECK(fixture.wait_for("192.0.2.101"));
   CHECK(fixture.has("192.0.2.100"));
   bool stopped = false;
-  fixture.engine->stop(vrrp::Hold::off, [&] { stopped = true; });
+  fixture.engine->stop(vrrp::StopPolicy::off, [&] { stopped = true; });
   CHECK(run_until(fixture.io, [&] { return stopped; }));
   CHECK(fixture.wait_without("192.0.2.100"));
   CHECK_FALSE(fixture.has("192.0.2.101"));
@@ -76,7 +76,7 @@ TEST_CASE("routes and rules follow the VIPs, and are restored when another proce
   ip("rule del preference 500");
   CHECK(fixture.wait_line("(VI_1) rule 500 was removed by another process: restoring it"));
   CHECK(run_until(fixture.io, has_both));
-  fixture.engine->stop(vrrp::Hold::off, [] {});
+  fixture.engine->stop(vrrp::StopPolicy::off, [] {});
   CHECK(run_until(fixture.io,
                   [&] { return fixture.monitor.routes().route_count() + fixture.monitor.routes().rule_count() == 0; }));
 }

@@ -131,7 +131,7 @@ TEST_CASE("a new member joins a master group without an election") {
 TEST_CASE("members resign together at stop") {
   AT_GROUP_SITE;
   bool stopped = false;
-  fixture.engine->stop(vrrp::Hold::off, [&] { stopped = true; });
+  fixture.engine->stop(vrrp::StopPolicy::off, [&] { stopped = true; });
   while (fixture.runner.running() > 0) fixture.runner.end();
   CHECK(sempervivum::test::run_until(fixture.io, [&] { return stopped; }));
   CHECK(fixture.both(false));
