@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/mp11/algorithm.hpp>
 #include <functional>
 #include <type_traits>
+#include <variant>
 
 #include "daemon/api/record.hpp"
 
@@ -41,7 +43,7 @@ struct Reason {
 constexpr std::array reasons{Reason{Why::faulted, "own"}, Reason{Why::group_faulted, "group's"},
                              Reason{Why::yielded, "own accord"}, Reason{Why::group_left, "group's accord"}};
 
-/// Writes like record::write(), but enums as numbers and instants relative to 1970.
+/// Writes like record::write(), but instants relative to 1970, and enums other than Timer and Why as numbers.
 class Writer {
  public:
   Writer(parser::JsonWriter &json, base::Instant epoch) : json_{json}, epoch_{epoch} {}
@@ -63,6 +65,17 @@ class Writer {
       record::write(json_.key(key), value);
     }
   }
+  void operator()(std::string_view key, Timer timer) const {
+    (*this)(key, timer_names[static_cast<std::size_t>(timer)]);
+  }
+  void operator()(std::string_view key, Why why) const {
+    const auto *reason = std::ranges::find(reasons, why, &Reason::why);
+    (*this)(key, reason == reasons.end() ? reasons.front().name : reason->name);
+  }
+  void if_positive(std::string_view key, base::Duration value) const {
+    if (value.count() > 0) (*this)(key, value);
+  }
+  void config(std::string_view key, const RouterConfig &value) const;
 
  private:
   parser::JsonWriter &json_;
@@ -79,6 +92,17 @@ class Reader {
     const auto *found = in_.if_contains(key);
     if (found != nullptr && !found->is_null() && !read(*found, value)) good_ = false;
   }
+  // An unknown name, as from another version, leaves the value unchanged.
+  void operator()(std::string_view key, Timer &timer) {
+    const auto *name = std::ranges::find(timer_names, get_string(in_, key));
+    if (name != timer_names.end()) timer = static_cast<Timer>(name - timer_names.begin());
+  }
+  void operator()(std::string_view key, Why &why) {
+    const auto *reason = std::ranges::find(reasons, get_string(in_, key), &Reason::name);
+    if (reason != reasons.end()) why = reason->why;
+  }
+  void if_positive(std::string_view key, base::Duration &value) { (*this)(key, value); }
+  void config(std::string_view key, RouterConfig &value);
   bool good() const { return good_; }
 
  private:
@@ -168,20 +192,76 @@ void describe_router(Fields &fields, T &router) {
   fields("full_deadline", router.full_deadline);
 }
 
-/// The flags of all inputs share one key.
-template <class Fields, class T>
-void describe_flag(Fields &fields, T &input) {
-  using What = RouterInput::What;
-  constexpr std::string_view key = "yes";
-  switch (input.what) {
-    case What::start: return fields(key, input.ready);
-    case What::fault: return fields(key, input.faulted);
-    case What::gate: return fields(key, input.may_become_master);
-    case What::restore_hold: return fields(key, input.awaits_other);
-    case What::link_passes: return fields(key, input.link_passes);
-    case What::yield: return fields(key, input.returns_soon);
-    default: return;
-  }
+/// Rejects settings that a router cannot run with; for example, it divides by its advert interval.
+bool is_sound(const RouterConfig &config) {
+  return config.advert_interval >= std::chrono::milliseconds{1} && config.down_timer_adverts > 0 &&
+         config.down_timer_adverts <= 100 && (config.version == Version::v2 || config.version == Version::v3);
+}
+
+// The keys of each input. An input with members does not compile without an overload. The flags share the key "yes".
+
+template <class Input>
+  requires std::is_empty_v<Input>
+void describe_input(auto &, Input &) {}
+
+// A replay does not compare the notification of a stop, so its event is not stored.
+void describe_input(auto &, input::Stop &) {}
+void describe_input(auto &, input::StopGracefully &) {}
+
+void describe_input(auto &fields, input::SetLinkPasses &input) { fields("yes", input.passes); }
+void describe_input(auto &fields, input::SetMayBecomeMaster &input) { fields("yes", input.allowed); }
+void describe_input(auto &fields, input::RestoreHold &input) { fields("yes", input.awaits_other); }
+void describe_input(auto &fields, input::Expire &input) { fields("timer", input.timer); }
+void describe_input(auto &fields, input::BeginSwitchover &input) { fields("room", input.switchover); }
+void describe_input(auto &fields, input::RefuseSuccessor &input) { fields("delay", input.delay); }
+void describe_input(auto &fields, input::TakeBack &input) { fields("advert", input.successor); }
+void describe_input(auto &fields, input::Reconfigure &input) { fields.config("config", input.config); }
+
+void describe_input(auto &fields, input::Start &input) {
+  fields("yes", input.ready);
+  fields("faulted", input.faulted);
+}
+
+void describe_input(auto &fields, input::SetFault &input) {
+  fields("yes", input.faulted);
+  fields("whose", input.why);
+}
+
+void describe_input(auto &fields, input::Yield &input) {
+  fields("yes", input.returns_soon);
+  fields("whose", input.why);
+}
+
+void describe_input(auto &fields, input::Advert &input) {
+  fields("advert", input.heard);
+  fields.if_positive("queued_for", input.queued_for);
+}
+
+// The format stores a priority and an address as parts of an advert.
+
+void describe_input(auto &fields, input::SetPriority &input) {
+  HeardAdvert stored{.sender = {}, .priority = input.effective, .interval = {}};
+  fields("advert", stored);
+  input.effective = stored.priority;
+}
+
+void describe_input(auto &fields, input::SetOwnAddress &input) {
+  HeardAdvert stored{.sender = input.address, .priority = {}, .interval = {}};
+  fields("advert", stored);
+  input.address = stored.sender;
+}
+
+void Writer::config(std::string_view key, const RouterConfig &value) const {
+  json_.key(key).begin_object();
+  describe_config(*this, value);
+  (*this)("revision", rules_revision);
+  json_.end_object();
+}
+
+void Reader::config(std::string_view key, RouterConfig &value) {
+  Reader fields{get_object(in_, key)};
+  describe_config(fields, value);
+  if (!fields.good() || !is_sound(value)) good_ = false;
 }
 
 void write_router(parser::JsonWriter &json, const RouterState &router, base::Instant epoch) {
@@ -195,52 +275,21 @@ void write_router(parser::JsonWriter &json, const RouterState &router, base::Ins
 }
 
 void write_input(parser::JsonWriter &json, const RecordedInput &recorded, base::Instant epoch) {
-  using What = RouterInput::What;
-  const auto &[input, adverts, last_advert] = recorded;
   const Writer fields{json, epoch};
-  fields("at", input.at);
-  if (adverts > 0) {
-    fields("adverts_before", adverts);
-    fields("last_advert", last_advert);
+  fields("at", recorded.at);
+  if (recorded.adverts > 0) {
+    fields("adverts_before", recorded.adverts);
+    fields("last_advert", recorded.last_advert);
   }
-  const auto what = input.what;
-  describe_flag(fields, input);
-  if (what == What::begin_switchover) fields("room", input.switchover);
-  if (what == What::refuse_successor) fields("delay", input.delay);
-  if (what == What::start) fields("faulted", input.faulted);
-  if (what == What::timer) fields("timer", timer_names[static_cast<std::size_t>(input.timer)]);
-  if (what == What::advert || what == What::priority || what == What::source || what == What::take_back)
-    fields("advert", input.advert);
-  if (input.queued_for.count() > 0) fields("queued_for", input.queued_for);
-  if (what == What::fault || what == What::yield) {
-    const auto *reason = std::ranges::find(reasons, input.why, &Reason::why);
-    fields("whose", reason == reasons.end() ? reasons.front().name : reason->name);
-  }
-  if (!input.config) return;
-  json.key("config").begin_object();
-  describe_config(fields, *input.config);
-  fields("revision", rules_revision);
-  json.end_object();
+  std::visit([&](auto input) { describe_input(fields, input); }, recorded.input);
 }
 
-std::optional<RouterInput::What> input_kind_named(std::string_view word) {
-  for (std::size_t at = 0; at < router_input_count; ++at)
-    if (to_string(static_cast<RouterInput::What>(at)) == word) return static_cast<RouterInput::What>(at);
-  return std::nullopt;
-}
-
-/// Reads the timer and the reason. An unknown name, as from another version, leaves the member unchanged.
-void read_timer_and_reason(const json::object &line, RouterInput &input) {
-  const auto *timer = std::ranges::find(timer_names, get_string(line, "timer"));
-  if (timer != timer_names.end()) input.timer = static_cast<Timer>(timer - timer_names.begin());
-  const auto *reason = std::ranges::find(reasons, get_string(line, "whose"), &Reason::name);
-  if (reason != reasons.end()) input.why = reason->why;
-}
-
-/// Rejects settings that a router cannot run with; for example, it divides by its advert interval.
-bool is_sound(const RouterConfig &config) {
-  return config.advert_interval >= std::chrono::milliseconds{1} && config.down_timer_adverts > 0 &&
-         config.down_timer_adverts <= 100 && (config.version == Version::v2 || config.version == Version::v3);
+std::optional<RouterInput> input_named(std::string_view name) {
+  std::optional<RouterInput> found;
+  boost::mp11::mp_for_each<RouterInput>([&]<class Input>(const Input &input) {
+    if (Input::name == name) found = RouterInput{input};
+  });
+  return found;
 }
 
 std::optional<RouterState> read_router(const json::object &object) {
@@ -262,27 +311,15 @@ std::optional<RouterState> read_router(const json::object &object) {
 }
 
 std::optional<RecordedInput> read_input(const json::object &line) {
-  const auto what = input_kind_named(get_string(line, "what"));
-  if (!what) return std::nullopt;
-  RecordedInput recorded{.input = {.what = *what}};
-  auto &input = recorded.input;
+  const auto kind = input_named(get_string(line, "what"));
+  if (!kind) return std::nullopt;
+  RecordedInput recorded{.input = *kind};
   Reader fields{line};
-  fields("at", input.at);
+  fields("at", recorded.at);
   fields("adverts_before", recorded.adverts);
   fields("last_advert", recorded.last_advert);
-  describe_flag(fields, input);
-  fields("faulted", input.faulted);
-  fields("advert", input.advert);
-  fields("queued_for", input.queued_for);
-  fields("delay", input.delay);
-  fields("room", input.switchover);
-  read_timer_and_reason(line, input);
-  if (*what != RouterInput::What::reload) return fields.good() ? std::optional{recorded} : std::nullopt;
-  RouterConfig config;
-  Reader inner{get_object(line, "config")};
-  describe_config(inner, config);
-  input.config = std::make_shared<const RouterConfig>(config);
-  return fields.good() && inner.good() && is_sound(config) ? std::optional{recorded} : std::nullopt;
+  std::visit([&](auto &input) { describe_input(fields, input); }, recorded.input);
+  return fields.good() ? std::optional{recorded} : std::nullopt;
 }
 
 }  // namespace
@@ -297,7 +334,7 @@ std::string to_lines(const std::vector<RecordedRun> &runs, base::Instant epoch) 
       all += json.end_object().take();
     };
     add_line(begin_marker, write_router, run.before);
-    for (const auto &recorded : run.inputs) add_line(to_string(recorded.input.what), write_input, recorded);
+    for (const auto &recorded : run.inputs) add_line(input_name(recorded.input), write_input, recorded);
   }
   return all;
 }
@@ -314,9 +351,9 @@ bool RecordingReader::add(const json::object &line) {
     if (revision != rules_revision) has_other_rules_ = true;
     return true;
   }
-  auto input = read_input(line);
+  const auto input = read_input(line);
   if (!input || runs_.empty() || runs_.back().name != name) return false;
-  runs_.back().inputs.push_back(std::move(*input));
+  runs_.back().inputs.push_back(*input);
   return true;
 }
 

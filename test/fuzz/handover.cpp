@@ -55,9 +55,9 @@ void continue_router(const vrrp::HandoverState::Instance &instance) {
     for (std::size_t index = 0; index < vrrp::timer_count; ++index) {
       const auto timer = static_cast<vrrp::Timer>(index);
       effects.clear();
-      if (router.deadline(timer).value_or(vrrp::never) <= now) router.expire(timer, now, effects);
+      if (router.deadline(timer).value_or(vrrp::never) <= now) router.apply(vrrp::input::Expire{timer}, now, effects);
     }
-    router.on_advert({base::IpAddress::parse("10.0.0.2").value(), priority, 1s}, now, effects);
+    router.apply(vrrp::input::Advert{{base::IpAddress::parse("10.0.0.2").value(), priority, 1s}}, now, effects);
   }
 }
 

@@ -144,7 +144,7 @@ class Run {
     };
     cluster_.act(node, [&](simulation::Node &it, base::Instant now) {
       if (endless_hold_ && command.kind == Command::failover)
-        it.dispatch(0, {.what = vrrp::RouterInput::What::begin_switchover, .at = now});
+        it.dispatch(0, vrrp::input::BeginSwitchover{}, now);
       else
         it.execute(command, done, now);
     });

@@ -256,7 +256,7 @@ bool Model::may_give_up(std::size_t at) const {
 /// Injected flaw: the node receives an advert from a master that does not exist.
 void Model::inject_false_peer(const Move &move) {
   drive(move.which, [&](SyncGroup &group, vrrp::GroupEffects &effects) {
-    group.on_advert(move.member, {address_of(max_nodes), base::Priority{1}, interval}, now_, effects);
+    group.on_advert(move.member, {{address_of(max_nodes), base::Priority{1}, interval}}, now_, effects);
   });
 }
 
@@ -265,17 +265,17 @@ void Model::fire(const Move &move) {
   auto &router = nodes_[move.which].routers[move.member];
   if (defect_ == Defect::ungrouped) {
     vrrp::Effects effects;
-    router.set_may_become_master(true);
-    router.expire(move.timer, now_, effects);
+    router.apply(vrrp::input::SetMayBecomeMaster{true});
+    router.apply(vrrp::input::Expire{move.timer}, now_, effects);
     for (const auto &effect : effects) on_effect(move.which, move.member, effect);
     return;
   }
   drive(move.which, [&](SyncGroup &group, vrrp::GroupEffects &effects) {
     const vrrp::HeardAdvert nobodys{address_of(max_nodes), base::owner_priority, interval};
     if (defect_ == Defect::never_takes_over && move.timer == Timer::master_down)
-      group.on_advert(move.member, nobodys, now_, effects);
+      group.on_advert(move.member, {nobodys}, now_, effects);
     else
-      group.expire(move.member, move.timer, defect_ == Defect::ignores_stall ? due : now_, effects);
+      group.expire(move.member, {move.timer}, defect_ == Defect::ignores_stall ? due : now_, effects);
   });
 }
 
@@ -298,7 +298,7 @@ void Model::deliver(const Packet &packet) {
   record_advert(packet);
   if (defect_ == Defect::ignores_higher && was_master && better) return;
   drive(packet.to, [&](SyncGroup &group, vrrp::GroupEffects &effects) {
-    group.on_advert(packet.member, {sender, base::Priority{packet.priority}, interval}, now_, effects);
+    group.on_advert(packet.member, {{sender, base::Priority{packet.priority}, interval}}, now_, effects);
   });
   if (was_master && better && !decides_later && router.state() == State::master)
     throw Violation{fmt::format("node {} stays master although {} says {}", packet.to, packet.from, packet.priority)};
@@ -327,7 +327,7 @@ void Model::set_priority(std::size_t at, bool lowered) {
     if (until && !lowered) *until -= interval * weight / 256;
   drive(at, [&](SyncGroup &group, vrrp::GroupEffects &effects) {
     for (std::size_t member = 0; member < setup_->members; ++member)
-      group.set_priority(member, base::Priority{priority_of(at)}, now_, effects);
+      group.forward(member, vrrp::input::SetPriority{base::Priority{priority_of(at)}}, now_, effects);
   });
 }
 

@@ -13,7 +13,6 @@ using base::Instant;
 using vrrp::FaultReason;
 using vrrp::State;
 using vrrp::Timer;
-using What = vrrp::RouterInput::What;
 
 constexpr std::array<std::string_view, 14> defect_names{
     "nothing",         "tie-break",      "ignores-higher", "never-takes-over", "takes-over-early",
@@ -78,7 +77,7 @@ void Node::stop(Instant now) {
   if (!is_running()) return;
   disturb(now);
   process_->moves = false;
-  dispatch({.what = What::stop, .event = vrrp::Event::stop, .at = now}, 1);
+  dispatch(vrrp::input::Stop{}, now, 1);
 }
 
 void Node::stop_gracefully(Instant now) {
@@ -90,10 +89,10 @@ void Node::stop_gracefully(Instant now) {
   const bool is_undisputed = now - master_since_ > 2 * scenario_->bounds.delay;
   process_->moves = is_master() && !router().listens() && last_is_heard && is_undisputed;
   resigned_at_ = now;
-  dispatch({.what = defect_ == Defect::releases_early ? What::stop : What::stop_gracefully,
-            .event = vrrp::Event::stop,
-            .at = now},
-           1);
+  if (defect_ == Defect::releases_early)
+    dispatch(vrrp::input::Stop{}, now, 1);
+  else
+    dispatch(vrrp::input::StopGracefully{}, now, 1);
 }
 
 void Node::set_fault(FaultReason reason, bool there, Instant now) {
@@ -130,7 +129,7 @@ void Node::reload(const vrrp::RouterConfig &config, Instant now) {
 void Node::yield(Instant now) {
   if (!is_running()) return;
   disturb(now);
-  dispatch({.what = What::yield, .why = vrrp::Why::yielded, .at = now}, 1);
+  dispatch(vrrp::input::Yield{}, now, 1);
 }
 
 void Node::begin_switchover(const vrrp::Switchover &switchover, Instant now) {
@@ -138,15 +137,15 @@ void Node::begin_switchover(const vrrp::Switchover &switchover, Instant now) {
   disturb(now);
   const bool may = is_master() && !router().listens();
   resigned_at_ = now;
-  dispatch({.what = What::begin_switchover, .at = now, .switchover = switchover}, 1);
+  dispatch(vrrp::input::BeginSwitchover{switchover}, now, 1);
   if (may && !process_->has_addresses) violate("gives up its addresses before another one has them");
 }
 
 void Node::fail_back(Instant now) {
   if (!is_running()) return;
   disturb(now);
-  machine_->dispatch(0, {.what = What::release_hold, .at = now});
-  dispatch({.what = What::preempt, .at = now}, 0);
+  machine_->dispatch(0, vrrp::input::ReleaseHold{}, now);
+  dispatch(vrrp::input::Preempt{}, now, 0);
 }
 
 void Node::maintain(Instant now) {
@@ -165,7 +164,7 @@ void Node::lose_master(Instant now) {
   if (!is_running() || router().state() != State::backup) return;
   disturb(now);
   const auto before = router().deadline(Timer::master_down);
-  machine_->dispatch(0, {.what = What::master_lost, .at = now});
+  machine_->dispatch(0, vrrp::input::LoseMaster{}, now);
   if (router().deadline(Timer::master_down) != before) on_resignation(now);
   check_step(now, 0);
 }
@@ -341,9 +340,9 @@ bool Node::has_due_timer(Instant now) const {
 
 // Effects.
 
-void Node::dispatch(const vrrp::RouterInput &input, unsigned expected_resignations) {
-  machine_->dispatch(0, input);
-  check_step(input.at, expected_resignations);
+void Node::dispatch(const vrrp::RouterInput &input, Instant now, unsigned expected_resignations) {
+  machine_->dispatch(0, input, now);
+  check_step(now, expected_resignations);
 }
 
 /// Records the decisions for an input and checks the contract.

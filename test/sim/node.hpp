@@ -179,7 +179,7 @@ class Node {
   void changed(base::Instant now);
   void disturb(base::Instant now);
 
-  void dispatch(const vrrp::RouterInput &input, unsigned expected_resignations);
+  void dispatch(const vrrp::RouterInput &input, base::Instant now, unsigned expected_resignations);
   void check_step(base::Instant now, unsigned expected_resignations);
   unsigned send(vrrp::State from, base::Instant now);
   void send(base::Priority priority, base::Instant now);

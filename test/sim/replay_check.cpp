@@ -14,8 +14,8 @@ std::string to_text(const vrrp::ReplayedDecision &one) {
 
 }  // namespace
 
-void ReplayCheck::on_input(const vrrp::Router &router, const vrrp::RouterInput &input) {
-  record_.add("node", cursor_, router, input, 0);
+void ReplayCheck::on_input(const vrrp::Router &router, const vrrp::RouterInput &input, base::Instant at) {
+  record_.add("node", cursor_, router, input, at, 0);
 }
 
 void ReplayCheck::on_decision(const vrrp::Explain &decision, base::Instant at) { decisions_.push_back({at, decision}); }

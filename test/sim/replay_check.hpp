@@ -11,7 +11,7 @@ namespace sempervivum::sim {
 
 class ReplayCheck final : public vrrp::RouterObserver {
  public:
-  void on_input(const vrrp::Router &router, const vrrp::RouterInput &input) override;
+  void on_input(const vrrp::Router &router, const vrrp::RouterInput &input, base::Instant at) override;
   void on_decision(const vrrp::Explain &decision, base::Instant at) override;
 
   /// Describes how the replay differs; empty if it does not.

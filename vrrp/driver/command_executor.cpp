@@ -159,7 +159,7 @@ void CommandExecutor::restore_holds(Instant now) {
 
 void CommandExecutor::restore_hold(InstanceDriver &instance) const {
   const auto *hold = overrides_.hold_of(instance.plan().name);
-  if (hold != nullptr && !is_owner(instance)) instance.router().restore_hold(hold->awaits_other);
+  if (hold != nullptr && !is_owner(instance)) instance.router().apply(input::RestoreHold{hold->awaits_other});
 }
 
 std::optional<std::string> CommandExecutor::unknown(const OperatorCommand &command) const {

@@ -156,8 +156,7 @@ bool EarlyChecks::serve(const Request &request, base::Instant now) const {
       if (may_run) callbacks_.run(tracked.name, now);
     }
   }
-  if (all_fresh && all_pass && !request.has_restarted)
-    backup.apply({.what = RouterInput::What::scripts_pass, .at = now});
+  if (all_fresh && all_pass && !request.has_restarted) backup.apply(input::ConfirmScripts{}, now);
   return all_fresh;
 }
 

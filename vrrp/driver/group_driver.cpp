@@ -12,6 +12,41 @@ std::vector<SyncGroup::Member> core_members(const std::vector<InstanceDriver *> 
   return found;
 }
 
+/// What each input of a member means for its group. A new kind of input does not compile until it has a line here.
+struct PassToGroup {
+  SyncGroup &group;
+  std::size_t member;
+  MemberHealth health;
+  base::Instant now;
+  GroupEffects &effects;
+
+  void operator()(const input::Start &) const { group.start(now, effects); }
+  void operator()(const input::SetReady &) const { group.set_health(member, health, now, effects); }
+  void operator()(const input::SetFault &) const { group.set_health(member, health, now, effects); }
+  void operator()(const input::Yield &input) const { group.yield(member, input, now, effects); }
+  void operator()(const input::Advert &input) const { group.on_advert(member, input, now, effects); }
+  void operator()(const input::Expire &input) const { group.expire(member, input, now, effects); }
+  void operator()(const input::LoseMaster &) const { group.lose_master(now, effects); }
+  void operator()(const input::BeginSwitchover &input) const { group.begin_switchover(input, now, effects); }
+  void operator()(const input::RefuseSuccessor &input) const { group.refuse_successor(input, now, effects); }
+  void operator()(const input::TakeBack &input) const { group.take_back(input, now, effects); }
+  void operator()(const input::ReleaseHold &) const { group.fail_back(now, effects); }
+  void operator()(const input::Stop &input) const { group.stop(input, now, effects); }
+  void operator()(const input::StopGracefully &input) const { group.stop_gracefully(input, now, effects); }
+  void operator()(const KeepsState auto &input) const { group.forward(member, input, now, effects); }
+
+  // Only the group gives these inputs to its members.
+  void operator()(const input::SetMayBecomeMaster &) const {}
+  void operator()(const input::JoinMaster &) const {}
+  void operator()(const input::JoinBackup &) const {}
+  void operator()(const input::JoinAnnouncement &) const {}
+  void operator()(const input::Preempt &) const {}
+
+  // These inputs are applied directly to a member's Router.
+  void operator()(const input::SetOwnAddress &) const {}
+  void operator()(const input::RestoreHold &) const {}
+};
+
 }  // namespace
 
 GroupDriver::GroupDriver(GroupPlan plan, std::vector<InstanceDriver *> members, State before)
@@ -26,7 +61,7 @@ GroupDriver::~GroupDriver() {
   for (auto *member : members_) member->group_ = nullptr;
 }
 
-void GroupDriver::start(base::Instant now) { apply(0, {.what = RouterInput::What::start, .at = now}); }
+void GroupDriver::start(base::Instant now) { apply(0, input::Start{}, now); }
 
 void GroupDriver::shut_down(StopPolicy policy, base::Instant now) {
   const auto may_stop_gracefully = [policy](const InstanceDriver *member) {
@@ -34,14 +69,15 @@ void GroupDriver::shut_down(StopPolicy policy, base::Instant now) {
   };
   const bool in_graceful_stop = (policy == StopPolicy::always || !plan_.notify.has_stop_script()) &&
                                 std::ranges::all_of(members_, may_stop_gracefully);
-  apply(0, {.what = in_graceful_stop ? RouterInput::What::stop_gracefully : RouterInput::What::stop,
-            .event = Event::stop,
-            .at = now});
+  if (in_graceful_stop)
+    apply(0, input::StopGracefully{}, now);
+  else
+    apply(0, input::Stop{}, now);
 }
 
-void GroupDriver::apply(std::size_t member, const RouterInput &input) {
+void GroupDriver::apply(std::size_t member, const RouterInput &input, base::Instant now) {
   effects_.clear();
-  pass_to_core(member, input);
+  std::visit(PassToGroup{core_, member, members_[member]->member_health(), now, effects_}, input);
   bool reported = false;
   for (const auto &one : effects_) {
     if (!reported && follows(one, member)) {
@@ -52,33 +88,6 @@ void GroupDriver::apply(std::size_t member, const RouterInput &input) {
       members_[*one.member]->pass_on(one.effect);
     else
       on_effect(one.effect);
-  }
-}
-
-void GroupDriver::pass_to_core(std::size_t member, const RouterInput &input) {
-  using What = RouterInput::What;
-  const auto now = input.at;
-  switch (input.what) {
-    case What::start: return core_.start(now, effects_);
-    case What::ready:
-    case What::fault: return core_.set_health(member, members_[member]->member_health(), now, effects_);
-    case What::priority: return core_.set_priority(member, input.advert.priority, now, effects_);
-    case What::advert: return core_.on_advert(member, input.advert, now, effects_, input.queued_for);
-    case What::timer: return core_.expire(member, input.timer, now, effects_);
-    case What::master_lost: return core_.lose_master(now, effects_);
-    case What::link_passes: return core_.set_link_passes(member, input.link_passes, now, effects_);
-    case What::scripts_pass: return core_.confirm_scripts(member, now, effects_);
-    case What::reclaim: return core_.reclaim(member, now, effects_);
-    case What::yield: return core_.yield(member, now, effects_, input.returns_soon);
-    case What::stop: return core_.stop(input.event, now, effects_);
-    case What::stop_gracefully: return core_.stop_gracefully(input.event, now, effects_);
-    case What::reload: return core_.reconfigure(member, *input.config, now, effects_);
-    case What::begin_switchover: return core_.begin_switchover(input.switchover, now, effects_);
-    case What::release_hold: return core_.fail_back(now, effects_);
-    case What::refuse_successor: return core_.refuse_successor(input.delay, now, effects_);
-    case What::take_back: return core_.take_back(input.advert, now, effects_);
-    // The other inputs are those that the SyncGroup gives to its members, or that concern one Router only.
-    default: return;
   }
 }
 

@@ -30,8 +30,8 @@ class GroupDriver {
   void shut_down(StopPolicy policy, base::Instant now);
   /// Sets another name or other scripts for the same members.
   void rename(GroupPlan plan) { plan_ = std::move(plan); }
-  /// Handles an input of one member. For `fault` and `ready` it reads the member's health.
-  void apply(std::size_t member, const RouterInput &input);
+  /// Handles an input of one member. For SetFault and SetReady it reads the member's health.
+  void apply(std::size_t member, const RouterInput &input, base::Instant now);
 
   const GroupPlan &plan() const { return plan_; }
   const std::vector<InstanceDriver *> &members() const { return members_; }
@@ -42,7 +42,6 @@ class GroupDriver {
   virtual void on_effect(const Effect & /*effect*/) {}
 
  private:
-  void pass_to_core(std::size_t member, const RouterInput &input);
   bool follows(const GroupEffect &effect, std::size_t cause) const;
 
   GroupPlan plan_;

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <memory>
 #include <optional>
 #include <utility>
 #include <variant>
@@ -15,15 +14,10 @@ namespace sempervivum::vrrp {
 namespace {
 
 using base::Instant;
-using What = RouterInput::What;
 
 /// A refused successor gets this time to start its scripts for MASTER, so that ours start last. They may move an
 /// address of a cloud.
 constexpr base::Duration notify_head_start = std::chrono::milliseconds{250};
-
-RouterInput priority_input(base::Priority priority, Instant now) {
-  return {.what = What::priority, .at = now, .advert = {.sender = {}, .priority = priority, .interval = {}}};
-}
 
 RouterConfig router_config(const InstancePlan &plan) {
   auto config = plan.router;
@@ -65,11 +59,11 @@ InstanceDriver::InstanceDriver(InstancePlan plan, Effects &scratch)
     : plan_{std::move(plan)}, router_{router_config(plan_), base::IpAddress::any(plan_.family)}, scratch_{scratch} {}
 
 // The buffer is taken out of `scratch_` because an effect may cause another input.
-void InstanceDriver::apply(const RouterInput &input) {
-  if (group_ != nullptr) return group_->apply(member_index_, input);
+void InstanceDriver::apply(const RouterInput &input, Instant now) {
+  if (group_ != nullptr) return group_->apply(member_index_, input, now);
   auto effects = std::exchange(scratch_, {});
   effects.clear();
-  dispatch(router_, input, effects);
+  dispatch(router_, input, now, effects);
   for (const auto &effect : effects) pass_on(effect);
   scratch_ = std::move(effects);
 }
@@ -92,11 +86,11 @@ std::optional<Instant> InstanceDriver::reset_time() const {
 
 void InstanceDriver::set_initial_health(const Health &health, Instant now) {
   health_ = health;
-  apply(priority_input(health.priority, now));
+  apply(input::SetPriority{health.priority}, now);
 }
 
 void InstanceDriver::start(Instant now) {
-  apply({.what = What::start, .ready = health_.ready, .faulted = member_health().faulted, .at = now});
+  apply(input::Start{.ready = health_.ready, .faulted = member_health().faulted}, now);
 }
 
 // The state has no priority. While results are missing, a master assumes the best and any other router the worst.
@@ -113,9 +107,9 @@ void InstanceDriver::resume(const RouterState &memory, const Health &health, Ins
 }
 
 void InstanceDriver::run_ungrouped(Instant now) {
-  router_.set_may_become_master(true);
-  apply(fault_input(now));
-  if (health_.ready) apply({.what = What::ready, .at = now});
+  router_.apply(input::SetMayBecomeMaster{true});
+  apply(fault_input(), now);
+  if (health_.ready) apply(input::SetReady{}, now);
 }
 
 void InstanceDriver::reconfigure(InstancePlan plan, Instant now) {
@@ -128,20 +122,20 @@ void InstanceDriver::reconfigure(InstancePlan plan, Instant now) {
   }
   plan_ = std::move(plan);
   on_new_plan();
-  apply({.what = What::reload, .at = now, .config = std::make_shared<const RouterConfig>(router_config(plan_))});
+  apply(input::Reconfigure{router_config(plan_)}, now);
 }
 
 void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now, base::Duration queued_for,
                                const std::optional<base::IpAddress> &missing_vip) {
   on_any_advert(now);
-  if (advert.priority == base::resign_priority) return apply({.what = What::advert, .at = now, .advert = advert});
-  const RouterInput input{.what = What::advert, .at = now, .advert = advert, .queued_for = queued_for};
-  if (may_be_prompt(advert, now)) return apply(input);
+  if (advert.priority == base::resign_priority) return apply(input::Advert{advert}, now);
+  const RouterInput input = input::Advert{advert, queued_for};
+  if (may_be_prompt(advert, now)) return apply(input, now);
   const bool differs = last_advert_ != advert;
   if (differs) peers_.record(advert, weights_of(plan_));
   if (router_.may_refuse_successor(now) && (missing_vip || distrusts_checks(advert)))
     refuse({advert, missing_vip}, now);
-  apply(input);
+  apply(input, now);
   last_advert_ = advert;
   last_advert_at_ = now;
   if (advert.sender != router_.snapshot().own_address && reset_tracker_.on_master_advert(advert.sender, now))
@@ -173,7 +167,7 @@ void InstanceDriver::refuse(const Refusal &refusal, Instant now) {
   const bool waits = router_.would_unseat(refusal.successor, router_.priority()) && notifies_master();
   // A longer silence would be taken for a stall of this process (guard/lease.hpp).
   const auto delay = waits ? std::min(notify_head_start, plan_.router.advert_interval) : base::Duration{};
-  apply({.what = What::refuse_successor, .at = now, .delay = delay});
+  apply(input::RefuseSuccessor{delay}, now);
 }
 
 void InstanceDriver::take_back(Instant now) {
@@ -182,8 +176,7 @@ void InstanceDriver::take_back(Instant now) {
     const auto &master = member->last_advert_;
     return router.state() == State::backup && master && router.would_unseat(*master, router.priority());
   };
-  if (refusal_ && std::ranges::all_of(group_members_of(*this), wins))
-    apply({.what = What::take_back, .at = now, .advert = refusal_->successor});
+  if (refusal_ && std::ranges::all_of(group_members_of(*this), wins)) apply(input::TakeBack{refusal_->successor}, now);
 }
 
 std::string InstanceDriver::cause_of(const Explain &decision) const {
@@ -210,13 +203,13 @@ void InstanceDriver::on_any_advert(Instant now) {
 }
 
 void InstanceDriver::set_link_passes(bool passes, Instant now) {
-  if (passes == router_.awaits_link()) apply({.what = What::link_passes, .link_passes = passes, .at = now});
+  if (passes == router_.awaits_link()) apply(input::SetLinkPasses{passes}, now);
 }
 
-void InstanceDriver::expire(Timer timer, Instant now) { apply({.what = What::timer, .timer = timer, .at = now}); }
+void InstanceDriver::expire(Timer timer, Instant now) { apply(input::Expire{timer}, now); }
 
-RouterInput InstanceDriver::fault_input(Instant now) const {
-  return {.what = What::fault, .faulted = member_health().means_fault(router_.state() == State::fault), .at = now};
+input::SetFault InstanceDriver::fault_input() const {
+  return {member_health().means_fault(router_.state() == State::fault)};
 }
 
 void InstanceDriver::set_health(const Health &evaluated, Instant now) {
@@ -228,12 +221,12 @@ void InstanceDriver::set_health(const Health &evaluated, Instant now) {
   const auto before = std::exchange(health_, health);
   on_new_health(before);
   repeat_lost_resignation(now);
-  apply(priority_input(health.priority, now));
-  if (group_ != nullptr) return apply(fault_input(now));
+  apply(input::SetPriority{health.priority}, now);
+  if (group_ != nullptr) return apply(fault_input(), now);
   const bool has_become_ready = health.ready && !before.ready;
   const bool may_end_fault = has_become_ready && router_.state() == State::fault;
-  if (before.faults.empty() != health.faults.empty() || may_end_fault) apply(fault_input(now));
-  if (has_become_ready) apply({.what = What::ready, .at = now});
+  if (before.faults.empty() != health.faults.empty() || may_end_fault) apply(fault_input(), now);
+  if (has_become_ready) apply(input::SetReady{}, now);
 }
 
 /// A master that loses its link cannot resign. It does so when it can send again, if its peers are still waiting for
@@ -246,13 +239,11 @@ void InstanceDriver::repeat_lost_resignation(Instant now) {
   if (router_.state() == State::fault && is_awaited) on_effect(SendAdvert{base::resign_priority});
 }
 
-void InstanceDriver::yield(Instant now) {
-  apply({.what = What::yield, .returns_soon = true, .why = Why::yielded, .at = now});
-}
+void InstanceDriver::yield(Instant now) { apply(input::Yield{.returns_soon = true}, now); }
 
 void InstanceDriver::on_neighbour_lost(const base::IpAddress &neighbour, Instant now) {
   if (!plan_.fast_takeover || router_.state() != State::backup) return;
-  if (router_.master() && router_.master()->sender == neighbour) apply({.what = What::master_lost, .at = now});
+  if (router_.master() && router_.master()->sender == neighbour) apply(input::LoseMaster{}, now);
 }
 
 void InstanceDriver::begin_switchover(const Switchover &switchover, Instant now) {
@@ -263,19 +254,19 @@ void InstanceDriver::begin_switchover(const Switchover &switchover, Instant now)
       if (member->router_.state() == State::master) member->reset_tracker_.on_switchover();
     }
   if (switchover.forced) refusal_.reset();
-  apply({.what = What::begin_switchover, .at = now, .switchover = switchover});
+  apply(input::BeginSwitchover{switchover}, now);
 }
 
 void InstanceDriver::fail_back(Instant now) {
-  apply({.what = What::release_hold, .at = now});
-  if (group_ == nullptr) apply({.what = What::preempt, .at = now});
+  apply(input::ReleaseHold{}, now);
+  if (group_ == nullptr) apply(input::Preempt{}, now);
 }
 
 // This at most moves a timer, so it bypasses the sync group.
 void InstanceDriver::end_hold(const HeardAdvert &master, Instant now) {
   on_hold_ending(master);
   Effects effects;
-  router_.release_hold(now, effects);
+  router_.apply(input::ReleaseHold{}, now, effects);
   for (const auto &effect : effects) on_effect(effect);
 }
 
@@ -288,9 +279,9 @@ bool InstanceDriver::may_stop_gracefully(StopPolicy policy) const {
 void InstanceDriver::shut_down(StopPolicy policy, Instant now) {
   if (!may_stop_gracefully(policy)) return stop(Event::stop, now);
   on_resigning();
-  apply({.what = What::stop_gracefully, .event = Event::stop, .at = now});
+  apply(input::StopGracefully{}, now);
 }
 
-void InstanceDriver::stop(Event event, Instant now) { apply({.what = What::stop, .event = event, .at = now}); }
+void InstanceDriver::stop(Event event, Instant now) { apply(input::Stop{event}, now); }
 
 }  // namespace sempervivum::vrrp

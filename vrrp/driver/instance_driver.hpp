@@ -99,7 +99,7 @@ class InstanceDriver {
   /// BFD has lost this neighbour. With fast_takeover, a backup of that master waits only its skew time.
   void on_neighbour_lost(const base::IpAddress &neighbour, base::Instant now);
 
-  /// Begins a switchover (Router::begin_switchover), of the whole sync group if there is one.
+  /// Begins a switchover (router/router_switchover.cpp), of the whole sync group if there is one.
   void begin_switchover(const Switchover &switchover, base::Instant now);
   /// Ends the hold after a switchover, and takes over at once if the master has a lower priority.
   void fail_back(base::Instant now);
@@ -119,7 +119,7 @@ class InstanceDriver {
   void stop(Event event, base::Instant now);
 
   /// Passes one input to the Router or to the sync group, and carries out the effects.
-  void apply(const RouterInput &input);
+  void apply(const RouterInput &input, base::Instant now);
 
  protected:
   /// `scratch` outlives the driver; all drivers of a thread may share it.
@@ -142,7 +142,7 @@ class InstanceDriver {
  private:
   friend GroupDriver;
 
-  RouterInput fault_input(base::Instant now) const;
+  input::SetFault fault_input() const;
   bool may_be_prompt(const HeardAdvert &advert, base::Instant now);
   bool distrusts_checks(const HeardAdvert &advert);
   void refuse(const Refusal &refusal, base::Instant now);

@@ -47,7 +47,7 @@ void RestartRecovery::reclaim(const std::vector<InstanceDriver *> &instances, ba
     callbacks_->report(
         instance->plan().name,
         fmt::format("{} succeeds again and no other node has taken over: becoming master at once", script_));
-    instance->apply({.what = RouterInput::What::reclaim, .at = now});
+    instance->apply(input::Reclaim{}, now);
   }
 }
 

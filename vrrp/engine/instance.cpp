@@ -195,8 +195,9 @@ void Instance::on_advert(const HeardAdvert &advert, const Arrival &arrival,
 
 // Records the input for reports.
 
-void Instance::on_input(const Router &router, const RouterInput &input) {
-  dependencies_.inputs.add(plan().name, recorded_, router, input, counters_.adverts_received + counters_.adverts_sent);
+void Instance::on_input(const Router &router, const RouterInput &input, base::Instant at) {
+  dependencies_.inputs.add(plan().name, recorded_, router, input, at,
+                           counters_.adverts_received + counters_.adverts_sent);
 }
 
 void Instance::on_decision(const Explain &decision, base::Instant at) {
@@ -242,7 +243,7 @@ void Instance::finish_reset(const EndedConnections &connections) {
 
 void Instance::apply_binding(const Binding &binding) {
   const bool fell_silent = port_.apply_binding(binding);
-  router().set_own_address(port_.source());
+  router().apply(input::SetOwnAddress{port_.source()});
   if (fell_silent && plan().unicast()) forget_neighbours(dependencies_.netlink, binding.link->index, plan().peers);
 }
 

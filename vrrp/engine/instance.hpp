@@ -216,7 +216,7 @@ class Instance final : public InstanceDriver,
   void on_advert(const HeardAdvert &advert, const Arrival &arrival,
                  const std::optional<base::IpAddress> &missing) override;
   void on_rejected(const Rejection &rejection, const Arrival &arrival, bool is_of_master) override;
-  void on_input(const Router &router, const RouterInput &input) override;
+  void on_input(const Router &router, const RouterInput &input, base::Instant at) override;
   void on_decision(const Explain &decision, base::Instant at) override;
   void report_faults(const FaultSet &faults);
   void on_second_master_advert(const base::IpAddress &sender, std::string_view how, base::Instant now);

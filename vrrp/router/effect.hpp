@@ -15,7 +15,7 @@
 
 namespace sempervivum::vrrp {
 
-/// `init`: before start() or while a tracker has not reported yet.
+/// `init`: before the start, or while a tracker has not reported yet.
 enum class State : std::uint8_t { init, backup, master, fault };
 inline constexpr std::size_t state_count = 4;
 /// Returns whether a router in this state takes part in elections.
@@ -58,7 +58,7 @@ struct Announce {
   bool is_refresh = false;
 };
 
-/// Run the instance's track scripts once, and call Router::confirm_scripts() if all pass.
+/// Run the instance's track scripts once, and apply input::ConfirmScripts if all pass.
 struct RunScripts {};
 
 /// The events for notify scripts, FIFOs and mail. `stop` and `deleted` end an instance. second_master

@@ -6,25 +6,23 @@
 namespace sempervivum::vrrp {
 
 void InputRecord::add(std::string_view name, Cursor &cursor, const Router &before, const RouterInput &input,
-                      std::uint64_t adverts) {
+                      base::Instant at, std::uint64_t adverts) {
   if (newer_.inputs.size() >= max_inputs || newer_.runs.size() >= max_runs) {
     older_ = std::exchange(newer_, {});
     ++number_;
   }
-  Entry entry{run_of(name, cursor, before), {input}};
-  auto &[stored, skipped_adverts, last] = entry.recorded;
   // An input without a time gets that of the previous one; the next timed input counts the adverts.
-  const bool timed = stored.at != base::Instant{};
-  if (!timed) stored.at = cursor.last_;
+  const bool timed = has_time(input);
+  RecordedInput recorded{.input = input, .at = timed ? at : cursor.last_};
   const auto renewed = before.renewed();
   if (timed && renewed && *renewed > cursor.last_) {
-    skipped_adverts =
+    recorded.adverts =
         static_cast<std::uint32_t>(std::max<std::uint64_t>(adverts - std::min(adverts, cursor.adverts_), 1));
-    last = std::min(*renewed, stored.at);
+    recorded.last_advert = std::min(*renewed, at);
   }
-  if (timed) cursor.last_ = stored.at;
+  cursor.last_ = recorded.at;
   cursor.adverts_ = adverts;
-  newer_.inputs.push_back(std::move(entry));
+  newer_.inputs.push_back({run_of(name, cursor, before), recorded});
 }
 
 std::uint32_t InputRecord::run_of(std::string_view name, Cursor &cursor, const Router &before) {

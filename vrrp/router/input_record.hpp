@@ -26,6 +26,7 @@ inline constexpr unsigned rules_revision = 3;
 /// An input, and a summary of the routine adverts before it: those of the current master, or our own.
 struct RecordedInput {
   RouterInput input;
+  base::Instant at{};
   /// The number of routine adverts since the previous input.
   std::uint32_t adverts = 0;
   base::Instant last_advert{};
@@ -54,7 +55,7 @@ class InputRecord {
   static constexpr std::size_t max_runs = 512;
 
   /// Records an input. `adverts` is the number of adverts that the router has received and sent so far.
-  void add(std::string_view name, Cursor &cursor, const Router &before, const RouterInput &input,
+  void add(std::string_view name, Cursor &cursor, const Router &before, const RouterInput &input, base::Instant at,
            std::uint64_t adverts);
   /// Returns the runs of all routers in the order in which they began.
   std::vector<RecordedRun> runs() const;

@@ -31,12 +31,12 @@ std::vector<ReplayedDecision> replay(const RecordedRun &run) {
   std::vector<ReplayedDecision> all;
   Router router{run.before};
   Effects effects;
-  for (const auto &[input, adverts, last] : run.inputs) {
+  for (const auto &[input, at, adverts, last] : run.inputs) {
     if (adverts > 0) skip_routine_adverts(router, last);
     effects.clear();
-    dispatch(router, input, effects);
+    dispatch(router, input, at, effects);
     for (const auto &effect : effects)
-      if (const auto *decision = std::get_if<Explain>(&effect)) all.push_back({input.at, *decision});
+      if (const auto *decision = std::get_if<Explain>(&effect)) all.push_back({at, *decision});
   }
   return all;
 }

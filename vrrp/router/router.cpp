@@ -10,7 +10,6 @@ namespace {
 using base::Duration;
 using base::Instant;
 using base::Priority;
-using What = RouterInput::What;
 
 }  // namespace
 
@@ -38,34 +37,35 @@ Duration Router::master_down_interval() const {
 
 // Inputs.
 
-void Router::start(bool ready, bool faulted, Instant now, Effects &effects) {
-  report({.what = What::start, .ready = ready, .faulted = faulted, .at = now});
+void Router::apply(const input::Start &input, Instant now, Effects &effects) {
+  report(input, now);
   vars_.started = true;
-  vars_.ready = ready;
-  vars_.faulted = faulted;
+  vars_.ready = input.ready;
+  vars_.faulted = input.faulted;
   const bool at_once =
-      ready && !faulted && starts_as_master() && vars_.may_become_master && now >= vars_.startup_delay_ends;
+      input.ready && !input.faulted && starts_as_master() && vars_.may_become_master && now >= vars_.startup_delay_ends;
   if (!at_once) effects.push_back(RemoveAddresses{});
   apply_flags({.now = now, .effects = effects});
 }
 
-void Router::set_ready(Instant now, Effects &effects) {
-  report({.what = What::ready, .at = now});
+void Router::apply(const input::SetReady &input, Instant now, Effects &effects) {
+  report(input, now);
   vars_.ready = true;
   apply_flags({.now = now, .effects = effects});
 }
 
-void Router::set_fault(bool faulted, Instant now, Effects &effects, Why why) {
-  report({.what = What::fault, .faulted = faulted, .why = why, .at = now});
-  vars_.faulted = faulted;
-  apply_flags({.now = now, .effects = effects, .why = why});
+void Router::apply(const input::SetFault &input, Instant now, Effects &effects) {
+  report(input, now);
+  vars_.faulted = input.faulted;
+  apply_flags({.now = now, .effects = effects, .why = input.why});
 }
 
-void Router::on_advert(const HeardAdvert &advert, Instant now, Effects &effects, Duration queued_for) {
-  Step step{.now = now, .effects = effects, .queued_for = queued_for};
+void Router::apply(const input::Advert &input, Instant now, Effects &effects) {
+  const auto &advert = input.heard;
+  Step step{.now = now, .effects = effects, .queued_for = input.queued_for};
   if (is_routine(advert, now)) return arm(Timer::master_down, now + routine_->wait, step);
   if (!accepts_advert(advert)) return;
-  if (should_record(advert, now)) report({.what = What::advert, .at = now, .advert = advert, .queued_for = queued_for});
+  if (should_record(advert, now)) report(input, now);
   vars_.knows_peer = advert.priority != base::resign_priority;
   count_peer(advert);
   if (now < vars_.startup_delay_ends) return;
@@ -74,70 +74,70 @@ void Router::on_advert(const HeardAdvert &advert, Instant now, Effects &effects,
   handle(rank(advert), step);
 }
 
-void Router::expire(Timer timer, Instant now, Effects &effects) {
+void Router::apply(const input::Expire &input, Instant now, Effects &effects) {
   static constexpr std::array<Input, timer_count> inputs{
       Input::advert_due,         Input::master_down,          Input::preempt_delay_over,
       Input::announce_again_due, Input::announce_refresh_due, Input::announce_lower_due,
   };
-  auto &deadline = deadline_of(timer);
+  auto &deadline = deadline_of(input.timer);
   if (deadline > now) return;
-  if (!is_steady_master(now) || has_missed_adverts(now)) report({.what = What::timer, .timer = timer, .at = now});
+  if (!is_steady_master(now) || has_missed_adverts(now)) report(input, now);
   const auto due = std::exchange(deadline, never);
-  handle(inputs[static_cast<std::size_t>(timer)], {.now = now, .effects = effects, .due = due});
+  handle(inputs[static_cast<std::size_t>(input.timer)], {.now = now, .effects = effects, .due = due});
 }
 
-void Router::set_priority(Priority effective, Instant now, Effects &effects) {
-  if (vars_.config.priority == base::owner_priority || effective == vars_.priority || in_graceful_stop()) return;
-  report({.what = What::priority, .at = now, .advert = {.sender = {}, .priority = effective, .interval = {}}});
+void Router::apply(const input::SetPriority &input, Instant now, Effects &effects) {
+  if (vars_.config.priority == base::owner_priority || input.effective == vars_.priority || in_graceful_stop()) return;
+  report(input, now);
   Step step{.now = now, .effects = effects};
-  const bool falls = effective < vars_.priority;
-  change_priority(effective, step);
+  const bool falls = input.effective < vars_.priority;
+  change_priority(input.effective, step);
   if (falls && vars_.config.fast_failover && is_steady_master(now)) advertise(step);
 }
 
-void Router::set_own_address(const base::IpAddress &address) {
-  if (vars_.own_address == address) return;
-  report({.what = What::source, .advert = {.sender = address, .priority = {}, .interval = {}}});
-  vars_.own_address = address;
+void Router::apply(const input::SetOwnAddress &input) {
+  if (vars_.own_address == input.address) return;
+  report(input);
+  vars_.own_address = input.address;
   routine_.reset();
 }
 
-void Router::set_may_become_master(bool open) {
-  if (vars_.may_become_master != open) report({.what = What::gate, .may_become_master = open});
-  vars_.may_become_master = open;
+void Router::apply(const input::SetMayBecomeMaster &input) {
+  if (vars_.may_become_master != input.allowed) report(input);
+  vars_.may_become_master = input.allowed;
 }
 
-void Router::lose_master(Instant now, Effects &effects) {
-  report({.what = What::master_lost, .at = now});
+void Router::apply(const input::LoseMaster &input, Instant now, Effects &effects) {
+  report(input, now);
   handle(Input::master_lost, {.now = now, .effects = effects});
 }
 
-void Router::yield(Instant now, Effects &effects, Why why, bool returns_soon) {
-  report({.what = What::yield, .returns_soon = returns_soon, .why = why, .at = now});
+void Router::apply(const input::Yield &input, Instant now, Effects &effects) {
+  report(input, now);
   const bool was_steady = is_steady_master(now);
-  Step step{.now = now, .effects = effects, .why = why};
+  Step step{.now = now, .effects = effects, .why = input.why};
   handle(Input::yield, step);
-  if (returns_soon && was_steady) arm(Timer::master_down, now + skew_time(), step);
+  if (input.returns_soon && was_steady) arm(Timer::master_down, now + skew_time(), step);
 }
 
-void Router::join_master(Instant now, Effects &effects) {
-  report({.what = What::join_master, .at = now});
+void Router::apply(const input::JoinMaster &input, Instant now, Effects &effects) {
+  report(input, now);
   handle(Input::join_master, {.now = now, .effects = effects});
 }
 
-void Router::join_backup(Instant now, Effects &effects) {
-  report({.what = What::join_backup, .at = now});
+void Router::apply(const input::JoinBackup &input, Instant now, Effects &effects) {
+  report(input, now);
   handle(Input::join_backup, {.now = now, .effects = effects});
 }
 
-void Router::join_announcement(Instant now, Effects &effects) {
-  report({.what = What::join_announcement, .at = now});
+void Router::apply(const input::JoinAnnouncement &input, Instant now, Effects &effects) {
+  report(input, now);
   handle(Input::join_announcement, {.now = now, .effects = effects});
 }
 
-void Router::stop(Event event, Instant now, Effects &effects) {
-  report({.what = What::stop, .event = event, .at = now});
-  handle(Input::stop, {.now = now, .effects = effects, .ending = event});
+void Router::apply(const input::Stop &input, Instant now, Effects &effects) {
+  report(input, now);
+  handle(Input::stop, {.now = now, .effects = effects, .ending = input.event});
 }
 
 void Router::handle(Input input, Step step) {

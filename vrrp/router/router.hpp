@@ -1,6 +1,6 @@
 /// The virtual router: RFC 9568 section 6.4 as a pure state machine.
 ///
-/// Time and events are arguments, and effects are returned as values. A Router has no clock or socket, and allocates
+/// Time and inputs are arguments, and effects are returned as values. A Router has no clock or socket, and allocates
 /// nothing in an election. One Router is one vrrp_instance. InstanceDriver drives it, in the daemon and in the
 /// simulation.
 ///
@@ -32,7 +32,7 @@
 ///
 /// With `fast_failover` a master advertises a lower priority at once, and a backup waits less (router_fast.cpp).
 ///
-/// RemoveAddresses is also the first effect of start() unless the router becomes master at once, because a previous run
+/// RemoveAddresses is also the first effect of Start unless the router becomes master at once, because a previous run
 /// may have left VIPs behind.
 #pragma once
 
@@ -51,150 +51,160 @@ namespace sempervivum::vrrp {
 
 class Router {
  public:
-  /// `own_address` is the source address of our adverts, for the tie-break; it
-  /// may be replaced by set_own_address() when the interface's changes.
+  /// `own_address` is the source address of our adverts, for the tie-break.
   Router(const RouterConfig &config, const base::IpAddress &own_address);
-  /// Restores a router from a snapshot.
-  explicit Router(RouterState snapshot) : vars_{std::move(snapshot)} {}
-  const RouterState &snapshot() const { return vars_; }
 
-  /// Sets the observer of inputs and decisions, which must outlive the router; null removes it.
-  void set_observer(RouterObserver *observer) { observer_ = observer; }
-  /// Returns when a master last advertised, or when a backup's master down timer started; nothing in other states.
-  std::optional<base::Instant> renewed() const;
+  // The state.
 
-  /// Implements vrrp_startup_delay; call it before start(). Adverts are ignored until `end`. From then on a backup
+  State state() const { return vars_.state; }
+  base::Priority priority() const { return vars_.priority; }
+  const RouterConfig &config() const { return vars_.config; }
+  /// Returns the current master; nothing in the states master and fault, and before the first advert.
+  const std::optional<HeardAdvert> &master() const { return vars_.master; }
+
+  // The start.
+
+  /// Implements vrrp_startup_delay; call it before the start. Adverts are ignored until `end`. From then on a backup
   /// waits its master down interval before it becomes master, or one advert interval if it starts_as_master().
   void set_startup_delay(base::Instant end) { vars_.startup_delay_ends = end; }
-
   /// Staggers the adverts of routers that become master together, so that one busy moment of the host cannot delay them
   /// all. The index `stagger_index` assigns the router to a batch. A later batch sends its second advert earlier, by
   /// less than half an interval, and keeps that phase.
   void set_stagger_index(std::uint16_t stagger_index) { vars_.stagger_index = stagger_index; }
-
-  /// Starts the protocol. `ready` is false while a weight-0 script has no result; the instance then stays in init or
-  /// fault until set_ready(). Before start(), adverts, timers, yield() and stop() are ignored, and setters produce no
-  /// effects.
-  void start(bool ready, bool faulted, base::Instant now, Effects &effects);
-  void set_ready(base::Instant now, Effects &effects);
-
-  /// Replaces start() after a handover: continues from `before`, with a master's VIPs still configured. The caller then
-  /// reports the health with set_fault().
+  /// Starts the protocol. A router that is not ready stays in init or fault until SetReady. Before its start a router
+  /// ignores adverts, timers, Yield and Stop, and the inputs that set a value have no effects.
+  void apply(const input::Start &input, base::Instant now, Effects &effects);
+  void apply(const input::SetReady &input, base::Instant now, Effects &effects);
+  /// Replaces Start after a handover: continues from `before`, with a master's VIPs still configured. The caller then
+  /// reports the health with SetFault.
   void resume(const RouterState &before, base::Instant now, Effects &effects);
+  bool started() const { return vars_.started; }
+  /// Returns whether it is an owner that becomes master at its start without an election.
+  bool starts_as_master() const { return is_owner() && !vars_.config.owner_starts_as_backup; }
 
-  /// `queued_for` is the time for which the advert has waited because the process did not run.
-  void on_advert(const HeardAdvert &advert, base::Instant now, Effects &effects, base::Duration queued_for = {});
-  /// Handles an expired timer. One that has since been cancelled or re-armed is ignored.
-  /// If needs_queued_adverts(), the caller first passes the adverts that have arrived.
-  void expire(Timer timer, base::Instant now, Effects &effects);
+  // The health and the host.
 
+  void apply(const input::SetFault &input, base::Instant now, Effects &effects);
+  /// An owner's priority of 255 never changes.
+  void apply(const input::SetPriority &input, base::Instant now, Effects &effects);
+  void apply(const input::SetOwnAddress &input);
+  /// While its link does not pass packets a backup does not take over (driver/link_waiter.hpp).
+  void apply(const input::SetLinkPasses &input, base::Instant now, Effects &effects);
+  bool awaits_link() const { return vars_.link_blocked_at != never; }
+  /// Steps down from master without a fault: resigns, removes the VIPs and waits for an election. Ignored in other
+  /// states.
+  void apply(const input::Yield &input, base::Instant now, Effects &effects);
+
+  // Adverts and timers.
+
+  void apply(const input::Advert &input, base::Instant now, Effects &effects);
+  /// A timer that has since been cancelled or re-armed is ignored. If needs_queued_adverts(), the caller first passes
+  /// the adverts that have arrived.
+  void apply(const input::Expire &input, base::Instant now, Effects &effects);
+  std::optional<base::Instant> deadline(Timer timer) const {
+    const auto at = vars_.deadlines[static_cast<std::size_t>(timer)];
+    return at == never ? std::nullopt : std::optional{at};
+  }
+  base::Duration skew_time() const;
+  base::Duration master_down_interval() const;
+
+  // Stalls (router_stall.cpp).
+
+  /// Returns when it last advertised as master, and when a peer can take over because no further advert has come.
+  base::Instant last_advertised() const { return vars_.stall_deadline - peer_down_interval(); }
+  base::Instant earliest_takeover() const { return vars_.stall_deadline; }
   /// Returns whether it is a master whose next timer decides by the adverts that have arrived.
   bool needs_queued_adverts(base::Instant now) const { return vars_.state == State::master && !is_steady_master(now); }
   /// Returns whether it is a master that has stalled and has found the advert of a successor. Its next timer makes it
   /// a backup.
   bool is_replaced() const { return vars_.state == State::master && vars_.successor.has_value(); }
+  /// Returns whether it is a master that sends no adverts until it knows that there is no other.
+  bool listens() const { return vars_.phase == MasterPhase::listening; }
+
+  // Early takeovers (router_fast.cpp).
 
   /// BFD has lost the master: a backup takes over after its skew time, unless an advert arrives first.
-  void lose_master(base::Instant now, Effects &effects);
-
-  /// While its link does not pass packets a backup does not take over (driver/link_waiter.hpp).
-  void set_link_passes(bool passes, base::Instant now, Effects &effects);
-  bool awaits_link() const { return vars_.link_blocked_at != never; }
-
+  void apply(const input::LoseMaster &input, base::Instant now, Effects &effects);
   /// Returns the time of the event that caused RunScripts, for as long as their result can shorten the wait.
   std::optional<base::Instant> scripts_wanted_at() const;
   /// Every track script has passed in a run that began at or after scripts_wanted_at().
-  void confirm_scripts(base::Instant now, Effects &effects);
+  void apply(const input::ConfirmScripts &input, base::Instant now, Effects &effects);
   /// Ends the wait of a backup that was master until a moment ago, and has heard no other router since.
-  void reclaim(base::Instant now, Effects &effects);
+  void apply(const input::Reclaim &input, base::Instant now, Effects &effects);
 
-  /// Sets the effective priority (1..254). An owner's 255 never changes.
-  void set_priority(base::Priority effective, base::Instant now, Effects &effects);
-  /// `why` is Why::faulted, or Why::group_faulted if the fault is another member's.
-  void set_fault(bool faulted, base::Instant now, Effects &effects, Why why = Why::faulted);
-  void set_own_address(const base::IpAddress &address);
+  // Sync groups (sync_group.hpp).
 
-  /// Steps down from master without a fault: resigns, removes the VIPs and waits for a full election. Ignored in other
-  /// states. `why` is Why::yielded, or Why::group_left if another member stepped down. With `returns_soon` it waits
-  /// only its skew time, as its backups do after the resignation, so that the best router is master again.
-  void yield(base::Instant now, Effects &effects, Why why = Why::yielded, bool returns_soon = false);
-
-  // For sync groups.
-
-  /// Sets whether the router may become master. If not, it stays backup and sets wants_master() instead. This also
-  /// applies to an owner.
-  void set_may_become_master(bool open);
+  /// A router that may not become master stays backup, and sets wants_master() instead. This also applies to an owner.
+  void apply(const input::SetMayBecomeMaster &input);
   /// Returns whether this backup would have taken over, and has accepted no master since.
   bool wants_master() const { return vars_.wants_master; }
-  /// Returns whether it is an owner that becomes master at its start without an election.
-  bool starts_as_master() const { return is_owner() && !vars_.config.owner_starts_as_backup; }
-  bool started() const { return vars_.started; }
   /// Goes from backup to master with the group. Ignored in other states.
-  void join_master(base::Instant now, Effects &effects);
+  void apply(const input::JoinMaster &input, base::Instant now, Effects &effects);
   /// Goes from master to backup with the group, without resigning, because another node is already master. Ignored in
   /// other states.
-  void join_backup(base::Instant now, Effects &effects);
+  void apply(const input::JoinBackup &input, base::Instant now, Effects &effects);
   /// Announces the VIPs because another member has heard a lower priority master. Ignored in other states.
-  void join_announcement(base::Instant now, Effects &effects);
+  void apply(const input::JoinAnnouncement &input, base::Instant now, Effects &effects);
 
-  /// Stops the protocol; a master resigns. `event` is stop or deleted.
-  void stop(Event event, base::Instant now, Effects &effects);
-  /// Like stop(), but a master keeps its VIPs until a successor advertises (router_stop.cpp).
-  void stop_gracefully(Event event, base::Instant now, Effects &effects);
-  bool in_graceful_stop() const { return vars_.phase == MasterPhase::stopping; }
+  // The switchover (router_switchover.cpp).
 
-  /// Begins a switchover. Once another router is master, this one is a held backup, or in fault with `for_fault`. If
-  /// none takes over, it stays master unless the switchover is forced.
-  void begin_switchover(const Switchover &switchover, base::Instant now, Effects &effects);
+  /// Once another router is master, this one is a held backup, or in fault with `for_fault`. If none takes over, it
+  /// stays master unless the switchover is forced.
+  void apply(const input::BeginSwitchover &input, base::Instant now, Effects &effects);
   /// Returns whether a switchover is under way: the master has resigned, and keeps its VIPs until a successor
   /// advertises.
   bool in_switchover() const { return vars_.phase == MasterPhase::switching_over; }
-  /// Returns whether an advert received now would end a switchover that is neither forced nor refused.
-  bool may_refuse_successor(base::Instant now) const;
-  /// Lets the switchover end in an ordinary backup, without a hold or a fault, because it is to be undone. It ends
-  /// no earlier than after `delay`.
-  void refuse_successor(base::Duration delay, base::Instant now);
-  /// Goes from backup to master at once, whatever nopreempt says. Ignored in other states.
-  void take_back(const HeardAdvert &successor, base::Instant now, Effects &effects);
   /// Returns the maximum time that another router needs to take over.
   base::Duration succession_time() const;
-  bool is_held_backup() const { return vars_.held; }
-  /// Returns whether, after a forced switchover, it must not take over until another router has been master.
-  bool awaits_other() const { return vars_.awaits_other; }
-  /// Restores the hold of a previous process. The router must not be master.
-  void restore_hold(bool awaits_other);
-  /// Ends the hold, so that the router preempts as configured. A switchover that is under way is cancelled.
-  void release_hold(base::Instant now, Effects &effects);
+  /// Returns whether an advert received now would end a switchover that is neither forced nor refused.
+  bool may_refuse_successor(base::Instant now) const;
+  /// Lets the switchover end in an ordinary backup, without a hold or a fault, because it is to be undone.
+  void apply(const input::RefuseSuccessor &input, base::Instant now, Effects &effects);
   /// Returns whether the sender of `master` would yield to an advert of ours with this priority.
   bool would_unseat(const HeardAdvert &master, base::Priority priority) const {
     return priority == master.priority ? vars_.own_address > master.sender : priority > master.priority;
   }
+  /// Goes from backup to master at once, whatever nopreempt says. Ignored in other states.
+  void apply(const input::TakeBack &input, base::Instant now, Effects &effects);
+
+  // The hold after a switchover, and the failback.
+
+  bool is_held_backup() const { return vars_.held; }
+  /// Returns whether, after a forced switchover, it must not take over until another router has been master.
+  bool awaits_other() const { return vars_.awaits_other; }
+  /// Restores the hold of a previous process. The router must not be master.
+  void apply(const input::RestoreHold &input);
+  /// Ends the hold, so that the router preempts as configured. A switchover that is under way is cancelled.
+  void apply(const input::ReleaseHold &input, base::Instant now, Effects &effects);
   /// Returns whether it is the backup of a master with a lower priority.
   bool outranks_master() const;
   /// Takes over at once if outranks_master().
-  void preempt(base::Instant now, Effects &effects);
+  void apply(const input::Preempt &input, base::Instant now, Effects &effects);
 
-  /// Applies a reload. The state and the timers are kept; deadlines that depend on changed values (interval, skew) move
-  /// by the difference. A new base priority shifts the effective one likewise; if weights clamp it, the caller follows
-  /// with set_priority().
-  void reconfigure(const RouterConfig &config, base::Instant now, Effects &effects);
+  // The reload (router_reload.cpp).
 
-  State state() const { return vars_.state; }
-  base::Priority priority() const { return vars_.priority; }
-  /// Returns whether it is a master that sends no adverts until it knows that there is no other.
-  bool listens() const { return vars_.phase == MasterPhase::listening; }
-  const RouterConfig &config() const { return vars_.config; }
-  std::optional<base::Instant> deadline(Timer timer) const {
-    const auto at = vars_.deadlines[static_cast<std::size_t>(timer)];
-    return at == never ? std::nullopt : std::optional{at};
-  }
-  /// Returns the current master; nothing in the states master and fault, and before the first advert.
-  const std::optional<HeardAdvert> &master() const { return vars_.master; }
-  /// Returns when it last advertised as master, and when a peer can take over because no further advert has come.
-  base::Instant last_advertised() const { return vars_.stall_deadline - peer_down_interval(); }
-  base::Instant earliest_takeover() const { return vars_.stall_deadline; }
-  base::Duration skew_time() const;
-  base::Duration master_down_interval() const;
+  /// The state and the timers are kept; deadlines that depend on changed values (interval, skew) move by the
+  /// difference. A new base priority shifts the effective one likewise; if weights clamp it, the caller follows with
+  /// SetPriority.
+  void apply(const input::Reconfigure &input, base::Instant now, Effects &effects);
+
+  // The stop (router_stop.cpp).
+
+  /// Stops the protocol; a master resigns.
+  void apply(const input::Stop &input, base::Instant now, Effects &effects);
+  /// Like Stop, but a master keeps its VIPs until a successor advertises.
+  void apply(const input::StopGracefully &input, base::Instant now, Effects &effects);
+  bool in_graceful_stop() const { return vars_.phase == MasterPhase::stopping; }
+
+  // Recording and replay (input_record.hpp).
+
+  /// Restores a router from a snapshot.
+  explicit Router(RouterState snapshot) : vars_{std::move(snapshot)} {}
+  const RouterState &snapshot() const { return vars_; }
+  /// Sets the observer of inputs and decisions, which must outlive the router; null removes it.
+  void set_observer(RouterObserver *observer) { observer_ = observer; }
+  /// Returns when a master last advertised, or when a backup's master down timer started; nothing in other states.
+  std::optional<base::Instant> renewed() const;
 
  private:
   /// An input as the rules see it. That of an advert depends on how its priority compares with ours; the handler breaks
@@ -251,8 +261,9 @@ class Router {
   using Handler = void (Router::*)(Step &);
   struct Rules;
 
-  void report(const RouterInput &input) const {
-    if (observer_ != nullptr) observer_->on_input(*this, input);
+  // From an input to its handler.
+  void report(const RouterInput &input, base::Instant now = {}) const {
+    if (observer_ != nullptr) observer_->on_input(*this, input, now);
   }
   bool should_record(const HeardAdvert &advert, base::Instant now) const;
   /// Returns whether it is a master in the normal phase that has not stalled. Its timers then decide nothing.
@@ -332,6 +343,7 @@ class Router {
   void listen_until(base::Instant end, Step &step);
   void listen_for_successor(Step &step);
 
+  // The graceful stop.
   bool awaits_successor() const { return in_graceful_stop() || in_switchover(); }
   /// An advert that was in flight when we resigned does not prove a takeover.
   bool is_successor(const Step &step) const { return step.now > vars_.resigned_at; }
@@ -340,6 +352,7 @@ class Router {
   void cut_hold_short(Step &step);
   void give_up(Step &step, Why why);
 
+  // The switchover.
   void set_held(bool held, Step &step);
   void stop_preempting(Step &step);
   void on_successor_advert(Step &step);
@@ -361,11 +374,12 @@ class Router {
   void change_priority(base::Priority effective, Step &step);
   void leave_master(Step &step);
 
-  // The steps of reconfigure().
+  // The reload.
   base::Priority rebased(base::Priority old_base) const;
   void move_refresh(base::Duration old_refresh, Step &step);
   void move_preempt_delay(base::Duration old_delay, Step &step);
 
+  // Bookkeeping and timers.
   bool has_learned_interval() const;
   void learn_master(const HeardAdvert &advert);
   base::Duration stagger() const;

@@ -96,12 +96,12 @@ bool Router::is_routine(const HeardAdvert &advert, Instant now) const {
 void Router::allow_preemption(Step &) { vars_.may_preempt = true; }
 
 // Each change restarts the master down timer. A link that passes packets at once does not delay the election.
-void Router::set_link_passes(bool passes, Instant now, Effects &effects) {
-  if (passes != awaits_link()) return;
-  report({.what = RouterInput::What::link_passes, .link_passes = passes, .at = now});
-  const auto blocked_at = std::exchange(vars_.link_blocked_at, passes ? never : now);
+void Router::apply(const input::SetLinkPasses &input, Instant now, Effects &effects) {
+  if (input.passes != awaits_link()) return;
+  report(input, now);
+  const auto blocked_at = std::exchange(vars_.link_blocked_at, input.passes ? never : now);
   const auto grace = std::min<Duration>(std::chrono::milliseconds{250}, master_down_interval() / 2);
-  if (vars_.state != State::backup || (passes && now - blocked_at <= grace)) return;
+  if (vars_.state != State::backup || (input.passes && now - blocked_at <= grace)) return;
   routine_.reset();
   vars_.resigned = false;
   vars_.wants_master = false;

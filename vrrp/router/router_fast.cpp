@@ -53,17 +53,17 @@ std::optional<base::Instant> Router::scripts_wanted_at() const {
   return vars_.scripts_wanted_at == never ? std::nullopt : std::optional{vars_.scripts_wanted_at};
 }
 
-void Router::confirm_scripts(base::Instant now, Effects &effects) {
+void Router::apply(const input::ConfirmScripts &input, base::Instant now, Effects &effects) {
   if (vars_.state != State::backup || !scripts_wanted_at()) return;
-  report({.what = RouterInput::What::scripts_pass, .at = now});
+  report(input, now);
   Step step{.now = now, .effects = effects};
   shorten_wait(step);
 }
 
 // The takeover is left to the timer, so that a sync group, a hold and --await-link keep their say.
-void Router::reclaim(base::Instant now, Effects &effects) {
+void Router::apply(const input::Reclaim &input, base::Instant now, Effects &effects) {
   if (vars_.state != State::backup) return;
-  report({.what = RouterInput::What::reclaim, .at = now});
+  report(input, now);
   routine_.reset();
   Step step{.now = now, .effects = effects};
   arm(Timer::master_down, now, step);

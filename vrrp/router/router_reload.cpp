@@ -13,18 +13,17 @@ using base::Priority;
 
 }  // namespace
 
-void Router::reconfigure(const RouterConfig &config, Instant now, Effects &effects) {
-  if (observer_ != nullptr)
-    report({.what = RouterInput::What::reload, .at = now, .config = std::make_shared<const RouterConfig>(config)});
+void Router::apply(const input::Reconfigure &input, Instant now, Effects &effects) {
+  report(input, now);
   Step step{.now = now, .effects = effects};
   routine_.reset();
   const auto waited = down_wait();
   const auto waited_for = peer_down_interval();
   const auto silent_for = max_advert_gap();
-  const auto old = std::exchange(vars_.config, config);
+  const auto old = std::exchange(vars_.config, input.config);
   vars_.conflict.reset();
   // An owner cannot be held.
-  if (config.priority == base::owner_priority) vars_.held = vars_.awaits_other = false;
+  if (input.config.priority == base::owner_priority) vars_.held = vars_.awaits_other = false;
   if (!has_learned_interval()) vars_.master_interval = vars_.config.advert_interval;
   const auto priority = std::exchange(vars_.priority, rebased(old.priority));
   shift(Timer::master_down, down_wait() - waited, step);

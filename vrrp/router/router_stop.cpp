@@ -7,9 +7,9 @@ namespace sempervivum::vrrp {
 using base::Instant;
 
 /// A listening or stalled master cannot know whether a peer has the VIPs, so it stops at once.
-void Router::stop_gracefully(Event event, Instant now, Effects &effects) {
-  report({.what = RouterInput::What::stop_gracefully, .event = event, .at = now});
-  Step step{.now = now, .effects = effects, .ending = event};
+void Router::apply(const input::StopGracefully &input, Instant now, Effects &effects) {
+  report(input, now);
+  Step step{.now = now, .effects = effects, .ending = input.event};
   if (!in_switchover() && !is_steady_master(now)) return handle(Input::stop, step);
   routine_.reset();
   // A master in a switchover has already sent priority 0.
@@ -17,7 +17,7 @@ void Router::stop_gracefully(Event event, Instant now, Effects &effects) {
   disarm_all(step);
   arm(Timer::advert, now + vars_.config.stop_hold, step);
   vars_.phase = MasterPhase::stopping;
-  vars_.ending = event;
+  vars_.ending = input.event;
   vars_.resigned_at = now;
   explain(step, Why::awaiting_successor, vars_.state);
 }

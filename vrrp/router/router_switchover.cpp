@@ -16,16 +16,16 @@ using base::Instant;
 /// The successor first waits its skew time, which is at most an interval (v3) or a second (v2).
 Duration Router::succession_time() const { return vars_.config.advert_interval + std::chrono::seconds{1}; }
 
-void Router::begin_switchover(const Switchover &switchover, Instant now, Effects &effects) {
-  report({.what = RouterInput::What::begin_switchover, .at = now, .switchover = switchover});
+void Router::apply(const input::BeginSwitchover &input, Instant now, Effects &effects) {
+  report(input, now);
   if (in_graceful_stop()) return;
   if (in_switchover()) {
-    vars_.switchover.forced = vars_.switchover.forced || switchover.forced;
-    vars_.switchover.for_fault = vars_.switchover.for_fault || switchover.for_fault;
+    vars_.switchover.forced = vars_.switchover.forced || input.switchover.forced;
+    vars_.switchover.for_fault = vars_.switchover.for_fault || input.switchover.for_fault;
     return;
   }
   Step step{.now = now, .effects = effects, .why = Why::yielded};
-  if (!switchover.for_fault) set_held(true, step);
+  if (!input.switchover.for_fault) set_held(true, step);
   if (vars_.state == State::backup) return stop_preempting(step);
   // A master that is to listen after a stall must not advertise again, so it does not keep the VIPs.
   const bool may_advertise = vars_.state == State::master && !listens() && !vars_.config.timer_expired_backup;
@@ -33,9 +33,9 @@ void Router::begin_switchover(const Switchover &switchover, Instant now, Effects
   routine_.reset();
   effects.push_back(SendAdvert{base::resign_priority});
   disarm_all(step);
-  arm(Timer::advert, now + std::max(switchover.patience, succession_time()), step);
+  arm(Timer::advert, now + std::max(input.switchover.patience, succession_time()), step);
   vars_.phase = MasterPhase::switching_over;
-  vars_.switchover = switchover;
+  vars_.switchover = input.switchover;
   vars_.resigned_at = now;
   vars_.successor.reset();
   vars_.refused_until.reset();
@@ -73,20 +73,20 @@ bool Router::may_refuse_successor(Instant now) const {
   return in_switchover() && !vars_.switchover.forced && !vars_.refused_until && now > vars_.resigned_at;
 }
 
-void Router::refuse_successor(Duration delay, Instant now) {
-  report({.what = RouterInput::What::refuse_successor, .at = now, .delay = delay});
+void Router::apply(const input::RefuseSuccessor &input, Instant now, Effects &) {
+  report(input, now);
   routine_.reset();
-  vars_.refused_until = now + delay;
+  vars_.refused_until = now + input.delay;
   // This member of a sync group has switched over before another one refused.
   if (!in_switchover()) vars_.held = false;
 }
 
-void Router::take_back(const HeardAdvert &successor, Instant now, Effects &effects) {
+void Router::apply(const input::TakeBack &input, Instant now, Effects &effects) {
   if (vars_.state != State::backup) return;
-  report({.what = RouterInput::What::take_back, .at = now, .advert = successor});
+  report(input, now);
   routine_.reset();
-  Step step{.now = now, .effects = effects, .advert = &successor};
-  vars_.preempting = successor;
+  Step step{.now = now, .effects = effects, .advert = &input.successor};
+  vars_.preempting = input.successor;
   become_master(step, Why::successor_fails);
   vars_.preempting.reset();
 }
@@ -133,14 +133,14 @@ void Router::stay_master_after_switchover(Step &step) {
     resume_adverts(step);
 }
 
-void Router::restore_hold(bool awaits_other) {
-  report({.what = RouterInput::What::restore_hold, .awaits_other = awaits_other});
+void Router::apply(const input::RestoreHold &input) {
+  report(input);
   vars_.held = true;
-  vars_.awaits_other = awaits_other;
+  vars_.awaits_other = input.awaits_other;
 }
 
-void Router::release_hold(Instant now, Effects &effects) {
-  report({.what = RouterInput::What::release_hold, .at = now});
+void Router::apply(const input::ReleaseHold &input, Instant now, Effects &effects) {
+  report(input, now);
   if (in_switchover()) return handle(Input::join_master, {.now = now, .effects = effects});
   Step step{.now = now, .effects = effects};
   set_held(false, step);
@@ -151,9 +151,9 @@ bool Router::outranks_master() const {
   return vars_.state == State::backup && vars_.master && !vars_.resigned && vars_.master->priority < vars_.priority;
 }
 
-void Router::preempt(Instant now, Effects &effects) {
+void Router::apply(const input::Preempt &input, Instant now, Effects &effects) {
   if (!outranks_master()) return;
-  report({.what = RouterInput::What::preempt, .at = now});
+  report(input, now);
   vars_.preempting = vars_.master;
   handle(Input::join_master, {.now = now, .effects = effects});
 }

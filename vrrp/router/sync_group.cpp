@@ -27,28 +27,19 @@ bool starts_as_master(const SyncGroup::Member &member) { return member.router->s
 
 SyncGroup::SyncGroup(std::vector<Member> members, State state) : members_{std::move(members)}, state_{state} {}
 
-/// Passes an input to one member and collects its effects.
-template <class Input>
-void SyncGroup::pass(std::size_t member, GroupEffects &effects, Input input) {
-  scratch_.clear();
-  input(*members_[member].router, scratch_);
-  for (const auto &effect : scratch_) effects.push_back({member, effect});
+void SyncGroup::pass_to_all(const auto &input, Instant now, GroupEffects &effects) {
+  for (std::size_t member = 0; member < members_.size(); ++member) pass(member, input, now, effects);
 }
 
-/// Passes an input to the member that caused it, then to the others in list order.
-template <class Input>
-void SyncGroup::pass_to_all(std::size_t first, GroupEffects &effects, Input input) {
-  pass(first, effects, [&](Router &router, Effects &own) { input(router, own, true); });
+void SyncGroup::pass_to_others(std::size_t leader, const auto &input, Instant now, GroupEffects &effects) {
   for (std::size_t member = 0; member < members_.size(); ++member)
-    if (member != first) pass(member, effects, [&](Router &router, Effects &own) { input(router, own, false); });
+    if (member != leader) pass(member, input, now, effects);
 }
 
 // Inputs.
 
 void SyncGroup::start(Instant now, GroupEffects &effects) {
-  if (in_switchover())
-    for (std::size_t member = 0; member < members_.size(); ++member)
-      pass(member, effects, [&](Router &router, Effects &own) { router.release_hold(now, own); });
+  if (in_switchover()) pass_to_all(input::ReleaseHold{}, now, effects);
   const auto before = state_;
   const auto mark = effects.size();
   const bool masters = running_are_masters();
@@ -58,68 +49,52 @@ void SyncGroup::start(Instant now, GroupEffects &effects) {
   was_faulted_ = !is_running && std::ranges::any_of(members_, is_in_fault);
   const auto all = health();
   const bool is_ready = all.ready || is_running;
-  for (std::size_t member = 0; member < members_.size(); ++member)
-    pass(member, effects, [&](Router &router, Effects &own) {
-      if (!router.started()) return router.start(is_ready, all.faulted, now, own);
-      router.set_fault(all.faulted, now, own, members_[member].health.faulted ? Why::faulted : Why::group_faulted);
-      if (is_ready && !router.snapshot().ready) router.set_ready(now, own);
-    });
+  for (std::size_t member = 0; member < members_.size(); ++member) {
+    const auto &router = *members_[member].router;
+    if (!router.started()) {
+      pass(member, input::Start{.ready = is_ready, .faulted = all.faulted}, now, effects);
+      continue;
+    }
+    const auto why = members_[member].health.faulted ? Why::faulted : Why::group_faulted;
+    pass(member, input::SetFault{all.faulted, why}, now, effects);
+    if (is_ready && !router.snapshot().ready) pass(member, input::SetReady{}, now, effects);
+  }
   set_all_may_become_master(false);
   bring_together(masters, now, effects);
   notify_if_changed(before, mark, effects);
 }
 
-void SyncGroup::on_advert(std::size_t member, const HeardAdvert &advert, Instant now, GroupEffects &effects,
-                          base::Duration queued_for) {
+void SyncGroup::on_advert(std::size_t member, const input::Advert &advert, Instant now, GroupEffects &effects) {
   const auto before = members_[member].router->state();
   const auto mark = effects.size();
   const bool moves = in_switchover();
-  pass(member, effects, [&](Router &router, Effects &own) { router.on_advert(advert, now, own, queued_for); });
+  pass(member, advert, now, effects);
   if (moves) return continue_switchover(mark, now, effects);
   follow(member, before, now, effects);
   share_announcement(member, mark, now, effects);
 }
 
 // After a stall no member may advertise if another one has found a successor, so that one's timer goes first.
-void SyncGroup::expire(std::size_t member, Timer timer, Instant now, GroupEffects &effects) {
+void SyncGroup::expire(std::size_t member, const input::Expire &expiry, Instant now, GroupEffects &effects) {
   for (std::size_t other = 0; other < members_.size(); ++other)
-    if (other != member && members_[other].router->is_replaced()) expire_one(other, Timer::advert, now, effects);
-  expire_one(member, timer, now, effects);
+    if (other != member && members_[other].router->is_replaced()) expire_one(other, {Timer::advert}, now, effects);
+  expire_one(member, expiry, now, effects);
 }
 
-void SyncGroup::expire_one(std::size_t member, Timer timer, Instant now, GroupEffects &effects) {
+void SyncGroup::expire_one(std::size_t member, const input::Expire &expiry, Instant now, GroupEffects &effects) {
   auto &router = *members_[member].router;
   const auto before = router.state();
   const auto mark = effects.size();
   const bool moves = in_switchover();
-  router.set_may_become_master(all_want(member));
-  pass(member, effects, [&](Router &own, Effects &its) { own.expire(timer, now, its); });
-  router.set_may_become_master(false);
+  router.apply(input::SetMayBecomeMaster{all_want(member)});
+  pass(member, expiry, now, effects);
+  router.apply(input::SetMayBecomeMaster{false});
   if (moves) return continue_switchover(mark, now, effects);
   follow(member, before, now, effects);
 }
 
 // The masters of all members are one host, and the group would otherwise wait for its slowest member.
-void SyncGroup::lose_master(Instant now, GroupEffects &effects) {
-  for (std::size_t member = 0; member < members_.size(); ++member)
-    pass(member, effects, [&](Router &router, Effects &own) { router.lose_master(now, own); });
-}
-
-void SyncGroup::set_link_passes(std::size_t member, bool passes, Instant now, GroupEffects &effects) {
-  pass(member, effects, [&](Router &router, Effects &own) { router.set_link_passes(passes, now, own); });
-}
-
-void SyncGroup::confirm_scripts(std::size_t member, Instant now, GroupEffects &effects) {
-  pass(member, effects, [&](Router &router, Effects &own) { router.confirm_scripts(now, own); });
-}
-
-void SyncGroup::reclaim(std::size_t member, Instant now, GroupEffects &effects) {
-  pass(member, effects, [&](Router &router, Effects &own) { router.reclaim(now, own); });
-}
-
-void SyncGroup::set_priority(std::size_t member, base::Priority effective, Instant now, GroupEffects &effects) {
-  pass(member, effects, [&](Router &router, Effects &own) { router.set_priority(effective, now, own); });
-}
+void SyncGroup::lose_master(Instant now, GroupEffects &effects) { pass_to_all(input::LoseMaster{}, now, effects); }
 
 void SyncGroup::set_health(std::size_t member, const MemberHealth &fresh, Instant now, GroupEffects &effects) {
   const auto before = health();
@@ -130,26 +105,21 @@ void SyncGroup::set_health(std::size_t member, const MemberHealth &fresh, Instan
   if (before.ready != after.ready || before.faulted != after.faulted) apply_health(member, now, effects);
 }
 
-void SyncGroup::yield(std::size_t member, Instant now, GroupEffects &effects, bool returns_soon) {
-  pass_to_all(member, effects, [&](Router &router, Effects &own, bool is_cause) {
-    router.yield(now, own, is_cause ? Why::yielded : Why::group_left, returns_soon);
-  });
+void SyncGroup::yield(std::size_t member, const input::Yield &input, Instant now, GroupEffects &effects) {
+  pass(member, input, now, effects);
+  pass_to_others(member, input::Yield{Why::group_left, input.returns_soon}, now, effects);
   state_ = members_.front().router->state();
 }
 
-void SyncGroup::reconfigure(std::size_t member, const RouterConfig &config, Instant now, GroupEffects &effects) {
-  pass(member, effects, [&](Router &router, Effects &own) { router.reconfigure(config, now, own); });
-}
-
-void SyncGroup::stop(Event event, Instant now, GroupEffects &effects) {
-  pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.stop(event, now, own); });
+void SyncGroup::stop(const input::Stop &input, Instant now, GroupEffects &effects) {
+  pass_to_all(input, now, effects);
   state_ = State::init;
-  effects.push_back({std::nullopt, Notify{event}});
+  effects.push_back({std::nullopt, Notify{input.event}});
 }
 
-void SyncGroup::stop_gracefully(Event event, Instant now, GroupEffects &effects) {
-  ending_ = event;
-  pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.stop_gracefully(event, now, own); });
+void SyncGroup::stop_gracefully(const input::StopGracefully &input, Instant now, GroupEffects &effects) {
+  ending_ = input.event;
+  pass_to_all(input, now, effects);
   finish_if_all_stopped(effects);
 }
 
@@ -157,12 +127,12 @@ bool SyncGroup::in_switchover() const {
   return std::ranges::any_of(members_, [](const Member &member) { return member.router->in_switchover(); });
 }
 
-void SyncGroup::begin_switchover(const Switchover &switchover, Instant now, GroupEffects &effects) {
+void SyncGroup::begin_switchover(input::BeginSwitchover input, Instant now, GroupEffects &effects) {
   const auto before = state_;
   const auto mark = effects.size();
-  auto longest = switchover;
-  for (const auto &member : members_) longest.patience = std::max(longest.patience, member.router->succession_time());
-  pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.begin_switchover(longest, now, own); });
+  auto &patience = input.switchover.patience;
+  for (const auto &member : members_) patience = std::max(patience, member.router->succession_time());
+  pass_to_all(input, now, effects);
   if (!in_switchover()) notify_if_changed(before, mark, effects);
 }
 
@@ -171,33 +141,32 @@ void SyncGroup::begin_switchover(const Switchover &switchover, Instant now, Grou
 void SyncGroup::continue_switchover(std::size_t mark, Instant now, GroupEffects &effects) {
   const auto stays = [](const Member &member) { return is_master(member) && !member.router->in_switchover(); };
   if (std::ranges::any_of(members_, stays))
-    for (std::size_t member = 0; member < members_.size(); ++member)
-      pass(member, effects, [&](Router &router, Effects &own) {
-        router.set_fault(health().faulted, now, own);
-        router.join_master(now, own);
-      });
+    for (std::size_t member = 0; member < members_.size(); ++member) {
+      pass(member, input::SetFault{health().faulted}, now, effects);
+      pass(member, input::JoinMaster{}, now, effects);
+    }
   if (!in_switchover()) notify_if_changed(state_, mark, effects);
 }
 
-void SyncGroup::refuse_successor(base::Duration delay, Instant now, GroupEffects &effects) {
-  pass_to_all(0, effects, [&](Router &router, Effects &own, bool) {
-    router.refuse_successor(delay, now);
-    router.set_fault(health().faulted, now, own);
-  });
+void SyncGroup::refuse_successor(const input::RefuseSuccessor &input, Instant now, GroupEffects &effects) {
+  for (std::size_t member = 0; member < members_.size(); ++member) {
+    pass(member, input, now, effects);
+    pass(member, input::SetFault{health().faulted}, now, effects);
+  }
 }
 
-void SyncGroup::take_back(const HeardAdvert &successor, Instant now, GroupEffects &effects) {
+void SyncGroup::take_back(const input::TakeBack &input, Instant now, GroupEffects &effects) {
   const auto mark = effects.size();
-  pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.take_back(successor, now, own); });
+  pass_to_all(input, now, effects);
   notify_if_changed(state_, mark, effects);
 }
 
 void SyncGroup::fail_back(Instant now, GroupEffects &effects) {
   const auto before = state_;
   const auto mark = effects.size();
-  pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.release_hold(now, own); });
+  pass_to_all(input::ReleaseHold{}, now, effects);
   if (std::ranges::all_of(members_, [](const Member &member) { return member.router->outranks_master(); }))
-    pass_to_all(0, effects, [&](Router &router, Effects &own, bool) { router.preempt(now, own); });
+    pass_to_all(input::Preempt{}, now, effects);
   notify_if_changed(before, mark, effects);
 }
 
@@ -216,15 +185,10 @@ void SyncGroup::follow(std::size_t leader, State before, Instant now, GroupEffec
   if (ending_) return finish_if_all_stopped(effects);
   const auto group_before = state_;
   const auto mark = effects.size();
-  for (std::size_t member = 0; member < members_.size(); ++member) {
-    if (member == leader) continue;
-    pass(member, effects, [&](Router &router, Effects &own) {
-      if (after == State::master)
-        router.join_master(now, own);
-      else
-        router.join_backup(now, own);
-    });
-  }
+  if (after == State::master)
+    pass_to_others(leader, input::JoinMaster{}, now, effects);
+  else
+    pass_to_others(leader, input::JoinBackup{}, now, effects);
   notify_if_changed(group_before, mark, effects);
 }
 
@@ -232,29 +196,20 @@ void SyncGroup::follow(std::size_t leader, State before, Instant now, GroupEffec
 void SyncGroup::share_announcement(std::size_t leader, std::size_t mark, Instant now, GroupEffects &effects) {
   const auto heard = effects.begin() + static_cast<std::ptrdiff_t>(mark);
   if (members_[leader].router->state() != State::master || std::none_of(heard, effects.end(), is_announcement)) return;
-  for (std::size_t member = 0; member < members_.size(); ++member)
-    if (member != leader)
-      pass(member, effects, [&](Router &router, Effects &own) { router.join_announcement(now, own); });
+  pass_to_others(leader, input::JoinAnnouncement{}, now, effects);
 }
 
 /// Brings new members and those that ran before a reload into one state.
 void SyncGroup::bring_together(bool running_are_masters, Instant now, GroupEffects &effects) {
-  const bool join = all_want() || running_are_masters;
-  if (!join && !is_split()) return;
-  for (std::size_t member = 0; member < members_.size(); ++member)
-    pass(member, effects, [&](Router &router, Effects &own) {
-      if (join)
-        router.join_master(now, own);
-      else
-        router.yield(now, own, Why::group_left);
-    });
+  if (all_want() || running_are_masters)
+    pass_to_all(input::JoinMaster{}, now, effects);
+  else if (is_split())
+    pass_to_all(input::Yield{Why::group_left}, now, effects);
 }
 
 /// If one member has stalled and left master, the others go to backup too.
 void SyncGroup::reunite_as_backups(Instant now, GroupEffects &effects) {
-  if (!is_split()) return;
-  for (std::size_t member = 0; member < members_.size(); ++member)
-    pass(member, effects, [&](Router &router, Effects &own) { router.join_backup(now, own); });
+  if (is_split()) pass_to_all(input::JoinBackup{}, now, effects);
 }
 
 void SyncGroup::apply_health(std::size_t cause, Instant now, GroupEffects &effects) {
@@ -262,10 +217,13 @@ void SyncGroup::apply_health(std::size_t cause, Instant now, GroupEffects &effec
   const auto mark = effects.size();
   const auto all = health();
   open_for_owners();
-  pass_to_all(cause, effects, [&](Router &router, Effects &own, bool is_cause) {
-    router.set_fault(all.faulted, now, own, is_cause ? Why::faulted : Why::group_faulted);
-    if (all.ready) router.set_ready(now, own);
-  });
+  const auto pass_health = [&](std::size_t member, Why why) {
+    pass(member, input::SetFault{all.faulted, why}, now, effects);
+    if (all.ready) pass(member, input::SetReady{}, now, effects);
+  };
+  pass_health(cause, Why::faulted);
+  for (std::size_t member = 0; member < members_.size(); ++member)
+    if (member != cause) pass_health(member, Why::group_faulted);
   set_all_may_become_master(false);
   reunite_as_backups(now, effects);
   notify_if_changed(before, mark, effects);
@@ -274,12 +232,12 @@ void SyncGroup::apply_health(std::size_t cause, Instant now, GroupEffects &effec
 /// In a graceful stop a fault ends only the member that has it.
 void SyncGroup::end_faulty(std::size_t member, Instant now, GroupEffects &effects) {
   if (!members_[member].health.faulted) return;
-  pass(member, effects, [&](Router &router, Effects &own) { router.set_fault(true, now, own); });
+  pass(member, input::SetFault{true}, now, effects);
   finish_if_all_stopped(effects);
 }
 
 void SyncGroup::set_all_may_become_master(bool open) {
-  for (const auto &member : members_) member.router->set_may_become_master(open);
+  for (const auto &member : members_) member.router->apply(input::SetMayBecomeMaster{open});
 }
 
 /// At its start a group of owners becomes master without waiting.

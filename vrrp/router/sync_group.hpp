@@ -19,10 +19,11 @@
 /// The group is notified after its members, except for backup or fault at the start. It is not notified when it yields
 /// to backup, because it normally returns to master.
 ///
-/// Pure, like Router. The members must outlive the group. Only set_own_address() may be called directly on a member's
-/// Router.
+/// Pure, like Router. The members must outlive the group. Only SetOwnAddress and the inputs that restore or end a hold
+/// may be applied directly to a member's Router.
 #pragma once
 
+#include <concepts>
 #include <cstddef>
 #include <optional>
 #include <vector>
@@ -51,6 +52,12 @@ struct MemberHealth {
   bool means_fault(bool was_fault) const { return faulted || (was_fault && !ready); }
 };
 
+/// These inputs never change the state of a router.
+template <class T>
+concept KeepsState =
+    std::same_as<T, input::SetPriority> || std::same_as<T, input::SetLinkPasses> ||
+    std::same_as<T, input::ConfirmScripts> || std::same_as<T, input::Reclaim> || std::same_as<T, input::Reconfigure>;
+
 class SyncGroup {
  public:
   /// The constructor takes at least one member, in the order of the configuration. After a reload, its `state` is the
@@ -65,32 +72,29 @@ class SyncGroup {
   /// masters without waiting for their trackers; if the running members differ, all go to backup.
   void start(base::Instant now, GroupEffects &effects);
 
-  // The inputs of Router, for one member.
-  void on_advert(std::size_t member, const HeardAdvert &advert, base::Instant now, GroupEffects &effects,
-                 base::Duration queued_for = {});
-  void expire(std::size_t member, Timer timer, base::Instant now, GroupEffects &effects);
-  void lose_master(base::Instant now, GroupEffects &effects);
-  void set_link_passes(std::size_t member, bool passes, base::Instant now, GroupEffects &effects);
-  void confirm_scripts(std::size_t member, base::Instant now, GroupEffects &effects);
-  void reclaim(std::size_t member, base::Instant now, GroupEffects &effects);
-  void set_priority(std::size_t member, base::Priority effective, base::Instant now, GroupEffects &effects);
+  // The inputs of one member.
+  void on_advert(std::size_t member, const input::Advert &advert, base::Instant now, GroupEffects &effects);
+  void expire(std::size_t member, const input::Expire &expiry, base::Instant now, GroupEffects &effects);
   void set_health(std::size_t member, const MemberHealth &health, base::Instant now, GroupEffects &effects);
-  void yield(std::size_t member, base::Instant now, GroupEffects &effects, bool returns_soon = false);
-  void reconfigure(std::size_t member, const RouterConfig &config, base::Instant now, GroupEffects &effects);
+  void yield(std::size_t member, const input::Yield &input, base::Instant now, GroupEffects &effects);
+  /// Passes on an input that the other members need not follow.
+  void forward(std::size_t member, const KeepsState auto &input, base::Instant now, GroupEffects &effects) {
+    pass(member, input, now, effects);
+  }
 
-  /// Stops all members, then the group. `event` is stop or deleted.
-  void stop(Event event, base::Instant now, GroupEffects &effects);
+  // The inputs of all members.
+  void lose_master(base::Instant now, GroupEffects &effects);
+  /// Stops all members, then the group.
+  void stop(const input::Stop &input, base::Instant now, GroupEffects &effects);
   /// Each member stops when its VIPs have another master, and the group stops with the last member.
-  void stop_gracefully(Event event, base::Instant now, GroupEffects &effects);
-  // The inputs of Router, for all members.
-  void begin_switchover(const Switchover &switchover, base::Instant now, GroupEffects &effects);
+  void stop_gracefully(const input::StopGracefully &input, base::Instant now, GroupEffects &effects);
+  void begin_switchover(input::BeginSwitchover input, base::Instant now, GroupEffects &effects);
   /// Ends the hold after a manual failover, and takes over at once if every member has a higher priority than its
   /// master.
   void fail_back(base::Instant now, GroupEffects &effects);
-  /// See Router::refuse_successor. Members that have already left for a fault become backup.
-  void refuse_successor(base::Duration delay, base::Instant now, GroupEffects &effects);
-  /// See Router::take_back.
-  void take_back(const HeardAdvert &successor, base::Instant now, GroupEffects &effects);
+  /// Members that have already left for a fault become backup.
+  void refuse_successor(const input::RefuseSuccessor &input, base::Instant now, GroupEffects &effects);
+  void take_back(const input::TakeBack &input, base::Instant now, GroupEffects &effects);
 
   State state() const { return state_; }
   /// Returns whether any member still waits for its successor.
@@ -98,11 +102,15 @@ class SyncGroup {
   std::size_t size() const { return members_.size(); }
 
  private:
-  template <class Input>
-  void pass(std::size_t member, GroupEffects &effects, Input input);
-  template <class Input>
-  void pass_to_all(std::size_t first, GroupEffects &effects, Input input);
-  void expire_one(std::size_t member, Timer timer, base::Instant now, GroupEffects &effects);
+  /// Passes an input to one member, and collects its effects.
+  void pass(std::size_t member, const auto &input, base::Instant now, GroupEffects &effects) {
+    scratch_.clear();
+    members_[member].router->apply(input, now, scratch_);
+    for (const auto &effect : scratch_) effects.push_back({member, effect});
+  }
+  void pass_to_all(const auto &input, base::Instant now, GroupEffects &effects);
+  void pass_to_others(std::size_t leader, const auto &input, base::Instant now, GroupEffects &effects);
+  void expire_one(std::size_t member, const input::Expire &expiry, base::Instant now, GroupEffects &effects);
   void follow(std::size_t leader, State before, base::Instant now, GroupEffects &effects);
   void share_announcement(std::size_t leader, std::size_t mark, base::Instant now, GroupEffects &effects);
   void bring_together(bool running_are_masters, base::Instant now, GroupEffects &effects);

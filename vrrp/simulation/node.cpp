@@ -89,7 +89,7 @@ void Node::begin(const std::vector<vrrp::RouterState> &inherited, const std::vec
   commands_->restore(stored_overrides_, now_);
   for (std::size_t at = 0; at < plan_->instances.size(); ++at) {
     auto &one = instances_.emplace_back(*this, at);
-    one.router().set_own_address(sources_[at]);
+    one.router().apply(vrrp::input::SetOwnAddress{sources_[at]});
     one.router().set_observer(observer_);
     one.router().set_startup_delay(startup_delay_ends_);
     if (!inherited.empty() && inherited[at].state != State::init) {
@@ -264,8 +264,8 @@ void Node::set_fault(const vrrp::Fault &fault, bool there, Instant now) {
   update_health(now);
 }
 
-void Node::dispatch(std::size_t instance, const vrrp::RouterInput &input) {
-  handle(input.at, [&] { instances_[instance].apply(input); });
+void Node::dispatch(std::size_t instance, const vrrp::RouterInput &input, Instant now) {
+  handle(now, [&] { instances_[instance].apply(input, now); });
 }
 
 vrrp::Health Node::evaluate_health(std::size_t instance) const {

@@ -100,7 +100,7 @@ class Node {
   /// Adds or removes a further fault of all instances. It survives a restart of the daemon.
   void set_fault(const vrrp::Fault &fault, bool there, base::Instant now);
   /// Passes any other input to a router.
-  void dispatch(std::size_t instance, const vrrp::RouterInput &input);
+  void dispatch(std::size_t instance, const vrrp::RouterInput &input, base::Instant now);
   /// Applies changes that the caller has made to the instances of the plan.
   void reload(base::Instant now);
 

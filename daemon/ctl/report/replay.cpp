@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <utility>
+#include <variant>
 
 #include "base/expected.hpp"
 #include "daemon/api/json.hpp"
@@ -32,18 +33,17 @@ constexpr double time_tolerance = 1e-3;
 
 /// Whether a decision was made during the last recorded run of its router.
 bool is_covered(const Report &report, const EventRecord &decision) {
-  using What = vrrp::RouterInput::What;
   const auto recording =
       std::ranges::find(report.runs.rbegin(), report.runs.rend(), decision.name, &vrrp::RecordedRun::name);
   if (recording == report.runs.rend()) return false;
   // A router that resumes after a handover leaves INIT without an input, and a new recording begins after that.
-  const auto is_start = [](const vrrp::RecordedInput &one) { return one.input.what == What::start; };
+  const auto is_start = [](const vrrp::RecordedInput &one) {
+    return std::holds_alternative<vrrp::input::Start>(one.input);
+  };
   if (!recording->before.started && std::ranges::none_of(recording->inputs, is_start)) return false;
   if (decision.from == vrrp::State::init && recording->before.state != vrrp::State::init) return false;
-  const auto first = std::ranges::find_if(recording->inputs, [](const vrrp::RecordedInput &one) {
-    return one.input.what != What::source && one.input.what != What::gate && one.input.what != What::restore_hold;
-  });
-  return first != recording->inputs.end() && decision.at >= seconds(first->input.at) - time_tolerance;
+  const auto first = std::ranges::find_if(recording->inputs, vrrp::has_time, &vrrp::RecordedInput::input);
+  return first != recording->inputs.end() && decision.at >= seconds(first->at) - time_tolerance;
 }
 
 bool reproduces(const vrrp::ReplayedDecision &replayed, const EventRecord &recorded) {

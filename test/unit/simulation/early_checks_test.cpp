@@ -42,7 +42,7 @@ class Bench final : private EffectsBuffer, public vrrp::InstanceDriver {
   explicit Bench(State state) : InstanceDriver{pair_of("").instance({1, 0}), effects} {
     set_initial_health(health_of(100, 100), now);
     start(now);
-    if (state == State::master) apply({.what = vrrp::RouterInput::What::join_master, .at = now});
+    if (state == State::master) apply(vrrp::input::JoinMaster{}, now);
     if (state == State::backup) hear_priority(150);
     checks.on_state_change(now);
     checks.update(now);

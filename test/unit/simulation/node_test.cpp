@@ -114,9 +114,9 @@ TEST_CASE("inputs can be injected into a router, and a node ends with its last r
   Node node{plans[0].nodes[0].plan, {own}};
   node.start(start);
   run(node, start + 5s);
-  node.dispatch(0, {.what = vrrp::RouterInput::What::yield, .at = start + 5s});
+  node.dispatch(0, vrrp::input::Yield{}, start + 5s);
   CHECK(node.state(0) == State::backup);
-  node.dispatch(0, {.what = vrrp::RouterInput::What::stop, .at = start + 6s});
+  node.dispatch(0, vrrp::input::Stop{}, start + 6s);
   CHECK_FALSE(node.is_running());
 }
 

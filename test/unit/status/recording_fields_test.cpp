@@ -1,11 +1,12 @@
 // Checks that a recording stores every member of a router's state and inputs. The members are found by reflection, so
 // a new one fails here until it has a key.
+#include <boost/mp11/algorithm.hpp>
 #include <boost/pfr/core.hpp>
 #include <chrono>
 #include <cstddef>
-#include <memory>
 #include <set>
 #include <type_traits>
+#include <variant>
 #include <vector>
 
 #include "catch.hpp"
@@ -25,6 +26,8 @@ void for_each_value(T &value, const Visit &visit) {
     for_each_value(value.has_value() ? *value : value.emplace(), visit);
   } else if constexpr (requires { value.begin(); }) {
     for (auto &element : value) for_each_value(element, visit);
+  } else if constexpr (std::is_same_v<T, RouterInput>) {
+    std::visit([&](auto &input) { for_each_value(input, visit); }, value);
   } else if constexpr (std::is_aggregate_v<T>) {
     boost::pfr::for_each_field(value, [&](auto &member, std::size_t member_index) {
       CAPTURE(member_index);
@@ -45,23 +48,22 @@ T other_than(const T &value) {
     return std::chrono::hours{7};
   else if constexpr (std::is_same_v<T, vrrp::Why>)
     return vrrp::Why::group_faulted;
-  else if constexpr (std::is_same_v<T, std::shared_ptr<const vrrp::RouterConfig>>)
-    return std::make_shared<const vrrp::RouterConfig>();
   else if constexpr (std::is_class_v<T>)
     return T{other_than(value.value())};
   else
     return static_cast<T>(static_cast<unsigned>(value) ^ 1U);
 }
 
-/// Checks that `write` returns another text after each value of `record` has changed, except for those in `exempt`.
-template <class Record, class Write>
-void check_every_value(Record &record, const std::set<const void *> &exempt, const Write &write) {
+/// Checks that the text of `runs` changes with each value of their part `record`, except for those in `exempt`.
+template <class Record>
+void check_every_value(Record &record, const std::set<const void *> &exempt,
+                       const std::vector<vrrp::RecordedRun> &runs) {
   for_each_value(record, [](const auto &) {});
-  const auto before = write();
+  const auto before = daemon::to_lines(runs, {});
   for_each_value(record, [&](auto &value) {
     const auto original = value;
     value = other_than(value);
-    const bool is_recorded = write() != before;
+    const bool is_recorded = daemon::to_lines(runs, {}) != before;
     CHECK(is_recorded != exempt.contains(&value));
     value = original;
   });
@@ -76,21 +78,19 @@ TEST_CASE("a recording stores every member of a router's state and configuration
   router.phase = vrrp::MasterPhase::switching_over;
   // These two select a notification and the time of a GARP, which a replay does not compare.
   const std::set<const void *> exempt{&router.ending, &router.next_burst.emplace()};
-  check_every_value(router, exempt, [&] { return daemon::to_lines(runs, {}); });
+  check_every_value(router, exempt, runs);
 }
 
-TEST_CASE("a recording stores every member of an input for some kind of input") {
-  vrrp::RecordedInput recorded{.input = {}, .adverts = 2};
-  const auto write_as_every_kind = [&] {
+TEST_CASE("a recording stores every member of each kind of input") {
+  boost::mp11::mp_for_each<RouterInput>([]<class Input>(const Input &kind) {
+    CAPTURE(Input::name);
     std::vector<vrrp::RecordedRun> runs(1);
-    auto &inputs = runs.front().inputs;
-    inputs.assign(vrrp::router_input_count + 1, recorded);
-    for (std::size_t kind = 0; kind < vrrp::router_input_count; ++kind)
-      inputs[kind].input.what = static_cast<RouterInput::What>(kind);
-    return daemon::to_lines(runs, {});
-  };
-  // The event only selects the notification of a stop, which a replay does not compare.
-  check_every_value(recorded, {&recorded.input.event}, write_as_every_kind);
+    auto &recorded = runs.front().inputs.emplace_back(vrrp::RecordedInput{.input = kind, .adverts = 2});
+    std::set<const void *> exempt;
+    // The event only selects the notification of a stop, which a replay does not compare.
+    if constexpr (requires { kind.event; }) exempt.insert(&std::get<Input>(recorded.input).event);
+    check_every_value(recorded, exempt, runs);
+  });
 }
 
 }  // namespace recording_fields_test

@@ -23,8 +23,8 @@ const base::Instant beginning{1h};
 const base::Instant epoch = beginning - 1'797'000'000s;
 
 struct Recorder final : vrrp::RouterObserver {
-  void on_input(const vrrp::Router &router, const RouterInput &input) override {
-    record.add("VI_1", cursor, router, input, 0);
+  void on_input(const vrrp::Router &router, const RouterInput &input, base::Instant at) override {
+    record.add("VI_1", cursor, router, input, at, 0);
   }
   void on_decision(const vrrp::Explain &, base::Instant) override {}
 
@@ -41,29 +41,29 @@ std::vector<vrrp::RecordedRun> full_run() {
   vrrp::Effects effects;
   auto now = beginning;
   const auto next = [&] { return now += 500ms; };
-  router.set_priority(base::Priority{90}, now, effects);
-  router.start(false, false, next(), effects);
-  router.set_ready(next(), effects);
-  router.on_advert({rival, base::Priority{120}, 1s}, next(), effects);
-  router.on_advert({rival, base::Priority{120}, 1s}, next(), effects);
-  router.lose_master(next(), effects);
-  router.set_may_become_master(false);
-  router.set_may_become_master(true);
+  router.apply(vrrp::input::SetPriority{base::Priority{90}}, now, effects);
+  router.apply(vrrp::input::Start{.ready = false, .faulted = false}, next(), effects);
+  router.apply(vrrp::input::SetReady{}, next(), effects);
+  router.apply(vrrp::input::Advert{{rival, base::Priority{120}, 1s}}, next(), effects);
+  router.apply(vrrp::input::Advert{{rival, base::Priority{120}, 1s}}, next(), effects);
+  router.apply(vrrp::input::LoseMaster{}, next(), effects);
+  router.apply(vrrp::input::SetMayBecomeMaster{false});
+  router.apply(vrrp::input::SetMayBecomeMaster{true});
   now += 10s;
-  router.expire(vrrp::Timer::master_down, now, effects);
-  router.expire(vrrp::Timer::master_down, now += 2s, effects);
+  router.apply(vrrp::input::Expire{vrrp::Timer::master_down}, now, effects);
+  router.apply(vrrp::input::Expire{vrrp::Timer::master_down}, now += 2s, effects);
   config.advert_interval = 2s;
-  router.reconfigure(config, next(), effects);
-  router.join_announcement(next(), effects);
-  router.yield(next(), effects, vrrp::Why::group_left);
-  router.join_master(next(), effects);
-  router.join_backup(next(), effects);
-  router.set_fault(true, next(), effects, vrrp::Why::group_faulted);
-  router.set_fault(false, next(), effects);
-  router.set_own_address(rival);
-  router.join_master(next(), effects);
-  router.stop_gracefully(vrrp::Event::stop, next(), effects);
-  router.stop(vrrp::Event::deleted, next(), effects);
+  router.apply(vrrp::input::Reconfigure{config}, next(), effects);
+  router.apply(vrrp::input::JoinAnnouncement{}, next(), effects);
+  router.apply(vrrp::input::Yield{vrrp::Why::group_left}, next(), effects);
+  router.apply(vrrp::input::JoinMaster{}, next(), effects);
+  router.apply(vrrp::input::JoinBackup{}, next(), effects);
+  router.apply(vrrp::input::SetFault{true, vrrp::Why::group_faulted}, next(), effects);
+  router.apply(vrrp::input::SetFault{false}, next(), effects);
+  router.apply(vrrp::input::SetOwnAddress{rival});
+  router.apply(vrrp::input::JoinMaster{}, next(), effects);
+  router.apply(vrrp::input::StopGracefully{}, next(), effects);
+  router.apply(vrrp::input::Stop{vrrp::Event::deleted}, next(), effects);
   return recorder.record.runs();
 }
 
@@ -94,7 +94,7 @@ TEST_CASE("a recorded history is read back unchanged") {
   const auto &read = report->runs.front();
   REQUIRE(read.inputs.size() == runs.front().inputs.size());
   for (std::size_t at = 0; at < read.inputs.size(); ++at)
-    CHECK(to_string(read.inputs[at].input.what) == to_string(runs.front().inputs[at].input.what));
+    CHECK(vrrp::input_name(read.inputs[at].input) == vrrp::input_name(runs.front().inputs[at].input));
   const auto first = replay(runs.front());
   CHECK(first.size() > 10);
   CHECK(to_text(replay(read), base::Instant{}) == to_text(first, epoch));
@@ -105,12 +105,12 @@ TEST_CASE("a forced failover without a successor is reproduced in a replay") {
   Recorder recorder;
   vrrp::Router router{vrrp::RouterConfig{}, own};
   vrrp::Effects effects;
-  router.start(true, false, beginning, effects);
-  router.join_master(beginning + 1s, effects);
+  router.apply(vrrp::input::Start{}, beginning, effects);
+  router.apply(vrrp::input::JoinMaster{}, beginning + 1s, effects);
   if (!told_before_the_record) router.set_observer(&recorder);
-  router.begin_switchover({.patience = 7s, .forced = true}, beginning + 1500ms, effects);
+  router.apply(vrrp::input::BeginSwitchover{{.patience = 7s, .forced = true}}, beginning + 1500ms, effects);
   router.set_observer(&recorder);
-  router.expire(vrrp::Timer::advert, router.deadline(vrrp::Timer::advert).value(), effects);
+  router.apply(vrrp::input::Expire{vrrp::Timer::advert}, router.deadline(vrrp::Timer::advert).value(), effects);
   REQUIRE(router.state() == vrrp::State::backup);
 
   const auto runs = recorder.record.runs();
@@ -123,15 +123,14 @@ TEST_CASE("a forced failover without a successor is reproduced in a replay") {
 }
 
 TEST_CASE("a takeover with --await-link and --fast-failover is reproduced from any point of the record") {
-  using What = RouterInput::What;
-  const std::vector<RouterInput> inputs{
-      {.what = What::start, .ready = true, .at = beginning},
-      {.what = What::link_passes, .link_passes = false, .at = beginning},
-      {.what = What::link_passes, .link_passes = true, .at = beginning + 1s},
-      {.what = What::advert, .at = beginning + 2s, .advert = {rival, base::Priority{150}, 1s}},
-      {.what = What::advert, .at = beginning + 2500ms, .advert = {rival, base::Priority{90}, 1s}},
-      {.what = What::scripts_pass, .at = beginning + 2510ms},
-      {.what = What::timer, .timer = vrrp::Timer::master_down, .at = beginning + 2540ms}};
+  const std::vector<vrrp::RecordedInput> inputs{
+      {vrrp::input::Start{.ready = true}, beginning},
+      {vrrp::input::SetLinkPasses{false}, beginning},
+      {vrrp::input::SetLinkPasses{true}, beginning + 1s},
+      {vrrp::input::Advert{{rival, base::Priority{150}, 1s}}, beginning + 2s},
+      {vrrp::input::Advert{{rival, base::Priority{90}, 1s}}, beginning + 2500ms},
+      {vrrp::input::ConfirmScripts{}, beginning + 2510ms},
+      {vrrp::input::Expire{vrrp::Timer::master_down}, beginning + 2540ms}};
   const auto first_recorded = GENERATE(range(std::size_t{0}, std::size_t{6}));
   Recorder recorder;
   vrrp::RouterConfig config;
@@ -140,7 +139,7 @@ TEST_CASE("a takeover with --await-link and --fast-failover is reproduced from a
   vrrp::Effects effects;
   for (std::size_t at = 0; at < inputs.size(); ++at) {
     if (at == first_recorded) router.set_observer(&recorder);
-    dispatch(router, inputs[at], effects);
+    dispatch(router, inputs[at].input, inputs[at].at, effects);
   }
   const auto report = read_report(report_of(daemon::to_lines(recorder.record.runs(), epoch)));
   REQUIRE(report);
@@ -159,10 +158,11 @@ TEST_CASE("a report keeps both the preempt delay and the deadline of its timer")
   vrrp::Effects effects;
   const vrrp::HeardAdvert lower{rival, base::Priority{50}, 1s};
   if (!timer_runs) router.set_observer(&recorder);
-  router.start(true, false, beginning, effects);
-  router.on_advert(lower, beginning + 1s, effects);
+  router.apply(vrrp::input::Start{}, beginning, effects);
+  router.apply(vrrp::input::Advert{lower}, beginning + 1s, effects);
   router.set_observer(&recorder);
-  router.expire(vrrp::Timer::master_down, router.deadline(vrrp::Timer::master_down).value(), effects);
+  router.apply(vrrp::input::Expire{vrrp::Timer::master_down}, router.deadline(vrrp::Timer::master_down).value(),
+               effects);
 
   const auto runs = recorder.record.runs();
   const auto report = read_report(report_of(daemon::to_lines(runs, epoch)));

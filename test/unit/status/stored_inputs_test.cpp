@@ -22,52 +22,48 @@ std::vector<RouterInput> all_inputs() {
   const auto address = base::IpAddress::parse("fe80::8").value();
   RouterConfig config;
   config.preempt_delay = 7s;
-  using What = RouterInput::What;
   return {
-      {.what = What::start, .ready = true, .faulted = false},
-      {.what = What::start, .ready = false, .faulted = true},
-      {.what = What::ready},
-      {.what = What::fault, .faulted = true, .why = Why::group_faulted},
-      {.what = What::fault, .faulted = false, .why = Why::faulted},
-      {.what = What::priority, .advert = {.sender = {}, .priority = base::Priority{90}, .interval = {}}},
-      {.what = What::source, .advert = {.sender = address, .priority = {}, .interval = {}}},
-      {.what = What::gate, .may_become_master = true},
-      {.what = What::gate, .may_become_master = false},
-      {.what = What::advert, .advert = advert},
-      {.what = What::advert, .advert = advert, .queued_for = 30ms},
-      {.what = What::timer, .timer = Timer::master_down},
-      {.what = What::timer, .timer = Timer::announce_lower},
-      {.what = What::master_lost},
-      {.what = What::yield, .returns_soon = true, .why = Why::yielded},
-      {.what = What::yield, .returns_soon = false, .why = Why::group_left},
-      {.what = What::join_master},
-      {.what = What::join_backup},
-      {.what = What::join_announcement},
-      {.what = What::stop, .event = Event::deleted},
-      {.what = What::stop_gracefully, .event = Event::stop},
-      {.what = What::reload, .config = std::make_shared<const RouterConfig>(config)},
-      {.what = What::begin_switchover, .switchover = {.patience = 5s, .forced = true}},
-      {.what = What::begin_switchover, .switchover = {.for_fault = true}},
-      {.what = What::release_hold},
-      {.what = What::preempt},
-      {.what = What::link_passes, .link_passes = true},
-      {.what = What::link_passes, .link_passes = false},
-      {.what = What::scripts_pass},
-      {.what = What::restore_hold, .awaits_other = true},
-      {.what = What::restore_hold, .awaits_other = false},
-      {.what = What::reclaim},
-      {.what = What::refuse_successor, .delay = 250ms},
-      {.what = What::take_back, .advert = advert},
+      input::Start{.ready = true, .faulted = false},
+      input::Start{.ready = false, .faulted = true},
+      input::SetReady{},
+      input::SetFault{true, Why::group_faulted},
+      input::SetFault{false, Why::faulted},
+      input::SetPriority{base::Priority{90}},
+      input::SetOwnAddress{address},
+      input::SetMayBecomeMaster{true},
+      input::SetMayBecomeMaster{false},
+      input::Advert{advert},
+      input::Advert{advert, 30ms},
+      input::Expire{Timer::master_down},
+      input::Expire{Timer::announce_lower},
+      input::LoseMaster{},
+      input::Yield{.returns_soon = true},
+      input::Yield{.why = Why::group_left, .returns_soon = false},
+      input::JoinMaster{},
+      input::JoinBackup{},
+      input::JoinAnnouncement{},
+      input::Stop{Event::deleted},
+      input::StopGracefully{},
+      input::Reconfigure{config},
+      input::BeginSwitchover{{.patience = 5s, .forced = true}},
+      input::BeginSwitchover{{.for_fault = true}},
+      input::ReleaseHold{},
+      input::Preempt{},
+      input::SetLinkPasses{true},
+      input::SetLinkPasses{false},
+      input::ConfirmScripts{},
+      input::RestoreHold{true},
+      input::RestoreHold{false},
+      input::Reclaim{},
+      input::RefuseSuccessor{250ms},
+      input::TakeBack{advert},
   };
 }
 
 RecordedRun run_with_all_inputs() {
   RecordedRun run{.name = "VI_1", .before = {}, .inputs = {}};
   base::Instant now{1h};
-  for (auto input : all_inputs()) {
-    input.at = now += 1s;
-    run.inputs.push_back({.input = input});
-  }
+  for (const auto &input : all_inputs()) run.inputs.push_back({input, now += 1s});
   run.inputs.back().adverts = 3;
   run.inputs.back().last_advert = now - 500ms;
   return run;
@@ -76,9 +72,9 @@ RecordedRun run_with_all_inputs() {
 }  // namespace
 
 TEST_CASE("every kind of input is written with its pinned bytes") {
-  std::set<RouterInput::What> kinds;
-  for (const auto &input : all_inputs()) kinds.insert(input.what);
-  CHECK(kinds.size() == router_input_count);
+  std::set<std::string_view> names;
+  for (const auto &input : all_inputs()) names.insert(input_name(input));
+  CHECK(names.size() == std::variant_size_v<RouterInput>);
   CHECK(daemon::to_lines({run_with_all_inputs()}, {}) == test::data_file("status/router_inputs.jsonl"));
 }
 

@@ -113,7 +113,7 @@ TEST_CASE("the recorded inputs of a member that is deleted end with its stop") {
   const auto deleted = std::ranges::find(runs, "B", &vrrp::RecordedRun::name);
   REQUIRE(deleted != runs.end());
   REQUIRE_FALSE(deleted->inputs.empty());
-  CHECK(deleted->inputs.back().input.what == vrrp::RouterInput::What::stop);
+  CHECK(std::holds_alternative<vrrp::input::Stop>(deleted->inputs.back().input));
 }
 
 TEST_CASE("a new member joins a master group without an election") {

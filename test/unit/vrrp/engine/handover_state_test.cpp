@@ -175,9 +175,9 @@ TEST_CASE("a resumed router behaves like its predecessor") {
   for (const bool is_master : {false, true}) {
     Router before{config(), own};
     Effects effects;
-    before.start(true, false, start, effects);
+    before.apply(input::Start{}, start, effects);
     auto now = start + before.master_down_interval();
-    if (is_master) before.expire(Timer::master_down, now, effects);
+    if (is_master) before.apply(input::Expire{Timer::master_down}, now, effects);
     Router after{config(), own};
     effects.clear();
     after.resume(before.snapshot(), now, effects);
@@ -191,12 +191,12 @@ TEST_CASE("a resumed router behaves like its predecessor") {
       CHECK(effect_texts(first) == effect_texts(second));
       CHECK(after.state() == before.state());
     };
-    step([&](Router &router, Effects &out) { router.expire(Timer::advert, now, out); });
-    step([&](Router &router, Effects &out) { router.on_advert(lower, now, out); });
-    step([&](Router &router, Effects &out) { router.on_advert(higher, now, out); });
-    step([&](Router &router, Effects &out) { router.set_fault(true, now, out); });
-    step([&](Router &router, Effects &out) { router.set_fault(false, now, out); });
-    step([&](Router &router, Effects &out) { router.stop(Event::stop, now, out); });
+    step([&](Router &router, Effects &out) { router.apply(input::Expire{Timer::advert}, now, out); });
+    step([&](Router &router, Effects &out) { router.apply(input::Advert{lower}, now, out); });
+    step([&](Router &router, Effects &out) { router.apply(input::Advert{higher}, now, out); });
+    step([&](Router &router, Effects &out) { router.apply(input::SetFault{true}, now, out); });
+    step([&](Router &router, Effects &out) { router.apply(input::SetFault{false}, now, out); });
+    step([&](Router &router, Effects &out) { router.apply(input::Stop{}, now, out); });
   }
 }
 

@@ -54,7 +54,7 @@ struct Backup {
 
   Backup() {
     expected.addresses = AddressList{base::Family::ipv4, own};
-    router.start(true, false, now, effects);
+    router.apply(input::Start{}, now, effects);
   }
 
   void hear_one() {
@@ -62,7 +62,7 @@ struct Backup {
     effects.clear();
     const auto advert = decode(message, arrival);
     if (!advert || mismatch(*advert, arrival, expected).reject) return;
-    router.on_advert({arrival.source, advert->priority, advert->interval}, now, effects);
+    router.apply(input::Advert{{arrival.source, advert->priority, advert->interval}}, now, effects);
     timers.arm(0, router.deadline(Timer::master_down).value_or(now));
     timers.pop_due(now);
   }

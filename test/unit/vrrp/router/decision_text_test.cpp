@@ -37,11 +37,11 @@ TEST_CASE("a decision is one readable line") {
 TEST_CASE("a decision names the peer that caused it") {
   Router router{bench_config(), *base::IpAddress::parse("10.0.0.5")};
   Effects effects;
-  router.start(true, false, {}, effects);
-  router.expire(Timer::master_down, *router.deadline(Timer::master_down), effects);
+  router.apply(input::Start{}, {}, effects);
+  router.apply(input::Expire{Timer::master_down}, *router.deadline(Timer::master_down), effects);
   effects.clear();
   const HeardAdvert better{*base::IpAddress::parse("10.0.0.8"), base::Priority{102}, std::chrono::seconds{1}};
-  router.on_advert(better, {}, effects);
+  router.apply(input::Advert{better}, {}, effects);
   const auto decision =
       std::ranges::find_if(effects, [](const Effect &effect) { return std::holds_alternative<Explain>(effect); });
   REQUIRE(decision != effects.end());

@@ -1,6 +1,7 @@
 // Recording and replay; test/sim replays thousands of runs.
 #include "vrrp/router/replay.hpp"
 
+#include <boost/mp11/algorithm.hpp>
 #include <set>
 #include <string_view>
 
@@ -23,13 +24,13 @@ struct Recorded final : RouterObserver {
   explicit Recorded(InputRecord &all, std::string called) : record{all}, name{std::move(called)} {
     router.set_observer(this);
   }
-  void on_input(const Router &before, const RouterInput &input) override {
-    record.add(name, place, before, input, adverts);
+  void on_input(const Router &before, const RouterInput &input, base::Instant at) override {
+    record.add(name, place, before, input, at, adverts);
   }
   void on_decision(const Explain &decision, base::Instant at) override { decisions.push_back({at, decision}); }
   void on_advert(std::uint8_t priority, base::Duration at) {
     ++adverts;
-    router.on_advert({rival, base::Priority{priority}, 1s}, beginning + at, effects);
+    router.apply(input::Advert{{rival, base::Priority{priority}, 1s}}, beginning + at, effects);
   }
 
   InputRecord &record;
@@ -55,12 +56,12 @@ void check_again(const Recorded &original, const RecordedRun &run) {
 TEST_CASE("a wait for the link is replayed") {
   InputRecord record;
   Recorded one{record, "VI_1"};
-  one.router.start(true, false, beginning, one.effects);
-  one.router.set_link_passes(false, beginning, one.effects);
-  one.router.expire(Timer::master_down, beginning + 3700ms, one.effects);
+  one.router.apply(input::Start{}, beginning, one.effects);
+  one.router.apply(input::SetLinkPasses{false}, beginning, one.effects);
+  one.router.apply(input::Expire{Timer::master_down}, beginning + 3700ms, one.effects);
   CHECK(Router{one.router.snapshot()}.awaits_link());
-  one.router.set_link_passes(true, beginning + 5s, one.effects);
-  one.router.expire(Timer::master_down, beginning + 8700ms, one.effects);
+  one.router.apply(input::SetLinkPasses{true}, beginning + 5s, one.effects);
+  one.router.apply(input::Expire{Timer::master_down}, beginning + 8700ms, one.effects);
   REQUIRE(one.router.state() == State::master);
   check_again(one, record.runs().at(0));
 }
@@ -68,9 +69,9 @@ TEST_CASE("a wait for the link is replayed") {
 TEST_CASE("adverts that change nothing are recorded as a count and a time") {
   InputRecord record;
   Recorded one{record, "VI_1"};
-  one.router.start(true, false, beginning, one.effects);
+  one.router.apply(input::Start{}, beginning, one.effects);
   for (int second = 1; second <= 1000; ++second) one.on_advert(200, std::chrono::seconds{second});
-  one.router.expire(Timer::master_down, *one.router.deadline(Timer::master_down), one.effects);
+  one.router.apply(input::Expire{Timer::master_down}, *one.router.deadline(Timer::master_down), one.effects);
   const auto runs = record.runs();
   REQUIRE(runs.size() == 1);
   const auto &inputs = runs.front().inputs;
@@ -85,7 +86,7 @@ TEST_CASE("a full recording keeps the latest entries of all routers") {
   InputRecord record;
   Recorded busy{record, "busy"};
   Recorded calm{record, "calm"};
-  for (auto *one : {&busy, &calm}) one->router.start(true, false, beginning, one->effects);
+  for (auto *one : {&busy, &calm}) one->router.apply(input::Start{}, beginning, one->effects);
   for (std::size_t second = 1; second <= 5 * InputRecord::max_inputs; ++second)
     busy.on_advert(second % 2 == 0 ? 200 : 201, std::chrono::seconds{second});
   calm.on_advert(200, 9000s);
@@ -100,8 +101,8 @@ TEST_CASE("a full recording keeps the latest entries of all routers") {
 
 TEST_CASE("every input has a unique text") {
   std::set<std::string_view> words;
-  for (std::size_t at = 0; at < router_input_count; ++at) words.insert(to_string(static_cast<RouterInput::What>(at)));
-  CHECK(words.size() == router_input_count);
+  boost::mp11::mp_for_each<RouterInput>([&](const auto &input) { words.insert(input_name(input)); });
+  CHECK(words.size() == std::variant_size_v<RouterInput>);
   CHECK_FALSE(words.contains(""));
 }
 

@@ -100,7 +100,7 @@ std::string Bench::run(std::string_view inputs) {
 
 std::string Bench::reconfigure(const Tweak &tweak) {
   effects_.clear();
-  router_.reconfigure(tweaked(tweak), now_, effects_);
+  router_.apply(input::Reconfigure{tweaked(tweak)}, now_, effects_);
   return joined(effects_);
 }
 
@@ -112,33 +112,38 @@ double Bench::due(Timer timer) const {
 void Bench::input(std::string_view line) {
   const auto words = split(line);
   const std::map<std::string_view, std::function<void()>> commands{
-      {"start", [&] { router_.start(words.back() != "unready", words.back() == "faulted", now_, effects_); }},
-      {"ready", [&] { router_.set_ready(now_, effects_); }},
-      {"fault", [&] { router_.set_fault(true, now_, effects_); }},
-      {"clear", [&] { router_.set_fault(false, now_, effects_); }},
+      {"start",
+       [&] {
+         router_.apply(input::Start{.ready = words.back() != "unready", .faulted = words.back() == "faulted"}, now_,
+                       effects_);
+       }},
+      {"ready", [&] { router_.apply(input::SetReady{}, now_, effects_); }},
+      {"fault", [&] { router_.apply(input::SetFault{true}, now_, effects_); }},
+      {"clear", [&] { router_.apply(input::SetFault{false}, now_, effects_); }},
       {"hear", [&] { on_advert(words); }},
       {"wait", [&] { now_ += duration(words.at(1)); }},
       {"expire", [&] { expire(words); }},
       {"priority",
        [&] {
-         router_.set_priority(base::Priority{static_cast<std::uint8_t>(std::stoi(words.at(1)))}, now_, effects_);
+         router_.apply(input::SetPriority{base::Priority{static_cast<std::uint8_t>(std::stoi(words.at(1)))}}, now_,
+                       effects_);
        }},
-      {"lose", [&] { router_.lose_master(now_, effects_); }},
-      {"pass", [&] { router_.confirm_scripts(now_, effects_); }},
-      {"yield", [&] { router_.yield(now_, effects_); }},
-      {"stop", [&] { router_.stop(Event::stop, now_, effects_); }},
-      {"stop_gracefully", [&] { router_.stop_gracefully(Event::stop, now_, effects_); }},
+      {"lose", [&] { router_.apply(input::LoseMaster{}, now_, effects_); }},
+      {"pass", [&] { router_.apply(input::ConfirmScripts{}, now_, effects_); }},
+      {"yield", [&] { router_.apply(input::Yield{}, now_, effects_); }},
+      {"stop", [&] { router_.apply(input::Stop{}, now_, effects_); }},
+      {"stop_gracefully", [&] { router_.apply(input::StopGracefully{}, now_, effects_); }},
       {"switchover", [&] { begin_switchover(words); }},
-      {"back", [&] { router_.release_hold(now_, effects_); }},
-      {"preempt", [&] { router_.preempt(now_, effects_); }},
-      {"delete", [&] { router_.stop(Event::deleted, now_, effects_); }},
+      {"back", [&] { router_.apply(input::ReleaseHold{}, now_, effects_); }},
+      {"preempt", [&] { router_.apply(input::Preempt{}, now_, effects_); }},
+      {"delete", [&] { router_.apply(input::Stop{Event::deleted}, now_, effects_); }},
   };
   commands.at(words.at(0))();
 }
 
 void Bench::begin_switchover(const std::vector<std::string> &words) {
-  router_.begin_switchover({.forced = words.back() == "forced", .for_fault = words.back() == "faulted"}, now_,
-                           effects_);
+  router_.apply(input::BeginSwitchover{{.forced = words.back() == "forced", .for_fault = words.back() == "faulted"}},
+                now_, effects_);
 }
 
 void Bench::expire(const std::vector<std::string> &words) {
@@ -146,14 +151,14 @@ void Bench::expire(const std::vector<std::string> &words) {
   serve_until(router_.deadline(timer).value_or(now_));
   if (const auto deadline = router_.deadline(timer)) now_ = std::max(now_, *deadline);
   if (words.size() > 2) now_ += duration(words.at(2));
-  router_.expire(timer, now_, effects_);
+  router_.apply(input::Expire{timer}, now_, effects_);
 }
 
 void Bench::serve_until(base::Instant end) {
   const auto due = [&] { return router_.deadline(Timer::advert).value_or(end); };
   while (due() < end) {
     now_ = std::max(now_, due());
-    router_.expire(Timer::advert, now_, effects_);
+    router_.apply(input::Expire{Timer::advert}, now_, effects_);
     effects_.clear();
   }
 }
@@ -162,7 +167,7 @@ void Bench::on_advert(const std::vector<std::string> &words) {
   const HeardAdvert advert{.sender = address(words.at(1)),
                            .priority = base::Priority{static_cast<std::uint8_t>(std::stoi(words.at(2)))},
                            .interval = duration(words.size() > 3 ? words[3] : "1000")};
-  router_.on_advert(advert, now_, effects_, duration(words.size() > 4 ? words[4] : "0"));
+  router_.apply(input::Advert{advert, duration(words.size() > 4 ? words[4] : "0")}, now_, effects_);
 }
 
 }  // namespace sempervivum::vrrp::test

@@ -457,7 +457,7 @@ TEST_CASE("a router remembers its master until it becomes master itself") {
 TEST_CASE("the tie-break follows a changed source address") {
   Bench bench;
   bench.run(mastering);
-  bench.router().set_own_address(*base::IpAddress::parse("10.0.0.9"));
+  bench.router().apply(input::SetOwnAddress{*base::IpAddress::parse("10.0.0.9")});
   bench.run("hear 10.0.0.8 100");
   CHECK(bench.router().state() == State::master);
 }

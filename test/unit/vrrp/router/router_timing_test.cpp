@@ -165,7 +165,7 @@ TEST_CASE("a repeated advert moves the deadline according to the current state")
     CHECK(bench.run("hear 10.0.0.8 102") == "master_down@4609.38");
   }
   SECTION("our own address") {
-    bench.router().set_own_address(*base::IpAddress::parse("10.0.0.8"));
+    bench.router().apply(input::SetOwnAddress{*base::IpAddress::parse("10.0.0.8")});
     bench.run("priority 102");
     CHECK(bench.run("wait 1000; hear 10.0.0.8 102").empty());
   }

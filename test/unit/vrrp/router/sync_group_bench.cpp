@@ -67,22 +67,22 @@ void GroupBench::input(const std::vector<std::string> &words) {
   const auto member = member_named(words);
   const auto health = member < health_.size() ? health_[member] : MemberHealth{};
   if (verb == "start") return start(words);
-  if (verb == "stop") return group_.stop(Event::stop, now_, effects_);
-  if (verb == "stop_gracefully") return group_.stop_gracefully(Event::stop, now_, effects_);
+  if (verb == "stop") return group_.stop({Event::stop}, now_, effects_);
+  if (verb == "stop_gracefully") return group_.stop_gracefully({Event::stop}, now_, effects_);
   if (verb == "switchover")
-    return group_.begin_switchover({.forced = words.back() == "forced", .for_fault = words.back() == "faulted"}, now_,
+    return group_.begin_switchover({{.forced = words.back() == "forced", .for_fault = words.back() == "faulted"}}, now_,
                                    effects_);
   if (verb == "back") return group_.fail_back(now_, effects_);
   if (verb == "wait") return void(now_ += milliseconds(words.at(1)));
   if (verb == "expire") return expire(member, words);
-  if (verb == "yield") return group_.yield(member, now_, effects_);
+  if (verb == "yield") return group_.yield(member, {}, now_, effects_);
   if (verb == "fault") return set_health(member, {health.ready, true});
   if (verb == "clear") return set_health(member, {health.ready, false});
   if (verb == "ready") return set_health(member, {true, health.faulted});
   if (verb != "hear") throw std::invalid_argument{verb};
   const HeardAdvert advert{address(words.at(2)), base::Priority{static_cast<std::uint8_t>(std::stoi(words.at(3)))},
                            std::chrono::seconds{1}};
-  group_.on_advert(member, advert, now_, effects_);
+  group_.on_advert(member, {advert}, now_, effects_);
 }
 
 void GroupBench::start(const std::vector<std::string> &words) {
@@ -106,7 +106,7 @@ void GroupBench::expire(std::size_t member, const std::vector<std::string> &word
   serve_until(due);
   now_ = std::max(now_, due);
   if (words.size() > 3) now_ += milliseconds(words[3]);
-  group_.expire(member, timer, now_, effects_);
+  group_.expire(member, {timer}, now_, effects_);
 }
 
 void GroupBench::serve_until(base::Instant end) {
@@ -116,7 +116,7 @@ void GroupBench::serve_until(base::Instant end) {
       const auto due = routers_[member].deadline(Timer::advert);
       if (!due || *due >= end) continue;
       now_ = std::max(now_, *due);
-      group_.expire(member, Timer::advert, now_, effects_);
+      group_.expire(member, {Timer::advert}, now_, effects_);
       served = true;
     }
   }

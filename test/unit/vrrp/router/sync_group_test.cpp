@@ -208,7 +208,8 @@ TEST_CASE("a lower-priority advert for one member makes all members announce the
   GroupBench bench{pair};
   bench.run(mastering);
   GroupEffects effects;
-  bench.group().on_advert(1, {address("10.0.0.8"), base::Priority{99}, std::chrono::seconds{1}}, bench.now(), effects);
+  bench.group().on_advert(1, {{address("10.0.0.8"), base::Priority{99}, std::chrono::seconds{1}}}, bench.now(),
+                          effects);
   CHECK(announcing_members(effects) == 2);
   CHECK(bench.router(0).deadline(Timer::announce_lower) == bench.router(1).deadline(Timer::announce_lower));
 }
@@ -241,10 +242,10 @@ TEST_CASE("running members in different states all become backup") {
   Router backup{bench_config(), address("10.0.0.5")};
   Effects ignored;
   base::Instant now{};
-  master.start(true, false, now, ignored);
+  master.apply(input::Start{}, now, ignored);
   now = *master.deadline(Timer::master_down);
-  master.expire(Timer::master_down, now, ignored);
-  backup.start(true, false, now, ignored);
+  master.apply(input::Expire{Timer::master_down}, now, ignored);
+  backup.apply(input::Start{}, now, ignored);
   SyncGroup group{enlist({&master, &backup})};
   GroupEffects effects;
   group.start(now, effects);
