@@ -113,7 +113,7 @@ NewMaster new_master(const vrrp::Instance &instance) {
           .vrid = plan.router.vrid,
           .version2 = plan.router.version == vrrp::Version::v2,
           .address = instance.source(),
-          .why = instance.mastered_by()};
+          .why = instance.history().mastered_by()};
 }
 
 }  // namespace

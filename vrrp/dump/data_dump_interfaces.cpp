@@ -199,7 +199,7 @@ class InterfacePages {
     if (plan.promote_secondaries && own_link(view_, instance) == nullptr) ++uses_[plan.interface.text()].promoters;
     for (const auto &planned : plan.resources().addresses) {
       virtual_addresses_.insert(planned.address.address);
-      if (planned.address.address.family() == base::Family::ipv6 && instance.mastered_by())
+      if (planned.address.address.family() == base::Family::ipv6 && instance.history().mastered_by())
         uses_[physical_interface(view_, planned.interface.view())].announced = instance.last_transition();
     }
   }

@@ -287,7 +287,7 @@ void write_counters(DumpPage &page, const DumpView &view) {
     page.line(" VRRP Instance {}", instance->plan().name);
     if (const auto &faults = instance->health().faults; !faults.empty())
       page.line("   Fault reasons = {}", describe(faults));
-    write_one(page, instance->counters());
+    write_one(page, instance->history().counters());
   }
 }
 

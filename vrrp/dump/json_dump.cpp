@@ -127,7 +127,7 @@ void write_instance(JsonWriter &json, const Instance &instance, const DumpView &
   json.member("auth_type", static_cast<std::int64_t>(instance.plan().auth));
   if (instance.plan().auth != AuthType::none) json.member("auth_data", masked_password);
   json.end_object().key("stats");
-  write_statistics(json, instance.counters());
+  write_statistics(json, instance.history().counters());
   json.end_object();
 }
 
@@ -190,7 +190,8 @@ std::string json_dump(const DumpView &view) {
 
 std::string statistics_dump(const DumpView &view) {
   std::string text;
-  for (const auto &instance : view.instances) text += statistics_text(instance->plan().name, instance->counters());
+  for (const auto &instance : view.instances)
+    text += statistics_text(instance->plan().name, instance->history().counters());
   return text;
 }
 

@@ -58,7 +58,7 @@ State configured_state(const DumpView &view, const Instance &instance) {
 
 State wanted_state(const DumpView &view, const Instance &instance) {
   const auto &router = instance.router();
-  const bool waits = router.state() == State::backup && !router.master() && !instance.mastered_by();
+  const bool waits = router.state() == State::backup && !router.master() && !instance.history().mastered_by();
   const bool never_runs = instance.plan().fault_without_peer && !instance.plan().unicast();
   return waits || never_runs || router.state() == State::init ? configured_state(view, instance) : router.state();
 }

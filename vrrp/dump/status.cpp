@@ -112,10 +112,10 @@ InstanceStatus basic_status(const Instance &instance) {
   InstanceStatus status{.family = plan.family,
                         .state = router.state(),
                         .priority = {plan.router.priority, router.priority()},
-                        .counters = counter_status(instance.counters()),
-                        .statistics = statistics_of(instance.counters()),
-                        .mastered_by = instance.mastered_by(),
-                        .last_rejected = instance.counters().last_rejected};
+                        .counters = counter_status(instance.history().counters()),
+                        .statistics = statistics_of(instance.history().counters()),
+                        .mastered_by = instance.history().mastered_by(),
+                        .last_rejected = instance.history().counters().last_rejected};
   if (instance.source() != base::IpAddress::any(plan.family)) status.source = instance.source();
   if (const auto &followed = router.master()) status.master = MasterStatus{followed->sender, followed->priority};
   if (status.is_master()) status.master = MasterStatus{instance.source(), router.priority()};
@@ -150,16 +150,16 @@ void add_peer_status(InstanceStatus &status, const Instance &instance, const net
   if (const auto due = router.deadline(Timer::master_down);
       due && status.state == State::backup && !router.awaits_link())
     status.takes_over_in = base::rounded(std::max(base::in_seconds(*due - now), 0.0));
-  const auto second_master = instance.second_master_at();
+  const auto second_master = instance.history().second_master_at();
   status.second_master = status.is_master() && second_master && now - *second_master < router.master_down_interval();
-  if (status.second_master) status.second_master_address = instance.second_master_address();
-  for (const auto &finding : instance.findings()) {
+  if (status.second_master) status.second_master_address = instance.history().second_master_address();
+  for (const auto &finding : instance.history().findings()) {
     status.findings.push_back(finding_status(instance.plan().name, finding));
     status.second_master = status.second_master || finding.is_error;
   }
   status.second_master_at = shown_time(second_master);
-  status.near_failover_at = shown_time(instance.near_failover_at());
-  status.flapping = instance.flaps().flapping(now);
+  status.near_failover_at = shown_time(instance.history().near_failover_at());
+  status.flapping = instance.history().flaps().flapping(now);
 }
 
 /// In a switchover, an administrator may promote the new primary before the old one is demoted, and the old primary's
@@ -190,7 +190,7 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
   status.interface = plan.interface;
   status.vrid = plan.router.vrid;
   status.since = shown_time(instance.last_transition());
-  if (const auto &decision = instance.last_decision()) status.why = to_string(*decision);
+  if (const auto &decision = instance.history().last_decision()) status.why = to_string(*decision);
   for (const auto &address : plan.addresses)
     status.addresses.push_back(address_status(address, false, view.link_cache));
   for (const auto &address : plan.excluded) status.addresses.push_back(address_status(address, true, view.link_cache));

@@ -31,7 +31,7 @@ constexpr std::size_t max_announcers = 8;
 
 /// Returns whether the previous master was heard until the takeover, which proves that adverts arrive.
 bool followed_heard_master(const Instance &instance) {
-  return instance.mastered_by() == Why::master_resigned || instance.mastered_by() == Why::preempted;
+  return instance.history().mastered_by() == Why::master_resigned || instance.history().mastered_by() == Why::preempted;
 }
 
 /// A master whose adverts were dropped counts for a minute, and then for as long as the examinations confirm it.
@@ -40,7 +40,7 @@ ReportedState reported_state_of(const Instance &instance, base::Instant now) {
   for (const auto &router : instance.heard().all()) {
     if (!router.rejected) continue;
     const bool is_confirmed =
-        std::ranges::count(instance.findings(), router.address.to_string(), &DoctorFinding::other) > 0;
+        std::ranges::count(instance.history().findings(), router.address.to_string(), &DoctorFinding::other) > 0;
     if (router.rejected->is_foreign())
       reported.ignored.push_back(router.address);
     else if (router.rejected->sender == Rejection::Sender::master &&
@@ -180,7 +180,7 @@ std::vector<const Instance *> Examiner::choose(base::Instant now) {
   for (const auto &instance : dependencies_.instances) {
     const auto &name = instance->plan().name;
     auto known = before.extract(name);
-    if (known.empty() && instance->findings().empty()) continue;
+    if (known.empty() && instance->history().findings().empty()) continue;
     if (!known.empty() && known.mapped().for_takeover && followed_heard_master(*instance)) continue;
     // An instance with findings and no entry has been renamed by a reload.
     auto &scheduled = known.empty() ? scheduled_[name] : scheduled_.insert(std::move(known)).position->second;
@@ -274,7 +274,7 @@ void Examiner::conclude(Instance &instance, Diagnosis diagnosis) {
   std::erase_if(findings, [](const DoctorFinding &one) {
     return one.split_brain.empty() && one.kind != FindingKind::address_in_use;
   });
-  if (diagnosis.lacks_probes) keep_holders(findings, instance.findings());
+  if (diagnosis.lacks_probes) keep_holders(findings, instance.history().findings());
   // A master whose adverts were dropped may have resigned during the examination.
   std::erase_if(findings, [&](const DoctorFinding &one) {
     return one.kind == FindingKind::advert_refused && has_ceased(instance, one.other);

@@ -8,7 +8,6 @@
 
 #include "netlink/sysctl.hpp"
 #include "vrrp/announce/announcements.hpp"
-#include "vrrp/driver/link_waiter.hpp"
 #include "vrrp/kernel/primary_address.hpp"
 #include "vrrp/notify/instance_log.hpp"
 
@@ -20,20 +19,6 @@ bool joins_election(const Explain &decision) {
   return !takes_part(decision.from) && takes_part(decision.to) && decision.why != Why::inherited;
 }
 
-/// Returns whether the decision is logged only once a minute. With a short advert interval a busy host causes many.
-bool may_recur_quickly(const Explain &decision) {
-  return is_near_miss(decision.why) && decision.stall < std::chrono::seconds{1};
-}
-
-/// Returns whether a master gives up its VIPs after a stall in which a peer could take over.
-bool ends_stall(const Router &router, const Explain &decision, base::Instant at) {
-  if (decision.from != State::master || decision.to == State::master || decision.why == Why::released_by_force)
-    return false;
-  const bool has_resigned = decision.why == Why::switched_over || decision.why == Why::stopped_for_successor;
-  const auto planned_silence = has_resigned ? router.succession_time() : base::Duration{};
-  return decision.why == Why::stalled || at >= router.earliest_takeover() + planned_silence;
-}
-
 }  // namespace
 
 Instance::Instance(InstancePlan configured, const Dependencies &dependencies)
@@ -41,7 +26,7 @@ Instance::Instance(InstancePlan configured, const Dependencies &dependencies)
       dependencies_{dependencies},
       resources_{dependencies.reconciler, [this](base::Instant now) { yield(now); }, OwnedResources::Kind::resource,
                  [this] { announce(plan().router.announce.repeat); }, [this] { return notifies_master(); }},
-      port_{{plan(), router(), counters_, dependencies.log, dependencies.sockets, *this}} {
+      port_{{plan(), router(), history_.counters(), dependencies.log, dependencies.sockets, *this}} {
   port_.apply_plan();
   router().set_observer(this);
 }
@@ -97,7 +82,7 @@ void Instance::send_advert_now() {
 }
 
 void Instance::prompt_master() {
-  if (incidents_) incidents_->woke_at.reset();
+  history_.on_prompt_sent();
   on_effect(SendAdvert{prompt_priority});
 }
 
@@ -158,7 +143,7 @@ bool Instance::hold_resources() {
 }
 
 void Instance::record_lag(base::Duration lag) {
-  counters_.worst_lag = std::max(counters_.worst_lag, lag);
+  history_.counters().worst_lag = std::max(history_.counters().worst_lag, lag);
   if (lag > std::chrono::milliseconds{1} && dependencies_.late) dependencies_.late(lag);
 }
 
@@ -177,37 +162,28 @@ void Instance::on_timer(Timer timer, base::Instant now) {
   expire(timer, now);
 }
 
-bool Instance::ignores_adverts() const {
-  return router().state() == State::master && router().priority() == base::owner_priority &&
-         plan().router.owner_ignore_adverts && !router().in_switchover() && !router().in_graceful_stop();
-}
-
 void Instance::on_advert(const HeardAdvert &advert, const Arrival &arrival,
                          const std::optional<base::IpAddress> &missing) {
   // Only an owner answers a queued advert before its timer has fired.
   if (router().priority() == base::owner_priority) check_links_after_stall(arrival.at);
-  // An advert that the router ignores causes no decision, from which check_for_rival() would learn of it.
-  if (ignores_adverts() && advert.priority != base::resign_priority &&
-      !incidents_.made().rivals.has_crossed(advert.sender, arrival.at))
-    on_second_master_advert(advert.sender, fmt::format("priority {}", advert.priority.value()), arrival.at);
+  report(history_.on_advert(advert, arrival.at));
   InstanceDriver::on_advert(advert, arrival.at, arrival.queued_for, missing);
 }
 
 // Records the input for reports.
 
 void Instance::on_input(const Router &router, const RouterInput &input, base::Instant at) {
+  const auto &counters = history_.counters();
   dependencies_.inputs.add(plan().name, recorded_, router, input, at,
-                           counters_.adverts_received + counters_.adverts_sent);
+                           counters.adverts_received + counters.adverts_sent);
 }
 
 void Instance::on_decision(const Explain &decision, base::Instant at) {
   if (decision.from == State::fault) port_.resynchronise();
-  if (ends_stall(router(), decision, at)) incidents_.made().woke_at = at;
-  if (incidents_ && decision.to == State::master) incidents_->woke_at.reset();
-  if (ignores_adverts() && decision.why != Why::priority_changed)
-    incidents_.made().rivals.on_preempted(std::nullopt, at);
+  history_.on_decision(decision, at);
   // A second master that keeps advertising causes the same decision with every advert.
-  if (last_decision_ != decision) dependencies_.observer.on_decision(plan().name, decision, cause_of(decision), at);
+  if (history_.last_decision() != decision)
+    dependencies_.observer.on_decision(plan().name, decision, cause_of(decision), at);
 }
 
 void Instance::report_faults(const FaultSet &faults) {
@@ -221,10 +197,7 @@ void Instance::announce_once() {
   if (router().state() == State::master) announce(1);
 }
 
-/// Suggests --await-link to a master that hears another one soon after its start or the end of a fault.
-void Instance::suggest_await_link() {
-  if (!plan().router.nopreempt || plan().await_link != AwaitLink::off) return;
-  if (std::exchange(joined_at_, base::Instant::min()) + LinkWaiter::max_wait < base::Clock::now()) return;
+void Instance::suggest_await_link() const {
   dependencies_.log.info(
       "({}) became a second master despite nopreempt: if the switch port of {} starts forwarding late, use the option "
       "--await-link",
@@ -237,7 +210,7 @@ void Instance::repeat_state() {
 }
 
 void Instance::finish_reset(const EndedConnections &connections) {
-  counters_.connections_reset += connections.reset;
+  history_.counters().connections_reset += connections.reset;
   reset_tracker().finish(connections);
 }
 
@@ -374,30 +347,6 @@ std::vector<std::string> Instance::kernel_errors() const {
   return all;
 }
 
-void Instance::record_decision(const Explain &decision) {
-  if (decision.why != Why::priority_changed && !is_near_miss(decision.why)) last_decision_ = decision;
-  if (decision.to != State::master || decision.from == State::master) return;
-  mastered_by_ = decision.why;
-  if (decision.why == Why::master_left) mastered_by_ = Why::master_resigned;
-  if (decision.why == Why::successor_fails) mastered_by_ = Why::preempted;
-}
-
-void Instance::count(const Explain &decision) {
-  const bool in_maintenance = std::ranges::count(health().faults, FaultReason::maintenance, &Fault::reason) > 0;
-  flaps_.on_decision(decision, in_maintenance || router().is_held_backup(), base::Clock::now());
-  if (decision.why == Why::near_failover) {
-    ++counters_.near_failovers;
-    incidents_.made().near_failover_at = base::Clock::now();
-  }
-  if (decision.from == decision.to) return;
-  // resume() has the time of an inherited state, unless the previous release did not send it.
-  if (decision.why != Why::inherited || !last_transition_) last_transition_.emplace();
-  ++counters_.transitions;
-  if (decision.to == State::master) ++counters_.became_master;
-  if (decision.from == State::master) ++counters_.released_master;
-  if (incidents_) incidents_->findings.clear();
-}
-
 void Instance::stop_announcing() {
   burst_ = {};
   extra_.reset();
@@ -442,88 +391,46 @@ void Instance::repeat() {
 }
 
 void Instance::perform(const Explain &decision, base::Priority) {
-  count(decision);
-  record_decision(decision);
-  const bool stays_master = decision.why == Why::kept_lower_priority || decision.why == Why::kept_lower_address;
-  if (decision.why == Why::started || decision.why == Why::recovered) joined_at_ = base::Clock::now();
+  const auto conclusions = history_.on_performed(decision, circumstances(), base::Clock::now());
+  // resume() has the time of an inherited state, unless the previous release did not send it.
+  if (decision.from != decision.to && (decision.why != Why::inherited || !last_transition_)) last_transition_.emplace();
   if (joins_election(decision)) dependencies_.source_announcer.announce(plan(), port_.source());
-  if (decision.why == Why::following) joined_at_ = base::Instant::min();
-  if (stays_master || decision.why == Why::higher_priority || decision.why == Why::higher_address) suggest_await_link();
-  check_for_rival(decision);
+  if (conclusions.needs_await_link) suggest_await_link();
+  report(conclusions.alert);
   if (decision.why == Why::successor_fails && router().state() == State::master)
     port_.send_with_successors_vips(router().priority());
   if (decision.why == Why::priority_changed)
     dependencies_.notifier.notify_priority(plan().name, decision.to, decision.own_priority, plan().notify);
   dependencies_.state_counter.move(plan().name, decision.from, decision.to);
-  if (!may_recur_quickly(decision) || incidents_.made().near_lines.admit(base::Clock::now()))
-    log_decision(dependencies_.log, plan().name, decision, cause_of(decision));
-  if (decision.to == State::init && woke_at()) dependencies_.listener.on_stop_after_stall(*this);
+  if (conclusions.is_logged) log_decision(dependencies_.log, plan().name, decision, cause_of(decision));
+  if (decision.to == State::init && history_.woke_at()) dependencies_.listener.on_stop_after_stall(*this);
   if (decision.from == State::master && decision.to == State::init) dependencies_.listener.on_master_stopped();
   if (router().started() && !router().in_graceful_stop() && !router().in_switchover()) set_accept_local(true);
   dependencies_.listener.on_decision();
 }
 
-// The detection of a second master (split brain).
+// The history.
+
+InstanceHistory::Circumstances Instance::circumstances() const {
+  return {.in_maintenance = std::ranges::count(health().faults, FaultReason::maintenance, &Fault::reason) > 0,
+          .awaits_links = plan().await_link != AwaitLink::off,
+          .last_advert = last_advert()};
+}
 
 void Instance::on_rejected(const Rejection &rejection, const Arrival &arrival, bool is_of_master) {
   on_any_advert(arrival.at);
-  if (router().state() == State::master && is_of_master)
-    on_second_master_advert(arrival.source, rejection.text(), arrival.at);
-}
-
-/// Returns whether the advert is a prompt of the master that this one has replaced because it was silent.
-bool Instance::is_prompt_after_stall(const Explain &decision) const {
-  const auto &before = last_advert();
-  return decision.their_priority == prompt_priority && mastered_by_ == Why::master_silent && before &&
-         before->sender == decision.sender && before->priority != prompt_priority;
-}
-
-void Instance::check_for_rival(const Explain &decision) {
-  if (!decision.sender || is_prompt_after_stall(decision)) return;
-  const auto now = base::Clock::now();
-  if (decision.why == Why::preempted) incidents_.made().rivals.on_preempted(*decision.sender, now);
-  // In a sync group the sender is that of another member's advert, and may be on another network.
-  if (decision.why == Why::successor_fails) incidents_.made().rivals.on_preempted(std::nullopt, now);
-  const bool stays_master = decision.why == Why::kept_lower_priority || decision.why == Why::kept_lower_address;
-  if (stays_master && !incidents_.made().rivals.has_crossed(*decision.sender, now))
-    on_second_master_advert(*decision.sender, fmt::format("priority {}", decision.their_priority.value()), now);
-}
-
-void Instance::on_second_master_advert(const base::IpAddress &sender, std::string_view how, base::Instant now) {
-  ++counters_.second_master_adverts;
-  incidents_.made().rival = sender;
-  if (incidents_.made().rivals.appears(now, router().master_down_interval()))
-    report_split_brain(sender.to_string(), how);
-}
-
-void Instance::report_split_brain(const std::string &rival, std::string_view how) {
-  dependencies_.log.warning("({}) split brain: {} is master as well ({}), our priority is {}", plan().name, rival, how,
-                            router().priority().value());
-  count_second_master(fmt::format("{} is master as well ({})", rival, how));
-}
-
-void Instance::count_second_master(std::string text) {
-  ++counters_.second_masters;
-  dependencies_.observer.on_remark({Remark::Kind::second_master, plan().name, std::move(text)});
-  on_effect(Notify{Event::second_master});
+  if (is_of_master) report(history_.on_rejected_master(arrival.source, rejection, arrival.at));
 }
 
 void Instance::set_findings(std::vector<DoctorFinding> findings) {
-  if (findings.empty() && !incidents_) return;
-  const auto before = std::exchange(incidents_.made().findings, std::move(findings));
-  for (const auto &finding : incidents_->findings) {
-    // The health check reports a second master for an hour, so it needs the time of each detection.
-    if (finding.is_error) incidents_->rivals.appears(base::Clock::now(), {});
-    const auto known = std::ranges::find_if(
-        before, [&](const DoctorFinding &one) { return one.kind == finding.kind && one.other == finding.other; });
-    if (known != before.end() && (known->is_error || !finding.is_error)) continue;
-    if (!finding.split_brain.empty()) {
-      report_split_brain(finding.other, finding.split_brain);
-      continue;
-    }
-    if (known == before.end()) dependencies_.log.warning("({}) {}", plan().name, finding.text);
-    if (finding.is_error) count_second_master(finding.text);
-  }
+  for (const auto &alert : history_.set_findings(std::move(findings), base::Clock::now())) report(alert);
+}
+
+void Instance::report(const InstanceHistory::Alert &alert) {
+  if (alert.warning) dependencies_.log.warning("({}) {}", plan().name, *alert.warning);
+  if (!alert.second_master) return;
+  dependencies_.observer.on_remark({Remark::Kind::second_master, plan().name, *alert.second_master});
+  on_effect(Notify{Event::second_master});
 }
 
 }  // namespace sempervivum::vrrp

@@ -4,9 +4,11 @@
 /// adverts and sets timers at once. It defers the other effects (deferred_effects.hpp): VIP changes, announcements, log
 /// lines and notify scripts.
 ///
-/// The Instance also reacts to each decision with rules of its own, in perform(const Explain &). They detect a second
-/// master, announce the source address, send the advert that takes the VIPs back from a refused successor, and set the
-/// sysctl accept_local. The simulation does not run these rules, so only the system tests cover them.
+/// Its InstanceHistory counts the decisions and detects a second master, and the Instance reports what that concludes.
+///
+/// Three reactions to a decision concern only the host, so the system tests cover them and the simulation does not. In
+/// perform(const Explain &) it announces the source address, sends the advert that takes the VIPs back from a refused
+/// successor, and sets the sysctl accept_local.
 ///
 /// Thread: the protocol thread only. Allocates nothing per packet.
 #pragma once
@@ -16,17 +18,14 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <span>
 #include <string>
 #include <vector>
 
 #include "base/log.hpp"
-#include "base/rare.hpp"
 #include "base/retry.hpp"
 #include "base/wall_time.hpp"
 #include "event/timers.hpp"
 #include "vrrp/adverts/advert_port.hpp"
-#include "vrrp/adverts/counters.hpp"
 #include "vrrp/adverts/heard_routers.hpp"
 #include "vrrp/adverts/socket_pool.hpp"
 #include "vrrp/announce/announce.hpp"
@@ -37,8 +36,8 @@
 #include "vrrp/driver/group_driver.hpp"
 #include "vrrp/driver/instance_driver.hpp"
 #include "vrrp/engine/deferred_effects.hpp"
-#include "vrrp/engine/flap_detector.hpp"
 #include "vrrp/engine/handover_state.hpp"
+#include "vrrp/engine/instance_history.hpp"
 #include "vrrp/engine/state_counter.hpp"
 #include "vrrp/examination/finding.hpp"
 #include "vrrp/guard/lease_holder.hpp"
@@ -66,7 +65,7 @@ class Instance final : public InstanceDriver,
     virtual ~Listener() = default;
 
     virtual void on_master_stopped() = 0;
-    /// Called when an instance stops while woke_at() has a value.
+    /// Called when an instance stops while InstanceHistory::woke_at() has a value.
     virtual void on_stop_after_stall(Instance &instance) = 0;
     /// Called after every decision, and after an advert that differs from the one before.
     virtual void on_decision() = 0;
@@ -113,26 +112,16 @@ class Instance final : public InstanceDriver,
   Instance &operator=(const Instance &) = delete;
   ~Instance() override;
 
-  const Counters &counters() const { return counters_; }
-  void clear_counters() { counters_ = {}; }
+  const InstanceHistory &history() const { return history_; }
+  void clear_counters() { history_.counters() = {}; }
   /// Returns the source address of its adverts.
   const base::IpAddress &source() const { return port_.source(); }
   /// Returns the descriptor of its socket, or -1 if it has none.
   int descriptor() const { return port_.descriptor(); }
   /// Returns the time of the last state change in seconds since 1970; 0 if there was none.
   double last_transition() const { return last_transition_ ? last_transition_->time_of_day() : 0; }
-  /// Returns the reason of its last takeover, if any. Why::master_resigned stands for a takeover after a resignation.
-  std::optional<Why> mastered_by() const { return mastered_by_; }
-  /// Returns the last decision other than a priority change or a near miss.
-  const std::optional<Explain> &last_decision() const { return last_decision_; }
   /// Returns the other routers with its VRID, including those whose adverts are rejected.
   const HeardRouters &heard() const { return port_.heard(); }
-  /// Returns when, as master, it last received an advert of another master.
-  std::optional<base::Instant> second_master_at() const {
-    return incidents_ ? incidents_->rivals.last_heard() : std::nullopt;
-  }
-  /// Returns the sender of that advert.
-  std::optional<base::IpAddress> second_master_address() const { return incidents_ ? incidents_->rival : std::nullopt; }
   /// Returns whether it is in FAULT only because role checks, its own or its sync group's, deny the role.
   bool is_faulted_by_role(const ScriptMonitor &scripts) const;
   /// Returns whether it is master with a passing role check that has a weight, so that a standby would take over.
@@ -141,16 +130,7 @@ class Instance final : public InstanceDriver,
   bool awaits_first_advert(base::Instant now) const {
     return !last_advert() && now < created_at_ + router().master_down_interval();
   }
-  const FlapDetector &flaps() const { return flaps_; }
-  /// Returns when, as backup, it last nearly took over.
-  std::optional<base::Instant> near_failover_at() const {
-    return incidents_ ? incidents_->near_failover_at : std::nullopt;
-  }
-  /// Returns the findings of the last examination of this master (examiner.hpp).
-  std::span<const DoctorFinding> findings() const {
-    return incidents_ ? std::span<const DoctorFinding>{incidents_->findings} : std::span<const DoctorFinding>{};
-  }
-  /// Stores the findings, and logs and counts the new ones.
+  /// Stores the findings of an examination, and logs and counts the new ones.
   void set_findings(std::vector<DoctorFinding> findings);
   /// Returns the kernel's current errors for its addresses, routes, rules and adverts.
   std::vector<std::string> kernel_errors() const;
@@ -164,8 +144,6 @@ class Instance final : public InstanceDriver,
   void send_advert_now();
   /// Sends one advert, which the master answers with announcements. The instance itself must not be master.
   void prompt_master();
-  /// Returns when it gave up the VIPs after a stall, unless it has since prompted the master or been master again.
-  std::optional<base::Instant> woke_at() const { return incidents_ ? incidents_->woke_at : std::nullopt; }
   /// Master only: restores the resources that were lost when an interface was replaced.
   void complete();
   /// Binds the instance to its interface and source address; see AdvertPort.
@@ -190,15 +168,6 @@ class Instance final : public InstanceDriver,
   void finish_reset(const EndedConnections &connections);
 
  private:
-  struct Incidents {
-    SecondMaster rivals;
-    std::optional<base::IpAddress> rival;
-    std::optional<base::Instant> near_failover_at;
-    std::optional<base::Instant> woke_at;
-    LineLimit near_lines;
-    std::vector<DoctorFinding> findings;
-  };
-
   void execute(const Effect &effect, base::Priority priority) override;
   void on_effect(const Effect &effect) override;
   bool notifies_master() override { return dependencies_.listener.notifies_master(*this); }
@@ -209,7 +178,6 @@ class Instance final : public InstanceDriver,
   void on_hold_ending(const HeardAdvert &master) override;
   void on_advert_changed() override { dependencies_.listener.on_decision(); }
   void on_reset_changed() override { dependencies_.listener.on_reset_changed(*this); }
-  bool ignores_adverts() const;
   void check_links_after_stall(base::Instant now);
   void on_timer(Timer timer, base::Instant now);
   void record_lag(base::Duration lag);
@@ -219,13 +187,9 @@ class Instance final : public InstanceDriver,
   void on_input(const Router &router, const RouterInput &input, base::Instant at) override;
   void on_decision(const Explain &decision, base::Instant at) override;
   void report_faults(const FaultSet &faults);
-  void on_second_master_advert(const base::IpAddress &sender, std::string_view how, base::Instant now);
-  void suggest_await_link();
-  bool is_prompt_after_stall(const Explain &decision) const;
-  void check_for_rival(const Explain &decision);
-  void report_split_brain(const std::string &rival, std::string_view how);
-  void count_second_master(std::string text);
-  void count(const Explain &decision);
+  InstanceHistory::Circumstances circumstances() const;
+  void report(const InstanceHistory::Alert &alert);
+  void suggest_await_link() const;
   bool hold_resources();
   void schedule_second_burst();
   void stop_announcing();
@@ -248,7 +212,6 @@ class Instance final : public InstanceDriver,
   void announce(unsigned rounds, bool is_refresh = false);
   void announce_rest(const UnsentAnnouncements &unsent);
   void send_burst(const Announcer::Addresses &addresses, unsigned rounds, bool is_urgent);
-  void record_decision(const Explain &decision);
 
   const Dependencies &dependencies_;
   OwnedResources resources_;
@@ -256,9 +219,7 @@ class Instance final : public InstanceDriver,
   InputRecord::Cursor recorded_;
   /// Each alarm is created when it is first armed.
   std::array<std::unique_ptr<event::Alarm>, timer_count> alarms_;
-  Counters counters_;
-  base::Rare<Incidents> incidents_;
-  FlapDetector flaps_;
+  InstanceHistory history_{router()};
   std::unique_ptr<ExtraAnnouncements> extra_;
   /// Repeats the announcements after a reload has added a VIP.
   std::unique_ptr<event::Alarm> second_burst_;
@@ -266,10 +227,6 @@ class Instance final : public InstanceDriver,
   std::unique_ptr<SourceWatch> source_watch_;
   std::optional<base::Moment> last_transition_;
   base::Instant created_at_ = base::Clock::now();
-  /// When it started or left FAULT, unless it has heard a master since.
-  base::Instant joined_at_ = base::Instant::min();
-  std::optional<Why> mastered_by_;
-  std::optional<Explain> last_decision_;
   /// Whether accept_local is to be set on its VMAC interface.
   bool accept_local_ = true;
   bool is_accept_local_unwritten_ = false;

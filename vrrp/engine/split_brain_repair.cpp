@@ -15,7 +15,7 @@ constexpr auto max_prompt_delay = std::chrono::minutes{1};
 /// Returns whether the instance has lost to a better master. However it became master, that one may have been a master
 /// for some time too.
 bool may_end_split_brain(const Instance &instance) {
-  const auto &last = instance.last_decision();
+  const auto &last = instance.history().last_decision();
   const bool lost = last && (last->why == Why::higher_priority || last->why == Why::higher_address);
   return lost && instance.router().state() == State::backup;
 }
@@ -66,7 +66,7 @@ void SplitBrainRepair::prompt(Instance &instance, std::string_view reason) const
 }
 
 bool SplitBrainRepair::prompt_after_stall(Instance &instance, base::Instant now) const {
-  const auto woke_at = instance.woke_at();
+  const auto woke_at = instance.history().woke_at();
   if (!woke_at || now > *woke_at + max_prompt_delay) return true;
   const bool can_send = std::ranges::none_of(instance.health().faults, blocks_adverts, &Fault::reason);
   if (!can_send || !hears_master(instance, now)) return false;
@@ -79,7 +79,7 @@ void SplitBrainRepair::prompt_winners(base::Instant now) {
   for (const auto &instance : dependencies_.instances) {
     const auto entry = entered_at_.find(instance->plan().name);
     if (entry == entered_at_.end() || !is_due(*entry)) continue;
-    if (!instance->woke_at() && has_lost_to_silent_winner(*instance, entry->second))
+    if (!instance->history().woke_at() && has_lost_to_silent_winner(*instance, entry->second))
       prompt(*instance, "a split brain may have ended");
     if (!prompt_after_stall(*instance, now)) entry->second = now;
   }

@@ -78,6 +78,7 @@ unit_tests += {'vrrp': {
     'adverts/counters_test.cpp',
     'adverts/incoming_test.cpp',
     'engine/deferred_effects_test.cpp',
+    'engine/instance_history_test.cpp',
     'engine/state_counter_test.cpp',
   ),
   'dependencies': [vrrp_dep, boost],
