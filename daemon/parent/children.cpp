@@ -41,7 +41,7 @@ Children::Children(boost::asio::io_context &io, const Options &options, base::Lo
       checkers_feed_{make_feed()},
       release_timer_{io} {
   for (const auto &row : child_table) {
-    const auto start = [this, kind = row.kind] { spawn_if_missing((*this)[kind]); };
+    const auto start = [this, kind = row.kind] { start_soon((*this)[kind]); };
     const auto receive = [this, kind = row.kind](ControlMessage message) {
       on_message_((*this)[kind], std::move(message));
     };
@@ -68,44 +68,58 @@ void Children::warn_if_idle() const {
 
 bool Children::any_running() const { return std::ranges::any_of(all_, &Child::running); }
 
-void Children::spawn(Child &child) {
+std::optional<ChildRole> Children::fork_requested() {
+  for (auto &child : all_) {
+    const auto index = static_cast<std::size_t>(child.kind());
+    if (!requested_.test(index)) continue;
+    requested_.reset(index);
+    if (stopping_ || child.running() || !is_needed(child.kind())) continue;
+    if (auto role = spawn(child)) return role;
+  }
+  return std::nullopt;
+}
+
+std::optional<ChildRole> Children::spawn(Child &child) {
   auto ends = make_channel();
-  if (!ends) return child.on_fork_failed(ends.error());
+  if (!ends) {
+    child.on_fork_failed(ends.error());
+    return std::nullopt;
+  }
   const auto parent = getpid();
   io_.notify_fork(boost::asio::execution_context::fork_prepare);
   const auto pid = fork();
   const int error = errno;
   if (pid == 0) return enter_child(child, std::move(ends->second), parent);
   io_.notify_fork(boost::asio::execution_context::fork_parent);
-  if (pid > 0) return child.on_forked(pid, std::move(ends->first), configurations_.upcoming());
-  child.on_fork_failed({error, "fork"});
-}
-
-void Children::spawn_if_missing(Child &child) {
-  if (!stopping_ && !role_ && !child.running() && is_needed(child.kind())) spawn(child);
+  if (pid > 0)
+    child.on_forked(pid, std::move(ends->first), configurations_.upcoming());
+  else
+    child.on_fork_failed({error, "fork"});
+  return std::nullopt;
 }
 
 /// notify_fork gives the child its own epoll instance, so destroying the parent's objects does not affect the parent.
-void Children::enter_child(const Child &child, base::UniqueFd control, pid_t parent) {
+/// No exception may leave this function, because the parent's loop would catch it and go on in the child.
+ChildRole Children::enter_child(const Child &child, base::UniqueFd control, pid_t parent) noexcept {
   try {
     io_.notify_fork(boost::asio::execution_context::fork_child);
   } catch (const boost::system::system_error &) {
-    // Asio has left the parent's epoll instance by now, and nothing else matters for a loop that is about to end. It
+    // Asio has left the parent's epoll instance by now, and nothing else matters for a loop that never runs again. It
     // fails here for good once epoll has refused a descriptor, because it still lists that one.
   }
   prctl(PR_SET_PDEATHSIG, event::parent_death_signal());
   if (getppid() != parent) raise(event::parent_death_signal());
-  role_ = ChildRole{child.kind(), std::move(control), configurations_.upcoming()};
-  role_->crashed_with = child.crashed_with();
+  ChildRole role{child.kind(), std::move(control), configurations_.upcoming()};
+  role.crashed_with = child.crashed_with();
   const bool publishes = child.kind() == ChildKind::bfd;
   const auto end_of = [publishes](Feed &feed) { return std::move(publishes ? feed.publisher : feed.subscriber); };
-  if (child.kind() != ChildKind::checkers) role_->vrrp_feed = end_of(vrrp_feed_);
-  if (child.kind() != ChildKind::vrrp) role_->checkers_feed = end_of(checkers_feed_);
+  if (child.kind() != ChildKind::checkers) role.vrrp_feed = end_of(vrrp_feed_);
+  if (child.kind() != ChildKind::vrrp) role.checkers_feed = end_of(checkers_feed_);
   if (child.kind() == ChildKind::vrrp) {
-    role_->lease = base::UniqueFd{fcntl(lease_.number(), F_DUPFD_CLOEXEC, 0)};
-    if (!role_->lease) _exit(exit_shortage);
+    role.lease = base::UniqueFd{fcntl(lease_.number(), F_DUPFD_CLOEXEC, 0)};
+    if (!role.lease) _exit(exit_shortage);
   }
-  io_.stop();
+  return role;
 }
 
 /// VRRP stops first. IPVS must keep balancing while this node still answers for a VIP, and the BFD sessions must stay

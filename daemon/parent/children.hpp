@@ -1,14 +1,16 @@
 /// The parent's child processes: forking those that are needed, and stopping them in order. child.hpp has the life
 /// cycle of each.
 ///
-/// A child is forked without exec from inside the parent's event loop. In the child the loop then ends and role()
-/// is set. The caller destroys the parent's objects and becomes that child; pid files and sockets are not touched.
+/// A child is forked without exec. A handler only requests the start, and the Supervisor forks when the handler has
+/// returned. So the child unwinds through no handler of the parent. It destroys the parent's objects, which leaves pid
+/// files and sockets as they are, and takes up its role.
 ///
 /// With --handover a stop leaves the VRRP and checker processes running for a successor (handover.hpp).
 #pragma once
 
 #include <sys/types.h>
 
+#include <bitset>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <deque>
@@ -79,13 +81,12 @@ class Children {
   void warn_if_idle() const;
   bool any_running() const;
   bool is_stopping() const { return stopping_; }
-  /// Is set only in a newly forked child, which must then return to the event loop without further action.
-  std::optional<ChildRole> &role() { return role_; }
 
-  /// Returns twice, as fork(2) does: in the parent, and in the new child, where role() is then set. The child unwinds
-  /// through the parent's callers, so each caller must return at once, or test role() before it does anything else.
-  /// If the process cannot be created, the attempt is repeated later.
-  void spawn(Child &child);
+  /// Has the child started before the next handler runs, if it is then still missing and needed.
+  void start_soon(const Child &child) { requested_.set(static_cast<std::size_t>(child.kind())); }
+  /// Forks those children. It returns nothing in the parent, and the role in each new child, so no handler may call it.
+  /// If a process cannot be created, the attempt is repeated later.
+  [[nodiscard]] std::optional<ChildRole> fork_requested();
   /// Returns how long a child may take to exit: child_wait_time.
   base::Duration stop_timeout() const;
 
@@ -102,8 +103,8 @@ class Children {
   };
 
   static Feed make_feed();
-  void spawn_if_missing(Child &child);
-  void enter_child(const Child &child, base::UniqueFd control, pid_t parent);
+  std::optional<ChildRole> spawn(Child &child);
+  ChildRole enter_child(const Child &child, base::UniqueFd control, pid_t parent) noexcept;
   void hand_over(Child &child, std::string_view text, base::Fd service_socket) const;
   void terminate(const Child &child) const;
 
@@ -117,7 +118,8 @@ class Children {
   Feed vrrp_feed_;
   Feed checkers_feed_;
   std::deque<Child> all_;
-  std::optional<ChildRole> role_;
+  /// The children that are to be started, by their kind.
+  std::bitset<child_table.size()> requested_;
   bool stopping_ = false;
   bool ends_checks_ = false;
   /// Stops the other children if the VRRP process takes too long to stop.

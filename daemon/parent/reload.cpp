@@ -103,11 +103,8 @@ void Reload::distribute() {
   auto &configuration = *configurations_.candidate;
   configuration.names.merge(names_.known(configuration.config.global));
   children_.warn_if_idle();
-  for (auto &child : children_) {
-    update(child);
-    if (children_.role() || children_.is_stopping()) return;
-  }
-  // This forks, so it comes after the children have been notified.
+  for (auto &child : children_) update(child);
+  // This forks, so it comes after the running children have been notified.
   names_.follow(configuration.config.global);
   conclude();
 }
@@ -118,7 +115,7 @@ void Reload::update(Child &child) {
   progress_.ask(child.kind());
   // A child that is already exiting is sent nothing. It is started again when it has exited.
   if (child.running()) return send_candidate(child);
-  children_.spawn(child);
+  children_.start_soon(child);
 }
 
 void Reload::send_candidate(Child &child) {
@@ -154,7 +151,7 @@ bool Reload::on_death(Child &child, pid_t died, bool permanent) {
   }
   if (progress_.survives(child.kind(), permanent)) {
     log_.error(messages::child_respawning, child.facts().name, died);
-    children_.spawn(child);
+    children_.start_soon(child);
     return true;
   }
   record_failure(fmt::format("the {} child process exits when it runs the new configuration", child.facts().name));

@@ -145,37 +145,40 @@ ExitStatusOrChildRole Supervisor::run(std::function<void(pid_t sender)> on_stop)
     log_.info("The last restarts had the same timing. The track scripts wait for {:g} s, to see if one asks for them",
               base::in_seconds(restarts_.script_delay()));
   start_children();
-  auto &role = children_.role();
-  if (!role) {
-    announce_start();
-    reload_.start();
-    watchdog_tick();
-    operators_.open();
-    run_loop();
-  }
-  if (!role) {
-    clean_up_after_vrrp_crash();
-    clean_up_after_checkers_crash();
-    return status_;
-  }
-  role->configuration->sessions = sessions_;
-  role->configuration->overrides = operators_.stored_overrides();
-  role->configuration->inherited_script_delay = restarts_.script_delay();
-  role->configuration->joins_running_daemon = has_begun_work_;
-  if (has_begun_work_) role->joined = configurations_.accepted;
-  return std::move(*role);
+  if (auto role = children_.fork_requested()) return with_parent_state(std::move(*role));
+  announce_start();
+  reload_.start();
+  watchdog_tick();
+  operators_.open();
+  if (auto role = run_loop()) return with_parent_state(std::move(*role));
+  clean_up_after_vrrp_crash();
+  clean_up_after_checkers_crash();
+  return status_;
 }
 
-// A handler that runs out of memory is abandoned. The children, and with them the VIPs, do not depend on it.
-void Supervisor::run_loop() {
+/// Returns nothing in the parent when it has stopped, and the role in a new child. A handler that runs out of memory is
+/// abandoned. The children, and with them the VIPs, do not depend on it.
+std::optional<ChildRole> Supervisor::run_loop() {
   base::LineLimit lines;
   while (!io_.stopped()) {
     try {
-      io_.run();
+      if (auto role = children_.fork_requested()) return role;
+      io_.run_one();
     } catch (const std::bad_alloc &) {
       if (lines.admit(base::Clock::now())) log_.error("The parent process is out of memory, and goes on");
     }
   }
+  return std::nullopt;
+}
+
+/// Adds what a new child inherits from the parent's other objects, which it is about to destroy.
+ChildRole Supervisor::with_parent_state(ChildRole role) const {
+  role.configuration->sessions = sessions_;
+  role.configuration->overrides = operators_.stored_overrides();
+  role.configuration->inherited_script_delay = restarts_.script_delay();
+  role.configuration->joins_running_daemon = has_begun_work_;
+  if (has_begun_work_) role.joined = configurations_.accepted;
+  return role;
 }
 
 /// Removes the links, static resources, filter rules, sysctls and pid file of a crashed VRRP process. Its VIPs are gone
@@ -216,8 +219,7 @@ void Supervisor::start_children() {
   if (options_.run_checkers && !has_checkers_) remove_server_overrides(options_, running());
   children_.warn_if_idle();
   on_configuration_settled();
-  for (const auto kind : {ChildKind::checkers, ChildKind::vrrp, ChildKind::bfd})
-    if (children_.is_needed(kind) && !children_.role()) children_.spawn(children_[kind]);
+  for (const auto &child : children_) children_.start_soon(child);
 }
 
 void Supervisor::on_configuration_settled() {
@@ -291,7 +293,6 @@ void Supervisor::reap() {
   for (auto pid = waitpid(-1, &wait_status, WNOHANG); pid > 0; pid = waitpid(-1, &wait_status, WNOHANG)) {
     const auto found = std::ranges::find(children_, pid, &Child::pid);
     if (found != children_.end()) on_death(*found, wait_status);
-    if (children_.role()) return;
   }
 }
 
@@ -319,7 +320,7 @@ void Supervisor::on_death(Child &child, int wait_status) {
   }
   if (!children_.is_needed(child.kind())) return;
   // One reload removed the need for this child, and a later one needs it again.
-  if (exited.was_decommissioned) return children_.spawn(child);
+  if (exited.was_decommissioned) return children_.start_soon(child);
   if (!death.text.empty()) log_.error("{}", death.text);
   operators_.add_event(EventKind::process, std::string{child.facts().pid_file},
                        death.text.empty() ? "has ended" : death.text);

@@ -55,7 +55,8 @@ class Supervisor {
 
   VipGuard::Callbacks guard_callbacks();
   Reload::Callbacks reload_callbacks();
-  void run_loop();
+  std::optional<ChildRole> run_loop();
+  ChildRole with_parent_state(ChildRole role) const;
   void clean_up_after_vrrp_crash();
   void clean_up_after_checkers_crash();
   void dump();
