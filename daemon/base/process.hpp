@@ -6,9 +6,9 @@
 /// leaves the call to another thread (daemon/scripts/script_starter).
 ///
 /// The program gets its own process group, /dev/null on 0, 1 and 2, no other descriptors, default signal dispositions,
-/// an empty signal mask, and the requested user and group with exactly one supplementary group. Its nice value, CPU
-/// affinity, RLIMIT_RTTIME and RLIMIT_NOFILE are those that the Spawner was constructed with. The child closes our
-/// descriptors before the exec, so an exec that hangs keeps no lock or socket.
+/// an empty signal mask, and the user, group and supplementary groups of its command. Its nice value, CPU affinity,
+/// RLIMIT_RTTIME and RLIMIT_NOFILE are those that the Spawner was constructed with. The child closes our descriptors
+/// before the exec, so an exec that hangs keeps no lock or socket.
 ///
 /// A text file that the kernel cannot execute, because it has no `#!` line, is run by /bin/sh.
 #pragma once

@@ -19,7 +19,7 @@ bool read_include_checks(void *object, Arguments &arguments, ReadContext &readin
 /// Reports that nftables is used instead of an iptables setting.
 void report_iptables(const Arguments &arguments, ReadContext &reading);
 
-/// Reports an iptables setting and reads it into that member of FirewallSettings.
+/// Binds an iptables keyword to `Member` of FirewallSettings. Reading it also reports that nftables is used instead.
 template <auto Member>
 inline constexpr Binding iptables_setting{[](void *object, Arguments &arguments, ReadContext &reading) {
                                             report_iptables(arguments, reading);

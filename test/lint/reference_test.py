@@ -64,9 +64,8 @@ def test_referenced_sources_exist():
 
 
 def test_the_patterns_reject_only_external_references():
-    for line in ("as keepalived does (behaviour E3).", "MISC_CHECK: a program's exit status (M10).", "in this order (J1).",
-                 "(behaviour facts M1-M15, N1-N6): what", "keepalived's rules (K1 to", "dbus_service_name; behaviour P2).",
-                 "counts and says about itself (issue 4, item 8)", "Behaviour fact D8.", "have to be right (M7, M8)."):
+    for line in ("see behaviour A1.", "a rule (B10).", "the rules C1-C15 and D1 to D6", "two rules (E7, E8).",
+                 "as issue 4 asks", "one of the behaviour facts"):
         assert refused(line), line
     for line in ("RFC 9568 section 6.1 (version 3)", "HMAC-MD5-96 (RFC 2403)", "a digest (MD5)", "the Spirit grammars (X3)"):
         assert not refused(line), line

@@ -42,7 +42,8 @@ void LinkWaiter::forget(const InstanceDriver &instance) {
   std::erase_if(link->second.waits, [&](const Wait &wait) { return wait.instance == &instance; });
 }
 
-// A blocked port of a Linux bridge sends IPv6 packets of its own, so only the targets count in that family.
+// An IPv6 packet proves that the link passes packets only if it comes from a neighbour that we have probed. Any other
+// one may come from the blocked port of a Linux bridge itself.
 void LinkWaiter::on_neighbour(const std::string &interface, const base::IpAddress &neighbour, base::Instant now) {
   for (const auto family : probed_families) {
     const auto found = links_.find({interface, family});

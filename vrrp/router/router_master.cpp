@@ -86,8 +86,8 @@ void Router::send_scheduled(Step &step) {
   arm(Timer::advert, next_slot(step.due, vars_.config.advert_interval, step.now), step);
 }
 
-/// A slow previous master may still have answered, so that switches have learned the VMAC on its port. Until our next
-/// advert corrects that, each burst is followed by another, ten times as long after our last advert.
+/// A slow previous master may answer from the VMAC after our burst, so that switches learn the VMAC on its port again.
+/// Our next advert corrects that. Until then the burst is repeated: 20 ms, 200 ms, 2 s and so on after our last advert.
 void Router::announce_again(Step &step) {
   announce(vars_.config.announce.repeat, step);
   const auto spoke = last_advertised();

@@ -64,7 +64,8 @@ ExaminedService examined_service(checkers::ServicePlan plan, const parser::Confi
   return {std::move(plan), has_address, is_udp};
 }
 
-/// IPv4 asks the interface at which a reply arrives. IPv6 has one switch, which Linux 6.17 lets an interface override.
+/// Returns the sysctl that keeps the kernel from forwarding the replies that arrive on `link`, or an empty string.
+/// IPv4 uses the setting of that interface. IPv6 uses the global one, unless force_forwarding (Linux 6.17) is set.
 std::string closed_forwarding_switch(base::Family family, const std::string &link) {
   const auto value_of = [family](const std::string &name, std::string_view setting) {
     return netlink::read_sysctl(netlink::interface_setting(family, name, setting));

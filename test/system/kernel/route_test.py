@@ -144,7 +144,8 @@ def test_a_removed_route_without_an_interface_is_left_alone(node, block):
     node.lab.wait_adverts(2)
     node.run("sh", "-ec", "ip route delete 10.20.0.0/16; ip route delete 10.21.0.0/16")
     node.lab.watch.poll(lambda: "10.21.0.0" in node.run("ip", "route"), 3, "the route with an interface")
-    node.run("ip", "route", "add", "10.20.0.0/16", "via", "10.9.0.4")
+    # The daemon has now seen both removals. A script that changes the gateway could not add its route beside ours.
+    assert "10.20.0.0" not in node.run("ip", "route")
 
 
 @pytest.mark.parametrize("order", (1, -1), ids=("route first", "route last"))

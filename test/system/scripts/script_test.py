@@ -27,8 +27,11 @@ def test_a_weight_changes_the_priority_while_the_script_fails_or_succeeds(subjec
     assert subject.daemon.states()[-1] == "MASTER"
 
 
-def test_an_owner_keeps_its_priority_whatever_its_scripts_return(subject):
-    subject.start(tracking(track="chk weight -20", priority=config.OWNER))
+# With each of these results, the weight would lower the priority of any other router.
+@pytest.mark.parametrize("track, succeeds", (("chk weight -20", False), ("chk weight 20 reverse", True)))
+def test_an_owner_keeps_its_priority_whatever_its_scripts_return(subject, track, succeeds):
+    set_health(subject, succeeds)
+    subject.start(tracking(track=track, priority=config.OWNER))
     wait_priority(subject, 255)
     subject.lab.watch.observe(2.5)
     assert {advert.priority for advert in subject.lab.capture.adverts()} == {255}
