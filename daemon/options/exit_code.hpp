@@ -15,8 +15,6 @@ enum ExitCode : int {
   exit_config = 2,
   /// Capabilities are missing; -t: only file, interface and fatal errors.
   exit_permission = 4,
-  /// -t: configuration errors.
-  exit_test_config = 5,
   /// No configuration file can be read; -t: script security.
   exit_no_config = 6,
   /// An internal error (EX_SOFTWARE).

@@ -263,18 +263,6 @@ bool read_value(Arguments &arguments, ReadContext &reading, base::IpAddress &val
   return address.has_value();
 }
 
-bool read_value(Arguments &arguments, ReadContext &reading, base::HardwareAddress &value) {
-  const auto *word = require(arguments, reading);
-  if (!word) return false;
-  const auto address = read_hardware_address(word->text);
-  if (address) value = *address;
-  if (!address)
-    reading.report_finding(FindingId::bad_address, word->span,
-                           fmt::format("`{}` is not a hardware address", word->text),
-                           "hexadecimal octets such as 00:00:5e:00:01:33");
-  return address.has_value();
-}
-
 bool read_value(Arguments &arguments, ReadContext &reading, Prefix &value) {
   const auto *word = require(arguments, reading);
   if (!word) return false;

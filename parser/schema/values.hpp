@@ -120,7 +120,6 @@ bool read_value(Arguments &arguments, ReadContext &reading, base::Duration &valu
 bool read_value(Arguments &arguments, ReadContext &reading, std::string &value);
 bool read_value(Arguments &arguments, ReadContext &reading, std::vector<std::string> &value);
 bool read_value(Arguments &arguments, ReadContext &reading, base::IpAddress &value);
-bool read_value(Arguments &arguments, ReadContext &reading, base::HardwareAddress &value);
 bool read_value(Arguments &arguments, ReadContext &reading, Prefix &value);
 bool read_value(Arguments &arguments, ReadContext &reading, Broadcast &value);
 bool read_value(Arguments &arguments, ReadContext &reading, Weight &value);

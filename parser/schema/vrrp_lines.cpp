@@ -46,7 +46,7 @@ bool read_vmac_word(void *object, Arguments &arguments, ReadContext &reading) {
   vmac.address = address;
   return true;
 }
-constexpr Binding vmac_word{&read_vmac_word, member<&Vmac::address>.write};
+constexpr Binding vmac_word{&read_vmac_word, &detail::write_member<&Vmac::address>};
 
 constexpr auto vmac_rows = std::to_array<Keyword>({
     value("name", interface_name(), member<&Vmac::name>, "Name of the VMAC interface.", {}, "2.3.0"),

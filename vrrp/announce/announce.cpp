@@ -250,7 +250,6 @@ void Announcer::Impl::wait_until_writable() {
 
 Announcer::Announcer(std::shared_ptr<Impl> impl) : impl_{std::move(impl)} {}
 Announcer::Announcer(Announcer &&) noexcept = default;
-Announcer &Announcer::operator=(Announcer &&) noexcept = default;
 Announcer::~Announcer() = default;
 
 base::SystemResult<Announcer> Announcer::open(boost::asio::io_context &loop, const Options &options) {

@@ -62,7 +62,6 @@ class Announcer {
   static base::SystemResult<Announcer> open(boost::asio::io_context &loop, const Options &options);
   static base::SystemResult<Announcer> open(boost::asio::io_context &loop) { return open(loop, Options{}); }
   Announcer(Announcer &&) noexcept;
-  Announcer &operator=(Announcer &&) noexcept;
   Announcer(const Announcer &) = delete;
   Announcer &operator=(const Announcer &) = delete;
   ~Announcer();
