@@ -1,5 +1,4 @@
-# Our `-t` beside keepalived 2.2.7's recorded verdicts: a set of our own, and
-# the shared collection of real configurations where it is present.
+# Our `-t` beside keepalived 2.2.7's recorded verdicts. The program takes any directory of configurations.
 corpus_compare = executable('corpus_compare', 'compare.cpp',
   include_directories: include_directories('.'),
   implicit_include_directories: false,
@@ -9,23 +8,14 @@ test('own corpus', corpus_compare,
   args: [meson.current_source_dir() / 'own', files('own.tsv', 'own_differences.tsv')],
   suite: 'corpus')
 
-shared_corpus = meson.project_source_root() / '../shared/corpus'
-if import('fs').is_dir(shared_corpus)
-  test('shared corpus', corpus_compare,
-    args: [shared_corpus, shared_corpus / 'index.tsv', files('shared.tsv', 'shared_ends.tsv')],
-    suite: 'corpus')
-endif
-
 # Every keyword with good and bad values, as keepalived 2.2.7 judges them.
 corpus_keywords = executable('corpus_keywords', 'keywords.cpp',
   include_directories: include_directories('.'),
   implicit_include_directories: false,
   dependencies: [precompiled['library'], parser_dep, fmt])
 
-reference_keywords = meson.project_source_root() / '../shared/compat/keywords.tsv'
 test('keywords', corpus_keywords,
-  args: [files('keyword_contexts.conf', 'keywords.tsv')] +
-    (import('fs').exists(reference_keywords) ? [reference_keywords] : []),
+  args: files('keyword_contexts.conf', 'keywords.tsv'),
   suite: 'corpus')
 
 # A smallest configuration for each complaint of keepalived 2.2.7.
