@@ -40,20 +40,18 @@ QUICK, OPTIMIZED, SANITIZED, CLANG = (ROOT / name for name in ("build", "build-o
 # The option by which a program of test/ is given the optimised daemon.
 OPTIMIZED_DAEMON = f"--daemon={OPTIMIZED}/daemon/keepalived"
 SANITIZERS = ("-Db_sanitize=address,undefined", "-Db_lundef=false")
-# Each library as a few files: a build from nothing takes a fifth of the time.
-UNITY = ("--unity=on",)
 SETUP = {
     # contrib/demo shares this build. -Og compiles much faster than -O2 and, unlike -O0, keeps FORTIFY.
-    QUICK: ("-Doptimization=g", *UNITY),
+    QUICK: ("-Doptimization=g",),
     # As the packages are built.
-    OPTIMIZED: UNITY,
+    OPTIMIZED: (),
     # This builds in a third of the time of -O1 -g and still gives line numbers in traces. The checks at each use of a
     # pointer are left to the fuzzers. The program has a fixed address, because relocating the sanitizers' four million
     # records took most of a second at each start.
     SANITIZED: ("-Doptimization=0", "-Dcpp_args=-g1 -fno-sanitize=null,alignment",
-                "-Dcpp_link_args=-no-pie", *SANITIZERS, *UNITY),
+                "-Dcpp_link_args=-no-pie", *SANITIZERS),
     # File by file, as a developer builds.
-    CLANG: (),
+    CLANG: ("--unity=off",),
 }
 # Debian 13 has no Clang 16.
 CLANG_VERSION = 16 if shutil.which("clang++-16") else 19
@@ -140,7 +138,7 @@ def namespace_step(name, command, counter=None):
 
 def configure_step(build, units):
     """Only a failure is counted, here and in the steps that compile."""
-    wanted = ("-Dwerror=true", f"-Dunit_tests={str(units).lower()}")
+    wanted = ("-Dwerror=true", "-Dtests=enabled", f"-Dunit_tests={str(units).lower()}")
     how = ("configure", build) if (build / "build.ninja").is_file() else ("setup", build, ROOT, *SETUP[build])
     commands = ["meson", *how, *wanted], ["ninja", "-C", build, "build.ninja"]
     script = " && ".join(shlex.join(map(str, command)) for command in commands)

@@ -68,7 +68,7 @@ configure() {
     rm -rf "$build"
     machine_file >"$file"
   fi
-  build_step "configuring for $machine" meson setup --reconfigure "$build" "$root" "--$kind-file" "$file" --unity=on \
+  build_step "configuring for $machine" meson setup --reconfigure "$build" "$root" "--$kind-file" "$file" \
     -Ddbus="$(feature libsystemd)" -Dsnmp="$(feature netsnmp-agent)"
   build_inputs >"$build/inputs"
 }

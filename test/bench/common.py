@@ -21,7 +21,7 @@ NOTICEABLE_LOAD = 0.02
 KINDS = ("ours", "keepalived")
 # The daemon and the observers get a CPU each, so that they do not delay each other.
 DAEMON_CPU, OBSERVER_CPU = 0, 1
-BUILD_COMMAND = "meson setup build-optimized --unity=on -Dunit_tests=false && ninja -C build-optimized"
+BUILD_COMMAND = "meson setup build-optimized -Dunit_tests=false && ninja -C build-optimized"
 
 
 def optimized_daemon(path):

@@ -113,7 +113,7 @@ class Root:
         if self.architecture:
             (self.build / "cross.ini").write_text(CROSS_FILE.format(*TARGETS[self.architecture]))
             options += ("--cross-file=/build/cross.ini",)
-        done = self.run("meson", "setup", "--reconfigure", "/build", "/source", "--unity=on", "-Dwerror=true", *options)
+        done = self.run("meson", "setup", "--reconfigure", "/build", "/source", "-Dwerror=true", *options)
         if done.returncode != 0:
             print(done.stdout)
         return done.returncode == 0

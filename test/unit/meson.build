@@ -1,4 +1,11 @@
-catch2 = dependency('catch2', include_type: 'system')
+catch2 = dependency('catch2', required: get_option('tests'), include_type: 'system')
+if not catch2.found()
+  test('unit tests', find_program('sh'),
+    args: ['-c', 'echo "skipped: Catch2 was not found when this build was configured"; exit 77'],
+    suite: 'unit',
+    verbose: true)
+  subdir_done()
+endif
 
 # Tests run for a moment and compile for minutes: only what they test is optimized. Each
 # file has helpers with short names, and a namespace of its own for them, which lets a unity build join it.

@@ -14,6 +14,7 @@ def make_package(build, output, *options, sources=ROOT):
     prepared = subprocess.run([ROOT / "contrib/prepare", "package"], capture_output=True, check=False)
     if prepared.returncode != 0:
         raise machine.Unavailable("what makes a package cannot be installed (contrib/prepare package)")
+    # The sources may be those of a release whose default is to compile file by file.
     setup = ["setup", build, sources, "--unity=on", "-Dtests=disabled"]
     configure = ["configure", build] if (build / "build.ninja").is_file() else setup
     for command in (["meson", *configure, *PLACES, *options], ["ninja", "-C", build],

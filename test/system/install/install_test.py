@@ -53,7 +53,7 @@ class Installation:
 
     def __init__(self, directory, prefix):
         self.prefix, self.build, self.root = prefix, directory / "build", directory / "root"
-        run("meson", "setup", self.build, ROOT, f"--prefix={prefix}", "--unity=on", "-Dtests=disabled", "-Dsysv=enabled",
+        run("meson", "setup", self.build, ROOT, f"--prefix={prefix}", "-Dtests=disabled", "-Dsysv=enabled",
             "-Ddbus=enabled")
         self.install(self.root)
 
