@@ -181,7 +181,7 @@ def results_of(name):
 
 
 def pytest_command(directory, tests=()):
-    return ["/usr/bin/python3", "-m", "pytest", "-c", f"test/{directory}/pytest.ini", *(tests or [f"test/{directory}"])]
+    return ["/usr/bin/python3", "-m", "pytest", "-c", ".pytest.ini", *(tests or [f"test/{directory}"])]
 
 
 def on_this_machine(*command):
@@ -231,7 +231,7 @@ class SystemTests:
         if not 0 < len(failed) <= SECOND_CHANCES or count.failed != len(failed):
             return count
         # pytest-xdist appends "@GROUP" to the name of a test that has an xdist_group.
-        self._to_repeat = ["test/system/" + re.sub(r"@\w+$", "", name) for name in failed]
+        self._to_repeat = [re.sub(r"@\w+$", "", name) for name in failed]
         CONSOLE.say(f"    {len(failed)} of them run once more at the end, alone: {', '.join(self._to_repeat)}")
         return Count(count.passed, 0, count.skipped, count.repeated + len(failed))
 

@@ -9,7 +9,7 @@ from lint import tree
 
 TOP_LEVEL_DIRECTORIES = {"daemon", "parser", "vrrp", "netlink", "checkers", "test", "contrib", ".ci", ".github"}
 TOP_LEVEL_FILES = {"README.md", "CONTRIBUTING.md", "LICENSE", "meson.build", "meson_options.txt",
-                   ".clang-format", ".clang-tidy", ".gitignore"}
+                   ".clang-format", ".clang-tidy", ".gitignore", ".pytest.ini"}
 MAX_LINES = 600
 
 # A directory and the directories whose headers it may include, itself among them.

@@ -107,7 +107,7 @@ def test_a_failed_test_of_a_group_is_repeated_by_its_own_name(steps, monkeypatch
     system = runner.SystemTests(runner.OPTIMIZED, ())
     total = system.run() + system.repeat_failed()
     assert total == Count(7, 0, repeated=2)
-    assert total.failures == ("test/system/a_test.py::test_one[x@y]", "test/system/b_test.py::test_two[x@y]")
+    assert total.failures == ("a_test.py::test_one[x@y]", "b_test.py::test_two[x@y]")
 
 
 class Terminal(io.StringIO):

@@ -13,28 +13,18 @@ from lab import keepalived, rights
 from lab.laboratory import Laboratory
 from system.support.frames import Sender
 
-pytest_plugins = ["system.order", "system.timed"]
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+HERE = pathlib.Path(__file__).resolve().parent
+ROOT = HERE.parents[1]
+DEFAULT_DAEMON = ROOT / "build/daemon/keepalived"
 # Why this machine cannot run the system tests, or None.
 OBSTACLE = pytest.StashKey()
-
-
-def pytest_addoption(parser):
-    parser.addoption("--daemon", default=str(ROOT / "build/daemon/keepalived"), help="the daemon under test")
-    parser.addoption("--keepalived", default=str(keepalived.BINARY), help="the keepalived binary for the interoperability tests")
-    parser.addoption("--nginx-pair", metavar="DIRECTORY", default=str(ROOT / "test/data/nginx_pair"),
-                     help="the files that nginx_pair_test.py runs; see test/data/nginx_pair/README.md")
-    parser.addoption("--slack", type=float, default=1.0, help="the factor by which all time limits are multiplied")
-    parser.addoption("--first-cases", action="store_true", help="run only the first case of each test")
-    parser.addoption("--selection", action="store_true", help="run only the first two short tests of each file, with their first cases")
-    parser.addoption("--without-selection", action="store_true", help="run only the tests that --selection leaves out")
-    parser.addoption("--bytecode", metavar="DIRECTORY", help="keep the compiled test files there, even with python3 -B")
 
 
 def pytest_configure(config):
     if config.getoption("--bytecode"):
         sys.pycache_prefix, sys.dont_write_bytecode = config.getoption("--bytecode"), False
-    config.stash[OBSTACLE] = find_obstacle()
+    config.stash[OBSTACLE] = find_obstacle(config)
+    config.option.daemon = config.option.daemon or str(DEFAULT_DAEMON)
     if config.stash[OBSTACLE]:
         return
     for option in ("--daemon", "--keepalived"):
@@ -46,10 +36,12 @@ def pytest_configure(config):
         os.makedirs("/var/lib/keepalived", exist_ok=True)
 
 
-def find_obstacle():
+def find_obstacle(config):
     """Unpacks Debian's keepalived if the tests can run here. Otherwise returns the reason why they cannot."""
     if rights.obstacle():
         return rights.obstacle()
+    if not config.option.daemon and not DEFAULT_DAEMON.exists():
+        return "the daemon is not built: run meson setup build && meson compile -C build"
     try:
         keepalived.unpack()
     except keepalived.Unavailable as why:
@@ -79,16 +71,23 @@ def selection(items):
     return first_of_each(first_cases(short), lambda item: item.path, 2)
 
 
-def pytest_collection_modifyitems(config, items):
+def chosen_by_options(config, items):
     if config.getoption("--first-cases"):
-        items[:] = first_cases(items)
+        items = first_cases(items)
     if config.getoption("--selection"):
-        items[:] = selection(items)
+        items = selection(items)
     if config.getoption("--without-selection"):
-        selected = set(selection(items))
-        items[:] = [item for item in items if item not in selected]
+        return set(items) - set(selection(items))
+    return set(items)
+
+
+def pytest_collection_modifyitems(config, items):
+    """pytest passes the tests of other directories too, which stay as they are."""
+    own = [item for item in items if item.path.resolve().is_relative_to(HERE)]
+    left_out = set(own) - chosen_by_options(config, own)
+    items[:] = [item for item in items if item not in left_out]
     if config.stash[OBSTACLE]:
-        for item in items:
+        for item in own:
             item.add_marker(pytest.mark.skip(config.stash[OBSTACLE]))
 
 

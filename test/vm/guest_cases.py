@@ -10,7 +10,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 # The places of the two programs in a build directory. The cases find them in the directory `build` of the share.
 PROGRAMS = ("daemon/keepalived", "daemon/ctl/keepalivedctl")
 LIMIT = 1800
-PYTEST = ("/usr/bin/python3", "-B", "-m", "pytest", "-c", "test/system/pytest.ini", "--rootdir=test/vm")
+PYTEST = ("/usr/bin/python3", "-B", "-m", "pytest")
 
 
 def run(root, share, programs, pytest_arguments, **boot_options):
@@ -20,6 +20,7 @@ def run(root, share, programs, pytest_arguments, **boot_options):
         shutil.copy(program, share / "build" / name)
     for name in ("test/lab", "test/system", "test/vm"):
         shutil.copytree(ROOT / name, share / name)
+    shutil.copy(ROOT / ".pytest.ini", share)
     command = [*PYTEST, "--verbose", "--tb=short", "--junitxml=results.xml", *pytest_arguments]
     status = machine.boot(root, machine.command_line(command, share), share=share, limit=LIMIT, **boot_options)
     count = counts.of_pytest(share / "results.xml") if (share / "results.xml").exists() else counts.Count()
