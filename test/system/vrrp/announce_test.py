@@ -187,11 +187,13 @@ def test_logging_the_announcements_of_many_vips_delays_no_advert(node, slack):
     assert oracle.worst_lateness(node.lab.capture.adverts()[7:], config.V3.interval) < 0.01 * slack
 
 
+@pytest.mark.alone
 def test_an_address_owner_repeats_its_first_garps_twice(node):
-    node.start(config.pair(config.PROTOCOLS[0], 1, config.OWNER, "garp_master_delay 0"))
-    node.lab.watch.until(lambda: len(node.lab.capture.announcements(ADDRESS)) >= 15, 10, "three bursts")
+    """The repeats are due after 20 and 200 ms. A burst cancels the unsent rounds of the one before, so each has one round."""
+    node.start(config.pair(config.PROTOCOLS[0], 1, config.OWNER, "garp_master_delay 0", "garp_master_repeat 1"))
+    node.lab.watch.until(lambda: len(node.lab.capture.announcements(ADDRESS)) >= 3, 10, "three bursts")
     node.lab.wait_adverts(2)
-    assert len(node.lab.capture.announcements(ADDRESS)) == 15
+    assert len(node.lab.capture.announcements(ADDRESS)) == 3
 
 
 def test_a_vip_that_a_reload_adds_gets_the_second_burst(node):
