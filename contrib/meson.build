@@ -1,3 +1,6 @@
+# The system tests read these.
+generated_files = []
+
 # The manual pages and completions are printed by programs that are linked with the daemon's own tables.
 if meson.can_run_host_binaries()
   subdir('man')
@@ -86,7 +89,7 @@ if netsnmp.found()
     'VRRPv3-MIB-alias': ['VRRPV3-MIB', 'VRRPv3-MIB'],
   }
   foreach file, modules : mibs
-    custom_target(file,
+    generated_files += custom_target(file,
       command: [find_program('python3'), files('mib/generate'), '@INPUT@', modules],
       input: 'mib/objects.tsv',
       output: file + '.txt',

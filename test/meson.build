@@ -12,3 +12,19 @@ subdir('faults')
 subdir('fuzz')
 subdir('corpus')
 subdir('bench')
+
+# These suites run many cases each, and show their progress or their reason to skip. Meson's MALLOC_PERTURB_ would make
+# the daemon touch memory that it leaves unused otherwise.
+if not meson.is_cross_build()
+  foreach name, targets : {'lint': [], 'system': [keepalived, keepalivedctl, subverted, generated_files]}
+    test(name, find_program('suite'),
+      args: [name, meson.project_build_root()],
+      depends: targets,
+      env: {'MALLOC_PERTURB_': '0'},
+      suite: name,
+      is_parallel: false,
+      priority: -1,
+      timeout: 300,
+      verbose: true)
+  endforeach
+endif

@@ -64,7 +64,7 @@ ENVIRONMENT = {
 COUNTING = ("-o", "console_output_style=count")
 # How many system tests run in parallel, and the factor for their timeouts. They keep more than one CPU busy, and
 # each worker takes 100 MB. The start of a sanitized daemon keeps a CPU busy for a while.
-WORKERS, SLACK = {QUICK: "14", OPTIMIZED: "14", SANITIZED: "6"}, {QUICK: 1, OPTIMIZED: 1, SANITIZED: 3}
+WORKERS, SANITIZED_WORKERS, SANITIZED_SLACK = 14, 6, 3
 FUZZ_SECONDS = 1200
 # The minutes that a fuzzer's builds and its coverage add, where they are more than usual.
 FUZZ_OVERHEAD = {"config": 20}
@@ -204,13 +204,18 @@ def pytest_step(name, directory, *arguments, build=OPTIMIZED, tests=(), place=on
     return step(name, place(*command), count, build)
 
 
+def is_sanitized(build):
+    return build == SANITIZED
+
+
 def system_options(build):
-    return f"--daemon={build}/daemon/keepalived", f"--slack={SLACK[build]}", f"--bytecode={QUICK}/bytecode"
+    slack = SANITIZED_SLACK if is_sanitized(build) else 1
+    return f"--daemon={build}/daemon/keepalived", f"--slack={slack}", f"--bytecode={LOGS.with_name('bytecode')}"
 
 
 def side_by_side(build):
     """pytest's options for many system tests at once, because they mostly wait."""
-    return "-n", WORKERS[build], "--dist=loadgroup"
+    return f"--numprocesses={SANITIZED_WORKERS if is_sanitized(build) else WORKERS}", "--dist=loadgroup"
 
 
 class SystemTests:

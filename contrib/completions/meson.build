@@ -5,7 +5,7 @@ completions = {
 }
 foreach program : ['keepalived', 'keepalivedctl']
   foreach shell, target : completions
-    custom_target('completion of ' + program + ' for ' + shell,
+    generated_files += custom_target('completion of ' + program + ' for ' + shell,
       output: target[0].format(program),
       command: [generate, shell, program],
       capture: true,

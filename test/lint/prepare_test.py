@@ -131,3 +131,8 @@ def test_prepare_installs_nothing_if_a_package_would_have_to_be_removed(tmp_path
     (tmp_path / "conflict").touch()
     done, _ = prepare(tmp_path, DEBIAN_12)
     assert done.returncode == 1 and "Nothing was installed" in done.stderr and not (tmp_path / "policy-status").exists()
+
+
+def test_listing_the_missing_packages_installs_nothing_and_leaves_out_optional_ones(tmp_path):
+    done, words = prepare(tmp_path, DEBIAN_12, installed={"kmod": "30"}, groups=("--missing", "machine", "tidy"))
+    assert (done.returncode, done.stdout.split(), words) == (0, ["qemu-system-x86", "xz-utils"], set())

@@ -54,6 +54,19 @@ def test_without_namespaces_the_steps_that_need_them_are_skipped_with_the_reason
     assert total.startswith("0 passed, 0 failed, ") and "skipped: No namespaces" in reason
 
 
+def test_without_namespaces_the_system_suite_of_meson_is_skipped_with_the_reason(tmp_path):
+    done = subprocess.run([*without(LACKING[0]), tree.ROOT / "test/suite", "system", tmp_path], stdout=subprocess.PIPE, text=True,
+                          check=False)
+    assert done.returncode == 77 and done.stdout.startswith("skipped: No namespaces")
+
+
+def test_pytest_collects_from_the_top_directory():
+    done = subprocess.run([*without(LACKING[0]), "/usr/bin/python3", "-B", "-m", "pytest", "--collect-only", "--quiet", "--assert=plain"],
+                          cwd=tree.ROOT, stdout=subprocess.PIPE, text=True, check=False)
+    assert done.returncode == 0, done.stdout
+    assert {line.split("/")[1] for line in done.stdout.splitlines() if line.startswith("test/")} == {"lint", "system"}
+
+
 def test_the_last_lines_name_what_has_failed(tmp_path):
     (tmp_path / "some_test.py").write_text("def test_wrong():\n    assert False\n")
     code = main_with(COMPUTING="runner.step('a program', ['false'])",
