@@ -219,12 +219,12 @@ def side_by_side(build):
 
 
 class SystemTests:
-    """The system tests that do not measure time. A few failed ones are repeated on their own, because other load may
-    have delayed them. They are named, and count as passed only if they pass then."""
+    """The system tests that do not measure time. Up to `second_chances` failed ones are repeated on their own, because
+    other load may have delayed them. They are named, and count as passed only if they pass then."""
 
-    def __init__(self, build, options, name=None, place=on_this_machine):
+    def __init__(self, build, options, name=None, place=on_this_machine, second_chances=SECOND_CHANCES):
         self._name, self._build, self._options, self._place = name or f"{build.name}: system tests", build, options, place
-        self._to_repeat = []
+        self._second_chances, self._to_repeat = second_chances, []
 
     def run(self):
         # Otherwise each worker would compile all test files. The step itself reports any error.
@@ -233,7 +233,7 @@ class SystemTests:
         count = pytest_step(self._name, "system", *side_by_side(self._build), "-m", "not alone and not long", *self._options,
                             *system_options(self._build), build=self._build, place=self._place)
         failed = counts.of_pytest(results_of(self._name)).failures if results_of(self._name).is_file() else ()
-        if not 0 < len(failed) <= SECOND_CHANCES or count.failed != len(failed):
+        if not 0 < len(failed) <= self._second_chances or count.failed != len(failed):
             return count
         # pytest-xdist appends "@GROUP" to the name of a test that has an xdist_group.
         self._to_repeat = [re.sub(r"@\w+$", "", name) for name in failed]
@@ -251,10 +251,10 @@ class BuildTasks:
     """The tasks that compile in a build directory, and run all its tests but those that measure time.
     `options` are the system tests'."""
 
-    def __init__(self, build, *options, units=True):
+    def __init__(self, build, *options, units=True, second_chances=SECOND_CHANCES):
         self.product = Task(Kind.COMPUTING, lambda: product_step(build, units))
         self.rest = Task(Kind.COMPUTING, lambda: compile_step(f"{build.name}: compiling the tests", build), (self.product,))
-        system = SystemTests(build, options)
+        system = SystemTests(build, options, second_chances=second_chances)
         suites = [("unit",)] * units + [("sim", "fuzz"), ("corpus", "manual")]
         self.all = [self.product, self.rest, Task(Kind.TESTING, system.run, (self.product,)),
                     *(Task(Kind.TESTING, functools.partial(meson_step, build, some), (self.rest,)) for some in suites),
@@ -405,6 +405,11 @@ def tasks(options):
             Task(Kind.ALONE, timed_step, (optimized.product,))]
 
 
+def whole_build_step(build):
+    """A test that needs a second try has a race, which --long must not hide."""
+    return schedule.run(BuildTasks(build, second_chances=0).all)
+
+
 def clang_step():
     built = build_step(CLANG)
     return built if built.failed else meson_step(CLANG, ("unit",))
@@ -440,8 +445,8 @@ def long_steps():
     fuzzers = sorted(path.name for path in (ROOT / "test/fuzz/corpus").iterdir())
     return [
         Step("linters", 1, lint_step),
-        Step("optimized", 22, lambda: schedule.run(BuildTasks(OPTIMIZED).all)),
-        Step("sanitized", 35, lambda: schedule.run(BuildTasks(SANITIZED).all)),
+        Step("optimized", 22, bound(whole_build_step, OPTIMIZED)),
+        Step("sanitized", 35, bound(whole_build_step, SANITIZED)),
         Step("timed", 2, with_optimized(timed_step)),
         Step("system-long", 31, with_optimized(long_system_step)),
         Step("simulation", 4, with_optimized(simulation_step)),

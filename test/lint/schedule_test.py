@@ -110,6 +110,16 @@ def test_a_failed_test_of_a_group_is_repeated_by_its_own_name(steps, monkeypatch
     assert total.failures == ("a_test.py::test_one[x@y]", "b_test.py::test_two[x@y]")
 
 
+@pytest.mark.parametrize("name", ("optimized", "sanitized"))
+def test_the_long_run_gives_a_failed_system_test_no_second_try(steps, monkeypatch, name):
+    failed = Count(5, 1, failures=("a_test.py::test_one",))
+    runner.results_of(f"build-{name}: system tests").touch()
+    monkeypatch.setattr(runner.counts, "of_pytest", lambda _: failed)
+    monkeypatch.setattr(runner, "pytest_step", lambda *_, tests=(), **__: Count(len(tests)) if tests else failed)
+    total = next(step for step in runner.long_steps() if step.name == name).run()
+    assert (total.failed, total.repeated) == (1, 0)
+
+
 class Terminal(io.StringIO):
     def isatty(self):
         return True
