@@ -37,6 +37,7 @@ TAIL = 60
 CONSOLE = Console(sys.stdout)
 
 QUICK, OPTIMIZED, SANITIZED, CLANG = (ROOT / name for name in ("build", "build-optimized", "build-sanitized", "build-clang"))
+THREADS = ROOT / "build-threads"
 # The option by which a program of test/ is given the optimised daemon.
 OPTIMIZED_DAEMON = f"--daemon={OPTIMIZED}/daemon/keepalived"
 SANITIZERS = ("-Db_sanitize=address,undefined", "-Db_lundef=false")
@@ -50,6 +51,9 @@ SETUP = {
     # records took most of a second at each start.
     SANITIZED: ("-Doptimization=0", "-Dcpp_args=-g1 -fno-sanitize=null,alignment",
                 "-Dcpp_link_args=-no-pie", *SANITIZERS),
+    # ThreadSanitizer takes clone() for a fork, and would reset its state in the memory that a script's start shares with
+    # the daemon. It does not intercept glibc's other name of that function. Asio has fences, of which GCC would warn.
+    THREADS: ("-Doptimization=0", "-Dcpp_args=-g1 -Dclone=__clone -Wno-tsan", "-Db_sanitize=thread", "-Db_lundef=false"),
     # File by file, as a developer builds.
     CLANG: ("--unity=off",),
 }
@@ -59,6 +63,7 @@ WITH_CLANG = {"CXX": f"clang++-{CLANG_VERSION}", "CC": f"clang-{CLANG_VERSION}"}
 ENVIRONMENT = {
     CLANG: WITH_CLANG,
     SANITIZED: {"UBSAN_OPTIONS": "print_stacktrace=1", "ASAN_OPTIONS": "detect_stack_use_after_return=1"},
+    THREADS: {"TSAN_OPTIONS": "atexit_sleep_ms=0"},
 }
 # Prints a numbered line for each test, from which the progress is shown.
 COUNTING = ("-o", "console_output_style=count")
@@ -165,7 +170,7 @@ def product_step(build, units):
     return compile_step(f"{build.name}: compiling the product", build, *files, "test/faults/subverted")
 
 
-def meson_step(build, suites):
+def meson_step(build, suites, *names):
     """meson test; Catch2's own totals where a test prints them."""
     def count():
         lines = (build / "meson-logs/testlog.json").read_text().splitlines()
@@ -173,7 +178,7 @@ def meson_step(build, suites):
     arguments = ["--test-args=--reporter xml"] if suites == ("unit",) else []
     wanted = [argument for suite in suites for argument in ("--suite", suite)]
     return step(f"{build.name}: {', '.join(suites)} tests",
-                ["meson", "test", "-C", build, "--no-rebuild", "--print-errorlogs", *wanted, *arguments], count, build)
+                ["meson", "test", "-C", build, "--no-rebuild", "--print-errorlogs", *wanted, *arguments, *names], count, build)
 
 
 def results_of(name):
@@ -205,7 +210,7 @@ def pytest_step(name, directory, *arguments, build=OPTIMIZED, tests=(), place=on
 
 
 def is_sanitized(build):
-    return build == SANITIZED
+    return build in (SANITIZED, THREADS)
 
 
 def system_options(build):
@@ -416,6 +421,34 @@ def clang_step():
     return built if built.failed else meson_step(CLANG, ("unit",))
 
 
+# The tests of each thread that daemon/README.md lists. Every daemon of a system test has the thread of the log.
+THREADED_UNITS = ("base", "event", "daemon")
+THREADED_SYSTEM_TESTS = {
+    "scripts": ("scripts/script", "scripts/notify", "scripts/moved_script", "scripts/odd_script", "checkers/balance"),
+    "dump": ("monitoring/dump", "monitoring/checkers_dump"),
+    "status": ("ctl/status", "ctl/report", "ctl/server", "checkers/foreign_table"),
+    "dbus": ("monitoring/dbus",),
+    "snmp": ("monitoring/snmp",),
+    "reset": ("kernel/reset_connections",),
+    "examination": ("vrrp/examination",),
+    "sender of a stop": ("install/init_script",),
+}
+# These cells of test/faults start the thread "overrides".
+THREADED_CELLS = "continuity/held/handover*"
+
+
+def threads_step():
+    built = build_step(THREADS, "daemon/keepalived", "daemon/ctl/keepalivedctl", *(f"test/unit/unit_{name}" for name in THREADED_UNITS))
+    if built.failed:
+        return built
+    files = [f"test/system/{name}_test.py" for names in THREADED_SYSTEM_TESTS.values() for name in names]
+    return (meson_step(THREADS, ("unit",), *THREADED_UNITS)
+            + pytest_step(f"{THREADS.name}: system tests", "system", *side_by_side(THREADS), "-m", "not alone and not long",
+                          "--first-cases", *system_options(THREADS), build=THREADS, tests=files)
+            + counting_step(f"{THREADS.name}: handovers",
+                            [ROOT / "test/faults/faults", f"--daemon={THREADS}/daemon/keepalived", THREADED_CELLS]))
+
+
 def simulation_step():
     runs = {"50,000 seeds": ("sim", "--seeds", "50000"), "all that can happen, deeper": ("explore", "--deeper", "6"),
             "long ways, 50,000": ("explore", "--walks", "50000"), "50,000 clusters from files": ("clusters", "50000")}
@@ -448,6 +481,7 @@ def long_steps():
         Step("linters", 1, lint_step),
         Step("optimized", 22, bound(whole_build_step, OPTIMIZED)),
         Step("sanitized", 35, bound(whole_build_step, SANITIZED)),
+        Step("threads", 12, threads_step),
         Step("timed", 2, with_optimized(timed_step)),
         Step("system-long", 31, with_optimized(long_system_step)),
         Step("simulation", 4, with_optimized(simulation_step)),

@@ -15,9 +15,15 @@
 
 namespace sempervivum::event {
 
+#ifdef __SANITIZE_THREAD__
+inline constexpr bool has_thread_sanitizer = true;
+#else
+inline constexpr bool has_thread_sanitizer = false;
+#endif
+
 /// The stack size in bytes, including what libraries need. The system's default of 8 MiB is too large, because
-/// `vrrp_no_swap` may lock the whole stack in memory.
-constexpr std::size_t side_stack_size = std::size_t{512} * 1024;
+/// `vrrp_no_swap` may lock the whole stack in memory. ThreadSanitizer keeps almost 1 MiB of its own there.
+constexpr std::size_t side_stack_size = std::size_t{has_thread_sanitizer ? 2048 : 512} * 1024;
 
 /// Makes `side_stack_size` the stack size of all later threads of this process and its children, including those of
 /// libraries.

@@ -286,8 +286,9 @@ class Parent {
     const auto &commands = configuration->commands;
     if (!commands.empty()) earliest_exit_ = base::Clock::now() + min_lifetime_with_scripts;
     keep_privileges(union_of_privileges(configuration->config.process));
-    // A thread keeps the capabilities and the namespace that its creator had.
-    logging_.start_relays();
+    // A thread keeps the capabilities and the namespace that its creator had. ThreadSanitizer would check no child of a
+    // process that has this thread.
+    if (!event::has_thread_sanitizer) logging_.start_relays();
     warn_if_threads_fail(log_);
     const auto run_startup_script = [&] {
       return run_and_wait("startup_script", global.startup_script, global.startup_script_timeout, *configuration, log_);

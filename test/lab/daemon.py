@@ -14,7 +14,7 @@ OPTIONS = ("--dont-fork", "--log-console", "--log-detail")
 # With these options, a pause of the machine does not end the wait for a notify script.
 PATIENT = (*OPTIONS, "--notify-wait=60")
 TIMESTAMP = re.compile(r"^\w{3} \w{3} [ \d]\d [\d:]{8} \d{4}: ")
-SANITIZER = re.compile(r"ERROR: \w+Sanitizer|runtime error:")
+SANITIZER = re.compile(r"(ERROR|WARNING): \w+Sanitizer|runtime error:")
 ENTERING = re.compile(r"\((?P<instance>[^)]+)\) Entering (?P<state>MASTER|BACKUP|FAULT) STATE")
 STARTING_CHILD = re.compile(r"Starting (?P<kind>\w+) child process, pid=(?P<pid>\d+)")
 

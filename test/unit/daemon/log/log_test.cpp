@@ -19,6 +19,7 @@
 #include "catch.hpp"
 #include "daemon/log/line_stamp.hpp"
 #include "daemon/log/logging.hpp"
+#include "daemon/log/relay_sink.hpp"
 #include "daemon/log/stream_sink.hpp"
 #include "daemon/log/syslog_sink.hpp"
 #include "daemon/temporary_directory.hpp"
@@ -204,6 +205,18 @@ TEST_CASE("queued lines come out in order once drained") {
   CHECK(std::ranges::count(text, '\n') == 100);
   CHECK(ends_with(text, ": line 99\n"));
   CHECK(text.find("line 7\n") < text.find("line 8\n"));
+}
+
+TEST_CASE("the thread of a relay writes all lines in order") {
+  const test::TemporaryDirectory directory;
+  daemon::RelaySink sink{file_stream(directory.path("log"))};
+  sink.start();
+  for (int line = 0; line < 1000; ++line) sink.write(Severity::info, "line " + std::to_string(line));
+  REQUIRE(sink.drain(5s));
+  std::ifstream file{directory.path("log")};
+  int count = 0;
+  for (std::string line; std::getline(file, line); ++count) REQUIRE(ends_with(line, fmt::format(": line {}", count)));
+  CHECK(count == 1000);
 }
 
 TEST_CASE("a stuck log target does not block the caller, and drain reports it") {
