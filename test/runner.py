@@ -74,6 +74,10 @@ FUZZ_SECONDS = 1200
 # The minutes that a fuzzer's builds and its coverage add, where they are more than usual.
 FUZZ_OVERHEAD = {"config": 20}
 SECOND_CHANCES = 4
+# Meson's suites but lint and system, which have steps of their own. --all runs each in one build: the simulation where it
+# tries most seeds, and the tests that parse bad input where the sanitizers watch.
+SANITIZED_SUITES, OPTIMIZED_SUITES = ("unit", "fuzz", "corpus"), ("sim", "manual")
+SUITES = SANITIZED_SUITES + OPTIMIZED_SUITES
 # Marks the processes of this run, so that they are found even after reparenting.
 MARK = f"run-{os.getpid()}"
 
@@ -170,15 +174,14 @@ def product_step(build, units):
     return compile_step(f"{build.name}: compiling the product", build, *files, "test/faults/subverted")
 
 
-def meson_step(build, suites, *names):
+def meson_step(build, suite, *names):
     """meson test; Catch2's own totals where a test prints them."""
     def count():
         lines = (build / "meson-logs/testlog.json").read_text().splitlines()
         return sum(map(counts.of_meson, map(json.loads, lines)), Count())
-    arguments = ["--test-args=--reporter xml"] if suites == ("unit",) else []
-    wanted = [argument for suite in suites for argument in ("--suite", suite)]
-    return step(f"{build.name}: {', '.join(suites)} tests",
-                ["meson", "test", "-C", build, "--no-rebuild", "--print-errorlogs", *wanted, *arguments, *names], count, build)
+    arguments = ["--test-args=--reporter xml"] if suite == "unit" else []
+    return step(f"{build.name}: {suite} tests",
+                ["meson", "test", "-C", build, "--no-rebuild", "--print-errorlogs", "--suite", suite, *arguments, *names], count, build)
 
 
 def results_of(name):
@@ -231,6 +234,9 @@ class SystemTests:
         self._name, self._build, self._options, self._place = name or f"{build.name}: system tests", build, options, place
         self._second_chances, self._to_repeat = second_chances, []
 
+    def tasks(self, *needs):
+        return [Task(Kind.TESTING, self.run, needs), Task(Kind.ALONE, self.repeat_failed, needs)]
+
     def run(self):
         # Otherwise each worker would compile all test files. The step itself reports any error.
         subprocess.run([*pytest_command("system"), "--collect-only", *system_options(self._build)], stdin=subprocess.DEVNULL,
@@ -253,17 +259,13 @@ class SystemTests:
 
 
 class BuildTasks:
-    """The tasks that compile in a build directory, and run all its tests but those that measure time.
-    `options` are the system tests'."""
+    """The tasks that compile in a build directory, and run these `suites` of Meson and the SystemTests `system`, if any."""
 
-    def __init__(self, build, *options, units=True, second_chances=SECOND_CHANCES):
-        self.product = Task(Kind.COMPUTING, lambda: product_step(build, units))
+    def __init__(self, build, system=None, suites=SUITES):
+        self.product = Task(Kind.COMPUTING, lambda: product_step(build, units="unit" in suites))
         self.rest = Task(Kind.COMPUTING, lambda: compile_step(f"{build.name}: compiling the tests", build), (self.product,))
-        system = SystemTests(build, options, second_chances=second_chances)
-        suites = [("unit",)] * units + [("sim", "fuzz"), ("corpus", "manual")]
-        self.all = [self.product, self.rest, Task(Kind.TESTING, system.run, (self.product,)),
-                    *(Task(Kind.TESTING, functools.partial(meson_step, build, some), (self.rest,)) for some in suites),
-                    Task(Kind.ALONE, system.repeat_failed, (self.product,))]
+        self.all = [self.product, self.rest, *(system.tasks(self.product) if system else ()),
+                    *(Task(Kind.TESTING, functools.partial(meson_step, build, suite), (self.rest,)) for suite in suites)]
 
 
 def timed_step():
@@ -360,14 +362,14 @@ def newer_compiler_step():
 
 def extended_tasks(optimized):
     """What --all adds. The tests that leave most CPU time come first, while there is much to compile. The checks that no
-    task needs come last, and use the time that the sanitized tests leave."""
+    task needs come last, and use the time that the other tests leave."""
     return [
         Task(Kind.TESTING, lambda: twin_step(TWIN), (optimized.product,)),
         Task(Kind.TESTING, lambda: faults_step("injected failures, a sample", "--sample", FAULTS), (optimized.product,)),
         Task(Kind.TESTING, rpm_step, (optimized.rest,)),
         # It runs ninja in the optimised build's directory.
         Task(Kind.TESTING, lambda: vm_step(*IN_BRIEF), (optimized.rest,)),
-        *BuildTasks(SANITIZED, "--first-cases").all,
+        *BuildTasks(SANITIZED, suites=SANITIZED_SUITES).all,
         Task(Kind.COMPUTING, tidy_step),
         Task(Kind.COMPUTING, newer_compiler_step),
     ]
@@ -386,8 +388,7 @@ class MinimalTasks:
         system = SystemTests(OPTIMIZED, ("--selection",), "minimal root: system tests", self._command)
         making = Task(Kind.TESTING, self._make_root)
         self.all = [making, Task(Kind.TESTING, lambda: pytest_step("minimal root: linters", "lint", place=self._command), (making,)),
-                    Task(Kind.TESTING, system.run, (making, product)), Task(Kind.ALONE, system.repeat_failed, (making, product)),
-                    Task(Kind.ALONE, self._remove_root)]
+                    *system.tasks(making, product), Task(Kind.ALONE, self._remove_root)]
 
     def _make_root(self):
         """The last task returns its count, so that the tests also run after a failed check of the build dependencies."""
@@ -404,21 +405,20 @@ class MinimalTasks:
 def tasks(options):
     """Returns the tasks of a run without --long, the most urgent first."""
     if not options.all:
-        return [Task(Kind.TESTING, lint_step), *BuildTasks(QUICK, "--selection").all]
-    # The tests take longer to compile than the daemon, so they are built only once, in the stricter build.
-    optimized = BuildTasks(OPTIMIZED, "--without-selection", units=False)
+        return [Task(Kind.TESTING, lint_step), *BuildTasks(QUICK, SystemTests(QUICK, ("--selection",))).all]
+    optimized = BuildTasks(OPTIMIZED, SystemTests(OPTIMIZED, ("--without-selection",)), OPTIMIZED_SUITES)
     return [*MinimalTasks(optimized.product).all, *optimized.all, *extended_tasks(optimized),
             Task(Kind.ALONE, timed_step, (optimized.product,))]
 
 
 def whole_build_step(build):
     """A test that needs a second try has a race, which --long must not hide."""
-    return schedule.run(BuildTasks(build, second_chances=0).all)
+    return schedule.run(BuildTasks(build, SystemTests(build, (), second_chances=0)).all)
 
 
 def clang_step():
     built = build_step(CLANG)
-    return built if built.failed else meson_step(CLANG, ("unit",))
+    return built if built.failed else meson_step(CLANG, "unit")
 
 
 # The tests of each thread that daemon/README.md lists. Every daemon of a system test has the thread of the log.
@@ -442,7 +442,7 @@ def threads_step():
     if built.failed:
         return built
     files = [f"test/system/{name}_test.py" for names in THREADED_SYSTEM_TESTS.values() for name in names]
-    return (meson_step(THREADS, ("unit",), *THREADED_UNITS)
+    return (meson_step(THREADS, "unit", *THREADED_UNITS)
             + pytest_step(f"{THREADS.name}: system tests", "system", *side_by_side(THREADS), "-m", "not alone and not long",
                           "--first-cases", *system_options(THREADS), build=THREADS, tests=files)
             + counting_step(f"{THREADS.name}: handovers",

@@ -76,7 +76,7 @@ def steps(monkeypatch, tmp_path):
     monkeypatch.setattr(runner, "step", step)
     monkeypatch.setattr(runner, "pytest_command", lambda *_: ["true"])
     monkeypatch.setattr(runner, "LOGS", tmp_path)
-    monkeypatch.setattr(runner, "product_step", lambda build, _: runner.compile_step(f"{build.name}: compiling the product", build))
+    monkeypatch.setattr(runner, "product_step", lambda build, units: runner.compile_step(f"{build.name}: compiling the product", build))
     monkeypatch.setattr(runner.rights, "obstacle", lambda: None)
     monkeypatch.setattr(runner.keepalived, "unpack", lambda: None)
     return commands
@@ -87,6 +87,14 @@ def test_only_the_steps_without_deadlines_have_idle_priority(steps):
     idle = {name for name, command in steps.items() if command[0] == runner.idle_priority()[0]}
     assert idle == {name for name in steps if "compiling" in name or "syntax" in name or name == "clang-tidy"}
     assert list(steps)[-1] == "build-optimized: timed system tests"
+
+
+def test_continuous_integration_runs_each_suite_and_each_system_test_once(steps):
+    schedule.run(runner.tasks(argparse.Namespace(all=True, long=False)))
+    suites = [command[command.index("--suite") + 1] for command in steps.values() if "--suite" in command]
+    assert sorted(suites) == ["corpus", "fuzz", "manual", "sim", "unit"]
+    parts = [command[command.index("not alone and not long") + 1] for name, command in steps.items() if name.endswith(": system tests")]
+    assert sorted(parts) == ["--selection", "--without-selection"]
 
 
 @pytest.mark.parametrize("made, is_in_root", ((Count(3), True), (Count(2, 1), True), (Count(skipped=("no mirror",)), False)))
