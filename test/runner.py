@@ -18,6 +18,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import tempfile
 import time
 
 import counts
@@ -63,7 +64,6 @@ WITH_CLANG = {"CXX": f"clang++-{CLANG_VERSION}", "CC": f"clang-{CLANG_VERSION}"}
 ENVIRONMENT = {
     CLANG: WITH_CLANG,
     SANITIZED: {"UBSAN_OPTIONS": "print_stacktrace=1", "ASAN_OPTIONS": "detect_stack_use_after_return=1"},
-    THREADS: {"TSAN_OPTIONS": "atexit_sleep_ms=0"},
 }
 # Prints a numbered line for each test, from which the progress is shown.
 COUNTING = ("-o", "console_output_style=count")
@@ -273,12 +273,11 @@ def timed_step():
     return pytest_step(f"{OPTIMIZED.name}: timed system tests", "system", "-m", "alone", *system_options(OPTIMIZED))
 
 
-def trace_step():
-    name, begin = "no process is left", time.monotonic()
-    found = list(traces.left(MARK))
+def findings_step(name, found):
+    """Counts one test, which fails if anything was found."""
     LOGS.mkdir(parents=True, exist_ok=True)
     log_of(name).write_text("\n".join(found))
-    return report(name, Count(int(not found), int(bool(found))), log_of(name), begin)
+    return report(name, Count(int(not found), int(bool(found))), log_of(name), time.monotonic())
 
 
 # The twin's cases: a quick selection, and the full set.
@@ -437,16 +436,28 @@ THREADED_SYSTEM_TESTS = {
 THREADED_CELLS = "continuity/held/handover*"
 
 
+def threaded_tests(reports):
+    """ThreadSanitizer writes its reports into that directory, because a daemon in the background has no standard error."""
+    def watched(*command):
+        return ["env", f"TSAN_OPTIONS=atexit_sleep_ms=0 log_path={reports}/process", *command]
+    files = [f"test/system/{name}_test.py" for names in THREADED_SYSTEM_TESTS.values() for name in names]
+    count = pytest_step(f"{THREADS.name}: system tests", "system", *side_by_side(THREADS), "-m", "not alone and not long",
+                        "--first-cases", *system_options(THREADS), tests=files, place=watched)
+    count += counting_step(f"{THREADS.name}: handovers",
+                           watched(ROOT / "test/faults/faults", f"--daemon={THREADS}/daemon/keepalived", THREADED_CELLS))
+    return count + findings_step(f"{THREADS.name}: no data race", [path.read_text(errors="replace") for path in reports.iterdir()])
+
+
 def threads_step():
-    built = build_step(THREADS, "daemon/keepalived", "daemon/ctl/keepalivedctl", *(f"test/unit/unit_{name}" for name in THREADED_UNITS))
+    built = product_step(THREADS, units=True)
+    if not built.failed:
+        built = compile_step(f"{THREADS.name}: compiling the tests", THREADS, *(f"test/unit/unit_{name}" for name in THREADED_UNITS))
     if built.failed:
         return built
-    files = [f"test/system/{name}_test.py" for names in THREADED_SYSTEM_TESTS.values() for name in names]
-    return (meson_step(THREADS, "unit", *THREADED_UNITS)
-            + pytest_step(f"{THREADS.name}: system tests", "system", *side_by_side(THREADS), "-m", "not alone and not long",
-                          "--first-cases", *system_options(THREADS), build=THREADS, tests=files)
-            + counting_step(f"{THREADS.name}: handovers",
-                            [ROOT / "test/faults/faults", f"--daemon={THREADS}/daemon/keepalived", THREADED_CELLS]))
+    # Each node has its own /tmp, and some processes give up root.
+    with tempfile.TemporaryDirectory(dir="/var/tmp") as reports:
+        os.chmod(reports, 0o1777)
+        return meson_step(THREADS, "unit", *THREADED_UNITS) + threaded_tests(pathlib.Path(reports))
 
 
 def simulation_step():
@@ -481,7 +492,7 @@ def long_steps():
         Step("linters", 1, lint_step),
         Step("optimized", 22, bound(whole_build_step, OPTIMIZED)),
         Step("sanitized", 35, bound(whole_build_step, SANITIZED)),
-        Step("threads", 12, threads_step),
+        Step("threads", 10, threads_step),
         Step("timed", 2, with_optimized(timed_step)),
         Step("system-long", 31, with_optimized(long_system_step)),
         Step("simulation", 4, with_optimized(simulation_step)),
@@ -545,7 +556,7 @@ def main():
         print(*long.summary(options.steps), sep="\n")
         return 0
     total = long.run(options.steps) if options.long else schedule.run(tasks(options))
-    total += trace_step()
+    total += findings_step("no process is left", list(traces.left(MARK)))
     if options.long:
         print("", *long.summary(long_steps()), sep="\n")
     print(f"\nin {(time.monotonic() - begin) / 60:.1f} minutes, logs in {LOGS}")

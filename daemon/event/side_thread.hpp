@@ -23,7 +23,7 @@ inline constexpr bool has_thread_sanitizer = false;
 
 /// The stack size in bytes, including what libraries need. The system's default of 8 MiB is too large, because
 /// `vrrp_no_swap` may lock the whole stack in memory. ThreadSanitizer keeps almost 1 MiB of its own there.
-constexpr std::size_t side_stack_size = std::size_t{has_thread_sanitizer ? 2048 : 512} * 1024;
+constexpr std::size_t side_stack_size = std::size_t{has_thread_sanitizer ? 1536 : 512} * 1024;
 
 /// Makes `side_stack_size` the stack size of all later threads of this process and its children, including those of
 /// libraries.
