@@ -6,7 +6,7 @@ import pytest
 from twin import compare, table
 from twin.events import Event
 from twin.generate import Case
-from twin.host import Checkpoint
+from twin.host import Checkpoint, first_crash
 from twin.outcome import Finding, Outcome
 
 FILE = """vrrp_instance A {
@@ -79,6 +79,12 @@ def test_a_row_for_lines_excuses_no_state(compared):
 
 def test_a_row_that_applies_to_the_run_but_excuses_nothing_is_unused(compared):
     assert table.unused([STAYS_IN_FAULT], compared([STAYS_IN_FAULT], ("MASTER", "MASTER")).used) == ["stays"]
+
+
+@pytest.mark.parametrize("order", (1, -1), ids=("parent first", "child first"))
+def test_a_crash_is_described_by_the_last_line_of_the_child(order):
+    lines = [*("Starting VRRP child process, pid=27", "last words")[::order], "pid 27 exited due to segmentation fault (SIGSEGV)."]
+    assert first_crash("".join(f"Sun Jan  3 19:22:12 2027: {line}\n" for line in lines)) == "crashes after 'last words'"
 
 
 def test_a_case_that_has_broken_a_rule_gets_no_second_chance():

@@ -19,6 +19,7 @@ from collections.abc import Callable, Iterable
 
 from lab import dumps, rtnetlink
 from lab.config_tree import Instance, instances, parse
+from lab.daemon import STARTING_CHILD
 from lab.namespace import threads_of
 from lab.packets import Advert, decode
 from lab.truth import CURRENT
@@ -488,9 +489,11 @@ def has_work() -> bool:
 
 
 def first_crash(log: str) -> str:
-    """Describes the first segmentation fault in keepalived's log with the line before it, or returns ""."""
+    """Describes the first segmentation fault in keepalived's log with the child's last line, or returns ""."""
     before, found, _ = log.partition(" exited due to segmentation fault")
-    return f"crashes after '{before.splitlines()[-2].partition(': ')[2]}'" if found else ""
+    # The parent may log the start of a child after all lines of that child.
+    lines = [line for line in before.splitlines() if not STARTING_CHILD.search(line)]
+    return f"crashes after '{lines[-2].partition(': ')[2]}'" if found else ""
 
 
 def has_virtual_servers(text: str) -> bool:
