@@ -291,6 +291,14 @@ def twin_step(count, *options, name="beside keepalived"):
                          [ROOT / "test/twin/twin", OPTIMIZED_DAEMON, "--whole", "--jobs", "24", "--seeds", "0", str(count), *options])
 
 
+def long_twin_step(*arguments, **options):
+    """A case that needs a second run has a race, because the twin itself waits out the delays of a busy machine."""
+    count = twin_step(*arguments, **options)
+    if count.repeated and not count.failed:
+        count += Count(0, 1, failures=("cases of the twin passed only when repeated; its log names them after 'sometimes:'",))
+    return count
+
+
 # How many combinations of test/faults take about two minutes. The cells of the continuity matrix add two more.
 FAULTS = 220
 
@@ -496,8 +504,8 @@ def long_steps():
         Step("timed", 2, with_optimized(timed_step)),
         Step("system-long", 31, with_optimized(long_system_step)),
         Step("simulation", 4, with_optimized(simulation_step)),
-        Step("twin", 22, with_optimized(twin_step, TWIN_LONG)),
-        Step("twin-balance", 1, with_optimized(twin_step, TWIN_BALANCE, "--balance", name="virtual servers")),
+        Step("twin", 22, with_optimized(long_twin_step, TWIN_LONG)),
+        Step("twin-balance", 1, with_optimized(long_twin_step, TWIN_BALANCE, "--balance", name="virtual servers")),
         Step("faults", 35, with_optimized(faults_step, "injected failures")),
         Step("faults-upgrade", 7, with_optimized(faults_step, "continuity in an upgrade", "--upgrade-from", RELEASES[-1], "*/upgrade*")),
         Step("tidy", 40, bound(tidy_step, "--all")),

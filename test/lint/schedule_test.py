@@ -128,6 +128,13 @@ def test_the_long_run_gives_a_failed_system_test_no_second_try(steps, monkeypatc
     assert (total.failed, total.repeated) == (1, 0)
 
 
+@pytest.mark.parametrize("repeated, failed", ((0, 0), (3, 1)))
+def test_a_repeated_case_of_the_twin_fails_the_long_run(monkeypatch, repeated, failed):
+    monkeypatch.setattr(runner, "optimized_build", Count)
+    monkeypatch.setattr(runner, "counting_step", lambda *_: Count(100, repeated=repeated))
+    assert [step.run().failed for step in runner.long_steps() if step.name.startswith("twin")] == [failed, failed]
+
+
 class Terminal(io.StringIO):
     def isatty(self):
         return True
