@@ -1,6 +1,7 @@
 #include "daemon/notify/notify_fifo.hpp"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -10,7 +11,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <fstream>
-#include <tuple>
+#include <string>
 
 #include "catch.hpp"
 #include "daemon/notify/messenger.hpp"
@@ -114,20 +115,22 @@ TEST_CASE("the reader script is terminated even if its FIFO is closed right afte
 }
 
 TEST_CASE("the reload of a handover ends the reader script at once") {
-  reap_children_of_other_tests();
   FifoFixture fixture;
   auto settings = fixture.settings();
-  settings.reader = base::Command{"/bin/sh", {"sh", "-c", "exec sleep 10"}, geteuid(), getegid()};
+  settings.reader = base::Command{"/bin/sh", {"sh", "-c", "echo $$ > $0; exec sleep 10"}, geteuid(), getegid()};
   daemon::Messenger messenger{fixture.io, base::Log{fixture.book}, fixture.starter};
   messenger.configure({{settings}, std::nullopt});
-  // Programs start in the order of the calls, so the reader runs when this one does.
-  bool has_started = false;
-  std::ignore = fixture.starter.start({base::Command{"/bin/true", {"true"}, geteuid(), getegid()}},
-                                      [&](const auto &) { has_started = true; });
-  while (!has_started) REQUIRE(fixture.io.run_one() > 0);
+  // The loop waits only for the result of the start.
+  REQUIRE(fixture.io.run_one() == 1);
+  const auto fifo = open_reader(fixture.path);
+  pollfd line{fifo.number(), POLLIN, 0};
+  REQUIRE(poll(&line, 1, 10'000) == 1);
+  const pid_t script = std::stoi(read_all(fifo));
   messenger.await_successor();
   messenger.configure({{settings}, std::nullopt});
-  CHECK(a_child_ends_by_sigterm());
+  // The reload itself reaps a script that has died quickly.
+  int status = 0;
+  CHECK((waitpid(script, &status, __WALL) < 0 || (WIFSIGNALED(status) && WTERMSIG(status) == SIGTERM)));
 }
 
 TEST_CASE("a reload lets the reader script read the line of another process, for a limited time") {
