@@ -42,6 +42,7 @@ std::string configuration_line(const parser::Config &config) {
 void ReportWriter::request(const Child &vrrp, HttpServer::Respond respond) {
   clients_.push_back(std::move(respond));
   if (clients_.size() > 1) return;
+  last_event_ = events_.last();
   if (!vrrp.has_started()) return finish({});
   vrrp.channel()->send_latest({ControlMessage::Kind::report_wanted, record_name}, record_name);
   lifeline_.call_after(timeout_, record_timeout, [this] {
@@ -56,6 +57,7 @@ void ReportWriter::finish(const std::string &record) {
   const auto write = [this, record] {
     auto lines = first_line() + configuration_line(configurations_.running().config);
     for (auto &event : events_.after(0)) {
+      if (event.id > last_event_) break;
       // A replay compares the events with the inputs, whose times are by the present wall clock.
       if (event.instant) event.at = base::wall_time(*event.instant);
       lines += record::to_json(ReportLine{.kind = LineKind::event, .event = event});

@@ -29,6 +29,8 @@ class ReportWriter {
   const Configurations &configurations_;
   const EventHistory &events_;
   std::vector<HttpServer::Respond> clients_;
+  /// The newest event at the request. The record may lack the input of a later decision, whose replay would then fail.
+  EventHistory::Id last_event_ = 0;
   boost::asio::steady_timer timeout_;
   std::unique_ptr<SideProcess> writing_;
   base::Lifeline lifeline_;

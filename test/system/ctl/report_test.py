@@ -10,7 +10,9 @@ import pytest
 
 from lab import config
 from lab.daemon import CONFIG, OPTIONS
-from system.support.keepalivedctl import CTL, ctl, ctl_beside
+from lab.namespace import threads_of
+from system.support import strace
+from system.support.keepalivedctl import CTL, Command, ctl, ctl_beside
 from system.support.status_setups import started
 
 FILE = "/run/lab/night.report"
@@ -85,6 +87,22 @@ def test_a_recorded_run_of_a_pair_replays(lab, binaries, node, other):
     shown = replay(binaries, node).stdout
     assert "VI_1  MASTER -> BACKUP  lost to 10.9.0.2: priority 250 > 200\n" in shown
     assert "VI_1  BACKUP -> MASTER  master is silent: taking over with priority 200\n" in shown
+
+
+def test_a_report_has_no_decision_that_is_newer_than_its_inputs(lab, binaries, node, tmp_path):
+    """The thread that writes the inputs is held up in its first system call, and the router decides meanwhile."""
+    daemon = started(node)
+    lab.watch.until(lambda: '"to":"MASTER"' in ctl(node, "events", "--json")[1], 10, "the parent has the take-over")
+    child = daemon.child()
+    earlier = set(threads_of(child))
+    with strace.attached(child, "-f", "-o", tmp_path / "trace", "-e", "inject=set_robust_list:delay_enter=60s"):
+        reporting = Command(node, "report", FILE)
+        lab.watch.poll(lambda: set(threads_of(child)) - earlier, 10, "the thread has started", 0.01)
+        node.run("ip", "link", "set", "eth0", "down")
+        lab.watch.poll(lambda: '"to":"FAULT"' in ctl(node, "events", "--json")[1], 10, "the parent has the fault", 0.05)
+    assert reporting.result()[0] == 0
+    assert "does not reproduce" not in replay(binaries, node).stderr
+    assert '"to":"MASTER"' in node.namespace.path(FILE).read_text()
 
 
 def test_a_report_has_everything_but_secrets_and_is_private(lab, node):
