@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
+#include <cerrno>
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
@@ -130,7 +131,8 @@ TEST_CASE("the reload of a handover ends the reader script at once") {
   messenger.configure({{settings}, std::nullopt});
   // The reload itself reaps a script that has died quickly.
   int status = 0;
-  CHECK((waitpid(script, &status, __WALL) < 0 || (WIFSIGNALED(status) && WTERMSIG(status) == SIGTERM)));
+  const bool was_reaped = waitpid(script, &status, __WALL) < 0 && errno == ECHILD;
+  CHECK((was_reaped || (WIFSIGNALED(status) && WTERMSIG(status) == SIGTERM)));
 }
 
 TEST_CASE("a reload lets the reader script read the line of another process, for a limited time") {
