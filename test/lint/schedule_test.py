@@ -2,6 +2,7 @@
 
 import argparse
 import io
+import re
 import threading
 
 import pytest
@@ -92,7 +93,9 @@ def test_only_the_steps_without_deadlines_have_idle_priority(steps):
 def test_continuous_integration_runs_each_suite_and_each_system_test_once(steps):
     schedule.run(runner.tasks(argparse.Namespace(all=True, long=False)))
     suites = [command[command.index("--suite") + 1] for command in steps.values() if "--suite" in command]
-    assert sorted(suites) == ["corpus", "fuzz", "manual", "sim", "unit"]
+    files = (path for folder in ("contrib", "test") for path in (runner.ROOT / folder).rglob("meson.build"))
+    declared = {name for path in files for name in re.findall(r"\bsuite: '(\w+)'", path.read_text())}
+    assert sorted(suites) == sorted(declared) and "unit" in declared
     parts = [command[command.index("not alone and not long") + 1] for name, command in steps.items() if name.endswith(": system tests")]
     assert sorted(parts) == ["--selection", "--without-selection"]
 
