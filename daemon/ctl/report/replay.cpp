@@ -9,6 +9,7 @@
 #include <fstream>
 #include <map>
 #include <optional>
+#include <span>
 #include <utility>
 #include <variant>
 
@@ -43,7 +44,17 @@ bool is_covered(const Report &report, const EventRecord &decision) {
   if (!recording->before.started && std::ranges::none_of(recording->inputs, is_start)) return false;
   if (decision.from == vrrp::State::init && recording->before.state != vrrp::State::init) return false;
   const auto first = std::ranges::find_if(recording->inputs, vrrp::has_time, &vrrp::RecordedInput::input);
-  return first != recording->inputs.end() && decision.at >= seconds(first->at) - time_tolerance;
+  if (first == recording->inputs.end()) return false;
+  // Several inputs can have one time. A recording that begins in mid-run may lack the earlier ones of its first time.
+  return decision.at >= seconds(first->at) + (recording->before.started ? time_tolerance : -time_tolerance);
+}
+
+/// Whether the router was handed over between a decision and the `later` ones of the report. The times cannot tell,
+/// because the successor reads the clock for its first inputs while its predecessor still decides.
+bool is_of_predecessor(const EventRecord &decision, std::span<const EventRecord> later) {
+  return std::ranges::any_of(later, [&](const EventRecord &one) {
+    return one.name == decision.name && one.reason == reason_name(vrrp::Why::inherited);
+  });
 }
 
 bool reproduces(const vrrp::ReplayedDecision &replayed, const EventRecord &recorded) {
@@ -119,10 +130,12 @@ ReplayResult replay_report(const Report &report) {
     }
   }
   std::ranges::stable_sort(result.decisions, {}, &EventRecord::at);
-  for (const auto &recorded : report.decisions) {
+  for (std::size_t index = 0; index < report.decisions.size(); ++index) {
+    const auto &recorded = report.decisions[index];
     const auto is_same = [&](const vrrp::ReplayedDecision &replayed) { return reproduces(replayed, recorded); };
-    if (std::ranges::none_of(by_instance[recorded.name], is_same) && is_covered(report, recorded))
-      result.unreproduced.push_back(recorded);
+    if (std::ranges::any_of(by_instance[recorded.name], is_same)) continue;
+    const auto later = std::span{report.decisions}.subspan(index + 1);
+    if (is_covered(report, recorded) && !is_of_predecessor(recorded, later)) result.unreproduced.push_back(recorded);
   }
   return result;
 }

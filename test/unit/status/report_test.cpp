@@ -83,6 +83,28 @@ std::string to_text(const std::vector<vrrp::ReplayedDecision> &all, base::Instan
   return text;
 }
 
+/// Returns a report whose record begins with an input at `at`, when the router is running already.
+ctl::Report report_from_mid_run(base::Instant at) {
+  Recorder recorder;
+  vrrp::Router router{vrrp::RouterConfig{}, own};
+  vrrp::Effects effects;
+  router.apply(vrrp::input::Start{}, beginning, effects);
+  router.set_observer(&recorder);
+  router.apply(vrrp::input::SetReady{}, at, effects);
+  ctl::Report report;
+  report.runs = recorder.record.runs();
+  return report;
+}
+
+/// Returns a decision that no input of report_from_mid_run() causes.
+daemon::EventRecord decision_at(base::Instant at, vrrp::Why why, const std::string &instance = "VI_1") {
+  return {.at = base::in_seconds(at.time_since_epoch()),
+          .name = instance,
+          .from = why == vrrp::Why::inherited ? vrrp::State::init : vrrp::State::fault,
+          .to = vrrp::State::backup,
+          .reason = std::string{reason_name(why)}};
+}
+
 }  // namespace
 
 TEST_CASE("a recorded history is read back unchanged") {
@@ -169,6 +191,27 @@ TEST_CASE("a report keeps both the preempt delay and the deadline of its timer")
   REQUIRE(report);
   CHECK(report->damaged == 0);
   CHECK(to_text(replay(report->runs.at(0)), base::Instant{}) == to_text(replay(runs.at(0)), epoch));
+}
+
+TEST_CASE("a record that begins in mid-run need not reproduce the decisions of its first time") {
+  const auto first = beginning + 1s;
+  auto report = report_from_mid_run(first);
+  report.decisions = {decision_at(first, vrrp::Why::recovered)};
+  CHECK(ctl::replay_report(report).unreproduced.empty());
+  report.decisions = {decision_at(first + 2ms, vrrp::Why::recovered)};
+  CHECK(ctl::replay_report(report).unreproduced.size() == 1);
+}
+
+TEST_CASE("a record need not reproduce a decision from before the handover, even if that has a later time") {
+  const auto first = beginning + 1s;
+  auto report = report_from_mid_run(first);
+  const auto recovery = decision_at(first + 2ms, vrrp::Why::recovered);
+  report.decisions = {recovery, decision_at(first, vrrp::Why::inherited)};
+  CHECK(ctl::replay_report(report).unreproduced.empty());
+  report.decisions = {decision_at(first, vrrp::Why::inherited), recovery};
+  CHECK(ctl::replay_report(report).unreproduced.size() == 1);
+  report.decisions = {recovery, decision_at(first, vrrp::Why::inherited, "VI_2")};
+  CHECK(ctl::replay_report(report).unreproduced.size() == 1);
 }
 
 TEST_CASE("a truncated or damaged report loses only the affected part") {
