@@ -206,7 +206,13 @@ void InstanceDriver::set_link_passes(bool passes, Instant now) {
   if (passes == router_.awaits_link()) apply(input::SetLinkPasses{passes}, now);
 }
 
-void InstanceDriver::expire(Timer timer, Instant now) { apply(input::Expire{timer}, now); }
+/// If the successor's advert has waited in the queue, a timer ends the switchover, and the reset is due from then on.
+void InstanceDriver::expire(Timer timer, Instant now) {
+  const auto &before = router_.snapshot();
+  const auto successor = router_.in_switchover() && !before.refused_until ? before.successor : std::nullopt;
+  apply(input::Expire{timer}, now);
+  if (successor && reset_tracker_.on_master_advert(successor->sender, now)) on_reset_changed();
+}
 
 input::SetFault InstanceDriver::fault_input() const {
   return {member_health().means_fault(router_.state() == State::fault)};

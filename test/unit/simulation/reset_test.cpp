@@ -73,6 +73,19 @@ TEST_CASE("connections are reset 20 ms after the successor's advert that ends a 
   CHECK(pair.outcome.ended == vrrp::EndedConnections{});
 }
 
+TEST_CASE("connections are reset 20 ms after a failover whose successor's advert has waited in the queue") {
+  Pair pair{Mode::automatic};
+  pair.execute({}, 1ms);
+  pair.cluster.inject({Incident::freezes, 0, {}});
+  pair.cluster.run_for(800ms);
+  pair.inject(Incident::wakes, 0);
+  const auto &moved = pair.cluster.node(0).decisions();
+  const auto switched_over =
+      std::ranges::find(moved, Why::switched_over, [](const auto &one) { return one.explanation.why; });
+  REQUIRE(switched_over != moved.end());
+  CHECK(pair.due() == switched_over->at + 20ms);
+}
+
 TEST_CASE("a fault or a better router resets connections only in the mode always, and only until the VIPs come back") {
   const auto mode = GENERATE(Mode::automatic, Mode::always);
   const std::string weight = GENERATE("", "weight -60");
