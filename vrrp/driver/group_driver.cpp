@@ -85,7 +85,7 @@ void GroupDriver::apply(std::size_t member, const RouterInput &input, base::Inst
       on_effect(one.effect);
     }
     if (one.member)
-      members_[*one.member]->pass_on(one.effect);
+      members_[*one.member]->pass_on(one.effect, now);
     else
       on_effect(one.effect);
   }

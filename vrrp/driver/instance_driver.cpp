@@ -64,14 +64,22 @@ void InstanceDriver::apply(const RouterInput &input, Instant now) {
   auto effects = std::exchange(scratch_, {});
   effects.clear();
   dispatch(router_, input, now, effects);
-  for (const auto &effect : effects) pass_on(effect);
+  for (const auto &effect : effects) pass_on(effect, now);
   scratch_ = std::move(effects);
 }
 
-void InstanceDriver::pass_on(const Effect &effect) {
-  const auto *decision = std::get_if<Explain>(&effect);
-  if (decision != nullptr && reset_tracker_.on_decision(*decision, plan_.reset_connections)) on_reset_changed();
+void InstanceDriver::pass_on(const Effect &effect, Instant now) {
+  if (const auto *decision = std::get_if<Explain>(&effect)) track_reset(*decision, now);
   on_effect(effect);
+}
+
+/// If the successor's advert has waited in the queue, a timer ends the switchover later, perhaps the timer of another
+/// member of the sync group. So the decision itself makes the reset due.
+void InstanceDriver::track_reset(const Explain &decision, Instant now) {
+  if (!reset_tracker_.on_decision(decision, plan_.reset_connections)) return;
+  if (decision.why == Why::switched_over && decision.sender && !refusal_)
+    reset_tracker_.on_master_advert(*decision.sender, now);
+  on_reset_changed();
 }
 
 std::optional<Instant> InstanceDriver::reset_time() const {
@@ -206,13 +214,7 @@ void InstanceDriver::set_link_passes(bool passes, Instant now) {
   if (passes == router_.awaits_link()) apply(input::SetLinkPasses{passes}, now);
 }
 
-/// If the successor's advert has waited in the queue, a timer ends the switchover, and the reset is due from then on.
-void InstanceDriver::expire(Timer timer, Instant now) {
-  const auto &before = router_.snapshot();
-  const auto successor = router_.in_switchover() && !before.refused_until ? before.successor : std::nullopt;
-  apply(input::Expire{timer}, now);
-  if (successor && reset_tracker_.on_master_advert(successor->sender, now)) on_reset_changed();
-}
+void InstanceDriver::expire(Timer timer, Instant now) { apply(input::Expire{timer}, now); }
 
 input::SetFault InstanceDriver::fault_input() const {
   return {member_health().means_fault(router_.state() == State::fault)};

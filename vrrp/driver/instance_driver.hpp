@@ -147,7 +147,8 @@ class InstanceDriver {
   bool distrusts_checks(const HeardAdvert &advert);
   void refuse(const Refusal &refusal, base::Instant now);
   void repeat_lost_resignation(base::Instant now);
-  void pass_on(const Effect &effect);
+  void pass_on(const Effect &effect, base::Instant now);
+  void track_reset(const Explain &decision, base::Instant now);
 
   InstancePlan plan_;
   Router router_;

@@ -25,6 +25,10 @@ std::string checked(int priority, const std::string &weight = "") {
   return script(weight) + instance("priority " + std::to_string(priority) + "\n track_script { chk }");
 }
 
+std::string grouped(const std::string &lines) {
+  return "vrrp_sync_group G { group { VI_1\n VI_2 } }\n" + instance(lines) + instance(lines, "VI_2", 52);
+}
+
 simulation::ClusterPlan plan_with(const std::vector<std::string> &texts, Mode mode) {
   auto plan = Files{texts}.plans().at(0);
   for (auto &node : plan.nodes)
@@ -74,7 +78,9 @@ TEST_CASE("connections are reset 20 ms after the successor's advert that ends a 
 }
 
 TEST_CASE("connections are reset 20 ms after a failover whose successor's advert has waited in the queue") {
-  Pair pair{Mode::automatic};
+  const bool is_group = GENERATE(false, true);
+  Pair pair{Mode::automatic, is_group ? std::vector{grouped("priority 150"), grouped("priority 100")}
+                                      : std::vector{checked(150), checked(100)}};
   pair.execute({}, 1ms);
   pair.cluster.inject({Incident::freezes, 0, {}});
   pair.cluster.run_for(800ms);
@@ -84,6 +90,7 @@ TEST_CASE("connections are reset 20 ms after a failover whose successor's advert
       std::ranges::find(moved, Why::switched_over, [](const auto &one) { return one.explanation.why; });
   REQUIRE(switched_over != moved.end());
   CHECK(pair.due() == switched_over->at + 20ms);
+  if (is_group) CHECK(pair.due(1) == pair.due(0));
 }
 
 TEST_CASE("a fault or a better router resets connections only in the mode always, and only until the VIPs come back") {
@@ -126,9 +133,6 @@ TEST_CASE("a failover that is undone resets no connections") {
 }
 
 TEST_CASE("the connections of the members of a sync group are reset together") {
-  const auto grouped = [](const std::string &lines) {
-    return "vrrp_sync_group G { group { VI_1\n VI_2 } }\n" + instance(lines) + instance(lines, "VI_2", 52);
-  };
   Pair pair{Mode::automatic, {grouped("priority 150"), grouped("priority 100")}};
   pair.execute({.names = {"VI_1"}});
   CHECK(pair.due(0));
