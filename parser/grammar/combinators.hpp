@@ -33,7 +33,7 @@ struct Matcher : x3::parser<Derived> {
 
 template <auto Member, class Subject>
 struct FieldParser : Matcher<FieldParser<Member, Subject>> {
-  explicit FieldParser(Subject parser) : subject{std::move(parser)} {}
+  explicit FieldParser(Subject inner) : subject{std::move(inner)} {}
 
   bool parse(const char *&at, const char *end, const auto &context, auto &rule_value, auto & /*attribute*/) const {
     auto &member = x3::get<NodeKey>(context).*Member;
