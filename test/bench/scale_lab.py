@@ -122,8 +122,11 @@ class Machine:
             self._daemon.stop(TIMEOUT)
         self._daemon = None
 
-    def processes(self):
-        return tree(self._daemon.pid)
+    def settle(self, duration):
+        """Waits, and returns the processes that have lived all that time. A child that writes the events file has not."""
+        before = tree(self._daemon.pid)
+        self.watch.observe(duration)
+        return [pid for pid in tree(self._daemon.pid) if pid in before]
 
     # The program, in the machine's place or at the other end.
 

@@ -61,9 +61,9 @@ def measure_one(machine, kind, jitter):
     asker = None
     try:
         machine.wait_sending(COUNT, INTERVAL)
-        machine.watch.observe(SETTLING)
         asker = ask(machine) if kind == ASKED else None
-        vrrp, everybody = machine.processes()[1], machine.processes()
+        everybody = machine.settle(SETTLING)
+        vrrp = everybody[1]
         before = [cpu_time(vrrp), sum(map(cpu_time, everybody))]
         machine.watch.observe(WINDOW)
         after = [cpu_time(vrrp), sum(map(cpu_time, everybody))]
