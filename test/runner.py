@@ -268,9 +268,9 @@ class BuildTasks:
                     *(Task(Kind.TESTING, functools.partial(meson_step, build, suite), (self.rest,)) for suite in suites)]
 
 
-def timed_step():
+def timed_step(markers="alone and not long"):
     # They run alone already, so they get no second chance but that of test/system/timed.py.
-    return pytest_step(f"{OPTIMIZED.name}: timed system tests", "system", "-m", "alone", *system_options(OPTIMIZED))
+    return pytest_step(f"{OPTIMIZED.name}: timed system tests", "system", "-m", markers, *system_options(OPTIMIZED))
 
 
 def findings_step(name, found):
@@ -475,7 +475,7 @@ def simulation_step():
 
 
 def long_system_step():
-    return pytest_step("long system tests", "system", *side_by_side(OPTIMIZED), "-m", "long", *system_options(OPTIMIZED))
+    return pytest_step("long system tests", "system", *side_by_side(OPTIMIZED), "-m", "long and not alone", *system_options(OPTIMIZED))
 
 
 def bench_step(name):
@@ -501,7 +501,7 @@ def long_steps():
         Step("optimized", 22, bound(whole_build_step, OPTIMIZED)),
         Step("sanitized", 35, bound(whole_build_step, SANITIZED)),
         Step("threads", 10, threads_step),
-        Step("timed", 2, with_optimized(timed_step)),
+        Step("timed", 4, with_optimized(timed_step, "alone")),
         Step("system-long", 31, with_optimized(long_system_step)),
         Step("simulation", 4, with_optimized(simulation_step)),
         Step("twin", 22, with_optimized(long_twin_step, TWIN_LONG)),

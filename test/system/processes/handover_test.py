@@ -71,6 +71,7 @@ def test_ten_restarts_under_fast_adverts_are_invisible_to_peers(lab, node, peer,
     hand_over_many_times(lab, node, peer, 10, slack)
 
 
+@pytest.mark.alone
 @pytest.mark.long
 def test_a_hundred_restarts_under_fast_adverts_are_invisible_to_peers(lab, node, peer, slack):
     hand_over_many_times(lab, node, peer, 100, slack)
