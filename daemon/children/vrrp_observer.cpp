@@ -175,16 +175,12 @@ void VrrpObserver::set_plan(const vrrp::Plan &plan) {
 }
 
 void VrrpObserver::on_notice(const vrrp::Notice &notice, const vrrp::Instance *instance) {
-  const auto status = status_of(notice.event);
-  if (status && instance != nullptr) {
-    const std::string name{notice.subject.name};
-    if (notice.event == vrrp::Event::backup || notice.event == vrrp::Event::master)
-      up_since_.try_emplace(name, base::Clock::now());
-    else
-      up_since_.erase(name);
-    if (bus_) bus_->publish_state(name, *status);
-  }
+  if (instance != nullptr) show_state(std::string{notice.subject.name}, notice.event);
   if (snmp_ && configuration_->config.global.snmp.traps) send_traps(notice, instance);
+}
+
+void VrrpObserver::on_inherited_state(std::string_view instance, vrrp::Event event) {
+  show_state(std::string{instance}, event);
 }
 
 void VrrpObserver::on_decision(const std::string &instance, const vrrp::Explain &decision, const std::string &cause,
@@ -206,6 +202,16 @@ SnmpSnapshot VrrpObserver::take_page() const {
   return [view, tables = tables_](std::size_t table, SnmpRows &rows) {
     (*tables)[table].fill(*view, (*tables)[table].root, rows);
   };
+}
+
+void VrrpObserver::show_state(const std::string &instance, vrrp::Event event) {
+  const auto status = status_of(event);
+  if (!status) return;
+  if (event == vrrp::Event::backup || event == vrrp::Event::master)
+    up_since_.try_emplace(instance, base::Clock::now());
+  else
+    up_since_.erase(instance);
+  if (bus_) bus_->publish_state(instance, *status);
 }
 
 void VrrpObserver::send_traps(const vrrp::Notice &notice, const vrrp::Instance *instance) {

@@ -11,6 +11,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -53,6 +54,8 @@ class VrrpObserver final : public vrrp::Observer {
   void add_problems(base::Problems &problems) const;
   void set_plan(const vrrp::Plan &plan) override;
   void on_notice(const vrrp::Notice &notice, const vrrp::Instance *instance) override;
+  /// Sends no trap, because the state has not changed.
+  void on_inherited_state(std::string_view instance, vrrp::Event event) override;
   void on_decision(const std::string &instance, const vrrp::Explain &decision, const std::string &cause,
                    base::Instant at) override;
   void on_remark(vrrp::Remark remark) override;
@@ -61,6 +64,7 @@ class VrrpObserver final : public vrrp::Observer {
   void configure_bus();
   void configure_snmp();
   SnmpSnapshot take_page() const;
+  void show_state(const std::string &instance, vrrp::Event event);
   void send_traps(const vrrp::Notice &notice, const vrrp::Instance *instance);
 
   boost::asio::io_context &io_;

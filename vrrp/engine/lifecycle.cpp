@@ -40,9 +40,7 @@ base::Duration startup_wait(const Plan &plan) {
 
 // The previous process has notified scripts and FIFOs of the state; only the observer is new.
 void report_inherited_state(const Instance &instance, Observer &observer) {
-  const auto &router = instance.router();
-  if (const auto event = event_of(router.state()))
-    observer.on_notice({{Subject::Kind::instance, instance.plan().name}, *event, router.priority()}, &instance);
+  if (const auto event = event_of(instance.router().state())) observer.on_inherited_state(instance.plan().name, *event);
 }
 
 }  // namespace

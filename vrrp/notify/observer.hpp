@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "base/clock.hpp"
 #include "vrrp/notify/notice.hpp"
@@ -37,6 +38,8 @@ class Observer {
   /// Called after scripts and FIFOs have been notified, with the event that was reported to them. `instance` is null
   /// for a group.
   virtual void on_notice(const Notice & /*notice*/, const Instance * /*instance*/) {}
+  /// Called after a handover with the state that an instance keeps. The previous process has reported it already.
+  virtual void on_inherited_state(std::string_view /*instance*/, Event /*event*/) {}
   /// Called for a decision before its effects are carried out. It delays a failover, so it must only record the
   /// decision. `cause` is that of InstanceDriver::cause_of().
   virtual void on_decision(const std::string & /*instance*/, const Explain & /*decision*/,

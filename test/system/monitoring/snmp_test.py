@@ -204,3 +204,21 @@ def test_the_agent_answers_after_a_handover_from_a_process_that_exits_slowly(nod
         assert not new.logged("registering pdu failed")
     finally:
         snmp.close()
+
+
+def test_a_handover_sends_no_trap(node):
+    """Traps arrive in their order, so one of the handover would precede that of the stop."""
+    text = config.whole(config.pair_instance(config.V3, 1, 100), globals_=ENABLE)
+    snmp = Snmp(node)
+    try:
+        node.start(text, HANDOVER)
+        node.lab.watch.until(lambda: any(kind.startswith(RFC6527) for kind, _ in snmp.traps), 20, "the trap of a new master")
+        before = len(snmp.traps)
+        old, new = restart(node, text, OPTIONS)
+        old.wait_exit()
+        snmp.wait_for("2.3.1.4.1", "INTEGER: 2")
+        new.stop()
+        node.lab.watch.until(lambda: "INTEGER: 5" in snmp.traps[-1][1].values(), 10, "the trap of the stop")
+        assert snmp.traps[before:-1] == []
+    finally:
+        snmp.close()
