@@ -1,5 +1,6 @@
 #include "parser/load.hpp"
 
+#include "parser/check/corrections.hpp"
 #include "parser/model/defaults.hpp"
 #include "parser/schema/build.hpp"
 #include "parser/schema/secret_mask.hpp"
@@ -9,15 +10,21 @@ namespace sempervivum::parser {
 
 namespace {
 
-Loaded parse_source(Source source, Diagnostics diagnostics, const LoadOptions &options) {
+struct ParsedSource {
+  Loaded loaded;
+  Tree tree;
+};
+
+ParsedSource parse_source(Source source, Diagnostics diagnostics, const LoadOptions &options) {
   Loaded loaded{{}, std::move(diagnostics), std::move(source)};
-  const auto tree = build_tree(loaded.source, root_table, loaded.diagnostics);
+  auto tree = build_tree(loaded.source, root_table, loaded.diagnostics);
   loaded.config = build_config(loaded.source, tree, loaded.diagnostics, options.testing);
   locate_key_files(loaded.config, loaded.source);
-  return loaded;
+  return {std::move(loaded), std::move(tree)};
 }
 
-Loaded check_and_complete(Loaded loaded, const LoadOptions &options, std::optional<KeyFiles> key_files) {
+Loaded check_and_complete(ParsedSource parsed, const LoadOptions &options, std::optional<KeyFiles> key_files) {
+  auto loaded = std::move(parsed.loaded);
   const auto &namespace_name = options.net_namespace ? options.net_namespace : loaded.config.process.net_namespace;
   if (!options.known) {
     check_config(loaded.config, loaded.source, options.host, namespace_name, loaded.diagnostics);
@@ -29,6 +36,7 @@ Loaded check_and_complete(Loaded loaded, const LoadOptions &options, std::option
   if (key_files) loaded.key_files = std::move(*key_files);
   if (options.fast_failover) check_fast_failover(loaded.config, SettingLocator{loaded.source}, loaded.diagnostics);
   if (options.replaced) check_switch(*options.replaced, loaded.config, loaded.source, options.host, loaded.diagnostics);
+  derive_cautions(loaded.config, loaded.source, parsed.tree, loaded.diagnostics);
   resolve_defaults(loaded.config);
   loaded.diagnostics.sort();
   mask_secrets(loaded.source, loaded.diagnostics);
@@ -40,9 +48,9 @@ Loaded check_and_complete(Loaded loaded, const LoadOptions &options, std::option
 Loaded load(const LoadOptions &options, FileReader &files) {
   Diagnostics diagnostics;
   auto source = read_source(options.source, files, diagnostics);
-  auto loaded = parse_source(std::move(source), std::move(diagnostics), options);
-  auto key_files = options.reads_key_files ? std::optional{read_key_files(loaded.config, files)} : std::nullopt;
-  return check_and_complete(std::move(loaded), options, std::move(key_files));
+  auto parsed = parse_source(std::move(source), std::move(diagnostics), options);
+  auto key_files = options.reads_key_files ? std::optional{read_key_files(parsed.loaded.config, files)} : std::nullopt;
+  return check_and_complete(std::move(parsed), options, std::move(key_files));
 }
 
 Loaded load_snapshot(std::string_view bytes, const LoadOptions &options, const KeyFiles *key_files) {

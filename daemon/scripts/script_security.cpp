@@ -17,8 +17,6 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr const char *default_user = "keepalived_script";
-
 /// Tests the execute bit that applies to this user, as the kernel does.
 bool may_execute(const FileFacts &file, const UserFacts &user) {
   if (user.user == 0) return S_ISDIR(file.mode) || (file.mode & (S_IXUSR | S_IXGRP | S_IXOTH)) != 0;
@@ -119,8 +117,8 @@ std::string full_path_advice(const base::Command &command, const SystemView &sys
   auto advice = fmt::format("write {} in place of {}", unresolved_path(command, system), name);
   if (name == "killall" || name == "kill" || name == "pkill")
     return advice + ", and name root or the service's user with `user`, because no other may signal the service";
-  return advice + fmt::format(", once the command works for uid {}; or name another user with `user` or `script_user`",
-                              command.user);
+  return advice +
+         fmt::format(", once the command works for uid {}; or name the user root for this script", command.user);
 }
 
 base::Command redirection(const parser::Command &command, const UserFacts &user) {
@@ -155,7 +153,7 @@ CheckedScript ScriptSecurity::check(const parser::Command &command, const std::o
   if (!result.command) return result;
   const auto &named = command.run_as ? command.run_as : user ? user : global_.script_user;
   if (global_.set_supplementary_groups || (named && named->has_colon()))
-    result.command->groups = system_.groups_of(named ? named->user : default_user);
+    result.command->groups = system_.groups_of(named ? named->user : parser::default_script_user);
   result.disabled_by_keepalived = why_keepalived_disables(command, named, *result.command);
   return result;
 }
@@ -253,7 +251,7 @@ std::optional<UserFacts> ScriptSecurity::default_identity(CheckedScript &result)
 
 std::optional<UserFacts> ScriptSecurity::find_default(CheckedScript &result) const {
   if (global_.script_user) return look_up(*global_.script_user);
-  if (const auto user = system_.user(default_user)) return user;
+  if (const auto user = system_.user(parser::default_script_user)) return user;
   if (global_.enable_script_security) return std::nullopt;
   result.lines.emplace_back(messages::default_user_missing);
   return system_.self();

@@ -132,6 +132,26 @@ void check_line(const VirtualAddress &address, Diagnostics &diagnostics) {
                     "the peer has a different address family from the address");
 }
 
+/// Adds the consequence to the findings that report a wrong `keyword` of the instance's authentication.
+void report_lost_password(const VrrpInstance &instance, std::string_view keyword, const SettingLocator &locator,
+                          Diagnostics &diagnostics) {
+  diagnostics.reword([&](Finding &finding) {
+    const bool is_about_it = (finding.meant == keyword || finding.about == keyword) && finding.span.is_set();
+    if (is_about_it && finding.span.line > instance.span.line &&
+        !locator.keyword_at(instance.span, finding.span.line).empty())
+      finding.message += ", so no password is in use";
+  });
+}
+
+/// A comment sign after the characters that count takes nothing from a password.
+void excuse_cut_password(const Authentication &authentication, Diagnostics &diagnostics) {
+  if (!diagnostics.seen(FindingId::comment_in_value) || diagnostics.has_many_findings()) return;
+  diagnostics.reword([&](Finding &finding) {
+    finding.lower_to_note_if(finding.id == FindingId::comment_in_value &&
+                             finding.span.line == authentication.password_span.line);
+  });
+}
+
 }  // namespace
 
 void check_addresses(const Config &config, Diagnostics &diagnostics) {
@@ -158,6 +178,14 @@ void check_authentication(const Config &config, const SettingLocator &locator, D
       return diagnostics.add(id, locator.of(instance.span, "authentication"),
                              fmt::format("({}) {}", instance.name, message), std::move(help));
     };
+    const auto lacks = [&](FindingId id, std::string_view keyword, std::string_view value) {
+      const bool is_reported = is_already_reported(config, instance, keyword, diagnostics);
+      if (is_reported) report_lost_password(instance, keyword, locator, diagnostics);
+      add(id, fmt::format("there is no {}; authentication is ignored", keyword),
+          fmt::format("add `{} {}`", keyword, value))
+          .implied = is_reported;
+    };
+    if (authentication->password.size() >= base::auth_data_size) excuse_cut_password(*authentication, diagnostics);
     const bool strict = is_strict(config, instance);
     const bool version_3 = deduced_version(config, instance) == VrrpVersion::v3;
     const bool ipv6_ah = deduced_family(instance) == base::Family::ipv6 && authentication->type == AuthType::ah;
@@ -166,7 +194,7 @@ void check_authentication(const Config &config, const SettingLocator &locator, D
       diagnostics
           .add(FindingId::long_password, authentication->password_span,
                fmt::format("({}) only the first 8 characters of auth_pass are used", instance.name),
-               "use at most 8 characters, the same on all nodes")
+               "cut it to its first 8 characters, which changes nothing in the adverts")
           .implied = !authentication->type;
     if (overruled && strict) continue;  // reported with the other settings that strict mode overrides
     if (overruled && version_3)
@@ -174,13 +202,9 @@ void check_authentication(const Config &config, const SettingLocator &locator, D
     else if (overruled)
       add(FindingId::ignored_setting, "auth_type AH is for IPv4 only; authentication is ignored", "remove the block");
     else if (authentication->type && authentication->password.empty())
-      add(FindingId::authentication_incomplete, "there is no auth_pass; authentication is ignored",
-          "add `auth_pass PASSWORD` on all nodes, at the same time")
-          .implied = is_already_reported(config, instance, "auth_pass", diagnostics);
+      lacks(FindingId::authentication_incomplete, "auth_pass", "PASSWORD");
     else if (!authentication->type)
-      add(FindingId::no_auth_type, "there is no auth_type; authentication is ignored",
-          "add `auth_type PASS` on all nodes, at the same time")
-          .implied = is_already_reported(config, instance, "auth_type", diagnostics);
+      lacks(FindingId::no_auth_type, "auth_type", "PASS");
   }
 }
 

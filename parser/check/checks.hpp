@@ -86,6 +86,8 @@ class HostFacts {
 bool is_already_reported(const Config &config, const VrrpInstance &instance, std::string_view keyword,
                          const Diagnostics &diagnostics);
 
+inline bool has_notify_script(const NotifyScripts &scripts) { return scripts != NotifyScripts{}; }
+
 /// Whether strict mode drops the packets to the VIPs, although the instance has no `no_accept`.
 bool has_strictly_blocked_vips(const Config &config, const VrrpInstance &instance);
 
@@ -139,6 +141,8 @@ void check_host(const Config &config, const SettingLocator &locator, const HostF
 
 /// Whether there is no instance, no virtual server, and no static address, route or rule.
 bool configures_nothing(const Config &config);
+/// Whether there is no VIP, route, rule, virtual server or BFD session, and no instance that is meant to have no VIP.
+bool serves_nothing(const Config &config, const Source &source);
 
 /// Runs all of the above; `host` may be null. Interfaces and addresses are those of `net_namespace`, if it is given.
 void check_config(const Config &config, const Source &source, const HostFacts *host,

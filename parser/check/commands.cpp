@@ -74,7 +74,8 @@ std::string always_succeeds(const CommandLine &argv) {
     return word == "--full" || (word.starts_with('-') && !word.starts_with("--") && word.find('f') != word.npos);
   };
   if ((has("ps") && (has("grep") || has("egrep"))) || (has("pgrep") && std::ranges::any_of(argv, is_full)))
-    return "in a shell this search may find itself and always succeed; write \"pidof NAME\" with the name of the "
+    return "in a shell this search may find itself and always succeed; write \"/usr/bin/pgrep -x NAME\" with the name "
+           "of the "
            "process";
   if (argv.back() == "&") return "remove the `&`: a check in the background always succeeds";
   constexpr auto filters = std::to_array<std::string_view>({"wc", "head", "tail", "cut", "tee", "cat", "sed", "tr"});
@@ -137,6 +138,7 @@ void check_shell_syntax(const Command &command, const Source &source, CommandRol
   const auto syntax = syntax_of(command, source);
   if (!syntax) return;
   auto help = role == CommandRole::notify ? std::string{} : always_succeeds(with_separate_pipes(command.argv));
+  if (source.text(command.span).ends_with(';')) help = value_advice(";", {});
   // A proposal is made of the arguments, which have lost their quotes and backslashes.
   const bool may_propose =
       without_grouping_quotes(source.text(command.span)).find_first_of("'\"\\") == std::string::npos;

@@ -37,6 +37,27 @@ void hide_effects_of_split_keywords(Diagnostics &diagnostics) {
   });
 }
 
+/// The other warnings about such a line take a `;` or a keyword for a part of a command, so their advice is wrong.
+void hide_effects_of_swallowed_keywords(const Source &source, Diagnostics &diagnostics) {
+  std::set<std::uint32_t> lines;
+  for (const auto &finding : diagnostics.findings())
+    if (finding.id == FindingId::swallowed_keyword) lines.insert(finding.span.line);
+  diagnostics.mark_implied([&](const Finding &finding) {
+    return finding.severity != Severity::error && lines.contains(finding.span.line) &&
+           (source.text(finding.span).ends_with(';') || finding.id == FindingId::notify_not_found);
+  });
+}
+
+/// In a cloud a notify script may move the address. An empty list of VIPs shows that the instance is to have some.
+bool has_purpose(const Config &config, const VrrpInstance &instance, const SettingLocator &locator) {
+  if (!all_addresses(instance).empty() || instance.no_virtual_ipaddress || !instance.virtual_routes.empty() ||
+      !instance.virtual_rules.empty())
+    return true;
+  if (locator.of(instance.span, "virtual_ipaddress").line != instance.span.line) return false;
+  return has_notify_script(instance.notify) || config.global.notify_fifo.path || config.global.vrrp_notify_fifo.path ||
+         std::ranges::any_of(config.sync_groups, has_notify_script, &SyncGroup::notify);
+}
+
 bool is_empty(const Source &source) {
   return !source.files().empty() && std::ranges::all_of(source.lines(), &Source::Line::hidden);
 }
@@ -46,6 +67,13 @@ bool is_empty(const Source &source) {
 bool configures_nothing(const Config &config) {
   return config.instances.empty() && config.virtual_servers.empty() && config.static_addresses.empty() &&
          config.static_routes.empty() && config.static_rules.empty();
+}
+
+bool serves_nothing(const Config &config, const Source &source) {
+  const SettingLocator locator{source};
+  return config.static_addresses.empty() && config.static_routes.empty() && config.static_rules.empty() &&
+         config.bfd_instances.empty() && config.virtual_servers.empty() &&
+         std::ranges::none_of(config.instances, [&](const auto &one) { return has_purpose(config, one, locator); });
 }
 
 void check_config(const Config &config, const Source &source, const HostFacts *host,
@@ -76,6 +104,7 @@ void check_config(const Config &config, const Source &source, const HostFacts *h
   else if (host)
     check_on_host(config, locator, *host, network, diagnostics);
   hide_effects_of_split_keywords(diagnostics);
+  hide_effects_of_swallowed_keywords(source, diagnostics);
   if (diagnostics.count(Severity::error) == 0 && is_empty(source))
     diagnostics.add(FindingId::empty_file, {}, fmt::format("{} has no statements", source.files().front().name),
                     "a reload with this file removes all addresses and services");

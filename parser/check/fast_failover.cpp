@@ -15,8 +15,6 @@
 namespace sempervivum::parser {
 namespace {
 
-bool has_notify_script(const NotifyScripts &scripts) { return scripts != NotifyScripts{}; }
-
 /// A backup's notify_master may rely on the skew time, in which the old master's script releases a resource. And each
 /// needless failover costs the time of the scripts.
 void report_notify_scripts(const Config &config, Diagnostics &diagnostics) {
@@ -78,8 +76,11 @@ class FastFailoverCheck {
 
  private:
   void add(SourceSpan span, std::string_view name, std::string_view limit, std::string help = {}) {
-    diagnostics_.add(FindingId::fast_failover_limited, span,
-                     fmt::format("({}) --fast-failover is limited: {}", name, limit), std::move(help));
+    const Cautions cautions{.checks = !help.empty()};
+    diagnostics_
+        .add(FindingId::fast_failover_limited, span, fmt::format("({}) --fast-failover is limited: {}", name, limit),
+             std::move(help))
+        .cautions = cautions;
   }
 
   const SettingLocator &locator_;

@@ -1,6 +1,8 @@
 // Checks for settings of global_defs that are out of range, contradict each other or name an undefined instance.
 #include <fmt/format.h>
 
+#include <utility>
+
 #include "parser/check/checks.hpp"
 #include "parser/model/defaults.hpp"
 
@@ -20,6 +22,16 @@ void check_global_limits(const GlobalDefs &global, Diagnostics &diagnostics) {
                       fmt::format("a realtime priority must be within 1..99, not {}", *tuning->rt_priority));
 }
 
+/// There is one synchronisation of IPVS. global_defs sets it, or else the first instance that has the keyword.
+void check_sync_interfaces(const Config &config, const SettingLocator &locator, Diagnostics &diagnostics) {
+  bool is_set = config.global.lvs_sync_daemon.has_value();
+  for (const auto &instance : config.instances)
+    if (instance.lvs_sync_daemon_interface && std::exchange(is_set, true))
+      diagnostics.add(FindingId::ignored_setting, locator.of(instance.span, "lvs_sync_daemon_interface"),
+                      fmt::format("({}) this is ignored, because another line sets the synchronisation", instance.name),
+                      "remove the line");
+}
+
 }  // namespace
 
 void check_globals(const Config &config, const SettingLocator &locator, Diagnostics &diagnostics) {
@@ -32,6 +44,7 @@ void check_globals(const Config &config, const SettingLocator &locator, Diagnost
   if (policy && int{policy->mtu} + int{policy->advert} + int{policy->bytes.has_value()} > 1)
     diagnostics.add(FindingId::ignored_setting, locator.anywhere("global_defs", "vrrp_rx_bufs_policy"),
                     "vrrp_rx_bufs_policy takes only one of MTU, ADVERT and a number of bytes");
+  check_sync_interfaces(config, locator, diagnostics);
   const auto &sync = global.lvs_sync_daemon;
   if (sync && !sync->instance.empty() && find_instance(config, sync->instance) == nullptr)
     diagnostics.add(FindingId::ignored_value, locator.anywhere("global_defs", "lvs_sync_daemon"),

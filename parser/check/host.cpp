@@ -50,10 +50,12 @@ std::string_view advice(Verdict verdict, const Command &command) {
     return "the word after the command is its user: name an existing one, or move the word inside the quotes";
   switch (verdict) {
     case Verdict::not_found: return missing_program_advice(command.argv.front());
-    case Verdict::not_executable: return "chmod +x, and name a user that may run it with `user` or `script_user`";
+    case Verdict::not_executable: return "chmod +x, so that its user may run it";
     case Verdict::unsafe:
       return "the script and all its parent directories must be owned by root and not writable by others";
-    case Verdict::unknown_user: return "name an existing user with `user` or `script_user`";
+    case Verdict::unknown_user:
+      return "name an existing user with `user` or `script_user`; one other than root may lack the rights that the "
+             "script needs";
     case Verdict::hidden: return "run the check as root";
     case Verdict::fine: break;
   }
@@ -72,14 +74,24 @@ class HostCheck {
       command(given, run_as, role);
     });
     if (runnable_scripts_ > 0 && !config_.global.enable_script_security)
-      diagnostics_.add(
-          FindingId::script_security_off, first_script_,
-          "scripts are configured, but enable_script_security is not set in global_defs",
-          fmt::format("{}add `enable_script_security` and `script_user USER` to global_defs",
-                      has_unsafe_script_ ? "make the unsafe scripts safe first, or they will not run; then " : ""));
+      diagnostics_
+          .add(FindingId::script_security_off, first_script_,
+               "scripts are configured, but enable_script_security is not set in global_defs", security_advice())
+          .cautions = Cautions{.checks = has_check_};
   }
 
  private:
+  /// Names the user that runs the scripts today. Under another one, a check may fail on all nodes.
+  std::string security_advice() const {
+    const std::string_view first =
+        has_unsafe_script_ ? "make the unsafe scripts safe first, or they will not run; then " : "";
+    if (config_.global.script_user) return fmt::format("{}add `enable_script_security` to global_defs", first);
+    return fmt::format(
+        "{}add `enable_script_security` and `script_user {}` to global_defs; that user runs the scripts today, and "
+        "another one may lack the rights that they need",
+        first, host_.user_exists(default_script_user) ? default_script_user : "root");
+  }
+
   void users() {
     const auto &user = config_.global.script_user;
     if (!user) return;
@@ -176,6 +188,7 @@ class HostCheck {
     if (runnable_scripts_ == 0) first_script_ = given.span;
     runnable_scripts_ +=
         (runs || facts.verdict == Verdict::not_executable) && would_run(given) && !is_redirection_command(given.argv);
+    has_check_ = has_check_ || role != CommandRole::notify;
     has_unsafe_script_ = has_unsafe_script_ || facts.verdict == Verdict::unsafe;
     interpreter(given, facts.interpreter, role);
     untried(given, facts, role);
@@ -197,6 +210,7 @@ class HostCheck {
     // A missing user is reported once, however many scripts need it.
     if (facts.verdict == Verdict::unknown_user && !run_as) {
       finding.implied = finding.implied || unknown_user_;
+      finding.cautions = check_caution;  // The default user is also that of the checks.
       unknown_user_ = true;
     }
   }
@@ -210,6 +224,7 @@ class HostCheck {
   unsigned runnable_scripts_ = 0;
   /// Whether enable_script_security would drop a script.
   bool has_unsafe_script_ = false;
+  bool has_check_ = false;
   /// Whether the missing default script user has been reported.
   bool unknown_user_ = false;
   SourceSpan first_script_;

@@ -27,6 +27,13 @@ std::string own_interface_advice(const VrrpInstance &instance) {
              : fmt::format("remove {}: an instance always tracks its own interface", what);
 }
 
+/// Whether only strict mode keeps a password out of the adverts.
+bool has_suppressed_password(const Config &config, const VrrpInstance &instance) {
+  const auto &authentication = instance.authentication;
+  return authentication && authentication->type && !authentication->password.empty() && is_strict(config, instance) &&
+         deduced_version(config, instance) == VrrpVersion::v2;
+}
+
 /// Returns the lowest ID that no instance has.
 unsigned unused_router_id(const Config &config) {
   std::bitset<256> used;
@@ -61,9 +68,17 @@ class InstanceCheck {
 
  private:
   /// Adds a finding at the value of `keyword`, or at the instance if it lacks that keyword.
-  void add(FindingId id, std::string_view keyword, std::string message, std::string help = {}) {
-    diagnostics_.add(id, locator_.of(instance_.span, keyword), fmt::format("({}) {}", instance_.name, message),
-                     std::move(help));
+  Finding &add(FindingId id, std::string_view keyword, std::string message, std::string help = {}) {
+    return diagnostics_.add(id, locator_.of(instance_.span, keyword), fmt::format("({}) {}", instance_.name, message),
+                            std::move(help));
+  }
+
+  /// Below priority 255 the trackers with a weight begin to count.
+  Cautions cautions_of_lower_priority() const {
+    const bool tracks = !instance_.track_script.empty() || !instance_.track_process.empty() ||
+                        !instance_.track_file.empty() || !instance_.track_bfd.empty() ||
+                        !instance_.track_interface.empty();
+    return {.checks = is_owner(instance_) && tracks};
   }
 
   void identity(unsigned unused_id) {
@@ -81,10 +96,12 @@ class InstanceCheck {
           "name the interface that leads to the other nodes");
   }
 
-  void missing(FindingId id, std::string_view keyword, std::string message, std::string help) {
+  Finding &missing(FindingId id, std::string_view keyword, std::string message, std::string help) {
     const bool implied = is_already_reported(config_, instance_, keyword, diagnostics_);
-    diagnostics_.add(id, instance_.span, fmt::format("({}) {}", instance_.name, message), std::move(help)).implied =
-        implied;
+    auto &finding =
+        diagnostics_.add(id, instance_.span, fmt::format("({}) {}", instance_.name, message), std::move(help));
+    finding.implied = implied;
+    return finding;
   }
 
   void version() {
@@ -94,7 +111,7 @@ class InstanceCheck {
       add(FindingId::version_conflict, "version", "in strict mode IPv6 needs VRRP version 3, which is used");
     else
       add(FindingId::old_version, "version", "VRRP version 2 is not defined for IPv6; only keepalived understands it",
-          "use `version 3` on all nodes, at the same time");
+          "use `version 3`");
   }
 
   void interval() {
@@ -119,12 +136,14 @@ class InstanceCheck {
     const bool delayed = instance_.preempt_delay > base::Duration::zero();
     if (instance_.nopreempt && (master || owner))
       add(FindingId::preempt_with_master, "nopreempt", "nopreempt has no effect with `state MASTER` or priority 255",
-          "use `state BACKUP` and a priority below 255 on all nodes");
+          "use `state BACKUP` and a priority below 255 on all nodes")
+          .cautions = cautions_of_lower_priority();
     if (delayed && (master || (owner && !instance_.state)))
       add(FindingId::preempt_delay_ignored, "preempt_delay", "preempt_delay has no effect in initial state MASTER",
           instance_.nopreempt ? "remove it: with nopreempt it has no effect in `state BACKUP` either"
           : owner             ? "use `state BACKUP` and a priority below 255 on all nodes"
-                              : "use `state BACKUP` on all nodes");
+                              : "use `state BACKUP` on all nodes")
+          .cautions = cautions_of_lower_priority();
     else if (delayed && instance_.nopreempt)
       add(FindingId::preempt_delay_ignored, "preempt_delay", "preempt_delay has no effect with nopreempt",
           "remove one of the two");
@@ -137,11 +156,13 @@ class InstanceCheck {
     if (instance_.state == InitialState::master && !instance_.priority)
       missing(FindingId::owner_priority, "priority",
               "`state MASTER` without a priority means priority 255, the address owner's",
-              "set a priority from 1 to 254");
+              "set a priority from 1 to 254")
+          .cautions = cautions_of_lower_priority();
     else if (instance_.priority == base::owner_priority && host_ != nullptr && !owns_addresses())
       add(FindingId::owner_priority, "priority",
           "priority 255 is for the router that owns the virtual addresses itself",
-          "set a priority from 1 to 254 unless the addresses are configured on this host anyway");
+          "set a priority from 1 to 254 unless the addresses are configured on this host anyway")
+          .cautions = cautions_of_lower_priority();
   }
 
   bool is_own(const base::IpAddress &address) const {
@@ -196,12 +217,22 @@ class InstanceCheck {
   /// With the global vrrp_strict this is shown once, however many instances there are.
   void unreachable(const VirtualAddress &first) {
     const bool reported = config_.global.vrrp_strict && diagnostics_.seen(FindingId::strict_unreachable);
-    auto &finding =
-        diagnostics_.add(FindingId::strict_unreachable, first.span,
-                         fmt::format("({}) {} will not answer: strict mode drops packets to virtual addresses",
-                                     instance_.name, first.prefix.address.to_string()),
-                         fmt::format("remove {}; or use `version 3` and `accept` on all nodes", strict_keywords()));
+    const bool has_password = !reported && strict_mode_hides_password();
+    const bool may_accept = deduced_version(config_, instance_) == VrrpVersion::v3;
+    auto &finding = diagnostics_.add(
+        FindingId::strict_unreachable, first.span,
+        fmt::format("({}) {} will not answer: strict mode drops packets to virtual addresses", instance_.name,
+                    first.prefix.address.to_string()),
+        fmt::format("remove {}{}{}", strict_keywords(), has_password ? ", which turns the password on" : "",
+                    may_accept ? "; or add `accept`" : ""));
+    finding.cautions = Cautions{.adverts = has_password};
     finding.implied = finding.implied || reported;
+  }
+
+  /// The removal of vrrp_strict concerns all instances.
+  bool strict_mode_hides_password() const {
+    const auto hides = [this](const VrrpInstance &one) { return has_suppressed_password(config_, one); };
+    return config_.global.vrrp_strict ? std::ranges::any_of(config_.instances, hides) : hides(instance_);
   }
 
   std::string_view strict_keywords() const {
@@ -222,7 +253,8 @@ class InstanceCheck {
     const bool may_lack_peers = instance_.unicast_fault_no_peer && !instance_.unicast_ttl;
     if (settings && instance_.unicast_peer.empty() && !may_lack_peers)
       missing(FindingId::unicast_without_peers, "unicast_peer",
-              "unicast settings without unicast peers: multicast is used", "add a `unicast_peer` block");
+              "unicast settings without unicast peers: multicast is used",
+              "add a `unicast_peer` block, or remove these settings to keep multicast");
     if (!instance_.unicast_peer.empty() && instance_.unicast_src_ip && is_foreign(*instance_.unicast_src_ip))
       add(FindingId::foreign_source, "unicast_src_ip",
           fmt::format("{} is not an address of this host; an instance that starts without it is in FAULT state",
@@ -240,11 +272,15 @@ class InstanceCheck {
           .add(FindingId::empty_list, locator_.of(instance_.span, "unicast_peer"),
                "`unicast_peer` has nothing in it, so adverts are sent by multicast")
           .implied = is_already_reported(config_, instance_, "unicast_peer", diagnostics_);
+    const bool has_other_peer =
+        !std::ranges::all_of(instance_.unicast_peer, [this](const auto &peer) { return is_own(peer.address); });
     for (const auto &peer : instance_.unicast_peer) {
       if (is_own(peer.address))
-        diagnostics_.add(FindingId::own_address_as_peer, peer.span,
-                         fmt::format("{} is this node's own address", peer.address.to_string()),
-                         "list only the other nodes' addresses");
+        diagnostics_
+            .add(FindingId::own_address_as_peer, peer.span,
+                 fmt::format("{} is this node's own address", peer.address.to_string()),
+                 "list only the other nodes' addresses")
+            .lower_to_note_if(has_other_peer);
       if (peer.min_ttl.value_or(0) > peer.max_ttl.value_or(255))
         diagnostics_.add(FindingId::doubtful_value, peer.span,
                          "min_ttl is above max_ttl, so all adverts of this peer are dropped");
@@ -272,7 +308,8 @@ class InstanceCheck {
     if (fits(instance_.mcast_dst_ip, "mcast_dst_ip") && !is_advert_group(*instance_.mcast_dst_ip))
       add(instance_.mcast_dst_ip->is_multicast() ? FindingId::ignored_setting : FindingId::bad_value, "mcast_dst_ip",
           fmt::format("mcast_dst_ip is not a {}multicast address and is ignored",
-                      family == base::Family::ipv6 ? "link-local " : ""));
+                      family == base::Family::ipv6 ? "link-local " : ""))
+          .cautions = advert_caution;
     if (instance_.native_ipv6 && family == base::Family::ipv4)
       add(FindingId::address_family, "native_ipv6", "native_ipv6 cannot be used with IPv4 addresses");
   }
@@ -280,11 +317,12 @@ class InstanceCheck {
   void tracked_interfaces() {
     for (const auto &track : instance_.track_interface)
       if (track.name == instance_.interface)
-        diagnostics_.add(
-            FindingId::own_interface_tracked, track.span,
-            fmt::format("({}) {} is the instance's own interface{}", instance_.name, track.name,
-                        instance_.dont_track_primary ? ", so this line is ignored" : " and tracked anyway"),
-            own_interface_advice(instance_));
+        diagnostics_
+            .add(FindingId::own_interface_tracked, track.span,
+                 fmt::format("({}) {} is the instance's own interface{}", instance_.name, track.name,
+                             instance_.dont_track_primary ? ", so this line is ignored" : " and tracked anyway"),
+                 own_interface_advice(instance_))
+            .lower_to_note_if(!instance_.dont_track_primary && track.weight.value_or(Weight{}) == Weight{});
   }
 
   const Config &config_;

@@ -19,11 +19,11 @@ struct LinkReporter {
   const SettingLocator &locator;
   Diagnostics &diagnostics;
 
-  void add(FindingId id, SourceSpan span, std::string_view message, std::string help = {}) const {
-    diagnostics.add(id, span, fmt::format("({}) {}", instance.name, message), std::move(help));
+  Finding &add(FindingId id, SourceSpan span, std::string_view message, std::string help = {}) const {
+    return diagnostics.add(id, span, fmt::format("({}) {}", instance.name, message), std::move(help));
   }
-  void add(FindingId id, std::string_view keyword, std::string_view message, std::string help = {}) const {
-    add(id, locator.of(instance.span, keyword), message, std::move(help));
+  Finding &add(FindingId id, std::string_view keyword, std::string_view message, std::string help = {}) const {
+    return add(id, locator.of(instance.span, keyword), message, std::move(help));
   }
 };
 
@@ -67,12 +67,16 @@ void check_vmac(const LinkReporter &report) {
   if (instance.vmac_xmit_base && !instance.use_vmac)
     report.add(FindingId::ignored_setting, "vmac_xmit_base", "vmac_xmit_base has no effect without use_vmac");
   if (instance.promote_secondaries && (instance.use_vmac || instance.use_ipvlan))
-    report.add(FindingId::ignored_setting, "promote_secondaries",
-               "promote_secondaries is always set on a VMAC or ipvlan interface");
+    report
+        .add(FindingId::ignored_setting, "promote_secondaries",
+             "promote_secondaries is always set on a VMAC or ipvlan interface")
+        .lower_to_note_if(true);
   for (const auto *address : all_addresses(instance))
     if (address->use_vmac && (is_elsewhere(instance, *address) ? instance.use_vmac_addr : bool{instance.use_vmac}))
-      report.add(FindingId::ignored_setting, address->span, "the instance puts this address on a VMAC anyway",
-                 "remove `use_vmac` from this line");
+      report
+          .add(FindingId::ignored_setting, address->span, "the instance puts this address on a VMAC anyway",
+               "remove `use_vmac` from this line")
+          .lower_to_note_if(true);
 }
 
 void check_base(const LinkReporter &report) {
@@ -87,8 +91,10 @@ void check_base(const LinkReporter &report) {
     report.add(FindingId::doubtful_value, "unicast_src_ip", "a link-local source address needs an `interface`");
   for (const auto *address : all_addresses(instance))
     if (!address->dev)
-      report.add(FindingId::doubtful_value, address->span, "neither this address nor the instance has an interface",
-                 "name it with `dev`");
+      report
+          .add(FindingId::doubtful_value, address->span, "neither this address nor the instance has an interface",
+               "name it with `dev`")
+          .cautions = check_caution;
 }
 
 /// A VMAC is identified by its base interface, its VRID and its family.
@@ -141,8 +147,10 @@ void check_instance_link(const LinkReporter &report, const HostFacts &host) {
     report.add(FindingId::unsuitable_interface, link_keyword(instance),
                fmt::format("a VMAC or ipvlan needs an Ethernet interface, which {} is not", *instance.interface));
   if (!link->has_multicast && instance.unicast_peer.empty())
-    report.add(FindingId::unsuitable_interface, "interface",
-               fmt::format("{} does not support multicast", *instance.interface), "add a `unicast_peer` block");
+    report
+        .add(FindingId::unsuitable_interface, "interface",
+             fmt::format("{} does not support multicast", *instance.interface), "add a `unicast_peer` block")
+        .cautions = advert_caution;
 }
 
 }  // namespace

@@ -389,6 +389,10 @@ struct SwitchRule {
   Spans (*condition)(const File &);
   FindingId id;
   Change text;
+  /// What the fix changes under the old daemon, where neither the kind nor the line tells it.
+  std::optional<Cautions> cautions{};
+  /// No edit removes the finding, and an ordinary site needs none.
+  bool is_note = false;
 };
 
 constexpr Release oldest{};
@@ -399,8 +403,7 @@ constexpr auto changes = FindingId::switch_changes_behaviour;
 /// The advice of shell-syntax takes its place on a line that has this finding.
 constexpr std::string_view use_script =
     "move the command into a script that begins with #!/bin/bash, and name that script here";
-constexpr std::string_view plain_password =
-    "write a password of letters and digits, without quotes, on all nodes, and restart them at the same time";
+constexpr std::string_view plain_password = "write a password of letters and digits, without quotes";
 constexpr std::string_view silent_vips = "packets to these VIPs are dropped";
 constexpr std::string_view unblock = "remove `vrrp_strict`, `strict_mode` and `no_accept`, wherever the file has them";
 constexpr Change unknown_version{"ignores the version, and sends version 2",
@@ -420,11 +423,11 @@ constexpr auto rules = std::to_array<SwitchRule>({
     {oldest, {2, 0, 0}, strict_passwords, splits,
      {"uses this password in spite of strict mode",
       "the password is ignored, and both nodes are master (split brain)",
-      "remove `vrrp_strict` and `strict_mode`, wherever the file has them"}},
+      "remove `vrrp_strict` and `strict_mode`, wherever the file has them"}, no_cautions},
     {{1, 2, 17}, {1, 3, 7}, version_3_in_other_group, splits,
      {"computes the checksum of version 3 as if the group were 224.0.0.18",
       "the checksum covers this group, and both nodes are master (split brain)",
-      "remove `vrrp_mcast_group4` on all nodes, and restart keepalived on them at the same time"}},
+      "remove `vrrp_mcast_group4`"}},
     {oldest, {1, 2, 20}, cut_passwords, splits,
      {"reads a comment sign as a part of the password", "it ends the password, and both nodes are master (split brain)",
       plain_password}},
@@ -436,16 +439,16 @@ constexpr auto rules = std::to_array<SwitchRule>({
       "move these addresses to `virtual_ipaddress_excluded` of an instance with an IPv4 VIP"}},
     {{1, 2, 17}, {2, 0, 0}, version_3_with_several_peers, splits,
      {"sends its second peer a wrong checksum in version 3", "that peer becomes a second master (split brain)",
-      "list only the other node; with more nodes, use `version 2` on all, and restart them at the same time"}},
-    {oldest, {1, 2, 17}, version_3, splits, unknown_version},
-    {{1, 2, 17}, {1, 2, 20}, inherited_version_3, splits, unknown_version},
+      "list only the other node; with more nodes, use `version 2`"}},
+    {oldest, {1, 2, 17}, version_3, splits, unknown_version, no_cautions},
+    {{1, 2, 17}, {1, 2, 20}, inherited_version_3, splits, unknown_version, no_cautions},
     {oldest, {2, 2, 5}, own_groups, splits,
      {"does not know `mcast_dst_ip`", "this node uses that group alone, and both nodes are master (split brain)",
-      "remove the line"}},
+      "remove the line"}, no_cautions},
     {oldest, {1, 4, 2}, advert_settings_after_misread_braces, splits,
      {"does not read this setting, because a `{` here or above has no blank before it, or text after it",
       "it changes this node's adverts, and the nodes no longer elect one master",
-      "correct the braces on all nodes, and restart keepalived on them at the same time"}},
+      "correct the braces"}},
 
     {oldest, {1, 3, 0}, blocked_vips, breaks,
      {"blocks no VIP for strict mode or `no_accept`", silent_vips, unblock}},
@@ -509,7 +512,8 @@ constexpr auto rules = std::to_array<SwitchRule>({
       "remove the line if a VIP has to answer"}},
     {oldest, {2, 0, 11}, commands_without_umask, changes,
      {"lets every user read the dumps, and the files that scripts create",
-      "the umask is 0177, also for a service that a script starts", "add `umask 022` to global_defs"}},
+      "the umask is 0177, also for a service that a script starts", "add `umask 022` to global_defs"},
+     no_cautions},
     {oldest, {2, 0, 0}, notified_initial_masters, changes,
      {"does not notify BACKUP when it starts with `state MASTER`", "each start notifies BACKUP first",
       "make sure that the script for BACKUP does no harm at a start"}},
@@ -518,7 +522,8 @@ constexpr auto rules = std::to_array<SwitchRule>({
       "make sure that the script handles or ignores STOP"}},
     {oldest, {2, 0, 0}, check_scripts, changes,
      {"may count a check that dies by a signal as passed", "such a check has failed",
-      "nothing needs to change unless the check can crash or kill itself; make it exit with a status then"}},
+      "nothing needs to change unless the check can crash or kill itself; make it exit with a status then"},
+     no_cautions, true},
     {oldest, {2, 0, 0}, untracked_links, changes,
      {"stays master while the `dev` of this line is down", "the instance is in FAULT state then",
       "make sure that the interface is up on each node, and add it to `track_interface`"}},
@@ -563,6 +568,8 @@ void report(const SwitchRule &rule, const Release &release, Spans spans, Diagnos
       fix_at(spans, rule.text.fix, diagnostics));
   // It stands for all its lines, so another finding about the first one must not hide it.
   finding.implied = false;
+  finding.lower_to_note_if(rule.is_note);
+  if (rule.cautions) finding.cautions = rule.cautions;
   for (std::size_t at = 1; at < std::min(spans.size(), max_shown); ++at)
     finding.related.push_back({spans[at], "the same applies here"});
   if (spans.size() > max_shown)
@@ -575,6 +582,7 @@ void report(const SwitchRule &rule, const Release &release, Spans spans, Diagnos
 void check_switch(const ReplacedDaemon &replaced, const Config &config, const Source &source, const HostFacts *host,
                   Diagnostics &diagnostics) {
   const old_releases::File file{replaced, config, source, host, diagnostics};
+  postpone_newer_keywords(replaced.release, diagnostics);
   std::set<std::uint32_t> failed_lines;
   for (const auto &rule : old_releases::rules) {
     if (replaced.release < rule.first || replaced.release >= rule.end) continue;

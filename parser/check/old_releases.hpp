@@ -22,6 +22,10 @@ struct ReplacedDaemon {
 void check_switch(const ReplacedDaemon &replaced, const Config &config, const Source &source, const HostFacts *host,
                   Diagnostics &diagnostics);
 
+/// Adds to the advice on old keywords that it is for the time after the switch, because that release may not know their
+/// successors. check_switch() calls it.
+void postpone_newer_keywords(const Release &release, Diagnostics &diagnostics);
+
 /// Returns whether check_switch() reports this kind of finding.
 constexpr bool is_about_switch(FindingId id) {
   return id == FindingId::switch_splits_pair || id == FindingId::switch_breaks_service ||

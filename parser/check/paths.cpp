@@ -47,10 +47,10 @@ class PathCheck {
       diagnostics_.add(FindingId::ignored_value, setting(keyword),
                        fmt::format("there is no user {}", fifo.owner->user));
     if (fifo.owner || global_.script_user || !global_.enable_script_security) return;
-    if (setting("enable_script_security").line >= setting(keyword).line || host_.user_exists("keepalived_script"))
+    if (setting("enable_script_security").line >= setting(keyword).line || host_.user_exists(default_script_user))
       return;
     diagnostics_.add(FindingId::unknown_user, setting(keyword), "there is no user keepalived_script to own this FIFO",
-                     "name its owner after the path, or set script_user");
+                     "name its owner after the path");
     diagnostics_.record_lack(FindingId::unknown_user);
   }
 

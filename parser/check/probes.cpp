@@ -98,9 +98,11 @@ class ProbeCheck {
       return nullptr;
     }
     if (found->second->span.line > span.line)
-      diagnostics_.add(FindingId::tolerated, span,
-                       fmt::format("keepalived ignores this check, because {} `{}` is defined later", kind, name),
-                       "move the definition up");
+      diagnostics_
+          .add(FindingId::tolerated, span,
+               fmt::format("keepalived ignores this check, because {} `{}` is defined later", kind, name),
+               "move the definition up")
+          .cautions = check_caution;
     return found->second;
   }
 
@@ -133,7 +135,7 @@ void check_unchecked_servers(const Config &config, Diagnostics &diagnostics) {
     diagnostics.add(FindingId::unchecked_real_server, real->span,
                     fmt::format("real_server {} has no health check: it gets connections also while it is down",
                                 real->service.address.to_string()),
-                    fmt::format("add a check such as `{} {{ }}`", has_tcp_port ? "TCP_CHECK" : "PING_CHECK"));
+                    fmt::format("add a check such as a `{}` block", has_tcp_port ? "TCP_CHECK" : "PING_CHECK"));
   }
 }
 

@@ -29,15 +29,22 @@ bool is_router_preference(std::string_view text) {
   return text == "low" || text == "medium" || text == "high" || read_unsigned(text).value_or(UINT64_MAX) <= UINT8_MAX;
 }
 
+bool discards_packets(const Route &route) {
+  return route.type == RouteType::blackhole || route.type == RouteType::unreachable ||
+         route.type == RouteType::prohibit || route.type == RouteType::throw_;
+}
+
 /// The kernel refuses `dev` for a route that discards its packets, and next hops have interfaces of their own.
+bool may_name_interface(const Route &route) {
+  return !discards_packets(route) && (route.nexthop.empty() || route.track_group);
+}
+
 std::string untracked_route_advice(const Route &route) {
-  const bool discards = route.type == RouteType::blackhole || route.type == RouteType::unreachable ||
-                        route.type == RouteType::prohibit || route.type == RouteType::throw_;
   const std::string_view untrack = !route.track_group ? "add `no_track`"
                                    : route.no_track   ? "remove `track_group`"
                                                       : "replace `track_group` and its name with `no_track`";
-  if (discards) return std::string{untrack};
-  if (!route.nexthop.empty() && !route.track_group) return fmt::format("{} before the first `nexthop`", untrack);
+  if (discards_packets(route)) return std::string{untrack};
+  if (!may_name_interface(route)) return fmt::format("{} before the first `nexthop`", untrack);
   return fmt::format("name its interface with `dev`, or {}", untrack);
 }
 
@@ -54,10 +61,13 @@ void check_route(const Route &route, Diagnostics &diagnostics) {
   if (route.pref && !is_router_preference(*route.pref))
     diagnostics.add(FindingId::unknown_name, route.span, fmt::format("there is no router preference `{}`", *route.pref),
                     "expected low, medium or high");
+  if (route.as) diagnostics.add(FindingId::ignored_setting, route.span, "`as` translates no address");
   check_protocol(route, diagnostics);
   if (!route.dev && (!route.no_track || route.track_group))
-    diagnostics.add(FindingId::route_not_tracked, route.span, "a route without an interface cannot be tracked",
-                    untracked_route_advice(route));
+    diagnostics
+        .add(FindingId::route_not_tracked, route.span, "a route without an interface cannot be tracked",
+             untracked_route_advice(route))
+        .cautions = Cautions{.checks = may_name_interface(route)};
 }
 
 void check_rule(const Rule &rule, Diagnostics &diagnostics) {

@@ -11,6 +11,9 @@
 
 namespace sempervivum::parser {
 
+/// The user of the scripts without script_user, if the host has it.
+inline constexpr const char *default_script_user = "keepalived_script";
+
 struct InterpreterFacts {
   enum class Kind : std::uint8_t {
     fine,

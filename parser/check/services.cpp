@@ -70,9 +70,10 @@ class ServiceCheck {
                      std::move(help));
   }
   /// Reports that a default is used. The finding is hidden if a wrong value for the keyword is already reported.
-  void lacks(std::string_view keyword, std::string_view message, std::string help = {}) {
-    at(FindingId::service_incomplete, server_.span, message, std::move(help)).implied =
-        diagnostics_.explained(keyword, server_.span.line, end_);
+  Finding &lacks(std::string_view keyword, std::string_view message, std::string help = {}) {
+    auto &finding = at(FindingId::service_incomplete, server_.span, message, std::move(help));
+    finding.implied = diagnostics_.explained(keyword, server_.span.line, end_);
+    return finding;
   }
 
   void group() {
@@ -85,13 +86,14 @@ class ServiceCheck {
   }
 
   void settings() {
-    if (!server_.lb_algo) lacks("lb_algo", "has no lb_algo; wlc is used", "add `lb_algo wlc`");
+    if (!server_.lb_algo) lacks("lb_algo", "has no lb_algo; wlc is used", "add `lb_algo wlc`").lower_to_note_if(true);
     const bool inherits_method =
         (server_.sorry_server && !server_.sorry_server_lvs_method) ||
         std::ranges::any_of(server_.real_server, [](const RealServer &real) { return !real.lvs_method; });
     if (!server_.lb_kind && inherits_method) lacks("lb_kind", "has no lb_kind; NAT is used", "add `lb_kind NAT`");
     if (has_addresses() && !server_.protocol)
-      lacks("protocol", "has no protocol; UDP is used", "most services want `protocol TCP`");
+      lacks("protocol", "has no protocol; UDP is used",
+            "add `protocol UDP` to keep that; most services want `protocol TCP`");
     if (!has_addresses() && server_.protocol)
       add_at(FindingId::service_conflict, "protocol",
              by_mark_ ? "is a firewall mark, so IPVS ignores its protocol; only keepalivedctl uses it"
@@ -264,7 +266,7 @@ class ServiceCheck {
     if (is_unused && !has_addresses())
       add(FindingId::ignored_setting, real.span,
           "only NAT can change the port; with a firewall mark only the checks use it",
-          "write port 0, and give each check a connect_port");
+          "give each check a connect_port with this port, and then write port 0 here");
     else if (is_unused)
       add(FindingId::service_conflict, real.span, "only NAT can change the port; the virtual server's is used");
     if (real.uthreshold.value_or(0) != 0 && real.lthreshold.value_or(0) > *real.uthreshold)

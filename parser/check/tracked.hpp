@@ -9,6 +9,7 @@
 ///     range.without(range.tracked()[0]);  // 200: the priority when that object fails
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <set>
@@ -22,6 +23,9 @@ namespace sempervivum::parser {
 
 /// The largest magnitude of a weight; a greater one is clamped.
 inline constexpr int max_track_weight = 253;
+
+/// A preempt_delay up to this long is part of an ordinary failover.
+inline constexpr std::chrono::seconds max_ordinary_preempt_delay{10};
 
 /// Keyed by the name of the tracked object.
 using Weights = std::map<std::string_view, Weight>;

@@ -32,10 +32,9 @@ void check_script(const Script &script, std::uint32_t end, Diagnostics &diagnost
         .implied = diagnostics.explained("script", script.span.line, end);
   check_weight(script.weight, script.span, diagnostics);
   if (script.timeout && *script.timeout > script.interval)
-    diagnostics.add(
-        FindingId::interval_shorter_than_timeout, script.span,
-        fmt::format("vrrp_script {}: the timeout is longer than the interval", script.name),
-        "runs are skipped while one is still in progress; raise `interval` to the timeout, or lower `timeout`");
+    diagnostics.add(FindingId::interval_shorter_than_timeout, script.span,
+                    fmt::format("vrrp_script {}: the timeout is longer than the interval", script.name),
+                    "runs are skipped while one is still in progress; raise `interval` to the timeout");
 }
 
 /// Suggestions are skipped when there are too many names or findings, because the search would be slow.
@@ -53,12 +52,14 @@ std::string suggestion(std::string_view word, const Map &known, const std::vecto
 }
 
 void check_repeated(std::string_view owner, const std::vector<Track> &tracks, Diagnostics &diagnostics) {
-  std::set<std::string_view> seen;
+  std::map<std::string_view, const Track *> seen;
   for (const auto &track : tracks)
-    if (!seen.insert(track.name).second)
-      diagnostics.add(FindingId::duplicate, track.span,
-                      fmt::format("({}) `{}` is tracked already; the first line is used", owner, track.name),
-                      "remove one of the two");
+    if (const auto [first, is_new] = seen.emplace(track.name, &track); !is_new)
+      diagnostics
+          .add(FindingId::duplicate, track.span,
+               fmt::format("({}) `{}` is tracked already; the first line is used", owner, track.name),
+               "remove one of the two")
+          .lower_to_note_if(first->second->weight == track.weight);
 }
 
 /// The names of one kind of tracked object, and whether each can be used.
@@ -153,7 +154,9 @@ void check_unused(const Config &config, Diagnostics &diagnostics) {
     if (script.script && !used.contains(script.name))
       diagnostics.add(FindingId::unused_script, script.span,
                       fmt::format("vrrp_script {} is not tracked by anything and does not run", script.name),
-                      fmt::format("add `track_script {{ {} }}` to an instance, or remove the block", script.name));
+                      fmt::format("list `{}` in a `track_script` block of an instance, with a line for each brace and "
+                                  "name; or remove the vrrp_script",
+                                  script.name));
 }
 
 using Instances = std::map<std::string_view, const VrrpInstance *>;
@@ -218,16 +221,19 @@ void check_doubly_tracked(const Instances &instances, const SyncGroup &group, Di
     if (found == instances.end()) continue;
     const auto own = std::ranges::find(group.track_interface, found->second->interface.value_or(""), &Track::name);
     if (own != group.track_interface.end() && !found->second->dont_track_primary)
-      diagnostics.add(
-          FindingId::own_interface_tracked, own->span,
-          fmt::format("({}) {} is the interface of {} and tracked anyway", group.name, own->name, member.name),
-          fmt::format("remove {}: an instance always tracks its own interface",
-                      group.track_interface.size() == 1 ? "the `track_interface` block" : "it"));
+      diagnostics
+          .add(FindingId::own_interface_tracked, own->span,
+               fmt::format("({}) {} is the interface of {} and tracked anyway", group.name, own->name, member.name),
+               fmt::format("remove {}: an instance always tracks its own interface",
+                           group.track_interface.size() == 1 ? "the `track_interface` block" : "it"))
+          .lower_to_note_if(own->weight.value_or(Weight{}) == Weight{});
     for (const auto &track : found->second->track_interface)
       if (std::ranges::find(group.track_interface, track.name, &Track::name) != group.track_interface.end())
-        diagnostics.add(FindingId::ignored_setting, track.span,
-                        fmt::format("({}) vrrp_sync_group {} tracks {} too", member.name, group.name, track.name),
-                        "track it in one of the two");
+        diagnostics
+            .add(FindingId::ignored_setting, track.span,
+                 fmt::format("({}) vrrp_sync_group {} tracks {} too", member.name, group.name, track.name),
+                 "track it in one of the two")
+            .cautions = check_caution;
   }
 }
 

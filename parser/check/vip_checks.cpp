@@ -69,7 +69,7 @@ void check_scripts_that_ask_vips(const Config &config, Diagnostics &diagnostics)
                       fmt::format("{} asks the VIP {} that it guards: while no node has that VIP, the check fails on "
                                   "all nodes, and none takes it",
                                   tracked.name(), asked->second.address.to_string()),
-                      "ask the service on this node, at 127.0.0.1 or at the node's own address");
+                      "let the service listen at 127.0.0.1 or at the node's own address too, and ask it there");
     }
   }
 }

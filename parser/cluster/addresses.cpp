@@ -29,6 +29,13 @@ AddressSet advertised_set(const VrrpInstance &instance) {
   return set;
 }
 
+/// Whether one of these VIPs makes the instance track another interface than its own.
+bool tracks_interface(const VrrpInstance &instance, const AddressSet &vips) {
+  return std::ranges::any_of(all_addresses(instance), [&](const VirtualAddress *one) {
+    return vips.contains(one->prefix.address) && one->dev && one->dev != instance.interface && !one->no_track;
+  });
+}
+
 AddressSet without(const AddressSet &all, const AddressSet &others) {
   AddressSet rest;
   std::ranges::set_difference(all, others, std::inserter(rest, rest.end()));
@@ -135,8 +142,10 @@ class AddressComparison {
     const auto advice = both              ? "give all nodes the same virtual addresses"
                         : missing.empty() ? copy_advice(more, member, other)
                                           : copy_advice(missing, other, member);
-    add(FindingId::addresses_differ, place, member, message, advice)
-        .related.push_back({there, fmt::format("{}'s are here", other.name())});
+    auto &finding = add(FindingId::addresses_differ, place, member, message, advice);
+    finding.related.push_back({there, fmt::format("{}'s are here", other.name())});
+    finding.cautions =
+        Cautions{.checks = tracks_interface(*member.instance, more) || tracks_interface(*other.instance, missing)};
   }
 
   void excluded(const Member &member, const Member &other) {

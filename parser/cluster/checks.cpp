@@ -82,6 +82,7 @@ struct Participant {
 
   /// Whether this node preempts a running master of this priority.
   bool preempts(int priority) const { return !member.instance->nopreempt && priorities.highest() > priority; }
+  base::Duration delay() const { return member.instance->preempt_delay; }
   const std::string &name() const { return member.name(); }
 };
 
@@ -111,6 +112,18 @@ class FailoverCheck {
     return {};
   }
 
+  /// Reports the first check whose failure causes a failover only after a long preempt_delay.
+  void report_delay() {
+    for (const auto &master : participants_) {
+      if (fails_over(master, master.priorities.highest())) continue;  // another one is master
+      for (const auto &tracked : master.priorities.tracked()) {
+        const auto *late = late_successor(master, tracked);
+        const auto *command = command_of(master.member, tracked);
+        if (late != nullptr && !(command && stops_the_daemon(*command))) return add_delayed(master, tracked, *late);
+      }
+    }
+  }
+
  private:
   bool fails_over(const Participant &master, int priority) const {
     return std::ranges::any_of(participants_,
@@ -133,6 +146,37 @@ class FailoverCheck {
         for (const int loss : std::vector<int>{losses.begin(), losses.end()})
           if (loss + other.loss() <= margin) losses.insert(loss + other.loss());
     return *losses.rbegin() + tracked.loss() > margin;
+  }
+
+  /// Returns the node that preempts first after this failure, if its preempt_delay is long. Otherwise returns null.
+  const Participant *late_successor(const Participant &master, const Tracked &tracked) const {
+    const Participant *first = nullptr;
+    for (const auto &other : participants_)
+      if (&other != &master && other.preempts(master.priorities.without(tracked)) &&
+          (!first || other.delay() < first->delay()))
+        first = &other;
+    return first && first->delay() > max_ordinary_preempt_delay ? first : nullptr;
+  }
+
+  void add_delayed(const Participant &master, const Tracked &tracked, const Participant &next) {
+    const auto *command = command_of(master.member, tracked);
+    diagnostics_
+        .add(FindingId::failover_delayed, next.member.at("preempt_delay"),
+             fmt::format("when {} on {}, {} stays there for about {}: {} waits for its preempt_delay",
+                         tracked.failure(), master.name(), address_of(*master.member.instance),
+                         rough_time(preemption_time(next)), next.name()),
+             fmt::format("remove `preempt_delay` on {}, because only the node that takes the VIP back needs it{}",
+                         next.name(),
+                         command && probed_host(*command)
+                             ? ""
+                             : "; or remove `weight` on all nodes, so that a failure causes FAULT state"))
+        .related.push_back({master.member.node->at_weight(tracked), "this weight only lowers the priority"});
+  }
+
+  /// Returns how long a node takes to preempt a master whose priority has fallen below its own.
+  static base::Duration preemption_time(const Participant &next) {
+    const auto &instance = *next.member.instance;
+    return *instance.advert_int * *instance.down_timer_adverts + next.delay();
   }
 
   /// Returns the node that would become master next.
@@ -195,8 +239,10 @@ class FailoverCheck {
     auto by_fault =
         fmt::format("remove `weight` on all nodes: a failure then causes FAULT state, and {} takes over in {}",
                     next.name(), rough_time(skew));
-    const auto by_weight = fmt::format("{}, and {} takes over in about {}", weight_advice(weight, router_), next.name(),
-                                       rough_time(*instance.advert_int * *instance.down_timer_adverts));
+    const auto by_weight =
+        fmt::format("{}, and {} takes over in about {}{}", weight_advice(weight, router_), next.name(),
+                    rough_time(preemption_time(next)),
+                    next.delay() > base::Duration::zero() ? ", because it waits for its `preempt_delay`" : "");
     if (weight == 0 || (has_nopreempt(router_) && !shared)) return by_fault;
     return shared ? by_weight : by_fault + "; or " + by_weight;
   }
@@ -225,7 +271,9 @@ class CheckComparison {
       if (router.size() < 2 || has_explained_tracks(router)) continue;
       const auto priority_is_known = [](const Member &member) { return !member.is_already_reported("priority"); };
       if (std::ranges::all_of(router, priority_is_known)) {
-        const auto ineffective = FailoverCheck{router, diagnostics_}.run(reported_);
+        FailoverCheck check{router, diagnostics_};
+        check.report_delay();
+        const auto ineffective = check.run(reported_);
         if (!ineffective.empty()) reported_.insert(ineffective);
       }
       missing(router);

@@ -42,13 +42,14 @@ constexpr bool is_shown_once_per_kind(FindingId id) {
          id == FindingId::unchecked_real_server;
 }
 
-/// Shows a recurring mistake only at its first occurrence.
+/// Shows a recurring mistake only at its first occurrence. A note hides no warning.
 void show_once(std::vector<Finding> &findings) {
-  std::set<std::pair<FindingId, std::string_view>> shown;
+  std::set<std::tuple<FindingId, Severity, std::string_view>> shown;
   for (auto &finding : findings) {
     const bool by_message = is_shown_once_per_message(finding.id);
     if (finding.implied || (!by_message && !is_shown_once_per_kind(finding.id))) continue;
-    finding.implied = !shown.emplace(finding.id, by_message ? std::string_view{finding.message} : "").second;
+    finding.implied =
+        !shown.emplace(finding.id, finding.severity, by_message ? std::string_view{finding.message} : "").second;
   }
 }
 
@@ -75,10 +76,12 @@ Finding &Diagnostics::add(FindingId id, SourceSpan span, std::string message, st
   const bool implied = !cause && overlaps_cause(span);
   if (cause) add_cause(span);
   auto &finding = findings_.emplace_back(Finding{.id = id,
+                                                 .severity = severity,
                                                  .span = span,
                                                  .message = clipped(std::move(message)),
                                                  .help = clipped(std::move(help)),
-                                                 .implied = implied});
+                                                 .implied = implied,
+                                                 .cautions = kind_of(id).cautions});
   report_invisible(finding);
   return finding;
 }
@@ -117,7 +120,7 @@ bool Diagnostics::overlaps_cause(SourceSpan span) const {
 
 std::size_t Diagnostics::count(Severity severity) const {
   const auto shown =
-      std::ranges::count_if(findings_, [=](const Finding &f) { return !f.implied && f.kind().severity == severity; });
+      std::ranges::count_if(findings_, [=](const Finding &f) { return !f.implied && f.severity == severity; });
   return static_cast<std::size_t>(shown) + dropped_[index_of(severity)];
 }
 

@@ -5,7 +5,7 @@
 ///
 ///   error    the daemon would not run, or drops the statement because it is wrong
 ///   warning  accepted, but probably a mistake
-///   note     worth knowing
+///   note     worth knowing; the file works as its author meant
 #pragma once
 
 #include <algorithm>
@@ -19,6 +19,7 @@
 #include <string_view>
 #include <vector>
 
+#include "parser/findings/cautions.hpp"
 #include "parser/findings/span.hpp"
 
 namespace sempervivum::parser {
@@ -195,6 +196,7 @@ enum class FindingId : std::uint8_t {
   iptables_not_supported,
   // the nodes of a cluster
   check_without_failover,
+  failover_delayed,
   vrid_differs,
   version_differs,
   cast_differs,
@@ -252,6 +254,8 @@ struct FindingKind {
   bool fatal;
   /// The description in the manual and in SARIF.
   std::string_view meaning;
+  /// What the advice changes, wherever the finding is. Without it, that depends on the statement.
+  std::optional<Cautions> cautions{};
 };
 const FindingKind &kind_of(FindingId id);
 std::span<const FindingKind> all_finding_kinds();
@@ -264,6 +268,8 @@ struct Related {
 
 struct Finding {
   FindingId id{};
+  /// That of the kind. A check lowers a warning to a note where the file works as its author meant.
+  Severity severity = Severity::error;
   /// Not set for a finding without a location.
   SourceSpan span{};
   std::string message{};
@@ -279,9 +285,16 @@ struct Finding {
   bool implied = false;
   /// The daemon starts all the same, although other findings of this kind are fatal.
   bool allows_start = false;
+  /// What the correction can change. If neither the kind nor the check sets it, parser/check/corrections derives it.
+  std::optional<Cautions> cautions{};
 
   const FindingKind &kind() const { return kind_of(id); }
+  void lower_to_note_if(bool works_as_meant) {
+    if (works_as_meant && severity == Severity::warning) severity = Severity::note;
+  }
 };
+
+inline Cautions cautions_of(const Finding &finding) { return finding.cautions.value_or(no_cautions); }
 
 /// The number of kinds of findings.
 inline constexpr std::size_t finding_kinds = static_cast<std::size_t>(FindingId::needless_setting) + 1;

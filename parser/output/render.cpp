@@ -52,10 +52,11 @@ class Renderer {
     const auto trace = source_.trace(finding.span);
     if (!trace.empty()) put("{}{}:{} ", palette_.bold, where(trace.front().position, source_), palette_.reset);
     const auto &kind = finding.kind();
-    put("{}{}:{} {}{}{} [{}]\n", colour_of(palette_, kind.severity), to_string(kind.severity), palette_.reset,
+    put("{}{}:{} {}{}{} [{}]\n", colour_of(palette_, finding.severity), to_string(finding.severity), palette_.reset,
         palette_.bold, printable(finding.message), palette_.reset, kind.name);
     if (!trace.empty()) source_line(finding.span, trace.front().position);
     if (!finding.help.empty()) put("  help: {}\n", printable(finding.help));
+    if (const auto caution = caution_text(cautions_of(finding)); !caution.empty()) put("  help: {}\n", caution);
     for (const auto &related : finding.related) relation(related);
     print_trace(trace);
   }
@@ -139,17 +140,24 @@ std::string render(const Diagnostics &diagnostics, const Source &source, const R
   // Errors come last, so that they are visible just above the prompt.
   for (const auto severity : {Severity::note, Severity::warning, Severity::error})
     for (const auto &finding : diagnostics.findings())
-      if (!finding.implied && finding.kind().severity == severity) renderer.finding(finding);
+      if (!finding.implied && finding.severity == severity) renderer.finding(finding);
   renderer.summary(diagnostics);
   return renderer.take();
+}
+
+std::string help_line(const Finding &finding) {
+  const auto caution = caution_text(cautions_of(finding));
+  if (finding.help.empty() || caution.empty()) return finding.help + caution;
+  return fmt::format("{}{} {}", finding.help, finding.help.ends_with('?') ? "" : ";", caution);
 }
 
 std::string render_line(const Finding &finding, const Source &source) {
   const auto trace = source.trace(finding.span);
   const auto &kind = finding.kind();
   const auto place = trace.empty() ? std::string{} : where(trace.front().position, source) + ": ";
-  const auto help = finding.help.empty() ? std::string{} : fmt::format("; {}", finding.help);
-  return fmt::format("{}{}: {} [{}]", place, to_string(kind.severity), printable(finding.message + help), kind.name);
+  auto help = help_line(finding);
+  if (!help.empty()) help.insert(0, "; ");
+  return fmt::format("{}{}: {} [{}]", place, to_string(finding.severity), printable(finding.message + help), kind.name);
 }
 
 // The output format and exit code of keepalived's `-t`.

@@ -32,6 +32,9 @@ std::size_t characters(std::string_view text);
 /// Makes configuration text safe for a terminal: it replaces control and invisible characters.
 std::string printable(std::string_view text);
 
+/// Returns the help and the caution in one line; empty if the finding has neither.
+std::string help_line(const Finding &finding);
+
 /// Formats one finding for a log: "keepalived.conf:12:5: error: … [id]", without a newline.
 std::string render_line(const Finding &finding, const Source &source);
 

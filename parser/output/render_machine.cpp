@@ -14,6 +14,12 @@ namespace sempervivum::parser {
 
 namespace {
 
+void write_cautions(JsonWriter &json, const Finding &finding) {
+  json.key("cautions").begin_array();
+  for (const auto name : caution_names(cautions_of(finding))) json.string(name);
+  json.end_array();
+}
+
 class JsonFindings {
  public:
   explicit JsonFindings(const Source &source) : source_{source} {}
@@ -45,13 +51,14 @@ class JsonFindings {
 
   void one(const Finding &finding) {
     const auto trace = source_.trace(finding.span);
-    json_.begin_object().member("id", finding.kind().name).member("severity", to_string(finding.kind().severity));
+    json_.begin_object().member("id", finding.kind().name).member("severity", to_string(finding.severity));
     if (!trace.empty()) {
       position(trace.front().position);
       json_.member("length", finding.span.length);
     }
     json_.member("message", finding.message);
-    if (!finding.help.empty()) json_.member("help", finding.help);
+    if (const auto help = help_line(finding); !help.empty()) json_.member("help", help);
+    if (cautions_of(finding) != no_cautions) write_cautions(json_, finding);
     if (!finding.meant.empty()) json_.member("suggestion", finding.meant);
     related(finding);
     write_trace(trace);
@@ -176,8 +183,13 @@ class Sarif {
   }
 
   void result(const Finding &finding, const Source &source) {
-    json_.begin_object().member("ruleId", finding.kind().name).member("level", to_string(finding.kind().severity));
-    text("message", finding.help.empty() ? finding.message : finding.message + "; " + finding.help);
+    json_.begin_object().member("ruleId", finding.kind().name).member("level", to_string(finding.severity));
+    const auto help = help_line(finding);
+    text("message", help.empty() ? finding.message : finding.message + "; " + help);
+    if (cautions_of(finding) != no_cautions) {
+      write_cautions(json_.key("properties").begin_object(), finding);
+      json_.end_object();
+    }
     const auto trace = source.trace(finding.span);
     if (!trace.empty()) {
       json_.key("locations").begin_array();

@@ -32,8 +32,8 @@ constexpr Keyword broadcast_address_row =
 constexpr auto address_rows = std::to_array<Keyword>({
     positional(value("ADDRESS[/LENGTH]", prefix(), member<&V::prefix>,
                      "The address. Without a length it is a host address (/32 or /128).")),
-    last(drops_line_on_error(
-        value("dev", interface_name(), member<&V::dev>, "Interface to add the address to.", "(the instance's own)"))),
+    last(drops_line_on_error(decides_check(
+        value("dev", interface_name(), member<&V::dev>, "Interface to add the address to.", "(the instance's own)")))),
     value("scope", c_number_or(scopes, 0, 255), member<&V::scope>, "Scope of the address. IPv4 only.", "global"),
     broadcast_address_row,
     alias("broadcast", broadcast_address_row),

@@ -181,7 +181,7 @@ class BraceRepair {
     const auto items = without_outer_blanks(text.substr(keyword.name.size()));
     diagnostics_
         .add(FindingId::missing_open_brace, span_of(at_), fmt::format("`{}` takes a block", keyword.name),
-             fmt::format("write `{} {{ {} }}`", keyword.name, items))
+             fmt::format("write `{} {{`, `{}` and `}}`, each on a line of its own", keyword.name, items))
         .about = keyword.name;
     return true;
   }
@@ -244,7 +244,7 @@ class BraceRepair {
     const auto home = defining_keyword(list);
     diagnostics_.add(FindingId::extra_open_brace, word_span(at_), fmt::format("`{}` takes no blocks, only names", list),
                      !home.empty()
-                         ? fmt::format("put the block into `{} {} {{ }}` above, and only its name here", home, word)
+                         ? fmt::format("move the block above as `{} {}`, and keep only its name here", home, word)
                          : fmt::format("remove the braces, and write the options on the line of `{}`", word));
     skip_block();
   }

@@ -9,8 +9,10 @@
 #include <string>
 #include <utility>
 
+#include "parser/grammar/atoms.hpp"
 #include "parser/grammar/characters.hpp"
 #include "parser/schema/suggest.hpp"
+#include "parser/schema/swallowed.hpp"
 #include "parser/schema/unknown_option.hpp"
 #include "parser/schema/values.hpp"
 
@@ -47,6 +49,7 @@ class Builder {
       const auto &statement = tree_[at];
       if (!statement.keyword) continue;  // reported when the tree was built
       const auto &keyword = *statement.keyword;
+      reading_.block = &table;
       report_split_keyword(table, statement);
       const bool again = keyword.repeated != Repeated::last_wins && !seen.insert(&keyword).second;
       if (again) repeated(keyword, span(statement));
@@ -84,9 +87,13 @@ class Builder {
   }
 
   void report_obsolete(const Keyword &keyword, SourceSpan where) {
-    if (keyword.deprecated || keyword.discouraged)
-      diagnostics().add(keyword.deprecated ? FindingId::deprecated : FindingId::discouraged, where,
-                        fmt::format("`{}` is a deprecated keyword", keyword.name), successor_advice(keyword));
+    if (keyword.deprecated || keyword.discouraged) {
+      auto &finding =
+          diagnostics().add(keyword.deprecated ? FindingId::deprecated : FindingId::discouraged, where,
+                            fmt::format("`{}` is a deprecated keyword", keyword.name), successor_advice(keyword));
+      // An alias keeps its meaning, but any other statement has to be rewritten.
+      if (keyword.alias_of.empty()) finding.cautions = keyword.affects;
+    }
     if (!keyword.needless.empty())
       diagnostics().add(FindingId::needless_setting, where,
                         fmt::format("`{}` has no effect: {}", keyword.name, keyword.needless), "remove it");
@@ -115,8 +122,9 @@ class Builder {
     reading_.lenient = true;
     const bool good = statement.keyword->fills.read(object, arguments, reading_);
     reading_.lenient = false;
+    const bool swallows = report_swallowed_keyword(statement);
     if (!good) return;
-    report_extra_words(arguments, statement);
+    if (!swallows || statement.keyword->no_extra_words) report_extra_words(arguments, statement);
     if (words_.unterminated && has_command_quoting(statement) && !split_escaped(text(statement)).unterminated)
       reading_.report_finding(FindingId::odd_quotes, {statement.line, *words_.unterminated, 1},
                               "keepalived 2.2.7 complains about this quote: the line has an odd number of quotes",
@@ -144,15 +152,47 @@ class Builder {
     if (keyword.no_extra_words || keyword.shape == Shape::items)
       diagnostics().add(FindingId::tolerated, word->span, fmt::format("`{}` takes no more words", keyword.name),
                         "remove them: keepalived complains about this line");
-    else if (const auto *swallowed = sibling(statement, word->text))
-      diagnostics().add(
-          FindingId::swallowed_keyword, word->span,
-          fmt::format("`{}` is on the same line as `{}` and has no effect", swallowed->name, keyword.name),
-          "give it a line of its own");
-    else
-      diagnostics().add(FindingId::superfluous_word, word->span,
-                        fmt::format("`{}` takes no more words; this is ignored", keyword.name),
-                        begins_foreign_comment(word->text) ? line_advice(word->text) : "remove it");
+    else if (keyword.shape == Shape::value || !report_swallowed_keyword(statement))
+      report_superfluous_word(*word, keyword);
+  }
+
+  void report_superfluous_word(const Word &word, const Keyword &keyword) {
+    const bool is_flag = keyword.shape == Shape::value && keyword.takes.kind == Argument::Kind::none;
+    const bool is_comment = begins_foreign_comment(word.text);
+    if (is_flag && (word.text == "0" || read_boolean(word.text) == false)) {
+      diagnostics()
+          .add(FindingId::superfluous_word, word.span,
+               fmt::format("`{}` takes no value, and is on in spite of this word", keyword.name),
+               "remove the word to keep it on, or the line to turn it off")
+          .cautions = keyword.affects;
+      return;
+    }
+    if (words_.words[1].text == "=" && !is_flag && keyword.shape == Shape::value) {
+      diagnostics().add(FindingId::superfluous_word, word.span,
+                        fmt::format("`{}` takes the `=` for its value; this is ignored", keyword.name),
+                        value_advice("=", {}));
+      return;
+    }
+    const bool says_on = is_flag && (word.text == "1" || read_boolean(word.text) == true);
+    diagnostics()
+        .add(FindingId::superfluous_word, word.span,
+             fmt::format("`{}` takes no more words; this is ignored", keyword.name),
+             is_comment ? line_advice(word.text) : "remove it")
+        .lower_to_note_if(is_comment || says_on);
+  }
+
+  /// Reports the first keyword of the same block among the values, and returns whether there is one.
+  bool report_swallowed_keyword(const BoundStatement &statement) {
+    const auto begin = static_cast<std::uint32_t>(first_word(text(statement)).size());
+    const auto found = find_swallowed_keywords(*reading_.block, *statement.keyword, text(statement).substr(begin));
+    if (found.empty()) return false;
+    const auto &[row, offset] = found.front();
+    const bool has_semicolon = text(statement).substr(0, begin + offset).find(';') != std::string_view::npos;
+    diagnostics().add(
+        FindingId::swallowed_keyword, {statement.line, begin + offset, static_cast<std::uint32_t>(row->name.size())},
+        fmt::format("`{}` is on the same line as `{}` and has no effect", row->name, statement.keyword->name),
+        fmt::format("give each statement a line of its own{}", has_semicolon ? ", without `;`" : ""));
+    return true;
   }
 
   /// The first half of `preempt delay` or `notify master` is a keyword too, so the statement is read as that one.
@@ -169,16 +209,6 @@ class Builder {
              fmt::format("this line is read as `{}`, and the next word as its value", statement.keyword->name),
              split_keyword_advice(*meant))
         .meant = meant->name;
-  }
-
-  /// Looks up `name` among the keywords of the statement's own block.
-  const Keyword *sibling(const BoundStatement &statement, std::string_view name) const {
-    for (const auto *table : all_keyword_tables()) {
-      const auto &rows = table->rows;
-      if (statement.keyword >= rows.data() && statement.keyword < rows.data() + rows.size())
-        return find_keyword(*table, name);
-    }
-    return nullptr;
   }
 
   void options(void *parent, const BoundStatement &statement) {

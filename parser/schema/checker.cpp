@@ -106,9 +106,10 @@ constexpr auto smtp_rows =
     }) +
     connection_rows<&SmtpCheck::connection> +
     std::to_array<Keyword>({
-        discouraged(block("host", object<&SmtpCheck::hosts>, smtp_host_table,
-                          "One of several addresses to check. Use one SMTP_CHECK for each address instead."),
-                    "write one `SMTP_CHECK` for each address, with the lines of its host block"),
+        discouraged(
+            decides_check(block("host", object<&SmtpCheck::hosts>, smtp_host_table,
+                                "One of several addresses to check. Use one SMTP_CHECK for each address instead.")),
+            "write one `SMTP_CHECK` for each address, with the lines of its host block"),
     });
 
 // The requests of HTTP_GET and SSL_GET, and the expected responses.

@@ -9,8 +9,8 @@ namespace {
 
 using P = ProcessSettings;
 
-constexpr Keyword track_file_row = block("track_file", object<&Config::track_files>, track_file_table,
-                                         "A file with a number that adjusts priorities.");
+constexpr Keyword track_file_row = decides_check(block("track_file", object<&Config::track_files>, track_file_table,
+                                                       "A file with a number that adjusts priorities."));
 
 /// The rows are in dump order: definitions come before the blocks that refer to them.
 constexpr auto root_rows = std::to_array<Keyword>({
@@ -30,18 +30,19 @@ constexpr auto root_rows = std::to_array<Keyword>({
                   "Uses ipsets even in a network namespace."),
              "nftables is used, which is separate in each namespace"),
     block("global_defs", object<&Config::global>, global_table, "Global settings and defaults."),
-    block("vrrp_script", object<&Config::scripts>, script_table, "A health check script that runs periodically."),
+    decides_check(
+        block("vrrp_script", object<&Config::scripts>, script_table, "A health check script that runs periodically.")),
 
     track_file_row,
     discouraged_alias("vrrp_track_file", track_file_row),
-    block("vrrp_track_process", object<&Config::track_processes>, track_process_table,
-          "A process to monitor; whether it runs affects the instances that track it."),
+    decides_check(block("vrrp_track_process", object<&Config::track_processes>, track_process_table,
+                        "A process to monitor; whether it runs affects the instances that track it.")),
     block("garp_group", object<&Config::garp_groups>, garp_group_table,
           "Interfaces that share one rate limit for gratuitous ARPs (GARPs)."),
 
-    unique(block("bfd_instance", object<&Config::bfd_instances>, bfd_table,
-                 "A BFD session, which detects the loss of a neighbour within milliseconds.")),
-    last(block("SSL", object<&Config::ssl>, ssl_table, "Keys and certificates of SSL_GET checks.")),
+    unique(decides_check(block("bfd_instance", object<&Config::bfd_instances>, bfd_table,
+                               "A BFD session, which detects the loss of a neighbour within milliseconds."))),
+    last(decides_check(block("SSL", object<&Config::ssl>, ssl_table, "Keys and certificates of SSL_GET checks."))),
     no_extra_words(block("virtual_server_group", object<&Config::virtual_server_groups>, virtual_server_group_table,
                          "A group of addresses that form one virtual server.")),
     block("virtual_server", object<&Config::virtual_servers>, virtual_server_table, "A load-balanced service."),

@@ -230,8 +230,8 @@ constexpr Keyword via_row = value("via", exact(address("[inet|inet6] ADDRESS")),
 constexpr Keyword tos_row =
     text("tos", "DSFIELD", member<&R::tos>, "Type of service, a number or a name of rt_dsfield.");
 constexpr Keyword metric_row = number("metric", uint32_limit, member<&R::metric>, "Metric of the route.");
-constexpr Keyword dev_row =
-    value("dev", interface_name(), member<&R::dev>, "The interface; its state is tracked unless no_track is given.");
+constexpr Keyword dev_row = decides_check(
+    value("dev", interface_name(), member<&R::dev>, "The interface; its state is tracked unless no_track is given."));
 constexpr Keyword broadcast_row =
     mark<&R::type, RouteType::broadcast>("broadcast", "Route type: the destinations are broadcast addresses.");
 

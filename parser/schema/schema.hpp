@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "parser/findings/cautions.hpp"
 #include "parser/findings/span.hpp"
 #include "parser/schema/argument.hpp"
 
@@ -102,6 +103,10 @@ struct Keyword {
   Secret secret = Secret::nothing;
   /// Why the keyword has no effect in this implementation: "nothing is polled". Empty if it has an effect.
   std::string_view needless{};
+  /// Whether the keyword is in the adverts, or decides a check. The mark of a block holds for all that is inside it.
+  Cautions affects{};
+  /// The keyword makes the VIPs drop their packets, so a suggestion of it says so.
+  bool blocks_vips = false;
 };
 
 /// Makes an alias of a row.

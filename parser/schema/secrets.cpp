@@ -14,6 +14,7 @@
 #include "parser/grammar/words.hpp"
 #include "parser/schema/command_secrets.hpp"
 #include "parser/schema/suggest.hpp"
+#include "parser/schema/swallowed.hpp"
 
 namespace sempervivum::parser {
 
@@ -122,6 +123,9 @@ struct SecretValues {
   std::size_t public_words_after = 0;
   /// As in `key ID VALUE`.
   bool begins_with_id = false;
+  /// The keyword and its block, whose other keywords are no secrets.
+  const Keyword *row = nullptr;
+  const KeywordTable *table = nullptr;
 };
 
 SecretValues secret_values_of(const Keyword &row) {
@@ -139,8 +143,11 @@ SecretKeywords collect_secret_keywords() {
   SecretKeywords keywords;
   for (const auto *table : all_keyword_tables())
     for (const auto &row : table->rows)
-      if (const auto values = secret_values_of(row); values.part != Secret::nothing && !row.positional)
+      if (auto values = secret_values_of(row); values.part != Secret::nothing && !row.positional) {
+        values.row = &row;
+        values.table = table;
         keywords.emplace(row.name, values);
+      }
   return keywords;
 }
 
@@ -157,6 +164,15 @@ constexpr bool is_multibyte(char c) { return (static_cast<unsigned char>(c) & 0x
 /// `/` and `.` do not delimit a keyword, because a path may contain one.
 constexpr bool may_border_keyword(char c) {
   return is_blank(c) || is_multibyte(c) || std::string_view{"{}=:\"#!$"}.find(c) != std::string_view::npos;
+}
+
+/// Whether the word is a short number or one of the choices, and the value of a keyword without a secret.
+bool is_plain_value(const Keyword &row, std::string_view word) {
+  constexpr std::size_t max_number_size = 4;
+  if (word.ends_with(';')) word.remove_suffix(1);
+  const bool is_number = word.size() <= max_number_size && word.find_first_not_of("-0123456789") == word.npos;
+  return secret_part(row) == Secret::nothing &&
+         (is_number || std::ranges::count(row.takes.choices, word, &Choice::word) > 0);
 }
 
 class LineMasker {
@@ -180,9 +196,13 @@ class LineMasker {
     const ByteRange range{begin, end_of_values(begin, values.part)};
     switch (values.part) {
       case Secret::nothing: break;
-      case Secret::value: mask({values.begins_with_id ? after_id(range) : range.begin, range.end}); break;
+      case Secret::value:
+        mask({values.begins_with_id ? after_id(range) : range.begin, range.end});
+        show_swallowed_keywords(range, values);
+        break;
       case Secret::arguments:
         mask_arguments(range, values.public_words_after);
+        show_swallowed_keywords(range, values);
         mask_rest_of_command(range.end);
         return line_.size();
       case Secret::query:
@@ -275,6 +295,17 @@ class LineMasker {
       if (bare.end == quoted.end) continue;
       is_text = false;
       words.forget_program();
+    }
+  }
+
+  /// A keyword among the values is the mistake, so it stays visible. So does its value, if that is plain.
+  void show_swallowed_keywords(const ByteRange &range, const SecretValues &values) {
+    if (values.row == nullptr) return;
+    for (const auto &[row, offset] : find_swallowed_keywords(*values.table, *values.row, range.of(line_))) {
+      const auto begin = range.begin + offset;
+      const auto value = word_from(begin + row->name.size(), range.end);
+      const ByteRange shown{begin, is_plain_value(*row, value.of(line_)) ? value.end : begin + row->name.size()};
+      masked_.replace(begin, shown.end - begin, shown.of(line_));
     }
   }
 

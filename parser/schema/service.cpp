@@ -89,8 +89,8 @@ constexpr Keyword method(std::string_view name, ObjectBinding opens, std::string
 
 constexpr Keyword check_timing(std::string_view name, std::int64_t min, Binding fills, std::string_view help,
                                std::string_view otherwise) {
-  return value(name, seconds(min, name == "connect_timeout" ? timer_limit_micro : delay_limit_micro), fills, help,
-               otherwise);
+  return decides_check(value(name, seconds(min, name == "connect_timeout" ? timer_limit_micro : delay_limit_micro),
+                             fills, help, otherwise));
 }
 
 // real_server.
@@ -109,10 +109,10 @@ constexpr auto real_rows = std::to_array<Keyword>({
           "A failed server gets weight 0 instead of being removed.", "(the virtual server's)"),
     notify_row("notify_up", member<&Real::notify_up>, "Script to run when the server comes up."),
     notify_row("notify_down", member<&Real::notify_down>, "Script to run when the server goes down."),
-    value("alpha", boolean(), member<&Real::alpha>, "The server's checks count as failed until they first succeed.",
-          "(the virtual server's)"),
-    value("retry", exact(integer(1, uint32_limit)), member<&Real::timing, &T::retry>,
-          "Number of retries before a check counts as failed.", "(the virtual server's)"),
+    decides_check(value("alpha", boolean(), member<&Real::alpha>,
+                        "The server's checks count as failed until they first succeed.", "(the virtual server's)")),
+    decides_check(value("retry", exact(integer(1, uint32_limit)), member<&Real::timing, &T::retry>,
+                        "Number of retries before a check counts as failed.", "(the virtual server's)")),
     check_timing("delay_before_retry", 0, member<&Real::timing, &T::delay_before_retry>, "Delay before a retry.",
                  "(the virtual server's)"),
     check_timing("warmup", 0, member<&Real::timing, &T::warmup>, "Maximum random delay before the first check.",
@@ -123,21 +123,28 @@ constexpr auto real_rows = std::to_array<Keyword>({
                  "(the virtual server's)"),
     value("smtp_alert", boolean(), member<&Real::smtp_alert>, "Sends email when the server goes up or down.",
           "(smtp_alert_checker, else smtp_alert, else true)"),
-    missing_not_fatal(value("virtualhost", word("HOST"), member<&Real::virtualhost>,
-                            "Host header for the server's HTTP checks.", "(the virtual server's)")),
+    missing_not_fatal(decides_check(value("virtualhost", word("HOST"), member<&Real::virtualhost>,
+                                          "Host header for the server's HTTP checks.", "(the virtual server's)"))),
     no_extra_words(
         missing_not_fatal(value("snmp_name", word("NAME"), member<&Real::snmp_name>, "Name reported in SNMP."))),
-    block("MISC_CHECK", object<&Real::misc_check>, misc_check_table, "Health check that runs a program."),
-    block("SMTP_CHECK", object<&Real::smtp_check>, smtp_check_table, "Health check that sends HELO to an SMTP server."),
-    block("TCP_CHECK", object<&Real::tcp_check>, tcp_check_table, "Health check that opens a TCP connection."),
-    block("PING_CHECK", object<&Real::ping_check>, ping_check_table, "Health check that sends ICMP echo requests."),
-    block("UDP_CHECK", object<&Real::udp_check>, udp_check_table, "Health check that sends a UDP packet."),
-    block("HTTP_GET", object<&Real::http_get>, http_get_table, "Health check that sends HTTP requests."),
-    block("SSL_GET", object<&Real::ssl_get>, ssl_get_table, "Health check that sends HTTPS requests."),
-    block("DNS_CHECK", object<&Real::dns_check>, dns_check_table, "Health check that sends a DNS query."),
-    block("FILE_CHECK", object<&Real::file_check>, file_check_table, "Health check that takes the weight from a file."),
-    block("BFD_CHECK", object<&Real::bfd_check>, bfd_check_table,
-          "Health check that follows the state of a BFD session."),
+    decides_check(
+        block("MISC_CHECK", object<&Real::misc_check>, misc_check_table, "Health check that runs a program.")),
+    decides_check(block("SMTP_CHECK", object<&Real::smtp_check>, smtp_check_table,
+                        "Health check that sends HELO to an SMTP server.")),
+    decides_check(
+        block("TCP_CHECK", object<&Real::tcp_check>, tcp_check_table, "Health check that opens a TCP connection.")),
+    decides_check(block("PING_CHECK", object<&Real::ping_check>, ping_check_table,
+                        "Health check that sends ICMP echo requests.")),
+    decides_check(
+        block("UDP_CHECK", object<&Real::udp_check>, udp_check_table, "Health check that sends a UDP packet.")),
+    decides_check(block("HTTP_GET", object<&Real::http_get>, http_get_table, "Health check that sends HTTP requests.")),
+    decides_check(block("SSL_GET", object<&Real::ssl_get>, ssl_get_table, "Health check that sends HTTPS requests.")),
+    decides_check(
+        block("DNS_CHECK", object<&Real::dns_check>, dns_check_table, "Health check that sends a DNS query.")),
+    decides_check(block("FILE_CHECK", object<&Real::file_check>, file_check_table,
+                        "Health check that takes the weight from a file.")),
+    decides_check(block("BFD_CHECK", object<&Real::bfd_check>, bfd_check_table,
+                        "Health check that follows the state of a BFD session.")),
 });
 constexpr KeywordTable real_server_table{"virtual_server/real_server", real_rows, "real_server"};
 
@@ -166,8 +173,8 @@ constexpr auto virtual_rows = std::to_array<Keyword>({
                      "The service: an address, a firewall mark or a virtual_server_group.")),
     value("ip_family", choice(families), member<&Virtual::ip_family>, "Address family of a firewall mark service.",
           "(that of the real servers)"),
-    value("retry", exact(integer(1, uint32_limit)), member<&Virtual::timing, &T::retry>,
-          "Number of retries before a check counts as failed.", "(1; DNS_CHECK 3; MISC_CHECK 0)"),
+    decides_check(value("retry", exact(integer(1, uint32_limit)), member<&Virtual::timing, &T::retry>,
+                        "Number of retries before a check counts as failed.", "(1; DNS_CHECK 3; MISC_CHECK 0)")),
     check_timing("delay_before_retry", 0, member<&Virtual::timing, &T::delay_before_retry>, "Delay before a retry.",
                  "(1; HTTP_GET and SSL_GET 3; DNS_CHECK delay_loop)"),
     check_timing("warmup", 0, member<&Virtual::timing, &T::warmup>, "Maximum random delay before the first check.",
@@ -208,11 +215,12 @@ constexpr auto virtual_rows = std::to_array<Keyword>({
     flag("ha_suspend", member<&Virtual::ha_suspend>, "Suspends the checks while the VIP is not on this node."),
     value("smtp_alert", boolean(), member<&Virtual::smtp_alert>, "Sends email when quorum is gained or lost.",
           "(smtp_alert_checker, else smtp_alert, else false)"),
-    missing_not_fatal(
-        value("virtualhost", word("HOST"), member<&Virtual::virtualhost>, "Host header for HTTP checks.")),
+    missing_not_fatal(decides_check(
+        value("virtualhost", word("HOST"), member<&Virtual::virtualhost>, "Host header for HTTP checks."))),
     no_extra_words(
         missing_not_fatal(value("snmp_name", word("NAME"), member<&Virtual::snmp_name>, "Name reported in SNMP."))),
-    flag("alpha", member<&Virtual::alpha>, "Real servers count as down until their checks first succeed."),
+    decides_check(
+        flag("alpha", member<&Virtual::alpha>, "Real servers count as down until their checks first succeed.")),
     flag("omega", member<&Virtual::omega>, "Runs quorum_down and notify_down at shutdown."),
     notify_row("quorum_up", member<&Virtual::quorum_up>, "Script to run when quorum is gained."),
     notify_row("quorum_down", member<&Virtual::quorum_down>, "Script to run when quorum is lost."),

@@ -248,7 +248,7 @@ std::string choice_advice(std::string_view word, std::span<const std::string_vie
   if (equals_ignoring_case(word, "FNAT") || equals_ignoring_case(word, "FULLNAT") || equals_ignoring_case(word, "SNAT"))
     return "only DPVS and patched kernels have this method; NAT needs real servers that route their replies through "
            "this host";
-  auto help = did_you_mean(word, choices);
+  auto help = word.ends_with(';') ? std::string{} : did_you_mean(word, choices);
   return help.empty() ? value_advice(word, fmt::format("expected {}", fmt::join(choices, " or "))) : help;
 }
 
@@ -285,15 +285,6 @@ const Keyword *find_prefix_variant(const KeywordTable &table, std::string_view w
   return find_keyword(table, fmt::format("{}{}", global_prefix, word));
 }
 
-/// Returns the row that has replaced the statement's keyword, or null.
-const Keyword *find_renamed(const KeywordTable &table, std::string_view statement) {
-  const auto word = first_word(statement);
-  if (word == "nb_get_retry") return find_keyword(table, "retry");
-  if (word == "lvs_id") return find_keyword(table, "router_id");
-  if (word != "vrrp_mcast_group") return nullptr;
-  return find_keyword(table, statement.find(':') == statement.npos ? "vrrp_mcast_group4" : "vrrp_mcast_group6");
-}
-
 KeywordAdvice spelling_advice(const KeywordTable &table, std::string_view word) {
   const auto meant = nearest(word, names_of(table));
   if (meant.empty()) return {};
@@ -314,6 +305,14 @@ std::string blocks_with_keyword(std::string_view word) {
 }
 
 }  // namespace
+
+const Keyword *find_renamed(const KeywordTable &table, std::string_view statement) {
+  const auto word = first_word(statement);
+  if (word == "nb_get_retry") return find_keyword(table, "retry");
+  if (word == "lvs_id") return find_keyword(table, "router_id");
+  if (word != "vrrp_mcast_group") return nullptr;
+  return find_keyword(table, statement.find(':') == statement.npos ? "vrrp_mcast_group4" : "vrrp_mcast_group6");
+}
 
 std::string successor_advice(const Keyword &row) {
   return row.alias_of.empty() ? std::string{row.successor} : fmt::format("use `{}`", row.alias_of);
@@ -365,7 +364,7 @@ KeywordAdvice advise_on_keyword(const KeywordTable &table, std::string_view stat
     return {fmt::format("it belongs in {}", home), {}, true};
   if (find_keyword(root_table, word)) return {"it belongs outside any block", {}, false};
   const auto *members = find_keyword(table, "group");
-  if (members && members->shape == Shape::words) advice.help = "the names of instances belong in a `group { }` block";
+  if (members && members->shape == Shape::words) advice.help = "the names of instances belong in a `group` block";
   return advice;
 }
 

@@ -47,6 +47,9 @@ std::string choice_advice(std::string_view word, std::span<const std::string_vie
 /// Whether the word begins a comment in another language, as `//` does.
 bool begins_foreign_comment(std::string_view word);
 
+/// Returns the row that has replaced the statement's keyword, or null.
+const Keyword *find_renamed(const KeywordTable &table, std::string_view statement);
+
 /// Returns what to write instead of a deprecated keyword.
 std::string successor_advice(const Keyword &row);
 

@@ -110,6 +110,18 @@ constexpr Keyword non_empty(Keyword row) { return with(&Keyword::wants_items, ro
 constexpr Keyword zero_is_default(Keyword row) { return with(&Keyword::zero_is_default, row); }
 constexpr Keyword missing_not_fatal(Keyword row) { return with(&Keyword::missing_not_fatal, row); }
 constexpr Keyword silent(Keyword row) { return with(&Keyword::silent, row); }
+constexpr Keyword blocks_vips(Keyword row) { return with(&Keyword::blocks_vips, row); }
+
+/// Nodes that differ in this keyword may miss or reject each other's adverts.
+constexpr Keyword in_adverts(Keyword row) {
+  row.affects |= advert_caution;
+  return row;
+}
+/// The keyword decides which checks run, how they run, or what their failure does.
+constexpr Keyword decides_check(Keyword row) {
+  row.affects |= check_caution;
+  return row;
+}
 
 constexpr Keyword deprecated(Keyword row, std::string_view successor) {
   row.successor = successor;

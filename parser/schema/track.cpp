@@ -35,17 +35,19 @@ constexpr auto script_rows = std::to_array<Keyword>({
 using Sync = SyncGroup;
 
 constexpr Keyword tracking_weight_row =
-    flag("sync_group_tracking_weight", member<&Sync::sync_group_tracking_weight>,
-         "Members may track with weights; all of them should have the same trackers and weights.");
+    decides_check(flag("sync_group_tracking_weight", member<&Sync::sync_group_tracking_weight>,
+                       "Members may track with weights; all of them should have the same trackers and weights."));
 
 constexpr auto sync_group_rows = std::to_array<Keyword>({
     name_row<Sync>("Name of the group."),
-    once(word_items("group", "NAME ...", word_list<&Sync::group>, "The instances that change state together.")),
-    items("track_interface", object<&Sync::track_interface>, track_interface_line, "Tracked for all members."),
-    items("track_script", object<&Sync::track_script>, track_script_line, "Tracked for all members."),
-    items("track_file", object<&Sync::track_file>, track_file_line, "Tracked for all members."),
-    items("track_process", object<&Sync::track_process>, track_process_line, "Tracked for all members."),
-    items("track_bfd", object<&Sync::track_bfd>, track_bfd_line, "Tracked for all members."),
+    once(decides_check(
+        word_items("group", "NAME ...", word_list<&Sync::group>, "The instances that change state together."))),
+    decides_check(
+        items("track_interface", object<&Sync::track_interface>, track_interface_line, "Tracked for all members.")),
+    decides_check(items("track_script", object<&Sync::track_script>, track_script_line, "Tracked for all members.")),
+    decides_check(items("track_file", object<&Sync::track_file>, track_file_line, "Tracked for all members.")),
+    decides_check(items("track_process", object<&Sync::track_process>, track_process_line, "Tracked for all members.")),
+    decides_check(items("track_bfd", object<&Sync::track_bfd>, track_bfd_line, "Tracked for all members.")),
     notify_row("notify_master", member<&Sync::notify, &NotifyScripts::notify_master>,
                "Script to run when the group becomes master."),
     notify_row("notify_backup", member<&Sync::notify, &NotifyScripts::notify_backup>,

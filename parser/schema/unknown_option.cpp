@@ -17,9 +17,11 @@ void report_foreign_comment(std::span<const Word> comment, const KeywordTable &t
   const auto &marker = comment.front();
   const auto is_option = [&](const Word &word) { return find_keyword(table, word.text) != nullptr; };
   const bool is_harmless = !table.strict && !table.whole && std::ranges::none_of(comment, is_option);
-  diagnostics.add(is_harmless ? FindingId::tolerated : FindingId::unknown_option, marker.span,
-                  fmt::format("`{}` and the words after it are read as options of `{}`", marker.text, owner.name),
-                  line_advice(marker.text));
+  diagnostics
+      .add(is_harmless ? FindingId::tolerated : FindingId::unknown_option, marker.span,
+           fmt::format("`{}` and the words after it are read as options of `{}`", marker.text, owner.name),
+           line_advice(marker.text))
+      .lower_to_note_if(is_harmless);
   diagnostics.add_cause(join(marker.span, comment.back().span));
 }
 

@@ -53,8 +53,7 @@ bool acceptable(const Number &number, const Word &word, const ReadContext &readi
       accept_leading_digits(word, write_decimal(number.value, takes.places), reading))
     return true;
   const bool has_unit = takes.kind == Kind::decimal && number.quality == Quality::trailing_text && takes.exact;
-  auto help = has_unit ? "write the number alone, on all nodes at the same time; this value is not used"
-                       : fmt::format("expected {}", describe(takes));
+  auto help = has_unit ? "write the number alone; this value is not used" : fmt::format("expected {}", describe(takes));
   reading.report_finding(FindingId::bad_number, word.span,
                          fmt::format("`{}` is not a valid number for `{}`", word.text, reading.name()),
                          number_advice(word.text, takes, std::move(help)));
@@ -131,17 +130,22 @@ void report_default_value(const Word &word, const ReadContext &reading) {
 }
 
 void report_tolerated_word(const Word &word, std::string_view meant, const ReadContext &reading) {
-  reading.report_finding(FindingId::tolerated, word.span,
-                         fmt::format("keepalived complains about `{}`, and uses {} anyway", word.text, meant),
-                         fmt::format("write `{}`", meant));
+  reading
+      .report_finding(FindingId::tolerated, word.span,
+                      fmt::format("keepalived complains about `{}`, and uses {} anyway", word.text, meant),
+                      fmt::format("write `{}`", meant))
+      .lower_to_note_if(true);
 }
 
 bool accept_leading_digits(const Word &word, std::string_view value, const ReadContext &reading) {
   if (reading.testing) return false;
   const auto &takes = reading.keyword->takes;
-  reading.report_finding(FindingId::lenient_number, word.span,
-                         fmt::format("`{}` is taken as {}{}", word.text, value, keepalived_time_unit(takes)),
-                         number_advice(word.text, takes, "write the number alone; `-t` refuses this"));
+  const bool only_ends_statement = word.text == std::string{value} + ';' && keepalived_time_unit(takes).empty();
+  reading
+      .report_finding(FindingId::lenient_number, word.span,
+                      fmt::format("`{}` is taken as {}{}", word.text, value, keepalived_time_unit(takes)),
+                      number_advice(word.text, takes, "write the number alone; `-t` refuses this"))
+      .lower_to_note_if(only_ends_statement);
   return true;
 }
 
@@ -310,8 +314,10 @@ bool read_value(Arguments &arguments, ReadContext &reading, Weight &value) {
     reading.report_finding(FindingId::unknown_option, word->span,
                            fmt::format("`{}` is not an option of a weight", word->text), "`reverse` may follow");
   if (word->text == "noreverse" && !reading.keyword->takes.overrides)
-    reading.report_finding(FindingId::tolerated, word->span, "keepalived does not know `noreverse` here",
-                           "remove it: it is the default");
+    reading
+        .report_finding(FindingId::tolerated, word->span, "keepalived does not know `noreverse` here",
+                        "remove it: it is the default")
+        .lower_to_note_if(true);
   arguments.take();
   return true;
 }

@@ -63,6 +63,8 @@ struct ReadContext {
   const Keyword *owner = nullptr;
   /// The configuration parsed so far.
   const Config *config = nullptr;
+  /// The table of the block that the statement is in.
+  const KeywordTable *block = &root_table;
 
   /// The keyword to name in messages. A positional value uses the keyword of its line.
   std::string_view name() const { return keyword->positional && owner ? owner->name : keyword->name; }
@@ -71,10 +73,11 @@ struct ReadContext {
   FindingId missing() const {
     return missing_not_fatal || keyword->missing_not_fatal ? FindingId::missing_value : FindingId::missing_parameter;
   }
-  void report_finding(FindingId id, SourceSpan span, std::string message, std::string help = {}) const {
+  Finding &report_finding(FindingId id, SourceSpan span, std::string message, std::string help = {}) const {
     auto &finding =
         diagnostics.add(keyword->silent ? FindingId::ignored_value : id, span, std::move(message), std::move(help));
     finding.about = name();
+    return finding;
   }
 };
 

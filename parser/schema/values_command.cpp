@@ -4,6 +4,7 @@
 #include "parser/grammar/quoting.hpp"
 #include "parser/schema/secrets.hpp"
 #include "parser/schema/suggest.hpp"
+#include "parser/schema/swallowed.hpp"
 #include "parser/schema/values.hpp"
 
 namespace sempervivum::parser {
@@ -36,6 +37,8 @@ void read_run_as(const EscapedWords &split, const Arguments &arguments, const Re
   const auto begin = split.words[first].offset;
   const auto rest = arguments.statement().substr(begin);
   const auto whole = arguments.statement().substr(split.words[1].offset);
+  // Another statement is reported as such. Within the quotes it would make the command fail.
+  if (!find_swallowed_keywords(*reading.block, *reading.keyword, whole).empty()) return;
   reading.report_finding(FindingId::unquoted_command,
                          {arguments.line(), begin, static_cast<std::uint32_t>(rest.size())},
                          fmt::format("`{}` is not part of the command: `{}` takes one word", rest, reading.name()),

@@ -136,9 +136,7 @@ class SourceReader {
   void report_cut_value(const Fragment &sign) {
     reports_
         .add(FindingId::comment_in_value, sign, fmt::format("the value ends here: `{}` begins a comment", sign.text))
-        .help =
-        "put the value in double quotes, without a backslash, if the rest belongs to it; change a password on all "
-        "nodes at the same time";
+        .help = "put the value in double quotes, without a backslash, if the rest belongs to it";
   }
 
   /// Outside a definition a trailing backslash does not continue the line. It is joined to the preceding word.

@@ -98,6 +98,14 @@ def test_script_security_is_not_advised_without_a_warning_while_it_would_drop_a_
         assert advice(findings(node, text), "script-security-off").startswith(beginning)
 
 
+def test_the_advised_script_user_is_the_one_that_runs_the_scripts(node):
+    text = tracking(command="/bin/true", globals_=())
+    assert "`script_user root`" in advice(findings(node, text), "script-security-off")
+    node.run("sh", "-c", "{ cat /etc/passwd; echo keepalived_script:x:990:990::/:/bin/false; } >/run/lab/passwd")
+    messages = node.run("unshare", "--mount", "sh", "-c", f"mount --bind /run/lab/passwd /etc/passwd && {BINARY} --check {CONFIG}")
+    assert "`script_user keepalived_script`" in advice(messages, "script-security-off")
+
+
 def test_the_suggested_fix_for_a_script_name_makes_the_daemon_find_it(node):
     node.namespace.write(SCRIPT, SOUND_SCRIPT, 0o755)
     for kind, role, written, words, advised in (

@@ -298,7 +298,7 @@ def test_check_reports_a_vip_that_would_not_answer(ours, tmp_path):
     strict.write_text(NGINX_PAIR.read_text().replace("global_defs {", "global_defs {\n vrrp_strict", 1))
     done = ours("--check", "-f", strict)
     assert "192.0.2.10 will not answer: strict mode drops packets to virtual addresses" in done.stdout
-    assert "remove vrrp_strict; or use `version 3` and `accept` on all nodes" in done.stdout
+    assert "help: remove vrrp_strict" in done.stdout
 
 
 def test_files_of_a_clusters_nodes_are_compared(ours, tmp_path):

@@ -1,149 +1,19 @@
 // Follows the advice of every kind of finding. test/data/advice has the cases, and its README their format.
-#include <filesystem>
-#include <fstream>
 #include <map>
 #include <regex>
 #include <set>
 
+#include "advice_cases.hpp"
 #include "catch.hpp"
-#include "fake_host.hpp"
 #include "nodes.hpp"
 #include "parser/output/dump.hpp"
 #include "parser/schema/suggest.hpp"
 
 namespace advice_test {
 
-using namespace sempervivum::parser;
+using namespace advice_cases;
 
 namespace {
-
-struct Step {
-  std::string verb;
-  std::string text;
-};
-
-/// A line without indentation, and the indented lines below it.
-struct Entry {
-  Step head;
-  std::string place;
-  std::vector<Step> steps{};
-
-  bool has(std::string_view verb) const { return std::ranges::find(steps, verb, &Step::verb) != steps.end(); }
-  /// Returns the text of the first step with this verb, or an empty string.
-  std::string text_of(std::string_view verb) const {
-    const auto step = std::ranges::find(steps, verb, &Step::verb);
-    return step == steps.end() ? std::string{} : step->text;
-  }
-};
-
-std::string replaced(std::string text, std::string_view from, std::string_view to) {
-  for (auto at = text.find(from); at != text.npos; at = text.find(from, at + to.size()))
-    text.replace(at, from.size(), to);
-  return text;
-}
-
-std::string as_lines(const std::string &text) {
-  return replaced(replaced(replaced(text, " ; ", "\n"), "<NBSP>", "\xc2\xa0"), "<NUL>", {"\0", 1});
-}
-
-Step step_of(const std::string &line) {
-  const auto begin = line.find_first_not_of(' ');
-  const auto end = std::min(line.find(' ', begin), line.size());
-  return {line.substr(begin, end - begin), line.substr(std::min(line.find_first_not_of(' ', end), line.size()))};
-}
-
-std::vector<Entry> read_entries() {
-  std::vector<Entry> entries;
-  for (const auto &file : std::filesystem::directory_iterator{ADVICE_DATA}) {
-    if (file.path().extension() != ".txt") continue;
-    std::ifstream stream{file.path()};
-    int number = 0;
-    for (std::string line; std::getline(stream, line);) {
-      ++number;
-      if (line.empty() || line.starts_with('#')) continue;
-      if (line.starts_with(' '))
-        entries.back().steps.push_back(step_of(line));
-      else
-        entries.push_back({step_of(line), file.path().filename().string() + ':' + std::to_string(number)});
-    }
-  }
-  return entries;
-}
-
-/// A file without findings. Each <NAME> is a place where a case may add lines.
-const std::string sound_file = as_lines(
-    "global_defs { ; enable_script_security ; <global> ; } ; <top> ; vrrp_script chk { ; script /x ; <script> ; } ; "
-    "vrrp_instance VI_1 { ; interface eth0 ; virtual_router_id 51 ; priority 100 ; track_script { ; chk ; } ; "
-    "virtual_ipaddress { ; 192.0.2.100/24 ; <vip> ; } ; <instance> ; } ; <end> ; ");
-const std::string sound_service = as_lines(
-    "virtual_server 192.0.2.100 80 { ; lb_algo rr ; lb_kind DR ; protocol TCP ; <service> ; "
-    "real_server 192.0.2.8 80 { ; TCP_CHECK { ; <check> ; } ; <real> ; } ; } ; ");
-const std::string second_instance = as_lines(
-    "vrrp_instance VI_2 { ; interface eth0 ; virtual_router_id 52 ; priority 100 ; "
-    "virtual_ipaddress { ; 192.0.2.101/24 ; } ; <second> ; } ; ");
-const std::set<std::string> slots{"global", "top",     "script", "vip",  "instance",
-                                  "end",    "service", "check",  "real", "second"};
-
-using Files = std::vector<std::string>;
-
-/// Applies "FROM => TO" to each file that the verb's number selects. FROM must occur.
-void edit(Files &files, const Step &step, const std::smatch *help = nullptr) {
-  const auto arrow = step.text.find(" =>");
-  REQUIRE(arrow != std::string::npos);
-  const auto from = as_lines(step.text.substr(0, arrow));
-  const auto written = step.text.substr(std::min(arrow + 4, step.text.size()));
-  const auto to = as_lines(help != nullptr ? help->format(written) : written);
-  bool is_applied = false;
-  for (std::size_t node = 0; node < files.size(); ++node) {
-    const bool is_selected = std::isdigit(step.verb.back()) == 0 || step.verb.ends_with(std::to_string(node + 1));
-    if (!is_selected || files[node].find(from) == std::string::npos) continue;
-    files[node] = parse::changed(files[node], from, to);
-    is_applied = true;
-  }
-  CAPTURE(from);
-  REQUIRE(is_applied);
-}
-
-/// Returns the files of the case as their author meant them, before the steps `spoil`.
-Files intended_files(const Entry &entry) {
-  auto text = sound_file;
-  if (entry.has("second")) text = replaced(text, "<end>", second_instance + "<end>");
-  if (entry.has("service") || entry.has("check") || entry.has("real")) text += sound_service;
-  for (const auto &step : entry.steps)
-    if (slots.contains(step.verb) && !step.text.empty())
-      text = replaced(text, '<' + step.verb + '>', as_lines(step.text) + "\n<" + step.verb + '>');
-  for (const auto &slot : slots) text = replaced(text, '<' + slot + ">\n", "");
-  Files files{text};
-  if (entry.has("pair")) files.push_back(replaced(text, "priority 100", "priority 90"));
-  return files;
-}
-
-/// Returns the bytes that are on the disk after a step `saved`.
-std::string saved_as(const std::string &form, const std::string &text) {
-  if (form == "with byte order mark") return "\xef\xbb\xbf" + text;
-  if (form == "with carriage returns") return replaced(text, "\n", "\r");
-  if (form == "as NUL bytes") return std::string(text.size(), '\0');
-  REQUIRE(form == "as UTF-16");
-  std::string wide = "\xff\xfe";
-  for (const char character : text) wide += {character, '\0'};
-  return wide;
-}
-
-/// The files of a case, of which one may be executable.
-class CaseFiles final : public FileReader {
- public:
-  CaseFiles(const std::string &text, std::string executable) : files_{text}, executable_{std::move(executable)} {}
-  sempervivum::base::Expected<std::string, FileFailure> read(const std::string &path) override {
-    if (path == executable_) return sempervivum::base::unexpected(FileFailure{FileFailure::Kind::executable, 0});
-    return files_.read(path);
-  }
-  KeyFile read_key(const std::string &path) override { return files_.read_key(path); }
-  std::vector<std::string> glob(const std::string &pattern) override { return files_.glob(pattern); }
-
- private:
-  parse::FakeFiles files_;
-  std::string executable_;
-};
 
 struct Outcome {
   /// The findings that are shown; of a pair, those of both files and of their comparison.
@@ -158,17 +28,10 @@ struct Outcome {
   }
 };
 
-/// As with --check, only a single file is checked against the host.
 Outcome check(const Files &files, const Entry &entry, const std::string &executable = {}) {
-  const parse::FakeHost host;
   Outcome outcome;
   for (const auto &text : files) {
-    CaseFiles reader{text, executable};
-    LoadOptions options;
-    options.source.file = "main.conf";
-    options.host = files.size() == 1 ? &host : nullptr;
-    options.fast_failover = entry.head.text.starts_with("fast-failover-");
-    const auto loaded = load(options, reader);
+    const auto loaded = load_file(text, entry, executable);
     outcome.add(loaded.diagnostics, loaded.source);
     outcome.dumps.push_back(std::regex_replace('\n' + dump_text(loaded.config), std::regex{"\n +"}, "\n"));
   }
@@ -199,10 +62,8 @@ void check_meaning(const std::string &meaning, const Dumps &dumps) {
 
 void follow(const Entry &entry) {
   const auto &kind = entry.head.text;
-  auto files = intended_files(entry);
-  const auto intended = check(files, entry);
-  for (const auto &step : entry.steps)
-    if (step.verb.starts_with("spoil")) edit(files, step);
+  const auto intended = check(intended_files(entry), entry);
+  const auto files = spoilt_files(entry);
   auto executable = entry.text_of("executable");
   const auto before =
       check(entry.has("saved") ? Files{saved_as(entry.text_of("saved"), files.front())} : files, entry, executable);
@@ -215,14 +76,12 @@ void follow(const Entry &entry) {
   REQUIRE(std::ranges::any_of(before.findings, has_that_help));
   CHECK(help.str().find("**") == std::string::npos);
 
-  for (const auto &step : entry.steps)
-    if (step.verb.starts_with("fix")) edit(files, step, &help);
   if (help.format(entry.text_of("chmod")) == executable) executable.clear();
-  const auto after = check(files, entry, executable);
+  const auto after = check(fixed_files(entry, help), entry, executable);
   CAPTURE(after.rendered);
   for (const auto &finding : after.findings) {
     CHECK(finding.kind().name != kind);
-    CHECK(finding.kind().severity == Severity::note);
+    CHECK(finding.severity == Severity::note);
   }
   for (const auto &step : entry.steps)
     if (step.verb == "means") check_meaning(step.text, {intended.dumps, before.dumps, after.dumps});

@@ -102,6 +102,17 @@ const std::vector<Case> cases{
      {node(100, " nopreempt"), node(90, " nopreempt")},
      {"check-without-failover"},
      "lb2 has nopreempt and does not preempt a running master"},
+    {"a long preempt_delay keeps the VIP on a master whose check has a weight",
+     {node(100, " preempt_delay 60"), node(90, " preempt_delay 60")},
+     {"failover-delayed"},
+     "stays there for about 63 s: lb2 waits for its preempt_delay"},
+    {"a preempt_delay of the preferred node delays only the failback", {node(100, " preempt_delay 60"), node(90)}, {}},
+    {"a short preempt_delay is part of an ordinary failover", {node(100), node(90, " preempt_delay 10")}, {}},
+    {"a third node without a delay takes over", {node(100), node(90, " preempt_delay 60"), node(85)}, {}},
+    {"the time after the advised weight includes preempt_delay",
+     {node(100), node(50, " preempt_delay 600")},
+     {"check-without-failover"},
+     "lb2 takes over in about 603 s, because it waits for its `preempt_delay`"},
     {"a third node may take over",
      {with_check(100, " weight -20"), with_check(70, " weight -20"), with_check(90, " weight -20")},
      {}},
@@ -275,6 +286,7 @@ TEST_CASE("a finding names the location in both files, and what to write instead
         "`weight -101` "
         "on all "
         "nodes, and lb2 takes over in about 3 s\n"
+        "  help: the edit can affect a check, so change the backup first, and see that its `health` is OK\n"
         "  lb2.conf:8:11: note: priority 100 on lb2, and 2 while its tracked objects are up\n"
         "1 error\n");
 }

@@ -34,8 +34,19 @@ TEST_CASE("a line that works without a shell is not reported") {
   CHECK_FALSE(parse::found(tracking(command), "shell-syntax"));
 }
 
+TEST_CASE("a statement after a command is shown, and is not advised into the command's quotes") {
+  const std::string command = GENERATE("\"/x -p sesame\"", "/x -p sesame", "/x;", "\"/x\";");
+  const auto loaded = parse::text("vrrp_script s { script " + command + " interval 2; weight -20 }\n" +
+                                  parse::instance("track_script {\ns\n}"));
+  const auto text = parse::rendered(loaded);
+  CAPTURE(text);
+  CHECK(parse::findings(loaded) == std::vector<std::string>{"swallowed-keyword"});
+  CHECK(text.find("interval 2; weight -20") != text.npos);
+  CHECK(text.find("sesame") == text.npos);
+}
+
 TEST_CASE("a search that would find itself in a shell is recognised without blanks around its pipe") {
-  CHECK(parse::rendered(tracking("ps -ef|grep nginx")).find("pidof NAME") != std::string::npos);
+  CHECK(parse::rendered(tracking("ps -ef|grep nginx")).find("/usr/bin/pgrep -x NAME") != std::string::npos);
 }
 
 TEST_CASE("a check that asks its own VIP is reported unless it has a weight") {

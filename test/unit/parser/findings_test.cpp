@@ -259,6 +259,7 @@ const std::string gateway = changed(fault, "/x", "\"/bin/ping 10.0.0.1\"");
 /// The files of two nodes, for findings that need both.
 const std::multimap<std::string_view, std::array<std::string, 2>> of_two_nodes{
     {"check-without-failover", {node(100), node(50)}},
+    {"failover-delayed", {node(100), node(90, "preempt_delay 30")}},
     {"vrid-differs", {node(100), changed(node(90), "51", "52")}},
     {"version-differs", {node(100), node(90, "version 3")}},
     {"cast-differs", {node(100), node(90, "unicast_peer {\n 10.0.0.1\n}")}},
@@ -454,10 +455,9 @@ TEST_CASE("similar valid configurations do not cause the finding") {
 }
 
 TEST_CASE("risky but valid settings are warnings with their own IDs") {
-  for (const auto *name :
-       {"preempt-with-master", "preempt-delay-ignored", "owner-priority", "strict-unreachable", "long-password",
-        "own-address-as-peer", "weight-without-effect", "weight-ignored", "interval-shorter-than-timeout",
-        "script-not-executable", "script-unsafe", "notify-unsafe", "quorum-unreachable"}) {
+  for (const auto *name : {"preempt-with-master", "preempt-delay-ignored", "owner-priority", "strict-unreachable",
+                           "own-address-as-peer", "weight-without-effect", "weight-ignored", "script-not-executable",
+                           "script-unsafe", "notify-unsafe", "quorum-unreachable"}) {
     const auto kinds = all_finding_kinds();
     const auto kind = std::ranges::find(kinds, std::string_view{name}, &FindingKind::name);
     CAPTURE(name);

@@ -61,6 +61,7 @@ TEST_CASE("a misspelt keyword is named with line and column and the right one su
         "        virtual_routr_id 7\n"
         "        ^~~~~~~~~~~~~~~~\n"
         "  help: did you mean `virtual_router_id`?\n"
+        "  help: the edit can affect the adverts, so change all nodes at the same time\n"
         "1 error\n");
   CHECK_FALSE(loaded.valid());
 }
@@ -203,7 +204,7 @@ TEST_CASE("each mistake has its finding") {
       {"priority 255", {}},  // it may well have the addresses: no host is asked
       {"preempt_delay 5\nnopreempt", {"preempt-delay-ignored"}},
       {"authentication { auth_type PASS auth_pass 123456789 }", {"authentication-incomplete", "swallowed-keyword"}},
-      {"authentication {\nauth_type PASS\n auth_pass 123456789\n}", {"long-password"}},
+      {"authentication {\nauth_type PASS\n auth_pass 123456789\n}", {}},
       {"version 3\nauthentication {\nauth_type PASS\n auth_pass 12345678\n}", {"password-v3"}},
       {"track_script {\n nothing\n}", {"unknown-tracked-object"}},
       {"unicast_src_ip 192.0.2.1", {"unicast-without-peers"}},

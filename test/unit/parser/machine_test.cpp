@@ -78,6 +78,23 @@ TEST_CASE("SARIF has the version, the rule, the level and the region") {
     CHECK(text.find(part) != std::string::npos);
 }
 
+TEST_CASE("JSON and SARIF name the cautions of a finding, and have them in its help") {
+  const auto [line, names] = GENERATE(table<std::string, std::string>({
+      {"advert_itn 2", R"("cautions":["all-nodes-together"])"},
+      {"track_script {\nnothing\n}", R"("cautions":["backup-first"])"},
+      {"include missing.conf", R"("cautions":["all-nodes-together","backup-first"])"},
+  }));
+  const auto loaded = parse::text(parse::instance(line));
+  const auto caution = caution_text(cautions_of(loaded.diagnostics.findings().front()));
+  for (auto text :
+       {render_json(loaded.diagnostics, loaded.source), render_sarif(loaded.diagnostics, loaded.source, "1")}) {
+    CAPTURE(text);
+    CHECK(text.find(caution + '"') != text.npos);
+    std::erase_if(text, [](char c) { return c == ' ' || c == '\n'; });
+    CHECK(text.find(names) != text.npos);
+  }
+}
+
 TEST_CASE("a dump includes default values") {
   const auto loaded = parse::text(parse::instance("priority 50"));
   const auto text = dump_text(loaded.config);

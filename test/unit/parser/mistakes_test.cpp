@@ -53,9 +53,11 @@ TEST_CASE("a common mistake gives one finding at its location, with advice") {
     const auto loaded = check(entry.path());
     CAPTURE(entry.path().filename().string());
     CHECK(parse::rendered(loaded) == read(fs::path{entry.path()}.replace_extension(".expected")));
-    CHECK(parse::findings(loaded).size() == 1);
+    // A mistake after which the file works as meant is a note.
+    const auto serious = parse::findings(loaded).size();
+    CHECK((serious > 0 ? serious : loaded.diagnostics.count(Severity::note)) == 1);
     for (const auto &finding : loaded.diagnostics.findings())
-      if (!finding.implied && finding.kind().severity != Severity::note) CHECK_FALSE(finding.help.empty());
+      if (!finding.implied && finding.severity != Severity::note) CHECK_FALSE(finding.help.empty());
   }
   CHECK(mistakes >= 12);
 }

@@ -166,6 +166,26 @@ TEST_CASE("a file that keeps its meaning has no finding about the switch") {
   CHECK(findings_with(beside(v1_3_5, conf), "").empty());
 }
 
+TEST_CASE("a file with a check can pass beside 1.3.5 without a warning") {
+  const auto loaded = beside(v1_3_5, global("umask 022\nenable_script_security") + tracking("/x"));
+  CHECK(findings_with(loaded, "signal").size() == 1);
+  CHECK(parse::findings(loaded).empty());
+}
+
+TEST_CASE("the successor of an old keyword is advised for the time after the switch") {
+  const auto conf = service("HTTP_GET {\nnb_get_retry 3\n}");
+  CHECK(parse::rendered(beside(v1_3_5, conf)).find("use `retry`; do that only after the switch") != std::string::npos);
+  CHECK(parse::rendered(beside({2, 2, 7}, conf)).find("use `retry`\n") != std::string::npos);
+}
+
+TEST_CASE("a fix for the switch has the caution only if it changes the old daemon's adverts") {
+  const auto cautions = [](const std::string &conf) {
+    return cautions_of(findings_with(beside(v1_3_5, conf), "split brain").at(0));
+  };
+  CHECK(cautions(global("vrrp_mcast_group4 224.0.0.19") + instance("version 3")) == advert_caution);
+  CHECK(cautions(global("vrrp_strict") + instance(password)) == no_cautions);
+}
+
 TEST_CASE("a rule of the switch is said once, and names its other lines") {
   std::string conf;
   for (int count = 0; count < 7; ++count) conf += service("weight 0");

@@ -45,7 +45,7 @@ inline std::vector<std::string> lines(std::string conf, std::string config_id = 
 inline std::vector<std::string> findings(const Loaded &loaded) {
   std::vector<std::string> names;
   for (const auto &finding : loaded.diagnostics.findings())
-    if (!finding.implied && finding.kind().severity != Severity::note) names.emplace_back(finding.kind().name);
+    if (!finding.implied && finding.severity != Severity::note) names.emplace_back(finding.kind().name);
   return names;
 }
 

@@ -36,6 +36,7 @@ TEST_CASE("a finding shows its line, its caret, its help and its related locatio
         "       vrrp_instance VI_2 {\n"
         "       ^~~~~~~~~~~~~~~~~~\n"
         "  help: each virtual router on a network needs an ID of its own\n"
+        "  help: the edit can affect the adverts, so change all nodes at the same time\n"
         "  main.conf:1:1: note: the other one is here\n"
         "main.conf:12:22: error: `192.0.2.9/33` has a bad prefix length; 32 is used [bad-address]\n"
         "     virtual_ipaddress { 192.0.2.9/33 }\n"
