@@ -128,6 +128,25 @@ std::vector<std::string_view> lacks_at_start(std::span<const parser::Loaded> fil
   return {lacks.begin(), lacks.end()};
 }
 
+/// A template whose variable is unset renders a file that removes all VIPs. A file whose include matches nothing
+/// passes, because a tool may check it in another directory, or before it installs the included files.
+int report_idle_files(std::span<const parser::Loaded> files, std::span<const std::string> names) {
+  int status = exit_ok;
+  for (std::size_t at = 0; at < files.size(); ++at) {
+    const auto &file = files[at];
+    if (!parser::serves_nothing(file.config, file.source) || file.diagnostics.seen(parser::FindingId::include_no_match))
+      continue;
+    const auto why = fmt::format(
+        "the check fails, because {} has no VIP and no virtual server; an instance that needs no VIP says so with "
+        "`no_virtual_ipaddress`\n",
+        base::for_terminal(names[at]));
+    // The exit status is the verdict, also if the reader has closed the pipe.
+    std::ignore = base::write_all(base::Fd{STDERR_FILENO}, why);
+    status = exit_fatal;
+  }
+  return status;
+}
+
 /// The daemon may be able to read a file that this user cannot.
 bool prevents_start(const parser::Finding &finding) {
   return finding.kind().fatal && !finding.allows_start && finding.id != parser::FindingId::file_unreadable &&
@@ -172,7 +191,9 @@ int run_check(const Options &options) {
   const auto status =
       is_single ? report_findings(loaded, nullptr, all, success_line(all.files_to_check)) : report_cluster(loaded, all);
   if (is_single && all.style == Style::text) report_failing_start(loaded.front());
-  return status == exit_ok && all.check_host ? report_lacks(lacks_at_start(loaded)) : status;
+  if (status != exit_ok || !all.check_host) return status;
+  const auto for_lacks = report_lacks(lacks_at_start(loaded));
+  return for_lacks == exit_ok ? report_idle_files(loaded, all.files_to_check) : for_lacks;
 }
 
 }  // namespace sempervivum::daemon

@@ -14,8 +14,9 @@ namespace sempervivum::daemon {
 /// on a terminal, and nothing elsewhere. Returns 1 if there is an error or, with strict, a warning; otherwise 0.
 ///
 /// Several files are also compared with each other (parser/cluster/cluster.hpp), and are not checked against this host.
-/// With --check=host every file is, and what the host lacks fails the check. FILE@ID is FILE as the node with that
-/// config id reads it. A file that the command line names may be a pipe.
+/// With --check=host every file is, and what the host lacks fails the check. So does a file without VIPs and
+/// virtual servers. FILE@ID is FILE as the node with that config id reads it. A file that the command line names may be
+/// a pipe.
 int run_check(const Options &options);
 
 /// Does the same for the configurations of a cluster's nodes that are loaded already. `names` has one for each.

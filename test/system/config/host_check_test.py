@@ -50,6 +50,31 @@ def test_the_line_for_ansible_fails_for_what_the_host_lacks_and_passes_other_war
     assert got == status and f"[{finding}]" in text, text
 
 
+WITHOUT_VIP = re.sub(r"virtual_ipaddress \{.*?\}", "#", FILE, flags=re.DOTALL)
+
+
+@pytest.mark.parametrize("text, status", [
+    ("", 1),
+    ("global_defs {\nrouter_id lb1\n}\n", 1),
+    (FILE.replace("192.0.2.10/24", ""), 1),
+    (FILE.replace("192.0.2.10/24", "").replace("nopreempt", "notify /bin/true"), 1),
+    (WITHOUT_VIP, 1),
+    (WITHOUT_VIP.replace("#", "no_virtual_ipaddress"), 0),
+    (WITHOUT_VIP.replace("#", "notify_master /bin/true"), 0),
+    (WITHOUT_VIP.replace("#", "virtual_routes {\n10.1.0.0/16 dev eth0\n}"), 0),
+    (FILE.replace("virtual_ipaddress", "virtual_ipaddress_excluded"), 0),
+    ("static_ipaddress {\n192.0.2.9/24 dev eth0\n}\n", 0),
+    ("bfd_instance peer {\nneighbor_ip 192.0.2.2\n}\n", 0),
+    ("virtual_server 192.0.2.1 80 {\nreal_server 192.0.2.8 80 {\n}\n}\n", 0),
+    ("include conf.d/*.conf\n", 0)],
+    ids=["empty", "globals", "empty-list", "empty-list-and-notify", "no-list", "intended", "cloud", "routes", "excluded",
+         "static", "bfd", "director", "include"])
+def test_the_line_for_ansible_fails_for_a_file_that_serves_nothing(host, text, status):
+    got, output = run(host, shown("validate") % "new.conf", new=text)
+    assert got == status and ("has no VIP and no virtual server" in output) == bool(status), output
+    assert run(host, "keepalived --check new.conf")[0] == 0
+
+
 def test_the_line_for_pre_commit_compares_the_files_and_ignores_the_host(host):
     foreign = FILE.replace("eth0", "eth9")
     assert run(host, shown("entry"), lb1=foreign, lb2=foreign)[0] == 0
