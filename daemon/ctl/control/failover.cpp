@@ -34,7 +34,9 @@ void print_outcomes(const daemon::VrrpReply &result, unsigned status, std::strin
   }
   if (std::ranges::any_of(result.outcomes, no_peer_took_over))
     print_error(
-        "if a peer did take over, its adverts were lost or a packet filter drops them; 'keepalivedctl doctor' looks "
+        "the backup may be stopped, in FAULT or in maintenance, and then no node has the VIPs if you release them; "
+        "'keepalivedctl health' there tells\n"
+        "if it did take over, its adverts were lost or a packet filter drops them; 'keepalivedctl doctor' looks "
         "for the cause\n");
   if (status == daemon::status_not_saved)
     print_error("this will be forgotten at a restart: keepalived cannot write its state file; see its log\n");

@@ -45,6 +45,7 @@ def test_keepalivedctl_finds_the_only_running_daemon(node, line, options, pid_fi
     assert ctl(node, "master", "VI_1") == (0, "MASTER\n")
     status, text = ctl(node, "maintenance", "on")
     assert status == 1 and "nobody took over" in text and text.count("--force") == 1 and "keepalivedctl doctor" in text
+    assert text.index("stopped, in FAULT or in maintenance") < text.index("packet filter")
     status, text = ctl(node, "-s", "/run/lab/typo.sock", "maintenance", "on")
     assert status == 1 and "were not put in maintenance:\n  -s /run/" in text
     node.namespace.write(CONF, line + MASTER + "}}{{")
