@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "parser/findings/cautions.hpp"
 #include "vrrp/auth/auth_ah.hpp"
 #include "vrrp/auth/auth_hmac.hpp"
 #include "vrrp/driver/plan_advert.hpp"
@@ -174,7 +175,8 @@ class RouterCheck {
     report(FindingKind::vrid_in_use,
            fmt::format("{} uses VRID {} on {} for {}, and for none of our VIPs", sender_, router_.vrid.value(),
                        router_.link_name, router_.addresses.front().to_string()),
-           free_vrid_help() + "\nif it is a peer, write the same virtual_ipaddress on all nodes");
+           parser::with_caution(free_vrid_help() + "\nif it is a peer, write the same virtual_ipaddress on all nodes",
+                                parser::advert_caution));
   }
 
   /// CARP has the virtual MAC of its VHID. That does no harm to an instance without a VMAC.
@@ -187,7 +189,7 @@ class RouterCheck {
          .other = sender_,
          .text = fmt::format("{} runs CARP on {} with our VRID {} as its VHID{}", sender_, router_.link_name,
                              router_.vrid.value(), has_vmac ? ", and so takes the packets for our virtual MAC" : ""),
-         .help = free_vrid_help()});
+         .help = parser::with_caution(free_vrid_help(), parser::advert_caution)});
   }
 
   std::string free_vrid_help() const {

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "parser/findings/cautions.hpp"
 #include "vrrp/driver/plan_advert.hpp"
 #include "vrrp/examination/advert_findings.hpp"
 
@@ -147,8 +148,9 @@ class Diagnoser {
                "the cause cannot be seen from this host; if that is a peer, run keepalivedctl doctor there\n"
                "if the peer says the same, and keepalivedctl check FILE FILE finds no difference, {}\n"
                "if it is no peer, look for a real server without arp_ignore, or another host with that address",
-               plan_.unicast() ? fmt::format("the network drops IP protocol {}", advert_protocol(plan_))
-                               : "a switch drops multicast: use unicast_peer");
+               plan_.unicast()
+                   ? fmt::format("the network drops IP protocol {}", advert_protocol(plan_))
+                   : parser::with_caution("a switch drops multicast: use unicast_peer", parser::advert_caution));
   }
 
   /// Looks for a VIP that neither this host nor another one has.

@@ -13,6 +13,7 @@
 #include "daemon/api/health.hpp"
 #include "daemon/ctl/doctor/file.hpp"
 #include "daemon/options/child.hpp"
+#include "parser/findings/cautions.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -99,6 +100,12 @@ std::string_view help_for(ProblemKind kind) {
   }
 }
 
+/// Returns what the remedy of help_for() can change.
+parser::Cautions cautions_for(ProblemKind kind) {
+  return {.adverts = kind == ProblemKind::vrid_in_use || kind == ProblemKind::no_vip,
+          .checks = kind == ProblemKind::check_dropped || kind == ProblemKind::script_unusable};
+}
+
 /// Says why each failing tracker fails, where the daemon knows it.
 std::string tracker_help(const vrrp::TrackerStatus &tracker) {
   if (tracker.kind == vrrp::TrackerKind::process && !tracker.why.empty())
@@ -134,7 +141,7 @@ std::string failing_master_help(const InstanceStatus &instance) {
                 "a peer takes over only with a priority above {}, and not with nopreempt or during its preempt_delay",
                 instance.priority.effective.value());
   return why +
-         "; without a weight a failure always moves the VIP\n"
+         "; without a weight a failure always moves the VIP, and no node has it while the check fails on all\n"
          "the peers cannot be seen from this host: keepalivedctl -H HOST,... shows them, and keepalivedctl failover "
          "moves the VIP";
 }
@@ -265,7 +272,7 @@ class CauseList {
             level,
             instance,
             problem.text,
-            std::string{help_for(problem.kind)},
+            parser::with_caution(std::string{help_for(problem.kind)}, cautions_for(problem.kind)),
             CauseSource::health,
             rank_of(problem, lacks_master)};
   }

@@ -39,6 +39,8 @@ struct FileFinding {
   /// The vrrp_instance or the vrrp_script in whose block it is; both are empty for another place.
   std::string instance{};
   std::string script{};
+  bool is_note = false;
+  parser::Cautions cautions{};
 };
 
 /// The daemon is started again and again.

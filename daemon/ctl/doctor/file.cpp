@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <iterator>
 #include <optional>
+#include <utility>
 
 #include "parser/output/render.hpp"
 #include "parser/schema/setting_locator.hpp"
@@ -78,6 +79,11 @@ Explains explained_by(FindingId id) {
 
 bool is_file_error(const FileFinding &finding) { return kind_of(finding.id).severity == parser::Severity::error; }
 
+/// The line may have made its `;` a part of the command, and has lost settings such as the weight.
+bool swallows_script_setting(const FileFinding &finding) {
+  return finding.id == FindingId::swallowed_keyword && !finding.script.empty();
+}
+
 /// Returns whether a service can be dead because of it while nothing on this host shows a symptom.
 bool can_hide_an_outage(FindingId id) {
   return id == FindingId::unused_script || id == FindingId::vip_is_only_address || id == FindingId::shell_syntax ||
@@ -92,8 +98,8 @@ std::optional<Rank> rank_among(const Symptoms &symptoms, const FileFinding &find
   const auto certain = [](bool holds) { return holds ? std::optional{Rank::mistake} : std::nullopt; };
   // Both nodes still agree, but the examination reads the peer's adverts as this daemon would.
   if (finding.id == FindingId::switch_splits_pair && !symptoms.two_masters.empty()) return Rank::mistake;
-  if (is_about_switch(finding.id)) return Rank::other;
-  switch (explained_by(finding.id)) {
+  if (is_about_switch(finding.id)) return finding.is_note ? std::nullopt : std::optional{Rank::other};
+  switch (swallows_script_setting(finding) ? Explains::broken_script : explained_by(finding.id)) {
     case Explains::silent_vip: return certain(symptoms.is_service_blocked);
     case Explains::missing_vip: return certain(symptoms.lacks_vip.contains(instance));
     case Explains::missing_or_doubled_vip:
@@ -136,6 +142,8 @@ std::vector<FileFinding> file_findings(const parser::Loaded &loaded) {
     if (finding.implied) continue;
     auto &added = findings.emplace_back(
         FileFinding{finding.id, parser::printable(finding.message), parser::printable(finding.help)});
+    added.is_note = finding.severity == parser::Severity::note;
+    added.cautions = cautions_of(finding);
     if (!finding.span.is_set()) continue;
     const auto at = source.outermost(finding.span);
     added.text = fmt::format("{}:{}: {}", parser::printable(source.files()[at.file].name), at.line, added.text);
@@ -154,15 +162,16 @@ std::vector<Cause> file_causes(std::span<const FileFinding> findings, const Symp
   std::ranges::stable_partition(ordered, is_file_error);
   for (const auto &finding : ordered) {
     const auto rank = rank_among(symptoms, finding);
-    if (!rank && !is_file_error(finding) && !can_hide_an_outage(finding.id)) continue;
+    if (!rank && !is_file_error(finding) && !can_hide_an_outage(finding.id) && !swallows_script_setting(finding))
+      continue;
     if (!rank && ++unexplaining > max_unexplaining) continue;
+    auto help = parser::with_caution(finding.help, finding.cautions);
+    if (finding.id == FindingId::strict_unreachable)
+      help += "\nif the VIP is only the gateway of a router, write no_accept";
     causes.push_back({std::string{kind_of(finding.id).name},
                       rank == Rank::mistake ? vrrp::FindingLevel::error : vrrp::FindingLevel::warning, finding.instance,
-                      finding.text, finding.help, CauseSource::file, rank.value_or(Rank::other)});
+                      finding.text, std::move(help), CauseSource::file, rank.value_or(Rank::other)});
   }
-  for (auto &cause : causes)
-    if (cause.name == kind_of(FindingId::strict_unreachable).name)
-      cause.help += "\nif the VIP is only the gateway of a router, write no_accept";
   return causes;
 }
 

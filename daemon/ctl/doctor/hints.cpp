@@ -6,6 +6,7 @@
 
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/doctor/causes.hpp"
+#include "parser/findings/cautions.hpp"
 #include "vrrp/driver/plan_advert.hpp"
 
 namespace sempervivum::ctl {
@@ -19,8 +20,9 @@ std::optional<DoctorNote> unheard_peer_hint(const vrrp::ExaminedInstance &instan
       !status->heard.empty() || status->statistics.advert_rcvd > 0 ||
       std::ranges::any_of(evidence.seen.routers, [&](const auto &one) { return vrrp::has_same_vrid(instance, one); }))
     return std::nullopt;
-  const auto dropped = plan.unicast() ? fmt::format("IP protocol {}", vrrp::advert_protocol(plan))
-                                      : std::string{"multicast, as clouds do: use unicast_peer"};
+  const auto dropped =
+      plan.unicast() ? fmt::format("IP protocol {}", vrrp::advert_protocol(plan))
+                     : "multicast, as clouds do: use unicast_peer; " + parser::caution_text(parser::advert_caution);
   const auto *const ordinary = status->nopreempt ? "was started before its peers" : "has the highest priority";
   return DoctorNote{plan.name,
                     fmt::format("it has state BACKUP, is master and has never heard a peer, which is normal if it {}; "

@@ -6,11 +6,12 @@
 #include <algorithm>
 #include <set>
 
+#include "base/clock.hpp"
+#include "parser/check/tracked.hpp"
+
 namespace sempervivum::ctl {
 namespace {
 
-/// A preempt_delay of up to this many seconds is part of an ordinary failover.
-constexpr double max_ordinary_delay = 10;
 /// After this many seconds a takeover is overdue, even if no cause is known.
 constexpr double takeover_timeout = 60;
 
@@ -52,7 +53,7 @@ std::vector<std::string> obstacles(const NodeInstance &master, const NodeInstanc
   if (status.held && status.master && status.master->priority == theirs)
     found.push_back(backup.host + " is held by a manual failover until 'failover --back'");
   if (!found.empty()) return found;
-  if (status.preempt_delay > max_ordinary_delay)
+  if (status.preempt_delay > base::in_seconds(parser::max_ordinary_preempt_delay))
     return {fmt::format("{} waits for its preempt_delay of {:g} s", backup.host, status.preempt_delay)};
   if (std::min(unchanged_for(master), unchanged_for(backup)) < takeover_timeout) return {};
   if (status.group) return {fmt::format("{} has not taken over with its sync group {}", backup.host, *status.group)};

@@ -7,6 +7,8 @@
 #include <optional>
 #include <utility>
 
+#include "parser/findings/cautions.hpp"
+
 namespace sempervivum::ctl {
 namespace {
 
@@ -150,7 +152,8 @@ class PathCheck {
     return finding("other-destination",
                    fmt::format("{} sends its adverts to {}, and {} {}", sender_.node, address_list(sent_.destinations),
                                receiver_.node, theirs),
-                   "use unicast_peer on all nodes or on none, and the same multicast group");
+                   parser::with_caution("use unicast_peer on all nodes or on none, and the same multicast group",
+                                        parser::advert_caution));
   }
 
   Cause wrong_interface(const RouterMember &member, const Cause &subnet) const {
@@ -169,7 +172,9 @@ class PathCheck {
     std::string help =
         sent_.is_unicast()
             ? "allow IP protocol 112 (51 with auth_type AH) in the security group or firewall on the way"
-            : "a switch or a cloud drops multicast: correct its IGMP or MLD snooping, or use unicast_peer";
+            : parser::with_caution(
+                  "a switch or a cloud drops multicast: correct its IGMP or MLD snooping, or use unicast_peer",
+                  parser::advert_caution);
     if (passes_back)
       help += fmt::format("\nthose of {} reach {}, so look at the port of each and not at the link between them",
                           receiver_.node, sender_.node);
