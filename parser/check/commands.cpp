@@ -75,8 +75,7 @@ std::string always_succeeds(const CommandLine &argv) {
   };
   if ((has("ps") && (has("grep") || has("egrep"))) || (has("pgrep") && std::ranges::any_of(argv, is_full)))
     return "in a shell this search may find itself and always succeed; write \"/usr/bin/pgrep -x NAME\" with the name "
-           "of the "
-           "process";
+           "of the process";
   if (argv.back() == "&") return "remove the `&`: a check in the background always succeeds";
   constexpr auto filters = std::to_array<std::string_view>({"wc", "head", "tail", "cut", "tee", "cat", "sed", "tr"});
   const auto pipe = std::find(argv.rbegin(), argv.rend(), "|");

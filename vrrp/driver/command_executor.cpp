@@ -310,9 +310,7 @@ Outcome CommandExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDr
     return {
         .instance = name,
         .done = false,
-        .text = fmt::format("nobody took over within {:.1f} s: this node is still master and has kept the VIPs; use "
-                            "--force to release them anyway",
-                            after),
+        .text = fmt::format("nobody took over within {:.1f} s: this node is still master and has kept the VIPs", after),
         .no_successor = true};
   if (kind == OperatorCommand::Kind::maintenance) record_maintenance(pending, name, now);
   if (!waiting.was_master && kind == OperatorCommand::Kind::maintenance) return {name, true, "now in maintenance"};

@@ -34,10 +34,10 @@ void print_outcomes(const daemon::VrrpReply &result, unsigned status, std::strin
   }
   if (std::ranges::any_of(result.outcomes, no_peer_took_over))
     print_error(
-        "the backup may be stopped, in FAULT or in maintenance, and then no node has the VIPs if you release them; "
-        "'keepalivedctl health' there tells\n"
+        "the backup may be stopped, in FAULT or in maintenance; 'keepalivedctl health' there tells\n"
         "if it did take over, its adverts were lost or a packet filter drops them; 'keepalivedctl doctor' looks "
-        "for the cause\n");
+        "for the cause\n"
+        "--force releases the VIPs anyway, and no node has them until a backup takes over\n");
   if (status == daemon::status_not_saved)
     print_error("this will be forgotten at a restart: keepalived cannot write its state file; see its log\n");
 }

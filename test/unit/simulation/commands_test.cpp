@@ -303,7 +303,7 @@ TEST_CASE("maintenance is refused on a backup whose master has just died") {
   fixture.cluster.run_for(1s);
   const auto outcome = fixture.execute(1, {.kind = Command::maintenance});
   CHECK_FALSE(outcome.done);
-  CHECK(outcome.text.find("--force") != std::string::npos);
+  CHECK(outcome.no_successor);
   CHECK(fixture.master_at_rest() == 1U);
 }
 
