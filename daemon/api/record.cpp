@@ -7,15 +7,13 @@
 
 namespace sempervivum::record {
 
-void write(parser::JsonWriter &json, double value) {
-  if (!std::isfinite(value)) {
-    json.raw("null");
-    return;
-  }
+std::string decimal_text(double value) {
   auto text = fmt::format("{:.6f}", value);
   text.resize(std::max(text.find_last_not_of('0'), text.find('.') + 1) + 1);
-  json.raw(text);
+  return text;
 }
+
+void write(parser::JsonWriter &json, double value) { json.raw(std::isfinite(value) ? decimal_text(value) : "null"); }
 
 void write(parser::JsonWriter &json, const boost::json::value &value) {
   if (const auto *object = value.if_object()) {

@@ -88,6 +88,9 @@ bool from_text(std::string_view text, T &value) {
   }
 }
 
+/// Returns a finite number with one to six places, and never with an exponent.
+std::string decimal_text(double value);
+
 void write(parser::JsonWriter &json, double value);
 void write(parser::JsonWriter &json, const boost::json::value &value);
 

@@ -7,6 +7,7 @@
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 
+#include "daemon/api/record.hpp"
 #include "parser/schema/secrets.hpp"
 
 namespace sempervivum::daemon {
@@ -30,6 +31,7 @@ std::string header(const json::object &block) {
 /// Returns the text of a number, boolean or single word. Returns an empty string for secrets and all other values.
 std::string printable_value(std::string_view keyword, const json::value &value) {
   if (parser::may_hold_secret(keyword)) return {};
+  if (value.is_double()) return record::decimal_text(value.get_double());
   if (value.is_bool() || value.is_number()) return json::serialize(value);
   const auto *text = value.if_string();
   const std::string word = text == nullptr ? "" : text->c_str();

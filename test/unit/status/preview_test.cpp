@@ -73,6 +73,12 @@ TEST_CASE("settings are compared keyword by keyword, and secrets are not shown")
         Texts{"advert_int 1 -> 2", "nopreempt is removed", "auth_pass changes", "script changes", "debug 3 is new"});
 }
 
+TEST_CASE("a fraction is shown without an exponent") {
+  CHECK(daemon::changed_settings(page_with(R"("advert_int":1,"interval":0.000001)"),
+                                 page_with(R"("advert_int":0.5,"interval":2.5)")) ==
+        Texts{"advert_int 1 -> 0.5", "interval 0.000001 -> 2.5"});
+}
+
 TEST_CASE("the schema says which settings are secret, not their names") {
   CHECK(daemon::changed_settings(page_with(R"("payload":"5e5a","active_key":1)"),
                                  page_with(R"("payload":"5e5b","active_key":2)")) ==
