@@ -19,6 +19,16 @@ base::CheckFailure failure_of(const Checker &check) {
   return check.last_outcome() ? check.last_outcome()->failure : base::CheckFailure{FailureKind::pending};
 }
 
+/// A check that cannot run gets no result, and `skipped` reports it.
+std::optional<base::Unsettled> unsettled_of(const Checker &check, bool is_suspended) {
+  if (!is_probed(check.plan().probe)) return std::nullopt;
+  if (is_suspended) return base::Unsettled::suspended;
+  if (check.skipped()) return std::nullopt;
+  if (check.verdict().checked())
+    return check.verdict().failures() > 0 ? std::optional{base::Unsettled::contradicted} : std::nullopt;
+  return base::Unsettled::untried;
+}
+
 }  // namespace
 
 ServiceStatus Engine::Service::status() const {
@@ -31,6 +41,9 @@ ServiceStatus Engine::Service::status() const {
       server.failure = failure_of(*check);
     }
     if (const auto skipped = check->skipped(); skipped && !server.skipped) server.skipped = *skipped;
+    // A failure says more than a result that is missing.
+    const auto unsettled = unsettled_of(*check, suspended);
+    if (unsettled && server.unsettled != base::Unsettled::contradicted) server.unsettled = unsettled;
   }
   return status;
 }

@@ -1,6 +1,7 @@
 #include "checkers/service/reload_preview.hpp"
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <set>
 
@@ -78,12 +79,29 @@ std::vector<ServerChange> changes_of(const Tables &tables, const ServicePlan &be
   return changes;
 }
 
+/// `before` has no servers for a service that the reload adds.
+std::vector<std::string> rechecked_servers(const std::vector<ServerPlan> &before, const ServicePlan &after) {
+  std::map<netlink::IpvsDestinationKey, const ServerPlan *> running;
+  for (const auto &server : before) running.emplace(server.destination.key, &server);
+  const ServerPlan none{};
+  std::vector<std::string> names;
+  for (const auto &server : after.servers) {
+    const auto found = running.find(server.destination.key);
+    if (!std::ranges::all_of(predecessors(found == running.end() ? none : *found->second, server), &Predecessor::same))
+      names.push_back(server.name());
+  }
+  return names;
+}
+
 ServiceChange added(const ServicePlan &plan) {
   VirtualServer server{borrowed(plan), {}};
   Effects effects;
   server.start(effects);
-  return {
-      .kind = ServiceChange::Kind::added, .service = plan.name, .given = plan.given, .scripts = scripts_of(effects)};
+  return {.kind = ServiceChange::Kind::added,
+          .service = plan.name,
+          .given = plan.given,
+          .scripts = scripts_of(effects),
+          .rechecked = rechecked_servers({}, plan)};
 }
 
 ServiceChange removed(const ServicePlan &plan) {
@@ -113,7 +131,8 @@ ServiceChange changed(const ServicePlan &before, const ServicePlan &after) {
           .servers = changes_of(tables, before, after),
           .scripts = scripts_of(effects),
           .loses_quorum = loses_quorum,
-          .is_replaced = before.marked.empty() != after.marked.empty()};
+          .is_replaced = before.marked.empty() != after.marked.empty(),
+          .rechecked = rechecked_servers(before.servers, after)};
 }
 
 /// Whether the two differ at most in their position in the configuration.

@@ -44,6 +44,8 @@ struct ServiceChange {
   bool loses_quorum = false;
   /// nftables_ipvs begins or ceases to apply to the group, so other IPVS services take the place of its present ones.
   bool is_replaced = false;
+  /// The names of the real servers with a check that is new, or tests something else.
+  std::vector<std::string> rechecked = {};
 };
 
 /// Unchanged services are omitted.

@@ -11,6 +11,7 @@
 #include "base/check_failure.hpp"
 #include "base/clock.hpp"
 #include "base/rare.hpp"
+#include "base/unsettled.hpp"
 #include "checkers/plan/plan.hpp"
 #include "checkers/service/server_overrides.hpp"
 #include "netlink/ipvs_table.hpp"
@@ -41,6 +42,8 @@ struct ServerStatus {
   base::Rare<RealServerOverride> admin_override{};
   /// The last probe of the first check that cannot run.
   base::Rare<SkippedProbe> skipped{};
+  /// Why the state of one of its checks may not be the result of that check's present settings.
+  std::optional<base::Unsettled> unsettled{};
 };
 
 struct ServiceStatus {

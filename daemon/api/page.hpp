@@ -11,6 +11,7 @@
 
 #include "base/check_failure.hpp"
 #include "base/problem.hpp"
+#include "base/unsettled.hpp"
 #include "daemon/api/record.hpp"
 #include "daemon/api/unused_script.hpp"
 #include "vrrp/dump/instance_status.hpp"
@@ -74,6 +75,8 @@ struct ServerReport {
   Omittable<SkippedCheck> not_checked{};
   /// Why its first failing check fails.
   Omittable<base::CheckFailure> failure{};
+  /// Why `state` may not be the result of the present settings of its checks.
+  Omittable<base::Unsettled> unsettled{};
 
   /// It should get connections, and another program has removed it from the kernel's table.
   bool is_missing() const {
@@ -83,7 +86,7 @@ struct ServerReport {
 BOOST_DESCRIBE_STRUCT(ServerReport, (),
                       (server, state, weight, failed_checks, active, inactive, persistent, connections, in_table,
                        received_packets, sent_packets, received_bytes, sent_bytes, title, since, why, order, foreign,
-                       not_checked, failure))
+                       not_checked, failure, unsettled))
 
 struct ServiceReport {
   std::string service{};

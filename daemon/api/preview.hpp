@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "daemon/api/record.hpp"
+#include "vrrp/dump/instance_status.hpp"
 #include "vrrp/engine/fault_preview.hpp"
 
 namespace sempervivum::daemon {
@@ -42,10 +43,14 @@ struct InstancePreview {
   std::optional<bool> keeps_peers = true;
   /// For unicast: the peers with which it no longer does.
   std::vector<std::string> lost_peers{};
+  /// The seconds after which a backup that receives no adverts takes over, with the slower of the two settings.
+  record::Omittable<double> down_interval{};
+  /// Unless it keeps its peers: its unicast peers after the reload, and the addresses at which they can reach it.
+  std::vector<base::IpAddress> peers{}, own_addresses{};
 };
 BOOST_DESCRIBE_STRUCT(InstancePreview, (),
                       (name, change, was, priority, preempts, new_addresses, lost_addresses, settings, scripts,
-                       replaces, keeps_peers, lost_peers))
+                       replaces, keeps_peers, lost_peers, down_interval, peers, own_addresses))
 
 struct ServerPreview {
   std::string server{};
@@ -70,6 +75,29 @@ struct ServicePreview {
 BOOST_DESCRIBE_STRUCT(ServicePreview, (),
                       (service, change, loses_quorum, settings, servers, scripts, restored, replaced))
 
+struct ChangedTracker {
+  vrrp::TrackerKind kind = vrrp::TrackerKind::script;
+  std::string name{};
+  /// The seconds for which a tracked process may keep its old result.
+  double delay = 0;
+};
+BOOST_DESCRIBE_STRUCT(ChangedTracker, (), (kind, name, delay))
+
+/// A real server with a new or changed check.
+struct ChangedServer {
+  std::string service{}, server{};
+};
+BOOST_DESCRIBE_STRUCT(ChangedServer, (), (service, server))
+
+/// The checks that a reload adds or changes, and that could therefore begin to fail or to count.
+struct ChangedChecks {
+  std::vector<ChangedTracker> trackers{};
+  std::vector<ChangedServer> servers{};
+
+  bool empty() const { return trackers.empty() && servers.empty(); }
+};
+BOOST_DESCRIBE_STRUCT(ChangedChecks, (), (trackers, servers))
+
 struct ReloadPreview {
   /// Whether the reload would be accepted. If not, `why` has the reason and `changes` is empty.
   bool ok = false;
@@ -90,9 +118,11 @@ struct ReloadPreview {
   std::optional<std::string> faults_unknown{};
   /// The tracked scripts that are new or have a new command, so that their result is unknown.
   std::vector<std::string> new_scripts{};
+  /// A daemon of an earlier release sends no such key, and its status does not tell which verdicts are unsettled.
+  record::Omittable<ChangedChecks> checks{};
 };
 BOOST_DESCRIBE_STRUCT(ReloadPreview, (),
                       (ok, file, why, findings, changes, instances, services, settings, instance_count, service_count,
-                       faults, faults_unknown, new_scripts))
+                       faults, faults_unknown, new_scripts, checks))
 
 }  // namespace sempervivum::daemon

@@ -49,6 +49,7 @@ ServerReport server_report(const checkers::ServicePlan &service, const checkers:
   if (status.admin_override) add_override(report, *status.admin_override);
   if (status.failure) report.failure = *status.failure;
   if (status.skipped) report.not_checked = skipped_check(*status.skipped);
+  if (status.unsettled) report.unsettled = *status.unsettled;
   if (statistics_cache == nullptr) return report;
   const auto counted = statistics_cache->of(service, plan.destination);
   report.active = counted.active;

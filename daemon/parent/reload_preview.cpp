@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <optional>
 #include <set>
 
@@ -16,6 +17,7 @@
 #include "daemon/parent/fault_probe.hpp"
 #include "daemon/tools/check_command.hpp"
 #include "parser/output/dump.hpp"
+#include "vrrp/engine/changed_trackers.hpp"
 #include "vrrp/engine/reload_preview.hpp"
 
 namespace sempervivum::daemon {
@@ -40,7 +42,21 @@ std::optional<int> priority_of(const vrrp::InstancePlan *instance) {
   return instance == nullptr ? std::nullopt : std::optional<int>{instance->router.priority.value()};
 }
 
-InstancePreview preview_of(const Dump &before, const Dump &after, const vrrp::InstanceChange &change) {
+/// The skew time is less than a second in version 2, and less than an advert interval in version 3.
+base::Duration max_down_interval(const vrrp::InstancePlan &instance) {
+  const auto interval = instance.router.advert_interval;
+  return interval * instance.router.down_timer_adverts + std::max<base::Duration>(interval, std::chrono::seconds{1});
+}
+
+void add_endpoints(const vrrp::InstancePlan &instance, const ThisHost &host, InstancePreview &preview) {
+  for (const auto &peer : instance.peers) preview.peers.push_back(peer.address);
+  if (!instance.unicast()) return;
+  preview.own_addresses =
+      instance.source ? std::vector{*instance.source} : host.addresses_of(instance.base_interface.text());
+}
+
+InstancePreview preview_of(const Dump &before, const Dump &after, const vrrp::InstanceChange &change,
+                           const ThisHost &host) {
   const auto &known = change.after != nullptr ? *change.after : *change.before;
   InstancePreview preview{.name = known.name,
                           .change = to_change(change.kind),
@@ -53,8 +69,10 @@ InstancePreview preview_of(const Dump &before, const Dump &after, const vrrp::In
                           .lost_peers = change.lost_peers};
   if (change.before != nullptr) preview.was = change.before->name;
   if (change.replaces != nullptr) preview.replaces = change.replaces->name;
-  const auto *previous = change.before != nullptr ? change.before : change.replaces;
+  const auto *previous = change.predecessor();
   if (previous == nullptr || change.after == nullptr) return preview;
+  preview.down_interval = base::in_seconds(std::max(max_down_interval(*previous), max_down_interval(*change.after)));
+  if (change.keeps_peers != true) add_endpoints(*change.after, host, preview);
   auto old = before.instances[previous->name];
   auto fresh = after.instances[change.after->name];
   for (const auto *listed : {"NAME", "priority", "virtual_ipaddress", "virtual_ipaddress_excluded"}) {
@@ -103,6 +121,17 @@ void add_faults(const vrrp::Plan &before, const vrrp::Plan &after, const vrrp::R
     preview.faults_unknown = "cannot " + faults.error().message();
 }
 
+vrrp::TrackerKind to_tracker_kind(vrrp::TrackKind kind) {
+  switch (kind) {
+    case vrrp::TrackKind::interface: return vrrp::TrackerKind::interface;
+    case vrrp::TrackKind::file: return vrrp::TrackerKind::file;
+    case vrrp::TrackKind::process: return vrrp::TrackerKind::process;
+    case vrrp::TrackKind::bfd: return vrrp::TrackerKind::bfd;
+    case vrrp::TrackKind::script: break;
+  }
+  return vrrp::TrackerKind::script;
+}
+
 void compare(const Configuration &running, const Configuration &fresh, const vrrp::RunningResults &results,
              ReloadPreview &preview) {
   const Dump before{running.config};
@@ -110,10 +139,17 @@ void compare(const Configuration &running, const Configuration &fresh, const vrr
   const auto vrrp_before = VrrpProcess::plan(running);
   const auto vrrp_after = VrrpProcess::plan(fresh);
   const auto checkers_after = checkers_plan(fresh);
-  for (const auto &change : vrrp::preview_reload(vrrp_before, vrrp_after))
-    preview.instances.push_back(preview_of(before, after, change));
-  for (const auto &change : checkers::preview_reload(checkers_plan(running), checkers_after))
+  const ThisHost host;
+  const auto is_own = [&host](const base::IpAddress &address) { return host.has_address(address); };
+  for (const auto &change : vrrp::preview_reload(vrrp_before, vrrp_after, is_own))
+    preview.instances.push_back(preview_of(before, after, change, host));
+  auto &checks = preview.checks.emplace();
+  for (const auto &change : vrrp::changed_trackers(vrrp_before, vrrp_after))
+    checks.trackers.push_back({to_tracker_kind(change.kind), change.name, base::in_seconds(change.delay)});
+  for (const auto &change : checkers::preview_reload(checkers_plan(running), checkers_after)) {
     preview.services.push_back(preview_of(before, after, change));
+    for (const auto &server : change.rechecked) checks.servers.push_back({change.service, server});
+  }
   preview.settings = changed_blocks(before.keywords, after.keywords, {"vrrp_instance", "virtual_server"});
   preview.changes = preview.instances.size() + preview.services.size() + preview.settings.size();
   preview.instance_count = vrrp_after.instances.size();

@@ -53,6 +53,14 @@ bool accepts_adverts_of(const AdvertEndpoint &listener, const AdvertEndpoint &sp
   return read_advert(listener, std::span{packet}.first(size), arrival).has_value();
 }
 
+bool accepts_trailers_of(const InstancePlan &listener, const InstancePlan &speaker) {
+  if (!speaker.hmac || speaker.hmac->mode == HmacMode::receive_only)
+    return !listener.hmac || listener.hmac->mode != HmacMode::enforce;
+  const auto &keys = speaker.hmac->keys;
+  const auto active = std::ranges::find(keys, speaker.hmac->active_key, &HmacKey::id);
+  return listener.hmac && active != keys.end() && std::ranges::count(listener.hmac->keys, *active) > 0;
+}
+
 bool is_foreign_to(const AdvertEndpoint &listener, const AdvertEndpoint &speaker) {
   const auto vips = packed_addresses(speaker.plan);
   return is_foreign_advert(listener.plan, speaker.source, {speaker.plan.family, vips});

@@ -25,6 +25,9 @@ std::optional<HeardAdvert> read_advert(const AdvertEndpoint &listener, std::span
 
 /// Returns whether an instance accepts the adverts of an instance on another node.
 bool accepts_adverts_of(const AdvertEndpoint &listener, const AdvertEndpoint &speaker);
+/// Returns whether an instance accepts the auth_hmac trailers of an instance on another node, or their absence. Both
+/// plans need their real keys, so accepts_adverts_of() leaves the trailers out.
+bool accepts_trailers_of(const InstancePlan &listener, const InstancePlan &speaker);
 /// Returns whether an instance that has not heard the speaker before takes it for another cluster
 /// (cluster_members.hpp).
 bool is_foreign_to(const AdvertEndpoint &listener, const AdvertEndpoint &speaker);

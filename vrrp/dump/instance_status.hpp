@@ -20,6 +20,7 @@
 #include "base/omittable.hpp"
 #include "base/strong.hpp"
 #include "base/text.hpp"
+#include "base/unsettled.hpp"
 #include "vrrp/adverts/heard_routers.hpp"
 #include "vrrp/examination/finding.hpp"
 #include "vrrp/packet/advert.hpp"
@@ -108,6 +109,8 @@ struct TrackerStatus {
   base::Omittable<bool> standby{};
   /// True for a role check that says "the primary".
   base::Omittable<bool> primary{};
+  /// For a script: why `ok` may not be the result of its present settings.
+  base::Omittable<base::Unsettled> unsettled{};
 
   /// Returns whether it fails in a way that is a problem.
   bool is_failing() const { return ok == false && !standby; }
@@ -121,7 +124,7 @@ struct TrackerStatus {
 };
 BOOST_DESCRIBE_STRUCT(TrackerStatus, (),
                       (kind, name, ok, weight, since, why, running, early_runs, cannot_run, exit_status, standby,
-                       primary))
+                       primary, unsettled))
 
 /// The last advert received from another router.
 struct HeardStatus {

@@ -69,6 +69,7 @@ TrackerStatus tracker_status(const Track &track, const DumpView &view, bool is_m
   status.running = scripts.is_running(status.name);
   status.early_runs = scripts.early_runs(status.name);
   status.cannot_run = scripts.why_unrunnable(status.name);
+  if (const auto unsettled = scripts.unsettled(status.name); unsettled && status.ok) status.unsettled = *unsettled;
   if (const auto change = scripts.last_change(status.name)) {
     status.since = shown_time(change->at.time_of_day());
     status.why = describe(change->run);

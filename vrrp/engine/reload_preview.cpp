@@ -41,16 +41,21 @@ bool exchanges_adverts(const InstancePlan &before, const InstancePlan &after, co
     peer.peers.front().address = old_source;
   }
   return accepts_adverts_of({peer, address}, {after, new_source}) &&
-         accepts_adverts_of({after, new_source}, {peer, address});
+         accepts_adverts_of({after, new_source}, {peer, address}) && accepts_trailers_of(before, after) &&
+         accepts_trailers_of(after, before);
 }
 
-void compare_peers(const InstancePlan &before, const InstancePlan &after, InstanceChange &change) {
+void compare_peers(const IsOwnAddress &is_own, InstanceChange &change) {
+  const auto &before = *change.predecessor();
+  const auto &after = *change.after;
+  // Nodes that share one list of peers each find their own address in it.
   for (const auto &peer : before.peers)
-    if (!exchanges_adverts(before, after, peer.address)) change.lost_peers.push_back(peer.address.to_string());
+    if (peer.address != before.source && !is_own(peer.address) && !exchanges_adverts(before, after, peer.address))
+      change.lost_peers.push_back(peer.address.to_string());
   const auto any_peer = *base::IpAddress::parse(before.family == base::Family::ipv4 ? "240.0.0.1" : "fe80::ffff");
   if (before.unicast() ? !change.lost_peers.empty() : !exchanges_adverts(before, after, any_peer))
     change.keeps_peers = false;
-  else if (before.base_interface != after.base_interface || before.hmac != after.hmac)
+  else if (before.base_interface != after.base_interface || before.vrf != after.vrf)
     change.keeps_peers.reset();
 }
 
@@ -67,7 +72,6 @@ InstanceChange change_of(InstanceChange::Kind kind, const InstancePlan *before, 
   InstanceChange change{kind, before, after, without(fresh, old), without(old, fresh)};
   if (after == nullptr) change.scripts = scripts_at(Event::deleted, *before);
   if (before == nullptr) change.scripts = scripts_at(Event::backup, *after);
-  if (before != nullptr && after != nullptr) compare_peers(*before, *after, change);
   return change;
 }
 
@@ -80,7 +84,7 @@ std::vector<std::string> scripts_at(Event event, const InstancePlan &instance) {
   return paths;
 }
 
-std::vector<InstanceChange> preview_reload(const Plan &before, const Plan &after) {
+std::vector<InstanceChange> preview_reload(const Plan &before, const Plan &after, const IsOwnAddress &is_own) {
   using enum InstanceChange::Kind;
   const auto difference = diff(identities_of(before.instances), identities_of(after.instances));
   std::vector<InstanceChange> changes;
@@ -96,8 +100,9 @@ std::vector<InstanceChange> preview_reload(const Plan &before, const Plan &after
     auto &change = changes.emplace_back(change_of(added, nullptr, &after.instances[at]));
     for (const auto &mark : marks_of(*change.after))
       if (const auto found = removed_marks.find(mark); found != removed_marks.end()) change.replaces = found->second;
-    if (change.replaces != nullptr) compare_peers(*change.replaces, *change.after, change);
   }
+  for (auto &change : changes)
+    if (change.predecessor() != nullptr && change.after != nullptr) compare_peers(is_own, change);
   return changes;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -27,12 +28,19 @@ struct InstanceChange {
   std::optional<bool> keeps_peers = true;
   /// For unicast: the peers with which it no longer does.
   std::vector<std::string> lost_peers = {};
+
+  /// Returns the instance that has had its VIPs so far, or null.
+  const InstancePlan *predecessor() const { return before != nullptr ? before : replaces; }
 };
 
 /// Returns the paths of the notify scripts that an event of the instance runs.
 std::vector<std::string> scripts_at(Event event, const InstancePlan &instance);
 
+/// Returns whether this host has an address.
+using IsOwnAddress = std::function<bool(const base::IpAddress &)>;
+
 /// Unchanged instances are omitted. Both plans must outlive the result.
-std::vector<InstanceChange> preview_reload(const Plan &before, const Plan &after);
+std::vector<InstanceChange> preview_reload(
+    const Plan &before, const Plan &after, const IsOwnAddress &is_own = [](const base::IpAddress &) { return false; });
 
 }  // namespace sempervivum::vrrp

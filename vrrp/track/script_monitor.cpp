@@ -52,7 +52,7 @@ std::string describe(const base::RunResult &run) {
 /// One script with its schedule, its current run and its verdict.
 class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
  public:
-  Watched(ScriptMonitor &monitor, ScriptPlan plan)
+  Watched(ScriptMonitor &monitor, ScriptPlan plan, base::Instant now)
       : monitor_{monitor},
         plan_{std::move(plan)},
         tracker_{plan_.rise, plan_.fall, plan_.init_fail},
@@ -64,7 +64,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
                  }},
         loan_limit_{monitor.timers_, [this](base::Instant) { return_turn(); }},
         retry_{monitor.io_, [this] { run_again(); }},
-        probation_{configured_probation()} {}
+        probation_{configured_probation()},
+        configured_at_{now} {}
 
   const ScriptPlan &plan() const { return plan_; }
   Verdict verdict() const { return tracker_.verdict(); }
@@ -77,6 +78,12 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   bool is_on_probation() const { return probation_.has_value(); }
   bool is_excused() const { return is_excused_; }
   bool tells_role() const { return plan_.is_role_check && has_answered_ && !is_excused_; }
+
+  std::optional<base::Unsettled> unsettled() const {
+    if (result_from_ < configured_at_) return base::Unsettled::untried;
+    if (tracker_.settled_verdict() == Verdict::unknown) return base::Unsettled::contradicted;
+    return std::nullopt;
+  }
 
   std::optional<std::string> excuse() const {
     if (!probation_ || !is_excused_) return std::nullopt;
@@ -107,7 +114,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   }
 
   /// Applies a plan that has the same command but may have another interval, timeout, rise or fall.
-  void reconfigure(ScriptPlan plan) {
+  void reconfigure(ScriptPlan plan, base::Instant now) {
+    if (plan.timeout != plan_.timeout) configured_at_ = now;
     const auto interval = std::exchange(plan_, std::move(plan)).interval;
     tracker_.set_limits(plan_.rise, plan_.fall);
     if (probation_) probation_ = configured_probation();
@@ -289,6 +297,8 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   base::Retry retry_;
   /// It is empty once the probation has ended.
   std::optional<base::Probation> probation_;
+  /// When the command or the timeout was set. A run that began earlier says nothing about them.
+  base::Instant configured_at_;
   bool is_excused_ = false;
   /// False if the last run that counted has timed out, was killed, or could not run its command.
   bool has_answered_ = true;
@@ -324,11 +334,11 @@ void ScriptMonitor::watch(const std::vector<ScriptPlan> &scripts, base::Instant 
     const auto &plan = scripts[at];
     const auto known = before.find(plan.name);
     if (known != before.end() && is_same_script(known->second->plan().command, plan.command)) {
-      known->second->reconfigure(plan);
+      known->second->reconfigure(plan, now);
       watched_.insert(std::move(*known));
       continue;
     }
-    auto watched = std::make_shared<Watched>(*this, plan);
+    auto watched = std::make_shared<Watched>(*this, plan, now);
     watched_.emplace(plan.name, watched);
     if (known != before.end()) {
       watched->succeed(*known->second);
@@ -401,6 +411,11 @@ bool ScriptMonitor::is_running(const std::string &script) const {
 ScriptState ScriptMonitor::state(const std::string &script) const {
   const auto at = watched_.find(script);
   return at == watched_.end() ? ScriptState{} : at->second->state();
+}
+
+std::optional<base::Unsettled> ScriptMonitor::unsettled(const std::string &script) const {
+  const auto at = watched_.find(script);
+  return at == watched_.end() ? std::nullopt : at->second->unsettled();
 }
 
 std::uint64_t ScriptMonitor::early_runs(const std::string &script) const {

@@ -30,6 +30,7 @@
 #include "base/probation.hpp"
 #include "base/problem.hpp"
 #include "base/script.hpp"
+#include "base/unsettled.hpp"
 #include "base/wall_time.hpp"
 #include "event/timers.hpp"
 #include "vrrp/driver/early_callbacks.hpp"
@@ -94,6 +95,8 @@ class ScriptMonitor {
   unsigned result(const std::string &script) const;
   bool is_running(const std::string &script) const;
   ScriptState state(const std::string &script) const;
+  /// Returns nothing if the verdict is that of the last run, and that run had the present command and timeout.
+  std::optional<base::Unsettled> unsettled(const std::string &script) const;
   /// Returns the number of runs that run_now() has started.
   std::uint64_t early_runs(const std::string &script) const;
   /// Returns nothing until a run in this process has changed the verdict.

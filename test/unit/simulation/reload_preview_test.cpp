@@ -6,6 +6,7 @@
 
 #include "catch.hpp"
 #include "simulation/files.hpp"
+#include "vrrp/engine/changed_trackers.hpp"
 
 namespace reload_preview_test {
 
@@ -30,6 +31,58 @@ TEST_CASE("a preview knows whether the peers' adverts would still be accepted") 
   const auto changes = vrrp::preview_reload(old, fresh);
   REQUIRE_FALSE(changes.empty());
   CHECK(changes.back().keeps_peers == keeps_peers);
+}
+
+namespace {
+
+vrrp::Plan plan_for(const std::string &text) { return Files{{text}}.plans().at(0).nodes[0].plan; }
+
+std::string hmac(const std::string &keys, const std::string &more) {
+  std::string lines;
+  for (const char id : keys) lines += std::string{"key "} + id + " " + std::string(32, id) + "\n";
+  return "auth_hmac {\n" + lines + more + "\n}";
+}
+
+}  // namespace
+
+TEST_CASE("the node's own address is no peer that a reload could lose") {
+  const auto is_own = [](const base::IpAddress &address) { return address.to_string() == "10.0.0.1"; };
+  const auto both = plan_for(instance("unicast_peer { 10.0.0.1\n 10.0.0.2 }"));
+  CHECK(vrrp::preview_reload(both, plan_for(instance("unicast_peer { 10.0.0.2 }")), is_own).at(0).keeps_peers == true);
+  CHECK(vrrp::preview_reload(both, plan_for(instance("unicast_peer { 10.0.0.1 }")), is_own).at(0).lost_peers ==
+        std::vector<std::string>{"10.0.0.2"});
+}
+
+TEST_CASE("the steps that bring in auth_hmac or a new key keep the peers, and a jump does not") {
+  const auto [before, after, keeps_peers] = GENERATE(table<std::string, std::string, bool>({
+      {"", hmac("1", "active_key 1\n mode receive-only"), true},
+      {hmac("1", "active_key 1\n mode receive-only"), hmac("1", "active_key 1\n mode permissive"), true},
+      {hmac("1", "active_key 1\n mode permissive"), hmac("1", "active_key 1"), true},
+      {hmac("1", "active_key 1"), hmac("12", "active_key 1"), true},
+      {hmac("12", "active_key 1"), hmac("12", "active_key 2"), true},
+      {"", hmac("1", "active_key 1"), false},
+      {"", hmac("1", "active_key 1\n mode permissive"), false},
+      {hmac("1", "active_key 1"), hmac("12", "active_key 2"), false},
+  }));
+  CAPTURE(before, after);
+  CHECK(vrrp::preview_reload(plan_for(instance(before)), plan_for(instance(after))).at(0).keeps_peers == keeps_peers);
+}
+
+TEST_CASE("a tracker has changed if it could begin to fail or to count") {
+  const auto tracked = instance("track_script { chk }");
+  const auto [before, after, has_changed] = GENERATE_COPY(table<std::string, std::string, bool>({
+      {script("") + instance(""), script("") + tracked, true},
+      {script("weight -2") + tracked, script("") + tracked, true},
+      {script("") + tracked, script("timeout 1") + tracked, true},
+      {script("") + tracked, "vrrp_script chk { script /bin/other\n interval 2 }\n" + tracked, true},
+      {instance(""), instance("track_interface { eth1 }"), true},
+      {script("") + tracked, script("rise 3\n fall 3") + tracked, false},
+      {script("") + tracked, instance(""), false},
+      {instance(""), script("") + instance(""), false},
+      {script("") + tracked, script("") + instance("track_script { chk }\n virtual_router_id 52"), false},
+  }));
+  CAPTURE(before, after);
+  CHECK(vrrp::changed_trackers(plan_for(before), plan_for(after)).size() == (has_changed ? 1U : 0U));
 }
 
 TEST_CASE("a preview lists the VIPs that an instance gains and loses") {

@@ -46,6 +46,12 @@ TEST_CASE("the preview lists added, removed, drained and reweighted servers") {
   CHECK(drains[0].servers == std::vector<ServerChange>{{drained, "[10.0.1.1]:tcp:80", 1, 0}});
 }
 
+TEST_CASE("the preview names the servers with a new or edited check") {
+  const auto edited = " real_server 10.0.1.2 80 {\n TCP_CHECK {\n connect_port 81\n }\n }\n";
+  const auto changes = preview(service(server(1) + server(2)), service(server(1, "  weight 5\n") + edited + server(3)));
+  CHECK(changes.at(0).rechecked == std::vector<std::string>{"[10.0.1.2]:tcp:80", "[10.0.1.3]:tcp:80"});
+}
+
 TEST_CASE("the preview reports a quorum that the reload would lose") {
   const auto changes = preview(service(server(1)), service(server(1, "  weight 0\n")));
   REQUIRE(changes.size() == 1);
