@@ -61,23 +61,6 @@ std::string consolidated(const parser::Source &source) {
   return text;
 }
 
-/// Returns the 32-bit FNV-1a hash of the words and line ends of a source.
-std::uint32_t digest_of(const parser::Source &source) {
-  std::uint32_t hash = 2166136261U;
-  const auto add = [&hash](char byte) { hash = (hash ^ static_cast<unsigned char>(byte)) * 16777619U; };
-  for (const auto &line : source.lines()) {
-    bool in_word = false;
-    bool is_empty = true;
-    for (const char byte : line.text) {
-      const bool is_blank = byte == ' ' || byte == '\t';
-      if (!is_blank && !in_word) add(std::exchange(is_empty, false) ? '\n' : ' ');
-      if (!is_blank) add(byte);
-      in_word = !is_blank;
-    }
-  }
-  return hash;
-}
-
 std::string snapshot_of(std::string_view source, const ResolvedCommands &commands, const ResolvedNames &names,
                         const HostFiles &files) {
   return ByteWriter{}.put(source, commands.serialise(), names.serialise(), files.serialise()).take();
@@ -233,6 +216,22 @@ base::SystemResult<std::vector<std::string>> read_host_files_again(Configuration
   configuration.unused_scripts = std::move(survey.unused);
   configuration.files = std::move(host_files);
   return lines;
+}
+
+std::uint32_t digest_of(const parser::Source &source) {
+  std::uint32_t hash = 2166136261U;
+  const auto add = [&hash](char byte) { hash = (hash ^ static_cast<unsigned char>(byte)) * 16777619U; };
+  for (const auto &line : source.lines()) {
+    bool in_word = false;
+    bool is_empty = true;
+    for (const char byte : line.text) {
+      const bool is_blank = byte == ' ' || byte == '\t';
+      if (!is_blank && !in_word) add(std::exchange(is_empty, false) ? '\n' : ' ');
+      if (!is_blank) add(byte);
+      in_word = !is_blank;
+    }
+  }
+  return hash;
 }
 
 std::optional<bool> files_differ(const Options &options, const Configuration &running) {

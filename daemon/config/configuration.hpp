@@ -98,6 +98,9 @@ std::string_view source_of(const Configuration &configuration);
 LoadedConfiguration load_configuration(const Options &options, const std::optional<ResolvedNames> &earlier = {},
                                        const Configuration *running = nullptr, ReloadRule rule = ReloadRule::tolerant);
 
+/// Returns the 32-bit FNV-1a hash of the words and line ends of a source.
+std::uint32_t digest_of(const parser::Source &source);
+
 /// Reads the files and returns whether their statements differ from those of `running`. It may wait for a disk.
 /// Returns nothing if a shortage leaves that unknown.
 std::optional<bool> files_differ(const Options &options, const Configuration &running);

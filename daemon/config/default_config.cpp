@@ -87,12 +87,16 @@ std::optional<std::string> choose_config_file(std::span<const std::string> paths
   return sample;
 }
 
-DefaultConfig find_default_config(std::string program) {
+std::vector<std::string> own_default_files() {
+  std::error_code unknown;
+  return default_config_files(std::filesystem::read_symlink("/proc/self/exe", unknown).native());
+}
+
+DefaultConfig find_default_config(const std::string &program) {
   std::error_code error;
-  if (program.empty()) program = std::filesystem::read_symlink("/proc/self/exe", error);
   std::vector<std::string> existing;
   std::optional<std::string> denied;
-  for (const auto &path : default_config_files(program)) {
+  for (const auto &path : program.empty() ? own_default_files() : default_config_files(program)) {
     if (std::filesystem::exists(path, error)) existing.push_back(path);
     if (!denied && base::is_denial(error.value())) denied = path;
   }

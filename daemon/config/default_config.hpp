@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace sempervivum::daemon {
 
@@ -21,6 +22,9 @@ enum class ConfigCandidate : std::uint8_t { missing, sample, site };
 std::optional<std::string> choose_config_file(std::span<const std::string> paths,
                                               const std::function<ConfigCandidate(const std::string &)> &examine);
 
+/// Returns the default_config_files() of this program.
+std::vector<std::string> own_default_files();
+
 struct DefaultConfig {
   /// The file that the daemon reads without -f. It need not exist.
   std::string file;
@@ -30,6 +34,6 @@ struct DefaultConfig {
 
 /// Chooses among the default_config_files() of the daemon at the path `program` on this host. The default is this
 /// program, because the daemon and keepalivedctl are installed under the same prefix.
-DefaultConfig find_default_config(std::string program = {});
+DefaultConfig find_default_config(const std::string &program = {});
 
 }  // namespace sempervivum::daemon

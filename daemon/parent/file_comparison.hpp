@@ -1,4 +1,5 @@
-/// Finds out whether the configuration files still have the text that the daemon runs.
+/// Finds out whether the configuration files still have the text that the daemon runs, and whether an edit has gone
+/// into a default file that the daemon ignores.
 ///
 /// A side process reads the files, with all includes, so that the parent never waits for a disk. Timestamps, comments
 /// and spacing make no difference.
@@ -8,18 +9,22 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "base/clock.hpp"
+#include "base/describe.hpp"
+#include "base/problem.hpp"
 #include "daemon/config/configuration.hpp"
+#include "daemon/config/ignored_files.hpp"
 #include "daemon/ipc/side_process.hpp"
 
 namespace sempervivum::daemon {
 
 class FileComparison {
  public:
-  /// `done` is called when differs() is up to date.
-  FileComparison(boost::asio::io_context &io, const Options &options, std::function<void()> done)
-      : io_{io}, options_{options}, done_{std::move(done)} {}
+  /// `done` is called when the results are up to date.
+  FileComparison(boost::asio::io_context &io, const Options &options, std::function<void()> done);
 
   /// Compares the files with `running`, unless the last result is less than a second old.
   void update(const Configuration &running);
@@ -27,15 +32,24 @@ class FileComparison {
   void reset();
 
   /// Returns the last result. It stays as it was if the files cannot be read in time.
-  bool differs() const { return differs_; }
+  bool differs() const { return result_.differs; }
+  /// Adds a warning for each ignored file that has been edited.
+  void add_problems(std::vector<base::Problem> &problems) const;
 
  private:
+  struct Result {
+    bool differs = false;
+    std::vector<std::string> edited_files{};
+    BOOST_DESCRIBE_CLASS(Result, (), (differs, edited_files), (), ())
+  };
+
   boost::asio::io_context &io_;
   const Options &options_;
   std::function<void()> done_;
   std::unique_ptr<SideProcess> reader_;
   std::optional<base::Instant> compared_at_;
-  bool differs_ = false;
+  std::vector<IgnoredFile> ignored_;
+  Result result_;
 };
 
 }  // namespace sempervivum::daemon

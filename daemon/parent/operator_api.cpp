@@ -226,6 +226,7 @@ void OperatorApi::send_own_status() {
   if (loop && !unready_starts_.is_ready() && children_.is_needed(ChildKind::vrrp))
     own_problems.push_back(std::move(*loop));
   override_store_.add_problems(own_problems);
+  files_.add_problems(own_problems);
   if (!own_problems.empty()) report.daemon.problems = std::move(own_problems);
   if (children_.is_stopping()) report.daemon.stopping = true;
   for (const auto &child : children_) {

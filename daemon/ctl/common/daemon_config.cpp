@@ -16,8 +16,8 @@
 namespace sempervivum::ctl {
 namespace {
 
-DaemonConfig default_daemon_config(std::string config_id, std::string program = {}) {
-  auto found = daemon::find_default_config(std::move(program));
+DaemonConfig default_daemon_config(std::string config_id, const std::string &program = {}) {
+  auto found = daemon::find_default_config(program);
   return {std::move(found.file), std::move(config_id), std::move(found.warning)};
 }
 

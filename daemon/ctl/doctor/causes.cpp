@@ -71,6 +71,8 @@ std::string_view help_for(ProblemKind kind) {
     case ProblemKind::process_hangs: return "restart keepalived if it does not recover";
     case ProblemKind::reload_refused:
     case ProblemKind::file_changed: return "keepalivedctl reload --dry-run compares the file with what runs";
+    case ProblemKind::file_ignored:
+      return "make the edit in the file that the daemon reads, or name the other file with -f and restart keepalived";
     case ProblemKind::maintenance: return "keepalivedctl maintenance off ends it";
     case ProblemKind::hold: return "keepalivedctl failover --back ends the hold";
     case ProblemKind::check_dropped:
