@@ -65,9 +65,7 @@ class HealthCheck {
   HealthCheck(const StatusPage &page, double now)
       : page_{page}, now_{now}, started_{page.daemon.started.value_or(now)} {}
 
-  void parent(const DaemonReport &parent);
-  void process(const ProcessReport &process);
-  void reload(const ReloadReport &reload);
+  void daemon();
   void instance(const InstanceStatus &instance);
   void service(const ServiceReport &service);
   Health result();
@@ -82,6 +80,9 @@ class HealthCheck {
     health_.problems.push_back({critical, std::move(text), kind});
   }
   void add(const Omittable<std::vector<Problem>> &problems);
+  void parent(const DaemonReport &parent);
+  void process(const ProcessReport &process);
+  void reload(const ReloadReport &reload);
   void waiting(std::string_view name, std::string_view for_what, double since, std::string_view cause = {});
   void fault(const InstanceStatus &instance);
   void standby(const InstanceStatus &instance);
@@ -118,6 +119,12 @@ void HealthCheck::add(const Omittable<std::vector<Problem>> &problems) {
     else
       warn(problem.kind, problem.text);
   }
+}
+
+void HealthCheck::daemon() {
+  parent(page_.daemon);
+  for (const auto &one : page_.processes) process(one);
+  reload(page_.reload);
 }
 
 void HealthCheck::parent(const DaemonReport &parent) {
@@ -352,9 +359,7 @@ std::string missing_service_cause(const ServiceReport &service) {
 
 Health evaluate_health(const StatusPage &page, double now) {
   HealthCheck check{page, now};
-  check.parent(page.daemon);
-  for (const auto &process : page.processes) check.process(process);
-  check.reload(page.reload);
+  check.daemon();
   for (const auto &instance : page.instances) check.instance(instance);
   for (const auto &service : page.services) check.service(service);
   return check.result();
@@ -363,6 +368,18 @@ Health evaluate_health(const StatusPage &page, double now) {
 Health instance_health(const StatusPage &page, const vrrp::InstanceStatus &instance) {
   HealthCheck check{page, page.time};
   check.instance(instance);
+  return check.result();
+}
+
+Health service_health(const StatusPage &page, const ServiceReport &service) {
+  HealthCheck check{page, page.time};
+  check.service(service);
+  return check.result();
+}
+
+Health daemon_health(const StatusPage &page) {
+  HealthCheck check{page, page.time};
+  check.daemon();
   return check.result();
 }
 

@@ -40,5 +40,9 @@ Health evaluate_health(const StatusPage &page, double now);
 
 /// Returns the part of the verdict that concerns one instance of the page.
 Health instance_health(const StatusPage &page, const vrrp::InstanceStatus &instance);
+/// Returns the part that concerns one virtual server of the page.
+Health service_health(const StatusPage &page, const ServiceReport &service);
+/// Returns the part that concerns the daemon's processes and its configuration as a whole.
+Health daemon_health(const StatusPage &page);
 
 }  // namespace sempervivum::daemon

@@ -8,6 +8,8 @@
 #include <string>
 #include <string_view>
 #include <system_error>
+#include <thread>
+#include <utility>
 #include <vector>
 
 #include "base/expected.hpp"
@@ -17,6 +19,7 @@
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/control/actions.hpp"
 #include "daemon/ctl/control/reload_preview.hpp"
+#include "daemon/ctl/control/reload_remarks.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -36,25 +39,35 @@ int signal_instead(pid_t process) {
   return exit_yes;
 }
 
-/// The findings only explain a refusal that is known, so they are not worth a long wait.
-constexpr std::chrono::seconds findings_timeout{10};
+/// The dry run before a reload only explains the result, so it is not worth a long wait.
+constexpr std::chrono::seconds explanation_timeout{10};
+/// The longest wait for the first results of new and changed checks.
+constexpr std::chrono::seconds first_result_timeout{5};
+constexpr std::chrono::milliseconds result_poll_pause{100};
 
-/// Returns the findings that a dry run prints for the refusal `why`. The text is empty if a dry run ends otherwise.
-std::string findings_of_refusal(const std::string &socket, bool force, const std::string &why) {
-  const auto reply = send_request({.socket = socket,
-                                   .target = std::string{daemon::dry_run_path},
-                                   .method = "POST",
-                                   .limit = findings_timeout,
-                                   .body = daemon::request_body(daemon::DryRunRequest{.force = force})});
-  const auto preview = record::from_json<daemon::ReloadPreview>(reply.body);
-  return preview && preview->why == why ? preview->findings : std::string{};
+Reply request_preview(const std::string &socket, bool force) {
+  return send_after_probe({.socket = socket,
+                           .target = std::string{daemon::dry_run_path},
+                           .method = "POST",
+                           .limit = explanation_timeout,
+                           .body = daemon::request_body(daemon::DryRunRequest{.force = force})});
 }
 
+std::optional<daemon::StatusPage> read_page(const std::string &socket) {
+  return status_page_in(request_status(status_socket(socket)));
+}
+
+/// What is known before the reload. Under a service manager it is empty, because the reload must not be slower there.
+struct Expectation {
+  std::optional<daemon::ReloadPreview> preview{};
+  std::optional<daemon::StatusPage> page{};
+};
+
 /// The last of the daemon's `problems` is the reason. A service manager gets them as they were logged.
-void print_refusal(std::vector<std::string> problems, const std::string &socket, bool force) {
+void print_refusal(std::vector<std::string> problems, const daemon::ReloadPreview &preview) {
   if (!problems.empty() && !service_pid()) {
-    if (const auto findings = findings_of_refusal(socket, force, problems.back()); !findings.empty()) {
-      print_error(findings);
+    if (preview.why == problems.back() && !preview.findings.empty()) {
+      print_error(preview.findings);
       problems.erase(problems.begin(), problems.end() - 1);
     }
     if (auto &why = problems.back(); why.starts_with(daemon::reload_refusal_prefix))
@@ -64,20 +77,67 @@ void print_refusal(std::vector<std::string> problems, const std::string &socket,
   print_error("refused: the configuration that ran before still runs\n");
 }
 
-int print_result(const Invocation &invocation, const Reply &reply, const std::string &socket) {
+/// What the status shows after the reload. It is empty if the status cannot be read.
+struct Observation {
+  std::optional<ReloadOutcome> outcome{};
+  std::vector<std::string> ignored_files{};
+};
+
+Observation await_first_results(const Expectation &expected, const std::string &socket) {
+  if (!expected.page) return {};
+  const PlannedReload planned{*expected.page, expected.preview.value_or(daemon::ReloadPreview{})};
+  const auto checks = planned.preview.checks.value_or(daemon::ChangedChecks{});
+  const auto began = base::Clock::now();
+  for (;; std::this_thread::sleep_for(result_poll_pause)) {
+    const auto page = read_page(socket);
+    if (!page) return {};
+    const auto elapsed = base::Clock::now() - began;
+    auto outcome = evaluate_reload(planned, checks, *page, elapsed);
+    if (outcome.has_first_results() || elapsed + result_poll_pause >= first_result_timeout)
+      return {std::move(outcome), ignored_file_warnings(*page)};
+  }
+}
+
+/// Standard output has only "reloaded", because scripts compare it.
+void print_success(const daemon::ReloadReply &result, const Expectation &expected, const std::string &socket) {
+  for (const auto &problem : result.problems) print_error(problem + "\n");
+  print("reloaded\n");
+  if (service_pid()) return;
+  std::fflush(stdout);
+  print_error(advert_remarks(expected.preview));
+  const auto seen = await_first_results(expected, socket);
+  print_error(warning_lines(seen.ignored_files));
+  print_error(outcome_remarks(expected.preview.value_or(daemon::ReloadPreview{}), seen.outcome));
+}
+
+void print_success_as_json(const daemon::ReloadReply &result, const Expectation &expected, const std::string &socket) {
+  const auto seen = await_first_results(expected, socket);
+  ReloadSummary summary{result};
+  if (expected.preview) summary.changed_adverts = changed_adverts(*expected.preview);
+  if (seen.outcome) {
+    summary.checks = seen.outcome->checks;
+    summary.critical = seen.outcome->critical;
+    summary.ignored_files = seen.ignored_files;
+  }
+  print(daemon::reply_body(summary));
+}
+
+int print_result(const Invocation &invocation, const Reply &reply, const Expectation &expected,
+                 const std::string &socket) {
   const auto result = record::from_json<daemon::ReloadReply>(reply.body);
   if (!result) return fail_with(exit_no, reply.body);
-  const bool accepted = result->ok;
-  if (invocation.format != Format::text) {
-    print(reply.body);
-    return accepted ? exit_yes : exit_no;
-  }
-  if (!accepted) {
-    print_refusal(result->problems, socket, invocation.force);
+  const bool is_text = invocation.format == Format::text;
+  if (!result->ok) {
+    if (is_text)
+      print_refusal(result->problems, expected.preview.value_or(daemon::ReloadPreview{}));
+    else
+      print(reply.body);
     return exit_no;
   }
-  for (const auto &problem : result->problems) print_error(problem + "\n");
-  print("reloaded\n");
+  if (is_text)
+    print_success(*result, expected, socket);
+  else
+    print_success_as_json(*result, expected, socket);
   return exit_yes;
 }
 
@@ -91,10 +151,6 @@ std::string absolute_file_argument(const Invocation &invocation) {
   return std::filesystem::absolute(invocation.arguments.front(), none).string();
 }
 
-daemon::StatusPage current_page(const Invocation &invocation) {
-  return status_page_in(request_status(status_socket(invocation.socket))).value_or(daemon::StatusPage{});
-}
-
 /// `reload --dry-run [FILE]`.
 int dry_run(const Invocation &invocation) {
   const daemon::DryRunRequest request{.file = absolute_file_argument(invocation), .force = invocation.force};
@@ -104,7 +160,7 @@ int dry_run(const Invocation &invocation) {
   daemon::ReloadPreview preview;
   record::read(*reply, preview);
   const auto status = preview.ok ? exit_yes : exit_no;
-  const auto page = preview.ok ? current_page(invocation) : daemon::StatusPage{};
+  const auto page = (preview.ok ? read_page(invocation.socket) : std::nullopt).value_or(daemon::StatusPage{});
   const bool is_amended = add_restored_services(preview, page);
   if (invocation.format != Format::text) {
     if (is_amended)
@@ -115,6 +171,7 @@ int dry_run(const Invocation &invocation) {
   }
   print_error(preview.findings);
   if (!preview.ok) return fail_with(status, preview.why);
+  if (invocation.arguments.empty()) print_error(warning_lines(ignored_file_warnings(page)));
   print(preview_text(preview, page));
   return status;
 }
@@ -145,6 +202,13 @@ int reload(const Invocation &invocation) {
       service && invocation.socket.empty() ? socket_of_service(*service) : control_socket(invocation.socket);
   if (const auto why = service || invocation.force ? std::nullopt : hanging_child(socket))
     return fail_with(exit_no_answer, "nothing was reloaded: " + *why);
+  Expectation expected;
+  if (!service) {
+    const auto dry = request_preview(socket, invocation.force);
+    if (dry.kind == Reply::Kind::hung) return report_undelivered(dry, socket);
+    expected.preview = record::from_json<daemon::ReloadPreview>(dry.body);
+    expected.page = read_page(socket);
+  }
   const DaemonRequest question{.socket = socket,
                                .target = std::string{daemon::reload_path},
                                .method = "POST",
@@ -153,7 +217,7 @@ int reload(const Invocation &invocation) {
                                .body = daemon::request_body(daemon::ReloadRequest{invocation.force})};
   const auto reply = service ? send_after_probe(question, service_probe_timeout) : send_after_probe(question);
   switch (reply.kind) {
-    case Reply::Kind::answered: return print_result(invocation, reply, socket);
+    case Reply::Kind::answered: return print_result(invocation, reply, expected, socket);
     case Reply::Kind::hung:
     case Reply::Kind::forbidden: return report_undelivered(reply, socket);
     case Reply::Kind::timed_out:

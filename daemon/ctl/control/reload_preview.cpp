@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/escape.hpp"
+#include "daemon/ctl/control/reload_outcome.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -215,7 +216,7 @@ std::string preview_text(const daemon::ReloadPreview &preview, const daemon::Sta
   const vrrp::InstanceStatus in_fault{.state = vrrp::State::fault};
   std::string text;
   for (const auto &change : preview.instances) {
-    const auto &live = instances[change.was.value_or(change.replaces.value_or(""))];
+    const auto &live = instances[former_name(change)];
     const auto lines = change.change == Change::removed
                            ? Lines{removal(change, live, replaced.contains(change.name))}
                            : instance_lines(change, entering_fault.contains(change.name) ? in_fault : live);
