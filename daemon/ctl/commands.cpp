@@ -39,7 +39,7 @@ constexpr std::array command_table{
     Command{Group::query, "metrics", "", 0, 0, "print Prometheus metrics, or serve them with --listen", metrics, "l"},
     Command{Group::query, "events", "", 0, 0, "show recent events and their causes", events, "jcnfH", events_of_hosts},
     Command{Group::control, "reload", "[--dry-run [FILE]]", 0, 1,
-            "reload the configuration and report the result; requires root", reload, "jNF"},
+            "reload the configuration and report the result; requires root", reload, "jNFH", reload_hosts},
     Command{Group::control, "failover", "[NAME...]", 0, any,
             "hand the VIPs to a peer, and abort if none takes over; requires root", failover, "jFB"},
     Command{Group::control, "maintenance", "[on|off [NAME...]]", 0, any,
@@ -148,7 +148,9 @@ constexpr std::array option_table{
     Option{'s', "socket", required, "SOCKET", "use the daemon that has this socket", store_value<&Invocation::socket>,
            "a path"},
     Option{'H', "hosts", required, "HOST,...",
-           "show, status, health, events, check, doctor: query these nodes by ssh and compare them", choose_hosts},
+           "show, status, health, events, check, doctor: query these nodes by ssh and compare them; "
+           "reload: reload these nodes in a safe order",
+           choose_hosts},
     Option{'l', "listen", required, "[ADDRESS:]PORT",
            "metrics: serve them here, with a status page, /livez, /readyz and /master/NAME",
            store_value<&Invocation::listen>, "a port"},
@@ -168,7 +170,8 @@ constexpr std::array option_table{
            choose_wait},
     Option{'N', "dry-run", none, "", "reload: show what would change, and change nothing", set<&Invocation::dry_run>},
     Option{'F', "force", none, "",
-           "reload: skip wrong lines, as SIGHUP does; failover, maintenance: even if no peer takes over; "
+           "reload: skip wrong lines, as SIGHUP does, or with --hosts apply an edit that no order makes safe; "
+           "failover, maintenance: even if no peer takes over; "
            "server: even if the quorum is lost or clients are refused",
            set<&Invocation::force>},
     Option{'B', "back", none, "", "failover: allow this node to become master again", set<&Invocation::back>},
@@ -197,7 +200,8 @@ std::string refused_with_hosts(const Command &command, const Invocation &invocat
                                const std::vector<std::string> &arguments) {
   if (invocation.hosts.empty() || command.run == show) return {};
   if (!command.takes('H')) return std::string{command.name};
-  if (!arguments.empty()) return fmt::format("{} {}", command.name, arguments.front());
+  if (!arguments.empty())
+    return fmt::format("{}{} {}", command.name, invocation.dry_run ? " --dry-run" : "", arguments.front());
   return invocation.follow && command.takes('f') ? fmt::format("{} --follow", command.name) : "";
 }
 

@@ -26,21 +26,6 @@ echo "$path"
 echo $([ -f "$program" ] && LC_ALL=C grep -aoE '[(]Sempervivum|Keepalived v[0-9.]+' "$program")
 tr '\0' '\n' <"/proc/$pid/cmdline")sh";
 
-SurveyedNode surveyed_node(Host host, const RemoteRun &run) {
-  SurveyedNode node{.host = std::move(host)};
-  node.has_keepalivedctl = run.status == exit_yes || run.status == exit_no_answer;
-  node.is_reached = node.has_keepalivedctl || run.status == base::command_not_found;
-  if (run.status == exit_yes) node.page = record::from_json<daemon::StatusPage>(run.json());
-  node.round_trip = run.answered_at - run.started_at;
-  if (node.page)
-    node.clock_offset = node.page->time - run.answered_at;
-  else if (run.status == exit_yes)
-    node.why = "its output is not a status page";
-  else
-    node.why = run.status == base::command_not_found ? no_keepalivedctl : run.failure_reason();
-  return node;
-}
-
 /// Two names of one node would pass for two masters.
 bool is_same_daemon(const SurveyedNode &one, const SurveyedNode &other) {
   if (!one.page || !other.page || !one.page->daemon.started) return false;
@@ -77,13 +62,28 @@ std::string ctl_command(const Host &host, const Invocation &invocation, std::str
   return fmt::format("{} -s {} {}", host.keepalivedctl(), base::shell_quoted(invocation.socket), words);
 }
 
-std::vector<SurveyedNode> survey(const Invocation &invocation) {
+SurveyedNode surveyed_node(Host host, const RemoteRun &run) {
+  SurveyedNode node{.host = std::move(host)};
+  node.has_keepalivedctl = run.status == exit_yes || run.status == exit_no_answer;
+  node.is_reached = node.has_keepalivedctl || run.status == base::command_not_found;
+  if (run.status == exit_yes) node.page = record::from_json<daemon::StatusPage>(run.json());
+  node.round_trip = run.answered_at - run.started_at;
+  if (node.page)
+    node.clock_offset = node.page->time - run.answered_at;
+  else if (run.status == exit_yes)
+    node.why = "its output is not a status page";
+  else
+    node.why = run.status == base::command_not_found ? no_keepalivedctl : run.failure_reason();
+  return node;
+}
+
+std::vector<SurveyedNode> survey(const Invocation &invocation, const RunCommands &run) {
   std::vector<RemoteCommand> commands;
   for (const auto &name : invocation.hosts) {
     const Host host{name, is_local_host(name)};
     commands.push_back({host, ctl_command(host, invocation, "show --json")});
   }
-  const auto runs = run_on(commands, ssh_timeout);
+  const auto runs = run(commands, ssh_timeout);
   std::vector<SurveyedNode> nodes;
   for (std::size_t at = 0; at < runs.size(); ++at) {
     auto node = surveyed_node(commands[at].host, runs[at]);
@@ -96,18 +96,20 @@ std::vector<SurveyedNode> survey(const Invocation &invocation) {
   return nodes;
 }
 
-void identify_daemons(std::vector<SurveyedNode> &nodes, const Invocation &invocation) {
-  const auto runs = run_on_some(nodes, ssh_timeout, [](const SurveyedNode &node) {
+void identify_daemons(std::vector<SurveyedNode> &nodes, const Invocation &invocation, const RunCommands &run) {
+  const auto line_for = [](const SurveyedNode &node) {
     const bool is_known = node.page && node.page->daemon.config_file;
     return node.is_reached && !is_known ? script_command(identify_script) : "";
-  });
+  };
+  const auto answers = run_on_some(nodes, ssh_timeout, line_for, run);
   for (std::size_t at = 0; at < nodes.size(); ++at)
-    if (const auto &run = runs[at]; run && run->status == 0)
-      read_identity(run->script_output(), !invocation.socket.empty(), nodes[at]);
+    if (const auto &answer = answers[at]; answer && answer->status == 0)
+      read_identity(answer->script_output(), !invocation.socket.empty(), nodes[at]);
 }
 
 std::vector<std::optional<RemoteRun>> run_on_some(const std::vector<SurveyedNode> &nodes, base::Duration limit,
-                                                  const std::function<std::string(const SurveyedNode &)> &line_for) {
+                                                  const std::function<std::string(const SurveyedNode &)> &line_for,
+                                                  const RunCommands &run) {
   std::vector<RemoteCommand> commands;
   std::vector<std::size_t> places;
   for (std::size_t at = 0; at < nodes.size(); ++at) {
@@ -116,7 +118,7 @@ std::vector<std::optional<RemoteRun>> run_on_some(const std::vector<SurveyedNode
     commands.push_back({nodes[at].host, std::move(line)});
     places.push_back(at);
   }
-  auto runs = run_on(commands, limit);
+  auto runs = run(commands, limit);
   std::vector<std::optional<RemoteRun>> results(nodes.size());
   for (std::size_t at = 0; at < runs.size(); ++at) results[places[at]] = std::move(runs[at]);
   return results;
@@ -128,6 +130,12 @@ std::string why_unavailable(const SurveyedNode &node) {
   std::string_view why = node.why;
   if (why.starts_with(daemon::unknown_prefix)) why.remove_prefix(daemon::unknown_prefix.size());
   return fmt::format("does not answer: {}", why);
+}
+
+std::string why_not_reloadable(const daemon::StatusPage &page) {
+  if (page.daemon.stopping) return "is stopping its daemon";
+  const auto hang = std::ranges::find(page.problems, daemon::ProblemKind::process_hangs, &daemon::Problem::kind);
+  return hang == page.problems.end() ? "" : "does not answer: " + hang->text;
 }
 
 }  // namespace sempervivum::ctl

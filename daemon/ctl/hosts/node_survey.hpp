@@ -45,19 +45,24 @@ struct SurveyedNode {
   std::string other_program() const;
 };
 
+/// `run` is that of `keepalivedctl show --json`.
+SurveyedNode surveyed_node(Host host, const RemoteRun &run);
 /// Asks each node for its status page.
-std::vector<SurveyedNode> survey(const Invocation &invocation);
+std::vector<SurveyedNode> survey(const Invocation &invocation, const RunCommands &run = run_on);
 /// Asks the nodes that are reached and report no configuration file for their host name and their daemon's process.
-void identify_daemons(std::vector<SurveyedNode> &nodes, const Invocation &invocation);
+void identify_daemons(std::vector<SurveyedNode> &nodes, const Invocation &invocation, const RunCommands &run = run_on);
 
 /// Returns the command line that runs keepalivedctl with these words on a host, for the daemon that -s selects.
 std::string ctl_command(const Host &host, const Invocation &invocation, std::string_view words);
 
 /// Runs a command on each node for which `line_for` returns one. The results have the order of `nodes`.
 std::vector<std::optional<RemoteRun>> run_on_some(const std::vector<SurveyedNode> &nodes, base::Duration limit,
-                                                  const std::function<std::string(const SurveyedNode &)> &line_for);
+                                                  const std::function<std::string(const SurveyedNode &)> &line_for,
+                                                  const RunCommands &run = run_on);
 
 /// Returns why a node cannot be asked by its keepalivedctl, as the rest of a sentence that begins with its name.
 std::string why_unavailable(const SurveyedNode &node);
+/// The same for a node that has answered, and would not execute a reload now. The text is empty if it would.
+std::string why_not_reloadable(const daemon::StatusPage &page);
 
 }  // namespace sempervivum::ctl

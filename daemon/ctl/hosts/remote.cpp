@@ -1,14 +1,10 @@
 #include "daemon/ctl/hosts/remote.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
@@ -18,36 +14,16 @@
 #include <system_error>
 #include <utility>
 
-#include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/text.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/common/client.hpp"
+#include "daemon/ctl/hosts/remote_process.hpp"
 
 namespace sempervivum::ctl {
 namespace {
 
 using boost::asio::posix::stream_descriptor;
-
-/// Enough for the status of more than a thousand instances.
-constexpr std::size_t max_remote_output = 64U << 20U;
-constexpr int unreachable = 255;
-
-struct Pipe {
-  base::UniqueFd reader;
-  base::UniqueFd writer;
-};
-
-Pipe make_pipe() {
-  std::array<int, 2> ends{-1, -1};
-  if (pipe2(ends.data(), O_CLOEXEC) != 0) throw std::system_error{errno, std::generic_category(), "pipe"};
-  return {base::UniqueFd{ends[0]}, base::UniqueFd{ends[1]}};
-}
-
-std::vector<std::string> words_of(const RemoteCommand &command) {
-  if (command.host.is_local) return {"/bin/sh", "-c", command.line};
-  return {"ssh", "-o", "BatchMode=yes", "-T", "--", command.host.name, command.line};
-}
 
 std::string last_line(std::string text) {
   while (text.ends_with('\n') || text.ends_with('\r')) text.pop_back();
@@ -59,17 +35,15 @@ class SshCall {
  public:
   SshCall(boost::asio::io_context &io, RemoteRun &run, const RemoteCommand &command)
       : run_{run}, output_{io}, error_{io}, output_buffer_{run.output, max_remote_output}, error_buffer_{run.error} {
-    auto output = make_pipe();
-    auto error = make_pipe();
-    auto words = words_of(command);
-    const auto failed = start(words, output.writer.number(), error.writer.number());
-    if (failed != 0) {
-      run.status = unreachable;
-      run.error = fmt::format("cannot run {}: {}", words.front(), base::errno_text(failed));
+    auto process = start_remote(command, RemoteUse::one_command);
+    if (!process) {
+      run.status = ssh_failure_status;
+      run.error = process.error();
       return;
     }
-    listen(output_, output_buffer_, std::move(output.reader));
-    listen(error_, error_buffer_, std::move(error.reader));
+    process_ = process->pid;
+    listen(output_, output_buffer_, std::move(process->output));
+    listen(error_, error_buffer_, std::move(process->error));
   }
   SshCall(const SshCall &) = delete;
   SshCall &operator=(const SshCall &) = delete;
@@ -80,25 +54,11 @@ class SshCall {
     if (open_ > 0) kill(process_, SIGKILL);
     int status = 0;
     waitpid(process_, &status, 0);
-    if (open_ == 0) run_.status = WIFEXITED(status) ? WEXITSTATUS(status) : unreachable;
+    if (open_ == 0) run_.status = WIFEXITED(status) ? WEXITSTATUS(status) : ssh_failure_status;
   }
 
  private:
   using Buffer = boost::asio::dynamic_string_buffer<char, std::char_traits<char>, std::allocator<char>>;
-
-  int start(std::vector<std::string> &words, int output, int error) {
-    posix_spawn_file_actions_t files{};
-    posix_spawn_file_actions_init(&files);
-    posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-    posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO);
-    posix_spawn_file_actions_adddup2(&files, error, STDERR_FILENO);
-    std::vector<char *> argv(words.size() + 1);
-    for (std::size_t at = 0; at < words.size(); ++at) argv[at] = words[at].data();
-    const int failed = posix_spawnp(&process_, argv.front(), &files, nullptr, argv.data(), environ);
-    posix_spawn_file_actions_destroy(&files);
-    if (failed != 0) process_ = 0;
-    return failed;
-  }
 
   void listen(stream_descriptor &stream, Buffer &buffer, base::UniqueFd reader) {
     stream.assign(reader.release());

@@ -1,6 +1,7 @@
 /// Runs commands on other nodes with ssh(1). The nodes need no listening port, and ssh does the access control.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,8 +26,11 @@ struct RemoteCommand {
   std::string line;
 };
 
+/// The exit status of ssh if it cannot reach the host, or loses the connection.
+inline constexpr int ssh_failure_status = 255;
+
 struct RemoteRun {
-  /// The command's exit status; 255 if ssh could not reach the host, -1 after a timeout.
+  /// The command's exit status, ssh_failure_status, or -1 after a timeout.
   int status = -1;
   std::string output = {};
   /// The text of standard error.
@@ -41,6 +45,8 @@ struct RemoteRun {
   std::string_view json() const;
   /// Returns the output of a script_command(), without the text of a login script.
   std::string_view script_output() const;
+  /// Returns whether the command itself has failed, and not the connection.
+  bool has_failed_there() const { return status > 0 && status != ssh_failure_status; }
   /// Returns why the command has failed, in one line.
   std::string failure_reason() const;
 };
@@ -48,6 +54,8 @@ struct RemoteRun {
 /// Runs all commands in parallel, and returns their results in the same order. One that has not finished after `limit`
 /// is killed. ssh never prompts for a password.
 std::vector<RemoteRun> run_on(const std::vector<RemoteCommand> &commands, base::Duration limit);
+/// run_on(), or another way to do the same.
+using RunCommands = std::function<std::vector<RemoteRun>(const std::vector<RemoteCommand> &, base::Duration limit)>;
 
 /// Returns a simple command that runs a shell script. The script has the daemon's directories in its PATH, and in $pid
 /// the process of the system's daemon, or nothing if that does not run.

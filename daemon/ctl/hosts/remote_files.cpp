@@ -74,6 +74,11 @@ base::Expected<std::string, parser::FileFailure> RemoteFiles::read(const std::st
   return found->second;
 }
 
+parser::KeyFile RemoteFiles::read_key(const std::string &path) {
+  if (!matches_.contains(path)) wanted_.insert(path);
+  return FileReader::read_key(path);
+}
+
 std::vector<std::string> RemoteFiles::glob(const std::string &pattern) {
   std::vector<std::string> all;
   for (const auto &plain : without_braces(pattern)) {

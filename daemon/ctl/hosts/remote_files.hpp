@@ -17,6 +17,7 @@ namespace sempervivum::ctl {
 class RemoteFiles final : public parser::FileReader {
  public:
   base::Expected<std::string, parser::FileFailure> read(const std::string &path) override;
+  parser::KeyFile read_key(const std::string &path) override;
   std::vector<std::string> glob(const std::string &pattern) override;
 
   /// Returns the command line that fetches what the parser has asked for in vain; empty if nothing is missing.

@@ -8,13 +8,12 @@ import pytest
 
 from lab import config, keepalived, ssh_site
 from lab.daemon import BINARY, CONFIG, OPTIONS
-from lab.operator_view import ctl_beside
 from lab.terminal import shown_on_a_terminal
-from system.support import old_keepalived
+from system.support import old_keepalived, ssh_cluster
 from system.support.doctor_setups import MODES
+from system.support.ssh_cluster import CTL
 
 pytestmark = pytest.mark.skipif(bool(ssh_site.obstacle()), reason=str(ssh_site.obstacle()))
-CTL = f"{ssh_site.BIN}/keepalivedctl"
 VIP = "10.9.0.100"
 FILE = """global_defs {
     vrrp_version 3
@@ -33,22 +32,9 @@ vrrp_instance VI_1 {
 """
 
 
-class Cluster(ssh_site.SshSite):
-    def __init__(self, lab, binaries, *kinds):
-        """A node of the kind "keepalived" has no keepalivedctl."""
-        ours = {CTL: ctl_beside(binaries["ours"])}
-        self.nodes = [lab.node(f"lb{number}", binaries[kind], binds=ours if kind == "ours" else {}, layers=("/etc", "/var/lib"))
-                      for number, kind in enumerate(kinds, 1)]
-        super().__init__(self.nodes[0], self.nodes[1:])
-
+class Cluster(ssh_cluster.Cluster):
     def start(self, *texts):
-        for node, text in zip(self.nodes, texts or [FILE] * len(self.nodes)):
-            node.start(text, OPTIONS).wait_state("MASTER" if node is self.origin else "BACKUP")
-
-    def rewrite_answers(self, node, script):
-        """Passes the output of the node's keepalivedctl through sed."""
-        node.run("sh", "-ec", f"touch {CTL}.real; mount --bind {CTL} {CTL}.real; umount {CTL}")
-        node.namespace.write(CTL, f'#!/bin/sh\n{CTL}.real "$@" | sed -E \'{script}\'\n', 0o755)
+        super().start(*(texts or [FILE] * len(self.nodes)))
 
 
 @pytest.fixture

@@ -35,15 +35,23 @@ def wait_health(node, text, within=20, *, lacking=False, program=CTL):
 class Command:
     """A keepalivedctl that runs in the background while the laboratory keeps watching."""
 
-    def __init__(self, node, *words):
+    def __init__(self, node, *words, program=(CTL,)):
         self._watch, self._output = node.lab.watch, b""
-        self._process = subprocess.Popen(node.namespace.command(CTL, *words), stdin=subprocess.DEVNULL,
+        self._process = subprocess.Popen(node.namespace.command(*program, *words), stdin=subprocess.DEVNULL,
                                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         self._watch.add(self._process.stdout, self._read)
 
-    def result(self):
+    @property
+    def pid(self):
+        """The process that has entered the node, and whose child is the command."""
+        return self._process.pid
+
+    def wait_output(self, text, within=30):
+        self._watch.until(lambda: text.encode() in self._output, within, f"keepalivedctl prints {text!r}")
+
+    def result(self, within=20):
         """Returns the exit status and all output."""
-        self._watch.until(lambda: self._process.stdout.closed, 20, "keepalivedctl ends")
+        self._watch.until(lambda: self._process.stdout.closed, within, "keepalivedctl ends")
         return self._process.wait(timeout=10), self._output.decode()
 
     def kill(self):

@@ -66,8 +66,10 @@ TEST_CASE("each mistake on the command line is named") {
   CHECK(complaint({"--socket="}) == "keepalivedctl: --socket needs a path");
   CHECK(complaint({"-H", "lb1,"}) == "keepalivedctl: --hosts takes HOST,..., not 'lb1,'");
   CHECK(complaint({"-H", "-oProxyCommand=x"}) == "keepalivedctl: --hosts takes HOST,..., not '-oProxyCommand=x'");
-  CHECK(complaint({"-H", "lb1,lb2", "reload"}) ==
-        "keepalivedctl: reload does not support --hosts; run: ssh lb1 keepalivedctl reload");
+  CHECK(complaint({"-H", "lb1,lb2", "failover"}) ==
+        "keepalivedctl: failover does not support --hosts; run: ssh lb1 keepalivedctl failover");
+  CHECK(complaint({"-H", "lb1,lb2", "reload", "--dry-run", "x"}) ==
+        "keepalivedctl: reload --dry-run x does not support --hosts; run: ssh lb1 keepalivedctl reload --dry-run x");
   CHECK(complaint({"-H", "lb1,lb2", "events", "-f"}) ==
         "keepalivedctl: events --follow does not support --hosts; run: ssh lb1 keepalivedctl events --follow");
   CHECK(complaint({"-H", "lb1,lb2", "check", "x.conf"}) ==

@@ -1,0 +1,215 @@
+#include "daemon/ctl/hosts/reload_order.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <numeric>
+#include <set>
+#include <tuple>
+
+namespace sempervivum::ctl {
+namespace {
+
+using AddressSet = std::set<base::IpAddress>;
+
+/// The two instances may have different masters, which would both hold the VIP until both have the new file.
+bool moves_vip_between_instances(const daemon::ReloadPreview &preview) {
+  std::map<std::string, std::string> former_owners;
+  for (const auto &change : preview.instances)
+    for (const auto &address : change.lost_addresses) former_owners.emplace(address, former_name(change));
+  for (const auto &change : preview.instances)
+    for (const auto &address : change.new_addresses)
+      if (const auto owner = former_owners.find(address);
+          owner != former_owners.end() && owner->second != former_name(change))
+        return true;
+  return false;
+}
+
+bool changes_adverts(const PlannedReload &node) {
+  return !changed_adverts(node.preview).empty() || moves_vip_between_instances(node.preview);
+}
+
+auto rank_of(const PlannedReload &node) {
+  const auto &instances = node.page.instances;
+  unsigned priorities = 0;
+  for (const auto &instance : instances) priorities += instance.priority.effective.value();
+  return std::tuple{std::ranges::count_if(instances, &vrrp::InstanceStatus::is_master), has_edit(node), priorities};
+}
+
+const vrrp::InstanceStatus *running_instance(const PlannedReload &node, const daemon::InstancePreview &change) {
+  const auto found = std::ranges::find(node.page.instances, former_name(change), &vrrp::InstanceStatus::name);
+  return found == node.page.instances.end() ? nullptr : &*found;
+}
+
+/// An instance that replaces one in FAULT starts in FAULT, and that is no news.
+bool is_new_fault(const PlannedReload &node, const vrrp::FaultChange &fault) {
+  if (fault.change != vrrp::FaultOutcome::enters) return false;
+  const auto &changes = node.preview.instances;
+  const auto change =
+      std::ranges::find_if(changes, [&](const auto &one) { return one.name == fault.name && one.replaces; });
+  const auto *replaced = change == changes.end() ? nullptr : running_instance(node, *change);
+  return replaced == nullptr || replaced->state != vrrp::State::fault;
+}
+
+std::optional<std::string> foretold_failure(const PlannedReload &node) {
+  for (const auto &fault : node.preview.faults)
+    if (is_new_fault(node, fault))
+      return fmt::format("{} would be in FAULT: {}", fault.name, fmt::join(fault.causes, ", "));
+  for (const auto &service : node.preview.services)
+    if (service.loses_quorum) return service.service + " would lose its quorum";
+  return std::nullopt;
+}
+
+std::optional<std::string> first_changed_check(const PlannedReload &node) {
+  const auto &checks = node.preview.checks;
+  if (!checks || checks->empty()) return std::nullopt;
+  return checks->trackers.empty() ? "of " + checks->servers.front().server : checks->trackers.front().name;
+}
+
+/// Returns whether any node has the virtual router of this instance in that state.
+bool is_anywhere_in(vrrp::State state, const vrrp::InstanceStatus &instance, std::span<const PlannedReload> nodes) {
+  const auto is_it = [&](const vrrp::InstanceStatus &one) {
+    return one.state == state && one.vrid == instance.vrid && one.family == instance.family;
+  };
+  return std::ranges::any_of(nodes, [&](const auto &node) { return std::ranges::any_of(node.page.instances, is_it); });
+}
+
+AddressSet addresses_of(const PlannedReload &node) {
+  AddressSet all;
+  for (const auto &instance : node.page.instances)
+    if (instance.source) all.insert(*instance.source);
+  for (const auto &change : node.preview.instances)
+    all.insert(change.own_addresses.begin(), change.own_addresses.end());
+  return all;
+}
+
+/// Finds the routers that take part in an instance and are none of the nodes.
+class UnnamedRouters {
+ public:
+  explicit UnnamedRouters(std::span<const PlannedReload> nodes) : nodes_{nodes} {
+    for (const auto &node : nodes) {
+      addresses_.push_back(addresses_of(node));
+      named_.insert(addresses_.back().begin(), addresses_.back().end());
+    }
+  }
+
+  std::optional<base::IpAddress> find(std::size_t node) const {
+    for (const auto &change : nodes_[node].preview.instances) {
+      const auto *running = running_instance(nodes_[node], change);
+      if (change.keeps_peers == true || running == nullptr) continue;
+      if (const auto master = running->known_master(); master && !is_named(master->address) && !has_master(*running))
+        return master->address;
+      if (const auto peer = unnamed_peer(addresses_[node], change, *running)) return peer;
+    }
+    return std::nullopt;
+  }
+
+ private:
+  bool is_named(const base::IpAddress &address) const { return named_.contains(address); }
+
+  bool has_master(const vrrp::InstanceStatus &instance) const {
+    return is_anywhere_in(vrrp::State::master, instance, nodes_);
+  }
+
+  /// Behind NAT no node has the address by which its peers know it. So a peer that is in use counts only if there are
+  /// more peers than other nodes.
+  std::optional<base::IpAddress> unnamed_peer(const AddressSet &own, const daemon::InstancePreview &change,
+                                              const vrrp::InstanceStatus &running) const {
+    auto peers = change.peers.empty() ? running.peers : change.peers;
+    std::erase_if(peers, [&](const base::IpAddress &peer) { return own.contains(peer); });
+    for (const auto &peer : peers)
+      if (!is_named(peer) && (peers.size() >= nodes_.size() || std::ranges::count(running.peers, peer) == 0))
+        return peer;
+    return std::nullopt;
+  }
+
+  std::span<const PlannedReload> nodes_;
+  std::vector<AddressSet> addresses_;
+  AddressSet named_;
+};
+
+bool has_only_faults(const PlannedReload &node) {
+  return std::ranges::all_of(node.page.instances, [](const auto &one) { return one.state == vrrp::State::fault; });
+}
+
+std::optional<ReloadRisk> risk_together(std::span<const PlannedReload> nodes) {
+  const bool has_vip_to_lose = !std::ranges::all_of(nodes, has_only_faults);
+  for (std::size_t at = 0; has_vip_to_lose && at < nodes.size(); ++at) {
+    if (const auto failure = foretold_failure(nodes[at])) return ReloadRisk{ReloadRisk::Kind::would_fail, at, *failure};
+    if (const auto check = first_changed_check(nodes[at])) return ReloadRisk{ReloadRisk::Kind::mixed_edit, at, *check};
+  }
+  const UnnamedRouters unnamed{nodes};
+  for (std::size_t at = 0; at < nodes.size(); ++at)
+    if (const auto address = unnamed.find(at))
+      return ReloadRisk{ReloadRisk::Kind::unnamed_node, at, address->to_string()};
+  return std::nullopt;
+}
+
+/// Returns the seconds since the node has read the file that it runs. An age does not depend on the node's clock.
+double age_of_running_file(const daemon::StatusPage &page) { return page.time - page.reload.succeeded_at.value_or(0); }
+
+bool is_critical(const PlannedReload &node) { return node.page.health == daemon::HealthLevel::critical; }
+
+std::optional<ReloadRisk> risk_one_by_one(std::span<const PlannedReload> nodes) {
+  for (std::size_t at = 0; at < nodes.size(); ++at) {
+    const auto &page = nodes[at].page;
+    const bool was_reloaded = page.reload.succeeded_at > page.daemon.started;
+    if (has_edit(nodes[at]) || !is_critical(nodes[at]) || !was_reloaded || page.problems.empty()) continue;
+    const auto is_behind = [&](const PlannedReload &other) {
+      return has_edit(other) && !is_critical(other) && age_of_running_file(other.page) > age_of_running_file(page);
+    };
+    if (std::ranges::any_of(nodes, is_behind))
+      return ReloadRisk{ReloadRisk::Kind::critical_node, at, page.problems.front().text};
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+bool has_edit(const PlannedReload &node) { return node.preview.changes.value_or(0) > 0; }
+
+ReloadOrder choose_order(std::span<const PlannedReload> nodes) {
+  std::vector<std::size_t> all(nodes.size());
+  std::iota(all.begin(), all.end(), 0);
+  if (std::ranges::any_of(nodes, changes_adverts)) return {ReloadMode::together, {all}};
+  std::ranges::stable_sort(all, {}, [&](std::size_t at) { return rank_of(nodes[at]); });
+  ReloadOrder order;
+  for (const auto at : all) order.steps.push_back({at});
+  return order;
+}
+
+std::optional<ReloadRisk> find_risk(std::span<const PlannedReload> nodes) {
+  return std::ranges::any_of(nodes, changes_adverts) ? risk_together(nodes) : risk_one_by_one(nodes);
+}
+
+std::vector<std::string> instances_without_backup(std::span<const PlannedReload> nodes, std::size_t node) {
+  std::vector<std::string> names;
+  if (const auto &checks = nodes[node].preview.checks; !checks || checks->trackers.empty()) return names;
+  for (const auto &instance : nodes[node].page.instances)
+    if (instance.is_master() && !is_anywhere_in(vrrp::State::backup, instance, nodes)) names.push_back(instance.name);
+  return names;
+}
+
+daemon::ChangedChecks checks_to_watch(std::span<const PlannedReload> nodes, const ReloadOrder &order,
+                                      std::size_t step) {
+  daemon::ChangedChecks all;
+  for (const auto &later : std::span{order.steps}.subspan(step))
+    for (const auto at : later) {
+      const auto checks = nodes[at].preview.checks.value_or(daemon::ChangedChecks{});
+      all.trackers.insert(all.trackers.end(), checks.trackers.begin(), checks.trackers.end());
+      all.servers.insert(all.servers.end(), checks.servers.begin(), checks.servers.end());
+    }
+  return all;
+}
+
+base::Duration longest_down_interval(std::span<const PlannedReload> nodes) {
+  std::chrono::duration<double> longest{0};
+  for (const auto &node : nodes)
+    for (const auto &change : node.preview.instances)
+      if (change.keeps_peers != true) longest = std::max(longest, decltype(longest){change.down_interval.value_or(0)});
+  return std::chrono::duration_cast<base::Duration>(std::min<decltype(longest)>(longest, std::chrono::hours{1}));
+}
+
+}  // namespace sempervivum::ctl

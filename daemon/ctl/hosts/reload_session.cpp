@@ -1,0 +1,51 @@
+#include "daemon/ctl/hosts/reload_session.hpp"
+
+#include <fmt/format.h>
+
+#include <cstdio>
+#include <numeric>
+#include <utility>
+
+#include "base/text.hpp"
+#include "daemon/ctl/common/client.hpp"
+#include "daemon/ctl/hosts/node_survey.hpp"
+
+namespace sempervivum::ctl {
+
+std::vector<std::size_t> ReloadSession::all_nodes() const {
+  std::vector<std::size_t> all(hosts.size());
+  std::iota(all.begin(), all.end(), 0);
+  return all;
+}
+
+std::vector<RemoteRun> ReloadSession::run_ctl(std::span<const std::size_t> nodes, std::string_view words,
+                                              base::Duration limit, RemoteShells::AtSignal at_signal) {
+  std::vector<RemoteCommand> commands;
+  for (const auto node : nodes) commands.push_back({hosts[node], as_root(ctl_command(hosts[node], invocation, words))});
+  return shells.run(commands, limit, at_signal);
+}
+
+void ReloadSession::show(std::string_view text) const {
+  if (invocation.format != Format::text) return;
+  print(text);
+  std::fflush(stdout);
+}
+
+void ReloadSession::show(std::size_t node, std::string_view text) const {
+  while (!text.empty()) show(fmt::format("{}: {}\n", hosts[node].name, base::take_field(text, '\n')));
+}
+
+void ReloadSession::stop(ClusterResult result, std::string reason) {
+  // A signal cuts the commands short, which says nothing about the nodes.
+  if (result == ClusterResult::no_answer && shells.is_interrupted()) return;
+  if (report.reasons.empty()) report.result = result;
+  report.reasons.push_back(std::move(reason));
+}
+
+bool ReloadSession::has_stopped() {
+  if (report.reasons.empty() && shells.is_interrupted())
+    stop(ClusterResult::interrupted, "The command was interrupted.");
+  return !report.reasons.empty();
+}
+
+}  // namespace sempervivum::ctl

@@ -1,0 +1,263 @@
+"""`keepalivedctl -H ... reload` over OpenSSH. lb1 is the master, and the operator types there."""
+
+import json
+import signal
+
+import pytest
+
+from lab import config, ssh_site
+from lab.daemon import CONFIG
+from lab.namespace import only_child, signal_each
+from system.support import balancer
+from system.support.ipvs_stand_in import IpvsStandIn
+from system.support.ssh_cluster import CTL, Cluster
+
+pytestmark = pytest.mark.skipif(bool(ssh_site.obstacle()), reason=str(ssh_site.obstacle()))
+VIP, OTHER_VIP = "10.9.0.100", "10.9.0.101"
+TRACK = config.block("track_script", "chk")
+
+
+def password(word):
+    return config.block("authentication", "auth_type PASS", f"auth_pass {word}")
+
+
+def check(command, *lines):
+    return config.block("vrrp_script chk", f'script "{command}"', *lines)
+
+
+def files(*lines, before="", vips=(VIP,)):
+    """Returns the function that gives the file of node 1, 2, ..."""
+    addresses = config.block("virtual_ipaddress", *(f"{vip}/24" for vip in vips))
+    return lambda number: before + config.instance(f"priority {200 - 50 * number}", "advert_int 1", *lines, addresses)
+
+
+class Site(Cluster):
+    """A cluster that works. `moves` lists what happens to the VIP from then on."""
+
+    def __init__(self, lab, binaries, file_of, count=2, **how):
+        super().__init__(lab, binaries, *["ours"] * count, binds=how.pop("binds", lambda number: {}))
+        self.hosts = ",".join(node.name for node in self.nodes)
+        self.start(*(file_of(node.number) for node in self.nodes), **how)
+        for node in self.nodes[1:]:
+            node.daemon.wait_logged("follows")
+        self.origin.wait_holds(VIP)
+        for node in self.nodes:
+            node.addresses.changes.clear()
+
+    def edit(self, file_of, nodes=None):
+        for node in nodes or self.nodes:
+            node.namespace.write(CONFIG, file_of(node.number))
+
+    def reload(self, *words, hosts=None):
+        return self.begin(hosts or self.hosts, "reload", *words).result(within=140)
+
+    def report(self, *words, hosts=None):
+        status, text = self.reload("--json", *words, hosts=hosts)
+        report = json.loads(text)
+        assert status == (0 if report["ok"] else 1), text
+        return report
+
+    def reloaded(self):
+        self.origin.lab.watch.drain()
+        return [node.name for node in self.nodes if node.daemon.logged("Reload complete")]
+
+    def moves(self):
+        self.origin.lab.watch.drain()
+        return [(node.name, change.added) for node in self.nodes for change in node.addresses.changes if change.address == VIP]
+
+
+def states(report):
+    return [node["state"] for node in report["nodes"]]
+
+
+@pytest.mark.parametrize("count", [2, 3])
+def test_a_new_vip_reaches_the_backups_first(lab, binaries, count):
+    site = Site(lab, binaries, files(), count)
+    site.edit(files(vips=(VIP, OTHER_VIP)))
+    order = ", then ".join(node.name for node in reversed(site.nodes))
+    status, text = site.reload("--dry-run")
+    assert status == 0 and f"order: {order}\n" in text and f"lb1: VI_1  {OTHER_VIP}/24 is added" in text, text
+    assert site.reloaded() == []
+    status, text = site.reload()
+    assert status == 0 and text.endswith(f"lb2: reloaded\nlb1: reloaded\nThe new file runs on {site.hosts.replace(',', ', ')}.\n"), text
+    site.origin.wait_holds(OTHER_VIP)
+    assert site.moves() == []
+
+
+@pytest.mark.parametrize("count", [2, 3])
+def test_a_new_check_that_fails_stops_at_the_first_backup_also_in_a_second_run(lab, binaries, count):
+    site = Site(lab, binaries, files(), count)
+    site.edit(files(TRACK, before=check("/bin/false")))
+    status, text = site.reload()
+    last = site.nodes[-1].name
+    assert status == 1 and f"{last} is CRITICAL with the new file" in text and f"The new file runs on {last}.\n" in text, text
+    assert site.report()["result"] == "node_critical"
+    assert site.reloaded() == [last] and site.moves() == []
+    site.edit(files(TRACK, before=check("/bin/true", "rise 2")))
+    assert site.report()["result"] == "done" and site.moves() == []
+
+
+@pytest.mark.parametrize("count", [2, 3])
+def test_a_new_password_reaches_all_nodes_together_although_a_login_is_slow(lab, binaries, count):
+    site = Site(lab, binaries, files(password("old")), count)
+    site.nodes[1].namespace.write(f"{ssh_site.HOME}/.bashrc", "echo Welcome; sleep 6\n")
+    site.edit(files(password("new")))
+    report = site.report()
+    assert (report["result"], report["mode"], states(report)) == ("done", "together", ["reloaded"] * count), report
+    assert site.moves() == []
+
+
+def test_an_edited_check_gets_the_time_to_reach_its_verdict_and_an_interrupt_says_how_far_it_got(lab, binaries):
+    site = Site(lab, binaries, files(TRACK, before=check("/bin/true", "interval 4", "fall 4")))
+    site.edit(files(TRACK, before=check("/bin/false", "interval 4", "fall 4")))
+    command = site.begin(site.hosts, "reload")
+    command.wait_output("lb2: waiting up to 90 s")
+    signal_each([only_child(command.pid)], signal.SIGINT)
+    status, text = command.result()
+    assert status == 1 and "interrupted.\nThe new file runs on lb2.\nThe new file does not run on lb1.\nNext: " in text, text
+    report = site.report()
+    assert (report["result"], report["nodes"][1]["checks"][0]["state"]) == ("node_critical", "failed"), report
+    assert site.reloaded() == ["lb2"] and site.moves() == []
+
+
+def test_maintenance_of_the_backup_does_not_hide_a_check_that_fails(lab, binaries):
+    site = Site(lab, binaries, files())
+    site.nodes[1].run(CTL, "maintenance", "on")
+    site.edit(files(TRACK, before=check("/bin/false")))
+    assert site.report()["result"] == "node_critical" and site.reloaded() == ["lb2"]
+
+
+def test_a_check_that_fails_only_on_a_master_without_a_backup_is_reported_as_an_outage(lab, binaries):
+    site = Site(lab, binaries, files())
+    site.nodes[1].run(CTL, "maintenance", "on")
+    site.edit(files(TRACK, before=check("/bin/false")), site.nodes[:1])
+    assert "lb1: warning: if a changed check fails here, none of these nodes can take over VI_1" in site.reload("--dry-run")[1]
+    status, text = site.reload()
+    assert status == 1 and f"None of these nodes holds {VIP}/24" in text and "end the maintenance" in text, text
+
+
+def test_a_warning_or_an_older_fault_stops_nothing(lab, binaries):
+    broken = config.instance("priority 10", config.block("track_interface", "down0"), config.block("virtual_ipaddress", OTHER_VIP),
+                             name="VI_2", vrid=52)
+    dynamic = config.block("global_defs", "dynamic_interfaces") + broken
+    site = Site(lab, binaries, files(before=dynamic))
+    site.edit(files(TRACK, before=check("/bin/false", "weight -10") + dynamic))
+    status, text = site.reload()
+    assert status == 0 and "lb2: warning: the check chk fails" in text and site.moves() == [], text
+    assert "lb1: warning: it is still CRITICAL: VI_2 is in fault" in text and "Next: The cluster is still not healthy" in text, text
+
+
+def test_an_edit_of_both_kinds_needs_force(lab, binaries):
+    site = Site(lab, binaries, files(password("old")))
+    site.edit(files(password("new"), TRACK, before=check("/bin/true")))
+    status, text = site.reload()
+    assert status == 1 and "No node was reloaded.\nNext: Make two edits" in text and site.reloaded() == [], text
+    assert site.report("--force")["result"] == "done" and site.moves() == []
+
+
+@pytest.mark.lengthy
+def test_a_forced_edit_that_has_lost_the_vip_can_be_taken_back_without_force(lab, binaries):
+    old = files(password("old"), TRACK, before=check("/bin/true"))
+    site = Site(lab, binaries, old)
+    site.edit(files(password("new"), TRACK, before=check("/bin/false")))
+    assert site.report("--force")["result"] == "no_master"
+    site.edit(old)
+    assert site.report()["result"] == "done"
+    site.origin.wait_holds(VIP)
+
+
+def test_nothing_changes_unless_every_node_can_take_part(lab, binaries):
+    site = Site(lab, binaries, files(password("longer_than_eight")))
+    site.edit(files(password("another_long_one")), site.nodes[:1])
+    report = site.report("--force")
+    assert (report["result"], states(report)) == ("files_conflict", ["not_reloaded", "unchanged"]), report
+    site.edit(files(password("new")))
+    assert site.report(hosts="lb1,lb2,away")["result"] == "no_answer"
+    assert site.report(hosts="lb2")["result"] == "unnamed_node"
+    site.edit(files(password("new"), "priorty 7"), site.nodes[1:])
+    status, text = site.reload("--force")
+    assert status == 1 and "did you mean `priority`" in text and "lb2 would refuse its file" in text, text
+    site.edit(files(password("new")))
+    site.rewrite_answers(site.nodes[1], r's/,"checks":\{[^}]*\}//')
+    assert site.report()["result"] == "unsupported_node"
+    assert site.reloaded() == []
+
+
+def test_nothing_changes_beside_keepalived(lab, binaries):
+    cluster = Cluster(lab, binaries, "ours", "keepalived")
+    cluster.start(files()(1), files()(2))
+    status, text, _ = cluster.ctl("lb1,lb2", "reload")
+    assert status == 1 and "lb2 runs keepalived\nNo node was reloaded.\n" in text, text
+
+
+def test_key_files_that_differ_change_nothing(lab, binaries):
+    site = Site(lab, binaries, files())
+    site.edit(files(config.block("auth_hmac", "key 1 file:/run/lab/key", "active_key 1")))
+    for node in site.nodes:
+        node.namespace.write("/run/lab/key", node.name * 12, 0o600)
+    report = site.report()
+    assert report["result"] == "files_conflict" and "auth_hmac" in report["reasons"][0], report
+    site.nodes[1].namespace.write("/run/lab/key", "lb1" * 12, 0o600)
+    assert site.report()["result"] == "done" and site.moves() == []
+
+
+@pytest.mark.lengthy
+def test_a_backup_that_was_not_named_is_reported_when_it_becomes_a_second_master(lab, binaries):
+    site = Site(lab, binaries, files(password("old")), 3)
+    site.edit(files(password("new")))
+    status, text = site.reload(hosts="lb1,lb2")
+    assert status == 1 and "lb1 is CRITICAL" in text and "10.9.0.3" in text and "a node that --hosts lacks" in text, text
+    report = site.report()
+    assert (report["result"], report["next"]) == ("done", ""), report
+    site.nodes[2].wait_lacks(VIP)
+
+
+def test_a_backup_that_dies_halfway_leaves_the_master_its_old_file(lab, binaries):
+    site = Site(lab, binaries, files())
+    site.edit(files(TRACK, before=check("/bin/sleep 60", "interval 80")))
+    command = site.begin(site.hosts, "reload")
+    command.wait_output("lb2: waiting")
+    site.nodes[1].run("ip", "link", "set", "admin", "down")
+    status, text = command.result(within=60)
+    assert status == 1 and "lb2 cannot be reached" in text and "runs on lb2.\nThe new file does not run on lb1.\n" in text, text
+    assert site.reloaded() == ["lb2"] and site.moves() == []
+
+
+def test_a_connection_that_breaks_at_the_reload_is_opened_again(lab, binaries):
+    site = Site(lab, binaries, files(password("old")))
+    site.wrap_ctl(site.nodes[1], 'if [ "$*" = "reload --json" ] && mkdir /run/lab/once; then kill -KILL 0; fi\nexec $real "$@"')
+    site.edit(files(password("new")))
+    assert site.report()["result"] == "done" and site.nodes[1].namespace.path("/run/lab/once").exists()
+
+
+@pytest.mark.parametrize("rule", ["true", '[ "${1##*/}" = keepalivedctl ]'], ids=["all", "only-keepalivedctl"])
+def test_another_user_reloads_through_sudo(lab, binaries, rule):
+    site = Site(lab, binaries, files())
+    other = site.nodes[1]
+    other.namespace.write(f"{ssh_site.BIN}/id", "#!/bin/sh\necho 1000\n", 0o755)
+    other.namespace.write(f"{ssh_site.BIN}/sudo", f'#!/bin/sh\nshift\n{rule} || exit 1\nPATH=/usr/bin:/bin\nexec "$@"\n', 0o755)
+    site.edit(files(vips=(VIP, OTHER_VIP)))
+    assert site.report()["result"] == "done"
+
+
+def test_directors_stop_at_a_check_that_empties_the_service_and_go_on_if_one_server_is_down(lab, binaries, tmp_path):
+    kernels = {}
+
+    def with_table(number):
+        (tmp_path / str(number)).mkdir()
+        kernel = kernels[number] = IpvsStandIn(tmp_path / str(number))
+        return {balancer.LIBRARY: kernel.environment["LD_PRELOAD"], balancer.KERNEL: kernel.environment["IPVS_STAND_IN"]}
+
+    def director(port, *servers):
+        probe = f"TCP_CHECK {{\n connect_port {port}\n retry 2\n delay_before_retry 1\n }}"
+        return files(before=balancer.service(f"{VIP} 80", probe, *servers))
+
+    # The nodes' sshd stands in for the real server.
+    site = Site(lab, binaries, lambda number: director(22, "172.31.2.2:80")(number), binds=with_table, prefix=balancer.PRELOADED)
+    site.edit(director(23, "172.31.2.2:80"))
+    status, text = site.reload()
+    assert status == 1 and "lb2 is CRITICAL with the new file" in text and "lost its quorum" in text, text
+    assert site.reloaded() == ["lb2"] and kernels[1].servers(f"tcp {VIP}:80") == {"172.31.2.2:80": 1}
+    site.edit(director(22, "172.31.2.2:80", "127.0.1.2:80"))
+    status, text = site.reload()
+    assert status == 0 and "lb2: warning: the check of [127.0.1.2]:tcp:80" in text and site.moves() == [], text
