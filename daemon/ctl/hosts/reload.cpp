@@ -119,6 +119,9 @@ void refuse_risk(ReloadSession &session, const ReloadRisk &risk) {
     case ReloadRisk::Kind::critical_node:
       return session.stop(ClusterResult::node_critical,
                           fmt::format("{} runs its new file already, and is CRITICAL: {}", name, risk.subject));
+    case ReloadRisk::Kind::last_holder:
+      return session.stop(ClusterResult::would_fail,
+                          fmt::format("None of these nodes can take over from {}, where {}", name, risk.subject));
   }
 }
 

@@ -53,10 +53,13 @@ bool is_new_fault(const PlannedReload &node, const vrrp::FaultChange &fault) {
   return replaced == nullptr || replaced->state != vrrp::State::fault;
 }
 
+std::string foretold_fault_text(const vrrp::FaultChange &fault) {
+  return fmt::format("{} would be in FAULT: {}", fault.name, fmt::join(fault.causes, ", "));
+}
+
 std::optional<std::string> foretold_failure(const PlannedReload &node) {
   for (const auto &fault : node.preview.faults)
-    if (is_new_fault(node, fault))
-      return fmt::format("{} would be in FAULT: {}", fault.name, fmt::join(fault.causes, ", "));
+    if (is_new_fault(node, fault)) return foretold_fault_text(fault);
   for (const auto &service : node.preview.services)
     if (service.loses_quorum) return service.service + " would lose its quorum";
   return std::nullopt;
@@ -74,6 +77,10 @@ bool is_anywhere_in(vrrp::State state, const vrrp::InstanceStatus &instance, std
     return one.state == state && one.vrid == instance.vrid && one.family == instance.family;
   };
   return std::ranges::any_of(nodes, [&](const auto &node) { return std::ranges::any_of(node.page.instances, is_it); });
+}
+
+bool is_master_without_backup(const vrrp::InstanceStatus &instance, std::span<const PlannedReload> nodes) {
+  return instance.is_master() && !is_anywhere_in(vrrp::State::backup, instance, nodes);
 }
 
 AddressSet addresses_of(const PlannedReload &node) {
@@ -152,7 +159,7 @@ double age_of_running_file(const daemon::StatusPage &page) { return page.time - 
 
 bool is_critical(const PlannedReload &node) { return node.page.health == daemon::HealthLevel::critical; }
 
-std::optional<ReloadRisk> risk_one_by_one(std::span<const PlannedReload> nodes) {
+std::optional<ReloadRisk> risk_of_critical_node(std::span<const PlannedReload> nodes) {
   for (std::size_t at = 0; at < nodes.size(); ++at) {
     const auto &page = nodes[at].page;
     const bool was_reloaded = page.reload.succeeded_at > page.daemon.started;
@@ -164,6 +171,24 @@ std::optional<ReloadRisk> risk_one_by_one(std::span<const PlannedReload> nodes) 
       return ReloadRisk{ReloadRisk::Kind::critical_node, at, page.problems.front().text};
   }
   return std::nullopt;
+}
+
+/// A node that is in FAULT or in maintenance already does not become worse, so its turn would not stop such an edit.
+std::optional<ReloadRisk> risk_to_last_holder(std::span<const PlannedReload> nodes) {
+  for (std::size_t at = 0; at < nodes.size(); ++at)
+    for (const auto &fault : nodes[at].preview.faults) {
+      const auto &instances = nodes[at].page.instances;
+      const auto running = std::ranges::find(instances, fault.was.value_or(""), &vrrp::InstanceStatus::name);
+      if (fault.change == vrrp::FaultOutcome::enters && running != instances.end() &&
+          is_master_without_backup(*running, nodes))
+        return ReloadRisk{ReloadRisk::Kind::last_holder, at, foretold_fault_text(fault)};
+    }
+  return std::nullopt;
+}
+
+std::optional<ReloadRisk> risk_one_by_one(std::span<const PlannedReload> nodes) {
+  if (auto risk = risk_of_critical_node(nodes)) return risk;
+  return risk_to_last_holder(nodes);
 }
 
 }  // namespace
@@ -188,7 +213,7 @@ std::vector<std::string> instances_without_backup(std::span<const PlannedReload>
   std::vector<std::string> names;
   if (const auto &checks = nodes[node].preview.checks; !checks || checks->trackers.empty()) return names;
   for (const auto &instance : nodes[node].page.instances)
-    if (instance.is_master() && !is_anywhere_in(vrrp::State::backup, instance, nodes)) names.push_back(instance.name);
+    if (is_master_without_backup(instance, nodes)) names.push_back(instance.name);
   return names;
 }
 

@@ -43,6 +43,8 @@ struct ReloadRisk {
     unnamed_node,
     /// A node has become CRITICAL with a file that a healthy node has yet to get, as after a stop of this command.
     critical_node,
+    /// The dry run foretells a fault of a master, and no other node could take over its VIPs.
+    last_holder,
   };
   Kind kind = Kind::mixed_edit;
   std::size_t node = 0;

@@ -136,6 +136,16 @@ def test_a_check_that_fails_only_on_a_master_without_a_backup_is_reported_as_an_
     assert status == 1 and f"None of these nodes holds {VIP}/24" in text and "end the maintenance" in text, text
 
 
+def test_a_foretold_fault_of_a_master_without_a_backup_changes_nothing(lab, binaries):
+    site = Site(lab, binaries, files())
+    site.nodes[1].run(CTL, "maintenance", "on")
+    site.origin.run("ip", "link", "add", "down0", "type", "veth")
+    site.edit(files(config.block("track_interface", "down0")), site.nodes[:1])
+    status, text = site.reload()
+    assert status == 1 and "None of these nodes can take over from lb1, where VI_1 would be in FAULT" in text, text
+    assert site.reloaded() == [] and site.moves() == []
+
+
 def test_a_warning_or_an_older_fault_stops_nothing(lab, binaries):
     broken = config.instance("priority 10", config.block("track_interface", "down0"), config.block("virtual_ipaddress", OTHER_VIP),
                              name="VI_2", vrid=52)

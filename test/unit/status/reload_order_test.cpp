@@ -119,6 +119,17 @@ TEST_CASE("a master whose trackers change is told if it has no backup") {
   CHECK(ctl::instances_without_backup(nodes, 0).empty());
 }
 
+TEST_CASE("a fault that the dry run foretells for a master needs a node that can take over") {
+  auto nodes = pair();
+  nodes[0].preview.faults = {{.name = "web", .was = "VI_1", .causes = {"eth1 is down"}}};
+  CHECK_FALSE(risk(nodes));
+  nodes[1].page.instances.front().state = vrrp::State::fault;
+  CHECK(ctl::find_risk(nodes) == ctl::ReloadRisk{Kind::last_holder, 0, "web would be in FAULT: eth1 is down"});
+  SECTION("unless the fault is uncertain") { nodes[0].preview.faults.front().change = vrrp::FaultOutcome::unknown; }
+  SECTION("unless the instance is new") { nodes[0].preview.faults.front().was.reset(); }
+  CHECK_FALSE(risk(nodes));
+}
+
 TEST_CASE("an instance in FAULT may get another VRID") {
   auto nodes = with_new_adverts(pair());
   nodes[1].preview.instances = {{.name = "VI_1", .replaces = "VI_1", .keeps_peers = false}};
