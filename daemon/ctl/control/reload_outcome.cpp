@@ -73,6 +73,8 @@ class OutcomeBuilder {
     outcome_.is_incomplete = after_.reload.at == before_.reload.at ||
                              !std::ranges::all_of(after_.processes, &daemon::ProcessReport::started);
     add_new_problems(daemon::daemon_health(before_), daemon::daemon_health(after_));
+    // A stop is no problem for `health`, but many checks stop keepalived when they fail, and then exit with 0.
+    if (after_.daemon.stopping) add_critical(daemon::ProblemKind::other, "keepalived is stopping");
     for (const auto &instance : after_.instances) add_instance(instance);
     for (auto &[key, check] : trackers_) outcome_.checks.push_back(std::move(check));
     for (const auto &service : after_.services) add_service(service);

@@ -25,10 +25,10 @@ std::string host_list(const ClusterReload &report) {
   return fmt::format("{}", fmt::join(names, ","));
 }
 
-std::string advice_for_critical_node(const ClusterReload &report) {
+/// Tells the operator to keep the new file from the nodes that do not run it, if there are any.
+std::string caution_for_waiting_nodes(const ClusterReload &report) {
   const auto waiting = nodes_in(report, {NodeState::not_reloaded});
-  const auto *remedy = "Correct the cause, or put the old files back on all nodes, and run this command again.";
-  return waiting.empty() ? remedy : fmt::format("Do not reload or restart keepalived on {}. {}", waiting, remedy);
+  return waiting.empty() ? "" : fmt::format("Do not reload or restart keepalived on {}. ", waiting);
 }
 
 std::string advice_for(const ClusterReload &report) {
@@ -50,7 +50,13 @@ std::string advice_for(const ClusterReload &report) {
     case ClusterResult::unnamed_node:
       return "Name all nodes of the cluster in --hosts, or correct the address in the file. If that router is down, or "
              "is one of these nodes under another address, --force applies the edit.";
-    case ClusterResult::node_critical: return advice_for_critical_node(report);
+    case ClusterResult::node_critical:
+      return caution_for_waiting_nodes(report) +
+             "Correct the cause, or put the old files back on all nodes, and run this command again.";
+    case ClusterResult::node_lost:
+      return caution_for_waiting_nodes(report) +
+             "The new file may be the cause, as with a check that stops keepalived. Read the log of the node that does "
+             "not answer, bring it back, and run this command again.";
     case ClusterResult::no_master:
       return "At once, end the maintenance of a healthy node. Or put the old files back on all nodes, and run this "
              "command again.";

@@ -29,10 +29,11 @@ struct NodeReload {
 };
 BOOST_DESCRIBE_STRUCT(NodeReload, (), (node, state, preview, checks, critical, still_critical))
 
-/// `planned` is the result of a dry run that has found no obstacle.
+///   planned    A dry run has found no obstacle.
+///   node_lost  A node has stopped answering after it was told to reload.
 BOOST_DEFINE_FIXED_ENUM_CLASS(ClusterResult, std::uint8_t, done, planned, no_answer, unsupported_node, file_refused,
                               files_conflict, mixed_edit, would_fail, unnamed_node, node_critical, no_master,
-                              two_masters, no_verdict, interrupted)
+                              two_masters, no_verdict, interrupted, node_lost)
 
 struct ClusterReload {
   /// All nodes run the new file, or would be reloaded.

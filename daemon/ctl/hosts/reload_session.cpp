@@ -37,7 +37,8 @@ void ReloadSession::show(std::size_t node, std::string_view text) const {
 
 void ReloadSession::stop(ClusterResult result, std::string reason) {
   // A signal cuts the commands short, which says nothing about the nodes.
-  if (result == ClusterResult::no_answer && shells.is_interrupted()) return;
+  const bool is_silence = result == ClusterResult::no_answer || result == ClusterResult::node_lost;
+  if (is_silence && shells.is_interrupted()) return;
   if (report.reasons.empty()) report.result = result;
   report.reasons.push_back(std::move(reason));
 }

@@ -41,8 +41,9 @@ std::vector<RemoteRun> run_twice_if_needed(ReloadSession &session, const Nodes &
   return runs;
 }
 
-/// Stops the session, and returns nothing, unless all nodes answer.
-std::optional<std::vector<daemon::StatusPage>> read_pages(ReloadSession &session, const Nodes &nodes) {
+/// Stops the session with `if_silent`, and returns nothing, unless all nodes answer.
+std::optional<std::vector<daemon::StatusPage>> read_pages(ReloadSession &session, const Nodes &nodes,
+                                                          ClusterResult if_silent) {
   const auto runs = run_twice_if_needed(session, nodes, "show --json", ssh_timeout, RemoteShells::AtSignal::give_up);
   std::vector<daemon::StatusPage> pages;
   for (std::size_t at = 0; at < nodes.size(); ++at) {
@@ -50,14 +51,14 @@ std::optional<std::vector<daemon::StatusPage>> read_pages(ReloadSession &session
     if (node.page)
       pages.push_back(std::move(*node.page));
     else
-      session.stop(ClusterResult::no_answer, fmt::format("{} {}", node.host.name, why_unavailable(node)));
+      session.stop(if_silent, fmt::format("{} {}", node.host.name, why_unavailable(node)));
   }
   return pages.size() == nodes.size() ? std::optional{std::move(pages)} : std::nullopt;
 }
 
 /// Shows that all connections work, just before the nodes are told to reload.
 void renew_pages(ReloadSession &session, const Nodes &nodes) {
-  auto pages = read_pages(session, nodes);
+  auto pages = read_pages(session, nodes, ClusterResult::no_answer);
   for (std::size_t at = 0; pages && at < nodes.size(); ++at) {
     const auto &page = session.planned[nodes[at]].page = std::move((*pages)[at]);
     if (const auto why = why_not_reloadable(page); !why.empty())
@@ -74,7 +75,7 @@ void reload_nodes(ReloadSession &session, const Nodes &nodes) {
     const auto reply = record::from_json<daemon::ReloadReply>(runs[at].json());
     if (!reply) {
       node.state = NodeState::unknown;
-      session.stop(ClusterResult::no_answer, fmt::format("{} has not reported the result of its reload: {}", node.node,
+      session.stop(ClusterResult::node_lost, fmt::format("{} has not reported the result of its reload: {}", node.node,
                                                          runs[at].failure_reason()));
       continue;
     }
@@ -115,7 +116,7 @@ class StepWatch {
 
   /// Returns false if a node does not answer, or a signal has arrived.
   bool update() {
-    auto pages = read_pages(session_, nodes_);
+    auto pages = read_pages(session_, nodes_, ClusterResult::node_lost);
     if (!pages) return false;
     outcomes_.clear();
     std::vector<NodeAnswer> answers;
@@ -189,7 +190,7 @@ class StepWatch {
 
 /// A node that has become CRITICAL is harmless only if another one can hold its VIPs.
 void report_lost_vips(ReloadSession &session) {
-  auto pages = read_pages(session, session.all_nodes());
+  auto pages = read_pages(session, session.all_nodes(), ClusterResult::node_lost);
   if (!pages) return;
   std::vector<NodeAnswer> answers;
   for (auto &page : *pages) answers.push_back({session.hosts[answers.size()].name, std::move(page)});

@@ -233,6 +233,16 @@ def test_a_backup_that_dies_halfway_leaves_the_master_its_old_file(lab, binaries
     assert site.reloaded() == ["lb2"] and site.moves() == []
 
 
+def test_a_check_that_stops_keepalived_does_not_reach_the_master(lab, binaries):
+    site = Site(lab, binaries, files())
+    for node in site.nodes:
+        node.namespace.write("/run/lab/stop", "#!/bin/sh\nkill $(cat /run/keepalived.pid)\n", 0o755)
+    site.edit(files(TRACK, before=check("/run/lab/stop", "user root")))
+    status, text = site.reload()
+    assert status == 1 and "Next: Do not reload or restart keepalived on lb1. " in text, text
+    assert "lb1" not in site.reloaded() and site.moves() == []
+
+
 def test_a_connection_that_breaks_at_the_reload_is_opened_again(lab, binaries):
     site = Site(lab, binaries, files(password("old")))
     site.wrap_ctl(site.nodes[1], 'if [ "$*" = "reload --json" ] && mkdir /run/lab/once; then kill -KILL 0; fi\nexec $real "$@"')

@@ -84,6 +84,12 @@ TEST_CASE("only a new critical problem counts, or a changed check that an older 
             .critical.size() == 1);
 }
 
+TEST_CASE("a daemon that stops after the reload is critical, although its check has passed") {
+  auto after = page_of("MASTER", tracking(R"("ok":true)"));
+  after.daemon.stopping = true;
+  CHECK(outcome(page_of("MASTER"), after, script_check).critical.size() == 1);
+}
+
 TEST_CASE("a renamed instance keeps its old problems") {
   const auto before = page_of("FAULT");
   auto after = before;
