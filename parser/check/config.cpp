@@ -48,14 +48,15 @@ void hide_effects_of_swallowed_keywords(const Source &source, Diagnostics &diagn
   });
 }
 
-/// In a cloud a notify script may move the address. An empty list of VIPs shows that the instance is to have some.
+/// In a cloud a notify script, or a program that reads the state, may move the address.
+/// An empty list of VIPs shows that the instance is to have some.
 bool has_purpose(const Config &config, const VrrpInstance &instance, const SettingLocator &locator) {
   if (!all_addresses(instance).empty() || instance.no_virtual_ipaddress || !instance.virtual_routes.empty() ||
       !instance.virtual_rules.empty())
     return true;
   if (locator.of(instance.span, "virtual_ipaddress").line != instance.span.line) return false;
   return has_notify_script(instance.notify) || config.global.notify_fifo.path || config.global.vrrp_notify_fifo.path ||
-         std::ranges::any_of(config.sync_groups, has_notify_script, &SyncGroup::notify);
+         config.global.dbus.enable || std::ranges::any_of(config.sync_groups, has_notify_script, &SyncGroup::notify);
 }
 
 bool is_empty(const Source &source) {

@@ -61,14 +61,15 @@ WITHOUT_VIP = re.sub(r"virtual_ipaddress \{.*?\}", "#", FILE, flags=re.DOTALL)
     (WITHOUT_VIP, 1),
     (WITHOUT_VIP.replace("#", "no_virtual_ipaddress"), 0),
     (WITHOUT_VIP.replace("#", "notify_master /bin/true"), 0),
+    ("global_defs {\nenable_dbus\n}\n" + WITHOUT_VIP, 0),
     (WITHOUT_VIP.replace("#", "virtual_routes {\n10.1.0.0/16 dev eth0\n}"), 0),
     (FILE.replace("virtual_ipaddress", "virtual_ipaddress_excluded"), 0),
     ("static_ipaddress {\n192.0.2.9/24 dev eth0\n}\n", 0),
     ("bfd_instance peer {\nneighbor_ip 192.0.2.2\n}\n", 0),
     ("virtual_server 192.0.2.1 80 {\nreal_server 192.0.2.8 80 {\n}\n}\n", 0),
     ("include conf.d/*.conf\n", 0)],
-    ids=["empty", "globals", "empty-list", "empty-list-and-notify", "no-list", "intended", "cloud", "routes", "excluded",
-         "static", "bfd", "director", "include"])
+    ids=["empty", "globals", "empty-list", "empty-list-and-notify", "no-list", "intended", "cloud", "dbus", "routes",
+         "excluded", "static", "bfd", "director", "include"])
 def test_the_line_for_ansible_fails_for_a_file_that_serves_nothing(host, text, status):
     got, output = run(host, shown("validate") % "new.conf", new=text)
     assert got == status and ("has no VIP and no virtual server" in output) == bool(status), output
