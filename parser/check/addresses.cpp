@@ -20,10 +20,12 @@ void check_family(const VrrpInstance &instance, Diagnostics &diagnostics) {
   const auto family = deduced_family(instance);
   for (const auto &address : instance.virtual_ipaddress)
     if (address.prefix.address.family() != family)
-      diagnostics.add(FindingId::address_family, address.span,
-                      fmt::format("{} has a different address family from the first virtual address and is ignored",
-                                  address.prefix.address.to_string()),
-                      "move it to `virtual_ipaddress_excluded` or to an instance of its own");
+      diagnostics
+          .add(FindingId::address_family, address.span,
+               fmt::format("{} has a different address family from the first virtual address and is ignored",
+                           address.prefix.address.to_string()),
+               "move it to `virtual_ipaddress_excluded` or to an instance of its own")
+          .cautions = Cautions{.checks = address.dev && !address.no_track};
   for (const auto &peer : instance.unicast_peer)
     if (peer.address.family() != family)
       diagnostics.add(FindingId::address_family, peer.span,
@@ -194,7 +196,8 @@ void check_authentication(const Config &config, const SettingLocator &locator, D
       diagnostics
           .add(FindingId::long_password, authentication->password_span,
                fmt::format("({}) only the first 8 characters of auth_pass are used", instance.name),
-               "cut it to its first 8 characters, which changes nothing in the adverts")
+               fmt::format("cut it to its first 8 characters{}, which changes nothing in the adverts",
+                           authentication->password.starts_with('\'') ? " including the single quote" : ""))
           .implied = !authentication->type;
     if (overruled && strict) continue;  // reported with the other settings that strict mode overrides
     if (overruled && version_3)

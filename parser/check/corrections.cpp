@@ -245,8 +245,26 @@ class Corrections {
     return marks;
   }
 
+  /// The statements between `/*` and `*/` are read, and the correction makes them comments.
+  Cautions of_block_comment(std::uint32_t line) const {
+    Cautions marks;
+    const auto end = std::min(lines_.size(), line + max_examined_lines);
+    for (auto at = line + 1; at < end && lines_[at - 1].text.find("*/") == std::string_view::npos; ++at)
+      if (!lines_[at].hidden) marks |= of_line(at);
+    return marks;
+  }
+
+  /// A word that resembles no keyword may be the author's name for any setting of its block.
+  bool may_mean_any_setting(const Finding &finding) const {
+    const auto word = first_word(lines_[finding.span.line].text);
+    return finding.id == FindingId::unknown_keyword && finding.meant.empty() &&
+           places_[finding.span.line].block != nullptr && line_advice(word).empty();
+  }
+
   Cautions of_keyword(const Finding &finding) const {
     const auto line = finding.span.line;
+    if (lines_[line].text.starts_with("/*")) return of_block_comment(line);
+    if (may_mean_any_setting(finding)) return of_anything_at(line) | of_block(line);
     return of_line(line) | of_block(line) | marks_of_word(finding.meant, table_at(places_[line]));
   }
 

@@ -308,6 +308,24 @@ TEST_CASE("the findings about a slip in a marked keyword have the cautions for i
   }
 }
 
+TEST_CASE("a finding has the cautions for a correction that its line does not name") {
+  const auto [slot, lines, corrected_slot, corrected] =
+      GENERATE(table<std::string, std::string, std::string, std::string>({
+          {"instance", "advertise_interval 2", "instance", "advert_int 2"},
+          {"instance", "peers { ; 192.0.2.2 ; }", "instance", unicast.text},
+          {"global", "multicast_group 224.0.0.19", "global", "vrrp_mcast_group4 224.0.0.19"},
+          {"instance", "/* ; " + password.text + " ; */", "instance", "# no password"},
+          {"instance", "/* for later ; track_interface { ; eth2 ; } ; garp_master_delay 1 */", "instance", "# later"},
+          {"check", "port_to_connect 81", "check", "connect_port 81"},
+          {"vip", "2001:db8::9/64 dev eth2", "instance", "virtual_ipaddress_excluded { ; 2001:db8::9/64 dev eth2 ; }"},
+      }));
+  CAPTURE(lines);
+  const Node wrong{file_with({{slot, lines}})};
+  const auto harm = harm_of(wrong, {file_with({{corrected_slot, corrected}})});
+  REQUIRE((harm.splits || harm.changes_check));
+  demand_cautions(harm, parse::rendered(wrong.load()));
+}
+
 TEST_CASE("every marked keyword has an example for the slips") {
   for (const auto *table : all_keyword_tables())
     for (const auto &row : table->rows) {
