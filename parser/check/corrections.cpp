@@ -254,7 +254,7 @@ class Corrections {
     return marks;
   }
 
-  /// A word that resembles no keyword may be the author's name for any setting of its block.
+  /// A word that is no slip in a keyword may be the author's name for any setting of its block.
   bool may_mean_any_setting(const Finding &finding) const {
     const auto word = first_word(lines_[finding.span.line].text);
     return finding.id == FindingId::unknown_keyword && finding.meant.empty() &&

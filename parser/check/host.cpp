@@ -14,6 +14,7 @@
 #include "parser/grammar/characters.hpp"
 #include "parser/model/commands.hpp"
 #include "parser/schema/command_secrets.hpp"
+#include "parser/schema/suggest.hpp"
 
 namespace sempervivum::parser {
 
@@ -300,7 +301,7 @@ class NetworkCheck {
   }
 
   static std::string advice(const std::string &name, const std::string &primary, Use use) {
-    if (primary.empty()) return "name an existing one, or set dynamic_interfaces in global_defs";
+    if (primary.empty()) return value_advice(name, "name an existing one, or set dynamic_interfaces in global_defs");
     if (name.find(':') == std::string::npos)
       return fmt::format("it is an alternative name of {0}; write `{0}`", primary);
     if (use == Use::address)

@@ -268,7 +268,7 @@ std::string option_advice(std::string_view word, std::span<const std::string_vie
 std::string line_advice(std::string_view word) {
   if (word.starts_with("<<<<<<<") || word.starts_with("=======") || word.starts_with(">>>>>>>"))
     return "this is left over from a merge: keep one of the two versions, and remove the markers";
-  if (begins_foreign_comment(word) || word.starts_with("--") || word.starts_with(';'))
+  if (begins_foreign_comment(word) || word == "*/" || word.starts_with("--") || word.starts_with(';'))
     return "a comment begins with `#` or `!`";
   if (word.ends_with(';')) return "remove the `;`: a statement ends with its line";
   if (word.find('=') != std::string_view::npos && !word.starts_with('$')) return std::string{assignment_advice};
@@ -292,6 +292,25 @@ KeywordAdvice spelling_advice(const KeywordTable &table, std::string_view word) 
   if (const auto *row = find_keyword(table, meant); row && (row->deprecated || row->discouraged))
     help += " That is deprecated: " + successor_advice(*row);
   return {std::move(help), meant, false};
+}
+
+/// Returns the keyword of this table for which people guess another name, or null. The nearest spelling of such a name,
+/// or the block that has it, is a different setting.
+const Keyword *find_by_guessed_name(const KeywordTable &table, std::string_view word) {
+  constexpr auto guesses = std::to_array<std::pair<std::string_view, std::string_view>>({
+      {"interval", "advert_int"},
+      {"advert_interval", "advert_int"},
+      {"unicast_dst_ip", "unicast_peer"},
+      {"HTTP_CHECK", "HTTP_GET"},
+      {"HTTPS_CHECK", "SSL_GET"},
+      {"SSL_CHECK", "SSL_GET"},
+      {"port", "connect_port"},
+      {"timeout", "connect_timeout"},
+      {"script", "misc_path"},
+  });
+  for (const auto &[guess, keyword] : guesses)
+    if (guess == word) return find_keyword(table, keyword);
+  return nullptr;
 }
 
 /// Names the blocks that have this keyword; empty if there are more than three.
@@ -357,6 +376,10 @@ KeywordAdvice advise_on_keyword(const KeywordTable &table, std::string_view stat
   const auto *variant = table.title.empty() ? nullptr : find_prefix_variant(table, word);
   if (variant) return {fmt::format("within {} it is `{}`", table.title, variant->name), variant->name, true};
   auto advice = spelling_advice(table, word);
+  if (const auto *row = find_by_guessed_name(table, word))
+    return {fmt::format("the keyword for that is `{}`", row->name),
+            {},
+            advice.help.empty() && !blocks_with_keyword(word).empty()};
   if (advice.help.empty()) advice.help = line_advice(word);
   if (word.ends_with('\\')) advice.help = "a backslash continues a line only in a `$NAME=` definition";
   if (!advice.help.empty()) return advice;
