@@ -5,6 +5,7 @@
 
 #include "advice_cases.hpp"
 #include "catch.hpp"
+#include "parser/schema/schema.hpp"
 #include "vrrp/simulation/cluster_plan.hpp"
 #include "vrrp/simulation/node.hpp"
 
