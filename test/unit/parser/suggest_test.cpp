@@ -103,6 +103,15 @@ TEST_CASE("a keyword with a blank in it is named, and only its secret value is h
   CHECK(text.find("sesame") == text.npos);
 }
 
+TEST_CASE("the help fits a guessed keyword, the end of a C comment, and a long password in single quotes") {
+  const auto [conf, help] = GENERATE(table<std::string, std::string>({
+      {parse::instance("unicast_dst_ip 192.0.2.2"), "the keyword for that is `unicast_peer`"},
+      {parse::instance("*/"), "a comment begins with `#` or `!`"},
+      {parse::instance("authentication {\nauth_type PASS\nauth_pass 'sesame123'\n}"), "including the single quote"},
+  }));
+  CHECK_THAT(parse::rendered(parse::text(conf)), Catch::Contains(help));
+}
+
 TEST_CASE("the second half of a keyword is not reported as a word to remove") {
   CHECK(parse::findings(parse::text(parse::instance("preempt delay 5"))) == std::vector<std::string>{"split-keyword"});
 }

@@ -185,11 +185,13 @@ TEST_CASE("a node that an earlier reload has left critical keeps the edit from t
 
 TEST_CASE("the last lines name the file of each node, and urge haste if the adverts differ") {
   using enum ctl::NodeState;
-  ctl::ClusterReload report{.result = ctl::ClusterResult::node_lost,
+  ctl::ClusterReload report{.result = ctl::ClusterResult::no_answer,
                             .mode = ReloadMode::one_by_one,
                             .nodes = {{"a", not_reloaded}, {"b", reloaded}, {"c", unknown}}};
   CHECK(ctl::closing_text(report) ==
         "The new file runs on b.\nThe new file does not run on a.\nIt is unknown which file runs on c.\n");
+  CHECK_THAT(ctl::next_step(report), Catch::Contains("run this command again"));
+  report.result = ctl::ClusterResult::node_lost;
   CHECK_THAT(ctl::next_step(report), Catch::StartsWith("Do not reload or restart keepalived on a. "));
   report.mode = ReloadMode::together;
   CHECK_THAT(ctl::next_step(report), Catch::Contains("At once, run 'keepalivedctl reload' on a, c,"));
