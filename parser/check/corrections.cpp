@@ -235,26 +235,29 @@ class Corrections {
     return marks;
   }
 
+  /// Returns the marks of the lines from `begin` up to `end`.
+  Cautions of_lines(std::uint32_t begin, std::uint32_t end) const {
+    Cautions marks;
+    for (auto at = begin; at < end; ++at)
+      if (!lines_[at].hidden) marks |= of_line(at);
+    return marks;
+  }
+
   /// Returns the marks of the lines in the block that follows this line, if there is one.
   Cautions of_block(std::uint32_t line) const {
-    Cautions marks;
-    if (line + 1 >= lines_.size() || lines_[line + 1].text != "{") return marks;
-    const auto end = closing_line(line, std::min(lines_.size(), line + max_examined_lines));
-    for (auto at = line + 1; at < end; ++at)
-      if (!lines_[at].hidden) marks |= of_line(at);
-    return marks;
+    if (line + 1 >= lines_.size() || lines_[line + 1].text != "{") return {};
+    return of_lines(line + 1, closing_line(line, std::min(lines_.size(), line + max_examined_lines)));
   }
 
-  /// The statements between `/*` and `*/` are read, and the correction makes them comments.
+  /// The daemon obeys the statements between `/*` and `*/`, so turning them into a real comment removes them.
   Cautions of_block_comment(std::uint32_t line) const {
-    Cautions marks;
-    const auto end = std::min(lines_.size(), line + max_examined_lines);
-    for (auto at = line + 1; at < end && lines_[at - 1].text.find("*/") == std::string_view::npos; ++at)
-      if (!lines_[at].hidden) marks |= of_line(at);
-    return marks;
+    const auto limit = std::min(lines_.size(), line + max_examined_lines);
+    auto last = line;
+    while (last + 1 < limit && lines_[last].text.find("*/") == std::string_view::npos) ++last;
+    return of_lines(line + 1, last + 1);
   }
 
-  /// A word that is no slip in a keyword may be the author's name for any setting of its block.
+  /// An unknown keyword that is not a misspelling of a known one may stand for any setting of its block.
   bool may_mean_any_setting(const Finding &finding) const {
     const auto word = first_word(lines_[finding.span.line].text);
     return finding.id == FindingId::unknown_keyword && finding.meant.empty() &&

@@ -294,8 +294,8 @@ KeywordAdvice spelling_advice(const KeywordTable &table, std::string_view word) 
   return {std::move(help), meant, false};
 }
 
-/// Returns the keyword of this table for which people guess another name, or null. The nearest spelling of such a name,
-/// or the block that has it, is a different setting.
+/// Returns the keyword of this table that people mean by a name that they have guessed, or null. The usual hints would
+/// mislead for these names: the nearest spelling of HTTP_CHECK is SMTP_CHECK, and `timeout` belongs in vrrp_script.
 const Keyword *find_by_guessed_name(const KeywordTable &table, std::string_view word) {
   constexpr auto guesses = std::to_array<std::pair<std::string_view, std::string_view>>({
       {"interval", "advert_int"},
@@ -376,10 +376,11 @@ KeywordAdvice advise_on_keyword(const KeywordTable &table, std::string_view stat
   const auto *variant = table.title.empty() ? nullptr : find_prefix_variant(table, word);
   if (variant) return {fmt::format("within {} it is `{}`", table.title, variant->name), variant->name, true};
   auto advice = spelling_advice(table, word);
-  if (const auto *row = find_by_guessed_name(table, word))
-    return {fmt::format("the keyword for that is `{}`", row->name),
-            {},
-            advice.help.empty() && !blocks_with_keyword(word).empty()};
+  if (const auto *row = find_by_guessed_name(table, word)) {
+    const bool is_misplaced = advice.help.empty() && !blocks_with_keyword(word).empty();
+    // `meant` stays empty, because it would make a reload refuse the file as one with a typo in that keyword.
+    return {fmt::format("the keyword for that is `{}`", row->name), {}, is_misplaced};
+  }
   if (advice.help.empty()) advice.help = line_advice(word);
   if (word.ends_with('\\')) advice.help = "a backslash continues a line only in a `$NAME=` definition";
   if (!advice.help.empty()) return advice;

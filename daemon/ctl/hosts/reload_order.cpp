@@ -38,8 +38,8 @@ auto rank_of(const PlannedReload &node) {
   return std::tuple{std::ranges::count_if(instances, &vrrp::InstanceStatus::is_master), has_edit(node), priorities};
 }
 
-const vrrp::InstanceStatus *running_instance(const PlannedReload &node, const daemon::InstancePreview &change) {
-  const auto found = std::ranges::find(node.page.instances, former_name(change), &vrrp::InstanceStatus::name);
+const vrrp::InstanceStatus *running_instance(const PlannedReload &node, const std::string &name) {
+  const auto found = std::ranges::find(node.page.instances, name, &vrrp::InstanceStatus::name);
   return found == node.page.instances.end() ? nullptr : &*found;
 }
 
@@ -49,7 +49,7 @@ bool is_new_fault(const PlannedReload &node, const vrrp::FaultChange &fault) {
   const auto &changes = node.preview.instances;
   const auto change =
       std::ranges::find_if(changes, [&](const auto &one) { return one.name == fault.name && one.replaces; });
-  const auto *replaced = change == changes.end() ? nullptr : running_instance(node, *change);
+  const auto *replaced = change == changes.end() ? nullptr : running_instance(node, former_name(*change));
   return replaced == nullptr || replaced->state != vrrp::State::fault;
 }
 
@@ -104,7 +104,7 @@ class UnnamedRouters {
 
   std::optional<base::IpAddress> find(std::size_t node) const {
     for (const auto &change : nodes_[node].preview.instances) {
-      const auto *running = running_instance(nodes_[node], change);
+      const auto *running = running_instance(nodes_[node], former_name(change));
       if (change.keeps_peers == true || running == nullptr) continue;
       if (const auto master = running->known_master(); master && !is_named(master->address) && !has_master(*running))
         return master->address;
@@ -173,14 +173,13 @@ std::optional<ReloadRisk> risk_of_critical_node(std::span<const PlannedReload> n
   return std::nullopt;
 }
 
-/// A node that is in FAULT or in maintenance already does not become worse, so its turn would not stop such an edit.
+/// Finds a master that the edit would put into FAULT while it has no backup. Reloading the other nodes first would not
+/// reveal that: they are in FAULT or in maintenance already, so they get no new critical problem.
 std::optional<ReloadRisk> risk_to_last_holder(std::span<const PlannedReload> nodes) {
   for (std::size_t at = 0; at < nodes.size(); ++at)
     for (const auto &fault : nodes[at].preview.faults) {
-      const auto &instances = nodes[at].page.instances;
-      const auto running = std::ranges::find(instances, fault.was.value_or(""), &vrrp::InstanceStatus::name);
-      if (fault.change == vrrp::FaultOutcome::enters && running != instances.end() &&
-          is_master_without_backup(*running, nodes))
+      const auto *running = running_instance(nodes[at], fault.was.value_or(""));
+      if (fault.change == vrrp::FaultOutcome::enters && running != nullptr && is_master_without_backup(*running, nodes))
         return ReloadRisk{ReloadRisk::Kind::last_holder, at, foretold_fault_text(fault)};
     }
   return std::nullopt;
