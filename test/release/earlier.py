@@ -10,7 +10,7 @@ from release.systems import own_suite
 from vm import machine
 from vm.debian_package import make_package
 
-RELEASES = ("0b6755f", "55b95fae", "8759a178", "e68f3e69", "29af0241", "751dd624")
+RELEASES = ("0b6755f", "55b95fae", "8759a178", "e68f3e69", "29af0241", "751dd624", "5225c69d")
 
 
 def build_earlier_package(commit, sources):
