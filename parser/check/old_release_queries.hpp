@@ -1,4 +1,4 @@
-/// The queries of which the conditions in old_releases.cpp are made.
+/// The queries of which the conditions in old_release_conditions.cpp are made.
 #pragma once
 
 #include <string>
