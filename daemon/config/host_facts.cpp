@@ -210,8 +210,13 @@ parser::ScriptFacts ThisHost::script(const parser::Command &command, const parse
   const auto fallback = user || command.run_as ? std::nullopt : security.user(std::nullopt);
   const bool runs_for_root = !checked.command && fallback && fallback->user == system_.self().user &&
                              security.check(command, parser::Identity{"root", {}}).command;
-  return {verdict_of(checked.problem),    checked.reason, checked.interpreter,
-          checked.disabled_by_keepalived, lacks_bash,     runs_for_root};
+  return {verdict_of(checked.problem),
+          checked.reason,
+          checked.interpreter,
+          checked.disabled_by_keepalived,
+          lacks_bash,
+          runs_for_root,
+          checked.command ? checked.command->path : ""};
 }
 
 }  // namespace sempervivum::daemon

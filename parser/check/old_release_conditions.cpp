@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <set>
+#include <utility>
 
 #include "parser/check/shell_syntax.hpp"
 #include "parser/check/tracked.hpp"
@@ -29,6 +30,13 @@ bool is_unknown_program(const File &file, const WrittenCommand &one) {
 bool is_mistaken_for_path(const File &file, const WrittenCommand &one) {
   return !one.has_path() && one.line.find('/') != std::string::npos && !is_redirection_command(one.command.argv) &&
          !is_unknown_program(file, one);
+}
+
+/// Debian's pidof is a link to killall5 in another directory, which acts by the name that it is run under.
+bool runs_pidof_as_killall5(const File &file, const Script &script) {
+  if (file.host == nullptr || !script.script || !("/" + script.script->argv.front()).ends_with("/pidof")) return false;
+  const auto facts = file.host->script(*script.script, script.user ? &*script.user : nullptr, file.config.global);
+  return !facts.disabled_by_keepalived && facts.program.ends_with("/killall5");
 }
 
 /// Returns the lines without a weight by which an address owner or a member of a sync group tracks this kind.
@@ -60,7 +68,57 @@ Spans dropped_trackers(const File &file, auto test) {
   return spans;
 }
 
+/// Knows the keywords that start a check or a script, with the first release that has them in their block.
+bool is_newer_keyword(const File &file, const WrittenStatement &one) {
+  struct Keyword {
+    std::string_view block, name;
+    Release first;
+  };
+  static constexpr auto keywords = std::to_array<Keyword>({
+      {"real_server", "DNS_CHECK", {1, 3, 0}},
+      {"vrrp_script", "init_fail", {1, 3, 2}},
+      {"global_defs", "notify_fifo", {1, 3, 6}},
+      {"global_defs", "vrrp_notify_fifo", {1, 3, 6}},
+      {"global_defs", "lvs_notify_fifo", {1, 3, 6}},
+      {"vrrp_sync_group", "track_script", {2, 0, 0}},
+      {"vrrp_sync_group", "track_interface", {2, 0, 0}},
+      {"vrrp_sync_group", "track_file", {2, 0, 0}},
+      {"vrrp_sync_group", "track_bfd", {2, 0, 0}},
+      {"vrrp_instance", "track_file", {2, 0, 0}},
+      {"vrrp_instance", "track_bfd", {2, 0, 0}},
+      {"real_server", "BFD_CHECK", {2, 0, 0}},
+      {"vrrp_instance", "notify_master_rx_lower_pri", {2, 0, 6}},
+      {"url", "regex", {2, 0, 7}},
+      {"vrrp_sync_group", "track_process", {2, 0, 11}},
+      {"vrrp_instance", "track_process", {2, 0, 11}},
+      {"real_server", "UDP_CHECK", {2, 1, 0}},
+      {"real_server", "PING_CHECK", {2, 1, 0}},
+      {"real_server", "FILE_CHECK", {2, 1, 0}},
+      {"global_defs", "startup_script", {2, 1, 0}},
+      {"global_defs", "shutdown_script", {2, 1, 0}},
+  });
+  return std::ranges::any_of(keywords, [&](const Keyword &keyword) {
+    return keyword.name == one.keyword && keyword.block == one.block && file.replaced.release < keyword.first;
+  });
+}
+
+/// Returns whether an instance sends to the group that global_defs names for this family, in place of VRRP's own.
+bool uses_other_global_group(const File &file, base::Family family) {
+  return global_group(file.config.global, family) != global_group({}, family) &&
+         std::ranges::any_of(file.config.instances, [&](const VrrpInstance &one) {
+           return one.unicast_peer.empty() && !one.mcast_dst_ip && deduced_family(one) == family;
+         });
+}
+
+bool inherits_version_3(const File &file, const VrrpInstance &one) {
+  return !one.version && is_version_3_over_ipv4(file, one);
+}
+
 bool changes_adverts(const File &file, const WrittenStatement &one) {
+  if (one.keyword == "vrrp_mcast_group4") return uses_other_global_group(file, base::Family::ipv4);
+  if (one.keyword == "vrrp_mcast_group6") return uses_other_global_group(file, base::Family::ipv6);
+  if (one.keyword == "vrrp_version")
+    return std::ranges::any_of(file.config.instances, [&](const auto &each) { return inherits_version_3(file, each); });
   if (one.keyword == "advert_int") return first_value(file, one) != "1";
   if (one.keyword == "version")
     return (first_value(file, one) == "3") != (file.config.global.vrrp_version == VrrpVersion::v3);
@@ -104,15 +162,14 @@ Spans version_3(const File &file) {
 }
 
 Spans inherited_version_3(const File &file) {
-  return instances_where(file, "version",
-                         [&](const auto &one) { return !one.version && is_version_3_over_ipv4(file, one); });
+  return instances_where(file, "version", [&](const auto &one) { return inherits_version_3(file, one); });
 }
 
+/// The old checksum of a unicast advert covers the group too.
 Spans version_3_in_other_group(const File &file) {
   constexpr auto ipv4 = base::Family::ipv4;
-  const bool is_used = std::ranges::any_of(file.config.instances, [&](const auto &one) {
-    return one.unicast_peer.empty() && is_version_3_over_ipv4(file, one);
-  });
+  const bool is_used =
+      std::ranges::any_of(file.config.instances, [&](const auto &one) { return is_version_3_over_ipv4(file, one); });
   if (!is_used || global_group(file.config.global, ipv4) == global_group({}, ipv4)) return {};
   return {file.locator.anywhere("global_defs", "vrrp_mcast_group4")};
 }
@@ -158,6 +215,15 @@ Spans blocked_vips_without_chain(const File &file) {
 
 Spans refused_vips(const File &file) {
   return instances_where(file, "no_accept", [](const auto &one) { return one.no_accept && !is_owner(one); });
+}
+
+Spans vips_beside_vmac(const File &file) {
+  Spans spans;
+  for (const auto &one : file.config.instances)
+    for (const auto *vip : all_addresses(one))
+      if (one.use_vmac && vip->dev && vip->dev == one.interface && vip->prefix.address.family() == deduced_family(one))
+        spans.push_back(vip->span);
+  return spans;
 }
 
 Spans foreign_sources(const File &file) { return findings_about(file, FindingId::foreign_source, "unicast_src_ip"); }
@@ -240,6 +306,28 @@ Spans check_scripts(const File &file) {
   return commands_where(file, [](const auto &one) { return one.role == CommandRole::tracker; });
 }
 
+Spans scripts_with_warm_up(const File &file) {
+  const auto tracked = tracked_script_names(file.config);
+  Spans spans;
+  for (const auto &script : file.config.scripts)
+    if (script.init_fail && script.rise > 1U && tracked.contains(script.name))
+      spans.push_back(file.locator.of(script.span, "init_fail"));
+  return spans;
+}
+
+/// Without a weight, a check that always fails keeps every node in FAULT, so no running site has one.
+Spans weighted_checks_by_pidof(const File &file) {
+  const TrackedObjects objects{file.config};
+  std::set<std::string_view> weighted;
+  for (const auto &one : file.config.instances)
+    for (const auto &tracked : objects.of(one))
+      if (tracked.kind == Tracked::Kind::script && tracked.weight.value != 0) weighted.insert(tracked.name());
+  Spans spans;
+  for (const auto &script : file.config.scripts)
+    if (weighted.erase(script.name) > 0 && runs_pidof_as_killall5(file, script)) spans.push_back(script.script->span);
+  return spans;
+}
+
 Spans commands_without_umask(const File &file) {
   return commands_where(
       file, [&](const auto &one) { return !file.config.global.umask && !is_redirection_command(one.command.argv); });
@@ -283,56 +371,39 @@ Spans misread_braces(const File &file) {
   });
 }
 
-/// The block of `track_script{` ends its instance. That of `track_script { chk }` ends with the next block.
+/// The block of `track_script{` ends its instance. That of `track_script { chk }` ends with the next block. The same
+/// holds in global_defs, and `global_defs{` is not read at all.
 Spans advert_settings_after_misread_braces(const File &file) {
-  bool has_instance_ended = false;
+  bool has_outer_block_ended = false;
   bool is_block_open = false;
+  bool shares_line_with_brace = false;
   return statements_where(file, [&](const WrittenStatement &one) {
     if (one.block.empty()) {
-      has_instance_ended = false;
+      has_outer_block_ended = one.keyword == "global_defs" && one.has_joined_brace;
       is_block_open = false;
+      shares_line_with_brace = one.has_text_after_brace;
     }
-    if (one.block != "vrrp_instance") return false;
-    has_instance_ended = has_instance_ended || one.has_joined_brace;
-    const bool is_lost = has_instance_ended || is_block_open || one.has_text_after_brace;
+    if (one.block != "vrrp_instance" && one.block != "global_defs") return false;
+    has_outer_block_ended = has_outer_block_ended || one.has_joined_brace;
+    const bool is_lost = std::exchange(shares_line_with_brace, false) || has_outer_block_ended || is_block_open ||
+                         one.has_text_after_brace;
     if (one.has_block) is_block_open = one.has_text_after_brace;
     return is_lost && changes_adverts(file, one);
   });
 }
 
-/// The keywords that start a check or a script, with the first release that knows them in their block.
 Spans newer_keywords(const File &file) {
-  struct Keyword {
-    std::string_view block, name;
-    Release first;
-  };
-  static constexpr auto keywords = std::to_array<Keyword>({
-      {"real_server", "DNS_CHECK", {1, 3, 0}},
-      {"vrrp_script", "init_fail", {1, 3, 2}},
-      {"global_defs", "notify_fifo", {1, 3, 6}},
-      {"global_defs", "vrrp_notify_fifo", {1, 3, 6}},
-      {"global_defs", "lvs_notify_fifo", {1, 3, 6}},
-      {"vrrp_sync_group", "track_script", {2, 0, 0}},
-      {"vrrp_sync_group", "track_interface", {2, 0, 0}},
-      {"vrrp_sync_group", "track_file", {2, 0, 0}},
-      {"vrrp_sync_group", "track_bfd", {2, 0, 0}},
-      {"vrrp_instance", "track_file", {2, 0, 0}},
-      {"vrrp_instance", "track_bfd", {2, 0, 0}},
-      {"real_server", "BFD_CHECK", {2, 0, 0}},
-      {"vrrp_instance", "notify_master_rx_lower_pri", {2, 0, 6}},
-      {"url", "regex", {2, 0, 7}},
-      {"vrrp_sync_group", "track_process", {2, 0, 11}},
-      {"vrrp_instance", "track_process", {2, 0, 11}},
-      {"real_server", "UDP_CHECK", {2, 1, 0}},
-      {"real_server", "PING_CHECK", {2, 1, 0}},
-      {"real_server", "FILE_CHECK", {2, 1, 0}},
-      {"global_defs", "startup_script", {2, 1, 0}},
-      {"global_defs", "shutdown_script", {2, 1, 0}},
-  });
+  return statements_where(file, [&](const WrittenStatement &one) { return is_newer_keyword(file, one); });
+}
+
+/// The closing brace of an unknown block ends its instance.
+Spans advert_settings_after_newer_blocks(const File &file) {
+  bool has_instance_ended = false;
   return statements_where(file, [&](const WrittenStatement &one) {
-    return std::ranges::any_of(keywords, [&](const Keyword &keyword) {
-      return keyword.name == one.keyword && keyword.block == one.block && file.replaced.release < keyword.first;
-    });
+    if (one.block.empty()) has_instance_ended = false;
+    if (one.block != "vrrp_instance") return false;
+    has_instance_ended = has_instance_ended || (one.has_block && is_newer_keyword(file, one));
+    return has_instance_ended && changes_adverts(file, one);
   });
 }
 

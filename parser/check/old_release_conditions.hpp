@@ -21,6 +21,7 @@ Spans strictly_blocked_vips(const File &file);
 Spans blocked_vips(const File &file);
 Spans blocked_vips_without_chain(const File &file);
 Spans refused_vips(const File &file);
+Spans vips_beside_vmac(const File &file);
 Spans foreign_sources(const File &file);
 Spans missing_links(const File &file);
 Spans untracked_links(const File &file);
@@ -38,6 +39,8 @@ Spans notifications_without_path(const File &file);
 Spans notify_with_arguments(const File &file);
 Spans general_notifications(const File &file);
 Spans check_scripts(const File &file);
+Spans scripts_with_warm_up(const File &file);
+Spans weighted_checks_by_pidof(const File &file);
 Spans commands_without_umask(const File &file);
 Spans notified_initial_masters(const File &file);
 Spans scripts_at_fixed_priority(const File &file);
@@ -50,6 +53,7 @@ Spans weighted_in_groups_of_one(const File &file);
 Spans misread_braces(const File &file);
 Spans advert_settings_after_misread_braces(const File &file);
 Spans newer_keywords(const File &file);
+Spans advert_settings_after_newer_blocks(const File &file);
 Spans other_file(const File &file);
 
 // Conditions on virtual servers.

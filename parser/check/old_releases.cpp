@@ -55,6 +55,11 @@ constexpr Change ignored_tracker{"ignores this line at priority 255 and in a mem
                                  "make sure that it passes on each node, or remove the line"};
 constexpr Change ignored_group{"ignores a sync group of one instance, so this check counts with its weight",
                                "the check is ignored, and moves no VIP", "remove the vrrp_sync_group"};
+constexpr Change failing_pidof{
+    "runs this host's pidof as killall5, so this check always fails",
+    "it passes, and the node that is switched first may take the VIP",
+    "check with `/usr/bin/pgrep -x NAME`, where NAME is what `ps -e` shows; reload the master "
+    "first, because the change raises the node's priority"};
 constexpr Change ignored_weight{"ignores `weight 0`, and gives this server clients", "the server gets none",
                                 "write `weight 1`, or remove the server"};
 
@@ -90,6 +95,10 @@ constexpr auto rules = std::to_array<SwitchRule>({
      {"does not read this setting, because a `{` here or above has no blank before it, or text after it",
       "it changes this node's adverts, and the nodes no longer elect one master",
       "correct the braces"}},
+    {oldest, {2, 0, 11}, advert_settings_after_newer_blocks, splits,
+     {"does not read this setting, because a block above that it does not know ends the instance",
+      "it changes this node's adverts, and the nodes no longer elect one master",
+      "move `track_file`, `track_process` and `track_bfd` to the end of the instance"}},
 
     {oldest, {1, 3, 0}, blocked_vips, breaks,
      {"blocks no VIP for strict mode or `no_accept`", silent_vips, unblock}},
@@ -146,6 +155,17 @@ constexpr auto rules = std::to_array<SwitchRule>({
      {"runs a check with a weight at priority 255", "the check does not run", "write `priority 254`"}},
     {{1, 2, 20}, {1, 4, 0}, weighted_in_groups_of_one, changes, ignored_group},
     {{2, 1, 0}, {2, 2, 3}, weighted_in_groups_of_one, changes, ignored_group},
+    {{1, 3, 6}, {1, 4, 0}, weighted_checks_by_pidof, changes, failing_pidof, no_cautions},
+    {{2, 0, 6}, {2, 3, 0}, weighted_checks_by_pidof, changes, failing_pidof, no_cautions},
+    {{1, 3, 2}, {2, 0, 0}, scripts_with_warm_up, changes,
+     {"needs `rise` successes of a script with `init_fail` after a start",
+      "one success is enough, so the node can be master sooner",
+      "make the script fail until the service is ready, and write `rise 1`"}, no_cautions},
+    {oldest, {2, 2, 0}, vips_beside_vmac, changes,
+     {"keeps this VIP on its `dev` in spite of `use_vmac`",
+      "the VIP is on the VMAC, where a firewall or a switch port may drop its packets",
+      "remove `use_vmac` and `vmac_xmit_base`; or, if the VMAC is meant to have the VIP, remove `dev` and test a client"},
+     no_cautions},
     {{1, 3, 0}, {2, 0, 19}, refused_vips, changes,
      {"lets a VIP answer in spite of `no_accept` if an earlier rule of the firewall accepts the packet", silent_vips,
       "remove the line if a VIP has to answer"}},

@@ -17,7 +17,7 @@ struct ReplacedDaemon {
   bool has_other_file_in_etc = false;
 };
 
-/// Adds one finding for each rule that concerns this release and this file. No rule concerns 2.2.7 or later.
+/// Adds one finding for each rule that concerns this release and this file. No rule concerns 2.3.0 or later.
 /// `config` is as written, and `diagnostics` has the findings of check_config(). `host` may be null.
 void check_switch(const ReplacedDaemon &replaced, const Config &config, const Source &source, const HostFacts *host,
                   Diagnostics &diagnostics);

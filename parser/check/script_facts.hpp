@@ -42,6 +42,8 @@ struct ScriptFacts {
   bool lacks_bash = false;
   /// The verdict holds only for the user who asks: a daemon that runs as root can run the script.
   bool runs_for_root = false;
+  /// The path of the file that is executed, if the script may run.
+  std::string program{};
 };
 
 /// Returns how to remove the obstacle of the script `name`.

@@ -54,6 +54,7 @@ class FakeHost final : public HostFacts {
     if (name == "/old") return {Verdict::fine, "", {InterpreterFacts::Kind::missing, "its interpreter is missing"}};
     if (name == "dormant")
       return {Verdict::fine, "", {}, sempervivum::base::Probation{.why = "keepalived does not run it"}};
+    if (name == "/bin/pidof") return {.reason = "", .program = "/sbin/killall5"};
     if (name.starts_with("</dev/tcp/")) return {Verdict::fine, "", {}, {}, true};
     return {};
   }

@@ -40,6 +40,9 @@ std::string service(const std::string &real, const std::string &more = "") {
 std::string group(const std::string &more) { return "vrrp_sync_group G {\ngroup {\nVI_1\nB\n}\n" + more + "\n}\n"; }
 const std::string password = "authentication {\nauth_type PASS\nauth_pass sesame\n}";
 const std::string lone_group = parse::changed(group(""), "B\n", "");
+const std::string tracked_file = "track_file {\nf\n}\n";
+const std::string file_then_password = tracked_file + password;
+const std::string password_then_file = password + "\n" + tracked_file;
 const std::string peer = "\nunicast_peer {\n192.0.2.2\n}";
 
 struct Case {
@@ -75,6 +78,23 @@ const std::vector<Case> cases{
     {v1_3_5, {1, 4, 2}, splits, "adverts", "unicast_peer",
      script("/x") + instance("track_script { s }" + peer), " s }", "\ns\n}"},
     {v1_3_5, {1, 4, 2}, splits, "adverts", "advert_int", instance("track_script{\n}\nadvert_int 2"), "int 2", "int 1"},
+    {v1_3_5, {1, 3, 7}, splits, "checksum", "vrrp_mcast_group4",
+     global("vrrp_mcast_group4 224.0.0.19") + instance("version 3" + peer), "vrrp_mcast_group4 224.0.0.19", ""},
+    {v1_3_5, {1, 4, 2}, splits, "adverts", "vrrp_mcast_group4",
+     "global_defs{\nvrrp_mcast_group4 224.0.0.19\n}\n" + instance(""), "defs{", "defs {"},
+    {v1_3_5, {1, 4, 2}, splits, "adverts", "vrrp_version",
+     "global_defs { vrrp_version 3\n}\n" + instance(""), "{ vrrp", "{\nvrrp"},
+    {v1_3_5, {1, 4, 2}, splits, "adverts", "vrrp_version",
+     global("notification_email{\na@b\n}\nvrrp_version 3") + instance(""), "email{", "email {"},
+    {v1_3_5, v2_0_0, splits, "ends the instance", "authentication",
+     instance(file_then_password), file_then_password, password_then_file},
+    {{2, 0, 10}, {2, 0, 11}, splits, "ends the instance", "unicast_peer",
+     instance("track_process {\np\n}" + peer), "track_process {\np\n}", ""},
+    {v2_1_5, {2, 2, 0}, changes, "VMAC", "10.0.0.1",
+     instance("use_vmac\nvirtual_ipaddress_excluded {\n10.0.0.1 dev eth0\n}"), "use_vmac", ""},
+    {v1_3_5, v2_0_0, changes, "`rise`", "init_fail", tracking("/x\nrise 5\ninit_fail"), "rise 5", "rise 1"},
+    {{1, 3, 9}, {1, 4, 0}, changes, "killall5", "script", tracking("/bin/pidof\nweight 2"), "pidof", "pgrep"},
+    {{2, 2, 8}, {2, 3, 0}, changes, "killall5", "script", tracking("/bin/pidof\nweight -20"), "pidof", "pgrep"},
     {v1_2_13, {1, 2, 20}, splits, "comment", "auth_pass", instance(parse::changed(password, "ame", "ame!1")), "!", ""},
     {v1_3_5, v2_0_19, changes, "in spite of", "no_accept", instance("no_accept"), "no_accept", ""},
     {v1_3_5, v2_0_0, changes, "with a weight", "s", tracking("/x\nweight 2", "priority 255"), "255", "254"},
@@ -149,7 +169,7 @@ TEST_CASE("a rule of the switch is reported at its line, beside its releases, un
   CHECK(loaded.config == parse::text(one.conf).config);
 
   CHECK(findings_with(beside(one.newer, one.conf), one.message).empty());
-  CHECK(findings_with(beside({2, 2, 7}, one.conf), "").empty());
+  CHECK(findings_with(beside({2, 3, 0}, one.conf), "").empty());
   const auto changed = beside(one.old, parse::changed(one.conf, one.from, one.to));
   CHECK(findings_with(changed, one.message).empty());
   CHECK_FALSE(changed.diagnostics.seen(splits));
@@ -160,10 +180,27 @@ TEST_CASE("a file that keeps its meaning has no finding about the switch") {
   const auto conf = GENERATE(instance(password), script("\"a | b\"") + instance(""),
                              global("vrrp_strict") + instance("version 3\naccept\n" + password),
                              global("vrrp_mcast_group4 224.0.0.19") + instance(""),
-                             global("vrrp_mcast_group4 224.0.0.19") + instance("version 3" + peer),
+                             global("vrrp_mcast_group4 224.0.0.19") + instance(peer),
+                             instance("virtual_ipaddress_excluded {\n10.0.0.1 dev eth0\n}"),
                              parse::changed(service("TCP_CHECK\n{\n}"), "80 {", "80{"));
   CAPTURE(conf);
   CHECK(findings_with(beside(v1_3_5, conf), "").empty());
+}
+
+TEST_CASE("a setting that the old release loses is no error if it changes no advert") {
+  const auto conf = GENERATE("global_defs{\nvrrp_version 2\nvrrp_mcast_group4 224.0.0.18\n}\n" + instance(""),
+                             "global_defs{\nvrrp_version 3\n}\n" + instance("version 2"),
+                             "global_defs{\nvrrp_mcast_group4 224.0.0.19\n}\n" + instance(peer),
+                             instance(tracked_file + "advert_int 1"));
+  CAPTURE(conf);
+  CHECK_FALSE(beside(v1_3_5, conf).diagnostics.seen(splits));
+}
+
+TEST_CASE("a check by pidof is reported only where it fails unnoticed") {
+  CHECK(findings_with(beside({2, 2, 7}, tracking("/bin/pidof\nweight 2")), "").size() == 1);
+  CHECK(findings_with(beside({2, 2, 7}, tracking("/bin/pidof")), "").empty());
+  CHECK(findings_with(beside({2, 2, 7}, tracking("/procps/pidof\nweight 2")), "").empty());
+  CHECK(findings_with(beside(v1_3_5, tracking("/bin/pidof\nweight 2")), "killall5").empty());
 }
 
 TEST_CASE("a file with a check can pass beside 1.3.5 without a warning") {
