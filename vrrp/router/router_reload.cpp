@@ -27,9 +27,10 @@ void Router::apply(const input::Reconfigure &input, Instant now, Effects &effect
   if (!has_learned_interval()) vars_.master_interval = vars_.config.advert_interval;
   const auto priority = std::exchange(vars_.priority, rebased(old.priority));
   shift(Timer::master_down, down_wait() - waited, step);
-  // The next advert moves with a longer interval, which must not look like a stall.
+  // last_advertised() counts back from this deadline, and an earlier time would look like a stall.
   vars_.stall_deadline += std::max(peer_down_interval() - waited_for, Duration::zero());
-  shift(Timer::advert, max_advert_gap() - silent_for, step);
+  // The backups wait by the old interval until an advert tells them the new one, so no advert is postponed.
+  shift(Timer::advert, std::min(max_advert_gap() - silent_for, Duration::zero()), step);
   move_refresh(old.announce.refresh, step);
   move_preempt_delay(old.preempt_delay, step);
   if (vars_.started && priority != vars_.priority) explain(step, Why::priority_changed, vars_.state);

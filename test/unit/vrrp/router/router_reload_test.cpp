@@ -63,7 +63,7 @@ const std::vector<Change> changes{
      priority(240),
      "start; priority 150",
      "master_down@3007.81; priority_changed BACKUP>BACKUP"},
-    {"a master's interval moves its next advert", {}, interval(3s), mastering, "advert@6609.38"},
+    {"a master's longer interval leaves its next advert", {}, interval(3s), mastering, ""},
     {"a shorter one may be due already", {}, interval(100ms), "start; expire master_down; wait 500", "advert@3709.38"},
     {"a version 2 backup's moves its timer", {}, interval(2s), "start; hear 10.0.0.8 102", "master_down@6609.38"},
     {"a version 3 backup keeps its master's interval", version3_interval(1s), version3_interval(2s),
@@ -109,7 +109,7 @@ TEST_CASE("a reload applies the difference and nothing else") {
   CHECK(bench.router().state() == state);
 }
 
-TEST_CASE("a reload and its reversal leave every timer unchanged") {
+TEST_CASE("a reload and its reversal leave the master down timer unchanged, and delay no advert") {
   const auto given = GENERATE("start", "start; hear 10.0.0.8 102", "start; expire master_down", "start faulted");
   Bench bench;
   bench.run(given);
@@ -122,7 +122,7 @@ TEST_CASE("a reload and its reversal leave every timer unchanged") {
   });
   bench.reconfigure({});
   CHECK(bench.due(Timer::master_down) == down);
-  CHECK(bench.due(Timer::advert) == advert);
+  CHECK(bench.due(Timer::advert) <= advert);
 }
 
 TEST_CASE("a longer interval after a reload does not count as a stall") {
