@@ -178,6 +178,7 @@ void Engine::reload(Plan plan) {
       virtual_server.succeed(old->virtual_server, now, effects);
     else
       begin(virtual_server, known_table, effects);
+    virtual_server.mark_added_servers();
   }
   share_entries();
   table_.reload(desired_table());
@@ -275,8 +276,9 @@ void Engine::on_result(Service &service, CheckId id, const ProbeReport &report) 
   const CheckLocation location{server.checks[id.check], name, service.plan().name};
   log_probe_report(report, location, lines);
   if (report.changed && dependencies_.on_check_changed) dependencies_.on_check_changed(location, report);
-  const bool is_unconfirmed =
-      report.outcome.kind != Outcome::Kind::untried && !service.virtual_server.assumption(id).proven;
+  const auto &assumed = service.virtual_server.assumption(id);
+  const bool is_retried = assumed.is_added && location.check.verdict.retry > 0;
+  const bool is_unconfirmed = report.outcome.kind != Outcome::Kind::untried && !assumed.proven && !is_retried;
   if (is_unconfirmed && report.first && !report.changed && !report.up) service.virtual_server.confirm(id, lines);
   apply_effects(lines);
   change(service, id, report.up);

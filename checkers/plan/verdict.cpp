@@ -25,7 +25,8 @@ Decision Verdict::succeed(const VerdictConfig &config, const Round &round) {
 Decision Verdict::fail(const VerdictConfig &config, const Round &round) {
   const bool was_checked = std::exchange(checked_, true);
   const bool has_several_pages = round.size > 1;
-  if (up_ && (was_checked || proven_) && ++failures_ <= config.retry) return {false, config.delay_before_retry};
+  if (up_ && (was_checked || retries_first_failure_) && ++failures_ <= config.retry)
+    return {false, config.delay_before_retry};
   failures_ = 0;
   const bool changed = std::exchange(up_, false);
   if (!has_several_pages) return {changed, config.delay_loop};

@@ -1,8 +1,8 @@
 /// Derives the up or down state of one check from its results. Pure.
 ///
-/// Until the first result the check has its assumed state. One success brings it up. A failure takes it down at once if
-/// nothing was known about the server, and otherwise only after retry + 1 consecutive failures. As in keepalived, the
-/// next probe is due after delay_before_retry while retries remain, and otherwise after delay_loop.
+/// Until the first result the check has its assumed state. One success brings it up. After a start, a failure takes it
+/// down at once if nothing was known about the server. Otherwise that needs retry + 1 consecutive failures. As in
+/// keepalived, the next probe is due after delay_before_retry while retries remain, and otherwise after delay_loop.
 ///
 /// A web check with several urls is a round of probes, one for each url, which are scheduled as in keepalived:
 /// - A success leads to the next url, and a failure to the same one, so each url has its own retries.
@@ -35,6 +35,10 @@ struct Assumption {
   bool up = true;
   /// Earlier checks have confirmed the state, so `retry` applies to the first failure too.
   bool proven = false;
+  /// A reload has added the server, which may still be starting. `retry` applies to its first failure too.
+  bool is_added = false;
+
+  bool retries_first_failure() const { return proven || is_added; }
 
   bool operator==(const Assumption &) const = default;
 };
@@ -60,7 +64,8 @@ struct Decision {
 
 class Verdict {
  public:
-  explicit Verdict(const Assumption &assumed) : up_{assumed.up}, proven_{assumed.proven} {}
+  explicit Verdict(const Assumption &assumed)
+      : up_{assumed.up}, proven_{assumed.proven}, retries_first_failure_{assumed.retries_first_failure()} {}
 
   /// `config` may change at a reload; the state and the failure count are kept. `round` must not change.
   Decision record(CheckResult result, const VerdictConfig &config, const Round &round = {});
@@ -82,6 +87,7 @@ class Verdict {
 
   bool up_;
   bool proven_;
+  bool retries_first_failure_;
   bool checked_ = false;
   /// The check has several urls, and the one that took it down has not passed since.
   bool awaits_failed_page_ = false;

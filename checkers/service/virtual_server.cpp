@@ -488,6 +488,14 @@ void VirtualServer::succeed(const VirtualServer &before, base::Instant now, Effe
   update_quorum(effects);
 }
 
+void VirtualServer::mark_added_servers() {
+  for (std::size_t server = 0; server < servers_.size(); ++server) {
+    if (origin(server) != npos) continue;
+    for (std::size_t check = 0; check < plan_->servers[server].checks.size(); ++check)
+      checks_[number({server, check})].assumed.is_added = true;
+  }
+}
+
 bool VirtualServer::configures(const netlink::IpvsDestinationKey &key) const {
   return std::ranges::any_of(plan_->servers, [&](const auto &server) { return server.destination.key == key; });
 }
@@ -522,7 +530,8 @@ SavedService VirtualServer::state() const {
                        .weight = servers_[index].weight,
                        .failed_in_drain = servers_[index].failed_in_drain};
     for (const auto &check : checks_of(index))
-      server.checks.push_back({check.up, check.assumed.proven, check.contribution.amount, check.contribution.replaces});
+      server.checks.push_back(
+          {check.up, check.assumed.retries_first_failure(), check.contribution.amount, check.contribution.replaces});
     state.servers.push_back(std::move(server));
   }
   for (const auto &[name, destination, until] : draining_)

@@ -56,6 +56,9 @@ class VirtualServer {
   SavedService state() const;
   /// After a reload: takes over the state of the same virtual server in the previous plan.
   void succeed(const VirtualServer &before, base::Instant now, Effects &effects);
+  /// After succeed(), or after the start() of a service that a reload adds: lets `retry` apply to the first failure of
+  /// each new server.
+  void mark_added_servers();
   /// next_drain_expiry() returns when the next drain_timeout expires; forget() removes the expired servers.
   std::optional<base::Instant> next_drain_expiry() const;
   void forget(base::Instant now, Effects &effects);
