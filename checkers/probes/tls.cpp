@@ -24,6 +24,8 @@ void initialise_without_host_policy() { OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD
 std::unique_ptr<ssl::context> make_context(const std::string &password) {
   auto context = std::make_unique<ssl::context>(ssl::context::tls_client);
   context->set_verify_mode(ssl::verify_none);
+  SSL_CTX_set_security_level(context->native_handle(), 0);
+  SSL_CTX_set_options(context->native_handle(), SSL_OP_LEGACY_SERVER_CONNECT);
   context->set_password_callback([password](std::size_t, auto) { return password; });
   return context;
 }

@@ -1,7 +1,8 @@
 /// The TLS context that all SSL_GET checks share, with the CA, certificate and key of the SSL block.
 ///
 /// As in keepalived, the server's certificate is not verified: a check tests whether the service works, not its
-/// identity. The host's openssl.cnf is not read either, so that its policy cannot fail a healthy server.
+/// identity. The host's openssl.cnf is not read either, so that its policy cannot fail a healthy server. For the same
+/// reason the servers that OpenSSL 1.x accepts pass: TLS 1.0 and 1.1, SHA-1 signatures, and no secure renegotiation.
 #pragma once
 
 #include <memory>
