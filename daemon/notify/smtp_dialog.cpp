@@ -101,8 +101,10 @@ std::string SmtpDialog::advance(int code, std::string_view line) {
 }
 
 std::string SmtpDialog::next_recipient(int code, std::string_view line) {
-  if (code == 250 || code == 251) ++accepted_;
-  if (++recipient_ == letter_.to.size()) return accepted_ > 0 ? fmt::format("DATA{}", line_end) : fail(line);
+  if (code != 250 && code != 251)
+    refused_.push_back({std::string{bare_address(letter_.to[recipient_])}, std::string{line}});
+  if (++recipient_ == letter_.to.size())
+    return refused_.size() < recipient_ ? fmt::format("DATA{}", line_end) : fail(line);
   step_ = Step::recipients;
   return fmt::format("RCPT TO:<{}>{}", bare_address(letter_.to[recipient_]), line_end);
 }

@@ -27,6 +27,13 @@ std::string_view bare_address(std::string_view address);
 /// Returns the headers and the body. `date` has the format of RFC 5322 section 3.3.
 std::string compose(const OutgoingMail &letter, std::string_view date, std::string_view subject, std::string_view body);
 
+struct RefusedRecipient {
+  std::string address;
+  std::string reply;
+
+  bool operator==(const RefusedRecipient &) const = default;
+};
+
 class SmtpDialog {
  public:
   enum class Outcome : unsigned char { open, sent, failed };
@@ -40,6 +47,8 @@ class SmtpDialog {
   Outcome outcome() const { return outcome_; }
   /// The server's reply that caused the failure.
   const std::string &reason() const { return reason_; }
+  /// The recipients that the server has rejected so far.
+  const std::vector<RefusedRecipient> &refused() const { return refused_; }
 
  private:
   enum class Step : unsigned char { greeting, hello, sender, recipients, data, message, quit };
@@ -51,7 +60,7 @@ class SmtpDialog {
   OutgoingMail letter_;
   Step step_ = Step::greeting;
   std::size_t recipient_ = 0;
-  std::size_t accepted_ = 0;
+  std::vector<RefusedRecipient> refused_;
   Outcome outcome_ = Outcome::open;
   std::string reason_;
 };
