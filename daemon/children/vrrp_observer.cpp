@@ -92,6 +92,7 @@ SnmpSettings snmp_settings(const Configuration &configuration, const Options &op
   settings.socket = snmp_socket(configuration, options);
   for (const auto &part : parts_of(mibs))
     if (part.served) settings.tree.roots.push_back(oid(part.root));
+  settings.tree.shared_roots = {oid(snmp_roots::global)};
   for (const auto &table : tables) settings.tree.tables.push_back(table.root);
   return settings;
 }

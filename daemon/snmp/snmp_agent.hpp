@@ -40,6 +40,9 @@ struct SnmpTree {
   std::vector<Oid> tables;
   /// The columns that managers may set, to a non-negative integer.
   std::vector<Oid> writable;
+  /// The roots that another process may serve too. They get a lower AgentX priority, so the master agent accepts both
+  /// registrations, and asks this process only while the other one is missing.
+  std::vector<Oid> shared_roots{};
 
   bool operator==(const SnmpTree &) const = default;
 };

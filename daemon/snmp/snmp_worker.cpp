@@ -147,6 +147,8 @@ void SnmpWorker::register_trees() {
         library_.create_handler_registration(application, on_request, name.data(), name.size(), access);
     if (registration == nullptr) continue;
     registration->my_reg_void = this;
+    if (std::ranges::count(channel_.settings.tree.shared_roots, root) > 0)
+      registration->priority = DEFAULT_MIB_PRIORITY + 1;
     library_.register_handler(registration);
   }
 }
