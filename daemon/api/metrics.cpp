@@ -7,8 +7,8 @@
 #include <initializer_list>
 #include <map>
 #include <optional>
-#include <set>
 #include <string_view>
+#include <unordered_set>
 #include <utility>
 
 #include "base/escape.hpp"
@@ -124,13 +124,16 @@ class Text {
   /// Starts a metric. The format requires all its samples to follow its TYPE line.
   void begin(const MetricName &metric, std::string_view type) {
     name_ = fmt::format("keepalived_{}", metric.name);
+    series_.clear();
     text_ += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name_, metric.help, type);
   }
+  /// The format allows one sample for each set of labels, so only the first one is written.
   void add(Sample value, std::initializer_list<Label> labels = {}) {
     if (!value) return;
     std::string all;
     for (const auto &[key, label] : labels)
       all += fmt::format("{}{}=\"{}\"", all.empty() ? "" : ",", key, base::for_label(label));
+    if (!series_.insert(all).second) return;
     text_ += fmt::format("{}{} {}\n", name_, all.empty() ? "" : "{" + all + "}", *value);
   }
   std::string take() { return std::move(text_); }
@@ -138,6 +141,8 @@ class Text {
  private:
   std::string text_;
   std::string name_;
+  /// The labels of the current metric's samples.
+  std::unordered_set<std::string> series_;
 };
 
 std::string vrid_label(const InstanceStatus &instance) { return std::to_string(instance.vrid.value()); }
@@ -182,15 +187,12 @@ void write_rejected(Text &text, const StatusPage &page) {
           {{"iname", one.name}, {"intf", one.interface}, {"vrid", vrid_label(one)}, {"reason", enum_name(reason)}});
 }
 
-/// Writes each script once, even if several instances track it.
 void write_scripts(Text &text, const StatusPage &page, const MetricName &metric,
                    bool (*value)(const vrrp::TrackerStatus &script)) {
   text.begin(metric, "gauge");
-  std::set<std::string_view> written;
   for (const auto &instance : page.instances)
     for (const auto &tracker : instance.tracked)
-      if (tracker.kind == vrrp::TrackerKind::script && written.insert(tracker.name).second)
-        text.add(value(tracker), {{"name", tracker.name}});
+      if (tracker.kind == vrrp::TrackerKind::script) text.add(value(tracker), {{"name", tracker.name}});
 }
 
 void write_servers(Text &text, const StatusPage &page) {

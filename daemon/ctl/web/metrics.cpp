@@ -5,6 +5,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/ip/v6_only.hpp>
 #include <cstdio>
 
 #include "base/host_name.hpp"
@@ -91,10 +92,12 @@ std::optional<tcp::endpoint> endpoint(std::string_view text) {
   return error ? std::nullopt : std::optional{tcp::endpoint{address, port}};
 }
 
-boost::system::error_code listen_at(tcp::acceptor &acceptor, const tcp::endpoint &local) {
+/// With `takes_ipv4`, an IPv6 socket accepts both families, whatever net.ipv6.bindv6only says.
+boost::system::error_code listen_at(tcp::acceptor &acceptor, const tcp::endpoint &local, bool takes_ipv4 = false) {
   boost::system::error_code error;
   acceptor.open(local.protocol(), error);
   if (!error) acceptor.set_option(tcp::acceptor::reuse_address{true}, error);
+  if (!error && takes_ipv4) acceptor.set_option(boost::asio::ip::v6_only{false}, error);
   if (!error) acceptor.bind(local, error);
   if (!error) acceptor.listen(boost::asio::socket_base::max_listen_connections, error);
   if (!error) acceptor.non_blocking(true, error);
@@ -106,7 +109,8 @@ int serve(const Invocation &invocation) {
   if (!wanted) return fail_with(exit_usage, fmt::format("--listen takes [ADDRESS:]PORT, not '{}'", invocation.listen));
   boost::asio::io_context io{1};
   tcp::acceptor acceptor{io};
-  auto error = listen_at(acceptor, *wanted);
+  const bool has_no_address = invocation.listen.find(':', 1) == std::string::npos;
+  auto error = listen_at(acceptor, *wanted, has_no_address);
   // Fall back to IPv4 on a host without IPv6.
   if (error == boost::asio::error::address_family_not_supported && wanted->address().is_unspecified())
     error = listen_at(acceptor, {tcp::v4(), wanted->port()});
