@@ -1,6 +1,5 @@
 #include "daemon/api/listen.hpp"
 
-#include <fmt/format.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -8,10 +7,10 @@
 
 #include <cerrno>
 #include <cstring>
-#include <filesystem>
 #include <utility>
 
 #include "base/directory.hpp"
+#include "daemon/options/socket_paths.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -37,20 +36,25 @@ ino_t inode_at(const std::string &path) {
 
 }  // namespace
 
+bool is_free_for_socket(const std::string &path) {
+  struct stat info {};
+  return stat(path.c_str(), &info) != 0 || S_ISSOCK(info.st_mode);
+}
+
 base::SystemResult<base::UniqueFd> listen_at(const SocketSpec &spec) {
   const auto &path = spec.path;
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   if (path.size() >= sizeof address.sun_path) return base::unexpected(error(path, ENAMETOOLONG));
-  const auto directory = std::filesystem::path{path}.parent_path().string();
+  if (!is_free_for_socket(path)) return base::unexpected(error(path, EEXIST));
   if (const auto created = base::create_directory_of(path); !created) return base::unexpected(created.error());
   // Bind to a temporary name and rename it after listen(), so that no client is refused in between.
-  const auto temporary = fmt::format("{}/.{}", directory, getpid());
+  const auto temporary = path.substr(0, path.rfind('/') + 1) + bound_socket_name(getpid());
   if (temporary.size() >= sizeof address.sun_path) return base::unexpected(error(path, ENAMETOOLONG));
   std::memcpy(address.sun_path, temporary.c_str(), temporary.size());
   base::UniqueFd socket{::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
   if (!socket) return base::unexpected(error(path, errno));
-  unlink(temporary.c_str());
+  if (is_free_for_socket(temporary)) unlink(temporary.c_str());
   const bool bound = bind(socket.number(), reinterpret_cast<const sockaddr *>(&address), sizeof address) == 0;
   if (bound && set_socket_access(temporary, spec) && listen(socket.number(), backlog) == 0 &&
       rename(temporary.c_str(), path.c_str()) == 0)

@@ -18,8 +18,11 @@ struct SocketSpec {
   gid_t group = static_cast<gid_t>(-1);
 };
 
+/// Returns whether `path` leads to no file or to a socket. Any other file is somebody else's.
+bool is_free_for_socket(const std::string &path);
+
 /// Listens on the path with the given mode and group, and replaces an existing socket. Creates a missing directory with
-/// mode 0755. Fails with ENAMETOOLONG above 107 bytes.
+/// mode 0755. Fails with ENAMETOOLONG above 107 bytes, and with EEXIST if another kind of file is there.
 base::SystemResult<base::UniqueFd> listen_at(const SocketSpec &spec);
 
 /// Removes a socket's file on destruction, unless another file has replaced it or the destructor runs in a forked

@@ -67,8 +67,7 @@ base::SystemResult<void> save(const std::string &path, const char *key, const In
   base::repair_directory_of(path);
   // On a read-only file system unlink fails even if there is no such file.
   if (overrides.empty() && access(path.c_str(), F_OK) != 0 && base::is_missing(errno)) return {};
-  if (overrides.empty() && (unlink(path.c_str()) == 0 || errno == ENOENT)) return {};
-  if (overrides.empty()) return base::unexpected(base::SystemError{errno, "write " + path});
+  if (overrides.empty()) return base::remove_file(path);
   if (auto created = base::create_directory_of(path); !created) return created;
   const auto user = owner == FileOwner::of_directory ? owner_of_directory(path) : std::nullopt;
   return base::replace_file(path, state_file_text(key, overrides),

@@ -65,7 +65,7 @@ void UnreadyStarts::on_ready() {
 
 void UnreadyStarts::end() {
   count_ = 0;
-  unlink(path_.c_str());
+  base::discard_file(path_);
 }
 
 void UnreadyStarts::end_if_ready() {

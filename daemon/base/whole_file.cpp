@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "base/denial.hpp"
+#include "base/paths.hpp"
 
 namespace sempervivum::base {
 
@@ -25,7 +26,28 @@ bool write_all(Fd file, std::string_view text) {
   return true;
 }
 
+SystemResult<void> check_replaceable(const std::string &path) {
+  struct stat facts {};
+  if ((stat(path.c_str(), &facts) == 0 && !S_ISREG(facts.st_mode)) || is_system_link(path))
+    return unexpected(SystemError{EEXIST, "replace " + path + ", which is not a regular file"});
+  if (is_configuration_file(path))
+    return unexpected(SystemError{EEXIST, "replace " + path + ", which is a configuration file"});
+  return {};
+}
+
+SystemResult<void> remove_file(const std::string &path) {
+  if (auto checked = check_replaceable(path); !checked) return checked;
+  if (unlink(path.c_str()) == 0 || errno == ENOENT) return {};
+  return unexpected(SystemError{errno, "remove " + path});
+}
+
+void discard_file(const std::string &path) {
+  // The file does no harm if it stays.
+  std::ignore = remove_file(path);
+}
+
 SystemResult<void> replace_file(const std::string &path, std::string_view text, const FileReplacement &how) {
+  if (auto checked = check_replaceable(path); !checked) return checked;
   auto temporary = path + ".XXXXXX";
   const UniqueFd file{mkostemp(temporary.data(), O_CLOEXEC)};
   if (!file) return unexpected(SystemError{errno, "write " + path});

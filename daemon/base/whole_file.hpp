@@ -31,9 +31,19 @@ struct FileReplacement {
   std::optional<uid_t> owner{};
 };
 
+/// Fails with EEXIST unless `path` is missing, a regular file, or a link to one of these. It also fails for a
+/// configuration file, and for a link such as /dev/stdout.
+SystemResult<void> check_replaceable(const std::string &path);
+
+/// Removes a file that passes check_replaceable(). A missing file is no error.
+SystemResult<void> remove_file(const std::string &path);
+
+/// Like remove_file(), for a file of the daemon's own that does no harm if it stays.
+void discard_file(const std::string &path);
+
 /// Replaces a file atomically with a new one of this process's user. The temporary file is in the same directory and
 /// has an unpredictable name, and a link at `path` is replaced, not followed. Concurrent readers see the old file, and
-/// a failure leaves it in place.
+/// a failure leaves it in place. The old file has to pass check_replaceable().
 SystemResult<void> replace_file(const std::string &path, std::string_view text, const FileReplacement &how);
 
 /// Reads a file of the host or of the daemon's state. A misplaced file must not stall the caller or exhaust its memory,

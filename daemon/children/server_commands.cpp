@@ -49,13 +49,10 @@ base::SystemResult<checkers::RealServerOverrides> ServerOverridesFile::read() {
 base::SystemResult<void> ServerOverridesFile::write(const checkers::RealServerOverrides &overrides) {
   auto text = overrides.text();
   if (text == text_) return {};
-  if (text.empty() && unlink(path_.c_str()) != 0 && errno != ENOENT)
-    return base::unexpected(base::SystemError{errno, "remove " + path_});
-  if (!text.empty())
-    if (auto written = base::replace_file(path_, text, {.mode = base::owner_only, .sync = true}); !written)
-      return written;
-  text_ = std::move(text);
-  return {};
+  auto written = text.empty() ? base::remove_file(path_)
+                              : base::replace_file(path_, text, {.mode = base::owner_only, .sync = true});
+  if (written) text_ = std::move(text);
+  return written;
 }
 
 }  // namespace sempervivum::daemon

@@ -28,7 +28,7 @@ class PidFile {
   ~PidFile() { remove(); }
 
   /// Writes the pid, replacing an older one. Fails with EWOULDBLOCK if another process holds the lock. Creates missing
-  /// directories (0755).
+  /// directories (0755). The path has to pass check_pid_file().
   static base::SystemResult<PidFile> write(const std::string &path, pid_t pid = getpid());
   /// The two steps of write(), for a caller that keeps the lock even if the disk is full.
   static base::SystemResult<PidFile> lock(const std::string &path);
@@ -50,6 +50,10 @@ class PidFile {
   pid_t writer_ = 0;
 };
 
+/// Fails with EEXIST if a file is at `path` that is no pid file. A pid file is a regular file whose name ends in .pid,
+/// or that holds nothing but a number.
+base::SystemResult<void> check_pid_file(const std::string &path);
+
 /// Waits until the process that holds the lock on `path`, if any, has exited. After `limit` it counts as hung and is
 /// killed, unless it is the child of a running daemon. Returns the pid if it was killed. This blocks, so call it before
 /// the protocol starts.
@@ -60,6 +64,9 @@ void offer_pid(const std::string &path);
 
 /// Removes the file if it names that process.
 void remove_pid_file_of(pid_t pid, const std::string &path);
+
+/// Removes a pid file that names no running daemon.
+void remove_stale_pid_file(const std::string &path);
 
 /// Returns whether a process holds the lock. keepalived takes none of this kind.
 bool is_locked(const std::string &path);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <fmt/format.h>
+#include <sys/types.h>
 
 #include <optional>
 #include <string>
@@ -32,6 +33,10 @@ inline SocketPaths sockets_beside(std::string_view pid_file) {
   if (pid_file.ends_with(".pid")) pid_file.remove_suffix(4);
   return {fmt::format("{}.sock", pid_file), fmt::format("{}.control.sock", pid_file)};
 }
+
+/// The name under which a daemon binds a socket in the socket's directory, before it renames the file. /proc/net/unix
+/// keeps showing this name.
+inline std::string bound_socket_name(pid_t daemon) { return fmt::format(".{}", daemon); }
 
 /// The file with a daemon's events: `events` for control.sock, and NAME.events for NAME.control.sock.
 inline std::string event_file_beside(std::string_view control_socket) {

@@ -58,7 +58,7 @@ void EventStore::write() {
   }
   const auto save = [this]() -> std::string {
     if (is_discarded_) {
-      unlink(path_.c_str());
+      base::discard_file(path_);
       return "";
     }
     if (const auto created = base::create_directory_of(path_); !created) return created.error().message();

@@ -12,6 +12,7 @@
 #include "base/fd.hpp"
 #include "base/kernel_calls.hpp"
 #include "base/shortage.hpp"
+#include "base/whole_file.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
 #include "event/messages.hpp"
@@ -36,7 +37,8 @@ std::string read_time_file(const std::string &path) {
 
 /// Returns an error message, or an empty string.
 std::string remove_time_file(const std::string &path) {
-  return unlink(path.c_str()) == 0 || errno == ENOENT ? std::string{} : last_errno_text();
+  const auto removed = base::remove_file(path);
+  return removed ? std::string{} : base::errno_text(removed.error().code);
 }
 
 }  // namespace

@@ -32,7 +32,7 @@ std::int64_t whole_milliseconds_of(base::Duration time) {
 RestartSeries::RestartSeries(std::string path, base::Instant now) : path_{std::move(path)}, first_run_{now} {
   const auto text = base::read_start(path_, max_series_file_size);
   if (!text) return;
-  unlink(path_.c_str());
+  base::discard_file(path_);
   std::string_view rest = *text;
   const auto next = [&rest] { return base::leading_number<std::int64_t>(base::take_field(rest, ' '), -1); };
   const auto stage = next();

@@ -60,7 +60,7 @@ std::vector<SocketFile> link_former_sockets(const Options &options, const parser
   if (!options.parent_pid_file || control_socket_path(options, settings) != defaults.control) return links;
   const auto former = sockets_beside(*options.parent_pid_file);
   for (const auto socket : {&SocketPaths::status, &SocketPaths::control}) {
-    unlink((former.*socket).c_str());
+    if (is_free_for_socket(former.*socket)) unlink((former.*socket).c_str());
     if (symlink((defaults.*socket).c_str(), (former.*socket).c_str()) == 0) links.emplace_back(former.*socket);
   }
   return links;

@@ -7,6 +7,7 @@
 
 #include "base/denial.hpp"
 #include "base/directory.hpp"
+#include "base/paths.hpp"
 #include "base/whole_file.hpp"
 #include "daemon/dump/dump.hpp"
 #include "daemon/options/runtime_paths.hpp"
@@ -16,6 +17,10 @@ namespace sempervivum::daemon {
 void write_test_log(const Configuration &running, LoadedConfiguration &loaded) {
   const auto path = running.config.global.files.reload_check_config.value_or("");
   if (path.empty()) return;
+  if (base::is_configuration_file(path))
+    return loaded.lines.push_back(
+        {base::Severity::error,
+         fmt::format("reload_check_config names a log file, so the configuration file {} is not overwritten", path)});
   const base::UniqueFd file{
       open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0644)};
   if (!file || !base::write_all(file.borrow(), loaded.test_output))
@@ -29,7 +34,7 @@ void SavedConfig::on_loaded(LoadedConfiguration &loaded) {
     if (files.config_save_dir) save(*files.config_save_dir, loaded);
     reload_file_ = reload_file_path(options_, config);
   }
-  if (reload_file_) unlink(reload_file_->c_str());
+  if (reload_file_) base::discard_file(*reload_file_);
 }
 
 void SavedConfig::save(const std::string &directory, LoadedConfiguration &loaded) const {

@@ -18,6 +18,7 @@
 #include "base/descriptor.hpp"
 #include "base/line_limit.hpp"
 #include "base/shortage.hpp"
+#include "base/whole_file.hpp"
 #include "daemon/children/checkers_clean_up.hpp"
 #include "daemon/dump/dump.hpp"
 #include "daemon/dump/global_dump.hpp"
@@ -51,7 +52,7 @@ base::SystemResult<void> write_parent_dump(const Options &options, const Configu
 }
 
 std::string remove_server_overrides(const Options &options, const Configuration &configuration) {
-  unlink(server_overrides_path(options, configuration.config.process).c_str());
+  base::discard_file(server_overrides_path(options, configuration.config.process));
   return {};
 }
 
@@ -186,8 +187,7 @@ ChildRole Supervisor::with_parent_state(ChildRole role) const {
 void Supervisor::clean_up_after_vrrp_crash() {
   if (!guard_.has_crashed()) return;
   vrrp::clean_up(log_, saved_settings_path(options_, running().config.process), vrrp::firewall_table(running().config));
-  if (const auto pid_file = child_pid_path(ChildKind::vrrp, options_, running().config.process); !is_running(pid_file))
-    unlink(pid_file.c_str());
+  remove_stale_pid_file(child_pid_path(ChildKind::vrrp, options_, running().config.process));
 }
 
 /// While the VRRP process waits for a handover, its VIPs need the services. It removes them if no successor comes.

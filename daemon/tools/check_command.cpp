@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "base/fd.hpp"
+#include "base/paths.hpp"
 #include "base/whole_file.hpp"
 #include "daemon/config/file_check.hpp"
 #include "daemon/options/exit_code.hpp"
@@ -36,11 +37,6 @@ bool append_to(const std::string &path, std::string_view text) {
   return file && base::write_all(file.borrow(), text);
 }
 
-bool path_exists(const std::string &path) { return access(path.c_str(), F_OK) == 0; }
-
-/// Detects the mistake `-t/etc/keepalived/keepalived.conf`, which would append the messages to the configuration.
-bool is_configuration(const std::string &path) { return path.ends_with(".conf") && path_exists(path); }
-
 }  // namespace
 
 std::string findings_of(const Options &options) {
@@ -59,7 +55,7 @@ int run_dump(const Options &options) {
 int run_schema() { return base::write_all(base::Fd{STDOUT_FILENO}, parser::schema_json()) ? exit_ok : exit_fatal; }
 
 int run_config_test(const Options &options) {
-  if (options.test_log && is_configuration(*options.test_log)) {
+  if (options.test_log && base::is_configuration_file(*options.test_log)) {
     print_to(STDERR_FILENO,
              fmt::format("{0} is not a log file; to test it as a configuration, use -t -f {0}\n", *options.test_log));
     return exit_fatal;

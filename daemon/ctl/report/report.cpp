@@ -46,12 +46,13 @@ int report(const Invocation &invocation) {
   if (reply.status != 200) return fail_with(exit_no, reply.body);
   const auto text = reply.body + status_line(socket);
   const auto path = invocation.arguments.empty() ? default_report_name(text) : invocation.arguments.front();
-  if (path == "-")
+  if (is_standard_output(path))
     return base::write_all(base::Fd{STDOUT_FILENO}, text) ? exit_yes : fail_with(exit_no, base::errno_text(errno));
   if (!may_overwrite(path, R"({"report":)"))
     return fail_with(exit_usage, fmt::format("{} exists and is not a report, so it is not overwritten", path));
-  if (const auto written = base::replace_file(path, text, {.mode = base::owner_only, .sync = true}); !written)
-    return fail_with(exit_no, fmt::format("cannot write {}: {}", path, base::errno_text(written.error().code)));
+  const auto written = is_stream(path) ? write_to_stream(path, text)
+                                       : base::replace_file(path, text, {.mode = base::owner_only, .sync = true});
+  if (!written) return fail_with(exit_no, "cannot " + written.error().message());
   print(fmt::format("{}: passwords and arguments of commands are left out; look through it before you pass it on\n",
                     path));
   return exit_yes;

@@ -1,0 +1,62 @@
+#include "base/paths.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <deque>
+#include <filesystem>
+#include <system_error>
+
+namespace sempervivum::base {
+
+SystemResult<std::string> absolute_path(const std::string &path) {
+  if (path.starts_with('/')) return path;
+  std::error_code error;
+  auto joined = std::filesystem::current_path(error);
+  if (error) return unexpected(SystemError{error.value(), "find the working directory for " + path});
+  bool may_have_link = false;
+  for (const auto &part : std::filesystem::path{path}) {
+    if (part == ".") continue;
+    may_have_link = may_have_link || part != "..";
+    joined = may_have_link ? joined / part : joined.parent_path();
+  }
+  return joined.string();
+}
+
+std::vector<std::string> link_route(const std::string &path) {
+  namespace fs = std::filesystem;
+  // The kernel has the same limit.
+  constexpr std::size_t max_links = 40;
+  std::error_code error;
+  if (!fs::is_symlink(path, error)) return {};
+  const auto whole = fs::absolute(path, error);
+  std::deque<fs::path> parts{whole.begin(), whole.end()};
+  std::vector<std::string> route;
+  fs::path reached;
+  while (!parts.empty() && route.size() < max_links) {
+    const auto next = (reached / parts.front()).lexically_normal();
+    parts.pop_front();
+    const auto target = fs::read_symlink(next, error);
+    if (error) {
+      reached = next;
+      continue;
+    }
+    route.push_back(next.string());
+    parts.insert(parts.begin(), target.begin(), target.end());
+  }
+  if (parts.empty()) route.push_back(reached.string());
+  return route;
+}
+
+bool is_system_link(const std::string &path) {
+  return std::ranges::any_of(link_route(path), [](const std::string &step) {
+    return step.starts_with("/proc/") || (step.starts_with("/dev/") && !step.starts_with("/dev/shm/"));
+  });
+}
+
+bool is_configuration_file(const std::string &path) {
+  return path.ends_with(".conf") && access(path.c_str(), F_OK) == 0;
+}
+
+}  // namespace sempervivum::base
