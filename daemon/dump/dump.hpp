@@ -25,8 +25,8 @@ enum class DumpKind : std::uint8_t { data, statistics, json, statistics_and_clea
 std::optional<DumpKind> dump_of_signal(int number);
 
 /// Returns keepalived{who}.data, .stats or .json in TMPDIR (default /tmp), with the instance name if data_use_instance
-/// is set. state_dump_file, stats_dump_file and json_dump_file override the path. `who` is a suffix such as "",
-/// "_parent" or "_check".
+/// is set. state_dump_file, stats_dump_file and json_dump_file set the directory if they are absolute, and the name
+/// unless they end in a slash. `who` is a suffix such as "", "_parent" or "_check".
 std::string dump_path(DumpKind kind, const std::string &who, const Options &options, const parser::Config &config);
 
 base::SystemResult<void> write_dump(const std::string &path, const std::string &text);
