@@ -15,6 +15,7 @@
 
 #include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/paths.hpp"
 #include "base/shortage.hpp"
 #include "base/whole_file.hpp"
 
@@ -49,9 +50,9 @@ std::pair<std::string, std::string> split(const std::string &path) {
 
 bool exists(const std::string &path) { return access(path.c_str(), F_OK) == 0; }
 
-bool is_link(const std::string &path) {
+bool is_link_or_directory(const std::string &path) {
   struct stat facts {};
-  return lstat(path.c_str(), &facts) == 0 && (S_ISLNK(facts.st_mode) || facts.st_nlink > 1);
+  return lstat(path.c_str(), &facts) == 0 && (S_ISLNK(facts.st_mode) || S_ISDIR(facts.st_mode) || facts.st_nlink > 1);
 }
 
 }  // namespace
@@ -83,23 +84,30 @@ base::Expected<void, FileWatch::WatchError> FileWatch::follow(const std::string 
   const int error = number < 0 ? errno : 0;
   if (number < 0 && !base::is_shortage(error))
     return base::unexpected(WatchError{error == ENOENT, base::errno_text(error)});
-  files_.emplace(path, Watch{.directory = number, .leaf = std::move(leaf), .error = error});
+  auto &file = files_[path];
+  file.watches.push_back({.path = path, .directory = number, .leaf = std::move(leaf), .error = error});
   if (number < 0) watch_again_.schedule();
+  watch_route(file);
   return {};
 }
 
 int FileWatch::shortage(const std::string &path) const {
   const auto file = files_.find(path);
-  return file != files_.end() && base::is_shortage(file->second.error) ? file->second.error : 0;
+  return file != files_.end() && base::is_shortage(file->second.error()) ? file->second.error() : 0;
+}
+
+int FileWatch::File::error() const {
+  const auto failed = std::ranges::find_if(watches, &Watch::error);
+  return failed == watches.end() ? 0 : failed->error;
 }
 
 void FileWatch::keep_only(const std::set<std::string> &paths) {
   for (auto at = files_.begin(); at != files_.end();) {
     const auto file = at++;
     if (paths.contains(file->first)) continue;
-    const int directory = file->second.directory;
+    const auto watches = std::move(file->second.watches);
     files_.erase(file);
-    release(directory);
+    for (const auto &watch : watches) release(watch.directory);
   }
 }
 
@@ -114,46 +122,64 @@ int FileWatch::watch_directory(const std::string &directory) {
 
 /// Removes the watch unless another file needs it.
 void FileWatch::release(int directory) {
-  const auto uses = [directory](const auto &file) { return file.second.directory == directory; };
+  const auto uses = [directory](const auto &file) {
+    return std::ranges::count(file.second.watches, directory, &Watch::directory) > 0;
+  };
   if (directory >= 0 && std::ranges::none_of(files_, uses)) inotify_rm_watch(inotify_.number(), directory);
 }
 
 /// Watches the file's directory or, while that is missing, its nearest existing ancestor.
-void FileWatch::rewatch(const std::string &path, Watch &watch) {
+void FileWatch::rewatch(Watch &watch) {
   const int before = watch.directory;
-  auto sought = watch_nearest_directory(path, watch);
+  auto sought = watch_nearest_directory(watch);
   // The awaited directory may have been created before the watch was added.
   for (int round = 0; round < max_seek_rounds && watch.awaited && exists(sought); ++round)
-    sought = watch_nearest_directory(path, watch);
+    sought = watch_nearest_directory(watch);
   release(before);
   if (base::is_shortage(watch.error)) watch_again_.schedule();
 }
 
+/// Resolves the file's links again. A link may change before its watch exists, so this repeats until none has changed.
+void FileWatch::watch_route(File &file) {
+  auto &watches = file.watches;
+  for (int round = 0; round < max_seek_rounds; ++round) {
+    const auto route = base::link_route(watches.front().path);
+    const std::vector<Watch> before{watches.begin() + 1, watches.end()};
+    if (std::ranges::equal(route, before, {}, {}, &Watch::path)) return;
+    watches.erase(watches.begin() + 1, watches.end());
+    for (const auto &step : route) rewatch(watches.emplace_back(Watch{.path = step}));
+    for (const auto &watch : before) release(watch.directory);
+  }
+}
+
 void FileWatch::watch_again() {
   std::map<std::string, std::string> changes;
-  for (auto &[path, watch] : files_) {
-    if (!base::is_shortage(watch.error)) continue;
-    rewatch(path, watch);
-    if (auto lost = loss_to_report(watch); watch.error == 0 || !lost.empty()) changes[path] = std::move(lost);
+  for (auto &[path, file] : files_) {
+    if (!base::is_shortage(file.error())) continue;
+    for (auto &watch : file.watches)
+      if (watch.error != 0) rewatch(watch);
+    watch_route(file);
+    if (auto lost = loss_to_report(file); file.error() == 0 || !lost.empty()) changes[path] = std::move(lost);
   }
   if (!watch_again_.is_pending()) watch_again_.reset();
   for (const auto &[path, lost] : changes) changed_(path, lost);
 }
 
 /// Returns why the file is not watched, unless it is watched or that has been reported.
-std::string FileWatch::loss_to_report(Watch &watch) {
-  const bool was_reported = std::exchange(watch.is_loss_reported, watch.error != 0);
-  return watch.error != 0 && !was_reported ? base::errno_text(watch.error) : std::string{};
+std::string FileWatch::loss_to_report(File &file) {
+  const int error = file.error();
+  const bool was_reported = std::exchange(file.is_loss_reported, error != 0);
+  return error != 0 && !was_reported ? base::errno_text(error) : std::string{};
 }
 
 /// Returns the path to wait for: the file, or a directory on the way to it.
-std::string FileWatch::watch_nearest_directory(const std::string &path, Watch &watch) {
-  auto sought = path;
+std::string FileWatch::watch_nearest_directory(Watch &watch) {
+  auto sought = watch.path;
   for (;;) {
     auto [directory, leaf] = split(sought);
     watch.directory = watch_directory(directory);
     watch.error = watch.directory < 0 ? errno : 0;
-    watch.awaited = sought != path;
+    watch.awaited = sought != watch.path;
     if (watch.directory < 0 && !base::is_shortage(watch.error) && directory != sought) {
       sought = std::move(directory);
       continue;
@@ -181,8 +207,13 @@ void FileWatch::read_events() {
     std::memcpy(&event, buffer.data() + at, sizeof event);
     if ((event.mask & IN_MOVE_SELF) != 0) inotify_rm_watch(inotify_.number(), event.wd);
     const std::string_view leaf{event.len > 0 ? buffer.data() + at + sizeof event : ""};
-    for (auto &[path, watch] : files_)
-      if (concerns(event, leaf, path, watch)) changes[path] += loss_to_report(watch);
+    for (auto &[path, file] : files_) {
+      bool has_changed = false;
+      for (auto &watch : file.watches) has_changed = concerns(event, leaf, watch) || has_changed;
+      if (!has_changed) continue;
+      watch_route(file);
+      changes[path] += loss_to_report(file);
+    }
     at += sizeof event + event.len;
   }
   for (const auto &[path, lost] : changes) changed_(path, lost);
@@ -190,7 +221,7 @@ void FileWatch::read_events() {
 
 /// Whether the file may have changed. A newly created entry is still empty and is ignored, unless it is a link or a
 /// directory on the way to the file.
-bool FileWatch::concerns(const inotify_event &event, std::string_view leaf, const std::string &path, Watch &watch) {
+bool FileWatch::concerns(const inotify_event &event, std::string_view leaf, Watch &watch) {
   const bool overflowed = (event.mask & IN_Q_OVERFLOW) != 0;
   // The directory was removed or renamed, which ended its watch.
   const bool directory_gone = (event.mask & IN_IGNORED) != 0 && event.wd == watch.directory;
@@ -198,10 +229,10 @@ bool FileWatch::concerns(const inotify_event &event, std::string_view leaf, cons
   const bool is_named = event.len > 0 && event.wd == watch.directory && leaf == watch.leaf;
   if (!overflowed && !directory_gone && !is_named) return false;
   if (directory_gone || watch.awaited) {
-    rewatch(path, watch);
+    rewatch(watch);
     return true;
   }
-  return overflowed || (event.mask & IN_CREATE) == 0 || is_link(path);
+  return overflowed || (event.mask & IN_CREATE) == 0 || is_link_or_directory(watch.path);
 }
 
 }  // namespace sempervivum::event

@@ -5,6 +5,8 @@
 /// until it returns. Files on file systems without inotify events (proc, sysfs, cgroup, network file systems) are
 /// refused.
 ///
+/// If the path is a symbolic link, its target and each link on the way there are watched too.
+///
 /// If a shortage of watches, descriptors or memory prevents a watch, it is tried again until it exists. The file then
 /// counts as changed, because events were missed.
 ///
@@ -19,6 +21,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/descriptor.hpp"
 #include "base/expected.hpp"
@@ -57,32 +60,41 @@ class FileWatch {
   int shortage(const std::string &path) const;
 
  private:
-  /// The inotify watch that serves one file.
+  /// The inotify watch that serves one path.
   struct Watch {
+    std::string path;
     /// The watch descriptor of the directory, or -1.
     int directory = -1;
     /// The name to wait for in that directory: the file, or the next directory on the way to it.
     std::string leaf{};
     /// Whether `leaf` is a missing directory and not the file.
     bool awaited = false;
-    /// The errno of the failure that has left the file without a watch, or 0.
+    /// The errno of the failure that has left the path without a watch, or 0.
     int error = 0;
+  };
+  struct File {
+    /// The watch of the file's own path, and then those of base::link_route().
+    std::vector<Watch> watches;
     bool is_loss_reported = false;
+
+    /// Returns the error of the first watch that has one, or 0.
+    int error() const;
   };
 
   int watch_directory(const std::string &directory);
   void release(int directory);
-  void rewatch(const std::string &path, Watch &watch);
-  std::string watch_nearest_directory(const std::string &path, Watch &watch);
+  void rewatch(Watch &watch);
+  std::string watch_nearest_directory(Watch &watch);
+  void watch_route(File &file);
   void wait();
   void read_events();
   void watch_again();
-  std::string loss_to_report(Watch &watch);
-  bool concerns(const inotify_event &event, std::string_view leaf, const std::string &path, Watch &watch);
+  static std::string loss_to_report(File &file);
+  bool concerns(const inotify_event &event, std::string_view leaf, Watch &watch);
 
   base::Descriptor inotify_;
   Changed changed_;
-  std::map<std::string, Watch> files_;
+  std::map<std::string, File> files_;
   base::Retry watch_again_;
   base::Retry read_again_;
 };
