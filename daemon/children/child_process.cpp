@@ -12,6 +12,7 @@
 #include "daemon/api/health.hpp"
 #include "daemon/api/record.hpp"
 #include "daemon/children/checkers_clean_up.hpp"
+#include "daemon/children/checkers_process.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
@@ -29,11 +30,22 @@ std::vector<int> watched_signals() {
 /// This is less than any child_wait_time.
 constexpr std::chrono::milliseconds awaited_script_interval{250};
 
+/// The VRRP process tracks every file that is defined, and the checker process only those of its checks.
+std::vector<vrrp::FilePlan> tracked_files(const Configuration &configuration, const Options &options) {
+  auto files = vrrp::tracker_plan(configuration.config).files;
+  if (files.empty() || needs_vrrp(configuration.config, options)) return files;
+  if (!needs_checkers(configuration.config, options)) return {};
+  std::erase_if(files, [checked = checkers_plan(configuration).files](const vrrp::FilePlan &file) {
+    return std::ranges::count(checked, file.name, &event::TrackedFile::name) == 0;
+  });
+  return files;
+}
+
 /// Applies init_file when a process starts in a running daemon. Only new files have no value that could be continued.
-void initialise_new_files(boost::asio::io_context &io, base::Log log, const parser::Config &before,
-                          const parser::Config &after) {
-  auto files = vrrp::tracker_plan(after).files;
-  std::erase_if(files, [known = vrrp::tracker_plan(before).files](const vrrp::FilePlan &file) {
+void initialise_new_files(boost::asio::io_context &io, base::Log log, const Options &options,
+                          const Configuration &before, const Configuration &after) {
+  auto files = tracked_files(after, options);
+  std::erase_if(files, [known = tracked_files(before, options)](const vrrp::FilePlan &file) {
     return std::ranges::count(known, file.path, &vrrp::FilePlan::path) > 0;
   });
   vrrp::FileMonitor{io, log, [](const std::string &) {}}.initialise(files);
@@ -61,7 +73,7 @@ ChildProcess::ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole
   } else {
     from_bfd_.emplace(io_, std::move(kind_ == ChildKind::vrrp ? role.vrrp_feed : role.checkers_feed),
                       [this](const SessionReport &report) { engine_.on_bfd_report(report); });
-    if (role.joined) initialise_new_files(io_, log_, role.joined->config, configuration_->config);
+    if (role.joined) initialise_new_files(io_, log_, options_, *role.joined, *configuration_);
   }
   wait_for_reports();
 }
@@ -180,7 +192,7 @@ void ChildProcess::reload(std::string snapshot, const DnsResults &names,
   if (const auto &known = configuration_->names; known.is_host_resolved)
     (*configuration)->names.merge({.mail_server = std::nullopt, .host = known.host});
   (*configuration)->names.merge(names);
-  if (handover_server_) initialise_new_files(io_, log_, configuration_->config, (*configuration)->config);
+  if (handover_server_) initialise_new_files(io_, log_, options_, *configuration_, **configuration);
   if (const auto accepted = engine_.reload(**configuration); !accepted) return done(accepted.error());
   configuration_ = std::move(*configuration);
   runner_.unrunnable().clear();

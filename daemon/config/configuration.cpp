@@ -243,6 +243,14 @@ std::optional<bool> files_differ(const Options &options, const Configuration &ru
   return files.shortage() ? std::nullopt : std::optional{digest != running.digest};
 }
 
+bool has_static_resources(const parser::Config &config) {
+  return !config.static_addresses.empty() || !config.static_routes.empty() || !config.static_rules.empty();
+}
+
+bool needs_vrrp(const parser::Config &config, const Options &options) {
+  return options.run_vrrp && (options.run_all || !config.instances.empty() || has_static_resources(config));
+}
+
 bool needs_checkers(const parser::Config &config, const Options &options) {
   return options.run_checkers && (options.run_all || !config.virtual_servers.empty());
 }

@@ -105,7 +105,9 @@ std::uint32_t digest_of(const parser::Source &source);
 /// Returns nothing if a shortage leaves that unknown.
 std::optional<bool> files_differ(const Options &options, const Configuration &running);
 
-/// Returns whether the daemon runs a checker process with this configuration.
+bool has_static_resources(const parser::Config &config);
+/// Return whether the daemon runs a VRRP or a checker process with this configuration.
+bool needs_vrrp(const parser::Config &config, const Options &options);
 bool needs_checkers(const parser::Config &config, const Options &options);
 
 /// Returns the initial session states for the BFD trackers. Without BFD (option -B) all sessions count as up.

@@ -19,14 +19,10 @@
 
 namespace sempervivum::daemon {
 
-bool has_static_resources(const parser::Config &config) {
-  return !config.static_addresses.empty() || !config.static_routes.empty() || !config.static_rules.empty();
-}
-
 bool needs_child(ChildKind kind, const parser::Config &config, const Options &options) {
   if (kind == ChildKind::bfd) return options.run_bfd && !config.bfd_instances.empty();
   if (kind == ChildKind::checkers) return needs_checkers(config, options);
-  return options.run_vrrp && (options.run_all || !config.instances.empty() || has_static_resources(config));
+  return needs_vrrp(config, options);
 }
 
 Children::Children(boost::asio::io_context &io, const Options &options, base::Log log,

@@ -42,7 +42,6 @@ struct Configurations {
   const std::shared_ptr<Configuration> &upcoming() const { return candidate ? candidate : accepted; }
 };
 
-bool has_static_resources(const parser::Config &config);
 bool needs_child(ChildKind kind, const parser::Config &config, const Options &options);
 
 /// How the children are stopped.
