@@ -65,8 +65,13 @@ void make_log_path_absolute(Options &options) {
 // static constructors.
 [[gnu::section(".preinit_array"), gnu::used]] void (*const hold_signals_first)() = sempervivum::event::block_signals;
 
+void take_signals_as_a_tool() {
+  sempervivum::event::unblock_signals();
+  sempervivum::event::allow_job_control();
+}
+
 int perform(const Options &options, std::span<char *const> argv) {
-  if (options.action != Action::run) sempervivum::event::unblock_signals();
+  if (options.action != Action::run) take_signals_as_a_tool();
   switch (options.action) {
     case Action::print_usage: print(stderr, usage_text()); return exit_ok;
     case Action::print_version: print(stderr, version_text(source_commit())); return exit_ok;
@@ -111,11 +116,11 @@ int usage_status(const ParsedOptions &parsed) {
 int main(int argc, char *argv[]) try {
   const std::span<char *const> words{argv, static_cast<std::size_t>(argc)};
   if (is_genhash(words)) {
-    sempervivum::event::unblock_signals();
+    take_signals_as_a_tool();
     return run_genhash(words);
   }
   if (is_trial(words)) {
-    sempervivum::event::unblock_signals();
+    take_signals_as_a_tool();
     return run_trial(words);
   }
   if (is_fetch_server(words)) run_fetch_server(FetchOrigin::executed);

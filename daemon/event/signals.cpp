@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <system_error>
 
@@ -9,6 +10,8 @@
 
 namespace sempervivum::event {
 namespace {
+
+constexpr std::array job_control_signals{SIGTSTP, SIGTTIN, SIGTTOU};
 
 base::UniqueFd open_signalfd(std::span<const int> numbers) {
   sigset_t set;
@@ -35,6 +38,7 @@ sigset_t handled_signals() {
 void block_signals() {
   for (const auto number : {SIGPIPE, SIGIO, SIGXFSZ}) signal(number, SIG_IGN);
   for (const auto number : {SIGQUIT, SIGALRM, SIGVTALRM, SIGPROF, SIGPWR}) signal(number, SIG_IGN);
+  for (const auto number : job_control_signals) signal(number, SIG_IGN);
   const auto set = handled_signals();
   for (int number = SIGRTMIN; number <= SIGRTMAX; ++number)
     if (sigismember(&set, number) == 0) signal(number, SIG_IGN);
@@ -45,6 +49,10 @@ void unblock_signals() {
   base::end_at_stop_signals();
   const auto set = handled_signals();
   pthread_sigmask(SIG_UNBLOCK, &set, nullptr);
+}
+
+void allow_job_control() {
+  for (const auto number : job_control_signals) signal(number, SIG_DFL);
 }
 
 SignalWatcher::SignalWatcher(boost::asio::io_context &io, std::span<const int> numbers, Callback callback)

@@ -22,11 +22,15 @@ sigset_t handled_signals();
 /// Blocks handled_signals() in this thread and the threads that it starts. A blocked signal stays pending until a
 /// SignalWatcher reads it. It also ignores the signals that a file operation can cause: SIGPIPE, SIGXFSZ, and SIGIO,
 /// which the kernel sends when another process opens a file on which we have a lease. Like keepalived, it ignores the
-/// signals that have no meaning for the daemon too, except those of a crash and of job control.
+/// signals that have no meaning for the daemon too, except those of a crash. That includes Ctrl-Z, because a master
+/// that is suspended keeps its VIPs.
 void block_signals();
 
 /// Unblocks handled_signals(), for processes that need their default actions.
 void unblock_signals();
+
+/// Lets Ctrl-Z suspend a process that is no part of a daemon.
+void allow_job_control();
 
 class SignalWatcher {
  public:
