@@ -11,6 +11,7 @@
 #include "daemon/config/check_report.hpp"
 #include "daemon/config/default_config.hpp"
 #include "daemon/fetch/fetch_server.hpp"
+#include "daemon/options/absolute_paths.hpp"
 #include "daemon/options/command_names.hpp"
 #include "daemon/options/commit.hpp"
 #include "daemon/options/exit_code.hpp"
@@ -53,12 +54,11 @@ void find_config_file(ParsedOptions &parsed) {
   if (!found.warning.empty()) parsed.remarks.push_back(found.warning + "; -f names the file to read");
 }
 
-/// Each child opens the log file itself, after a daemon in the background has changed to the root directory.
-void make_log_path_absolute(Options &options) {
-  if (!options.log_file) return;
-  std::error_code error;
-  const auto path = std::filesystem::absolute(*options.log_file, error);
-  if (!error) options.log_file = path.string();
+/// The tools name a file as the user has typed it.
+void fix_paths_of_daemon(ParsedOptions &parsed) {
+  if (parsed.options.action != Action::run) return;
+  if (const auto made = make_paths_absolute(parsed.options); !made)
+    parsed.errors.push_back("Cannot " + made.error().message());
 }
 
 // A SIGHUP must not kill a daemon that has just started, so signals are blocked before any of our code runs, including
@@ -127,7 +127,7 @@ int main(int argc, char *argv[]) try {
   if (is_status_server(words)) return run_status_server(words);
   auto parsed = parse_options(words);
   find_config_file(parsed);
-  make_log_path_absolute(parsed.options);
+  fix_paths_of_daemon(parsed);
   report(parsed);
   if (refuses_arguments(parsed, words)) return exit_fatal;
   return parsed.errors.empty() ? perform(parsed.options, words) : usage_status(parsed);

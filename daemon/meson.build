@@ -44,6 +44,7 @@ shared_host_lib = static_library('shared_host',
 subdir('ctl')
 
 daemon_lib = static_library('daemon',
+  'options/absolute_paths.cpp',
   'options/stray_arguments.cpp',
   'log/line_stamp.cpp',
   'log/logging.cpp',

@@ -86,10 +86,7 @@ OverrideFiles override_files(const std::string &control_socket) {
   return {base + ".held", persistent + (base.starts_with('/') ? "" : "/") + base + ".maintenance"};
 }
 
-OverrideFiles migrated_override_files(const std::string &control_socket) {
-  const auto former_socket = sockets_beside(system_pid_path()).control;
-  if (control_socket != system_sockets().control && control_socket != former_socket)
-    return override_files(control_socket);
+OverrideFiles move_override_files(const std::string &former_socket, const std::string &control_socket) {
   const auto adopt = [](const std::string &former, const std::string &usual) {
     std::error_code error;
     base::repair_directory_of(former);
@@ -100,8 +97,15 @@ OverrideFiles migrated_override_files(const std::string &control_socket) {
     return error ? former : usual;
   };
   const auto former = override_files(former_socket);
-  const auto usual = override_files(system_sockets().control);
+  const auto usual = override_files(control_socket);
   return {adopt(former.held, usual.held), adopt(former.maintenance, usual.maintenance)};
+}
+
+OverrideFiles migrated_override_files(const std::string &control_socket) {
+  const auto former_socket = sockets_beside(system_pid_path()).control;
+  if (control_socket != system_sockets().control && control_socket != former_socket)
+    return override_files(control_socket);
+  return move_override_files(former_socket, system_sockets().control);
 }
 
 std::string to_json(const InstanceOverrides &overrides) {

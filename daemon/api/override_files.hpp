@@ -22,6 +22,8 @@ struct OverrideFiles {
 /// Returns /run/keepalived/held and /var/lib/keepalived/maintenance. A daemon with its own sockets has NAME.held next
 /// to them, and NAME.maintenance at the same path below /var/lib/keepalived.
 OverrideFiles override_files(const std::string &control_socket);
+/// Moves the files that an earlier release has named after `former_socket`, and returns where they are afterwards.
+OverrideFiles move_override_files(const std::string &former_socket, const std::string &control_socket);
 /// Like override_files(), for a caller that is about to use the files. Earlier releases had other sockets and files for
 /// a daemon with `-p /run/keepalived.pid`; this function moves those files to the default paths.
 OverrideFiles migrated_override_files(const std::string &control_socket);

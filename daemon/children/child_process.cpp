@@ -129,6 +129,9 @@ ParentCallbacks ChildProcess::parent_callbacks() {
 // A predecessor stops when it finds that a daemon without handover support has the pid file. That needs no permission.
 HandoverClient::Found ChildProcess::find_predecessor() {
   auto found = HandoverClient::find(pid_file_.path());
+  if (const auto typed = options_.typed_paths.find(pid_file_.path());
+      found && !found->has_value() && typed != options_.typed_paths.end())
+    found = HandoverClient::find(typed->second);
   if (found || !base::is_denial(found.error().code)) return found;
   log_.warning("The handover is denied, so the old process has to stop first: {}", found.error().message());
   pid_file_.while_unlocked([this] {

@@ -100,6 +100,9 @@ struct Options {
   std::optional<std::string> vrrp_pid_file;
   std::optional<std::string> checkers_pid_file;
   std::optional<std::string> bfd_pid_file;
+  /// The paths that make_paths_absolute() has changed, each with its form on the command line. Releases before 1.3
+  /// have named their handover sockets and stored files after that form.
+  std::map<std::string, std::string> typed_paths;
 
   bool log_console = false;
   /// The number of -D options.

@@ -17,6 +17,7 @@
 
 #include "base/retry.hpp"
 #include "base/shortage.hpp"
+#include "daemon/api/override_files.hpp"
 #include "daemon/children/child_main.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/host/daemonise.hpp"
@@ -64,6 +65,13 @@ std::vector<SocketFile> link_former_sockets(const Options &options, const parser
     if (symlink((defaults.*socket).c_str(), (former.*socket).c_str()) == 0) links.emplace_back(former.*socket);
   }
   return links;
+}
+
+/// Earlier releases named the files of holds and maintenance after a relative -p as it was typed.
+void adopt_former_overrides(const Options &options, const parser::ProcessSettings &settings) {
+  const auto typed = options.typed_paths.find(parent_pid_path(options, settings));
+  if (typed != options.typed_paths.end())
+    move_override_files(sockets_beside(typed->second).control, control_socket_path(options, settings));
 }
 
 /// The mode and group of the socket control who may query the status.
@@ -294,6 +302,7 @@ class Parent {
       return run_and_wait("startup_script", global.startup_script, global.startup_script_timeout, *configuration, log_);
     };
     if (!start_delay_.repeat_while_short(run_startup_script)) return exit_ok;
+    adopt_former_overrides(options_, configuration->config.process);
     const auto links = link_former_sockets(options_, configuration->config.process);
     std::optional<Supervisor> supervisor;
     if (!start_delay_.repeat_while_short([&] { return follow_startup_script(*configuration); }) ||

@@ -62,6 +62,20 @@ std::vector<pid_t> keepalived_parents() {
 /// The pid file of the system's daemon with use_pid_dir.
 std::string pid_dir_path() { return daemon::pid_path_in_directory("keepalived", {}, {}); }
 
+/// Returns the path that a daemon's -p means. A daemon in the background has left the directory of its start, but its
+/// sockets are beside its pid file, and every user may read their addresses. keepalived has no sockets.
+fs::path locate_pid_file(pid_t process, const fs::path &given) {
+  if (given.is_absolute()) return given;
+  const auto suffix = "/" + daemon::bound_socket_name(process);
+  std::ifstream sockets{fmt::format("/proc/{}/net/unix", process)};
+  for (std::string line; std::getline(sockets, line);) {
+    if (!line.ends_with(suffix)) continue;
+    auto file = fs::path{line.substr(line.find('/'))}.replace_filename(given.filename());
+    if (keepalived_in(file) == process) return file;
+  }
+  return proc_link(std::to_string(process), "cwd") / given;
+}
+
 /// Returns the pid files that `instance`, `net_namespace` and `use_pid_dir` can produce, and those given with -p.
 std::set<std::string> possible_pid_files() {
   std::set<std::string> files{daemon::system_pid_path()};
@@ -74,7 +88,7 @@ std::set<std::string> possible_pid_files() {
   }
   for (const auto pid : keepalived_parents())
     if (const auto file = pid_file_option(command_line_of(pid)); !file.empty())
-      files.insert((proc_link(std::to_string(pid), "cwd") / file).string());
+      files.insert(locate_pid_file(pid, file));
   return files;
 }
 

@@ -12,6 +12,7 @@
 
 #include "base/clock.hpp"
 #include "base/escape.hpp"
+#include "base/paths.hpp"
 #include "daemon/api/override_files.hpp"
 #include "daemon/config/default_config.hpp"
 #include "daemon/ctl/common/client.hpp"
@@ -43,7 +44,7 @@ std::string unusable_config(const StoppedConfig &stopped) {
 daemon::OverrideFiles files_of_stopped(const Invocation &invocation, const StoppedConfig &stopped) {
   auto socket = daemon::system_sockets().control;
   if (!invocation.socket.empty()) {
-    socket = control_socket(invocation.socket);
+    socket = control_socket(base::absolute_path(invocation.socket).value_or(invocation.socket));
   } else if (stopped.config) {
     const auto &process = stopped.config->process;
     socket = daemon::default_sockets(process.net_namespace.value_or(""), process.instance).control;
