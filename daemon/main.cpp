@@ -100,7 +100,9 @@ bool refuses_arguments(const ParsedOptions &parsed, std::span<char *const> argv)
        .is_command = options.action == Action::run && sempervivum::ctl::is_command(word),
        .is_other_file = fs::is_regular_file(word, ignored) && !fs::equivalent(word, options.config_file, ignored),
        .is_alone = argv.size() == 2,
-       .names_ctl = options.action == Action::run && std::ranges::any_of(parsed.unexpected, is_ctl)},
+       .names_ctl = options.action == Action::run && std::ranges::any_of(parsed.unexpected, is_ctl),
+       .would_start = options.action == Action::run,
+       .meant_option = parsed.meant_option},
       options.config_file);
   print(stderr, verdict.message + "\n");
   return verdict.prevents_start;

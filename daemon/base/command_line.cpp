@@ -4,6 +4,7 @@
 #include <getopt.h>
 
 #include <algorithm>
+#include <list>
 #include <utility>
 
 #include "base/text.hpp"
@@ -36,8 +37,19 @@ std::vector<option> long_options(std::span<const OptionSpec> specs) {
     if (spec.argument == Argument::required) has_argument = required_argument;
     options.push_back({spec.name, has_argument, nullptr, first_long_option + static_cast<int>(options.size())});
   }
-  options.push_back({});
   return options;
+}
+
+/// getopt prefers a whole name to an abbreviation, so each prefix becomes a name. `prefixes` keeps their texts.
+void add_abbreviations(std::span<const Abbreviation> abbreviations, std::list<std::string> &prefixes,
+                       std::vector<option> &options) {
+  for (const auto &[shortest, name] : abbreviations) {
+    auto meant = *std::ranges::find(options, name, &option::name);
+    for (auto size = shortest.size(); size < name.size(); ++size) {
+      meant.name = prefixes.emplace_back(name.substr(0, size)).c_str();
+      options.push_back(meant);
+    }
+  }
 }
 
 /// Describes the option for which getopt_long has just returned `result`.
@@ -55,16 +67,23 @@ GivenOption given_option(std::span<char *const> words, std::span<const OptionSpe
   if (result == '?') return given;
   const auto letter = std::ranges::find(specs, static_cast<char>(code), &OptionSpec::letter);
   given.row = static_cast<std::size_t>(is_long ? code - first_long_option : letter - specs.begin());
+  const char *next = words[static_cast<std::size_t>(optind)];
+  if (specs[*given.row].argument == Argument::optional && optarg == nullptr && next != nullptr && *next != '-')
+    given.next_word = next;
   return given;
 }
 
 }  // namespace
 
-CommandLine read_command_line(std::span<char *const> argv, std::span<const OptionSpec> specs) {
+CommandLine read_command_line(std::span<char *const> argv, std::span<const OptionSpec> specs,
+                              std::span<const Abbreviation> abbreviations) {
   std::vector<char *> words{argv.begin(), argv.end()};
   words.push_back(nullptr);
   const auto letters = short_options(specs);
-  const auto names = long_options(specs);
+  auto names = long_options(specs);
+  std::list<std::string> prefixes;
+  add_abbreviations(abbreviations, prefixes, names);
+  names.push_back({});
   optind = 0;  // This makes getopt start again.
   opterr = 0;
   const auto next = [&] {
@@ -76,6 +95,17 @@ CommandLine read_command_line(std::span<char *const> argv, std::span<const Optio
   for (int result = next(); result != -1; result = next()) line.options.push_back(given_option(words, specs, result));
   line.arguments.assign(words.begin() + optind, words.end() - 1);
   return line;
+}
+
+std::vector<std::string> ambiguous_options(std::string_view spelling, std::span<const OptionSpec> specs) {
+  std::vector<std::string> names;
+  for (const auto &spec : specs) {
+    auto name = fmt::format("--{}", spec.name);
+    if (name == spelling.substr(0, spelling.find('='))) return {};
+    if (name.starts_with(spelling.substr(0, spelling.find('=')))) names.push_back(std::move(name));
+  }
+  if (names.size() == 1) names.clear();
+  return names;
 }
 
 std::string wrapped(std::string_view text, std::size_t indent) {

@@ -39,6 +39,12 @@ std::vector<OptionSpec> specs_of(const Table &table) {
   return specs;
 }
 
+/// Every prefix of the option `name`, down to `shortest`, means that option, although other names begin with it too.
+struct Abbreviation {
+  std::string_view shortest;
+  std::string_view name;
+};
+
 struct GivenOption {
   /// The index in the table; empty for an unknown option.
   std::optional<std::size_t> row;
@@ -47,6 +53,8 @@ struct GivenOption {
   std::string value;
   /// The option requires a value and was the last word.
   bool lacks_value = false;
+  /// The next word, if the option's value is optional and missing, and that word is no option.
+  std::string next_word{};
 };
 
 struct CommandLine {
@@ -56,7 +64,11 @@ struct CommandLine {
 };
 
 /// `argv` begins with the name of the program. Only one thread may call this at a time.
-CommandLine read_command_line(std::span<char *const> argv, std::span<const OptionSpec> specs);
+CommandLine read_command_line(std::span<char *const> argv, std::span<const OptionSpec> specs,
+                              std::span<const Abbreviation> abbreviations = {});
+
+/// Returns the long options that an unknown option such as `--log` abbreviates, if there are several.
+std::vector<std::string> ambiguous_options(std::string_view spelling, std::span<const OptionSpec> specs);
 
 /// Returns an entry of --help for each option.
 std::string option_help(std::span<const OptionSpec> specs);

@@ -35,10 +35,9 @@ parser::SourceOptions source_options(const Options &options) {
   return {.file = options.config_file,
           .all_config = options.all_config,
           .working_directory = current_directory(),
-          .built_ins = {
-              .config_id = options.config_id.empty() ? parser::config_id_of(base::host_name()) : options.config_id,
-              .environment = std::bind_front(environment, options.environment),
-              .random_seed = static_cast<std::uint32_t>(std::time(nullptr))}};
+          .built_ins = {.config_id = options.config_id.value_or(parser::config_id_of(base::host_name())),
+                        .environment = std::bind_front(environment, options.environment),
+                        .random_seed = static_cast<std::uint32_t>(std::time(nullptr))}};
 }
 
 parser::Loaded check_file(const Options &options, CheckScope scope, parser::FileReader &files,

@@ -1,12 +1,14 @@
 #include "daemon/options/options.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <signal.h>
 #include <syslog.h>
 
 #include <algorithm>
 #include <array>
 
+#include "base/escape.hpp"
 #include "base/seconds.hpp"
 #include "base/text.hpp"
 #include "vrrp/plan/fast_failover.hpp"
@@ -267,12 +269,48 @@ constexpr std::array option_groups{
     OptionGroup{"dont-fork", "Processes"},
 };
 
+/// keepalived accepts these, and the options that it lacks would make them ambiguous.
+constexpr auto abbreviations = std::to_array<base::Abbreviation>({
+    {"checke", "checkers_pid"},
+    {"du", "dump-conf"},
+    {"f", "flush-log-file"},
+    {"h", "help"},
+    {"log-f", "log-facility"},
+    {"no-", "no-syslog"},
+    {"r", "release-vips"},
+});
+
+std::string unknown_option(const std::string &spelling) {
+  const auto names = base::ambiguous_options(spelling, base::specs_of(table));
+  if (names.empty()) return "Unknown option " + spelling;
+  return fmt::format("Unknown option {}: it may mean {}", spelling, fmt::join(names, " or "));
+}
+
+/// An entry point writes `-i "$ID"` whether or not ID is set. keepalived runs with an empty value after these letters.
+constexpr std::string_view takes_empty_value = "iSu";
+constexpr std::string_view ignored_with_empty_value = "Abc";
+
 void apply_option(Parsed &parsed, const base::GivenOption &given) {
-  if (!given.row) return parsed.errors.push_back("Unknown option " + given.spelling);
+  if (!given.row) return parsed.errors.push_back(unknown_option(given.spelling));
   const auto &row = table[*given.row];
   if (row.argument != required || !given.value.empty()) return row.apply(parsed, given.value);
-  const auto name = given.spelling.starts_with("--") ? fmt::format("--{}", row.name) : given.spelling;
-  parsed.errors.push_back("Missing parameter for option " + name);
+  if (given.spelling.starts_with("--"))
+    return parsed.errors.push_back(fmt::format("Missing parameter for option --{}", row.name));
+  const auto is_among = [&](std::string_view letters) {
+    return !given.lacks_value && letters.find(row.letter) != letters.npos;
+  };
+  if (is_among(takes_empty_value)) return row.apply(parsed, given.value);
+  if (!is_among(ignored_with_empty_value)) parsed.errors.push_back("Missing parameter for option " + given.spelling);
+}
+
+/// Returns "--handover=10" for `--handover 10`, or an empty string if the next word cannot be the option's value.
+std::string joined_with_next_word(const base::GivenOption &given) {
+  if (given.next_word.empty()) return {};
+  const auto &row = table[*given.row];
+  Parsed trial;
+  row.apply(trial, given.next_word);
+  if (!trial.errors.empty() || trial.options.action != Action::run) return {};
+  return fmt::format("--{}={}", row.name, base::for_shell(given.next_word));
 }
 
 /// Treats the arguments of `--check FILE` and `--dump-config FILE` as configuration files, as other linters do.
@@ -295,11 +333,16 @@ bool ends_option_parsing(Action action) {
 
 std::span<const OptionRow> option_table() { return table; }
 
+base::CommandLine read_options(std::span<char *const> argv) {
+  return base::read_command_line(argv, base::specs_of(table), abbreviations);
+}
+
 ParsedOptions parse_options(std::span<char *const> argv) {
   Parsed parsed;
-  auto line = base::read_command_line(argv, base::specs_of(table));
+  auto line = read_options(argv);
   for (const auto &given : line.options) {
     apply_option(parsed, given);
+    if (parsed.meant_option.empty()) parsed.meant_option = joined_with_next_word(given);
     if (ends_option_parsing(parsed.options.action)) return parsed;
   }
   parsed.unexpected = std::move(line.arguments);

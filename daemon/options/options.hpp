@@ -46,7 +46,8 @@ struct Options {
   std::string config_file = default_config_file;
   /// Whether the command line names the file. If it does not, main() takes one of default_config_files().
   bool config_file_given = false;
-  std::string config_id;  // empty: the node name up to its first dot
+  /// -i; the default is the node name up to its first dot. An empty ID matches no `@ID` line.
+  std::optional<std::string> config_id;
   bool all_config = false;
   /// Variables for ${_ENV NAME}, which take precedence over this process's. keepalivedctl fills in those of the daemon.
   std::map<std::string, std::string, std::less<>> environment;
@@ -139,6 +140,8 @@ struct ParsedOptions {
   std::vector<std::string> remarks;
   /// The arguments that are not options.
   std::vector<std::string> unexpected;
+  /// An option with the argument that follows it, as the user has probably meant them: "--handover=10".
+  std::string meant_option;
 };
 
 using base::Argument;
@@ -153,6 +156,9 @@ struct OptionRow {
 };
 
 std::span<const OptionRow> option_table();
+
+/// Splits a command line into options and arguments, and applies none. Its rows are those of option_table().
+base::CommandLine read_options(std::span<char *const> argv);
 
 /// `argv` includes the program name.
 ParsedOptions parse_options(std::span<char *const> argv);

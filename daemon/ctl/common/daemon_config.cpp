@@ -16,7 +16,7 @@
 namespace sempervivum::ctl {
 namespace {
 
-DaemonConfig default_daemon_config(std::string config_id, const std::string &program = {}) {
+DaemonConfig default_daemon_config(std::optional<std::string> config_id, const std::string &program = {}) {
   auto found = daemon::find_default_config(program);
   return {std::move(found.file), std::move(config_id), std::move(found.warning)};
 }
@@ -64,7 +64,7 @@ daemon::Options reading_options(const DaemonConfig &config, pid_t process) {
 }
 
 base::Expected<DaemonConfig, std::string> config_of_daemon(const daemon::DaemonReport &report, pid_t process) {
-  if (report.config_file) return DaemonConfig{*report.config_file, report.config_id.value_or("")};
+  if (report.config_file) return DaemonConfig{*report.config_file, report.config_id};
   if (process == 0) return default_daemon_config({});
   auto config = config_by_command_line(process);
   // Only Sempervivum reports a version.

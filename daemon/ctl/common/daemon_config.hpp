@@ -16,8 +16,8 @@ namespace sempervivum::ctl {
 
 struct DaemonConfig {
   std::string file;
-  /// The id for `@` conditions; empty for this host's name.
-  std::string config_id{};
+  /// The id for `@` conditions; the default is this host's name.
+  std::optional<std::string> config_id{};
   /// Says why `file` may not be the one that the user means, which SSL files the daemon cannot load, or why its release
   /// is unknown. It may be empty.
   std::string warning{};

@@ -145,10 +145,9 @@ std::vector<char *> argv_of(std::vector<std::string> &words) {
 // parse_options() would stop at an unknown option, which the daemon of another release may have.
 std::string pid_file_option(std::vector<std::string> words) {
   if (words.empty()) return {};
-  const auto specs = base::specs_of(daemon::option_table());
   std::string file;
-  for (const auto &given : base::read_command_line(argv_of(words), specs).options)
-    if (given.row && specs[*given.row].letter == 'p') file = given.value;
+  for (const auto &given : daemon::read_options(argv_of(words)).options)
+    if (given.row && daemon::option_table()[*given.row].letter == 'p') file = given.value;
   return file;
 }
 

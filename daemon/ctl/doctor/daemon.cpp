@@ -71,12 +71,12 @@ base::Expected<ExaminedDaemon, std::string> select_daemon(const Invocation &invo
     return std::move(all.front());
   auto [path, config_id] =
       parser::parse_node_argument(has_file ? invocation.arguments.front() : daemon::find_default_config().file);
-  const DaemonConfig wanted{std::move(path), std::move(config_id)};
+  const DaemonConfig wanted{std::move(path), config_id.empty() ? std::nullopt : std::optional{std::move(config_id)}};
   const auto found = std::ranges::find_if(all, [&](const ExaminedDaemon &one) {
     return !invocation.socket.empty() || is_same_file(one.config.file, wanted.file);
   });
   if (found != all.end()) {
-    if (has_file) found->config = {wanted.file, wanted.config_id.empty() ? found->config.config_id : wanted.config_id};
+    if (has_file) found->config = {wanted.file, wanted.config_id ? wanted.config_id : found->config.config_id};
     return std::move(*found);
   }
   if (!has_file && !all.empty())

@@ -16,9 +16,9 @@ daemon::Options daemon_options(const SurveyedNode &node) {
   if (node.page && node.page->daemon.config_file) {
     options.config_file = *node.page->daemon.config_file;
     options.config_file_given = true;
-    options.config_id = node.page->daemon.config_id.value_or("");
+    options.config_id = node.page->daemon.config_id;
   }
-  if (options.config_id.empty()) options.config_id = parser::config_id_of(node.page ? node.page->node : node.host_name);
+  if (!options.config_id) options.config_id = parser::config_id_of(node.page ? node.page->node : node.host_name);
   return options;
 }
 
@@ -27,7 +27,7 @@ void prepare_config(const SurveyedNode &node, const Invocation &invocation, Node
   config.options.source = daemon::source_options(options);
   config.options.source.working_directory = "/";
   // This host's environment is not the daemon's, and ${_RANDOM} must not make the nodes differ.
-  config.options.source.built_ins = {.config_id = options.config_id};
+  config.options.source.built_ins = {.config_id = *options.config_id};
   config.options.fast_failover = invocation.fast_failover.has_value();
   if (!options.config_file_given) config.default_files = daemon::default_config_files(node.program);
   if (node.keepalived_release) config.options.replaced = parser::ReplacedDaemon{*node.keepalived_release};
