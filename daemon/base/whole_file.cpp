@@ -26,6 +26,11 @@ bool write_all(Fd file, std::string_view text) {
   return true;
 }
 
+bool is_output_wanted() {
+  struct stat facts {};
+  return fstat(STDOUT_FILENO, &facts) == 0 && !S_ISFIFO(facts.st_mode) && !S_ISSOCK(facts.st_mode);
+}
+
 SystemResult<void> check_replaceable(const std::string &path) {
   struct stat facts {};
   if ((stat(path.c_str(), &facts) == 0 && !S_ISREG(facts.st_mode)) || is_system_link(path))

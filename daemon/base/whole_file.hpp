@@ -17,6 +17,10 @@ namespace sempervivum::base {
 /// Writes all of `text`, continuing after partial writes. Returns false with errno set on failure.
 [[nodiscard]] bool write_all(Fd file, std::string_view text);
 
+/// Returns whether a failed write to standard output has lost data, as on a full disk. It has not if the caller has
+/// closed the stream or the pipe, and so wants no output.
+bool is_output_wanted();
+
 inline constexpr mode_t owner_only = 0600;
 
 struct FileReplacement {

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstddef>
 #include <cstdlib>
 #include <optional>
@@ -63,8 +64,8 @@ int report_findings(std::span<const parser::Loaded> files, const parser::Compari
   auto text = findings_text(all, options);
   // Scripts and cron jobs take any output for a problem.
   if (text.empty() && isatty(STDOUT_FILENO) == 1) text = success;
-  // The exit status is the verdict, also if the reader has closed the pipe.
-  std::ignore = base::write_all(base::Fd{STDOUT_FILENO}, text);
+  // A program reads JSON and SARIF in place of the exit status.
+  if (!print_result(text) && options.style != Style::text) return exit_fatal;
   const auto fails = [&](const parser::SourceFindings &one) {
     return one.diagnostics.count(parser::Severity::error) > 0 ||
            (options.check_strict && one.diagnostics.count(parser::Severity::warning) > 0);
@@ -160,6 +161,15 @@ void report_failing_start(const parser::Loaded &file) {
 }
 
 }  // namespace
+
+bool print_result(std::string_view text) {
+  if (base::write_all(base::Fd{STDOUT_FILENO}, text)) return true;
+  const base::SystemError error{errno, "write to standard output"};
+  if (!base::is_output_wanted()) return true;
+  // If this message is lost too, the exit status remains.
+  std::ignore = base::write_all(base::Fd{STDERR_FILENO}, fmt::format("Cannot {}\n", error.message()));
+  return false;
+}
 
 int check_nodes(std::span<const parser::Loaded> loaded, std::span<const std::string> names, bool hosts_pass,
                 const Options &options) {

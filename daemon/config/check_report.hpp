@@ -4,11 +4,15 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 
 #include "daemon/options/options.hpp"
 #include "parser/load.hpp"
 
 namespace sempervivum::daemon {
+
+/// Prints a text that is the result of a command. Returns false, after a message, if the text is lost.
+[[nodiscard]] bool print_result(std::string_view text);
 
 /// Prints every finding with its position, its source line and a caret to stdout. Without findings it prints one line
 /// on a terminal, and nothing elsewhere. Returns 1 if there is an error or, with strict, a warning; otherwise 0.

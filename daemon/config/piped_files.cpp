@@ -48,7 +48,12 @@ PipeText read_pipe(const std::string &path, const struct stat &file) {
 
 void PipedFiles::add(const std::string &path) {
   struct stat file {};
-  if (pipes_.contains(path) || stat(path.c_str(), &file) != 0) return;
+  if (pipes_.contains(path)) return;
+  if (path == "-") {
+    pipes_.emplace(path, read_to_end(base::Fd{STDIN_FILENO}));
+    return;
+  }
+  if (stat(path.c_str(), &file) != 0) return;
   if (S_ISFIFO(file.st_mode) || (S_ISSOCK(file.st_mode) && is_standard_input(file)))
     pipes_.emplace(path, read_pipe(path, file));
 }

@@ -1,4 +1,5 @@
-/// Reads the files of --check, which may be pipes: `<(ssh lb2 cat /etc/keepalived/keepalived.conf)` or /dev/stdin.
+/// Reads the files of --check, which may be pipes: `<(ssh lb2 cat /etc/keepalived/keepalived.conf)`, /dev/stdin, or `-`
+/// for standard input.
 #pragma once
 
 #include <map>

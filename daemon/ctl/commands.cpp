@@ -18,6 +18,7 @@
 #include "daemon/ctl/simulate/actions.hpp"
 #include "daemon/ctl/web/actions.hpp"
 #include "daemon/options/command_names.hpp"
+#include "parser/schema/suggest.hpp"
 #include "vrrp/plan/fast_failover.hpp"
 
 namespace sempervivum::ctl {
@@ -186,7 +187,11 @@ Parsed usage_error(const std::string &text) {
   return {.text = fmt::format("keepalivedctl: {}\nTry 'keepalivedctl --help'.\n", text), .status = exit_usage};
 }
 
-Parsed unknown_command(const std::string &word) { return usage_error(fmt::format("there is no command '{}'", word)); }
+Parsed unknown_command(const std::string &word) {
+  const auto meant = parser::nearest(word, command_names);
+  return usage_error(
+      fmt::format("there is no command '{}'{}", word, meant.empty() ? "" : fmt::format("; did you mean '{}'?", meant)));
+}
 
 /// Returns the help of the command that `words` begin with, or the general help.
 Parsed help_about(std::span<const std::string> words) {

@@ -33,6 +33,10 @@ struct Command {
   int (*run_on_hosts)(const Invocation &invocation) = nullptr;
 
   bool takes(char letter) const { return letter == 's' || letter == 'h' || options.find(letter) != options.npos; }
+  /// The exit status of the other commands is a verdict, or tells whether something was changed.
+  bool is_output_the_result() const {
+    return (group == CommandGroup::query && name != "health" && name != "master") || name == "simulate";
+  }
   int execute(const Invocation &invocation) const {
     return invocation.hosts.empty() ? run(invocation) : run_on_hosts(invocation);
   }

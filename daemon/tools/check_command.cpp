@@ -10,6 +10,7 @@
 #include "base/fd.hpp"
 #include "base/paths.hpp"
 #include "base/whole_file.hpp"
+#include "daemon/config/check_report.hpp"
 #include "daemon/config/file_check.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "parser/load.hpp"
@@ -45,14 +46,15 @@ std::string findings_of(const Options &options) {
 }
 
 int run_dump(const Options &options) {
-  const auto loaded = load(options, CheckScope::this_host);
+  const auto loaded = check_file(options);
   if (!loaded.valid()) print_to(STDERR_FILENO, parser::render(loaded.diagnostics, loaded.source));
   const auto &config = loaded.config;
-  print_to(STDOUT_FILENO, options.style == Style::json ? parser::dump_json(config) : parser::dump_text(config));
-  return loaded.valid() ? exit_ok : exit_fatal;
+  const bool is_printed =
+      print_result(options.style == Style::json ? parser::dump_json(config) : parser::dump_text(config));
+  return is_printed && loaded.valid() ? exit_ok : exit_fatal;
 }
 
-int run_schema() { return base::write_all(base::Fd{STDOUT_FILENO}, parser::schema_json()) ? exit_ok : exit_fatal; }
+int run_schema() { return print_result(parser::schema_json()) ? exit_ok : exit_fatal; }
 
 int run_config_test(const Options &options) {
   if (options.test_log && base::is_configuration_file(*options.test_log)) {

@@ -17,6 +17,7 @@
 #include "base/process_identity.hpp"
 #include "daemon/api/control_records.hpp"
 #include "daemon/ctl/common/client.hpp"
+#include "daemon/ctl/common/output_file.hpp"
 #include "daemon/ctl/control/actions.hpp"
 #include "daemon/ctl/control/reload_preview.hpp"
 #include "daemon/ctl/control/reload_remarks.hpp"
@@ -153,6 +154,11 @@ std::string absolute_file_argument(const Invocation &invocation) {
 
 /// `reload --dry-run [FILE]`.
 int dry_run(const Invocation &invocation) {
+  for (const auto &file : invocation.arguments)
+    if (file == "-" || is_stream(file))
+      return fail_with(
+          exit_usage,
+          fmt::format("the daemon reads FILE itself, and cannot see {}: save the text in a file, and name that", file));
   const daemon::DryRunRequest request{.file = absolute_file_argument(invocation), .force = invocation.force};
   const auto reply = send_command(
       {.path = daemon::dry_run_path, .body = daemon::request_body(request), .limit = dry_run_timeout}, invocation);
