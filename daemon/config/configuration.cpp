@@ -252,7 +252,7 @@ bool needs_vrrp(const parser::Config &config, const Options &options) {
 }
 
 bool needs_checkers(const parser::Config &config, const Options &options) {
-  return options.run_checkers && (options.run_all || !config.virtual_servers.empty());
+  return options.run_checkers && ((options.run_all && options.has_ipvs) || !config.virtual_servers.empty());
 }
 
 KnownSessions known_sessions(const Configuration &configuration, const Options &options) {

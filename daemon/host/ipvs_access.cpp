@@ -8,7 +8,9 @@
 #include <cerrno>
 #include <string>
 
+#include "base/shortage.hpp"
 #include "base/whole_file.hpp"
+#include "netlink/ipvs_reader.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -33,6 +35,11 @@ base::SystemResult<void> load_module(const char *name) {
   while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
   }
   return {};
+}
+
+bool may_have_ipvs() {
+  const auto reader = open_for_ipvs({}, netlink::IpvsReader::open);
+  return reader || base::is_shortage(reader.error().code);
 }
 
 }  // namespace sempervivum::daemon

@@ -35,4 +35,7 @@ auto open_for_ipvs(const parser::Config &config, Open open) -> decltype(open()) 
   return try_twice();
 }
 
+/// Returns false if IPVS cannot be opened, as when the kernel has no ip_vs. A shortage leaves that unknown.
+bool may_have_ipvs();
+
 }  // namespace sempervivum::daemon

@@ -56,6 +56,8 @@ struct Options {
   bool run_checkers = true;
   bool run_bfd = true;
   bool run_all = false;
+  /// False if a start with --all has found no IPVS. The checker process then starts only for a virtual server.
+  bool has_ipvs = true;
 
   bool foreground = false;
   bool respawn = true;

@@ -21,6 +21,7 @@
 #include "daemon/children/child_main.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/host/daemonise.hpp"
+#include "daemon/host/ipvs_access.hpp"
 #include "daemon/host/net_namespace.hpp"
 #include "daemon/host/pid_file.hpp"
 #include "daemon/host/privileges.hpp"
@@ -397,10 +398,11 @@ class Parent {
 
 }  // namespace
 
-int run_daemon(const Options &options, std::span<char *const> argv) {
+int run_daemon(Options options, std::span<char *const> argv) {
   drop_inherited_state();
   event::block_signals();
   umask(options.umask.value_or(default_umask));
+  if (options.run_all && options.run_checkers) options.has_ipvs = may_have_ipvs();
   auto outcome = Parent{options}.run(argv);
   if (const auto *status = std::get_if<int>(&outcome)) {
     if (event::other_threads_running()) _exit(*status);

@@ -8,6 +8,6 @@
 namespace sempervivum::daemon {
 
 /// Runs the parent, and in each forked child that child. Returns the exit status. `argv` is only logged.
-int run_daemon(const Options &options, std::span<char *const> argv);
+int run_daemon(Options options, std::span<char *const> argv);
 
 }  // namespace sempervivum::daemon
