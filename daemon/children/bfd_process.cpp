@@ -27,14 +27,11 @@ void BfdProcess::publish(const bfd::SessionPlan &session, base::BfdEvent event) 
                           .at = base::Clock::now()});
 }
 
-int BfdProcess::start(const Configuration &configuration, ParentCallbacks parent) {
+EngineStart BfdProcess::start(const Configuration &configuration, ParentCallbacks parent) {
   parent_ = std::move(parent);
   configuration_ = &configuration;
   auto predecessor = parent_.find_predecessor();
-  if (!predecessor) {
-    log_.error(messages::cannot_run, predecessor.error().message());
-    return exit_shortage;
-  }
+  if (!predecessor) return cannot_run(exit_shortage, predecessor.error().message());
   if (auto &client = *predecessor) {
     // There is no state to inherit. The claim makes the predecessor send AdminDown, which must precede our packets.
     std::ignore = client->claim();
@@ -49,7 +46,7 @@ int BfdProcess::start(const Configuration &configuration, ParentCallbacks parent
       publish(plan, known->second);
   engine_.start(std::move(plans), configuration.sessions, options_.handover || predecessor->has_value());
   if (options_.dump_conf) log_dump(log_, dump_text(vrrp::DumpTarget::log));
-  return exit_ok;
+  return {};
 }
 
 base::Expected<void, std::string> BfdProcess::reload(const Configuration &configuration) {

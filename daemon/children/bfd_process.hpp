@@ -21,7 +21,7 @@ class BfdProcess final : public Engine {
  public:
   BfdProcess(boost::asio::io_context &io, base::Log log, const Options &options);
 
-  int start(const Configuration &configuration, ParentCallbacks parent) override;
+  EngineStart start(const Configuration &configuration, ParentCallbacks parent) override;
   base::Expected<void, std::string> reload(const Configuration &configuration) override;
   void decommission() override { engine_.switch_off(); }
   /// keepalived, which may be the next daemon to start, exits if the BFD port is in use.

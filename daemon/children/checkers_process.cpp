@@ -41,6 +41,12 @@ std::vector<checkers::Plan> checkers_plans(const ConfigurationSet &configuration
   return plans;
 }
 
+StartFailure failure_without_ipvs(const base::SystemError &error) {
+  StartFailure failure{exit_status_for(error.code), {fmt::format(checkers::messages::no_ipvs, error.message())}};
+  if (error.code == ENOENT) failure.lines.emplace_back(checkers::messages::no_ipvs_hint);
+  return failure;
+}
+
 }  // namespace
 
 checkers::Plan checkers_plan(const Configuration &configuration, checkers::Marking marking) {
@@ -65,23 +71,16 @@ CheckersProcess::CheckersProcess(boost::asio::io_context &io, base::Log log, bas
                                               engine_->set_weight(service, server, weight);
                                             }}} {}
 
-int CheckersProcess::start(const Configuration &configuration, ParentCallbacks parent) {
+EngineStart CheckersProcess::start(const Configuration &configuration, ParentCallbacks parent) {
   events_.send_with(std::move(parent.send_events));
   auto predecessor = parent.find_predecessor();
-  if (!predecessor) {
-    log_.error(messages::cannot_run, predecessor.error().message());
-    return exit_shortage;
-  }
+  if (!predecessor) return cannot_run(exit_shortage, predecessor.error().message());
   runner_.configure(configuration.commands.probations());
   const auto inherited = *predecessor ? take_over(**predecessor, configuration) : std::nullopt;
   if (*predecessor) parent.inherit_events((*predecessor)->take_event_history());
   if (inherited) sync_.inherit();
   auto engine = open(configuration);
-  if (!engine) {
-    log_.error(checkers::messages::no_ipvs, engine.error().message());
-    if (engine.error().code == ENOENT) log_.error(checkers::messages::no_ipvs_hint);
-    return exit_status_for(engine.error().code);
-  }
+  if (!engine) return base::unexpected(failure_without_ipvs(engine.error()));
   engine_ = std::move(*engine);
   if (*predecessor)
     engine_->notify_scripts().inherit(configuration.commands.with_groups((*predecessor)->take_notify_scripts()));
@@ -100,7 +99,7 @@ int CheckersProcess::start(const Configuration &configuration, ParentCallbacks p
   log_configuration();
   save_overrides();
   trim_heap_later();
-  return exit_ok;
+  return {};
 }
 
 /// Waits until the predecessor has exited. The IPVS table must not be read before that.

@@ -1,6 +1,6 @@
 /// The checker child process: adapts checkers::Engine to daemon::Engine.
 ///
-/// start() loads the ip_vs module if necessary, and fails with a log message if IPVS is not available.
+/// start() loads the ip_vs module if necessary, and fails if IPVS is not available.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
@@ -38,7 +38,7 @@ class CheckersProcess final : public Engine {
   CheckersProcess(boost::asio::io_context &io, base::Log log, base::ScriptRunner &runner, Messenger &messenger,
                   const Options &options, const ConfigurationSet &crashed_with);
 
-  int start(const Configuration &configuration, ParentCallbacks parent) override;
+  EngineStart start(const Configuration &configuration, ParentCallbacks parent) override;
   base::Expected<void, std::string> reload(const Configuration &configuration) override;
   void when_applied(const std::function<void()> &done) override { engine_->when_settled(done); }
   void update_names(const Configuration &configuration) override;

@@ -1,5 +1,7 @@
 #include "daemon/children/child_main.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
@@ -9,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <system_error>
+#include <tuple>
 
 #include "base/descriptor.hpp"
 #include "base/retry.hpp"
@@ -54,9 +57,14 @@ base::UniqueFd open_process_events() {
   return socket ? std::move(*socket) : base::UniqueFd{};
 }
 
-int cannot_run(base::Log log, const base::SystemError &error) {
-  log.error(messages::cannot_run, error.message());
-  return exit_status_for(error.code);
+/// Logs a failure of the start, and sends its lines to the parent. Returns the exit status.
+int report_start(const EngineStart &result, base::Log log, base::Fd parent) {
+  if (result) return exit_ok;
+  const auto &[status, lines] = result.error();
+  for (const auto &line : lines) log.error("{}", line);
+  // Without this message the parent names only the exit status.
+  std::ignore = send_message(parent, {ControlMessage::Kind::start_failed, fmt::format("{}", fmt::join(lines, "\n"))});
+  return status;
 }
 
 /// Writes a pid file that could not be written at the start. `pid_file` has no path once a handover has released it.
@@ -78,23 +86,30 @@ base::SystemResult<void> leave_root(const Options &options, const parser::Proces
 
 int run_logged(const Options &options, ChildRole role, Logging &logging) {
   const auto log = logging.log();
+  const auto parent = role.control.borrow();
+  const auto fail = [&](const base::SystemError &error) {
+    return report_start(cannot_run(exit_status_for(error.code), error.message()), log, parent);
+  };
   // The start looks up interfaces and reads files. During a shortage they would seem to be missing.
-  if (const auto probe = base::probe_for_shortage(); !probe) return cannot_run(log, probe.error());
+  if (const auto probe = base::probe_for_shortage(); !probe) return fail(probe.error());
   const auto configuration = role.configuration;
   const auto path = child_pid_path(role.kind, options, configuration->config.process);
   if (const auto killed = wait_for_predecessor(path, predecessor_timeout))
     log.warning("Process {} has outlived its daemon, and still holds {}: killed", *killed, path);
   auto written = PidFile::write(path);
-  if (!written) log.error(messages::pid_file_failed, path, written.error().message());
-  // Another process holds the pid file. Other errors, such as a full disk, must not prevent a child's restart.
-  if (!written && written.error().code == EWOULDBLOCK) return exit_fatal;
+  if (!written) {
+    const auto line = fmt::format(messages::pid_file_failed, path, written.error().message());
+    // Another process holds the pid file. Other errors, such as a full disk, must not prevent a child's restart.
+    if (written.error().code == EWOULDBLOCK)
+      return report_start(base::unexpected(StartFailure{exit_fatal, {line}}), log, parent);
+    log.error("{}", line);
+  }
   auto pid_file = written ? std::move(*written) : PidFile::missing(path);
   if (role.kind == ChildKind::bfd)
-    if (const auto left = leave_root(options, configuration->config.process); !left)
-      return cannot_run(log, left.error());
+    if (const auto left = leave_root(options, configuration->config.process); !left) return fail(left.error());
   // Only this thread uses the descriptors. Other threads only post, or write to an eventfd.
   boost::asio::io_context io{BOOST_ASIO_CONCURRENCY_HINT_UNSAFE_IO};
-  if (const auto prepared = base::prepare_loop(io); !prepared) return cannot_run(log, prepared.error());
+  if (const auto prepared = base::prepare_loop(io); !prepared) return fail(prepared.error());
   base::Retry pid_file_retry{io, [&] { write_pid_file_again(pid_file, pid_file_retry); }};
   if (!written && role.kind != ChildKind::bfd) pid_file_retry.schedule();
   std::optional<SyslogPump> pump;
@@ -106,7 +121,7 @@ int run_logged(const Options &options, ChildRole role, Logging &logging) {
   const auto lease = std::move(role.lease);
   const auto engine = make_engine(role, io, log, runner, messenger, options, {process_events.borrow(), lease.borrow()});
   ChildProcess process{io, log, std::move(role), *engine, runner, pid_file, options};
-  return process.run();
+  return report_start(process.run(), log, parent);
 }
 
 /// Asio and some constructors report a failed system call by an exception.

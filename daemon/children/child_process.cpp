@@ -1,5 +1,6 @@
 #include "daemon/children/child_process.hpp"
 
+#include <fmt/format.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <unistd.h>
@@ -15,7 +16,6 @@
 #include "daemon/children/checkers_process.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
-#include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
 #include "vrrp/plan/stop_hold.hpp"
 #include "vrrp/track/file_monitor.hpp"
@@ -53,6 +53,10 @@ void initialise_new_files(boost::asio::io_context &io, base::Log log, const Opti
 
 }  // namespace
 
+EngineStart cannot_run(int status, std::string_view reason) {
+  return base::unexpected(StartFailure{status, {fmt::format(messages::cannot_run, reason)}});
+}
+
 ChildProcess::ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole role, Engine &engine,
                            ScriptRunner &runner, PidFile &pid_file, const Options &options)
     : io_{io},
@@ -78,10 +82,9 @@ ChildProcess::ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole
   wait_for_reports();
 }
 
-int ChildProcess::run() {
+EngineStart ChildProcess::run() {
   apply_global_settings();
-  const int status = engine_.start(*configuration_, parent_callbacks());
-  if (status != exit_ok) return status;
+  if (auto started = engine_.start(*configuration_, parent_callbacks()); !started) return started;
   engine_.when_applied(lifeline_.guard([this] { channel_.send({ControlMessage::Kind::started}); }));
   io_.run();
   // The events of the stop are still queued. After a handover the parent has gone.
@@ -89,7 +92,7 @@ int ChildProcess::run() {
     channel_.send({.kind = ControlMessage::Kind::event_history, .body = std::move(lines)});
   if (kind_ == ChildKind::vrrp && handover_server_ && stopping_) clean_up_after_checkers_crash();
   log_.info(messages::child_stopped);
-  return exit_ok;
+  return {};
 }
 
 /// No successor has come. Only a checker process that was killed has left its pid file.

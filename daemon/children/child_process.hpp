@@ -63,6 +63,17 @@ struct ParentCallbacks {
   std::function<HandoverClient::Found()> find_predecessor;
 };
 
+struct StartFailure {
+  /// The exit status of the process.
+  int status;
+  /// The lines for the log, and for whoever has started the daemon.
+  std::vector<std::string> lines;
+};
+using EngineStart = base::Expected<void, StartFailure>;
+
+/// Returns the failure whose line is "Cannot run: REASON".
+EngineStart cannot_run(int status, std::string_view reason);
+
 class Engine {
  public:
   Engine() = default;
@@ -70,8 +81,8 @@ class Engine {
   Engine &operator=(const Engine &) = delete;
   virtual ~Engine() = default;
 
-  /// Starts the engine. The process exits with any returned status other than exit_ok.
-  virtual int start(const Configuration &configuration, ParentCallbacks parent) = 0;
+  /// Starts the engine. The process exits after a failure.
+  virtual EngineStart start(const Configuration &configuration, ParentCallbacks parent) = 0;
   /// Changes to a new configuration that the parent has accepted.
   virtual base::Expected<void, std::string> reload(const Configuration &configuration) = 0;
   /// Calls `done`, at once or from the loop, when the latest configuration is in force. It may be dropped at a stop.
@@ -118,8 +129,8 @@ class ChildProcess {
   ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole role, Engine &engine, ScriptRunner &runner,
                PidFile &pid_file, const Options &options);
 
-  /// Runs the event loop until the process stops, and returns the exit status.
-  int run();
+  /// Starts the engine, and runs the event loop until the process stops.
+  EngineStart run();
 
  private:
   void on_signal(const signalfd_siginfo &info);

@@ -79,30 +79,23 @@ VrrpProcess::VrrpProcess(boost::asio::io_context &io, base::Log log, ScriptRunne
                          const Options &options, VrrpDescriptors descriptors)
     : io_{io}, log_{log}, runner_{runner}, messenger_{messenger}, options_{options}, descriptors_{descriptors} {}
 
-int VrrpProcess::start(const Configuration &configuration, ParentCallbacks parent) {
+EngineStart VrrpProcess::start(const Configuration &configuration, ParentCallbacks parent) {
   events_.send_with(std::move(parent.send_events));
   report_ready_ = std::move(parent.report_ready);
   auto predecessor = parent.find_predecessor();
-  if (!predecessor) {
-    log_.error(messages::cannot_run, predecessor.error().message());
-    return exit_shortage;
-  }
+  if (!predecessor) return cannot_run(exit_shortage, predecessor.error().message());
   // This decides between a handover and a cold start. The host is read afterwards, because the predecessor changes it.
   if (*predecessor) begin_handover(std::move(**predecessor), configuration);
   if (handover_client_ || configuration.has_run) remember_interfaces(configuration.config);
   const auto obstacle = why_unrunnable(configuration.config);
   if (!obstacle.empty()) {
-    log_.error(messages::cannot_run, obstacle);
     clean_up_after_refusal(log_, options_, configuration.config);
-    return exit_config;
+    return cannot_run(exit_config, obstacle);
   }
   override_relay_.emplace(io_, log_, control_socket_path(options_, configuration.config.process));
   auto_priority_.emplace(configuration.config.global, log_);
   auto engine = vrrp::Engine::open(io_, log_, runner_, engine_options(configuration, parent));
-  if (!engine) {
-    log_.error(messages::cannot_run, engine.error().message());
-    return exit_status_for(engine.error().code);
-  }
+  if (!engine) return cannot_run(exit_status_for(engine.error().code), engine.error().message());
   engine_ = std::move(*engine);
   configuration_ = &configuration;
   indexed_config_.emplace(configuration.config);
@@ -115,7 +108,7 @@ int VrrpProcess::start(const Configuration &configuration, ParentCallbacks paren
   set_up_scripts(engine_->script_monitor(), configuration, options_, std::move(parent.report_first_result));
   engine_->start(with_options(plan(configuration), options_));
   trim_heap_later();
-  return exit_ok;
+  return {};
 }
 
 /// Has the predecessor apply the configuration. If it cannot, it stops, and this process starts cold.

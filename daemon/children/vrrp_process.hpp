@@ -1,6 +1,6 @@
 /// The VRRP child process: adapts vrrp::Engine to daemon::Engine.
 ///
-/// start() opens the sockets. It fails with a log message if capabilities are missing (exit_permission), or if an
+/// start() opens the sockets. It fails if capabilities are missing (exit_permission), or if an
 /// interface does not exist and dynamic_interfaces is not set (exit_config). reload() refuses a missing interface too,
 /// and keeps the running configuration. An interface that existed earlier is accepted, because it may return.
 #pragma once
@@ -40,7 +40,7 @@ class VrrpProcess final : public Engine {
   VrrpProcess(boost::asio::io_context &io, base::Log log, ScriptRunner &runner, Messenger &messenger,
               const Options &options, VrrpDescriptors descriptors);
 
-  int start(const Configuration &configuration, ParentCallbacks parent) override;
+  EngineStart start(const Configuration &configuration, ParentCallbacks parent) override;
   base::Expected<void, std::string> reload(const Configuration &configuration) override;
   void when_applied(const std::function<void()> &done) override;
   void update_names(const Configuration &configuration) override;

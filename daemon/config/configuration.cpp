@@ -42,6 +42,19 @@ ConfigurationLine first_line(const Options &options, int exit_status) {
   return {base::Severity::info, fmt::format(messages::configuration_file, options.config_file)};
 }
 
+void add_fatal_findings(const parser::Loaded &parsed, LoadedConfiguration &loaded) {
+  constexpr std::size_t max_findings = 5;
+  for (const auto &finding : parsed.diagnostics.findings()) {
+    if (!finding.kind().fatal || loaded.fatal_findings.size() == max_findings) continue;
+    loaded.fatal_findings.push_back(parser::render_line(finding, parsed.source));
+    loaded.has_fatal_statement = loaded.has_fatal_statement || finding.span.is_set();
+  }
+  // A file with very many findings does not keep them all.
+  if (!loaded.fatal_findings.empty()) return;
+  loaded.fatal_findings.emplace_back("the configuration has too many errors to list");
+  loaded.has_fatal_statement = true;
+}
+
 void add_lines(std::vector<ConfigurationLine> &lines, std::string_view text) {
   while (!text.empty()) lines.push_back({base::Severity::warning, std::string{base::take_field(text, '\n')}});
 }
@@ -146,7 +159,10 @@ LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles
   if (parsed.config.global.files.reload_check_config ||
       (running != nullptr && running->config.global.files.reload_check_config))
     run_reload_check(options, files, loaded);
-  if (loaded.exit_status != exit_ok) return loaded;
+  if (loaded.exit_status != exit_ok) {
+    add_fatal_findings(parsed, loaded);
+    return loaded;
+  }
   if (running != nullptr) find_losses_in_text(*running, parsed, loaded);
   if (const auto file = running != nullptr ? find_lost_file(source_of(*running), parsed, files) : std::nullopt)
     loaded.silent_loss = "would lose the statements of " + *file;

@@ -88,6 +88,9 @@ struct LoadedConfiguration {
   /// The verdict and the output of -t. It runs only if this file or the running one has reload_check_config.
   bool fails_test = false;
   std::string test_output{};
+  /// The first findings that prevent a start, in the words of --check, and whether one has a place in a file.
+  std::vector<std::string> fatal_findings{};
+  bool has_fatal_statement = false;
 };
 
 /// Returns the input for parser::load_snapshot(), which contains secrets. It is empty if the snapshot is damaged.

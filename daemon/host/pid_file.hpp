@@ -71,8 +71,9 @@ void remove_stale_pid_file(const std::string &path);
 /// Returns whether a process holds the lock. keepalived takes none of this kind.
 bool is_locked(const std::string &path);
 
-/// Returns whether the pid file at `path` names a running keepalived or Sempervivum process other than this one.
-bool is_running(const std::string &path);
+/// Returns whether the pid file at `path` names a running keepalived or Sempervivum process other than this one and
+/// `except`.
+bool is_running(const std::string &path, pid_t except = 0);
 
 /// Returns whether the pid file at `path` names a child of a running daemon, and not one whose parent has died.
 bool is_child_of_running_daemon(const std::string &path);

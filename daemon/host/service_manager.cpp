@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/uio.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -41,6 +42,17 @@ base::Duration watchdog_time(const std::string &microseconds) {
 }
 
 }  // namespace
+
+bool is_journal_stream(base::Fd stream) {
+  const char *announced = std::getenv("JOURNAL_STREAM");
+  if (struct stat facts{}; announced != nullptr && fstat(stream.number(), &facts) == 0)
+    return announced == fmt::format("{}:{}", facts.st_dev, facts.st_ino);
+  // systemd before 231 does not set the variable.
+  sockaddr_un peer{};
+  socklen_t size = sizeof peer - 1;
+  return getpeername(stream.number(), reinterpret_cast<sockaddr *>(&peer), &size) == 0 && peer.sun_family == AF_UNIX &&
+         std::string_view{peer.sun_path} == "/run/systemd/journal/stdout";
+}
 
 ServiceManager ServiceManager::from_environment() {
   // WATCHDOG_PID may name a wrapper script. systemd still expects the heartbeat from this process, once it has become

@@ -18,6 +18,9 @@
 
 namespace sempervivum::daemon {
 
+/// Returns whether systemd has connected this standard stream to the journal.
+bool is_journal_stream(base::Fd stream);
+
 class ServiceManager {
  public:
   /// Without a service manager, all notifications are dropped.

@@ -13,6 +13,7 @@
 ///
 /// From a child to the parent:
 /// - `started`, and `status` with a line for the service manager.
+/// - `start_failed`: the text has the lines that the child has logged about the failure. It exits afterwards.
 /// - `ready`: for the first time, each instance of the VRRP process is master or knows one.
 /// - `first_script_result`: the first run of a track script has ended (parent/restart_series.hpp).
 /// - `reloaded`: the text is empty once the configuration is applied, and otherwise says why it is refused.
@@ -87,7 +88,8 @@ struct ControlMessage {
     ready,
     /// The status process may not execute the daemon's program, and exits.
     exec_denied,
-    first_script_result
+    first_script_result,
+    start_failed
   };
   Kind kind = Kind::started;
   /// At most 4096 bytes.

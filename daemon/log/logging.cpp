@@ -10,6 +10,7 @@
 #include "base/escape.hpp"
 #include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/paths.hpp"
 
 namespace sempervivum::daemon {
 
@@ -66,12 +67,15 @@ void Logging::add_stream(std::unique_ptr<StreamSink> stream, Delivery delivery) 
 }
 
 void Logging::add_file(const std::string &path, Delivery delivery) {
+  const auto refuse = [&](std::string_view why) {
+    file_refusal_ = fmt::format("Cannot open log file {}: {}", path, why);
+    log().error("{}", file_refusal_);
+  };
+  if (base::is_configuration_file(path)) return refuse("it is a configuration file");
   base::UniqueFd file{
       open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY, 0644)};
-  if (!file) {
-    log().error("Cannot open log file {}: {}", path, base::errno_text(errno));
-    return;
-  }
+  if (!file && errno == ELOOP) return refuse("it is a symbolic link; --log-console logs to standard error");
+  if (!file) return refuse(base::errno_text(errno));
   auto stream = std::make_unique<StreamSink>(std::move(file));
   file_ = stream.get();
   file_path_ = path;

@@ -35,6 +35,9 @@ class Logging final : public base::LogSink {
   /// Changes the syslog identifier.
   void rename(std::string ident);
 
+  /// Returns the logged line about a log file that could not be opened, or an empty string.
+  const std::string &file_refusal() const { return file_refusal_; }
+
   /// Returns the syslog sink for a SyslogPump, or null if syslog is disabled.
   SyslogSink *syslog() { return syslog_; }
 
@@ -53,6 +56,7 @@ class Logging final : public base::LogSink {
   SyslogSink *syslog_ = nullptr;
   StreamSink *file_ = nullptr;
   std::string file_path_;
+  std::string file_refusal_;
   bool detailed_;
 };
 

@@ -17,6 +17,7 @@
 
 #include "base/retry.hpp"
 #include "base/shortage.hpp"
+#include "base/text.hpp"
 #include "daemon/api/override_files.hpp"
 #include "daemon/children/child_main.hpp"
 #include "daemon/config/configuration.hpp"
@@ -38,6 +39,7 @@
 #include "daemon/parent/reload_preview.hpp"
 #include "daemon/parent/saved_config.hpp"
 #include "daemon/parent/start_delay.hpp"
+#include "daemon/parent/start_report.hpp"
 #include "daemon/parent/supervisor.hpp"
 #include "event/side_thread.hpp"
 #include "event/signals.hpp"
@@ -112,13 +114,14 @@ void warn_if_threads_fail(base::Log log) {
 }
 
 /// The pid files of the children count too, because a second start may lack the first one's -p, or have only that.
-bool is_another_daemon_running(const Options &options, const parser::Config &config) {
+/// A stale pid file, as in a container that starts again, may name this daemon's own launcher.
+bool is_another_daemon_running(const Options &options, const parser::Config &config, pid_t launcher) {
   const auto is_taken = [&](const ChildTraits &child) {
     return needs_child(child.kind, config, options) &&
            is_child_of_running_daemon(child_pid_path(child.kind, options, config.process));
   };
   const auto pid_file = parent_pid_path(options, config.process);
-  return is_running(pid_file) || is_locked(pid_file) || std::ranges::any_of(child_table, is_taken);
+  return is_running(pid_file, launcher) || is_locked(pid_file) || std::ranges::any_of(child_table, is_taken);
 }
 
 /// The time that a daemon gets to begin its stop, if it has been signalled just before this start.
@@ -135,17 +138,20 @@ constexpr std::chrono::milliseconds parent_log_drain_timeout{500};
 /// Runs the parent until it exits, or until a fork returns in a child.
 class Parent {
  public:
-  explicit Parent(const Options &options)
+  Parent(const Options &options, std::span<char *const> argv)
       : options_{options},
+        argv_{argv},
         manager_{ServiceManager::from_environment()},
         logging_{options, std::string{parent_ident}, Delivery::relayed},
         log_{logging_.log()},
-        start_delay_{options, log_} {}
+        start_delay_{options, log_},
+        report_{options} {}
 
-  ExitStatusOrChildRole run(std::span<char *const> argv) {
+  ExitStatusOrChildRole run() {
     log_.info(messages::starting, product_line());
     log_.info(messages::running_on, kernel_line());
-    log_.info(messages::command_line, command_line(argv));
+    log_.info(messages::command_line, command_line(argv_));
+    if (const auto &refusal = logging_.file_refusal(); !refusal.empty()) report_.warn(refusal);
     for (const auto &name : options_.without_effect) log_.warning("Option --{} has no effect in this version", name);
     auto outcome = run_checked();
     sender_watch_.reset();
@@ -153,7 +159,7 @@ class Parent {
     if (const auto *status = std::get_if<int>(&outcome)) {
       log_.info(messages::stopped, product_line());
       const bool drained = logging_.drain(parent_log_drain_timeout);
-      launcher_.release(*status);
+      if (drained || !options_.foreground) report_.on_exit(*status);
       if (*status == exit_ok) std::this_thread::sleep_until(earliest_exit_);
       stop_marker_ = {};
       if (!drained) _exit(*status);
@@ -162,26 +168,42 @@ class Parent {
   }
 
  private:
+  /// Logs and reports why the start fails, and returns `status`.
+  int fail(int status, const std::string &reason) {
+    log_.error("{}", reason);
+    report_.add_reason(reason);
+    return status;
+  }
+
+  int refuse_second_daemon() {
+    log_.info(messages::already_running);
+    report_.add_reason_for_terminal(messages::already_running);
+    return exit_ok;
+  }
+
+  void advise_check() { report_.add_advice(check_advice(argv_.empty() ? "keepalived" : argv_.front(), options_)); }
+
   ExitStatusOrChildRole run_checked() {
-    if (const auto missing = missing_capabilities(); !missing.empty()) {
-      log_.error("Missing {}: run as root or grant it", missing);
-      return exit_permission;
+    if (const auto missing = missing_capabilities(); !missing.empty())
+      return fail(exit_permission, fmt::format("Missing {}: run as root or grant it", missing));
+    if (!options_.foreground) {
+      auto launcher = go_to_background([this](pid_t daemon) { manager_.continues_as(daemon); });
+      if (!launcher) return fail(exit_fatal, "Cannot go to the background: " + launcher.error().message());
+      report_.set_launcher(std::move(*launcher));
     }
-    if (!options_.foreground && !go_to_background()) return exit_fatal;
     LoadedConfiguration loaded;
     const bool goes_on = start_delay_.repeat_while_short([&] {
       loaded = load_configuration(options_);
       return loaded.shortage.empty() ? Shortage{} : loaded.shortage;
     });
     if (!goes_on) return exit_ok;
-    if (!loaded.shortage.empty()) {
-      log_.error("The start has failed: {}", loaded.shortage);
-      return exit_fatal;
-    }
+    if (!loaded.shortage.empty()) return fail(exit_fatal, "The start has failed: " + loaded.shortage);
     // This is created after the fork into the background, because its file names contain the pid.
     saved_config_.emplace(options_).on_loaded(loaded);
     for (const auto &line : loaded.lines) log_.write(line.severity, "{}", line.text);
     if (loaded.exit_status != 0) {
+      for (const auto &finding : loaded.fatal_findings) report_.add_reason(finding);
+      if (loaded.has_fatal_statement) advise_check();
       clean_up();
       return loaded.exit_status;
     }
@@ -206,31 +228,39 @@ class Parent {
     vrrp::clean_up(log_, saved_settings_path(options_, {}), vrrp::firewall_table({}));
   }
 
-  bool go_to_background() {
-    auto launcher = daemon::go_to_background([this](pid_t daemon) { manager_.continues_as(daemon); });
-    if (!launcher) {
-      log_.error("Cannot go to the background: {}", launcher.error().message());
-      return false;
-    }
-    launcher_ = std::move(*launcher);
-    return true;
-  }
-
   ExitStatusOrChildRole run_configured(const std::shared_ptr<Configuration> &configuration) {
     const auto &config = configuration->config;
     apply(config);
+    if (const auto status = check_pid_options(config)) return *status;
     if (const auto status = become_only_daemon(config)) return *status;
     if (const auto status = enter_namespace(config)) return *status;
-    launcher_.release(exit_ok);
+    report_.on_detached(static_cast<bool>(config.global.startup_script));
     start_delay_.on_detached();
     if (!options_.foreground) detach_streams();
     return run_supervised(configuration);
   }
 
+  /// With other daemons, -c or -p names the configuration. Returns the exit status if a process needs such a file.
+  std::optional<int> check_pid_options(const parser::Config &config) {
+    std::vector<std::pair<std::optional<std::string>, bool>> files{{options_.parent_pid_file, true}};
+    for (const auto &child : child_table)
+      files.emplace_back(options_.*child.given_pid_file, needs_child(child.kind, config, options_));
+    for (const auto &[path, is_needed] : files) {
+      const auto checked = path ? check_pid_file(*path) : base::SystemResult<void>{};
+      if (checked) continue;
+      const auto line = fmt::format("Cannot {}. -p, -r, -c and -b name pid files, and -f names the configuration",
+                                    checked.error().action);
+      if (is_needed) return fail(exit_fatal, line);
+      log_.warning("{}", line);
+      report_.warn(line);
+    }
+    return std::nullopt;
+  }
+
   /// Waits for a predecessor that is stopping. Returns the exit status if the daemon cannot go on.
   std::optional<int> become_only_daemon(const parser::Config &config) {
     const auto marker = stop_marker_path(options_, config.process);
-    const auto runs = [&] { return is_another_daemon_running(options_, config); };
+    const auto runs = [&] { return is_another_daemon_running(options_, config, report_.launcher_pid()); };
     const auto stops = [&] { return is_locked(marker); };
     if (!start_delay_.wait_while([&] { return runs() && !stops(); }, predecessor_reaction_time)) return exit_ok;
     if (stops()) {
@@ -241,10 +271,7 @@ class Parent {
     // The stop scripts may wait for a script, and are then waited for.
     const auto stop_timeout = predecessor_stop_timeout + 2 * options_.notify_wait.value_or(base::Duration{});
     if (!start_delay_.wait_while([&] { return runs() && stops(); }, stop_timeout)) return exit_ok;
-    if (runs()) {
-      log_.info(messages::already_running);
-      return exit_ok;
-    }
+    if (runs()) return refuse_second_daemon();
     if (const auto status = take_pid_file(parent_pid_path(options_, config.process))) return status;
     // The predecessor may still wait for its earliest exit. With the pid file, this daemon can be stopped meanwhile.
     if (!start_delay_.wait_while(stops, min_lifetime_with_scripts)) return exit_ok;
@@ -278,13 +305,13 @@ class Parent {
       return is_busy() ? Shortage{} : shortage_of(file);
     };
     if (!start_delay_.repeat_while_short(lock)) return exit_ok;
-    if (is_busy()) {
-      log_.info(messages::already_running);
-      return exit_ok;
-    }
+    if (is_busy()) return refuse_second_daemon();
     const auto written = file ? file->write_pid() : base::unexpected(file.error());
-    if (!written) log_.error(messages::pid_file_failed, path, written.error().message());
-    if (!file || (!written && !shortage_of(written))) return exit_fatal;
+    if (!written) {
+      const auto line = fmt::format(messages::pid_file_failed, path, written.error().message());
+      if (!file || !shortage_of(written)) return fail(exit_fatal, line);
+      log_.error("{}", line);
+    }
     pid_file_ = std::move(*file);
     lacks_pid_ = !written;
     return std::nullopt;
@@ -303,6 +330,7 @@ class Parent {
       return run_and_wait("startup_script", global.startup_script, global.startup_script_timeout, *configuration, log_);
     };
     if (!start_delay_.repeat_while_short(run_startup_script)) return exit_ok;
+    report_.on_starting_children();
     adopt_former_overrides(options_, configuration->config.process);
     const auto links = link_former_sockets(options_, configuration->config.process);
     std::optional<Supervisor> supervisor;
@@ -315,10 +343,18 @@ class Parent {
                             if (!pid_file_.write_pid()) pid_retry.schedule();
                           }};
     if (lacks_pid_) pid_retry.schedule();
-    auto outcome =
-        supervisor->run([&](pid_t sender) { mark_as_stopping(supervisor->running().config.process, sender); });
+    auto outcome = supervisor->run(
+        {.started = [this] { report_.on_started(); },
+         .start_failed = [this](int status, std::string_view lines) { on_child_failed(status, lines); },
+         .stopping = [&](pid_t sender) { mark_as_stopping(supervisor->running().config.process, sender); }});
     if (std::holds_alternative<int>(outcome)) run_shutdown_script(supervisor->running());
     return outcome;
+  }
+
+  void on_child_failed(int status, std::string_view lines) {
+    while (!lines.empty()) report_.add_reason(base::take_field(lines, '\n'));
+    if (status == exit_config) advise_check();
+    report_.on_failing(status);
   }
 
   /// The startup script may have installed other scripts, or keys.
@@ -368,7 +404,7 @@ class Parent {
   }
 
   /// Returns the exit status if the daemon cannot go on.
-  std::optional<int> enter_namespace(const parser::Config &config) const {
+  std::optional<int> enter_namespace(const parser::Config &config) {
     const auto name = network_namespace(options_, config.process);
     if (name.empty()) return std::nullopt;
     base::SystemResult<void> entered;
@@ -378,17 +414,17 @@ class Parent {
     };
     if (!start_delay_.repeat_while_short(enter)) return exit_ok;
     if (entered) return std::nullopt;
-    log_.error("Cannot {}", entered.error().message());
-    return exit_fatal;
+    return fail(exit_fatal, "Cannot " + entered.error().message());
   }
 
   const Options &options_;
+  std::span<char *const> argv_;
   ServiceManager manager_;
   std::optional<SavedConfig> saved_config_;
   Logging logging_;
   base::Log log_;
   StartDelay start_delay_;
-  Launcher launcher_;
+  StartReport report_;
   PidFile pid_file_;
   bool lacks_pid_ = false;
   PidFile stop_marker_;
@@ -403,7 +439,7 @@ int run_daemon(Options options, std::span<char *const> argv) {
   event::block_signals();
   umask(options.umask.value_or(default_umask));
   if (options.run_all && options.run_checkers) options.has_ipvs = may_have_ipvs();
-  auto outcome = Parent{options}.run(argv);
+  auto outcome = Parent{options, argv}.run();
   if (const auto *status = std::get_if<int>(&outcome)) {
     if (event::other_threads_running()) _exit(*status);
     return *status;

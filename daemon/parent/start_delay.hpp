@@ -34,7 +34,7 @@ class StartDelay {
   [[nodiscard]] bool repeat_while_short(const std::function<Shortage()> &step) const;
   /// Waits while `condition` holds, but no longer than `limit`. Returns false if a signal has asked the daemon to stop.
   [[nodiscard]] bool wait_while(const std::function<bool()> &condition, base::Duration limit) const;
-  /// The start command has returned.
+  /// The start command returns soon, whatever happens.
   void on_detached() { has_launcher_ = false; }
 
  private:

@@ -136,8 +136,8 @@ Reload::Callbacks Supervisor::reload_callbacks() {
           .ended = ended};
 }
 
-ExitStatusOrChildRole Supervisor::run(std::function<void(pid_t sender)> on_stop) {
-  on_stop_ = std::move(on_stop);
+ExitStatusOrChildRole Supervisor::run(Callbacks callbacks) {
+  callbacks_ = std::move(callbacks);
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   if (options_.handover) service_socket_ = manager_.store_socket();
   if (options_.handover && exit_ends_container(own_process_place(), 0))
@@ -147,10 +147,10 @@ ExitStatusOrChildRole Supervisor::run(std::function<void(pid_t sender)> on_stop)
               base::in_seconds(restarts_.script_delay()));
   start_children();
   if (auto role = children_.fork_requested()) return with_parent_state(std::move(*role));
+  operators_.open();
   announce_start();
   reload_.start();
   watchdog_tick();
-  operators_.open();
   if (auto role = run_loop()) return with_parent_state(std::move(*role));
   clean_up_after_vrrp_crash();
   clean_up_after_checkers_crash();
@@ -237,6 +237,7 @@ void Supervisor::announce_start() {
   announced_ = true;
   if (children_.any_running()) log_.info(messages::startup_complete);
   manager_.ready();
+  callbacks_.started();
 }
 
 void Supervisor::on_signal(const signalfd_siginfo &info) {
@@ -301,7 +302,8 @@ void Supervisor::take_last_messages(Child &child) {
   using enum ControlMessage::Kind;
   for (auto &message : child.channel()->take_arrived())
     if (message.kind == session || message.kind == overrides || message.kind == command_reply ||
-        message.kind == events || message.kind == event_history || message.kind == ready)
+        message.kind == events || message.kind == event_history || message.kind == ready ||
+        message.kind == start_failed)
       on_message(child, std::move(message));
 }
 
@@ -312,6 +314,7 @@ void Supervisor::on_death(Child &child, int wait_status) {
   operators_.on_death(child);
   if (child.kind() == ChildKind::bfd) bfd_files_.on_gone(pid);
   const auto death = classify_exit(pid, wait_status);
+  const auto start_failure = std::exchange(start_failures_[child.kind()], {});
   if (child.kind() == ChildKind::vrrp && !death.text.empty()) guard_.on_crash(exited.had_started);
   if (!death.text.empty()) child.record_crash(configurations_.upcoming());
   if (children_.is_stopping()) {
@@ -327,6 +330,8 @@ void Supervisor::on_death(Child &child, int wait_status) {
   const bool was_applying_file = !exited.had_started || (configurations_.candidate && options_.respawn);
   if (was_applying_file && is_caused_by_shortage(death)) return child.retry_start();
   if (options_.respawn && reload_.on_death(child, pid, death.permanent != 0)) return;
+  if (!announced_ && (death.permanent != 0 || !options_.respawn))
+    callbacks_.start_failed(death.permanent, start_failure.empty() ? death.text : start_failure);
   if (death.permanent != 0) return stop(death.permanent, {});
   if (!options_.respawn) {
     log_.error(messages::child_exiting, child.facts().name, pid);
@@ -348,6 +353,7 @@ void Supervisor::on_message(Child &child, ControlMessage message) {
       // A child that was started with an older configuration has yet to answer the reload.
       if (child.configuration() == configurations_.upcoming()) reload_.on_answer(child, {});
       return;
+    case ControlMessage::Kind::start_failed: start_failures_[child.kind()] = std::move(message.text); return;
     case ControlMessage::Kind::reloaded: return reload_.on_answer(child, message.text);
     case ControlMessage::Kind::reload_postponed: return reload_.on_postponed(child, message.text);
     case ControlMessage::Kind::status: return manager_.status(message.text);
@@ -422,7 +428,7 @@ void Supervisor::stop(int status, StopRequest request) {
   for (auto &child : children_)
     if (request.may_stay && child.running()) operators_.pass_on_events(child);
   children_.stop(request, service_socket_.borrow());
-  on_stop_(request.sender);
+  callbacks_.stopping(request.sender);
   exit_if_alone();
 }
 

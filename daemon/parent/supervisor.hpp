@@ -11,9 +11,11 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <variant>
 
 #include "base/retry.hpp"
@@ -35,6 +37,15 @@ using ExitStatusOrChildRole = std::variant<int, ChildRole>;
 
 class Supervisor {
  public:
+  struct Callbacks {
+    /// All children have started, and the sockets are open.
+    std::function<void()> started;
+    /// A child has ended before that, and the daemon stops with this status. `lines` say why, and have been logged.
+    std::function<void(int status, std::string_view lines)> start_failed;
+    /// The children have been asked to stop. `sender` is that of the StopRequest.
+    std::function<void(pid_t sender)> stopping;
+  };
+
   /// `syslog` is null if syslog is disabled. Throws if the event loop or its descriptors cannot be created.
   Supervisor(const Options &options, OperatorSockets sockets, base::Log log, SyslogSink *syslog,
              ServiceManager &manager, std::shared_ptr<Configuration> configuration, Reload::Load load,
@@ -42,8 +53,7 @@ class Supervisor {
 
   ~Supervisor() { manager_.when_unsent({}); }
 
-  /// `on_stop` is called when the children have been asked to stop, with StopRequest::sender.
-  ExitStatusOrChildRole run(std::function<void(pid_t sender)> on_stop);
+  ExitStatusOrChildRole run(Callbacks callbacks);
   boost::asio::io_context &loop() { return io_; }
   /// Returns the configuration of the last accepted reload, or else that of the start.
   const Configuration &running() const { return configurations_.running(); }
@@ -103,7 +113,9 @@ class Supervisor {
   SideJob dump_job_;
   SideJob overrides_removal_;
   base::Retry manager_retry_{io_, [this] { manager_.flush(); }};
-  std::function<void(pid_t sender)> on_stop_;
+  Callbacks callbacks_;
+  /// The lines in which a child has said why it cannot start, until its exit is handled.
+  std::map<ChildKind, std::string> start_failures_;
   bool has_checkers_ = false;
   /// The first children have all started, or those of a previous daemon still run.
   bool has_begun_work_ = false;
