@@ -75,6 +75,14 @@ void clean_up_after_refusal(base::Log log, const Options &options, const parser:
 
 }  // namespace
 
+std::string why_unrunnable(const parser::Config &config, const std::set<std::string> &known) {
+  if (config.global.dynamic_interfaces != parser::DynamicInterfaces::no) return {};
+  for (const auto &instance : config.instances)
+    if (instance.interface && !known.contains(*instance.interface) && is_missing(*instance.interface))
+      return fmt::format(messages::no_such_interface, *instance.interface, instance.name);
+  return {};
+}
+
 VrrpProcess::VrrpProcess(boost::asio::io_context &io, base::Log log, ScriptRunner &runner, Messenger &messenger,
                          const Options &options, VrrpDescriptors descriptors)
     : io_{io}, log_{log}, runner_{runner}, messenger_{messenger}, options_{options}, descriptors_{descriptors} {}
@@ -87,7 +95,7 @@ EngineStart VrrpProcess::start(const Configuration &configuration, ParentCallbac
   // This decides between a handover and a cold start. The host is read afterwards, because the predecessor changes it.
   if (*predecessor) begin_handover(std::move(**predecessor), configuration);
   if (handover_client_ || configuration.has_run) remember_interfaces(configuration.config);
-  const auto obstacle = why_unrunnable(configuration.config);
+  const auto obstacle = why_unrunnable(configuration.config, interfaces_);
   if (!obstacle.empty()) {
     clean_up_after_refusal(log_, options_, configuration.config);
     return cannot_run(exit_config, obstacle);
@@ -111,10 +119,13 @@ EngineStart VrrpProcess::start(const Configuration &configuration, ParentCallbac
   return {};
 }
 
-/// Has the predecessor apply the configuration. If it cannot, it stops, and this process starts cold.
+/// Has the predecessor apply the configuration. If it cannot, it stops, and this process starts cold. An interface that
+/// is missing prevents a cold start, so the predecessor then waits on for a better configuration.
 void VrrpProcess::begin_handover(HandoverClient client, const Configuration &configuration) {
   observer_.set_predecessor(client.predecessor());
-  if (!client.send_configuration(configuration.snapshot)) {
+  const bool can_start_alone = configuration.has_run || why_unrunnable(configuration.config).empty();
+  if (!client.send_configuration(configuration.snapshot, can_start_alone)) {
+    if (!can_start_alone) return;
     log_.warning(messages::not_taken_over, client.predecessor());
     return client.wait_for_exit();
   }
@@ -197,7 +208,7 @@ std::string VrrpProcess::hand_over() {
 }
 
 base::Expected<void, std::string> VrrpProcess::reload(const Configuration &configuration) {
-  auto obstacle = why_unrunnable(configuration.config);
+  auto obstacle = why_unrunnable(configuration.config, interfaces_);
   if (!obstacle.empty()) return base::unexpected(std::move(obstacle));
   remember_interfaces(configuration.config);
   auto_priority_->configure(configuration.config.global);
@@ -356,14 +367,6 @@ void VrrpProcess::remember_interfaces(const parser::Config &config) {
   interfaces_.clear();
   for (const auto &instance : config.instances)
     if (instance.interface) interfaces_.insert(*instance.interface);
-}
-
-std::string VrrpProcess::why_unrunnable(const parser::Config &config) const {
-  if (config.global.dynamic_interfaces != parser::DynamicInterfaces::no) return {};
-  for (const auto &instance : config.instances)
-    if (instance.interface && !interfaces_.contains(*instance.interface) && is_missing(*instance.interface))
-      return fmt::format(messages::no_such_interface, *instance.interface, instance.name);
-  return {};
 }
 
 }  // namespace sempervivum::daemon

@@ -34,6 +34,10 @@ struct VrrpDescriptors {
   base::Fd lease;
 };
 
+/// Returns why the configuration cannot run, such as "interface eth7 of VI_1 does not exist", or an empty string. The
+/// `known` interfaces have existed before, and may return.
+std::string why_unrunnable(const parser::Config &config, const std::set<std::string> &known = {});
+
 class VrrpProcess final : public Engine {
  public:
   /// This class configures `messenger`, and passes it to vrrp::Engine.
@@ -74,8 +78,6 @@ class VrrpProcess final : public Engine {
   void log_configuration() const;
   void set_up_messenger(const Configuration &configuration);
   void set_up_sync(const Configuration &configuration);
-  /// Returns why the configuration cannot run, such as "interface eth7 of VI_1 does not exist", or an empty string.
-  std::string why_unrunnable(const parser::Config &config) const;
   vrrp::StopPolicy stop_policy(const parser::Config &config) const;
   void remember_interfaces(const parser::Config &config);
 

@@ -27,6 +27,8 @@ using Kind = ControlMessage::Kind;
 
 /// The text of a claim. Older releases send none, and ignore it.
 constexpr std::string_view current_claim = "takes notify scripts and marks";
+/// The text of a reload whose sender exits after a refusal. Releases before 1.3 send none, and ignore it.
+constexpr std::string_view exits_if_refused = "exits if refused";
 constexpr std::chrono::seconds handover_reload_timeout{5};
 constexpr std::chrono::seconds pid_file_interval{1};
 constexpr std::chrono::seconds predecessor_exit_timeout{6};
@@ -133,9 +135,13 @@ void HandoverServer::accept() {
   if (successor_ == 0) return listen();
   connection_ = socket.borrow();
   wants_events_ = false;
+  const auto on_closed = [this] {
+    successor_ = 0;
+    listen();
+  };
   channel_ = std::make_unique<ControlChannel>(
       io_, std::move(socket),
-      ControlChannel::Callbacks{[this](const ControlMessage &message) { answer(message); }, [this] { listen(); }});
+      ControlChannel::Callbacks{[this](const ControlMessage &message) { answer(message); }, on_closed});
 }
 
 void HandoverServer::answer(const ControlMessage &message) {
@@ -146,9 +152,9 @@ void HandoverServer::answer(const ControlMessage &message) {
   if (message.kind == Kind::event_history) wants_events_ = true;
   if (message.kind != Kind::reload) return;
   auto snapshot = decode_handover_snapshot(read_memory_file(message.file.borrow()).value_or(""));
-  const auto done = [this](const std::string &refusal) {
+  const auto done = [this, starts_anyway = message.text != exits_if_refused](const std::string &refusal) {
     channel_->send({Kind::reloaded, refusal});
-    if (!refusal.empty()) give_up();
+    if (!refusal.empty() && starts_anyway) give_up();
   };
   if (!snapshot) return done("a damaged snapshot");
   callbacks_.reload(std::move(*snapshot), lifeline_.guard(done));
@@ -245,9 +251,10 @@ bool HandoverClient::wait_until_gone(const std::string &pid_file) {
   return true;
 }
 
-bool HandoverClient::send_configuration(const std::string &snapshot) {
+bool HandoverClient::send_configuration(const std::string &snapshot, bool can_start_alone) {
+  const std::string text{can_start_alone ? "" : exits_if_refused};
   auto file = memory_file("keepalived.conf", encode_handover_snapshot(snapshot));
-  if (!file || !send_message(socket_.borrow(), {Kind::reload, {}, std::move(*file)})) return false;
+  if (!file || !send_message(socket_.borrow(), {Kind::reload, text, std::move(*file)})) return false;
   const auto answer = receive_before(socket_.borrow(), base::Clock::now() + handover_reload_timeout);
   return answer && answer->kind == Kind::reloaded && answer->text.empty();
 }

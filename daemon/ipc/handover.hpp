@@ -6,8 +6,8 @@
 /// connects and sends its configuration, which the old process applies as a reload. At the last moment the successor
 /// claims the handover state. The old process replies and exits without cleaning up, so only the pid changes.
 ///
-/// The old process stops normally if no successor connects in time, if the service manager stops the service, or if the
-/// new configuration cannot run.
+/// The old process stops normally if no successor connects in time, if the service manager stops the service, or if it
+/// cannot apply a configuration with which the successor goes on to start.
 ///
 /// Both sides accept only a peer that runs as the same user.
 #pragma once
@@ -119,8 +119,9 @@ class HandoverClient {
   /// taken the name of the socket.
   [[nodiscard]] static bool wait_until_gone(const std::string &pid_file);
 
-  /// Sends the configuration and returns whether the old process has applied it. If it has not, it stops.
-  [[nodiscard]] bool send_configuration(const std::string &snapshot);
+  /// Sends the configuration and returns whether the old process has applied it. If it has not, it stops, unless the
+  /// caller cannot start without it and will exit. It then waits for another successor.
+  [[nodiscard]] bool send_configuration(const std::string &snapshot, bool can_start_alone = true);
   /// Returns the handover state, or an empty string if the old process sent none. That process exits afterwards.
   std::string claim(std::chrono::seconds timeout = std::chrono::seconds{1});
   /// Returns the notify scripts that have come with the state.

@@ -64,6 +64,13 @@ void Children::warn_if_idle() const {
 
 bool Children::any_running() const { return std::ranges::any_of(all_, &Child::running); }
 
+bool Children::any_starting() const {
+  return std::ranges::any_of(all_, [this](const Child &child) {
+    const bool is_requested = requested_.test(static_cast<std::size_t>(child.kind()));
+    return child.is_starting() || (is_requested && !child.running() && is_needed(child.kind()));
+  });
+}
+
 std::optional<ChildRole> Children::fork_requested() {
   for (auto &child : all_) {
     const auto index = static_cast<std::size_t>(child.kind());

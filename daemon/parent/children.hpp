@@ -79,6 +79,8 @@ class Children {
   bool is_needed(ChildKind kind) const;
   void warn_if_idle() const;
   bool any_running() const;
+  /// Returns whether a child has yet to complete its startup, or is about to be forked.
+  bool any_starting() const;
   bool is_stopping() const { return stopping_; }
 
   /// Has the child started before the next handler runs, if it is then still missing and needed.

@@ -20,6 +20,7 @@
 #include "base/shortage.hpp"
 #include "base/whole_file.hpp"
 #include "daemon/children/checkers_clean_up.hpp"
+#include "daemon/children/vrrp_process.hpp"
 #include "daemon/dump/dump.hpp"
 #include "daemon/dump/global_dump.hpp"
 #include "daemon/host/container.hpp"
@@ -219,7 +220,10 @@ void Supervisor::start_children() {
   if (options_.run_checkers && !has_checkers_) remove_server_overrides(options_, running());
   children_.warn_if_idle();
   on_configuration_settled();
-  for (const auto &child : children_) children_.start_soon(child);
+  // If the VRRP process refuses the file, no other child may have taken over from a predecessor that waits on.
+  starts_vrrp_first_ = children_.is_needed(ChildKind::vrrp) && !why_unrunnable(running().config).empty();
+  for (const auto &child : children_)
+    if (!starts_vrrp_first_ || child.kind() == ChildKind::vrrp) children_.start_soon(child);
 }
 
 void Supervisor::on_configuration_settled() {
@@ -232,8 +236,7 @@ void Supervisor::on_configuration_settled() {
 
 /// Logs and notifies the service manager once, when all children have started.
 void Supervisor::announce_start() {
-  const bool waiting = std::ranges::any_of(children_, &Child::is_starting);
-  if (announced_ || waiting || children_.is_stopping()) return;
+  if (announced_ || children_.any_starting() || children_.is_stopping()) return;
   announced_ = true;
   if (children_.any_running()) log_.info(messages::startup_complete);
   manager_.ready();
@@ -347,8 +350,9 @@ void Supervisor::on_message(Child &child, ControlMessage message) {
       if (child.kind() == ChildKind::vrrp) guard_.on_started();
       if (child.kind() == ChildKind::bfd) bfd_files_.on_started(child.pid());
       child.configuration()->has_run = true;
-      if (std::ranges::none_of(children_, &Child::is_starting) && std::ranges::none_of(children_, &Child::has_died))
-        has_begun_work_ = true;
+      if (std::exchange(starts_vrrp_first_, false))
+        for (const auto &other : children_) children_.start_soon(other);
+      if (!children_.any_starting() && std::ranges::none_of(children_, &Child::has_died)) has_begun_work_ = true;
       announce_start();
       // A child that was started with an older configuration has yet to answer the reload.
       if (child.configuration() == configurations_.upcoming()) reload_.on_answer(child, {});

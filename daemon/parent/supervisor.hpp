@@ -119,6 +119,8 @@ class Supervisor {
   bool has_checkers_ = false;
   /// The first children have all started, or those of a previous daemon still run.
   bool has_begun_work_ = false;
+  /// The other children wait until the VRRP process has started.
+  bool starts_vrrp_first_ = false;
   bool announced_ = false;
   int status_ = 0;
   /// Reaches end of file when the service is stopped, but not when it is restarted. It is open only with --handover.
