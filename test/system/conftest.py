@@ -11,7 +11,9 @@ import pytest
 
 from lab import keepalived, rights
 from lab.laboratory import Laboratory
+from lab.shell import Shell
 from system.support.frames import Sender
+from system.support.keepalivedctl import CTL, ctl_beside
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
@@ -112,6 +114,13 @@ def lab(binaries):
 def node(lab, binaries):
     """One node with our daemon."""
     return lab.node("a", binaries["ours"])
+
+
+@pytest.fixture
+def shell(lab, binaries):
+    """A shell on a node with our daemon and keepalivedctl."""
+    with contextlib.closing(Shell(lab.node("a", binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])}))) as made:
+        yield made
 
 
 @pytest.fixture

@@ -39,6 +39,15 @@ def test_a_reload_that_edits_a_check_or_a_group_keeps_healthy_servers_in_ipvs(ba
     assert balancer.node.daemon.logged("Lost quorum|no longer exist") is None
 
 
+@pytest.mark.parametrize("before", ("192.0.2.1 80", "192.0.2.2 80"), ids=("known service", "new service"))
+def test_a_server_that_a_reload_adds_gets_its_retries(balancer, before):
+    check = "TCP_CHECK {\n warmup 0\n retry 100\n delay_before_retry 0.5\n }"
+    balancer.start(service(before, check, ONE))
+    balancer.node.daemon.wait_logged("Removing service")
+    balancer.reload(service("192.0.2.1 80", check, TWO))
+    balancer.stays({TWO: 1})
+
+
 def test_checks_go_on_when_a_reload_no_longer_suspends_them(balancer, servers):
     plain = service("192.0.2.1 80", tcp(), ONE, TWO, more=" alpha")
     balancer.start(plain.replace(" alpha", " alpha\n ha_suspend"))

@@ -205,3 +205,23 @@ def test_a_reload_that_starts_the_checker_process_writes_a_new_init_file(balance
     tracked = config.block("track_file extra", "file /run/lab/extra", "weight 1", "init_file 4")
     balancer.reload(routing + tracked + service("192.0.2.1 80", config.block("FILE_CHECK", "track_file extra"), ONE))
     balancer.wait({ONE: 5})
+
+
+def test_a_reload_that_adds_the_first_instance_writes_an_init_file_that_no_check_has_used(balancer):
+    unused = config.block("track_file hold", "file /run/lab/hold", "weight 0", "init_file 1") + service("192.0.2.1 80", tcp(), ONE)
+    balancer.start(unused, WHOLE).wait_logged("Startup complete")
+    balancer.reload(unused + config.pair(config.V3, 1, 200, config.block("track_file", "hold")))
+    balancer.node.daemon.wait_state("FAULT")
+    assert balancer.node.namespace.path("/run/lab/hold").read_text() == "1\n"
+
+
+def test_the_checks_go_on_after_a_handover_that_is_refused_for_a_missing_interface(balancer):
+    balancer.start(director(), HANDOVER)
+    balancer.node.wait_holds(config.V3.virtual_address)
+    balancer.wait(BOTH)
+    begin_handover(balancer)
+    assert balancer.start(director().replace("eth0", "eht0"), HANDOVER).wait_exit() == 2
+    balancer.stays(BOTH, 0.5)
+    successor = balancer.start(director(), HANDOVER)
+    successor.wait_logged("virtual servers keep their state")
+    successor.wait_logged("instances keep their state")

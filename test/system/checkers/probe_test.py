@@ -91,6 +91,22 @@ def test_tls_compliant_ends_the_connection_with_close_notify(balancer, tmp_path,
     assert ends.get(timeout=20) == b""
 
 
+@pytest.mark.filterwarnings("ignore::DeprecationWarning")
+@pytest.mark.parametrize("version", (ssl.TLSVersion.TLSv1, ssl.TLSVersion.TLSv1_1))
+def test_a_server_with_old_tls_passes(balancer, tmp_path, version):
+    context = balancer.tls_context(tmp_path)
+    context.set_ciphers("DEFAULT@SECLEVEL=0")
+    context.minimum_version = context.maximum_version = version
+
+    def answer(connection):
+        with context.wrap_socket(connection, server_side=True) as stream:
+            stream.recv(4096)
+            stream.sendall(FINE)
+    balancer.serve("127.0.1.1", answer)
+    balancer.start(service(SERVICE, get("/", kind="SSL_GET"), ONE, more=" alpha"))
+    balancer.wait({ONE: 1})
+
+
 POLICY = "openssl_conf = all\n[all]\nssl_conf = ssl\n[ssl]\nsystem_default = policy\n[policy]\nGroups = P-384\n"
 
 

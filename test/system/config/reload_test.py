@@ -85,6 +85,17 @@ def test_a_reload_applies_a_new_priority_without_a_state_change(master):
     assert changes(master) == [] and master.daemon.states() == ["BACKUP", "MASTER"]
 
 
+def test_a_reload_to_a_much_longer_advert_interval_does_not_wake_the_backup(lab, node, binaries):
+    slow = [dataclasses.replace(config.V3, interval=interval) for interval in (0.5, 3)]
+    node.start(config.pair(slow[0], 1, 200)).wait_state("MASTER")
+    backup = lab.node("b", binaries["ours"]).start(config.pair(slow[0], 2, 100))
+    backup.wait_state("BACKUP")
+    lab.wait_adverts(2)
+    node.reload(config.pair(slow[1], 1, 200))
+    lab.wait_adverts(2)
+    assert backup.states() == ["BACKUP"] and not lab.capture.adverts(node="b")
+
+
 def test_a_reload_applies_a_new_advert_interval(master):
     reload(master, config.whole(instance().replace("advert_int 0.1", "advert_int 0.3")))
     master.lab.wait_adverts(4)

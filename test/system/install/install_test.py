@@ -155,6 +155,11 @@ def test_systemd_219_and_the_installed_systemd_know_every_unit_setting(machine, 
     assert [line for line in output if unit in line] == []
 
 
+def test_the_drop_in_without_root_lets_a_filtered_call_fail_under_any_unit():
+    lines = (ROOT / "contrib/systemd/without-root.conf").read_text().splitlines()
+    assert "SystemCallErrorNumber=EPERM" in lines
+
+
 def test_the_metrics_service_is_not_root_and_reads_the_status_socket(lab, machine, installed):
     (user,), (command,) = (installed.values("keepalived-metrics", name) for name in ("User", "ExecStart"))
     machine.run("sh", "-c", f"id {user} || useradd --system {user}")

@@ -1,5 +1,6 @@
 """SNMP: managers get the same values and traps from us as from keepalived."""
 
+import contextlib
 import os
 import pathlib
 import re
@@ -14,6 +15,7 @@ from lab.daemon import OPTIONS
 from lab.laboratory import Laboratory
 from lab.snmp import KEEPALIVED, RFC2787, RFC6527, SOCKET, Snmp
 from system.support import strace
+from system.support.balancer import ONE, Balancer, service, tcp
 from system.support.handovers import HANDOVER, restart
 from system.support.snmp_config import EVERYTHING
 
@@ -117,6 +119,21 @@ def test_options_enable_snmp_where_the_configuration_does_not(lab, binaries):
         assert snmp.traps == []
     finally:
         snmp.close()
+
+
+@pytest.mark.parametrize("kept", ("vrrp", "checkers"))
+def test_the_global_objects_outlast_the_process_that_a_reload_ends(lab, binaries, tmp_path, kept):
+    parts = {"vrrp": config.pair_instance(config.V3, 1, 100), "checkers": service("192.0.2.1 80", tcp(), ONE)}
+    enable = ("enable_snmp_vrrp", "enable_snmp_checker", f"snmp_socket {SOCKET}")
+    balancer = Balancer(lab, binaries["ours"], tmp_path)
+    with contextlib.closing(balancer.kernel), contextlib.closing(Snmp(balancer.node)) as snmp:
+        daemon = balancer.start(config.whole(*parts.values(), globals_=enable), OPTIONS)
+        lab.watch.until(lambda: sum("subagent connected" in line for line in daemon.log) == 2, 20, "both agents")
+        balancer.reload(config.whole(parts[kept], globals_=enable))
+        lab.watch.poll(lambda: len(daemon.processes()) == 2, 20, "one child")
+        snmp.wait_for("1.2.0", 'STRING: "lab"')
+        assert not daemon.logged("registering pdu failed")
+        daemon.stop()
 
 
 def test_a_reload_can_disable_snmp_but_not_change_it(node):

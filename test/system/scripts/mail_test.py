@@ -86,6 +86,7 @@ def test_a_refused_recipient_does_not_keep_the_others_from_their_mail(node, serv
     mail_server = server(node, refused=("one@",))
     node.start(with_mail("smtp_alert"))
     mail_server.wait_mails(2)
+    node.daemon.wait_logged(r"has refused the recipient one@example.org: 5\d\d")
 
 
 def test_mails_arrive_in_the_order_of_events(node, server):

@@ -64,6 +64,14 @@ def test_a_tracked_file_may_be_replaced_or_removed_by_a_rename(subject):
     wait_priority(subject, 100)
 
 
+def test_a_tracked_file_may_be_a_symbolic_link(subject):
+    subject.run("sh", "-c", f"mkdir /run/state; echo 0 > /run/state/value; ln -s /run/state/value {NUMBER}")
+    subject.start(tracking_file("weight 1"))
+    wait_priority(subject, 100)
+    subject.namespace.path("/run/state/value").write_text("6")
+    wait_priority(subject, 106)
+
+
 def test_an_out_of_range_value_in_a_tracked_file_changes_nothing(subject):
     subject.start(tracking_file("weight 1"))
     write(subject, "4")
@@ -275,3 +283,13 @@ def test_a_link_outage_shorter_than_the_down_delay_is_ignored(subject):
     wait_priority(subject, 70)
     subject.run("ip", "link", "set", "track1", "up")
     wait_priority(subject, 100)
+
+
+def test_a_check_that_is_a_link_runs_under_the_name_of_the_link(node):
+    """As with Debian's pidof, the link and the program are in different directories."""
+    node.run("ln", "-s", config.SHELL, "/run/lab/other-name")
+    node.namespace.write("/run/lab/body", "grep -q ^/run/lab/other-name /proc/$$/cmdline\n")
+    script = config.block("vrrp_script chk", 'script "/run/lab/other-name /run/lab/body"', "weight 20")
+    node.start(config.whole(script, config.pair_instance(config.V3, 1, 100, config.block("track_script", "chk")),
+                            globals_=("script_user root",)))
+    wait_priority(node, 120)

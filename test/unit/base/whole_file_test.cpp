@@ -68,4 +68,21 @@ TEST_CASE("a failed replacement names the file, keeps the old one and leaves no 
   CHECK(files_in(directory) == 1);
 }
 
+TEST_CASE("only a regular file that is no configuration is replaced or removed") {
+  const test::TemporaryDirectory directory;
+  REQUIRE(mkfifo(directory.path("fifo").c_str(), base::owner_only) == 0);
+  fs::create_symlink("fifo", directory.path("link to fifo"));
+  fs::create_symlink("/proc/self/exe", directory.path("link to proc"));
+  directory.write("site.conf", "global_defs");
+  const auto path = directory.path(GENERATE("fifo", "link to fifo", "link to proc", "site.conf"));
+  const auto type = fs::symlink_status(path).type();
+  CHECK(base::replace_file(path, "new", {.mode = base::owner_only, .sync = false}).error().code == EEXIST);
+  CHECK(base::remove_file(path).error().code == EEXIST);
+  CHECK(fs::symlink_status(path).type() == type);
+  CHECK(base::read_file(directory.path("site.conf")) == "global_defs");
+  CHECK(base::remove_file(directory.write("state", "1")));
+  CHECK_FALSE(fs::exists(directory.path("state")));
+  CHECK(base::remove_file(directory.path("state")));
+}
+
 }  // namespace whole_file_test

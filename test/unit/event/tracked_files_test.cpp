@@ -213,4 +213,32 @@ TEST_CASE("a file is initialised and watched once descriptors are available") {
   CHECK(channel.becomes(1));
 }
 
+TEST_CASE("a tracked link follows its target and each link on the way") {
+  Channel site;
+  const auto switch_link = [&](const std::string &target, const std::string &name) {
+    fs::create_symlink(target, site.root / "new");
+    fs::rename(site.root / "new", site.root / name);
+  };
+  switch_link("app/state", "data");
+  switch_link("data/flag", "link");
+  site.files.watch({{.name = "flag", .path = (site.root / "link").string()}});
+  site.put("1");
+  CHECK(site.becomes(1));
+  fs::remove_all(site.root / "app");
+  CHECK(site.becomes(0));
+  site.put("2");
+  CHECK(site.becomes(2));
+  // This is how a ConfigMap is updated.
+  fs::create_directory(site.root / "next");
+  std::ofstream{site.root / "next/flag"} << 3;
+  switch_link("next", "data");
+  CHECK(site.becomes(3));
+  std::ofstream{site.root / "next/flag"} << 4;
+  CHECK(site.becomes(4));
+  switch_link("app/state/flag", "link");
+  CHECK(site.becomes(2));
+  site.put("5");
+  CHECK(site.becomes(5));
+}
+
 }  // namespace tracked_files_test

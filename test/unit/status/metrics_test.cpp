@@ -36,6 +36,19 @@ TEST_CASE("metrics have the names and labels that dashboards know") {
   CHECK(has_line(text, R"(keepalived_build_info{version="0.1.0"} 1)"));
 }
 
+TEST_CASE("a VIP or a service that the status has twice is one series") {
+  const auto repeated =
+      daemon::metrics_text(test::status_with(R"("instances":[{"name":"VI","interface":"eth0","vrid":51,
+    "state":"MASTER","addresses":[{"address":"10.0.0.1","interface":"eth0"},{"address":"10.0.0.1","interface":"eth0"}]}],
+    "services":[{"service":"FWM 1","servers":[{"server":"a"}]},{"service":"FWM 1","servers":[{"server":"a"}]}])"));
+  for (const auto *series :
+       {"\nkeepalived_vrrp_state{", "\nkeepalived_lvs_server_up{", "\nkeepalived_lvs_server_weight{"}) {
+    CAPTURE(series);
+    CHECK(repeated.find(series) != repeated.npos);
+    CHECK(repeated.find(series) == repeated.rfind(series));
+  }
+}
+
 TEST_CASE("the metrics show a daemon that is not running as down") {
   CHECK(daemon::metrics_when_down() ==
         "# HELP keepalived_up 1 if all processes of keepalived answer.\n# TYPE keepalived_up gauge\nkeepalived_up 0\n");

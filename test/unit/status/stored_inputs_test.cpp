@@ -1,6 +1,10 @@
 // The bytes with which a report stores each kind of a router's input.
+#include <fmt/format.h>
+
+#include <boost/algorithm/string/replace.hpp>
 #include <set>
 #include <sstream>
+#include <string>
 #include <vector>
 
 #include "catch.hpp"
@@ -69,13 +73,19 @@ RecordedRun run_with_all_inputs() {
   return run;
 }
 
+/// The sample keeps the revision of the release that has written it. A writer always stores its own.
+std::string with_current_revision(const std::string &lines) {
+  return boost::replace_all_copy(lines, R"("revision":3)", fmt::format(R"("revision":{})", rules_revision));
+}
+
 }  // namespace
 
 TEST_CASE("every kind of input is written with its pinned bytes") {
   std::set<std::string_view> names;
   for (const auto &input : all_inputs()) names.insert(input_name(input));
   CHECK(names.size() == std::variant_size_v<RouterInput>);
-  CHECK(daemon::to_lines({run_with_all_inputs()}, {}) == test::data_file("status/router_inputs.jsonl"));
+  CHECK(daemon::to_lines({run_with_all_inputs()}, {}) ==
+        with_current_revision(test::data_file("status/router_inputs.jsonl")));
 }
 
 TEST_CASE("every kind of input is read whole from its pinned bytes") {
@@ -83,7 +93,7 @@ TEST_CASE("every kind of input is read whole from its pinned bytes") {
   std::istringstream lines{pinned};
   daemon::RecordingReader reader;
   for (std::string line; std::getline(lines, line);) CHECK(reader.add(as_object(read_json(line))));
-  CHECK(daemon::to_lines(reader.take(), {}) == pinned);
+  CHECK(daemon::to_lines(reader.take(), {}) == with_current_revision(pinned));
 }
 
 }  // namespace stored_inputs_test

@@ -90,7 +90,7 @@ TEST_CASE("all invalid options are reported with keepalived's messages") {
       {{"--signum="}, {"Missing parameter for option --signum"}},
       {{"-f", ""}, {"Missing parameter for option -f"}},
       {{"--snmp=3"}, {"Unknown option --snmp=3"}},
-      {{"--log"}, {"Unknown option --log"}},
+      {{"--log"}, {"Unknown option --log: it may mean --log-console or --log-detail or --log-facility or --log-file"}},
       {{"--signum=FOO"}, {"Unknown sigfunc FOO"}},
       {{"--check=xml"}, {"Unknown style --check=xml"}},
       {{"--fast-failover=11"}, {"--fast-failover takes a number of seconds from 0 to 10, not '11'"}},
@@ -200,6 +200,73 @@ TEST_CASE("the table names each option once, with a help line, and the help show
   }
   std::ranges::sort(seen);
   CHECK(std::ranges::adjacent_find(seen) == seen.end());
+}
+
+TEST_CASE("each abbreviation that keepalived accepts means the same option") {
+  // These are the names of Debian's 2.2.7. Its build has no log file.
+  const std::vector<std::string> names{"use-file",
+                                       "vrrp",
+                                       "check",
+                                       "no_bfd",
+                                       "all",
+                                       "log-console",
+                                       "log-detail",
+                                       "log-facility",
+                                       "all-config",
+                                       "no-syslog",
+                                       "umask",
+                                       "release-vips",
+                                       "dont-release-vrrp",
+                                       "dont-release-ipvs",
+                                       "dont-respawn",
+                                       "dont-fork",
+                                       "dump-conf",
+                                       "pid",
+                                       "vrrp_pid",
+                                       "genhash",
+                                       "checkers_pid",
+                                       "address-monitoring",
+                                       "bfd_pid",
+                                       "snmp",
+                                       "snmp-agent-socket",
+                                       "core-dump",
+                                       "core-dump-pattern",
+                                       "namespace",
+                                       "config-id",
+                                       "signum",
+                                       "config-test",
+                                       "version",
+                                       "help"};
+  for (const auto &name : names)
+    for (std::size_t size = 1; size <= name.size(); ++size) {
+      const auto prefix = name.substr(0, size);
+      if (std::ranges::count_if(names, [&](const auto &other) { return other.starts_with(prefix); }) > 1) continue;
+      std::array<std::string, 3> words{"keepalived", "--" + prefix, "1"};
+      const std::array argv{words[0].data(), words[1].data(), words[2].data()};
+      const auto row = read_options(argv).options.at(0).row;
+      CAPTURE(prefix);
+      CHECK((row && option_table()[*row].name == name));
+    }
+}
+
+TEST_CASE("a short option may have an empty value where keepalived runs with it") {
+  const auto parsed = parse({"-i", "", "-S", "", "-u", "", "-c", ""});
+  CHECK(parsed.errors.empty());
+  CHECK(parsed.options.config_id == "");
+  CHECK(parsed.options.facility == LOG_DAEMON);
+  CHECK_FALSE(parsed.options.checkers_pid_file);
+  CHECK(parse({"-f", ""}).errors.size() == 1);
+  CHECK(parse({"-i"}).errors.size() == 1);
+  CHECK(parse({"--config-id="}).errors.size() == 1);
+}
+
+TEST_CASE("a word after an option with an optional value is taken for a slip only if it could be that value") {
+  CHECK(parse({"--log-file", "a b"}).meant_option == "--log-file='a b'");
+  CHECK(parse({"-g", "/log", "-n"}).meant_option == "--log-file=/log");
+  CHECK(parse({"start", "--await-link", "always"}).meant_option == "--await-link=always");
+  CHECK(parse({"--handover", "start"}).meant_option.empty());
+  CHECK(parse({"--handover=5", "10"}).meant_option.empty());
+  CHECK(parse({"-t", "keepalived.conf"}).meant_option.empty());
 }
 
 }  // namespace options_test

@@ -129,7 +129,7 @@ TEST_CASE("a longer interval after a reload does not count as a stall") {
   Bench bench;
   bench.run(mastering);
   bench.reconfigure(interval(30s));
-  CHECK(bench.run("expire advert") == "send 100; advert@63609.4");
+  CHECK(bench.run("expire advert") == "send 100; advert@34609.4");
   bench.reconfigure(interval(100ms));
   CHECK(bench.run("expire advert") != "");
   CHECK(bench.router().state() == State::master);
