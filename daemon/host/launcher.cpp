@@ -13,6 +13,7 @@
 
 #include "base/whole_file.hpp"
 #include "daemon/options/exit_code.hpp"
+#include "event/signals.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -71,6 +72,15 @@ base::UniqueFd open_stop_signals() {
   _exit(exit_fatal);
 }
 
+/// A start that a signal has cancelled must not look successful, so the launcher then dies of that signal.
+[[noreturn]] void exit_launcher(int status, int stop_signal) {
+  if (stop_signal != 0) {
+    event::unblock_signals();
+    raise(stop_signal);
+  }
+  _exit(status);
+}
+
 [[noreturn]] void run_launcher(base::UniqueFd socket, const std::function<void(pid_t)> &announce) {
   const auto daemon = receive_value<pid_t>(socket.borrow());
   if (!daemon) exit_without_result();
@@ -78,12 +88,15 @@ base::UniqueFd open_stop_signals() {
   shutdown(socket.number(), SHUT_WR);
   const auto signals = open_stop_signals();
   LauncherOrder result;
+  int stop_signal = 0;
   while (result.wait_milliseconds != 0) {
     std::array sources{pollfd{socket.number(), POLLIN, 0}, pollfd{signals.number(), POLLIN, 0}};
-    if (poll(sources.data(), sources.size(), result.wait_milliseconds) == 0) _exit(result.status);
+    if (poll(sources.data(), sources.size(), result.wait_milliseconds) == 0) exit_launcher(result.status, stop_signal);
     if (sources[0].revents == 0 && sources[1].revents != 0) {
-      if (const auto info = receive_value<signalfd_siginfo>(signals.borrow()))
-        kill(*daemon, static_cast<int>(info->ssi_signo));
+      if (const auto info = receive_value<signalfd_siginfo>(signals.borrow())) {
+        stop_signal = static_cast<int>(info->ssi_signo);
+        kill(*daemon, SIGTERM);
+      }
       continue;
     }
     const auto next = receive_value<LauncherOrder>(socket.borrow());
@@ -91,7 +104,7 @@ base::UniqueFd open_stop_signals() {
     result = *next;
   }
   print_rest(socket.borrow());
-  _exit(result.status);
+  exit_launcher(result.status, stop_signal);
 }
 
 }  // namespace

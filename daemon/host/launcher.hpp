@@ -1,7 +1,7 @@
 /// Puts the daemon into the background. The process that the user has started, the launcher, waits for the result of
 /// the start, prints the reason of a failure, and exits with the daemon's status.
 ///
-/// While it waits, the launcher passes SIGINT and SIGTERM on to the daemon, so Ctrl-C cancels the start.
+/// A SIGINT or SIGTERM to the waiting launcher stops the daemon, so Ctrl-C cancels the start.
 #pragma once
 
 #include <sys/types.h>

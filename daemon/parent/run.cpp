@@ -330,15 +330,14 @@ class Parent {
       return run_and_wait("startup_script", global.startup_script, global.startup_script_timeout, *configuration, log_);
     };
     if (!start_delay_.repeat_while_short(run_startup_script)) return exit_ok;
+    if (global.startup_script && start_delay_.is_stopped()) return stop_without_children(*configuration);
     report_.on_starting_children();
     adopt_former_overrides(options_, configuration->config.process);
     const auto links = link_former_sockets(options_, configuration->config.process);
     std::optional<Supervisor> supervisor;
     if (!start_delay_.repeat_while_short([&] { return follow_startup_script(*configuration); }) ||
-        !start_delay_.repeat_while_short([&] { return create(supervisor, configuration); })) {
-      run_shutdown_script(*configuration);
-      return exit_ok;
-    }
+        !start_delay_.repeat_while_short([&] { return create(supervisor, configuration); }))
+      return stop_without_children(*configuration);
     base::Retry pid_retry{supervisor->loop(), [&] {
                             if (!pid_file_.write_pid()) pid_retry.schedule();
                           }};
@@ -349,6 +348,12 @@ class Parent {
          .stopping = [&](pid_t sender) { mark_as_stopping(supervisor->running().config.process, sender); }});
     if (std::holds_alternative<int>(outcome)) run_shutdown_script(supervisor->running());
     return outcome;
+  }
+
+  int stop_without_children(const Configuration &configuration) {
+    mark_as_stopping(configuration.config.process, 0);
+    run_shutdown_script(configuration);
+    return exit_ok;
   }
 
   void on_child_failed(int status, std::string_view lines) {

@@ -34,6 +34,8 @@ class StartDelay {
   [[nodiscard]] bool repeat_while_short(const std::function<Shortage()> &step) const;
   /// Waits while `condition` holds, but no longer than `limit`. Returns false if a signal has asked the daemon to stop.
   [[nodiscard]] bool wait_while(const std::function<bool()> &condition, base::Duration limit) const;
+  /// Returns whether a signal has asked the daemon to stop, and takes that signal.
+  [[nodiscard]] bool is_stopped() const { return is_stopped_within({}); }
   /// The start command returns soon, whatever happens.
   void on_detached() { has_launcher_ = false; }
 

@@ -120,6 +120,14 @@ def test_the_start_command_does_not_wait_for_a_slow_startup_script(shell):
     shell.node.wait_holds(config.V3.virtual_address)
 
 
+def test_a_stop_during_the_startup_script_starts_no_child(shell):
+    shell.write("/run/lab/script", "#!/bin/sh\nuntil [ -e /run/lab/go ]; do sleep 0.05; done\n", 0o755)
+    shell.start(with_script("startup_script"))
+    shell.stop()
+    shell.syslog.wait_logged("Stopped Keepalived")
+    assert not shell.syslog.logged("Starting VRRP child")
+
+
 @pytest.mark.parametrize("number", (signal.SIGINT, signal.SIGTERM))
 def test_a_signal_to_the_start_command_cancels_a_start_that_waits(shell, number):
     shell.write("/run/lab/script", "#!/bin/sh\nuntil [ -e /run/lab/go ]; do sleep 0.05; done\n", 0o755)
@@ -128,7 +136,7 @@ def test_a_signal_to_the_start_command_cancels_a_start_that_waits(shell, number)
     with subprocess.Popen(shell.command(f"exec {START}")) as start:
         shell.syslog.wait_logged("Waiting for the previous daemon")
         signal_each(children(start.pid), number)
-        assert start.wait(timeout=10) == 0
+        assert start.wait(timeout=10) in (-number, 128 + number)
     shell.write("/run/lab/go", "")
     shell.node.lab.watch.poll(lambda: not shell.has_daemon(), 10, "no daemon")
     assert not shell.syslog.logged("Startup complete", count=2)
