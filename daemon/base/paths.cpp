@@ -29,12 +29,11 @@ std::vector<std::string> link_route(const std::string &path) {
   // The kernel has the same limit.
   constexpr std::size_t max_links = 40;
   std::error_code error;
-  if (!fs::is_symlink(path, error)) return {};
   const auto whole = fs::absolute(path, error);
   std::deque<fs::path> parts{whole.begin(), whole.end()};
   std::vector<std::string> route;
   fs::path reached;
-  while (!parts.empty() && route.size() < max_links) {
+  for (std::size_t links = 0; !parts.empty() && links < max_links;) {
     const auto next = (reached / parts.front()).lexically_normal();
     parts.pop_front();
     const auto target = fs::read_symlink(next, error);
@@ -42,17 +41,21 @@ std::vector<std::string> link_route(const std::string &path) {
       reached = next;
       continue;
     }
-    route.push_back(next.string());
+    ++links;
+    // This link is never switched, and a security policy may forbid a watch on its directory.
+    if (next != "/var/run") route.push_back(next.string());
     parts.insert(parts.begin(), target.begin(), target.end());
   }
-  if (parts.empty()) route.push_back(reached.string());
+  if (parts.empty() && !route.empty()) route.push_back(reached.string());
   return route;
 }
 
 bool is_system_link(const std::string &path) {
-  return std::ranges::any_of(link_route(path), [](const std::string &step) {
-    return step.starts_with("/proc/") || (step.starts_with("/dev/") && !step.starts_with("/dev/shm/"));
-  });
+  const auto is_of_system = [](const std::string &step) {
+    return step.starts_with("/proc/") || (step.starts_with("/dev/") && !(step + "/").starts_with("/dev/shm/"));
+  };
+  std::error_code error;
+  return std::filesystem::is_symlink(path, error) && std::ranges::any_of(link_route(path), is_of_system);
 }
 
 bool is_configuration_file(const std::string &path) {

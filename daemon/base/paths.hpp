@@ -12,8 +12,8 @@ namespace sempervivum::base {
 /// stay in the path, so that a link that is replaced later takes effect. Fails if the working directory is gone.
 SystemResult<std::string> absolute_path(const std::string &path);
 
-/// If `path` is a symbolic link, returns the absolute path of each link that the kernel follows to resolve it, and then
-/// that of the target, which need not exist. Otherwise it returns nothing.
+/// Returns the absolute path of each symbolic link but /var/run that the kernel follows to resolve `path`, and then
+/// that of the target, which need not exist. Without such a link it returns nothing.
 std::vector<std::string> link_route(const std::string &path);
 
 /// Returns whether `path` is a link such as /dev/stdout or /dev/fd/3, or leads to one. Such a link belongs to the

@@ -5,7 +5,7 @@
 /// until it returns. Files on file systems without inotify events (proc, sysfs, cgroup, network file systems) are
 /// refused.
 ///
-/// If the path is a symbolic link, its target and each link on the way there are watched too.
+/// If the path has symbolic links, each of them and the target are watched too.
 ///
 /// If a shortage of watches, descriptors or memory prevents a watch, it is tried again until it exists. The file then
 /// counts as changed, because events were missed.

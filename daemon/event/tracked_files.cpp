@@ -12,6 +12,7 @@
 
 #include "base/fd.hpp"
 #include "base/shortage.hpp"
+#include "base/whole_file.hpp"
 #include "event/messages.hpp"
 
 namespace sempervivum::event {
@@ -20,11 +21,14 @@ namespace {
 bool needs_initial_value(const TrackedFile &file) {
   struct stat facts {};
   const bool is_there = access(file.path.c_str(), F_OK) == 0 || base::is_shortage(errno);
-  const bool is_regular = lstat(file.path.c_str(), &facts) == 0 && S_ISREG(facts.st_mode);
+  const bool is_regular = stat(file.path.c_str(), &facts) == 0 && S_ISREG(facts.st_mode);
   return !is_there || (file.overwrite && is_regular);
 }
 
+/// As in keepalived, a symbolic link is replaced. Another user may have made it, so nothing is written through it.
 base::SystemResult<void> write_file_number(const std::string &path, int value) {
+  if (struct stat facts{}; lstat(path.c_str(), &facts) == 0 && S_ISLNK(facts.st_mode))
+    if (auto removed = base::remove_file(path); !removed) return removed;
   const base::UniqueFd opened{
       open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0666)};
   const auto text = fmt::format("{}\n", value);

@@ -27,7 +27,9 @@ TEST_CASE("the route of a link has each link on the way, and then the target") {
   fs::create_directory_symlink("v1", root / "data");
   fs::create_symlink("v1/../data/value", root / "value");
   CHECK(base::link_route(root / "value") == std::vector<std::string>{root / "value", root / "data", root / "v1/value"});
-  CHECK(base::link_route(root / "data/value").empty());
+  CHECK(base::link_route(root / "data/value") == std::vector<std::string>{root / "data", root / "v1/value"});
+  CHECK(base::link_route(root / "v1/value").empty());
+  CHECK(base::link_route("/var/run/value").empty());
   fs::create_symlink("loop", root / "loop");
   CHECK(base::link_route(root / "loop").back() == root / "loop");
 }

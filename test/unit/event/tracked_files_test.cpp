@@ -241,4 +241,34 @@ TEST_CASE("a tracked link follows its target and each link on the way") {
   CHECK(site.becomes(5));
 }
 
+TEST_CASE("a tracked file follows the switch of a linked directory") {
+  Channel site;
+  site.put("1");
+  fs::create_directory_symlink("app/state", site.root / "current");
+  site.files.watch({{.name = "flag", .path = (site.root / "current/flag").string()}});
+  fs::create_directory(site.root / "next");
+  std::ofstream{site.root / "next/flag"} << 2;
+  fs::create_directory_symlink("next", site.root / "new");
+  fs::rename(site.root / "new", site.root / "current");
+  CHECK(site.becomes(2));
+  std::ofstream{site.root / "next/flag"} << 3;
+  CHECK(site.becomes(3));
+}
+
+TEST_CASE("init_file replaces a link, and writes nothing through it") {
+  Channel site;
+  const auto link = site.root / "link";
+  site.put("1");
+  SECTION("to a file") { fs::create_symlink(site.file(), link); }
+  SECTION("to nothing") { fs::create_symlink("missing", link); }
+  const std::vector<event::TrackedFile> files{
+      {.name = "flag", .path = link.string(), .initial_value = 7, .overwrite = true}};
+  site.files.initialise(files);
+  site.files.watch(files);
+  CHECK(site.files.number("flag") == 7);
+  CHECK(fs::is_regular_file(fs::symlink_status(link)));
+  CHECK(std::ifstream{site.file()}.get() == '1');
+  CHECK_FALSE(fs::exists(site.root / "missing"));
+}
+
 }  // namespace tracked_files_test
