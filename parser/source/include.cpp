@@ -43,6 +43,16 @@ std::vector<std::string> brace_alternatives(const std::string &pattern) {
   return all;
 }
 
+std::string literal_pattern(std::string_view path) {
+  constexpr std::string_view special = R"(*?[]{}\)";
+  std::string pattern;
+  for (const char each : path) {
+    if (special.find(each) != special.npos) pattern += '\\';
+    pattern += each;
+  }
+  return pattern;
+}
+
 IncludeChecks apply_include_check(const grammar::IncludeCheckList &list, IncludeChecks before) {
   if (list.changes.empty()) return IncludeChecks::all();
   auto checks = before;
@@ -58,8 +68,9 @@ IncludeChecks apply_include_check(const grammar::IncludeCheckList &list, Include
 std::vector<std::string> IncludeProblems::matches(std::string_view written, const std::string &directory,
                                                   FileReader &files) {
   const bool absolute = written.starts_with('/') || directory.empty();
-  const auto pattern = absolute ? std::string{written} : fmt::format("{}/{}", directory, written);
-  const auto size = grammar::measure_pattern(pattern);
+  const auto prefix = absolute ? "" : literal_pattern(directory) + "/";
+  const auto pattern = prefix + std::string{written};
+  const auto size = grammar::measure_pattern(written);
   if (auto limit = exceeded_limit(size)) {
     reports_.add(FindingId::expansion_too_large, line_, std::move(*limit));
     return {};
@@ -68,10 +79,10 @@ std::vector<std::string> IncludeProblems::matches(std::string_view written, cons
   if (found.empty()) {
     no_match(written, pattern, size, files.is_search_denied(pattern));
   } else if (checks_.brace_match) {
-    for (const auto &alternative : brace_alternatives(pattern))
-      if (files.glob(alternative).empty())
+    for (const auto &alternative : brace_alternatives(std::string{written}))
+      if (files.glob(prefix + alternative).empty())
         reports_.add(FindingId::include_unreadable, line_,
-                     fmt::format("Some config files missing: \"{}\".", alternative));
+                     fmt::format("Some config files missing: \"{}{}\".", prefix, alternative));
   }
   return found;
 }

@@ -21,6 +21,9 @@ using grammar::IncludeChecks;
 /// Expands the first brace expression of the pattern. A pattern without one is returned as it is.
 std::vector<std::string> brace_alternatives(const std::string &pattern);
 
+/// Returns the pattern that matches only `path`.
+std::string literal_pattern(std::string_view path);
+
 /// Returns the checks in force after an `include_check` statement.
 IncludeChecks apply_include_check(const grammar::IncludeCheckList &list, IncludeChecks before);
 

@@ -40,7 +40,10 @@ class SourceReader {
         checks_{options.all_config ? IncludeChecks::all() : IncludeChecks{}} {}
 
   Source read() {
-    const auto matches = files_.glob(options_.file);
+    // The name of a directory on the way to an existing file may look like a pattern.
+    const auto literal = literal_pattern(options_.file);
+    auto matches = files_.glob(literal);
+    if (matches.empty() && literal != options_.file) matches = files_.glob(options_.file);
     const auto names = matches.empty() ? std::vector{options_.file} : matches;
     for (const auto &name : names) read_main(name);
     if (names.size() > 1)

@@ -54,6 +54,17 @@ def test_keepalivedctl_finds_the_daemon_and_its_file_when_the_start_has_returned
     shell.node.wait_holds(ADDED)
 
 
+@pytest.mark.parametrize("directory", ("a[1]", "b{x,y}", "c*", "d\\e"))
+def test_the_name_of_the_directory_is_no_pattern(shell, directory):
+    for name, text in ((directory, HIGH), ("copy", "nonsense\n")):
+        shell.path(f"{name}/conf.d").mkdir(parents=True)
+        shell.write(f"{name}/{CONFIG}", "include conf.d/*.conf\n")
+        shell.write(f"{name}/conf.d/a.conf", text)
+    assert shell.run(f"cd '{directory}'; $DAEMON -f {CONFIG}") == Result(0, "", "")
+    shell.node.wait_holds(VIP)
+    assert not shell.syslog.logged("nonsense")
+
+
 def test_a_handover_finds_the_same_files_from_another_directory(shell):
     shell.start(HIGH, f"{OWN_FILES} --handover=20")
     shell.node.wait_holds(VIP)
