@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstddef>
+#include <filesystem>
 #include <thread>
 #include <tuple>
 #include <utility>
@@ -40,15 +41,25 @@ struct Address {
   const sockaddr *get() const { return reinterpret_cast<const sockaddr *>(&address); }
 };
 
-std::string socket_name(const std::string &pid_file) { return "sempervivum-handover:" + pid_file; }
+/// Only the end of a long path fits into the name.
+std::string socket_name(const std::string &pid_file) {
+  const std::string prefix = "sempervivum-handover:";
+  const auto room = sizeof Address{}.address.sun_path - 1 - prefix.size();
+  return prefix + pid_file.substr(pid_file.size() - std::min(pid_file.size(), room));
+}
+
+/// Resolves the links on the way to the pid file, so that /var/run and /run lead to the same socket.
+std::string resolved_pid_file(const std::filesystem::path &pid_file) {
+  std::error_code error;
+  const auto directory = std::filesystem::canonical(pid_file.parent_path(), error);
+  return error ? pid_file : directory / pid_file.filename();
+}
 
 /// Returns an abstract socket address, which is private to the network namespace and needs no file.
-base::SystemResult<Address> address_of(const std::string &pid_file) {
+Address address_of(const std::string &pid_file) {
   const auto name = socket_name(pid_file);
   Address made;
   made.address.sun_family = AF_UNIX;
-  if (name.size() >= sizeof made.address.sun_path)
-    return base::unexpected(base::SystemError{ENAMETOOLONG, "name " + name});
   std::ranges::copy(name, made.address.sun_path + 1);
   made.size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + 1 + name.size());
   return made;
@@ -87,7 +98,7 @@ base::SystemResult<ControlMessage> receive_before(base::Fd socket, base::Instant
 
 base::SystemResult<void> probe_for_handover() {
   const auto own = std::to_string(getpid());
-  const auto address = address_of(own).value();
+  const auto address = address_of(own);
   const auto server = make_socket();
   const auto client = make_socket();
   const bool connects = server && client && bind(server.number(), address.get(), address.size) == 0 &&
@@ -101,10 +112,9 @@ base::SystemResult<std::unique_ptr<HandoverServer>> HandoverServer::open(boost::
                                                                          std::chrono::seconds limit,
                                                                          base::UniqueFd service_socket,
                                                                          Callbacks callbacks) {
-  const auto address = address_of(pid_file);
-  if (!address) return base::unexpected(address.error());
+  const auto address = address_of(resolved_pid_file(pid_file));
   auto socket = make_socket();
-  if (!socket || bind(socket.number(), address->get(), address->size) != 0 || ::listen(socket.number(), 1) != 0)
+  if (!socket || bind(socket.number(), address.get(), address.size) != 0 || ::listen(socket.number(), 1) != 0)
     return base::unexpected(base::SystemError{errno, "listen for a successor"});
   std::unique_ptr<HandoverServer> handover_server{
       new HandoverServer{io, std::move(socket), std::move(service_socket), std::move(callbacks)}};
@@ -220,13 +230,19 @@ void HandoverServer::give_up() {
   callbacks_.unclaimed();
 }
 
+// Releases before 1.3 have not resolved the path.
 HandoverClient::Found HandoverClient::find(const std::string &pid_file) {
+  const auto resolved = resolved_pid_file(pid_file);
+  auto found = connect_to(resolved);
+  return found && !found->has_value() && resolved != pid_file ? connect_to(pid_file) : std::move(found);
+}
+
+HandoverClient::Found HandoverClient::connect_to(const std::string &pid_file) {
   const auto address = address_of(pid_file);
-  if (!address) return std::nullopt;
   auto socket = make_socket();
-  if (!socket || connect(socket.number(), address->get(), address->size) != 0) {
+  if (!socket || connect(socket.number(), address.get(), address.size) != 0) {
     const int code = errno;
-    if (base::is_denial(code) && is_in_use(*address))
+    if (base::is_denial(code) && is_in_use(address))
       return base::unexpected(base::SystemError{code, "connect to @" + socket_name(pid_file)});
     // EAGAIN means that a predecessor does not accept connections, which may never end.
     if (!base::is_shortage(code) || code == EAGAIN) return std::nullopt;
@@ -238,8 +254,7 @@ HandoverClient::Found HandoverClient::find(const std::string &pid_file) {
 }
 
 bool HandoverClient::has_socket(const std::string &pid_file) {
-  const auto address = address_of(pid_file);
-  return address && is_in_use(*address);
+  return is_in_use(address_of(resolved_pid_file(pid_file))) || is_in_use(address_of(pid_file));
 }
 
 bool HandoverClient::wait_until_gone(const std::string &pid_file) {

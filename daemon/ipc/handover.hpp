@@ -133,6 +133,7 @@ class HandoverClient {
   pid_t predecessor() const { return predecessor_; }
 
  private:
+  static Found connect_to(const std::string &pid_file);
   HandoverClient(base::UniqueFd socket, pid_t predecessor) : socket_{std::move(socket)}, predecessor_{predecessor} {}
 
   base::UniqueFd socket_;

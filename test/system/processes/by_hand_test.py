@@ -17,6 +17,7 @@ VIP, ADDED = config.V3.virtual_address, "10.9.0.101"
 HIGH = config.pair(config.V3, 1, 200)
 OWN_FILES = "-p state/k.pid -r ./state/v.pid"
 PID_FILE = "state/k.pid"
+DEEP = "d" * 120
 
 
 def with_second_vip(text):
@@ -65,12 +66,19 @@ def test_the_name_of_the_directory_is_no_pattern(shell, directory):
     assert not shell.syslog.logged("nonsense")
 
 
-def test_a_handover_finds_the_same_files_from_another_directory(shell):
-    shell.start(HIGH, f"{OWN_FILES} --handover=20")
+@pytest.mark.parametrize("first, second", (
+    ("", f"cd state; $DAEMON -f ../{CONFIG} -p k.pid -r v.pid"),
+    ("", f"$DAEMON -f {CONFIG} -p link/k.pid -r link/v.pid"),
+    ("-p link/k.pid -r link/v.pid", f"$DAEMON -f {CONFIG} {OWN_FILES}"),
+    (f"-r {DEEP}/v.pid", f"$DAEMON -f {CONFIG} -p {PID_FILE} -r {DEEP}/v.pid"),
+), ids=("another directory", "through a link", "without the link", "a long path"))
+def test_a_handover_finds_the_same_files_by_another_path(shell, first, second):
+    assert shell.run("mkdir state; ln -s state link").status == 0
+    shell.start(HIGH, f"{OWN_FILES} {first} --handover=20")
     shell.node.wait_holds(VIP)
     shell.node.addresses.changes.clear()
     shell.stop(PID_FILE)
-    assert shell.run(f"cd state; $DAEMON -f ../{CONFIG} -p k.pid -r v.pid") == Result(0, "", "")
+    assert shell.run(second) == Result(0, "", "")
     shell.syslog.wait_logged("Taking over from process")
     shell.node.lab.wait_adverts(3)
     assert not shell.node.addresses.changes
