@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/directory.hpp"
+#include "base/paths.hpp"
 #include "daemon/options/socket_paths.hpp"
 
 namespace sempervivum::daemon {
@@ -45,13 +46,13 @@ base::SystemResult<base::UniqueFd> listen_at(const SocketSpec &spec) {
   const auto &path = spec.path;
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
-  if (path.size() >= sizeof address.sun_path) return base::unexpected(error(path, ENAMETOOLONG));
   if (!is_free_for_socket(path)) return base::unexpected(error(path, EEXIST));
   if (const auto created = base::create_directory_of(path); !created) return base::unexpected(created.error());
   // Bind to a temporary name and rename it after listen(), so that no client is refused in between.
   const auto temporary = path.substr(0, path.rfind('/') + 1) + bound_socket_name(getpid());
-  if (temporary.size() >= sizeof address.sun_path) return base::unexpected(error(path, ENAMETOOLONG));
-  std::memcpy(address.sun_path, temporary.c_str(), temporary.size());
+  const base::SocketPath bound_path{temporary};
+  if (!bound_path.fits() || !base::SocketPath{path}.fits()) return base::unexpected(error(path, ENAMETOOLONG));
+  std::memcpy(address.sun_path, bound_path.text().c_str(), bound_path.text().size());
   base::UniqueFd socket{::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
   if (!socket) return base::unexpected(error(path, errno));
   if (is_free_for_socket(temporary)) unlink(temporary.c_str());

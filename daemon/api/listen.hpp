@@ -22,7 +22,7 @@ struct SocketSpec {
 bool is_free_for_socket(const std::string &path);
 
 /// Listens on the path with the given mode and group, and replaces an existing socket. Creates a missing directory with
-/// mode 0755. Fails with ENAMETOOLONG above 107 bytes, and with EEXIST if another kind of file is there.
+/// mode 0755. Fails with ENAMETOOLONG if the name does not fit, and with EEXIST if another kind of file is there.
 base::SystemResult<base::UniqueFd> listen_at(const SocketSpec &spec);
 
 /// Removes a socket's file on destruction, unless another file has replaced it or the destructor runs in a forked

@@ -1,5 +1,7 @@
 #include "base/paths.hpp"
 
+#include <fcntl.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -7,6 +9,7 @@
 #include <deque>
 #include <filesystem>
 #include <system_error>
+#include <utility>
 
 namespace sempervivum::base {
 
@@ -61,5 +64,14 @@ bool is_system_link(const std::string &path) {
 bool is_configuration_file(const std::string &path) {
   return path.ends_with(".conf") && access(path.c_str(), F_OK) == 0;
 }
+
+SocketPath::SocketPath(std::string path) : text_{std::move(path)} {
+  const auto slash = text_.rfind('/');
+  if (fits() || slash == std::string::npos) return;
+  directory_ = UniqueFd{open(text_.substr(0, slash).c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC)};
+  if (directory_) text_.replace(0, slash, "/proc/self/fd/" + std::to_string(directory_.number()));
+}
+
+bool SocketPath::fits() const { return text_.size() < sizeof sockaddr_un{}.sun_path; }
 
 }  // namespace sempervivum::base

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/expected.hpp"
+#include "base/fd.hpp"
 
 namespace sempervivum::base {
 
@@ -23,5 +24,20 @@ bool is_system_link(const std::string &path);
 /// Returns whether `path` exists and has the name of a configuration file. An option or a keyword that names such a
 /// file for its output is a mistake.
 bool is_configuration_file(const std::string &path);
+
+/// The path of a socket for bind(2) or connect(2), which take at most 107 bytes. A deep directory is reached through a
+/// descriptor, which stays open as long as this object.
+class SocketPath {
+ public:
+  explicit SocketPath(std::string path);
+
+  /// The file's own name may still be too long.
+  bool fits() const;
+  const std::string &text() const { return text_; }
+
+ private:
+  UniqueFd directory_;
+  std::string text_;
+};
 
 }  // namespace sempervivum::base

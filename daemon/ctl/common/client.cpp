@@ -17,6 +17,7 @@
 
 #include "base/denial.hpp"
 #include "base/escape.hpp"
+#include "base/paths.hpp"
 #include "base/text.hpp"
 #include "daemon/api/control_records.hpp"
 #include "daemon/api/fixed_texts.hpp"
@@ -72,9 +73,11 @@ int report_rejection(const Reply &reply) {
 
 /// Returns the reply as an error if the request can be retried: the daemon had no free connection and has not read it.
 base::Expected<Reply, Reply> ask_once(const DaemonRequest &question, base::Instant end) {
+  const base::SocketPath path{question.socket};
+  if (!path.fits()) return Reply{};
   boost::asio::io_context io{1};
   stream_protocol::socket socket{io};
-  if (auto failed = connect_now(socket, stream_protocol::endpoint{question.socket})) {
+  if (auto failed = connect_now(socket, stream_protocol::endpoint{path.text()})) {
     if (failed->kind == Reply::Kind::timed_out) return base::unexpected(std::move(*failed));
     return std::move(*failed);
   }
@@ -99,8 +102,6 @@ base::Expected<Reply, Reply> ask_once(const DaemonRequest &question, base::Insta
 }  // namespace
 
 Reply send_request(const DaemonRequest &question) {
-  // The path and its terminating zero must fit.
-  if (question.socket.size() >= sizeof(sockaddr_un{}.sun_path)) return {};
   // The pause depends on the pid, so that concurrent clients do not retry at the same time.
   const std::chrono::milliseconds pause{10 + getpid() % 20};
   const auto end = base::Clock::now() + question.limit;

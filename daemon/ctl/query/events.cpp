@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "base/expected.hpp"
+#include "base/paths.hpp"
 #include "base/whole_file.hpp"
 #include "daemon/api/event_file.hpp"
 #include "daemon/api/routes.hpp"
@@ -77,10 +78,12 @@ std::string refusal_reason(unsigned status, std::string_view body) {
 
 /// Prints events until the daemon closes the connection. Returns whether the daemon replied, or why it refused.
 base::Expected<bool, std::string> follow_once(const std::string &path, Printer &printer) {
+  const base::SocketPath short_path{path};
+  if (!short_path.fits()) return false;
   boost::asio::io_context io{1};
   stream_protocol::socket socket{io};
   boost::system::error_code error;
-  socket.connect(stream_protocol::endpoint{path}, error);
+  socket.connect(stream_protocol::endpoint{short_path.text()}, error);
   if (error) return false;
   const auto request = http_request_of(
       {.socket = path, .target = fmt::format("{}?follow&after={}", daemon::events_path, printer.last())});

@@ -55,6 +55,11 @@ def test_keepalivedctl_finds_the_daemon_and_its_file_when_the_start_has_returned
     shell.node.wait_holds(ADDED)
 
 
+def test_the_sockets_may_be_in_a_deep_directory(shell):
+    shell.start(HIGH, f"-p {DEEP}/k.pid")
+    assert [ctl(shell.node, "-s", f"{DIRECTORY}/{DEEP}/k.sock", command)[0] for command in ("show", "reload")] == [0, 0]
+
+
 @pytest.mark.parametrize("directory", ("a[1]", "b{x,y}", "c*", "d\\e"))
 def test_the_name_of_the_directory_is_no_pattern(shell, directory):
     for name, text in ((directory, HIGH), ("copy", "nonsense\n")):
