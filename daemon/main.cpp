@@ -59,6 +59,7 @@ void fix_paths_of_daemon(ParsedOptions &parsed) {
   if (parsed.options.action != Action::run) return;
   if (const auto made = make_paths_absolute(parsed.options); !made)
     parsed.errors.push_back("Cannot " + made.error().message());
+  for (auto &remark : separate_pid_files(parsed.options)) parsed.remarks.push_back(std::move(remark));
 }
 
 // A SIGHUP must not kill a daemon that has just started, so signals are blocked before any of our code runs, including

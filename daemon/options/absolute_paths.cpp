@@ -1,11 +1,15 @@
 #include "daemon/options/absolute_paths.hpp"
 
+#include <fmt/format.h>
+
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "base/paths.hpp"
+#include "daemon/options/socket_paths.hpp"
 
 namespace sempervivum::daemon {
 
@@ -27,6 +31,19 @@ base::SystemResult<void> make_paths_absolute(Options &options) {
     socket = std::string{unix_prefix} + *absolute;
   }
   return {};
+}
+
+std::vector<std::string> separate_pid_files(Options &options) {
+  std::set<std::string> taken{options.parent_pid_file.value_or(system_pid_path())};
+  std::vector<std::string> remarks;
+  for (const auto &[file, suffix] : {std::pair{&options.vrrp_pid_file, ".vrrp"},
+                                     {&options.checkers_pid_file, ".checkers"},
+                                     {&options.bfd_pid_file, ".bfd"}}) {
+    if (!*file || taken.insert(**file).second) continue;
+    remarks.push_back(fmt::format("Two processes cannot share the pid file {0}, so one uses {0}{1}", **file, suffix));
+    **file += suffix;
+  }
+  return remarks;
 }
 
 }  // namespace sempervivum::daemon

@@ -132,6 +132,15 @@ def test_a_pid_option_of_a_process_that_is_not_needed_prevents_no_start(shell):
     assert shell.path(CONFIG).read_text() == HIGH
 
 
+def test_a_child_does_not_share_the_pid_file_of_its_parent(shell):
+    shell.write(CONFIG, HIGH)
+    result = shell.run(f"$DAEMON -f {CONFIG} -p k.pid -r ./k.pid")
+    assert result.status == 0 and f"one uses {DIRECTORY}/k.pid.vrrp" in result.errors, result
+    shell.node.wait_holds(VIP)
+    shell.stop("k.pid")
+    assert not shell.node.holds(VIP)
+
+
 def test_the_option_all_needs_no_ipvs(shell):
     shell.start(HIGH, "--all")
     shell.node.wait_holds(VIP)
