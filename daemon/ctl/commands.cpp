@@ -188,6 +188,8 @@ Parsed usage_error(const std::string &text) {
 }
 
 Parsed unknown_command(const std::string &word) {
+  if (word == "start" || word == "stop" || word == "restart")
+    return usage_error(fmt::format("there is no command '{0}'; use 'service keepalived {0}'", word));
   const auto meant = parser::nearest(word, command_names);
   return usage_error(
       fmt::format("there is no command '{}'{}", word, meant.empty() ? "" : fmt::format("; did you mean '{}'?", meant)));

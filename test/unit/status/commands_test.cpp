@@ -56,6 +56,7 @@ TEST_CASE("a command refuses the options of other commands") {
 
 TEST_CASE("each mistake on the command line is named") {
   CHECK(complaint({"shwo"}) == "keepalivedctl: there is no command 'shwo'; did you mean 'show'?");
+  CHECK(complaint({"stop"}) == "keepalivedctl: there is no command 'stop'; use 'service keepalived stop'");
   CHECK(complaint({"master"}) == "keepalivedctl: master needs NAME|ADDRESS");
   CHECK(complaint({"servers", "x"}) == "keepalivedctl: servers does not take 'x'");
   CHECK(complaint({"--jsn=1"}) == "keepalivedctl: there is no option --jsn");
