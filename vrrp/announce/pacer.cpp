@@ -206,13 +206,14 @@ Pacer::Lane *Pacer::lane_of(base::InterfaceIndex link, base::Family family) {
 
 Pacer::Burst Pacer::announce(const Announcer::Addresses &addresses, unsigned rounds, bool is_urgent,
                              const Burst &replaced) {
-  if (paces_.empty() || !addresses || rounds == 0) return {.now = announcer_.announce(addresses, rounds), .later = {}};
+  if (!addresses || rounds == 0) return {};
+  if (paces_.empty()) return {std::make_unique<SpreadBurst>(timers_, announcer_, addresses, rounds), {}};
   std::map<Lane *, std::vector<std::size_t>> by_lane;
   for (std::size_t at = 0; at < addresses->size(); ++at)
     by_lane[lane_of((*addresses)[at].link, (*addresses)[at].address.family())].push_back(at);
   auto unpaced = std::make_shared<std::vector<Announcement>>();
   for (const auto at : by_lane[nullptr]) unpaced->push_back((*addresses)[at]);
-  Burst burst{.now = announcer_.announce(std::move(unpaced), rounds), .later = {}};
+  Burst burst{std::make_unique<SpreadBurst>(timers_, announcer_, std::move(unpaced), rounds), {}};
   by_lane.erase(nullptr);
   const auto now = base::Clock::now();
   for (auto &[lane, indices] : by_lane) {

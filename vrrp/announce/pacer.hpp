@@ -2,8 +2,8 @@
 /// separately, and those of a garp_group to its interfaces together. A VMAC or ipvlan counts as the interface below it.
 ///
 /// A lane is a queue of announcements that share one interval; IPv4 and IPv6 have separate lanes. Within a lane every
-/// queued address is announced once before any is repeated. Announcements without a lane are sent at once
-/// (announce.hpp). One that fails for a shortage gets another turn in its lane.
+/// queued address is announced once before any is repeated. One that fails for a shortage gets another turn in its
+/// lane. Announcements without a lane are sent as a SpreadBurst.
 ///
 /// The probes of an examination use the turns that no announcement needs, so an announcement does not wait for a
 /// probe. One that follows a probe too closely makes the next probe wait longer, which keeps the average rate.
@@ -24,6 +24,7 @@
 #include "event/timers.hpp"
 #include "netlink/link_cache.hpp"
 #include "vrrp/announce/announce.hpp"
+#include "vrrp/announce/spread_burst.hpp"
 #include "vrrp/announce/unsent_announcements.hpp"
 #include "vrrp/plan/plan.hpp"
 
@@ -36,7 +37,7 @@ class Pacer {
  public:
   /// A handle like Announcer::Burst. Destroying it cancels the announcements that have not been sent.
   struct Burst {
-    Announcer::Burst now;
+    std::unique_ptr<SpreadBurst> unpaced;
     std::vector<std::shared_ptr<Job>> later;
 
     /// Returns the announcements that have not had their turn in a lane.

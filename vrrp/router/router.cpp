@@ -225,16 +225,15 @@ void Router::become_master(Step &step, Why why) {
   step.effects.push_back(AddAddresses{});
   announce(vars_.config.announce.repeat, step);
   disarm_all(step);
-  arm(Timer::advert, step.now + vars_.config.advert_interval - stagger(), step);
-  arm_announcements(step, vars_.preempting || vars_.resigned || why == Why::owner);
+  arm_master_timers(step);
   explain(step, why, from);
   step.effects.push_back(Notify{Event::master});
 }
 
-/// Returns how much earlier the second advert is sent. Batches are small because a late wake-up delays a whole batch;
-/// they are larger at short intervals because each batch costs a wake-up.
+/// Returns how much earlier the second advert is sent. A batch must fit into the kernel's default receive buffer, which
+/// holds about 90 adverts with some drivers. Batches are larger at short intervals because each costs a wake-up.
 Duration Router::stagger() const {
-  const auto in_a_turn = vars_.config.advert_interval < std::chrono::seconds{1} ? 128 : 32;
+  const auto in_a_turn = vars_.config.advert_interval < std::chrono::seconds{1} ? 64 : 32;
   return batch_time_per_router * (vars_.stagger_index - vars_.stagger_index % in_a_turn) %
          (vars_.config.advert_interval / 2);
 }
@@ -256,23 +255,12 @@ Duration Router::first_wait(State from, const Step &step) const {
   return skips_election(from) && in_startup_delay(step) ? vars_.config.advert_interval : master_down_interval();
 }
 
-/// `after_another` is true if a previous master may keep the VIPs a little longer.
-void Router::arm_announcements(Step &step, bool after_another) {
+/// Arms the timers that follow a master's first advert and its first burst of announcements.
+void Router::arm_master_timers(Step &step) {
   const auto &policy = vars_.config.announce;
-  const bool twice = policy.repeat > 0 && policy.delay.count() > 0;
-  const auto second = twice ? step.now + policy.delay : never;
-  if (after_another)
-    schedule_garp_repeat(second, step);
-  else if (twice)
-    arm(Timer::announce_again, second, step);
+  arm(Timer::advert, step.now + vars_.config.advert_interval - stagger(), step);
+  if (policy.repeat > 0 && policy.delay.count() > 0) arm(Timer::announce_again, step.now + policy.delay, step);
   if (policy.refresh.count() > 0) arm(Timer::announce_refresh, step.now + policy.delay + policy.refresh, step);
-}
-
-/// Schedules an early repeat of the announcements. `next` is the time of the regular burst after it, or `never`.
-void Router::schedule_garp_repeat(Instant next, Step &step) {
-  if (vars_.config.announce.repeat == 0) return;
-  if (!vars_.next_burst) vars_.next_burst = next;
-  arm(Timer::announce_again, step.now + garp_repeat_delay, step);
 }
 
 void Router::resign(Step &step) {
@@ -362,7 +350,6 @@ void Router::disarm(Timer timer, Step &step) {
 }
 
 void Router::disarm_all(Step &step) {
-  vars_.next_burst.reset();
   for (std::size_t timer = 0; timer < timer_count; ++timer) disarm(static_cast<Timer>(timer), step);
 }
 

@@ -24,9 +24,6 @@
 /// (router_stall.cpp). A backup whose master down timer fires late waits its skew time once more, because its master
 /// may have been paused too.
 ///
-/// After a preemption or a resignation the previous master may still have the VIPs when we announce them. It then
-/// answers for them, with a VMAC even from our hardware address. So the announcements are repeated shortly afterwards.
-///
 /// After a manual failover (router_switchover.cpp) the router is a held backup: it does not preempt until it has been
 /// master again. Its skew time is longer than that of any ordinary backup, unless it has a single unicast peer.
 ///
@@ -67,9 +64,9 @@ class Router {
   /// Implements vrrp_startup_delay; call it before the start. Adverts are ignored until `end`. From then on a backup
   /// waits its master down interval before it becomes master, or one advert interval if it starts_as_master().
   void set_startup_delay(base::Instant end) { vars_.startup_delay_ends = end; }
-  /// Staggers the adverts of routers that become master together, so that one busy moment of the host cannot delay them
-  /// all. The index `stagger_index` assigns the router to a batch. A later batch sends its second advert earlier, by
-  /// less than half an interval, and keeps that phase.
+  /// Staggers the adverts of routers that become master together, so that they overflow no peer's receive buffer. The
+  /// index `stagger_index` assigns the router to a batch. A later batch sends its second advert earlier, by less than
+  /// half an interval, and keeps that phase.
   void set_stagger_index(std::uint16_t stagger_index) { vars_.stagger_index = stagger_index; }
   /// Starts the protocol. A router that is not ready stays in init or fault until SetReady. Before its start a router
   /// ignores adverts, timers, Yield and Stop, and the inputs that set a value have no effects.
@@ -251,12 +248,8 @@ class Router {
     /// An advert that arrives with less time left than this is a near failover, and takes the full path.
     base::Duration near_failover_margin;
   };
-  /// The time per router in a batch of adverts: half a millisecond for 32. A third of it is work, so a late batch does
-  /// not delay the next, and the CPU does not go to sleep between batches.
-  static constexpr std::chrono::nanoseconds batch_time_per_router{15625};
-
-  /// The time within which a previous master removes its VIPs.
-  static constexpr std::chrono::milliseconds garp_repeat_delay{20};
+  /// The time per router between two batches of adverts. A peer reads one batch before the next arrives.
+  static constexpr std::chrono::milliseconds batch_time_per_router{1};
 
   using Handler = void (Router::*)(Step &);
   struct Rules;
@@ -365,8 +358,7 @@ class Router {
   // Entry and exit actions.
   void become_master(Step &step, Why why);
   void become_backup(Step &step, Why why);
-  void arm_announcements(Step &step, bool after_another);
-  void schedule_garp_repeat(base::Instant next, Step &step);
+  void arm_master_timers(Step &step);
   void resign(Step &step);
   void advertise(Step &step);
   base::Duration peer_down_interval() const;

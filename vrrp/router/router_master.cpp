@@ -35,7 +35,6 @@ void Router::announce_against_rival(Step &step) {
   // Each such advert restarts the timer, so the last burst follows the other master's last advert.
   if (policy.lower_priority_repeat > 0 && policy.lower_priority_delay.count() > 0)
     arm(Timer::announce_lower, step.now + policy.lower_priority_delay, step);
-  if (policy.lower_priority_repeat > 0) schedule_garp_repeat(deadline_of(Timer::announce_again), step);
 }
 
 /// Two owners (priority 255) of one address are a configuration error that the protocol cannot resolve. The one with
@@ -86,17 +85,7 @@ void Router::send_scheduled(Step &step) {
   arm(Timer::advert, next_slot(step.due, vars_.config.advert_interval, step.now), step);
 }
 
-/// A slow previous master may answer from the VMAC after our burst, so that switches learn the VMAC on its port again.
-/// Our next advert corrects that. Until then the burst is repeated: 20 ms, 200 ms, 2 s and so on after our last advert.
-void Router::announce_again(Step &step) {
-  announce(vars_.config.announce.repeat, step);
-  const auto spoke = last_advertised();
-  const auto later = spoke + 10 * (step.due - spoke);
-  if (vars_.next_burst && later > step.now && later < std::min(deadline_of(Timer::advert), *vars_.next_burst))
-    return arm(Timer::announce_again, later, step);
-  const auto next = std::exchange(vars_.next_burst, std::nullopt);
-  if (next && *next != never) arm(Timer::announce_again, *next, step);
-}
+void Router::announce_again(Step &step) { announce(vars_.config.announce.repeat, step); }
 
 void Router::announce_refresh(Step &step) {
   if (const auto rounds = vars_.config.announce.refresh_repeat; rounds > 0)
@@ -122,8 +111,7 @@ void Router::resume_adverts(Step &step) {
   vars_.phase = MasterPhase::normal;
   advertise(step);
   announce(vars_.config.announce.repeat, step);
-  arm(Timer::advert, step.now + vars_.config.advert_interval, step);
-  arm_announcements(step, false);
+  arm_master_timers(step);
   explain(step, Why::no_other_master, vars_.state);
 }
 

@@ -55,7 +55,7 @@ struct Router::Rules {
     {State::backup, Input::join_master,          &Router::take_over},               // keepalived: sync groups
     {State::backup, Input::master_lost,          &Router::await_lost},              // ours: fast_takeover
 
-    // Master, which the RFC calls Active. The early repeats of the announcements are ours.
+    // Master, which the RFC calls Active.
     {State::master, Input::stop,                 &Router::end},                     // RFC 6.4.3
     {State::master, Input::advert_due,           &Router::send_scheduled},          // RFC 6.4.3
     {State::master, Input::resignation_received, &Router::answer_resignation},      // RFC 6.4.3

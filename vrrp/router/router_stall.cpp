@@ -85,12 +85,10 @@ void Router::follow_successor(Step &step) {
 void Router::continue_after_stall(Step &step) {
   Step own{.now = step.now, .effects = step.effects, .stall = advert_delay(step.now)};
   vars_.stall_deadline = step.now + peer_down_interval();
-  if (is_owner()) {
+  if (is_owner())
     announce(vars_.config.announce.repeat, step);
-    schedule_garp_repeat(deadline_of(Timer::announce_again), step);
-  } else {
+  else
     announce_against_rival(step);
-  }
   explain(own, is_owner() ? Why::stalled_owner : Why::stalled_master, vars_.state);
 }
 

@@ -75,8 +75,6 @@ struct RouterState {
   std::optional<HeardAdvert> successor{};
   base::Instant startup_delay_ends{};
   base::Instant link_blocked_at = never;
-  /// While an early repeat of the announcements is pending: the time of the next regular burst, or `never`.
-  std::optional<base::Instant> next_burst{};
   base::Rare<OwnerConflict> conflict{};
   /// The lower priority master that is preempted when the master down timer expires.
   std::optional<HeardAdvert> preempting{};

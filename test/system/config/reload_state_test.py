@@ -80,6 +80,8 @@ def state_after_start(node, text):
     """Returns the state after a start, and checks that a reload of the same file changes nothing and is silent."""
     node.start(text)
     snapshot = wait_settled(node, text)
+    # The last GARPs of the start are sent within this time, or not at all.
+    node.lab.watch.observe(0.5)
     advertised = all_masters_advertised(node, text)
     adverts = next_adverts(node, advertised)
     events = kernel.Events(node, node.lab.watch)

@@ -12,7 +12,7 @@ def start(node, *lines, protocol=config.V3):
     node.wait_holds(protocol.virtual_address)
 
 
-def bursts(node, address=ADDRESS, apart=0.2):
+def bursts(node, address=ADDRESS, apart=0.5):
     """Returns [(seconds after the first advert, announcements)]; close announcements are grouped."""
     first = node.lab.capture.adverts()[0].stamp
     found = []
@@ -188,12 +188,14 @@ def test_logging_the_announcements_of_many_vips_delays_no_advert(node, slack):
 
 
 @pytest.mark.alone
-def test_an_address_owner_repeats_its_first_garps_twice(node):
-    """The repeats are due after 20 and 200 ms. A burst cancels the unsent rounds of the one before, so each has one round."""
-    node.start(config.pair(config.PROTOCOLS[0], 1, config.OWNER, "garp_master_delay 0", "garp_master_repeat 1"))
-    node.lab.watch.until(lambda: len(node.lab.capture.announcements(ADDRESS)) >= 3, 10, "three bursts")
-    node.lab.wait_adverts(2)
-    assert len(node.lab.capture.announcements(ADDRESS)) == 3
+@pytest.mark.parametrize(("repeat", "expected"), ((5, [3, 1, 1]), (3, [1, 1, 1]), (2, [2, 0, 0])))
+def test_the_last_two_rounds_of_a_burst_come_later_and_none_is_added(node, repeat, expected):
+    """They are due after 20 and 200 ms."""
+    node.start(config.pair(config.PROTOCOLS[0], 1, config.OWNER, "garp_master_delay 0", f"garp_master_repeat {repeat}"))
+    node.lab.wait_adverts(3)
+    stamps = [one.stamp for one in node.lab.capture.announcements(ADDRESS)]
+    periods = ((0, 0.015), (0.015, 0.15), (0.15, 9))
+    assert [sum(begin <= stamp - stamps[0] < end for stamp in stamps) for begin, end in periods] == expected
 
 
 def test_a_vip_that_a_reload_adds_gets_the_second_burst(node):

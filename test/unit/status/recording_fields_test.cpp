@@ -76,8 +76,8 @@ TEST_CASE("a recording stores every member of a router's state and configuration
   auto &router = runs.front().before;
   // The members of a switchover are stored only in this phase.
   router.phase = vrrp::MasterPhase::switching_over;
-  // These two select a notification and the time of a GARP, which a replay does not compare.
-  const std::set<const void *> exempt{&router.ending, &router.next_burst.emplace()};
+  // It selects a notification, which a replay does not compare.
+  const std::set<const void *> exempt{&router.ending};
   check_every_value(router, exempt, runs);
 }
 

@@ -17,7 +17,7 @@ namespace {
 // Master at 3609.38, awake again at 7609.38.
 constexpr std::string_view paused = "start; hear 10.0.0.8 102; expire master_down; wait 4000";
 constexpr std::string_view continues =
-    "announce 5; announce_lower@12609.4; announce_again@7629.38; stalled_master MASTER>MASTER; send 100; "
+    "announce 5; announce_lower@12609.4; stalled_master MASTER>MASTER; send 100; "
     "advert@8609.38";
 
 const std::vector<Row> master_rows{
@@ -47,7 +47,7 @@ const std::vector<Row> master_rows{
      "stop_gracefully",
      "send 0; -addresses; -advert; -announce_again; stopped MASTER>INIT; notify stop"},
     {"an owner goes on, and announces what a peer may have announced", as_owner, "start", "expire advert 2008",
-     "announce 5; announce_again@3028; stalled_owner MASTER>MASTER; send 255; advert@4000"},
+     "announce 5; stalled_owner MASTER>MASTER; send 255; advert@4000"},
 };
 
 constexpr std::string_view yields =
@@ -92,7 +92,7 @@ const std::vector<Row> backup_rows{
      {},
      "start; hear 10.0.0.8 102; hear 10.0.0.8 0",
      "expire master_down 250",
-     "send 100; +addresses; announce 5; advert@1859.38; announce_again@879.375; master_left BACKUP>MASTER; notify "
+     "send 100; +addresses; announce 5; advert@1859.38; announce_again@5859.38; master_left BACKUP>MASTER; notify "
      "master"},
     {"an advert that arrived in time shows a stall of the backup",
      {},

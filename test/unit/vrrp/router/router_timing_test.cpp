@@ -97,12 +97,12 @@ TEST_CASE("a thousand late wake-ups do not move the schedule") {
 TEST_CASE("routers in different slots send at different times, each once per interval") {
   Bench bench;
   bench.router().set_stagger_index(1024 + 31);
-  CHECK(bench.run("start; expire master_down").find("advert@4593.38") != std::string::npos);
-  CHECK(bench.run("expire advert") == "send 100; advert@5593.38");
+  CHECK(bench.run("start; expire master_down").find("advert@4585.38") != std::string::npos);
+  CHECK(bench.run("expire advert") == "send 100; advert@5585.38");
 }
 
 TEST_CASE("short advert intervals have longer slots") {
-  const auto [place, lead] = GENERATE(table<std::uint16_t, double>({{127, 0}, {128, 2}, {255, 2}, {256, 4}}));
+  const auto [place, lead] = GENERATE(table<std::uint16_t, double>({{63, 0}, {64, 14}, {127, 14}, {128, 28}}));
   Bench bench{[](RouterConfig &config) { config.advert_interval = 100ms; }};
   bench.router().set_stagger_index(place);
   bench.run("start; expire master_down");

@@ -61,7 +61,7 @@ const std::vector<Row> router_rows{
      "start; expire master_down; switchover; wait 100; hear 10.0.0.8 90; back", "hear 10.0.0.8 90",
      "preempting BACKUP>BACKUP"},
     {"or at once", "start; expire master_down; switchover; wait 100; hear 10.0.0.8 90; back", "preempt",
-     "send 100; +addresses; announce 5; -master_down; advert@4709.38; announce_again@3729.38; preempted BACKUP>MASTER; "
+     "send 100; +addresses; announce 5; -master_down; advert@4709.38; announce_again@8709.38; preempted BACKUP>MASTER; "
      "notify master"},
     {"but not from a higher priority", "start; hear 10.0.0.8 110; back", "preempt", ""},
     {"a backup that was about to preempt does not", "start; hear 10.0.0.8 90; wait 500", "switchover",
