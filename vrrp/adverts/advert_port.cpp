@@ -13,11 +13,6 @@ using Bytes = std::span<const std::byte>;
 /// Holds the largest advert. It is not initialised, so only the used part is touched.
 using Packet = std::array<std::byte, max_advert_size>;
 
-/// All instances of a socket may resign at once, and keepalived receives with the kernel's default buffer. That holds
-/// 256 adverts from a veth link, and fewer from a driver that uses more memory per packet. With more instances than
-/// this, the second copies could displace the only resignation of other instances.
-constexpr std::size_t max_instances_for_second_copy = 32;
-
 WallTime wall_time() { return std::chrono::system_clock::now(); }
 
 }  // namespace
@@ -133,10 +128,11 @@ Advert AdvertPort::own_advert(base::Priority priority) const {
 // If a resignation is lost, nobody has the VIPs for a master down interval. keepalived too counts its copies as one.
 void AdvertPort::send(base::Priority priority) {
   const bool resigns = priority == base::resign_priority;
+  // A copy of an earlier resignation must not follow this advert.
+  if (has_resigned_ && endpoint_) endpoint_->forget_copies();
   if (!std::exchange(has_resigned_, resigns) && resigns) ++owner_.counters.zero_priority_sent;
-  send_once(priority);
-  const bool is_crowded = endpoint_ && endpoint_->instances_on_socket() > max_instances_for_second_copy;
-  if (resigns && !is_crowded) send_once(priority);
+  send_once(priority, Outbox::Rank::original);
+  if (resigns) send_once(priority, Outbox::Rank::copy);
 }
 
 void AdvertPort::send_with_successors_vips(base::Priority priority) {
@@ -147,7 +143,7 @@ void AdvertPort::send_with_successors_vips(base::Priority priority) {
   packed_addresses_ = std::move(own);
 }
 
-void AdvertPort::send_once(base::Priority priority) {
+void AdvertPort::send_once(base::Priority priority, Outbox::Rank rank) {
   ++owner_.counters.adverts_sent;
   if (!endpoint_ || mute_ || owner_.plan.key_problem) return;
   auto advert = own_advert(priority);
@@ -159,15 +155,15 @@ void AdvertPort::send_once(base::Priority priority) {
     advert.trailer = trailer;
   }
   if (header_) header_->next_advert();
-  if (!owner_.plan.unicast()) return send_to(owner_.plan.multicast_group, advert);
-  for (const auto &peer : owner_.plan.peers) send_to(peer.address, advert);
+  if (!owner_.plan.unicast()) return send_to(owner_.plan.multicast_group, advert, rank);
+  for (const auto &peer : owner_.plan.peers) send_to(peer.address, advert, rank);
 }
 
-void AdvertPort::send_to(const base::IpAddress &destination, const Advert &advert) {
+void AdvertPort::send_to(const base::IpAddress &destination, const Advert &advert, Outbox::Rank rank) {
   const auto &plan = owner_.plan;
   Packet packet;
   const auto size = encode(advert, source_, checksum_destination(destination), packet, plan.checksum);
-  endpoint_->send(Bytes{packet}.first(size), {source_, destination, plan.ttl}, header_.get());
+  endpoint_->send(Bytes{packet}.first(size), {source_, destination, plan.ttl}, header_.get(), rank);
 }
 
 /// Returns the destination address for the checksum's pseudo header.

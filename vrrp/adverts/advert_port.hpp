@@ -72,8 +72,7 @@ class AdvertPort final : private Endpoint::Subscriber {
   /// Returns why the socket could not be opened, such as "eth0: join multicast group: No buffer space available". The
   /// text is empty if the port has a socket or has no interface.
   std::string socket_error() const { return socket_error_.value_or({}); }
-  /// Queues an advert, which is sent at the end of this turn of the event loop. A resignation is sent twice, unless
-  /// many instances share the socket.
+  /// Queues an advert, which is sent at the end of this turn of the event loop. A resignation is sent twice.
   void send(base::Priority priority);
   /// Queues an advert that lists the VIPs of the last successor, if that lacked one of ours. A master that runs
   /// keepalived 2.2 drops any other advert, and would stay master beside us.
@@ -115,8 +114,8 @@ class AdvertPort final : private Endpoint::Subscriber {
   bool has_peer(const base::IpAddress &sender) const override;
   bool sends_from(const base::IpAddress &address) const override { return address == source_; }
   Advert own_advert(base::Priority priority) const;
-  void send_once(base::Priority priority);
-  void send_to(const base::IpAddress &destination, const Advert &advert);
+  void send_once(base::Priority priority, Outbox::Rank rank);
+  void send_to(const base::IpAddress &destination, const Advert &advert, Outbox::Rank rank);
   const base::IpAddress &checksum_destination(const base::IpAddress &destination) const;
   void report(const base::SystemResult<void> &sent) override;
 

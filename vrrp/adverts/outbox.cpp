@@ -12,14 +12,16 @@ Outbox::Outbox(boost::asio::io_context &io)
 Outbox::~Outbox() = default;
 
 void Outbox::add(AdvertSocket &socket, std::span<const std::byte> message, const Arrival &way, AhAuth *seal,
-                 Sender &sender) {
-  if (count_ == max_queued || used_ + message.size() > bytes_.size()) flush();
-  auto &slot = slots_[count_];
-  slot.socket = &socket;
+                 Sender &sender, Rank rank) {
+  if (count_ == max_queued || used_ + message.size() > bytes_.size()) send_waiting();
+  auto *copy = rank == Rank::copy ? &copies_.emplace_back() : nullptr;
+  if (copy != nullptr) copy->message.assign(message.begin(), message.end());
+  auto &slot = copy != nullptr ? copy->slot : slots_[count_];
   slot.sender = &sender;
-  const auto made = socket.make(slot.packet, keep(message), way, seal);
-  if (!made) return sender.report(made);
-  waiting_[count_++] = &slot;
+  const auto made = socket.make(slot.packet, copy != nullptr ? copy->message : keep(message), way, seal);
+  slot.socket = made ? &socket : nullptr;
+  if (!made) sender.report(made);
+  if (copy == nullptr) waiting_[count_++] = &slot;
   flush_later_.ask();
 }
 
@@ -30,8 +32,18 @@ std::span<const std::byte> Outbox::keep(std::span<const std::byte> message) {
   return copy;
 }
 
-// The adverts are grouped by socket, and keep their order within a socket.
 void Outbox::flush() {
+  send_waiting();
+  for (auto &copy : copies_) {
+    waiting_[count_++] = &copy.slot;
+    if (count_ == max_queued) send_waiting();
+  }
+  send_waiting();
+  copies_.clear();
+}
+
+// The adverts are grouped by socket. Within a socket the originals keep their order, which is that of their slots.
+void Outbox::send_waiting() {
   count_ = static_cast<std::size_t>(std::remove_if(waiting_.begin(), waiting_.begin() + count_, is_forgotten) -
                                     waiting_.begin());
   std::sort(waiting_.begin(), waiting_.begin() + count_, [](const Slot *left, const Slot *right) {
@@ -64,6 +76,11 @@ std::size_t Outbox::transmit(std::size_t first, std::size_t count) {
 void Outbox::forget(const Sender &sender) {
   for (auto *slot : std::span{waiting_}.first(count_))
     if (slot->sender == &sender) slot->socket = nullptr;
+  forget_copies(sender);
+}
+
+void Outbox::forget_copies(const Sender &sender) {
+  copies_.remove_if([&sender](const Copy &copy) { return copy.slot.sender == &sender; });
 }
 
 }  // namespace sempervivum::vrrp

@@ -32,7 +32,6 @@ struct Endpoint::SharedSocket {
   bool outdated = false;
   /// The first endpoint of each VRID, indexed by VRID up to the highest in use.
   std::vector<Endpoint *> first;
-  std::size_t endpoint_count = 0;
 
   base::SystemResult<void> renew() {
     if (!outdated) return {};
@@ -46,13 +45,11 @@ struct Endpoint::SharedSocket {
     auto **slot = &first[endpoint.vrid_.value()];
     while (*slot != nullptr) slot = &(*slot)->next_;
     *slot = &endpoint;
-    ++endpoint_count;
   }
   void remove(const Endpoint &endpoint) {
     auto **slot = &first[endpoint.vrid_.value()];
     while (*slot != &endpoint) slot = &(*slot)->next_;
     *slot = endpoint.next_;
-    --endpoint_count;
   }
 };
 
@@ -72,15 +69,15 @@ bool Endpoint::ensure_membership() { return shared_->renew().has_value(); }
 
 const AdvertSocket &Endpoint::socket() const { return *shared_->socket; }
 
-std::size_t Endpoint::instances_on_socket() const { return shared_->endpoint_count; }
-
-void Endpoint::send(std::span<const std::byte> message, const Arrival &way, AhAuth *seal) {
-  pool_.outbox_.add(*shared_->socket, message, way, seal, subscriber_);
+void Endpoint::send(std::span<const std::byte> message, const Arrival &way, AhAuth *seal, Outbox::Rank rank) {
+  pool_.outbox_.add(*shared_->socket, message, way, seal, subscriber_, rank);
 }
 
 void Endpoint::flush() { pool_.outbox_.flush(); }
 
 void Endpoint::forget() { pool_.outbox_.forget(subscriber_); }
+
+void Endpoint::forget_copies() { pool_.outbox_.forget_copies(subscriber_); }
 
 void Endpoint::grow_receive_buffer(std::size_t bytes) {
   if (bytes != 0) base::set_receive_buffer(shared_->socket->fd(), shared_->buffer += bytes);

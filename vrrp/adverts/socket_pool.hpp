@@ -54,10 +54,12 @@ class Endpoint {
   ~Endpoint();
 
   /// Queues the advert until the end of the event loop's turn or until flush(), whichever comes first.
-  void send(std::span<const std::byte> message, const Arrival &way, AhAuth *seal);
+  void send(std::span<const std::byte> message, const Arrival &way, AhAuth *seal, Outbox::Rank rank);
   void flush();
   /// Discards the queued adverts of this endpoint.
   void forget();
+  /// Discards only those that are copies.
+  void forget_copies();
   /// Adds `bytes` to the receive buffer size requested for the socket. The size is never reduced again.
   void grow_receive_buffer(std::size_t bytes);
   /// See AdvertSocket::receive_backlog.
@@ -67,8 +69,6 @@ class Endpoint {
   [[nodiscard]] bool ensure_membership();
   base::Vrid vrid() const { return vrid_; }
   const AdvertSocket &socket() const;
-  /// Returns the number of instances that share the socket, including this one.
-  std::size_t instances_on_socket() const;
 
  private:
   friend class SocketPool;

@@ -136,7 +136,7 @@ void InstanceDriver::reconfigure(InstancePlan plan, Instant now) {
 void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now, base::Duration queued_for,
                                const std::optional<base::IpAddress> &missing_vip) {
   on_any_advert(now);
-  if (advert.priority == base::resign_priority) return apply(input::Advert{advert}, now);
+  if (advert.priority == base::resign_priority) return on_resignation(advert, now);
   const RouterInput input = input::Advert{advert, queued_for};
   if (may_be_prompt(advert, now)) return apply(input, now);
   const bool differs = last_advert_ != advert;
@@ -149,6 +149,15 @@ void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now, base::Dur
   if (advert.sender != router_.snapshot().own_address && reset_tracker_.on_master_advert(advert.sender, now))
     on_reset_changed();
   if (std::exchange(watches_advert_, false) || differs) on_advert_changed();
+}
+
+/// With --fast-failover, the successor's first advert can overtake the second copy of a resignation. A third router
+/// must not take that copy for the end of the successor, whose answer to it may never come.
+void InstanceDriver::on_resignation(const HeardAdvert &advert, Instant now) {
+  const bool is_copy = std::exchange(last_resigned_, advert.sender) == advert.sender;
+  const bool follows_successor =
+      router_.state() == State::backup && last_advert_ && last_advert_->sender != advert.sender;
+  if (!(plan_.router.fast_failover && is_copy && follows_successor)) apply(input::Advert{advert}, now);
 }
 
 /// A prompt says nothing about who is master, or about the checks of its sender. A master with that priority shows

@@ -143,6 +143,7 @@ class InstanceDriver {
   friend GroupDriver;
 
   input::SetFault fault_input() const;
+  void on_resignation(const HeardAdvert &advert, base::Instant now);
   bool may_be_prompt(const HeardAdvert &advert, base::Instant now);
   bool distrusts_checks(const HeardAdvert &advert);
   void refuse(const Refusal &refusal, base::Instant now);
@@ -161,6 +162,8 @@ class InstanceDriver {
   std::size_t member_index_ = 0;
   std::optional<HeardAdvert> last_advert_;
   base::Instant last_advert_at_{};
+  /// The sender of the last resignation.
+  std::optional<base::IpAddress> last_resigned_;
   /// When the last advert with the priority of a prompt came.
   base::Instant prompted_at_ = base::Instant::min();
   bool watches_advert_ = false;

@@ -3,6 +3,8 @@
 import os
 import signal
 
+import re
+
 from lab import config, oracle
 from system.support.pairs import HIGH, LOW
 
@@ -35,7 +37,8 @@ def test_a_backup_that_stalls_until_its_timers_expire_does_not_take_over(lab, bi
 
 
 def test_the_resignations_of_many_instances_fit_into_the_socket_of_a_busy_keepalived(lab, binaries):
-    """Its receive buffer has the kernel's default size. The master's long interval keeps other adverts out of it."""
+    """Its receive buffer has the kernel's default size, and drops only second copies.
+    The master's long interval keeps other adverts out of it."""
     high, low = lab.node("high", binaries["ours"]), lab.node("low", binaries["keepalived"])
     high.start(many_instances(config.OWNER).replace("advert_int 0.5", "advert_int 40").replace("state BACKUP", "state MASTER"))
     lab.wait_adverts(ROUTERS)
@@ -44,8 +47,7 @@ def test_the_resignations_of_many_instances_fit_into_the_socket_of_a_busy_keepal
     low.daemon.freeze()
     try:
         high.daemon.stop()
-        drops = [int(line.split()[-1]) for line in low.run("cat", "/proc/net/raw").splitlines()[1:]]
     finally:
         low.daemon.thaw()
-    assert drops and sum(drops) == 0
-    lab.watch.until(lambda: sum("received priority 0" in line for line in low.daemon.log) >= ROUTERS, 10, "all resignations are read")
+    informed = lambda: set(re.findall(r"\((VI_\d+)\).* received priority 0", "\n".join(low.daemon.log)))
+    lab.watch.until(lambda: len(informed()) == ROUTERS, 10, "all resignations are read")

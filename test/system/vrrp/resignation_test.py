@@ -5,6 +5,8 @@ import dataclasses
 import pytest
 
 from lab import config
+from lab.daemon import OPTIONS
+from system.support.frames import advert3, frame
 
 TRACKED = "/run/lab/number"
 RESIGNED = "master resigned: taking over with priority"
@@ -71,3 +73,34 @@ def test_priority_255_in_state_backup_obeys_preempt_delay_at_its_start(lab, subj
     subject.start(text)
     lab.wait_master(subject.name)
     assert lab.capture.adverts(node=subject.name)[0].stamp - started > delay
+
+
+def many(count, priority):
+    return config.whole(config.block("track_file tf", f"file {TRACKED}", "weight 0"), *(
+        config.instance(f"priority {priority}", "advert_int 0.5", config.block("track_file", "tf"),
+                        config.block("virtual_ipaddress", f"10.9.1.{vrid}/32"), name=f"VI_{vrid}", vrid=vrid)
+        for vrid in range(1, count + 1)))
+
+
+def test_all_instances_resign_twice_and_the_copies_follow_all_originals(lab, node):
+    count = 100
+    set_failed(node, False)
+    node.start(many(count, 150))
+    node.wait_holds(f"10.9.1.{count}")
+    set_failed(node, True)
+    resigned = lambda: [advert.vrid for advert in lab.capture.adverts() if advert.priority == 0]
+    lab.watch.until(lambda: len(resigned()) == 2 * count, 10, "two resignations of each instance")
+    assert sorted(resigned()[:count]) == sorted(resigned()[count:]) == list(range(1, count + 1))
+
+
+def test_a_late_copy_starts_no_second_takeover_in_a_trio_with_fast_failover(lab, node, raw_sender):
+    """The successor does not answer the copy, as if it had lost it."""
+    old, successor = "10.9.0.3", "10.9.0.4"
+    sent = ((successor, 150), (old, 200), (old, 0), (successor, 150), (old, 0))
+    frames = [frame(advert3(priority=priority, adv=100), source=source) for source, priority in sent]
+    node.start(config.pair(dataclasses.replace(config.V3, interval=1), 1, 50), options=(*OPTIONS, "--fast-failover"))
+    node.daemon.wait_state("BACKUP")
+    for one in frames:
+        raw_sender.send(one)
+    lab.watch.until(lambda: lab.capture.adverts(node=node.name), 10, "the takeover from the silent successor")
+    assert lab.capture.adverts(node=node.name)[0].stamp - lab.capture.adverts(node="sender")[-1].stamp > 3

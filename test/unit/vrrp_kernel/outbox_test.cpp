@@ -48,7 +48,9 @@ struct OutboxFixture {
                               std::move(receive))
         .value();
   }
-  void add(AdvertSocket &socket, unsigned number) { outbox.add(socket, numbered(number), way, nullptr, sender); }
+  void add(AdvertSocket &socket, unsigned number, Outbox::Rank rank = Outbox::Rank::original) {
+    outbox.add(socket, numbered(number), way, nullptr, sender, rank);
+  }
   bool receives(std::size_t count) {
     return run_until(loop, [&] { return heard.size() == count; });
   }
@@ -87,13 +89,36 @@ TEST_CASE("urgent adverts are sent at once, and a full outbox is flushed early")
   for (unsigned number = 0; number < 200; ++number) CHECK(fixture.heard[number] == numbered(number));
 }
 
+TEST_CASE("copies are sent behind all originals, also of a full outbox") {
+  IN_NETWORK_NAMESPACE
+  make_veth_pair();
+  OutboxFixture fixture;
+  for (unsigned number = 0; number < 100; ++number) {
+    fixture.add(fixture.one, number);
+    fixture.add(fixture.one, 255, Outbox::Rank::copy);
+  }
+  REQUIRE(fixture.receives(200));
+  for (unsigned at = 0; at < 200; ++at) CHECK(fixture.heard[at] == numbered(at < 100 ? at : 255));
+}
+
+TEST_CASE("a copy can be cancelled without its original") {
+  IN_NETWORK_NAMESPACE
+  make_veth_pair();
+  OutboxFixture fixture;
+  fixture.add(fixture.one, 1);
+  fixture.add(fixture.one, 1, Outbox::Rank::copy);
+  fixture.outbox.forget_copies(fixture.sender);
+  fixture.outbox.flush();
+  CHECK(fixture.sender.sent == 1);
+}
+
 TEST_CASE("a cancelled advert is not sent") {
   IN_NETWORK_NAMESPACE
   make_veth_pair();
   OutboxFixture fixture;
   Sender another;
   fixture.add(fixture.one, 1);
-  fixture.outbox.add(fixture.one, numbered(2), fixture.way, nullptr, another);
+  fixture.outbox.add(fixture.one, numbered(2), fixture.way, nullptr, another, Outbox::Rank::original);
   fixture.outbox.forget(another);
   fixture.add(fixture.one, 3);
   REQUIRE(fixture.receives(2));
@@ -104,10 +129,11 @@ TEST_CASE("each failure is reported, and later adverts are still sent") {
   IN_NETWORK_NAMESPACE
   make_veth_pair();
   OutboxFixture fixture;
-  fixture.outbox.add(fixture.one, Message(4000), fixture.way, nullptr, fixture.sender);  // beyond the MTU
+  fixture.outbox.add(fixture.one, Message(4000), fixture.way, nullptr, fixture.sender,
+                     Outbox::Rank::original);  // beyond the MTU
   auto nowhere = fixture.way;
   nowhere.destination = address("ff02::12");
-  fixture.outbox.add(fixture.one, numbered(2), nowhere, nullptr, fixture.sender);
+  fixture.outbox.add(fixture.one, numbered(2), nowhere, nullptr, fixture.sender, Outbox::Rank::original);
   fixture.add(fixture.one, 3);
   REQUIRE(fixture.receives(1));
   CHECK(fixture.sender.failed == 2);
