@@ -168,22 +168,11 @@ void Pacer::set(std::vector<GarpIntervals> paces) {
   for (const auto &[key, lane] : std::exchange(lanes_, {})) lane->interrupt();
 }
 
-/// Returns the garp_group that names the interface, or else the global intervals, or null.
-const GarpIntervals *Pacer::pace_of(const std::string &interface) const {
-  const auto names = [&](const GarpIntervals &pace) {
-    return std::ranges::find(pace.interfaces, interface) != pace.interfaces.end();
-  };
-  auto found = std::ranges::find_if(paces_, names);
-  if (found == paces_.end())
-    found = std::ranges::find_if(paces_, [](const GarpIntervals &pace) { return pace.interfaces.empty(); });
-  return found == paces_.end() ? nullptr : &*found;
-}
-
 std::optional<Pacer::Key> Pacer::key_of(base::InterfaceIndex index, base::Family family) const {
   const auto *link = link_cache_.link(index);
   if (link == nullptr) return std::nullopt;
   if (const auto *lower = link_cache_.link_below(*link)) link = lower;
-  const auto *pace = pace_of(link->name);
+  const auto *pace = intervals_of(paces_, link->name);
   if (pace == nullptr) return std::nullopt;
   return Key{static_cast<std::size_t>(pace - paces_.data()), pace->interfaces.empty() ? link->name : std::string{},
              family};
@@ -192,7 +181,7 @@ std::optional<Pacer::Key> Pacer::key_of(base::InterfaceIndex index, base::Family
 base::Duration Pacer::interval(base::InterfaceIndex link, base::Family family) const {
   const auto key = key_of(link, family);
   if (!key) return {};
-  return family == base::Family::ipv4 ? paces_[key->pace].ipv4 : paces_[key->pace].ipv6;
+  return paces_[key->pace].of(family);
 }
 
 Pacer::Lane *Pacer::lane_of(base::InterfaceIndex link, base::Family family) {

@@ -78,7 +78,6 @@ class Pacer {
     auto operator<=>(const Key &) const = default;
   };
 
-  const GarpIntervals *pace_of(const std::string &interface) const;
   std::optional<Key> key_of(base::InterfaceIndex index, base::Family family) const;
   Lane *lane_of(base::InterfaceIndex link, base::Family family);
 

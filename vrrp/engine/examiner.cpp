@@ -24,8 +24,8 @@ constexpr std::chrono::seconds later_repeats{60};
 /// The delay before an examination that has failed for a shortage, or has lacked probes, is repeated.
 constexpr std::chrono::seconds after_shortage{2};
 constexpr unsigned quick_repeats = 10;
-constexpr std::size_t examined_per_link = 8;
-constexpr std::size_t examined_at_once = 32;
+/// One examination has time for all probes of so many instances (examination/probe_schedule.hpp).
+constexpr std::size_t examined_at_once = 8;
 constexpr std::size_t max_announced_vips = 4096;
 constexpr std::size_t max_announcers = 8;
 
@@ -188,10 +188,8 @@ std::vector<const Instance *> Examiner::choose(base::Instant now) {
     if (*scheduled.due <= now) waiting.emplace(*scheduled.due, instance.get());
   }
   std::vector<const Instance *> chosen;
-  std::map<base::InterfaceName, std::size_t> on_link;
   for (const auto &[due, instance] : waiting)
-    if (chosen.size() < examined_at_once && ++on_link[instance->plan().base_interface] <= examined_per_link)
-      chosen.push_back(instance);
+    if (chosen.size() < examined_at_once) chosen.push_back(instance);
   return chosen;
 }
 

@@ -110,7 +110,6 @@ class Diagnoser {
 
   void check_holders() {
     result_.lacks_probes = !std::ranges::all_of(instance_.probes, [this](const auto &one) { return was_sent(one); });
-    if (result_.lacks_probes) result_.notes.push_back({"a probe could not be sent, so another host may have its VIPs"});
     if (instance_.reported && !instance_.reported->rejected.empty() &&
         std::ranges::any_of(instance_.probes, [this](const auto &one) { return is_answered(one); }))
       return report_rejected();

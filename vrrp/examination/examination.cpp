@@ -86,7 +86,7 @@ class Examination {
         {cancel.number(), POLLIN, 0}, {adverts->number(), POLLIN, 0}, {answers->number(), POLLIN, 0}, {-1, POLLIN, 0}};
     for (const auto &raw : post_filter_sockets_) waits.push_back({raw.fd.number(), POLLIN, 0});
     const auto begin = base::Clock::now();
-    ProbeSchedule schedule{probes_, pacing_.interval, begin, seen_.duration};
+    ProbeSchedule schedule{probes_, {pacing_.interval, pacing_.request_turn != nullptr}, begin, seen_.duration};
     for (auto now = begin; now < schedule.end() && !seen_.advert_flood; now = base::Clock::now()) {
       const auto next = send_due_probe(schedule, answers->borrow(), waits[3].revents != 0).value_or(schedule.end());
       waits[3] = {awaits_turn_ ? pacing_.turn_granted.number() : -1, POLLIN, 0};
@@ -169,7 +169,7 @@ class Examination {
     const auto now = base::Clock::now();
     const auto due = schedule.due(now);
     if (!due || *due > now) return due;
-    if (pacing_.interval.count() > 0 && !has_turn) {
+    if (pacing_.request_turn && !has_turn) {
       if (!std::exchange(awaits_turn_, true)) pacing_.request_turn(schedule.next());
       return std::nullopt;
     }

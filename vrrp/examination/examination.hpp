@@ -15,11 +15,11 @@
 
 namespace sempervivum::vrrp {
 
-/// Makes each probe wait for a turn of the daemon's pacer.
 struct ProbePacing {
-  /// The longest interval that applies to the probes. With 0 they do not wait.
+  /// The longest garp_interval or gna_interval that applies to the probes, or 0.
   base::Duration interval{};
-  /// Asks for one turn. It is called in the examination's thread, and not again before the turn is granted.
+  /// If it is set, each probe waits for a turn of the daemon's pacer. It asks for one turn, in the examination's
+  /// thread, and is not called again before the turn is granted.
   std::function<void(const AddressProbe &probe)> request_turn{};
   /// An eventfd that becomes readable when the turn is granted.
   base::Fd turn_granted{};

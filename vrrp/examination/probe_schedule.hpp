@@ -1,8 +1,10 @@
 /// Decides when an examination sends which probe. Pure.
 ///
-/// There are up to three rounds, at least a second apart, and within a round the probes are 5 ms apart. A probe is sent
-/// only if its answer can arrive before the end. Unpaced probes of the first round are the exception: a late one
-/// postpones the end instead.
+/// Switches limit the ARP packets of a port, often to 15 a second, and the master answers the probes of every node. So
+/// the probes are at least 250 ms apart, also on different interfaces, which may be VLANs of one port.
+///
+/// There are up to three rounds, at least a second apart. A probe is sent only if its answer can arrive before the end.
+/// The probes that the end was planned for are the exception, unless they wait for turns: a late one postpones the end.
 #pragma once
 
 #include <cstddef>
@@ -14,13 +16,20 @@
 
 namespace sempervivum::vrrp {
 
+struct ProbeRate {
+  /// The longest garp_interval or gna_interval that applies to the probes, or 0.
+  base::Duration interval{};
+  /// Each probe waits for a turn of the daemon's pacer.
+  bool waits_for_turns = false;
+};
+
 class ProbeSchedule {
  public:
-  /// `interval` is the longest garp_interval or gna_interval that applies to the probes; 0 if they are not paced.
-  ProbeSchedule(std::vector<AddressProbe> probes, base::Duration interval, base::Instant begin,
+  ProbeSchedule(std::vector<AddressProbe> probes, const ProbeRate &rate, base::Instant begin,
                 base::Duration min_duration);
 
-  /// Returns the end of the examination. Paced probes have time for one instance at least.
+  /// Returns the end of the examination. It leaves time for the first round, but no more than eight seconds. Probes
+  /// that wait for turns get at least the time for one instance.
   base::Instant end() const { return end_; }
   /// Returns when the next probe is due, or nothing if there is none or no time for it.
   std::optional<base::Instant> due(base::Instant now) const;
@@ -29,14 +38,13 @@ class ProbeSchedule {
   void advance(base::Instant now);
 
  private:
-  bool may_postpone_end() const { return !is_paced_ && position_ < probes_.size(); }
-
   std::vector<AddressProbe> probes_;
-  bool is_paced_;
-  base::Instant begin_;
+  base::Duration spacing_;
+  /// The number of probes that may postpone the end.
+  std::size_t assured_ = 0;
   base::Instant end_;
-  /// From one probe for an address to the next.
-  base::Duration round_;
+  base::Instant round_began_;
+  base::Instant due_;
   std::size_t position_ = 0;
 };
 

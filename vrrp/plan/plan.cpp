@@ -347,4 +347,11 @@ Plan make_plan(const parser::Config &config, const CommandResolver &resolve, con
   return Planner{config, resolve, names, key_files, host}.finish();
 }
 
+const GarpIntervals *intervals_of(const std::vector<GarpIntervals> &all, const std::string &interface) {
+  const auto names = [&](const GarpIntervals &one) { return std::ranges::count(one.interfaces, interface) > 0; };
+  auto found = std::ranges::find_if(all, names);
+  if (found == all.end()) found = std::ranges::find_if(all, [](const auto &one) { return one.interfaces.empty(); });
+  return found == all.end() ? nullptr : &*found;
+}
+
 }  // namespace sempervivum::vrrp

@@ -178,8 +178,12 @@ struct GarpIntervals {
   /// The interfaces that share the intervals. If empty, they apply separately to each interface in no garp_group.
   std::vector<std::string> interfaces;
 
+  base::Duration of(base::Family family) const { return family == base::Family::ipv4 ? ipv4 : ipv6; }
   bool operator==(const GarpIntervals &) const = default;
 };
+
+/// Returns the garp_group that names the interface, or else the global intervals, or null.
+const GarpIntervals *intervals_of(const std::vector<GarpIntervals> &all, const std::string &interface);
 
 struct Plan {
   std::vector<ScriptPlan> scripts;

@@ -41,6 +41,16 @@ std::set<netlink::Prefix> own_subnets(const netlink::LinkCache &link_cache, cons
   return subnets;
 }
 
+/// Returns the longest garp_interval or gna_interval that applies to a probe.
+base::Duration probe_interval(const vrrp::Plan &plan, const std::vector<vrrp::ExaminedInstance> &instances) {
+  base::Duration longest{};
+  for (const auto &instance : instances)
+    for (const auto &probe : instance.probes)
+      if (const auto *intervals = vrrp::intervals_of(plan.paces, probe.link_name))
+        longest = std::max(longest, intervals->of(probe.address.family()));
+  return longest;
+}
+
 /// Fills in the instances and what was seen of them. The error says why the host could not be examined.
 base::Expected<void, std::string> examine_host(const parser::Config &config, Evidence &evidence) {
   const auto no_script = [](const parser::Command &, const std::optional<parser::Identity> &) {
@@ -69,7 +79,7 @@ base::Expected<void, std::string> examine_host(const parser::Config &config, Evi
     if (one.state != parser::InitialState::master) evidence.with_state_backup.insert(one.name);
   const auto host = vrrp::host_addresses(monitor->link_cache(), own);
   for (const auto &[address, link] : host.ip) evidence.host_addresses.push_back(address);
-  auto seen = vrrp::examine(instances, host);
+  auto seen = vrrp::examine(instances, host, {}, {.interval = probe_interval(plan, instances)});
   if (!seen)
     return base::unexpected(seen.error().message() +
                             (seen.error().code == EPERM ? " (doctor needs root, or CAP_NET_RAW)" : ""));

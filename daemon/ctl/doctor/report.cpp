@@ -22,6 +22,7 @@ namespace sempervivum::ctl {
 namespace {
 
 constexpr std::ptrdiff_t max_listed_ports = 12;
+constexpr std::size_t max_listed_vips = 32;
 /// The entry of DoctorReport::not_examined, which the reports of earlier releases have too.
 constexpr const char *no_answer_limit = "the daemon's state, checks and scripts: no daemon answers on a status socket";
 
@@ -91,6 +92,19 @@ void describe_daemon(Presence presence, DoctorReport &report) {
   if (presence == Presence::other_file)
     return report.not_examined.push_back("the daemon's state, checks and scripts: it runs another file");
   report.not_examined.emplace_back(no_answer_limit);
+}
+
+/// The probes are sent in the order of the file, so those that had no time are the last ones.
+void describe_unprobed(const Evidence &evidence, DoctorReport &report) {
+  std::vector<std::string> vips;
+  for (const auto &instance : evidence.instances)
+    for (const auto &probe : instance.probes)
+      if (evidence.seen.unprobed.contains({probe.link, probe.address})) vips.push_back(probe.address.to_string());
+  if (vips.empty()) return;
+  const auto listed = vips.size() <= max_listed_vips
+                          ? fmt::format("{}", fmt::join(vips, " "))
+                          : fmt::format("{} to {} in the order of the file", vips.front(), vips.back());
+  report.not_examined.push_back("who answers for these VIPs, whose probes had no time or could not be sent: " + listed);
 }
 
 std::string port_list(const std::set<std::uint16_t> &ports) {
@@ -185,6 +199,7 @@ DoctorReport doctor_report(const Evidence &evidence) {
   if (const auto count = report.skipped_instances; count > 0)
     report.not_examined.push_back(
         fmt::format("the adverts and VIPs of {} instance{}; see the notes", count, count == 1 ? "" : "s"));
+  describe_unprobed(evidence, report);
   describe_director(evidence, report);
   describe_service(evidence, report);
   report.complete = report.has_examined() && report.skipped_instances == 0 && !report.lacks_ipvs_table;

@@ -276,11 +276,6 @@ const Case cases[] = {
     {"a VIP that came or went", [](DiagnosisFixture &s) { s.filtered().us.changed = true; }, "note"},
     {"an interface that is down", [](DiagnosisFixture &s) { s.master(0).us.link_is_up = false; }, "note"},
     {"an interface without ARP", [](DiagnosisFixture &s) { s.us.probes.clear(); }, "note"},
-    {"a probe that was not sent",
-     [](DiagnosisFixture &s) {
-       s.alone().master().seen.unprobed = {{eth0, s.host(100)}};
-     },
-     "note"},
     {"a probe that was not needed",
      [](DiagnosisFixture &s) {
        s.seen.unprobed = {{eth0, s.host(100)}};
@@ -300,6 +295,15 @@ TEST_CASE("each cause has its finding in both families, and a healthy pair has n
       arrange(fixture);
       CHECK(fixture.names() == expected);
     }
+}
+
+TEST_CASE("a probe that was not sent leaves the diagnosis incomplete, and causes no finding") {
+  DiagnosisFixture fixture{GENERATE(Family::ipv4, Family::ipv6)};
+  fixture.alone().master();
+  CHECK_FALSE(vrrp::diagnose(fixture.us, fixture.seen).lacks_probes);
+  fixture.seen.unprobed = {{eth0, fixture.host(100)}};
+  CHECK(vrrp::diagnose(fixture.us, fixture.seen).lacks_probes);
+  CHECK(fixture.names().empty());
 }
 
 TEST_CASE("rp_filter is blamed only if its counter has risen and the route back leaves elsewhere") {
