@@ -231,6 +231,9 @@ void HealthCheck::backup(const InstanceStatus &instance) {
                                           router.address.to_string(), instance.name));
   if (const auto *check = instance.passing_role_check(); check != nullptr && instance.second_primary && master)
     warn(Kind::two_primaries, two_primaries_text(instance, *check, master->address));
+  // A missing result is the normal state after a start or a reload, so only the headline tells of it.
+  if (instance.defers_preemption && instance.defers_preemption->reason == vrrp::DoubtReason::excused)
+    warn(Kind::no_preemption, no_preemption_text(instance));
   const auto &vip = instance.stray_vip;
   if (!vip || now_ - instance.since.value_or(started_) <= release_grace || is_master_of(*vip)) return;
   const auto where =
@@ -344,6 +347,19 @@ std::string dropped_tracker_text(const StatusPage &page, const std::string &name
     if (script.tracker == name)
       return fmt::format("{} is configured but not tracked: {}: {}", name, script.path, script.why);
   return name + " is configured but not tracked; the log says why";
+}
+
+std::string no_preemption_text(const InstanceStatus &instance) {
+  const auto &[reason, tracker] = *instance.defers_preemption;
+  const auto because = [&name = tracker](vrrp::DoubtReason why) -> std::string {
+    switch (why) {
+      case vrrp::DoubtReason::no_result: return name + " has no result yet";
+      case vrrp::DoubtReason::excused: return name + " has not passed yet";
+      case vrrp::DoubtReason::stopping: break;
+    }
+    return "keepalived is stopping";
+  };
+  return fmt::format("{} does not preempt its master, because {}", instance.name, because(reason));
 }
 
 bool is_emptied(const ServiceReport &service) {

@@ -45,4 +45,8 @@ Health service_health(const StatusPage &page, const ServiceReport &service);
 /// Returns the part that concerns the daemon's processes and its configuration as a whole.
 Health daemon_health(const StatusPage &page);
 
+/// Returns a text such as "VI_1 does not preempt its master, because chk has no result yet". The instance must have
+/// `defers_preemption`.
+std::string no_preemption_text(const vrrp::InstanceStatus &instance);
+
 }  // namespace sempervivum::daemon

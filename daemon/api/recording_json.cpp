@@ -190,6 +190,7 @@ void describe_router(Fields &fields, T &router) {
   fields("heard_several", router.heard_several);
   fields("scripts_wanted_at", router.scripts_wanted_at);
   fields("full_deadline", router.full_deadline);
+  fields("defers_preemption", router.defers_preemption);
 }
 
 /// Rejects settings that a router cannot run with; for example, it divides by its advert interval.
@@ -209,6 +210,7 @@ void describe_input(auto &, input::Stop &) {}
 void describe_input(auto &, input::StopGracefully &) {}
 
 void describe_input(auto &fields, input::SetLinkPasses &input) { fields("yes", input.passes); }
+void describe_input(auto &fields, input::DeferPreemption &input) { fields("yes", input.defers); }
 void describe_input(auto &fields, input::SetMayBecomeMaster &input) { fields("yes", input.allowed); }
 void describe_input(auto &fields, input::RestoreHold &input) { fields("yes", input.awaits_other); }
 void describe_input(auto &fields, input::Expire &input) { fields("timer", input.timer); }

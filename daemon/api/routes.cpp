@@ -92,6 +92,9 @@ std::string headline(const StatusPage &page) {
   if (page.daemon.stopping) return level + ", keepalived is stopping";
   const auto &instances = page.instances;
   if (instances.empty()) return level;
+  const auto deferring =
+      std::ranges::find_if(instances, [](const auto &one) { return one.defers_preemption.has_value(); });
+  if (deferring != instances.end()) return fmt::format("{}, {}", level, no_preemption_text(*deferring));
   const auto masters = std::ranges::count_if(instances, &vrrp::InstanceStatus::is_master);
   if (masters == 0) return fmt::format("{}, {}", level, standby_summary(page));
   return fmt::format("{}, {} of {} instances {} master", level, masters, instances.size(), masters == 1 ? "is" : "are");

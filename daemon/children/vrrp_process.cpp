@@ -200,6 +200,7 @@ std::optional<vrrp::HandoverState> VrrpProcess::inherit(const std::function<void
 void VrrpProcess::await_successor() {
   override_relay_->on_parent_leaving();
   messenger_.await_successor();
+  if (engine_) engine_->await_successor();
 }
 
 std::string VrrpProcess::hand_over() {

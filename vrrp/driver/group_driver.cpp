@@ -23,6 +23,7 @@ struct PassToGroup {
   void operator()(const input::Start &) const { group.start(now, effects); }
   void operator()(const input::SetReady &) const { group.set_health(member, health, now, effects); }
   void operator()(const input::SetFault &) const { group.set_health(member, health, now, effects); }
+  void operator()(const input::DeferPreemption &) const { group.set_health(member, health, now, effects); }
   void operator()(const input::Yield &input) const { group.yield(member, input, now, effects); }
   void operator()(const input::Advert &input) const { group.on_advert(member, input, now, effects); }
   void operator()(const input::Expire &input) const { group.expire(member, input, now, effects); }

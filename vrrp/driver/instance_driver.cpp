@@ -33,15 +33,6 @@ std::vector<int> weights_of(const InstancePlan &plan) {
   return weights;
 }
 
-/// Returns the highest priority that a backup can have had, if it has followed its master and would have preempted a
-/// lower one.
-std::optional<base::Priority> backup_priority_limit(const RouterState &memory, const RouterConfig &config) {
-  const bool is_preempting =
-      memory.may_preempt || memory.deadlines[static_cast<std::size_t>(Timer::preempt_delay)] != never;
-  if (memory.state != State::backup || !memory.master || config.nopreempt || is_preempting) return std::nullopt;
-  return memory.master->priority;
-}
-
 }  // namespace
 
 std::string to_string(const Refusal &refusal) {
@@ -92,9 +83,14 @@ std::optional<Instant> InstanceDriver::reset_time() const {
   return time;
 }
 
+MemberHealth InstanceDriver::member_health() const {
+  return {.ready = health_.ready, .faulted = !health_.faults.empty(), .defers_preemption = health_.doubt.has_value()};
+}
+
 void InstanceDriver::set_initial_health(const Health &health, Instant now) {
   health_ = health;
   apply(input::SetPriority{health.priority}, now);
+  apply(input::DeferPreemption{health.doubt.has_value()}, now);
 }
 
 void InstanceDriver::start(Instant now) {
@@ -103,11 +99,7 @@ void InstanceDriver::start(Instant now) {
 
 // The state has no priority. While results are missing, a master assumes the best and any other router the worst.
 void InstanceDriver::resume(const RouterState &memory, const Health &health, Instant now) {
-  const int worst = health.unclamped + health.pending.least;
-  if (const auto limit = backup_priority_limit(memory, plan_.router))
-    pending_weights_.keep_backup_priority(std::min(worst, int{limit->value()}));
-  else
-    pending_weights_.keep_priority(memory.state == State::master ? base::owner_priority.value() : worst);
+  pending_weights_.keep_priority(memory.state == State::master ? base::owner_priority.value() : 0);
   set_initial_health(pending_weights_.apply(health), now);
   Effects effects;
   router_.resume(memory, now, effects);
@@ -116,18 +108,13 @@ void InstanceDriver::resume(const RouterState &memory, const Health &health, Ins
 
 void InstanceDriver::run_ungrouped(Instant now) {
   router_.apply(input::SetMayBecomeMaster{true});
+  apply(input::DeferPreemption{health_.doubt.has_value()}, now);
   apply(fault_input(), now);
   if (health_.ready) apply(input::SetReady{}, now);
 }
 
 void InstanceDriver::reconfigure(InstancePlan plan, Instant now) {
-  switch (router_.state()) {
-    case State::backup: pending_weights_.keep_backup_priority(health_.unclamped); break;
-    case State::master: pending_weights_.keep_priority(health_.unclamped); break;
-    // A tracker with a weight may replace the one that has caused the fault.
-    case State::fault: pending_weights_.keep_priority(0); break;
-    case State::init: break;
-  }
+  if (router_.state() != State::init) pending_weights_.keep_priority(health_.unclamped);
   plan_ = std::move(plan);
   on_new_plan();
   apply(input::Reconfigure{router_config(plan_)}, now);
@@ -240,6 +227,7 @@ void InstanceDriver::set_health(const Health &evaluated, Instant now) {
   repeat_lost_resignation(now);
   apply(input::SetPriority{health.priority}, now);
   if (group_ != nullptr) return apply(fault_input(), now);
+  apply(input::DeferPreemption{health.doubt.has_value()}, now);
   const bool has_become_ready = health.ready && !before.ready;
   const bool may_end_fault = has_become_ready && router_.state() == State::fault;
   if (before.faults.empty() != health.faults.empty() || may_end_fault) apply(fault_input(), now);

@@ -55,7 +55,7 @@ class InstanceDriver {
   const Router &router() const { return router_; }
   Router &router() { return router_; }
   const Health &health() const { return health_; }
-  MemberHealth member_health() const { return {.ready = health_.ready, .faulted = !health_.faults.empty()}; }
+  MemberHealth member_health() const;
   /// Null if the instance is in no sync group.
   GroupDriver *group() const { return group_; }
   /// The last advert other than a resignation or a prompt, and its time. Unlike Router::master() it is kept in every

@@ -34,6 +34,14 @@ WeightRange pending_weights(const Facts &facts) {
   return range;
 }
 
+std::optional<Doubt> first_doubt(const Facts &facts) {
+  if (facts.base_priority == base::owner_priority) return std::nullopt;
+  for (const auto &track : facts.tracks)
+    if (track.doubt || !has_result(track.verdict))
+      return Doubt{track.doubt.value_or(DoubtReason::no_result), std::string{track.subject}};
+  return std::nullopt;
+}
+
 base::Priority clamp(int total) { return base::Priority{static_cast<std::uint8_t>(std::clamp(total, 1, 254))}; }
 
 void add_interface_faults(const InterfaceFacts &facts, FaultSet &faults) {
@@ -106,24 +114,17 @@ Health evaluate(const Facts &facts) {
           .faults = collect(facts),
           .ready = std::ranges::none_of(facts.tracks, is_pending),
           .sound = facts.interface.up && std::ranges::all_of(facts.tracks, is_sound),
-          .pending = pending_weights(facts)};
+          .pending = pending_weights(facts),
+          .doubt = first_doubt(facts)};
 }
 
 void PendingWeights::keep_priority(int unclamped) {
   kept_priority_ = unclamped;
   range_ = {};
-  may_rise_ = true;
-}
-
-void PendingWeights::keep_backup_priority(int unclamped) {
-  keep_priority(unclamped);
-  may_rise_ = false;
 }
 
 Health PendingWeights::apply(Health health) {
-  auto range = health.pending;
-  if (!may_rise_ && !health.ready && health.priority != base::owner_priority)
-    range.least -= base::owner_priority.value();
+  const auto range = health.pending;
   if (range == WeightRange{}) kept_priority_.reset();
   if (!kept_priority_) return health;
   if (std::exchange(range_, range) != range)

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "base/strong.hpp"
+#include "vrrp/driver/doubt.hpp"
 #include "vrrp/driver/fault.hpp"
 
 namespace sempervivum::vrrp {
@@ -62,6 +63,8 @@ struct Track {
   /// Negates the weight, or with weight 0: good is a fault.
   bool reverse = false;
   Verdict verdict = Verdict::unknown;
+  /// Why a verdict `good` or `bad` does not tell whether the node can serve.
+  std::optional<DoubtReason> doubt{};
 };
 
 bool is_fault(const Track &track);
@@ -107,6 +110,8 @@ struct Health {
   bool sound = true;
   /// The weights of the trackers without a result.
   WeightRange pending{};
+  /// The first reason not to preempt. No tracker is one for an owner, because it has its addresses as backup too.
+  std::optional<Doubt> doubt{};
 
   bool operator==(const Health &) const = default;
 };
@@ -119,9 +124,6 @@ class PendingWeights {
  public:
   /// The trackers without a result count so that the priority is as near to this one as their weights allow.
   void keep_priority(int unclamped);
-  /// The same for a backup. A tracker without a weight keeps its priority from rising too, so that it preempts no
-  /// master before that tracker has a result.
-  void keep_backup_priority(int unclamped);
   /// Returns the health with those weights. The other trackers change the priority as always.
   Health apply(Health health);
 
@@ -131,7 +133,6 @@ class PendingWeights {
   /// The range from which `weight_` was chosen.
   WeightRange range_;
   int weight_ = 0;
-  bool may_rise_ = true;
 };
 
 }  // namespace sempervivum::vrrp

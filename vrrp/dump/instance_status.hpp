@@ -22,6 +22,7 @@
 #include "base/text.hpp"
 #include "base/unsettled.hpp"
 #include "vrrp/adverts/heard_routers.hpp"
+#include "vrrp/driver/doubt.hpp"
 #include "vrrp/examination/finding.hpp"
 #include "vrrp/packet/advert.hpp"
 #include "vrrp/plan/vip_use.hpp"
@@ -258,6 +259,9 @@ struct InstanceStatus {
   base::Omittable<bool> standby{};
   /// True if the instance follows another master although its role checks pass, for longer than a switchover takes.
   base::Omittable<bool> second_primary{};
+  /// Why a backup does not preempt a master with a lower priority, if a tracker of its own or of its group is the
+  /// cause.
+  base::Omittable<Doubt> defers_preemption{};
 
   /// Only for SNMP: why the instance last became master, and why it last dropped a packet.
   std::optional<Why> mastered_by{};
@@ -284,6 +288,6 @@ BOOST_DESCRIBE_STRUCT(InstanceStatus, (),
                        group, faults, held, tracked, counters, source, peers, heard, refused, waits, second_master,
                        second_master_at, near_failover_at, statistics, garp_delay, maintenance, dropped_trackers,
                        findings, nopreempt, preempt_delay, vip_traffic, without_vip, stray_vip, second_master_address,
-                       flapping, heard_master, stray_interface, standby, second_primary))
+                       flapping, heard_master, stray_interface, standby, second_primary, defers_preemption))
 
 }  // namespace sempervivum::vrrp

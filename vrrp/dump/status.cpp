@@ -163,6 +163,17 @@ void add_peer_status(InstanceStatus &status, const Instance &instance, const net
   status.flapping = instance.history().flaps().flapping(now);
 }
 
+/// Returns the doubt that alone keeps the instance from preempting its master.
+base::Omittable<Doubt> why_not_preempting(const Instance &instance) {
+  const auto &router = instance.router();
+  if (!router.outranks_master() || router.config().nopreempt || router.is_held_backup()) return std::nullopt;
+  if (const auto &own = instance.health().doubt) return *own;
+  if (instance.group() == nullptr || !router.snapshot().defers_preemption) return std::nullopt;
+  for (const auto *member : instance.group()->members())
+    if (const auto &doubt = member->health().doubt) return *doubt;
+  return std::nullopt;
+}
+
 /// In a switchover, an administrator may promote the new primary before the old one is demoted, and the old primary's
 /// check notices that only after `fall` runs.
 bool is_second_primary(const InstanceStatus &status, const ScriptMonitor &scripts) {
@@ -206,6 +217,7 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
   status.garp_delay = std::lrint(base::in_seconds(plan.router.announce.delay));
   status.nopreempt = plan.router.nopreempt;
   status.preempt_delay = base::in_seconds(plan.router.preempt_delay);
+  status.defers_preemption = why_not_preempting(instance);
   status.held = override_status(view.overrides.hold_of(plan.name));
   status.maintenance = override_status(view.overrides.maintenance_of(plan.name));
   status.vip_traffic = plan.vip_use.traffic;

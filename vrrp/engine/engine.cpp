@@ -201,6 +201,7 @@ Health Engine::health(Instance &instance, bool is_running) {
   results.is_running = is_running;
   auto health = evaluate_health(instance.plan(), host, results,
                                 {instance.socket_error(), commands_.overrides().maintenance_of(instance.plan().name)});
+  if (awaits_successor_) health.doubt = Doubt{DoubtReason::stopping};
   const bool must_poll = std::ranges::any_of(health.faults, needs_polling, &Fault::reason);
   if (must_poll && !fault_poll_.is_armed()) fault_poll_.arm(base::Clock::now() + fault_poll_interval);
   return health;

@@ -138,6 +138,8 @@ class Engine final : private Instance::Listener {
   /// Resigns, removes the VIPs and runs the stop scripts. `policy` says if a master keeps them until a peer has them.
   /// `done` is called when the kernel has confirmed and the scripts have ended or have had their time.
   void stop(StopPolicy policy, std::function<void()> done);
+  /// Keeps the instances from preempting from now on, because the successor may never come.
+  void await_successor();
   /// Returns the state for the successor. Each master first sends an advert, which gives the successor a full master
   /// down interval. The engine must not run afterwards, and its destructor leaves the kernel's state unchanged.
   HandoverState hand_over();
@@ -266,6 +268,7 @@ class Engine final : private Instance::Listener {
   /// The plan that waits for its virtual links.
   std::optional<Plan> prepared_;
   bool has_started_ = false;
+  bool awaits_successor_ = false;
   std::vector<std::function<void()>> when_applied_;
   Instances instances_;
   /// Exists with --fast-failover, from the start until the stop.

@@ -280,6 +280,12 @@ RunningResults Engine::running_results() const {
 
 // The handover to another process.
 
+void Engine::await_successor() {
+  awaits_successor_ = true;
+  const auto now = base::Clock::now();
+  for (const auto &instance : instances_) refresh(*instance, now);
+}
+
 HandoverState Engine::hand_over() {
   commands_.cancel_switchovers(base::Clock::now());
   early_runner_.reset();

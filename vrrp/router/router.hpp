@@ -84,6 +84,9 @@ class Router {
   void apply(const input::SetFault &input, base::Instant now, Effects &effects);
   /// An owner's priority of 255 never changes.
   void apply(const input::SetPriority &input, base::Instant now, Effects &effects);
+  /// While it defers preemption, a backup follows a master of any priority, as a held one does. It still takes over
+  /// from a master that resigns or falls silent, and its preempt_delay runs.
+  void apply(const input::DeferPreemption &input, base::Instant now, Effects &effects);
   void apply(const input::SetOwnAddress &input);
   /// While its link does not pass packets a backup does not take over (driver/link_waiter.hpp).
   void apply(const input::SetLinkPasses &input, base::Instant now, Effects &effects);
@@ -291,6 +294,7 @@ class Router {
   void explain_near_failover(bool arrived_in_time, Step &step) const;
   bool is_routine(const HeardAdvert &advert, base::Instant now) const;
   void allow_preemption(Step &step);
+  void stop_preempting(Step &step);
   base::Duration stall_threshold() const;
   void master_is_down(Step &step);
   void await_group(Step &step);
@@ -347,7 +351,6 @@ class Router {
 
   // The switchover.
   void set_held(bool held, Step &step);
-  void stop_preempting(Step &step);
   void on_successor_advert(Step &step);
   void switch_to_sender(Step &step);
   void on_switchover_timeout(Step &step);

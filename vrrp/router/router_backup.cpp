@@ -41,15 +41,31 @@ void Router::follow(Step &step) {
 
 void Router::on_lower_priority(Step &step) {
   if (vars_.config.nopreempt || vars_.held) return accept_master(step);
-  if (vars_.config.preempt_delay.count() == 0 || vars_.may_preempt) {
-    const bool has_fallen = has_master_fallen(*step.advert);
-    vars_.preempting = *step.advert;
-    explain(step, Why::preempting, vars_.state);
-    if (has_fallen) take_over_early(step);
-    return;
-  }
-  if (!deadline(Timer::preempt_delay)) arm(Timer::preempt_delay, step.now + vars_.config.preempt_delay, step);
-  accept_master(step);
+  const bool is_delayed = vars_.config.preempt_delay.count() > 0 && !vars_.may_preempt;
+  if (is_delayed && !deadline(Timer::preempt_delay))
+    arm(Timer::preempt_delay, step.now + vars_.config.preempt_delay, step);
+  if (is_delayed || vars_.defers_preemption) return accept_master(step);
+  const bool has_fallen = has_master_fallen(*step.advert);
+  vars_.preempting = *step.advert;
+  explain(step, Why::preempting, vars_.state);
+  if (has_fallen) take_over_early(step);
+}
+
+void Router::apply(const input::DeferPreemption &input, Instant now, Effects &effects) {
+  if (input.defers == vars_.defers_preemption) return;
+  report(input, now);
+  routine_.reset();
+  vars_.defers_preemption = input.defers;
+  Step step{.now = now, .effects = effects};
+  if (input.defers && vars_.state == State::backup) stop_preempting(step);
+}
+
+/// The adverts of the master that was to be preempted have not restarted the master down timer.
+void Router::stop_preempting(Step &step) {
+  routine_.reset();
+  if (!std::exchange(vars_.preempting, std::nullopt)) return;
+  vars_.wants_master = false;
+  arm(Timer::master_down, step.now + master_down_interval(), step);
 }
 
 void Router::accept_master(Step &step) {

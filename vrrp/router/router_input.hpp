@@ -41,6 +41,10 @@ struct SetPriority {
   /// The range is 1..254.
   base::Priority effective{};
 };
+struct DeferPreemption {
+  static constexpr std::string_view name = "defer preemption";
+  bool defers = false;
+};
 struct SetOwnAddress {
   static constexpr std::string_view name = "source";
   base::IpAddress address{};
@@ -145,12 +149,13 @@ concept Untimed = std::same_as<T, SetOwnAddress> || std::same_as<T, SetMayBecome
 
 }  // namespace input
 
-using RouterInput = std::variant<input::Start, input::SetReady, input::SetFault, input::SetPriority,
-                                 input::SetOwnAddress, input::SetLinkPasses, input::Yield, input::Advert, input::Expire,
-                                 input::LoseMaster, input::ConfirmScripts, input::Reclaim, input::SetMayBecomeMaster,
-                                 input::JoinMaster, input::JoinBackup, input::JoinAnnouncement, input::BeginSwitchover,
-                                 input::RefuseSuccessor, input::TakeBack, input::RestoreHold, input::ReleaseHold,
-                                 input::Preempt, input::Reconfigure, input::Stop, input::StopGracefully>;
+using RouterInput =
+    std::variant<input::Start, input::SetReady, input::SetFault, input::SetPriority, input::DeferPreemption,
+                 input::SetOwnAddress, input::SetLinkPasses, input::Yield, input::Advert, input::Expire,
+                 input::LoseMaster, input::ConfirmScripts, input::Reclaim, input::SetMayBecomeMaster, input::JoinMaster,
+                 input::JoinBackup, input::JoinAnnouncement, input::BeginSwitchover, input::RefuseSuccessor,
+                 input::TakeBack, input::RestoreHold, input::ReleaseHold, input::Preempt, input::Reconfigure,
+                 input::Stop, input::StopGracefully>;
 
 /// Returns the name that reports store, such as "advert" or "master lost".
 std::string_view input_name(const RouterInput &input);

@@ -63,6 +63,8 @@ struct RouterState {
   bool master_lost = false;
   /// preempt_delay has passed since a lower priority master was first heard.
   bool may_preempt = false;
+  /// It is unknown whether the node can serve, or the node is about to stop.
+  bool defers_preemption = false;
   bool may_become_master = true;
   bool wants_master = false;
   /// The master down timer fired late, and has been extended once.

@@ -49,12 +49,6 @@ void Router::set_held(bool held, Step &step) {
   shift(Timer::master_down, down_wait() - waited, step);
 }
 
-void Router::stop_preempting(Step &step) {
-  routine_.reset();
-  if (!std::exchange(vars_.preempting, std::nullopt)) return;
-  arm(Timer::master_down, step.now + master_down_interval(), step);
-}
-
 /// The sender of a queued advert may have resigned since, so the timer decides when the whole queue has been read.
 void Router::on_successor_advert(Step &step) {
   if (!is_successor(step)) return;

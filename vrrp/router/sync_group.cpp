@@ -49,6 +49,7 @@ void SyncGroup::start(Instant now, GroupEffects &effects) {
   was_faulted_ = !is_running && std::ranges::any_of(members_, is_in_fault);
   const auto all = health();
   const bool is_ready = all.ready || is_running;
+  pass_to_all(input::DeferPreemption{all.defers_preemption}, now, effects);
   for (std::size_t member = 0; member < members_.size(); ++member) {
     const auto &router = *members_[member].router;
     if (!router.started()) {
@@ -102,6 +103,8 @@ void SyncGroup::set_health(std::size_t member, const MemberHealth &fresh, Instan
   members_[member].health = fresh;
   if (ending_) return end_faulty(member, now, effects);
   const auto after = health();
+  if (before.defers_preemption != after.defers_preemption)
+    pass_to_all(input::DeferPreemption{after.defers_preemption}, now, effects);
   if (before.ready != after.ready || before.faulted != after.faulted) apply_health(member, now, effects);
 }
 
@@ -269,7 +272,9 @@ bool SyncGroup::all_want(std::optional<std::size_t> but) const {
 MemberHealth SyncGroup::health() const {
   const MemberHealth all{.ready = std::ranges::all_of(members_, &MemberHealth::ready, &Member::health),
                          .faulted = std::ranges::any_of(members_, &MemberHealth::faulted, &Member::health)};
-  return {.ready = all.ready, .faulted = all.means_fault(was_faulted_)};
+  return {.ready = all.ready,
+          .faulted = all.means_fault(was_faulted_),
+          .defers_preemption = std::ranges::any_of(members_, &MemberHealth::defers_preemption, &Member::health)};
 }
 
 /// Notifies the group if its state has changed. At the start this precedes the members' effects.

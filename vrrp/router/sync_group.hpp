@@ -10,6 +10,7 @@
 ///   * A member that steps down or has a fault makes all others resign too. The group is in fault while any member has
 ///     a fault. At its start it is in init while any member waits for a tracker.
 ///   * If one member hears a lower priority master, all announce their VIPs.
+///   * If one member defers preemption, all do.
 ///
 /// In a graceful stop the members are independent: each keeps its VIPs until its own successor advertises (router.hpp).
 ///
@@ -46,6 +47,7 @@ using GroupEffects = std::vector<GroupEffect>;
 struct MemberHealth {
   bool ready = true;
   bool faulted = false;
+  bool defers_preemption = false;
 
   /// A tracker without a result moves no VIP, in an instance or a group. It causes no fault, and it lets none end,
   /// because it may replace the tracker that failed.

@@ -10,10 +10,14 @@ namespace {
 
 bool is_up(const netlink::Link *link, const TrackerResults &results) { return link != nullptr && results.is_up(*link); }
 
-Verdict script_verdict(const std::string &name, bool reverse, const TrackerResults &results) {
-  if (reverse && results.is_excused(name)) return Verdict::bad;
-  const auto verdict = results.script(name);
-  return results.is_running && !has_result(verdict) ? Verdict::unknown : verdict;
+Track script_track(const TrackRule &rule, const TrackerResults &results) {
+  Track track{FaultReason::tracked_script_failed, rule.name, rule.weight, rule.reverse, results.script(rule.name)};
+  if (results.is_excused(rule.name)) {
+    track.doubt = DoubtReason::excused;
+    if (rule.reverse) track.verdict = Verdict::bad;
+  }
+  if (results.is_running && !has_result(track.verdict)) track.verdict = Verdict::unknown;
+  return track;
 }
 
 bool lacks_source(const InstancePlan &plan, const Host &host) {
@@ -65,9 +69,7 @@ std::vector<Track> tracks(const InstancePlan &plan, const std::function<bool(con
       tracks.push_back({reason, name, rule.weight, rule.reverse, verdict});
     };
     switch (rule.kind) {
-      case TrackKind::script:
-        add(FaultReason::tracked_script_failed, script_verdict(name, rule.reverse, results));
-        break;
+      case TrackKind::script: tracks.push_back(script_track(rule, results)); break;
       case TrackKind::interface:
         add(FaultReason::tracked_interface_down, is_link_up(name) ? Verdict::good : Verdict::bad);
         break;

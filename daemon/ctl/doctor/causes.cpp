@@ -75,6 +75,8 @@ std::string_view help_for(ProblemKind kind) {
       return "make the edit in the file that the daemon reads, or name the other file with -f and restart keepalived";
     case ProblemKind::maintenance: return "keepalivedctl maintenance off ends it";
     case ProblemKind::hold: return "keepalivedctl failover --back ends the hold";
+    case ProblemKind::no_preemption:
+      return "correct the check; if the service runs here, keepalivedctl failover on the master moves the VIPs";
     case ProblemKind::check_dropped:
     case ProblemKind::script_unusable: return "correct the cause, and run keepalivedctl reload";
     case ProblemKind::no_master:

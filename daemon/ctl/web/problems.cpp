@@ -16,12 +16,12 @@ using daemon::ProblemKind;
 using vrrp::FaultReason;
 
 constexpr std::array kinds_with_public_text{
-    ProblemKind::process_hangs, ProblemKind::waiting,      ProblemKind::reload_refused, ProblemKind::file_changed,
-    ProblemKind::group_fault,   ProblemKind::check_fails,  ProblemKind::vip_missing,    ProblemKind::past_split_brain,
-    ProblemKind::near_failover, ProblemKind::quorum_lost,  ProblemKind::server_down,    ProblemKind::server_override,
-    ProblemKind::no_vip,        ProblemKind::vips_differ,  ProblemKind::vip_blocked,    ProblemKind::stray_vip,
-    ProblemKind::vrid_in_use,   ProblemKind::flapping,     ProblemKind::server_missing, ProblemKind::no_master,
-    ProblemKind::link_down,     ProblemKind::two_primaries};
+    ProblemKind::process_hangs, ProblemKind::waiting,       ProblemKind::reload_refused, ProblemKind::file_changed,
+    ProblemKind::group_fault,   ProblemKind::check_fails,   ProblemKind::vip_missing,    ProblemKind::past_split_brain,
+    ProblemKind::near_failover, ProblemKind::quorum_lost,   ProblemKind::server_down,    ProblemKind::server_override,
+    ProblemKind::no_vip,        ProblemKind::vips_differ,   ProblemKind::vip_blocked,    ProblemKind::stray_vip,
+    ProblemKind::vrid_in_use,   ProblemKind::flapping,      ProblemKind::server_missing, ProblemKind::no_master,
+    ProblemKind::link_down,     ProblemKind::two_primaries, ProblemKind::no_preemption};
 
 struct GeneralText {
   ProblemKind kind;

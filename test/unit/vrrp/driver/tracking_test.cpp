@@ -171,17 +171,20 @@ TEST_CASE("scripts without a result keep the priority, and hide no change of ano
   CHECK(priority_with(good, Verdict::unknown, good) == 80);
 }
 
-TEST_CASE("the priority of a backup does not rise before a script without a weight has a result") {
-  PendingWeights weights;
-  const auto priority_with = [&](Verdict verdict) {
-    const std::vector<Track> tracks{script(0, verdict)};
-    return int{weights.apply(evaluate({base::Priority{150}, {.name = "eth0"}, tracks, {}})).priority.value()};
+TEST_CASE("a tracker without a result, or with an excused one, is a reason not to preempt, except for an owner") {
+  const auto doubt_of = [](Track track, std::uint8_t priority = 150) {
+    track.subject = "chk";
+    const std::vector<Track> tracks{script(-5, bad), track};
+    return evaluate({base::Priority{priority}, {.name = "eth0"}, tracks, {}}).doubt;
   };
-  weights.keep_backup_priority(200);
-  CHECK(priority_with(Verdict::unknown) == 150);
-  weights.keep_backup_priority(70);
-  CHECK(priority_with(Verdict::unknown) == 70);
-  CHECK(priority_with(good) == 150);
+  const int weight = GENERATE(0, -20, 20);
+  CHECK(doubt_of(script(weight, Verdict::unknown)) == Doubt{DoubtReason::no_result, "chk"});
+  CHECK(doubt_of(script(weight, Verdict::assumed_bad)) == Doubt{DoubtReason::no_result, "chk"});
+  CHECK(doubt_of({.subject = {}, .weight = weight, .verdict = good, .doubt = DoubtReason::excused}) ==
+        Doubt{DoubtReason::excused, "chk"});
+  CHECK_FALSE(doubt_of(script(weight, good)));
+  CHECK_FALSE(doubt_of(script(weight, bad)));
+  CHECK_FALSE(doubt_of(script(weight, Verdict::unknown), 255));
 }
 
 TEST_CASE("tracked objects determine the priority, the faults and the readiness") {

@@ -128,6 +128,8 @@ void Bench::input(std::string_view line) {
          router_.apply(input::SetPriority{base::Priority{static_cast<std::uint8_t>(std::stoi(words.at(1)))}}, now_,
                        effects_);
        }},
+      {"defer", [&] { router_.apply(input::DeferPreemption{true}, now_, effects_); }},
+      {"undefer", [&] { router_.apply(input::DeferPreemption{false}, now_, effects_); }},
       {"lose", [&] { router_.apply(input::LoseMaster{}, now_, effects_); }},
       {"pass", [&] { router_.apply(input::ConfirmScripts{}, now_, effects_); }},
       {"yield", [&] { router_.apply(input::Yield{}, now_, effects_); }},

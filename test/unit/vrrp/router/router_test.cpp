@@ -24,7 +24,7 @@ const std::vector<Row> start_rows{
      "start",
      "-addresses; master_down@3609.38; started INIT>BACKUP; notify backup"},
     {"an owner is master at once", as_owner, "", "start",
-     "send 255; +addresses; announce 5; advert@1000; announce_again@20; owner INIT>MASTER; notify master"},
+     "send 255; +addresses; announce 5; advert@1000; announce_again@5000; owner INIT>MASTER; notify master"},
     {"but not in state BACKUP",
      [](RouterConfig &config) {
        as_owner(config);
@@ -94,13 +94,13 @@ const std::vector<Row> backup_rows{
      {},
      "start; hear 10.0.0.8 99",
      "expire master_down",
-     "send 100; +addresses; announce 5; advert@4609.38; announce_again@3629.38; preempted BACKUP>MASTER; "
+     "send 100; +addresses; announce 5; advert@4609.38; announce_again@8609.38; preempted BACKUP>MASTER; "
      "notify master"},
     {"unless it resigned meanwhile",
      {},
      "start; hear 10.0.0.8 99; hear 10.0.0.8 0",
      "expire master_down",
-     "send 100; +addresses; announce 5; advert@1609.38; announce_again@629.375; master_left BACKUP>MASTER; "
+     "send 100; +addresses; announce 5; advert@1609.38; announce_again@5609.38; master_left BACKUP>MASTER; "
      "notify master"},
     {"a resigning master is replaced after the skew time",
      {},
@@ -211,29 +211,28 @@ const std::vector<Row> master_rows{
      {},
      mastering,
      "hear 10.0.0.8 99",
-     "send 100; announce 5; announce_lower@8609.38; announce_again@3629.38; kept_lower_priority MASTER>MASTER; notify "
+     "send 100; announce 5; announce_lower@8609.38; kept_lower_priority MASTER>MASTER; notify "
      "rx_lower"},
     {"an equal one with a lower address too",
      {},
      mastering,
      "hear 10.0.0.1 100",
-     "send 100; announce 5; announce_lower@8609.38; announce_again@3629.38; kept_lower_address MASTER>MASTER; notify "
+     "send 100; announce 5; announce_lower@8609.38; kept_lower_address MASTER>MASTER; notify "
      "rx_lower"},
     {"lower_prio_no_advert sends no advert", [](RouterConfig &config) { config.lower_priority_no_advert = true; },
      mastering, "hear 10.0.0.8 99",
-     "announce 5; announce_lower@8609.38; announce_again@3629.38; kept_lower_priority MASTER>MASTER; notify rx_lower"},
+     "announce 5; announce_lower@8609.38; kept_lower_priority MASTER>MASTER; notify rx_lower"},
     {"without bursts for lower rivals there are none",
      [](RouterConfig &config) { config.announce.lower_priority_repeat = 0; }, mastering, "hear 10.0.0.8 99",
      "send 100; kept_lower_priority MASTER>MASTER; notify rx_lower"},
     {"without a delay there is one burst only",
      [](RouterConfig &config) { config.announce.lower_priority_delay = base::Duration::zero(); }, mastering,
-     "hear 10.0.0.8 99",
-     "send 100; announce 5; announce_again@3629.38; kept_lower_priority MASTER>MASTER; notify rx_lower"},
+     "hear 10.0.0.8 99", "send 100; announce 5; kept_lower_priority MASTER>MASTER; notify rx_lower"},
     {"the last burst comes after the rival's last advert",
      {},
      "start; expire master_down; hear 10.0.0.8 99; wait 1000",
      "hear 10.0.0.8 99",
-     "send 100; announce 5; announce_lower@9609.38; announce_again@4629.38; kept_lower_priority MASTER>MASTER; notify "
+     "send 100; announce 5; announce_lower@9609.38; kept_lower_priority MASTER>MASTER; notify "
      "rx_lower"},
     {"which is sent once", {}, "start; expire master_down; hear 10.0.0.8 99", "expire announce_lower", "announce 5"},
     {"our own echo is no rival", {}, mastering, "hear 10.0.0.5 100", ""},
@@ -305,39 +304,34 @@ const std::vector<Row> graceful_stop_rows{
     {"a backup ends at once", {}, "start", "stop_gracefully", "-master_down; stopped BACKUP>INIT; notify stop"},
 };
 
-void without_garp_repeat(RouterConfig &config) { config.announce.delay = base::Duration::zero(); }
-
-const std::vector<Row> garp_repeat_rows{
-    {"preempting a running master repeats the GARPs after it has yielded",
+const std::vector<Row> deferred_preemption_rows{
+    {"a lower master is followed",
      {},
-     "start; hear 10.0.0.8 99",
-     "expire master_down",
-     "send 100; +addresses; announce 5; advert@4609.38; announce_again@3629.38; preempted BACKUP>MASTER; "
-     "notify master"},
-    {"and once more if it was slow",
-     {},
-     "start; hear 10.0.0.8 99; expire master_down",
-     "expire announce_again",
-     "announce 5; announce_again@3809.38"},
-    {"and then as always",
-     {},
-     "start; hear 10.0.0.8 99; expire master_down; expire announce_again",
-     "expire announce_again",
-     "announce 5; announce_again@8609.38"},
-    {"or no more", without_garp_repeat, "start; hear 10.0.0.8 99; expire master_down; expire announce_again",
-     "expire announce_again", "announce 5"},
-    {"so does taking over from a master that resigned",
-     {},
-     "start; hear 10.0.0.8 102; hear 10.0.0.8 0",
-     "expire master_down",
-     "send 100; +addresses; announce 5; advert@1609.38; announce_again@629.375; master_left BACKUP>MASTER; "
-     "notify master"},
-    {"and so does answering a lower rival",
-     {},
-     "start; expire master_down; expire announce_again",
+     "start; defer; wait 500",
      "hear 10.0.0.8 99",
-     "send 100; announce 5; announce_lower@13609.4; announce_again@8629.38; kept_lower_priority MASTER>MASTER; "
-     "notify rx_lower"},
+     "master_down@4109.38; following BACKUP>BACKUP"},
+    {"a preemption that has begun is given up",
+     {},
+     "start; hear 10.0.0.8 99; wait 3000",
+     "defer",
+     "master_down@6609.38"},
+    {"at its end the next advert is not followed",
+     {},
+     "start; defer; hear 10.0.0.8 99; hear 10.0.0.8 99; undefer",
+     "hear 10.0.0.8 99",
+     "preempting BACKUP>BACKUP"},
+    {"preempt_delay runs meanwhile", preempting_late, "start; defer; wait 500", "hear 10.0.0.8 99",
+     "preempt_delay@10500; master_down@4109.38; following BACKUP>BACKUP"},
+    {"and does not begin again", preempting_late,
+     "start; defer; hear 10.0.0.8 99; wait 9000; hear 10.0.0.8 99; expire preempt_delay; hear 10.0.0.8 99; undefer",
+     "hear 10.0.0.8 99", "preempting BACKUP>BACKUP"},
+    {"a silent master is replaced",
+     {},
+     "start; defer; hear 10.0.0.8 99",
+     "expire master_down",
+     "send 100; +addresses; announce 5; advert@4609.38; announce_again@8609.38; master_silent BACKUP>MASTER; "
+     "notify master"},
+    {"a master stays master", {}, mastering, "defer", ""},
 };
 
 void as_ignoring_owner(RouterConfig &config) {
@@ -351,7 +345,7 @@ constexpr std::string_view contested =
     "hear 10.0.0.1 255; wait 1000; hear 10.0.0.1 255; wait 200";
 const std::vector<Row> owner_rows{
     {"an owner with the higher address stays master at first", as_owner, "start", "hear 10.0.0.1 255",
-     "send 255; announce 5; announce_lower@5000; announce_again@20; kept_lower_address MASTER>MASTER; notify rx_lower"},
+     "send 255; announce 5; announce_lower@5000; kept_lower_address MASTER>MASTER; notify rx_lower"},
     {"but lowers itself when the other one goes on", as_owner, contested, "hear 10.0.0.1 255",
      "priority_changed MASTER>MASTER; -addresses; -advert; -announce_again; -announce_lower; "
      "master_down@6207.81; higher_priority MASTER>BACKUP; notify backup"},
@@ -359,7 +353,7 @@ const std::vector<Row> owner_rows{
      "start; hear 10.0.0.1 255; wait 1000; expire advert; wait 1000; expire advert; wait 1000; expire advert; "
      "wait 1000; expire advert",
      "hear 10.0.0.1 255",
-     "send 255; announce 5; announce_lower@9000; announce_again@4020; kept_lower_address MASTER>MASTER; notify "
+     "send 255; announce 5; announce_lower@9000; kept_lower_address MASTER>MASTER; notify "
      "rx_lower"},
 };
 
@@ -408,9 +402,7 @@ TEST_CASE("a backup handles adverts and timers") { check(GENERATE(from_range(bac
 TEST_CASE("a backup with preempt_delay waits before it preempts") { check(GENERATE(from_range(preempt_delay_rows))); }
 TEST_CASE("a master handles adverts and timers") { check(GENERATE(from_range(master_rows))); }
 TEST_CASE("a master announces its VIPs") { check(GENERATE(from_range(announce_rows))); }
-TEST_CASE("a new master repeats its GARPs after the former master has yielded") {
-  check(GENERATE(from_range(garp_repeat_rows)));
-}
+TEST_CASE("a backup can defer its preemption") { check(GENERATE(from_range(deferred_preemption_rows))); }
 TEST_CASE("a master holds its VIPs during a graceful stop") { check(GENERATE(from_range(graceful_stop_rows))); }
 TEST_CASE("an address owner handles a conflict with another owner") { check(GENERATE(from_range(owner_rows))); }
 
