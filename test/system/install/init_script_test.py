@@ -83,3 +83,9 @@ def test_another_pid_file_than_the_systems_keeps_the_pid_until_the_exit(node):
     pid = start(node, SLOW_STOPS["notify_stop"], "/run/router.pid")
     node.run("sh", "-c", f"kill {pid}")
     node.run("sh", "-c", "while [ -s /run/router.pid ]; do sleep 0.05; done; test -e /run/lab/finished")
+
+
+def test_our_stop_waits_for_no_successor(node):
+    start(node, whole(), options=("--handover=30",))
+    node.run(OURS, "stop")
+    assert ADDRESS not in node.run("ip", "address")
