@@ -94,8 +94,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
                              .late = options_.late,
                              .listener = *this,
                              .effects = effects_},
-      scripts_{io, runner, timers_, log,
-               [this](const std::string &script) { refresh_trackers(TrackKind::script, script); }},
+      scripts_{io, runner, timers_, log, [this](const std::string &script) { on_script_change(script); }},
       trackers_{io, timers_, log, [this](TrackKind kind, const std::string &name) { refresh_trackers(kind, name); },
                 options.process_events},
       commands_{command_callbacks()},
@@ -108,6 +107,7 @@ Engine::Engine(boost::asio::io_context &io, base::Log log, base::ScriptRunner &r
 void Engine::connect_parts() {
   if (options_.keep_addresses_at_stop) host_setup_.keep_leftovers();
   announcer_.on_sent([this](const Announcement &sent) { announcement_log_.on_sent(sent); });
+  scripts_.on_confirmed([this](const std::string &script) { refresh_trackers(TrackKind::script, script); });
   scripts_.on_role_answer([this] { state_counter_.on_faults_changed(); });
   reconciler_.on_removal([this](const std::string &instance, const std::string &text) {
     options_.observer.on_remark({Remark::Kind::decision, instance, text});
@@ -342,17 +342,16 @@ void Engine::refresh_trackers(TrackKind kind, const std::string &name) {
     changes_.mark(name);
     return handle_changes_soon_.ask();
   }
-  if (kind == TrackKind::script) report_script_result(name);
   const auto now = base::Clock::now();
   for (const auto &instance : instances_)
     if (instance->plan().tracks(kind, name)) refresh(*instance, now);
 }
 
-void Engine::report_script_result(const std::string &script) {
-  const auto change = scripts_.last_change(script);
-  if (!change) return;
-  options_.observer.on_remark(
-      {Remark::Kind::check, script, change->run.ok() ? "succeeds" : "fails: " + describe(change->run)});
+void Engine::on_script_change(const std::string &script) {
+  if (const auto change = scripts_.last_change(script))
+    options_.observer.on_remark(
+        {Remark::Kind::check, script, change->run.ok() ? "succeeds" : "fails: " + describe(change->run)});
+  refresh_trackers(TrackKind::script, script);
 }
 
 void Engine::refresh(Instance &instance, base::Instant now) {

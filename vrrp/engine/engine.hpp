@@ -197,7 +197,7 @@ class Engine final : private Instance::Listener {
   void report_link_wait(const std::string &instance, const std::string &text);
   void handle_interface_changes();
   void poll_faults();
-  void report_script_result(const std::string &script);
+  void on_script_change(const std::string &script);
   void refresh_trackers(TrackKind kind, const std::string &name);
   void apply_binding(Instance &instance);
   void on_unknown_vrid(base::Vrid vrid, const Arrival &arrival) const;

@@ -17,8 +17,6 @@ struct PredictedFaults {
   std::vector<std::string> known;
   /// The trackers without a result that could add one.
   std::vector<std::string> unknown;
-  /// The faults from the kept verdicts of edited scripts. They last until the new commands have passed.
-  std::vector<std::string> inherited;
 };
 
 Verdict running_verdict(const std::map<std::string, bool> &results, const std::string &name) {
@@ -127,14 +125,8 @@ class FaultPredictor {
     for (const auto &fault : evaluate_health(instance, host, results).faults)
       if (fault.reason != FaultReason::no_source_address || !has_planned_source)
         predicted.known.push_back(cause_of(fault));
-    for (auto track : tracks(instance, host_.link_cache, results)) {
-      if (!is_pending(track)) continue;
-      const auto &name = predicted.unknown.emplace_back(track.subject);
-      if (track.reason == FaultReason::tracked_script_failed)
-        track.verdict = running_verdict(host_.running.scripts, name);
-      if (is_fault(track))
-        predicted.inherited.push_back(fmt::format("{} keeps its verdict until its new command has changed it", name));
-    }
+    for (const auto &track : tracks(instance, host_.link_cache, results))
+      if (is_pending(track)) predicted.unknown.emplace_back(track.subject);
     return predicted;
   }
 
@@ -143,10 +135,7 @@ class FaultPredictor {
     const auto failed = std::ranges::find_if(group.members, [&](std::size_t at) { return !all[at].known.empty(); });
     std::set<std::string> unknown;
     for (const auto at : group.members) unknown.insert(all[at].unknown.begin(), all[at].unknown.end());
-    std::set<std::string> inherited;
-    for (const auto at : group.members) inherited.insert(all[at].inherited.begin(), all[at].inherited.end());
     for (const auto at : group.members) {
-      all[at].inherited.assign(inherited.begin(), inherited.end());
       all[at].unknown.assign(unknown.begin(), unknown.end());
       if (failed != group.members.end() && all[at].known.empty())
         all[at].known.push_back(fmt::format("fault of {} in sync group {}", plan_.instances[*failed].name, group.name));
@@ -169,9 +158,6 @@ std::optional<FaultChange> fault_change(const InstancePlan &instance, const Pred
   if (!after.known.empty()) {
     if (!before.known.empty()) return std::nullopt;
     change.causes = after.known;
-    change.scripts = scripts_at(Event::fault, instance);
-  } else if (before.known.empty() && !after.inherited.empty()) {
-    change.causes = after.inherited;
     change.scripts = scripts_at(Event::fault, instance);
   } else if (!after.unknown.empty()) {
     if (before.known.empty() && before.unknown == after.unknown) return std::nullopt;

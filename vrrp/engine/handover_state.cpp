@@ -24,8 +24,9 @@ constexpr std::string_view several_mark = "has heard several routers";
 constexpr std::string_view unsent_mark = "has yet to announce";
 constexpr std::string_view entered_mark = "entered its state";
 constexpr std::string_view members_mark = "has shared a VIP with";
-// It follows the records above, for the same reason.
+// These follow the records above, in this order, for the same reason.
 constexpr std::string_view probation_mark = "is on probation";
+constexpr std::string_view inheriting_mark = "has an inherited verdict";
 constexpr std::string_view end_mark = "end";
 
 // No interval is longer, and no host is up for longer. The router's sums and products of such times cannot overflow.
@@ -185,8 +186,9 @@ bool read_record(Reader &in, HandoverState &handover_state) {
     handover_state.sessions[name] = in.number(0, 1) == 1;
     return in.good();
   }
-  if (mark == probation_mark) {
-    handover_state.scripts_on_probation.emplace(in.text());
+  if (mark == probation_mark || mark == inheriting_mark) {
+    auto &scripts = mark == probation_mark ? handover_state.scripts_on_probation : handover_state.scripts_inheriting;
+    scripts.emplace(in.text());
     return in.good();
   }
   if (mark == instance_mark) {
@@ -247,6 +249,7 @@ std::string encode(const HandoverState &handover_state) {
     if (!instance.members.empty())
       write(out.text(members_mark).text(instance.name).number(instance.vrid.value()), instance.members);
   for (const auto &name : handover_state.scripts_on_probation) out.text(probation_mark).text(name);
+  for (const auto &name : handover_state.scripts_inheriting) out.text(inheriting_mark).text(name);
   return out.text(end_mark).take();
 }
 

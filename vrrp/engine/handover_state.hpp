@@ -50,6 +50,8 @@ struct HandoverState {
   std::map<std::string, bool> sessions{};
   /// The scripts that are still on probation (base/probation.hpp).
   std::set<std::string> scripts_on_probation{};
+  /// The scripts whose verdict is that of a command that a reload has replaced.
+  std::set<std::string> scripts_inheriting{};
 
   const Instance *find(std::string_view name, base::Vrid vrid) const;
 };

@@ -183,6 +183,7 @@ void Engine::change_instances(Plan plan) {
   const auto now = base::Clock::now();
   apply_settings(plan);
   const bool trackers_changed = watch_trackers(plan.trackers);
+  const bool scripts_changed = plan.scripts != plan_.scripts;
   const auto difference = diff(running_identities(), identities_of(plan.instances));
   auto before = std::exchange(instances_, {});
   stop_removed(before, difference, now);
@@ -201,7 +202,7 @@ void Engine::change_instances(Plan plan) {
   for (auto *instance : changed)
     if (!instance->health().faults.empty()) refresh(*instance, now);
   for (const auto &instance : instances_)
-    if (trackers_changed || moved) refresh(*instance, now);
+    if (trackers_changed || moved || scripts_changed) refresh(*instance, now);
   for (const auto &instance : instances_) {
     instance->complete();
     instance->continue_burst();
@@ -302,6 +303,7 @@ HandoverState Engine::hand_over() {
   HandoverState handover_state;
   handover_state.scripts = scripts_.verdicts();
   handover_state.scripts_on_probation = scripts_.on_probation();
+  handover_state.scripts_inheriting = scripts_.inheriting();
   handover_state.settings = host_setup_.settings().originals();
   for (const auto &instance : instances_)
     if (instance->router().state() != State::init) handover_state.instances.push_back(instance->handover_record());
@@ -313,7 +315,7 @@ HandoverState Engine::hand_over() {
 }
 
 void Engine::resume_instances(const HandoverState &handover_state, base::Instant now) {
-  scripts_.restore(handover_state.scripts, handover_state.scripts_on_probation);
+  scripts_.restore(handover_state.scripts, handover_state.scripts_on_probation, handover_state.scripts_inheriting);
   for (const auto &[session, up] : handover_state.sessions) trackers_.restore_bfd(session, up);
   host_setup_.settings().inherit(handover_state.settings);
   groups_.restore(handover_state.groups);

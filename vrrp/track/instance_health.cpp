@@ -12,11 +12,14 @@ bool is_up(const netlink::Link *link, const TrackerResults &results) { return li
 
 Track script_track(const TrackRule &rule, const TrackerResults &results) {
   Track track{FaultReason::tracked_script_failed, rule.name, rule.weight, rule.reverse, results.script(rule.name)};
+  const bool is_inherited = results.is_inherited(rule.name);
+  if (is_inherited) track.doubt = DoubtReason::no_result;
   if (results.is_excused(rule.name)) {
     track.doubt = DoubtReason::excused;
     if (rule.reverse) track.verdict = Verdict::bad;
   }
-  if (results.is_running && !has_result(track.verdict)) track.verdict = Verdict::unknown;
+  if (results.is_running && (!has_result(track.verdict) || (is_inherited && is_fault(track))))
+    track.verdict = Verdict::unknown;
   return track;
 }
 

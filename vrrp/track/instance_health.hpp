@@ -26,7 +26,10 @@ struct TrackerResults {
   std::function<bool(const netlink::Link &link)> is_up = [](const netlink::Link &link) { return link.is_up(); };
   /// Returns whether a script is good only because of its probation. It then counts as passing with `reverse` too.
   std::function<bool(const std::string &script)> is_excused = [](const std::string &) { return false; };
-  /// The instance or its sync group takes part in elections already, so init_fail does not apply to it.
+  /// Returns whether a script's verdict is that of a command that a reload has replaced.
+  std::function<bool(const std::string &script)> is_inherited = [](const std::string &) { return false; };
+  /// The instance or its sync group takes part in elections already. Neither init_fail nor an inherited verdict then
+  /// causes a fault.
   bool is_running = false;
 };
 

@@ -77,6 +77,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   int shortage() const { return shortage_; }
   bool is_on_probation() const { return probation_.has_value(); }
   bool is_excused() const { return is_excused_; }
+  bool has_inherited_verdict() const { return has_inherited_verdict_; }
   bool tells_role() const { return plan_.is_role_check && has_answered_ && !is_excused_; }
 
   std::optional<base::Unsettled> unsettled() const {
@@ -96,8 +97,9 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     return base::why_not_run(*last_run_);
   }
 
-  void restore(Verdict verdict, bool was_on_probation) {
+  void restore(Verdict verdict, bool was_on_probation, bool is_inherited) {
     tracker_.restore(verdict);
+    has_inherited_verdict_ = is_inherited;
     if (!was_on_probation) probation_.reset();
     is_excused_ = was_on_probation && verdict == Verdict::good;
   }
@@ -130,6 +132,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     if (!has_result(before.verdict())) return;
     tracker_ = before.tracker_;
     tracker_.set_limits(plan_.rise, plan_.fall);
+    has_inherited_verdict_ = true;
     is_excused_ = before.is_excused_;
     has_answered_ = before.has_answered_;
     last_status_ = before.last_status_;
@@ -260,10 +263,14 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     const bool has_changed = tracker_.report(result.ok());
     // Until `fall` is reached, the verdict is still the one that the probation gave.
     is_excused_ = probation_ || (was_excused && !result.ok() && !has_changed);
+    const bool is_confirmed =
+        result.ok() == (verdict() == Verdict::good) && std::exchange(has_inherited_verdict_, false);
     if (has_changed)
       report_change(result);
     else if (is_excused_ != was_excused)
       monitor_.changed_(plan_.name);
+    else if (is_confirmed && monitor_.on_confirmed_)
+      monitor_.on_confirmed_(plan_.name);
     if (tells_role() != has_told_role && monitor_.on_role_answer_) monitor_.on_role_answer_();
     if (monitor_.on_result_) monitor_.on_result_();
     if (is_first && monitor_.on_first_result_) monitor_.on_first_result_();
@@ -300,6 +307,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   /// When the command or the timeout was set. A run that began earlier says nothing about them.
   base::Instant configured_at_;
   bool is_excused_ = false;
+  bool has_inherited_verdict_ = false;
   /// False if the last run that counted has timed out, was killed, or could not run its command.
   bool has_answered_ = true;
   /// The errno that kept the last run from starting, or 0.
@@ -347,12 +355,15 @@ void ScriptMonitor::watch(const std::vector<ScriptPlan> &scripts, base::Instant 
     }
     const auto restored = restored_verdicts_.find(plan.name);
     const bool is_restored = restored != restored_verdicts_.end();
-    if (is_restored) watched->restore(restored->second, restored_probations_.contains(plan.name));
+    if (is_restored)
+      watched->restore(restored->second, restored_probations_.contains(plan.name),
+                       restored_inheriting_.contains(plan.name));
     watched->begin(second_run_offset(at, scripts.size(), plan.interval), now,
                    is_restored ? restored_delay_ : base::Duration{});
   }
   restored_verdicts_.clear();
   restored_probations_.clear();
+  restored_inheriting_.clear();
   for (const auto &[name, removed] : before)
     if (removed) removed->start_borrower();
 }
@@ -363,15 +374,24 @@ std::map<std::string, Verdict> ScriptMonitor::verdicts() const {
   return found;
 }
 
-void ScriptMonitor::restore(std::map<std::string, Verdict> verdicts, std::set<std::string> on_probation) {
+void ScriptMonitor::restore(std::map<std::string, Verdict> verdicts, std::set<std::string> on_probation,
+                            std::set<std::string> inheriting) {
   restored_verdicts_ = std::move(verdicts);
   restored_probations_ = std::move(on_probation);
+  restored_inheriting_ = std::move(inheriting);
 }
 
 std::set<std::string> ScriptMonitor::on_probation() const {
   std::set<std::string> names;
   for (const auto &[name, watched] : watched_)
     if (watched->is_on_probation()) names.insert(name);
+  return names;
+}
+
+std::set<std::string> ScriptMonitor::inheriting() const {
+  std::set<std::string> names;
+  for (const auto &[name, watched] : watched_)
+    if (watched->has_inherited_verdict()) names.insert(name);
   return names;
 }
 
@@ -435,6 +455,11 @@ void ScriptMonitor::add_problems(base::Problems &problems) const {
 bool ScriptMonitor::is_excused(const std::string &script) const {
   if (const auto at = watched_.find(script); at != watched_.end()) return at->second->is_excused();
   return restored_probations_.contains(script) && verdict(script) == Verdict::good;
+}
+
+bool ScriptMonitor::has_inherited_verdict(const std::string &script) const {
+  const auto at = watched_.find(script);
+  return at == watched_.end() ? restored_inheriting_.contains(script) : at->second->has_inherited_verdict();
 }
 
 bool ScriptMonitor::tells_role(const std::string &script) const {

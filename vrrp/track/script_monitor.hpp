@@ -61,16 +61,21 @@ class ScriptMonitor {
   ~ScriptMonitor();
 
   /// Replaces the set of scripts. A script with an unchanged name keeps its verdict and its count. If its command has
-  /// changed, it runs at once, and a run of the old command no longer counts.
+  /// changed, it runs at once, and a run of the old command no longer counts. The verdict is then inherited until a run
+  /// of the new command agrees with it or changes it.
   void watch(const std::vector<ScriptPlan> &scripts, base::Instant now);
   /// Sets the probations that the next watch() applies.
   void set_probations(base::Probations probations) { probations_ = std::move(probations); }
-  /// Takes the predecessor's verdicts() and on_probation() in a handover. Call it before the first watch().
-  void restore(std::map<std::string, Verdict> verdicts, std::set<std::string> on_probation);
+  /// Takes the predecessor's verdicts(), on_probation() and inheriting() in a handover. Call it before the first
+  /// watch().
+  void restore(std::map<std::string, Verdict> verdicts, std::set<std::string> on_probation,
+               std::set<std::string> inheriting = {});
   /// Lets the scripts with a restored verdict begin their schedule later. Call it before the first watch().
   void delay_restored_scripts(base::Duration delay) { restored_delay_ = delay; }
   /// Returns the names of the scripts whose probation has not ended.
   std::set<std::string> on_probation() const;
+  /// Returns the names of the scripts whose verdict is inherited.
+  std::set<std::string> inheriting() const;
   /// Returns the verdicts of the watched scripts.
   std::map<std::string, Verdict> verdicts() const;
   /// Runs a script ahead of its schedule, which begins anew. Does nothing if it is running or not watched.
@@ -86,6 +91,8 @@ class ScriptMonitor {
   void on_first_result(std::function<void()> callback) { on_first_result_ = std::move(callback); }
   /// Sets the function that is called when tells_role() changes for a script. It may be empty.
   void on_role_answer(std::function<void()> callback) { on_role_answer_ = std::move(callback); }
+  /// Sets the function that is called when a run agrees with an inherited verdict. It may be empty.
+  void on_confirmed(Changed callback) { on_confirmed_ = std::move(callback); }
   /// Starts no more runs, and keeps the verdicts.
   void stop();
 
@@ -103,6 +110,7 @@ class ScriptMonitor {
   std::optional<VerdictChange> last_change(const std::string &script) const;
   /// Returns whether the script is good only because of its probation.
   bool is_excused(const std::string &script) const;
+  bool has_inherited_verdict(const std::string &script) const;
   /// Returns whether the script is a role check whose last run has answered, and has not hung or failed to run.
   bool tells_role(const std::string &script) const;
   bool is_role_fault(const Fault &fault) const {
@@ -124,9 +132,11 @@ class ScriptMonitor {
   std::function<void()> on_result_;
   std::function<void()> on_first_result_;
   std::function<void()> on_role_answer_;
+  Changed on_confirmed_;
   std::map<std::string, std::shared_ptr<Watched>> watched_;
   std::map<std::string, Verdict> restored_verdicts_;
   std::set<std::string> restored_probations_;
+  std::set<std::string> restored_inheriting_;
   base::Duration restored_delay_{};
   base::Probations probations_;
 };

@@ -167,12 +167,13 @@ def test_a_dry_run_applies_init_fail_only_to_an_instance_that_starts(node):
     assert {one["name"]: one["change"] for one in faults} == {"VI_1": "unknown", "VI_2": "enters"}
 
 
-def test_a_dry_run_foretells_the_fault_from_the_kept_verdict_of_an_edited_script(node):
+def test_a_dry_run_foretells_no_fault_from_the_kept_verdict_of_an_edited_script(node):
     def text(*lines):
         tracking = config.block("track_script", "chk")
         return config.block("vrrp_script chk", *lines) + MASTER.replace("interface", tracking + "interface")
     started(node, text("script /bin/false", "weight -10")).wait_logged(r"VRRP_Script\(chk\) failed")
     (fault,) = json.loads(preview(node, text("script /bin/true"), "--json")[1])["faults"]
-    assert fault["change"] == "enters"
+    assert fault["change"] == "unknown"
     node.reload(text("script /bin/true"))
-    node.daemon.wait_logged("Entering FAULT")
+    node.daemon.wait_logged(r"VRRP_Script\(chk\) succeeded")
+    assert not node.daemon.logged("Entering FAULT")

@@ -87,6 +87,19 @@ TEST_CASE("a reader skips unknown additions to the format") {
   CHECK_FALSE(decode_handover_state(old)->instances[1].memory.phase == MasterPhase::listening);
 }
 
+TEST_CASE("inherited verdicts follow the records that older releases read") {
+  auto written = handover_state();
+  written.scripts_on_probation = {"other"};
+  const auto old = encode(written);
+  written.scripts_inheriting = {"chk"};
+  const auto text = encode(written);
+  CHECK(text.starts_with(old.substr(0, old.size() - std::string_view{"end"}.size() - 1)));
+  const auto read = decode_handover_state(text);
+  REQUIRE(read);
+  CHECK(read->scripts_inheriting == written.scripts_inheriting);
+  CHECK(read->scripts_on_probation == written.scripts_on_probation);
+}
+
 TEST_CASE("unsent announcements follow the records that older releases read") {
   auto written = handover_state();
   written.instances[1].memory.heard_several = true;
