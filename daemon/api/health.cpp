@@ -35,6 +35,14 @@ bool is_held_back(const InstanceStatus &instance) {
   return !instance.master || (!instance.nopreempt && instance.priority.effective > instance.master->priority);
 }
 
+/// Returns when the instance last accepted an advert, or 0.
+double last_advert_time(const InstanceStatus &instance) {
+  double last = 0;
+  for (const auto &router : instance.heard)
+    if (!router.rejected) last = std::max(last, router.at.value_or(0));
+  return last;
+}
+
 /// The weight that another program has set is the one in force.
 bool takes_connections(const ServerReport &server) {
   return server.foreign ? server.foreign->weight > 0 : server.state == ServerState::up;
@@ -177,7 +185,7 @@ void HealthCheck::instance(const InstanceStatus &instance) {
   else if (instance.standby)
     standby(instance);
   else if (instance.state == State::backup && !instance.master)
-    waiting(instance.name, "has heard no master", since);
+    waiting(instance.name, "has heard no master", std::max(since, last_advert_time(instance)));
   for (const auto &tracker : instance.tracked)
     if (tracker.is_failing()) warn(Kind::check_fails, tracker.failure_text());
   if (const auto &command = instance.held; command && !instance.standby && is_held_back(instance))

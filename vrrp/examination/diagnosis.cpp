@@ -183,10 +183,23 @@ class Diagnoser {
       return report(FindingKind::no_master, false, "no node is master yet, and this one is still starting",
                     "it waits for vrrp_startup_delay, its first checks or its link; the other nodes cannot be seen "
                     "from this host");
+    if (instance_.reported && !instance_.reported->group_follows_on.empty()) return report_silent_member();
     auto text = "no node is master: no advert reaches " + link_name();
     if (!instance_.probes.empty()) text += ", and nobody answers for " + instance_.probes.front().address.to_string();
     report(FindingKind::no_master, seen_.daemon_runs, std::move(text),
            "why the other nodes do not take over cannot be seen from this host: run keepalivedctl doctor on each");
+  }
+
+  /// An instance without VIPs is only a second path for adverts, so its silence is no outage.
+  void report_silent_member() {
+    report(FindingKind::no_master, !plan_.vip_use.without_vip,
+           fmt::format(
+               "no advert reaches {}, and this node does not take over, because its sync group hears a master on {}",
+               link_name(), instance_.reported->group_follows_on),
+           fmt::format(
+               "repair the path from the master to {}: a VLAN, a switch port or a packet filter\n"
+               "if the fault is at the master, keepalivedctl maintenance on --force there moves the sync group here",
+               link_name()));
   }
 
   void check_subnets() {

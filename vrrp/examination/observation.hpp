@@ -50,6 +50,8 @@ struct ReportedState {
   std::vector<base::IpAddress> ignored{};
   /// A router that has sent the other form of the checksum. keepalived hardly advertises while it drops our adverts.
   std::optional<base::IpAddress> other_checksum{};
+  /// The interface on which another member of its sync group follows a master, or empty.
+  std::string group_follows_on{};
 
   bool operator==(const ReportedState &) const = default;
 };

@@ -81,7 +81,9 @@ std::string_view help_for(ProblemKind kind) {
     case ProblemKind::script_unusable: return "correct the cause, and run keepalivedctl reload";
     case ProblemKind::no_master:
       return "if no node is the primary, promote one; otherwise run keepalivedctl doctor on the primary";
-    case ProblemKind::link_down: return "with dont_track_primary that is no fault, so a peer that runs is master too";
+    case ProblemKind::link_down:
+      return "with dont_track_primary that is no fault, so a peer that runs is master too, unless its sync group hears "
+             "this node on another link";
     case ProblemKind::role_check_unknown: return "correct the option, and restart keepalived";
     case ProblemKind::state_unreadable:
       return "give the file to the daemon's user or remove it, and restart keepalived";

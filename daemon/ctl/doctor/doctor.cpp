@@ -94,18 +94,21 @@ base::Expected<void, std::string> examine_host(const parser::Config &config, Evi
   return {};
 }
 
-vrrp::ReportedState reported_state(const vrrp::InstanceStatus &status, double now) {
+vrrp::ReportedState reported_state(const vrrp::InstanceStatus &status, const daemon::StatusPage &page) {
   vrrp::ReportedState reported{status.state,
                                (status.state == vrrp::State::backup && status.master) || status.is_sound_standby()};
   reported.is_starting = status.state == vrrp::State::init || (status.waits && status.state == vrrp::State::backup);
   for (const auto &router : status.heard) {
     if (router.other_checksum) reported.other_checksum = router.address;
-    if (!router.rejected || !router.is_current(now)) continue;
+    if (!router.rejected || !router.is_current(page.time)) continue;
     if (router.is_foreign())
       reported.ignored.push_back(router.address);
     else
       reported.rejected.emplace_back(router.address, *router.rejected);
   }
+  if (!status.group || reported.follows_master || status.state != vrrp::State::backup) return reported;
+  for (const auto &other : page.instances)
+    if (other.group == status.group && other.master) reported.group_follows_on = other.interface.text();
   return reported;
 }
 
@@ -116,7 +119,7 @@ void add_states(const DaemonView &before, Evidence &evidence) {
     const auto *status = status_of(evidence.daemon, instance.plan);
     if (status == nullptr) continue;
     instance.changed = instance.changed || (earlier != nullptr && earlier->is_master() != status->is_master());
-    instance.reported = reported_state(*status, evidence.daemon.page->time);
+    instance.reported = reported_state(*status, *evidence.daemon.page);
   }
   // An instance without an interface has no VRRP socket.
   if (evidence.daemon.page) evidence.seen.daemon_runs = true;
