@@ -251,7 +251,8 @@ class RouterCheck {
       refused = fmt::format("they go to the multicast group {}", destination.to_string());
     if (refused.empty()) return false;
     // The daemon reports the adverts that reach its socket by itself.
-    const bool is_unheard = is_other_group || router_.protocol != advert_protocol(plan_);
+    const bool is_unheard =
+        is_other_group || (plan_.unicast() && destination.is_multicast()) || router_.protocol != advert_protocol(plan_);
     auto finding = refusal_finding(router_.arrival.source, refused);
     if (is_unheard && shared_vip(plan_, router_)) finding.split_brain = "its adverts are refused: " + refused;
     result_.add(std::move(finding));
