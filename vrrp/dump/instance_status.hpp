@@ -262,6 +262,8 @@ struct InstanceStatus {
   /// Why a backup does not preempt a master with a lower priority, if a tracker of its own or of its group is the
   /// cause.
   base::Omittable<Doubt> defers_preemption{};
+  /// True if the instance comes from a handover, at which `heard` and the counters have begun anew.
+  base::Omittable<bool> handed_over{};
 
   /// Only for SNMP: why the instance last became master, and why it last dropped a packet.
   std::optional<Why> mastered_by{};
@@ -288,6 +290,7 @@ BOOST_DESCRIBE_STRUCT(InstanceStatus, (),
                        group, faults, held, tracked, counters, source, peers, heard, refused, waits, second_master,
                        second_master_at, near_failover_at, statistics, garp_delay, maintenance, dropped_trackers,
                        findings, nopreempt, preempt_delay, vip_traffic, without_vip, stray_vip, second_master_address,
-                       flapping, heard_master, stray_interface, standby, second_primary, defers_preemption))
+                       flapping, heard_master, stray_interface, standby, second_primary, defers_preemption,
+                       handed_over))
 
 }  // namespace sempervivum::vrrp

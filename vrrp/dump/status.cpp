@@ -149,6 +149,7 @@ void add_peer_status(InstanceStatus &status, const Instance &instance, const net
   if (status.state == State::fault || status.standby) status.heard_master = heard_master(instance, now);
   // The router keeps its record of a silent master while it waits for its sync group.
   if (router.wants_master()) status.master = heard_master(instance, now);
+  if (instance.is_handed_over()) status.handed_over = true;
   if (status.standby && instance.awaits_first_advert(now)) status.waits = true;
   if (const auto due = router.deadline(Timer::master_down);
       due && status.state == State::backup && !router.awaits_link())

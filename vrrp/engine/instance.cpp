@@ -54,6 +54,7 @@ void Instance::set_initial_health(const Health &health, base::Instant now) {
 // For a member of a sync group, the group applies the health afterwards.
 void Instance::resume(const HandoverState::Instance &before, const Health &health, base::Instant now) {
   if (!health.faults.empty()) report_faults(health.faults);
+  is_handed_over_ = true;
   port_.resume(before.sequence, before.members);
   InstanceDriver::resume(before.memory, health, now);
   if (before.entered.count() != 0 && router().state() == before.memory.state)

@@ -122,6 +122,8 @@ class Instance final : public InstanceDriver,
   double last_transition() const { return last_transition_ ? last_transition_->time_of_day() : 0; }
   /// Returns the other routers with its VRID, including those whose adverts are rejected.
   const HeardRouters &heard() const { return port_.heard(); }
+  /// Returns whether it continues the work of a previous process.
+  bool is_handed_over() const { return is_handed_over_; }
   /// Returns whether it is in FAULT only because role checks, its own or its sync group's, deny the role.
   bool is_faulted_by_role(const ScriptMonitor &scripts) const;
   /// Returns whether it is master with a passing role check that has a weight, so that a standby would take over.
@@ -227,6 +229,7 @@ class Instance final : public InstanceDriver,
   std::unique_ptr<SourceWatch> source_watch_;
   std::optional<base::Moment> last_transition_;
   base::Instant created_at_ = base::Clock::now();
+  bool is_handed_over_ = false;
   /// Whether accept_local is to be set on its VMAC interface.
   bool accept_local_ = true;
   bool is_accept_local_unwritten_ = false;

@@ -20,6 +20,8 @@ std::optional<DoctorNote> unheard_peer_hint(const vrrp::ExaminedInstance &instan
       !status->heard.empty() || status->statistics.advert_rcvd > 0 ||
       std::ranges::any_of(evidence.seen.routers, [&](const auto &one) { return vrrp::has_same_vrid(instance, one); }))
     return std::nullopt;
+  // The process before a handover may have heard a peer.
+  if (status->handed_over) return std::nullopt;
   const auto dropped =
       plan.unicast() ? fmt::format("IP protocol {}", vrrp::advert_protocol(plan))
                      : "multicast, as clouds do: use unicast_peer; " + parser::caution_text(parser::advert_caution);
