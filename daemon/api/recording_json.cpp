@@ -215,6 +215,7 @@ void describe_input(auto &fields, input::SetMayBecomeMaster &input) { fields("ye
 void describe_input(auto &fields, input::RestoreHold &input) { fields("yes", input.awaits_other); }
 void describe_input(auto &fields, input::Expire &input) { fields("timer", input.timer); }
 void describe_input(auto &fields, input::BeginSwitchover &input) { fields("room", input.switchover); }
+void describe_input(auto &fields, input::JoinSwitchover &input) { fields("advert", input.successor); }
 void describe_input(auto &fields, input::RefuseSuccessor &input) { fields("delay", input.delay); }
 void describe_input(auto &fields, input::TakeBack &input) { fields("advert", input.successor); }
 void describe_input(auto &fields, input::Reconfigure &input) { fields.config("config", input.config); }

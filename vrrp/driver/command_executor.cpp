@@ -128,6 +128,24 @@ std::string describe_rejection(const Refusal &refusal, const Router &router, Ope
                      refusal.missing_vip ? "" : ". A healthy peer can have this priority too");
 }
 
+/// Returns the last advert after `since` of the instance, or else of another member of its sync group.
+std::optional<HeardAdvert> advert_since(InstanceDriver &instance, Instant since) {
+  if (instance.last_advert_at() > since) return instance.last_advert();
+  for (const auto *member : group_members_of(instance))
+    if (member->last_advert_at() > since) return member->last_advert();
+  return std::nullopt;
+}
+
+/// `partial` is the advert of a router that has taken over some members of the sync group.
+std::string describe_no_successor(const std::optional<HeardAdvert> &partial, double after) {
+  if (!partial)
+    return fmt::format("nobody took over within {:.1f} s: this node is still master and has kept the VIPs", after);
+  return fmt::format(
+      "{} was heard for only a part of the sync group within {:.1f} s: the VIPs have moved and returned, and this node "
+      "is master again",
+      partial->sender.to_string(), after);
+}
+
 std::string describe_hold(const Router &router) {
   return describe_non_master(router, "already") +
          "; this node is now held as backup until 'keepalivedctl failover --back'. To move the VIPs, run failover on "
@@ -306,20 +324,19 @@ Outcome CommandExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDr
   if (kind == OperatorCommand::Kind::failover && !waiting.rejected && !is_forced_by_another)
     check_successor(pending, instance, now);
   if (waiting.rejected) return {name, false, describe_rejection(*waiting.rejected, router, kind)};
+  const auto successor = advert_since(instance, *waiting.begun);
   if (router.state() == State::master)
-    return {
-        .instance = name,
-        .done = false,
-        .text = fmt::format("nobody took over within {:.1f} s: this node is still master and has kept the VIPs", after),
-        .no_successor = true};
+    return {.instance = name,
+            .done = false,
+            .text = describe_no_successor(instance.group() != nullptr ? successor : std::nullopt, after),
+            .no_successor = true};
   if (kind == OperatorCommand::Kind::maintenance) record_maintenance(pending, name, now);
   if (!waiting.was_master && kind == OperatorCommand::Kind::maintenance) return {name, true, "now in maintenance"};
   if (!waiting.was_master) {
     instance.on_held();
     return {name, true, describe_hold(router)};
   }
-  const auto &successor = instance.last_advert();
-  if (!successor || instance.last_advert_at() <= *waiting.begun)
+  if (!successor)
     return {name, true, "nobody has taken over: the VIPs are released, and no node is known to have them"};
   return {.instance = name,
           .done = true,

@@ -41,6 +41,7 @@ struct PassToGroup {
   void operator()(const input::JoinMaster &) const {}
   void operator()(const input::JoinBackup &) const {}
   void operator()(const input::JoinAnnouncement &) const {}
+  void operator()(const input::JoinSwitchover &) const {}
   void operator()(const input::Preempt &) const {}
 
   // These inputs are applied directly to a member's Router.

@@ -84,7 +84,10 @@ std::optional<Instant> InstanceDriver::reset_time() const {
 }
 
 MemberHealth InstanceDriver::member_health() const {
-  return {.ready = health_.ready, .faulted = !health_.faults.empty(), .defers_preemption = health_.doubt.has_value()};
+  return {.ready = health_.ready,
+          .faulted = !health_.faults.empty(),
+          .defers_preemption = health_.doubt.has_value(),
+          .follows_group = !health_.has_link || plan_.vip_use.without_vip.has_value()};
 }
 
 void InstanceDriver::set_initial_health(const Health &health, Instant now) {
@@ -118,6 +121,8 @@ void InstanceDriver::reconfigure(InstancePlan plan, Instant now) {
   plan_ = std::move(plan);
   on_new_plan();
   apply(input::Reconfigure{router_config(plan_)}, now);
+  // The sync group must learn whether the instance has VIPs now.
+  if (group_ != nullptr) apply(fault_input(), now);
 }
 
 void InstanceDriver::on_advert(const HeardAdvert &advert, Instant now, base::Duration queued_for,
@@ -178,7 +183,8 @@ void InstanceDriver::take_back(Instant now) {
   const auto wins = [](const InstanceDriver *member) {
     const auto &router = member->router_;
     const auto &master = member->last_advert_;
-    return router.state() == State::backup && master && router.would_unseat(*master, router.priority());
+    return router.state() == State::backup &&
+           (member->member_health().follows_group || (master && router.would_unseat(*master, router.priority())));
   };
   if (refusal_ && std::ranges::all_of(group_members_of(*this), wins)) apply(input::TakeBack{refusal_->successor}, now);
 }

@@ -108,6 +108,8 @@ struct Health {
   bool ready = true;
   /// The interface is up, and no tracker of any weight fails or is unknown.
   bool sound = true;
+  /// The instance's own interface is up. With dont_track_primary that is not implied by the absence of faults.
+  bool has_link = true;
   /// The weights of the trackers without a result.
   WeightRange pending{};
   /// The first reason not to preempt. No tracker is one for an owner, because it has its addresses as backup too.

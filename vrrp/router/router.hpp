@@ -151,6 +151,8 @@ class Router {
   /// Once another router is master, this one is a held backup, or in fault with `for_fault`. If none takes over, it
   /// stays master unless the switchover is forced.
   void apply(const input::BeginSwitchover &input, base::Instant now, Effects &effects);
+  /// Ends the switchover with the sync group, without a successor of its own. Ignored outside a switchover.
+  void apply(const input::JoinSwitchover &input, base::Instant now, Effects &effects);
   /// Returns whether a switchover is under way: the master has resigned, and keeps its VIPs until a successor
   /// advertises.
   bool in_switchover() const { return vars_.phase == MasterPhase::switching_over; }

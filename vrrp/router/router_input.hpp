@@ -108,6 +108,11 @@ struct BeginSwitchover {
   static constexpr std::string_view name = "make room";
   Switchover switchover{};
 };
+struct JoinSwitchover {
+  static constexpr std::string_view name = "join switchover";
+  /// The successor that another member has heard. Its interval is not used.
+  HeardAdvert successor{};
+};
 struct RefuseSuccessor {
   static constexpr std::string_view name = "refuse successor";
   /// The switchover ends no earlier than after this time.
@@ -153,9 +158,9 @@ using RouterInput =
     std::variant<input::Start, input::SetReady, input::SetFault, input::SetPriority, input::DeferPreemption,
                  input::SetOwnAddress, input::SetLinkPasses, input::Yield, input::Advert, input::Expire,
                  input::LoseMaster, input::ConfirmScripts, input::Reclaim, input::SetMayBecomeMaster, input::JoinMaster,
-                 input::JoinBackup, input::JoinAnnouncement, input::BeginSwitchover, input::RefuseSuccessor,
-                 input::TakeBack, input::RestoreHold, input::ReleaseHold, input::Preempt, input::Reconfigure,
-                 input::Stop, input::StopGracefully>;
+                 input::JoinBackup, input::JoinAnnouncement, input::BeginSwitchover, input::JoinSwitchover,
+                 input::RefuseSuccessor, input::TakeBack, input::RestoreHold, input::ReleaseHold, input::Preempt,
+                 input::Reconfigure, input::Stop, input::StopGracefully>;
 
 /// Returns the name that reports store, such as "advert" or "master lost".
 std::string_view input_name(const RouterInput &input);

@@ -63,6 +63,13 @@ void Router::switch_to_sender(Step &step) {
   finish_switchover(step, Why::switched_over);
 }
 
+void Router::apply(const input::JoinSwitchover &input, Instant now, Effects &effects) {
+  if (!in_switchover()) return;
+  report(input, now);
+  Step step{.now = now, .effects = effects, .advert = &input.successor};
+  finish_switchover(step, Why::switched_over);
+}
+
 bool Router::may_refuse_successor(Instant now) const {
   return in_switchover() && !vars_.switchover.forced && !vars_.refused_until && now > vars_.resigned_at;
 }

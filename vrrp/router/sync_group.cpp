@@ -148,7 +148,21 @@ void SyncGroup::continue_switchover(std::size_t mark, Instant now, GroupEffects 
       pass(member, input::SetFault{health().faulted}, now, effects);
       pass(member, input::JoinMaster{}, now, effects);
     }
+  end_switchover_of_followers(mark, now, effects);
   if (!in_switchover()) notify_if_changed(state_, mark, effects);
+}
+
+/// Acts if a member has just found its successor, and no member needs one any more.
+void SyncGroup::end_switchover_of_followers(std::size_t mark, Instant now, GroupEffects &effects) {
+  const auto needs_successor = [](const Member &one) {
+    return one.router->in_switchover() && !one.health.follows_group;
+  };
+  if (std::ranges::any_of(members_, needs_successor)) return;
+  for (auto at = mark; at < effects.size(); ++at) {
+    const auto *decision = std::get_if<Explain>(&effects[at].effect);
+    if (decision != nullptr && decision->why == Why::switched_over && decision->sender)
+      return pass_to_all(input::JoinSwitchover{{*decision->sender, decision->their_priority, {}}}, now, effects);
+  }
 }
 
 void SyncGroup::refuse_successor(const input::RefuseSuccessor &input, Instant now, GroupEffects &effects) {
@@ -168,8 +182,15 @@ void SyncGroup::fail_back(Instant now, GroupEffects &effects) {
   const auto before = state_;
   const auto mark = effects.size();
   pass_to_all(input::ReleaseHold{}, now, effects);
-  if (std::ranges::all_of(members_, [](const Member &member) { return member.router->outranks_master(); }))
+  const auto outranks = [](const Member &member) { return member.router->outranks_master(); };
+  const auto agrees = [&](const Member &member) {
+    return outranks(member) ||
+           (member.health.follows_group && (!member.router->master() || member.router->wants_master()));
+  };
+  if (std::ranges::any_of(members_, outranks) && std::ranges::all_of(members_, agrees)) {
     pass_to_all(input::Preempt{}, now, effects);
+    pass_to_all(input::JoinMaster{}, now, effects);
+  }
   notify_if_changed(before, mark, effects);
 }
 
@@ -264,7 +285,9 @@ bool SyncGroup::is_split() const {
 bool SyncGroup::all_want(std::optional<std::size_t> but) const {
   for (std::size_t member = 0; member < members_.size(); ++member) {
     const auto &one = members_[member];
-    if (member != but && !one.router->wants_master() && !is_master(one)) return false;
+    // After a forced failover, a member without a link would wait for another master for ever.
+    const bool is_ready = one.router->wants_master() || (one.health.follows_group && one.router->awaits_other());
+    if (member != but && !is_ready && !is_master(one)) return false;
   }
   return true;
 }

@@ -14,8 +14,8 @@
 ///
 /// In a graceful stop the members are independent: each keeps its VIPs until its own successor advertises (router.hpp).
 ///
-/// A switchover also proceeds member by member, but if one member finds no successor, all become master again. The hold
-/// applies to the whole group.
+/// A switchover also proceeds member by member, but if one member finds no successor, all become master again. A member
+/// without a link or without VIPs needs no successor, and leaves with the others. The hold applies to the whole group.
 ///
 /// The group is notified after its members, except for backup or fault at the start. It is not notified when it yields
 /// to backup, because it normally returns to master.
@@ -48,6 +48,8 @@ struct MemberHealth {
   bool ready = true;
   bool faulted = false;
   bool defers_preemption = false;
+  /// Its link is down, or it has no VIPs. A manual failover or failback does not depend on what it hears.
+  bool follows_group = false;
 
   /// A tracker without a result moves no VIP, in an instance or a group. It causes no fault, and it lets none end,
   /// because it may replace the tracker that failed.
@@ -119,6 +121,7 @@ class SyncGroup {
   void reunite_as_backups(base::Instant now, GroupEffects &effects);
   void apply_health(std::size_t cause, base::Instant now, GroupEffects &effects);
   void continue_switchover(std::size_t mark, base::Instant now, GroupEffects &effects);
+  void end_switchover_of_followers(std::size_t mark, base::Instant now, GroupEffects &effects);
   void end_faulty(std::size_t member, base::Instant now, GroupEffects &effects);
   void set_all_may_become_master(bool open);
   void open_for_owners();

@@ -61,15 +61,21 @@ std::vector<RouterInput> all_inputs() {
       input::Reclaim{},
       input::RefuseSuccessor{250ms},
       input::TakeBack{advert},
+      input::DeferPreemption{true},
+      input::DeferPreemption{false},
+      input::JoinSwitchover{advert},
   };
 }
 
 RecordedRun run_with_all_inputs() {
   RecordedRun run{.name = "VI_1", .before = {}, .inputs = {}};
   base::Instant now{1h};
-  for (const auto &input : all_inputs()) run.inputs.push_back({input, now += 1s});
-  run.inputs.back().adverts = 3;
-  run.inputs.back().last_advert = now - 500ms;
+  for (const auto &input : all_inputs()) {
+    auto &recorded = run.inputs.emplace_back(RecordedInput{input, now += 1s});
+    if (!std::holds_alternative<input::TakeBack>(input)) continue;
+    recorded.adverts = 3;
+    recorded.last_advert = now - 500ms;
+  }
   return run;
 }
 
