@@ -190,6 +190,8 @@ ClusterPlan excerpt(std::span<const PlanIndex> nodes, const std::vector<VirtualR
 ClusterPlan part_of(const UndividedCluster &whole, std::span<const PlanIndex> nodes,
                     const std::vector<VirtualRouter> &routers) {
   auto plan = excerpt(nodes, routers);
+  // The first virtual router is the one that is shown.
+  std::ranges::stable_partition(plan.routers, [&plan](const VirtualRouter &one) { return plan.has_vips(one); });
   for (const auto &router : plan.routers) assign_sources(plan, router);
   for (std::size_t node = 0; node < nodes.size(); ++node) {
     plan.nodes[node].name = whole.names[node];
@@ -216,6 +218,10 @@ std::vector<ClusterPlan> divide(const UndividedCluster &whole) {
 }
 
 }  // namespace
+
+bool ClusterPlan::has_vips(const VirtualRouter &router) const {
+  return std::ranges::any_of(router, [this](const InstanceRef &ref) { return !instance(ref).vip_use.without_vip; });
+}
 
 std::vector<ClusterPlan> cluster_plans(std::span<const parser::NodeFile> files) {
   if (files.size() == 1) return divide(single_node_cluster(files.front()));

@@ -63,6 +63,8 @@ struct ClusterPlan {
   /// The instances that accept the adverts, by sending node and instance.
   std::vector<std::vector<std::vector<InstanceRef>>> receivers;
 
+  /// Returns whether the virtual router has a VIP on any node.
+  bool has_vips(const VirtualRouter &router) const;
   const vrrp::InstancePlan &instance(const InstanceRef &ref) const {
     return nodes[ref.node].plan.instances[ref.instance];
   }

@@ -333,6 +333,8 @@ Forecast forecast_scenario(const ClusterPlan &plan, const Scenario &scenario) {
   bool first = true;
   const auto add_run = [&](const Timeline &timeline) {
     for (const auto &router : plan.routers) {
+      // Beside instances with VIPs, one without is only a second path for adverts, and serves no client.
+      if (!plan.has_vips(router) && plan.has_vips(plan.routers.front())) continue;
       const auto outcome = Observer{router, timeline, scenario.is_partition}.watch();
       add(forecast, outcome, std::exchange(first, false));
       const std::tuple length{outcome.outage, outcome.after.value_or(Duration{0})};

@@ -64,6 +64,8 @@ struct Behaviour {
   bool has_several_peers = false;
   /// The down and up delay of its interface.
   std::pair<base::Duration, base::Duration> link_delays{};
+  /// It has no VIPs, which matters only in a sync group.
+  bool follows_group = false;
 
   bool operator==(const Behaviour &) const = default;
 };
@@ -75,6 +77,7 @@ Behaviour behaviour_of(const vrrp::Plan &plan, const InstancePlan &instance) {
   boost::mp11::tuple_for_each(compared_members, keep);
   kept.router.vrid = {};
   if (instance.unicast()) kept.fault_without_peer = false;
+  behaviour.follows_group = !plan.groups.empty() && instance.vip_use.without_vip;
   behaviour.fast_failover = plan.fast_failover;
   behaviour.has_several_peers = plan.fast_failover && instance.peers.size() > 1;
   for (const auto &delay : plan.trackers.delays)
