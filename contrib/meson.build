@@ -75,8 +75,8 @@ foreach file : editable
 endforeach
 
 install_data('samples/both-at-work.conf', 'samples/database.conf', 'samples/home-dns.conf', 'samples/ipv6.conf',
-  'samples/load-balancer.conf', 'samples/notify.conf', 'samples/router.conf', 'samples/unicast.conf',
-  'samples/web-server.conf',
+  'samples/load-balancer.conf', 'samples/notify.conf', 'samples/router.conf', 'samples/second-path.conf',
+  'samples/unicast.conf', 'samples/web-server.conf',
   install_dir: datadir / 'doc/sempervivum/samples')
 
 # The MIB files, which let SNMP clients show names instead of numeric OIDs.

@@ -109,6 +109,7 @@ void check_weights(const Config &config, Diagnostics &diagnostics);
 /// it.
 void check_small_weights(const Config &config, const SettingLocator &locator, Diagnostics &diagnostics);
 void check_groups(const Config &config, Diagnostics &diagnostics);
+void check_second_paths(const Config &config, Diagnostics &diagnostics);
 void check_routes(const Config &config, Diagnostics &diagnostics);
 /// Shell syntax in commands, which are run without a shell.
 void check_commands(const Config &config, const Source &source, Diagnostics &diagnostics);

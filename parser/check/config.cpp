@@ -93,6 +93,7 @@ void check_config(const Config &config, const Source &source, const HostFacts *h
   check_scripts_that_ask_vips(config, diagnostics);
   check_weights(config, diagnostics);
   check_groups(config, diagnostics);
+  check_second_paths(config, diagnostics);
   check_routes(config, diagnostics);
   check_services(config, locator, diagnostics);
   check_probes(config, diagnostics);

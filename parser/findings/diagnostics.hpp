@@ -167,6 +167,8 @@ enum class FindingId : std::uint8_t {
   sync_group_member,
   sync_group_small,
   sync_group_owner,
+  second_path_tracked,
+  second_path_unchecked,
   // cross checks: virtual servers
   quorum_unreachable,
   hysteresis_too_large,

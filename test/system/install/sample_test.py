@@ -35,7 +35,7 @@ def prepared(node):
 def test_each_sample_configuration_is_valid_and_runs(lab, binaries, tmp_path, sample):
     balancer = Balancer(lab, binaries["ours"], tmp_path, {CTL: ctl_beside(binaries["ours"])})
     node = prepared(balancer.node)
-    lab.node("peer", addresses=("192.0.2.2/24",))
+    lab.node("peer", addresses=("192.0.2.2/24", "192.0.2.254/24"))
     for address in WEB_SERVERS:
         balancer.serve(address, b"HTTP/1.0 200 OK\r\n\r\n", 80)
     path = SAMPLES / sample

@@ -33,6 +33,9 @@ std::string service(std::string_view more, std::string_view real = "weight 1") {
   return "virtual_server 192.0.2.7 80 {\n lb_algo rr\n lb_kind NAT\n protocol TCP\n" + std::string{more} +
          "\n real_server 192.0.2.8 80 {\n" + std::string{real} + "\n }\n}\n";
 }
+const std::string second_path =
+    "vrrp_instance P {\n interface eth1\n virtual_router_id 52\n no_virtual_ipaddress\n}\n"
+    "vrrp_sync_group G {\n group {\n VI_1\n P\n }\n}\n";
 const std::string tracking = "track_script {\n s\n}\n";
 
 /// Examples by finding ID. Every kind of finding needs one.
@@ -196,6 +199,8 @@ const std::multimap<std::string_view, std::string> examples{
     {"sync-group-member", "vrrp_sync_group G {\n group {\n A\n B\n }\n}\n"},
     {"sync-group-owner",
      parse::instance("priority 255") + parse::instance("", "B") + "vrrp_sync_group G {\n group {\n VI_1\n B\n }\n}\n"},
+    {"second-path-tracked", parse::instance("") + second_path},
+    {"second-path-unchecked", parse::instance("") + second_path},
     {"sync-group-small", parse::instance("") + "vrrp_sync_group G {\n group {\n VI_1\n }\n}\n"},
     {"quorum-unreachable", service("quorum 2")},
     {"hysteresis-too-large", service("hysteresis 1")},
