@@ -12,6 +12,7 @@ from twin.host import Checkpoint, head
 from twin.outcome import Finding, Outcome
 from twin.rules import violations
 from twin.table import OURS, RULE, STATE, THEIRS, UNREPORTED, Explanation, state_text
+from twin.traffic import excess
 
 # The result of checking a file is compared regardless of which configuration runs.
 TEST = "-t ends with"
@@ -86,6 +87,8 @@ def evaluate(case: Case, ours: list[Checkpoint], theirs: list[Checkpoint], bare:
         now = different(here, there, called)
         # A dump repeats every other difference.
         now += [] if any(TEST not in text for _, text in now) else different_dumps(here, there)
+        if not states:
+            now += [(OURS, text) for text in excess(here.sent, [one.sent for one in theirs], here.configuration)]
         for whose, text in now:
             if (comparable or TEST in text) and not excuses.covers(whose, text, follows_from_state(text)):
                 report(whose, text)

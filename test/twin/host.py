@@ -29,6 +29,7 @@ from twin.real_servers import RealServers
 from twin.rival import GROUP4, GROUP6, Rival, open_port
 from twin.sandbox import in_peer_namespace, set_sysctl
 from twin.scripts import CALLS, RUN_DIRECTORY, SCRIPTS, sleepers
+from twin.traffic import Times, Traffic
 
 FILE, LOG, FIFO = (f"{RUN_DIRECTORY}/{name}" for name in ("keepalived.conf", "log", "fifo"))
 PARENT_PID, CHILD_PID, CHECKERS_PID = (f"{RUN_DIRECTORY}/{name}.pid" for name in ("parent", "vrrp", "checkers"))
@@ -60,7 +61,7 @@ class Checkpoint:
     instances' states as the daemon reports them. `called` are the scripts since the event, unordered, because
     keepalived runs them concurrently. `again` describes how a replay differed from the run. `refusal` is the log line
     of a refused reload, `crash` is keepalived's report of its first crash, and `dumps` are by path. `health` describes
-    a wrong verdict of keepalivedctl."""
+    a wrong verdict of keepalivedctl. `sent` are the host's packets since the event."""
 
     event: str
     lines: dict[str, list[str]]
@@ -76,6 +77,7 @@ class Checkpoint:
     again: str = ""
     dumps: dict[str, str] = dataclasses.field(default_factory=dict)
     health: str = ""
+    sent: Times = dataclasses.field(default_factory=dict)
 
 
 class Host:
@@ -100,6 +102,7 @@ class Host:
         self._touched = self._rested_at = time.monotonic()
         self._snapshot: dict[str, list[str]] = {}
         self._ports: dict[str, socket.socket] = {}
+        self._traffic = Traffic()
         self._netlink, self._monitor = rtnetlink.open_socket(), rtnetlink.open_monitor()
         self._poll = select.epoll()
         self._readers: dict[int, Callable[[], None]] = {}
@@ -145,6 +148,7 @@ class Host:
             self.ip(f"addr add 10.{number}.0.2/24 dev {port}", f"addr add fd00:{number}::2/64 dev {port} nodad",
                     f"link set {port} up")
             self._ports[port] = open_port(port)
+        self._traffic.watch(self._ports[port])
         self._read_with(self._ports[port].fileno(), lambda: self._on_frames(port))
         self.ip(*self.own_settings(name))
 
@@ -396,7 +400,7 @@ class Host:
     def _on_frames(self, port: str) -> None:
         try:
             while True:
-                frame = self._ports[port].recv(4096)
+                frame = self._traffic.receive(self._ports[port])
                 advert = decode(frame, time.monotonic(), port)
                 if isinstance(advert, Advert):
                     self._on_advert(advert, frame[6:12].hex(":"))
@@ -451,7 +455,8 @@ class Host:
         return Checkpoint(event, lines, {key: advert.source for key, (advert, _) in advertisers.items()},
                           who(one for one in self.rivals if one.master),
                           who(one for one in self.rivals if not (one.receives and one.is_heard)), self.configuration,
-                          self.pid is not None, states(lines["told"]), called, refusal, first_crash(read(LOG)))
+                          self.pid is not None, states(lines["told"]), called, refusal, first_crash(read(LOG)),
+                          sent=self._traffic.take())
 
     def add_rival(self, number: int, priority: int, receives: bool, is_heard: bool) -> None:
         """Another router for the instance of that number; one at a time for each."""
