@@ -69,6 +69,9 @@ std::string describe_failback(const Router &router) {
   if (router.state() == State::master) return "this node is master";
   if (router.state() != State::backup || !router.master())
     return describe_non_master(router, "still") + "; the hold has ended";
+  if (router.outranks_master())
+    return router.master()->sender.to_string() +
+           " stays master: another member of the sync group has no higher priority";
   return fmt::format("{} stays master: its priority {} is not below {}", router.master()->sender.to_string(),
                      router.master()->priority.value(), router.priority().value());
 }
@@ -336,7 +339,7 @@ Outcome CommandExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDr
     instance.on_held();
     return {name, true, describe_hold(router)};
   }
-  if (!successor)
+  if (!successor || (instance.last_advert_at() <= *waiting.begun && !instance.member_health().follows_group))
     return {name, true, "nobody has taken over: the VIPs are released, and no node is known to have them"};
   return {.instance = name,
           .done = true,

@@ -284,7 +284,7 @@ void InstanceDriver::end_hold(const HeardAdvert &master, Instant now) {
 bool InstanceDriver::may_stop_gracefully(StopPolicy policy) const {
   const bool allowed =
       policy == StopPolicy::always || (policy == StopPolicy::unless_notified && !plan_.notify.has_stop_script());
-  return allowed && router_.state() == State::master && health_.sound;
+  return allowed && router_.state() == State::master && health_.sound && health_.has_link;
 }
 
 void InstanceDriver::shut_down(StopPolicy policy, Instant now) {

@@ -113,7 +113,7 @@ Health evaluate(const Facts &facts) {
           .unclamped = total,
           .faults = collect(facts),
           .ready = std::ranges::none_of(facts.tracks, is_pending),
-          .sound = facts.interface.up && std::ranges::all_of(facts.tracks, is_sound),
+          .sound = (facts.interface.up || !facts.interface.tracked) && std::ranges::all_of(facts.tracks, is_sound),
           .has_link = facts.interface.up,
           .pending = pending_weights(facts),
           .doubt = first_doubt(facts)};

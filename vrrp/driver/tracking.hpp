@@ -106,9 +106,9 @@ struct Health {
   FaultSet faults;
   /// No weight-0 tracker is `unknown`.
   bool ready = true;
-  /// The interface is up, and no tracker of any weight fails or is unknown.
+  /// No tracker of any weight fails or is unknown, and the interface is up unless it has dont_track_primary.
   bool sound = true;
-  /// The instance's own interface is up. With dont_track_primary that is not implied by the absence of faults.
+  /// The instance's own interface is up.
   bool has_link = true;
   /// The weights of the trackers without a result.
   WeightRange pending{};

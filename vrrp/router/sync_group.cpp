@@ -184,8 +184,7 @@ void SyncGroup::fail_back(Instant now, GroupEffects &effects) {
   pass_to_all(input::ReleaseHold{}, now, effects);
   const auto outranks = [](const Member &member) { return member.router->outranks_master(); };
   const auto agrees = [&](const Member &member) {
-    return outranks(member) ||
-           (member.health.follows_group && (!member.router->master() || member.router->wants_master()));
+    return outranks(member) || !member.router->master() || member.router->wants_master();
   };
   if (std::ranges::any_of(members_, outranks) && std::ranges::all_of(members_, agrees)) {
     pass_to_all(input::Preempt{}, now, effects);
@@ -285,8 +284,8 @@ bool SyncGroup::is_split() const {
 bool SyncGroup::all_want(std::optional<std::size_t> but) const {
   for (std::size_t member = 0; member < members_.size(); ++member) {
     const auto &one = members_[member];
-    // After a forced failover, a member without a link would wait for another master for ever.
-    const bool is_ready = one.router->wants_master() || (one.health.follows_group && one.router->awaits_other());
+    // After a forced failover it is enough that `but` has heard another master, because a silent member never will.
+    const bool is_ready = one.router->wants_master() || (but && one.router->awaits_other());
     if (member != but && !is_ready && !is_master(one)) return false;
   }
   return true;

@@ -48,7 +48,7 @@ struct MemberHealth {
   bool ready = true;
   bool faulted = false;
   bool defers_preemption = false;
-  /// Its link is down, or it has no VIPs. A manual failover or failback does not depend on what it hears.
+  /// Its link is down, or it has no VIPs. A switchover does not depend on what it hears.
   bool follows_group = false;
 
   /// A tracker without a result moves no VIP, in an instance or a group. It causes no fault, and it lets none end,
@@ -93,8 +93,8 @@ class SyncGroup {
   /// Each member stops when its VIPs have another master, and the group stops with the last member.
   void stop_gracefully(const input::StopGracefully &input, base::Instant now, GroupEffects &effects);
   void begin_switchover(input::BeginSwitchover input, base::Instant now, GroupEffects &effects);
-  /// Ends the hold after a manual failover, and takes over at once if every member has a higher priority than its
-  /// master.
+  /// Ends the hold after a manual failover, and takes over at once if the members that hear a master all have a higher
+  /// priority than it.
   void fail_back(base::Instant now, GroupEffects &effects);
   /// Members that have already left for a fault become backup.
   void refuse_successor(const input::RefuseSuccessor &input, base::Instant now, GroupEffects &effects);

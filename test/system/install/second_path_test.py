@@ -87,6 +87,30 @@ def test_a_planned_move_works_while_the_second_path_is_down(lab, hosts, break_pa
     second.wait_lacks(VIP)
 
 
+def test_a_peer_whose_check_fails_is_refused_also_while_the_cable_is_out(lab, hosts):
+    first, second = hosts
+    pull_cable(first)
+    second.run("nft", "table ip loss { chain output { type filter hook output priority 0; meta l4proto icmp drop; }; }")
+    second.daemon.wait_logged("priority from 100 to 40", 20)
+    status, text = ctl(first, "failover")
+    assert status == 1 and "seem to fail" in text, text
+    first.wait_holds(VIP)
+
+
+@pytest.mark.parametrize("end", ("the master dies", "failback"))
+def test_a_forced_failover_with_a_silent_member_does_not_block_the_group(hosts, end):
+    first, second = hosts
+    drop_adverts_on(first, "eth0")
+    status, text = ctl(first, "failover", "--force")
+    assert status == 0 and "site: nobody has taken over" in text and "second_path: 198.51.100.2 is master now" in text, text
+    first.wait_lacks(VIP)
+    if end == "failback":
+        assert ctl(first, "failover", "--back")[1].count("this node is master") == 2
+    else:
+        second.daemon.kill()
+    first.wait_holds(VIP)
+
+
 def test_a_move_that_is_undone_for_a_member_with_vips_says_so(hosts):
     first, _ = hosts
     drop_adverts_on(first, "eth0")
