@@ -2,7 +2,8 @@
 ///
 /// The previous master may still have the VIPs at our first round. It then answers for them, with a VMAC even from our
 /// hardware address. The late rounds correct that, and also replace first rounds that the network has lost. No round
-/// is added, because switches limit the rate of ARP packets. A burst of fewer than three rounds is sent at once.
+/// is added, because switches limit the rate of ARP packets. A burst of fewer than three rounds is sent at once,
+/// except that one from a virtual MAC sends its last round late. Clients know that MAC already.
 ///
 /// Thread: the protocol thread only.
 #pragma once
@@ -33,7 +34,9 @@ class SpreadBurst {
   base::Instant began_ = base::Clock::now();
   Announcer::Burst first_rounds_;
   std::array<Announcer::Burst, late_round_delays.size()> late_rounds_;
+  std::size_t late_count_ = 0;
   std::size_t next_ = 0;
+  bool has_announced_ = false;
   event::Alarm alarm_;
 };
 

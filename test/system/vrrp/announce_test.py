@@ -198,6 +198,13 @@ def test_the_last_two_rounds_of_a_burst_come_later_and_none_is_added(node, repea
     assert [sum(begin <= stamp - stamps[0] < end for stamp in stamps) for begin, end in periods] == expected
 
 
+def test_the_only_garp_from_a_vmac_comes_when_the_previous_master_has_yielded(node):
+    node.start(config.pair(config.PROTOCOLS[0], 1, config.OWNER, "use_vmac", "garp_master_delay 0", "garp_master_repeat 1"))
+    node.lab.wait_adverts(2)
+    (garp,) = node.lab.capture.announcements(ADDRESS)
+    assert garp.stamp - node.lab.capture.adverts()[0].stamp > 0.019
+
+
 def test_a_vip_that_a_reload_adds_gets_the_second_burst(node):
     start(node, "garp_master_delay 1")
     node.lab.watch.until(lambda: len(node.lab.capture.announcements(ADDRESS)) == 10, 5, "both bursts of the takeover")
