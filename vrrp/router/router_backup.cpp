@@ -97,9 +97,10 @@ Duration Router::near_failover_margin() const {
 }
 
 /// Returns whether the loss of this advert would have caused a takeover. That is reported (Why::near_failover) as a
-/// sign of an unreliable network or master, unless Why::woke_late has already named our own stall.
+/// sign of an unreliable network or master, unless Why::woke_late has already named our own stall. The timer of
+/// a router that waits for its sync group has expired already, and only repeats.
 bool Router::nearly_took_over(Instant at) const {
-  if (vars_.resigned || vars_.listened) return false;
+  if (vars_.resigned || vars_.listened || vars_.wants_master) return false;
   const auto due = deadline(Timer::master_down);
   return due && *due - at < near_failover_margin();
 }

@@ -80,6 +80,8 @@ const std::vector<Row> backup_rows{
     {"the first whose turn has come waits for the others", pair, "start", "expire a master_down",
      "a awaiting_group BACKUP>BACKUP", "BACKUP BACKUP"},
     {"and reports that once", pair, "start; expire a master_down", "expire a master_down", "", "BACKUP BACKUP"},
+    {"the return of its master is no near failover", pair,
+     "start; hear a 10.0.0.8 102; expire a master_down; wait 3100", "hear a 10.0.0.8 102", "", "BACKUP BACKUP"},
     {"the last one makes all master, and the group is notified after them", pair, "start; expire a master_down",
      "expire b master_down",
      "b send 100; b +addresses; b master_silent BACKUP>MASTER; b notify master; a send 100; a +addresses; "
