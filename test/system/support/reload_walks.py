@@ -6,10 +6,11 @@ KEYS = ("0123456789abcdef0123456789abcdef", "fedcba9876543210fedcba9876543210")
 
 
 def vi(number, *lines, addresses=None, priority=100, name=None, vrid=None, interval=0.1):
-    """VI_1 has VRID 51 and address 10.9.0.101, and so on."""
+    """VI_1 has VRID 51 and address 10.9.0.101, and so on. It sends no second burst of GARPs, which would look like
+    the effect of a reload."""
     held = addresses if addresses is not None else (f"10.9.0.{100 + number}/24",)
-    return instance(f"priority {priority}", f"advert_int {interval}", *lines, block("virtual_ipaddress", *held),
-                    name=name or f"VI_{number}", vrid=vrid or 50 + number)
+    return instance(f"priority {priority}", f"advert_int {interval}", "garp_master_delay 0", *lines,
+                    block("virtual_ipaddress", *held), name=name or f"VI_{number}", vrid=vrid or 50 + number)
 
 
 def on_lan(number, *lines):
