@@ -30,7 +30,9 @@ void FlapDetector::on_decision(const Explain &decision, bool is_planned, base::I
   // An operator who moves the VIPs from here has probably made the peer resign too.
   if (decision.why == Why::switched_over)
     std::erase_if(failovers_, [](const Failover &one) { return one.cause == Cause::resignation; });
-  if (decision.from != decision.to) masters_best_ = base::Priority{0};
+  // A held member of a sync group may never hear the successor. Its failback does not replace a failed master.
+  const bool is_cut_off = is_planned && decision.why == Why::awaiting_group;
+  if (decision.from != decision.to || is_cut_off) masters_best_ = base::Priority{0};
   if (decision.to == State::master)
     masters_best_ = std::max(masters_best_, decision.own_priority);
   else if (decision.sender && (decision.why == Why::following || decision.from == State::master) &&

@@ -70,7 +70,10 @@ TEST_CASE("planned moves never make the VIPs flap on the node that makes them") 
       GENERATE(Round{{Why::preempted, master, 100, 90}, {Why::switched_over, backup, 100, 90, true}},
                Round{{Why::preempted, master, 100, 90}, {Why::switched_over, fault, 100, 90}, {Why::recovered, backup}},
                Round{{Why::master_silent, master}, {Why::faulted, fault, 100, 0, true}, {Why::recovered, backup}},
-               Round{{Why::master_left, master}, {Why::switched_over, backup, 100, 90, true}});
+               Round{{Why::master_left, master}, {Why::switched_over, backup, 100, 90, true}},
+               Round{{Why::master_silent, master},
+                     {Why::switched_over, backup, 100, 90, true},
+                     {Why::awaiting_group, backup, 100, 0, true}});
   Node node;
   node.repeat(20, round);
   CHECK(node.flapping() == 0);
