@@ -190,16 +190,14 @@ class Diagnoser {
            "why the other nodes do not take over cannot be seen from this host: run keepalivedctl doctor on each");
   }
 
-  /// An instance without VIPs is only a second path for adverts, so its silence is no outage.
+  /// An instance without VIPs is only a second path for adverts, so its silence is no outage. This host cannot tell at
+  /// which end the fault is, so it advises no move: that could take the VIP to a dead port.
   void report_silent_member() {
     report(FindingKind::no_master, !plan_.vip_use.without_vip,
            fmt::format(
                "no advert reaches {}, and this node does not take over, because its sync group hears a master on {}",
                link_name(), instance_.reported->group_follows_on),
-           fmt::format(
-               "repair the path from the master to {}: a VLAN, a switch port or a packet filter\n"
-               "if the fault is at the master, keepalivedctl maintenance on --force there moves the sync group here",
-               link_name()));
+           fmt::format("repair the path from the master to {}: a VLAN, a switch port or a packet filter", link_name()));
   }
 
   void check_subnets() {

@@ -38,6 +38,7 @@ def test_a_group_member_whose_master_has_fallen_silent_shows_none(lab, pair):
     lab.watch.poll(lambda: masters() == ["10.9.0.1", None], 10, "VI_2 has no master")
     status, names, report = doctor(b)
     assert (status, names) == (1, ["no-master"]) and "its sync group hears a master" in report["findings"][0]["text"]
+    assert "--force" not in json.dumps(report)
     assert [one["heard"] for one in report["instances"]] == [["10.9.0.1"], []]
     a.run("nft", "flush ruleset")
     wait_health(b, "ready to take over")
