@@ -210,7 +210,7 @@ def test_maintenance_refuses_a_successor_whose_check_fails(lab, node, successor)
     successor.daemon.wait_states(["BACKUP", "MASTER", "BACKUP"])
     lab.wait_adverts(5, node.name)
     taken_over = next(advert.stamp for advert in lab.capture.adverts() if advert.node == successor.name)
-    assert sum(one.stamp > taken_over for one in lab.capture.announcements(ADDRESS, node=node.name)) >= 5
+    lab.watch.until(lambda: len(lab.capture.announcements(ADDRESS, taken_over, node.name)) >= 5, 2, "a whole burst after the return")
     assert node.daemon.states() == ["BACKUP", "MASTER"] * 2 and ctl(node, "health")[0] == 0
     assert ctl(node, "maintenance", "on", "--force")[0] == 0
     successor.wait_holds(ADDRESS)

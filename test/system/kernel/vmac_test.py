@@ -112,10 +112,10 @@ def test_switches_learn_the_vmac_of_a_master_that_preempts_a_slow_one(lab, binar
         # So that it is preempted, and not taken for dead.
         lab.wait_adverts(1, "low")
         low.run("kill", "-STOP", process)
-        # Five at once and five a moment later.
-        lab.watch.until(lambda: len(lab.capture.announcements(node="high")) >= 10, 15, "the second announcements")
+        # Three come at once and the fourth after 20 ms. Only the fifth comes after the old master has woken.
+        lab.watch.until(lambda: len(lab.capture.announcements(node="high")) >= 4, 15, "the fourth announcement")
         low.run("kill", "-CONT", process)
-        awake = lab.capture.announcements(node="high")[9].stamp
+        awake = lab.capture.announcements(node="high")[3].stamp
         answers = lambda: [echo.stamp for echo in lab.capture.echoes(awake) if echo.reply and echo.node == "high"]
         lab.watch.until(answers, 10, "an answer of the new master")
     finally:

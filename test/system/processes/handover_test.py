@@ -38,6 +38,7 @@ def hand_over_many_times(lab, node, peer, count, slack):
     peer.start(whole(peer, 100, protocol=FAST))
     peer.daemon.wait_state("BACKUP")
     client = lab.node("client")
+    lab.watch.until(lambda: len(lab.capture.announcements()) >= 5, 5, "the first burst")
     node.addresses.changes.clear()
     lab.capture.clear()
     prober = EchoClient(client.namespace, ADDRESS)
@@ -57,8 +58,9 @@ def hand_over_many_times(lab, node, peer, count, slack):
     assert {advert.node for advert in adverts} == {node.name}
     assert {advert.priority for advert in adverts} == {200}
     assert not node.addresses.changes
-    # Exactly one more series follows five seconds after the takeover, from whichever process runs then.
-    assert len(lab.capture.announcements()) in (0, 5)
+    # Exactly one more burst follows five seconds after the takeover, from whichever process runs then. Its last two
+    # rounds come later, and end with that process or with the test.
+    assert len(lab.capture.announcements()) in (0, 3, 4, 5)
     assert peer.daemon.states() == ["BACKUP"]
     echoes = lab.capture.echoes()
     asked = {echo.sequence for echo in echoes[:-20] if not echo.reply}
