@@ -20,6 +20,8 @@ inline constexpr std::string_view maintenance_path = "/v1/maintenance";
 inline constexpr std::string_view server_path = "/v1/server";
 inline constexpr std::string_view reload_path = "/v1/reload";
 inline constexpr std::string_view dry_run_path = "/v1/reload/dry-run";
+/// The path at which doctor gets the running configuration, in an internal format.
+inline constexpr const char *running_source_path = "/internal/source";
 
 /// HTTP's Insufficient Storage: the command was executed but not saved, so a restart undoes it.
 inline constexpr unsigned status_not_saved = 507;

@@ -12,6 +12,8 @@ namespace sempervivum::daemon {
 inline constexpr std::string_view status_path = "/v1/status";
 /// The status server answers this path itself, because the reply may be a stream.
 inline constexpr std::string_view events_path = "/v1/events";
+/// The dump that SIGJSON writes, without the arguments of commands.
+inline constexpr std::string_view json_dump_path = "/keepalived.json";
 
 struct Route {
   /// A path that ends in '/' is followed by a name.

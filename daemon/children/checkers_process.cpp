@@ -216,7 +216,7 @@ void CheckersProcess::log_configuration() const {
   if (options_.dump_conf) log_dump(log_, dump_text());
 }
 
-void CheckersProcess::report(const std::string &, const ReportCallback &to) {
+void CheckersProcess::report(ReportKind, const ReportCallback &to) {
   reporter_.report(configuration_->config, engine_->status(), engine_->record_changes(), to);
 }
 

@@ -51,7 +51,7 @@ class CheckersProcess final : public Engine {
   std::string unsent_events() const override { return events_.unsent_lines(); }
   void add_problems(base::Problems &problems) const override;
   void dump(DumpKind kind) override;
-  void report(const std::string &what, const ReportCallback &to) override;
+  void report(ReportKind kind, const ReportCallback &to) override;
   void execute(const ControlCommand &command, const ReplyCallback &answer) override;
 
  private:

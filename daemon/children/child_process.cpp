@@ -169,7 +169,7 @@ void ChildProcess::on_message(ControlMessage message) {
   if (message.kind == ControlMessage::Kind::hand_over) return hand_over(std::move(message));
   if (message.kind == ControlMessage::Kind::decommission) return decommission();
   if (message.kind == ControlMessage::Kind::names) return update_names(message.text);
-  if (message.kind == ControlMessage::Kind::report_wanted) return report(message.text);
+  if (const auto request = decode_request(message)) return report(request->kind);
   if (message.kind == ControlMessage::Kind::command) return execute(message);
   if (message.kind == ControlMessage::Kind::ask) return channel_.send_latest({ControlMessage::Kind::alive});
   if (message.kind == ControlMessage::Kind::reload) return reload(std::move(message));
@@ -220,27 +220,23 @@ void ChildProcess::update_names(const std::string &text) {
 }
 
 // Even an empty report is sent, because it shows that this process does not hang.
-void ChildProcess::report(const std::string &what) {
-  if (what.empty()) {
+void ChildProcess::report(ReportKind kind) {
+  if (kind == ReportKind::status) {
     base::Problems problems;
     engine_.add_problems(problems);
     sort_by_kind(problems.list);
     if (const auto *scripts = engine_.notify_scripts()) scripts->add_problems(problems, base::Clock::now());
     runner_.unrunnable().add_problems(problems);
-    channel_.send_latest({.kind = ControlMessage::Kind::problems, .body = record::to_json(problems.list)});
+    send_report(channel_, {.kind = ReportKind::problems, .body = record::to_json(problems.list)});
   }
-  engine_.report(what, [reports = reports_, what](std::string json) {
-    reports->put({.kind = ControlMessage::Kind::report, .text = what, .body = std::move(json)});
-  });
+  engine_.report(
+      kind, [reports = reports_, kind](std::string json) { reports->put({.kind = kind, .body = std::move(json)}); });
 }
 
 void ChildProcess::wait_for_reports() {
   reports_ready_.when_readable([this] {
     wait_for_reports();
-    for (auto &report : reports_->take()) {
-      auto subject = report.text;
-      channel_.send_latest(std::move(report), std::move(subject));
-    }
+    for (auto &report : reports_->take()) send_report(channel_, std::move(report));
   });
 }
 

@@ -30,6 +30,7 @@
 #include "daemon/ipc/control_channel.hpp"
 #include "daemon/ipc/events.hpp"
 #include "daemon/ipc/handover.hpp"
+#include "daemon/ipc/report.hpp"
 #include "daemon/options/options.hpp"
 #include "daemon/scripts/script_runner.hpp"
 #include "event/message_queue.hpp"
@@ -102,12 +103,8 @@ class Engine {
   virtual event::NotifyScripts *notify_scripts() { return nullptr; }
   /// Returns the events that the parent has not got (EventSender::unsent_lines()).
   virtual std::string unsent_events() const { return {}; }
-  /// Reports the status if `what` is empty, and otherwise the dump of that name. The event loop only copies data;
-  /// another thread does the rest.
-  virtual void report(const std::string &what, const ReportCallback &to) {
-    std::ignore = what;
-    to({});
-  }
+  /// Makes the report of this kind. The event loop only copies data; another thread does the rest.
+  virtual void report(ReportKind, const ReportCallback &to) { to({}); }
   /// Adds what the process has failed to do on the host, for `health`.
   virtual void add_problems(base::Problems &) const {}
   /// Executes a command from the control socket (ipc/command.hpp).
@@ -142,7 +139,7 @@ class ChildProcess {
   void reload(ControlMessage message);
   void reload(std::string snapshot, const DnsResults &names, std::function<void(const std::string &refusal)> done);
   void update_names(const std::string &text);
-  void report(const std::string &what);
+  void report(ReportKind kind);
   void wait_for_reports();
   void execute(const ControlMessage &message);
   void decommission();
@@ -175,8 +172,7 @@ class ChildProcess {
   std::optional<SessionPublisher> to_checkers_;
   std::optional<SessionSubscriber> from_bfd_;
   /// The finished reports. Their thread may outlive this object.
-  std::shared_ptr<event::MessageQueue<ControlMessage>> reports_ =
-      std::make_shared<event::MessageQueue<ControlMessage>>();
+  std::shared_ptr<event::MessageQueue<Report>> reports_ = std::make_shared<event::MessageQueue<Report>>();
   base::Descriptor reports_ready_{io_, reports_->descriptor()};
   std::unique_ptr<HandoverServer> handover_server_;
   /// The events of a stopping parent, for the successor.

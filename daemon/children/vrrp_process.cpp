@@ -16,7 +16,6 @@
 #include "daemon/api/override_files.hpp"
 #include "daemon/api/preview.hpp"
 #include "daemon/api/recording_json.hpp"
-#include "daemon/api/report_names.hpp"
 #include "daemon/api/script_trial.hpp"
 #include "daemon/children/link_json.hpp"
 #include "daemon/children/vrrp_commands.hpp"
@@ -287,8 +286,8 @@ void VrrpProcess::log_configuration() const {
   log_dump(log_, vrrp::data_dump(engine_->view(*indexed_config_), vrrp::DumpTarget::log));
 }
 
-void VrrpProcess::report(const std::string &what, const ReportCallback &to) {
-  if (what != record_name) return reporter_.report(what, to);
+void VrrpProcess::report(ReportKind kind, const ReportCallback &to) {
+  if (kind != ReportKind::recording) return reporter_.report(kind, to);
   const auto epoch = base::wall_epoch();
   const auto link_cache = std::make_shared<const netlink::LinkCache>(engine_->view(*indexed_config_).link_cache);
   reporter_.report_in_thread(

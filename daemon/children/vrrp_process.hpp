@@ -55,7 +55,7 @@ class VrrpProcess final : public Engine {
   std::string hand_over() override;
   event::NotifyScripts *notify_scripts() override { return engine_ ? &engine_->notify_scripts() : nullptr; }
   std::string unsent_events() const override { return events_.unsent_lines(); }
-  void report(const std::string &what, const ReportCallback &to) override;
+  void report(ReportKind kind, const ReportCallback &to) override;
   void add_problems(base::Problems &problems) const override;
   void stop_track_scripts() override { engine_->script_monitor().stop(); }
   void dump(DumpKind kind) override;

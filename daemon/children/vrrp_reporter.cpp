@@ -5,7 +5,6 @@
 #include <iterator>
 
 #include "daemon/api/record.hpp"
-#include "daemon/api/report_names.hpp"
 #include "vrrp/dump/pages.hpp"
 #include "vrrp/dump/status.hpp"
 
@@ -18,8 +17,8 @@ constexpr std::size_t dumped_at_once = 4;
 
 }  // namespace
 
-void VrrpReporter::report(const std::string &what, const ReportCallback &to) {
-  take_turns(std::make_shared<const Step>(what == json_dump_name ? dumping(to) : copying(to)));
+void VrrpReporter::report(ReportKind kind, const ReportCallback &to) {
+  take_turns(std::make_shared<const Step>(kind == ReportKind::json_dump ? dumping(to) : copying(to)));
 }
 
 void VrrpReporter::take_turns(const std::shared_ptr<const Step> &step) {

@@ -26,7 +26,7 @@ class VrrpReporter {
 
   VrrpReporter(boost::asio::io_context &io, View view) : io_{io}, view_{std::move(view)} {}
 
-  void report(const std::string &what, const ReportCallback &to);
+  void report(ReportKind kind, const ReportCallback &to);
   /// Calls `make` in the writer thread and passes its result to `to`.
   void report_in_thread(const std::function<std::string()> &make, const ReportCallback &to) {
     write([make, to] { to(make()); });

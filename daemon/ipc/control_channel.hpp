@@ -28,8 +28,8 @@
 /// The BFD process also sends each `session` straight to the children that track it. A child that starts asks for all
 /// of them with `report_wanted` (children/session_feed.hpp).
 ///
-/// The status process sends `report_wanted` to the parent, which forwards it to the children. Its text names a dump, or
-/// is empty for the status. The reply is `report`, with a body. A child's `problems` precede its status.
+/// The status process sends `report_wanted` to the parent, which forwards it to the children. The reply is `report`
+/// (ipc/report.hpp).
 ///
 /// In a handover the successor sends `reload` and `claim`. Its predecessor replies with `reloaded`, and with
 /// `handover_state`. `notify_scripts` precedes that if the claim asks for them (ipc/handover_scripts.hpp), and so
@@ -56,7 +56,7 @@
 namespace sempervivum::daemon {
 
 struct ControlMessage {
-  /// A predecessor of another release reads these numbers, so add new kinds at the end.
+  /// A predecessor of another release reads these numbers, so add new kinds at the end. The number 20 is unused.
   enum class Kind : std::uint8_t {
     started,
     reload,
@@ -79,8 +79,7 @@ struct ControlMessage {
     /// A piece of the body of the next message of another kind.
     body_part,
     reload_postponed,
-    problems,
-    decommission,
+    decommission = 21,
     dump,
     notify_scripts,
     awaits_script,

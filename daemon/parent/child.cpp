@@ -120,16 +120,16 @@ void Child::on_alive() {
   if (running()) process()->heartbeat.answered();
 }
 
-void Child::request_report(const std::string &what, base::Instant now) {
+void Child::request_report(ReportKind kind, base::Instant now) {
   if (!has_started()) return;
-  const auto [due, is_first] = process()->reports_due.try_emplace(what, now);
+  const auto [due, is_first] = process()->reports_due.try_emplace(kind, now);
   if (!is_first && now - due->second < request_repeat_interval) return;
   due->second = now;
-  channel()->send_latest({ControlMessage::Kind::report_wanted, what}, what);
+  send_request(*channel(), {kind});
 }
 
-void Child::on_report(const std::string &what) {
-  if (running()) process()->reports_due.erase(what);
+void Child::on_report(ReportKind kind) {
+  if (running()) process()->reports_due.erase(kind);
 }
 
 // A reload.

@@ -25,7 +25,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <string>
 #include <variant>
 
 #include "base/clock.hpp"
@@ -37,6 +36,7 @@
 #include "daemon/children/child_role.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/ipc/control_channel.hpp"
+#include "daemon/ipc/report.hpp"
 #include "daemon/options/child.hpp"
 #include "daemon/parent/child_supervision.hpp"
 
@@ -104,8 +104,8 @@ class Child {
   void check_heartbeat(base::Duration limit);
   void on_alive();
   /// Asks for a status report, unless a recent request for the same one is unanswered.
-  void request_report(const std::string &what, base::Instant now);
-  void on_report(const std::string &what);
+  void request_report(ReportKind kind, base::Instant now);
+  void on_report(ReportKind kind);
 
   // A reload.
 
@@ -167,7 +167,7 @@ class Child {
     std::unique_ptr<ControlChannel> channel{};
     Heartbeat heartbeat{};
     /// The status reports that have not arrived, with the time of their request.
-    std::map<std::string, base::Instant> reports_due{};
+    std::map<ReportKind, base::Instant> reports_due{};
   };
   struct HandedOver {
     /// The last messages are still on their way in both directions.

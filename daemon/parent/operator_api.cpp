@@ -6,11 +6,9 @@
 #include <filesystem>
 #include <utility>
 
-#include "base/text.hpp"
 #include "base/wall_time.hpp"
 #include "daemon/api/control_records.hpp"
 #include "daemon/api/page.hpp"
-#include "daemon/api/report_names.hpp"
 #include "daemon/api/script_trial.hpp"
 #include "daemon/config/file_check.hpp"
 #include "daemon/options/runtime_paths.hpp"
@@ -57,7 +55,7 @@ OperatorApi::OperatorApi(boost::asio::io_context &io, const Options &options, Op
       event_store_{io, log, event_file_path(options, configurations.running().config.process), events_},
       files_{io, options, [this] { send_own_status(); }},
       report_writer_{io, configurations, events_},
-      status_service_{io, log, [this](const std::string &what) { on_status_request(what); }},
+      status_service_{io, log, [this](const ReportRequest &request) { on_report_request(request); }},
       control_service_{io, log,
                        [this, reload = std::move(request_reload)](ReloadRule rule, ControlService::Reloaded done) {
                          waiting_for_next_.push_back(std::move(done));
@@ -128,10 +126,9 @@ void OperatorApi::on_message(Child &child, ControlMessage message) {
       events_.inherit(message.body);
       resends_events_ = true;
       return on_new_events();
-    case ControlMessage::Kind::report: return on_status(child, message.text, std::move(message.body));
-    case ControlMessage::Kind::problems:
-      return status_service_.pass_on(fmt::format("{}{}", problems_name, child.facts().pid_file),
-                                     std::move(message.body));
+    case ControlMessage::Kind::report:
+      if (auto report = decode_report(std::move(message))) on_report(child, std::move(*report));
+      return;
     case ControlMessage::Kind::ready: return on_ready();
     case ControlMessage::Kind::command_reply: return commands_.on_reply(message);
     case ControlMessage::Kind::overrides:
@@ -176,23 +173,30 @@ void OperatorApi::begin_preview(const HttpRequest &request, const vrrp::RunningR
 }
 
 /// The status process is untrusted, so its requests are validated and rate-limited.
-void OperatorApi::on_status_request(const std::string &what) {
-  if (what.starts_with(events_name)) return on_events_request(std::string_view{what}.substr(events_name.size()));
-  if (!what.empty() && what != json_dump_name) return;
+void OperatorApi::on_report_request(const ReportRequest &request) {
   const auto now = base::Clock::now();
-  if (now - status_requested_at_ < min_request_interval && what.empty()) return;
-  if (what.empty()) {
-    status_requested_at_ = now;
-    files_.update(configurations_.running());
+  switch (request.kind) {
+    case ReportKind::status:
+      if (now - status_requested_at_ < min_request_interval) return;
+      status_requested_at_ = now;
+      files_.update(configurations_.running());
+      for (auto &child : children_) child.request_report(request.kind, now);
+      return;
+    case ReportKind::json_dump: return children_[ChildKind::vrrp].request_report(request.kind, now);
+    case ReportKind::events:
+      if (events_.last() == 0) status_service_.pass_on({ReportKind::events});
+      return await_events(0);
+    case ReportKind::newer_events: return await_events(request.after);
+    default: return;
   }
-  for (auto &child : children_)
-    if (what.empty() || child.kind() == ChildKind::vrrp) child.request_report(what, now);
 }
 
-void OperatorApi::on_status(Child &child, const std::string &what, std::string report) {
-  child.on_report(what);
-  if (what == record_name) return report_writer_.finish(report);
-  status_service_.pass_on(what.empty() ? child.facts().pid_file : what, std::move(report));
+void OperatorApi::on_report(Child &child, Report report) {
+  if (!makes_report(child.kind(), report.kind)) return;
+  child.on_report(report.kind);
+  if (report.kind == ReportKind::recording) return report_writer_.finish(report.body);
+  report.from = child.kind();
+  status_service_.pass_on(std::move(report));
 }
 
 std::vector<Problem> OperatorApi::problems_with(const Child &child) const {
@@ -234,7 +238,7 @@ void OperatorApi::send_own_status() {
     report.processes.push_back({std::string{child.facts().pid_file}, child.pid(), child.has_started()});
     if (auto problems = problems_with(child); !problems.empty()) report.processes.back().problems = std::move(problems);
   }
-  status_service_.pass_on("parent", record::to_json(report));
+  status_service_.pass_on({.kind = ReportKind::parent_status, .body = record::to_json(report)});
 }
 
 ControlChannel *OperatorApi::command_channel(ChildKind kind) const {
@@ -255,7 +259,7 @@ void OperatorApi::try_script(const HttpRequest &request, const HttpServer::Respo
 void OperatorApi::execute(ChildKind kind, ControlCommand command, ReplyCallback answer) {
   commands_.submit(kind, command_channel(kind), std::move(command),
                    [this, answer = std::move(answer)](const CommandReply &reply) {
-                     status_service_.pass_on(outdated_name, {});
+                     status_service_.pass_on({ReportKind::outdated});
                      override_store_.when_written([answer, reply](bool written) {
                        auto result = reply;
                        if (!written && result.status == 200) result.status = status_not_saved;
@@ -279,7 +283,7 @@ void OperatorApi::on_reload_end(const ReloadResult &result, std::size_t skipped_
     files_.reset();
   }
   add_event(EventKind::reload, {}, result.taken ? "reloaded" : "refused: " + result.cause);
-  status_service_.pass_on(outdated_name, {});
+  status_service_.pass_on({ReportKind::outdated});
   for (const auto &done : std::exchange(waiting_, {})) done(result);
 }
 
@@ -307,10 +311,8 @@ void OperatorApi::pass_on_events(Child &child) {
   child.channel()->send({.kind = ControlMessage::Kind::event_history, .body = events_.lines_after(known)});
 }
 
-void OperatorApi::on_events_request(std::string_view after) {
-  awaited_after_ = base::leading_number<EventHistory::Id>(after);
-  // A status process that has just started needs an answer even if there are no events.
-  if (after.empty() && events_.last() == 0) status_service_.pass_on(events_name, {});
+void OperatorApi::await_events(EventHistory::Id after) {
+  awaited_after_ = after;
   send_new_events();
 }
 
@@ -320,7 +322,7 @@ void OperatorApi::send_new_events() {
   const auto known = std::exchange(resends_events_, false) ? 0 : *awaited_after_;
   if (events_.last() <= known) return;
   awaited_after_.reset();
-  status_service_.pass_on(events_name, events_.lines_after(known));
+  status_service_.pass_on({.kind = ReportKind::events, .body = events_.lines_after(known)});
 }
 
 }  // namespace sempervivum::daemon

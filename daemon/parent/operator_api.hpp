@@ -9,7 +9,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/lifeline.hpp"
@@ -18,6 +17,7 @@
 #include "daemon/api/unready_starts.hpp"
 #include "daemon/ipc/command.hpp"
 #include "daemon/ipc/events.hpp"
+#include "daemon/ipc/report.hpp"
 #include "daemon/ipc/side_process.hpp"
 #include "daemon/parent/children.hpp"
 #include "daemon/parent/control_service.hpp"
@@ -75,8 +75,8 @@ class OperatorApi {
     std::size_t skipped_errors = 0;
   };
 
-  void on_status_request(const std::string &what);
-  void on_status(Child &child, const std::string &what, std::string report);
+  void on_report_request(const ReportRequest &request);
+  void on_report(Child &child, Report report);
   std::vector<Problem> problems_with(const Child &child) const;
   void send_own_status();
   /// Returns null if the child cannot take a command.
@@ -86,8 +86,8 @@ class OperatorApi {
   void preview(const HttpRequest &request, const HttpServer::Respond &respond);
   void begin_preview(const HttpRequest &request, const vrrp::RunningResults &results,
                      const HttpServer::Respond &respond);
-  /// `after` is the id of the last event that the status process has. If it is empty, the answer is sent at once.
-  void on_events_request(std::string_view after);
+  /// `after` is the id of the last event that the status process has.
+  void await_events(EventHistory::Id after);
   void on_ready();
   void on_new_events();
   bool has_been_master() const;

@@ -9,7 +9,7 @@
 #include "base/host_name.hpp"
 #include "base/wall_time.hpp"
 #include "daemon/api/report_lines.hpp"
-#include "daemon/api/report_names.hpp"
+#include "daemon/ipc/report.hpp"
 #include "daemon/options/version.hpp"
 #include "parser/output/dump.hpp"
 
@@ -44,7 +44,7 @@ void ReportWriter::request(const Child &vrrp, HttpServer::Respond respond) {
   if (clients_.size() > 1) return;
   last_event_ = events_.last();
   if (!vrrp.has_started()) return finish({});
-  vrrp.channel()->send_latest({ControlMessage::Kind::report_wanted, record_name}, record_name);
+  send_request(*vrrp.channel(), {ReportKind::recording});
   lifeline_.call_after(timeout_, record_timeout, [this] {
     finish(record::to_json(ReportLine{LineKind::missing, "the vrrp process does not answer"}));
   });

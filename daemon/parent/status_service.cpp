@@ -99,7 +99,7 @@ void StatusService::on_message(const ControlMessage &message) {
   if (is_exec_denied_) return;
   has_sent_message_ = has_replied_ = true;
   failed_starts_ = 0;
-  if (message.kind == ControlMessage::Kind::report_wanted) wanted_(message.text);
+  if (const auto request = decode_request(message)) wanted_(*request);
 }
 
 /// The next connection starts a new status process.
@@ -127,11 +127,8 @@ void StatusService::on_failed_start(std::string_view cause) {
   lifeline_.call_after(timer_, restart_pause, [this] { wait(); });
 }
 
-// The status process may never read, so only the latest report of each name waits for it.
-void StatusService::pass_on(std::string_view name, std::string report) {
-  if (!server_) return;
-  server_->send_latest({.kind = ControlMessage::Kind::report, .text = std::string{name}, .body = std::move(report)},
-                       std::string{name});
+void StatusService::pass_on(Report report) {
+  if (server_) send_report(*server_, std::move(report));
 }
 
 }  // namespace sempervivum::daemon

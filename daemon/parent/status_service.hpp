@@ -16,7 +16,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <string>
 #include <string_view>
 
 #include "base/descriptor.hpp"
@@ -24,20 +23,21 @@
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "daemon/ipc/control_channel.hpp"
+#include "daemon/ipc/report.hpp"
 #include "daemon/parent/socket_opener.hpp"
 
 namespace sempervivum::daemon {
 
 class StatusService {
  public:
-  /// Requests the status if `what` is empty, and otherwise the dump of that name. The replies go to pass_on().
-  using Wanted = std::function<void(const std::string &what)>;
+  /// Receives a request of the status process, which may have any values. The replies go to pass_on().
+  using Wanted = std::function<void(const ReportRequest &request)>;
 
   StatusService(boost::asio::io_context &io, base::Log log, Wanted wanted);
 
   void open(const SocketSpec &spec) { opener_.open(spec); }
-  /// Sends the status of a process, or a dump, to the status process.
-  void pass_on(std::string_view name, std::string report);
+  /// Sends a report to the status process, if that runs.
+  void pass_on(Report report);
 
  private:
   void on_opened(base::UniqueFd listener);

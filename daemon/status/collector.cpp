@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "daemon/api/report_names.hpp"
 #include "daemon/options/child.hpp"
 
 namespace sempervivum::daemon {
@@ -26,7 +25,7 @@ Collector::Collector(boost::asio::io_context &io, base::UniqueFd parent, std::fu
     : limit_{io},
       dump_limit_{io},
       parent_{io, std::move(parent),
-              ControlChannel::Callbacks{[this](const ControlMessage &message) { on_message(message); },
+              ControlChannel::Callbacks{[this](ControlMessage message) { on_message(std::move(message)); },
                                         std::move(abandoned)}} {}
 
 void Collector::collect(Done done) {
@@ -61,29 +60,36 @@ void Collector::ask() {
   cpu_time_at_start_ = std::clock();
   requested_at_ = base::Clock::now();
   reports_.processes[parent_report];
-  ask_parent({});
+  ask_parent({ReportKind::status});
   limit(reply_timeout);
 }
 
-void Collector::on_message(const ControlMessage &message) {
+void Collector::on_message(ControlMessage message) {
   if (message.kind == ControlMessage::Kind::ask) return parent_.send_latest({ControlMessage::Kind::alive});
-  if (message.kind != ControlMessage::Kind::report) return;
-  if (message.text == outdated_name) {
-    outdated_ = true;
-    return dump_.reset();
+  if (const auto report = decode_report(std::move(message))) on_report(*report);
+}
+
+void Collector::on_report(const Report &report) {
+  const std::string child{traits(report.from).pid_file};
+  switch (report.kind) {
+    case ReportKind::status:
+      if (report.from == ChildKind::vrrp) read_part(report.body, reports_.instances);
+      if (report.from == ChildKind::checkers) read_part(report.body, reports_.services);
+      return on_answer(child);
+    case ReportKind::parent_status: read_part(report.body, reports_.parent); return on_answer(parent_report);
+    case ReportKind::problems: return read_part(report.body, reports_.problems[child]);
+    case ReportKind::json_dump: return finish_dump(report.body);
+    case ReportKind::events:
+      if (on_events_) on_events_(report.body);
+      return;
+    case ReportKind::outdated: outdated_ = true; return dump_.reset();
+    case ReportKind::recording:
+    case ReportKind::newer_events: return;
   }
-  const auto &text = message.body;
-  if (message.text == events_name) {
-    if (on_events_) on_events_(text);
-    return;
-  }
-  if (message.text == json_dump_name) return finish_dump(text);
-  if (message.text.starts_with(problems_name))
-    return read_part(text, reports_.problems[message.text.substr(problems_name.size())]);
-  if (message.text == parent_report) read_part(text, reports_.parent);
-  if (message.text == vrrp_child) read_part(text, reports_.instances);
-  if (message.text == checkers_child) read_part(text, reports_.services);
-  reports_.processes[message.text] = {base::Clock::now(), false};
+}
+
+void Collector::on_answer(const std::string &process) {
+  reports_.processes[process] = {base::Clock::now(), false};
   if (!asking_) return;
   if (is_complete(true)) return finish();
   if (is_complete(false)) limit(silent_process_timeout);
@@ -93,7 +99,7 @@ void Collector::collect_dump(DumpDone done) {
   if (dump_ && base::Clock::now() - dumped_ < dump_cache_time) return done(dump_);
   waiting_for_dump_.push_back(std::move(done));
   if (waiting_for_dump_.size() > 1) return;
-  ask_parent(json_dump_name);
+  ask_parent({ReportKind::json_dump});
   lifeline_.call_after(dump_limit_, reply_timeout, [this] { finish_dump(std::nullopt); });
 }
 

@@ -23,6 +23,7 @@
 #include "base/lifeline.hpp"
 #include "daemon/api/page.hpp"
 #include "daemon/ipc/control_channel.hpp"
+#include "daemon/ipc/report.hpp"
 
 namespace sempervivum::daemon {
 
@@ -65,14 +66,16 @@ class Collector {
   void collect_dump(DumpDone done);
 
   /// Sends a request to the parent. Events in the reply go to the callback of on_events().
-  void ask_parent(const std::string &what) { parent_.send_latest({ControlMessage::Kind::report_wanted, what}, what); }
+  void ask_parent(const ReportRequest &request) { send_request(parent_, request); }
   void on_events(std::function<void(std::string_view lines)> on_message) { on_events_ = std::move(on_message); }
 
  private:
   void ask();
   void ask_after_command();
   base::Duration pause() const;
-  void on_message(const ControlMessage &message);
+  void on_message(ControlMessage message);
+  void on_report(const Report &report);
+  void on_answer(const std::string &process);
   bool answered(const Liveness &process) const { return process.answered && *process.answered >= requested_at_; }
   /// Whether all processes have replied. If `all` is false, those that are marked silent are ignored.
   bool is_complete(bool all) const;

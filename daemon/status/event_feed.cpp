@@ -8,7 +8,6 @@
 #include "base/clock.hpp"
 #include "base/text.hpp"
 #include "daemon/api/event.hpp"
-#include "daemon/api/report_names.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -60,7 +59,7 @@ void EventFeed::answer(const HttpRequest &request, HttpServer::Respond respond) 
   if (known_) return respond_now(request, respond);
   if (waiting_.size() >= max_waiting) return respond({503, "keepalived does not answer\n"});
   waiting_.push_back([this, request, respond = std::move(respond)] { respond_now(request, respond); });
-  if (!std::exchange(asked_, true)) ask_(std::string{events_name});
+  if (!std::exchange(asked_, true)) ask_({ReportKind::events});
 }
 
 void EventFeed::respond_now(const HttpRequest &request, const HttpServer::Respond &respond) {
@@ -91,7 +90,7 @@ void EventFeed::take(std::string_view lines) {
   followers_.broadcast([this, sent](std::uint64_t known) { return after(std::max(known, sent)); });
   while (lines_.size() > max_count) lines_.erase(lines_.begin());
   known_ = true;
-  ask_(std::string{events_name} + std::to_string(last()));
+  ask_({ReportKind::newer_events, last()});
   for (const auto &respond : std::exchange(waiting_, {})) respond();
 }
 

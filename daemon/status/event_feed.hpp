@@ -21,6 +21,7 @@
 #include "base/descriptor.hpp"
 #include "base/fd.hpp"
 #include "daemon/api/http_server.hpp"
+#include "daemon/ipc/report.hpp"
 
 namespace sempervivum::daemon {
 
@@ -63,7 +64,7 @@ class Followers {
 class EventFeed {
  public:
   /// Sends a request to the parent. The reply is passed to take().
-  using Ask = std::function<void(const std::string &what)>;
+  using Ask = std::function<void(const ReportRequest &request)>;
 
   EventFeed(boost::asio::io_context &io, Ask ask) : ask_{std::move(ask)}, followers_{io} {}
 

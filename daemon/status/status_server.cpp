@@ -13,7 +13,6 @@
 #include "base/host_name.hpp"
 #include "base/text.hpp"
 #include "daemon/api/http_server.hpp"
-#include "daemon/api/report_names.hpp"
 #include "daemon/api/routes.hpp"
 #include "daemon/host/privileges.hpp"
 #include "daemon/options/exit_code.hpp"
@@ -40,7 +39,7 @@ class StatusServer {
       : io_{io},
         idle_timer_{io_},
         collector_{io_, std::move(parent), [this] { io_.stop(); }},
-        events_{io_, [this](const std::string &what) { collector_.ask_parent(what); }},
+        events_{io_, [this](const ReportRequest &request) { collector_.ask_parent(request); }},
         server_{io_, std::move(listener), HttpLimits{},
                 [this](const HttpRequest &request, HttpServer::Respond respond) {
                   handle_request(request, std::move(respond));
@@ -64,7 +63,7 @@ class StatusServer {
   void handle_request(const HttpRequest &request, HttpServer::Respond respond) {
     restart_idle_timer();
     if (request.method != "GET") return respond(method_not_allowed("GET, HEAD"));
-    if (request.target == std::string{"/"} + json_dump_name) return dump(std::move(respond));
+    if (request.target == json_dump_path) return dump(std::move(respond));
     if (request.target.substr(0, request.target.find('?')) == events_path)
       return events_.answer(request, std::move(respond));
     if (find_route(request.target) == nullptr) return respond(answer({}, request.target));

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/api/report_names.hpp"
+#include "daemon/api/control_records.hpp"
 #include "daemon/config/default_config.hpp"
 #include "daemon/config/file_check.hpp"
 #include "daemon/ctl/common/client.hpp"

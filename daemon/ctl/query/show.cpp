@@ -10,7 +10,6 @@
 #include "base/host_name.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/api/health.hpp"
-#include "daemon/api/report_names.hpp"
 #include "daemon/api/routes.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/query/actions.hpp"
@@ -82,7 +81,7 @@ std::string other_problems(const daemon::StatusPage &page) {
 
 int show(const Invocation &invocation) {
   if (invocation.format == Format::json_dump) {
-    const auto dump = fetch(invocation, fmt::format("/{}", daemon::json_dump_name), print_error);
+    const auto dump = fetch(invocation, std::string{daemon::json_dump_path}, print_error);
     if (dump) print(*dump);
     return dump ? exit_yes : exit_no_answer;
   }

@@ -19,6 +19,7 @@ unit_tests += {'daemon': {
     'ipc/events_test.cpp',
     'ipc/handover_scripts_test.cpp',
     'ipc/handover_snapshot_test.cpp',
+    'ipc/report_test.cpp',
     'ipc/side_process_test.cpp',
     'log/log_test.cpp',
     'notify/notify_fifo_test.cpp',

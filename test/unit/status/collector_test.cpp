@@ -3,7 +3,6 @@
 #include <boost/asio/io_context.hpp>
 
 #include "catch.hpp"
-#include "daemon/api/report_names.hpp"
 #include "namespace.hpp"
 
 namespace collector_test {
@@ -13,8 +12,8 @@ using namespace std::chrono_literals;
 using daemon::Collector;
 using daemon::ControlChannel;
 using daemon::ControlMessage;
+using daemon::ReportKind;
 using daemon::Reports;
-using Kind = ControlMessage::Kind;
 
 namespace {
 
@@ -31,19 +30,20 @@ struct Parent {
     REQUIRE(ends);
     channel.emplace(
         io, std::move(ends->first),
-        ControlChannel::Callbacks{[this](const ControlMessage &message) { on_request(message.text); }, [] {}});
+        ControlChannel::Callbacks{
+            [this](const ControlMessage &message) { on_request(daemon::decode_request(message).value()); }, [] {}});
     collector.emplace(io, std::move(ends->second), [] {});
   }
 
-  void on_request(const std::string &what) {
+  void on_request(const daemon::ReportRequest &request) {
     ++questions;
-    if (!what.empty()) return send_reply(what, "[7]");
-    send_reply("parent", R"({"processes":[{"name":"vrrp","pid":7,"started":true}]})");
-    if (child_answers) send_reply("vrrp", R"([{"name":"VI_1"}])");
+    if (request.kind != ReportKind::status) return send_reply(request.kind, "[7]");
+    send_reply(ReportKind::parent_status, R"({"processes":[{"name":"vrrp","pid":7,"started":true}]})");
+    if (child_answers) send_reply(ReportKind::status, R"([{"name":"VI_1"}])");
   }
 
-  void send_reply(const std::string &name, const std::string &json) {
-    channel->send({.kind = Kind::report, .text = name, .body = json});
+  void send_reply(ReportKind kind, const std::string &json) {
+    send_report(*channel, {kind, daemon::ChildKind::vrrp, json});
   }
 
   /// The data collected by the time the reply is due.

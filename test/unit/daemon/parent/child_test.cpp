@@ -257,10 +257,10 @@ TEST_CASE_METHOD(Bench, "a child is killed unless it confirms a handover, after 
 TEST_CASE_METHOD(Bench, "an unanswered request for a report is repeated only after three seconds") {
   start();
   const auto now = base::Clock::now();
-  for (const auto later : {0s, 2s, 3s}) child.request_report("", now + later);
+  for (const auto later : {0s, 2s, 3s}) child.request_report(ReportKind::status, now + later);
   CHECK(received().size() == 2);
-  child.on_report("");
-  child.request_report("", now + 3s);
+  child.on_report(ReportKind::status);
+  child.request_report(ReportKind::status, now + 3s);
   CHECK(received() == std::vector{Kind::report_wanted});
 }
 
