@@ -166,7 +166,8 @@ void ChildProcess::on_parent_gone() {
 }
 
 void ChildProcess::on_message(ControlMessage message) {
-  if (message.kind == ControlMessage::Kind::hand_over) return hand_over(std::move(message));
+  if (message.kind == ControlMessage::Kind::hand_over)
+    return hand_over(from_bytes<HandOver>(message.text).value_or(HandOver{}), std::move(message.file));
   if (message.kind == ControlMessage::Kind::decommission) return decommission();
   if (message.kind == ControlMessage::Kind::names) return update_names(message.text);
   if (const auto request = decode_request(message)) return report(request->kind);
@@ -260,20 +261,20 @@ void ChildProcess::decommission() {
 }
 
 /// Keeps running for a successor while the parent exits. The pid file is released so that the successor can write it.
-void ChildProcess::hand_over(ControlMessage message) {
+void ChildProcess::hand_over(const HandOver &terms, base::UniqueFd service_socket) {
   if (stopping_ || handover_server_) return;
-  ends_checks_ = static_cast<bool>(message.file);
+  ends_checks_ = terms.ends_checks;
   const auto limit = options_.handover.value_or(std::chrono::seconds{0});
-  const auto delay =
-      message.text == stops_after_vrrp ? vrrp::time_to_release(configuration_->config) : base::Duration{};
-  auto opened = HandoverServer::open(io_, pid_file_.path(), limit, std::move(message.file), handover_callbacks(delay));
-  if (!opened) {
-    log_.error("Cannot wait for a handover: {}", opened.error().message());
+  const auto table_delay = terms.stops_after_vrrp ? vrrp::time_to_release(configuration_->config) : base::Duration{};
+  auto server =
+      HandoverServer::open(io_, pid_file_.path(), limit, std::move(service_socket), handover_callbacks(table_delay));
+  if (!server) {
+    log_.error("Cannot wait for a handover: {}", server.error().message());
     return stop();
   }
-  handover_server_ = std::move(*opened);
+  handover_server_ = std::move(*server);
   if (!ends_checks_) runner_.let_checks_finish();
-  if (message.text == starts_no_checks) engine_.stop_track_scripts();
+  if (terms.starts_no_checks) engine_.stop_track_scripts();
   engine_.await_successor();
   prctl(PR_SET_PDEATHSIG, 0);
   pid_file_ = PidFile{};

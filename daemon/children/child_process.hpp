@@ -143,7 +143,7 @@ class ChildProcess {
   void wait_for_reports();
   void execute(const ControlMessage &message);
   void decommission();
-  void hand_over(ControlMessage message);
+  void hand_over(const HandOver &terms, base::UniqueFd service_socket);
   void on_unclaimed(const std::string &pid_path, base::Duration delay);
   void release_table(const std::string &pid_path);
   void clean_up_after_checkers_crash();

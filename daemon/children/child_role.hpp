@@ -3,7 +3,6 @@
 
 #include <memory>
 #include <set>
-#include <string_view>
 
 #include "base/fd.hpp"
 #include "daemon/config/configuration.hpp"
@@ -11,10 +10,17 @@
 
 namespace sempervivum::daemon {
 
-/// The text of a hand_over message to a child that has to wait for vrrp::time_to_release() if no successor comes.
-inline constexpr std::string_view stops_after_vrrp = "after vrrp";
-/// The text of a hand_over message to a VRRP process that must start no more track scripts.
-inline constexpr std::string_view starts_no_checks = "no checks";
+/// The terms on which a child waits for a successor: the text of a hand_over message.
+struct HandOver {
+  /// systemd stops or restarts the daemon, so no check script has to survive the child.
+  bool ends_checks = false;
+  /// The VRRP process starts no more track scripts (parent/restart_series.hpp).
+  bool starts_no_checks = false;
+  /// If no successor comes, the checker process keeps the IPVS table for vrrp::time_to_release().
+  bool stops_after_vrrp = false;
+
+  bool operator==(const HandOver &) const = default;
+};
 
 /// Comes with SIGTERM as its value if the child has to end its check scripts. A message could arrive too late.
 inline constexpr int stop_and_end_checks = 1;

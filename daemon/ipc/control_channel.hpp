@@ -6,8 +6,8 @@
 /// - `names`: `DnsResults` alone.
 /// - `ask`: a heartbeat request. The child replies with `alive`.
 /// - `decommission`: stop, because a reload has left nothing to do. At a stop of the daemon the child gets SIGTERM.
-/// - `hand_over`: wait for a successor. The descriptor reaches end of file if none will come. The child replies with
-///   `handed_over`.
+/// - `hand_over`: wait for a successor, on the terms of a `HandOver`. The descriptor reaches end of file if none will
+///   come. The child replies with `handed_over`.
 /// - `event_history`: the body has events that the child is to pass to its successor (ipc/events.hpp).
 /// - `command`: a command from the control socket. The child replies with `command_reply` (ipc/command.hpp).
 ///

@@ -92,9 +92,9 @@ class Child {
   ExitedProcess on_exit();
   /// The process has crashed, and may have applied its own configuration or `upcoming`.
   void record_crash(const std::shared_ptr<Configuration> &upcoming);
-  /// Has it started again after a RespawnDelay.
+  /// Schedules the next start of the child, after a RespawnDelay.
   void restart_later(const ExitedProcess &exited);
-  /// Has it started again soon, because the host is short of resources. That does not count for the RespawnDelay.
+  /// Schedules an early start of the child, because the host lacked resources. The RespawnDelay does not grow.
   void retry_start();
 
   // Questions to a process that has started.

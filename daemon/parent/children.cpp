@@ -7,11 +7,11 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <string>
 #include <system_error>
 #include <utility>
 
 #include "base/expected.hpp"
+#include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "event/signals.hpp"
@@ -76,7 +76,7 @@ std::optional<ChildRole> Children::fork_requested() {
     const auto index = static_cast<std::size_t>(child.kind());
     if (!requested_.test(index)) continue;
     requested_.reset(index);
-    if (stopping_ || child.running() || !is_needed(child.kind())) continue;
+    if (is_stopping() || child.running() || !is_needed(child.kind())) continue;
     if (auto role = spawn(child)) return role;
   }
   return std::nullopt;
@@ -125,40 +125,45 @@ ChildRole Children::enter_child(const Child &child, base::UniqueFd control, pid_
   return role;
 }
 
-/// VRRP stops first. IPVS must keep balancing while this node still answers for a VIP, and the BFD sessions must stay
-/// up while a peer takes over.
-void Children::stop(const StopRequest &request, base::Fd service_socket) {
-  stopping_ = true;
-  ends_checks_ = request.ends_checks;
-  auto &vrrp = (*this)[ChildKind::vrrp];
-  auto &checkers = (*this)[ChildKind::checkers];
-  if (request.may_stay) hand_over(vrrp, request.starts_no_checks ? starts_no_checks : "", service_socket);
-  if (request.may_stay && (vrrp.is_handing_over() || !vrrp.running())) {
-    hand_over(checkers, vrrp.is_handing_over() ? stops_after_vrrp : "", service_socket);
-    hand_over((*this)[ChildKind::bfd], {}, service_socket);
+PerChild<ChildState> Children::states() const {
+  PerChild<ChildState> states;
+  for (const auto &child : all_) {
+    if (child.has_started())
+      states[child.kind()] = child.is_decommissioned() ? ChildState::decommissioned : ChildState::working;
+    else
+      states[child.kind()] = child.running() ? ChildState::starting : ChildState::absent;
   }
-  for (auto &child : all_) child.expect_stop(stop_timeout());
-  if (!vrrp.running() || vrrp.is_handing_over()) return stop_others();
-  terminate(vrrp);
+  return states;
+}
+
+void Children::stop(const StopPlan &plan, base::Fd service_socket) {
+  stop_plan_ = plan;
+  for (const auto kind : {ChildKind::vrrp, ChildKind::checkers, ChildKind::bfd}) {
+    auto &child = (*this)[kind];
+    if (plan.children[kind] == ChildStop::hand_over) hand_over(child, plan.terms[kind], service_socket);
+    child.expect_stop(stop_timeout());
+    if (plan.children[kind] == ChildStop::terminate) terminate(child);
+  }
+  if (plan.children[ChildKind::vrrp] != ChildStop::terminate) return;
   lifeline_.call_after(release_timer_, vrrp::time_to_release(configurations_.running().config),
                        [this] { stop_others(); });
 }
 
 void Children::stop_others() {
   for (const auto &child : all_)
-    if (child.running() && child.kind() != ChildKind::vrrp && !child.is_handing_over()) terminate(child);
+    if (child.running() && stop_plan_->children[child.kind()] == ChildStop::terminate_after_vrrp) terminate(child);
 }
 
 void Children::terminate(const Child &child) const {
-  if (ends_checks_)
+  if (stop_plan_->ends_checks)
     sigqueue(child.pid(), SIGTERM, {.sival_int = stop_and_end_checks});
   else
     child.signal(SIGTERM);
 }
 
-void Children::hand_over(Child &child, std::string_view text, base::Fd service_socket) const {
+void Children::hand_over(Child &child, const HandOver &terms, base::Fd service_socket) const {
   base::UniqueFd copy{fcntl(service_socket.number(), F_DUPFD_CLOEXEC, 0)};
-  child.hand_over({ControlMessage::Kind::hand_over, std::string{text}, std::move(copy)}, stop_timeout());
+  child.hand_over({ControlMessage::Kind::hand_over, to_bytes(terms), std::move(copy)}, stop_timeout());
 }
 
 base::Duration Children::stop_timeout() const { return vrrp::child_wait(configurations_.running().config); }

@@ -17,8 +17,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <string>
-#include <string_view>
 
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
@@ -29,6 +27,7 @@
 #include "daemon/options/child.hpp"
 #include "daemon/options/options.hpp"
 #include "daemon/parent/child.hpp"
+#include "daemon/parent/stop_plan.hpp"
 
 namespace sempervivum::daemon {
 
@@ -43,24 +42,6 @@ struct Configurations {
 };
 
 bool needs_child(ChildKind kind, const parser::Config &config, const Options &options);
-
-/// How the children are stopped.
-struct StopRequest {
-  /// With --handover they wait for a successor.
-  bool may_stay = false;
-  /// They end the check scripts that run, which could otherwise start the daemon again.
-  bool ends_checks = false;
-  /// The VRRP process starts no track script while it waits for a successor (restart_series.hpp).
-  bool starts_no_checks = false;
-  /// One of the daemon's own scripts has asked for the stop.
-  bool is_by_script = false;
-  /// The daemon is a platform's, which may never use its pid file again, so no files are to stay beside that.
-  bool leaves_no_files = false;
-  /// The process that has sent the signal, or 0 if there is none in this pid namespace.
-  pid_t sender = 0;
-  /// Describes who wants the stop, for its event. It is empty if the daemon stops by itself.
-  std::string asked_by{};
-};
 
 class Children {
  public:
@@ -81,9 +62,10 @@ class Children {
   bool any_running() const;
   /// Returns whether a child has yet to complete its startup, or is about to be forked.
   bool any_starting() const;
-  bool is_stopping() const { return stopping_; }
+  bool is_stopping() const { return stop_plan_.has_value(); }
+  PerChild<ChildState> states() const;
 
-  /// Has the child started before the next handler runs, if it is then still missing and needed.
+  /// Requests a start of the child before the next handler runs, if the child is then still missing and needed.
   void start_soon(const Child &child) { requested_.set(static_cast<std::size_t>(child.kind())); }
   /// Forks those children. It returns nothing in the parent, and the role in each new child, so no handler may call it.
   /// If a process cannot be created, the attempt is repeated later.
@@ -93,8 +75,8 @@ class Children {
 
   /// Stops all children, and kills those that remain after child_wait_time. `service_socket` tells those that wait
   /// for a successor whether the service is stopped or restarted.
-  void stop(const StopRequest &request, base::Fd service_socket);
-  /// Sends SIGTERM to all children except the VRRP process and those that stay.
+  void stop(const StopPlan &plan, base::Fd service_socket);
+  /// Sends SIGTERM to the children that stop after the VRRP process.
   void stop_others();
 
  private:
@@ -106,7 +88,7 @@ class Children {
   static Feed make_feed();
   std::optional<ChildRole> spawn(Child &child);
   ChildRole enter_child(const Child &child, base::UniqueFd control, pid_t parent) noexcept;
-  void hand_over(Child &child, std::string_view text, base::Fd service_socket) const;
+  void hand_over(Child &child, const HandOver &terms, base::Fd service_socket) const;
   void terminate(const Child &child) const;
 
   boost::asio::io_context &io_;
@@ -121,8 +103,7 @@ class Children {
   std::deque<Child> all_;
   /// The children that are to be started, by their kind.
   std::bitset<child_table.size()> requested_;
-  bool stopping_ = false;
-  bool ends_checks_ = false;
+  std::optional<StopPlan> stop_plan_;
   /// Stops the other children if the VRRP process takes too long to stop.
   boost::asio::steady_timer release_timer_;
   base::Lifeline lifeline_;

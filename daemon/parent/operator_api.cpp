@@ -26,11 +26,11 @@ constexpr std::chrono::seconds preview_timeout{30};
 /// A daemon that has been ready for this time is in no restart loop.
 constexpr std::chrono::seconds stable_run_time{10};
 
-EventRecord stop_event(const StopRequest &request, double at) {
+EventRecord stop_event(const StopPlan &plan, double at) {
   EventRecord event{.at = at, .kind = EventKind::process, .name = std::string{parent_process_name}, .text = "stops"};
-  if (!request.asked_by.empty()) event.text += " at the request of " + request.asked_by;
-  if (request.is_by_script) event.reason = std::string{stop_by_script};
-  if (request.may_stay) {
+  if (!plan.asked_by.empty()) event.text += " at the request of " + plan.asked_by;
+  if (plan.is_by_script) event.reason = std::string{stop_by_script};
+  if (plan.hands_over) {
     event.text += ", and gives up its VIPs unless a new daemon takes over";
     event.reason = std::string{stop_for_handover};
   }
@@ -84,18 +84,18 @@ void OperatorApi::open() {
   control_service_.open(sockets_.control);
 }
 
-void OperatorApi::stop(const StopRequest &request) {
+void OperatorApi::stop(const StopPlan &plan) {
   previews_.clear();
   stable_timer_.cancel();
   const auto now = base::Clock::now();
-  const bool discards = request.leaves_no_files && !unready_starts_.continues_series();
+  const bool discards = plan.leaves_no_files && !unready_starts_.continues_series();
   // A handover needs no file, because the children carry the events.
   if (discards) event_store_.discard();
-  if (request.may_stay || discards)
+  if (plan.hands_over || discards)
     unready_starts_.end();
   else if (children_.is_needed(ChildKind::vrrp))
-    unready_starts_.on_stop(now, request.is_by_script);
-  events_.insert(stop_event(request, base::wall_time(now)));
+    unready_starts_.on_stop(now, plan.is_by_script);
+  events_.insert(stop_event(plan, base::wall_time(now)));
   on_new_events();
 }
 

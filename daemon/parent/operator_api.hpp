@@ -47,7 +47,7 @@ class OperatorApi {
 
   void open();
   /// Ends the dry runs that are in progress, and records the stop.
-  void stop(const StopRequest &request);
+  void stop(const StopPlan &plan);
 
   /// Handles a child's events, status reports and answers to commands, and ignores its other messages.
   void on_message(Child &child, ControlMessage message);

@@ -54,7 +54,13 @@ base::Duration RestartSeries::script_delay() const {
   return stage_ == Stage::delayed_once ? second_script_delay : base::Duration::zero();
 }
 
-void RestartSeries::on_stop(base::Instant now, bool is_by_script) {
+RestartSeries::Verdict RestartSeries::verdict_after_stop(base::Instant now, bool is_by_script) const {
+  auto after = *this;
+  after.count_stop(now, is_by_script);
+  return {.is_by_script = after.stage_ == Stage::by_script, .delays_scripts = after.delays_scripts()};
+}
+
+void RestartSeries::count_stop(base::Instant now, bool is_by_script) {
   if (is_by_script) {
     stage_ = Stage::by_script;
     last_stop_ = {};
@@ -62,6 +68,10 @@ void RestartSeries::on_stop(base::Instant now, bool is_by_script) {
     advance({.time = now - first_run_,
              .is_at_end_of_run = last_first_result_ && now - *last_first_result_ < series_tolerance});
   }
+}
+
+void RestartSeries::on_stop(base::Instant now, bool is_by_script) {
+  count_stop(now, is_by_script);
   if (stage_ == Stage::none) return;
   const auto text = fmt::format("{} {} {}{}\n", static_cast<int>(stage_), whole_milliseconds_of(last_stop_.time),
                                 whole_milliseconds_of(now.time_since_epoch()), last_stop_.is_at_end_of_run ? " 1" : "");

@@ -20,6 +20,13 @@ namespace sempervivum::daemon {
 
 class RestartSeries {
  public:
+  struct Verdict {
+    /// A script has asked for the stop.
+    bool is_by_script = false;
+    /// The successor runs its scripts late.
+    bool delays_scripts = false;
+  };
+
   /// Reads the file and removes it, so that a stop which is not recorded ends the series. `now` is the daemon's start.
   RestartSeries(std::string path, base::Instant now);
 
@@ -27,13 +34,13 @@ class RestartSeries {
   void on_first_result(base::Instant now) { last_first_result_ = now; }
   /// Records a stop that may be a restart. `is_by_script` is set if the script's request has been seen.
   void on_stop(base::Instant now, bool is_by_script);
+  /// Returns what the series would show after on_stop(), and records nothing.
+  Verdict verdict_after_stop(base::Instant now, bool is_by_script) const;
 
   /// Returns how long the first run of the scripts must wait: after the start in this daemon, and after on_stop() in
   /// its successor.
   base::Duration script_delay() const;
   bool delays_scripts() const { return script_delay() > base::Duration::zero(); }
-  /// Returns whether a script has asked for the stop that on_stop() has recorded.
-  bool is_by_script() const { return stage_ == Stage::by_script; }
 
  private:
   enum class Stage : std::uint8_t { none, once, repeated, delayed_once, by_script };
@@ -44,6 +51,7 @@ class RestartSeries {
     bool is_at_end_of_run = false;
   };
 
+  void count_stop(base::Instant now, bool is_by_script);
   void advance(Stop stop);
 
   std::string path_;

@@ -257,34 +257,7 @@ void Supervisor::on_stop_signal(const signalfd_siginfo &info) {
   if (children_.is_stopping()) return;
   const auto sender = static_cast<pid_t>(info.ssi_pid);
   log_stop_signal(log_, static_cast<int>(info.ssi_signo), sender, info.ssi_uid);
-  const bool may_restart = !is_final_stop_announced() && !ends_container(sender);
-  const auto script = find_asking_script(sender, may_restart);
-  if (script && may_restart && options_.handover)
-    log_.info("There is no handover, so that the VIPs move: {} has asked for this stop", *script);
-  const bool is_sender_known = sender != 0 && sender != getpid();
-  stop(exit_ok, {.may_stay = may_restart && !script,
-                 .ends_checks = is_systemd(sender),
-                 .starts_no_checks = may_restart && restarts_.delays_scripts(),
-                 .is_by_script = script.has_value(),
-                 .sender = sender,
-                 .asked_by = script.value_or(is_sender_known ? pid_with_name(sender) : "a signal")});
-}
-
-bool Supervisor::ends_container(pid_t sender) const {
-  if (!exit_ends_container(own_process_place(), sender)) return false;
-  if (options_.handover) log_.info("There is no handover, because the container ends with this stop");
-  return true;
-}
-
-/// Describes the daemon's own script that has asked for this stop, if there is one. Such a script wants a failover.
-std::optional<std::string> Supervisor::find_asking_script(pid_t sender, bool may_restart) {
-  if (running().commands.empty()) return std::nullopt;
-  const auto seen = script_behind_stop(sender);
-  const bool is_recorded = options_.handover && may_restart && !running().config.scripts.empty();
-  if (is_recorded) restarts_.on_stop(base::Clock::now(), seen.has_value());
-  if (seen) return "the script with " + pid_with_name(*seen);
-  if (is_recorded && restarts_.is_by_script()) return "a track script that seems to restart the daemon at each run";
-  return std::nullopt;
+  stop(exit_ok, StopCause::signal, sender);
 }
 
 void Supervisor::dump() {
@@ -335,10 +308,10 @@ void Supervisor::on_death(Child &child, int wait_status) {
   if (options_.respawn && reload_.on_death(child, pid, death.permanent != 0)) return;
   if (!announced_ && (death.permanent != 0 || !options_.respawn))
     callbacks_.start_failed(death.permanent, start_failure.empty() ? death.text : start_failure);
-  if (death.permanent != 0) return stop(death.permanent, {});
+  if (death.permanent != 0) return stop(death.permanent, StopCause::failure);
   if (!options_.respawn) {
     log_.error(messages::child_exiting, child.facts().name, pid);
-    return stop(exit_ok, {.may_stay = !ends_container(0)});
+    return stop(exit_ok, StopCause::child_exit);
   }
   child.restart_later(exited);
 }
@@ -399,21 +372,45 @@ void Supervisor::watchdog_tick() {
   lifeline_.call_after(watchdog_timer_, period / Heartbeat::beats_per_timeout, [this] { watchdog_tick(); });
 }
 
-bool Supervisor::can_hand_over() const {
-  if (!options_.handover) return false;
-  const auto probed = probe_for_handover();
-  if (!probed) log_.warning("A handover is denied, so this is an ordinary stop: {}", probed.error().message());
-  return probed.has_value();
+StopFacts Supervisor::stop_facts(StopCause cause, pid_t sender) const {
+  const bool has_scripts = !running().commands.empty();
+  StopFacts facts{.cause = cause,
+                  .ends_container = exit_ends_container(own_process_place(), sender),
+                  .has_handover_option = options_.handover.has_value(),
+                  .has_own_pid_file = has_own_pid_file_,
+                  .has_service_manager = manager_.is_present(),
+                  .has_service_socket = static_cast<bool>(service_socket_),
+                  .has_track_scripts = has_scripts && !running().config.scripts.empty(),
+                  .children = children_.states()};
+  if (cause != StopCause::signal) return facts;
+  facts.is_final = is_final_stop_announced();
+  if (const auto script = has_scripts ? script_behind_stop(sender) : std::nullopt)
+    facts.script = pid_with_name(*script);
+  if (sender != 0 && sender != getpid()) facts.sender = pid_with_name(sender);
+  facts.is_sent_by_systemd = is_systemd(sender);
+  return facts;
 }
 
-/// A platform such as OpenStack Neutron runs a daemon with its own pid file for each router, and signals it to stop.
-/// A script or systemd may be restarting such a daemon instead.
-bool Supervisor::is_stop_by_platform(const StopRequest &request) const {
-  return has_own_pid_file_ && !request.is_by_script && !manager_.is_present() && !is_systemd(request.sender);
-}
-
-void Supervisor::stop(int status, StopRequest request) {
+void Supervisor::stop(int status, StopCause cause, pid_t sender) {
   if (children_.is_stopping()) return;
+  auto facts = stop_facts(cause, sender);
+  const auto now = base::Clock::now();
+  facts.series = restarts_.verdict_after_stop(now, facts.script.has_value());
+  // A denied probe leaves a line in the audit log, so the parent probes only if nothing else prevents the handover.
+  if (plan_stop(facts).hands_over)
+    if (const auto probed = probe_for_handover(); !probed) facts.denial = probed.error().message();
+  const auto plan = plan_stop(facts);
+  if (plan.records_restart) restarts_.on_stop(now, facts.script.has_value());
+  if (facts.denial)
+    log_.warning("{}", *plan.why_no_handover);
+  else if (plan.why_no_handover)
+    log_.info("{}", *plan.why_no_handover);
+  execute_stop(status, plan);
+  callbacks_.stopping(sender);
+  exit_if_alone();
+}
+
+void Supervisor::execute_stop(int status, const StopPlan &plan) {
   status_ = status;
   if (status == exit_ok)
     log_.info(messages::stopping);
@@ -421,19 +418,11 @@ void Supervisor::stop(int status, StopRequest request) {
     manager_.failed(status == exit_permission ? EPERM : EINVAL);
   manager_.stopping();
   reload_.abandon();
-  request.may_stay = request.may_stay && can_hand_over();
-  if (const auto &vrrp = children_[ChildKind::vrrp]; request.may_stay && vrrp.running() && !vrrp.has_started()) {
-    log_.info("There is no handover, because the VRRP process has not completed its start");
-    request.may_stay = false;
-  }
-  request.leaves_no_files = is_stop_by_platform(request);
-  operators_.stop(request);
+  operators_.stop(plan);
   // A child answers `hand_over` only after it has read these, so the parent does not exit too early.
   for (auto &child : children_)
-    if (request.may_stay && child.running()) operators_.pass_on_events(child);
-  children_.stop(request, service_socket_.borrow());
-  callbacks_.stopping(request.sender);
-  exit_if_alone();
+    if (plan.hands_over && child.running()) operators_.pass_on_events(child);
+  children_.stop(plan, service_socket_.borrow());
 }
 
 void Supervisor::exit_if_alone() {

@@ -27,6 +27,7 @@
 #include "daemon/parent/operator_api.hpp"
 #include "daemon/parent/reload.hpp"
 #include "daemon/parent/restart_series.hpp"
+#include "daemon/parent/stop_plan.hpp"
 #include "daemon/parent/vip_guard.hpp"
 #include "event/signals.hpp"
 
@@ -42,7 +43,7 @@ class Supervisor {
     std::function<void()> started;
     /// A child has ended before that, and the daemon stops with this status. `lines` say why, and have been logged.
     std::function<void(int status, std::string_view lines)> start_failed;
-    /// The children have been asked to stop. `sender` is that of the StopRequest.
+    /// The children have been asked to stop. `sender` has sent the signal, or is 0.
     std::function<void(pid_t sender)> stopping;
   };
 
@@ -82,11 +83,10 @@ class Supervisor {
   void on_bfd_report(const ControlMessage &message);
   void watchdog_tick();
   void on_stop_signal(const signalfd_siginfo &info);
-  bool ends_container(pid_t sender) const;
-  std::optional<std::string> find_asking_script(pid_t sender, bool may_restart);
-  bool can_hand_over() const;
-  bool is_stop_by_platform(const StopRequest &request) const;
-  void stop(int status, StopRequest request);
+  StopFacts stop_facts(StopCause cause, pid_t sender) const;
+  /// `sender` has sent the signal. It is 0 if there is no such process in this pid namespace.
+  void stop(int status, StopCause cause, pid_t sender = 0);
+  void execute_stop(int status, const StopPlan &plan);
   void exit_if_alone();
 
   const Options &options_;

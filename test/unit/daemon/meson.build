@@ -32,6 +32,7 @@ unit_tests += {'daemon': {
     'parent/reload_progress_test.cpp',
     'parent/reload_time_test.cpp',
     'parent/restart_series_test.cpp',
+    'parent/stop_plan_test.cpp',
     'scripts/probation_runner_test.cpp',
     'scripts/script_runner_test.cpp',
     'scripts/script_security_test.cpp',

@@ -29,9 +29,11 @@ class Host {
     now_ = after + (asker == Asker::administrator ? now_ : first_run);
     const auto first_result = asker == Asker::last_line_of_script ? now_ - 10ms : first_run + 10ms;
     if (asker != Asker::script && first_result <= now_) series.on_first_result(first_result);
+    const auto verdict = series.verdict_after_stop(now_, asker == Asker::seen_script);
     series.on_stop(now_, asker == Asker::seen_script);
+    CHECK(verdict.delays_scripts == series.delays_scripts());
     now_ += 1s;
-    if (series.is_by_script()) return 'o';
+    if (verdict.is_by_script) return 'o';
     return series.delays_scripts() ? 'H' : 'h';
   }
 
