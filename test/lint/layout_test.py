@@ -128,6 +128,13 @@ def test_the_core_uses_neither_iostreams_nor_std_regex():
     assert not wrong, "\n".join(wrong)
 
 
+def test_the_list_below_the_routers_rules_names_every_input():
+    inputs = re.findall(r"^struct (\w+) \{", (tree.ROOT / "vrrp/router/router_input.hpp").read_text(), re.MULTILINE)
+    listed = re.findall(r"^//   (\S.*)", (tree.ROOT / "vrrp/router/router_rules.cpp").read_text(), re.MULTILINE)
+    assert inputs
+    assert [name for name in inputs if not any(re.search(rf"\b{name}\b", line) for line in listed)] == []
+
+
 def test_every_log_text_is_used():
     texts = {path: (tree.ROOT / path).read_text() for path in tree.files(*tree.CPP, under=tree.DIRECTORIES)}
     space = {path: library_of(path).split("/")[-1] for path in texts}

@@ -75,15 +75,15 @@ void Router::apply(const input::Advert &input, Instant now, Effects &effects) {
 }
 
 void Router::apply(const input::Expire &input, Instant now, Effects &effects) {
-  static constexpr std::array<Input, timer_count> inputs{
-      Input::advert_due,         Input::master_down,          Input::preempt_delay_over,
-      Input::announce_again_due, Input::announce_refresh_due, Input::announce_lower_due,
+  static constexpr std::array<Trigger, timer_count> triggers{
+      Trigger::advert_due,         Trigger::master_down,          Trigger::preempt_delay_over,
+      Trigger::announce_again_due, Trigger::announce_refresh_due, Trigger::announce_lower_due,
   };
   auto &deadline = deadline_of(input.timer);
   if (deadline > now) return;
   if (!is_steady_master(now) || has_missed_adverts(now)) report(input, now);
   const auto due = std::exchange(deadline, never);
-  handle(inputs[static_cast<std::size_t>(input.timer)], {.now = now, .effects = effects, .due = due});
+  handle(triggers[static_cast<std::size_t>(input.timer)], {.now = now, .effects = effects, .due = due});
 }
 
 void Router::apply(const input::SetPriority &input, Instant now, Effects &effects) {
@@ -109,56 +109,56 @@ void Router::apply(const input::SetMayBecomeMaster &input) {
 
 void Router::apply(const input::LoseMaster &input, Instant now, Effects &effects) {
   report(input, now);
-  handle(Input::master_lost, {.now = now, .effects = effects});
+  handle(Trigger::master_lost, {.now = now, .effects = effects});
 }
 
 void Router::apply(const input::Yield &input, Instant now, Effects &effects) {
   report(input, now);
   const bool was_steady = is_steady_master(now);
   Step step{.now = now, .effects = effects, .why = input.why};
-  handle(Input::yield, step);
+  handle(Trigger::yield, step);
   if (input.returns_soon && was_steady) arm(Timer::master_down, now + skew_time(), step);
 }
 
 void Router::apply(const input::JoinMaster &input, Instant now, Effects &effects) {
   report(input, now);
-  handle(Input::join_master, {.now = now, .effects = effects});
+  handle(Trigger::join_master, {.now = now, .effects = effects});
 }
 
 void Router::apply(const input::JoinBackup &input, Instant now, Effects &effects) {
   report(input, now);
-  handle(Input::join_backup, {.now = now, .effects = effects});
+  handle(Trigger::join_backup, {.now = now, .effects = effects});
 }
 
 void Router::apply(const input::JoinAnnouncement &input, Instant now, Effects &effects) {
   report(input, now);
-  handle(Input::join_announcement, {.now = now, .effects = effects});
+  handle(Trigger::join_announcement, {.now = now, .effects = effects});
 }
 
 void Router::apply(const input::Stop &input, Instant now, Effects &effects) {
   report(input, now);
-  handle(Input::stop, {.now = now, .effects = effects, .ending = input.event});
+  handle(Trigger::stop, {.now = now, .effects = effects, .ending = input.event});
 }
 
-void Router::handle(Input input, Step step) {
+void Router::handle(Trigger trigger, Step step) {
   routine_.reset();
-  if (vars_.state == State::master && !awaits_successor() && !survives_stall(input, step)) return;
-  const auto handler = handler_of(input);
+  if (vars_.state == State::master && !awaits_successor() && !survives_stall(trigger, step)) return;
+  const auto handler = handler_of(trigger);
   if (vars_.started && handler != nullptr) (this->*handler)(step);
 }
 
 /// Applies the fault and ready flags. A fault takes precedence.
 void Router::apply_flags(Step step) {
   if (vars_.faulted)
-    handle(Input::fault, step);
+    handle(Trigger::fault, step);
   else if (vars_.ready)
-    handle(Input::start, step);
+    handle(Trigger::start, step);
 }
 
-Router::Input Router::rank(const HeardAdvert &advert) const {
-  if (advert.priority == base::resign_priority) return Input::resignation_received;
-  if (advert.priority < vars_.priority) return Input::lower_received;
-  return advert.priority == vars_.priority ? Input::equal_received : Input::higher_received;
+Router::Trigger Router::rank(const HeardAdvert &advert) const {
+  if (advert.priority == base::resign_priority) return Trigger::resignation_received;
+  if (advert.priority < vars_.priority) return Trigger::lower_received;
+  return advert.priority == vars_.priority ? Trigger::equal_received : Trigger::higher_received;
 }
 
 /// An advert from our own address with our priority or with 0 is an echo. With any other priority it comes from a

@@ -10,8 +10,8 @@
 ///   master down interval down_timer_adverts * master advert interval + skew
 /// v3 backups use the master's advertised interval; v2 backups use their own.
 ///
-/// The rules are in router_rules.cpp, and an input without a rule is ignored. A master that has stalled or is listening
-/// may first become backup (survives_stall()), and then follows the rules of a backup.
+/// router_rules.cpp has the rules, and lists what each input does besides them. A master that has stalled or is
+/// listening may first become backup (survives_stall()), and then follows the rules of a backup.
 ///
 /// Every decision produces exactly one Explain. Routine inputs (an advert of the known master, a periodic advert)
 /// produce none.
@@ -209,9 +209,9 @@ class Router {
   std::optional<base::Instant> renewed() const;
 
  private:
-  /// An input as the rules see it. That of an advert depends on how its priority compares with ours; the handler breaks
-  /// a tie by address where that matters.
-  enum class Input : std::uint8_t {
+  /// What selects a rule. The trigger of an advert depends on how its priority compares with ours. The handler breaks a
+  /// tie by address where that matters.
+  enum class Trigger : std::uint8_t {
     start,
     fault,
     resignation_received,
@@ -229,9 +229,12 @@ class Router {
     join_master,
     join_backup,
     join_announcement,
+    preempt,
+    take_back,
+    release_hold,
     stop,
   };
-  static constexpr std::size_t input_count = static_cast<std::size_t>(Input::stop) + 1;
+  static constexpr std::size_t trigger_count = static_cast<std::size_t>(Trigger::stop) + 1;
 
   /// One input with its arguments, for the duration of one call.
   struct Step {
@@ -259,7 +262,7 @@ class Router {
   using Handler = void (Router::*)(Step &);
   struct Rules;
 
-  // From an input to its handler.
+  // From an input to the handler of its trigger.
   void report(const RouterInput &input, base::Instant now = {}) const {
     if (observer_ != nullptr) observer_->on_input(*this, input, now);
   }
@@ -268,11 +271,11 @@ class Router {
   bool is_steady_master(base::Instant now) const {
     return vars_.state == State::master && vars_.phase == MasterPhase::normal && now < vars_.stall_deadline;
   }
-  void handle(Input input, Step step);
+  void handle(Trigger trigger, Step step);
   /// Returns null if no rule applies.
-  Handler handler_of(Input input) const;
+  Handler handler_of(Trigger trigger) const;
   void apply_flags(Step step);
-  Input rank(const HeardAdvert &advert) const;
+  Trigger rank(const HeardAdvert &advert) const;
   bool accepts_advert(const HeardAdvert &advert) const;
   bool is_owner() const { return vars_.priority == base::owner_priority; }
   bool in_startup_delay(const Step &step) const { return step.now < vars_.startup_delay_ends; }
@@ -331,9 +334,9 @@ class Router {
   // After a stall.
   base::Duration advert_delay(base::Instant now) const;
   bool has_missed_adverts(base::Instant now) const;
-  bool survives_stall(Input input, Step &step);
-  bool survives_by_queued_adverts(Input input, Step &step);
-  bool survives_by_listening(Input input, Step &step);
+  bool survives_stall(Trigger trigger, Step &step);
+  bool survives_by_queued_adverts(Trigger trigger, Step &step);
+  bool survives_by_listening(Trigger trigger, Step &step);
   void look_for_successor(Step &step);
   void follow_successor(Step &step);
   void continue_after_stall(Step &step);
@@ -357,6 +360,7 @@ class Router {
   void switch_to_sender(Step &step);
   void on_switchover_timeout(Step &step);
   void cancel_switchover(Step &step);
+  void take_back(Step &step);
   void finish_switchover(Step &step, Why why);
   void stay_master_after_switchover(Step &step);
 

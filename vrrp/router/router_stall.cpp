@@ -29,13 +29,13 @@ Duration Router::advert_delay(Instant now) const {
 bool Router::has_missed_adverts(Instant now) const { return advert_delay(now) >= vars_.config.advert_interval * 3 / 2; }
 
 /// Changes the state or phase of a master that has stalled, or that is still listening after a stall.
-/// Returns false if the input needs no further handling.
-bool Router::survives_stall(Input input, Step &step) {
+/// Returns false if the trigger needs no further handling.
+bool Router::survives_stall(Trigger trigger, Step &step) {
   if (step.now < vars_.stall_deadline && !listens()) return true;
   if (!is_owner())
-    return vars_.config.timer_expired_backup || listens() ? survives_by_listening(input, step)
-                                                          : survives_by_queued_adverts(input, step);
-  if (input == Input::fault && !listens()) return true;
+    return vars_.config.timer_expired_backup || listens() ? survives_by_listening(trigger, step)
+                                                          : survives_by_queued_adverts(trigger, step);
+  if (trigger == Trigger::fault && !listens()) return true;
   if (listens())
     resume_adverts(step);
   else
@@ -43,17 +43,17 @@ bool Router::survives_stall(Input input, Step &step) {
   return true;
 }
 
-bool Router::survives_by_queued_adverts(Input input, Step &step) {
-  switch (input) {
-    case Input::resignation_received:
-    case Input::lower_received:
-    case Input::equal_received:
-    case Input::higher_received: look_for_successor(step); return false;
-    case Input::advert_due:
-    case Input::announce_again_due:
-    case Input::announce_refresh_due:
-    case Input::announce_lower_due: break;
-    case Input::join_announcement: return false;
+bool Router::survives_by_queued_adverts(Trigger trigger, Step &step) {
+  switch (trigger) {
+    case Trigger::resignation_received:
+    case Trigger::lower_received:
+    case Trigger::equal_received:
+    case Trigger::higher_received: look_for_successor(step); return false;
+    case Trigger::advert_due:
+    case Trigger::announce_again_due:
+    case Trigger::announce_refresh_due:
+    case Trigger::announce_lower_due: break;
+    case Trigger::join_announcement: return false;
     default: return true;
   }
   if (vars_.successor) {
@@ -102,9 +102,9 @@ void Router::step_down_after_stall(Step &step) {
 
 // timer_expired_backup.
 
-bool Router::survives_by_listening(Input input, Step &step) {
-  const bool disturbed =
-      input == Input::fault || input == Input::yield || input == Input::join_backup || input == Input::stop;
+bool Router::survives_by_listening(Trigger trigger, Step &step) {
+  const bool disturbed = trigger == Trigger::fault || trigger == Trigger::yield || trigger == Trigger::join_backup ||
+                         trigger == Trigger::stop;
   if (vars_.knows_peer || disturbed) {
     step_down_after_stall(step);
   } else if (step.now >= vars_.stall_deadline) {

@@ -10,7 +10,7 @@ using base::Instant;
 void Router::apply(const input::StopGracefully &input, Instant now, Effects &effects) {
   report(input, now);
   Step step{.now = now, .effects = effects, .ending = input.event};
-  if (!in_switchover() && !is_steady_master(now)) return handle(Input::stop, step);
+  if (!in_switchover() && !is_steady_master(now)) return handle(Trigger::stop, step);
   routine_.reset();
   // A master in a switchover has already sent priority 0.
   if (!in_switchover()) effects.push_back(SendAdvert{base::resign_priority});

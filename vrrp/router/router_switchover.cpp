@@ -29,7 +29,7 @@ void Router::apply(const input::BeginSwitchover &input, Instant now, Effects &ef
   if (vars_.state == State::backup) return stop_preempting(step);
   // A master that is to listen after a stall must not advertise again, so it does not keep the VIPs.
   const bool may_advertise = vars_.state == State::master && !listens() && !vars_.config.timer_expired_backup;
-  if (!is_steady_master(now) && !may_advertise) return handle(Input::yield, step);
+  if (!is_steady_master(now) && !may_advertise) return handle(Trigger::yield, step);
   routine_.reset();
   effects.push_back(SendAdvert{base::resign_priority});
   disarm_all(step);
@@ -85,9 +85,11 @@ void Router::apply(const input::RefuseSuccessor &input, Instant now, Effects &) 
 void Router::apply(const input::TakeBack &input, Instant now, Effects &effects) {
   if (vars_.state != State::backup) return;
   report(input, now);
-  routine_.reset();
-  Step step{.now = now, .effects = effects, .advert = &input.successor};
-  vars_.preempting = input.successor;
+  handle(Trigger::take_back, {.now = now, .effects = effects, .advert = &input.successor});
+}
+
+void Router::take_back(Step &step) {
+  vars_.preempting = *step.advert;
   become_master(step, Why::successor_fails);
   vars_.preempting.reset();
 }
@@ -142,7 +144,7 @@ void Router::apply(const input::RestoreHold &input) {
 
 void Router::apply(const input::ReleaseHold &input, Instant now, Effects &effects) {
   report(input, now);
-  if (in_switchover()) return handle(Input::join_master, {.now = now, .effects = effects});
+  if (in_switchover()) return handle(Trigger::release_hold, {.now = now, .effects = effects});
   Step step{.now = now, .effects = effects};
   set_held(false, step);
   vars_.awaits_other = false;
@@ -156,7 +158,7 @@ void Router::apply(const input::Preempt &input, Instant now, Effects &effects) {
   if (!outranks_master()) return;
   report(input, now);
   vars_.preempting = vars_.master;
-  handle(Input::join_master, {.now = now, .effects = effects});
+  handle(Trigger::preempt, {.now = now, .effects = effects});
 }
 
 }  // namespace sempervivum::vrrp
