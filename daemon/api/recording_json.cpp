@@ -150,7 +150,7 @@ void describe_config(Fields &fields, T &config, std::string_view preempt_delay_k
   fields("timer_expired_backup", config.timer_expired_backup);
   fields("rival_priority", config.rival_priority);
   fields("announce", config.announce);
-  fields("stop_hold", config.stop_hold);
+  fields("stop_hold", config.successor_timeout);
   fields("unicast_peers", config.unicast_peers);
   fields("fast_failover", config.fast_failover);
   fields("tracks_scripts", config.tracks_scripts);

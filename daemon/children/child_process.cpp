@@ -17,7 +17,7 @@
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/runtime_paths.hpp"
-#include "vrrp/plan/stop_hold.hpp"
+#include "vrrp/plan/stop_times.hpp"
 #include "vrrp/track/file_monitor.hpp"
 
 namespace sempervivum::daemon {

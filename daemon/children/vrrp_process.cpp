@@ -26,7 +26,7 @@
 #include "daemon/options/runtime_paths.hpp"
 #include "vrrp/dump/pages.hpp"
 #include "vrrp/kernel/clean_up.hpp"
-#include "vrrp/plan/stop_hold.hpp"
+#include "vrrp/plan/stop_times.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -359,7 +359,7 @@ vrrp::Plan VrrpProcess::plan(const Configuration &configuration) {
 }
 
 vrrp::StopPolicy VrrpProcess::stop_policy(const parser::Config &config) const {
-  if (!vrrp::has_time_to_hold(config)) return vrrp::StopPolicy::off;
+  if (!vrrp::has_time_for_successor(config)) return vrrp::StopPolicy::off;
   return options_.always_hold_addresses ? vrrp::StopPolicy::always : vrrp::StopPolicy::unless_notified;
 }
 

@@ -15,7 +15,7 @@
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "event/signals.hpp"
-#include "vrrp/plan/stop_hold.hpp"
+#include "vrrp/plan/stop_times.hpp"
 
 namespace sempervivum::daemon {
 

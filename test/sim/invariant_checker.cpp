@@ -91,7 +91,7 @@ bool InvariantChecker::has_no_successor(const std::vector<Node> &nodes, const Ne
     if (!other.takes_part()) continue;
     const auto needs =
         bounds_->take_over(other.priority(), other.config().version, other.is_held_backup()) + 2 * bounds_->delay;
-    expected = expected || needs < nodes[left].config().stop_hold;
+    expected = expected || needs < nodes[left].config().successor_timeout;
   }
   return expected;
 }

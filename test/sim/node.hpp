@@ -102,7 +102,7 @@ class Node {
   bool is_held_backup() const { return router().is_held_backup(); }
   /// For how long it may answer without being master.
   base::Duration max_hold_time() const {
-    return router().in_graceful_stop() ? router().config().stop_hold : router().succession_time();
+    return router().in_graceful_stop() ? router().config().successor_timeout : router().succession_time();
   }
   base::Instant resigned_at() const { return resigned_at_; }
   /// An event of its router is still due at this moment.

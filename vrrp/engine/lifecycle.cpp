@@ -337,7 +337,8 @@ void Engine::stop(StopPolicy policy, std::function<void()> done) {
   notify_scripts_.on_stop();
   examiner_.stop();
   // A master that keeps its VIPs must notice if its link goes down.
-  if (!stop_sequence_.would_hold(policy) && !options_.log_addresses && !log_.detailed()) monitor_.stop_notifications();
+  if (!stop_sequence_.would_await_successor(policy) && !options_.log_addresses && !log_.detailed())
+    monitor_.stop_notifications();
   stop_sequence_.begin(policy, std::move(done));
 }
 

@@ -14,11 +14,11 @@ constexpr auto advert_grace = std::chrono::milliseconds{20};
 StopSequence::StopSequence(const Dependencies &dependencies, bool keep_addresses)
     : dependencies_{dependencies},
       keep_addresses_{keep_addresses},
-      end_of_holds_{dependencies.timers, [this](base::Instant now) { end_announced_holds(now); }} {}
+      release_alarm_{dependencies.timers, [this](base::Instant now) { release_announced(now); }} {}
 
-bool StopSequence::would_hold(StopPolicy policy) const {
-  const auto may_hold = [policy](const auto &instance) { return instance->may_stop_gracefully(policy); };
-  return !keep_addresses_ && std::ranges::any_of(dependencies_.instances, may_hold);
+bool StopSequence::would_await_successor(StopPolicy policy) const {
+  const auto may_wait = [policy](const auto &instance) { return instance->may_stop_gracefully(policy); };
+  return !keep_addresses_ && std::ranges::any_of(dependencies_.instances, may_wait);
 }
 
 void StopSequence::begin(StopPolicy policy, std::function<void()> done) {
@@ -47,12 +47,12 @@ void StopSequence::shut_down_all(StopPolicy policy, base::Instant now) {
 
 void StopSequence::on_announcement(const std::string &interface, const base::IpAddress &vip, base::Instant now) {
   if (!done_ || is_cleaning_up_) return;
-  if (announced_.empty()) end_of_holds_.arm(now + advert_grace);
+  if (announced_.empty()) release_alarm_.arm(now + advert_grace);
   announced_.emplace(interface, vip);
 }
 
 // A firewall may drop the adverts of the successor. Its announcement then is the only sign of the failover.
-void StopSequence::end_announced_holds(base::Instant now) {
+void StopSequence::release_announced(base::Instant now) {
   const auto announced = std::exchange(announced_, {});
   for (const auto &instance : dependencies_.instances) {
     if (!instance->router().in_graceful_stop()) continue;
@@ -70,8 +70,8 @@ void StopSequence::end_announced_holds(base::Instant now) {
 }
 
 void StopSequence::clean_up_if_all_stopped() {
-  const auto holds = [](const auto &instance) { return instance->router().in_graceful_stop(); };
-  if (!done_ || is_cleaning_up_ || std::ranges::any_of(dependencies_.instances, holds)) return;
+  const auto awaits_successor = [](const auto &instance) { return instance->router().in_graceful_stop(); };
+  if (!done_ || is_cleaning_up_ || std::ranges::any_of(dependencies_.instances, awaits_successor)) return;
   is_cleaning_up_ = true;
   // The resets may need the static addresses and routes.
   dependencies_.resetter.when_idle(

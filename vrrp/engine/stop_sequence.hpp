@@ -47,7 +47,7 @@ class StopSequence {
   StopSequence(const Dependencies &dependencies, bool keep_addresses);
 
   /// Returns whether begin() would make a master wait for its successor.
-  bool would_hold(StopPolicy policy) const;
+  bool would_await_successor(StopPolicy policy) const;
   /// Calls `done` after the last step.
   void begin(StopPolicy policy, std::function<void()> done);
   bool has_begun() const { return done_ || is_cleaning_up_; }
@@ -61,7 +61,7 @@ class StopSequence {
  private:
   void leave_all();
   void shut_down_all(StopPolicy policy, base::Instant now);
-  void end_announced_holds(base::Instant now);
+  void release_announced(base::Instant now);
   void clean_up_if_all_stopped();
   void release_host();
 
@@ -71,7 +71,7 @@ class StopSequence {
   bool is_cleaning_up_ = false;
   /// The VIPs that other hosts have announced during the first step, each with the name of its interface.
   std::set<std::pair<std::string, base::IpAddress>> announced_;
-  event::Alarm end_of_holds_;
+  event::Alarm release_alarm_;
   /// Guards the callbacks that the dependencies store.
   base::Lifeline lifeline_;
 };

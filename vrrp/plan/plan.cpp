@@ -12,7 +12,7 @@
 #include "vrrp/plan/messages.hpp"
 #include "vrrp/plan/planned_resources.hpp"
 #include "vrrp/plan/planned_tracks.hpp"
-#include "vrrp/plan/stop_hold.hpp"
+#include "vrrp/plan/stop_times.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -172,7 +172,7 @@ class Planner {
     if (link && !VirtualLinkPlanner::sends_from_base(instance)) plan.interface = *link;
     plan.family = instance.family;
     plan.router = router_config(instance);
-    plan.router.stop_hold = stop_hold(instance, config_);
+    plan.router.successor_timeout = successor_timeout(instance, config_);
     plan_wire(instance, config_.global, plan);
     plan_auth(instance, plan);
     plan.track_primary = !instance.dont_track_primary;

@@ -27,7 +27,7 @@ Duration Router::skew_of(Priority priority, Duration interval) const {
 Duration Router::skew_time() const {
   const auto skew = skew_of(vars_.priority, vars_.master_interval);
   if (!vars_.held || vars_.config.unicast_peers == 1) return skew;
-  // Longer than that of priority 1, and shorter than a resigning master waits (stop_hold, succession_time).
+  // Longer than that of priority 1, and shorter than a resigning master waits (successor_timeout, succession_time).
   return skew_of(Priority{0}, vars_.master_interval) + skew / 32;
 }
 

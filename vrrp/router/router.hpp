@@ -351,7 +351,7 @@ class Router {
   bool is_successor(const Step &step) const { return step.now > vars_.resigned_at; }
   void stop_for_successor(Step &step);
   void stop_without_successor(Step &step);
-  void cut_hold_short(Step &step);
+  void stop_at_once(Step &step);
   void give_up(Step &step, Why why);
 
   // The switchover.

@@ -24,7 +24,7 @@ struct AnnouncePolicy {
 };
 
 /// Longer than any skew time of version 2, and of version 3 with an interval of up to a second.
-inline constexpr std::chrono::milliseconds default_stop_hold{1050};
+inline constexpr std::chrono::milliseconds default_successor_timeout{1050};
 
 struct RouterConfig {
   Version version = Version::v2;
@@ -45,7 +45,7 @@ struct RouterConfig {
   base::Priority rival_priority{254};
   AnnouncePolicy announce;
   /// The longest time for which a stopped master keeps its VIPs while it waits for a successor.
-  base::Duration stop_hold = default_stop_hold;
+  base::Duration successor_timeout = default_successor_timeout;
   /// The number of unicast peers, up to 255; 0 with multicast.
   std::uint8_t unicast_peers = 0;
   /// The option --fast-failover (router_fast.cpp).

@@ -100,7 +100,7 @@ struct Router::Rules {
     {MasterPhase::switching_over, Trigger::join_backup,          &Router::fall_back},              // ours
 
     // A graceful stop (router_stop.cpp).
-    {MasterPhase::stopping,       Trigger::stop,                 &Router::cut_hold_short},         // ours
+    {MasterPhase::stopping,       Trigger::stop,                 &Router::stop_at_once},           // ours
     {MasterPhase::stopping,       Trigger::advert_due,           &Router::stop_without_successor}, // ours
     {MasterPhase::stopping,       Trigger::higher_received,      &Router::stop_for_successor},     // ours
     {MasterPhase::stopping,       Trigger::equal_received,       &Router::stop_for_successor},     // ours

@@ -1,5 +1,5 @@
 // Graceful stop: the master resigns, sends no more adverts, and keeps its VIPs until a successor advertises. It also
-// releases them and stops at a fault, or when stop_hold has passed without a successor.
+// releases them and stops at a fault, or when successor_timeout has passed without a successor.
 #include "vrrp/router/router.hpp"
 
 namespace sempervivum::vrrp {
@@ -15,7 +15,7 @@ void Router::apply(const input::StopGracefully &input, Instant now, Effects &eff
   // A master in a switchover has already sent priority 0.
   if (!in_switchover()) effects.push_back(SendAdvert{base::resign_priority});
   disarm_all(step);
-  arm(Timer::advert, now + vars_.config.stop_hold, step);
+  arm(Timer::advert, now + vars_.config.successor_timeout, step);
   vars_.phase = MasterPhase::stopping;
   vars_.ending = input.event;
   vars_.resigned_at = now;
@@ -28,7 +28,7 @@ void Router::stop_for_successor(Step &step) {
 
 void Router::stop_without_successor(Step &step) { give_up(step, Why::stopped_without_successor); }
 
-void Router::cut_hold_short(Step &step) { give_up(step, Why::stopped); }
+void Router::stop_at_once(Step &step) { give_up(step, Why::stopped); }
 
 void Router::give_up(Step &step, Why why) {
   vars_.phase = MasterPhase::normal;

@@ -58,7 +58,7 @@ unit_tests += {'vrrp': {
     'plan/planned_rule_test.cpp',
     'plan/planned_tracks_test.cpp',
     'plan/resources_test.cpp',
-    'plan/stop_hold_test.cpp',
+    'plan/stop_times_test.cpp',
     'plan/track_rule_test.cpp',
     'plan/virtual_link_plan_test.cpp',
     'driver/cluster_members_test.cpp',

@@ -285,7 +285,7 @@ const std::vector<Row> graceful_stop_rows{
      stopping,
      "expire advert",
      "-addresses; stopped_without_successor MASTER>INIT; notify stop"},
-    {"which takes longer with a long advert interval", [](RouterConfig &config) { config.stop_hold *= 2; },
+    {"which takes longer with a long advert interval", [](RouterConfig &config) { config.successor_timeout *= 2; },
      "start; expire master_down", "stop_gracefully",
      "send 0; -advert; -announce_again; advert@5709.38; awaiting_successor MASTER>MASTER"},
     {"or until it can no longer receive",

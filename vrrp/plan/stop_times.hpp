@@ -9,11 +9,12 @@ namespace sempervivum::vrrp {
 /// Returns the time after which the parent kills a child process that has not stopped (child_wait_time).
 base::Duration child_wait(const parser::Config &config);
 
-/// Returns whether a hold fits into child_wait(). A process that is killed during a hold leaves its VIPs behind.
-bool has_time_to_hold(const parser::Config &config);
+/// Returns whether the wait for a successor fits into child_wait(). A process that is killed while it waits leaves its
+/// VIPs behind.
+bool has_time_for_successor(const parser::Config &config);
 
 /// Returns a time that covers the skew time of any backup, as far as child_wait() allows.
-base::Duration stop_hold(const parser::VrrpInstance &instance, const parser::Config &config);
+base::Duration successor_timeout(const parser::VrrpInstance &instance, const parser::Config &config);
 
 /// Returns how long the IPVS table and BFD stay up after a stop request, so that VRRP can release its VIPs first.
 base::Duration time_to_release(const parser::Config &config);
