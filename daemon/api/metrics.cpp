@@ -192,7 +192,7 @@ void write_scripts(Text &text, const StatusPage &page, const MetricName &metric,
   text.begin(metric, "gauge");
   for (const auto &instance : page.instances)
     for (const auto &tracker : instance.tracked)
-      if (tracker.kind == vrrp::TrackerKind::script) text.add(value(tracker), {{"name", tracker.name}});
+      if (tracker.kind == vrrp::TrackKind::script) text.add(value(tracker), {{"name", tracker.name}});
 }
 
 void write_servers(Text &text, const StatusPage &page) {

@@ -76,7 +76,7 @@ BOOST_DESCRIBE_STRUCT(ServicePreview, (),
                       (service, change, loses_quorum, settings, servers, scripts, restored, replaced))
 
 struct ChangedTracker {
-  vrrp::TrackerKind kind = vrrp::TrackerKind::script;
+  vrrp::TrackKind kind = vrrp::TrackKind::script;
   std::string name{};
   /// The seconds for which a tracked process may keep its old result.
   double delay = 0;

@@ -121,17 +121,6 @@ void add_faults(const vrrp::Plan &before, const vrrp::Plan &after, const vrrp::R
     preview.faults_unknown = "cannot " + faults.error().message();
 }
 
-vrrp::TrackerKind to_tracker_kind(vrrp::TrackKind kind) {
-  switch (kind) {
-    case vrrp::TrackKind::interface: return vrrp::TrackerKind::interface;
-    case vrrp::TrackKind::file: return vrrp::TrackerKind::file;
-    case vrrp::TrackKind::process: return vrrp::TrackerKind::process;
-    case vrrp::TrackKind::bfd: return vrrp::TrackerKind::bfd;
-    case vrrp::TrackKind::script: break;
-  }
-  return vrrp::TrackerKind::script;
-}
-
 void compare(const Configuration &running, const Configuration &fresh, const vrrp::RunningResults &results,
              ReloadPreview &preview) {
   const Dump before{running.config};
@@ -145,7 +134,7 @@ void compare(const Configuration &running, const Configuration &fresh, const vrr
     preview.instances.push_back(preview_of(before, after, change, host));
   auto &checks = preview.checks.emplace();
   for (const auto &change : vrrp::changed_trackers(vrrp_before, vrrp_after))
-    checks.trackers.push_back({to_tracker_kind(change.kind), change.name, base::in_seconds(change.delay)});
+    checks.trackers.push_back({change.kind, change.name, base::in_seconds(change.delay)});
   for (const auto &change : checkers::preview_reload(checkers_plan(running), checkers_after)) {
     preview.services.push_back(preview_of(before, after, change));
     for (const auto &server : change.rechecked) checks.servers.push_back({change.service, server});

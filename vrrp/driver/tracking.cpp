@@ -54,11 +54,23 @@ void add_interface_faults(const InterfaceFacts &facts, FaultSet &faults) {
   if (!facts.has_source_address) faults.push_back({FaultReason::no_source_address, name});
 }
 
+/// Returns the fault that a tracker with weight 0 causes.
+FaultReason fault_reason(TrackKind kind) {
+  switch (kind) {
+    case TrackKind::interface: return FaultReason::tracked_interface_down;
+    case TrackKind::file: return FaultReason::tracked_file;
+    case TrackKind::process: return FaultReason::tracked_process;
+    case TrackKind::bfd: return FaultReason::tracked_bfd_down;
+    case TrackKind::script: break;
+  }
+  return FaultReason::tracked_script_failed;
+}
+
 FaultSet collect(const Facts &facts) {
   FaultSet faults{facts.others.begin(), facts.others.end()};
   add_interface_faults(facts.interface, faults);
   for (const auto &track : facts.tracks)
-    if (is_fault(track)) faults.push_back({track.reason, std::string{track.subject}});
+    if (is_fault(track)) faults.push_back({fault_reason(track.kind), std::string{track.subject}});
   std::ranges::sort(faults);
   const auto repeated = std::ranges::unique(faults);
   faults.erase(repeated.begin(), repeated.end());

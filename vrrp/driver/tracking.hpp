@@ -13,6 +13,7 @@
 #include "base/strong.hpp"
 #include "vrrp/driver/doubt.hpp"
 #include "vrrp/driver/fault.hpp"
+#include "vrrp/plan/track_kind.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -55,8 +56,7 @@ class ScriptTracker {
 /// A tracked object as one instance sees it: scripts, interfaces, processes and
 /// BFD sessions are alike.
 struct Track {
-  /// The fault that it causes with weight 0.
-  FaultReason reason = FaultReason::tracked_script_failed;
+  TrackKind kind = TrackKind::script;
   std::string_view subject;
   /// -253..253. Positive: added while good. Negative: added while bad. 0: bad is a fault.
   int weight = 0;

@@ -25,6 +25,7 @@
 #include "vrrp/driver/doubt.hpp"
 #include "vrrp/examination/finding.hpp"
 #include "vrrp/packet/advert.hpp"
+#include "vrrp/plan/track_kind.hpp"
 #include "vrrp/plan/vip_use.hpp"
 #include "vrrp/router/effect.hpp"
 
@@ -86,11 +87,8 @@ struct OverrideStatus {
 };
 BOOST_DESCRIBE_STRUCT(OverrideStatus, (), (by, since, until))
 
-enum class TrackerKind : std::uint8_t { script, interface, file, process, bfd };
-BOOST_DESCRIBE_ENUM(TrackerKind, script, interface, file, process, bfd)
-
 struct TrackerStatus {
-  TrackerKind kind = TrackerKind::script;
+  TrackKind kind = TrackKind::script;
   std::string name{};
   /// Empty until the tracker has a result.
   std::optional<bool> ok{};
@@ -117,7 +115,7 @@ struct TrackerStatus {
   bool is_failing() const { return ok == false && !standby; }
   bool tells_role() const { return standby || primary; }
   /// A negative number in a tracked file may stand for a load as well as for a failure.
-  bool only_lowers_priority() const { return kind == TrackerKind::file && weight < 0; }
+  bool only_lowers_priority() const { return kind == TrackKind::file && weight < 0; }
   /// "chk_haproxy fails"
   std::string failure_text() const {
     return name + (only_lowers_priority() ? " lowers the priority by " + std::to_string(-weight) : " fails");

@@ -32,16 +32,6 @@ AddressStatus address_status(const PlannedAddress &planned, bool excluded, const
           .excluded = excluded};
 }
 
-TrackerKind tracker_kind(FaultReason reason) {
-  switch (reason) {
-    case FaultReason::tracked_interface_down: return TrackerKind::interface;
-    case FaultReason::tracked_file: return TrackerKind::file;
-    case FaultReason::tracked_process: return TrackerKind::process;
-    case FaultReason::tracked_bfd_down: return TrackerKind::bfd;
-    default: return TrackerKind::script;
-  }
-}
-
 /// Any user may read the text, so it has no arguments of the command.
 std::string process_count_text(const std::string &tracker, const DumpView &view) {
   const auto &all = view.plan.trackers.processes;
@@ -58,12 +48,11 @@ std::string process_count_text(const std::string &tracker, const DumpView &view)
 
 TrackerStatus tracker_status(const Track &track, const DumpView &view, bool is_master) {
   const auto &scripts = view.scripts;
-  TrackerStatus status{.kind = tracker_kind(track.reason),
-                       .name = std::string{track.subject},
-                       .weight = track.reverse ? -track.weight : track.weight};
+  TrackerStatus status{
+      .kind = track.kind, .name = std::string{track.subject}, .weight = track.reverse ? -track.weight : track.weight};
   if (track.verdict != Verdict::unknown) status.ok = (track.verdict == Verdict::good) != track.reverse;
-  if (status.kind == TrackerKind::process && status.ok == false) status.why = process_count_text(status.name, view);
-  if (track.reason != FaultReason::tracked_script_failed) return status;
+  if (status.kind == TrackKind::process && status.ok == false) status.why = process_count_text(status.name, view);
+  if (track.kind != TrackKind::script) return status;
   if (!is_master && status.ok == false && scripts.tells_role(status.name)) status.standby = true;
   if (status.ok == true && scripts.tells_role(status.name)) status.primary = true;
   status.running = scripts.is_running(status.name);

@@ -15,12 +15,9 @@
 #include <vector>
 
 #include "parser/model/model.hpp"
+#include "vrrp/plan/track_kind.hpp"
 
 namespace sempervivum::vrrp {
-
-/// The order is that of an instance's trackers in its status.
-enum class TrackKind : std::uint8_t { script, interface, file, process, bfd };
-inline constexpr std::size_t track_kind_count = 5;
 
 /// One line of a track_ block.
 struct TrackRule {

@@ -12,7 +12,7 @@ constexpr std::int64_t max_file_weight = 253;
 }  // namespace
 
 Track file_track(std::string_view name, int weight, bool reverse, int number) {
-  Track track{.reason = FaultReason::tracked_file, .subject = name};
+  Track track{.kind = TrackKind::file, .subject = name};
   if (weight == 0) {
     track.reverse = reverse;
     track.verdict = number == 0 ? Verdict::good : Verdict::bad;

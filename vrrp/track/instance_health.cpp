@@ -11,7 +11,7 @@ namespace {
 bool is_up(const netlink::Link *link, const TrackerResults &results) { return link != nullptr && results.is_up(*link); }
 
 Track script_track(const TrackRule &rule, const TrackerResults &results) {
-  Track track{FaultReason::tracked_script_failed, rule.name, rule.weight, rule.reverse, results.script(rule.name)};
+  Track track{rule.kind, rule.name, rule.weight, rule.reverse, results.script(rule.name)};
   const bool is_inherited = results.is_inherited(rule.name);
   if (is_inherited) track.doubt = DoubtReason::no_result;
   if (results.is_excused(rule.name)) {
@@ -68,20 +68,16 @@ std::vector<Track> tracks(const InstancePlan &plan, const std::function<bool(con
   std::vector<Track> tracks;
   for (const auto &rule : plan.trackers) {
     const auto &name = rule.name;
-    const auto add = [&](FaultReason reason, Verdict verdict) {
-      tracks.push_back({reason, name, rule.weight, rule.reverse, verdict});
-    };
+    const auto add = [&](Verdict verdict) { tracks.push_back({rule.kind, name, rule.weight, rule.reverse, verdict}); };
     switch (rule.kind) {
       case TrackKind::script: tracks.push_back(script_track(rule, results)); break;
-      case TrackKind::interface:
-        add(FaultReason::tracked_interface_down, is_link_up(name) ? Verdict::good : Verdict::bad);
-        break;
+      case TrackKind::interface: add(is_link_up(name) ? Verdict::good : Verdict::bad); break;
       case TrackKind::file:
         if (const auto number = results.file(name))
           tracks.push_back(file_track(name, rule.weight, rule.reverse, *number));
         break;
-      case TrackKind::process: add(FaultReason::tracked_process, results.process(name)); break;
-      case TrackKind::bfd: add(FaultReason::tracked_bfd_down, results.bfd(name)); break;
+      case TrackKind::process: add(results.process(name)); break;
+      case TrackKind::bfd: add(results.bfd(name)); break;
     }
   }
   return tracks;

@@ -29,7 +29,7 @@ CheckState tracker_state(const vrrp::TrackerStatus &tracker, double delay, doubl
   if (tracker.unsettled == Unsettled::contradicted) return *tracker.ok ? CheckState::failing : CheckState::recovering;
   if (tracker.cannot_run) return CheckState::not_run;
   if (!tracker.is_failing()) return CheckState::passed;
-  const bool may_come_up = tracker.kind == vrrp::TrackerKind::bfd && elapsed < session_setup_time;
+  const bool may_come_up = tracker.kind == vrrp::TrackKind::bfd && elapsed < session_setup_time;
   return may_come_up ? CheckState::pending : CheckState::failed;
 }
 
@@ -82,7 +82,7 @@ class OutcomeBuilder {
   }
 
  private:
-  using TrackerKey = std::pair<vrrp::TrackerKind, std::string_view>;
+  using TrackerKey = std::pair<vrrp::TrackKind, std::string_view>;
 
   /// Returns whether there are any.
   bool add_new_problems(const daemon::Health &before, const daemon::Health &after) {
@@ -165,7 +165,7 @@ class OutcomeBuilder {
 std::string check_line(const CheckOutcome &check) {
   const auto subject = fmt::format("the check {}{}", check.kind ? "" : "of ", check.name);
   const auto why = check.why.empty() ? "" : ": " + check.why;
-  const auto hint = check.kind == vrrp::TrackerKind::script
+  const auto hint = check.kind == vrrp::TrackKind::script
                         ? fmt::format("; 'keepalivedctl try {}' shows its output", base::for_shell(check.name))
                         : "";
   switch (check.state) {

@@ -28,7 +28,7 @@ struct CheckOutcome {
   /// Why it has failed or cannot run, if that is known.
   std::string why{};
   /// It is empty for a real server.
-  base::Omittable<vrrp::TrackerKind> kind{};
+  base::Omittable<vrrp::TrackKind> kind{};
 };
 BOOST_DESCRIBE_STRUCT(CheckOutcome, (), (name, state, why, kind))
 

@@ -114,9 +114,9 @@ parser::Cautions cautions_for(ProblemKind kind) {
 
 /// Says why each failing tracker fails, where the daemon knows it.
 std::string tracker_help(const vrrp::TrackerStatus &tracker) {
-  if (tracker.kind == vrrp::TrackerKind::process && !tracker.why.empty())
+  if (tracker.kind == vrrp::TrackKind::process && !tracker.why.empty())
     return fmt::format("{}: {}; compare with ps -eo comm,args\n", tracker.name, tracker.why);
-  if (tracker.kind != vrrp::TrackerKind::script) return {};
+  if (tracker.kind != vrrp::TrackKind::script) return {};
   return fmt::format("{}: {}; keepalivedctl try {} shows its output\n", tracker.name,
                      tracker.why.empty() ? "it fails" : tracker.why, base::for_shell(tracker.name));
 }
@@ -361,8 +361,7 @@ class CauseList {
                   tracker.failure_text(),
                   tracker_help(tracker),
                   CauseSource::health};
-      if (status.is_master() &&
-          (tracker.kind == vrrp::TrackerKind::script || tracker.kind == vrrp::TrackerKind::process)) {
+      if (status.is_master() && (tracker.kind == vrrp::TrackKind::script || tracker.kind == vrrp::TrackKind::process)) {
         symptoms_.failing_master.insert(status.name);
         symptoms_.failing_on_master.insert(tracker.name);
         cause.level = FindingLevel::error;

@@ -37,7 +37,7 @@ Nodes with_new_adverts(Nodes nodes, std::optional<bool> keeps_peers = false) {
   return nodes;
 }
 
-daemon::ChangedChecks new_check(const std::string &name) { return {.trackers = {{vrrp::TrackerKind::script, name}}}; }
+daemon::ChangedChecks new_check(const std::string &name) { return {.trackers = {{vrrp::TrackKind::script, name}}}; }
 
 std::optional<Kind> risk(const Nodes &nodes) {
   const auto found = ctl::find_risk(nodes);

@@ -15,7 +15,7 @@ using test::status_with;
 namespace {
 
 const std::string follows = R"("master":{"address":"10.0.0.1","priority":100})";
-const daemon::ChangedChecks script_check{.trackers = {{vrrp::TrackerKind::script, "chk"}}};
+const daemon::ChangedChecks script_check{.trackers = {{vrrp::TrackKind::script, "chk"}}};
 const daemon::ChangedChecks server_check{.servers = {{"web", "one"}}};
 
 std::string tracking(const std::string &members) { return R"("tracked":[{"name":"chk",)" + members + "}]"; }
@@ -54,16 +54,16 @@ TEST_CASE("a kept verdict is no result of an edited script") {
 }
 
 TEST_CASE("a tracked process and a BFD session get time to change") {
-  const auto state = [](vrrp::TrackerKind kind, bool ok, base::Duration elapsed) {
+  const auto state = [](vrrp::TrackKind kind, bool ok, base::Duration elapsed) {
     auto page = page_of("MASTER");
     page.instances.front().tracked = {{.kind = kind, .name = "chk", .ok = ok}};
-    const daemon::ChangedChecks checks{.trackers = {{kind, "chk", kind == vrrp::TrackerKind::process ? 3.0 : 0.0}}};
+    const daemon::ChangedChecks checks{.trackers = {{kind, "chk", kind == vrrp::TrackKind::process ? 3.0 : 0.0}}};
     return outcome(page_of("MASTER"), page, checks, elapsed).checks.at(0).state;
   };
-  CHECK(state(vrrp::TrackerKind::process, true, 2s) == CheckState::pending);
-  CHECK(state(vrrp::TrackerKind::process, true, 4s) == CheckState::passed);
-  CHECK(state(vrrp::TrackerKind::bfd, false, 4s) == CheckState::pending);
-  CHECK(state(vrrp::TrackerKind::bfd, false, 11s) == CheckState::failed);
+  CHECK(state(vrrp::TrackKind::process, true, 2s) == CheckState::pending);
+  CHECK(state(vrrp::TrackKind::process, true, 4s) == CheckState::passed);
+  CHECK(state(vrrp::TrackKind::bfd, false, 4s) == CheckState::pending);
+  CHECK(state(vrrp::TrackKind::bfd, false, 11s) == CheckState::failed);
 }
 
 TEST_CASE("a page from before the reload proves nothing") {

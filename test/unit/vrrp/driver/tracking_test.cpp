@@ -59,11 +59,7 @@ struct PriorityCase {
 };
 
 Track script(int weight, Verdict verdict, bool reverse = false) {
-  return {.reason = FaultReason::tracked_script_failed,
-          .subject = "chk",
-          .weight = weight,
-          .reverse = reverse,
-          .verdict = verdict};
+  return {.kind = TrackKind::script, .subject = "chk", .weight = weight, .reverse = reverse, .verdict = verdict};
 }
 
 constexpr auto good = Verdict::good;
@@ -212,9 +208,9 @@ TEST_CASE("the instance's own interface has separate fault reasons") {
 TEST_CASE("faults are sorted, so that equal sets compare equal") {
   const std::vector<Fault> health{{FaultReason::no_unicast_peer, ""}};
   const std::vector<Track> tracks{
-      {.reason = FaultReason::tracked_script_failed, .subject = "b", .verdict = bad},
-      {.reason = FaultReason::tracked_script_failed, .subject = "a", .verdict = bad},
-      {.reason = FaultReason::tracked_interface_down, .subject = "eth1", .verdict = bad},
+      {.kind = TrackKind::script, .subject = "b", .verdict = bad},
+      {.kind = TrackKind::script, .subject = "a", .verdict = bad},
+      {.kind = TrackKind::interface, .subject = "eth1", .verdict = bad},
   };
   const auto faults = evaluate({base::Priority{100}, {.name = "eth0", .up = false}, tracks, health}).faults;
   CHECK(describe(faults) ==
