@@ -97,7 +97,8 @@ std::optional<std::string> lost_by_owner(const OwnChecks &before, const OwnCheck
   return first_surplus(before.usable, after.usable);
 }
 
-/// Joins the checks of the owners that `others` lacks.
+/// Returns, as one set, the checks of each instance or real server that is in `owners` and not in `others`. A reload
+/// may have renamed these.
 OwnChecks of_unmatched_owners(const ChecksByOwner &owners, const ChecksByOwner &others) {
   OwnChecks joined;
   for (const auto &[owner, own] : owners) {

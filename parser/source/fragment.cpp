@@ -8,15 +8,17 @@
 namespace sempervivum::parser {
 
 Fragment Fragment::sub(std::size_t begin, std::size_t count) const {
-  begin = std::min(begin, text.size());
-  const auto skip = static_cast<std::uint32_t>(begin);
-  auto next = std::ranges::upper_bound(more, skip, {}, &Piece::offset);
-  Fragment result{text.substr(begin, count), next == more.begin() ? first : *(next - 1), {}};
-  result.first.position.column += skip - result.first.offset;
-  result.first.offset = 0;
-  for (const auto end = begin + result.text.size(); next != more.end() && next->offset < end; ++next) {
-    result.more.push_back(*next);
-    result.more.back().offset -= skip;
+  const auto start = static_cast<std::uint32_t>(std::min(begin, text.size()));
+  const auto later_pieces = std::ranges::upper_bound(more, start, {}, &Piece::offset);
+  // The piece that contains `start` becomes the first one, without its text before `start`.
+  auto first_piece = later_pieces == more.begin() ? first : *(later_pieces - 1);
+  first_piece.position.column += start - first_piece.offset;
+  first_piece.offset = 0;
+  Fragment result{text.substr(start, count), first_piece, {}};
+  const auto end = start + result.text.size();
+  for (auto piece = later_pieces; piece != more.end() && piece->offset < end; ++piece) {
+    result.more.push_back(*piece);
+    result.more.back().offset -= start;
   }
   return result;
 }

@@ -16,6 +16,7 @@ struct Fragment {
   Piece first;              // covers text from 0
   std::vector<Piece> more;  // ascending offsets above 0
 
+  /// Returns up to `count` bytes from `begin` on, with their positions.
   Fragment sub(std::size_t begin, std::size_t count = std::string_view::npos) const;
   /// Returns the fragment of `view`, which is a part of `text`.
   Fragment part(std::string_view view) const;

@@ -20,7 +20,10 @@ constexpr std::size_t source_field_size = 16;
 /// The start and the end of the checksum field in a message.
 constexpr std::size_t vrrp_checksum_offset = 6;
 constexpr std::size_t checksum_end = 8;
-constexpr unsigned fraction_bits = 32;
+/// Below its seconds, a sequence number has a binary fraction of a second and then a counter.
+constexpr unsigned fraction_bits = 16;
+constexpr unsigned counter_bits = 16;
+constexpr unsigned subsecond_bits = fraction_bits + counter_bits;
 
 std::uint8_t octet(Bytes bytes, std::size_t index) { return std::to_integer<std::uint8_t>(bytes[index]); }
 
@@ -28,7 +31,7 @@ std::uint8_t octet(Bytes bytes, std::size_t index) { return std::to_integer<std:
 std::int64_t distance(HmacSequence left, HmacSequence right) { return static_cast<std::int64_t>(left - right); }
 
 HmacSequence window_of(const HmacConfig &config) {
-  return static_cast<HmacSequence>(config.time_window.count()) << fraction_bits;
+  return static_cast<HmacSequence>(config.time_window.count()) << subsecond_bits;
 }
 
 bool is_beyond(HmacSequence sequence, HmacSequence clock, HmacSequence window) {
@@ -76,11 +79,11 @@ KeyedDigest::Value digest_of(KeyedDigest &digest, Bytes message, Bytes trailer, 
 }  // namespace
 
 HmacSequence sequence_at(WallTime now) {
-  using namespace std::chrono;
-  const auto whole = floor<seconds>(now.time_since_epoch());
-  const auto rest = static_cast<HmacSequence>((now.time_since_epoch() - whole).count());
-  const auto fraction = (rest << 16U) / nanoseconds{seconds{1}}.count();
-  return static_cast<HmacSequence>(whole.count()) << fraction_bits | fraction << 16U;
+  constexpr HmacSequence nanoseconds_per_second = 1'000'000'000;
+  const auto seconds = std::chrono::floor<std::chrono::seconds>(now.time_since_epoch());
+  const std::chrono::nanoseconds rest = now.time_since_epoch() - seconds;
+  const auto fraction = (static_cast<HmacSequence>(rest.count()) << fraction_bits) / nanoseconds_per_second;
+  return (static_cast<HmacSequence>(seconds.count()) << subsecond_bits) | (fraction << counter_bits);
 }
 
 HmacSequenceSource::HmacSequenceSource(const HmacConfig &config)

@@ -66,6 +66,7 @@ struct HmacConfig {
 
 /// The sequence number of an advert.
 using HmacSequence = std::uint64_t;
+/// Returns the sequence number that has this time, and the counter 0.
 HmacSequence sequence_at(WallTime now);
 
 using HmacTrailer = std::array<std::byte, hmac_trailer_size>;

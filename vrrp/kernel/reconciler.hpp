@@ -117,7 +117,7 @@ class OwnedResources {
     Refused refused;
     /// The no_track resources that were removed externally, and the replaced routes.
     std::set<ResourceKey> left_alone;
-    /// Until then no resource is left alone.
+    /// Before this time a resource that is removed externally is restored, even with no_track.
     base::Instant restores_all_until{};
   };
   void set_resolution(Resolution resolution);

@@ -40,7 +40,8 @@ struct Timeline {
   std::vector<std::vector<Decision>> decisions;
   /// The final priorities by node and instance; empty for a node whose daemon is not running.
   std::vector<std::vector<base::Priority>> priorities;
-  /// The source addresses in this run, by node and instance. Those that no file states can differ from the plan's.
+  /// The source addresses in this run, by node and instance. An address that no file configures is a guess. A run may
+  /// change that guess, so it can differ from the address in the original ClusterPlan.
   std::vector<std::vector<base::IpAddress>> sources;
   base::Instant event_at{};
   /// The time of the scenario's end, if it has one.
