@@ -49,10 +49,12 @@ struct EventRecord {
   std::string text{};
   /// The name of a decision's reason (vrrp::reason_name()), or a stop's. Earlier releases do not write it.
   record::Omittable<std::string> reason{};
+  /// All faults of the instance after an event of the kind `fault`. Earlier releases do not write them.
+  record::Omittable<vrrp::FaultSet> fault_reasons{};
   /// `at` by the monotonic clock, which only the parent's history has.
   std::optional<base::Instant> instant{};
 };
-BOOST_DESCRIBE_STRUCT(EventRecord, (), (id, at, kind, name, from, to, text, reason))
+BOOST_DESCRIBE_STRUCT(EventRecord, (), (id, at, kind, name, from, to, text, reason, fault_reasons))
 
 /// Reads one line of a list of events. It returns nothing for a line that no daemon can have written, because printing
 /// such an event would fail, and with it the whole list.

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
+#include <map>
 #include <utility>
 
 #include "base/local_time.hpp"
@@ -79,19 +79,21 @@ class HealthCheck {
   Health result();
 
  private:
-  /// Instances that share a check or a command report it once.
-  void warn(Kind kind, std::string text) {
-    if (warnings_.insert(text).second) health_.problems.push_back({warning, std::move(text), kind});
+  void warn(Kind kind, std::string text, Omittable<std::string> subject = {}) {
+    add({.level = warning,
+         .text = std::move(text),
+         .kind = kind,
+         .instance = instance_,
+         .subject = std::move(subject)});
   }
-  void fail(Kind kind, std::string text) {
-    health_.ready = false;
-    health_.problems.push_back({critical, std::move(text), kind});
-  }
-  void add(const Omittable<std::vector<Problem>> &problems);
+  void fail(Kind kind, std::string text) { add({critical, std::move(text), kind, instance_}); }
+  void add(Problem problem);
+  void add_all(const Omittable<std::vector<Problem>> &problems);
   void parent(const DaemonReport &parent);
   void process(const ProcessReport &process);
   void reload(const ReloadReport &reload);
-  void waiting(std::string_view name, std::string_view for_what, double since, std::string_view cause = {});
+  void waiting(std::string_view name, std::string_view for_what, double since, std::string_view cause = {},
+               Omittable<std::string> subject = {});
   void fault(const InstanceStatus &instance);
   void standby(const InstanceStatus &instance);
   void master(const InstanceStatus &instance);
@@ -107,26 +109,41 @@ class HealthCheck {
   double now_;
   double started_;
   Health health_;
-  std::set<std::string> warnings_;
+  /// The name of the instance that is being checked.
+  Omittable<std::string> instance_;
+  /// The index of each warning in `health_`, by its text.
+  std::map<std::string, std::size_t> warnings_;
 };
 
 std::string time_text(const vrrp::OverrideStatus &command) {
   return base::local_time_text(static_cast<std::time_t>(command.since.value_or(0)), "%Y-%m-%d %H:%M");
 }
 
-void HealthCheck::waiting(std::string_view name, std::string_view for_what, double since, std::string_view cause) {
+void HealthCheck::waiting(std::string_view name, std::string_view for_what, double since, std::string_view cause,
+                          Omittable<std::string> subject) {
   health_.ready = false;
   if (now_ - since > startup_grace && !page_.daemon.stopping)
-    warn(Kind::waiting, fmt::format("{} {} for {:.0f} s{}", name, for_what, now_ - since, cause));
+    warn(Kind::waiting, fmt::format("{} {} for {:.0f} s{}", name, for_what, now_ - since, cause), std::move(subject));
 }
 
-void HealthCheck::add(const Omittable<std::vector<Problem>> &problems) {
-  for (const auto &problem : problems.value_or(std::vector<Problem>{})) {
-    if (problem.level == critical)
-      fail(problem.kind, problem.text);
-    else
-      warn(problem.kind, problem.text);
+/// Instances that share a check or a command have the same warning, which is listed once.
+void HealthCheck::add(Problem problem) {
+  auto &problems = health_.problems;
+  if (problem.level == critical) {
+    health_.ready = false;
+    return problems.push_back(std::move(problem));
   }
+  problem.level = warning;
+  const auto [known, is_new] = warnings_.try_emplace(problem.text, problems.size());
+  if (is_new) return problems.push_back(std::move(problem));
+  auto &first = problems[known->second];
+  if (!first.instance || !problem.instance || first.concerns(*problem.instance)) return;
+  if (!first.other_instances) first.other_instances.emplace();
+  first.other_instances->push_back(*problem.instance);
+}
+
+void HealthCheck::add_all(const Omittable<std::vector<Problem>> &problems) {
+  for (const auto &problem : problems.value_or(std::vector<Problem>{})) add(problem);
 }
 
 void HealthCheck::daemon() {
@@ -136,18 +153,19 @@ void HealthCheck::daemon() {
 }
 
 void HealthCheck::parent(const DaemonReport &parent) {
-  add(parent.problems);
+  add_all(parent.problems);
   if (parent.stopping) health_.ready = false;
 }
 
 void HealthCheck::process(const ProcessReport &process) {
-  add(process.problems);
+  add_all(process.problems);
   if (process.silent_for) {
     health_.live = false;
     return fail(Kind::process_hangs, fmt::format("the {} process ({}) has not answered for {:.0f} s", process.name,
                                                  process.pid.value_or(0), *process.silent_for));
   }
-  if (!process.started) waiting(fmt::format("the {} process", process.name), "has been starting", started_);
+  if (!process.started)
+    waiting(fmt::format("the {} process", process.name), "has been starting", started_, {}, process.name);
 }
 
 void HealthCheck::reload(const ReloadReport &reload) {
@@ -165,12 +183,13 @@ void HealthCheck::reload(const ReloadReport &reload) {
 
 void HealthCheck::instance(const InstanceStatus &instance) {
   using vrrp::State;
+  instance_ = instance.name;
   const auto since = instance.since.value_or(started_);
   if (const auto &command = instance.maintenance) {
     health_.ready = false;
     return warn(Kind::maintenance, fmt::format("maintenance since {}, set by {}", time_text(*command), command->by));
   }
-  for (const auto &name : instance.dropped_trackers) warn(Kind::check_dropped, dropped_tracker_text(page_, name));
+  for (const auto &name : instance.dropped_trackers) warn(Kind::check_dropped, dropped_tracker_text(page_, name), name);
   if (instance.flapping)
     warn(Kind::flapping, fmt::format("{} keeps moving: {} failovers within {} minutes", instance.name,
                                      *instance.flapping, vrrp::FlapDetector::window.count()));
@@ -187,7 +206,7 @@ void HealthCheck::instance(const InstanceStatus &instance) {
   else if (instance.state == State::backup && !instance.master)
     waiting(instance.name, "has heard no master", std::max(since, last_advert_time(instance)));
   for (const auto &tracker : instance.tracked)
-    if (tracker.is_failing()) warn(Kind::check_fails, tracker.failure_text());
+    if (tracker.is_failing()) warn(Kind::check_fails, tracker.failure_text(), tracker.name);
   if (const auto &command = instance.held; command && !instance.standby && is_held_back(instance))
     warn(Kind::hold,
          fmt::format("preemption is disabled since the failover by {} at {}", command->by, time_text(*command)));
@@ -314,6 +333,7 @@ void HealthCheck::skipped_checks(const ServiceReport &service) {
 }
 
 void HealthCheck::service(const ServiceReport &service) {
+  instance_.reset();
   kernel_table(service);
   skipped_checks(service);
   const auto &name = service.service;
@@ -348,6 +368,14 @@ void sort_by_kind(std::vector<Problem> &problems) {
   static constexpr std::array first_kinds{Kind::vip_left, Kind::kernel_error, Kind::shortage, Kind::script_unusable,
                                           Kind::fifo_refused};
   std::ranges::stable_sort(problems, {}, [](const Problem &one) { return std::ranges::find(first_kinds, one.kind); });
+}
+
+const Problem *listed_problem(const StatusPage &page, const Problem &problem) {
+  const auto listed = std::ranges::find_if(page.problems, [&](const Problem &one) {
+    return one.known_kind() == problem.kind && one.subject.value_or("") == problem.subject.value_or("") &&
+           one.concerns(problem.instance.value_or(""));
+  });
+  return listed == page.problems.end() ? nullptr : &*listed;
 }
 
 std::string dropped_tracker_text(const StatusPage &page, const std::string &name) {

@@ -40,6 +40,9 @@ Health evaluate_health(const StatusPage &page, double now);
 
 /// Returns the part of the verdict that concerns one instance of the page.
 Health instance_health(const StatusPage &page, const vrrp::InstanceStatus &instance);
+/// Returns the entry of `page.problems` for a problem that instance_health() has found, or null. The daemon may be of
+/// another release, and word the problem differently.
+const Problem *listed_problem(const StatusPage &page, const Problem &problem);
 /// Returns the part that concerns one virtual server of the page.
 Health service_health(const StatusPage &page, const ServiceReport &service);
 /// Returns the part that concerns the daemon's processes and its configuration as a whole.

@@ -154,7 +154,8 @@ bool read_object(const boost::json::object &object, T &value) {
     base::for_each_member(value, [&](std::string_view name, auto &member) {
       const auto *found = object.if_contains(name);
       if (found == nullptr) return;
-      if constexpr (Optional<std::remove_reference_t<decltype(member)>>) member.reset();
+      if constexpr (Optional<std::remove_reference_t<decltype(member)>>)
+        if (found->is_null()) member.reset();
       if (!found->is_null() && !record::read(*found, member)) fits = false;
     });
   }

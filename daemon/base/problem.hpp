@@ -2,15 +2,18 @@
 /// `add_problems(Problems &)`. That function reports the present state, so a problem ends with its cause.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "base/describe.hpp"
+#include "base/omittable.hpp"
 
 namespace sempervivum::base {
 
@@ -39,8 +42,20 @@ struct Problem {
   /// "chk_haproxy fails"
   std::string text{};
   ProblemKind kind = ProblemKind::other;
+  /// The instance that has the problem. If several share a check or a command, this is the first of them.
+  Omittable<std::string> instance{};
+  Omittable<std::vector<std::string>> other_instances{};
+  /// The tracker that fails or is dropped, or the process that is still starting.
+  Omittable<std::string> subject{};
+  /// The kind that keepalivedctl has inferred, if the daemon is so old that it sends none.
+  std::optional<ProblemKind> inferred_kind{};
+
+  ProblemKind known_kind() const { return inferred_kind.value_or(kind); }
+  bool concerns(const std::string &name) const {
+    return instance == name || (other_instances && std::ranges::count(*other_instances, name) > 0);
+  }
 };
-BOOST_DESCRIBE_STRUCT(Problem, (), (level, text, kind))
+BOOST_DESCRIBE_STRUCT(Problem, (), (level, text, kind, instance, other_instances, subject))
 
 struct Problems {
   std::vector<Problem> list{};

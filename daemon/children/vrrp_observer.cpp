@@ -193,7 +193,8 @@ void VrrpObserver::on_remark(vrrp::Remark remark) {
   callbacks_.record_event({.at = base::Clock::now(),
                            .kind = kind_of(remark.kind),
                            .name = std::move(remark.name),
-                           .text = std::move(remark.text)});
+                           .text = std::move(remark.text),
+                           .faults = std::move(remark.faults)});
 }
 
 SnmpSnapshot VrrpObserver::take_page() const {

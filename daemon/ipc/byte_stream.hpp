@@ -76,6 +76,7 @@ class ByteReader {
       const auto bytes = take(sizeof value);
       if (good_) std::memcpy(static_cast<void *>(&value), bytes.data(), sizeof value);
     } else {
+      value.clear();
       for (auto count = get_size(); count > 0 && good_; --count) get(value.emplace_back());
     }
   }

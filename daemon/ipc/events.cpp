@@ -27,7 +27,22 @@ constexpr std::size_t event_bytes_limit = 2500;
 EventRecord event_record(const ChildEvent &event) {
   const auto at = base::wall_time(event.at);
   if (event.decision) return decision_event(at, event.name, *event.decision, event.text);
-  return {.at = at, .kind = event.kind, .name = event.name, .text = event.text};
+  EventRecord record{.at = at, .kind = event.kind, .name = event.name, .text = event.text};
+  if (event.kind != EventKind::fault) return record;
+  record.text = event.faults.empty() ? "fault cleared" : describe(event.faults).substr(0, max_event_text);
+  record.fault_reasons = event.faults;
+  return record;
+}
+
+/// Keeps the first faults, which then take no more bytes in a message than a text may.
+void shorten(vrrp::FaultSet &faults) {
+  constexpr std::size_t size_without_subject = sizeof(vrrp::FaultReason) + sizeof(std::uint32_t);
+  auto fault = faults.begin();
+  for (auto left = max_event_text; fault != faults.end() && left > size_without_subject; ++fault) {
+    fault->subject.resize(std::min(fault->subject.size(), left - size_without_subject));
+    left -= size_without_subject + fault->subject.size();
+  }
+  faults.erase(fault, faults.end());
 }
 
 }  // namespace
@@ -47,6 +62,7 @@ void EventSender::add(ChildEvent event) {
   }
   event.name.resize(std::min(event.name.size(), max_event_name));
   event.text.resize(std::min(event.text.size(), max_event_text));
+  shorten(event.faults);
   waiting_.push_back(std::move(event));
   if (!due_) send_later(first_send_delay);
 }

@@ -32,8 +32,10 @@ struct ChildEvent {
   std::string text{};
   /// Set for a decision, whose text is generated from it. `text` then is only its cause.
   std::optional<vrrp::Explain> decision{};
+  /// The text of an event of the kind `fault` is generated from these.
+  vrrp::FaultSet faults{};
 };
-BOOST_DESCRIBE_STRUCT(ChildEvent, (), (at, kind, name, text, decision))
+BOOST_DESCRIBE_STRUCT(ChildEvent, (), (at, kind, name, text, decision, faults))
 
 /// Decodes a message from EventSender. It stops at a truncated event.
 std::vector<ChildEvent> read_events(std::string_view bytes);

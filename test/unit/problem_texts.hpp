@@ -16,8 +16,9 @@ std::vector<std::string> problem_texts(const Component &component, const Argumen
   component.add_problems(problems, arguments...);
   std::vector<std::string> texts;
   texts.reserve(problems.list.size());
-  for (const auto &[level, text, kind] : problems.list)
-    texts.push_back(std::string{to_string(level)} + " " + boost::describe::enum_to_string(kind, "?") + ": " + text);
+  for (const auto &problem : problems.list)
+    texts.push_back(std::string{to_string(problem.level)} + " " + boost::describe::enum_to_string(problem.kind, "?") +
+                    ": " + problem.text);
   return texts;
 }
 

@@ -2,39 +2,48 @@
 
 #include <fmt/format.h>
 
-#include <array>
-#include <cstddef>
+#include <string_view>
 
 namespace sempervivum::vrrp {
 namespace {
 
-/// One row per FaultReason.
-constexpr std::array<std::string_view, 14> fault_texts{
-    "interface missing",
-    "interface down",
-    "no source address",
-    "source address {} is not on this host",
-    "no socket",
-    "tracked interface down",
-    "tracked script failed",
-    "no unicast peer",
-    "no multicast",
-    "tracked file",
-    "tracked process",
-    "tracked BFD session down",
-    "maintenance, set by {}",
-    "no usable auth_hmac key",
-};
+/// "{}" marks the position of the subject. Without that mark the subject is appended in parentheses.
+std::string_view fault_text(FaultReason reason) {
+  switch (reason) {
+    case FaultReason::interface_missing: return "interface missing";
+    case FaultReason::interface_down: return "interface down";
+    case FaultReason::no_source_address: return "no source address";
+    case FaultReason::source_not_here: return "source address {} is not on this host";
+    case FaultReason::no_socket: return "no socket";
+    case FaultReason::tracked_interface_down: return "tracked interface down";
+    case FaultReason::tracked_script_failed: return "tracked script failed";
+    case FaultReason::no_unicast_peer: return "no unicast peer";
+    case FaultReason::no_multicast: return "no multicast";
+    case FaultReason::tracked_file: return "tracked file";
+    case FaultReason::tracked_process: return "tracked process";
+    case FaultReason::tracked_bfd_down: return "tracked BFD session down";
+    case FaultReason::maintenance: return "maintenance, set by {}";
+    case FaultReason::no_key: return "no usable auth_hmac key";
+    case FaultReason::other: break;
+  }
+  return "another fault";
+}
+
+constexpr std::string_view subject_mark = " {}";
 
 std::string describe_one(const Fault &fault) {
-  const auto words = to_string(fault.reason);
-  if (words.find("{}") != words.npos) return fmt::format(fmt::runtime(words), fault.subject);
+  const auto words = fault_text(fault.reason);
+  if (words.find(subject_mark) != words.npos) return fmt::format(fmt::runtime(words), fault.subject);
   return fault.subject.empty() ? std::string{words} : fmt::format("{} ({})", words, fault.subject);
 }
 
 }  // namespace
 
-std::string_view to_string(FaultReason reason) { return fault_texts[static_cast<std::size_t>(reason)]; }
+std::string describe(FaultReason reason) {
+  std::string words{fault_text(reason)};
+  if (const auto at = words.find(subject_mark); at != words.npos) words.erase(at, subject_mark.size());
+  return words;
+}
 
 bool needs_polling(FaultReason reason) {
   return reason == FaultReason::source_not_here || reason == FaultReason::no_socket;

@@ -6,11 +6,13 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <vector>
+
+#include "base/describe.hpp"
 
 namespace sempervivum::vrrp {
 
+/// The names are JSON values.
 enum class FaultReason : std::uint8_t {
   interface_missing,
   interface_down,
@@ -30,22 +32,24 @@ enum class FaultReason : std::uint8_t {
   maintenance,
   /// auth_hmac has no key to sign with; the subject says why.
   no_key,
+  /// Stands for a reason of a later release, in a record that keepalivedctl reads.
+  other,
 };
-/// Returns the text of a reason. "{}" marks the position of the subject; without it the subject is appended.
-std::string_view to_string(FaultReason reason);
+BOOST_DESCRIBE_ENUM(FaultReason, interface_missing, interface_down, no_source_address, source_not_here, no_socket,
+                    tracked_interface_down, tracked_script_failed, no_unicast_peer, no_multicast, tracked_file,
+                    tracked_process, tracked_bfd_down, maintenance, no_key, other)
 
 struct Fault {
-  FaultReason reason;
+  FaultReason reason = FaultReason::other;
   /// The interface or script concerned.
-  std::string subject;
+  std::string subject{};
 
   auto operator<=>(const Fault &) const = default;
 };
+BOOST_DESCRIBE_STRUCT(Fault, (), (reason, subject))
 
 /// Sorted and without duplicates.
 using FaultSet = std::vector<Fault>;
-/// The text of the event that ends the last fault. The status page looks for it in stored events.
-inline constexpr std::string_view no_faults_text = "fault cleared";
 
 /// Returns whether the fault can end without a notification about the interface, so that it must be polled.
 bool needs_polling(FaultReason reason);
@@ -53,6 +57,8 @@ bool needs_polling(FaultReason reason);
 /// Returns whether the fault prevents sending and receiving adverts, whatever is tracked.
 bool blocks_adverts(FaultReason reason);
 
+/// Returns the text of a fault without its subject, such as "interface down".
+std::string describe(FaultReason reason);
 /// Returns a text such as "interface down (eth0), tracked script failed (chk)".
 std::string describe(const FaultSet &faults);
 

@@ -23,6 +23,7 @@
 #include "base/unsettled.hpp"
 #include "vrrp/adverts/heard_routers.hpp"
 #include "vrrp/driver/doubt.hpp"
+#include "vrrp/driver/fault.hpp"
 #include "vrrp/examination/finding.hpp"
 #include "vrrp/packet/advert.hpp"
 #include "vrrp/plan/track_kind.hpp"
@@ -214,6 +215,7 @@ struct InstanceStatus {
   /// Advertised addresses come first.
   std::vector<AddressStatus> addresses{};
   std::optional<std::string> group{};
+  /// The texts of `fault_reasons`.
   std::vector<std::string> faults{};
   std::optional<OverrideStatus> held{};
   std::vector<TrackerStatus> tracked{};
@@ -262,6 +264,7 @@ struct InstanceStatus {
   base::Omittable<Doubt> defers_preemption{};
   /// True if the instance comes from a handover, at which `heard` and the counters have begun anew.
   base::Omittable<bool> handed_over{};
+  FaultSet fault_reasons{};
 
   /// Only for SNMP: why the instance last became master, and why it last dropped a packet.
   std::optional<Why> mastered_by{};
@@ -288,7 +291,7 @@ BOOST_DESCRIBE_STRUCT(InstanceStatus, (),
                        group, faults, held, tracked, counters, source, peers, heard, refused, waits, second_master,
                        second_master_at, near_failover_at, statistics, garp_delay, maintenance, dropped_trackers,
                        findings, nopreempt, preempt_delay, vip_traffic, without_vip, stray_vip, second_master_address,
-                       flapping, heard_master, stray_interface, standby, second_primary, defers_preemption,
-                       handed_over))
+                       flapping, heard_master, stray_interface, standby, second_primary, defers_preemption, handed_over,
+                       fault_reasons))
 
 }  // namespace sempervivum::vrrp

@@ -182,8 +182,11 @@ void add_role_and_faults(InstanceStatus &status, const Instance &instance, const
   const bool lacks_role = std::ranges::any_of(status.tracked, [](const auto &one) { return one.standby.has_value(); });
   if ((status.state == State::backup && lacks_role) || instance.is_faulted_by_role(scripts)) status.standby = true;
   if (is_second_primary(status, scripts)) status.second_primary = true;
-  for (const auto &fault : instance.health().faults)
-    if (status.standby || !scripts.is_role_fault(fault)) status.faults.push_back(describe(FaultSet{fault}));
+  for (const auto &fault : instance.health().faults) {
+    if (!status.standby && scripts.is_role_fault(fault)) continue;
+    status.fault_reasons.push_back(fault);
+    status.faults.push_back(describe(FaultSet{fault}));
+  }
 }
 
 InstanceStatus full_status(const DumpView &view, const Instance &instance, const TrackerResults &results,

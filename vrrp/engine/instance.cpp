@@ -189,8 +189,7 @@ void Instance::on_decision(const Explain &decision, base::Instant at) {
 
 void Instance::report_faults(const FaultSet &faults) {
   if (!faults.empty()) dependencies_.log.info("({}) fault: {}", plan().name, describe(faults));
-  const auto text = faults.empty() ? std::string{no_faults_text} : describe(faults);
-  dependencies_.observer.on_remark({Remark::Kind::fault, plan().name, text});
+  dependencies_.observer.on_remark({.kind = Remark::Kind::fault, .name = plan().name, .faults = faults});
   dependencies_.state_counter.on_faults_changed();
 }
 
@@ -256,8 +255,10 @@ void Instance::add_problems(base::Problems &problems) const {
   if (source_watch_) source_watch_->add_problems(plan(), problems);
   const auto *link = dependencies_.monitor.link(plan().base_interface.view());
   if (router().state() == State::master && !plan().track_primary && link != nullptr && !link->is_up())
-    problems.warn(base::ProblemKind::link_down,
-                  fmt::format("{} is master, and no peer can hear it because {} is down", plan().name, link->name));
+    problems.list.push_back(
+        {.text = fmt::format("{} is master, and no peer can hear it because {} is down", plan().name, link->name),
+         .kind = base::ProblemKind::link_down,
+         .instance = plan().name});
 }
 
 // Effects.

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "base/clock.hpp"
+#include "vrrp/driver/fault.hpp"
 #include "vrrp/notify/notice.hpp"
 
 namespace sempervivum::vrrp {
@@ -15,13 +16,15 @@ namespace sempervivum::vrrp {
 struct Plan;
 class Instance;
 
-/// An event other than a router's decision, as text.
+/// An event other than a router's decision.
 struct Remark {
   enum class Kind : std::uint8_t { fault, check, second_master, decision, notify };
   Kind kind = Kind::fault;
   /// The instance, or the script, file, process or session that is tracked.
   std::string name;
-  std::string text;
+  std::string text{};
+  /// An event of the kind `fault` has all present faults of the instance, and no text.
+  FaultSet faults{};
 };
 
 /// The default implementations do nothing.

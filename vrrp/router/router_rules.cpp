@@ -69,7 +69,7 @@ struct Router::Rules {
     {State::master, Trigger::lower_received,       &Router::stay_master},            // RFC 6.4.3; keepalived: GARPs
     {State::master, Trigger::announce_again_due,   &Router::announce_again},         // keepalived: garp_master_delay
     {State::master, Trigger::announce_refresh_due, &Router::announce_refresh},       // keepalived: garp_master_refresh
-    {State::master, Trigger::announce_lower_due,   &Router::announce_lower},         // keepalived: garp_lower_prio_delay
+    {State::master, Trigger::announce_lower_due,   &Router::announce_lower},         // keepalived: garp_lower_prio_*
     {State::master, Trigger::fault,                &Router::enter_fault},            // keepalived
     {State::master, Trigger::yield,                &Router::step_down},              // keepalived: removed VIP, groups
     {State::master, Trigger::join_backup,          &Router::fall_back},              // keepalived: sync groups

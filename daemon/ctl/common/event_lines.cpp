@@ -8,6 +8,7 @@
 
 #include "base/local_time.hpp"
 #include "base/text.hpp"
+#include "daemon/ctl/common/released_records.hpp"
 #include "daemon/ctl/common/tables.hpp"
 
 namespace sempervivum::ctl {
@@ -64,7 +65,7 @@ std::string EventLines::text(const daemon::EventRecord &event, const Invocation 
 std::vector<daemon::EventRecord> parse_events(std::string_view lines) {
   std::vector<daemon::EventRecord> events;
   while (!lines.empty())
-    if (auto event = daemon::parse_event(base::take_field(lines, '\n'))) events.push_back(std::move(*event));
+    if (auto event = read_event(base::take_field(lines, '\n'))) events.push_back(std::move(*event));
   return events;
 }
 

@@ -181,7 +181,8 @@ std::optional<Cause> moving_vip(const vrrp::ExaminedInstance &instance, const In
     if (event.name != status.name || std::abs(now - event.at) > period) continue;
     if (event.reason == reason_name(vrrp::Why::inherited)) continue;
     if (event.kind == daemon::EventKind::fault) fault = event.text;
-    // When an instance leaves FAULT, its last fault event is "fault cleared", which explains no later move.
+    // When an instance leaves FAULT, its last fault event says that the faults have cleared, and explains no later
+    // move.
     if (event.from == vrrp::State::fault && event.to != vrrp::State::fault) fault = {};
     const bool left = event.from == vrrp::State::master;
     if (left == (event.to == vrrp::State::master)) continue;
@@ -254,7 +255,7 @@ class CauseList {
     auto of_file = file_causes(evidence_.file_findings, symptoms_);
     if (const auto &page = evidence_.daemon.page)
       for (const auto &problem : page->problems)
-        if (!handled_.contains(problem.text) && !is_restart_loop(problem)) add(cause_of(problem, {}, false));
+        if (!is_handled(problem) && !is_restart_loop(problem)) add(cause_of(problem, {}, false));
     // The findings of the file say the same with a line number.
     std::erase_if(causes_, [&](const Cause &one) {
       return (one.name == name_of(ProblemKind::lines_skipped) && has_error(evidence_.file_findings)) ||
@@ -288,11 +289,17 @@ class CauseList {
     return presence == Presence::hangs || (page && !page->live);
   }
 
-  /// The texts of the daemon and of the file of starts differ in their numbers.
+  bool is_handled(const daemon::Problem &problem) const {
+    const auto is_handled_for = [&](const std::string &name) {
+      return handled_.contains({problem.known_kind(), name});
+    };
+    return (problem.instance && is_handled_for(*problem.instance)) ||
+           (problem.other_instances && std::ranges::any_of(*problem.other_instances, is_handled_for));
+  }
+
+  /// A restart loop is the only wait that concerns neither an instance nor one process.
   bool is_restart_loop(const daemon::Problem &problem) const {
-    const auto &own = evidence_.daemon.page->daemon.problems;
-    return evidence_.restart_loop && own && problem.kind == ProblemKind::waiting &&
-           std::ranges::count(*own, problem.text, &daemon::Problem::text) > 0;
+    return evidence_.restart_loop && problem.kind == ProblemKind::waiting && !problem.instance && !problem.subject;
   }
 
   bool has_strict_finding() const {
@@ -326,7 +333,8 @@ class CauseList {
       if (problem.kind == ProblemKind::split_brain) symptoms_.two_masters.insert(status.name);
       if (problem.kind == ProblemKind::no_vip) symptoms_.lacks_vip.insert(status.name);
       // Instances that share a check or a command have the same problem.
-      const bool is_new = handled_.insert(problem.text).second;
+      handled_.emplace(problem.kind, status.name);
+      const bool is_new = printed_.insert(problem.text).second;
       if (!is_new || problem.kind == ProblemKind::check_fails || is_explained(problem.kind, diagnosis)) continue;
       auto cause = cause_of(problem, status.name, diagnosis.has(FindingKind::no_master));
       if (problem.kind == ProblemKind::fault) cause.help = fault_help(status);
@@ -407,8 +415,10 @@ class CauseList {
   const Evidence &evidence_;
   std::vector<Cause> causes_;
   Symptoms symptoms_;
-  /// The problems that were handled as part of an instance, by their text. They are not listed again for the node.
-  std::set<std::string> handled_;
+  /// The kinds of problem that were handled as part of each instance. They are not listed again for the node.
+  std::set<std::pair<ProblemKind, std::string>> handled_;
+  /// The texts of these problems.
+  std::set<std::string> printed_;
   bool lacks_master_ = false;
 };
 

@@ -168,9 +168,7 @@ std::vector<std::string> nodes_without_instance(const Views &views, bool answeri
   return names;
 }
 
-std::string node_problem(const NodeAnswer &node, const daemon::Problem &problem) {
-  return fmt::format("{}: {}", node.host, problem.text);
-}
+std::string node_problem_text(const NodeProblem &one) { return fmt::format("{}: {}", one.host, one.problem.text); }
 
 /// Warns if the VIP might not survive the next failure, from each node's health of its instance.
 void evaluate_redundancy(const Views &views, SharedAddress &address) {
@@ -184,10 +182,9 @@ void evaluate_redundancy(const Views &views, SharedAddress &address) {
     const auto &page = *view.node->page;
     const auto problems = daemon::instance_health(page, *view.instance).problems;
     if (problems.empty() || (!view.is_complete() && view.instance->state != vrrp::State::fault)) continue;
-    all.push_back(node_problem(*view.node, problems.front()));
-    address.told.push_back(all.back());
-    if (std::ranges::count(page.problems, problems.front().text, &daemon::Problem::text) == 0)
-      not_repeated.push_back(all.back());
+    address.told.push_back({view.node->host, problems.front()});
+    all.push_back(node_problem_text(address.told.back()));
+    if (daemon::listed_problem(page, problems.front()) == nullptr) not_repeated.push_back(all.back());
   }
   if (all.empty()) return;
   address.level = HealthLevel::warning;
@@ -202,14 +199,14 @@ std::optional<std::string> why_master_stays(const View &master, const Views &vie
   return why_vip_stays(master.node_instance(), others);
 }
 
-std::vector<std::string> problems_of_kind(const Views &views, daemon::ProblemKind kind) {
-  std::vector<std::string> texts;
+std::vector<NodeProblem> problems_of_kind(const Views &views, daemon::ProblemKind kind) {
+  std::vector<NodeProblem> found;
   for (const auto &view : views) {
     if (view.instance == nullptr) continue;
     for (const auto &problem : daemon::instance_health(*view.node->page, *view.instance).problems)
-      if (problem.kind == kind) texts.push_back(node_problem(*view.node, problem));
+      if (problem.kind == kind) found.push_back({view.node->host, problem});
   }
-  return texts;
+  return found;
 }
 
 /// Returns the master and the backups whose role checks pass. A backup counts only when a switchover's time is over.
@@ -236,8 +233,8 @@ void evaluate_vip(const Views &views, SharedAddress &address) {
     // The verdict lacks the cause that a node's own examination has found.
     for (const auto &master : masters)
       if (master.instance->findings.empty())
-        for (auto &text : problems_of_kind({master}, daemon::ProblemKind::split_brain))
-          address.told.push_back(std::move(text));
+        std::ranges::move(problems_of_kind({master}, daemon::ProblemKind::split_brain),
+                          std::back_inserter(address.told));
     return conclude_with(HealthLevel::critical, describe_split_brain(views, masters));
   }
   if (masters.empty() && silent.empty()) {
@@ -253,8 +250,10 @@ void evaluate_vip(const Views &views, SharedAddress &address) {
                          fmt::format("{}, {} does not answer", describe_no_master(views), fmt::join(silent, ", ")));
   if (const auto why = masters.empty() ? std::nullopt : why_master_stays(masters.front(), views)) {
     address.told = address.quoted = problems_of_kind(masters, daemon::ProblemKind::check_fails);
+    std::vector<std::string> texts;
+    std::ranges::transform(address.quoted, std::back_inserter(texts), node_problem_text);
     return conclude_with(HealthLevel::critical,
-                         fmt::format("stays on a failing node ({}): {}", fmt::join(address.quoted, ", "), *why));
+                         fmt::format("stays on a failing node ({}): {}", fmt::join(texts, ", "), *why));
   }
   if (const auto primaries = primaries_of(views); primaries.size() > 1) {
     address.told = problems_of_kind(views, daemon::ProblemKind::two_primaries);
@@ -299,15 +298,17 @@ Row row_of(const std::vector<NodeAnswer> &nodes, const SharedAddress &address, b
   return row;
 }
 
-/// Returns the problems of a node that no verdict tells, the worst first.
-std::vector<daemon::Problem> problems_not_in_rows(const NodeAnswer &node, const std::vector<SharedAddress> &addresses) {
-  auto problems = node.page->problems;
-  std::erase_if(problems, [&](const daemon::Problem &problem) {
-    return std::ranges::any_of(addresses, [text = node_problem(node, problem)](const SharedAddress &address) {
-      return std::ranges::count(address.told, text) > 0;
-    });
-  });
-  return problems;
+/// Returns the problems of a node, the worst first, except those that any of the addresses has in this list.
+std::vector<daemon::Problem> problems_except(const NodeAnswer &node, const std::vector<SharedAddress> &addresses,
+                                             std::vector<NodeProblem> SharedAddress::*list) {
+  std::set<const daemon::Problem *> excepted;
+  for (const auto &address : addresses)
+    for (const auto &[host, problem] : address.*list)
+      if (host == node.host) excepted.insert(daemon::listed_problem(*node.page, problem));
+  std::vector<daemon::Problem> rest;
+  for (const auto &problem : node.page->problems)
+    if (!excepted.contains(&problem)) rest.push_back(problem);
+  return rest;
 }
 
 Row heading(const std::vector<NodeAnswer> &nodes) {
@@ -330,20 +331,16 @@ std::vector<SharedAddress> join(const std::vector<NodeAnswer> &nodes, const std:
 std::vector<daemon::Problem> problems_of(const std::vector<NodeAnswer> &nodes,
                                          const std::vector<SharedAddress> &addresses) {
   std::vector<daemon::Problem> all;
-  std::set<std::string> quoted;
-  for (const auto &address : addresses) {
+  for (const auto &address : addresses)
     if (!address.problem.empty())
       all.push_back({address.level, fmt::format("{}: {}", address.address, address.problem)});
-    quoted.insert(address.quoted.begin(), address.quoted.end());
-  }
   for (const auto &node : nodes) {
     if (!node.page) {
       all.push_back({HealthLevel::warning, fmt::format("{} does not answer: {}", node.host, node.why)});
       continue;
     }
-    for (const auto &problem : node.page->problems)
-      if (auto text = node_problem(node, problem); !quoted.contains(text))
-        all.push_back({problem.level, std::move(text)});
+    for (const auto &problem : problems_except(node, addresses, &SharedAddress::quoted))
+      all.push_back({problem.level, node_problem_text({node.host, problem})});
   }
   std::ranges::stable_sort(all, std::ranges::greater{}, &daemon::Problem::level);
   return all;
@@ -366,7 +363,7 @@ std::string cluster_table(const std::vector<NodeAnswer> &nodes, const std::vecto
   for (const auto &node : nodes) {
     if (!node.page)
       text += fmt::format("{} does not answer: {}\n", node.host, node.why);
-    else if (const auto rest = problems_not_in_rows(node, addresses); !rest.empty())
+    else if (const auto rest = problems_except(node, addresses, &SharedAddress::told); !rest.empty())
       text += fmt::format("{}: {}\n", node.host, daemon::headline({.health = rest.front().level, .problems = rest}));
   }
   return text;

@@ -23,6 +23,12 @@ struct NodeAnswer {
 /// Builds a partial status page from the dump that keepalived writes on SIGJSON. Returns nothing for any other text.
 std::optional<daemon::StatusPage> page_from_dump(std::string_view dump);
 
+/// A problem that daemon::instance_health() finds on a node.
+struct NodeProblem {
+  std::string host;
+  daemon::Problem problem;
+};
+
 struct SharedAddress {
   std::string address;
   /// "51", or "51/52" if the nodes disagree.
@@ -41,10 +47,10 @@ struct SharedAddress {
   std::string verdict;
   /// The verdict without the parts that the nodes' own problems repeat.
   std::string problem{};
-  /// The nodes' problems that `problem` quotes: "lb1: chk fails".
-  std::vector<std::string> quoted{};
+  /// The nodes' problems that `problem` quotes.
+  std::vector<NodeProblem> quoted{};
   /// The nodes' problems that `verdict` quotes, or says in other words.
-  std::vector<std::string> told{};
+  std::vector<NodeProblem> told{};
   /// The nodes that answer and do not have the VIP in their configuration.
   std::vector<std::string> lacking{};
 };

@@ -9,6 +9,7 @@
 #include "base/text.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/common/client.hpp"
+#include "daemon/ctl/common/released_records.hpp"
 #include "daemon/ctl/common/replaced_daemon.hpp"
 #include "daemon/ctl/hosts/local_host.hpp"
 
@@ -66,7 +67,7 @@ SurveyedNode surveyed_node(Host host, const RemoteRun &run) {
   SurveyedNode node{.host = std::move(host)};
   node.has_keepalivedctl = run.status == exit_yes || run.status == exit_no_answer;
   node.is_reached = node.has_keepalivedctl || run.status == base::command_not_found;
-  if (run.status == exit_yes) node.page = record::from_json<daemon::StatusPage>(run.json());
+  if (run.status == exit_yes) node.page = read_status_page(run.json());
   node.round_trip = run.answered_at - run.started_at;
   if (node.page)
     node.clock_offset = node.page->time - run.answered_at;

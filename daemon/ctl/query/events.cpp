@@ -16,6 +16,7 @@
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/common/event_lines.hpp"
 #include "daemon/ctl/common/http_request.hpp"
+#include "daemon/ctl/common/released_records.hpp"
 #include "daemon/ctl/query/actions.hpp"
 
 namespace sempervivum::ctl {
@@ -54,7 +55,7 @@ class Printer {
   }
 
   void print(std::string_view line) {
-    if (const auto event = record::from_json<daemon::EventRecord>(line)) put(*event);
+    if (const auto event = read_event(line)) put(*event);
   }
 
  private:

@@ -12,6 +12,7 @@
 #include "daemon/api/health.hpp"
 #include "daemon/api/routes.hpp"
 #include "daemon/ctl/common/client.hpp"
+#include "daemon/ctl/common/released_records.hpp"
 #include "daemon/ctl/query/actions.hpp"
 
 namespace sempervivum::ctl {
@@ -51,7 +52,7 @@ std::optional<daemon::StatusPage> fetch_page(const Invocation &invocation) {
   // Monitoring reads the first line of standard output, so a failure is reported there.
   const auto body = fetch(invocation, daemon::status_path, print);
   if (!body) return std::nullopt;
-  return record::from_json<daemon::StatusPage>(*body).value_or(daemon::StatusPage{});
+  return read_status_page(*body).value_or(daemon::StatusPage{});
 }
 
 std::string title(const daemon::StatusPage &page) {

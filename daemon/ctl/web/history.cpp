@@ -5,9 +5,7 @@
 #include <iterator>
 #include <limits>
 #include <optional>
-#include <string>
 
-#include "daemon/ctl/web/problems.hpp"
 #include "daemon/options/child.hpp"
 
 namespace sempervivum::ctl::web {
@@ -72,7 +70,9 @@ std::vector<Period> state_periods(const vrrp::InstanceStatus &instance, Events e
 /// Returns whether the instance is in maintenance after the event, if the event tells. A backup enters FAULT for a
 /// maintenance with the same decision as for a failure, so only its list of faults tells the two apart.
 std::optional<bool> tells_of_maintenance(const EventRecord &event) {
-  if (event.kind == EventKind::fault) return lists_fault(event.text, vrrp::FaultReason::maintenance);
+  if (event.kind == EventKind::fault)
+    return event.fault_reasons &&
+           std::ranges::count(*event.fault_reasons, vrrp::FaultReason::maintenance, &vrrp::Fault::reason) > 0;
   if (!is_decision(event) || event.from == event.to) return std::nullopt;
   if (event.to != State::fault) return event.from == State::fault ? std::optional{false} : std::nullopt;
   const bool is_switchover =
@@ -99,13 +99,14 @@ std::vector<Period> maintenances(const vrrp::InstanceStatus &instance, Events ev
 
 enum class Faults : std::uint8_t { none, only_roles, others };
 
-Faults kind_of(std::string faults, const vrrp::InstanceStatus &instance) {
-  if (faults == vrrp::no_faults_text) return Faults::none;
-  for (const auto &check : instance.tracked) {
-    const auto text = describe(vrrp::FaultSet{vrrp::Fault{vrrp::FaultReason::tracked_script_failed, check.name}});
-    if (const auto at = faults.find(text); at != std::string::npos && check.tells_role()) faults.erase(at, text.size());
-  }
-  return faults.find_first_not_of(", ") == std::string::npos ? Faults::only_roles : Faults::others;
+Faults kind_of(const vrrp::FaultSet &faults, const vrrp::InstanceStatus &instance) {
+  const auto is_of_role = [&](const vrrp::Fault &fault) {
+    const auto is_its_check = [&](const auto &check) { return check.tells_role() && check.name == fault.subject; };
+    return fault.reason == vrrp::FaultReason::tracked_script_failed &&
+           std::ranges::any_of(instance.tracked, is_its_check);
+  };
+  if (faults.empty()) return Faults::none;
+  return std::ranges::all_of(faults, is_of_role) ? Faults::only_roles : Faults::others;
 }
 
 /// Appends a period of FAULT, divided into the parts that were planned and those that were not.
@@ -152,7 +153,8 @@ std::vector<Period> History::standby_times(const vrrp::InstanceStatus &instance,
   const auto add_changes = [&](const vrrp::InstanceStatus &member) {
     if (!events_.contains(member.name)) return;
     for (const auto *event : events_.at(member.name))
-      if (event->kind == EventKind::fault) changes.emplace(event, kind_of(event->text, member));
+      if (event->kind == EventKind::fault)
+        changes.emplace(event, kind_of(event->fault_reasons.value_or(vrrp::FaultSet{}), member));
   };
   add_changes(instance);
   for (const auto &other : others)

@@ -4,10 +4,7 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
 #include <set>
-
-#include "daemon/api/health.hpp"
 
 namespace sempervivum::ctl::web {
 namespace {
@@ -43,42 +40,8 @@ constexpr std::array general_texts{
     GeneralText{ProblemKind::state_unreadable, "saved holds or maintenance cannot be read"},
     GeneralText{ProblemKind::not_checked, "the check of a real server cannot run"}};
 
-constexpr std::array public_faults{FaultReason::interface_missing,
-                                   FaultReason::interface_down,
-                                   FaultReason::no_source_address,
-                                   FaultReason::source_not_here,
-                                   FaultReason::no_socket,
-                                   FaultReason::tracked_interface_down,
-                                   FaultReason::tracked_script_failed,
-                                   FaultReason::no_unicast_peer,
-                                   FaultReason::no_multicast,
-                                   FaultReason::tracked_file,
-                                   FaultReason::tracked_process,
-                                   FaultReason::tracked_bfd_down,
-                                   FaultReason::no_key};
-
-constexpr std::string_view subject_mark = "{} ";
-
 bool has_public_text(const daemon::Problem &problem) {
   return std::ranges::count(kinds_with_public_text, problem.kind) > 0;
-}
-
-/// The words of a fault before its subject.
-std::string_view first_words(FaultReason reason) { return to_string(reason).substr(0, to_string(reason).find("{}")); }
-
-std::string without_subject(FaultReason reason) {
-  std::string words{to_string(reason)};
-  if (const auto at = words.find(subject_mark); at != std::string::npos) words.erase(at, subject_mark.size());
-  return words;
-}
-
-/// Maps the text of each problem to its instance, or to null if several instances have it.
-std::map<std::string, const vrrp::InstanceStatus *> owners_of_problems(const daemon::StatusPage &page) {
-  std::map<std::string, const vrrp::InstanceStatus *> owners;
-  for (const auto &instance : page.instances)
-    for (const auto &problem : daemon::instance_health(page, instance).problems)
-      if (const auto [owner, is_new] = owners.emplace(problem.text, &instance); !is_new) owner->second = nullptr;
-  return owners;
 }
 
 std::string text_with_owner(const daemon::Problem &problem, const vrrp::InstanceStatus &owner) {
@@ -89,19 +52,13 @@ std::string text_with_owner(const daemon::Problem &problem, const vrrp::Instance
 
 }  // namespace
 
-bool lists_fault(std::string_view faults, FaultReason reason) {
-  const auto words = first_words(reason);
-  return faults.starts_with(words) || faults.find(fmt::format(", {}", words)) != std::string_view::npos;
-}
-
 std::string fault_reasons(const vrrp::InstanceStatus &instance) {
-  std::string reasons;
-  for (const auto reason : public_faults) {
-    const auto has_it = [reason](const std::string &fault) { return lists_fault(fault, reason); };
-    if (std::ranges::any_of(instance.faults, has_it))
-      reasons += (reasons.empty() ? "" : ", ") + without_subject(reason);
-  }
-  return reasons;
+  std::set<FaultReason> reasons;
+  for (const auto &fault : instance.fault_reasons)
+    if (fault.reason != FaultReason::maintenance && fault.reason != FaultReason::other) reasons.insert(fault.reason);
+  std::string text;
+  for (const auto reason : reasons) text += (text.empty() ? "" : ", ") + describe(reason);
+  return text;
 }
 
 std::string public_text(const daemon::Problem &problem) {
@@ -114,14 +71,13 @@ std::string public_text(const daemon::Problem &problem) {
 }
 
 std::vector<daemon::Problem> public_problems(const daemon::StatusPage &page) {
-  if (page.problems.empty()) return {};
-  const auto owners = owners_of_problems(page);
   std::vector<daemon::Problem> problems;
   std::set<std::string> listed;
   for (const auto &problem : page.problems) {
-    const auto owner = owners.find(problem.text);
-    const bool names_owner = !has_public_text(problem) && owner != owners.end() && owner->second != nullptr;
-    auto text = names_owner ? text_with_owner(problem, *owner->second) : public_text(problem);
+    const auto owner =
+        std::ranges::find_if(page.instances, [&](const auto &one) { return problem.instance == one.name; });
+    const bool names_owner = !has_public_text(problem) && owner != page.instances.end() && !problem.other_instances;
+    auto text = names_owner ? text_with_owner(problem, *owner) : public_text(problem);
     if (listed.insert(text).second) problems.push_back({problem.level, std::move(text), problem.kind});
   }
   return problems;

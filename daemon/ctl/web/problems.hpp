@@ -5,16 +5,11 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "daemon/api/page.hpp"
-#include "vrrp/driver/fault.hpp"
 
 namespace sempervivum::ctl::web {
-
-/// Returns whether a result of vrrp::describe(FaultSet) has a fault with this reason.
-bool lists_fault(std::string_view faults, vrrp::FaultReason reason);
 
 /// Returns the reasons of an instance's faults, without their subjects: "interface down, tracked script failed". It
 /// leaves out maintenance.

@@ -79,6 +79,21 @@ def test_a_backup_shows_its_master_and_its_failing_checks(lab, node, peer):
     assert ctl(node, "health", "ready")[0] == 0
 
 
+def test_the_status_and_the_events_have_the_reason_of_a_fault_and_the_instance_of_a_problem(lab, node):
+    def faults_in_events():
+        events = map(json.loads, ctl(node, "events", "--json")[1].splitlines())
+        return [one["fault_reasons"] for one in events if one["kind"] == "fault"]
+
+    down = [{"reason": "tracked_interface_down", "subject": "spare"}]
+    node.run("sh", "-ec", "ip link add spare type veth peer far; ip link set far up")
+    started(node, config.pair(config.V3, 1, 200, config.block("track_interface", "spare"))).wait_state("FAULT")
+    status = page(node)
+    assert status["instances"][0]["fault_reasons"] == down
+    assert [(one["kind"], one["instance"]) for one in status["problems"]] == [("fault", "VI_1")]
+    node.run("ip", "link", "set", "spare", "up")
+    lab.watch.poll(lambda: faults_in_events() == [down, []], 10, "the events of the fault and of its end")
+
+
 def test_a_keepalivedctl_command_passed_to_keepalived_is_refused_with_a_hint(node):
     done = subprocess.run(node.namespace.command("/run/lab/keepalived", "show"), capture_output=True, text=True, timeout=60)
     assert done.returncode == 1 and "keepalivedctl show" in done.stderr

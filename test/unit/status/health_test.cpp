@@ -287,4 +287,21 @@ TEST_CASE("the problems of a process are ordered by kind, and keep their order w
   CHECK(std::ranges::is_sorted(problems.list, {}, &daemon::Problem::text));
 }
 
+TEST_CASE("a problem names its instances, and a shared one is listed once") {
+  const auto page = test::status_with(R"("time":2000000,"reload":{"file_is_newer":true},"services":[{"quorum":false}],
+    "instances":[{"name":"a","state":"MASTER","tracked":[{"name":"x","ok":false}]},
+      {"name":"b","state":"MASTER","tracked":[{"name":"y","ok":false},{"name":"x","ok":false}]},
+      {"name":"c","state":"FAULT"}])");
+  std::vector<std::string> found;
+  for (auto problem : daemon::evaluate_health(page, page.time).problems) {
+    problem.text.clear();
+    const auto json = record::to_json(problem);
+    found.emplace_back(base::trimmed(std::string_view{json}.substr(json.find("\"kind")), "\n"));
+  }
+  CHECK(found == std::vector<std::string>{
+                     R"("kind":"fault","instance":"c"})", R"("kind":"quorum_lost"})", R"("kind":"file_changed"})",
+                     R"("kind":"check_fails","instance":"a","other_instances":["b"],"subject":"x"})",
+                     R"("kind":"check_fails","instance":"b","subject":"y"})"});
+}
+
 }  // namespace health_test

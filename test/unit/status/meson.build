@@ -17,6 +17,7 @@ unit_tests += {'status': {
     'preview_test.cpp',
     'record_test.cpp',
     'recording_fields_test.cpp',
+    'released_records_test.cpp',
     'reload_order_test.cpp',
     'reload_outcome_test.cpp',
     'report_test.cpp',

@@ -30,7 +30,7 @@ EventRecord decided(double ago, State from, State to, Why why = Why::faulted, co
 }
 
 EventRecord faults(double ago, const vrrp::FaultSet &all) {
-  return {.at = now - ago, .kind = EventKind::fault, .name = "VI_1", .text = vrrp::describe(all)};
+  return {.at = now - ago, .kind = EventKind::fault, .name = "VI_1", .fault_reasons = all};
 }
 
 Period period(double begin_ago, double end_ago, Phase phase) { return {now - begin_ago, now - end_ago, phase}; }
@@ -181,7 +181,7 @@ TEST_CASE("the time in which only a role check fails is that of a standby") {
     vrrp::InstanceStatus member{.name = "VI_2", .state = State::backup, .since = now - 300, .group = "G"};
     auto all = events;
     all.push_back(decided(800, State::backup, State::fault, Why::faulted, "VI_2"));
-    all.push_back({.at = now - 300, .kind = EventKind::fault, .name = "VI_1", .text = "fault cleared"});
+    all.push_back(faults(300, {}));
     all.push_back(decided(300, State::fault, State::backup, Why::recovered, "VI_2"));
     CHECK(ctl::web::History{all}.periods(member, now, std::vector{instance}) ==
           Periods{past[1], period(499, 401, Phase::fault), period(401, 300, Phase::standby),

@@ -113,8 +113,10 @@ TEST_CASE("the web page shows none of the free texts of the status and the event
      {"name":"d","state":"MASTER","refused":["SECRET 3"],"findings":[{"text":"SECRET","help":"SECRET"},
       {"level":"warning","text":"SECRET"}]}],
     "services":[{"service":"web","servers":[{"state":"off","why":"SECRET","order":{"state":"off","by":"SECRET"}}]}])");
-  page.instances[0].faults = {vrrp::describe({{vrrp::FaultReason::no_key, "/SECRET"}}),
-                              vrrp::describe({{vrrp::FaultReason::source_not_here, "SECRET"}}), "SECRET"};
+  page.instances[0].faults = {"SECRET"};
+  page.instances[0].fault_reasons = {{vrrp::FaultReason::no_key, "/SECRET"},
+                                     {vrrp::FaultReason::source_not_here, "SECRET"},
+                                     {vrrp::FaultReason::other, "SECRET"}};
   const auto answer = rendered(page, {{.kind = daemon::EventKind::fault, .name = "a", .text = "SECRET"}});
   CHECK_THAT(answer.body, !has_substring("SECRET"));
   CHECK_THAT(answer.body, !has_substring("keepalivedctl"));
