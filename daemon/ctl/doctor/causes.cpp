@@ -49,67 +49,9 @@ Rank rank_of(const vrrp::DoctorFinding &finding, const vrrp::ExaminedInstance &i
 
 /// `lacks_master`: no node is master of the instance that has the problem.
 Rank rank_of(const daemon::Problem &problem, bool lacks_master) {
-  switch (problem.kind) {
-    case ProblemKind::process_hangs:
-    case ProblemKind::nothing_runs:
-    case ProblemKind::process_died: return Rank::daemon;
-    case ProblemKind::maintenance:
-    case ProblemKind::hold:
-    case ProblemKind::waiting: return lacks_master ? Rank::state : Rank::other;
-    case ProblemKind::two_primaries: return Rank::state;
-    case ProblemKind::group_fault:
-    case ProblemKind::flapping:
-    case ProblemKind::split_brain: return Rank::symptom;
-    case ProblemKind::past_split_brain:
-    case ProblemKind::near_failover: return Rank::past;
-    default: return problem.level == daemon::HealthLevel::critical ? Rank::state : Rank::other;
-  }
-}
-
-std::string_view help_for(ProblemKind kind) {
-  switch (kind) {
-    case ProblemKind::process_hangs: return "restart keepalived if it does not recover";
-    case ProblemKind::reload_refused:
-    case ProblemKind::file_changed: return "keepalivedctl reload --dry-run compares the file with what runs";
-    case ProblemKind::file_ignored:
-      return "make the edit in the file that the daemon reads, or name the other file with -f and restart keepalived";
-    case ProblemKind::maintenance: return "keepalivedctl maintenance off ends it";
-    case ProblemKind::hold: return "keepalivedctl failover --back ends the hold";
-    case ProblemKind::no_preemption:
-      return "correct the check; if the service runs here, keepalivedctl failover on the master moves the VIPs";
-    case ProblemKind::check_dropped:
-    case ProblemKind::script_unusable: return "correct the cause, and run keepalivedctl reload";
-    case ProblemKind::no_master:
-      return "if no node is the primary, promote one; otherwise run keepalivedctl doctor on the primary";
-    case ProblemKind::link_down:
-      return "with dont_track_primary that is no fault, so a peer that runs is master too, unless its sync group hears "
-             "this node on another link";
-    case ProblemKind::role_check_unknown: return "correct the option, and restart keepalived";
-    case ProblemKind::state_unreadable:
-      return "give the file to the daemon's user or remove it, and restart keepalived";
-    case ProblemKind::no_vip: return "add a virtual_ipaddress block, or no_virtual_ipaddress if that is intended";
-    case ProblemKind::vrid_in_use:
-      return "if that is another cluster, give this one a free virtual_router_id\n"
-             "if it is a peer, write the same virtual_ipaddress on all nodes";
-    case ProblemKind::past_split_brain:
-    case ProblemKind::flapping:
-    case ProblemKind::near_failover: return "keepalivedctl events shows what happened";
-    case ProblemKind::quorum_lost:
-    case ProblemKind::not_checked:
-    case ProblemKind::server_down: return "keepalivedctl servers shows why";
-    case ProblemKind::fetch_failed: return "keepalivedctl servers shows whether a real server causes it";
-    case ProblemKind::ssl_file:
-      return "correct that file, which needs no reload; without its earlier contents SSL_GET fails only if it cannot "
-             "connect";
-    case ProblemKind::server_missing: return "keepalivedctl server ready SERVICE SERVER restores it";
-    default: return {};
-  }
-}
-
-/// Returns what the remedy of help_for() can change.
-parser::Cautions cautions_for(ProblemKind kind) {
-  return {.adverts = kind == ProblemKind::vrid_in_use || kind == ProblemKind::no_vip,
-          .checks = kind == ProblemKind::check_dropped || kind == ProblemKind::script_unusable};
+  const auto &ranks = traits_of(problem.kind).ranks;
+  if (lacks_master && ranks.without_master) return *ranks.without_master;
+  return problem.level == daemon::HealthLevel::critical ? ranks.critical : ranks.warning;
 }
 
 /// Says why each failing tracker fails, where the daemon knows it.
@@ -275,11 +217,12 @@ class CauseList {
 
   static Cause cause_of(const daemon::Problem &problem, const std::string &instance, bool lacks_master) {
     const auto level = problem.level == daemon::HealthLevel::critical ? FindingLevel::error : FindingLevel::warning;
+    const auto &traits = traits_of(problem.kind);
     return {name_of(problem.kind),
             level,
             instance,
             problem.text,
-            parser::with_caution(std::string{help_for(problem.kind)}, cautions_for(problem.kind)),
+            parser::with_caution(std::string{traits.help}, traits.cautions),
             CauseSource::health,
             rank_of(problem, lacks_master)};
   }

@@ -2,7 +2,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cstdio>
 #include <string>
 
@@ -12,6 +11,7 @@
 #include "daemon/api/health.hpp"
 #include "daemon/api/routes.hpp"
 #include "daemon/ctl/common/client.hpp"
+#include "daemon/ctl/common/problem_kinds.hpp"
 #include "daemon/ctl/common/released_records.hpp"
 #include "daemon/ctl/query/actions.hpp"
 
@@ -59,20 +59,13 @@ std::string title(const daemon::StatusPage &page) {
   return fmt::format("{}: {}\n", page.node.empty() ? base::short_host_name() : page.node, daemon::headline(page));
 }
 
-bool is_shown_in_table(const daemon::Problem &problem) {
-  using enum daemon::ProblemKind;
-  constexpr std::array kinds{fault,       group_fault, check_fails, check_dropped,
-                             maintenance, hold,        vip_missing, split_brain};
-  return std::ranges::count(kinds, problem.kind) > 0;
-}
-
 /// Returns a line for each problem that neither the title nor the table of instances shows.
 std::string other_problems(const daemon::StatusPage &page) {
   constexpr std::size_t max_listed = 5;
   std::string text;
   std::size_t count = 0;
   for (std::size_t at = 1; at < page.problems.size(); ++at)
-    if (!is_shown_in_table(page.problems[at]) && ++count <= max_listed)
+    if (traits_of(page.problems[at].kind).display == ProblemTraits::Display::as_line && ++count <= max_listed)
       text += fmt::format("also: {}\n", base::for_terminal(page.problems[at].text));
   if (count > max_listed) text += fmt::format("and {} more ('keepalivedctl health' lists them)\n", count - max_listed);
   return text;

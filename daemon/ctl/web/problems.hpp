@@ -1,7 +1,6 @@
 /// Words the problems of a node for readers who have not logged in. Pure.
 ///
-/// The daemon's texts may quote commands, paths, user names and secrets. So a text is passed on only if its kind is
-/// known to consist of names, addresses and numbers. Any other problem, also one of a new kind, is named by its kind.
+/// The table in common/problem_kinds.cpp says which texts may be shown.
 #pragma once
 
 #include <string>
