@@ -11,6 +11,9 @@ inline constexpr std::string_view too_many_connections_reply = "too many open co
 /// The body of the control socket's reply 404 to an unknown path, by which a client recognises an older daemon.
 inline constexpr std::string_view unknown_path_reply = "there is no such order\n";
 
+/// Begins the line that says why the parent refuses a reload. keepalivedctl prints the rest of the line.
+inline constexpr std::string_view reload_refusal_prefix = "Reload refused: ";
+
 /// Begins the line in which keepalivedctl says why there is no status. `-H` reads it from other nodes.
 inline constexpr std::string_view unknown_prefix = "UNKNOWN, ";
 

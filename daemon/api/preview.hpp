@@ -16,9 +16,6 @@ namespace sempervivum::daemon {
 /// The command with which the parent asks the VRRP process for its vrrp::RunningResults. No socket serves it.
 inline constexpr std::string_view running_results_path = "running-results";
 
-/// The beginning of the line that says why the parent refuses a reload.
-inline constexpr std::string_view reload_refusal_prefix = "Reload refused: ";
-
 /// Only a real server is `drained`: it keeps its connections for drain_timeout.
 enum class Change : std::uint8_t { added, removed, drained, changed };
 BOOST_DESCRIBE_ENUM(Change, added, removed, drained, changed)

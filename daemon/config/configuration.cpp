@@ -11,7 +11,7 @@
 
 #include "base/shortage.hpp"
 #include "base/text.hpp"
-#include "daemon/api/preview.hpp"
+#include "daemon/api/fixed_texts.hpp"
 #include "daemon/config/file_check.hpp"
 #include "daemon/config/lost_check.hpp"
 #include "daemon/config/lost_file.hpp"

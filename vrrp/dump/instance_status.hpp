@@ -131,7 +131,7 @@ struct HeardStatus {
   base::IpAddress address{};
   std::optional<double> at{};
   std::optional<base::Priority> priority{};
-  /// The reason why the advert was dropped. It is text because another version may have other reasons.
+  /// The name of the RejectReason, or a text for CARP. It is a string because another version may have other reasons.
   std::optional<std::string> rejected{};
   /// The last advert listed other VIPs than the instance has, and was accepted or was dropped for that reason.
   bool other_vips = false;

@@ -45,7 +45,7 @@ ReportedState reported_state_of(const Instance &instance, base::Instant now) {
       reported.ignored.push_back(router.address);
     else if (router.rejected->sender == Rejection::Sender::master &&
              (now - router.at < HeardRouter::current_for || is_confirmed))
-      reported.rejected.emplace_back(router.address, router.rejected->text());
+      reported.rejected.push_back({router.address, router.rejected->reason, std::string{router.rejected->text()}});
   }
   return reported;
 }

@@ -253,7 +253,8 @@ class RouterCheck {
     // The daemon reports the adverts that reach its socket by itself.
     const bool is_unheard =
         is_other_group || (plan_.unicast() && destination.is_multicast()) || router_.protocol != advert_protocol(plan_);
-    auto finding = refusal_finding(router_.arrival.source, refused);
+    const auto reason = advert ? std::nullopt : std::optional{advert.error()};
+    auto finding = refusal_finding({router_.arrival.source, reason, refused});
     if (is_unheard && shared_vip(plan_, router_)) finding.split_brain = "its adverts are refused: " + refused;
     result_.add(std::move(finding));
     return true;
@@ -337,18 +338,18 @@ bool keeps_advertising(const SeenRouter &router) {
          router.silent_for < 2 * router.interval + std::chrono::milliseconds{300};
 }
 
-DoctorFinding refusal_finding(const IpAddress &sender, const std::string &reason) {
+DoctorFinding refusal_finding(const RefusedRouter &router) {
   std::string help = "compare the nodes' files with keepalivedctl check FILE FILE";
-  if (reason == describe(RejectReason::auth_ext_stale).text)
+  if (router.reason == RejectReason::auth_ext_stale)
     help = "the nodes' clocks differ by more than time_window: synchronise them";
-  if (reason == describe(RejectReason::auth_ext_replay).text)
+  if (router.reason == RejectReason::auth_ext_replay)
     help = "that node's clock may have been set back; if so, restart the daemon here";
-  if (reason == describe(RejectReason::auth_type_unknown).text)
+  if (router.reason == RejectReason::auth_type_unknown)
     help = "that router has its vendor's authentication, such as Cisco's MD5: set plain text or none there";
   return {.kind = FindingKind::advert_refused,
-          .other = sender.to_string(),
-          .text = fmt::format("adverts of {} are refused: {}", sender.to_string(), reason),
-          .help = reason + "; " + help};
+          .other = router.address.to_string(),
+          .text = fmt::format("adverts of {} are refused: {}", router.address.to_string(), router.text),
+          .help = router.text + "; " + help};
 }
 
 void check_routers(const ExaminedInstance &instance, const Observation &seen, Diagnosis &result) {

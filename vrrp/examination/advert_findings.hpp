@@ -14,7 +14,7 @@ namespace sempervivum::vrrp {
 /// Adds the findings and notes about each router on the instance's interface.
 void check_routers(const ExaminedInstance &instance, const Observation &seen, Diagnosis &result);
 
-DoctorFinding refusal_finding(const base::IpAddress &sender, const std::string &reason);
+DoctorFinding refusal_finding(const RefusedRouter &router);
 
 /// Returns the router that is master of the instance's VIPs, or has its VRID and sends to this host; null if none was
 /// heard. One advert is enough, because this only explains why another host answers for a VIP.

@@ -61,7 +61,7 @@ class Diagnoser {
   bool is_rejected(const SeenRouter *router) const {
     return router != nullptr && instance_.reported &&
            std::ranges::any_of(instance_.reported->rejected,
-                               [&](const auto &one) { return one.first == router->arrival.source; });
+                               [&](const auto &one) { return one.address == router->arrival.source; });
   }
 
   bool is_backup() const {
@@ -127,9 +127,9 @@ class Diagnoser {
   /// The examination misses a second master whose interval is longer than ours, but the daemon has heard it. A master
   /// of keepalived 1.3.5 to 2.1.5 even falls silent while it drops our adverts.
   void report_rejected() {
-    for (const auto &[sender, reason] : instance_.reported->rejected) {
-      auto finding = refusal_finding(sender, reason);
-      finding.split_brain = reason;
+    for (const auto &router : instance_.reported->rejected) {
+      auto finding = refusal_finding(router);
+      finding.split_brain = router.text;
       result_.add(std::move(finding));
     }
   }

@@ -37,13 +37,23 @@ struct AddressProbe {
 /// Only so many VIPs of an instance are probed for.
 inline constexpr std::size_t max_probed_addresses = 4;
 
+/// A router whose adverts are dropped.
+struct RefusedRouter {
+  base::IpAddress address;
+  /// It is empty for a cause that is no RejectReason of this release.
+  std::optional<RejectReason> reason;
+  std::string text;
+
+  bool operator==(const RefusedRouter &) const = default;
+};
+
 /// What a running daemon says of an instance.
 struct ReportedState {
   State state = State::init;
   /// It is backup, and hears a master.
   bool follows_master = false;
-  /// The routers whose adverts it has rejected recently, with the reasons.
-  std::vector<std::pair<base::IpAddress, std::string>> rejected{};
+  /// The routers whose adverts it has rejected recently.
+  std::vector<RefusedRouter> rejected{};
   /// It waits for its startup delay, its first checks or its link.
   bool is_starting = false;
   /// The routers of other clusters with the same VRID, whose adverts it ignores.

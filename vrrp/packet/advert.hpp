@@ -154,7 +154,8 @@ enum class RejectReason : std::uint8_t {
 inline constexpr std::size_t reject_reason_count = static_cast<std::size_t>(RejectReason::own_packet) + 1;
 
 /// The counter name and the log text of a reason. The name is keepalived's where it has one ("ip_ttl_err"); reasons
-/// that keepalived counts together share a name.
+/// that keepalived counts together share a name. The text is also the reason's name in JSON and in the labels of
+/// metrics, so it never changes.
 struct RejectText {
   std::string_view counter;
   std::string_view text;

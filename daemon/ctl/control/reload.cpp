@@ -16,6 +16,7 @@
 #include "base/problem.hpp"
 #include "base/process_identity.hpp"
 #include "daemon/api/control_records.hpp"
+#include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/common/output_file.hpp"
 #include "daemon/ctl/control/actions.hpp"

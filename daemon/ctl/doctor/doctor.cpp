@@ -94,6 +94,11 @@ base::Expected<void, std::string> examine_host(const parser::Config &config, Evi
   return {};
 }
 
+std::optional<vrrp::RejectReason> reject_reason(const std::string &name) {
+  vrrp::RejectReason reason{};
+  return record::from_text(name, reason) ? std::optional{reason} : std::nullopt;
+}
+
 vrrp::ReportedState reported_state(const vrrp::InstanceStatus &status, const daemon::StatusPage &page) {
   vrrp::ReportedState reported{status.state,
                                (status.state == vrrp::State::backup && status.master) || status.is_sound_standby()};
@@ -104,7 +109,7 @@ vrrp::ReportedState reported_state(const vrrp::InstanceStatus &status, const dae
     if (router.is_foreign())
       reported.ignored.push_back(router.address);
     else
-      reported.rejected.emplace_back(router.address, *router.rejected);
+      reported.rejected.push_back({router.address, reject_reason(*router.rejected), *router.rejected});
   }
   if (!status.group || reported.follows_master || status.state != vrrp::State::backup) return reported;
   for (const auto &other : page.instances)

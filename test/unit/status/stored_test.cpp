@@ -92,6 +92,38 @@ TEST_CASE("the texts that programs of different releases compare are those of e6
   CHECK(daemon::other_nodes_limit == "the other nodes and their files: run keepalivedctl -H HOST,... doctor");
   CHECK(daemon::network_limit == "what the network drops, for example by a cloud's source address check");
   CHECK(std::string_view{daemon::no_peer_note} == "no-peer-heard");
+  CHECK(daemon::reload_refusal_prefix == "Reload refused: ");
+}
+
+TEST_CASE("the reasons for dropping an advert have the names of 5225c69d") {
+  for (const std::string name : {"packet too short",
+                                 "packet too long",
+                                 "invalid TTL or hop limit",
+                                 "wrong VRRP version",
+                                 "not an advertisement",
+                                 "invalid virtual router id",
+                                 "wrong checksum",
+                                 "advertisement interval mismatch",
+                                 "unknown authentication type",
+                                 "authentication type mismatch",
+                                 "wrong password",
+                                 "authentication header seen before",
+                                 "no authentication trailer",
+                                 "malformed authentication trailer",
+                                 "authentication trailer with an unknown key",
+                                 "authentication trailer with a wrong HMAC",
+                                 "authentication trailer outside the time window",
+                                 "authentication trailer seen before",
+                                 "address count mismatch",
+                                 "address list mismatch",
+                                 "wrong address family",
+                                 "multicast/unicast mismatch",
+                                 "source is not a unicast peer",
+                                 "own advert received"}) {
+    CAPTURE(name);
+    vrrp::RejectReason reason{};
+    CHECK(record::from_text(name, reason));
+  }
 }
 
 TEST_CASE("the holds and the maintenance of 0b6755f are read, and written as they were") {

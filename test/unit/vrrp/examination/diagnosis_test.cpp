@@ -159,7 +159,8 @@ const Case cases[] = {
      [](DiagnosisFixture &s) { s.alone().master(0).us.reported = {vrrp::State::backup}; }, "stray-vip"},
     {"a second master whose rare adverts the daemon rejects",
      [](DiagnosisFixture &s) {
-       s.unheard().master().us.reported = {vrrp::State::master, false, {{s.host(2), "wrong interval"}}};
+       s.unheard().master().us.reported = {
+           vrrp::State::master, false, {{s.host(2), vrrp::RejectReason::interval, "wrong interval"}}};
      },
      "advert-refused"},
     {"no master", [](DiagnosisFixture &s) { s.alone(); }, "no-master"},
@@ -335,6 +336,19 @@ TEST_CASE("the suggested VRID is used neither by a peer nor by this host") {
   DiagnosisFixture fixture{Family::ipv4};
   fixture.other_vip().seen.sent[{eth0, Family::ipv4, base::Vrid{52}}][std::nullopt] = 3;
   CHECK(fixture.help().find("such as 53\n") != std::string::npos);
+}
+
+TEST_CASE("the remedy for adverts that the daemon rejects follows from the reason, and not from its text") {
+  using enum vrrp::RejectReason;
+  const auto help_for = [](std::optional<vrrp::RejectReason> reason) {
+    DiagnosisFixture fixture{Family::ipv4};
+    fixture.unheard().master().us.reported = {vrrp::State::master, false, {{fixture.host(2), reason, "any words"}}};
+    return fixture.help();
+  };
+  CHECK_THAT(help_for(auth_ext_stale), has_substring("clocks differ"));
+  CHECK_THAT(help_for(auth_ext_replay), has_substring("set back"));
+  CHECK_THAT(help_for(auth_type_unknown), has_substring("vendor's authentication"));
+  CHECK_THAT(help_for(std::nullopt), has_substring("any words; compare the nodes' files"));
 }
 
 TEST_CASE("CARP with our VRID is an error only beside a VMAC") {
