@@ -137,9 +137,7 @@ void HealthCheck::add(Problem problem) {
   const auto [known, is_new] = warnings_.try_emplace(problem.text, problems.size());
   if (is_new) return problems.push_back(std::move(problem));
   auto &first = problems[known->second];
-  if (!first.instance || !problem.instance || first.concerns(*problem.instance)) return;
-  if (!first.other_instances) first.other_instances.emplace();
-  first.other_instances->push_back(*problem.instance);
+  if (first.instance && problem.instance) first.share_with(*problem.instance);
 }
 
 void HealthCheck::add_all(const Omittable<std::vector<Problem>> &problems) {

@@ -54,6 +54,11 @@ struct Problem {
   bool concerns(const std::string &name) const {
     return instance == name || (other_instances && std::ranges::count(*other_instances, name) > 0);
   }
+  void share_with(const std::string &name) {
+    if (concerns(name)) return;
+    if (!other_instances) other_instances.emplace();
+    other_instances->push_back(name);
+  }
 };
 BOOST_DESCRIBE_STRUCT(Problem, (), (level, text, kind, instance, other_instances, subject))
 

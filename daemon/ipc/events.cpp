@@ -34,15 +34,19 @@ EventRecord event_record(const ChildEvent &event) {
   return record;
 }
 
-/// Keeps the first faults, which then take no more bytes in a message than a text may.
+/// Keeps the first faults, which then take no more bytes in a message than a text may. A subject is cut only if it is
+/// too long by itself.
 void shorten(vrrp::FaultSet &faults) {
   constexpr std::size_t size_without_subject = sizeof(vrrp::FaultReason) + sizeof(std::uint32_t);
-  auto fault = faults.begin();
-  for (auto left = max_event_text; fault != faults.end() && left > size_without_subject; ++fault) {
-    fault->subject.resize(std::min(fault->subject.size(), left - size_without_subject));
-    left -= size_without_subject + fault->subject.size();
-  }
-  faults.erase(fault, faults.end());
+  std::size_t size = 0;
+  const auto exceeds_limit = [&size](vrrp::Fault &fault) {
+    fault.subject.resize(std::min(fault.subject.size(), max_event_text - size_without_subject));
+    size += size_without_subject + fault.subject.size();
+    return size > max_event_text;
+  };
+  auto end = faults.begin();
+  while (end != faults.end() && !exceeds_limit(*end)) ++end;
+  faults.erase(end, faults.end());
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <string>
+#include <vector>
 
 #include "daemon/api/health.hpp"
 
@@ -41,12 +42,15 @@ const ReleasedFault *leading_fault(std::string_view text) {
   return row == released_faults.end() ? nullptr : row;
 }
 
+/// The text of an event may have been cut off, and its last fault then lacks the end.
 vrrp::Fault released_fault(std::string_view text) {
   const auto *row = leading_fault(text);
-  if (row == nullptr) return {vrrp::FaultReason::other, std::string{text}};
+  if (row != nullptr && text == row->words) return {row->reason};
+  if (row == nullptr || !text.substr(row->words.size()).ends_with(row->end))
+    return {vrrp::FaultReason::other, std::string{text}};
   text.remove_prefix(row->words.size());
+  text.remove_suffix(row->end.size());
   if (text.starts_with(" (")) text.remove_prefix(2);
-  if (text.ends_with(row->end)) text.remove_suffix(row->end.size());
   return {row->reason, std::string{text}};
 }
 
@@ -65,19 +69,29 @@ vrrp::FaultSet released_fault_list(std::string_view text) {
   return faults;
 }
 
-/// Returns whether the released text of a problem fits this instance. Some kinds never named their instance.
-bool may_concern(const daemon::Problem &problem, const std::string &instance) {
+/// Returns whether a released text fits a problem of an instance. Some kinds never named their instance.
+bool fits(const std::string &text, const daemon::Problem &problem) {
   using enum daemon::ProblemKind;
-  const auto &text = problem.text;
+  const auto &instance = *problem.instance;
   switch (problem.kind) {
     case maintenance:
-    case hold:
+    case hold: return true;
     case check_fails:
-    case check_dropped: return true;
+    case check_dropped: return text.starts_with(problem.subject.value_or("") + " ");
     case vip_blocked: return text.ends_with(" of " + instance);
     case vips_differ: return text.ends_with(" than " + instance + " has here");
     default: return text.starts_with(instance + " ") || text.starts_with(instance + ": ");
   }
+}
+
+/// Up to 1.1.0 a tracked file was one problem, also if its instances give it different weights.
+void share_with_listed(const daemon::Problem &problem, daemon::StatusPage &page) {
+  const auto listed = std::ranges::find_if(page.problems, [&](const daemon::Problem &one) {
+    return one.known_kind() == daemon::ProblemKind::check_fails && one.subject == problem.subject.value_or("");
+  });
+  if (problem.kind != daemon::ProblemKind::check_fails || listed == page.problems.end()) return;
+  listed->share_with(*problem.instance);
+  for (const auto &other : problem.other_instances.value_or(std::vector<std::string>{})) listed->share_with(other);
 }
 
 /// Finds the page's problems again, and pairs them with the daemon's by their kinds, in order. The first releases
@@ -87,7 +101,7 @@ void name_instances(daemon::StatusPage &page) {
   for (auto &listed : page.problems) {
     const auto found = std::ranges::find_if(unpaired, [&](const daemon::Problem &one) {
       if (listed.kind == daemon::ProblemKind::other) return one.text == listed.text;
-      return one.kind == listed.kind && (!one.instance || may_concern(listed, *one.instance));
+      return one.kind == listed.kind && (!one.instance || fits(listed.text, one));
     });
     if (found == unpaired.end()) continue;
     listed.instance = found->instance;
@@ -96,6 +110,7 @@ void name_instances(daemon::StatusPage &page) {
     listed.inferred_kind = found->kind;
     unpaired.erase(found);
   }
+  for (const auto &problem : unpaired) share_with_listed(problem, page);
 }
 
 }  // namespace

@@ -73,6 +73,8 @@ TEST_CASE("each released text of a fault yields its reason and subject, alone an
   CHECK(faults_of_event(R"("text":")" + list + '"') == all);
   CHECK(faults_of_event(R"("text":"fault cleared")").empty());
   CHECK(faults_of_event(R"("text":"on fire")") == vrrp::FaultSet{{other, "on fire"}});
+  CHECK(faults_of_event(R"-("text":"tracked file (a), tracked file (long_na")-") ==
+        vrrp::FaultSet{{tracked_file, "a"}, {other, "tracked file (long_na"}});
 }
 
 TEST_CASE("the text of a record that has reasons is not read, and an unknown reason is kept as another") {
@@ -91,13 +93,24 @@ TEST_CASE("the problems of an earlier release get their instances, however they 
          {"name":"d","state":"FAULT"}, {"name":"f","state":"INIT"})",
       R"({"kind":"fault","text":"d has failed"}, {"kind":"file_changed","text":"newer"},
          {"kind":"vip_blocked","text":"strict mode drops the packets to the VIPs of a"},
-         {"kind":"check_fails","text":"one"}, {"kind":"check_fails","text":"two"},
+         {"kind":"check_fails","text":"x is down"}, {"kind":"check_fails","text":"y is down"},
          {"kind":"maintenance","text":"in another time zone"}, {"kind":"maintenance","text":"and later"},
          {"kind":"waiting","text":"e has heard no master for 40 s"}, {"kind":"waiting","text":"f has been in INIT"})");
   CHECK(identities(page) == std::vector<std::string>{"fault d -", "file_changed - -", "vip_blocked a -",
                                                      "check_fails a,a2 x", "check_fails a2 y", "maintenance b -",
                                                      "maintenance c -", "waiting - -", "waiting f -"});
   CHECK(page.problems.front().text == "d has failed");
+}
+
+TEST_CASE("a file that 1.1.0 lists once for several weights shifts no other problem") {
+  const auto tracking = [](std::string_view instance, std::string_view file, int weight) {
+    return fmt::format(
+        R"({{"name":"{}","state":"MASTER","tracked":[{{"kind":"file","name":"{}","ok":false,"weight":{}}}]}})",
+        instance, file, weight);
+  };
+  const auto page = page_with(tracking("a", "x", -10) + "," + tracking("b", "x", -20) + "," + tracking("c", "y", -10),
+                              R"({"kind":"check_fails","text":"x fails"},{"kind":"check_fails","text":"y fails"})");
+  CHECK(identities(page) == std::vector<std::string>{"check_fails a,b x", "check_fails c y"});
 }
 
 TEST_CASE("a recorded page keeps its problems, and its faults get their reasons") {
@@ -117,7 +130,8 @@ TEST_CASE("a row of the cluster's table stands for a node's problem that the dae
   const auto backup = instance("BACKUP", R"(,"master":{},"tracked":[{"name":"x","ok":false},{"name":"y","ok":false}])");
   const std::vector<ctl::NodeAnswer> nodes{
       {"lb1", page_with(instance("MASTER", ""), "")},
-      {"lb2", page_with(backup, R"({"kind":"check_fails","text":"FIRST"},{"kind":"check_fails","text":"SECOND"})")}};
+      {"lb2",
+       page_with(backup, R"({"kind":"check_fails","text":"x FIRST"},{"kind":"check_fails","text":"y SECOND"})")}};
   const auto table = ctl::cluster_table(nodes, ctl::join(nodes), {});
   CHECK_THAT(table, !has_substring("FIRST"));
   CHECK_THAT(table, has_substring("SECOND"));

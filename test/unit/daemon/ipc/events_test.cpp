@@ -59,7 +59,7 @@ TEST_CASE("the event of a fault has its reasons, and an empty list when they hav
 
 TEST_CASE("the faults of an event are cut so that it fits a message") {
   const auto [count, length] =
-      GENERATE(std::pair<std::size_t, std::size_t>{2000, 0}, std::pair<std::size_t, std::size_t>{300, 20},
+      GENERATE(std::pair<std::size_t, std::size_t>{2000, 0}, std::pair<std::size_t, std::size_t>{300, 21},
                std::pair<std::size_t, std::size_t>{1, 9000});
   const vrrp::FaultSet faults(count, {vrrp::FaultReason::tracked_file, std::string(length, 'x')});
   boost::asio::io_context io{1};
@@ -74,7 +74,9 @@ TEST_CASE("the faults of an event are cut so that it fits a message") {
   CHECK(sent.size() < 1200);
   daemon::EventHistory history;
   history.add(daemon::read_events(sent).at(0));
-  CHECK(history.after(0).at(0).text == describe(faults).substr(0, 1000));
+  const auto event = history.after(0).at(0);
+  CHECK(event.text == describe(faults).substr(0, 1000));
+  if (count > 1) CHECK(event.fault_reasons.value().back() == faults.back());
 }
 
 TEST_CASE("the event history keeps the last thousand events and reports new ones") {
