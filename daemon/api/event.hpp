@@ -49,7 +49,8 @@ struct EventRecord {
   std::string text{};
   /// The name of a decision's reason (vrrp::reason_name()), or a stop's. Earlier releases do not write it.
   record::Omittable<std::string> reason{};
-  /// All faults of the instance after an event of the kind `fault`. Earlier releases do not write them.
+  /// The faults of the instance after an event of the kind `fault`, or the first of very many. Earlier releases do not
+  /// write them.
   record::Omittable<vrrp::FaultSet> fault_reasons{};
   /// `at` by the monotonic clock, which only the parent's history has.
   std::optional<base::Instant> instant{};

@@ -61,7 +61,7 @@ enum class ChildStop : std::uint8_t { nothing, hand_over, terminate, terminate_a
 struct StopPlan {
   /// The daemon stops for a handover. `children` says which of them can wait for a successor.
   bool hands_over = false;
-  /// Why it does not although --handover is set. A stop that no start follows needs no explanation.
+  /// The log line that says why there is no handover although --handover is set. A final stop or a failure has none.
   std::optional<std::string> why_no_handover{};
   PerChild<ChildStop> children{};
   /// The terms for the children with ChildStop::hand_over.

@@ -12,7 +12,7 @@ namespace {
 
 struct ReleasedFault {
   vrrp::FaultReason reason;
-  /// The text before the subject, and the text after it. A subject in parentheses may be absent, with them.
+  /// The text before the subject, and the text after it. A fault without a subject has only `words`.
   std::string_view words;
   std::string_view end = ")";
 };

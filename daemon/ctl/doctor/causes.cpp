@@ -275,8 +275,8 @@ class CauseList {
     for (const auto &problem : daemon::instance_health(*evidence_.daemon.page, status).problems) {
       if (problem.kind == ProblemKind::split_brain) symptoms_.two_masters.insert(status.name);
       if (problem.kind == ProblemKind::no_vip) symptoms_.lacks_vip.insert(status.name);
-      // Instances that share a check or a command have the same problem.
       handled_.emplace(problem.kind, status.name);
+      // Instances that share a check or a command have the same problem.
       const bool is_new = printed_.insert(problem.text).second;
       if (!is_new || problem.kind == ProblemKind::check_fails || is_explained(problem.kind, diagnosis)) continue;
       auto cause = cause_of(problem, status.name, diagnosis.has(FindingKind::no_master));
@@ -360,7 +360,7 @@ class CauseList {
   Symptoms symptoms_;
   /// The kinds of problem that were handled as part of each instance. They are not listed again for the node.
   std::set<std::pair<ProblemKind, std::string>> handled_;
-  /// The texts of these problems.
+  /// The texts of those problems, so that a shared one is listed once.
   std::set<std::string> printed_;
   bool lacks_master_ = false;
 };
