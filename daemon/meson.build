@@ -1,5 +1,5 @@
-# The daemon: main(), the processes, logging and scripts. The library contains everything except main(), so that tests
-# can link it.
+# The daemon: main(), the processes, logging and scripts. The libraries contain everything except main(), so that tests
+# can link them.
 
 # Headers use these macros, so every target that includes them needs this dependency.
 install_paths = declare_dependency(compile_args: [
@@ -40,10 +40,12 @@ shared_host_lib = static_library('shared_host',
   implicit_include_directories: false,
   dependencies: [precompiled['library'], vrrp_core_dep, parser_dep, netlink_dep, base_dep, boost, fmt, install_paths])
 
-# Ninja starts the compilations in this order. The build ends with the daemon's two long ones, side by side.
 subdir('ctl')
 
-daemon_lib = static_library('daemon',
+# The daemon has two libraries of similar size, because Ninja starts them last, and one would leave a CPU idle.
+daemon_dependencies = [precompiled['program'], vrrp_dep, checkers_dep, bfd_dep, parser_dep, netlink_dep, event_dep, base_dep, boost, fmt, threads, install_paths]
+
+services_lib = static_library('daemon_services',
   'options/absolute_paths.cpp',
   'options/stray_arguments.cpp',
   'log/line_stamp.cpp',
@@ -111,6 +113,12 @@ daemon_lib = static_library('daemon',
   'status/event_feed.cpp',
   'status/status_page.cpp',
   'status/status_server.cpp',
+  link_with: [dbus_lib, snmp_lib, api_lib, shared_host_lib],
+  include_directories: include_roots['daemon'],
+  implicit_include_directories: false,
+  dependencies: daemon_dependencies)
+
+daemon_lib = static_library('daemon',
   'children/bfd_process.cpp',
   'children/checkers_clean_up.cpp',
   'children/checkers_observer.cpp',
@@ -165,11 +173,10 @@ daemon_lib = static_library('daemon',
   'parent/trial_refusal.cpp',
   'parent/unused_configuration.cpp',
   'parent/vip_guard.cpp',
-  cpp_args: '-DSEMPERVIVUM_VERSION="' + meson.project_version() + '"',
-  link_with: [dbus_lib, snmp_lib, api_lib, shared_host_lib],
+  link_with: [services_lib, dbus_lib, snmp_lib, api_lib, shared_host_lib],
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
-  dependencies: [precompiled['program'], vrrp_dep, checkers_dep, bfd_dep, parser_dep, netlink_dep, event_dep, base_dep, boost, fmt, threads, install_paths])
+  dependencies: daemon_dependencies)
 
 daemon_dep = declare_dependency(
   link_with: daemon_lib,

@@ -1,5 +1,8 @@
 # keepalivedctl, which talks to the daemon only over its sockets.
-ctl_lib = static_library('ctl',
+# It has two libraries of similar size, so that two CPUs can compile it.
+ctl_dependencies = [precompiled['program'], simulation_dep, vrrp_core_dep, checkers_plan_dep, parser_dep, base_dep, boost, fmt, install_paths]
+
+ctl_basics_lib = static_library('ctl_basics',
   'common/client.cpp',
   'common/config_file.cpp',
   'common/daemon_config.cpp',
@@ -37,6 +40,12 @@ ctl_lib = static_library('ctl',
   'simulate/svg.cpp',
   'simulate/table.cpp',
   'simulate/timeline.cpp',
+  include_directories: include_roots['daemon'],
+  implicit_include_directories: false,
+  link_with: [api_lib, shared_host_lib],
+  dependencies: ctl_dependencies)
+
+ctl_lib = static_library('ctl',
   'doctor/adverts.cpp',
   'doctor/causes.cpp',
   'doctor/connections.cpp',
@@ -76,8 +85,8 @@ ctl_lib = static_library('ctl',
   cpp_args: '-DSEMPERVIVUM_VERSION="' + meson.project_version() + '"',
   include_directories: include_roots['daemon'],
   implicit_include_directories: false,
-  link_with: [api_lib, shared_host_lib],
-  dependencies: [precompiled['program'], simulation_dep, vrrp_core_dep, checkers_plan_dep, parser_dep, base_dep, boost, fmt, install_paths])
+  link_with: [ctl_basics_lib, api_lib, shared_host_lib],
+  dependencies: ctl_dependencies)
 
 ctl_dep = declare_dependency(
   link_with: [ctl_lib, api_lib],

@@ -68,7 +68,7 @@ std::string priority(const InstanceStatus &instance, bool raw) {
   return fmt::format("{} ({}{:+})", effective, base, effective - base);
 }
 
-std::string master(const InstanceStatus &instance, bool raw) {
+std::string master_cell(const InstanceStatus &instance, bool raw) {
   const auto known = raw ? instance.master : instance.known_master();
   if (!known) return "-";
   if (raw) return known->address.to_string();
@@ -151,7 +151,7 @@ Row row_of(const daemon::StatusPage &page, const InstanceStatus &instance, doubl
   const bool raw = style.csv;
   Row row{{instance.name, or_none(instance.interface), std::to_string(instance.vrid.value()),
            raw ? record::to_text(instance.state) : shown_state(instance), priority(instance, raw),
-           since(instance.since, now, raw), master(instance, raw), addresses(instance, style.all || raw),
+           since(instance.since, now, raw), master_cell(instance, raw), addresses(instance, style.all || raw),
            instance.source ? instance.source->to_string() : "-", heard(instance, now, raw)},
           raw ? std::vector<std::string>{} : notes(page, instance, now)};
   if (!raw && !style.all && style.only.empty()) row.cells.resize(brief_columns);
