@@ -1,4 +1,5 @@
 """Live failovers with the files of test/data/nginx_pair. contrib/demo runs it as `demo_live.py DAEMON`.
+With the further argument --ctl-is-being-built, standard input has the progress of that build, and ends when it is done.
 
 `keepalived --check` finds a misspelt keyword. Then nginx stops on the master, its check script restarts the daemon, and
 the VIP moves. Finally keepalivedctl moves the VIP back, and compares the files of both nodes.
@@ -8,8 +9,10 @@ from captured adverts, the VIP from netlink, and the requests from a web client.
 """
 
 import contextlib
+import os
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 import time
@@ -23,6 +26,7 @@ from demo_screen import Screen  # noqa: E402
 from lab import oracle  # noqa: E402
 from lab.laboratory import Laboratory  # noqa: E402
 from lab.nginx_pair import CONFIG, Balancer, NginxPair  # noqa: E402
+from lab.operator_view import ctl_beside  # noqa: E402
 from lab.watch import WaitTimeout  # noqa: E402
 from lab.web_client import WebClient  # noqa: E402
 
@@ -146,6 +150,25 @@ def show_failure(lab: Laboratory, pair: NginxPair, screen: Screen) -> None:
         stop_nginx(timeline, timeline.client)
 
 
+def read_input() -> bytes | None:
+    """Returns what standard input has now, or None at its end."""
+    try:
+        return os.read(sys.stdin.fileno(), 65536) or None
+    except BlockingIOError:
+        return b""
+
+
+def wait_for_build(lab: Laboratory, screen: Screen) -> None:
+    """Shows the lines of progress on standard input, until that ends. The pair keeps running meanwhile."""
+    os.set_blocking(sys.stdin.fileno(), False)
+    # These lines are out of date.
+    read_input()
+    while (lines := read_input()) is not None:
+        for line in lines.decode(errors="replace").splitlines():
+            screen.progress(line)
+        lab.watch.observe(0.1)
+
+
 def show_planned_failover(lab: Laboratory, pair: NginxPair, screen: Screen) -> None:
     """Moves the VIP from B back to A with keepalivedctl, while a client counts its requests."""
     screen.part("Beyond keepalived: see the state, and move the VIP without an outage")
@@ -170,22 +193,25 @@ def evaluate_requests(requests: list[tuple[float, float, str | None]], moved: fl
     return not failed, text
 
 
-def perform(daemon: pathlib.Path, screen: Screen) -> None:
-    ctl = require_ctl(daemon)
+def perform(daemon: pathlib.Path, screen: Screen, is_ctl_being_built: bool) -> None:
+    ctl = ctl_beside(daemon) if is_ctl_being_built else require_ctl(daemon)
     screen.title("Sempervivum runs an unchanged keepalived.conf")
     screen.diagram()
-    with Laboratory({CTL: ctl}) as lab, contextlib.closing(NginxPair(lab, SETUP, daemon, ROOT / "contrib/sysv/keepalived")) as pair:
+    with Laboratory() as lab, contextlib.closing(NginxPair(lab, SETUP, daemon, ROOT / "contrib/sysv/keepalived")) as pair:
         show_misspelt_keyword(screen, "A# keepalived --check", lambda text: check_on(pair.a, text))
         show_failure(lab, pair, screen)
+        if is_ctl_being_built:
+            wait_for_build(lab, screen)
+        shutil.copy(ctl, pair.b.namespace.path(CTL))
         show_planned_failover(lab, pair, screen)
     show_comparison(screen, ctl)
     screen.next_steps(ctl)
 
 
-def main(daemon: pathlib.Path) -> None:
+def main(daemon: pathlib.Path, is_ctl_being_built: bool) -> None:
     screen = Screen()
     try:
-        perform(daemon, screen)
+        perform(daemon, screen, is_ctl_being_built)
     except WaitTimeout as overdue:
         screen.conclude(False, str(overdue).splitlines()[0])
     except (RuntimeError, OSError, subprocess.SubprocessError) as error:
@@ -193,4 +219,4 @@ def main(daemon: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    main(pathlib.Path(sys.argv[1]))
+    main(pathlib.Path(sys.argv[1]), "--ctl-is-being-built" in sys.argv[2:])

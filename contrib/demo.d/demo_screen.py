@@ -104,6 +104,13 @@ class Screen:
             self._out.flush()
             self._status_shown = True
 
+    def progress(self, text: str) -> None:
+        """Draws the progress of a long step: as the status line, or else as a line of its own."""
+        if self._live:
+            self.status(text)
+        else:
+            self.line(text)
+
     def conclude(self, good: bool, text: str) -> None:
         """Draws a result, and ends the demo if it is bad."""
         wrapped = "\n    ".join(textwrap.wrap(text, WIDTH - 4))
