@@ -11,7 +11,7 @@ import subprocess
 import time
 from collections.abc import Callable
 
-from counts import Count
+from lab.counts import Count
 
 STATES = PASSED, FAILED, SKIPPED, NOT_RUN = "passed", "failed", "skipped", "not run"
 MODIFIED = "-modified"

@@ -21,55 +21,31 @@ import sys
 import tempfile
 import time
 
-import counts
 import long_run
 import schedule
+from builds import CLANG, ENVIRONMENT, OPTIMIZED, QUICK, SANITIZED, SETUP, THREADS, is_sanitized
 from console import Console
-from counts import Count
-from lab import keepalived, rights, traces
+from lab import counts, keepalived, rights, traces
+from lab.checks import ROOT
+from lab.counts import Count
+from lab.earlier import RELEASES
+from lab.minimal_root import root_for_tests
 from long_run import Step
-from release.earlier import RELEASES
-from release.minimal_root import root_for_tests
 from schedule import Kind, Task
 
-ROOT = pathlib.Path(__file__).resolve().parents[1]
 LOGS = ROOT / "build" / "logs"
 TAIL = 60
 CONSOLE = Console(sys.stdout)
 
-QUICK, OPTIMIZED, SANITIZED, CLANG = (ROOT / name for name in ("build", "build-optimized", "build-sanitized", "build-clang"))
-THREADS = ROOT / "build-threads"
 # The option by which a program of test/ is given the optimised daemon.
 OPTIMIZED_DAEMON = f"--daemon={OPTIMIZED}/daemon/keepalived"
-SANITIZERS = ("-Db_sanitize=address,undefined", "-Db_lundef=false")
-SETUP = {
-    # contrib/demo shares this build. -Og compiles much faster than -O2 and, unlike -O0, keeps FORTIFY.
-    QUICK: ("-Doptimization=g",),
-    # As the packages are built.
-    OPTIMIZED: (),
-    # This builds in a third of the time of -O1 -g and still gives line numbers in traces. The checks at each use of a
-    # pointer are left to the fuzzers. The program has a fixed address, because relocating the sanitizers' four million
-    # records took most of a second at each start.
-    SANITIZED: ("-Doptimization=0", "-Dcpp_args=-g1 -fno-sanitize=null,alignment",
-                "-Dcpp_link_args=-no-pie", *SANITIZERS),
-    # ThreadSanitizer takes clone() for a fork, and would reset its state in the memory that a script's start shares with
-    # the daemon. It does not intercept glibc's other name of that function. Asio has fences, of which GCC would warn.
-    THREADS: ("-Doptimization=0", "-Dcpp_args=-g1 -Dclone=__clone -Wno-tsan", "-Db_sanitize=thread", "-Db_lundef=false"),
-    # File by file, as a developer builds.
-    CLANG: ("--unity=off",),
-}
-# Debian 13 has no Clang 16.
-CLANG_VERSION = 16 if shutil.which("clang++-16") else 19
-WITH_CLANG = {"CXX": f"clang++-{CLANG_VERSION}", "CC": f"clang-{CLANG_VERSION}"}
-ENVIRONMENT = {
-    CLANG: WITH_CLANG,
-    SANITIZED: {"UBSAN_OPTIONS": "print_stacktrace=1", "ASAN_OPTIONS": "detect_stack_use_after_return=1"},
-}
 # Prints a numbered line for each test, from which the progress is shown.
 COUNTING = ("-o", "console_output_style=count")
 # How many system tests run in parallel, and the factor for their timeouts. They keep more than one CPU busy, and
 # each worker takes 100 MB. The start of a sanitized daemon keeps a CPU busy for a while.
 WORKERS, SANITIZED_WORKERS, SANITIZED_SLACK = 14, 6, 3
+# The runners of the unit tests mostly wait for timers, unless they are sanitized.
+UNIT_WORKERS = 8
 FUZZ_SECONDS = 1200
 # The minutes that a fuzzer's builds and its coverage add, where they are more than usual.
 FUZZ_OVERHEAD = {"config": 20}
@@ -155,7 +131,8 @@ def configure_step(build, units):
 
 
 def compile_step(name, build, *targets):
-    return step(name, [*idle_priority(), "ninja", "-C", build, *targets], Count, build)
+    jobs = subprocess.run([ROOT / "contrib/tools/jobs"], stdout=subprocess.PIPE, text=True, check=True).stdout.strip()
+    return step(name, [*idle_priority(), "ninja", "-C", build, "-j", jobs, *targets], Count, build)
 
 
 def build_step(build, *targets, units=True):
@@ -174,14 +151,27 @@ def product_step(build, units):
     return compile_step(f"{build.name}: compiling the product", build, *files, "test/faults/subverted")
 
 
-def meson_step(build, suite, *names):
-    """meson test; Catch2's own totals where a test prints them."""
+def meson_step(name, build, suites, *arguments, prefix=()):
+    """meson test; Catch2's own totals where a test prints them. Two such steps may run at once, so each has its own log."""
+    log = "-".join(suites)
+
     def count():
-        lines = (build / "meson-logs/testlog.json").read_text().splitlines()
+        lines = (build / f"meson-logs/{log}.json").read_text().splitlines()
         return sum(map(counts.of_meson, map(json.loads, lines)), Count())
-    arguments = ["--test-args=--reporter xml"] if suite == "unit" else []
-    return step(f"{build.name}: {suite} tests",
-                ["meson", "test", "-C", build, "--no-rebuild", "--print-errorlogs", "--suite", suite, *arguments, *names], count, build)
+    selection = [word for suite in suites for word in ("--suite", suite)]
+    return step(name, [*prefix, "meson", "test", "-C", build, "--no-rebuild", "--print-errorlogs", f"--logbase={log}", *selection,
+                       *arguments], count, build)
+
+
+def unit_step(build, *names):
+    workers = () if is_sanitized(build) else (f"--num-processes={UNIT_WORKERS}",)
+    return meson_step(f"{build.name}: unit tests", build, ("unit",), "--test-args=--reporter xml", *workers, *names)
+
+
+def computing_suites_step(build, suites):
+    """Runs all these suites but the unit tests. They have no deadlines, and use the time in which other tests wait."""
+    others = [suite for suite in suites if suite != "unit"]
+    return meson_step(f"{build.name}: {', '.join(others)}", build, others, prefix=idle_priority())
 
 
 def results_of(name):
@@ -210,10 +200,6 @@ def pytest_step(name, directory, *arguments, build=OPTIMIZED, tests=(), place=on
             keepalived.unpack()
         command = traces.isolated(*command)
     return step(name, place(*command), count, build)
-
-
-def is_sanitized(build):
-    return build in (SANITIZED, THREADS)
 
 
 def system_options(build):
@@ -264,8 +250,10 @@ class BuildTasks:
     def __init__(self, build, system=None, suites=SUITES):
         self.product = Task(Kind.COMPUTING, lambda: product_step(build, units="unit" in suites))
         self.rest = Task(Kind.COMPUTING, lambda: compile_step(f"{build.name}: compiling the tests", build), (self.product,))
-        self.all = [self.product, self.rest, *(system.tasks(self.product) if system else ()),
-                    *(Task(Kind.TESTING, functools.partial(meson_step, build, suite), (self.rest,)) for suite in suites)]
+        self.computing_suites = Task(Kind.COMPUTING, lambda: computing_suites_step(build, suites), (self.rest,))
+        self.all = [self.product, self.rest, *(system.tasks(self.product) if system else ()), self.computing_suites]
+        if "unit" in suites:
+            self.all.append(Task(Kind.TESTING, lambda: unit_step(build), (self.rest,)))
 
 
 def timed_step(markers="alone and not long"):
@@ -307,18 +295,24 @@ def faults_step(name, *arguments):
     return counting_step(name, [ROOT / "test/faults/faults", OPTIMIZED_DAEMON, *arguments])
 
 
-# Usual minutes, name, program and arguments of each test in a virtual machine.
-IN_MACHINES = ((2, "traffic through IPVS", "traffic", OPTIMIZED_DAEMON),
-               (2, "the guide for a first director", "guide", OPTIMIZED_DAEMON),
-               (3, "IPVS tables beside keepalived's", "tables", OPTIMIZED_DAEMON),
-               (5, "every check beside keepalived's", "checks", OPTIMIZED_DAEMON),
-               (2, "VRRP's roles beside keepalived's", "roles", OPTIMIZED_DAEMON),
-               (1, "tracked processes in a namespace", "processes", OPTIMIZED_DAEMON),
-               (5, "SNMP of load balancing beside keepalived's", "snmp", OPTIMIZED_DAEMON),
-               (10, "doctor on directors that lose their service", "directors", OPTIMIZED_DAEMON),
-               (5, "SELinux enforcing", "selinux", OPTIMIZED_DAEMON),
-               (10, "the daemon without root", "without-root", "--build", OPTIMIZED),
-               (7, "the package on a whole machine", "service", "--build", OPTIMIZED))
+def cases_in_machine(*files):
+    return "cases", OPTIMIZED_DAEMON, *(f"test/{name}_test.py" for name in files)
+
+
+# The usual minutes, the title, the program and the arguments of each step in a virtual machine.
+IN_MACHINES = {
+    "traffic": (3, "traffic through IPVS", *cases_in_machine("vm/traffic", "vm/traffic_group", "vm/traffic_handover")),
+    "guide": (2, "the guide for a first director", *cases_in_machine("vm/guide")),
+    "tables": (3, "IPVS tables beside keepalived's", *cases_in_machine("vm/tables")),
+    "checks": (5, "every check beside keepalived's", *cases_in_machine("vm/checks")),
+    "roles": (2, "VRRP's roles beside keepalived's", *cases_in_machine("vm/roles")),
+    "processes": (1, "tracked processes in a namespace", *cases_in_machine("vm/processes")),
+    "snmp": (5, "SNMP of load balancing beside keepalived's", *cases_in_machine("vm/snmp")),
+    "directors": (10, "doctor on directors that lose their service", *cases_in_machine("system/ctl/director_outage")),
+    "selinux": (5, "SELinux enforcing", "selinux", OPTIMIZED_DAEMON),
+    "without-root": (10, "the daemon without root", "without-root", "--build", OPTIMIZED),
+    "service": (7, "the package on a whole machine", "service", "--build", OPTIMIZED),
+}
 # Under emulation, the full version of the last test takes seven minutes, which is too long.
 IN_BRIEF = ("the package on a machine, in brief", "service", "--build", OPTIMIZED, "--brief")
 # The programs of test/bench, with their usual minutes.
@@ -335,8 +329,8 @@ def counting_step(name, command, kind=namespace_step):
     return kind(name, command, lambda: counts.of_summary(log_of(name).read_text(errors="replace")))
 
 
-def portability_step(name, program, *arguments):
-    return counting_step(name, [ROOT / "test/portability" / program, *arguments])
+def syntax_step(name, *arguments):
+    return counting_step(name, [*idle_priority(), ROOT / "test/release/syntax", "--debian-13", *arguments])
 
 
 def rpm_step():
@@ -364,7 +358,7 @@ def newer_compiler_step():
     and Debian 12's, and --long tries all."""
     if shutil.which("micromamba"):
         return counting_step("syntax with the release's compiler", [*idle_priority(), ROOT / "test/release/syntax"], step)
-    return counting_step("syntax on Debian 13", [*idle_priority(), ROOT / "test/portability/syntax"])
+    return syntax_step("syntax on Debian 13")
 
 
 def extended_tasks(optimized):
@@ -373,17 +367,17 @@ def extended_tasks(optimized):
     return [
         Task(Kind.TESTING, lambda: twin_step(TWIN), (optimized.product,)),
         Task(Kind.TESTING, lambda: faults_step("injected failures, a sample", "--sample", FAULTS), (optimized.product,)),
-        Task(Kind.TESTING, rpm_step, (optimized.rest,)),
-        # It runs ninja in the optimised build's directory.
-        Task(Kind.TESTING, lambda: vm_step(*IN_BRIEF), (optimized.rest,)),
+        Task(Kind.TESTING, rpm_step, (optimized.computing_suites,)),
+        # It runs ninja in the optimised build's directory, where nothing else may run then.
+        Task(Kind.TESTING, lambda: vm_step(*IN_BRIEF), (optimized.computing_suites,)),
         *BuildTasks(SANITIZED, suites=SANITIZED_SUITES).all,
         Task(Kind.COMPUTING, tidy_step),
         Task(Kind.COMPUTING, newer_compiler_step),
     ]
 
 
-def lint_step():
-    return pytest_step("linters", "lint")
+def lint_step(name="linters and self-tests", place=on_this_machine):
+    return pytest_step(name, "lint", tests=("test/lint", "test/selftest"), place=place)
 
 
 class MinimalTasks:
@@ -394,7 +388,7 @@ class MinimalTasks:
         self._root, self._made = root_for_tests(ROOT), Count()
         system = SystemTests(OPTIMIZED, ("--selection",), "minimal root: system tests", self._command)
         making = Task(Kind.TESTING, self._make_root)
-        self.all = [making, Task(Kind.TESTING, lambda: pytest_step("minimal root: linters", "lint", place=self._command), (making,)),
+        self.all = [making, Task(Kind.TESTING, lambda: lint_step("minimal root: linters and self-tests", self._command), (making,)),
                     *system.tasks(making, product), Task(Kind.ALONE, self._remove_root)]
 
     def _make_root(self):
@@ -425,7 +419,7 @@ def whole_build_step(build):
 
 def clang_step():
     built = build_step(CLANG)
-    return built if built.failed else meson_step(CLANG, "unit")
+    return built if built.failed else unit_step(CLANG)
 
 
 # The tests of each thread that daemon/README.md lists. Every daemon of a system test has the thread of the log.
@@ -465,7 +459,7 @@ def threads_step():
     # Each node has its own /tmp, and some processes give up root.
     with tempfile.TemporaryDirectory(dir="/var/tmp") as reports:
         os.chmod(reports, 0o1777)
-        return meson_step(THREADS, "unit", *THREADED_UNITS) + threaded_tests(pathlib.Path(reports))
+        return unit_step(THREADS, *THREADED_UNITS) + threaded_tests(pathlib.Path(reports))
 
 
 def simulation_step():
@@ -510,9 +504,9 @@ def long_steps():
         Step("faults-upgrade", 7, with_optimized(faults_step, "continuity in an upgrade", "--upgrade-from", RELEASES[-1], "*/upgrade*")),
         Step("tidy", 40, bound(tidy_step, "--all")),
         Step("clang", 40, clang_step),
-        Step("syntax", 10, bound(portability_step, "syntax on Debian 13, with the tests", "syntax", "--tests")),
-        Step("syntax-armhf", 10, bound(portability_step, "syntax on armhf", "syntax", "--architecture=armhf", "--tests")),
-        Step("unit-arm64", 30, bound(portability_step, "unit tests on arm64", "arm64")),
+        Step("syntax", 10, bound(syntax_step, "syntax on Debian 13, with the tests", "--tests")),
+        Step("syntax-armhf", 10, bound(syntax_step, "syntax on armhf", "--architecture=armhf", "--tests")),
+        Step("unit-arm64", 30, bound(counting_step, "unit tests on arm64", [release / "unit-arm64"])),
         Step("package", 15, bound(step, "the package from its source", [ROOT / "contrib/debian/build", LOGS / "package"])),
         Step("readme", 70, bound(counting_step, "README on bare Debian 12 and 13", [release / "readme"])),
         Step("rpm", 1, with_optimized(rpm_step)),
@@ -528,8 +522,7 @@ def long_steps():
         Step("kubernetes", 9, with_optimized(engine_step, "kubernetes")),
         *(Step(f"fuzz-{name}", FUZZ_SECONDS // 60 + FUZZ_OVERHEAD.get(name, 2), bound(fuzz_step, name), needs_one_cpu=True)
           for name in fuzzers),
-        *(Step(f"vm-{program}", minutes, with_optimized(vm_step, name, program, *arguments))
-          for minutes, name, program, *arguments in IN_MACHINES),
+        *(Step(f"vm-{name}", minutes, with_optimized(vm_step, *how)) for name, (minutes, *how) in IN_MACHINES.items()),
         *(Step(f"bench-{name}", minutes, with_optimized(bench_step, name)) for name, minutes in BENCHES.items()),
     ]
 

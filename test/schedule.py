@@ -8,7 +8,7 @@ import pathlib
 import time
 from collections.abc import Callable
 
-from counts import Count
+from lab.counts import Count
 
 # Seconds between two looks at the CPUs.
 PERIOD = 2

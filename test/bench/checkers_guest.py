@@ -17,9 +17,9 @@ import sys
 import tempfile
 import time
 
+from lab.ipvs_stand_in import IpvsStandIn
 from lab.namespace import children, cpu_time
-from system.support.ipvs_stand_in import IpvsStandIn
-from vm.space import Space
+from lab.space import Space
 
 PORT = 8001
 PER_SERVICE = 100

@@ -1,7 +1,7 @@
 """Where `prepare` puts what the engines need, so that the tests themselves run without a network."""
 
+from lab import cache
 from lab.laboratory import project_root
-from vm import machine
 
 IMAGES = project_root() / "build/engines"
 # The archives by the kind of daemon. Each holds an image named localhost/sempervivum.
@@ -10,5 +10,5 @@ ARCHIVES = {"ours": IMAGES / "ours.tar", "keepalived": IMAGES / "keepalived.tar"
 SANDBOX, SANDBOX_ARCHIVE = "localhost/pause", IMAGES / "pause.tar"
 
 KUBERNETES_VERSION = "1.34"
-KUBERNETES = machine.CACHE / f"kubernetes-{KUBERNETES_VERSION}"
+KUBERNETES = cache.CACHE / f"kubernetes-{KUBERNETES_VERSION}"
 KUBERNETES_PROGRAMS = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubectl", "kubelet")

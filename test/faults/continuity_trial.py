@@ -18,12 +18,12 @@ from faults.scenarios import FILES, NOTIFIED, SERVICE
 from faults.testbed import QUIET
 from faults.trial import SHOWN, TIMEOUT, Outcome, WrongState
 from lab import wall_clock
+from lab.balancer import KERNEL, LIBRARY, PRELOADED
 from lab.daemon import BINARY
+from lab.ipvs_stand_in import WEIGHT, IpvsStandIn, number
 from lab.laboratory import Laboratory
 from lab.operator_view import ctl_beside
 from lab.truth import CTL
-from system.support.balancer import KERNEL, LIBRARY, PRELOADED
-from system.support.ipvs_stand_in import WEIGHT, IpvsStandIn, number
 
 EARLIER_BINARY = "/run/earlier/keepalived"
 # The seconds without a change after which the nodes are at rest, by the version of VRRP. They exceed the master down interval.

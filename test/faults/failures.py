@@ -18,7 +18,7 @@ from faults.scenarios import TRACKED
 from faults.testbed import MAIN, NAMES
 from lab.kernel import SETTINGS
 from lab.namespace import GONE, status_of, threads_of
-from system.support import strace
+from lab.tracer import detach
 
 # Each kind of system call, and the errors that its manual page gives for a shortage. "?" marks what some architectures
 # lack. EAGAIN of a send is left to the stalls, which fill the sockets for real: if it is injected, no event ever says
@@ -94,7 +94,7 @@ def traced(testbed, sign, *options):
         yield struck
         assert tracer.poll() in (None, 0), f"strace has ended with status {tracer.returncode}"
     finally:
-        strace.detach(tracer, testbed.processes)
+        detach(tracer, testbed.processes)
     with open(output, errors="replace") as lines:
         struck += [line.rstrip() for line in lines if sign in line]
 

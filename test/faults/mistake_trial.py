@@ -2,11 +2,10 @@
 
 import contextlib
 
-from faults import routers
 from faults.mistakes import AT_START
 from faults.testbed import QUIET
 from faults.trial import TIMEOUT, Outcome, WrongState
-from lab import health_oracle, truth, wall_clock
+from lab import health_oracle, routers, truth, wall_clock
 from lab.laboratory import Laboratory
 from lab.operator_view import ctl_beside
 

@@ -8,8 +8,7 @@ import itertools
 import random
 import string
 
-from faults import routers
-from lab import config, wall_clock
+from lab import config, routers, wall_clock
 from lab.config import Protocol, block
 
 PREFIX = "mistake/"

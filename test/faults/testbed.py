@@ -10,11 +10,11 @@ from faults import scenarios
 from faults.scenarios import FILES, Situation
 from faults.servers import Server
 from lab import kernel, truth
+from lab.balancer import KERNEL, LIBRARY, PRELOADED
 from lab.daemon import OPTIONS
+from lab.ipvs_stand_in import WEIGHT, IpvsStandIn, number
 from lab.namespace import GONE, children, status_of
 from lab.truth import CTL
-from system.support.balancer import KERNEL, LIBRARY, PRELOADED
-from system.support.ipvs_stand_in import WEIGHT, IpvsStandIn, number
 
 MAIN = f"{FILES}/main.conf"
 QUIET = (*OPTIONS, "--no-syslog")

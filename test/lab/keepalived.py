@@ -1,6 +1,6 @@
 """The keepalived that the tests run beside: Debian 12 has 2.2.7, and Debian 13 has 2.3.3.
 
-Its package is unpacked into the cache of test/vm, because installing it would replace an installed Sempervivum.
+Its package is unpacked into the tests' cache, because installing it would replace an installed Sempervivum.
 """
 
 import argparse
@@ -8,11 +8,11 @@ import functools
 import re
 import subprocess
 
+from lab import cache
+from lab.cache import Unavailable
 from lab.namespace import BUILD_OPTIONS
-from vm import machine
-from vm.machine import Unavailable
 
-FILES = machine.CACHE / "keepalived"
+FILES = cache.CACHE / "keepalived"
 BINARY = FILES / "usr/sbin/keepalived"
 # Where every node of a system test has that program.
 IN_NODE = "/run/lab/reference/keepalived"
@@ -20,7 +20,7 @@ IN_NODE = "/run/lab/reference/keepalived"
 
 def package():
     """Returns the path of Debian's package, which is downloaded once. Raises Unavailable."""
-    return machine.package("keepalived")
+    return cache.package("keepalived")
 
 
 def unpack():
@@ -28,9 +28,9 @@ def unpack():
     if FILES.exists():
         return
     archive = package()
-    with machine.unavailable_on_error("keepalived"), machine.cached_directory(FILES) as directory:
+    with cache.unavailable_on_error("keepalived"), cache.cached_directory(FILES) as directory:
         if directory:
-            machine.output_of("dpkg-deb", "--extract", archive, directory)
+            cache.output_of("dpkg-deb", "--extract", archive, directory)
             for options in directory.glob(f"etc/keepalived/*{BUILD_OPTIONS}"):
                 options.rename(directory / "usr/sbin" / options.name)
 

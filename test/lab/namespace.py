@@ -15,6 +15,7 @@ import subprocess
 import time
 
 CLONE_NEWNET = 0x40000000
+PR_SET_PDEATHSIG = 1
 # What reading /proc/PID raises if the process has ended.
 GONE = (FileNotFoundError, ProcessLookupError)
 
@@ -135,6 +136,11 @@ def set_namespace(namespace):
     libc = ctypes.CDLL(None, use_errno=True)
     if libc.setns(namespace.fileno(), CLONE_NEWNET) != 0:
         raise OSError(ctypes.get_errno(), "setns")
+
+
+def end_with_parent():
+    """Makes this process end with its parent, however the parent ends."""
+    ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
 
 
 def cpu_time(pid):

@@ -1,1 +1,1 @@
-"""The style rules, the linters, and the tests of the test programs."""
+"""The style rules and the linters."""

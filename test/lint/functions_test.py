@@ -9,9 +9,6 @@ from lint import tree
 
 MAX_FUNCTION = 60
 
-# Functions that are tables in the form of a function, each with its reason.
-TABLES = {}
-
 
 def functions(languages, kinds, paths):
     """(path, name, lines) of every function defined in `paths`."""
@@ -29,8 +26,7 @@ def cpp_functions(directory):
 
 
 def too_long(measured):
-    return [f"{path}: {name}: {length} lines" for path, name, length in measured
-            if length > MAX_FUNCTION and f"{path}:{name}" not in TABLES]
+    return [f"{path}: {name}: {length} lines" for path, name, length in measured if length > MAX_FUNCTION]
 
 
 @pytest.mark.parametrize("directory", tree.DIRECTORIES)
@@ -43,8 +39,3 @@ def test_no_python_function_exceeds_the_line_limit():
     scripts = tree.files(".py", under=("test", "contrib"))
     measured = functions("Python", ["--kinds-Python=fm"], scripts)
     assert not too_long(measured)
-
-
-def test_every_exemption_from_the_line_limit_is_still_needed():
-    known = {f"{path}:{name}" for directory in tree.DIRECTORIES for path, name, _ in cpp_functions(directory)}
-    assert set(TABLES) <= known

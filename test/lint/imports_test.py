@@ -1,37 +1,23 @@
 """The Python code of test/ consists of packages under that one root."""
 
-import ast
 import re
 import sys
 
 from lint import tree
 
-PYTHON = [path for path in tree.scripts(".py", "python3") if path.parts[0] == "test"]
+PYTHON = tree.python_of_the_tests()
 # The modules that come from Debian's packages.
 INSTALLED = {"_pytest", "aiosmtpd", "pytest", "scapy"}
 ROOT_FIRST = re.compile(r'sys\.path\[0\] = str\((HERE\.parent|ROOT / "test"|pathlib\.Path\(__file__\)\.resolve\(\)\.parents\[1\])\)')
 
 
-def imported_modules(path):
-    """A relative import is left out, because it does not depend on the search path."""
-    for node in ast.walk(ast.parse((tree.ROOT / path).read_text())):
-        if isinstance(node, ast.Import):
-            yield from (alias.name for alias in node.names)
-        elif isinstance(node, ast.ImportFrom) and node.level == 0:
-            yield from (f"{node.module}.{alias.name}" for alias in node.names) if is_own_package(node.module) else [node.module]
-
-
-def is_own_package(name):
-    return (tree.ROOT / "test" / name.replace(".", "/") / "__init__.py").is_file()
-
-
 def is_own_module(name):
-    return is_own_package(name) or (tree.ROOT / "test" / f"{name.replace('.', '/')}.py").is_file()
+    return tree.is_own_package(name) or (tree.ROOT / "test" / f"{name.replace('.', '/')}.py").is_file()
 
 
 def test_each_import_names_its_module_from_the_root():
     others = INSTALLED | sys.stdlib_module_names
-    assert [f"{path}: {name}" for path in PYTHON for name in imported_modules(path)
+    assert [f"{path}: {name}" for path in PYTHON for name in tree.imported_modules(path)
             if name.split(".")[0] not in others and not is_own_module(name)] == []
 
 

@@ -1,4 +1,4 @@
-"""Checks the directory layout and the include rules."""
+"""Checks the directory layout, and the rules for includes and imports."""
 
 import pathlib
 import re
@@ -32,6 +32,14 @@ LAYERS = {
     "daemon/ctl": ("common", "query", "control", "check", "web", "report", "simulate", "doctor", "hosts", ""),
     "daemon": ("options", "log", "host", "api", "ipc", "dbus", "snmp", "scripts", "config", "notify", "dump", "fetch", "status",
                "ctl", "children", "tools", "parent", ""),
+}
+# The Python code of a directory of test/ imports its own modules and those of these directories. "" is the runner, which lies
+# in test/ itself. A directory that is not listed imports only the laboratory.
+MAY_IMPORT = {
+    "lab": set(),
+    # The cases of the virtual machine reuse the system tests.
+    "vm": {"lab", "system"},
+    "selftest": {"lab", "bench", "faults", "twin", "vm", "lint", ""},
 }
 INCLUDE = re.compile(r'^\s*#\s*include\s+"([^"]+)"')
 UNFINISHED = re.compile(r"(?<!`)\b(TODO|FIXME|XXX|HACK)\b")
@@ -76,6 +84,20 @@ def test_a_layer_includes_only_lower_layers(directory):
              if header.startswith(directory + "/")
              and layers.index(layer_of(header, directory)) > layers.index(layer_of(path, directory))]
     assert not wrong, "\n".join(wrong)
+
+
+def package_of(module):
+    """Returns the directory of test/ that has this module, or None if it is not ours."""
+    first = module.partition(".")[0]
+    if (tree.ROOT / "test" / first).is_dir():
+        return first
+    return "" if (tree.ROOT / "test" / f"{first}.py").is_file() else None
+
+
+def test_a_directory_of_the_tests_imports_only_lower_layers():
+    imports = [(path, layer_of(path, "test"), module) for path in tree.python_of_the_tests() for module in tree.imported_modules(path)]
+    wrong = [f"{path}: {module}" for path, own, module in imports if package_of(module) not in {None, own, *MAY_IMPORT.get(own, {"lab"})}]
+    assert imports and not wrong, "\n".join(wrong)
 
 
 def test_no_include_path_leads_to_a_parent_directory():

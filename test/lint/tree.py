@@ -1,5 +1,6 @@
 """The project's own files, as git knows them."""
 
+import ast
 import pathlib
 import re
 import subprocess
@@ -26,3 +27,20 @@ def scripts(suffix, interpreters):
     first = re.compile(rf"#!.*\b({interpreters})$")
     return [path for path in files() if path.parts[:2] != ("test", "data")
             and (path.suffix == suffix or not path.suffix and first.match("".join(lines(path)[:1])))]
+
+
+def python_of_the_tests():
+    return [path for path in scripts(".py", "python3") if path.parts[0] == "test"]
+
+
+def imported_modules(path):
+    """A relative import is left out, because it does not depend on the search path."""
+    for node in ast.walk(ast.parse((ROOT / path).read_text())):
+        if isinstance(node, ast.Import):
+            yield from (alias.name for alias in node.names)
+        elif isinstance(node, ast.ImportFrom) and node.level == 0:
+            yield from (f"{node.module}.{alias.name}" for alias in node.names) if is_own_package(node.module) else [node.module]
+
+
+def is_own_package(name):
+    return (ROOT / "test" / name.replace(".", "/") / "__init__.py").is_file()

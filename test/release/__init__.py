@@ -1,1 +1,1 @@
-"""The tests of the packages, of the release and of README's commands."""
+"""The tests of the packages, of the release, of README's commands, and of builds for other systems."""

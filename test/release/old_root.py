@@ -12,9 +12,9 @@ import socket
 import ssl
 import threading
 
+from lab.checks import put, run
 from lab.laboratory import Laboratory
 from lab.nginx_pair import CONFIG, NginxPair, Setup
-from release.checks import put, run
 
 PROGRAMS = ("busybox", "nginx", "curl", "tcpdump", "openssl")
 INSIDE = "/tmp/root"

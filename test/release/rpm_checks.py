@@ -6,7 +6,7 @@ the file names and the service handling of the real one.
 
 import shutil
 
-from release.checks import put, run
+from lab.checks import put, run
 
 PROGRAMS = ("rpm", "rpmbuild", "dnf", "createrepo_c", "busybox")
 # The features of rpm 4.11 that a package may ask for.

@@ -69,7 +69,7 @@ def first_cases(items):
 
 def selection(items):
     """A file has one topic, and begins with its basic tests."""
-    short = [item for item in items if not any(map(item.get_closest_marker, ("alone", "lengthy", "long")))]
+    short = [item for item in items if not any(map(item.get_closest_marker, ("alone", "extra_tools", "lengthy", "long")))]
     return first_of_each(first_cases(short), lambda item: item.path, 2)
 
 

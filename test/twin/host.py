@@ -21,12 +21,13 @@ from lab import dumps, rtnetlink
 from lab.config_tree import Instance, instances, parse
 from lab.daemon import STARTING_CHILD
 from lab.namespace import threads_of
+from lab.packet_builders import GROUP4, GROUP6, open_port
 from lab.packets import Advert, decode
 from lab.truth import CURRENT
 from twin.bfd_neighbour import BfdNeighbour
 from twin.ipvs import Table
 from twin.real_servers import RealServers
-from twin.rival import GROUP4, GROUP6, Rival, open_port
+from twin.rival import Rival
 from twin.sandbox import in_peer_namespace, set_sysctl
 from twin.scripts import CALLS, RUN_DIRECTORY, SCRIPTS, sleepers
 from twin.traffic import Times, Traffic

@@ -4,7 +4,7 @@ import errno
 import os
 import subprocess
 
-from system.support.ipvs_stand_in import FLAGS, SCHEDULER, IpvsStandIn, attributes, number, packed
+from lab.ipvs_stand_in import FLAGS, SCHEDULER, IpvsStandIn, attributes, number, packed
 
 TIMEOUT, NETMASK, ENGINE = 8, 9, 11
 METHODS = {0: "NAT", 1: "local", 2: "tunnel", 3: "route", 4: "bypass"}

@@ -1,31 +1,13 @@
 """A simulated VRRP peer: it builds adverts and implements the minimum of the protocol."""
 
 import dataclasses
-import ipaddress
-import socket
 import struct
 
 from lab.config_tree import Instance
-from lab.packets import Advert
+from lab.packet_builders import checksum, packed, with_checksum
+from lab.packets import VRRP, Advert
 
-GROUP4, GROUP6 = "224.0.0.18", "ff02::12"
-VRRP = 112
 EVERYBODY = b"\xff" * 6
-
-
-def checksum(data: bytes) -> int:
-    total = sum(struct.unpack(f"!{len(data) // 2}H", data))
-    while total >> 16:
-        total = (total & 0xFFFF) + (total >> 16)
-    return ~total & 0xFFFF
-
-
-def with_checksum(message: bytes, pseudo: bytes) -> bytes:
-    return message[:6] + struct.pack("!H", checksum(pseudo + message)) + message[8:]
-
-
-def packed(one: str) -> bytes:
-    return ipaddress.ip_address(one).packed
 
 
 @dataclasses.dataclass
@@ -103,11 +85,3 @@ class Rival:
         if len(target) == 16 and target[0] == 255:
             return b"\x33\x33" + target[12:] + b"\x02\0\0\0\0\x02" + kind
         return EVERYBODY + b"\x02\0\0\0\0\x02" + kind
-
-
-def open_port(name: str) -> socket.socket:
-    """Every frame that comes out of a cable, and a way to put one in."""
-    found = socket.socket(socket.AF_PACKET, socket.SOCK_RAW | socket.SOCK_NONBLOCK, socket.htons(3))
-    found.setsockopt(263, 23, 1)  # SOL_PACKET, PACKET_IGNORE_OUTGOING
-    found.bind((name, 0))
-    return found

@@ -9,18 +9,16 @@ import ctypes
 import os
 import pathlib
 import pickle
-import signal
 import subprocess
 import sys
 import traceback
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from lab.namespace import IPV4_SETTINGS
+from lab.namespace import IPV4_SETTINGS, end_with_parent
 
 NEW_NET, NEW_ALL = 0x40000000, 0x40000000 | 0x00020000 | 0x20000000 | 0x04000000 | 0x08000000
 RECURSIVE_PRIVATE, BIND = 1 << 14 | 1 << 18, 1 << 12
-DIE_WITH_PARENT = 1
 LIBC = ctypes.CDLL(None, use_errno=True)
 WIRE = "wire"
 
@@ -32,11 +30,6 @@ def check_errno(result: int) -> None:
 
 def mount(source: str, target: str, kind: str, flags: int = 0) -> None:
     check_errno(LIBC.mount(source.encode(), target.encode(), kind.encode(), flags, None))
-
-
-def end_with_parent() -> None:
-    """Makes this process end with its parent, however the parent ends."""
-    LIBC.prctl(DIE_WITH_PARENT, signal.SIGKILL)
 
 
 class Sandbox:

@@ -14,11 +14,11 @@ import time
 import pytest
 
 from lab import config
+from lab.balancer import BOTH, ONE, TWO, service, tcp
 from lab.daemon import OPTIONS
 from lab.laboratory import Laboratory, project_root
 from lab.namespace import children, status_of
 from system.checkers import fetch_test
-from system.support.balancer import BOTH, ONE, TWO, service, tcp
 from system.support.handovers import restart
 from system.support.keepalivedctl import CTL, ctl, ctl_beside, output_of_ctl
 from system.support.pairs import HIGH, LOW, Pair

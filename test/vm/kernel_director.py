@@ -2,7 +2,7 @@
 
 import re
 
-from system.support.balancer import CHECKERS, Balancer
+from lab.balancer import CHECKERS, Balancer
 
 
 class KernelTable:

@@ -2,7 +2,7 @@
 lacks (IPVS, a systemd of our own).
 
 Everything needed is fetched from Debian once (`apt-get download`, nothing is installed)
-into CACHE. The guest sees its root read-only under an overlay in memory, so that whatever
+into the tests' cache. The guest sees its root read-only under an overlay in memory, so that whatever
 a command changes is gone afterwards, but for the shared directory. There is no network
 device but lo. KVM is used where it can boot this kernel, else emulation: slow, and timers
 run late, so compare within one run and wait for events. An ARM64 machine is always emulated,
@@ -11,7 +11,6 @@ and needs a root with programs of its own.
 
 import contextlib
 import dataclasses
-import fcntl
 import os
 import pathlib
 import shlex
@@ -21,8 +20,9 @@ import sys
 import tempfile
 import zlib
 
+from lab.cache import CACHE, Unavailable, cached_directory, fetch, hash_of, output_of, unavailable_on_error
+
 HERE = pathlib.Path(__file__).resolve().parent
-CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / "sempervivum-vm"
 KVM = ("-accel", "kvm", "-cpu", "host")
 EMULATION = ("-accel", "tcg,thread=multi,tb-size=512")
 MACHINE = ("-nodefaults", "-no-user-config", "-display", "none", "-nic", "none", "-no-reboot", "-device", "virtio-rng-pci")
@@ -38,7 +38,7 @@ ROOT_PACKAGES = ("systemd", "systemd-sysv", "init-system-helpers", "dbus", "ipro
 SUITE = "bookworm"
 PROBE_LIMIT = 15
 XZ_MAGIC = b"\xfd7zXZ\x00"
-EXIT_SKIPPED, EXIT_TIMEOUT, EXIT_BROKEN = 77, 124, 125
+EXIT_TIMEOUT, EXIT_BROKEN = 124, 125
 
 
 @dataclasses.dataclass(frozen=True)
@@ -62,36 +62,6 @@ class Broken(Exception):
     """The machine could not be created or crashed; the message is its last output."""
 
 
-class Unavailable(Broken):
-    """The components of the machine are not available here."""
-
-
-def output_of(*command, **options):
-    return subprocess.run(command, check=True, capture_output=True, text=True, **options).stdout
-
-
-@contextlib.contextmanager
-def unavailable_on_error(what):
-    """A failure in this context makes the machine unavailable, with a one-line reason."""
-    try:
-        yield
-    except (subprocess.CalledProcessError, OSError, StopIteration) as error:
-        details = getattr(error, "stderr", None) or str(error)
-        details = details.decode(errors="replace") if isinstance(details, bytes) else details
-        raise Unavailable(f"no {what}: {' '.join(details.split()[-30:])}") from error
-
-
-def fetch(directory, *packages, apt_options=()):
-    """Downloads packages; refreshes the lists if they are missing or old. Raises Unavailable."""
-    apt = ["apt-get", "-qq", "-o", "APT::Sandbox::User=root", "-o", "Acquire::http::Timeout=20", *apt_options]
-    command = [*apt, "download", *packages]
-    if subprocess.run(command, cwd=directory, capture_output=True, check=False).returncode == 0:
-        return
-    with unavailable_on_error(" ".join(packages)):
-        subprocess.run([*apt, "update"], check=True, capture_output=True)
-        subprocess.run(command, cwd=directory, check=True, capture_output=True)
-
-
 @contextlib.contextmanager
 def package_lists(architecture):
     """Yields the options with which apt finds packages of this architecture. The host's own lists get no foreign ones."""
@@ -102,28 +72,6 @@ def package_lists(architecture):
         settings = (f"Dir::State::Lists={lists}", f"Dir::Cache={lists}", "Dir::State::status=/dev/null", "Acquire::Languages=none",
                     f"APT::Architecture={architecture.name}", f"APT::Architectures={architecture.name}")
         yield [f"--option={setting}" for setting in settings]
-
-
-@contextlib.contextmanager
-def cached_directory(path):
-    """Yields a directory to fill, or None when `path` is there; moves it into place when complete."""
-    # Another step may hold the lock for minutes, at idle priority.
-    if path.exists():
-        yield None
-        return
-    CACHE.mkdir(parents=True, exist_ok=True)
-    with (CACHE / "lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if path.exists():
-            yield None
-            return
-        fresh = pathlib.Path(tempfile.mkdtemp(dir=CACHE))
-        try:
-            yield fresh
-            fresh.chmod(0o755)
-            fresh.rename(path)
-        finally:
-            shutil.rmtree(fresh, ignore_errors=True)
 
 
 def kernel(architecture):
@@ -215,10 +163,6 @@ def debian_root(extra=()):
     return path
 
 
-def hash_of(words):
-    return zlib.crc32(" ".join(words).encode())
-
-
 def make_root(directory, packages):
     tool = pathlib.Path(tempfile.mkdtemp(dir=CACHE))
     try:
@@ -232,15 +176,6 @@ def make_root(directory, packages):
             check=True, capture_output=True, env={**os.environ, "PATH": f"{tool}/usr/bin:{os.environ['PATH']}"})
     finally:
         shutil.rmtree(tool)
-
-
-def package(name):
-    """Debian's package of that name, as a file."""
-    path = CACHE / f"package-{name}"
-    with unavailable_on_error(name), cached_directory(path) as directory:
-        if directory:
-            fetch(directory, name)
-    return next(path.glob("*.deb"))
 
 
 def require_qemu(architecture=AMD64):
@@ -275,7 +210,7 @@ def shared(tag, path, *, writable):
 
 def boot(root, command, *, share=None, systemd=False, memory=1024, limit=300, kernel_options=(), architecture=AMD64):
     """Runs a shell command line as root in a new machine and passes its output on;
-    returns its exit status, EXIT_TIMEOUT, or raises Broken. `kernel_options` are added to KERNEL_LINE."""
+    returns its exit status, EXIT_TIMEOUT, or raises Broken or Unavailable. `kernel_options` are added to KERNEL_LINE."""
     require_qemu(architecture)
     with tempfile.TemporaryDirectory() as job:
         job = pathlib.Path(job)

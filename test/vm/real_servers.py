@@ -15,7 +15,7 @@ import time
 from aiosmtpd.controller import Controller
 from aiosmtpd.handlers import Sink
 
-from vm.space import Space
+from lab.space import Space
 
 TIMEOUT = 180
 WEB, TLS, MAIL, NAMES, PLAIN, DATAGRAMS = 8080, 8443, 2525, 5353, 8001, 8002

@@ -10,15 +10,15 @@ import subprocess
 import pytest
 
 from lab import config
+from lab.balancer import ONE, TWO, service
 from lab.daemon import BINARY, CONFIG, OPTIONS
 from lab.laboratory import Laboratory, project_root
 from lab.namespace import descendants, status_of
+from lab.selinux_policy import RULES, compile_policy, context
 from system.checkers import fetch_test
-from system.support.balancer import ONE, TWO, service
 from system.support.handovers import restart
 from system.support.keepalivedctl import CTL, ctl, output_of_ctl
 from vm.kernel_director import Director
-from vm.selinux_policy import RULES, compile_policy, context
 
 SELINUX, PROGRAMS = pathlib.Path("/sys/fs/selinux"), pathlib.Path("/mnt")
 MODULE = project_root() / "contrib/selinux"

@@ -8,9 +8,9 @@ import pathlib
 import shlex
 
 from lab.addresses import Addresses
+from lab.checks import put
 from lab.namespace import Namespace
-from release.checks import put
-from release.systemd_host import SystemdHost
+from lab.systemd_host import SystemdHost
 
 # guest_init mounts this directory.
 UNCHANGED_ROOT = "/mnt/unchanged"

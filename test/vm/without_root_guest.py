@@ -10,9 +10,9 @@ import re
 import sys
 
 from lab import guide
+from lab.checks import Tally
 from lab.laboratory import Laboratory, project_root
-from release.checks import Tally
-from release.systemd_host import SystemdHost
+from lab.systemd_host import SystemdHost
 from vm.systemd_pair import UNCHANGED_ROOT, GuideHost, Machine
 
 PAGE, FIRST_PAIR, DIRECTOR = map(guide.page, ("without-root.md", "getting-started.md", "first-director.md"))

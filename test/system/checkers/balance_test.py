@@ -8,9 +8,9 @@ import struct
 
 import pytest
 
+from lab.balancer import BOTH, CHECKERS, ONE, THREE, TWO, Balancer, service, tcp
 from lab.daemon import BINARY
 from lab.mail_server import MailServer
-from system.support.balancer import BOTH, CHECKERS, ONE, THREE, TWO, Balancer, service, tcp
 
 
 @pytest.fixture

@@ -7,10 +7,10 @@ import signal
 import pytest
 
 from lab import config, keepalived
+from lab.balancer import BOTH, CHECKERS, ONE, PRELOADED, THREE, TWO, VIP, Balancer, service, tcp
 from lab.daemon import OPTIONS
-from system.support.balancer import BOTH, CHECKERS, ONE, PRELOADED, THREE, TWO, VIP, Balancer, service, tcp
+from lab.ipvs_stand_in import DEL_SERVICE
 from system.support.doctor_setups import ctl
-from system.support.ipvs_stand_in import DEL_SERVICE
 from system.support.keepalivedctl import CTL, ctl_beside
 
 WHOLE = (*OPTIONS, "--no-syslog")

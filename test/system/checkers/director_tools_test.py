@@ -8,10 +8,8 @@ import subprocess
 
 import pytest
 
-from system.support.balancer import ONE, THREE, TWO, Balancer, service
+from lab.balancer import ONE, THREE, TWO, Balancer, service
 from system.support.keepalivedctl import CTL, ctl, ctl_beside
-
-pytestmark = pytest.mark.ours
 
 SERVICE = "192.0.2.1 80"
 

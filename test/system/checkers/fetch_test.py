@@ -14,13 +14,11 @@ import time
 
 import pytest
 
+from lab.balancer import BOTH, CHECKERS, ONE, PRELOADED, THREE, TWO, Balancer, service, tcp
 from lab.daemon import BINARY
 from lab.namespace import children, status_of
 from system.support import strace
-from system.support.balancer import BOTH, CHECKERS, ONE, PRELOADED, THREE, TWO, Balancer, service, tcp
 from system.support.keepalivedctl import CTL, ctl, ctl_beside
-
-pytestmark = pytest.mark.ours
 
 FINE = b"HTTP/1.0 200 OK\r\nContent-Length: 5\r\n\r\nfine\n"
 BUSY = b"HTTP/1.0 503 Busy\r\n\r\n"
@@ -138,9 +136,10 @@ def test_a_subverted_process_can_open_connect_and_execute_nothing(subverted):
 @pytest.mark.parametrize("command, reason", (("crash", "crashes"), ("forge", "crashes"), ("hang", "hangs")))
 def test_a_server_that_breaks_the_process_fails_and_the_others_keep_their_verdicts(subverted, command, reason):
     answers = {ONE: f"SUBVERT {command}".encode(), THREE: FINE}
+    slow_requests = []
 
     def slowly(connection):
-        connection.recv(4096)
+        slow_requests.append(connection.recv(4096))
         time.sleep(1.5)
         connection.sendall(FINE)
     for server in answers:
@@ -151,6 +150,9 @@ def test_a_server_that_breaks_the_process_fails_and_the_others_keep_their_verdic
     daemon.wait_logged(f"the answer {reason} the fetch process")
     assert problems(subverted)["fetch_failed"]["level"] == "warning"
 
+    # The process of the other checks starts with their next request.
+    slow_requests.clear()
+    subverted.watch.poll(lambda: slow_requests, 30, "a further request to the slow server")
     shared = min(fetch_processes(subverted), key=started_at)
     answers[THREE] = BUSY
     subverted.wait({TWO: 1})

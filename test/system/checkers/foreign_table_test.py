@@ -10,8 +10,8 @@ import socket
 
 import pytest
 
-from system.support import ipvs_stand_in as ipvs
-from system.support.balancer import CHECKERS, ONE, THREE, TWO, VIP, Balancer, Shortage, service, tcp
+from lab import ipvs_stand_in as ipvs
+from lab.balancer import CHECKERS, ONE, THREE, TWO, VIP, Balancer, Shortage, service, tcp
 from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
 SERVICE, SPARE, NEW = "192.0.2.1:80", "127.0.1.9:8001", "127.0.1.4:8001"

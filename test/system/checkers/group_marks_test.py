@@ -10,9 +10,9 @@ import subprocess
 import pytest
 
 from lab import config, dumps, keepalived
+from lab.balancer import BOTH, CHECKERS, ONE, PRELOADED, TWO, Balancer, service, tcp
 from lab.daemon import CONFIG
 from system.support import older_successor, strace
-from system.support.balancer import BOTH, CHECKERS, ONE, PRELOADED, TWO, Balancer, service, tcp
 from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
 HANDOVER = (*CHECKERS, "--handover=20")
@@ -245,7 +245,8 @@ def test_a_handover_keeps_the_marks_and_changes_no_service(director):
     director.kernel.changes.clear()
     new = director.run(file("new", "mail"))
     old.wait_exit()
-    assert new.logged("Taking over") and director.marks() == [0, 1001, 1002]
+    new.wait_logged("Taking over")
+    assert director.marks() == [0, 1001, 1002]
     assert not director.kernel.changes
     new.stop()
     assert not director.tables()

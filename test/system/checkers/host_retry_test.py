@@ -4,8 +4,8 @@ import signal
 
 import pytest
 
-from system.support import ipvs_stand_in as ipvs
-from system.support.balancer import BOTH, ONE, TWO, VIP, Balancer, Shortage, service, tcp
+from lab import ipvs_stand_in as ipvs
+from lab.balancer import BOTH, ONE, TWO, VIP, Balancer, Shortage, service, tcp
 
 READS = {ipvs.GET_SERVICE, ipvs.GET_DEST, ipvs.GET_CONFIG}
 CHANGES = set(range(ipvs.NEW_SERVICE, ipvs.FLUSH + 1)) - READS

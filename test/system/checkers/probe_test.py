@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from system.support.balancer import BOTH, CHECKERS, ONE, PRELOADED, TWO, Balancer, service, tcp
+from lab.balancer import BOTH, CHECKERS, ONE, PRELOADED, TWO, Balancer, service, tcp
 
 FINE = b"HTTP/1.0 200 OK\r\nContent-Length: 5\r\n\r\nfine\n"
 BUSY = b"HTTP/1.0 503 Busy\r\n\r\n"

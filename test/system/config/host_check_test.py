@@ -7,8 +7,6 @@ import pytest
 
 from lab import guide
 
-pytestmark = pytest.mark.ours
-
 PAGE = guide.page("check.md")
 NO_START = "the daemon would not start on this host with this file"
 FILE = """vrrp_instance site {

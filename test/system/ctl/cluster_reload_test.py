@@ -5,14 +5,13 @@ import signal
 
 import pytest
 
-from lab import config, ssh_site
+from lab import balancer, config, ssh_site
 from lab.daemon import CONFIG
+from lab.ipvs_stand_in import IpvsStandIn
 from lab.namespace import only_child, signal_each
-from system.support import balancer
-from system.support.ipvs_stand_in import IpvsStandIn
 from system.support.ssh_cluster import CTL, Cluster
 
-pytestmark = pytest.mark.skipif(bool(ssh_site.obstacle()), reason=str(ssh_site.obstacle()))
+pytestmark = [pytest.mark.extra_tools, pytest.mark.skipif(bool(ssh_site.obstacle()), reason=str(ssh_site.obstacle()))]
 VIP, OTHER_VIP = "10.9.0.100", "10.9.0.101"
 TRACK = config.block("track_script", "chk")
 

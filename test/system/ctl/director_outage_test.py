@@ -1,6 +1,6 @@
 """However a director loses its service, `doctor` names the cause, and it finds nothing on a healthy one.
 
-On a kernel without IPVS only the cases that need no traffic exist. test/vm/directors runs all of them.
+On a kernel without IPVS only the cases that need no traffic exist. test/vm/cases runs all of them.
 """
 
 import json

@@ -11,8 +11,6 @@ from system.support.keepalivedctl import wait_health
 
 ADDRESS = config.V3.virtual_address
 
-pytestmark = pytest.mark.ours
-
 
 @pytest.fixture
 def pair(lab, binaries):

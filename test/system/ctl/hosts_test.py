@@ -13,7 +13,7 @@ from system.support import old_keepalived, ssh_cluster
 from system.support.doctor_setups import MODES
 from system.support.ssh_cluster import CTL
 
-pytestmark = pytest.mark.skipif(bool(ssh_site.obstacle()), reason=str(ssh_site.obstacle()))
+pytestmark = [pytest.mark.extra_tools, pytest.mark.skipif(bool(ssh_site.obstacle()), reason=str(ssh_site.obstacle()))]
 VIP = "10.9.0.100"
 FILE = """global_defs {
     vrrp_version 3

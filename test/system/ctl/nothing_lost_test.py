@@ -6,8 +6,8 @@ import signal
 import pytest
 
 from lab import config
+from lab.balancer import Balancer
 from lab.daemon import BINARY, CONFIG, OPTIONS
-from system.support.balancer import Balancer
 from system.support.keepalivedctl import CTL, ctl, ctl_beside
 from system.support.status_setups import MASTER, started
 

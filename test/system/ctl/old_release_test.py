@@ -9,8 +9,6 @@ from lab.daemon import CONFIG, OPTIONS
 from system.support import frames, old_keepalived
 from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
-pytestmark = pytest.mark.ours
-
 SPLIT = "[switch-splits-pair]"
 NOBODY = 65534
 STRICT = config.block("global_defs", "vrrp_strict") + "\n" + config.block(

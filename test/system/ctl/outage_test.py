@@ -60,6 +60,7 @@ def test_health_and_doctor_explain_the_outage(pair, name):
 
 @pytest.mark.skipif(bool(ssh_site.obstacle()), reason=str(ssh_site.obstacle()))
 @pytest.mark.parametrize("name", OUTAGES)
+@pytest.mark.extra_tools
 def test_doctor_on_both_nodes_names_the_cause_between_them_and_no_other(pair, name):
     """The operator types on node `b`, which has no sshd."""
     outage, watch = OUTAGES[name], pair.lab.watch

@@ -9,7 +9,7 @@ import subprocess
 import pytest
 
 from lab import config
-from system.support.balancer import BOTH, ONE, THREE, TWO, Balancer, service, tcp
+from lab.balancer import BOTH, ONE, THREE, TWO, Balancer, service, tcp
 from system.support.keepalivedctl import CTL, ctl, ctl_beside
 from system.support.status_setups import MASTER, started
 

@@ -5,8 +5,8 @@ import json
 import pytest
 
 from lab import config
+from lab.balancer import ONE, Balancer, service, tcp
 from lab.daemon import BINARY, CONFIG, OPTIONS
-from system.support.balancer import ONE, Balancer, service, tcp
 from system.support.keepalivedctl import CTL, ctl, ctl_beside, wait_health
 from system.support.status_setups import MASTER, started
 

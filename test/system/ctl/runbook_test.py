@@ -4,12 +4,13 @@ import contextlib
 
 import pytest
 
+from lab.runbooks import RETIRED_VIP, SETUPS, Site
 from system.support.keepalivedctl import ctl_beside
-from system.support.runbooks import RETIRED_VIP, SETUPS, Site
 
 
 @pytest.mark.lengthy
 @pytest.mark.parametrize("setup", SETUPS)
+@pytest.mark.extra_tools
 def test_every_step_of_the_runbooks_passes(lab, binaries, tmp_path, setup):
     with contextlib.closing(Site(lab, SETUPS[setup], binaries["ours"], ctl_beside(binaries["ours"]), tmp_path)) as site:
         site.run_all()

@@ -8,8 +8,8 @@ import subprocess
 
 import pytest
 
+from lab.balancer import BOTH, ONE, TWO, Balancer, service, tcp
 from lab.namespace import children
-from system.support.balancer import BOTH, ONE, TWO, Balancer, service, tcp
 from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
 SERVICE = "192.0.2.1:80"

@@ -5,7 +5,7 @@ import socket
 
 import pytest
 
-from system.support.balancer import Balancer, service
+from lab.balancer import Balancer, service
 from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
 SERVICE, SERVER = "192.0.2.1:80", "127.0.1.1:8001"

@@ -7,9 +7,9 @@ import signal
 import pytest
 
 from lab import config, keepalived
+from lab.balancer import Balancer, service, tcp
 from lab.daemon import OPTIONS
 from lab.operator_view import Operator, masked
-from system.support.balancer import Balancer, service, tcp
 
 FAST = "advert_int 0.1"
 CHECK = config.block("vrrp_script chk_haproxy", "script /bin/false", "interval 1", "weight -20")

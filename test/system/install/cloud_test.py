@@ -23,8 +23,6 @@ exec curl --silent --fail --noproxy '*' "http://{PROVIDER}:{API_PORT}/$1/$2/$3"
 """
 TIMEOUT = 20
 
-pytestmark = pytest.mark.ours
-
 
 class Cloud:
     """The two hosts and their provider, which answers a request only when the test says so."""

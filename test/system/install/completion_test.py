@@ -13,8 +13,6 @@ from lab import config
 from system.support.keepalivedctl import CTL, ctl_beside
 from system.support.status_setups import CHECK, started
 
-pytestmark = pytest.mark.ours
-
 BASH = r"""source /run/lab/completions/$1
 COMP_WORDS=("$@") COMP_CWORD=$(($# - 1))
 "_$1" 2>/dev/null
@@ -77,6 +75,7 @@ def test_bash_offers_what_the_command_takes(host):
     assert mistakes(offered) == []
 
 
+@pytest.mark.extra_tools
 def test_zsh_offers_what_the_command_takes(lab, host):
     host.namespace.write("/run/lab/.zshrc", ZSHRC)
     terminal, other_end = pty.openpty()

@@ -12,15 +12,20 @@ import sys
 import pytest
 
 from lab import guide, traces
+from lab.checks import put
 from system.conftest import ROOT
 from system.support.keepalivedctl import ctl_beside
-
-pytestmark = pytest.mark.ours
 
 CLONE = "/mnt/clone"
 # The user cannot read every clone, so the demo runs in a copy. contrib/prepare is left out of it.
 STAGE = f'mount -t tmpfs -o mode=755 tmpfs /mnt; cp -R "$0" {CLONE}; chmod -R a+rX {CLONE}; cd {CLONE}; exec "$@"'
 USER = ("setpriv", "--reuid=4242", "--regid=4242", "--clear-groups")
+# A stand-in that copies the target from the directory daemon. For keepalivedctl it first waits for an exit status in a FIFO.
+NINJA = """#!/bin/sh -e
+for target; do :; done
+if [ "$target" != daemon/keepalived ]; then read -r status <"$GATE"; echo "the compiler ends with $status"; (exit "$status"); fi
+cp --parents "$target" build
+"""
 DOCKER_OPTIONS = "docker run --cap-add SYS_ADMIN --cap-add NET_ADMIN"
 
 
@@ -32,7 +37,7 @@ def without(*capabilities):
 @pytest.fixture
 def start(tmp_path, binaries):
     """Returns a function that starts the demo, with a prefix that takes rights away."""
-    for name in ("test/lab", "test/data/nginx_pair", "contrib/demo.d", "contrib/sysv"):
+    for name in ("test/lab", "test/data/nginx_pair", "contrib/demo.d", "contrib/sysv", "contrib/tools"):
         shutil.copytree(ROOT / name, tmp_path / name)
     shutil.copy(ROOT / "contrib/demo", tmp_path / "contrib")
     (tmp_path / "contrib/prepare").symlink_to("/bin/true")
@@ -84,6 +89,21 @@ def test_an_ordinary_user_sees_the_whole_demo(start):
         assert_in_order(failure, *events)
     assert_in_order(planned, "keepalivedctl status\nB: OK", "keepalivedctl failover", "192.0.2.1 is master now", " requests, ")
     assert "[vrid-differs]" in comparison and "getting-started.md" in comparison.splitlines()[-2]
+
+
+@pytest.mark.parametrize("status, ending", ((0, "keepalivedctl check /etc/keepalived/keepalived.conf"), (1, "the compiler ends with 1")),
+                         ids=("built", "not built"))
+def test_the_first_failover_is_shown_while_keepalivedctl_is_built(start, tmp_path, lab, status, ending):
+    (tmp_path / "build").mkdir()
+    (tmp_path / "build/build.ninja").touch()
+    put(tmp_path / "stand-ins/ninja", NINJA, 0o755)
+    os.mkfifo(tmp_path / "gate")
+    demo = start((), (), PATH=f"{tmp_path}/stand-ins:/usr/bin:/bin", GATE=str(tmp_path / "gate"))
+    assert any("`nopreempt` keeps the VIP on B" in line for line in demo.stdout)
+    (tmp_path / "gate").write_text(f"{status}\n")
+    output = output_of(demo, status)
+    assert output.endswith(f"{ending}\n") and ("The VIP moved back to A" in output) == (status == 0), output
+    lab.watch.poll(lambda: not list(traces.left(str(tmp_path))), 20, "the end of the demo's processes")
 
 
 @pytest.mark.parametrize("lacking", [("sys_admin", "net_admin"), ("sys_admin",), ("net_admin",)], ids="+".join)

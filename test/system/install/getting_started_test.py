@@ -5,8 +5,6 @@ The firewall of the hosts drops all that the page does not admit.
 
 import re
 
-import pytest
-
 from lab import guide
 from lab.laboratory import project_root
 
@@ -22,8 +20,6 @@ http {{
     }}
 }}
 """
-
-pytestmark = pytest.mark.ours
 
 
 def run_examples(lab, text):

@@ -7,8 +7,6 @@ import pytest
 
 from lab.operator_view import Operator
 
-pytestmark = pytest.mark.ours
-
 
 @pytest.mark.parametrize("name", ("keepalived", "keepalivedctl"))
 def test_the_program_is_hardened(binaries, tmp_path, name):

@@ -6,11 +6,11 @@ from lab.daemon import BINARY, CONFIG
 from lab.laboratory import project_root
 from system.support.doctor_setups import ctl, with_ctl
 
+pytestmark = pytest.mark.extra_tools
+
 SAMPLE = project_root() / "contrib/samples/home-dns.conf"
 VIP = "192.0.2.10"
 PID_FILE = "/run/lab/dnsmasq.pid"
-
-pytestmark = pytest.mark.ours
 
 
 def start_dnsmasq(node, *options):

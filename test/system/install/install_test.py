@@ -15,7 +15,7 @@ from system.conftest import ROOT
 from system.support import old_keepalived
 
 # Each worker that gets one of these tests has to configure a build.
-pytestmark = [pytest.mark.ours, pytest.mark.xdist_group("install")]
+pytestmark = pytest.mark.xdist_group("install")
 
 CONFIG = "/keepalived/keepalived.conf"
 ETC, LOCAL = "/etc", "/usr/local/etc"

@@ -15,7 +15,7 @@ from lab.namespace import IPV4_SETTINGS
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 # Each worker that gets one of these tests has to make the packages.
-pytestmark = [pytest.mark.ours, pytest.mark.xdist_group("packages")]
+pytestmark = pytest.mark.xdist_group("packages")
 
 # Runs in namespaces of its own, with a tmpfs over which a copy of the root is laid. What the packages'
 # scripts do to processes, devices or the network reaches nothing of this machine.

@@ -14,8 +14,6 @@ FILE = config.block("vrrp_script nginx", f"script {SCRIPT}", "interval 2") + "\n
     "vrrp_instance site", "interface eth0", "virtual_router_id 100", "nopreempt", config.block("virtual_ipaddress", f"{VIP}/24"),
     config.block("track_script", "nginx"))
 
-pytestmark = pytest.mark.ours
-
 
 def write_check(host, last_line):
     host.namespace.write(f"{SCRIPT}.new", f"#!/bin/sh\npgrep -x nginx >/dev/null && exit 0\nsystemctl start nginx\n{last_line}\n", 0o755)

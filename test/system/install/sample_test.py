@@ -6,16 +6,14 @@ import pathlib
 import pytest
 
 from lab import guide
+from lab.balancer import PRELOADED, Balancer
 from lab.daemon import BINARY, OPTIONS
-from system.support.balancer import PRELOADED, Balancer
 from system.support.doctor_setups import ctl
 from system.support.keepalivedctl import CTL, ctl_beside
 
 SAMPLES = pathlib.Path(__file__).resolve().parents[3] / "contrib/samples"
 ADDRESSES = {"ipv6.conf": "2001:db8::10"}
 WEB_SERVERS = ("127.0.0.1", "198.51.100.11", "198.51.100.12")
-
-pytestmark = pytest.mark.ours
 
 
 def prepared(node):

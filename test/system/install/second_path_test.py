@@ -16,8 +16,6 @@ VIP = "192.0.2.10"
 # Longer than a master down interval.
 ELECTION = 4.5
 
-pytestmark = pytest.mark.ours
-
 
 @pytest.fixture
 def hosts(lab, binaries):

@@ -7,7 +7,7 @@ import pytest
 
 from lab import config, user_manager
 
-pytestmark = [pytest.mark.ours, pytest.mark.skipif(not user_manager.is_available(), reason="needs systemd and a writable cgroup2")]
+pytestmark = pytest.mark.skipif(not user_manager.is_available(), reason="needs systemd and a writable cgroup2")
 
 ADDRESS = config.V3.virtual_address
 PLAIN = config.pair(config.V3, 1, 150)

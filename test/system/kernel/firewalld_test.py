@@ -22,7 +22,7 @@ MODES = {
 # firewalld and its client need seconds of CPU time, so the cases of a zone run one after the other.
 ZONE_CASES = [pytest.param(zone, marks=pytest.mark.xdist_group(f"firewalld-{zone}")) for zone in ZONES]
 
-pytestmark = [pytest.mark.ours, pytest.mark.parametrize("zone", ZONE_CASES), *needs(firewalld.BINARY)]
+pytestmark = [pytest.mark.parametrize("zone", ZONE_CASES), *needs(firewalld.BINARY)]
 
 
 @pytest.fixture

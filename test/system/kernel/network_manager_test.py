@@ -20,7 +20,7 @@ MODES = {
 # An IPv6 VMAC has its own source address, so its instance needs no address on eth0. That is so with keepalived too.
 INDEPENDENT = ("vmac6",)
 
-pytestmark = [pytest.mark.ours, *needs(network_manager.BINARY)]
+pytestmark = needs(network_manager.BINARY)
 
 
 class ManagedPair:

@@ -26,7 +26,7 @@ GROUPS = {4: "224.0.0.18", 6: "ff02::12"}
 # An examination lasts 1.8 s with these advert intervals, and the kernel repeats the report of a leave within a second.
 EXAMINED = 4
 
-pytestmark = [pytest.mark.ours, *needs(open_vswitch.BINARY),
+pytestmark = [*needs(open_vswitch.BINARY),
               pytest.mark.skipif(not os.path.exists("/dev/net/tun"), reason="Open vSwitch needs /dev/net/tun")]
 
 

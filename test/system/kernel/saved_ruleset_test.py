@@ -5,8 +5,8 @@ import contextlib
 import pytest
 
 from lab import config
+from lab.balancer import ONE, Balancer, service, tcp
 from lab.daemon import OPTIONS
-from system.support.balancer import ONE, Balancer, service, tcp
 
 # The lines of each instance, and its VIPs. With dont_track_primary, a link-local VIP is filtered by the link's name.
 INSTANCES = (("use_vmac", "10.9.0.100/24"), ("use_vmac", "fe80::100/64\nfd00:9::100/64"),

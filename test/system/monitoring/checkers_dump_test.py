@@ -6,9 +6,9 @@ import signal
 import pytest
 
 from lab import dumps, keepalived
+from lab.balancer import Balancer
 from lab.daemon import OPTIONS
 from lab.laboratory import Laboratory
-from system.support.balancer import Balancer
 
 TEXT = (pathlib.Path(__file__).parents[2] / "data/check_dump.conf").read_text()
 FILE = "/tmp/keepalived_check.data"

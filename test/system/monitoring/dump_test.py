@@ -9,11 +9,11 @@ import stat
 import pytest
 
 from lab import config, dumps, keepalived
+from lab.balancer import CHECKERS, Balancer, service, tcp
 from lab.daemon import OPTIONS
 from lab.laboratory import Laboratory
 from lab.namespace import children
 from lab.operator_view import Operator
-from system.support.balancer import CHECKERS, Balancer, service, tcp
 from system.support.dump_cases import ADDRESS, CASES, EVERYTHING
 
 JSON_SIGNAL, CLEAR_SIGNAL = signal.SIGRTMIN + 2, signal.SIGRTMAX - 1

@@ -9,9 +9,9 @@ import xml.dom.minidom
 import pytest
 
 from lab import config
+from lab.balancer import Balancer, service
 from lab.daemon import OPTIONS
 from lab.operator_view import SOCKET, Operator
-from system.support.balancer import Balancer, service
 
 PIECES = (b"\xfc", b"\xe5\x8c", b"\xed\xa0\x80", b"\x9b", b"\xc2\x9b", b"\x1b[2J", b"\x07", b"\x08", b"\x7f", b"\xe2\x80\xae",
           "北京".encode(), b"]]>", b"<b>", b"&amp;", b"'", b",", b"%s", b"x")
@@ -31,6 +31,7 @@ def output(*command):
 
 
 @pytest.mark.parametrize("seed", range(4))
+@pytest.mark.extra_tools
 def test_special_characters_are_escaped_in_every_output_format(lab, binaries, tmp_path, seed):
     chance = random.Random(seed)
     check = "HTTP_GET {\n url {\n path /URL\n status_code 200\n }\n retry 0\n warmup 0\n }"

@@ -7,9 +7,9 @@ import time
 import pytest
 
 from lab import config
+from lab.balancer import ONE, Balancer, service
 from lab.daemon import CONFIG
 from system.support import strace
-from system.support.balancer import ONE, Balancer, service
 from system.support.keepalivedctl import CTL, ctl_beside, wait_health
 
 ADDRESS = config.V3.virtual_address

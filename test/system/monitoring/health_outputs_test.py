@@ -10,6 +10,8 @@ from lab import config
 from lab.operator_view import Operator
 from lab.health import assert_health_agrees, check_alert
 
+pytestmark = pytest.mark.extra_tools
+
 CTL, TROUBLE, INCLUDED = "/run/lab/bin/keepalivedctl", "/run/lab/trouble", "/run/lab/instance.conf"
 SLOW = 0.5
 FILTER = "add table ip t; add chain ip t c {{ type filter hook {} priority 0; }}; add rule ip t c ip protocol 112 drop"

@@ -9,13 +9,14 @@ import socket
 
 import pytest
 
-from lab import config
+from lab import config, ipvs_stand_in as ipvs
+from lab.balancer import BOTH, ONE, TWO, Balancer, Shortage, service, tcp
 from lab.daemon import BINARY, CONFIG, OPTIONS
 from lab.health import assert_health_agrees
 from lab.operator_view import Operator
-from system.support import ipvs_stand_in as ipvs
-from system.support.balancer import BOTH, ONE, TWO, Balancer, Shortage, service, tcp
 from system.support.frames import advert3, frame
+
+pytestmark = pytest.mark.extra_tools
 
 OK, WARNING, CRITICAL = range(3)
 YES, NO = 0, 1

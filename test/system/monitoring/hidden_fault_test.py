@@ -35,12 +35,14 @@ def instance_of(node):
 
 @pytest.mark.parametrize("block", (config.block("virtual_routes", "10.24.0.0/16 dev eth0 table isp"),
                                    config.block("virtual_rules", "from 10.24.0.0/16 table isp")))
+@pytest.mark.extra_tools
 def test_a_route_or_rule_that_is_left_out_is_a_warning(nodes, problem, block):
     nodes[0].start(config.pair(config.V3, 1, 100, block)).wait_state("MASTER")
     assert "there is no routing table isp; left out" in problem(nodes[0], "lines_skipped")
 
 
 @pytest.mark.parametrize("mistake", ("ttl", "source"))
+@pytest.mark.extra_tools
 def test_masters_that_drop_each_others_adverts_are_critical(nodes, problem, mistake):
     for node in nodes:
         own, other = f"10.9.0.{node.number}", f"10.9.0.{3 - node.number}"
@@ -68,6 +70,7 @@ def test_adverts_with_a_wrong_ttl_count_only_if_their_sender_keeps_advertising_t
     assert ctl(nodes[0], "health")[0] == status
 
 
+@pytest.mark.extra_tools
 def test_an_owner_that_ignores_adverts_reports_a_second_master(nodes, problem):
     drop_adverts(nodes[1], "input")
     nodes[0].start(config.pair(config.V3, 1, config.OWNER, "owner_ignore_adverts true")).wait_state("MASTER")
@@ -83,12 +86,14 @@ def test_an_owner_that_ignores_adverts_does_not_report_the_master_that_it_replac
     assert ctl(nodes[0], "health")[0] == 0
 
 
+@pytest.mark.extra_tools
 def test_an_owner_that_follows_a_second_owner_of_its_address_warns(nodes, problem):
     for node, state in ((nodes[1], "MASTER"), (nodes[0], "BACKUP")):
         node.start(config.pair(config.V3, node.number, config.OWNER).replace(VIP, "10.9.0.1")).wait_state(state)
     assert problem(nodes[0], "stray_vip").endswith("has its VIP 10.9.0.1")
 
 
+@pytest.mark.extra_tools
 def test_a_master_whose_untracked_link_is_down_warns_until_it_is_back(nodes, problem):
     nodes[0].start(config.pair(config.V3, 1, 100, "dont_track_primary")).wait_state("MASTER")
     nodes[0].cut()
@@ -97,6 +102,7 @@ def test_a_master_whose_untracked_link_is_down_warns_until_it_is_back(nodes, pro
     nodes[0].lab.watch.poll(lambda: ctl(nodes[0], "health")[0] == 0, 10, "the warning ends")
 
 
+@pytest.mark.extra_tools
 def test_a_backup_that_answers_arp_for_a_vip_on_another_interface_is_reported(nodes, problem):
     start_pair(nodes)
     nodes[1].run("ip", "address", "add", f"{VIP}/32", "dev", "lo")

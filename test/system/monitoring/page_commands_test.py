@@ -1,7 +1,5 @@
 """The commands of operations.md for SNMP and D-Bus print the state of a master."""
 
-import pytest
-
 from lab import config, guide
 from lab.bus import Bus
 from lab.daemon import OPTIONS
@@ -11,8 +9,6 @@ PAGE = guide.page("operations.md")
 POLICY = project_root() / "contrib/dbus/org.keepalived.Vrrp1.conf"
 # Debian's snmpd.conf grants the community only this.
 RESTRICTED = "view systemonly included .1.3.6.1.2.1.1\nrocommunity public default -V systemonly\n"
-
-pytestmark = pytest.mark.ours
 
 
 def blocks_of(heading):

@@ -12,6 +12,8 @@ from lab.laboratory import project_root
 from lab.operator_view import Operator
 from lab.prometheus import Prometheus
 
+pytestmark = pytest.mark.extra_tools
+
 FILES = project_root() / "contrib/prometheus"
 RULES = [(FILES / name).read_text() for name in ("alerts.yml", "other-names.yml")]
 # What that dashboard asks (uid sU0p91qWk, but for the exporter's own ping script): of each of these

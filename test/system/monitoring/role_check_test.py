@@ -61,6 +61,7 @@ GROUP = (config.instance("advert_int 0.1", config.block("virtual_ipaddress", "10
 
 @pytest.mark.parametrize("lines, blocks, state", (((), (), "FAULT"), (("weight -20",), (), "BACKUP"), ((), GROUP, "FAULT")),
                          ids=("no weight", "weight", "sync group"))
+@pytest.mark.extra_tools
 def test_a_standby_that_hears_a_master_is_ok_in_every_output(nodes, operator, tmp_path, lines, blocks, state):
     start_pair(nodes, *lines, blocks=blocks)
     standby = nodes[1]
@@ -80,6 +81,7 @@ def test_a_standby_that_hears_a_master_is_ok_in_every_output(nodes, operator, tm
         assert exporter.ask("/readyz").status == 200
 
 
+@pytest.mark.extra_tools
 def test_a_standby_that_hears_no_master_is_critical(nodes, operator, tmp_path):
     start_pair(nodes)
     answer(nodes[0], "exit 1")
@@ -136,6 +138,7 @@ def test_a_primary_whose_vip_is_on_a_standby_is_not_advised_to_stay_away(nodes):
     assert "if the master is a standby" in diagnosis and "maintenance on" not in diagnosis
 
 
+@pytest.mark.extra_tools
 def test_an_unknown_name_is_a_warning(nodes, operator, tmp_path):
     answer(nodes[0], "exit 0")
     nodes[0].start(text(nodes[0]), (*ROLE_CHECK, "--role-check=primery")).wait_state("MASTER")
@@ -143,6 +146,7 @@ def test_an_unknown_name_is_a_warning(nodes, operator, tmp_path):
 
 
 @pytest.mark.skipif(not shutil.which("redis-server"), reason="redis-server is not installed")
+@pytest.mark.extra_tools
 def test_the_vip_of_the_sample_follows_a_change_of_the_primary_of_redis(lab, binaries):
     first, second = nodes = [with_ctl(lab, binaries, name) for name in "ab"]
     for node in nodes:

@@ -11,11 +11,11 @@ import subprocess
 import pytest
 
 from lab import config, keepalived, oracle
+from lab.balancer import ONE, Balancer, service, tcp
 from lab.daemon import OPTIONS
 from lab.laboratory import Laboratory
 from lab.snmp import KEEPALIVED, RFC2787, RFC6527, SOCKET, Snmp
 from system.support import strace
-from system.support.balancer import ONE, Balancer, service, tcp
 from system.support.handovers import HANDOVER, restart
 from system.support.snmp_config import EVERYTHING
 

@@ -12,7 +12,7 @@ from lab.operator_view import Operator
 from system.support.doctor_setups import ctl
 from system.support.keepalivedctl import CTL, ctl_beside
 
-pytestmark = [pytest.mark.ours, pytest.mark.skipif(not shutil.which("redis-server"), reason="redis-server is not installed")]
+pytestmark = [pytest.mark.extra_tools, pytest.mark.skipif(not shutil.which("redis-server"), reason="redis-server is not installed")]
 
 SAMPLE = project_root() / "contrib/samples/database.conf"
 VIP = "10.9.0.100"

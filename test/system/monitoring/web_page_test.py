@@ -12,9 +12,9 @@ import signal
 
 import pytest
 
+from lab.balancer import PRELOADED
 from lab.browser import Browser
 from lab.config import block, instance, whole
-from system.support.balancer import PRELOADED
 from system.support.keepalivedctl import ctl
 from system.support.status_setups import started
 from system.support.web_site import URL, Site, director

@@ -173,7 +173,7 @@ def test_the_daemon_replaces_no_device_and_no_configuration(shell, target):
     shell.start(text)
     before = os.lstat(shell.path(target))
     shell.run("kill -HUP $(cat /run/keepalived.pid); kill -USR2 $(cat /run/keepalived.pid)")
-    shell.syslog.wait_logged(f"replace {path}, which is")
+    shell.syslog.wait_logged(f"Cannot replace {path}, which is")
     shell.syslog.wait_logged("Reload complete")
     assert os.path.samestat(before, os.lstat(shell.path(target))) and shell.path(CONFIG).read_text() == text
 

@@ -6,12 +6,10 @@ import subprocess
 import pytest
 
 from lab import config
+from lab.balancer import ONE, service
 from lab.daemon import BINARY, CONFIG
 from lab.snmp import SOCKET, Snmp
-from system.support.balancer import ONE, service
 from system.support.doctor_setups import ctl, with_ctl
-
-pytestmark = pytest.mark.ours
 
 # Root without these capabilities may not open what has the mode 0.
 CONFINED = ("setpriv", "--bounding-set=-dac_override,-dac_read_search")

@@ -7,11 +7,11 @@ import subprocess
 import pytest
 
 from lab import config
+from lab.balancer import ONE, service, tcp
 from lab.daemon import BINARY
 from lab.namespace import children, signal_each
 from lab.shell import CONFIG, DIRECTORY, Result
 from lab.terminal import shown_on_a_terminal
-from system.support.balancer import ONE, service, tcp
 
 GOOD = config.pair(config.V3, 1, 100)
 WRONG_INTERFACE = GOOD.replace("eth0", "ens33")

@@ -10,8 +10,6 @@ from lab.daemon import OPTIONS
 from lab.namespace import children, status_of, threads_of
 from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
-pytestmark = pytest.mark.ours
-
 CONFIG = config.whole(config.bfd_session("10.9.0.2"))
 PID_FILE = "/run/bfd.pid"
 OWN, NOBODY = (991, 988), (65534, 65534)

@@ -8,10 +8,10 @@ import subprocess
 import pytest
 
 from lab import config
+from lab.balancer import Balancer
 from lab.daemon import OPTIONS
 from lab.mail_server import MailServer
 from lab.namespace import children, signal_each, status_of
-from system.support.balancer import Balancer
 
 ADDRESS = config.V3.virtual_address
 CONFIG = config.whole(config.pair_instance(config.V3, 1, config.OWNER))

@@ -12,7 +12,6 @@ from lab.daemon import BINARY, CONFIG
 from system.conftest import ROOT
 from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
-pytestmark = pytest.mark.ours
 needs_systemd = pytest.mark.skipif(not user_manager.is_available(), reason="needs systemd and a writable cgroup2")
 
 ADDRESS = config.V3.virtual_address

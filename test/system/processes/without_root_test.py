@@ -6,8 +6,6 @@ from lab import config
 from lab.daemon import CONFIG
 from system.support.doctor_setups import ctl, with_ctl
 
-pytestmark = pytest.mark.ours
-
 USER, CAPABILITIES = 987, "+net_admin,+net_raw"
 AS_USER = ("setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", "--no-new-privs",
            f"--inh-caps={CAPABILITIES}", f"--ambient-caps={CAPABILITIES}")

@@ -6,8 +6,6 @@ from lab import config
 from lab.daemon import OPTIONS
 from system.support.handovers import restart
 
-pytestmark = pytest.mark.ours
-
 OWN, OTHER, JOINED = 4001, 4002, 4003
 RESULTS = "/run/lab/results"
 SCRIPT = "/run/lab/groups"

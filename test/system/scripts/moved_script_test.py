@@ -3,8 +3,8 @@
 import pytest
 
 from lab import config
+from lab.balancer import BOTH, ONE, TWO, Balancer, service
 from lab.operator_view import Operator
-from system.support.balancer import BOTH, ONE, TWO, Balancer, service
 from system.support.script_setups import ADDRESS, HEALTHY, script, set_health, tracking
 
 SCRIPTS, RUNS = "/run/lab/scripts", "/run/lab/runs"

@@ -70,7 +70,8 @@ def test_a_notify_script_waits_for_the_previous_one(node):
     node.run("mkfifo", "/run/lab/never")
     node.namespace.write(SCRIPT, SLOW, mode=0o755)
     node.start(notifying(*EACH_STATE, GENERAL), options=PATIENT)
-    node.wait_holds(ADDRESS)
+    # The scripts of MASTER would be skipped if that state ended before they began.
+    wait_notified(node, 5, within=10)
     node.cut()
     node.daemon.wait_state("FAULT")
     wait_notified(node, 12)

@@ -7,9 +7,9 @@ import time
 import pytest
 
 from lab import config
+from lab.balancer import CHECKERS, ONE, Balancer, service, tcp
 from lab.daemon import OPTIONS, PATIENT
 from system.support import older_successor
-from system.support.balancer import CHECKERS, ONE, Balancer, service, tcp
 from system.support.keepalivedctl import CTL, ctl_beside, wait_health
 
 ADDRESS = config.V3.virtual_address
@@ -65,16 +65,26 @@ def wait_step(node, step):
 
 def test_by_default_notify_master_does_not_wait_for_a_slow_notify_backup(node):
     node.start(gated(node, "backup", "master", held=["backup"]))
+    wait_step(node, "backup begins")
     wait_step(node, "master ends")
-    assert not node.daemon.logged("waits for|start beside it")
     wait_health(node, "OK", HEALTH_TIMEOUT)
     release(node, "backup")
     node.daemon.wait_logged("notify script /run/lab/gated ended after the script of a later state had started")
     wait_health(node, "--notify-wait", HEALTH_TIMEOUT)
-    assert steps(node) == ["backup begins", "master begins", "master ends", "backup ends"]
+    assert sorted(steps(node)[:-1]) == ["backup begins", "master begins", "master ends"] and steps(node)[-1] == "backup ends"
     node.cut()
     wait_health(node, "interface down", HEALTH_TIMEOUT)
     assert "--notify-wait" not in node.run(CTL, "health", check=False)
+
+
+@pytest.mark.alone
+def test_by_default_the_wait_for_notify_backup_is_over_before_a_starting_node_is_master(node):
+    """The wait is three advert intervals, so only the skew time of 41 ms lies between the two."""
+    node.start(gated(node, "backup", "master", held=["backup"]))
+    wait_step(node, "master ends")
+    assert not node.daemon.logged("waits for|start beside it")
+    assert steps(node) == ["backup begins", "master begins", "master ends"]
+    release(node, "backup")
 
 
 def test_with_a_long_wait_a_slow_notify_backup_does_not_undo_notify_master(lab, node):
@@ -88,6 +98,7 @@ def test_with_a_long_wait_a_slow_notify_backup_does_not_undo_notify_master(lab, 
 
 
 @pytest.mark.skipif(not shutil.which("redis-server"), reason="redis-server is not installed")
+@pytest.mark.extra_tools
 def test_with_a_long_wait_the_usual_redis_scripts_end_with_a_primary_on_the_master(lab, binaries):
     """notify_backup sleeps and then follows the peer. notify_master follows it, sleeps less, and promotes."""
     nodes = [lab.node(name, binaries["ours"]) for name in "ab"]

@@ -6,8 +6,8 @@ import subprocess
 import pytest
 
 from lab import config
+from lab.balancer import BOTH, ONE, TWO, Balancer, service
 from lab.operator_view import Operator
-from system.support.balancer import BOTH, ONE, TWO, Balancer, service
 from system.support.script_setups import ADDRESS, HEALTHY, script as script_block, set_health, tracking, wait_priority
 
 CHECK, RUNS = "/run/lab/check", "/run/lab/runs"

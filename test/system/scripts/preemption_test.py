@@ -15,8 +15,6 @@ SLOW = "/run/lab/slow"
 # Several master down intervals.
 ELECTIONS = 1.5
 
-pytestmark = pytest.mark.ours
-
 
 @pytest.fixture
 def high(lab, binaries):

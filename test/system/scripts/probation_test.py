@@ -2,9 +2,9 @@
 
 import pytest
 
+from lab.balancer import BOTH, CHECKERS, ONE, TWO, Balancer, service
 from lab.daemon import OPTIONS
 from lab.operator_view import Operator
-from system.support.balancer import BOTH, CHECKERS, ONE, TWO, Balancer, service
 from system.support.script_setups import ADDRESS, HEALTHY, set_health, tracking, wait_priority
 
 BARE = f'"test -e {HEALTHY}"\nuser nobody'

@@ -11,13 +11,13 @@ import threading
 from collections.abc import Callable
 
 from lab import config
+from lab.balancer import KERNEL, LIBRARY, PRELOADED, accept
 from lab.daemon import OPTIONS
-from system.support.balancer import KERNEL, LIBRARY, PRELOADED, accept
+from lab.ipvs_stand_in import IpvsStandIn
 from system.support.doctor_setups import ctl
-from system.support.ipvs_stand_in import IpvsStandIn
 from system.support.keepalivedctl import CTL, ctl_beside
 
-# Without it the director has the stand-in, which forwards nothing. test/vm/directors provides such a kernel.
+# Without it the director has the stand-in, which forwards nothing. test/vm/cases provides such a kernel.
 HAS_IPVS = pathlib.Path("/proc/net/ip_vs").exists()
 VIP, VIP6 = "10.9.0.100", "fd00:9::100"
 # The real server's addresses on the clients' network, and behind the director.

@@ -10,12 +10,12 @@ import sys
 import tempfile
 import threading
 
+from lab.balancer import KERNEL, LIBRARY, PRELOADED, accept
 from lab.browser import Browser
 from lab.config import block, instance, whole
 from lab.exporter import PORT, Exporter
+from lab.ipvs_stand_in import IpvsStandIn
 from lab.laboratory import Laboratory
-from system.support.balancer import KERNEL, LIBRARY, PRELOADED, accept
-from system.support.ipvs_stand_in import IpvsStandIn
 from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
 URL = f"http://127.0.0.1:{PORT}/"

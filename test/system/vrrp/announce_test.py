@@ -33,8 +33,9 @@ def bursts(node, address=ADDRESS, apart=0.5):
 ), ids=("two bursts", "shorter", "one burst", "refreshed"))
 def test_garp_bursts_follow_the_garp_settings(subject, lines, expected):
     start(subject, *lines)
-    subject.lab.watch.observe(2.5)
-    found = bursts(subject)
+    adverts = subject.lab.capture.adverts
+    subject.lab.watch.until(lambda: adverts(since=adverts()[0].stamp + 2.5), 10, "adverts for 2.5 s")
+    found = [(seconds, count) for seconds, count in bursts(subject) if seconds < 2.5]
     assert [count for _, count in found] == [count for _, count in expected]
     # keepalived looks at its refresh timer only when it sends an advert
     assert all(abs(seen - wanted) < 0.25 for (seen, _), (wanted, _) in zip(found, expected)), found

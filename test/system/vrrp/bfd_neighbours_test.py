@@ -8,6 +8,8 @@ from lab import config
 from lab.bfd_neighbours import Bird, Frr, Keepalived, Session
 from system.support.neighbours import needs
 
+pytestmark = pytest.mark.extra_tools
+
 ADDRESSES = {"IPv4": ("10.9.0.1", "10.9.0.2"), "IPv6": ("fd00:9::1", "fd00:9::2")}
 MARKS = {Keepalived: (), Frr: needs(Frr.BINARY), Bird: needs(Bird.BINARY)}
 FILE = "/run/bfd.pcap"

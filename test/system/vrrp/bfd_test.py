@@ -94,6 +94,7 @@ def test_losing_the_bfd_session_to_the_master_speeds_up_the_takeover(lab, binari
     a.wait_holds("10.9.0.100", within=1)
 
 
+@pytest.mark.extra_tools
 def test_a_bfd_port_in_use_is_not_fatal(lab, binaries, tmp_path):
     a, _ = pair(lab, binaries)
     holder = a.run("sh", "-c", "python3 -c 'import signal,socket; s=socket.socket(socket.AF_INET, socket.SOCK_DGRAM); "

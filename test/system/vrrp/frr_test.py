@@ -17,7 +17,7 @@ MODES = {
 }
 MOVES = {"failover": ("failover", "failover --back"), "maintenance": ("maintenance on", "maintenance off")}
 
-pytestmark = [pytest.mark.ours, *needs(Vrrpd.BINARY)]
+pytestmark = needs(Vrrpd.BINARY)
 
 
 class MixedPair:

@@ -1,6 +1,6 @@
 """Known problems of keepalived that no other test file covers.
 
-test/README.md explains the tags of the known_problem marker.
+test/system/README.md explains the tags of the known_problem marker.
 """
 
 import random

@@ -28,7 +28,6 @@ def wait_held(lab, node, count):
     lab.watch.until(lambda: held(node) == count, 20, f"{node.name} holds {count} addresses")
 
 
-@pytest.mark.ours
 @pytest.mark.parametrize("other", ["keepalived", "ours"])
 @pytest.mark.parametrize("pattern, count, mtu", FAMILIES.values(), ids=FAMILIES)
 def test_a_peer_stays_backup_when_the_master_has_more_vips_than_fit_in_an_advert(lab, binaries, other, pattern, count, mtu):
@@ -45,7 +44,6 @@ def test_a_peer_stays_backup_when_the_master_has_more_vips_than_fit_in_an_advert
     assert sum(TOO_MANY in line for line in master.daemon.log) == 1
 
 
-@pytest.mark.ours
 def test_a_master_stays_master_when_a_reload_adds_more_vips_than_fit_in_an_advert(lab, node):
     node.start(text(1, 200, addresses("fd08::{}:{}/128", 80)))
     wait_held(lab, node, 80)

@@ -7,10 +7,9 @@ import struct
 
 import pytest
 
-from faults import routers
-from lab import config
+from lab import config, routers
+from lab.packet_builders import open_port, packed
 from system.support.doctor_setups import ctl, with_ctl
-from twin.rival import open_port, packed
 
 VIP, OTHER = config.V3.virtual_address, "10.9.0.200"
 ONE_A_SECOND = config.block("virtual_ipaddress", VIP + "/24"), "advert_int 1", "priority 100"

@@ -14,6 +14,7 @@ FAST = config.V3
 LATEST = dataclasses.replace(FAST, interval=1)
 VMAC = "use_vmac"
 STOP = 'notify_stop "/usr/bin/true"'
+HOLD_ALWAYS = (*OPTIONS, "--hold-addresses=always")
 # Longer than any takeover, but short enough not to delay a stop.
 HOLD = 1.05
 # The longest permitted outage while the VIP moves.
@@ -36,29 +37,48 @@ def start_pair(lab, node, successor, protocol, *lines, options=OPTIONS):
 
 
 def stop_under_probes(lab, node, successor, protocol):
-    """The longest time without an answer while the address moves."""
+    """Stops the node while a client sends echo requests to the VIP. Returns a time before the stop."""
     prober = EchoClient(lab.node("client").namespace, protocol.virtual_address)
     try:
         lab.watch.until(lambda: len(lab.capture.echoes()) > 100, 10, "answers before the stop")
         begun = lab.capture.echoes()[-1].stamp
         assert node.daemon.stop() == 0
         successor.wait_holds(protocol.virtual_address)
+        lab.watch.until(lambda: any(echo.reply and echo.node == successor.name for echo in lab.capture.echoes()), 10,
+                        "an answer of the successor")
         lab.watch.observe(0.3)
     finally:
         prober.close()
     assert [advert.priority for advert in lab.capture.adverts(node=node.name, since=begun)].count(0) == 2
-    return outage(lab.capture.echoes(), begun)
+    return begun
+
+
+def assert_served_until_the_takeover(lab, node, successor, since):
+    """Judges by the order of the packets, which a busy host does not change."""
+    resigned = next(advert.stamp for advert in lab.capture.adverts(node=node.name, since=since) if advert.priority == 0)
+    taken_over = lab.capture.adverts(node=successor.name, since=resigned)[0].stamp
+    echoes = lab.capture.echoes()
+    asked = {echo.sequence for echo in echoes if not echo.reply and since < echo.stamp < taken_over}
+    assert asked and asked - {echo.sequence for echo in echoes if echo.reply} == set()
 
 
 @pytest.mark.parametrize("protocol", (PLAIN, LATEST), ids=("v2", "v3"))
-def test_a_stop_moves_the_vip_without_an_outage(lab, node, successor, protocol, slack):
+def test_a_stop_moves_the_vip_without_an_outage(lab, node, successor, protocol):
     start_pair(lab, node, successor, protocol)
-    assert stop_under_probes(lab, node, successor, protocol) < MAX_OUTAGE * slack < protocol.skew(100)
+    assert_served_until_the_takeover(lab, node, successor, stop_under_probes(lab, node, successor, protocol))
 
 
-def test_a_stop_moves_a_vmac_without_an_outage(lab, node, successor, slack):
+def test_a_stop_moves_a_vmac_without_an_outage(lab, node, successor):
     start_pair(lab, node, successor, PLAIN, VMAC)
-    assert stop_under_probes(lab, node, successor, PLAIN) < MAX_OUTAGE * slack
+    assert_served_until_the_takeover(lab, node, successor, stop_under_probes(lab, node, successor, PLAIN))
+
+
+@pytest.mark.alone
+@pytest.mark.parametrize("protocol, lines", ((PLAIN, ()), (LATEST, ()), (PLAIN, (VMAC,))), ids=("v2", "v3", "vmac"))
+def test_the_answers_pause_only_for_milliseconds_at_a_stop(lab, node, successor, protocol, lines, slack):
+    start_pair(lab, node, successor, protocol, *lines)
+    begun = stop_under_probes(lab, node, successor, protocol)
+    assert outage(lab.capture.echoes(), begun) < MAX_OUTAGE * slack < protocol.skew(100)
 
 
 def test_with_notify_stop_the_vip_is_released_before_the_peer_takes_over(lab, node, peer):
@@ -68,9 +88,16 @@ def test_with_notify_stop_the_vip_is_released_before_the_peer_takes_over(lab, no
     assert not peer.holds(PLAIN.virtual_address)
 
 
-def test_hold_addresses_always_holds_the_vip_in_spite_of_notify_stop(lab, node, peer, slack):
-    start_pair(lab, node, peer, PLAIN, STOP, options=(*OPTIONS, "--hold-addresses=always"))
-    assert stop_under_probes(lab, node, peer, PLAIN) < MAX_OUTAGE * slack
+def test_hold_addresses_always_holds_the_vip_in_spite_of_notify_stop(lab, node, peer):
+    start_pair(lab, node, peer, PLAIN, STOP, options=HOLD_ALWAYS)
+    assert_served_until_the_takeover(lab, node, peer, stop_under_probes(lab, node, peer, PLAIN))
+
+
+@pytest.mark.alone
+def test_with_hold_addresses_always_the_answers_pause_only_for_milliseconds(lab, node, peer, slack):
+    start_pair(lab, node, peer, PLAIN, STOP, options=HOLD_ALWAYS)
+    begun = stop_under_probes(lab, node, peer, PLAIN)
+    assert outage(lab.capture.echoes(), begun) < MAX_OUTAGE * slack
 
 
 def test_the_daemon_stops_even_if_no_peer_takes_over(lab, node, slack):

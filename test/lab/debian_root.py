@@ -1,0 +1,117 @@
+"""A minimal Debian 13 with a compiler and our libraries, for this machine's architecture or for another one.
+
+A root is bootstrapped once, from the mirror that this machine's apt uses, into the tests' cache. Nothing is
+installed on the machine itself and no architecture is added to it. Commands run in namespaces of their own and
+see the sources, read-only, as /source and a build directory as /build.
+"""
+
+import os
+import platform
+import shutil
+import subprocess
+
+from lab import cache
+from lab.checks import ROOT
+
+SUITE = "trixie"
+TOOLS = ("base-files", "dash", "coreutils", "util-linux", "sed", "meson", "ninja-build")
+LIBRARIES = ("pkgconf", "libboost-dev", "libmnl-dev", "libssl-dev", "libpcre2-dev", "libfmt-dev", "libexpected-dev",
+             "libsystemd-dev", "libsnmp-dev", "libcatch2-dev")
+# These have headers only, and one package serves every architecture.
+FOR_ALL = ("libexpected-dev",)
+# Debian's name of an architecture: the GNU triplet and Meson's cpu_family.
+TARGETS = {"arm64": ("aarch64-linux-gnu", "aarch64"), "armhf": ("arm-linux-gnueabihf", "arm")}
+CROSS_FILE = """[binaries]
+cpp = '{0}-g++'
+ar = '{0}-ar'
+strip = '{0}-strip'
+pkg-config = '{0}-pkg-config'
+[host_machine]
+system = 'linux'
+cpu_family = '{1}'
+cpu = '{1}'
+endian = 'little'
+"""
+NAMESPACES = ("unshare", "--mount", "--net", "--pid", "--ipc", "--fork", "--kill-child")
+ENTER = """root=$1 source=$2 build=$3; shift 3
+mount --bind -o ro "$source" "$root/source"
+mount --bind "$build" "$root/build"
+mount --rbind /dev "$root/dev"
+mount -t proc proc "$root/proc"
+mount -t tmpfs tmp "$root/tmp"
+mount -t tmpfs run "$root/run"
+ip link set lo up
+exec chroot "$root" env -C /build PATH=/usr/sbin:/usr/bin HOME=/tmp TMPDIR=/tmp LC_ALL=C.UTF-8 "$@"
+"""
+
+
+def mirror():
+    """Where this machine's apt fetches its own release of Debian."""
+    system = platform.freedesktop_os_release()
+    if system["ID"] != "debian":
+        raise cache.Unavailable("this system is not Debian, so its apt knows no mirror of Debian")
+    listed = cache.output_of("apt-get", "indextargets", "--no-release-info", "--format", "$(RELEASE) $(COMPONENT) $(REPO_URI)")
+    releases = (system.get("VERSION_CODENAME"), "stable", "oldstable", "testing", "sid", "unstable")
+    for release in releases:
+        for line in listed.splitlines():
+            if line.startswith(f"{release} main "):
+                return line.split()[-1]
+    raise cache.Unavailable("apt's sources name no mirror of Debian")
+
+
+def require_bootstrap():
+    if os.geteuid() != 0 or not shutil.which("mmdebstrap"):
+        raise cache.Unavailable("a Debian 13 root needs root and mmdebstrap (contrib/prepare portability)")
+
+
+def bootstrap(directory, packages, architecture, variant, suite=SUITE, native=None):
+    """`native` is the root's own architecture, by default this machine's, and `architecture` a second one or None."""
+    native = native or cache.output_of("dpkg", "--print-architecture").strip()
+    # mmdebstrap does not read this machine's configuration of apt.
+    proxies = [f"--aptopt={line}" for line in cache.output_of("apt-config", "dump").splitlines()
+               if line.lower().startswith("acquire::") and "proxy" in line.lower()]
+    cache.output_of("mmdebstrap", "--quiet", "--mode=root", f"--variant={variant}", *proxies,
+                    f"--architectures={','.join(dict.fromkeys((native, architecture or native)))}",
+                    "--dpkgopt=force-unsafe-io", f"--include={','.join(packages)}",
+                    suite, directory, f"deb {mirror()} {suite} main")
+    for name in ("source", "build", "dev", "proc", "tmp", "run"):
+        (directory / name).mkdir(exist_ok=True)
+
+
+def packages_for(architecture):
+    if architecture is None:
+        return [*TOOLS, "g++", *LIBRARIES]
+    foreign = [name if name in FOR_ALL else f"{name}:{architecture}" for name in (*LIBRARIES, "libstdc++6")]
+    return [*TOOLS, f"g++-{TARGETS[architecture][0]}", *foreign]
+
+
+class Root:
+    """Raises cache.Unavailable. Packages are only unpacked, which is enough for a compiler and takes a fraction
+    of the time, unless `programs` names further ones to run in it."""
+
+    def __init__(self, build, architecture=None, programs=()):
+        require_bootstrap()
+        self.build, self.architecture = build, architecture
+        packages = [*packages_for(architecture), *programs]
+        self.path = cache.CACHE / f"root-{SUITE}-{cache.hash_of(packages):x}"
+        with cache.unavailable_on_error("Debian 13 root"), cache.cached_directory(self.path) as directory:
+            if directory:
+                print("bootstrapping a Debian 13 root, once", flush=True)
+                bootstrap(directory, packages, architecture, "minbase" if programs else "extract")
+
+    def run(self, *command, **options):
+        """Returns the finished process; all that it printed is in its stdout, unless `options` say otherwise."""
+        return subprocess.run([*NAMESPACES, "sh", "-ec", ENTER, "enter", self.path, ROOT, self.build, *command],
+                              stdin=subprocess.DEVNULL, text=True, errors="replace", check=False,
+                              **{"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, **options})
+
+    def configure(self, *options):
+        """Whether Meson has configured the build directory; its words are printed if it has not."""
+        self.build.mkdir(parents=True, exist_ok=True)
+        if self.architecture:
+            (self.build / "cross.ini").write_text(CROSS_FILE.format(*TARGETS[self.architecture]))
+            options += ("--cross-file=/build/cross.ini",)
+        done = self.run("meson", "setup", "--reconfigure", "/build", "/source", "-Dwerror=true", *options)
+        if done.returncode != 0:
+            print(done.stdout)
+        return done.returncode == 0

@@ -1,0 +1,45 @@
+"""The Debian packages of earlier releases. Each is built once from git's history, into the tests' cache."""
+
+import pathlib
+import shutil
+import subprocess
+import tempfile
+
+from lab import cache
+from lab.checks import ROOT, put, run, skip
+from lab.debian_package import make_package
+from lab.systems import own_suite
+
+RELEASES = ("0b6755f", "55b95fae", "8759a178", "e68f3e69", "29af0241", "751dd624", "5225c69d")
+
+
+def build_earlier_package(commit, sources):
+    """Leaves the package in `sources`, made by the commit's own scripts."""
+    if subprocess.run(["git", "-C", ROOT, "archive", "-o", sources / "sources.tar", commit], capture_output=True, check=False).returncode:
+        skip(f"git's history lacks the release {commit}")
+    print(f"building the package of {commit}, once", flush=True)
+    run("tar", "-xf", "sources.tar", cwd=sources)
+    # The earlier script would install packages on this machine.
+    put(sources / "contrib/prepare", "#!/bin/sh\n", 0o755)
+    make_package(sources / "build", sources, "-Doptimization=0", sources=sources)
+
+
+def earlier_package(commit):
+    """The cache is not locked during the build, because other tests would wait for minutes."""
+    path = cache.CACHE / f"package-{own_suite()}-{commit}"
+    if not path.exists():
+        with tempfile.TemporaryDirectory() as name:
+            build_earlier_package(commit, pathlib.Path(name))
+            with cache.cached_directory(path) as directory:
+                if directory:
+                    shutil.copy(next(pathlib.Path(name).glob("*.deb")), directory)
+    return next(path.glob("*.deb"))
+
+
+def earlier_daemon(commit, directory):
+    """Unpacks the release into `directory`, and returns the path of its daemon."""
+    try:
+        run("dpkg-deb", "--extract", earlier_package(commit), directory)
+    except cache.Unavailable as why:
+        skip(why)
+    return directory / "usr/sbin/keepalived"

@@ -1,1 +1,0 @@
-"""Builds for other releases of Debian and for other architectures."""

@@ -1,0 +1,1 @@
+"""The tests of the runner and of the harnesses. No daemon runs here."""
