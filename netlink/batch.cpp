@@ -6,14 +6,14 @@
 #include <algorithm>
 #include <cstring>
 
+#include "netlink/message.hpp"
+
 namespace sempervivum::netlink {
 namespace {
 
 nlmsghdr *message_at(std::span<std::byte> buffer, std::size_t offset) {
   return static_cast<nlmsghdr *>(static_cast<void *>(buffer.data() + offset));
 }
-
-constexpr std::size_t aligned(std::size_t size) { return (size + NLMSG_ALIGNTO - 1) & ~std::size_t{NLMSG_ALIGNTO - 1}; }
 
 }  // namespace
 

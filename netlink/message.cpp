@@ -1,6 +1,7 @@
 #include "netlink/message.hpp"
 
 #include <linux/netlink.h>
+#include <linux/rtnetlink.h>
 #include <net/if.h>
 #include <sys/socket.h>
 
@@ -11,15 +12,13 @@
 namespace sempervivum::netlink {
 namespace {
 
-static_assert(NLMSG_ALIGNTO == NLA_ALIGNTO);
+static_assert(NLMSG_ALIGNTO == NLA_ALIGNTO && NLMSG_ALIGNTO == RTNH_ALIGNTO);
 
 // The kernel sends an errno negated.
 int errno_of(std::int32_t status) { return status == std::numeric_limits<std::int32_t>::min() ? EBADMSG : -status; }
 
 // Returns the offset of the next message or attribute. The last one may lack its padding.
-std::size_t padded(std::size_t length, std::size_t available) {
-  return std::min((length + NLMSG_ALIGNTO - 1) & ~std::size_t{NLMSG_ALIGNTO - 1}, available);
-}
+std::size_t padded(std::size_t length, std::size_t available) { return std::min(aligned(length), available); }
 
 // The kernel repeats the request in its reply: all of it, or only the header with NLM_F_CAPPED.
 Parsed<Bytes> skip_request(const nlmsghdr &request, Bytes rest, bool capped) {
@@ -36,6 +35,8 @@ Parsed<void> take_ack_text(const Attribute &attribute, std::string_view &text) {
 }
 
 }  // namespace
+
+std::size_t aligned(std::size_t length) { return (length + NLMSG_ALIGNTO - 1) & ~std::size_t{NLMSG_ALIGNTO - 1}; }
 
 bool Message::operator==(const Message &other) const {
   return type == other.type && flags == other.flags && sequence == other.sequence && port == other.port &&

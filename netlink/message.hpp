@@ -76,6 +76,9 @@ template <class T>
 Parsed<T> read_attributes(Bytes attributes, T value,
                           Parsed<void> (*take)(const Attribute &, std::type_identity_t<T> &));
 
+/// Rounds a length up to the boundary at which the next message, attribute or next hop begins.
+std::size_t aligned(std::size_t length);
+
 /// Takes a family header or another plain struct off the front.
 template <class T>
 Parsed<T> take(Bytes &bytes);

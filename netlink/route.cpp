@@ -71,7 +71,7 @@ Parsed<NextHop> take_multipath_hop(base::Family family, Bytes &entries) {
   hop->link = base::InterfaceIndex{static_cast<std::uint32_t>(header->rtnh_ifindex)};
   hop->weight = static_cast<std::uint16_t>(header->rtnh_hops + 1);
   hop->onlink = (header->rtnh_flags & RTNH_F_ONLINK) != 0;
-  entries = entries.subspan(std::min<std::size_t>(RTNH_ALIGN(header->rtnh_len), entries.size()));
+  entries = entries.subspan(std::min(aligned(header->rtnh_len), entries.size()));
   return hop;
 }
 
