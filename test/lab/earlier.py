@@ -8,7 +8,7 @@ import tempfile
 from lab import cache
 from lab.checks import ROOT, put, run, skip
 from lab.debian_package import make_package
-from lab.systems import own_suite
+from lab.systems import SYSTEM_COMPILER, own_suite
 
 RELEASES = ("0b6755f", "55b95fae", "8759a178", "e68f3e69", "29af0241", "751dd624", "5225c69d")
 
@@ -21,7 +21,8 @@ def build_earlier_package(commit, sources):
     run("tar", "-xf", "sources.tar", cwd=sources)
     # The earlier script would install packages on this machine.
     put(sources / "contrib/prepare", "#!/bin/sh\n", 0o755)
-    make_package(sources / "build", sources, "-Doptimization=0", sources=sources)
+    # With another compiler, an earlier release would need a libstdc++ that no package provides.
+    make_package(sources / "build", sources, "-Doptimization=0", sources=sources, compiler=SYSTEM_COMPILER)
 
 
 def earlier_package(commit):

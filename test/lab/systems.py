@@ -7,6 +7,9 @@ from lab.checks import require, skip
 from lab.debian_root import bootstrap
 from lab.namespace import children, status_of
 
+# The compiler of the distribution. PATH may lead to a newer one.
+SYSTEM_COMPILER = "/usr/bin/g++"
+
 
 def own_suite():
     """The release of Debian on this machine, for which it builds packages."""
