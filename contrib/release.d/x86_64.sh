@@ -4,7 +4,7 @@
 # The build for arm64 uses the build tools and the header-only libraries too.
 fetch_for_x86_64() {
   tools=$work/toolchain-x86_64 conda=$work/conda-libraries
-  fetch_conda "the compiler" "$tools" gxx_impl_linux-64=15 sysroot_linux-64=2.17 meson ninja pkgconf ||
+  fetch_conda "the compiler" "$tools" gxx_impl_linux-64=16 sysroot_linux-64=2.17 meson ninja pkgconf ||
     unavailable "the toolchain cannot be fetched from conda-forge"
   # micromamba writes the prefix into libcrypto.a, which reads PREFIX/ssl/openssl.cnf and loads providers from below
   # PREFIX. A daemon that runs as root must not look for those in WORK, so the prefix is one that only root can write to.
