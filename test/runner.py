@@ -30,6 +30,7 @@ from lab.checks import ROOT
 from lab.counts import Count
 from lab.earlier import RELEASES
 from lab.minimal_root import root_for_tests
+from lab.systems import SYSTEM_COMPILER
 from long_run import Step
 from schedule import Kind, Task
 
@@ -361,6 +362,13 @@ def newer_compiler_step():
     return syntax_step("syntax on Debian 13")
 
 
+def system_compiler_step():
+    """Checks the syntax with the distribution's compiler, unless the builds have used it. Packages are built with it."""
+    if os.path.realpath(shutil.which(os.environ.get("CXX", "c++")) or "") == os.path.realpath(SYSTEM_COMPILER):
+        return Count()
+    return counting_step("syntax with the system's compiler", [*idle_priority(), ROOT / "test/release/syntax", "--system"], step)
+
+
 def extended_tasks(optimized):
     """What --all adds. The tests that leave most CPU time come first, while there is much to compile. The checks that no
     task needs come last, and use the time that the other tests leave."""
@@ -373,6 +381,7 @@ def extended_tasks(optimized):
         *BuildTasks(SANITIZED, suites=SANITIZED_SUITES).all,
         Task(Kind.COMPUTING, tidy_step),
         Task(Kind.COMPUTING, newer_compiler_step),
+        Task(Kind.COMPUTING, system_compiler_step),
     ]
 
 
