@@ -76,8 +76,11 @@ def of_meson(test):
     output = test.get("stdout") or ""
     if test["result"] == "SKIP":
         return of_skipped(output)
-    count = of_catch(output) or Count(passed=int(test["result"] == "OK"))
-    if test["result"] != "OK" and count.failed == 0:
+    # A sanitizer can end a program with status 0 before Catch2 has run all cases.
+    is_cut_short = "<TestCase " in output and not CATCH_TOTALS.search(output)
+    has_passed = test["result"] == "OK" and not is_cut_short
+    count = of_catch(output) or Count(passed=int(has_passed))
+    if not has_passed and count.failed == 0:
         count.failed = 1
     if count.failed:
         count.failures = count.failures or (test["name"],)

@@ -77,7 +77,8 @@ def test_the_summary_line_of_a_test_program_is_parsed_with_its_skip_reasons():
     ("SKIP", "looking\nskipped: no mandoc\n", Count(0, 0, ("no mandoc",))),
     ("FAIL", CATCH, Count(1, 1, ("no <vrf>",))),
     ("FAIL", '<OverallResultsCases successes="2" failures="0"/>', Count(2, 1)),
-], ids=["passed", "timed out", "skipped", "cases", "crashed at its end"])
+    ("OK", '<TestCase name="a">', Count(0, 1)),
+], ids=["passed", "timed out", "skipped", "cases", "crashed at its end", "ended before its last case"])
 def test_a_meson_test_is_counted_by_its_cases(result, output, count):
     assert counts.of_meson({"name": "some", "result": result, "stdout": output}) == count
 
