@@ -7,6 +7,7 @@ from lab.checks import ROOT
 QUICK, OPTIMIZED, SANITIZED, CLANG = (ROOT / name for name in ("build", "build-optimized", "build-sanitized", "build-clang"))
 THREADS = ROOT / "build-threads"
 SANITIZERS = ("-Db_sanitize=address,undefined", "-Db_lundef=false")
+SPARE_PIPE = ROOT / "test/lab/spare_pipe.c"
 # Every further unit of a library instantiates the same templates again. This is no default of the project, because a unit
 # then takes so much memory that the jobs must be limited.
 ONE_UNIT = "-Dunity_size=200"
@@ -20,7 +21,7 @@ SETUP = {
     # records took most of a second at each start. With its large units, continuous integration finds the names that would
     # collide in the quick build.
     SANITIZED: ("-Doptimization=0", "-Dcpp_args=-g1 -fno-sanitize=null,alignment",
-                "-Dcpp_link_args=-no-pie", *SANITIZERS, ONE_UNIT),
+                f"-Dcpp_link_args={['-no-pie', str(SPARE_PIPE)]}", *SANITIZERS, ONE_UNIT),
     # ThreadSanitizer takes clone() for a fork, and would reset its state in the memory that a script's start shares with
     # the daemon. It does not intercept glibc's other name of that function. Asio has fences, of which GCC would warn.
     THREADS: ("-Doptimization=0", "-Dcpp_args=-g1 -Dclone=__clone -Wno-tsan", "-Db_sanitize=thread", "-Db_lundef=false"),

@@ -25,8 +25,6 @@ class Daemon:
     def __init__(self, node, watch, options=OPTIONS, binary=BINARY, prefix=()):
         self.node = node
         self.log = []
-        # A text that marks false findings of a sanitizer, if the test causes some.
-        self.false_finding = None
         self._watch = watch
         self._rest = b""
         # The newest child of each kind, by its pid in the daemon's namespace.
@@ -143,7 +141,7 @@ class Daemon:
         if self.exit_code is None:
             self.stop(30)
         self._process.wait(timeout=10)
-        findings = [line for line in self.log if SANITIZER.search(line) and not (self.false_finding and self.false_finding in line)]
+        findings = [line for line in self.log if SANITIZER.search(line)]
         assert not findings, "\n".join(self.log)
 
     def _running_child(self, kind):

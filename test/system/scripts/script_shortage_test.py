@@ -42,8 +42,6 @@ def wait_notified(node, *states):
 @contextlib.contextmanager
 def no_descriptors(node):
     vrrp = node.daemon.child()
-    # The sanitizer needs a pipe to look at an object.
-    node.daemon.false_finding = "which does not point to an object of type"
     limits = resource.prlimit(vrrp, resource.RLIMIT_NOFILE)
     resource.prlimit(vrrp, resource.RLIMIT_NOFILE, (3, limits[1]))
     yield
