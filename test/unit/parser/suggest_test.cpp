@@ -109,7 +109,7 @@ TEST_CASE("the help fits a guessed keyword, the end of a C comment, and a long p
       {parse::instance("*/"), "a comment begins with `#` or `!`"},
       {parse::instance("authentication {\nauth_type PASS\nauth_pass 'sesame123'\n}"), "including the single quote"},
   }));
-  CHECK_THAT(parse::rendered(parse::text(conf)), Catch::Contains(help));
+  CHECK_THAT(parse::rendered(parse::text(conf)), has_substring(help));
 }
 
 TEST_CASE("the second half of a keyword is not reported as a word to remove") {

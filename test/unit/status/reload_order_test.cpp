@@ -190,11 +190,11 @@ TEST_CASE("the last lines name the file of each node, and urge haste if the adve
                             .nodes = {{"a", not_reloaded}, {"b", reloaded}, {"c", unknown}}};
   CHECK(ctl::closing_text(report) ==
         "The new file runs on b.\nThe new file does not run on a.\nIt is unknown which file runs on c.\n");
-  CHECK_THAT(ctl::next_step(report), Catch::Contains("run this command again"));
+  CHECK_THAT(ctl::next_step(report), has_substring("run this command again"));
   report.result = ctl::ClusterResult::node_lost;
-  CHECK_THAT(ctl::next_step(report), Catch::StartsWith("Do not reload or restart keepalived on a. "));
+  CHECK_THAT(ctl::next_step(report), Catch::Matchers::StartsWith("Do not reload or restart keepalived on a. "));
   report.mode = ReloadMode::together;
-  CHECK_THAT(ctl::next_step(report), Catch::Contains("At once, run 'keepalivedctl reload' on a, c,"));
+  CHECK_THAT(ctl::next_step(report), has_substring("At once, run 'keepalivedctl reload' on a, c,"));
 }
 
 }  // namespace reload_order_test

@@ -123,7 +123,7 @@ TEST_CASE("the remarks of a reload are empty if all is well, and do not take unk
   const auto passed = outcome(page_of("MASTER"), page_of("MASTER", tracking(R"("ok":true)")), script_check);
   CHECK(ctl::advert_remarks(preview) + ctl::outcome_remarks(preview, passed) == "");
   CHECK(ctl::outcome_remarks({}, std::nullopt).empty());
-  CHECK_THAT(ctl::outcome_remarks(preview, std::nullopt), Catch::Contains("should wait"));
+  CHECK_THAT(ctl::outcome_remarks(preview, std::nullopt), has_substring("should wait"));
   CHECK_FALSE(ctl::advert_remarks(std::nullopt).empty());
 }
 
