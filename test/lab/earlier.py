@@ -21,8 +21,10 @@ def build_earlier_package(commit, sources):
     run("tar", "-xf", "sources.tar", cwd=sources)
     # The earlier script would install packages on this machine.
     put(sources / "contrib/prepare", "#!/bin/sh\n", 0o755)
-    # With another compiler, an earlier release would need a libstdc++ that no package provides.
-    make_package(sources / "build", sources, "-Doptimization=0", sources=sources, compiler=SYSTEM_COMPILER)
+    # An earlier release may not build with a newer compiler. That compiler's libstdc++ may also come first in the library
+    # path, and dpkg then finds no package for it.
+    make_package(sources / "build", sources, "-Doptimization=0", "-Dcpp_link_args=-static-libstdc++ -static-libgcc",
+                 sources=sources, compiler=SYSTEM_COMPILER)
 
 
 def earlier_package(commit):
