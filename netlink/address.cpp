@@ -30,7 +30,7 @@ class AddressReader {
   }
 
   Parsed<Address> finish() {
-    if (!local_ && !remote_) return base::unexpected(ParseError::bad_value);
+    if (!local_ && !remote_) return std::unexpected(ParseError::bad_value);
     address_.address = local_ ? *local_ : *remote_;
     if (remote_ && *remote_ != address_.address) address_.peer = remote_;
     return address_;
@@ -39,7 +39,7 @@ class AddressReader {
  private:
   Parsed<void> read_lifetimes(Bytes value) {
     const auto info = read<ifa_cacheinfo>(value);
-    if (!info) return base::unexpected(info.error());
+    if (!info) return std::unexpected(info.error());
     address_.preferred = info->ifa_prefered;
     address_.valid = info->ifa_valid;
     return {};
@@ -104,13 +104,13 @@ std::optional<base::IpAddress> directed_broadcast(const base::IpAddress &address
 }
 
 Parsed<Address> parse_address(const Message &message) {
-  if (message.type != RTM_NEWADDR && message.type != RTM_DELADDR) return base::unexpected(ParseError::wrong_type);
+  if (message.type != RTM_NEWADDR && message.type != RTM_DELADDR) return std::unexpected(ParseError::wrong_type);
   Bytes rest = message.payload;
   const auto header = take<ifaddrmsg>(rest);
-  if (!header) return base::unexpected(header.error());
+  if (!header) return std::unexpected(header.error());
   const auto family = family_of(header->ifa_family);
-  if (!family) return base::unexpected(ParseError::wrong_type);
-  if (header->ifa_prefixlen > base::full_prefix(*family)) return base::unexpected(ParseError::bad_value);
+  if (!family) return std::unexpected(ParseError::wrong_type);
+  if (header->ifa_prefixlen > base::full_prefix(*family)) return std::unexpected(ParseError::bad_value);
   Address address;
   address.link = base::InterfaceIndex{header->ifa_index};
   address.prefix_length = header->ifa_prefixlen;

@@ -7,6 +7,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <expected>
 #include <limits>
 #include <optional>
 
@@ -107,7 +108,7 @@ struct Prefix {
 /// Reads the address of a prefix. `length` comes from the message header.
 inline Parsed<void> read_prefix(base::Family family, std::uint8_t length, Bytes value, std::optional<Prefix> &target) {
   const auto address = read_address(family, value);
-  if (!address) return base::unexpected(address.error());
+  if (!address) return std::unexpected(address.error());
   target = Prefix{*address, length};
   return {};
 }

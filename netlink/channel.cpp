@@ -17,11 +17,11 @@ namespace sempervivum::netlink {
 
 namespace {
 
-auto failure(const char *action) { return base::unexpected(base::SystemError{errno, action}); }
+auto failure(const char *action) { return std::unexpected(base::SystemError{errno, action}); }
 
 constexpr std::size_t reply_buffer_size = 1 << 16;
 
-auto failure(int code) { return base::unexpected(base::SystemError{code, "ask the kernel through netlink"}); }
+auto failure(int code) { return std::unexpected(base::SystemError{code, "ask the kernel through netlink"}); }
 
 /// Waits until `fd` may be readable, and returns false if `end` comes first.
 bool wait_for(base::Fd fd, base::Instant end) {

@@ -17,8 +17,8 @@
 #include <vector>
 
 #include "base/clock.hpp"
-#include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/system_error.hpp"
 #include "netlink/batch.hpp"
 #include "netlink/message.hpp"
 

@@ -80,7 +80,7 @@ Parsed<void> read_attribute(const Attribute &attribute, IpEncap &encap) {
 Parsed<void> read_stack(Bytes stack, std::vector<std::uint32_t> &labels) {
   while (!stack.empty()) {
     const auto entry = take<std::uint32_t>(stack);
-    if (!entry) return base::unexpected(ParseError::bad_value);
+    if (!entry) return std::unexpected(ParseError::bad_value);
     labels.push_back(be32toh(*entry) >> label_shift);
   }
   return {};
@@ -101,7 +101,7 @@ Parsed<void> read_attribute(const Attribute &attribute, IlaEncap &encap) {
 template <class Tunnel>
 Parsed<Encap> parse_content(Bytes value, Tunnel tunnel) {
   const auto read = read_attributes(value, tunnel, read_attribute);
-  if (!read) return base::unexpected(read.error());
+  if (!read) return std::unexpected(read.error());
   return *read;
 }
 

@@ -47,23 +47,23 @@ struct AddressBytes {
   Bytes value;
 
   Parsed<base::IpAddress> get() const {
-    if (!family) return base::unexpected(ParseError::bad_value);
-    if (value.size() < base::address_size(*family)) return base::unexpected(ParseError::bad_value);
+    if (!family) return std::unexpected(ParseError::bad_value);
+    if (value.size() < base::address_size(*family)) return std::unexpected(ParseError::bad_value);
     return base::IpAddress{*family, value};
   }
 };
 
 Parsed<void> read_family(Bytes value, std::optional<base::Family> &family) {
   const auto number = read<std::uint16_t>(value);
-  if (!number || *number > 0xff) return base::unexpected(ParseError::bad_value);
+  if (!number || *number > 0xff) return std::unexpected(ParseError::bad_value);
   family = family_of(static_cast<std::uint8_t>(*number));
-  if (!family) return base::unexpected(ParseError::bad_value);
+  if (!family) return std::unexpected(ParseError::bad_value);
   return {};
 }
 
 Parsed<void> read_flags(Bytes value, std::uint32_t &flags) {
   const auto both = read<ip_vs_flags>(value);
-  if (!both) return base::unexpected(both.error());
+  if (!both) return std::unexpected(both.error());
   flags = both->flags & IpvsService::own_flags;
   return {};
 }
@@ -131,7 +131,7 @@ struct ServiceParser {
 
   Parsed<IpvsServiceReport> finish() {
     auto &service = report.service;
-    if (!address.family) return base::unexpected(ParseError::bad_value);
+    if (!address.family) return std::unexpected(ParseError::bad_value);
     service.key.family = *address.family;
     service.persistence_prefix = prefix_of(service.key.family, netmask);
     if (service.key.fwmark != 0) {
@@ -140,7 +140,7 @@ struct ServiceParser {
       return report;
     }
     const auto parsed = address.get();
-    if (!parsed) return base::unexpected(parsed.error());
+    if (!parsed) return std::unexpected(parsed.error());
     service.key.address = *parsed;
     return report;
   }
@@ -186,7 +186,7 @@ struct DestinationParser {
 
   Parsed<IpvsDestinationReport> finish() {
     const auto parsed = address.get();
-    if (!parsed) return base::unexpected(parsed.error());
+    if (!parsed) return std::unexpected(parsed.error());
     report.destination.key.address = *parsed;
     report.destination.forwarding = IpvsForwarding{forwarding & IP_VS_CONN_F_FWD_MASK};
     if (report.destination.forwarding != IpvsForwarding::tunnel) report.destination.tunnel = {};
@@ -207,14 +207,14 @@ Parsed<void> take_timeout(const Attribute &attribute, IpvsTimeouts &timeouts) {
 template <class Parser>
 auto read_nested(const Message &message, std::uint16_t family, std::uint16_t wrapper) -> decltype(Parser{}.finish()) {
   const auto answer = parse_generic(message, family);
-  if (!answer) return base::unexpected(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   std::optional<Bytes> found;
   const auto walked = for_each_attribute(answer->attributes, [&](const Attribute &attribute) -> Parsed<void> {
     if (attribute.type == wrapper) found = attribute.value;
     return {};
   });
-  if (!walked) return base::unexpected(walked.error());
-  if (!found) return base::unexpected(ParseError::wrong_type);
+  if (!walked) return std::unexpected(walked.error());
+  if (!found) return std::unexpected(ParseError::wrong_type);
   return read_attributes(*found, Parser{});
 }
 
@@ -323,10 +323,10 @@ void request_family(Batch &batch, std::string_view name) {
 
 Parsed<GenericFamily> parse_family(const Message &message) {
   const auto answer = parse_generic(message, GENL_ID_CTRL);
-  if (!answer) return base::unexpected(answer.error());
-  if (answer->command != CTRL_CMD_NEWFAMILY) return base::unexpected(ParseError::wrong_type);
+  if (!answer) return std::unexpected(answer.error());
+  if (answer->command != CTRL_CMD_NEWFAMILY) return std::unexpected(ParseError::wrong_type);
   const auto family = read_attributes(answer->attributes, GenericFamily{}, read_family);
-  if (family && family->id < GENL_MIN_ID) return base::unexpected(ParseError::bad_value);
+  if (family && family->id < GENL_MIN_ID) return std::unexpected(ParseError::bad_value);
   return family;
 }
 
@@ -336,10 +336,10 @@ void begin_generic(Batch &batch, std::uint16_t family, std::uint8_t command, std
 }
 
 Parsed<GenericMessage> parse_generic(const Message &message, std::uint16_t family) {
-  if (message.type != family) return base::unexpected(ParseError::wrong_type);
+  if (message.type != family) return std::unexpected(ParseError::wrong_type);
   Bytes rest = message.payload;
   const auto header = take<genlmsghdr>(rest);
-  if (!header) return base::unexpected(header.error());
+  if (!header) return std::unexpected(header.error());
   return GenericMessage{header->cmd, header->version, rest};
 }
 
@@ -355,7 +355,7 @@ Parsed<IpvsDestinationReport> parse_ipvs_destination(const Message &message, std
 
 Parsed<IpvsTimeouts> parse_ipvs_timeouts(const Message &message, std::uint16_t family) {
   const auto answer = parse_generic(message, family);
-  if (!answer) return base::unexpected(answer.error());
+  if (!answer) return std::unexpected(answer.error());
   return read_attributes(answer->attributes, IpvsTimeouts{}, take_timeout);
 }
 

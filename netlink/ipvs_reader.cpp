@@ -19,8 +19,8 @@ base::SystemResult<std::uint16_t> find_family(Channel &channel) {
   const auto asked = request_and_wait(channel, std::move(request), [&id](const Message &message) {
     if (const auto family = parse_family(message)) id = family->id;
   });
-  if (!asked) return base::unexpected(base::SystemError{asked.error().code, "find IPVS in the kernel"});
-  if (id == 0) return base::unexpected(base::SystemError{ENOENT, "find IPVS in the kernel"});
+  if (!asked) return std::unexpected(base::SystemError{asked.error().code, "find IPVS in the kernel"});
+  if (id == 0) return std::unexpected(base::SystemError{ENOENT, "find IPVS in the kernel"});
   return id;
 }
 
@@ -32,7 +32,7 @@ base::SystemResult<std::vector<Report>> collect(Channel &channel, Batch request,
   const auto asked = request_and_wait(channel, std::move(request), [&](const Message &message) {
     if (auto report = parse(message, family)) reports.push_back(std::move(*report));
   });
-  if (!asked) return base::unexpected(asked.error());
+  if (!asked) return std::unexpected(asked.error());
   return reports;
 }
 
@@ -40,9 +40,9 @@ base::SystemResult<std::vector<Report>> collect(Channel &channel, Batch request,
 
 base::SystemResult<IpvsReader> IpvsReader::open() {
   auto channel = Channel::open(NETLINK_GENERIC, receive_buffer);
-  if (!channel) return base::unexpected(channel.error());
+  if (!channel) return std::unexpected(channel.error());
   const auto family = find_family(*channel);
-  if (!family) return base::unexpected(family.error());
+  if (!family) return std::unexpected(family.error());
   return IpvsReader{std::move(*channel), *family};
 }
 
@@ -62,7 +62,7 @@ base::SystemResult<IpvsTimeouts> IpvsReader::timeouts() {
   Batch request;
   IpvsRequests{request, family_}.get_timeouts();
   const auto answers = collect(channel_, std::move(request), family_, parse_ipvs_timeouts);
-  if (!answers) return base::unexpected(answers.error());
+  if (!answers) return std::unexpected(answers.error());
   return answers->empty() ? IpvsTimeouts{} : answers->front();
 }
 

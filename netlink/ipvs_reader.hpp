@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "netlink/channel.hpp"
 #include "netlink/ipvs.hpp"
 

@@ -31,21 +31,21 @@ void IpvsEntry::put(Destinations::sequence_type more) {
 
 base::SystemResult<IpvsTable> IpvsTable::open(boost::asio::io_context &loop) {
   auto reader = IpvsReader::open();
-  if (!reader) return base::unexpected(reader.error());
+  if (!reader) return std::unexpected(reader.error());
   auto socket = Socket::open(loop, {.budget = ipvs_time_budget, .slice = slice, .bus = NETLINK_GENERIC});
-  if (!socket) return base::unexpected(socket.error());
+  if (!socket) return std::unexpected(socket.error());
   return IpvsTable{std::move(*socket), std::move(*reader)};
 }
 
 base::SystemResult<IpvsTableState> IpvsTable::read() {
   const auto services = reader_.services();
-  if (!services) return base::unexpected(services.error());
+  if (!services) return std::unexpected(services.error());
   IpvsTableState ipvs_table;
   for (const auto &[service, statistics] : *services) {
     auto &entry = ipvs_table[service.key];
     entry.service = service;
     const auto reports = reader_.destinations(service.key);
-    if (!reports) return base::unexpected(reports.error());
+    if (!reports) return std::unexpected(reports.error());
     IpvsEntry::Destinations::sequence_type found;
     found.reserve(reports->size());
     for (const auto &report : *reports) found.push_back(report.destination);

@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "netlink/ipvs.hpp"
 #include "netlink/ipvs_reader.hpp"
 #include "netlink/socket.hpp"

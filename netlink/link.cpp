@@ -20,14 +20,14 @@ namespace {
 
 Parsed<void> read_hardware_address(Bytes value, base::HardwareAddress &address) {
   address = base::HardwareAddress{value};
-  if (address.bytes().size() != value.size()) return base::unexpected(ParseError::bad_value);
+  if (address.bytes().size() != value.size()) return std::unexpected(ParseError::bad_value);
   return {};
 }
 
 // A state that this code does not know becomes OperState::unknown.
 Parsed<void> read_state(Bytes value, OperState &state) {
   const auto number = read<std::uint8_t>(value);
-  if (!number) return base::unexpected(number.error());
+  if (!number) return std::unexpected(number.error());
   state = *number <= static_cast<std::uint8_t>(OperState::up) ? OperState{*number} : OperState::unknown;
   return {};
 }
@@ -79,7 +79,7 @@ Parsed<void> read_attribute(const Attribute &attribute, Link &link) {
     case IFLA_GROUP: return read_into(attribute.value, link.group);
     case IFLA_LINKINFO: return read_information(attribute.value, link);
     case IFLA_AF_SPEC: return read_tag(attribute.value, link.tag);
-    case IFLA_WIRELESS: return base::unexpected(ParseError::wrong_type);
+    case IFLA_WIRELESS: return std::unexpected(ParseError::wrong_type);
     default: return {};
   }
 }
@@ -139,18 +139,18 @@ void put_families(Batch &batch, const LinkSettings &settings) {
 }  // namespace
 
 Parsed<Link> parse_link(const Message &message) {
-  if (message.type != RTM_NEWLINK && message.type != RTM_DELLINK) return base::unexpected(ParseError::wrong_type);
+  if (message.type != RTM_NEWLINK && message.type != RTM_DELLINK) return std::unexpected(ParseError::wrong_type);
   Bytes rest = message.payload;
   const auto header = take<ifinfomsg>(rest);
-  if (!header) return base::unexpected(header.error());
-  if (header->ifi_family != AF_UNSPEC) return base::unexpected(ParseError::wrong_type);
-  if (header->ifi_index <= 0) return base::unexpected(ParseError::bad_value);
+  if (!header) return std::unexpected(header.error());
+  if (header->ifi_family != AF_UNSPEC) return std::unexpected(ParseError::wrong_type);
+  if (header->ifi_index <= 0) return std::unexpected(ParseError::bad_value);
   Link link;
   link.index = base::InterfaceIndex{static_cast<std::uint32_t>(header->ifi_index)};
   link.flags = header->ifi_flags;
   link.hardware_type = header->ifi_type;
   auto read = read_attributes(rest, link, read_attribute);
-  if (read && read->name.empty()) return base::unexpected(ParseError::bad_value);
+  if (read && read->name.empty()) return std::unexpected(ParseError::bad_value);
   return read;
 }
 
@@ -187,7 +187,7 @@ base::SystemResult<std::string> driver_of(base::Fd socket, std::string_view inte
   interface.copy(request.ifr_name, sizeof request.ifr_name - 1);
   request.ifr_data = reinterpret_cast<char *>(&driver);
   if (ioctl(socket.number(), SIOCETHTOOL, &request) != 0)
-    return base::unexpected(base::SystemError{errno, "ask for the driver of an interface"});
+    return std::unexpected(base::SystemError{errno, "ask for the driver of an interface"});
   return std::string{driver.driver};
 }
 

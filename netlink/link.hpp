@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "base/address.hpp"
-#include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/strong.hpp"
+#include "base/system_error.hpp"
 #include "netlink/batch.hpp"
 #include "netlink/message.hpp"
 

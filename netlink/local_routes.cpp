@@ -14,14 +14,14 @@ base::SystemResult<void> LocalRoutes::open() {
   constexpr int receive_buffer = 32 * 1024;
   if (channel_) return {};
   auto channel = Channel::open(NETLINK_ROUTE, receive_buffer);
-  if (!channel) return base::unexpected(std::move(channel.error()));
+  if (!channel) return std::unexpected(std::move(channel.error()));
   channel_.emplace(std::move(*channel));
   return {};
 }
 
 base::SystemResult<bool> LocalRoutes::is_local(const base::IpAddress &address, base::InterfaceIndex vrf) {
   if (address.is_any() || (address.family() == base::Family::ipv6 && address.is_link_local())) return false;
-  if (auto opened = open(); !opened) return base::unexpected(std::move(opened.error()));
+  if (auto opened = open(); !opened) return std::unexpected(std::move(opened.error()));
   Batch request;
   get_route(request, base::IpAddress::any(address.family()), address, vrf);
   bool local = false;
@@ -30,7 +30,7 @@ base::SystemResult<bool> LocalRoutes::is_local(const base::IpAddress &address, b
     if (message.type == RTM_NEWROUTE) local = take<rtmsg>(rest).value_or(rtmsg{}).rtm_type == RTN_LOCAL;
   });
   // The kernel refuses the request for an address that it has no route to.
-  if (failed_transiently(answered)) return base::unexpected(std::move(answered.error()));
+  if (failed_transiently(answered)) return std::unexpected(std::move(answered.error()));
   return local;
 }
 

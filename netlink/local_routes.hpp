@@ -7,8 +7,8 @@
 #include <optional>
 
 #include "base/address.hpp"
-#include "base/expected.hpp"
 #include "base/strong.hpp"
+#include "base/system_error.hpp"
 #include "netlink/channel.hpp"
 
 namespace sempervivum::netlink {

@@ -81,7 +81,7 @@ base::SystemResult<void> read_mark_maps(FilterSocket &socket, base::Family famil
       maps.emplace_back(mark_map_name(stem, family, length), length);
   for (const auto &[name, length] : maps) {
     const auto elements = socket.elements(family, table, name.c_str());
-    if (!elements) return base::unexpected(elements.error());
+    if (!elements) return std::unexpected(elements.error());
     for (const auto &[key, value] : *elements)
       if (const auto mark = read<std::uint32_t>(std::as_bytes(std::span{value})); mark && *mark != 0)
         add_mark(marks, destination_of(key, family, protocol.number, length), *mark);
@@ -164,7 +164,7 @@ base::SystemResult<void> replace_mark_tables(FilterSocket &socket, const std::se
   for (const auto family : mark_families) {
     for (const auto &name : replaced) {
       const auto exists = socket.has_table(family, name);
-      if (!exists) return base::unexpected(exists.error());
+      if (!exists) return std::unexpected(exists.error());
       if (!*exists) continue;
       // The addition keeps the removal from failing if another program removes the table meanwhile.
       FilterTable old{batch, family, name};
@@ -182,11 +182,11 @@ base::SystemResult<DestinationMarks> read_marks(FilterSocket &socket, const std:
   DestinationMarks marks;
   for (const auto family : mark_families) {
     const auto exists = socket.has_table(family, table);
-    if (!exists) return base::unexpected(exists.error());
+    if (!exists) return std::unexpected(exists.error());
     if (!*exists) continue;
     for (const auto &protocol : marked_protocols)
       if (const auto done = read_mark_maps(socket, family, table, protocol, marks); !done)
-        return base::unexpected(done.error());
+        return std::unexpected(done.error());
   }
   return marks;
 }

@@ -23,9 +23,9 @@ std::size_t padded(std::size_t length, std::size_t available) { return std::min(
 // The kernel repeats the request in its reply: all of it, or only the header with NLM_F_CAPPED.
 Parsed<Bytes> skip_request(const nlmsghdr &request, Bytes rest, bool capped) {
   const std::size_t length = capped ? sizeof(nlmsghdr) : request.nlmsg_len;
-  if (length < sizeof(nlmsghdr)) return base::unexpected(ParseError::bad_length);
+  if (length < sizeof(nlmsghdr)) return std::unexpected(ParseError::bad_length);
   const auto payload = length - sizeof(nlmsghdr);
-  if (payload > rest.size()) return base::unexpected(ParseError::truncated);
+  if (payload > rest.size()) return std::unexpected(ParseError::truncated);
   return rest.subspan(padded(payload, rest.size()));
 }
 
@@ -46,9 +46,9 @@ bool Message::operator==(const Message &other) const {
 Parsed<Message> take_message(Bytes &datagram) {
   Bytes rest = datagram;
   const auto header = take<nlmsghdr>(rest);
-  if (!header) return base::unexpected(header.error());
-  if (header->nlmsg_len < sizeof(nlmsghdr)) return base::unexpected(ParseError::bad_length);
-  if (header->nlmsg_len > datagram.size()) return base::unexpected(ParseError::truncated);
+  if (!header) return std::unexpected(header.error());
+  if (header->nlmsg_len < sizeof(nlmsghdr)) return std::unexpected(ParseError::bad_length);
+  if (header->nlmsg_len > datagram.size()) return std::unexpected(ParseError::truncated);
   const auto payload = rest.first(header->nlmsg_len - sizeof(nlmsghdr));
   datagram = datagram.subspan(padded(header->nlmsg_len, datagram.size()));
   return Message{header->nlmsg_type, header->nlmsg_flags, header->nlmsg_seq, header->nlmsg_pid, payload};
@@ -57,9 +57,9 @@ Parsed<Message> take_message(Bytes &datagram) {
 Parsed<Attribute> take_attribute(Bytes &attributes) {
   Bytes rest = attributes;
   const auto header = take<nlattr>(rest);
-  if (!header) return base::unexpected(header.error());
-  if (header->nla_len < sizeof(nlattr)) return base::unexpected(ParseError::bad_length);
-  if (header->nla_len > attributes.size()) return base::unexpected(ParseError::truncated);
+  if (!header) return std::unexpected(header.error());
+  if (header->nla_len < sizeof(nlattr)) return std::unexpected(ParseError::bad_length);
+  if (header->nla_len > attributes.size()) return std::unexpected(ParseError::truncated);
   const auto value = rest.first(header->nla_len - sizeof(nlattr));
   attributes = attributes.subspan(padded(header->nla_len, attributes.size()));
   return Attribute{static_cast<std::uint16_t>(header->nla_type & NLA_TYPE_MASK), value};
@@ -72,12 +72,12 @@ std::string_view read_text(Bytes value) {
 
 Parsed<void> read_name(Bytes value, std::string &name) {
   name = read_text(value);
-  if (name.empty() || name.size() >= IF_NAMESIZE) return base::unexpected(ParseError::bad_value);
+  if (name.empty() || name.size() >= IF_NAMESIZE) return std::unexpected(ParseError::bad_value);
   return {};
 }
 
 Parsed<base::IpAddress> read_address(base::Family family, Bytes value) {
-  if (value.size() != base::address_size(family)) return base::unexpected(ParseError::bad_value);
+  if (value.size() != base::address_size(family)) return std::unexpected(ParseError::bad_value);
   return base::IpAddress{family, value};
 }
 
@@ -88,18 +88,18 @@ std::optional<base::Family> family_of(std::uint8_t socket_family) {
 }
 
 Parsed<Ack> parse_ack(const Message &message) {
-  if (message.type != NLMSG_ERROR) return base::unexpected(ParseError::wrong_type);
+  if (message.type != NLMSG_ERROR) return std::unexpected(ParseError::wrong_type);
   Bytes rest = message.payload;
   const auto code = take<std::int32_t>(rest);
   const auto request = take<nlmsghdr>(rest);
-  if (!code || !request) return base::unexpected(ParseError::truncated);
+  if (!code || !request) return std::unexpected(ParseError::truncated);
   Ack ack{message.sequence, errno_of(*code), {}};
   if ((message.flags & NLM_F_ACK_TLVS) == 0) return ack;
   const bool capped = (message.flags & NLM_F_CAPPED) != 0;
   const auto attributes = skip_request(*request, rest, capped);
-  if (!attributes) return base::unexpected(attributes.error());
+  if (!attributes) return std::unexpected(attributes.error());
   const auto text = read_attributes(*attributes, std::string_view{}, take_ack_text);
-  if (!text) return base::unexpected(text.error());
+  if (!text) return std::unexpected(text.error());
   ack.text = *text;
   return ack;
 }

@@ -15,6 +15,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <expected>
 #include <optional>
 #include <span>
 #include <string>
@@ -22,7 +23,6 @@
 #include <type_traits>
 
 #include "base/address.hpp"
-#include "base/expected.hpp"
 
 namespace sempervivum::netlink {
 
@@ -36,7 +36,7 @@ enum class ParseError : std::uint8_t {
 };
 
 template <class T>
-using Parsed = base::Expected<T, ParseError>;
+using Parsed = std::expected<T, ParseError>;
 
 struct Message {
   std::uint16_t type = 0;
@@ -127,7 +127,7 @@ int code_of_done(const Message &message);
 template <class T>
 Parsed<T> take(Bytes &bytes) {
   static_assert(std::is_trivially_copyable_v<T>);
-  if (bytes.size() < sizeof(T)) return base::unexpected(ParseError::truncated);
+  if (bytes.size() < sizeof(T)) return std::unexpected(ParseError::truncated);
   T value;
   std::memcpy(&value, bytes.data(), sizeof(T));
   bytes = bytes.subspan(sizeof(T));
@@ -136,13 +136,13 @@ Parsed<T> take(Bytes &bytes) {
 
 template <class T>
 Parsed<T> read(Bytes value) {
-  if (value.size() != sizeof(T)) return base::unexpected(ParseError::bad_value);
+  if (value.size() != sizeof(T)) return std::unexpected(ParseError::bad_value);
   return take<T>(value);
 }
 
 template <class From, class To>
 Parsed<void> assign(const Parsed<From> &from, To &to) {
-  if (!from) return base::unexpected(from.error());
+  if (!from) return std::unexpected(from.error());
   to = To{*from};
   return {};
 }
@@ -172,7 +172,7 @@ Parsed<void> for_each_attribute(Bytes attributes, Visit &&visit) {
   constexpr std::size_t header_size = 4;
   while (attributes.size() >= header_size) {
     const auto attribute = take_attribute(attributes);
-    if (!attribute) return base::unexpected(attribute.error());
+    if (!attribute) return std::unexpected(attribute.error());
     if (const Parsed<void> visited = visit(*attribute); !visited) return visited;
   }
   return {};
@@ -182,7 +182,7 @@ template <class Reader>
 auto read_attributes(Bytes attributes, Reader reader) -> decltype(reader.finish()) {
   const auto walked =
       for_each_attribute(attributes, [&reader](const Attribute &attribute) { return reader.take(attribute); });
-  if (!walked) return base::unexpected(walked.error());
+  if (!walked) return std::unexpected(walked.error());
   return reader.finish();
 }
 
@@ -191,7 +191,7 @@ Parsed<T> read_attributes(Bytes attributes, T value,
                           Parsed<void> (*take)(const Attribute &, std::type_identity_t<T> &)) {
   const auto walked =
       for_each_attribute(attributes, [&](const Attribute &attribute) { return take(attribute, value); });
-  if (!walked) return base::unexpected(walked.error());
+  if (!walked) return std::unexpected(walked.error());
   return value;
 }
 

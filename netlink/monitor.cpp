@@ -125,7 +125,7 @@ base::SystemResult<void> Monitor::Impl::read_everything(base::Duration timeout) 
   while (phase_ != Phase::idle || dump_due_) {
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - base::Clock::now());
     if (left.count() <= 0) error_ = ETIMEDOUT;
-    if (error_ != 0) return base::unexpected(base::SystemError{error_, "read links and addresses"});
+    if (error_ != 0) return std::unexpected(base::SystemError{error_, "read links and addresses"});
     pollfd readable{channel_.fd().number(), POLLIN, 0};
     poll(&readable, 1, static_cast<int>(left.count()));
     receive_some();
@@ -326,11 +326,11 @@ Monitor::~Monitor() = default;
 
 base::SystemResult<Monitor> Monitor::open(boost::asio::io_context &loop, const Options &options) {
   auto channel = Channel::open(NETLINK_ROUTE, options.receive_buffer);
-  if (!channel) return base::unexpected(channel.error());
+  if (!channel) return std::unexpected(channel.error());
   if (const auto joined = channel->join({RTNLGRP_LINK, RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR}); !joined)
-    return base::unexpected(joined.error());
+    return std::unexpected(joined.error());
   auto impl = std::make_shared<Impl>(loop, std::move(*channel));
-  if (const auto read = impl->read_everything(options.timeout); !read) return base::unexpected(read.error());
+  if (const auto read = impl->read_everything(options.timeout); !read) return std::unexpected(read.error());
   impl->wait();
   return Monitor{std::move(impl)};
 }

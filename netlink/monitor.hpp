@@ -23,7 +23,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "netlink/link_cache.hpp"
 #include "netlink/route_cache.hpp"
 

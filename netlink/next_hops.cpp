@@ -29,12 +29,12 @@ void add_next_hops(Bytes datagram, base::Family family, NextHops &found) {
 // The kernel prepares the next part of a dump within each receive call, so an empty socket means the end.
 base::SystemResult<NextHops> read_next_hops(base::Family family) {
   auto channel = Channel::open(NETLINK_ROUTE, 4 * route_datagram_size);
-  if (!channel) return base::unexpected(std::move(channel.error()));
+  if (!channel) return std::unexpected(std::move(channel.error()));
   rtmsg header{};
   header.rtm_family = static_cast<std::uint8_t>(base::socket_family(family));
   Batch request;
   request.begin(RTM_GETROUTE, NLM_F_DUMP, header);
-  if (auto sent = channel->send(request.bytes()); !sent) return base::unexpected(std::move(sent.error()));
+  if (auto sent = channel->send(request.bytes()); !sent) return std::unexpected(std::move(sent.error()));
   NextHops found;
   ReceiveBuffer buffer(route_datagram_size);
   for (int count = 0; count < max_route_datagrams; ++count) {

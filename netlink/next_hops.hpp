@@ -5,8 +5,8 @@
 #include <set>
 
 #include "base/address.hpp"
-#include "base/expected.hpp"
 #include "base/strong.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::netlink {
 

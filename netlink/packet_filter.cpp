@@ -300,20 +300,20 @@ base::SystemResult<FilterElements> FilterSocket::elements(base::Family family, c
       found.try_emplace(read_filter_value(element->value, NFTA_SET_ELEM_KEY),
                         read_filter_value(element->value, NFTA_SET_ELEM_DATA));
   });
-  if (failed_transiently(done)) return base::unexpected(done.error());
+  if (failed_transiently(done)) return std::unexpected(done.error());
   return found;
 }
 
 base::SystemResult<bool> FilterSocket::exists(Batch query) {
   const auto found = request(std::move(query), ignore_reply);
-  if (failed_transiently(found)) return base::unexpected(found.error());
+  if (failed_transiently(found)) return std::unexpected(found.error());
   return found.has_value();
 }
 
 base::SystemResult<void> FilterSocket::open() {
   if (channel_) return {};
   auto opened = Channel::open(NETLINK_NETFILTER, filter_reply_buffer);
-  if (!opened) return base::unexpected(opened.error());
+  if (!opened) return std::unexpected(opened.error());
   channel_ = std::move(*opened);
   return {};
 }

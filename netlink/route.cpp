@@ -21,10 +21,10 @@ constexpr std::uint32_t ticks_per_second = 100;
 // RTA_VIA has the address family in host byte order, then the gateway.
 Parsed<base::IpAddress> read_via(Bytes value) {
   const auto number = take<std::uint16_t>(value);
-  if (!number) return base::unexpected(number.error());
-  if (*number > 0xff) return base::unexpected(ParseError::bad_value);
+  if (!number) return std::unexpected(number.error());
+  if (*number > 0xff) return std::unexpected(ParseError::bad_value);
   const auto family = family_of(static_cast<std::uint8_t>(*number));
-  if (!family) return base::unexpected(ParseError::bad_value);
+  if (!family) return std::unexpected(ParseError::bad_value);
   return read_address(*family, value);
 }
 
@@ -47,7 +47,7 @@ class HopReader {
   /// The encapsulation is parsed last, because its type and content come in any order.
   Parsed<NextHop> finish() {
     const auto read = assign(parse_encap(encap_type_, encap_), hop.encap);
-    if (!read) return base::unexpected(read.error());
+    if (!read) return std::unexpected(read.error());
     return hop;
   }
 
@@ -63,9 +63,9 @@ class HopReader {
 Parsed<NextHop> take_multipath_hop(base::Family family, Bytes &entries) {
   Bytes rest = entries;
   const auto header = take<rtnexthop>(rest);
-  if (!header) return base::unexpected(header.error());
-  if (header->rtnh_len < sizeof(rtnexthop)) return base::unexpected(ParseError::bad_length);
-  if (header->rtnh_len > entries.size()) return base::unexpected(ParseError::truncated);
+  if (!header) return std::unexpected(header.error());
+  if (header->rtnh_len < sizeof(rtnexthop)) return std::unexpected(ParseError::bad_length);
+  if (header->rtnh_len > entries.size()) return std::unexpected(ParseError::truncated);
   auto hop = read_attributes(rest.first(header->rtnh_len - sizeof(rtnexthop)), HopReader{family});
   if (!hop) return hop;
   hop->link = base::InterfaceIndex{static_cast<std::uint32_t>(header->rtnh_ifindex)};
@@ -78,7 +78,7 @@ Parsed<NextHop> take_multipath_hop(base::Family family, Bytes &entries) {
 Parsed<void> read_multipath(base::Family family, Bytes entries, std::vector<NextHop> &hops) {
   while (!entries.empty()) {
     const auto hop = take_multipath_hop(family, entries);
-    if (!hop) return base::unexpected(hop.error());
+    if (!hop) return std::unexpected(hop.error());
     hops.push_back(*hop);
   }
   return {};
@@ -86,7 +86,7 @@ Parsed<void> read_multipath(base::Family family, Bytes entries, std::vector<Next
 
 Parsed<void> read_lifetime(Bytes value, std::uint32_t &seconds) {
   const auto info = read<rta_cacheinfo>(value);
-  if (!info) return base::unexpected(info.error());
+  if (!info) return std::unexpected(info.error());
   if (info->rta_expires > 0) seconds = static_cast<std::uint32_t>(info->rta_expires) / ticks_per_second;
   return {};
 }
@@ -118,7 +118,7 @@ class RouteReader {
 
   Parsed<Route> finish() {
     auto hop = hop_.finish();
-    if (!hop) return base::unexpected(hop.error());
+    if (!hop) return std::unexpected(hop.error());
     if (route_.is_reject_type()) route_.hops.clear();
     if (route_.is_reject_type() || !route_.hops.empty()) return route_;
     hop->onlink = (header_.rtm_flags & RTNH_F_ONLINK) != 0;
@@ -225,14 +225,14 @@ RouteInsert default_insert(RouteType type) {
 }
 
 Parsed<Route> parse_route(const Message &message) {
-  if (message.type != RTM_NEWROUTE && message.type != RTM_DELROUTE) return base::unexpected(ParseError::wrong_type);
+  if (message.type != RTM_NEWROUTE && message.type != RTM_DELROUTE) return std::unexpected(ParseError::wrong_type);
   Bytes rest = message.payload;
   const auto header = take<rtmsg>(rest);
-  if (!header) return base::unexpected(header.error());
+  if (!header) return std::unexpected(header.error());
   const auto family = family_of(header->rtm_family);
-  if (!family || (header->rtm_flags & RTM_F_CLONED) != 0) return base::unexpected(ParseError::wrong_type);
+  if (!family || (header->rtm_flags & RTM_F_CLONED) != 0) return std::unexpected(ParseError::wrong_type);
   if (std::max(header->rtm_dst_len, header->rtm_src_len) > base::full_prefix(*family))
-    return base::unexpected(ParseError::bad_value);
+    return std::unexpected(ParseError::bad_value);
   Route route;
   route.destination = {base::IpAddress::any(*family), header->rtm_dst_len};
   route.type = RouteType{header->rtm_type};

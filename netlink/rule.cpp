@@ -139,18 +139,18 @@ void forget_empty_mark(Rule &rule) {
 }  // namespace
 
 Parsed<Rule> parse_rule(const Message &message) {
-  if (message.type != RTM_NEWRULE && message.type != RTM_DELRULE) return base::unexpected(ParseError::wrong_type);
+  if (message.type != RTM_NEWRULE && message.type != RTM_DELRULE) return std::unexpected(ParseError::wrong_type);
   Bytes rest = message.payload;
   const auto header = take<fib_rule_hdr>(rest);
-  if (!header) return base::unexpected(header.error());
+  if (!header) return std::unexpected(header.error());
   const auto family = family_of(header->family);
-  if (!family) return base::unexpected(ParseError::wrong_type);
+  if (!family) return std::unexpected(ParseError::wrong_type);
   if (std::max(header->dst_len, header->src_len) > base::full_prefix(*family))
-    return base::unexpected(ParseError::bad_value);
+    return std::unexpected(ParseError::bad_value);
   auto rule = rule_of(*family, *header);
   const auto walked =
       for_each_attribute(rest, [&](const Attribute &attribute) { return read_attribute(attribute, *header, rule); });
-  if (!walked) return base::unexpected(walked.error());
+  if (!walked) return std::unexpected(walked.error());
   forget_empty_mark(rule);
   return rule;
 }

@@ -18,19 +18,19 @@ base::IpAddress TcpSocket::remote_address() const { return {family, std::as_byte
 std::uint16_t TcpSocket::local_port() const { return boost::endian::big_to_native(id.idiag_sport); }
 
 Parsed<TcpSocket> parse_tcp_socket(const Message &message) {
-  if (message.type != SOCK_DIAG_BY_FAMILY) return base::unexpected(ParseError::wrong_type);
+  if (message.type != SOCK_DIAG_BY_FAMILY) return std::unexpected(ParseError::wrong_type);
   auto payload = message.payload;
   const auto header = take<inet_diag_msg>(payload);
-  if (!header) return base::unexpected(header.error());
+  if (!header) return std::unexpected(header.error());
   const auto family = family_of(header->idiag_family);
-  if (!family) return base::unexpected(ParseError::bad_value);
+  if (!family) return std::unexpected(ParseError::bad_value);
   return TcpSocket{*family, header->idiag_state, header->id};
 }
 
 base::SystemResult<SockDiag> SockDiag::open() {
   constexpr int buffer_bytes = 1 << 20;
   auto channel = Channel::open(NETLINK_SOCK_DIAG, buffer_bytes);
-  if (!channel) return base::unexpected(base::SystemError{channel.error().code, "open a sock_diag socket"});
+  if (!channel) return std::unexpected(base::SystemError{channel.error().code, "open a sock_diag socket"});
   return SockDiag{std::move(*channel)};
 }
 
@@ -45,7 +45,7 @@ base::SystemResult<std::vector<TcpSocket>> SockDiag::tcp_sockets(base::Family fa
   const auto asked = request_and_wait(channel_, std::move(request), [&sockets](const Message &message) {
     if (const auto socket = parse_tcp_socket(message)) sockets.push_back(*socket);
   });
-  if (!asked) return base::unexpected(base::SystemError{asked.error().code, "list TCP sockets through sock_diag"});
+  if (!asked) return std::unexpected(base::SystemError{asked.error().code, "list TCP sockets through sock_diag"});
   return sockets;
 }
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "base/address.hpp"
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "netlink/channel.hpp"
 #include "netlink/message.hpp"
 

@@ -7,13 +7,14 @@
 #include <boost/asio/steady_timer.hpp>
 #include <cerrno>
 #include <deque>
+#include <expected>
 #include <system_error>
 #include <utility>
 #include <vector>
 
 #include "base/descriptor.hpp"
-#include "base/expected.hpp"
 #include "base/retry.hpp"
+#include "base/system_error.hpp"
 #include "netlink/channel.hpp"
 #include "netlink/message.hpp"
 
@@ -295,7 +296,7 @@ Socket::~Socket() = default;
 
 base::SystemResult<Socket> Socket::open(boost::asio::io_context &loop, const Options &options) {
   auto channel = Channel::open(options.bus, options.receive_buffer);
-  if (!channel) return base::unexpected(channel.error());
+  if (!channel) return std::unexpected(channel.error());
   auto impl = std::make_shared<Impl>(loop, std::move(*channel), options);
   impl->wait();
   return Socket{std::move(impl)};

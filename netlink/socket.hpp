@@ -27,7 +27,7 @@
 #include <string>
 
 #include "base/clock.hpp"
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "netlink/batch.hpp"
 #include "netlink/transient.hpp"
 

@@ -11,7 +11,7 @@
 #include <string_view>
 
 #include "base/address.hpp"
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::netlink {
 

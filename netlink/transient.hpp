@@ -3,8 +3,8 @@
 
 #include <cerrno>
 
-#include "base/expected.hpp"
 #include "base/shortage.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::netlink {
 

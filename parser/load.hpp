@@ -3,7 +3,7 @@
 ///     DiskFiles files;
 ///     const auto loaded = load({.source = {.file = path, .built_ins = {.config_id = id}}}, files);
 ///     if (!loaded.runnable()) …
-///     fmt::print(stderr, "{}", render(loaded.diagnostics, loaded.source));
+///     std::print(stderr, "{}", render(loaded.diagnostics, loaded.source));
 ///
 /// A child process gets `loaded.source.serialise()` from its parent and calls
 /// load_snapshot(), which reads no file.

@@ -1,13 +1,12 @@
 #include "parser/reload_loss.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <map>
 #include <set>
 #include <vector>
 
+#include "base/format.hpp"
 #include "parser/check/tracked.hpp"
 #include "parser/grammar/words.hpp"
 #include "parser/schema/schema.hpp"
@@ -169,12 +168,12 @@ bool has_new_untracked_script(const Config &running, const Config &fresh) {
 /// The values of a setting are left out, because they may be secret.
 std::string describe_loss(const OutlineStatement &lost, const OutlineBlock &block) {
   const auto what = lost.keyword.empty() ? first_word(lost.values) : std::string_view{lost.keyword};
-  return block.title.empty() ? fmt::format("a `{}`", what) : fmt::format("`{}` of `{}`", what, block.title);
+  return block.title.empty() ? base::format("a `{}`", what) : base::format("`{}` of `{}`", what, block.title);
 }
 
 std::string describe_line(const Source &source, const Finding &error) {
   const auto position = source.outermost(error.span);
-  return fmt::format("the error in line {} of {}", position.line, source.files()[position.file].name);
+  return base::format("the error in line {} of {}", position.line, source.files()[position.file].name);
 }
 
 std::optional<std::string> find_damage(const Diagnostics &running, const Diagnostics &fresh) {
@@ -202,7 +201,7 @@ std::optional<std::string> find_lost_key(const Loaded &running, const Loaded &fr
       return is_same_instance(before, after) && active_key_problem(before, running.key_files).empty();
     };
     if (!problem.empty() && std::ranges::any_of(running.config.instances, runs))
-      return fmt::format("`vrrp_instance {}` would have no active key: {}", after.name, problem);
+      return base::format("`vrrp_instance {}` would have no active key: {}", after.name, problem);
   }
   return std::nullopt;
 }
@@ -245,7 +244,7 @@ std::optional<std::string> find_reload_loss(const Loaded &running, const Loaded 
     const auto &kept = after.block(line->path)->correct;
     for (const auto &lost : old_block->correct)
       if (!kept.contains(lost) && !is_routing_keyword(lost.keyword) && was_meant_as(*line, error, lost))
-        return fmt::format("{} would remove {}", describe_line(fresh.source, error), describe_loss(lost, *old_block));
+        return base::format("{} would remove {}", describe_line(fresh.source, error), describe_loss(lost, *old_block));
   }
   return std::nullopt;
 }

@@ -1,9 +1,8 @@
 #include "checkers/engine/check_log.hpp"
 
-#include <fmt/format.h>
-
 #include <optional>
 
+#include "base/format.hpp"
 #include "checkers/plan/messages.hpp"
 #include "checkers/plan/probe_name.hpp"
 
@@ -15,7 +14,7 @@ std::string misc_retries(const CheckPlan &check, bool first) {
   const auto retries = check.verdict.retry;
   if (retries == 0) return " with retry disabled";
   if (first) return "";
-  return fmt::format(" after {} {}", retries, retries == 1 ? "retry" : "retries");
+  return base::format(" after {} {}", retries, retries == 1 ? "retry" : "retries");
 }
 
 void log_misc_result(const MiscProbe &probe, const ProbeReport &report, const CheckLocation &location,

@@ -1,11 +1,10 @@
 #include "checkers/engine/checker.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 #include <variant>
 
+#include "base/format.hpp"
 #include "checkers/plan/probe_name.hpp"
 
 namespace sempervivum::checkers {
@@ -73,7 +72,7 @@ void Checker::succeed(const Checker &before) {
 
 std::optional<SkippedProbe> Checker::skipped() const {
   if (!obstacle_ || obstacle_->retry) return std::nullopt;
-  return SkippedProbe{fmt::format("{}: {}", probe_name(plan_->probe).log, obstacle_->why), obstacle_->at,
+  return SkippedProbe{base::format("{}: {}", probe_name(plan_->probe).log, obstacle_->why), obstacle_->at,
                       bound_address(*plan_)};
 }
 
@@ -90,9 +89,7 @@ void Checker::track_obstacle(const Outcome &outcome, base::Instant now) {
   obstacle_->at = now;
   auto &retry = obstacle_->retry;
   if (!outcome.lacked_resources) return retry.reset();
-  if (!retry)
-    retry.emplace(
-        tools_.loop, [this] { repeat_untried(); }, max_probe_retry_delay);
+  if (!retry) retry.emplace(tools_.loop, [this] { repeat_untried(); }, max_probe_retry_delay);
   retry->schedule();
 }
 

@@ -1,7 +1,5 @@
 #include "checkers/engine/engine.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <boost/asio/post.hpp>
 #include <chrono>
@@ -9,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/shortage.hpp"
 #include "checkers/engine/check_log.hpp"
 #include "checkers/engine/engine_service.hpp"
@@ -42,9 +41,9 @@ bool pings(const Plan &plan) {
 
 base::SystemResult<std::unique_ptr<Engine>> Engine::open(const Dependencies &dependencies, const Options &options) {
   auto table = netlink::IpvsTable::open(dependencies.loop);
-  if (!table) return base::unexpected(table.error());
+  if (!table) return std::unexpected(table.error());
   auto ipvs_table = table->read();
-  if (!ipvs_table) return base::unexpected(ipvs_table.error());
+  if (!ipvs_table) return std::unexpected(ipvs_table.error());
   return std::unique_ptr<Engine>{new Engine{dependencies, options, std::move(*table), std::move(*ipvs_table)}};
 }
 
@@ -339,9 +338,8 @@ void Engine::apply_effects(const Effects &effects) {
 
 event::NotifyFailures::Callbacks Engine::notify_callbacks() {
   const auto is_configured = [this](const std::string &subject, const base::Command &command) {
-    return std::ranges::any_of(plan_->services, [&](const ServicePlan &service) {
-      return has_script(service, {subject, command});
-    });
+    return std::ranges::any_of(plan_->services,
+                               [&](const ServicePlan &service) { return has_script(service, {subject, command}); });
   };
   const auto on_failure = [this](const std::string &subject, const std::string &text) {
     if (dependencies_.on_script_failed) dependencies_.on_script_failed(subject, text);
@@ -458,9 +456,9 @@ void Engine::add_problems(base::Problems &problems) const {
       if (affected.count++ == 0) affected.first_server = service->server_of(*check).name();
     }
   for (const auto &[cause, affected] : by_cause) {
-    const auto more = affected.count > 1 ? fmt::format(" and {} more", affected.count - 1) : std::string{};
+    const auto more = affected.count > 1 ? base::format(" and {} more", affected.count - 1) : std::string{};
     problems.warn(base::ProblemKind::shortage,
-                  fmt::format("{} of {}{} cannot run: {}", cause.first, affected.first_server, more, cause.second));
+                  base::format("{} of {}{} cannot run: {}", cause.first, affected.first_server, more, cause.second));
   }
   files_.add_problems(problems);
 }

@@ -9,6 +9,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <expected>
 #include <functional>
 #include <map>
 #include <memory>
@@ -114,7 +115,7 @@ class Engine {
   const RealServerOverrides &overrides() const { return overrides_; }
   /// Executes an operator's command for a real server. With `forced` it does so even if the quorum is lost or
   /// clients are refused. The command also undoes what another program has done to that server.
-  base::Expected<OverrideResult, Refusal> execute(const RealServerOverride &requested, bool forced);
+  std::expected<OverrideResult, Refusal> execute(const RealServerOverride &requested, bool forced);
 
   /// Records the state of a BFD session. It may be called before start().
   void on_bfd_state(std::string_view session, bool up);

@@ -1,8 +1,8 @@
 // The inputs of an Engine: tracked files, local addresses, BFD sessions and operator commands.
-#include <fmt/format.h>
 
 #include <algorithm>
 
+#include "base/format.hpp"
 #include "base/shortage.hpp"
 #include "checkers/engine/engine_service.hpp"
 #include "checkers/plan/messages.hpp"
@@ -13,8 +13,8 @@ namespace {
 std::string drain_refusal(const ServicePlan &service, const std::string &server) {
   const auto &scheduler = service.entries.front().scheduler;
   const auto fallback =
-      scheduler == "dh" ? "" : fmt::format("add {}-fallback to the virtual_server and reload, ", scheduler);
-  return fmt::format(
+      scheduler == "dh" ? "" : base::format("add {}-fallback to the virtual_server and reload, ", scheduler);
+  return base::format(
       "the scheduler {} of {} would refuse the clients of {} while it drains; {}use 'server off' without --wait, or "
       "use "
       "--force to proceed anyway",
@@ -60,7 +60,7 @@ void Engine::on_file_changed(const std::string &name) {
       if (probe == nullptr || probe->name != name) continue;
       const auto effect = effect_of(*probe);
       if (service->virtual_server.check_up(check->id()) != effect.up)
-        dependencies_.log.info(fmt::runtime(effect.up ? messages::file_up : messages::file_down),
+        dependencies_.log.info(base::runtime(effect.up ? messages::file_up : messages::file_down),
                                service->server_of(*check).name(), name);
       change(*service, check->id(), effect.up);
       set_contribution(*service, check->id(), {effect.contribution});
@@ -123,25 +123,25 @@ void Engine::restore_overrides(VirtualServer &virtual_server) const {
       if (plan.servers[server].name() == entry.server) virtual_server.restore_override(server, entry.state);
 }
 
-base::Expected<Engine::OverrideResult, Engine::Refusal> Engine::execute(const RealServerOverride &requested,
-                                                                        bool forced) {
+std::expected<Engine::OverrideResult, Engine::Refusal> Engine::execute(const RealServerOverride &requested,
+                                                                       bool forced) {
   const auto location = find_server(*plan_, requested.service, requested.server);
-  if (!location) return base::unexpected(Refusal{true, location.error()});
+  if (!location) return std::unexpected(Refusal{true, location.error()});
   auto &service = *services_[location->service];
   auto resolved = requested;
   resolved.service = service.plan().name;
   resolved.server = service.plan().servers[location->server].name();
   const bool takes_away = requested.state != AdminState::ready;
   if (takes_away && !forced && service.virtual_server.depends_on(location->server))
-    return base::unexpected(
-        Refusal{false, fmt::format("{} would lose its quorum without {}; use --force to proceed anyway",
-                                   resolved.service, resolved.server)});
+    return std::unexpected(
+        Refusal{false, base::format("{} would lose its quorum without {}; use --force to proceed anyway",
+                                    resolved.service, resolved.server)});
   const auto *before = overrides_.find(resolved.service, resolved.server);
   // A repeated command keeps the author and time of the first.
   const bool changes = (before == nullptr ? AdminState::ready : before->state) != requested.state;
   if (changes && requested.state == AdminState::drain && !forced &&
       service.virtual_server.refuses_clients_at_weight_0())
-    return base::unexpected(Refusal{false, drain_refusal(service.plan(), resolved.server)});
+    return std::unexpected(Refusal{false, drain_refusal(service.plan(), resolved.server)});
   Effects effects;
   if (changes) {
     log(effects, "Service {} of VS {}: set to {} by {}", resolved.server, resolved.service, to_string(requested.state),

@@ -1,7 +1,6 @@
 #include "checkers/engine/engine_service.hpp"
 
-#include <fmt/format.h>
-
+#include "base/format.hpp"
 #include "checkers/plan/probe_name.hpp"
 
 namespace sempervivum::checkers {
@@ -10,7 +9,7 @@ namespace {
 /// "TCP_CHECK: Connection refused"
 std::string failure_text(const Checker &check) {
   const auto name = probe_name(check.plan().probe).log;
-  return check.failure().empty() ? std::string{name} : fmt::format("{}: {}", name, check.failure());
+  return check.failure().empty() ? std::string{name} : base::format("{}: {}", name, check.failure());
 }
 
 base::CheckFailure failure_of(const Checker &check) {

@@ -1,6 +1,5 @@
 #include "checkers/engine/trial.hpp"
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -10,6 +9,7 @@
 #include <thread>
 #include <utility>
 
+#include "base/format.hpp"
 #include "checkers/probes/ping_probe.hpp"
 #include "checkers/service/real_server_weight.hpp"
 #include "event/file_watch.hpp"
@@ -83,9 +83,9 @@ Outcome read_file(const FileProbe &plan, ProbeTrace &trace) {
   const auto content = event::read_file_start(plan.path);
   trace.on_received(content);
   const auto number = event::file_number(content);
-  if (!number) return untried(fmt::format(event::messages::file_bad_number, event::printable(content), plan.path));
+  if (!number) return untried(base::format(event::messages::file_bad_number, event::printable(content), plan.path));
   const auto effect = file_effect(*number, plan.weight);
-  if (!effect.up) return bad(fmt::format("the value of tracked file {} marks the server down", plan.name));
+  if (!effect.up) return bad(base::format("the value of tracked file {} marks the server down", plan.name));
   return {Outcome::Kind::good, {}, Contribution{effect.contribution}};
 }
 

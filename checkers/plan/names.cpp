@@ -1,9 +1,9 @@
 #include "checkers/plan/names.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
+
+#include "base/format.hpp"
 
 namespace sempervivum::checkers {
 
@@ -13,13 +13,13 @@ std::string_view protocol_name(std::optional<parser::Protocol> protocol) {
 }
 
 std::string address_name(const base::IpAddress &address, std::optional<parser::Protocol> protocol, std::uint16_t port) {
-  return fmt::format("[{}]:{}:{}", address.to_string(), protocol_name(protocol), port);
+  return base::format("[{}]:{}:{}", address.to_string(), protocol_name(protocol), port);
 }
 
 std::string service_name(const parser::Service &service, std::optional<parser::Protocol> protocol) {
   switch (service.kind) {
-    case parser::Service::Kind::fwmark: return fmt::format("FWM {}", service.fwmark);
-    case parser::Service::Kind::group: return fmt::format("[{}]:{}", service.group, service.port.value_or(0));
+    case parser::Service::Kind::fwmark: return base::format("FWM {}", service.fwmark);
+    case parser::Service::Kind::group: return base::format("[{}]:{}", service.group, service.port.value_or(0));
     case parser::Service::Kind::address: break;
   }
   return address_name(service.address, protocol, service.port.value_or(0));

@@ -1,9 +1,8 @@
 #include "checkers/plan/plan_check.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "checkers/plan/messages.hpp"
 #include "parser/model/defaults.hpp"
@@ -190,8 +189,8 @@ class Planner {
 
   static std::string host_of(const Target &target) {
     const auto address = target.address.to_string();
-    return target.address.family() == base::Family::ipv6 ? fmt::format("[{}]:{}", address, target.port)
-                                                         : fmt::format("{}:{}", address, target.port);
+    return target.address.family() == base::Family::ipv6 ? base::format("[{}]:{}", address, target.port)
+                                                         : base::format("{}:{}", address, target.port);
   }
 
   void file(const parser::FileCheck &check) {

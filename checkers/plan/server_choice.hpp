@@ -5,10 +5,10 @@
 #pragma once
 
 #include <cstddef>
+#include <expected>
 #include <string>
 #include <string_view>
 
-#include "base/expected.hpp"
 #include "checkers/plan/plan.hpp"
 
 namespace sempervivum::checkers {
@@ -22,8 +22,8 @@ struct ServerIndex {
 };
 
 /// The error is a message for the operator that suggests similar names.
-base::Expected<ServerIndex, std::string> find_server(const Plan &plan, std::string_view service,
-                                                     std::string_view server);
+std::expected<ServerIndex, std::string> find_server(const Plan &plan, std::string_view service,
+                                                    std::string_view server);
 
 /// Returns "10.0.0.100:443", or only the address if the port is 0.
 std::string endpoint_text(const base::IpAddress &address, std::uint16_t port);

@@ -1,6 +1,6 @@
 #include "checkers/probes/deadline.hpp"
 
-#include <fmt/format.h>
+#include "base/format.hpp"
 
 namespace sempervivum::checkers {
 namespace {
@@ -26,8 +26,8 @@ event::Timers &timers_of(boost::asio::execution_context &loop) {
 
 Outcome Watchdog::timeout(std::string why) const {
   if (!is_over(end_)) return timed_out(std::move(why), step_);
-  return untried(fmt::format("the server was still sending after {:.0f} s, which is the limit of a whole check",
-                             base::in_seconds(end_ - began_)));
+  return untried(base::format("the server was still sending after {:.0f} s, which is the limit of a whole check",
+                              base::in_seconds(end_ - began_)));
 }
 
 }  // namespace sempervivum::checkers

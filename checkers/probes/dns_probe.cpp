@@ -1,11 +1,10 @@
 #include "checkers/probes/dns_probe.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <random>
 
+#include "base/format.hpp"
 #include "checkers/probes/datagram.hpp"
 
 namespace sempervivum::checkers {
@@ -64,13 +63,13 @@ constexpr auto dns_code_names =
                                      "YXRRSET", "NXRRSET", "NOTAUTH", "NOTZONE"});
 
 Outcome dns_error(const DnsProbe &plan, unsigned code) {
-  auto outcome = bad(fmt::format("read error occurred. (rcode = {})", code));
+  auto outcome = bad(base::format("read error occurred. (rcode = {})", code));
   if (code < dns_code_names.size())
-    outcome = explained(std::move(outcome), fmt::format("the server answers {}", dns_code_names[code]));
+    outcome = explained(std::move(outcome), base::format("the server answers {}", dns_code_names[code]));
   if (plan.name && *plan.name != root) return outcome;
   return explained(std::move(outcome),
-                   fmt::format("the check asks for the root{}, so set `name` to a zone that the server has",
-                               plan.type == parser::DnsType::soa ? "'s SOA record" : ""));
+                   base::format("the check asks for the root{}, so set `name` to a zone that the server has",
+                                plan.type == parser::DnsType::soa ? "'s SOA record" : ""));
 }
 
 }  // namespace
@@ -106,7 +105,7 @@ Probing probe(const DnsProbe &plan, ProbeTools tools, base::Instant end) {
     if (reply.timed_out) co_return timed_out("read timeout from socket.", plan.target.timeout);
     if (is_shortage(reply.error)) co_return postponed(reply.error.message());
     if (reply.error)
-      co_return bad(fmt::format("failed to read socket; errno {} ({})", reply.error.value(), reply.error.message()),
+      co_return bad(base::format("failed to read socket; errno {} ({})", reply.error.value(), reply.error.message()),
                     failure_kind(reply.error));
     const auto answer = evaluate_dns_answer(reply.bytes, id);
     if (answer.kind == DnsAnswer::Kind::good) co_return good();

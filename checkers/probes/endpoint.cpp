@@ -12,13 +12,14 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <cerrno>
 #include <cstring>
+#include <expected>
 #include <system_error>
 #include <utility>
 
 #include "base/denial.hpp"
-#include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/shortage.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::checkers {
 namespace {
@@ -26,7 +27,7 @@ namespace {
 namespace asio = boost::asio;
 using boost::system::error_code;
 
-auto failure(int code, const char *action) { return base::unexpected(base::SystemError{code, action}); }
+auto failure(int code, const char *action) { return std::unexpected(base::SystemError{code, action}); }
 
 asio::ip::tcp::endpoint endpoint_of(const base::IpAddress &address, const Target &target, std::uint16_t port) {
   return {to_asio(address, interface_of(target)), port};
@@ -83,9 +84,7 @@ Outcome send_failure(const error_code &error) {
   return socket_failure(error, with_denial_hint(bad(error.message()), error.value()));
 }
 
-std::string interface_of(const Target &target) {
-  return target.source ? target.source->interface : std::string {};
-}
+std::string interface_of(const Target &target) { return target.source ? target.source->interface : std::string{}; }
 
 asio::ip::address to_asio(const base::IpAddress &address, const std::string &interface) {
   const auto bytes = address.bytes();

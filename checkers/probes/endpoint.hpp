@@ -8,8 +8,8 @@
 #include <optional>
 #include <string>
 
-#include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/system_error.hpp"
 #include "checkers/probes/deadline.hpp"
 #include "checkers/probes/probe.hpp"
 

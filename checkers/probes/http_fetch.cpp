@@ -1,6 +1,5 @@
 #include "checkers/probes/http_fetch.hpp"
 
-#include <fmt/format.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
@@ -15,6 +14,7 @@
 #include <boost/asio/write.hpp>
 #include <string>
 
+#include "base/format.hpp"
 #include "checkers/probes/endpoint.hpp"
 
 namespace sempervivum::checkers {
@@ -54,7 +54,7 @@ Outcome handshake_failure(const error_code &error, const HttpPage &page) {
   if (!is_about_name) return outcome;
   if (page.sni.empty())
     return explained(std::move(outcome), "the check sends no name, so set enable_sni and virtualhost");
-  return explained(std::move(outcome), fmt::format("enable_sni or sni_name sends the name {}", page.sni));
+  return explained(std::move(outcome), base::format("enable_sni or sni_name sends the name {}", page.sni));
 }
 
 asio::awaitable<Failed> tls_handshake(Fetch<TlsStream> fetch) {
@@ -151,7 +151,7 @@ asio::awaitable<Connection> open_connection(asio::io_context &loop, Target targe
   tcp::socket socket{loop};
   Watchdog watchdog{socket, base::Instant::max()};
   if (auto failed = co_await connect(socket, target, watchdog, FirstSender::ours))
-    co_return base::unexpected(std::move(*failed));
+    co_return std::unexpected(std::move(*failed));
   co_return base::UniqueFd{socket.release()};
 }
 
@@ -168,15 +168,15 @@ asio::awaitable<Failed> fetch_page(asio::io_context &loop, base::UniqueFd connec
 }  // namespace
 
 std::string http_request(const HttpPage &page, parser::HttpProtocol protocol) {
-  return fmt::format("GET {} HTTP/1.{}\r\nUser-Agent: KeepAliveClient\r\n{}Host: {}\r\n\r\n", page.path,
-                     protocol == parser::HttpProtocol::http_1_1 ? 1 : 0,
-                     protocol == parser::HttpProtocol::http_1_0 ? "" : "Connection: close\r\n", page.host);
+  return base::format("GET {} HTTP/1.{}\r\nUser-Agent: KeepAliveClient\r\n{}Host: {}\r\n\r\n", page.path,
+                      protocol == parser::HttpProtocol::http_1_1 ? 1 : 0,
+                      protocol == parser::HttpProtocol::http_1_0 ? "" : "Connection: close\r\n", page.host);
 }
 
 void connect_for_page(asio::io_context &loop, const Target &target, std::function<void(Connection)> done) {
   asio::co_spawn(loop, open_connection(loop, target),
                  [done = std::move(done)](const std::exception_ptr &thrown, Connection connection) {
-                   done(thrown ? base::unexpected(local_failure(thrown)) : std::move(connection));
+                   done(thrown ? std::unexpected(local_failure(thrown)) : std::move(connection));
                  });
 }
 

@@ -4,6 +4,7 @@
 /// Each callback is called once and later, from the event loop.
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <optional>
 #include <string>
@@ -19,7 +20,7 @@ namespace sempervivum::checkers {
 std::string http_request(const HttpPage &page, parser::HttpProtocol protocol);
 
 /// A connected socket that no event loop watches, or the outcome of the probe.
-using Connection = base::Expected<base::UniqueFd, Outcome>;
+using Connection = std::expected<base::UniqueFd, Outcome>;
 
 void connect_for_page(boost::asio::io_context &loop, const Target &target, std::function<void(Connection)> done);
 

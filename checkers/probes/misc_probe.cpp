@@ -1,11 +1,10 @@
 #include "checkers/probes/misc_probe.hpp"
 
-#include <fmt/format.h>
-
 #include <boost/asio/async_result.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-#include "base/expected.hpp"
+#include "base/format.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::checkers {
 namespace {
@@ -38,14 +37,14 @@ Outcome evaluate_misc(const base::RunResult &result, bool dynamic) {
   switch (result.kind) {
     case base::RunResult::Kind::exited: break;
     case base::RunResult::Kind::signalled:
-      return bad(fmt::format("due to signal {}", result.code), FailureKind::signal, result.code);
+      return bad(base::format("due to signal {}", result.code), FailureKind::signal, result.code);
     case base::RunResult::Kind::timed_out: return bad("timed out", FailureKind::timeout);
     case base::RunResult::Kind::not_started:
     case base::RunResult::Kind::shell_failed: return unrunnable(result, dynamic);
   }
   if (result.code == 0) return dynamic ? weighed({}) : good();
   if (dynamic && result.code >= first_weight_status) return weighed({result.code - first_weight_status, true});
-  return bad(fmt::format("exited with status {}", result.code), FailureKind::exit_status, result.code);
+  return bad(base::format("exited with status {}", result.code), FailureKind::exit_status, result.code);
 }
 
 Probing probe(const MiscProbe &plan, ProbeTools tools) {

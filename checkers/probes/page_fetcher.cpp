@@ -1,10 +1,9 @@
 #include "checkers/probes/page_fetcher.hpp"
 
-#include <fmt/format.h>
-
 #include <utility>
 #include <variant>
 
+#include "base/format.hpp"
 #include "checkers/probes/http_fetch.hpp"
 #include "parser/schema/secrets.hpp"
 
@@ -35,7 +34,7 @@ void probe_page(PageOrder order, const ProbeTools &tools, PageFetcher::Done done
   if (order.trace != nullptr) order.trace->on_sent(http_request(order.page(), order.plan->protocol));
   PageFetcher::Done finish = [order, done = std::move(done)](Outcome outcome) {
     if (outcome.kind != Outcome::Kind::good) {
-      outcome.why += fmt::format(" (url {})", parser::masked_url(order.page().path));
+      outcome.why += base::format(" (url {})", parser::masked_url(order.page().path));
       outcome.page = order.index;
     }
     done(std::move(outcome));

@@ -1,11 +1,12 @@
 #include "checkers/probes/page_search.hpp"
 
 #define PCRE2_CODE_UNIT_WIDTH 8
-#include <fmt/format.h>
 #include <pcre2.h>
 
 #include <algorithm>
 #include <array>
+
+#include "base/format.hpp"
 
 namespace sempervivum::checkers {
 namespace {
@@ -81,14 +82,14 @@ std::string_view without_last(std::string_view text) {
 
 void Regex::Free::operator()(pcre2_real_code_8 *code) const { pcre2_code_free(code); }
 
-base::Expected<Regex, std::string> Regex::compile(const PagePattern &pattern) {
+std::expected<Regex, std::string> Regex::compile(const PagePattern &pattern) {
   int error = 0;
   std::size_t offset = 0;
   auto bits = bits_of(pattern.options);
   if (pattern.max_offset) bits |= PCRE2_USE_OFFSET_LIMIT;
   if ((bits & PCRE2_UTF) != 0) bits |= PCRE2_MATCH_INVALID_UTF;
   auto *code = pcre2_compile(units(pattern.text), pattern.text.size(), bits, &error, &offset, nullptr);
-  if (code == nullptr) return base::unexpected(fmt::format("{} at offset {}", pcre_error_text(error), offset));
+  if (code == nullptr) return std::unexpected(base::format("{} at offset {}", pcre_error_text(error), offset));
   return Regex{code};
 }
 

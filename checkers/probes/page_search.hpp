@@ -6,13 +6,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "base/expected.hpp"
 #include "checkers/plan/plan.hpp"
 #include "checkers/probes/probe.hpp"
 
@@ -27,7 +27,7 @@ namespace sempervivum::checkers {
 class Regex {
  public:
   /// Compiles the pattern with its options. The error is PCRE2's message.
-  static base::Expected<Regex, std::string> compile(const PagePattern &pattern);
+  static std::expected<Regex, std::string> compile(const PagePattern &pattern);
 
   struct Found {
     enum class Kind : std::uint8_t {

@@ -1,7 +1,6 @@
 #include "checkers/probes/ping_probe.hpp"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <netinet/icmp6.h>
 #include <netinet/in.h>
 #include <netinet/ip_icmp.h>
@@ -18,6 +17,7 @@
 #include <utility>
 
 #include "base/fd.hpp"
+#include "base/format.hpp"
 #include "checkers/probes/endpoint.hpp"
 
 namespace sempervivum::checkers {
@@ -30,7 +30,7 @@ using Endpoint = datagram_protocol::endpoint;
 
 constexpr const char *setting = "/proc/sys/net/ipv4/ping_group_range";
 
-auto failure() { return base::unexpected(base::SystemError{errno, std::string{"change "} + setting}); }
+auto failure() { return std::unexpected(base::SystemError{errno, std::string{"change "} + setting}); }
 
 base::SystemResult<std::string> read_setting() {
   const base::UniqueFd file{open(setting, O_RDONLY | O_CLOEXEC)};
@@ -51,7 +51,7 @@ GroupRange parsed(const std::string &text) {
   return range;
 }
 
-std::string range_text(const GroupRange &range) { return fmt::format("{}\t{}\n", range.first, range.last); }
+std::string range_text(const GroupRange &range) { return base::format("{}\t{}\n", range.first, range.last); }
 
 constexpr std::size_t icmp_header_size = 8;
 constexpr std::size_t sequence_offset = 6;
@@ -67,11 +67,11 @@ base::SystemResult<void> open(datagram_protocol::socket &socket, const Target &t
   const bool is_ipv4 = target.address.family() == base::Family::ipv4;
   error_code error;
   socket.open(is_ipv4 ? datagram_protocol{AF_INET, IPPROTO_ICMP} : datagram_protocol{AF_INET6, IPPROTO_ICMPV6}, error);
-  if (error) return base::unexpected(base::SystemError{error.value(), "open an ICMP socket (ping_group_range)"});
+  if (error) return std::unexpected(base::SystemError{error.value(), "open an ICMP socket (ping_group_range)"});
   if (auto marked = mark_socket(socket.native_handle(), target); !marked) return marked;
   if (target.source && target.source->address)
     socket.bind(endpoint_of(*target.source->address, interface_of(target)), error);
-  if (error) return base::unexpected(base::SystemError{error.value(), "bind the ICMP socket"});
+  if (error) return std::unexpected(base::SystemError{error.value(), "bind the ICMP socket"});
   return {};
 }
 
@@ -94,7 +94,7 @@ GroupRange widened(GroupRange range, long long group) {
 
 base::SystemResult<PingPermission> PingPermission::get() {
   auto text = read_setting();
-  if (!text) return base::unexpected(text.error());
+  if (!text) return std::unexpected(text.error());
   PingPermission permission;
   const auto wanted = range_text(widened(parsed(*text), getegid()));
   if (wanted == *text) return permission;

@@ -10,7 +10,7 @@
 #include <string>
 
 #include "base/address.hpp"
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::checkers {
 

@@ -1,6 +1,5 @@
 #include "checkers/probes/probe.hpp"
 
-#include <fmt/format.h>
 #include <openssl/err.h>
 
 #include <algorithm>
@@ -12,6 +11,7 @@
 #include <utility>
 #include <variant>
 
+#include "base/format.hpp"
 #include "base/shortage.hpp"
 #include "checkers/probes/page_fetcher.hpp"
 
@@ -46,7 +46,7 @@ Outcome explained(Outcome outcome, std::string_view text) {
 
 Outcome timed_out(std::string why, base::Duration limit) {
   return explained(bad(std::move(why), FailureKind::timeout),
-                   fmt::format("connect_timeout allows {:g} s for each step", base::in_seconds(limit)));
+                   base::format("connect_timeout allows {:g} s for each step", base::in_seconds(limit)));
 }
 
 Outcome postponed(std::string why) {

@@ -21,10 +21,10 @@
 
 #include "base/check_failure.hpp"
 #include "base/clock.hpp"
-#include "base/expected.hpp"
 #include "base/lifeline.hpp"
 #include "base/rare.hpp"
 #include "base/script.hpp"
+#include "base/system_error.hpp"
 #include "checkers/plan/plan.hpp"
 
 namespace sempervivum::checkers {

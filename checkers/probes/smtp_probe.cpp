@@ -1,7 +1,5 @@
 #include "checkers/probes/smtp_probe.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <boost/asio/redirect_error.hpp>
@@ -9,6 +7,7 @@
 #include <boost/asio/write.hpp>
 #include <utility>
 
+#include "base/format.hpp"
 #include "checkers/probes/endpoint.hpp"
 
 namespace sempervivum::checkers {
@@ -65,8 +64,8 @@ class Dialogue {
       if (trace_ != nullptr) trace_->on_received({bytes.data(), size});
       state = reply.feed({bytes.data(), size});
     }
-    if (state == SmtpReply::State::wrong) co_return dialogue_failure(fmt::format("Oversized {} from server", what));
-    if (code != 0 && reply.code() != code) co_return dialogue_failure(fmt::format("Bad {} from server", what));
+    if (state == SmtpReply::State::wrong) co_return dialogue_failure(base::format("Oversized {} from server", what));
+    if (code != 0 && reply.code() != code) co_return dialogue_failure(base::format("Bad {} from server", what));
     co_return std::nullopt;
   }
 

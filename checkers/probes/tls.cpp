@@ -1,6 +1,5 @@
 #include "checkers/probes/tls.hpp"
 
-#include <fmt/format.h>
 #include <openssl/crypto.h>
 #include <openssl/pem.h>
 #include <openssl/rand.h>
@@ -9,6 +8,7 @@
 #include <boost/asio/ssl/context.hpp>
 #include <filesystem>
 
+#include "base/format.hpp"
 #include "base/whole_file.hpp"
 
 namespace sempervivum::checkers {
@@ -71,21 +71,21 @@ constexpr TlsFile key_file{"key", &parser::SslSettings::key, &TlsKeys::key, use_
 constexpr std::array tls_files{ca_file, certificate_file, key_file};
 
 /// Returns the content that `context` has accepted, or the cause of the failure. It does not parse `accepted` again.
-base::Expected<std::string, std::string> load(ssl::context &context, const TlsFile &file, const std::string &path,
-                                              std::string_view accepted) try {
+std::expected<std::string, std::string> load(ssl::context &context, const TlsFile &file, const std::string &path,
+                                             std::string_view accepted) try {
   constexpr std::size_t max_size_in_mib = 64;
   std::error_code error;
   const auto size = std::filesystem::file_size(path, error);
-  if (error) return base::unexpected(error.message());
+  if (error) return std::unexpected(error.message());
   if (size > max_size_in_mib << 20)
-    return base::unexpected(fmt::format("the file is larger than {} MiB", max_size_in_mib));
+    return std::unexpected(base::format("the file is larger than {} MiB", max_size_in_mib));
   auto content = base::read_start(path, static_cast<std::size_t>(size));
-  if (!content) return base::unexpected(base::errno_text(content.error().code));
-  if (content->empty()) return base::unexpected("the file is empty");
+  if (!content) return std::unexpected(base::errno_text(content.error().code));
+  if (content->empty()) return std::unexpected("the file is empty");
   if (*content != accepted) file.use(context, *content);
   return std::move(*content);
 } catch (const system_error &error) {
-  return base::unexpected(error.code().message());
+  return std::unexpected(error.code().message());
 }
 
 }  // namespace
@@ -97,9 +97,9 @@ TlsFiles read_tls_files(const std::optional<parser::SslSettings> &settings, cons
   const auto context = make_context(password);
   TlsFiles files{before};
   const auto report = [&](const TlsFile &file, std::string_view cause) {
-    files.errors.push_back(fmt::format("SSL: cannot load {} {}: {}", file.name, *(*settings.*file.path), cause));
+    files.errors.push_back(base::format("SSL: cannot load {} {}: {}", file.name, *(*settings.*file.path), cause));
   };
-  const auto read = [&](const TlsFile &file, std::string_view accepted) -> base::Expected<std::string, std::string> {
+  const auto read = [&](const TlsFile &file, std::string_view accepted) -> std::expected<std::string, std::string> {
     const auto &path = *settings.*file.path;
     if (!path) return std::string{};
     auto content = load(*context, file, *path, accepted);
@@ -118,23 +118,23 @@ TlsFiles read_tls_files(const std::optional<parser::SslSettings> &settings, cons
     files.keys = {password, files.keys.ca, *certificate, *key};
   return files;
 } catch (const system_error &error) {
-  return {before, {fmt::format("SSL: {}", error.what())}};
+  return {before, {base::format("SSL: {}", error.what())}};
 }
 
 TlsContext::TlsContext() { initialise_without_host_policy(); }
 
 TlsContext::~TlsContext() = default;
 
-base::Expected<void, std::string> TlsContext::configure(const TlsKeys &keys) try {
+std::expected<void, std::string> TlsContext::configure(const TlsKeys &keys) try {
   auto context = make_context(keys.password);
   for (const auto &file : tls_files)
     if (const auto &content = keys.*file.content; !content.empty()) file.use(*context, content);
   // On a kernel without getrandom(2), this opens /dev/urandom and keeps it open.
-  if (RAND_status() != 1) return base::unexpected("SSL: there are no random numbers");
+  if (RAND_status() != 1) return std::unexpected("SSL: there are no random numbers");
   context_ = std::move(context);
   return {};
 } catch (const system_error &error) {
-  return base::unexpected(fmt::format("SSL: {}", error.what()));
+  return std::unexpected(base::format("SSL: {}", error.what()));
 }
 
 }  // namespace sempervivum::checkers

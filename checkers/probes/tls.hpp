@@ -5,10 +5,10 @@
 /// reason the servers that OpenSSL 1.x accepts pass: TLS 1.0 and 1.1, SHA-1 signatures, and no secure renegotiation.
 #pragma once
 
+#include <expected>
 #include <memory>
 #include <string>
 
-#include "base/expected.hpp"
 #include "checkers/probes/tls_keys.hpp"
 
 namespace boost::asio::ssl {
@@ -25,7 +25,7 @@ class TlsContext {
 
   /// Creates the context, which takes time and memory. Afterwards TLS needs no file. On failure the previous context
   /// stays in use.
-  base::Expected<void, std::string> configure(const TlsKeys &keys);
+  std::expected<void, std::string> configure(const TlsKeys &keys);
 
   /// Valid only after configure() has succeeded.
   boost::asio::ssl::context &get() { return *context_; }

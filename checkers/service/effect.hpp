@@ -1,8 +1,6 @@
 /// The side effects of a virtual server's state changes, as values. The engine executes them in order.
 #pragma once
 
-#include <fmt/format.h>
-
 #include <cstddef>
 #include <memory>
 #include <optional>
@@ -11,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/format.hpp"
 #include "base/log.hpp"
 #include "base/messenger.hpp"
 #include "base/script.hpp"
@@ -63,8 +62,8 @@ using Effect = std::variant<WriteLog, RunScript, WriteLine, SendMail, ReportStat
 using Effects = std::vector<Effect>;
 
 template <class... Args>
-void log(Effects &effects, fmt::format_string<Args...> text, Args &&...args) {
-  effects.emplace_back(WriteLog{base::Severity::info, fmt::format(text, std::forward<Args>(args)...)});
+void log(Effects &effects, base::FormatString<Args...> text, Args &&...args) {
+  effects.emplace_back(WriteLog{base::Severity::info, base::format(text, std::forward<Args>(args)...)});
 }
 
 }  // namespace sempervivum::checkers

@@ -1,7 +1,5 @@
 #include "checkers/service/server_overrides.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -9,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 
 namespace sempervivum::checkers {
@@ -51,16 +50,15 @@ void RealServerOverrides::keep_only(const Plan &plan) {
   std::set<std::pair<std::string, std::string>> configured;
   for (const auto &service : plan.services)
     for (const auto &server : service.servers) configured.emplace(service.name, server.name());
-  std::erase_if(overrides_, [&](const RealServerOverride &entry) {
-    return !configured.contains({entry.service, entry.server});
-  });
+  std::erase_if(overrides_,
+                [&](const RealServerOverride &entry) { return !configured.contains({entry.service, entry.server}); });
 }
 
 std::string RealServerOverrides::text() const {
   std::string text;
   for (const auto &entry : overrides_)
-    text += fmt::format("{}\t{}\t{}\t{:.3f}\t{}\n", to_string(entry.state), entry.service, entry.server, entry.at,
-                        entry.by);
+    text += base::format("{}\t{}\t{}\t{:.3f}\t{}\n", to_string(entry.state), entry.service, entry.server, entry.at,
+                         entry.by);
   return text;
 }
 

@@ -31,7 +31,7 @@ constexpr std::string_view up_or_down(bool up) { return up ? "UP" : "DOWN"; }
 std::string script_subject(const ServicePlan &service) {
   auto subject = service.name;
   const auto protocol = service.servers.front().protocol;
-  if (service.is_group && protocol != parser::Protocol::tcp) subject += fmt::format(" {}", protocol_name(protocol));
+  if (service.is_group && protocol != parser::Protocol::tcp) subject += base::format(" {}", protocol_name(protocol));
   const auto &key = service.entries.front().key;
   if (key.fwmark != 0 && service.marked.empty() && key.family == base::Family::ipv6) subject += " inet6";
   return subject;
@@ -290,7 +290,7 @@ void VirtualServer::report_server_change(std::size_t index, Effects &effects) co
   const bool alive = servers_[index].alive;
   const auto coming = server.inhibit ? messages::enabling_service : messages::adding_service;
   const auto going = server.inhibit ? messages::disabling_service : messages::removing_service;
-  log(effects, fmt::runtime(alive ? coming : going), server.name(), plan_->name);
+  log(effects, base::runtime(alive ? coming : going), server.name(), plan_->name);
   notify_server(server, alive, effects);
 }
 
@@ -302,7 +302,7 @@ void VirtualServer::notify_server(const ServerPlan &server, bool up, Effects &ef
 void VirtualServer::announce_server(const ServerPlan &server, bool up, Effects &effects) const {
   const auto name = server.name();
   run(effects, script_subject(*plan_, name), up ? server.notify_up : server.notify_down);
-  effects.emplace_back(WriteLine{fmt::format("RS {} {} {}", name, plan_->name, up_or_down(up))});
+  effects.emplace_back(WriteLine{base::format("RS {} {} {}", name, plan_->name, up_or_down(up))});
 }
 
 void VirtualServer::mail_check_change(CheckId id, bool up, Effects &effects) const {
@@ -311,8 +311,8 @@ void VirtualServer::mail_check_change(CheckId id, bool up, Effects &effects) con
   if (!server.smtp_alert || (settings_.no_checker_mails && !last)) return;
   const auto name = probe_name(server.checks[id.check].probe).mail;
   effects.emplace_back(
-      SendMail{{fmt::format(messages::server_subject, server.name(), plan_->name, up_or_down(up)),
-                fmt::format(fmt::runtime(up ? messages::check_body_up : messages::check_body_down), name)}});
+      SendMail{{base::format(messages::server_subject, server.name(), plan_->name, up_or_down(up)),
+                base::format(base::runtime(up ? messages::check_body_up : messages::check_body_down), name)}});
 }
 
 void VirtualServer::report_state_change(std::optional<std::size_t> server, bool up, bool stopping,
@@ -322,14 +322,14 @@ void VirtualServer::report_state_change(std::optional<std::size_t> server, bool 
 
 void VirtualServer::log_sorry_added(Effects &effects) const {
   const auto &sorry = *plan_->sorry;
-  log(effects, fmt::runtime(sorry.inhibit ? messages::enabling_sorry : messages::adding_sorry), sorry.name,
+  log(effects, base::runtime(sorry.inhibit ? messages::enabling_sorry : messages::adding_sorry), sorry.name,
       plan_->name);
   log(effects, messages::removing_alive, plan_->name);
 }
 
 void VirtualServer::log_sorry_removed(Effects &effects) const {
   const auto &sorry = *plan_->sorry;
-  log(effects, fmt::runtime(sorry.inhibit ? messages::disabling_sorry : messages::removing_sorry), sorry.name,
+  log(effects, base::runtime(sorry.inhibit ? messages::disabling_sorry : messages::removing_sorry), sorry.name,
       plan_->name);
   log(effects, messages::adding_alive, plan_->name);
 }
@@ -341,10 +341,10 @@ void VirtualServer::notify_quorum(bool up, Occasion occasion, Effects &effects) 
 
 void VirtualServer::announce_quorum(bool up, Occasion occasion, Effects &effects) const {
   run(effects, script_subject(*plan_), up ? plan_->quorum_up : plan_->quorum_down);
-  effects.emplace_back(WriteLine{fmt::format("VS {} {}", plan_->name, up_or_down(up))});
+  effects.emplace_back(WriteLine{base::format("VS {} {}", plan_->name, up_or_down(up))});
   if (!plan_->smtp_alert) return;
   effects.emplace_back(
-      SendMail{{fmt::format(messages::quorum_subject, plan_->name, up_or_down(up)), quorum_mail_body(up, occasion)}});
+      SendMail{{base::format(messages::quorum_subject, plan_->name, up_or_down(up)), quorum_mail_body(up, occasion)}});
 }
 
 // keepalived writes "+" and "<=" whichever way the quorum went, and the level that it compared the weight with.
@@ -353,8 +353,8 @@ std::string VirtualServer::quorum_mail_body(bool up, Occasion occasion) const {
   const bool starting = occasion == Occasion::start;
   const auto at_start = up ? messages::quorum_starts_up : messages::quorum_starts_down;
   const auto at_change = up ? messages::quorum_gained : messages::quorum_lost;
-  return fmt::format(messages::quorum_body, starting ? at_start : at_change, plan_->quorum, plan_->hysteresis,
-                     up || starting ? gain_level() : loss_level(), live_weight());
+  return base::format(messages::quorum_body, starting ? at_start : at_change, plan_->quorum, plan_->hysteresis,
+                      up || starting ? gain_level() : loss_level(), live_weight());
 }
 
 void VirtualServer::stop(bool keeps_table, Effects &effects) {

@@ -1,12 +1,11 @@
 #include "checkers/table/ipvs_updater.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cerrno>
 #include <optional>
 #include <utility>
 
+#include "base/format.hpp"
 #include "checkers/plan/messages.hpp"
 
 namespace sempervivum::checkers {
@@ -16,14 +15,14 @@ using netlink::IpvsChange;
 using Kind = IpvsChange::Kind;
 
 std::string describe_ipvs(const netlink::IpvsServiceKey &key) {
-  if (key.fwmark != 0) return fmt::format("FWM {}", key.fwmark);
-  return fmt::format("[{}]:{}", key.address.to_string(), key.port);
+  if (key.fwmark != 0) return base::format("FWM {}", key.fwmark);
+  return base::format("[{}]:{}", key.address.to_string(), key.port);
 }
 
 std::string describe_ipvs(const IpvsChange &change) {
   auto service = describe_ipvs(change.service.key);
   const auto &server = change.destination.key;
-  const auto pair = fmt::format("server [{}]:{} of {}", server.address.to_string(), server.port, service);
+  const auto pair = base::format("server [{}]:{} of {}", server.address.to_string(), server.port, service);
   switch (change.kind) {
     case Kind::add_service: return "add service " + service + " with scheduler " + change.service.scheduler;
     case Kind::set_service: return "change service " + service;

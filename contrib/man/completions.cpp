@@ -1,11 +1,10 @@
 #include "completions.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstddef>
 #include <span>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 
 namespace sempervivum::manual {
@@ -59,7 +58,7 @@ std::string choices_of(const OptionSpec &option) {
 
 std::string command_names(const Program &program) {
   std::string names;
-  for (const auto &command : program.commands) names += fmt::format("{} ", command.name);
+  for (const auto &command : program.commands) names += base::format("{} ", command.name);
   return names;
 }
 
@@ -84,7 +83,7 @@ void add_argument(std::string_view argument, const Program &program, Offer &offe
     offer.has_scripts = offer.has_scripts || choice == "SCRIPT";
     offer.has_files = offer.has_files || choice == "FILE";
     if (choice == "COMMAND") offer.words += command_names(program);
-    if (choice == base::lower_case(choice)) offer.words += fmt::format("{} ", choice);
+    if (choice == base::lower_case(choice)) offer.words += base::format("{} ", choice);
   }
 }
 
@@ -103,7 +102,7 @@ std::vector<Offer> offers_of(const Program::Command &command, const Program &pro
 }
 
 std::string bash_pattern(const OptionSpec &option) {
-  return option.letter != 0 ? fmt::format("-{}|--{}", option.letter, option.name) : fmt::format("--{}", option.name);
+  return option.letter != 0 ? base::format("-{}|--{}", option.letter, option.name) : base::format("--{}", option.name);
 }
 
 /// Returns the cases for the value of an option. An optional value follows only "=".
@@ -112,16 +111,16 @@ std::string bash_value_cases(Options options) {
   for (const auto &option : options) {
     if (option.argument == Argument::none) continue;
     const auto pattern = option.argument == Argument::required ? bash_pattern(option) + "|" : "";
-    const auto offer = takes_file(option) ? "files=yes" : fmt::format("words='{}'", choices_of(option));
-    cases += fmt::format("    {}--{}=) {} ;;\n", pattern, option.name, offer);
+    const auto offer = takes_file(option) ? "files=yes" : base::format("words='{}'", choices_of(option));
+    cases += base::format("    {}--{}=) {} ;;\n", pattern, option.name, offer);
   }
   return cases;
 }
 
 std::string bash_options(Options options) {
   std::string words;
-  for (const auto &option : options) words += fmt::format("--{} ", option.name);
-  return fmt::format("options='{}'", words);
+  for (const auto &option : options) words += base::format("--{} ", option.name);
+  return base::format("options='{}'", words);
 }
 
 /// Returns the cases for "COMMAND/POSITION".
@@ -133,28 +132,28 @@ std::string bash_argument_cases(const Program &program) {
     for (const auto &offer : offers_of(command, program)) {
       const auto pattern = offer.repeats ? "*" : std::to_string(position++);
       const auto names = offer.has_instances ? instance_names : script_names;
-      cases += fmt::format("        {}/{}) {} words='{}'{}{} ;;\n", command.name, pattern, options, offer.words,
-                           offer.has_files ? " files=yes" : "",
-                           offer.has_instances || offer.has_scripts ? fmt::format(" names=$({})", names) : "");
+      cases += base::format("        {}/{}) {} words='{}'{}{} ;;\n", command.name, pattern, options, offer.words,
+                            offer.has_files ? " files=yes" : "",
+                            offer.has_instances || offer.has_scripts ? base::format(" names=$({})", names) : "");
     }
-    cases += fmt::format("        {}/*) {} ;;\n", command.name, options);
+    cases += base::format("        {}/*) {} ;;\n", command.name, options);
   }
   return cases +
-         fmt::format("        *) {} words='{}' ;;\n", bash_options(general_options(program)), command_names(program));
+         base::format("        *) {} words='{}' ;;\n", bash_options(general_options(program)), command_names(program));
 }
 
 std::string zsh_entries(const OptionSpec &option, std::string_view prefix) {
   const bool is_required = option.argument == Argument::required;
   const auto help = description(option.help);
   const auto choices = choices_of(option);
-  const auto action = takes_file(option) ? "_files" : choices.empty() ? "" : fmt::format("({})", choices);
+  const auto action = takes_file(option) ? "_files" : choices.empty() ? "" : base::format("({})", choices);
   const auto entry = [&](const std::string &name, std::string_view join, bool has_value) {
-    const auto value = fmt::format("{}:{}:{}", is_required ? "" : ":", description(option.argument_name), action);
-    return fmt::format(" \\\n  '{}{}{}[{}]{}'", prefix, name, has_value ? join : "", help, has_value ? value : "");
+    const auto value = base::format("{}:{}:{}", is_required ? "" : ":", description(option.argument_name), action);
+    return base::format(" \\\n  '{}{}{}[{}]{}'", prefix, name, has_value ? join : "", help, has_value ? value : "");
   };
-  auto text = entry(fmt::format("--{}", option.name), is_required ? "=" : "=-", option.argument != Argument::none);
+  auto text = entry(base::format("--{}", option.name), is_required ? "=" : "=-", option.argument != Argument::none);
   if (option.letter == 0) return text;
-  return text + entry(fmt::format("-{}", option.letter), is_required ? "+" : "-",
+  return text + entry(base::format("-{}", option.letter), is_required ? "+" : "-",
                       is_required || option.argument == Argument::optional);
 }
 
@@ -165,35 +164,35 @@ std::string zsh_arguments(Options options) {
 }
 
 std::string zsh_case(const Program::Command &command, const Program &program) {
-  auto text = fmt::format("{}) {}", command.name, zsh_arguments(command.options));
+  auto text = base::format("{}) {}", command.name, zsh_arguments(command.options));
   for (const auto &offer : offers_of(command, program))
-    text += fmt::format(" \\\n  '{}:argument:{{compadd -- {}{}{}{}}}'", offer.repeats ? "*" : "", offer.words,
-                        offer.has_instances ? "$(_keepalivedctl_instances) " : "",
-                        offer.has_scripts ? "$(_keepalivedctl_scripts) " : "", offer.has_files ? "; _files" : "");
+    text += base::format(" \\\n  '{}:argument:{{compadd -- {}{}{}{}}}'", offer.repeats ? "*" : "", offer.words,
+                         offer.has_instances ? "$(_keepalivedctl_instances) " : "",
+                         offer.has_scripts ? "$(_keepalivedctl_scripts) " : "", offer.has_files ? "; _files" : "");
   return text + " ;;\n";
 }
 
 std::string fish_options(const Program &program, std::string_view condition, Options options) {
   std::string text;
   for (const auto &option : options) {
-    const auto letter = option.letter != 0 ? fmt::format(" -s {}", option.letter) : std::string{};
+    const auto letter = option.letter != 0 ? base::format(" -s {}", option.letter) : std::string{};
     std::string_view argument = "-f";
     if (option.argument == Argument::required) argument = takes_file(option) ? "-r -F" : "-x";
-    text += fmt::format("complete -c {}{}{} -l {} {} -d '{}'\n", program.name, condition, letter, option.name, argument,
-                        description(option.help));
+    text += base::format("complete -c {}{}{} -l {} {} -d '{}'\n", program.name, condition, letter, option.name,
+                         argument, description(option.help));
   }
   return text;
 }
 
 /// fish gets the arguments of all positions at once.
 std::string fish_command(const Program::Command &command, const Program &program) {
-  const auto condition = fmt::format(" -n '__fish_seen_subcommand_from {}'", command.name);
-  auto text = fmt::format("complete -c {} -n __fish_use_subcommand -a {} -d '{}'\n", program.name, command.name,
-                          description(command.help));
+  const auto condition = base::format(" -n '__fish_seen_subcommand_from {}'", command.name);
+  auto text = base::format("complete -c {} -n __fish_use_subcommand -a {} -d '{}'\n", program.name, command.name,
+                           description(command.help));
   for (const auto &offer : offers_of(command, program))
-    text += fmt::format("complete -c {}{}{} -a '{}{}{}'\n", program.name, condition, offer.has_files ? " -F" : "",
-                        offer.words, offer.has_instances ? "(__keepalivedctl_instances) " : "",
-                        offer.has_scripts ? "(__keepalivedctl_scripts)" : "");
+    text += base::format("complete -c {}{}{} -a '{}{}{}'\n", program.name, condition, offer.has_files ? " -F" : "",
+                         offer.words, offer.has_instances ? "(__keepalivedctl_instances) " : "",
+                         offer.has_scripts ? "(__keepalivedctl_scripts)" : "");
   return text + fish_options(program, condition, command.options);
 }
 
@@ -205,7 +204,7 @@ std::string bash_completion(const Program &program) {
   std::string with_value;
   for (const auto &option : program.options)
     if (option.argument == Argument::required) with_value += bash_pattern(option) + "|";
-  return fmt::format(R"(_{0}() {{
+  return base::format(R"(_{0}() {{
   local word=${{COMP_WORDS[COMP_CWORD]}} before=${{COMP_WORDS[COMP_CWORD-1]}}
   local command= position=0 at name options= words= names= files=
   if [ "$word" = = ]; then word= before+==; elif [ "$before" = = ]; then before=${{COMP_WORDS[COMP_CWORD-2]}}=; fi
@@ -231,14 +230,14 @@ std::string bash_completion(const Program &program) {
 }}
 complete {4}-F _{0} {0}
 )",
-                     program.name, with_value, bash_value_cases(program.options), bash_argument_cases(program),
-                     program.commands.empty() ? "-o default " : "");
+                      program.name, with_value, bash_value_cases(program.options), bash_argument_cases(program),
+                      program.commands.empty() ? "-o default " : "");
 }
 
 std::string zsh_completion(const Program &program) {
   const auto general = general_options(program);
   if (program.commands.empty())
-    return fmt::format("#compdef {}\n{} \\\n  '*:file:_files'\n", program.name, zsh_arguments(general));
+    return base::format("#compdef {}\n{} \\\n  '*:file:_files'\n", program.name, zsh_arguments(general));
   // The options of other commands may stand before the command. "!" makes zsh accept them without offering them.
   auto before_command = zsh_arguments(general);
   for (const auto &option : program.options)
@@ -246,7 +245,7 @@ std::string zsh_completion(const Program &program) {
       before_command += zsh_entries(option, "!");
   std::string cases;
   for (const auto &command : program.commands) cases += zsh_case(command, program);
-  return fmt::format(R"(#compdef {}
+  return base::format(R"(#compdef {}
 _keepalivedctl_instances() {{ {}; }}
 _keepalivedctl_scripts() {{ {}; }}
 local context state state_descr line
@@ -257,12 +256,12 @@ local -A opt_args
 case $line[1] in
 {}esac
 )",
-                     program.name, instance_names, script_names, before_command, command_names(program), cases);
+                      program.name, instance_names, script_names, before_command, command_names(program), cases);
 }
 
 std::string fish_completion(const Program &program) {
   if (program.commands.empty()) return fish_options(program, "", program.options);
-  auto text = fmt::format(
+  auto text = base::format(
       "function __keepalivedctl_instances; {}; end\nfunction __keepalivedctl_scripts; {}; end\ncomplete -c {} -f\n",
       instance_names, script_names, program.name);
   for (const auto &command : program.commands) text += fish_command(command, program);

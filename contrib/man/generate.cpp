@@ -2,7 +2,6 @@
 //   generate manual TEMPLATE
 //   generate markdown keywords
 //   generate bash|zsh|fish keepalived|keepalivedctl
-#include <fmt/format.h>
 
 #include <cstdio>
 #include <fstream>
@@ -12,6 +11,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/format.hpp"
 #include "completions.hpp"
 #include "daemon/ctl/commands.hpp"
 #include "daemon/host/privileges.hpp"
@@ -38,18 +38,18 @@ std::string paragraph(std::string_view tag, std::string_view text) {
   auto body = troff(text);
   if (!begins_with_name(text) && body.front() >= 'a' && body.front() <= 'z')
     body.front() = static_cast<char>(body.front() - 'a' + 'A');
-  return fmt::format(".TP\n{}\n{}{}\n", tag, body, body.ends_with('.') ? "" : ".");
+  return base::format(".TP\n{}\n{}{}\n", tag, body, body.ends_with('.') ? "" : ".");
 }
 
 std::string option_paragraphs(std::span<const base::OptionSpec> options) {
   std::string text;
   for (const auto &option : options) {
-    auto tag = fmt::format("\\fB\\-\\-{}\\fR", troff(option.name));
-    if (option.letter != 0) tag = fmt::format("\\fB\\-{}\\fR, {}", option.letter, tag);
+    auto tag = base::format("\\fB\\-\\-{}\\fR", troff(option.name));
+    if (option.letter != 0) tag = base::format("\\fB\\-{}\\fR, {}", option.letter, tag);
     if (option.argument == base::Argument::required)
-      tag += fmt::format("=\\fI{}\\fR", troff(option.argument_name));
+      tag += base::format("=\\fI{}\\fR", troff(option.argument_name));
     else if (option.argument != base::Argument::none)
-      tag += fmt::format("[=\\fI{}\\fR]", troff(option.argument_name));
+      tag += base::format("[=\\fI{}\\fR]", troff(option.argument_name));
     text += paragraph(tag, option.help);
   }
   return text;
@@ -58,16 +58,16 @@ std::string option_paragraphs(std::span<const base::OptionSpec> options) {
 std::string command_paragraphs() {
   std::string text;
   for (const auto &command : ctl::commands())
-    text += paragraph(fmt::format("\\fB{}\\fR {}", command.name, troff(command.arguments)), command.help);
+    text += paragraph(base::format("\\fB{}\\fR {}", command.name, troff(command.arguments)), command.help);
   return text;
 }
 
 std::string privilege_paragraphs() {
   std::string text;
   for (const auto &child : daemon::child_table) {
-    text += fmt::format(".SS {} process\n", child.name);
+    text += base::format(".SS {} process\n", child.name);
     for (const auto &privilege : daemon::privileges(child.kind))
-      text += paragraph(fmt::format(".B {}", privilege.name), privilege.purpose);
+      text += paragraph(base::format(".B {}", privilege.name), privilege.purpose);
   }
   return text;
 }
@@ -80,7 +80,7 @@ std::string runtime_file_paragraphs() {
   };
   auto text = file(parent_pid_path(options, settings), "the pid of the parent process, to which signals are sent");
   for (const auto &child : daemon::child_table)
-    text += file(child_pid_path(child.kind, options, settings), fmt::format("the pid of the {} process", child.name));
+    text += file(child_pid_path(child.kind, options, settings), base::format("the pid of the {} process", child.name));
   return text + file(saved_settings_path(options, settings),
                      "the interface settings to restore if the VRRP process is killed");
 }
@@ -88,7 +88,7 @@ std::string runtime_file_paragraphs() {
 std::string finding_paragraphs() {
   std::string text;
   for (const auto &kind : parser::all_finding_kinds())
-    text += paragraph(fmt::format(".BR {} \" ({})\"", troff(kind.name), to_string(kind.severity)), kind.meaning);
+    text += paragraph(base::format(".BR {} \" ({})\"", troff(kind.name), to_string(kind.severity)), kind.meaning);
   return text;
 }
 

@@ -1,9 +1,9 @@
 #include "keyword_facts.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
+
+#include "base/format.hpp"
 
 namespace sempervivum::manual {
 
@@ -74,7 +74,7 @@ std::string synopsis(const KeywordTable &place) {
     options = options || is_named(row);
     if (is_named(row)) continue;
     const auto word = row.fallback && !row.takes.shown.empty() ? row.takes.shown : row.name;
-    text += fmt::format(fmt::runtime(row.takes.optional ? " [{}]" : " {}"), word);
+    text += base::format(base::runtime(row.takes.optional ? " [{}]" : " {}"), word);
   }
   return options ? text + " [OPTION ...]" : text;
 }
@@ -83,23 +83,23 @@ std::string argument_text(const Keyword &row) {
   switch (row.shape) {
     case Shape::options: return synopsis(*row.inside);
     case Shape::items: return " { ... }";
-    case Shape::words: return fmt::format(" {{ {} }}", row.takes.shown);
+    case Shape::words: return base::format(" {{ {} }}", row.takes.shown);
     case Shape::block: {
       const auto &rows = row.inside->rows;
       const bool has_header = !rows.empty() && rows.front().positional;
-      return has_header ? fmt::format(" {} {{ ... }}", rows.front().name) : " { ... }";
+      return has_header ? base::format(" {} {{ ... }}", rows.front().name) : " { ... }";
     }
     case Shape::value: break;
   }
   const auto text = describe(row.takes);
   if (text.empty()) return {};
-  return row.takes.optional && !text.starts_with('[') ? fmt::format(" [{}]", text) : " " + text;
+  return row.takes.optional && !text.starts_with('[') ? base::format(" [{}]", text) : " " + text;
 }
 
 std::string positional_heading(const Keyword &row) {
   auto text = describe(row.takes);
   if (text.find(row.name) != std::string::npos) return text;
-  return text.empty() ? std::string{row.name} : fmt::format("{}: {}", row.name, text);
+  return text.empty() ? std::string{row.name} : base::format("{}: {}", row.name, text);
 }
 
 std::string_view default_value(const Keyword &row) {
@@ -119,8 +119,8 @@ std::string release_text(const KeywordTable &place, const Keyword &row) {
   const bool all = std::ranges::all_of(place.rows, [&](const Keyword &other) { return other.since == row.since; });
   if (is_own(row) || row.since == oldest_release || all) return {};
   const bool unreleased = version_numbers(row.since) > version_numbers(newest_release);
-  return unreleased ? fmt::format("keepalived {} does not have it yet.", newest_release)
-                    : fmt::format("Since keepalived {}.", row.since);
+  return unreleased ? base::format("keepalived {} does not have it yet.", newest_release)
+                    : base::format("Since keepalived {}.", row.since);
 }
 
 const KeywordTable *model_of(const KeywordTable &place, std::span<const KeywordTable *const> printed) {

@@ -1,13 +1,12 @@
 #include "keyword_page.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cctype>
 #include <span>
 #include <string_view>
 #include <vector>
 
+#include "base/format.hpp"
 #include "keyword_facts.hpp"
 #include "parser/schema/schema.hpp"
 
@@ -46,7 +45,7 @@ std::string with_backslashes(std::string_view text, std::string_view special) {
 std::string cell_text(std::string_view text) { return with_backslashes(text, "\\|*<>[]`~$"); }
 
 /// A bar ends a cell even between backticks, unless it is escaped.
-std::string code_span(std::string_view text) { return fmt::format("`{}`", with_backslashes(text, "|")); }
+std::string code_span(std::string_view text) { return base::format("`{}`", with_backslashes(text, "|")); }
 
 std::string code_list(std::span<const std::string_view> names) {
   std::string text;
@@ -60,9 +59,9 @@ std::string heading_of(const KeywordTable &place) {
   const auto name = title(place);
   const auto has_that_name = [=](const KeywordTable *other) { return title(*other) == name; };
   if (std::ranges::count_if(all_keyword_tables(), has_that_name) == 1) return std::string{name};
-  if (are_lines(place)) return fmt::format("lines of {}", name);
+  if (are_lines(place)) return base::format("lines of {}", name);
   const auto outer = place.path.substr(0, place.path.rfind('/'));
-  return outer == place.path ? std::string{name} : fmt::format("{} of {}", name, outer.substr(outer.rfind('/') + 1));
+  return outer == place.path ? std::string{name} : base::format("{} of {}", name, outer.substr(outer.rfind('/') + 1));
 }
 
 std::string link_to(const KeywordTable &place) {
@@ -70,7 +69,7 @@ std::string link_to(const KeywordTable &place) {
   std::string anchor;
   for (const char c : heading)
     anchor += c == ' ' ? '-' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return fmt::format("[{}](#{})", heading, anchor);
+  return base::format("[{}](#{})", heading, anchor);
 }
 
 /// Whether the keyword's content gets a table of its own. A line with only one value needs none.
@@ -80,11 +79,12 @@ bool has_section(const Keyword &row) {
 
 std::string meaning_cell(const KeywordTable &place, const Keyword &row) {
   auto text = is_own(row) ? std::string{"**Only Sempervivum.** "} : std::string{};
-  text += row.needless.empty() ? cell_text(row.help) : fmt::format("It has no effect: {}.", cell_text(row.needless));
-  if (has_section(row)) text += fmt::format(" See {}.", link_to(*row.inside));
-  if (const auto names = aliases(place, row, false); !names.empty()) text += fmt::format(" Also {}.", code_list(names));
+  text += row.needless.empty() ? cell_text(row.help) : base::format("It has no effect: {}.", cell_text(row.needless));
+  if (has_section(row)) text += base::format(" See {}.", link_to(*row.inside));
+  if (const auto names = aliases(place, row, false); !names.empty())
+    text += base::format(" Also {}.", code_list(names));
   if (const auto names = aliases(place, row, true); !names.empty())
-    text += fmt::format(" Formerly {}.", code_list(names));
+    text += base::format(" Formerly {}.", code_list(names));
   if (is_deprecated(row)) text += " Deprecated.";
   if (const auto since = release_text(place, row); !since.empty()) text += " " + since;
   return text;
@@ -92,19 +92,19 @@ std::string meaning_cell(const KeywordTable &place, const Keyword &row) {
 
 std::string table_row(const KeywordTable &place, const Keyword &row) {
   const auto syntax = is_named(row) ? std::string{row.name} + argument_text(row) : positional_heading(row);
-  return fmt::format("| {} | {} | {} |\n", code_span(syntax), meaning_cell(place, row), cell_text(default_value(row)));
+  return base::format("| {} | {} | {} |\n", code_span(syntax), meaning_cell(place, row), cell_text(default_value(row)));
 }
 
 /// Returns the sentence by which a block refers to an earlier one for the keywords that both have.
 std::string reference_to_model(const KeywordTable &place, const KeywordTable &model) {
   const auto missing = missing_names(place, model);
-  return fmt::format("\nIt takes the same keywords as {}{}{}{}\n", link_to(model), missing.empty() ? "" : ", except ",
-                     code_list(missing), own_rows(place, &model).empty() ? "." : ", and these:");
+  return base::format("\nIt takes the same keywords as {}{}{}{}\n", link_to(model), missing.empty() ? "" : ", except ",
+                      code_list(missing), own_rows(place, &model).empty() ? "." : ", and these:");
 }
 
 std::string table_section(const KeywordTable &place, const KeywordTable *model) {
-  auto text = fmt::format("\n## {}\n", heading_of(place));
-  if (are_lines(place)) text += fmt::format("\nEach line is `{}`.\n", synopsis(place).substr(1));
+  auto text = base::format("\n## {}\n", heading_of(place));
+  if (are_lines(place)) text += base::format("\nEach line is `{}`.\n", synopsis(place).substr(1));
   if (model != nullptr) text += reference_to_model(place, *model);
   std::string rows;
   for (const auto *row : own_rows(place, model))
@@ -138,7 +138,7 @@ std::string own_keywords_section(std::span<const KeywordTable *const> tables) {
     std::vector<std::string_view> names;
     for (const auto &row : place->rows)
       if (is_own(row)) names.push_back(row.name);
-    if (!names.empty()) text += fmt::format("* In {}: {}\n", link_to(*place), code_list(names));
+    if (!names.empty()) text += base::format("* In {}: {}\n", link_to(*place), code_list(names));
   }
   return text;
 }

@@ -1,13 +1,12 @@
 #include "keyword_sections.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <deque>
 #include <map>
 #include <vector>
 
+#include "base/format.hpp"
 #include "keyword_facts.hpp"
 #include "parser/schema/schema.hpp"
 #include "troff.hpp"
@@ -48,18 +47,18 @@ const Topic *topic_of(const Keyword &row) {
   return found == topics.end() ? nullptr : &*found;
 }
 
-std::string bold(std::string_view text) { return fmt::format("\\fB{}\\fR", troff(text)); }
+std::string bold(std::string_view text) { return base::format("\\fB{}\\fR", troff(text)); }
 
 std::string alias_text(const KeywordTable &place, const Keyword &row, std::string_view word, bool old) {
   std::string names;
   for (const auto name : aliases(place, row, old))
-    names += fmt::format("{} {}", names.empty() ? word : ",", bold(name));
+    names += base::format("{} {}", names.empty() ? word : ",", bold(name));
   return names.empty() ? names : names + ".\n";
 }
 
 std::string default_text(const Keyword &row) {
   const auto text = default_value(row);
-  return fmt::format("Default: {}{}\n", troff(text), text.ends_with('.') ? "" : ".");
+  return base::format("Default: {}{}\n", troff(text), text.ends_with('.') ? "" : ".");
 }
 
 /// Returns the text after a keyword's help: its default, aliases, deprecation and release.
@@ -90,8 +89,8 @@ class Sections {
 
  private:
   template <class... Args>
-  void put(fmt::format_string<Args...> format, Args &&...args) {
-    out_ += fmt::format(format, std::forward<Args>(args)...);
+  void put(base::FormatString<Args...> format, Args &&...args) {
+    out_ += base::format(format, std::forward<Args>(args)...);
   }
 
   void chapter(const Keyword &row) {
@@ -122,7 +121,7 @@ class Sections {
   void refer(const KeywordTable &place, const KeywordTable &model) {
     std::string missing;
     for (const auto name : missing_names(place, model))
-      missing += fmt::format("{}{}", missing.empty() ? "" : ", ", bold(name));
+      missing += base::format("{}{}", missing.empty() ? "" : ", ", bold(name));
     put("{} the same {} as {}", are_lines(place) ? "A line takes" : "This block takes",
         are_lines(place) ? "options" : "keywords", labels_.at(&model));
     if (!missing.empty()) put(", except {}", missing);
@@ -174,7 +173,7 @@ class Sections {
       labels_.emplace(&target, bold(title(target)));
       return put("See {} below.\n", bold(title(target)));
     }
-    labels_.emplace(&target, fmt::format("{} of {}", bold(row.name), bold(title(place))));
+    labels_.emplace(&target, base::format("{} of {}", bold(row.name), bold(title(place))));
     out_ += ".RS\n";
     body(target);
     out_ += ".RE\n";

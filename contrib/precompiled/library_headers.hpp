@@ -2,9 +2,6 @@
 #ifndef SEMPERVIVUM_LIBRARY_HEADERS
 #define SEMPERVIVUM_LIBRARY_HEADERS
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <array>
 #include <bitset>
@@ -28,6 +25,7 @@
 
 #include "base/describe.hpp"
 #include "base/descriptor.hpp"
+#include "base/format.hpp"
 #include "base/log.hpp"
 #include "base/retry.hpp"
 #include "base/script.hpp"

@@ -1,12 +1,11 @@
 #include "daemon/api/health.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <map>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/local_time.hpp"
 #include "vrrp/engine/flap_detector.hpp"
 
@@ -50,22 +49,22 @@ bool takes_connections(const ServerReport &server) {
 
 /// "[10.0.1.11]:tcp:443 of [10.0.0.1]:tcp:443 is", or "[10.0.1.11]:tcp:443 and 2 more of [10.0.0.1]:tcp:443 are"
 std::string servers_are(const ServerReport &first, std::ptrdiff_t count, const ServiceReport &service) {
-  if (count == 1) return fmt::format("{} of {} is", first.server, service.service);
-  return fmt::format("{} and {} more of {} are", first.server, count - 1, service.service);
+  if (count == 1) return base::format("{} of {} is", first.server, service.service);
+  return base::format("{} and {} more of {} are", first.server, count - 1, service.service);
 }
 
 /// Returns ": chk has no result yet" if that keeps the instance in its state, or else an empty string.
 std::string awaited_result(const InstanceStatus &instance) {
   const auto is_awaited = [](const vrrp::TrackerStatus &one) { return !one.ok.has_value() && one.weight == 0; };
   const auto first = std::ranges::find_if(instance.tracked, is_awaited);
-  return first == instance.tracked.end() ? "" : fmt::format(": {} has no result yet", first->name);
+  return first == instance.tracked.end() ? "" : base::format(": {} has no result yet", first->name);
 }
 
 /// A master whose role check has no weight is a primary. With a weight it may as well be a standby.
 std::string two_primaries_text(const InstanceStatus &instance, const vrrp::TrackerStatus &check,
                                const base::IpAddress &master) {
-  return fmt::format("{} has two primaries{}: {} passes on this node, and {} is master", instance.name,
-                     check.weight == 0 ? "" : ", or its VIPs are on a standby", check.name, master.to_string());
+  return base::format("{} has two primaries{}: {} passes on this node, and {} is master", instance.name,
+                      check.weight == 0 ? "" : ", or its VIPs are on a standby", check.name, master.to_string());
 }
 
 class HealthCheck {
@@ -123,7 +122,7 @@ void HealthCheck::waiting(std::string_view name, std::string_view for_what, doub
                           Omittable<std::string> subject) {
   health_.ready = false;
   if (now_ - since > startup_grace && !page_.daemon.stopping)
-    warn(Kind::waiting, fmt::format("{} {} for {:.0f} s{}", name, for_what, now_ - since, cause), std::move(subject));
+    warn(Kind::waiting, base::format("{} {} for {:.0f} s{}", name, for_what, now_ - since, cause), std::move(subject));
 }
 
 /// Instances that share a check or a command have the same warning, which is listed once.
@@ -159,23 +158,23 @@ void HealthCheck::process(const ProcessReport &process) {
   add_all(process.problems);
   if (process.silent_for) {
     health_.live = false;
-    return fail(Kind::process_hangs, fmt::format("the {} process ({}) has not answered for {:.0f} s", process.name,
-                                                 process.pid.value_or(0), *process.silent_for));
+    return fail(Kind::process_hangs, base::format("the {} process ({}) has not answered for {:.0f} s", process.name,
+                                                  process.pid.value_or(0), *process.silent_for));
   }
   if (!process.started)
-    waiting(fmt::format("the {} process", process.name), "has been starting", started_, {}, process.name);
+    waiting(base::format("the {} process", process.name), "has been starting", started_, {}, process.name);
 }
 
 void HealthCheck::reload(const ReloadReport &reload) {
   if (reload.ok == false) warn(Kind::reload_refused, "the last reload was refused");
   if (const auto errors = error_count(reload); errors > 0)
-    warn(Kind::lines_skipped, fmt::format("the running configuration has {} error{}; see 'keepalivedctl check'", errors,
-                                          errors > 1 ? "s" : ""));
+    warn(Kind::lines_skipped, base::format("the running configuration has {} error{}; see 'keepalivedctl check'",
+                                           errors, errors > 1 ? "s" : ""));
   if (reload.delayed_by) warn(Kind::shortage, "the reload is delayed: " + *reload.delayed_by);
   // The instances report their own track scripts.
   for (const auto &script : reload.unused_scripts)
     if (script.tracker.empty())
-      warn(Kind::script_unusable, fmt::format("script {} is not used: {}", script.path, script.why));
+      warn(Kind::script_unusable, base::format("script {} is not used: {}", script.path, script.why));
   if (reload.file_is_newer) warn(Kind::file_changed, "the configuration file is newer than what runs");
 }
 
@@ -185,17 +184,17 @@ void HealthCheck::instance(const InstanceStatus &instance) {
   const auto since = instance.since.value_or(started_);
   if (const auto &command = instance.maintenance) {
     health_.ready = false;
-    return warn(Kind::maintenance, fmt::format("maintenance since {}, set by {}", time_text(*command), command->by));
+    return warn(Kind::maintenance, base::format("maintenance since {}, set by {}", time_text(*command), command->by));
   }
   for (const auto &name : instance.dropped_trackers) warn(Kind::check_dropped, dropped_tracker_text(page_, name), name);
   if (instance.flapping)
-    warn(Kind::flapping, fmt::format("{} keeps moving: {} failovers within {} minutes", instance.name,
-                                     *instance.flapping, vrrp::FlapDetector::window.count()));
+    warn(Kind::flapping, base::format("{} keeps moving: {} failovers within {} minutes", instance.name,
+                                      *instance.flapping, vrrp::FlapDetector::window.count()));
   if (instance.state == State::fault && !instance.standby) return fault(instance);
   if (instance.state == State::master) master(instance);
   if (instance.state == State::backup || instance.standby) backup(instance);
   if (instance.vip_traffic == vrrp::VipTraffic::service_blocked)
-    warn(Kind::vip_blocked, fmt::format("strict mode drops the packets to the VIPs of {}", instance.name));
+    warn(Kind::vip_blocked, base::format("strict mode drops the packets to the VIPs of {}", instance.name));
   if (instance.state == State::init) waiting(instance.name, "has been in INIT", since, awaited_result(instance));
   if (instance.awaits_link())
     waiting(instance.name, "has waited for its link", since);
@@ -207,7 +206,7 @@ void HealthCheck::instance(const InstanceStatus &instance) {
     if (tracker.is_failing()) warn(Kind::check_fails, tracker.failure_text(), tracker.name);
   if (const auto &command = instance.held; command && !instance.standby && is_held_back(instance))
     warn(Kind::hold,
-         fmt::format("preemption is disabled since the failover by {} at {}", command->by, time_text(*command)));
+         base::format("preemption is disabled since the failover by {} at {}", command->by, time_text(*command)));
   recent_trouble(instance);
 }
 
@@ -215,7 +214,7 @@ void HealthCheck::fault(const InstanceStatus &instance) {
   const auto cause = instance.faults.empty() ? awaited_result(instance) : ": " + instance.faults.front();
   if (instance.faults.empty() && instance.group)
     return fail(Kind::group_fault,
-                fmt::format("{} is in fault with its sync group {}{}", instance.name, *instance.group, cause));
+                base::format("{} is in fault with its sync group {}{}", instance.name, *instance.group, cause));
   fail(Kind::fault, instance.name + " is in fault" + cause);
 }
 
@@ -233,14 +232,14 @@ void HealthCheck::master(const InstanceStatus &instance) {
     fail(Kind::no_vip, instance.name + " is master, and has no VIP configured");
   for (const auto &vip : instance.addresses)
     if (!vip.present)
-      return fail(Kind::vip_missing, fmt::format("{} is master without {}", instance.name, vip.address.to_string()));
+      return fail(Kind::vip_missing, base::format("{} is master without {}", instance.name, vip.address.to_string()));
   bool explained = false;
   for (const auto &finding : instance.findings) {
     if (finding.level == vrrp::FindingLevel::warning) {
-      warn(Kind::address_in_use, fmt::format("{}: {}", instance.name, finding.text));
+      warn(Kind::address_in_use, base::format("{}: {}", instance.name, finding.text));
       continue;
     }
-    fail(Kind::split_brain, fmt::format("{} has a second master: {}", instance.name, finding.text));
+    fail(Kind::split_brain, base::format("{} has a second master: {}", instance.name, finding.text));
     explained = true;
   }
   if (!instance.second_master || explained) return;
@@ -252,8 +251,8 @@ void HealthCheck::backup(const InstanceStatus &instance) {
   const auto master = instance.known_master();
   for (const auto &router : instance.heard)
     if (router.other_vips && !router.rejected && master && master->address == router.address)
-      warn(Kind::vips_differ, fmt::format("the master {} advertises other VIPs than {} has here",
-                                          router.address.to_string(), instance.name));
+      warn(Kind::vips_differ, base::format("the master {} advertises other VIPs than {} has here",
+                                           router.address.to_string(), instance.name));
   if (const auto *check = instance.passing_role_check(); check != nullptr && instance.second_primary && master)
     warn(Kind::two_primaries, two_primaries_text(instance, *check, master->address));
   // A missing result is the normal state after a start or a reload, so only the headline tells of it.
@@ -262,9 +261,9 @@ void HealthCheck::backup(const InstanceStatus &instance) {
   const auto &vip = instance.stray_vip;
   if (!vip || now_ - instance.since.value_or(started_) <= release_grace || is_master_of(*vip)) return;
   const auto where =
-      instance.stray_interface ? fmt::format(" on {}, without arp_ignore", *instance.stray_interface) : "";
+      instance.stray_interface ? base::format(" on {}, without arp_ignore", *instance.stray_interface) : "";
   warn(Kind::stray_vip,
-       fmt::format("{} is backup, and this host has its VIP {}{}", instance.name, vip->to_string(), where));
+       base::format("{} is backup, and this host has its VIP {}{}", instance.name, vip->to_string(), where));
 }
 
 bool HealthCheck::is_master_of(const base::IpAddress &address) const {
@@ -276,17 +275,17 @@ bool HealthCheck::is_master_of(const base::IpAddress &address) const {
 
 void HealthCheck::recent_trouble(const InstanceStatus &instance) {
   const auto &name = instance.name;
-  if (!instance.refused.empty()) warn(Kind::kernel_error, fmt::format("{}: {}", name, instance.refused.front()));
+  if (!instance.refused.empty()) warn(Kind::kernel_error, base::format("{}: {}", name, instance.refused.front()));
   for (const auto &router : instance.heard)
     if (router.rejected && (router.other_vips || router.shares_mac) && router.is_current(now_))
       warn(Kind::vrid_in_use,
-           fmt::format("{} ignores {}, which uses VRID {} for other VIPs{}", name, router.address.to_string(),
-                       instance.vrid.value(), router.shares_mac ? " (" + *router.rejected + ")" : ""));
+           base::format("{} ignores {}, which uses VRID {} for other VIPs{}", name, router.address.to_string(),
+                        instance.vrid.value(), router.shares_mac ? " (" + *router.rejected + ")" : ""));
   if (instance.second_master) return;
   if (is_recent(instance.second_master_at))
-    warn(Kind::past_split_brain, fmt::format("{} had a second master within the hour", name));
+    warn(Kind::past_split_brain, base::format("{} had a second master within the hour", name));
   if (is_recent(instance.near_failover_at))
-    warn(Kind::near_failover, fmt::format("{} nearly took over within the hour", name));
+    warn(Kind::near_failover, base::format("{} nearly took over within the hour", name));
 }
 
 void HealthCheck::kernel_table(const ServiceReport &service) {
@@ -296,18 +295,18 @@ void HealthCheck::kernel_table(const ServiceReport &service) {
     const auto *advice =
         service.refused ? "" : "; a reload restores it, and kube-proxy needs it in --ipvs-exclude-cidrs";
     return fail(Kind::service_missing,
-                fmt::format("{} is missing: {}{}", name, missing_service_cause(service), advice));
+                base::format("{} is missing: {}{}", name, missing_service_cause(service), advice));
   }
   const auto is_absent = [](const ServerReport &one) { return !one.in_table.value_or(true); };
   if (service.refused && service.quorum && std::ranges::all_of(servers, is_absent))
-    return fail(Kind::service_missing, fmt::format("{} is empty: IPVS refuses to {}", name, *service.refused));
+    return fail(Kind::service_missing, base::format("{} is empty: IPVS refuses to {}", name, *service.refused));
   if (service.refused) warn(Kind::kernel_error, "IPVS: " + *service.refused);
   const auto first = std::ranges::find_if(servers, &ServerReport::is_missing);
   if (is_emptied(service))
     return fail(Kind::service_missing,
-                fmt::format("{} is empty: another program has {}; 'keepalivedctl server ready' restores each", name,
-                            first == servers.end() ? "given its servers the weight 0 in IPVS"
-                                                   : "removed its servers from IPVS"));
+                base::format("{} is empty: another program has {}; 'keepalivedctl server ready' restores each", name,
+                             first == servers.end() ? "given its servers the weight 0 in IPVS"
+                                                    : "removed its servers from IPVS"));
   if (first == servers.end()) return;
   warn(Kind::server_missing, servers_are(*first, std::ranges::count_if(servers, &ServerReport::is_missing), service) +
                                  " missing: removed from IPVS by another program");
@@ -327,7 +326,7 @@ void HealthCheck::skipped_checks(const ServiceReport &service) {
   if (first == service.servers.end()) return;
   const auto count = std::count_if(first, service.servers.end(), is_skipped);
   warn(Kind::not_checked,
-       fmt::format("{} not checked: {}", servers_are(*first, count, service), first->not_checked->why));
+       base::format("{} not checked: {}", servers_are(*first, count, service), first->not_checked->why));
 }
 
 void HealthCheck::service(const ServiceReport &service) {
@@ -336,7 +335,7 @@ void HealthCheck::service(const ServiceReport &service) {
   skipped_checks(service);
   const auto &name = service.service;
   const auto &servers = service.servers;
-  if (!service.quorum) return fail(Kind::quorum_lost, fmt::format("{} has lost its quorum", name));
+  if (!service.quorum) return fail(Kind::quorum_lost, base::format("{} has lost its quorum", name));
   const auto down = std::ranges::count(servers, ServerState::down, &ServerReport::state);
   // A server that is configured with weight 0 is not a problem, so only operators' commands count.
   const auto count_overrides = [&](ServerState state) {
@@ -344,19 +343,18 @@ void HealthCheck::service(const ServiceReport &service) {
   };
   if (down > 0)
     warn(Kind::server_down,
-         fmt::format("{} of {} servers of {} {} down", down, servers.size(), name, down == 1 ? "is" : "are"));
+         base::format("{} of {} servers of {} {} down", down, servers.size(), name, down == 1 ? "is" : "are"));
   if (const auto draining = count_overrides(ServerState::drain); draining > 0)
     warn(Kind::server_override,
-         fmt::format("{} {} draining in {}", draining, draining == 1 ? "server is" : "servers are", name));
+         base::format("{} {} draining in {}", draining, draining == 1 ? "server is" : "servers are", name));
   if (const auto off = count_overrides(ServerState::off); off > 0)
-    warn(Kind::server_override, fmt::format("{} {} off in {}", off, off == 1 ? "server is" : "servers are", name));
+    warn(Kind::server_override, base::format("{} {} off in {}", off, off == 1 ? "server is" : "servers are", name));
 }
 
 /// Within a level, the member that causes a sync group's fault comes before those that follow it.
 Health HealthCheck::result() {
-  std::ranges::stable_sort(health_.problems, std::ranges::greater{}, [](const Problem &one) {
-    return std::pair{one.level, one.kind != Kind::group_fault};
-  });
+  std::ranges::stable_sort(health_.problems, std::ranges::greater{},
+                           [](const Problem &one) { return std::pair{one.level, one.kind != Kind::group_fault}; });
   return std::move(health_);
 }
 
@@ -379,7 +377,7 @@ const Problem *listed_problem(const StatusPage &page, const Problem &problem) {
 std::string dropped_tracker_text(const StatusPage &page, const std::string &name) {
   for (const auto &script : page.reload.unused_scripts)
     if (script.tracker == name)
-      return fmt::format("{} is configured but not tracked: {}: {}", name, script.path, script.why);
+      return base::format("{} is configured but not tracked: {}: {}", name, script.path, script.why);
   return name + " is configured but not tracked; the log says why";
 }
 
@@ -393,7 +391,7 @@ std::string no_preemption_text(const InstanceStatus &instance) {
     }
     return "keepalived is stopping";
   };
-  return fmt::format("{} does not preempt its master, because {}", instance.name, because(reason));
+  return base::format("{} does not preempt its master, because {}", instance.name, because(reason));
 }
 
 bool is_emptied(const ServiceReport &service) {

@@ -1,6 +1,5 @@
 #include "daemon/api/http_server.hpp"
 
-#include <fmt/format.h>
 #include <poll.h>
 #include <sys/socket.h>
 
@@ -13,6 +12,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/format.hpp"
 #include "daemon/api/fixed_texts.hpp"
 
 namespace sempervivum::daemon {
@@ -56,8 +56,8 @@ bool has_hung_up(int connection) {
 /// Sends 503 without blocking, because the rejected client may never read it.
 void reject_connection(base::Fd connection) {
   const auto answer =
-      fmt::format("HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{}",
-                  too_many_connections_reply.size(), too_many_connections_reply);
+      base::format("HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{}",
+                   too_many_connections_reply.size(), too_many_connections_reply);
   send(connection.number(), answer.data(), answer.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "vrrp/driver/instance_overrides.hpp"
 
 namespace sempervivum::daemon {

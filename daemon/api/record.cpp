@@ -1,14 +1,14 @@
 #include "daemon/api/record.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cmath>
+
+#include "base/format.hpp"
 
 namespace sempervivum::record {
 
 std::string decimal_text(double value) {
-  auto text = fmt::format("{:.6f}", value);
+  auto text = base::format("{:.6f}", value);
   text.resize(std::max(text.find_last_not_of('0'), text.find('.') + 1) + 1);
   return text;
 }

@@ -1,11 +1,10 @@
 #include "daemon/api/routes.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "daemon/api/health.hpp"
 #include "daemon/api/metrics.hpp"
@@ -26,8 +25,8 @@ HttpAnswer whole_page(const StatusPage &page, std::string_view) {
 HttpAnswer master(const StatusPage &page, std::string_view name) {
   const auto state = state_of(page, name);
   if (!page.live) return {unavailable, headline(page) + "\n"};
-  if (!state) return {404, fmt::format("no such instance, sync group or address: {}\n", base::for_terminal(name))};
-  return {state == vrrp::State::master ? 200U : unavailable, fmt::format("{}\n", to_string(*state))};
+  if (!state) return {404, base::format("no such instance, sync group or address: {}\n", base::for_terminal(name))};
+  return {state == vrrp::State::master ? 200U : unavailable, base::format("{}\n", to_string(*state))};
 }
 
 HttpAnswer metrics(const StatusPage &page, std::string_view) { return {200, metrics_text(page), metrics_type}; }
@@ -40,8 +39,8 @@ std::string standby_summary(const StatusPage &page) {
   const auto standby = std::ranges::find_if(page.instances, &vrrp::InstanceStatus::is_sound_standby);
   if (standby != page.instances.end()) return standby->name + " is a standby, and hears a master";
   if (page.instances.size() == 1)
-    return fmt::format("{} is backup and ready to take over", page.instances.front().name);
-  return fmt::format("all {} instances are backup and ready to take over", page.instances.size());
+    return base::format("{} is backup and ready to take over", page.instances.front().name);
+  return base::format("all {} instances are backup and ready to take over", page.instances.size());
 }
 
 constexpr std::array table{
@@ -86,18 +85,19 @@ HttpAnswer answer(const StatusPage &page, std::string_view target) {
 std::string headline(const StatusPage &page) {
   std::string level{to_string(page.health)};
   if (!page.problems.empty()) {
-    const auto more = page.problems.size() > 1 ? fmt::format(", and {} more", page.problems.size() - 1) : "";
-    return fmt::format("{}, {}{}", level, page.problems.front().text, more);
+    const auto more = page.problems.size() > 1 ? base::format(", and {} more", page.problems.size() - 1) : "";
+    return base::format("{}, {}{}", level, page.problems.front().text, more);
   }
   if (page.daemon.stopping) return level + ", keepalived is stopping";
   const auto &instances = page.instances;
   if (instances.empty()) return level;
   const auto deferring =
       std::ranges::find_if(instances, [](const auto &one) { return one.defers_preemption.has_value(); });
-  if (deferring != instances.end()) return fmt::format("{}, {}", level, no_preemption_text(*deferring));
+  if (deferring != instances.end()) return base::format("{}, {}", level, no_preemption_text(*deferring));
   const auto masters = std::ranges::count_if(instances, &vrrp::InstanceStatus::is_master);
-  if (masters == 0) return fmt::format("{}, {}", level, standby_summary(page));
-  return fmt::format("{}, {} of {} instances {} master", level, masters, instances.size(), masters == 1 ? "is" : "are");
+  if (masters == 0) return base::format("{}, {}", level, standby_summary(page));
+  return base::format("{}, {} of {} instances {} master", level, masters, instances.size(),
+                      masters == 1 ? "is" : "are");
 }
 
 bool has_address(const vrrp::InstanceStatus &instance, std::string_view wanted) {

@@ -1,6 +1,5 @@
 #include "daemon/api/unready_starts.hpp"
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -10,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "base/whole_file.hpp"
 
@@ -52,8 +52,8 @@ void UnreadyStarts::on_start(base::Instant now) {
 }
 
 void UnreadyStarts::write(bool is_stopped_by_script) const {
-  const auto text = fmt::format("{} {} {}{}\n", count_, whole_seconds_of(first_), whole_seconds_of(last_),
-                                is_stopped_by_script ? " 1" : "");
+  const auto text = base::format("{} {} {}{}\n", count_, whole_seconds_of(first_), whole_seconds_of(last_),
+                                 is_stopped_by_script ? " 1" : "");
   // The next start tries again, so a failure only delays the warning.
   std::ignore = base::replace_file(path_, text, {.mode = base::owner_only, .sync = false});
 }
@@ -82,8 +82,8 @@ void UnreadyStarts::on_stop(base::Instant now, bool is_by_script) {
 std::optional<base::Problem> UnreadyStarts::problem(base::Instant now) const {
   if (count_ < min_starts_of_loop || last_ - first_ < min_duration_of_loop || !is_current(now)) return std::nullopt;
   return base::Problem{base::HealthLevel::warning,
-                       fmt::format("keepalived has started {} times in {:.0f} s; its log says what stops it", count_,
-                                   base::in_seconds(now - first_)),
+                       base::format("keepalived has started {} times in {:.0f} s; its log says what stops it", count_,
+                                    base::in_seconds(now - first_)),
                        base::ProblemKind::waiting};
 }
 

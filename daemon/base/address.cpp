@@ -1,7 +1,8 @@
 #include "base/address.hpp"
 
 #include <arpa/inet.h>
-#include <fmt/format.h>
+
+#include "base/format.hpp"
 
 namespace sempervivum::base {
 namespace {
@@ -63,7 +64,7 @@ HardwareAddress::HardwareAddress(std::span<const std::byte> bytes)
 std::string HardwareAddress::to_string() const {
   std::string text;
   for (const auto octet : bytes())
-    text += fmt::format("{}{:02x}", text.empty() ? "" : ":", std::to_integer<unsigned>(octet));
+    text += base::format("{}{:02x}", text.empty() ? "" : ":", std::to_integer<unsigned>(octet));
   return text;
 }
 

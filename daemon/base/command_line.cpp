@@ -1,12 +1,12 @@
 #include "base/command_line.hpp"
 
-#include <fmt/format.h>
 #include <getopt.h>
 
 #include <algorithm>
 #include <list>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 
 namespace sempervivum::base {
@@ -57,7 +57,7 @@ GivenOption given_option(std::span<char *const> words, std::span<const OptionSpe
   const int code = result == '?' || result == ':' ? optopt : result;
   const bool is_long = code == 0 || code >= first_long_option;
   GivenOption given{.row = std::nullopt,
-                    .spelling = fmt::format("-{}", static_cast<char>(code)),
+                    .spelling = base::format("-{}", static_cast<char>(code)),
                     .value = optarg != nullptr ? optarg : "",
                     .lacks_value = result == ':'};
   if (is_long) {
@@ -100,7 +100,7 @@ CommandLine read_command_line(std::span<char *const> argv, std::span<const Optio
 std::vector<std::string> ambiguous_options(std::string_view spelling, std::span<const OptionSpec> specs) {
   std::vector<std::string> names;
   for (const auto &spec : specs) {
-    auto name = fmt::format("--{}", spec.name);
+    auto name = base::format("--{}", spec.name);
     if (name == spelling.substr(0, spelling.find('='))) return {};
     if (name.starts_with(spelling.substr(0, spelling.find('=')))) names.push_back(std::move(name));
   }
@@ -121,7 +121,7 @@ std::string wrapped(std::string_view text, std::size_t indent) {
 }
 
 std::string help_line(std::string_view subject, std::string_view help) {
-  const auto left = fmt::format("  {}", subject);
+  const auto left = base::format("  {}", subject);
   auto text = wrapped(help, help_column);
   if (left.size() + 2 > help_column) return left + "\n" + text;
   return text.replace(0, left.size(), left);
@@ -131,11 +131,11 @@ std::string option_help(std::span<const OptionSpec> specs) {
   std::string text;
   for (const auto &spec : specs) {
     auto name =
-        spec.letter != 0 ? fmt::format("-{}, --{}", spec.letter, spec.name) : fmt::format("    --{}", spec.name);
+        spec.letter != 0 ? base::format("-{}, --{}", spec.letter, spec.name) : base::format("    --{}", spec.name);
     if (spec.argument == Argument::required)
-      name += fmt::format("={}", spec.argument_name);
+      name += base::format("={}", spec.argument_name);
     else if (spec.argument != Argument::none)
-      name += fmt::format("[={}]", spec.argument_name);
+      name += base::format("[={}]", spec.argument_name);
     text += help_line(name, spec.help);
   }
   return text;

@@ -149,10 +149,10 @@ void Descriptor::when_writable(Callback callback) {
 SystemResult<void> prepare_loop(boost::asio::io_context &io) try {
   errno = 0;
   const boost::asio::steady_timer first_timer{io};
-  if (is_shortage(errno)) return unexpected(SystemError{errno, "create an event loop"});
+  if (is_shortage(errno)) return std::unexpected(SystemError{errno, "create an event loop"});
   return {};
 } catch (const boost::system::system_error &error) {
-  return unexpected(SystemError{error.code().value(), "create an event loop"});
+  return std::unexpected(SystemError{error.code().value(), "create an event loop"});
 }
 
 }  // namespace sempervivum::base

@@ -12,8 +12,8 @@
 #include <functional>
 #include <memory>
 
-#include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/system_error.hpp"
 
 namespace boost::asio {
 class io_context;

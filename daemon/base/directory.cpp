@@ -10,7 +10,7 @@ namespace sempervivum::base {
 void repair_directory_of(const std::string &file) {
   for (auto slash = file.find('/', 1); slash != std::string::npos; slash = file.find('/', slash + 1)) {
     const auto directory = file.substr(0, slash);
-    struct stat status {};
+    struct stat status{};
     if (stat(directory.c_str(), &status) != 0 || !S_ISDIR(status.st_mode)) return;
     if (status.st_uid == geteuid() && (status.st_mode & S_IXUSR) == 0)
       chmod(directory.c_str(), (status.st_mode & ALLPERMS) | S_IXUSR);
@@ -28,7 +28,7 @@ SystemResult<void> create_directory_of(const std::string &file) {
   if (mkdir(directory.c_str(), directory_mode) == 0)
     chmod(directory.c_str(), directory_mode);
   else if (errno != EEXIST)
-    return unexpected(SystemError{errno, "create " + directory});
+    return std::unexpected(SystemError{errno, "create " + directory});
   return {};
 }
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::base {
 

@@ -1,13 +1,12 @@
 #include "base/escape.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <bit>
 #include <cctype>
 #include <span>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 
 namespace sempervivum::base {
@@ -78,7 +77,7 @@ std::string replace_characters(std::string_view text, Replace replace) {
 std::string hex_escapes(const Character &character, std::string_view backslash = "\\") {
   std::string escapes;
   for (const char byte : character.bytes)
-    escapes += fmt::format("{}x{:02x}", backslash, static_cast<unsigned char>(byte));
+    escapes += base::format("{}x{:02x}", backslash, static_cast<unsigned char>(byte));
   return escapes;
 }
 
@@ -98,8 +97,8 @@ std::string for_log(std::string_view text) {
 std::string for_json(std::string_view text) {
   return replace_characters(text, [](const Character &one) -> std::string {
     if (!one.is_valid) return "\\ufffd";
-    if (one.code == '"' || one.code == '\\') return fmt::format("\\{}", one.bytes);
-    if (is_control(one)) return fmt::format("\\u{:04x}", static_cast<unsigned>(one.code));
+    if (one.code == '"' || one.code == '\\') return base::format("\\{}", one.bytes);
+    if (is_control(one)) return base::format("\\u{:04x}", static_cast<unsigned>(one.code));
     return {};
   });
 }
@@ -120,7 +119,7 @@ std::string for_xml(std::string_view text) {
 std::string for_label(std::string_view text) {
   return replace_characters(text, [](const Character &one) -> std::string {
     if (one.code == '\n') return "\\n";
-    if (one.code == '"' || one.code == '\\') return fmt::format("\\{}", one.bytes);
+    if (one.code == '"' || one.code == '\\') return base::format("\\{}", one.bytes);
     if (!one.is_valid || is_control(one)) return hex_escapes(one, "\\\\");
     return {};
   });

@@ -17,7 +17,7 @@ SystemResult<std::string> absolute_path(const std::string &path) {
   if (path.starts_with('/')) return path;
   std::error_code error;
   auto joined = std::filesystem::current_path(error);
-  if (error) return unexpected(SystemError{error.value(), "find the working directory for " + path});
+  if (error) return std::unexpected(SystemError{error.value(), "find the working directory for " + path});
   bool may_have_link = false;
   for (const auto &part : std::filesystem::path{path}) {
     if (part == ".") continue;

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::base {
 

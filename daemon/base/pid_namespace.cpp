@@ -17,8 +17,8 @@ void exit_as_signalled(int number) { _exit(128 + number); }
 }  // namespace
 
 SystemResult<bool> is_in_host_pid_namespace() {
-  struct stat facts {};
-  if (stat("/proc/self/ns/pid", &facts) != 0) return unexpected(SystemError{errno, "inspect the PID namespace"});
+  struct stat facts{};
+  if (stat("/proc/self/ns/pid", &facts) != 0) return std::unexpected(SystemError{errno, "inspect the PID namespace"});
   return facts.st_ino == host_pid_namespace;
 }
 

@@ -1,7 +1,7 @@
 /// What is different for a process in a container's pid namespace (pid_namespaces(7)).
 #pragma once
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::base {
 

@@ -1,9 +1,7 @@
 #include "base/probation.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "base/shell_status.hpp"
 
 namespace sempervivum::base {
@@ -15,14 +13,14 @@ bool Probation::excuses(const RunResult &run) const {
 }
 
 std::string Probation::text(std::string_view subject) const {
-  return fmt::format("{} {}, and counts as passing until it {}: {}; {}", subject,
-                     until == Until::passed ? "has never passed" : "does not start",
-                     until == Until::passed ? "has" : "does", why, advice);
+  return base::format("{} {}, and counts as passing until it {}: {}; {}", subject,
+                      until == Until::passed ? "has never passed" : "does not start",
+                      until == Until::passed ? "has" : "does", why, advice);
 }
 
 std::string probation_key(const Command &command) {
   return for_terminal(
-      fmt::format("{}:{}\n{}\n{}", command.user, command.group, command.path, fmt::join(command.argv, "\n")));
+      base::format("{}:{}\n{}\n{}", command.user, command.group, command.path, base::join(command.argv, "\n")));
 }
 
 }  // namespace sempervivum::base

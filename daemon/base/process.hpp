@@ -27,9 +27,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/script.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::base {
 

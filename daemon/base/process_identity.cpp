@@ -1,18 +1,17 @@
 #include "base/process_identity.hpp"
 
-#include <fmt/format.h>
-
 #include <cstdint>
 #include <fstream>
 #include <string>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 
 namespace sempervivum::base {
 namespace {
 
 std::string process_status_field(pid_t pid, std::string_view label) {
-  std::ifstream file{fmt::format("/proc/{}/status", pid)};
+  std::ifstream file{base::format("/proc/{}/status", pid)};
   for (std::string line; std::getline(file, line);)
     if (line.starts_with(label)) return line.substr(label.size());
   return {};
@@ -27,7 +26,7 @@ bool is_keepalived_program(std::string_view path) {
 }
 
 bool is_keepalived(pid_t pid) {
-  std::ifstream file{fmt::format("/proc/{}/cmdline", pid)};
+  std::ifstream file{base::format("/proc/{}/cmdline", pid)};
   std::string program;
   return pid > 0 && std::getline(file, program, '\0') && is_keepalived_program(program);
 }

@@ -1,17 +1,16 @@
 #include "base/script.hpp"
 
-#include <fmt/format.h>
-
 #include <cerrno>
 
-#include "base/expected.hpp"
+#include "base/format.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::base {
 
 std::string why_not_run(const RunResult &result) {
   if (result.kind == RunResult::Kind::shell_failed)
-    return fmt::format("it has no #! line, and {} has not found or cannot execute a command in it (exit status {})",
-                       fallback_shell, result.code);
+    return base::format("it has no #! line, and {} has not found or cannot execute a command in it (exit status {})",
+                        fallback_shell, result.code);
   if (result.code == ENOENT) return "the file does not exist, or the interpreter that its first line names does not";
   if (result.code == ENOEXEC) return "it is neither a script nor a program for this system";
   if (result.code == EPERM) return "the daemon is not permitted to change to its user or group, or to execute it";

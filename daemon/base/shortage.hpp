@@ -6,7 +6,7 @@
 
 #include <cerrno>
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::base {
 

@@ -22,7 +22,7 @@ void set_send_buffer(Fd socket, std::size_t bytes) {
 SystemResult<void> attach_filter(Fd socket, std::span<const sock_filter> program, const char *action) {
   const sock_fprog all{static_cast<unsigned short>(program.size()), const_cast<sock_filter *>(program.data())};
   if (setsockopt(socket.number(), SOL_SOCKET, SO_ATTACH_FILTER, &all, sizeof all) == 0) return {};
-  return unexpected(SystemError{errno, action});
+  return std::unexpected(SystemError{errno, action});
 }
 
 }  // namespace sempervivum::base

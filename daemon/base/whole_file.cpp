@@ -27,23 +27,23 @@ bool write_all(Fd file, std::string_view text) {
 }
 
 bool is_output_wanted() {
-  struct stat facts {};
+  struct stat facts{};
   return fstat(STDOUT_FILENO, &facts) == 0 && !S_ISFIFO(facts.st_mode) && !S_ISSOCK(facts.st_mode);
 }
 
 SystemResult<void> check_replaceable(const std::string &path) {
-  struct stat facts {};
+  struct stat facts{};
   if ((stat(path.c_str(), &facts) == 0 && !S_ISREG(facts.st_mode)) || is_system_link(path))
-    return unexpected(SystemError{EEXIST, "replace " + path + ", which is not a regular file"});
+    return std::unexpected(SystemError{EEXIST, "replace " + path + ", which is not a regular file"});
   if (is_configuration_file(path))
-    return unexpected(SystemError{EEXIST, "replace " + path + ", which is a configuration file"});
+    return std::unexpected(SystemError{EEXIST, "replace " + path + ", which is a configuration file"});
   return {};
 }
 
 SystemResult<void> remove_file(const std::string &path) {
   if (auto checked = check_replaceable(path); !checked) return checked;
   if (unlink(path.c_str()) == 0 || errno == ENOENT) return {};
-  return unexpected(SystemError{errno, "remove " + path});
+  return std::unexpected(SystemError{errno, "remove " + path});
 }
 
 void discard_file(const std::string &path) {
@@ -55,7 +55,7 @@ SystemResult<void> replace_file(const std::string &path, std::string_view text, 
   if (auto checked = check_replaceable(path); !checked) return checked;
   auto temporary = path + ".XXXXXX";
   const UniqueFd file{mkostemp(temporary.data(), O_CLOEXEC)};
-  if (!file) return unexpected(SystemError{errno, "write " + path});
+  if (!file) return std::unexpected(SystemError{errno, "write " + path});
   // Without CAP_CHOWN the file stays ours, which is still better than no file.
   if (how.owner) std::ignore = fchown(file.number(), *how.owner, static_cast<gid_t>(-1));
   // The file is created as `owner_only`. Some file systems, such as FAT, refuse fchmod().
@@ -65,7 +65,7 @@ SystemResult<void> replace_file(const std::string &path, std::string_view text, 
     return {};
   SystemError error{errno, "write " + path};
   unlink(temporary.c_str());
-  return unexpected(std::move(error));
+  return std::unexpected(std::move(error));
 }
 
 SystemResult<std::string> read_file(const std::string &path) {
@@ -80,10 +80,10 @@ SystemResult<std::string> read_file(const std::string &path) {
     const auto size = read(file.number(), buffer.data(), buffer.size());
     if (size == 0) return text;
     if (size < 0) break;
-    if (text.size() >= max_size) return unexpected(SystemError{EFBIG, "read " + path});
+    if (text.size() >= max_size) return std::unexpected(SystemError{EFBIG, "read " + path});
     text.append(buffer.data(), static_cast<std::size_t>(size));
   }
-  return unexpected(SystemError{errno, "read " + path});
+  return std::unexpected(SystemError{errno, "read " + path});
 }
 
 SystemResult<std::string> read_optional_file(const std::string &path) {
@@ -96,7 +96,7 @@ SystemResult<std::string> read_start(const std::string &path, std::size_t limit)
   const UniqueFd file{open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC | O_NOCTTY)};
   std::string text(limit, '\0');
   const auto size = file ? read(file.number(), text.data(), text.size()) : -1;
-  if (size < 0) return unexpected(SystemError{errno, "read " + path});
+  if (size < 0) return std::unexpected(SystemError{errno, "read " + path});
   text.resize(static_cast<std::size_t>(size));
   return text;
 }

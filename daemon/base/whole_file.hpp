@@ -9,8 +9,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::base {
 

@@ -1,6 +1,5 @@
 #include "bfd/engine.hpp"
 
-#include <fmt/format.h>
 #include <net/if.h>
 
 #include <algorithm>
@@ -8,8 +7,9 @@
 #include <iterator>
 #include <utility>
 
-#include "base/expected.hpp"
+#include "base/format.hpp"
 #include "base/shortage.hpp"
+#include "base/system_error.hpp"
 #include "bfd/entropy.hpp"
 #include "bfd/messages.hpp"
 
@@ -217,14 +217,14 @@ void Engine::add_problems(base::Problems &problems) const {
   if (const auto first = std::ranges::find_if(sessions_, is_affected); first != sessions_.end()) {
     const auto others = std::count_if(std::next(first), sessions_.end(), is_affected);
     problems.warn(base::ProblemKind::shortage,
-                  fmt::format("BFD session {}{} cannot send or receive for lack of resources", (*first)->plan.name,
-                              others > 0 ? fmt::format(" and {} more", others) : ""));
+                  base::format("BFD session {}{} cannot send or receive for lack of resources", (*first)->plan.name,
+                               others > 0 ? base::format(" and {} more", others) : ""));
   }
   for (const auto &local : ports_)
     if (local->error != 0 && !base::is_shortage(local->error))
       problems.warn(base::ProblemKind::shortage,
-                    fmt::format("BFD cannot listen on port {}: {}; its sessions count as up", local->port,
-                                base::errno_text(local->error)));
+                    base::format("BFD cannot listen on port {}: {}; its sessions count as up", local->port,
+                                 base::errno_text(local->error)));
 }
 
 void Engine::receive(std::uint16_t port, const Arrival &arrival) {

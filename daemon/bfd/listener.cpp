@@ -98,11 +98,11 @@ base::SystemResult<std::unique_ptr<Listener>> Listener::open(boost::asio::io_con
                                                              Receiver receiver) {
   base::UniqueFd socket{::socket(base::socket_family(family), SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
   if (!socket || !prepare(socket.number(), family))
-    return base::unexpected(base::SystemError{errno, "open a socket for BFD"});
+    return std::unexpected(base::SystemError{errno, "open a socket for BFD"});
   errno = 0;
   base::set_receive_buffer(socket.borrow(), receive_buffer);
-  if (base::is_shortage(errno)) return base::unexpected(base::SystemError{errno, "set the receive buffer"});
-  if (!bind_to(socket.number(), family, port)) return base::unexpected(base::SystemError{errno, "bind to BFD's port"});
+  if (base::is_shortage(errno)) return std::unexpected(base::SystemError{errno, "set the receive buffer"});
+  if (!bind_to(socket.number(), family, port)) return std::unexpected(base::SystemError{errno, "bind to BFD's port"});
   return std::make_unique<Listener>(io, timers, std::move(socket), family, std::move(receiver));
 }
 

@@ -15,8 +15,8 @@
 
 #include "base/address.hpp"
 #include "base/descriptor.hpp"
-#include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/system_error.hpp"
 #include "event/timers.hpp"
 
 namespace sempervivum::bfd {

@@ -1,8 +1,8 @@
 #include "bfd/packet.hpp"
 
-#include <fmt/format.h>
-
 #include <optional>
+
+#include "base/format.hpp"
 
 namespace sempervivum::bfd {
 namespace {
@@ -87,8 +87,8 @@ std::string_view to_string(State state) { return state_names[static_cast<std::si
 std::string_view to_string(Diagnostic diagnostic) { return diagnostic_names[static_cast<std::size_t>(diagnostic)]; }
 
 std::string to_string(const Reject &reject) {
-  return fmt::format(fmt::runtime(reject_texts[static_cast<std::size_t>(reject.reason)]), reject.found,
-                     reject.expected);
+  return base::format(base::runtime(reject_texts[static_cast<std::size_t>(reject.reason)]), reject.found,
+                      reject.expected);
 }
 
 std::array<std::byte, packet_size> encode(const Packet &packet) {
@@ -105,10 +105,10 @@ std::array<std::byte, packet_size> encode(const Packet &packet) {
   return bytes;
 }
 
-base::Expected<Packet, Reject> decode(Bytes datagram) {
+std::expected<Packet, Reject> decode(Bytes datagram) {
   if (datagram.size() < packet_size)
-    return base::unexpected(Reject{RejectReason::too_short, static_cast<std::uint32_t>(datagram.size())});
-  if (const auto fault = find_fault(datagram)) return base::unexpected(*fault);
+    return std::unexpected(Reject{RejectReason::too_short, static_cast<std::uint32_t>(datagram.size())});
+  if (const auto fault = find_fault(datagram)) return std::unexpected(*fault);
   const auto flags = byte_at(datagram, 1);
   return Packet{.diagnostic = static_cast<Diagnostic>(byte_at(datagram, 0) & 0x1fU),
                 .state = static_cast<State>(flags >> 6U),

@@ -5,11 +5,10 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <span>
 #include <string>
 #include <string_view>
-
-#include "base/expected.hpp"
 
 namespace sempervivum::bfd {
 
@@ -79,6 +78,6 @@ struct Reject {
 std::string to_string(const Reject &reject);
 
 /// `datagram` is the whole UDP payload.
-base::Expected<Packet, Reject> decode(std::span<const std::byte> datagram);
+std::expected<Packet, Reject> decode(std::span<const std::byte> datagram);
 
 }  // namespace sempervivum::bfd

@@ -6,8 +6,8 @@
 #include <cstddef>
 #include <span>
 
-#include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/system_error.hpp"
 #include "bfd/plan.hpp"
 
 namespace sempervivum::bfd {

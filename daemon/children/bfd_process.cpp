@@ -49,7 +49,7 @@ EngineStart BfdProcess::start(const Configuration &configuration, ParentCallback
   return {};
 }
 
-base::Expected<void, std::string> BfdProcess::reload(const Configuration &configuration) {
+std::expected<void, std::string> BfdProcess::reload(const Configuration &configuration) {
   configuration_ = &configuration;
   engine_.reload(bfd::make_plan(configuration.config.bfd_instances));
   if (options_.dump_conf) log_dump(log_, dump_text(vrrp::DumpTarget::log));

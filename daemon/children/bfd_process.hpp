@@ -5,6 +5,7 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
+#include <expected>
 #include <functional>
 #include <string>
 
@@ -22,7 +23,7 @@ class BfdProcess final : public Engine {
   BfdProcess(boost::asio::io_context &io, base::Log log, const Options &options);
 
   EngineStart start(const Configuration &configuration, ParentCallbacks parent) override;
-  base::Expected<void, std::string> reload(const Configuration &configuration) override;
+  std::expected<void, std::string> reload(const Configuration &configuration) override;
   void decommission() override { engine_.switch_off(); }
   /// keepalived, which may be the next daemon to start, exits if the BFD port is in use.
   void await_successor() override { engine_.release_ports(); }

@@ -39,9 +39,9 @@ base::SystemResult<void> release_ipvs(base::Log log, const Options &options, con
   boost::asio::io_context io{1};
   if (auto prepared = base::prepare_loop(io); !prepared) return prepared;
   auto socket = open_for_ipvs(running.config, [&io] { return netlink::IpvsTable::open(io); });
-  if (!socket) return base::unexpected(socket.error());
+  if (!socket) return std::unexpected(socket.error());
   auto contents = socket->read();
-  if (!contents) return base::unexpected(contents.error());
+  if (!contents) return std::unexpected(contents.error());
   log.info("The checker process has not stopped in order: removing its IPVS services");
   checkers::IpvsUpdater table{io, std::move(*socket), std::move(*contents), log};
   GroupMarker marker{io, log, [] {}};
@@ -55,7 +55,7 @@ base::SystemResult<void> release_ipvs(base::Log log, const Options &options, con
   sync.stop(on_finished);
   while (unfinished > 0 && io.run_one_until(end) != 0) continue;
   if (unfinished == 0) return {};
-  return base::unexpected(base::SystemError{ETIMEDOUT, "wait for the kernel"});
+  return std::unexpected(base::SystemError{ETIMEDOUT, "wait for the kernel"});
 }
 
 }  // namespace

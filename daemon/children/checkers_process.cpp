@@ -1,12 +1,12 @@
 #include "daemon/children/checkers_process.hpp"
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <boost/asio/post.hpp>
 #include <cerrno>
 #include <utility>
 
+#include "base/format.hpp"
 #include "checkers/engine/check_log.hpp"
 #include "checkers/plan/messages.hpp"
 #include "checkers/plan/names.hpp"
@@ -42,7 +42,7 @@ std::vector<checkers::Plan> checkers_plans(const ConfigurationSet &configuration
 }
 
 StartFailure failure_without_ipvs(const base::SystemError &error) {
-  StartFailure failure{exit_status_for(error.code), {fmt::format(checkers::messages::no_ipvs, error.message())}};
+  StartFailure failure{exit_status_for(error.code), {base::format(checkers::messages::no_ipvs, error.message())}};
   if (error.code == ENOENT) failure.lines.emplace_back(checkers::messages::no_ipvs_hint);
   return failure;
 }
@@ -80,7 +80,7 @@ EngineStart CheckersProcess::start(const Configuration &configuration, ParentCal
   if (*predecessor) parent.inherit_events((*predecessor)->take_event_history());
   if (inherited) sync_.inherit();
   auto engine = open(configuration);
-  if (!engine) return base::unexpected(failure_without_ipvs(engine.error()));
+  if (!engine) return std::unexpected(failure_without_ipvs(engine.error()));
   engine_ = std::move(*engine);
   if (*predecessor)
     engine_->notify_scripts().inherit(configuration.commands.with_groups((*predecessor)->take_notify_scripts()));
@@ -166,19 +166,19 @@ void CheckersProcess::on_state_change(const checkers::ReportStateChange &change)
   if (change.stopping) return;
   const auto &service = *change.service;
   const auto name = change.server ? service.servers[*change.server].name() : service.name;
-  const auto text = change.server ? fmt::format("{} in {}", change.up ? "up" : "down", service.name)
-                                  : fmt::format("quorum {}", change.up ? "reached" : "lost");
+  const auto text = change.server ? base::format("{} in {}", change.up ? "up" : "down", service.name)
+                                  : base::format("quorum {}", change.up ? "reached" : "lost");
   events_.add({.at = base::Clock::now(), .kind = EventKind::server, .name = name, .text = text});
 }
 
 void CheckersProcess::on_check_changed(const checkers::CheckLocation &location, const checkers::ProbeReport &report) {
   const auto name = checkers::probe_name(location.check.probe).log;
   const auto text =
-      report.up ? fmt::format("{} succeeds", name) : fmt::format("{} fails: {}", name, report.outcome.why);
+      report.up ? base::format("{} succeeds", name) : base::format("{} fails: {}", name, report.outcome.why);
   events_.add({.at = base::Clock::now(), .kind = EventKind::check, .name = std::string{location.server}, .text = text});
 }
 
-base::Expected<void, std::string> CheckersProcess::reload(const Configuration &configuration) {
+std::expected<void, std::string> CheckersProcess::reload(const Configuration &configuration) {
   apply_configuration(configuration);
   runner_.configure(configuration.commands.probations());
   auto plan = marker_.reload(configuration.config, checkers_plan(configuration));

@@ -5,6 +5,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <expected>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -39,7 +40,7 @@ class CheckersProcess final : public Engine {
                   const Options &options, const ConfigurationSet &crashed_with);
 
   EngineStart start(const Configuration &configuration, ParentCallbacks parent) override;
-  base::Expected<void, std::string> reload(const Configuration &configuration) override;
+  std::expected<void, std::string> reload(const Configuration &configuration) override;
   void when_applied(const std::function<void()> &done) override { engine_->when_settled(done); }
   void update_names(const Configuration &configuration) override;
   void on_bfd_report(const SessionReport &report) override;

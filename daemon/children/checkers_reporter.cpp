@@ -1,11 +1,10 @@
 #include "daemon/children/checkers_reporter.hpp"
 
-#include <fmt/format.h>
-
 #include <set>
 #include <utility>
 #include <vector>
 
+#include "base/format.hpp"
 #include "base/wall_time.hpp"
 #include "checkers/plan/names.hpp"
 #include "checkers/plan/server_choice.hpp"
@@ -28,7 +27,7 @@ void add_override(ServerReport &report, const checkers::RealServerOverride &entr
   report.order = ServerOverride{state, entry.by, base::rounded(entry.at)};
   report.weight = 0;
   report.since = report.order->at;
-  report.why = fmt::format("keepalivedctl, {}{}{}", entry.by, report.why.empty() ? "" : "; ", report.why);
+  report.why = base::format("keepalivedctl, {}{}{}", entry.by, report.why.empty() ? "" : "; ", report.why);
 }
 
 SkippedCheck skipped_check(const checkers::SkippedProbe &probe) {
@@ -101,7 +100,7 @@ void mark_foreign(ServerReport &report, const checkers::ForeignServerChange &cha
   using Kind = checkers::ForeignServerChange::Kind;
   if (report.foreign) return;
   auto kind = ForeignChangeKind::weight;
-  auto deed = fmt::format("has set weight {}", change.weight);
+  auto deed = base::format("has set weight {}", change.weight);
   if (change.kind == Kind::added) {
     kind = ForeignChangeKind::added;
     deed = "has added it to IPVS";
@@ -110,7 +109,7 @@ void mark_foreign(ServerReport &report, const checkers::ForeignServerChange &cha
     deed = "has removed it from IPVS";
   }
   report.foreign = ForeignChange{kind, change.weight};
-  report.why = fmt::format("another program {}{}{}", deed, report.why.empty() ? "" : "; ", report.why);
+  report.why = base::format("another program {}{}{}", deed, report.why.empty() ? "" : "; ", report.why);
 }
 
 /// Describes an entry that is no real server of the configuration. No check tells its state, so the table does.

@@ -1,7 +1,5 @@
 #include "daemon/children/child_main.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
@@ -14,6 +12,7 @@
 #include <tuple>
 
 #include "base/descriptor.hpp"
+#include "base/format.hpp"
 #include "base/retry.hpp"
 #include "base/shortage.hpp"
 #include "daemon/children/bfd_process.hpp"
@@ -63,7 +62,7 @@ int report_start(const EngineStart &result, base::Log log, base::Fd parent) {
   const auto &[status, lines] = result.error();
   for (const auto &line : lines) log.error("{}", line);
   // Without this message the parent names only the exit status.
-  std::ignore = send_message(parent, {ControlMessage::Kind::start_failed, fmt::format("{}", fmt::join(lines, "\n"))});
+  std::ignore = send_message(parent, {ControlMessage::Kind::start_failed, base::join(lines, "\n")});
   return status;
 }
 
@@ -98,10 +97,10 @@ int run_logged(const Options &options, ChildRole role, Logging &logging) {
     log.warning("Process {} has outlived its daemon, and still holds {}: killed", *killed, path);
   auto written = PidFile::write(path);
   if (!written) {
-    const auto line = fmt::format(messages::pid_file_failed, path, written.error().message());
+    const auto line = base::format(messages::pid_file_failed, path, written.error().message());
     // Another process holds the pid file. Other errors, such as a full disk, must not prevent a child's restart.
     if (written.error().code == EWOULDBLOCK)
-      return report_start(base::unexpected(StartFailure{exit_fatal, {line}}), log, parent);
+      return report_start(std::unexpected(StartFailure{exit_fatal, {line}}), log, parent);
     log.error("{}", line);
   }
   auto pid_file = written ? std::move(*written) : PidFile::missing(path);

@@ -1,6 +1,5 @@
 #include "daemon/children/child_process.hpp"
 
-#include <fmt/format.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <unistd.h>
@@ -9,6 +8,7 @@
 #include <cerrno>
 
 #include "base/denial.hpp"
+#include "base/format.hpp"
 #include "base/shortage.hpp"
 #include "daemon/api/health.hpp"
 #include "daemon/api/record.hpp"
@@ -54,7 +54,7 @@ void initialise_new_files(boost::asio::io_context &io, base::Log log, const Opti
 }  // namespace
 
 EngineStart cannot_run(int status, std::string_view reason) {
-  return base::unexpected(StartFailure{status, {fmt::format(messages::cannot_run, reason)}});
+  return std::unexpected(StartFailure{status, {base::format(messages::cannot_run, reason)}});
 }
 
 ChildProcess::ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole role, Engine &engine,
@@ -108,10 +108,7 @@ void ChildProcess::clean_up_after_checkers_crash() {
 ParentCallbacks ChildProcess::parent_callbacks() {
   using Kind = ControlMessage::Kind;
   return {
-      .show_status =
-          [this](const std::string &line) {
-            channel_.send_latest({Kind::status, line});
-          },
+      .show_status = [this](const std::string &line) { channel_.send_latest({Kind::status, line}); },
       .report_session = [this](const SessionReport &report) { publish(report); },
       .store_overrides =
           [this](const std::string &overrides) { channel_.send_latest({.kind = Kind::overrides, .body = overrides}); },
@@ -182,9 +179,8 @@ void ChildProcess::reload(ControlMessage message) {
   if (const auto probe = base::probe_for_shortage(); !probe)
     return channel_.send({ControlMessage::Kind::reload_postponed, probe.error().message()});
   reload(std::move(message.body), DnsResults::deserialise(message.text).value_or(DnsResults{}),
-         lifeline_.guard([this](const std::string &refusal) {
-           channel_.send({ControlMessage::Kind::reloaded, refusal});
-         }));
+         lifeline_.guard(
+             [this](const std::string &refusal) { channel_.send({ControlMessage::Kind::reloaded, refusal}); }));
 }
 
 /// Does not call `done` if the process is stopping.

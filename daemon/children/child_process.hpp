@@ -6,6 +6,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <expected>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -15,7 +16,6 @@
 #include <vector>
 
 #include "base/descriptor.hpp"
-#include "base/expected.hpp"
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "base/problem.hpp"
@@ -70,7 +70,7 @@ struct StartFailure {
   /// The lines for the log, and for whoever has started the daemon.
   std::vector<std::string> lines;
 };
-using EngineStart = base::Expected<void, StartFailure>;
+using EngineStart = std::expected<void, StartFailure>;
 
 /// Returns the failure whose line is "Cannot run: REASON".
 EngineStart cannot_run(int status, std::string_view reason);
@@ -85,7 +85,7 @@ class Engine {
   /// Starts the engine. The process exits after a failure.
   virtual EngineStart start(const Configuration &configuration, ParentCallbacks parent) = 0;
   /// Changes to a new configuration that the parent has accepted.
-  virtual base::Expected<void, std::string> reload(const Configuration &configuration) = 0;
+  virtual std::expected<void, std::string> reload(const Configuration &configuration) = 0;
   /// Calls `done`, at once or from the loop, when the latest configuration is in force. It may be dropped at a stop.
   virtual void when_applied(const std::function<void()> &done) { done(); }
   /// Is called when DNS lookups have updated `configuration.names`.

@@ -47,14 +47,14 @@ std::optional<checkers::Plan> GroupMarker::reload(const parser::Config &config, 
 base::SystemResult<void> GroupMarker::connect() {
   if (socket_.is_open() || !ipvs_namespace_) return {};
   const auto visit = ScopedNamespace::enter(*ipvs_namespace_);
-  if (!visit) return base::unexpected(visit.error());
+  if (!visit) return std::unexpected(visit.error());
   return socket_.open();
 }
 
 base::SystemResult<void> GroupMarker::read_former() {
   if (search_->found) return {};
   auto found = netlink::read_marks(socket_, search_->table);
-  if (!found) return base::unexpected(found.error());
+  if (!found) return std::unexpected(found.error());
   search_->found = std::move(*found);
   return {};
 }

@@ -1,11 +1,10 @@
 #include "daemon/children/script_trials.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <boost/asio/steady_timer.hpp>
 #include <utility>
 
+#include "base/format.hpp"
 #include "daemon/api/script_trial.hpp"
 #include "daemon/scripts/output_pipe.hpp"
 
@@ -131,7 +130,7 @@ void ScriptTrials::begin(const ControlCommand &command, std::span<const vrrp::Sc
   if (script == scripts.end()) return answer({409, untracked_script_text(command.body)});
   trials_.remove_if([](const Trial &trial) { return trial.is_over(); });
   if (std::cmp_greater_equal(std::ranges::count_if(trials_, &Trial::is_running), max_running))
-    return answer({503, fmt::format("{} scripts are being tried already: wait until one has ended\n", max_running)});
+    return answer({503, base::format("{} scripts are being tried already: wait until one has ended\n", max_running)});
   trials_.emplace_back(io_, runner_, *script, monitor, answer).begin();
 }
 

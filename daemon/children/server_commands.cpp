@@ -1,25 +1,25 @@
 #include "daemon/children/server_commands.hpp"
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/wall_time.hpp"
 #include "base/whole_file.hpp"
 #include "daemon/api/control_records.hpp"
 
 namespace sempervivum::daemon {
 
-base::Expected<ServerCommand, std::string> parse_server_command(const ControlCommand &command, double now) {
+std::expected<ServerCommand, std::string> parse_server_command(const ControlCommand &command, double now) {
   const auto request = read_request<ServerRequest>(command.body);
   const auto state = checkers::admin_state(request.state);
-  if (!state) return base::unexpected(fmt::format("a server can be ready, drain or off, not '{}'", request.state));
+  if (!state) return std::unexpected(base::format("a server can be ready, drain or off, not '{}'", request.state));
   if (request.service.empty() || request.server.empty())
-    return base::unexpected(std::string{"'service' and 'server' are required"});
+    return std::unexpected(std::string{"'service' and 'server' are required"});
   if (request.until.value_or(now) < now)
-    return base::unexpected(std::string{"the command expired before it was received"});
+    return std::unexpected(std::string{"the command expired before it was received"});
   return ServerCommand{{request.service, request.server, *state, command.by, now}, request.force};
 }
 
@@ -40,7 +40,7 @@ CommandReply server_reply(const checkers::Status &status, const checkers::Server
 
 base::SystemResult<checkers::RealServerOverrides> ServerOverridesFile::read() {
   auto text = base::read_optional_file(path_);
-  if (!text) return base::unexpected(text.error());
+  if (!text) return std::unexpected(text.error());
   text_ = std::move(*text);
   return checkers::RealServerOverrides{text_};
 }

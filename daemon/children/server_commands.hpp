@@ -2,9 +2,10 @@
 /// stores them.
 #pragma once
 
+#include <expected>
 #include <string>
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "checkers/plan/server_choice.hpp"
 #include "checkers/service/server_overrides.hpp"
 #include "checkers/service/status.hpp"
@@ -18,7 +19,7 @@ struct ServerCommand {
 };
 
 /// Parses the request, or returns an error message.
-base::Expected<ServerCommand, std::string> parse_server_command(const ControlCommand &command, double now);
+std::expected<ServerCommand, std::string> parse_server_command(const ControlCommand &command, double now);
 
 CommandReply server_reply(const checkers::Status &status, const checkers::ServerIndex &location, bool changed);
 

@@ -1,11 +1,10 @@
 #include "daemon/children/vrrp_commands.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <optional>
 #include <string_view>
 
+#include "base/format.hpp"
 #include "daemon/api/control_records.hpp"
 
 namespace sempervivum::daemon {
@@ -15,35 +14,35 @@ using vrrp::OperatorCommand;
 
 /// Refuses unknown keys, null, and values of another type.
 template <class Request>
-base::Expected<Request, std::string> read_strictly(const ControlCommand &command) {
+std::expected<Request, std::string> read_strictly(const ControlCommand &command) {
   Request request;
   if (command.body.empty()) return request;
   const auto body = read_json(command.body);
-  if (!body.is_object()) return base::unexpected(std::string{"the request body must be a JSON object"});
+  if (!body.is_object()) return std::unexpected(std::string{"the request body must be a JSON object"});
   for (const auto &given : body.get_object()) {
     const std::string_view key{given.key().data(), given.key().size()};
     std::optional<bool> fits;
     base::for_each_member(request, [&](std::string_view name, auto &member) {
       if (name == key) fits = !given.value().is_null() && record::read(given.value(), member);
     });
-    if (!fits) return base::unexpected(fmt::format("{} does not accept the key '{}'", command.path, key));
-    if (!*fits) return base::unexpected(fmt::format("'{}' cannot be {}", key, boost::json::serialize(given.value())));
+    if (!fits) return std::unexpected(base::format("{} does not accept the key '{}'", command.path, key));
+    if (!*fits) return std::unexpected(base::format("'{}' cannot be {}", key, boost::json::serialize(given.value())));
   }
   return request;
 }
 
-base::Expected<OperatorCommand, std::string> parse_failover(const ControlCommand &command) {
+std::expected<OperatorCommand, std::string> parse_failover(const ControlCommand &command) {
   const auto request = read_strictly<FailoverRequest>(command);
-  if (!request) return base::unexpected(request.error());
+  if (!request) return std::unexpected(request.error());
   return OperatorCommand{.kind = request->back ? OperatorCommand::Kind::back : OperatorCommand::Kind::failover,
                          .names = request->names,
                          .forced = request->force};
 }
 
-base::Expected<OperatorCommand, std::string> parse_maintenance(const ControlCommand &command) {
+std::expected<OperatorCommand, std::string> parse_maintenance(const ControlCommand &command) {
   const auto request = read_strictly<MaintenanceRequest>(command);
-  if (!request) return base::unexpected(request.error());
-  if (!request->on) return base::unexpected(std::string{"'on' is missing"});
+  if (!request) return std::unexpected(request.error());
+  if (!request->on) return std::unexpected(std::string{"'on' is missing"});
   return OperatorCommand{
       .kind = *request->on ? OperatorCommand::Kind::maintenance : OperatorCommand::Kind::end_maintenance,
       .names = request->names,
@@ -65,7 +64,7 @@ InstanceResult instance_result(const vrrp::Outcome &outcome) {
 
 }  // namespace
 
-base::Expected<OperatorCommand, std::string> parse_vrrp_command(const ControlCommand &command) {
+std::expected<OperatorCommand, std::string> parse_vrrp_command(const ControlCommand &command) {
   auto parsed = command.path == maintenance_path ? parse_maintenance(command) : parse_failover(command);
   if (!parsed) return parsed;
   parsed->by = command.by;

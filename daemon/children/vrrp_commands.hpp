@@ -5,17 +5,17 @@
 /// `{"name":"VI_1"}` would otherwise fail over every instance.
 #pragma once
 
+#include <expected>
 #include <string>
 #include <vector>
 
-#include "base/expected.hpp"
 #include "daemon/ipc/command.hpp"
 #include "vrrp/driver/command_executor.hpp"
 
 namespace sempervivum::daemon {
 
 /// Parses the command, or returns an error message.
-base::Expected<vrrp::OperatorCommand, std::string> parse_vrrp_command(const ControlCommand &command);
+std::expected<vrrp::OperatorCommand, std::string> parse_vrrp_command(const ControlCommand &command);
 
 /// Returns a VrrpReply, with the status 409 unless the command is done for every instance.
 CommandReply to_reply(const std::vector<vrrp::Outcome> &outcomes);

@@ -1,6 +1,5 @@
 #include "daemon/children/vrrp_process.hpp"
 
-#include <fmt/format.h>
 #include <net/if.h>
 #include <signal.h>
 #include <unistd.h>
@@ -11,6 +10,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/shortage.hpp"
 #include "base/wall_time.hpp"
 #include "daemon/api/override_files.hpp"
@@ -78,7 +78,7 @@ std::string why_unrunnable(const parser::Config &config, const std::set<std::str
   if (config.global.dynamic_interfaces != parser::DynamicInterfaces::no) return {};
   for (const auto &instance : config.instances)
     if (instance.interface && !known.contains(*instance.interface) && is_missing(*instance.interface))
-      return fmt::format(messages::no_such_interface, *instance.interface, instance.name);
+      return base::format(messages::no_such_interface, *instance.interface, instance.name);
   return {};
 }
 
@@ -207,9 +207,9 @@ std::string VrrpProcess::hand_over() {
   return engine_ ? vrrp::encode(engine_->hand_over()) : std::string{};
 }
 
-base::Expected<void, std::string> VrrpProcess::reload(const Configuration &configuration) {
+std::expected<void, std::string> VrrpProcess::reload(const Configuration &configuration) {
   auto obstacle = why_unrunnable(configuration.config, interfaces_);
-  if (!obstacle.empty()) return base::unexpected(std::move(obstacle));
+  if (!obstacle.empty()) return std::unexpected(std::move(obstacle));
   remember_interfaces(configuration.config);
   auto_priority_->configure(configuration.config.global);
   set_up_messenger(configuration);
@@ -260,7 +260,7 @@ void VrrpProcess::execute(const ControlCommand &command, const ReplyCallback &an
   const auto read = parse_vrrp_command(command);
   if (!read) return answer({400, read.error() + "\n"});
   const auto unknown = engine_->unknown(*read);
-  if (unknown) return answer({404, fmt::format("no such instance or sync group: {}\n", *unknown)});
+  if (unknown) return answer({404, base::format("no such instance or sync group: {}\n", *unknown)});
   engine_->execute(*read, [answer](const std::vector<vrrp::Outcome> &outcomes) { answer(to_reply(outcomes)); });
 }
 
@@ -274,7 +274,7 @@ void VrrpProcess::stop(std::function<void()> done) {
 
 void VrrpProcess::dump(DumpKind kind) {
   if (!engine_) return;
-  log_.info(fmt::runtime(dump_message(kind)), getpid());
+  log_.info(base::runtime(dump_message(kind)), getpid());
   auto text = dump_text(kind);
   if (!text.empty()) dumps_.write(dump_path(kind, "", options_, configuration_->config), std::move(text));
   if (kind == DumpKind::statistics_and_clear) engine_->clear_counters();

@@ -7,6 +7,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <expected>
 #include <functional>
 #include <memory>
 #include <set>
@@ -45,7 +46,7 @@ class VrrpProcess final : public Engine {
               const Options &options, VrrpDescriptors descriptors);
 
   EngineStart start(const Configuration &configuration, ParentCallbacks parent) override;
-  base::Expected<void, std::string> reload(const Configuration &configuration) override;
+  std::expected<void, std::string> reload(const Configuration &configuration) override;
   void when_applied(const std::function<void()> &done) override;
   void update_names(const Configuration &configuration) override;
   void on_bfd_report(const SessionReport &report) override;

@@ -1,7 +1,5 @@
 #include "daemon/config/check_report.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -18,6 +16,7 @@
 
 #include "base/escape.hpp"
 #include "base/fd.hpp"
+#include "base/format.hpp"
 #include "base/host_name.hpp"
 #include "base/whole_file.hpp"
 #include "daemon/config/file_check.hpp"
@@ -52,7 +51,7 @@ std::string findings_text(std::span<const parser::SourceFindings> all, const Opt
 
 /// Returns the line for files without findings. `scope` says what has been checked.
 std::string success_line(std::span<const std::string> names, std::string_view scope = {}) {
-  return fmt::format("{}: no problems found{}\n", base::for_terminal(fmt::format("{}", fmt::join(names, ", "))), scope);
+  return base::format("{}: no problems found{}\n", base::for_terminal(base::join(names, ", ")), scope);
 }
 
 /// Prints the findings of each file, then those of their comparison, or else `success`. Returns the exit status.
@@ -95,8 +94,8 @@ int report_cluster(std::span<parser::Loaded> loaded, const Options &options) {
     if (std::ranges::find(files, files[at]) == files.begin() + static_cast<std::ptrdiff_t>(at))
       nodes.push_back({names[at], &loaded[at]});
   auto comparison = parser::compare_nodes(nodes);
-  const auto scope = fmt::format("{}{}", comparison ? " in or between the files" : "",
-                                 options.check_host ? "" : "; their hosts were not examined");
+  const auto scope = base::format("{}{}", comparison ? " in or between the files" : "",
+                                  options.check_host ? "" : "; their hosts were not examined");
   if (comparison) parser::hide_shared_findings(loaded);
   if (!comparison && nodes.size() > 1) comparison = parser::unrelated_nodes(nodes);
   return report_findings(loaded, comparison ? &*comparison : nullptr, options, success_line(files, scope));
@@ -113,7 +112,7 @@ void append_service_path() {
 int report_lacks(const std::vector<std::string_view> &lacks) {
   if (lacks.empty()) return exit_ok;
   const auto why =
-      fmt::format("the check fails, because this host lacks what the file needs: {}\n", fmt::join(lacks, ", "));
+      base::format("the check fails, because this host lacks what the file needs: {}\n", base::join(lacks, ", "));
   // The exit status is the verdict, also if the reader has closed the pipe.
   std::ignore = base::write_all(base::Fd{STDERR_FILENO}, why);
   return exit_fatal;
@@ -137,7 +136,7 @@ int report_idle_files(std::span<const parser::Loaded> files, std::span<const std
     const auto &file = files[at];
     if (!parser::serves_nothing(file.config, file.source) || file.diagnostics.seen(parser::FindingId::include_no_match))
       continue;
-    const auto why = fmt::format(
+    const auto why = base::format(
         "the check fails, because {} has no VIP and no virtual server; an instance that needs no VIP says so with "
         "`no_virtual_ipaddress`\n",
         base::for_terminal(names[at]));
@@ -167,7 +166,7 @@ bool print_result(std::string_view text) {
   const base::SystemError error{errno, "write to standard output"};
   if (!base::is_output_wanted()) return true;
   // If this message is lost too, the exit status remains.
-  std::ignore = base::write_all(base::Fd{STDERR_FILENO}, fmt::format("Cannot {}\n", error.message()));
+  std::ignore = base::write_all(base::Fd{STDERR_FILENO}, base::format("Cannot {}\n", error.message()));
   return false;
 }
 

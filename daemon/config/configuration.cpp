@@ -1,6 +1,5 @@
 #include "daemon/config/configuration.hpp"
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -9,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/shortage.hpp"
 #include "base/text.hpp"
 #include "daemon/api/fixed_texts.hpp"
@@ -38,8 +38,8 @@ int exit_status_of(const parser::Diagnostics &diagnostics) {
 
 ConfigurationLine first_line(const Options &options, int exit_status) {
   if (exit_status == exit_no_config)
-    return {base::Severity::error, fmt::format(messages::missing_file, options.config_file)};
-  return {base::Severity::info, fmt::format(messages::configuration_file, options.config_file)};
+    return {base::Severity::error, base::format(messages::missing_file, options.config_file)};
+  return {base::Severity::info, base::format(messages::configuration_file, options.config_file)};
 }
 
 void add_fatal_findings(const parser::Loaded &parsed, LoadedConfiguration &loaded) {
@@ -67,7 +67,7 @@ std::string consolidated(const parser::Source &source) {
     if (line.hidden) continue;
     const auto pieces = source.pieces(line);
     const auto at = pieces.empty() ? file : pieces.front().position.file;
-    if (at != file) text += fmt::format("# {}\n", source.files()[at].name);
+    if (at != file) text += base::format("# {}\n", source.files()[at].name);
     file = at;
     (text += line.text) += '\n';
   }
@@ -92,7 +92,7 @@ std::string describe_first_new_error(const std::vector<std::string> &before, con
     if (finding.implied || finding.kind().severity != parser::Severity::error) continue;
     if (known.extract(finding.message)) continue;
     if (!finding.span.is_set()) return std::string{finding.kind().name};
-    return fmt::format("{} in line {}", finding.kind().name, fresh.source.outermost(finding.span).line);
+    return base::format("{} in line {}", finding.kind().name, fresh.source.outermost(finding.span).line);
   }
   return {};
 }
@@ -122,10 +122,10 @@ std::vector<std::string> script_changes(const std::vector<UnusedScript> &before,
   std::vector<std::string> lines;
   for (const auto &script : before)
     if (std::ranges::find(after, script.path, &UnusedScript::path) == after.end())
-      lines.push_back(fmt::format("Script {} can be used now", script.path));
+      lines.push_back(base::format("Script {} can be used now", script.path));
   for (const auto &script : after)
     if (std::ranges::find(before, script) == before.end())
-      lines.push_back(fmt::format("Script {} is not used: {}", script.path, script.why));
+      lines.push_back(base::format("Script {} is not used: {}", script.path, script.why));
   return lines;
 }
 
@@ -217,15 +217,15 @@ LoadedConfiguration load_configuration(const Options &options, const std::option
 }
 
 base::SystemResult<std::vector<std::string>> read_host_files_again(Configuration &configuration) {
-  if (const auto probe = base::probe_for_shortage(); !probe) return base::unexpected(probe.error());
+  if (const auto probe = base::probe_for_shortage(); !probe) return std::unexpected(probe.error());
   const auto &config = configuration.config;
   const ThisSystem system;
   ScriptSecurity security{system, config.global};
   auto survey = resolve_commands(config, security);
   parser::DiskFiles files;
   HostFiles host_files{parser::read_key_files(config, files), read_route_names(config)};
-  if (files.shortage()) return base::unexpected(*files.shortage());
-  if (const auto probe = base::probe_for_shortage(); !probe) return base::unexpected(probe.error());
+  if (files.shortage()) return std::unexpected(*files.shortage());
+  if (const auto probe = base::probe_for_shortage(); !probe) return std::unexpected(probe.error());
   auto lines = script_changes(configuration.unused_scripts, survey.unused);
   configuration.snapshot = snapshot_of(source_of(configuration), survey.resolved, configuration.names, host_files);
   configuration.commands = std::move(survey.resolved);
@@ -279,24 +279,24 @@ KnownSessions known_sessions(const Configuration &configuration, const Options &
   return sessions;
 }
 
-base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot,
-                                                                          const HostFiles &otherwise) {
+std::expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot,
+                                                                         const HostFiles &otherwise) {
   std::string_view source;
   std::string_view commands;
   std::string_view names;
   ByteReader in{snapshot};
-  if (!in.read(source, commands, names)) return base::unexpected(std::string{"a damaged snapshot"});
+  if (!in.read(source, commands, names)) return std::unexpected(std::string{"a damaged snapshot"});
   std::string_view file_bytes;
   auto files = in.read(file_bytes) ? HostFiles::deserialise(file_bytes) : otherwise;
-  if (!files) return base::unexpected(std::string{"a damaged list of files"});
+  if (!files) return std::unexpected(std::string{"a damaged list of files"});
   parser::LoadOptions options;
   options.known = true;
   auto loaded = parser::load_snapshot(source, options);
-  if (!loaded.runnable()) return base::unexpected(std::string{"a snapshot that cannot be run"});
+  if (!loaded.runnable()) return std::unexpected(std::string{"a snapshot that cannot be run"});
   auto resolved = ResolvedCommands::deserialise(commands);
-  if (!resolved) return base::unexpected(std::move(resolved.error()));
+  if (!resolved) return std::unexpected(std::move(resolved.error()));
   auto resolved_names = ResolvedNames::deserialise(names);
-  if (!resolved_names) return base::unexpected(std::string{"a damaged list of names"});
+  if (!resolved_names) return std::unexpected(std::string{"a damaged list of names"});
   auto configuration = std::make_shared<Configuration>(Configuration{
       std::move(loaded.config), std::move(*resolved), std::move(*resolved_names), {}, {}, std::move(snapshot), {}});
   configuration->files = std::move(*files);
@@ -314,12 +314,12 @@ std::size_t count_new_errors(std::vector<std::string> before, std::vector<std::s
 std::optional<ReloadRefusal> reason_to_refuse(const Configuration &running, const LoadedConfiguration &loaded,
                                               ReloadRule rule) {
   const auto refusal = [](const std::string &cause, std::string_view rest) {
-    return ReloadRefusal{fmt::format("{}{}{}", reload_refusal_prefix, cause, rest), cause};
+    return ReloadRefusal{base::format("{}{}{}", reload_refusal_prefix, cause, rest), cause};
   };
   const auto for_errors = [&](std::size_t count, std::string_view rest) {
-    auto result = refusal(fmt::format("the new configuration has {} error{}", count, count == 1 ? "" : "s"),
-                          fmt::format("; the running one stays{}", rest));
-    if (!loaded.first_new_error.empty()) result.cause += fmt::format(" ({})", loaded.first_new_error);
+    auto result = refusal(base::format("the new configuration has {} error{}", count, count == 1 ? "" : "s"),
+                          base::format("; the running one stays{}", rest));
+    if (!loaded.first_new_error.empty()) result.cause += base::format(" ({})", loaded.first_new_error);
     return result;
   };
   const auto count = loaded.configuration ? count_new_errors(running.errors, loaded.configuration->errors) : 1;
@@ -328,11 +328,11 @@ std::optional<ReloadRefusal> reason_to_refuse(const Configuration &running, cons
   if (const auto &log = running.config.global.files.reload_check_config;
       log && loaded.fails_test && (count > 0 || !running.has_failed_test))
     return refusal(std::string{messages::validation_failed},
-                   fmt::format(messages::validation_log, log->empty() ? "/dev/null" : *log));
+                   base::format(messages::validation_log, log->empty() ? "/dev/null" : *log));
   if (loaded.exit_status != 0 || !loaded.configuration) return for_errors(1, "");
   if (count > 0 && !loaded.loss.empty()) return for_errors(count, ", because " + loaded.loss);
   if (const auto *fixed = fixed_setting(running.config.process, loaded.configuration->config.process))
-    return refusal(fmt::format("{} can only be changed by a restart", fixed), "");
+    return refusal(base::format("{} can only be changed by a restart", fixed), "");
   if (rule == ReloadRule::tolerant) return std::nullopt;
   if (const auto all = std::max(count, loaded.new_errors_on_host); all > 0)
     return for_errors(all, ". With --force the wrong lines are skipped and the rest is applied");

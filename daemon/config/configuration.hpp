@@ -4,14 +4,15 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "base/clock.hpp"
-#include "base/expected.hpp"
 #include "base/log.hpp"
+#include "base/system_error.hpp"
 #include "daemon/config/host_files.hpp"
 #include "daemon/config/resolved_commands.hpp"
 #include "daemon/config/resolved_names.hpp"
@@ -122,8 +123,8 @@ base::SystemResult<std::vector<std::string>> read_host_files_again(Configuration
 
 /// Builds a configuration from the snapshot of another process. It reads no file. In a handover the snapshot may come
 /// from a release that sends no HostFiles, and then gets `otherwise`.
-base::Expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot,
-                                                                          const HostFiles &otherwise = {});
+std::expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot,
+                                                                         const HostFiles &otherwise = {});
 
 /// Returns the number of errors that are in `after` but not in `before`.
 std::size_t count_new_errors(std::vector<std::string> before, std::vector<std::string> after);

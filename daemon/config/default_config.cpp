@@ -1,14 +1,12 @@
 #include "daemon/config/default_config.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <filesystem>
 #include <system_error>
 #include <vector>
 
 #include "base/denial.hpp"
+#include "base/format.hpp"
 #include "base/whole_file.hpp"
 #include "daemon/options/install_paths.hpp"
 #include "daemon/options/runtime_paths.hpp"
@@ -56,7 +54,7 @@ std::string ignored_files_warning(const std::string &chosen, std::span<const std
     const bool is_sample = examine_existing_file(path) == ConfigCandidate::sample;
     ignored.push_back(is_sample ? path + " (keepalived's unedited sample)" : path);
   }
-  return ignored.empty() ? "" : fmt::format("Reading {} and ignoring {}", chosen, fmt::join(ignored, " and "));
+  return ignored.empty() ? "" : base::format("Reading {} and ignoring {}", chosen, base::join(ignored, " and "));
 }
 
 }  // namespace

@@ -1,6 +1,5 @@
 #include "daemon/config/host_files.hpp"
 
-#include <fmt/format.h>
 #include <netdb.h>
 
 #include <algorithm>
@@ -8,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/format.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/options/runtime_paths.hpp"
 
@@ -20,7 +20,7 @@ using base::RoutingNameKind;
 void learn_ip_protocols(const std::vector<parser::Rule> &rules, netlink::IprouteNames &names) {
   for (const auto &rule : rules)
     if (const auto *entry = rule.ipproto ? getprotobyname(rule.ipproto->c_str()) : nullptr)
-      names.learn(RoutingNameKind::ip_protocol, fmt::format("{} {}", entry->p_proto, *rule.ipproto));
+      names.learn(RoutingNameKind::ip_protocol, base::format("{} {}", entry->p_proto, *rule.ipproto));
 }
 
 }  // namespace

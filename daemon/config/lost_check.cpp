@@ -1,7 +1,5 @@
 #include "daemon/config/lost_check.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <iterator>
 #include <map>
@@ -9,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/format.hpp"
 #include "base/probation.hpp"
 #include "vrrp/plan/planned_tracks.hpp"
 
@@ -27,8 +26,8 @@ struct OwnChecks {
 using ChecksByOwner = std::map<std::string, OwnChecks>;
 
 std::string service_words(const parser::Service &service) {
-  if (service.kind != parser::Service::Kind::address) return fmt::format("{} {}", service.fwmark, service.group);
-  return fmt::format("{} {}", service.address.to_string(), service.port.value_or(0));
+  if (service.kind != parser::Service::Kind::address) return base::format("{} {}", service.fwmark, service.group);
+  return base::format("{} {}", service.address.to_string(), service.port.value_or(0));
 }
 
 class CheckSurvey {
@@ -45,7 +44,7 @@ class CheckSurvey {
     for (const auto &instance : config_.instances) {
       auto &own = all[instance.name];
       const auto add = [&](const std::string &name, bool runs) {
-        (runs ? own.usable : own.unusable).emplace(name, fmt::format("the check {} of {}", name, instance.name));
+        (runs ? own.usable : own.unusable).emplace(name, base::format("the check {} of {}", name, instance.name));
       };
       const auto tracks = vrrp::planned_tracks(config_, membership, instance);
       for (const auto &rule : tracks.rules)
@@ -61,7 +60,7 @@ class CheckSurvey {
       for (const auto &server : service.real_server) {
         const auto name = service_words(server.service);
         const int protocol = service.protocol ? static_cast<int>(*service.protocol) : -1;
-        auto &own = all[fmt::format("{} {} {}", service_words(service.service), protocol, name)];
+        auto &own = all[base::format("{} {} {}", service_words(service.service), protocol, name)];
         for (const auto &check : server.misc_check)
           if (check.misc_path)
             (can_run(check.misc_path, check.user) ? own.usable : own.unusable)

@@ -14,9 +14,9 @@ namespace sempervivum::daemon {
 namespace {
 
 using parser::FileFailure;
-using PipeText = base::Expected<std::string, FileFailure>;
+using PipeText = std::expected<std::string, FileFailure>;
 
-PipeText unreadable_pipe(int error) { return base::unexpected(FileFailure{FileFailure::Kind::unreadable, error}); }
+PipeText unreadable_pipe(int error) { return std::unexpected(FileFailure{FileFailure::Kind::unreadable, error}); }
 
 PipeText read_to_end(base::Fd pipe) {
   std::string text;
@@ -29,11 +29,11 @@ PipeText read_to_end(base::Fd pipe) {
     if (got == 0) return text.empty() ? unreadable_pipe(ENODATA) : text;
     if (got > 0) text.append(buffer.data(), static_cast<std::size_t>(got));
   }
-  return base::unexpected(FileFailure{FileFailure::Kind::too_large, 0});
+  return std::unexpected(FileFailure{FileFailure::Kind::too_large, 0});
 }
 
 bool is_standard_input(const struct stat &file) {
-  struct stat input {};
+  struct stat input{};
   return fstat(STDIN_FILENO, &input) == 0 && input.st_dev == file.st_dev && input.st_ino == file.st_ino;
 }
 
@@ -47,7 +47,7 @@ PipeText read_pipe(const std::string &path, const struct stat &file) {
 }  // namespace
 
 void PipedFiles::add(const std::string &path) {
-  struct stat file {};
+  struct stat file{};
   if (pipes_.contains(path)) return;
   if (path == "-") {
     pipes_.emplace(path, read_to_end(base::Fd{STDIN_FILENO}));
@@ -58,7 +58,7 @@ void PipedFiles::add(const std::string &path) {
     pipes_.emplace(path, read_pipe(path, file));
 }
 
-base::Expected<std::string, parser::FileFailure> PipedFiles::read(const std::string &path) {
+std::expected<std::string, parser::FileFailure> PipedFiles::read(const std::string &path) {
   const auto pipe = pipes_.find(path);
   return pipe == pipes_.end() ? disk_.read(path) : pipe->second;
 }

@@ -2,6 +2,7 @@
 /// for standard input.
 #pragma once
 
+#include <expected>
 #include <map>
 #include <string>
 #include <vector>
@@ -18,14 +19,14 @@ class PipedFiles final : public parser::FileReader {
   /// pipe is unreadable: the command that feeds it has probably failed.
   void add(const std::string &path);
 
-  base::Expected<std::string, parser::FileFailure> read(const std::string &path) override;
+  std::expected<std::string, parser::FileFailure> read(const std::string &path) override;
   parser::KeyFile read_key(const std::string &path) override { return disk_.read_key(path); }
   std::vector<std::string> glob(const std::string &pattern) override { return disk_.glob(pattern); }
   bool is_search_denied(const std::string &pattern) override { return disk_.is_search_denied(pattern); }
 
  private:
   parser::DiskFiles disk_;
-  std::map<std::string, base::Expected<std::string, parser::FileFailure>> pipes_;
+  std::map<std::string, std::expected<std::string, parser::FileFailure>> pipes_;
 };
 
 }  // namespace sempervivum::daemon

@@ -1,10 +1,9 @@
 #include "daemon/config/resolved_commands.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
+#include "base/format.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
 #include "parser/schema/command_secrets.hpp"
@@ -135,8 +134,8 @@ class CommandResolver {
     if (!checked.command) record_unused(command, checked, tracker);
     for (auto &line : checked.lines) result_.lines.push_back(std::move(line));
     if (const auto &obstacle = checked.interpreter.obstacle; !obstacle.empty())
-      result_.lines.push_back(fmt::format("Script {} {}: {}", command.argv.front(),
-                                          checked.command ? "cannot be run" : "is not used", obstacle));
+      result_.lines.push_back(base::format("Script {} {}: {}", command.argv.front(),
+                                           checked.command ? "cannot be run" : "is not used", obstacle));
     runs_ = runs_ || checked.command;
     insecure_ = insecure_ || checked.problem == ScriptProblem::insecure;
     result_.resolved.add(command, user, std::move(checked.command));
@@ -155,8 +154,8 @@ class CommandResolver {
     result_.lines.push_back(std::move(line));
   }
 
-  void add_message(fmt::format_string<const std::string &> text, const std::string &name) {
-    result_.lines.push_back(fmt::format(text, name));
+  void add_message(base::FormatString<const std::string &> text, const std::string &name) {
+    result_.lines.push_back(base::format(text, name));
   }
 
   const parser::Config &config_;
@@ -247,7 +246,7 @@ bool ResolvedCommands::read_probation(std::string_view record) {
   return true;
 }
 
-base::Expected<ResolvedCommands, std::string> ResolvedCommands::deserialise(std::string_view bytes) {
+std::expected<ResolvedCommands, std::string> ResolvedCommands::deserialise(std::string_view bytes) {
   ResolvedCommands resolved;
   ByteReader in{bytes};
   while (!in.at_end()) {
@@ -255,7 +254,7 @@ base::Expected<ResolvedCommands, std::string> ResolvedCommands::deserialise(std:
     std::string_view value;
     const bool complete = in.read(key, value);
     auto command = read_command(value);
-    if (!complete || (!value.empty() && !command)) return base::unexpected(std::string{"a damaged list of commands"});
+    if (!complete || (!value.empty() && !command)) return std::unexpected(std::string{"a damaged list of commands"});
     if (!resolved.read_probation(key) && !resolved.read_groups(key))
       resolved.entries_[std::move(key)] = std::move(command);
   }

@@ -4,13 +4,13 @@
 /// results.
 #pragma once
 
+#include <expected>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "base/expected.hpp"
 #include "base/probation.hpp"
 #include "base/script.hpp"
 #include "daemon/api/unused_script.hpp"
@@ -40,7 +40,7 @@ class ResolvedCommands {
   bool empty() const { return entries_.empty(); }
 
   std::string serialise() const;
-  static base::Expected<ResolvedCommands, std::string> deserialise(std::string_view bytes);
+  static std::expected<ResolvedCommands, std::string> deserialise(std::string_view bytes);
 
   bool operator==(const ResolvedCommands &) const = default;
 

@@ -1,6 +1,5 @@
 #include "daemon/config/resolved_names.hpp"
 
-#include <fmt/format.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <pwd.h>
@@ -10,6 +9,7 @@
 #include <memory>
 #include <span>
 
+#include "base/format.hpp"
 #include "base/host_name.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 
@@ -106,7 +106,7 @@ ResolvedNames resolve_local_names(const parser::Config &config, ScriptSecurity &
     if (const auto owner = security.user(fifo->owner))
       resolved.fifo_owners[*fifo->path] = *owner;
     else
-      lines.push_back(fmt::format("Notify FIFO {} is not used: its user or group does not exist", *fifo->path));
+      lines.push_back(base::format("Notify FIFO {} is not used: its user or group does not exist", *fifo->path));
   }
   if (global.smtp_server) resolved.mail_server = base::IpAddress::parse(*global.smtp_server);
   resolved.host = base::host_name();

@@ -1,12 +1,11 @@
 #include "daemon/ctl/commands.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <charconv>
 #include <cstdint>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "daemon/ctl/check/actions.hpp"
 #include "daemon/ctl/control/actions.hpp"
@@ -91,7 +90,7 @@ constexpr auto store_value = [](Invocation &invocation, std::string_view value) 
 
 std::string choose_json(Invocation &invocation, std::string_view value) {
   if (!value.empty() && value != "keepalived")
-    return fmt::format("--json takes no value or 'keepalived', not '{}'", value);
+    return base::format("--json takes no value or 'keepalived', not '{}'", value);
   invocation.format = value.empty() ? Format::json : Format::json_dump;
   return {};
 }
@@ -101,7 +100,7 @@ std::string choose_hosts(Invocation &invocation, std::string_view value) {
     const auto end = std::min(value.find(',', begin), value.size());
     const auto host = value.substr(begin, end - begin);
     // ssh would read a leading dash as an option.
-    if (host.empty() || host.front() == '-') return fmt::format("--hosts takes HOST,..., not '{}'", value);
+    if (host.empty() || host.front() == '-') return base::format("--hosts takes HOST,..., not '{}'", value);
     if (std::ranges::count(invocation.hosts, host) == 0) invocation.hosts.emplace_back(host);
     begin = end + 1;
   }
@@ -110,7 +109,7 @@ std::string choose_hosts(Invocation &invocation, std::string_view value) {
 
 std::string choose_await_link(Invocation &invocation, std::string_view value) {
   const auto mode = vrrp::parse_await_link(value);
-  if (!mode) return fmt::format("--await-link takes nopreempt or always, not '{}'", value);
+  if (!mode) return base::format("--await-link takes nopreempt or always, not '{}'", value);
   invocation.await_link = *mode;
   return {};
 }
@@ -118,24 +117,24 @@ std::string choose_await_link(Invocation &invocation, std::string_view value) {
 std::string choose_fast_failover(Invocation &invocation, std::string_view value) {
   invocation.fast_failover = vrrp::parse_fast_failover(value);
   if (invocation.fast_failover) return {};
-  return fmt::format("--fast-failover takes {}, not '{}'", vrrp::fast_failover_values, value);
+  return base::format("--fast-failover takes {}, not '{}'", vrrp::fast_failover_values, value);
 }
 
 std::string choose_count(Invocation &invocation, std::string_view value) {
   invocation.count = base::parse_number<std::size_t>(value);
-  if (!invocation.count) return fmt::format("--lines needs a number, not '{}'", value);
+  if (!invocation.count) return base::format("--lines needs a number, not '{}'", value);
   return {};
 }
 
 std::string choose_wait(Invocation &invocation, std::string_view value) {
   invocation.wait = value.empty() ? base::Duration::max() : parse_time_span(value).value_or(base::Duration{-1});
-  return *invocation.wait < base::Duration::zero() ? fmt::format("--wait takes a time such as 5m, not '{}'", value)
+  return *invocation.wait < base::Duration::zero() ? base::format("--wait takes a time such as 5m, not '{}'", value)
                                                    : "";
 }
 
 std::string choose_duration(Invocation &invocation, std::string_view value) {
   const auto span = parse_time_span(value).value_or(base::Duration::zero());
-  if (span <= base::Duration::zero()) return fmt::format("--for takes a time such as 2h or 1d12h, not '{}'", value);
+  if (span <= base::Duration::zero()) return base::format("--for takes a time such as 2h or 1d12h, not '{}'", value);
   invocation.duration = base::in_seconds(span);
   return {};
 }
@@ -184,15 +183,15 @@ constexpr std::array option_table{
 };
 
 Parsed usage_error(const std::string &text) {
-  return {.text = fmt::format("keepalivedctl: {}\nTry 'keepalivedctl --help'.\n", text), .status = exit_usage};
+  return {.text = base::format("keepalivedctl: {}\nTry 'keepalivedctl --help'.\n", text), .status = exit_usage};
 }
 
 Parsed unknown_command(const std::string &word) {
   if (word == "start" || word == "stop" || word == "restart")
-    return usage_error(fmt::format("there is no command '{0}'; use 'service keepalived {0}'", word));
+    return usage_error(base::format("there is no command '{0}'; use 'service keepalived {0}'", word));
   const auto meant = parser::nearest(word, command_names);
-  return usage_error(
-      fmt::format("there is no command '{}'{}", word, meant.empty() ? "" : fmt::format("; did you mean '{}'?", meant)));
+  return usage_error(base::format("there is no command '{}'{}", word,
+                                  meant.empty() ? "" : base::format("; did you mean '{}'?", meant)));
 }
 
 /// Returns the help of the command that `words` begin with, or the general help.
@@ -208,8 +207,8 @@ std::string refused_with_hosts(const Command &command, const Invocation &invocat
   if (invocation.hosts.empty() || command.run == show) return {};
   if (!command.takes('H')) return std::string{command.name};
   if (!arguments.empty())
-    return fmt::format("{}{} {}", command.name, invocation.dry_run ? " --dry-run" : "", arguments.front());
-  return invocation.follow && command.takes('f') ? fmt::format("{} --follow", command.name) : "";
+    return base::format("{}{} {}", command.name, invocation.dry_run ? " --dry-run" : "", arguments.front());
+  return invocation.follow && command.takes('f') ? base::format("{} --follow", command.name) : "";
 }
 
 /// Selects the command and checks its arguments and options. `words` are the arguments that are not options.
@@ -220,15 +219,15 @@ Parsed select_command(Invocation invocation, std::vector<std::string> words, std
   words.erase(words.begin());
   if (command->run == nullptr) return help_about(words);
   if (words.size() < command->min_arguments)
-    return usage_error(fmt::format("{} needs {}", command->name, command->arguments));
+    return usage_error(base::format("{} needs {}", command->name, command->arguments));
   if (words.size() > command->max_arguments)
-    return usage_error(fmt::format("{} does not take '{}'", command->name, words[command->max_arguments]));
+    return usage_error(base::format("{} does not take '{}'", command->name, words[command->max_arguments]));
   if (const auto command_line = refused_with_hosts(*command, invocation, words); !command_line.empty())
-    return usage_error(
-        fmt::format("{0} does not support --hosts; run: ssh {1} keepalivedctl {0}", command_line, invocation.hosts[0]));
+    return usage_error(base::format("{0} does not support --hosts; run: ssh {1} keepalivedctl {0}", command_line,
+                                    invocation.hosts[0]));
   for (const auto *option : given)
     if (!command->takes(option->letter))
-      return usage_error(fmt::format("{} does not take the option --{}", command->name, option->name));
+      return usage_error(base::format("{} does not take the option --{}", command->name, option->name));
   invocation.arguments = std::move(words);
   return {.command = command, .invocation = std::move(invocation)};
 }
@@ -254,13 +253,13 @@ Parsed parse_words(std::span<char *const> argv) {
   Invocation invocation;
   std::vector<const Option *> given_options;
   for (const auto &given : line.options) {
-    if (!given.row) return usage_error(fmt::format("there is no option {}", spelling(given.spelling)));
-    if (given.lacks_value) return usage_error(fmt::format("{} needs a value", given.spelling));
+    if (!given.row) return usage_error(base::format("there is no option {}", spelling(given.spelling)));
+    if (given.lacks_value) return usage_error(base::format("{} needs a value", given.spelling));
     const auto &option = option_table[*given.row];
     if (option.letter == 'h') return asks_about_command ? help_about(line.arguments) : help_about({});
     if (option.letter == 'v') return {.text = "keepalivedctl (Sempervivum) " SEMPERVIVUM_VERSION "\n"};
     if (given.value.empty() && !option.expected_value.empty())
-      return usage_error(fmt::format("--{} needs {}", option.name, option.expected_value));
+      return usage_error(base::format("--{} needs {}", option.name, option.expected_value));
     if (const auto mistake = option.apply(invocation, given.value); !mistake.empty()) return usage_error(mistake);
     given_options.push_back(&option);
   }

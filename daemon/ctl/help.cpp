@@ -1,12 +1,11 @@
 #include "daemon/ctl/help.hpp"
 
-#include <fmt/format.h>
-
 #include <array>
 #include <string_view>
 #include <utility>
 
 #include "base/command_line.hpp"
+#include "base/format.hpp"
 #include "base/text.hpp"
 
 namespace sempervivum::ctl {
@@ -20,7 +19,7 @@ constexpr std::array<std::pair<CommandGroup, std::string_view>, 4> group_heading
 }};
 
 std::string synopsis(const Command &command) {
-  return fmt::format("{}{}{}", command.name, command.arguments.empty() ? "" : " ", command.arguments);
+  return base::format("{}{}{}", command.name, command.arguments.empty() ? "" : " ", command.arguments);
 }
 
 /// Returns the clause of an option's help that names `command`, or else all of it.
@@ -39,7 +38,7 @@ std::string help_for(std::string_view help, std::string_view command) {
 std::string usage_text() {
   std::string text = "Usage: keepalivedctl [OPTION...] [COMMAND]\n";
   for (const auto &[group, heading] : group_headings) {
-    text += fmt::format("\n{}:\n", heading);
+    text += base::format("\n{}:\n", heading);
     for (const auto &command : commands())
       if (command.group == group) text += base::help_line(synopsis(command), command.help);
   }
@@ -48,8 +47,8 @@ std::string usage_text() {
 }
 
 std::string usage_text(const Command &command) {
-  auto text = fmt::format("Usage: keepalivedctl [OPTION...] {}\n\n{}\nOptions:\n", synopsis(command),
-                          base::wrapped(command.help, 2));
+  auto text = base::format("Usage: keepalivedctl [OPTION...] {}\n\n{}\nOptions:\n", synopsis(command),
+                           base::wrapped(command.help, 2));
   for (auto option : base::specs_of(options())) {
     if (!command.takes(option.letter)) continue;
     const auto help = help_for(option.help, command.name);

@@ -1,9 +1,9 @@
 #include "daemon/dbus/bus_names.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
+
+#include "base/format.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -26,13 +26,12 @@ std::string element(std::string_view name) {
   if (name.empty()) return {};
   std::string text{"/"};
   text += name;
-  std::replace_if(
-      text.begin() + 1, text.end(), [](char sign) { return !is_allowed(sign); }, '_');
+  std::replace_if(text.begin() + 1, text.end(), [](char sign) { return !is_allowed(sign); }, '_');
   return text;
 }
 
 std::string base_path(const BusPathSettings &paths) {
-  return fmt::format("{}{}{}", root, element(paths.net_namespace), element(paths.instance));
+  return base::format("{}{}{}", root, element(paths.net_namespace), element(paths.instance));
 }
 
 }  // namespace
@@ -41,9 +40,9 @@ std::string general_path(const BusPathSettings &paths) { return base_path(paths)
 
 std::string instance_path(const BusPathSettings &paths, std::string_view interface, base::Vrid vrid,
                           base::Family family) {
-  return fmt::format("{}/Instance{}/{}/{}", base_path(paths),
-                     element(interface.empty() ? paths.no_interface : interface), vrid.value(),
-                     family == base::Family::ipv4 ? "IPv4" : "IPv6");
+  return base::format("{}/Instance{}/{}/{}", base_path(paths),
+                      element(interface.empty() ? paths.no_interface : interface), vrid.value(),
+                      family == base::Family::ipv4 ? "IPv4" : "IPv6");
 }
 
 const char *bus_status_name(std::uint32_t status) {

@@ -1,6 +1,5 @@
 #include "daemon/dbus/bus_worker.hpp"
 
-#include <fmt/format.h>
 #include <poll.h>
 
 #include <algorithm>
@@ -10,7 +9,8 @@
 #include <utility>
 
 #include "base/clock.hpp"
-#include "base/expected.hpp"
+#include "base/format.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -68,7 +68,7 @@ void BusWorker::connect() {
   }
   disconnect();
   if (!is_retry_quick_ && !std::exchange(connect_error_logged_, true))
-    channel_.log_error(fmt::format("DBus: cannot offer {}: {}", channel_.settings.service, reason(result)));
+    channel_.log_error(base::format("DBus: cannot offer {}: {}", channel_.settings.service, reason(result)));
 }
 
 void BusWorker::disconnect() {
@@ -122,7 +122,7 @@ void BusWorker::process_messages() {
     result = library_.process(bus_.get(), nullptr);
   } while (result > 0);
   if (result >= 0) return;
-  channel_.log_error(fmt::format("DBus: the connection is lost: {}", reason(result)));
+  channel_.log_error(base::format("DBus: the connection is lost: {}", reason(result)));
   disconnect();
 }
 

@@ -1,4 +1,3 @@
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -9,6 +8,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/format.hpp"
 #include "checkers/plan/plan_check.hpp"
 #include "checkers/probes/page_search.hpp"
 #include "daemon/dump/checkers_dump.hpp"
@@ -246,7 +246,7 @@ class ChecksPage {
     if (regex.options.empty())
       page_.line("     Regex options:");
     else
-      page_.line("     Regex options: {}", fmt::join(checkers::regex_option_names(), " "));
+      page_.line("     Regex options: {}", base::join(checkers::regex_option_names(), " "));
     page_.line("     Regex ref count = {}", regex_uses_.at({regex.text, regex.options}));
     if (given.regex_stack_start && given.regex_stack_max)
       page_.line("     Regex stack start {}, max {}", *given.regex_stack_start, *given.regex_stack_max);
@@ -268,7 +268,7 @@ class ChecksPage {
 
   void write_file(const parser::TrackFile &file) {
     const auto words = [](const parser::Weight &weight) {
-      return fmt::format("{}{}", weight.value, weight.reverse ? " reverse" : "");
+      return base::format("{}{}", weight.value, weight.reverse ? " reverse" : "");
     };
     page_.line(" Track file = {}", file.name);
     page_.given("   File", file.file);
@@ -287,7 +287,7 @@ class ChecksPage {
     std::string text;
     for (const auto &session : config_.bfd_instances)
       if (session.checker || !session.vrrp)
-        text += fmt::format("\n Checker Track BFD = {}\n   Tracking RS :{}", session.name, servers[session.name]);
+        text += base::format("\n Checker Track BFD = {}\n   Tracking RS :{}", session.name, servers[session.name]);
     if (!text.empty()) page_.line("------< Checker track BFDs >------{}", text);
   }
 

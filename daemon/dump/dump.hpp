@@ -12,8 +12,8 @@
 #include <optional>
 #include <string>
 
-#include "base/expected.hpp"
 #include "base/log.hpp"
+#include "base/system_error.hpp"
 #include "daemon/options/options.hpp"
 #include "event/worker.hpp"
 #include "parser/model/model.hpp"

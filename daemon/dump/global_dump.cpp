@@ -1,6 +1,5 @@
 #include "daemon/dump/global_dump.hpp"
 
-#include <fmt/ranges.h>
 #include <sched.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -11,6 +10,7 @@
 #include <set>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "checkers/plan/group_marks.hpp"
 #include "daemon/host/daemonise.hpp"
@@ -106,7 +106,7 @@ class GlobalPage {
                  truncated_seconds(global_.smtp_connect_timeout.value_or(default_smtp_timeout)));
     if (mails || global_.notification_email_from) {
       page_.line(" Email notification from = {}",
-                 global_.notification_email_from.value_or(fmt::format("{}@{}", names.user, names.host)));
+                 global_.notification_email_from.value_or(base::format("{}@{}", names.user, names.host)));
       page_.line(" Email notification to:");
       for (const auto &address : global_.notification_email) page_.line("   {}", address);
     }
@@ -119,7 +119,7 @@ class GlobalPage {
   void write_files() {
     const auto &files = global_.files;
     const auto &test = files.reload_check_config;
-    page_.line(" {}", test ? fmt::format("Test config before reload, log to {}", test->empty() ? "/dev/null" : *test)
+    page_.line(" {}", test ? base::format("Test config before reload, log to {}", test->empty() ? "/dev/null" : *test)
                            : "No test config before reload");
     if (files.reload_time_file) {
       page_.line(" Reload time file = {}{}", *files.reload_time_file, files.reload_repeat ? " (repeat)" : "");
@@ -265,7 +265,7 @@ class GlobalPage {
     page_.line(" {} don't swap = {}", name, true_false(tuning.no_swap));
     page_.line(" {} realtime priority = {}", name, tuning.rt_priority.value_or(0));
     if (const std::set cpus(tuning.cpu_affinity.begin(), tuning.cpu_affinity.end()); !cpus.empty())
-      page_.line(" {} CPU Affinity = {} ", name, fmt::join(cpus, " "));
+      page_.line(" {} CPU Affinity = {} ", name, base::join(cpus, " "));
     page_.line(" {} realtime limit = {}", name, tuning.rlimit_rttime.value_or(10000));
   }
 

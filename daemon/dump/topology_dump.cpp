@@ -234,8 +234,8 @@ class TopologyPage {
     std::string sessions;
     for (const auto &check : plan.checks) {
       if (const auto *file = std::get_if<checkers::FileProbe>(&check.probe))
-        files += fmt::format("\n     {}, weight {}{}", file->name, file->weight.value,
-                             file->weight.reverse ? " reverse" : "");
+        files += base::format("\n     {}, weight {}{}", file->name, file->weight.value,
+                              file->weight.reverse ? " reverse" : "");
       if (const auto *bfd = std::get_if<checkers::BfdProbe>(&check.probe)) sessions += "\n     " + bfd->name;
     }
     if (!files.empty()) page_.line("   Tracked Files{}", files);
@@ -252,7 +252,7 @@ class TopologyPage {
     if (flags == IP_VS_TUNNEL_ENCAP_FLAG_CSUM) checksum = "checksum";
     if (flags == IP_VS_TUNNEL_ENCAP_FLAG_REMCSUM) checksum = "remote checksum";
     // keepalived leaves the prefix out of these two.
-    const auto tunnel = type == IP_VS_CONN_F_TUNNEL_TYPE_GUE ? fmt::format("GUE, port = {}", port) : "GRE";
+    const auto tunnel = type == IP_VS_CONN_F_TUNNEL_TYPE_GUE ? base::format("GUE, port = {}", port) : "GRE";
     page_.line("   forwarding method = TUN, type = {}, {}", tunnel, checksum);
   }
 

@@ -10,13 +10,14 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <expected>
 #include <system_error>
 #include <utility>
 
-#include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/paths.hpp"
 #include "base/shortage.hpp"
+#include "base/system_error.hpp"
 #include "base/whole_file.hpp"
 
 namespace sempervivum::event {
@@ -36,7 +37,7 @@ constexpr std::array<std::uint32_t, 13> file_systems_without_inotify{
     CIFS_SUPER_MAGIC, FUSE_SUPER_MAGIC, DEVPTS_SUPER_MAGIC};
 
 bool lacks_inotify(const std::string &directory) {
-  struct statfs facts {};
+  struct statfs facts{};
   if (statfs(directory.c_str(), &facts) != 0) return false;
   return std::ranges::find(file_systems_without_inotify, static_cast<std::uint32_t>(facts.f_type)) !=
          file_systems_without_inotify.end();
@@ -51,7 +52,7 @@ std::pair<std::string, std::string> split(const std::string &path) {
 bool exists(const std::string &path) { return access(path.c_str(), F_OK) == 0; }
 
 bool is_link_or_directory(const std::string &path) {
-  struct stat facts {};
+  struct stat facts{};
   return lstat(path.c_str(), &facts) == 0 && (S_ISLNK(facts.st_mode) || S_ISDIR(facts.st_mode) || facts.st_nlink > 1);
 }
 
@@ -70,20 +71,20 @@ FileWatch::FileWatch(boost::asio::io_context &io, Changed changed)
 base::SystemResult<void> FileWatch::open() {
   if (inotify_.is_open()) return {};
   const int inotify = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
-  if (inotify < 0) return base::unexpected(base::SystemError{errno, "inotify"});
+  if (inotify < 0) return std::unexpected(base::SystemError{errno, "inotify"});
   inotify_.assign(base::UniqueFd{inotify});
   wait();
   return {};
 }
 
-base::Expected<void, FileWatch::WatchError> FileWatch::follow(const std::string &path) {
+std::expected<void, FileWatch::WatchError> FileWatch::follow(const std::string &path) {
   if (files_.contains(path)) return {};
   auto [directory, leaf] = split(path);
-  if (lacks_inotify(directory)) return base::unexpected(WatchError{false, "its file system does not support inotify"});
+  if (lacks_inotify(directory)) return std::unexpected(WatchError{false, "its file system does not support inotify"});
   const int number = watch_directory(directory);
   const int error = number < 0 ? errno : 0;
   if (number < 0 && !base::is_shortage(error))
-    return base::unexpected(WatchError{error == ENOENT, base::errno_text(error)});
+    return std::unexpected(WatchError{error == ENOENT, base::errno_text(error)});
   auto &file = files_[path];
   file.watches.push_back({.path = path, .directory = number, .leaf = std::move(leaf), .error = error});
   if (number < 0) watch_again_.schedule();

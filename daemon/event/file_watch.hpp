@@ -16,6 +16,7 @@
 #include <sys/inotify.h>
 
 #include <boost/asio/io_context.hpp>
+#include <expected>
 #include <functional>
 #include <map>
 #include <set>
@@ -24,8 +25,8 @@
 #include <vector>
 
 #include "base/descriptor.hpp"
-#include "base/expected.hpp"
 #include "base/retry.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::event {
 
@@ -53,7 +54,7 @@ class FileWatch {
   base::SystemResult<void> open();
   /// Starts to watch a file. A file that is already watched stays so, even while its directory is missing. A shortage
   /// is no error: it is reported through the callback.
-  base::Expected<void, WatchError> follow(const std::string &path);
+  std::expected<void, WatchError> follow(const std::string &path);
   /// Stops watching all files except `paths`.
   void keep_only(const std::set<std::string> &paths);
   /// Returns the errno of the shortage that keeps a followed file from being watched, or 0.

@@ -11,14 +11,15 @@
 #include <algorithm>
 #include <atomic>
 #include <cerrno>
+#include <expected>
 #include <memory>
 #include <system_error>
 #include <tuple>
 #include <utility>
 #include <vector>
 
-#include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::event {
 
@@ -43,7 +44,7 @@ class MessageQueue {
   /// Creates the descriptor unless it exists. Call it before a second thread uses the queue.
   base::SystemResult<void> open() {
     if (!signal_) signal_ = base::UniqueFd{eventfd(last_.load() == nullptr ? 0 : 1, EFD_CLOEXEC | EFD_NONBLOCK)};
-    if (!signal_) return base::unexpected(base::SystemError{errno, "create an eventfd"});
+    if (!signal_) return std::unexpected(base::SystemError{errno, "create an eventfd"});
     return {};
   }
 

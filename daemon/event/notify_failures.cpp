@@ -1,9 +1,10 @@
 #include "event/notify_failures.hpp"
 
-#include <fmt/format.h>
 #include <signal.h>
 
 #include <algorithm>
+
+#include "base/format.hpp"
 
 namespace sempervivum::event {
 namespace {
@@ -16,12 +17,12 @@ bool was_ended_by_signal(const base::RunResult &result) {
 
 std::string failure_cause(const base::RunResult &result) {
   if (result.is_unrunnable()) return base::why_not_run(result);
-  return fmt::format("{} {}", result.kind == base::RunResult::Kind::exited ? "exit status" : "ended by signal",
-                     result.code);
+  return base::format("{} {}", result.kind == base::RunResult::Kind::exited ? "exit status" : "ended by signal",
+                      result.code);
 }
 
 std::string overtaken_text(base::Duration run_time) {
-  return fmt::format(
+  return base::format(
       "ended after the script of a later state had started, and may have undone its work; it ran for {:.1f} s, so a "
       "longer --notify-wait keeps the order, unless the script is meant to last as long as its state",
       base::in_seconds(run_time));
@@ -96,7 +97,7 @@ void NotifyFailures::report(const std::string &subject, const base::Command &com
     log_.warning("({}) cannot run notify script {}: {}", subject, command.path, cause);
   else
     log_.warning("({}) notify script {} failed: {}", subject, command.path, cause);
-  callbacks_.on_failure(subject, fmt::format("{} failed: {}", command.path, cause));
+  callbacks_.on_failure(subject, base::format("{} failed: {}", command.path, cause));
 }
 
 void NotifyFailures::on_reload() {
@@ -113,11 +114,11 @@ void NotifyFailures::add_problems(base::Problems &problems) const {
     for (const auto &failure : subject.failures)
       problems.warn(
           base::ProblemKind::notify_failed,
-          fmt::format("notify script {} of {} failed: {}", failure.command.path, name, failure_cause(failure.result)));
+          base::format("notify script {} of {} failed: {}", failure.command.path, name, failure_cause(failure.result)));
   for (const auto &[name, subject] : subjects_)
     if (const auto &script = subject.overtaken)
-      problems.warn(base::ProblemKind::script_overtaken, fmt::format("notify script {} of {} {}", script->command.path,
-                                                                     name, overtaken_text(script->run_time)));
+      problems.warn(base::ProblemKind::script_overtaken, base::format("notify script {} of {} {}", script->command.path,
+                                                                      name, overtaken_text(script->run_time)));
 }
 
 }  // namespace sempervivum::event

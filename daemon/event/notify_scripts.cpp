@@ -1,13 +1,12 @@
 #include "event/notify_scripts.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <deque>
 #include <set>
 #include <utility>
 
-#include "base/expected.hpp"
+#include "base/format.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::event {
 namespace {
@@ -150,8 +149,7 @@ void NotifyScripts::skip_repeated(Queue &queue, base::Instant now) const {
   const auto is_old = [&](const NotifyEvent &event) {
     return is_long || now - event.happened >= limits_.skipped_after;
   };
-  skip(
-      queue, [&](const NotifyEvent &event) { return event.is_repeated && is_old(event); }, "it is queued again");
+  skip(queue, [&](const NotifyEvent &event) { return event.is_repeated && is_old(event); }, "it is queued again");
   // Once the way back of a flap is skipped, the script that still runs would follow itself.
   if (queue.waiting.size() < 2 || queue.started.empty()) return;
   const auto &next = queue.waiting.front();
@@ -387,16 +385,16 @@ void NotifyScripts::add_problems(base::Problems &problems, base::Instant now) co
       for (const auto &script : event.scripts)
         if (script.is_postponed || (script.shortage != 0 && event.started > recently))
           problems.warn(base::ProblemKind::shortage,
-                        fmt::format("notify script {} of {} cannot be started: {}", script.command.path, event.subject,
-                                    base::errno_text(script.shortage)));
+                        base::format("notify script {} of {} cannot be started: {}", script.command.path, event.subject,
+                                     base::errno_text(script.shortage)));
   for (const auto &[name, queue] : queues_) {
     if (queue->waiting.empty() || queue->has_postponed()) continue;
     const auto &next = queue->waiting.front();
     const auto &running = queue->started.back();
     if (now - next.happened >= long_notify_wait)
       problems.warn(base::ProblemKind::script_delayed,
-                    fmt::format("notify script {} of {} waits for {}, which has run for {:.0f} s", first_path(next),
-                                next.subject, first_path(running), base::in_seconds(now - running.started.value())));
+                    base::format("notify script {} of {} waits for {}, which has run for {:.0f} s", first_path(next),
+                                 next.subject, first_path(running), base::in_seconds(now - running.started.value())));
   }
   failures_.add_problems(problems);
 }

@@ -6,9 +6,6 @@
 /// Thread: that of the io_context, except for load_library().
 #pragma once
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <atomic>
 #include <chrono>
 #include <functional>
@@ -16,10 +13,11 @@
 #include <string>
 #include <thread>
 
-#include "base/expected.hpp"
+#include "base/format.hpp"
 #include "base/log.hpp"
 #include "base/process.hpp"
 #include "base/retry.hpp"
+#include "base/system_error.hpp"
 #include "event/side_thread.hpp"
 
 namespace sempervivum::event {
@@ -70,8 +68,8 @@ std::unique_ptr<const Library> load_library(const std::atomic<bool> &closed) {
 /// reports a file that it may not open as a missing one.
 template <class Library>
 std::string load_failure_text() {
-  return fmt::format("cannot load {}: it is missing or incompatible, or access to it is denied",
-                     fmt::join(Library::file_names, " or "));
+  return base::format("cannot load {}: it is missing or incompatible, or access to it is denied",
+                      base::join(Library::file_names, " or "));
 }
 
 }  // namespace sempervivum::event

@@ -11,7 +11,7 @@
 #include <memory>
 #include <thread>
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::event {
 

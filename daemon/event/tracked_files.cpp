@@ -19,7 +19,7 @@ namespace sempervivum::event {
 namespace {
 
 bool needs_initial_value(const TrackedFile &file) {
-  struct stat facts {};
+  struct stat facts{};
   const bool is_there = access(file.path.c_str(), F_OK) == 0 || base::is_shortage(errno);
   const bool is_regular = stat(file.path.c_str(), &facts) == 0 && S_ISREG(facts.st_mode);
   return !is_there || (file.overwrite && is_regular);
@@ -31,14 +31,14 @@ base::SystemResult<void> write_file_number(const std::string &path, int value) {
     if (auto removed = base::remove_file(path); !removed) return removed;
   const base::UniqueFd opened{
       open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0666)};
-  const auto text = fmt::format("{}\n", value);
+  const auto text = base::format("{}\n", value);
   if (!opened || write(opened.number(), text.data(), text.size()) < 0)
-    return base::unexpected(base::SystemError{errno, "initialise " + path});
+    return std::unexpected(base::SystemError{errno, "initialise " + path});
   return {};
 }
 
 std::array<std::int64_t, 4> file_version(const std::string &path) {
-  struct stat facts {};
+  struct stat facts{};
   if (lstat(path.c_str(), &facts) != 0) return {};
   return {static_cast<std::int64_t>(facts.st_ino), facts.st_size, facts.st_mtim.tv_sec, facts.st_mtim.tv_nsec};
 }
@@ -113,10 +113,10 @@ void TrackedFiles::repeat() {
 void TrackedFiles::add_problems(base::Problems &problems) const {
   for (const auto &[name, file] : files_) {
     if (!file.failure.empty())
-      problems.warn(base::ProblemKind::shortage, fmt::format("track file {}: {}", name, file.failure));
+      problems.warn(base::ProblemKind::shortage, base::format("track file {}: {}", name, file.failure));
     if (const int code = watch_.shortage(file.path); code != 0)
       problems.warn(base::ProblemKind::shortage,
-                    fmt::format("track file {}: watch {}: {}", name, file.path, base::errno_text(code)));
+                    base::format("track file {}: watch {}: {}", name, file.path, base::errno_text(code)));
   }
 }
 

@@ -13,7 +13,7 @@
 #include <optional>
 #include <string>
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "event/side_thread.hpp"
 
 namespace sempervivum::event {

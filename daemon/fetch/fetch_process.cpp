@@ -55,13 +55,13 @@ base::SystemResult<std::unique_ptr<FetchProcess>> FetchProcess::start(boost::asi
                                                                       Callbacks callbacks) {
   std::array<int, 2> ends{};
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, ends.data()) != 0)
-    return base::unexpected(base::SystemError{errno, "open a socket"});
+    return std::unexpected(base::SystemError{errno, "open a socket"});
   base::UniqueFd ours{ends[0]};
   const base::UniqueFd theirs{ends[1]};
   const OwnProgram program{{fetch_server_name}};
   const auto pid = fork();
   if (pid == 0) become_fetch_server(program, origin, theirs.borrow());
-  if (pid < 0) return base::unexpected(base::SystemError{errno, "fork"});
+  if (pid < 0) return std::unexpected(base::SystemError{errno, "fork"});
   std::unique_ptr<FetchProcess> process{new FetchProcess{io, pid, std::move(ours), reaper, std::move(callbacks)}};
   process->channel_.send(encode(setup));
   return process;

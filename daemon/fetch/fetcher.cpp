@@ -1,11 +1,11 @@
 #include "daemon/fetch/fetcher.hpp"
 
-#include <fmt/format.h>
 #include <string.h>
 
 #include <utility>
 #include <vector>
 
+#include "base/format.hpp"
 #include "base/process.hpp"
 #include "checkers/probes/http_fetch.hpp"
 
@@ -21,7 +21,7 @@ constexpr unsigned failures_until_no_exec = 3;
 /// Identifies the probes that ask the same server for the same page.
 std::string subject_of(const checkers::PageOrder &order) {
   const auto &target = order.plan->target;
-  return fmt::format("{} {} {} {}", target.address.to_string(), target.port, order.page().host, order.page().path);
+  return base::format("{} {} {} {}", target.address.to_string(), target.port, order.page().host, order.page().path);
 }
 
 std::string_view loss_text(Loss loss) {
@@ -37,8 +37,8 @@ Outcome outcome_of_cause(const checkers::PageOrder &order, Loss loss) {
 }
 
 std::string end_text(const base::RunResult &result) {
-  if (result.kind == base::RunResult::Kind::exited) return fmt::format("has exited with status {}", result.code);
-  return fmt::format("was killed by signal {} ({})", result.code, strsignal(result.code));
+  if (result.kind == base::RunResult::Kind::exited) return base::format("has exited with status {}", result.code);
+  return base::format("was killed by signal {} ({})", result.code, strsignal(result.code));
 }
 
 }  // namespace
@@ -173,9 +173,9 @@ void Fetcher::on_loss(Slot &slot, Loss loss) {
   // The check of a server that is known to be the cause has logged its own failure.
   if ((is_shared || !lost->is_ready()) && !cannot_start_) log_loss(*lost, loss);
   if (lost->is_ready())
-    failure_ = {fmt::format("the fetch process {} within the last minute", loss_text(loss)), base::Clock::now()};
+    failure_ = {base::format("the fetch process {} within the last minute", loss_text(loss)), base::Clock::now()};
   else
-    on_failed_start(fmt::format("it {}", loss_text(loss)));
+    on_failed_start(base::format("it {}", loss_text(loss)));
   if (is_shared) restart_.schedule();
   const auto postponed = checkers::postponed(failure_->text);
   const bool has_resources = base::probe_for_loading().has_value();

@@ -159,7 +159,7 @@ base::SystemResult<bool> set_filter() {
   auto instructions = filter_program();
   const sock_fprog program{static_cast<unsigned short>(instructions.size()), instructions.data()};
   if (prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program, 0, 0) == 0) return true;
-  if (base::is_shortage(errno)) return base::unexpected(base::SystemError{errno, "set a seccomp filter"});
+  if (base::is_shortage(errno)) return std::unexpected(base::SystemError{errno, "set a seccomp filter"});
   return false;
 }
 
@@ -173,13 +173,13 @@ base::SystemResult<bool> set_filter() { return false; }
 
 base::SystemResult<Confinement> confine() {
   if (privileges_to_leave_root() != 0)
-    if (const auto changed = change_user(0); !changed) return base::unexpected(changed.error());
+    if (const auto changed = change_user(0); !changed) return std::unexpected(changed.error());
   keep_privileges(0);
   prctl(PR_SET_DUMPABLE, 0);
   forbid_new_privileges();
   const bool is_root = geteuid() == 0;
   const auto filtered = set_filter();
-  if (!filtered) return base::unexpected(filtered.error());
+  if (!filtered) return std::unexpected(filtered.error());
   return Confinement{is_root, *filtered};
 }
 

@@ -5,7 +5,7 @@
 /// tries a new call kills nothing.
 #pragma once
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::daemon {
 

@@ -22,7 +22,7 @@ constexpr std::size_t max_modprobe_path = 256;
 
 base::SystemResult<void> load_module(const char *name) {
   const auto setting = base::read_start(modprobe_sysctl, max_modprobe_path);
-  if (!setting) return base::unexpected(setting.error());
+  if (!setting) return std::unexpected(setting.error());
   auto path = setting->substr(0, setting->find('\n'));
   std::string quiet{"-q"};
   std::string end{"--"};
@@ -30,7 +30,7 @@ base::SystemResult<void> load_module(const char *name) {
   const std::array<char *, 5> argv{path.data(), quiet.data(), end.data(), module.data(), nullptr};
   pid_t pid = 0;
   const int error = posix_spawn(&pid, path.c_str(), nullptr, nullptr, argv.data(), environ);
-  if (error != 0) return base::unexpected(base::SystemError{error, "run " + path + " " + module});
+  if (error != 0) return std::unexpected(base::SystemError{error, "run " + path + " " + module});
   int status = 0;
   while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
   }

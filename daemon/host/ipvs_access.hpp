@@ -2,9 +2,10 @@
 #pragma once
 
 #include <cerrno>
+#include <expected>
 
 #include "base/denial.hpp"
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "daemon/host/net_namespace.hpp"
 #include "parser/model/model.hpp"
 
@@ -24,14 +25,14 @@ auto open_for_ipvs(const parser::Config &config, Open open) -> decltype(open()) 
     auto opened = open();
     if (opened || opened.error().code != ENOENT) return opened;
     const auto loaded = load_module(ipvs_module);
-    if (!loaded && base::is_denial(loaded.error().code)) return base::unexpected(loaded.error());
+    if (!loaded && base::is_denial(loaded.error().code)) return std::unexpected(loaded.error());
     if (!loaded) return opened;
     return open();
   };
   const auto &space = config.process.net_namespace_ipvs;
   if (!space) return try_twice();
   const auto visit = ScopedNamespace::enter(*space);
-  if (!visit) return base::unexpected(visit.error());
+  if (!visit) return std::unexpected(visit.error());
   return try_twice();
 }
 

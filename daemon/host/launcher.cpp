@@ -125,12 +125,12 @@ void Launcher::release(int status, std::string_view text) {
 base::SystemResult<Launcher> go_to_background(const std::function<void(pid_t daemon)> &announce) {
   std::array<int, 2> ends{};
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
-    return base::unexpected(launcher_error("create a socket pair"));
+    return std::unexpected(launcher_error("create a socket pair"));
   base::UniqueFd launcher_end{ends[0]};
   base::UniqueFd daemon_end{ends[1]};
   const auto launcher = getpid();
   const auto middle = fork();
-  if (middle < 0) return base::unexpected(launcher_error("fork"));
+  if (middle < 0) return std::unexpected(launcher_error("fork"));
   if (middle > 0) {
     daemon_end.close();
     run_launcher(std::move(launcher_end), announce);
@@ -140,7 +140,7 @@ base::SystemResult<Launcher> go_to_background(const std::function<void(pid_t dae
   // A session leader could get a controlling terminal again; its child cannot.
   const auto daemon = fork();
   if (daemon != 0) _exit(daemon < 0 ? 1 : 0);
-  if (chdir("/") != 0) return base::unexpected(launcher_error("change to /"));
+  if (chdir("/") != 0) return std::unexpected(launcher_error("change to /"));
   send_value(daemon_end.borrow(), getpid());
   // The launcher sends nothing, but ends its direction once it has announced this process.
   std::ignore = receive_value<char>(daemon_end.borrow());

@@ -11,8 +11,8 @@
 #include <string_view>
 #include <utility>
 
-#include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::daemon {
 

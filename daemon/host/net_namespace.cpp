@@ -19,7 +19,7 @@ base::SystemResult<void> enter_network_namespace(const std::string &name) {
   const auto path = "/run/netns/" + name;
   const base::UniqueFd space{open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   if (!space || setns(space.number(), CLONE_NEWNET) != 0)
-    return base::unexpected(base::SystemError{errno, "enter network namespace " + name});
+    return std::unexpected(base::SystemError{errno, "enter network namespace " + name});
   return {};
 }
 
@@ -31,7 +31,7 @@ base::SystemResult<void> join_network_namespace(pid_t process) {
   if (std::filesystem::equivalent(path, own_namespace_path, hidden) || hidden) return {};
   const base::UniqueFd space{open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   if (!space || setns(space.number(), CLONE_NEWNET) != 0)
-    return base::unexpected(base::SystemError{errno, "enter the network namespace of process " + number});
+    return std::unexpected(base::SystemError{errno, "enter the network namespace of process " + number});
   return {};
 }
 
@@ -40,7 +40,7 @@ base::SystemResult<ScopedNamespace> ScopedNamespace::enter(const std::string &na
   base::UniqueFd home{open(own_namespace_path, O_RDONLY | O_CLOEXEC)};
   const base::UniqueFd space{open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   if (!home || !space || setns(space.number(), CLONE_NEWNET) != 0)
-    return base::unexpected(base::SystemError{errno, "enter network namespace " + path});
+    return std::unexpected(base::SystemError{errno, "enter network namespace " + path});
   return ScopedNamespace{std::move(home)};
 }
 

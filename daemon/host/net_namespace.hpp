@@ -5,8 +5,8 @@
 
 #include <string>
 
-#include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::daemon {
 

@@ -12,8 +12,8 @@
 #include <optional>
 #include <string>
 
-#include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::daemon {
 

@@ -109,7 +109,7 @@ base::SystemResult<void> change_user(std::uint64_t set) {
     std::ignore = setresgid(group, group, group);
     prctl(PR_SET_KEEPCAPS, set != 0 ? 1 : 0);
     if (setresuid(user, user, user) != 0 && errno != EPERM && errno != EINVAL)
-      return base::unexpected(base::SystemError{errno, "change the user"});
+      return std::unexpected(base::SystemError{errno, "change the user"});
     prctl(PR_SET_KEEPCAPS, 0);
     prctl(PR_SET_PDEATHSIG, death_signal);
   }

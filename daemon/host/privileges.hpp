@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "daemon/options/child.hpp"
 #include "parser/model/global.hpp"
 

@@ -1,6 +1,5 @@
 #include "daemon/host/service_manager.hpp"
 
-#include <fmt/format.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
@@ -14,6 +13,7 @@
 #include <cstdint>
 #include <cstdlib>
 
+#include "base/format.hpp"
 #include "base/passed_fd.hpp"
 #include "base/shortage.hpp"
 #include "base/text.hpp"
@@ -46,7 +46,7 @@ base::Duration watchdog_time(const std::string &microseconds) {
 bool is_journal_stream(base::Fd stream) {
   const char *announced = std::getenv("JOURNAL_STREAM");
   if (struct stat facts{}; announced != nullptr && fstat(stream.number(), &facts) == 0)
-    return announced == fmt::format("{}:{}", facts.st_dev, facts.st_ino);
+    return announced == base::format("{}:{}", facts.st_dev, facts.st_ino);
   // systemd before 231 does not set the variable.
   sockaddr_un peer{};
   socklen_t size = sizeof peer - 1;
@@ -72,17 +72,17 @@ ServiceManager::ServiceManager(std::string path)
 }
 
 void ServiceManager::continues_as(pid_t process) {
-  if (getppid() == 1) notify(fmt::format("MAINPID={}", process));
+  if (getppid() == 1) notify(base::format("MAINPID={}", process));
 }
 
-void ServiceManager::ready() { notify(fmt::format("READY=1\nMAINPID={}", getpid())); }
+void ServiceManager::ready() { notify(base::format("READY=1\nMAINPID={}", getpid())); }
 
-void ServiceManager::reloading() { notify(fmt::format("RELOADING=1\nMONOTONIC_USEC={}", monotonic_microseconds())); }
+void ServiceManager::reloading() { notify(base::format("RELOADING=1\nMONOTONIC_USEC={}", monotonic_microseconds())); }
 
 void ServiceManager::stopping() { notify("STOPPING=1"); }
-void ServiceManager::status(std::string_view text) { notify(fmt::format("STATUS={}", text)); }
+void ServiceManager::status(std::string_view text) { notify(base::format("STATUS={}", text)); }
 void ServiceManager::alive() { notify("WATCHDOG=1"); }
-void ServiceManager::failed(int error) { notify(fmt::format("ERRNO={}", error)); }
+void ServiceManager::failed(int error) { notify(base::format("ERRNO={}", error)); }
 
 base::UniqueFd ServiceManager::store_socket() const {
   std::array<int, 2> ends{};

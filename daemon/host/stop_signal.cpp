@@ -1,6 +1,5 @@
 #include "daemon/host/stop_signal.hpp"
 
-#include <fmt/format.h>
 #include <signal.h>
 #include <unistd.h>
 
@@ -9,6 +8,7 @@
 #include <cstddef>
 #include <vector>
 
+#include "base/format.hpp"
 #include "base/process_identity.hpp"
 #include "base/text.hpp"
 #include "base/whole_file.hpp"
@@ -28,7 +28,7 @@ bool names_own_service(std::string_view word, std::string_view control_groups) {
   constexpr std::string_view suffix = ".service";
   word.remove_prefix(word.rfind('/') + 1);
   if (word.ends_with(suffix)) word.remove_suffix(suffix.size());
-  return word == "keepalived" || control_groups.find(fmt::format("/{}{}\n", word, suffix)) != std::string_view::npos;
+  return word == "keepalived" || control_groups.find(base::format("/{}{}\n", word, suffix)) != std::string_view::npos;
 }
 
 /// Returns the processes from a child of this one down to `process`, or none if `process` is no descendant.
@@ -63,7 +63,7 @@ std::optional<pid_t> script_with_stop_command(pid_t pid, std::string_view contro
 
 std::string pid_with_name(pid_t pid) {
   const auto name = base::process_name(pid);
-  return fmt::format("pid {} ({})", pid, name.empty() ? "already gone" : name);
+  return base::format("pid {} ({})", pid, name.empty() ? "already gone" : name);
 }
 
 void log_stop_signal(base::Log log, int number, pid_t sender, uid_t user) {

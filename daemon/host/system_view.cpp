@@ -42,17 +42,17 @@ const passwd *password_entry(const std::string &user) {
 }  // namespace
 
 std::optional<FileFacts> ThisSystem::facts(const std::string &path) const {
-  struct stat found {};
+  struct stat found{};
   if (lstat(path.c_str(), &found) != 0) return std::nullopt;
   return FileFacts{found.st_uid, found.st_gid, found.st_mode};
 }
 
-base::Expected<std::string, int> ThisSystem::real_path(const std::string &path) const {
+std::expected<std::string, int> ThisSystem::real_path(const std::string &path) const {
   std::array<char, PATH_MAX> resolved{};
   // realpath(3) may succeed for a file that a security policy hides.
-  struct stat found {};
+  struct stat found{};
   if (realpath(path.c_str(), resolved.data()) == nullptr || stat(resolved.data(), &found) != 0)
-    return base::unexpected(int{errno});
+    return std::unexpected(int{errno});
   return std::string{resolved.data()};
 }
 

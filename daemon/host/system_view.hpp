@@ -5,11 +5,11 @@
 
 #include <sys/types.h>
 
+#include <expected>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "base/expected.hpp"
 #include "base/script_header.hpp"
 
 namespace sempervivum::daemon {
@@ -38,7 +38,7 @@ class SystemView {
   /// Describes the file at `path`, without following a symbolic link.
   virtual std::optional<FileFacts> facts(const std::string &path) const = 0;
   /// Returns the absolute path without symbolic links, "." and "..", or an errno.
-  virtual base::Expected<std::string, int> real_path(const std::string &path) const = 0;
+  virtual std::expected<std::string, int> real_path(const std::string &path) const = 0;
   /// Returns the target of the symbolic link at `path`, or nothing if it is not a link.
   virtual std::optional<std::string> link_target(const std::string &path) const = 0;
   /// Returns nothing if the file cannot be read.
@@ -58,7 +58,7 @@ class SystemView {
 class ThisSystem final : public SystemView {
  public:
   std::optional<FileFacts> facts(const std::string &path) const override;
-  base::Expected<std::string, int> real_path(const std::string &path) const override;
+  std::expected<std::string, int> real_path(const std::string &path) const override;
   std::optional<std::string> link_target(const std::string &path) const override;
   std::optional<base::ScriptHeader> script_header(const std::string &path) const override;
   std::optional<UserFacts> user(const std::string &name) const override;

@@ -1,12 +1,12 @@
 #include "daemon/ipc/command.hpp"
 
-#include <fmt/format.h>
 #include <signal.h>
 
 #include <cerrno>
 #include <utility>
 #include <vector>
 
+#include "base/format.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 
 namespace sempervivum::daemon {
@@ -18,7 +18,7 @@ constexpr std::chrono::seconds begin_timeout{2};
 constexpr std::chrono::milliseconds begin_grace_period{500};
 
 CommandReply unavailable_reply(ChildKind kind, std::string_view how) {
-  return {unavailable, fmt::format("the {} process {}\n", traits(kind).name, how)};
+  return {unavailable, base::format("the {} process {}\n", traits(kind).name, how)};
 }
 
 }  // namespace

@@ -31,7 +31,7 @@ base::SystemResult<base::UniqueFd> anonymous_file(const char *name) {
   if (base::UniqueFd memfd{base::kernel::memory_file(name)}; memfd && !is_use_denied(memfd.borrow())) return memfd;
   std::string path = std::string{run_directory} + "/keepalived.XXXXXX";
   base::UniqueFd file{mkostemp(path.data(), O_CLOEXEC)};
-  if (!file) return base::unexpected(base::SystemError{errno, "create " + path});
+  if (!file) return std::unexpected(base::SystemError{errno, "create " + path});
   unlink(path.c_str());
   return file;
 }
@@ -45,8 +45,7 @@ base::SystemResult<void> send_datagram(base::Fd socket, ControlMessage::Kind kin
   header.msg_iovlen = parts.size();
   base::PassedFds<1> passed;
   if (file.is_open()) passed.attach(header, file);
-  if (sendmsg(socket.number(), &header, MSG_NOSIGNAL | MSG_DONTWAIT) < 0)
-    return base::unexpected(channel_error("send"));
+  if (sendmsg(socket.number(), &header, MSG_NOSIGNAL | MSG_DONTWAIT) < 0) return std::unexpected(channel_error("send"));
   return {};
 }
 
@@ -59,7 +58,7 @@ bool has_gone(const base::SystemError &error) {
 base::SystemResult<std::pair<base::UniqueFd, base::UniqueFd>> make_channel() {
   std::array<int, 2> ends{};
   if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends.data()) != 0)
-    return base::unexpected(channel_error("create a socket pair"));
+    return std::unexpected(channel_error("create a socket pair"));
   return std::pair{base::UniqueFd{ends[0]}, base::UniqueFd{ends[1]}};
 }
 
@@ -79,8 +78,8 @@ base::SystemResult<ControlMessage> receive_message(base::Fd socket) {
   base::PassedFds<1> passed;
   passed.set_buffer(header);
   const auto size = recvmsg(socket.number(), &header, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
-  if (size < 0) return base::unexpected(channel_error("receive"));
-  if (size == 0) return base::unexpected(base::SystemError{ECONNRESET, "receive"});
+  if (size < 0) return std::unexpected(channel_error("receive"));
+  if (size == 0) return std::unexpected(base::SystemError{ECONNRESET, "receive"});
   message.text.assign(text.data(), static_cast<std::size_t>(size) - sizeof message.kind);
   message.file = base::PassedFds<1>::received_fd(header, 0);
   return message;
@@ -193,27 +192,27 @@ std::vector<ControlMessage> ControlChannel::take_arrived() {
 base::SystemResult<base::UniqueFd> memory_file(const char *name, std::string_view contents) {
   auto file = anonymous_file(name);
   if (!file) return file;
-  if (auto written = write_memory_file(file->borrow(), contents); !written) return base::unexpected(written.error());
+  if (auto written = write_memory_file(file->borrow(), contents); !written) return std::unexpected(written.error());
   return file;
 }
 
 base::SystemResult<void> write_memory_file(base::Fd file, std::string_view contents) {
   while (!contents.empty()) {
     const auto written = ::write(file.number(), contents.data(), contents.size());
-    if (written <= 0) return base::unexpected(channel_error("write a memory file"));
+    if (written <= 0) return std::unexpected(channel_error("write a memory file"));
     contents.remove_prefix(static_cast<std::size_t>(written));
   }
   return {};
 }
 
 base::SystemResult<std::string> read_memory_file(base::Fd file) {
-  struct stat facts {};
-  if (fstat(file.number(), &facts) != 0) return base::unexpected(channel_error("read a memory file"));
+  struct stat facts{};
+  if (fstat(file.number(), &facts) != 0) return std::unexpected(channel_error("read a memory file"));
   std::string contents(static_cast<std::size_t>(facts.st_size), '\0');
   std::size_t done = 0;
   while (done < contents.size()) {
     const auto size = pread(file.number(), contents.data() + done, contents.size() - done, static_cast<off_t>(done));
-    if (size <= 0) return base::unexpected(channel_error("read a memory file"));
+    if (size <= 0) return std::unexpected(channel_error("read a memory file"));
     done += static_cast<std::size_t>(size);
   }
   return contents;

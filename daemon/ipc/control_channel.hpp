@@ -49,9 +49,9 @@
 #include <vector>
 
 #include "base/descriptor.hpp"
-#include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/retry.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::daemon {
 

@@ -1,11 +1,10 @@
 #include "daemon/ipc/events.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "base/wall_time.hpp"
 #include "daemon/ipc/byte_stream.hpp"
@@ -87,7 +86,7 @@ void EventSender::send() {
   if (send_(bytes)) waiting_.erase(waiting_.begin(), event);
   if (!waiting_.empty()) return send_later(sending_pause);
   if (const auto lost = std::exchange(lost_, 0); lost > 0)
-    add({.at = base::Clock::now(), .kind = EventKind::lost, .text = fmt::format("{} more events", lost)});
+    add({.at = base::Clock::now(), .kind = EventKind::lost, .text = base::format("{} more events", lost)});
 }
 
 std::string EventSender::unsent_lines() const {

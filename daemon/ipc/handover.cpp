@@ -104,7 +104,7 @@ base::SystemResult<void> probe_for_handover() {
   const bool connects = server && client && bind(server.number(), address.get(), address.size) == 0 &&
                         listen(server.number(), 1) == 0 && connect(client.number(), address.get(), address.size) == 0;
   if (connects || !base::is_denial(errno)) return {};
-  return base::unexpected(base::SystemError{errno, "connect to @" + socket_name(own)});
+  return std::unexpected(base::SystemError{errno, "connect to @" + socket_name(own)});
 }
 
 base::SystemResult<std::unique_ptr<HandoverServer>> HandoverServer::open(boost::asio::io_context &io,
@@ -115,7 +115,7 @@ base::SystemResult<std::unique_ptr<HandoverServer>> HandoverServer::open(boost::
   const auto address = address_of(resolved_pid_file(pid_file));
   auto socket = make_socket();
   if (!socket || bind(socket.number(), address.get(), address.size) != 0 || ::listen(socket.number(), 1) != 0)
-    return base::unexpected(base::SystemError{errno, "listen for a successor"});
+    return std::unexpected(base::SystemError{errno, "listen for a successor"});
   std::unique_ptr<HandoverServer> handover_server{
       new HandoverServer{io, std::move(socket), std::move(service_socket), std::move(callbacks)}};
   handover_server->lifeline_.call_after(handover_server->limit_, limit,
@@ -243,10 +243,10 @@ HandoverClient::Found HandoverClient::connect_to(const std::string &pid_file) {
   if (!socket || connect(socket.number(), address.get(), address.size) != 0) {
     const int code = errno;
     if (base::is_denial(code) && is_in_use(address))
-      return base::unexpected(base::SystemError{code, "connect to @" + socket_name(pid_file)});
+      return std::unexpected(base::SystemError{code, "connect to @" + socket_name(pid_file)});
     // EAGAIN means that a predecessor does not accept connections, which may never end.
     if (!base::is_shortage(code) || code == EAGAIN) return std::nullopt;
-    return base::unexpected(base::SystemError{code, "look for a predecessor"});
+    return std::unexpected(base::SystemError{code, "look for a predecessor"});
   }
   const auto who = peer(socket.borrow());
   if (who == 0) return std::nullopt;

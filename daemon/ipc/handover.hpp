@@ -24,10 +24,10 @@
 #include <vector>
 
 #include "base/descriptor.hpp"
-#include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
 #include "base/retry.hpp"
+#include "base/system_error.hpp"
 #include "daemon/ipc/control_channel.hpp"
 #include "event/notify_event.hpp"
 

@@ -58,13 +58,13 @@ base::SystemResult<std::unique_ptr<SideProcess>> SideProcess::begin(boost::asio:
                                                                     base::Duration limit, Done done) {
   std::array<int, 2> ends{};
   if (pipe2(ends.data(), O_CLOEXEC | O_NONBLOCK) != 0)
-    return base::unexpected(base::SystemError{errno, "create a pipe"});
+    return std::unexpected(base::SystemError{errno, "create a pipe"});
   base::UniqueFd read_end{ends[0]};
   base::UniqueFd write_end{ends[1]};
   const auto parent = getpid();
   const auto pid = fork();
   if (pid == 0) work_and_exit(work, write_end.borrow(), parent);
-  if (pid < 0) return base::unexpected(base::SystemError{errno, "fork"});
+  if (pid < 0) return std::unexpected(base::SystemError{errno, "fork"});
   std::unique_ptr<SideProcess> side{new SideProcess{io, std::move(read_end), pid, std::move(done)}};
   side->wait();
   side->limit_time(limit);

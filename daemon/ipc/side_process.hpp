@@ -18,9 +18,9 @@
 
 #include "base/clock.hpp"
 #include "base/descriptor.hpp"
-#include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::daemon {
 

@@ -1,9 +1,8 @@
 #include "daemon/log/line_stamp.hpp"
 
-#include <fmt/format.h>
-
 #include <array>
 
+#include "base/format.hpp"
 #include "base/local_time.hpp"
 
 namespace sempervivum::daemon {
@@ -21,13 +20,13 @@ std::string_view month_of(const std::tm &fields) { return months[static_cast<std
 
 std::string stamped_line(std::time_t when, std::string_view text) {
   const auto at = base::local_time(when);
-  return fmt::format("{} {} {:2} {:02}:{:02}:{:02} {}: {}\n", day_in_stamp(at), month_of(at), at.tm_mday, at.tm_hour,
-                     at.tm_min, at.tm_sec, at.tm_year + 1900, text);
+  return base::format("{} {} {:2} {:02}:{:02}:{:02} {}: {}\n", day_in_stamp(at), month_of(at), at.tm_mday, at.tm_hour,
+                      at.tm_min, at.tm_sec, at.tm_year + 1900, text);
 }
 
 std::string syslog_stamp(std::time_t when) {
   const auto at = base::local_time(when);
-  return fmt::format("{} {:2} {:02}:{:02}:{:02}", month_of(at), at.tm_mday, at.tm_hour, at.tm_min, at.tm_sec);
+  return base::format("{} {:2} {:02}:{:02}:{:02}", month_of(at), at.tm_mday, at.tm_hour, at.tm_min, at.tm_sec);
 }
 
 }  // namespace sempervivum::daemon

@@ -1,16 +1,16 @@
 #include "daemon/log/logging.hpp"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 
 #include "base/escape.hpp"
-#include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/format.hpp"
 #include "base/paths.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::daemon {
 
@@ -34,7 +34,7 @@ void Logging::write(base::Severity severity, std::string_view line) noexcept {
 void Logging::report_file_failure() {
   const int error = file_->take_failure();
   if (error == 0) return;
-  const auto line = fmt::format("Lines to log file {} are being lost: {}", file_path_, base::errno_text(error));
+  const auto line = base::format("Lines to log file {} are being lost: {}", file_path_, base::errno_text(error));
   for (std::size_t at = 0; at + 1 < targets_.size(); ++at) targets_[at]->write(base::Severity::error, line);
 }
 
@@ -68,7 +68,7 @@ void Logging::add_stream(std::unique_ptr<StreamSink> stream, Delivery delivery) 
 
 void Logging::add_file(const std::string &path, Delivery delivery) {
   const auto refuse = [&](std::string_view why) {
-    file_refusal_ = fmt::format("Cannot open log file {}: {}", path, why);
+    file_refusal_ = base::format("Cannot open log file {}: {}", path, why);
     log().error("{}", file_refusal_);
   };
   if (base::is_configuration_file(path)) return refuse("it is a configuration file");

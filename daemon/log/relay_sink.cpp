@@ -1,7 +1,6 @@
 #include "daemon/log/relay_sink.hpp"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <poll.h>
 #include <unistd.h>
 
@@ -15,6 +14,7 @@
 #include <utility>
 
 #include "base/clock.hpp"
+#include "base/format.hpp"
 #include "daemon/log/line_stamp.hpp"
 #include "daemon/options/exit_code.hpp"
 
@@ -91,7 +91,7 @@ bool RelaySink::put(std::string_view line) const {
 void RelaySink::write(base::Severity severity, std::string_view line) noexcept {
   if (!thread_) return target_->write(severity, line);
   try {
-    if (lost_ > 0 && put(fmt::format("{} lines were not logged", lost_))) lost_ = 0;
+    if (lost_ > 0 && put(base::format("{} lines were not logged", lost_))) lost_ = 0;
     if (lost_ > 0 || !put(line)) ++lost_;
   } catch (...) {
     ++lost_;

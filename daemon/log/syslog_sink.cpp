@@ -1,7 +1,6 @@
 #include "daemon/log/syslog_sink.hpp"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -12,6 +11,7 @@
 #include <ctime>
 
 #include "base/clock.hpp"
+#include "base/format.hpp"
 #include "daemon/log/line_stamp.hpp"
 
 namespace sempervivum::daemon {
@@ -82,13 +82,13 @@ bool SyslogSink::drain(std::chrono::milliseconds limit) {
 
 void SyslogSink::report_lost() {
   if (lost_ == 0) return;
-  const auto text = datagram(base::Severity::warning, fmt::format("{} lines were not logged", lost_));
+  const auto text = datagram(base::Severity::warning, base::format("{} lines were not logged", lost_));
   if (send(text) == Sent::yes) lost_ = 0;
 }
 
 std::string SyslogSink::datagram(base::Severity severity, std::string_view line) const {
-  return fmt::format("<{}>{} {}[{}]: {}", facility_ | static_cast<int>(severity), syslog_stamp(std::time(nullptr)),
-                     ident_, getpid(), line);
+  return base::format("<{}>{} {}[{}]: {}", facility_ | static_cast<int>(severity), syslog_stamp(std::time(nullptr)),
+                      ident_, getpid(), line);
 }
 
 SyslogSink::Sent SyslogSink::send(std::string_view datagram) {

@@ -1,9 +1,9 @@
 #include "daemon/notify/messenger.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
+
+#include "base/format.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -32,7 +32,7 @@ std::optional<MailSettings> mail_settings(const Configuration &configuration) {
           std::max<base::Duration>(global.smtp_connect_timeout.value_or(default_smtp_timeout), std::chrono::seconds{1}),
       .router = global.router_id.value_or(names.host),
       .host = global.smtp_helo_name.value_or(names.host),
-      .from = global.notification_email_from.value_or(fmt::format("{}@{}", names.user, names.host)),
+      .from = global.notification_email_from.value_or(base::format("{}@{}", names.user, names.host)),
       .to = global.notification_email,
       .awaits_host_name = needs_own_name(global) && !names.is_host_resolved,
   };
@@ -63,7 +63,7 @@ void Messenger::configure(const MessengerSettings &settings) {
 
 void Messenger::add_problems(base::Problems &problems) const {
   const auto add = [&](std::string_view path, std::string_view why) {
-    problems.warn(base::ProblemKind::fifo_refused, fmt::format("notify FIFO {} gets no lines: {}", path, why));
+    problems.warn(base::ProblemKind::fifo_refused, base::format("notify FIFO {} gets no lines: {}", path, why));
   };
   for (const auto &fifo : fifos_)
     if (!fifo->refusal().empty()) add(fifo->settings().path, fifo->refusal());

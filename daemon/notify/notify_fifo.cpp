@@ -7,12 +7,13 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <expected>
 #include <system_error>
 #include <tuple>
 #include <utility>
 
-#include "base/expected.hpp"
 #include "base/shortage.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -158,8 +159,8 @@ NotifyFifo::~NotifyFifo() {
 
 /// Returns whether another process has removed the FIFO from its path, or has put another file there.
 bool NotifyFifo::is_unlinked() const {
-  struct stat opened {};
-  struct stat named {};
+  struct stat opened{};
+  struct stat named{};
   if (!fifo_.is_open() || fstat(fifo_.number(), &opened) != 0) return false;
   if (lstat(settings_.path.c_str(), &named) != 0) return errno == ENOENT;
   return named.st_dev != opened.st_dev || named.st_ino != opened.st_ino;
@@ -176,16 +177,16 @@ base::SystemResult<base::UniqueFd> NotifyFifo::open() {
   if (mkfifo(path, 0644) == 0)
     created_ = true;
   else if (errno != EEXIST)
-    return base::unexpected(fifo_error("create it"));
+    return std::unexpected(fifo_error("create it"));
   base::UniqueFd fifo{::open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC | O_NOFOLLOW)};
-  if (!fifo) return base::unexpected(fifo_error("open it"));
-  struct stat facts {};
-  if (fstat(fifo.number(), &facts) != 0) return base::unexpected(fifo_error("stat it"));
-  if (!S_ISFIFO(facts.st_mode)) return base::unexpected(base::SystemError{EINVAL, "use a file that is not a FIFO"});
+  if (!fifo) return std::unexpected(fifo_error("open it"));
+  struct stat facts{};
+  if (fstat(fifo.number(), &facts) != 0) return std::unexpected(fifo_error("stat it"));
+  if (!S_ISFIFO(facts.st_mode)) return std::unexpected(base::SystemError{EINVAL, "use a file that is not a FIFO"});
   if (facts.st_uid != geteuid() && facts.st_uid != settings_.owner.user)
-    return base::unexpected(base::SystemError{EPERM, "use a FIFO that belongs to another user"});
+    return std::unexpected(base::SystemError{EPERM, "use a FIFO that belongs to another user"});
   if (fchown(fifo.number(), settings_.owner.user, settings_.owner.group) != 0)
-    return base::unexpected(fifo_error("change its owner"));
+    return std::unexpected(fifo_error("change its owner"));
   return fifo;
 }
 

@@ -20,13 +20,13 @@
 #include <string_view>
 
 #include "base/descriptor.hpp"
-#include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "base/process.hpp"
 #include "base/retry.hpp"
 #include "base/script.hpp"
+#include "base/system_error.hpp"
 #include "daemon/host/system_view.hpp"
 #include "daemon/scripts/script_starter.hpp"
 

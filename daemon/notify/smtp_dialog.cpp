@@ -1,11 +1,10 @@
 #include "daemon/notify/smtp_dialog.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "base/text.hpp"
 
 namespace sempervivum::daemon {
@@ -68,8 +67,8 @@ std::string_view bare_address(std::string_view address) {
 
 std::string compose(const OutgoingMail &letter, std::string_view date, std::string_view subject,
                     std::string_view body) {
-  return fmt::format("Date: {}\r\nFrom: {}\r\nSubject: {}\r\nX-Mailer: Keepalived\r\nTo: {}\r\n\r\n{}\r\n\r\n", date,
-                     header_text(letter.from), header_text(subject), recipients(letter.to), with_line_ends(body));
+  return base::format("Date: {}\r\nFrom: {}\r\nSubject: {}\r\nX-Mailer: Keepalived\r\nTo: {}\r\n\r\n{}\r\n\r\n", date,
+                      header_text(letter.from), header_text(subject), recipients(letter.to), with_line_ends(body));
 }
 
 SmtpDialog::SmtpDialog(OutgoingMail letter) : letter_{std::move(letter)} {}
@@ -84,17 +83,17 @@ std::string SmtpDialog::handle_reply_line(std::string_view line) {
 std::string SmtpDialog::advance(int code, std::string_view line) {
   const auto answered = std::exchange(step_, static_cast<Step>(static_cast<int>(step_) + 1));
   switch (answered) {
-    case Step::greeting: return code == 220 ? fmt::format("HELO {}{}", letter_.host, line_end) : fail(line);
+    case Step::greeting: return code == 220 ? base::format("HELO {}{}", letter_.host, line_end) : fail(line);
     case Step::hello:
-      return code == 250 ? fmt::format("MAIL FROM:<{}>{}", bare_address(letter_.from), line_end) : fail(line);
+      return code == 250 ? base::format("MAIL FROM:<{}>{}", bare_address(letter_.from), line_end) : fail(line);
     case Step::sender:
-      return code == 250 ? fmt::format("RCPT TO:<{}>{}", bare_address(letter_.to.front()), line_end) : fail(line);
+      return code == 250 ? base::format("RCPT TO:<{}>{}", bare_address(letter_.to.front()), line_end) : fail(line);
     case Step::recipients: return next_recipient(code, line);
     case Step::data: return code == 354 ? with_dots_doubled(letter_.message) + ".\r\n" : fail(line);
     case Step::message:
       if (code != 250) return fail(line);
       outcome_ = Outcome::sent;
-      return fmt::format("QUIT{}", line_end);
+      return base::format("QUIT{}", line_end);
     case Step::quit: break;
   }
   return {};
@@ -104,15 +103,15 @@ std::string SmtpDialog::next_recipient(int code, std::string_view line) {
   if (code != 250 && code != 251)
     refused_.push_back({std::string{bare_address(letter_.to[recipient_])}, std::string{line}});
   if (++recipient_ == letter_.to.size())
-    return refused_.size() < recipient_ ? fmt::format("DATA{}", line_end) : fail(line);
+    return refused_.size() < recipient_ ? base::format("DATA{}", line_end) : fail(line);
   step_ = Step::recipients;
-  return fmt::format("RCPT TO:<{}>{}", bare_address(letter_.to[recipient_]), line_end);
+  return base::format("RCPT TO:<{}>{}", bare_address(letter_.to[recipient_]), line_end);
 }
 
 std::string SmtpDialog::fail(std::string_view line) {
   outcome_ = Outcome::failed;
   reason_ = line;
-  return fmt::format("QUIT{}", line_end);
+  return base::format("QUIT{}", line_end);
 }
 
 }  // namespace sempervivum::daemon

@@ -1,13 +1,12 @@
 #include "daemon/options/absolute_paths.hpp"
 
-#include <fmt/format.h>
-
 #include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "base/format.hpp"
 #include "base/paths.hpp"
 #include "daemon/options/socket_paths.hpp"
 
@@ -20,14 +19,14 @@ base::SystemResult<void> make_paths_absolute(Options &options) {
     if (*given) paths.push_back(&**given);
   for (auto *path : paths) {
     const auto absolute = base::absolute_path(*path);
-    if (!absolute) return base::unexpected(absolute.error());
+    if (!absolute) return std::unexpected(absolute.error());
     if (*absolute != *path) options.typed_paths.emplace(*absolute, std::exchange(*path, *absolute));
   }
   // Without this prefix, net-snmp takes a relative path for the name of a host.
   constexpr std::string_view unix_prefix = "unix:";
   if (auto &socket = options.snmp_socket; socket && socket->starts_with(unix_prefix)) {
     const auto absolute = base::absolute_path(socket->substr(unix_prefix.size()));
-    if (!absolute) return base::unexpected(absolute.error());
+    if (!absolute) return std::unexpected(absolute.error());
     socket = std::string{unix_prefix} + *absolute;
   }
   return {};
@@ -40,7 +39,7 @@ std::vector<std::string> separate_pid_files(Options &options) {
                                      {&options.checkers_pid_file, ".checkers"},
                                      {&options.bfd_pid_file, ".bfd"}}) {
     if (!*file || taken.insert(**file).second) continue;
-    remarks.push_back(fmt::format("Two processes cannot share the pid file {0}, so one uses {0}{1}", **file, suffix));
+    remarks.push_back(base::format("Two processes cannot share the pid file {0}, so one uses {0}{1}", **file, suffix));
     **file += suffix;
   }
   return remarks;

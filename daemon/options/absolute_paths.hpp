@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "daemon/options/options.hpp"
 
 namespace sempervivum::daemon {

@@ -1,7 +1,5 @@
 #include "daemon/options/options.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <signal.h>
 #include <syslog.h>
 
@@ -9,6 +7,7 @@
 #include <array>
 
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "base/seconds.hpp"
 #include "base/text.hpp"
 #include "vrrp/plan/fast_failover.hpp"
@@ -51,14 +50,14 @@ void apply_umask(Parsed &parsed, Value value) {
   if (mask && *mask <= 0777)
     parsed.options.umask = static_cast<mode_t>(*mask);
   else
-    parsed.remarks.push_back(fmt::format("Invalid --umask option {}", value));
+    parsed.remarks.push_back(base::format("Invalid --umask option {}", value));
 }
 
 void apply_facility(Parsed &parsed, Value value) {
   if (const auto facility = facility_number(value))
     parsed.options.facility = *facility;
   else
-    parsed.remarks.push_back(fmt::format("Invalid log facility '{}'", value));
+    parsed.remarks.push_back(base::format("Invalid log facility '{}'", value));
 }
 
 void apply_log_file(Parsed &parsed, Value value) {
@@ -70,7 +69,7 @@ void apply_signum(Parsed &parsed, Value value) {
   if (const auto number = signal_number(value))
     parsed.options.signal = *number;
   else
-    parsed.errors.push_back(fmt::format("Unknown sigfunc {}", value));
+    parsed.errors.push_back(base::format("Unknown sigfunc {}", value));
 }
 
 void apply_config_test(Parsed &parsed, Value value) {
@@ -91,46 +90,46 @@ void apply_check(Parsed &parsed, Value value) {
   else if (value == "sarif-merged")
     parsed.options.style = Style::sarif_merged;
   else if (!value.empty())
-    parsed.errors.push_back(fmt::format("Unknown style --check={}", value));
+    parsed.errors.push_back(base::format("Unknown style --check={}", value));
 }
 
 constexpr unsigned default_handover_seconds = 5;
 
 void apply_handover(Parsed &parsed, Value value) {
   const auto seconds = value.empty() ? default_handover_seconds : parse_number(value);
-  if (!seconds || *seconds == 0) return parsed.errors.push_back(fmt::format("Invalid time --handover={}", value));
+  if (!seconds || *seconds == 0) return parsed.errors.push_back(base::format("Invalid time --handover={}", value));
   parsed.options.handover = std::chrono::seconds{*seconds};
 }
 
 void apply_hold(Parsed &parsed, Value value) {
   parsed.options.always_hold_addresses = value == "always";
   if (value != "always" && value != "auto")
-    parsed.errors.push_back(fmt::format("--hold-addresses takes always or auto, not '{}'", value));
+    parsed.errors.push_back(base::format("--hold-addresses takes always or auto, not '{}'", value));
 }
 
 void apply_reset_connections(Parsed &parsed, Value value) {
   const auto mode = vrrp::parse_reset_connections(value);
   if (!mode)
-    return parsed.errors.push_back(fmt::format("--reset-connections takes auto, always or never, not '{}'", value));
+    return parsed.errors.push_back(base::format("--reset-connections takes auto, always or never, not '{}'", value));
   parsed.options.reset_connections = *mode;
 }
 
 void apply_await_link(Parsed &parsed, Value value) {
   const auto mode = vrrp::parse_await_link(value);
-  if (!mode) return parsed.errors.push_back(fmt::format("--await-link takes nopreempt or always, not '{}'", value));
+  if (!mode) return parsed.errors.push_back(base::format("--await-link takes nopreempt or always, not '{}'", value));
   parsed.options.await_link = *mode;
 }
 
 void apply_fast_failover(Parsed &parsed, Value value) {
   parsed.options.fast_failover = vrrp::parse_fast_failover(value);
   if (!parsed.options.fast_failover)
-    parsed.errors.push_back(fmt::format("--fast-failover takes {}, not '{}'", vrrp::fast_failover_values, value));
+    parsed.errors.push_back(base::format("--fast-failover takes {}, not '{}'", vrrp::fast_failover_values, value));
 }
 
 void apply_notify_wait(Parsed &parsed, Value value) {
   parsed.options.notify_wait = base::parse_seconds(value, std::chrono::seconds{600});
   if (!parsed.options.notify_wait)
-    parsed.errors.push_back(fmt::format("--notify-wait takes a number of seconds from 0 to 600, not '{}'", value));
+    parsed.errors.push_back(base::format("--notify-wait takes a number of seconds from 0 to 600, not '{}'", value));
 }
 
 void apply_color(Parsed &parsed, Value value) {
@@ -141,7 +140,7 @@ void apply_color(Parsed &parsed, Value value) {
   else if (value == "auto")
     parsed.options.colours.reset();
   else
-    parsed.errors.push_back(fmt::format("Unknown choice --color={}", value));
+    parsed.errors.push_back(base::format("Unknown choice --color={}", value));
 }
 
 void apply_dump(Parsed &parsed, Value value) {
@@ -149,7 +148,7 @@ void apply_dump(Parsed &parsed, Value value) {
   if (value == "json")
     parsed.options.style = Style::json;
   else if (!value.empty())
-    parsed.errors.push_back(fmt::format("Unknown style --dump-config={}", value));
+    parsed.errors.push_back(base::format("Unknown style --dump-config={}", value));
 }
 
 void apply_genhash(Parsed &parsed, Value) { parsed.errors.emplace_back("--genhash has to be the first option"); }
@@ -283,7 +282,7 @@ constexpr auto abbreviations = std::to_array<base::Abbreviation>({
 std::string unknown_option(const std::string &spelling) {
   const auto names = base::ambiguous_options(spelling, base::specs_of(table));
   if (names.empty()) return "Unknown option " + spelling;
-  return fmt::format("Unknown option {}: it may mean {}", spelling, fmt::join(names, " or "));
+  return base::format("Unknown option {}: it may mean {}", spelling, base::join(names, " or "));
 }
 
 /// An entry point writes `-i "$ID"` whether or not ID is set. keepalived runs with an empty value after these letters.
@@ -295,7 +294,7 @@ void apply_option(Parsed &parsed, const base::GivenOption &given) {
   const auto &row = table[*given.row];
   if (row.argument != required || !given.value.empty()) return row.apply(parsed, given.value);
   if (given.spelling.starts_with("--"))
-    return parsed.errors.push_back(fmt::format("Missing parameter for option --{}", row.name));
+    return parsed.errors.push_back(base::format("Missing parameter for option --{}", row.name));
   const auto is_among = [&](std::string_view letters) {
     return !given.lacks_value && letters.find(row.letter) != letters.npos;
   };
@@ -310,7 +309,7 @@ std::string joined_with_next_word(const base::GivenOption &given) {
   Parsed trial;
   row.apply(trial, given.next_word);
   if (!trial.errors.empty() || trial.options.action != Action::run) return {};
-  return fmt::format("--{}={}", row.name, base::for_shell(given.next_word));
+  return base::format("--{}={}", row.name, base::for_shell(given.next_word));
 }
 
 /// Treats the arguments of `--check FILE` and `--dump-config FILE` as configuration files, as other linters do.
@@ -354,7 +353,7 @@ std::string usage_text() {
   std::string text = "Usage: keepalived [OPTION...]\n       keepalived --check [FILE...]\n";
   for (const auto &spec : base::specs_of(table)) {
     const auto *group = std::ranges::find(option_groups, spec.name, &OptionGroup::first);
-    if (group != option_groups.end()) text += fmt::format("\n{}:\n", group->heading);
+    if (group != option_groups.end()) text += base::format("\n{}:\n", group->heading);
     text += base::option_help({&spec, 1});
   }
   return text + "\nkeepalivedctl shows the state of a running daemon and sends it commands.\n";

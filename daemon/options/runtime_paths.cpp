@@ -1,9 +1,8 @@
 #include "daemon/options/runtime_paths.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
+#include "base/format.hpp"
 #include "daemon/options/install_paths.hpp"
 #include "daemon/options/socket_paths.hpp"
 
@@ -13,7 +12,7 @@ namespace {
 std::string default_path(std::string_view name, const Options &options, const parser::ProcessSettings &settings) {
   const auto space = network_namespace(options, settings);
   if (space.empty() && !settings.instance && !settings.use_pid_dir)
-    return fmt::format("{}/{}.pid", run_directory, name);
+    return base::format("{}/{}.pid", run_directory, name);
   return pid_path_in_directory(name, space, settings.instance);
 }
 
@@ -26,7 +25,7 @@ SocketPaths socket_paths(const Options &options, const parser::ProcessSettings &
 }  // namespace
 
 std::vector<std::string> default_config_files(std::string_view program) {
-  const auto below = [](std::string_view prefix) { return fmt::format("{}/etc/keepalived/keepalived.conf", prefix); };
+  const auto below = [](std::string_view prefix) { return base::format("{}/etc/keepalived/keepalived.conf", prefix); };
   const auto directory = program.substr(0, program.rfind('/'));
   const auto prefix = directory.substr(0, directory.rfind('/'));
   // Some distributions make sbin a link to bin.

@@ -1,8 +1,7 @@
 #include "daemon/options/stray_arguments.hpp"
 
-#include <fmt/format.h>
-
 #include "base/escape.hpp"
+#include "base/format.hpp"
 
 namespace sempervivum::daemon {
 
@@ -11,22 +10,22 @@ StrayVerdict evaluate_stray_argument(const StrayArgument &argument, const std::s
   if (argument.names_ctl)
     return {"Nothing is started: keepalivedctl is a program of its own, and not an argument of keepalived", true};
   if (argument.is_command)
-    return {fmt::format("Nothing is started: use 'keepalivedctl {}' for this command", word), true};
+    return {base::format("Nothing is started: use 'keepalivedctl {}' for this command", word), true};
   if (argument.would_start && word == "stop")
     return {
         "Nothing is started or stopped: to stop the daemon, use 'systemctl stop keepalived' or "
         "'service keepalived stop', or send SIGTERM to the process in its pid file",
         true};
   if (!argument.meant_option.empty())
-    return {fmt::format("The option has its default value, because its value must follow a '=': write {}",
-                        argument.meant_option),
+    return {base::format("The option has its default value, because its value must follow a '=': write {}",
+                         argument.meant_option),
             false};
   if (argument.is_other_file && argument.is_alone)
     return {
-        fmt::format("Nothing is started: 'keepalived -f {0}' runs this file, and 'keepalivedctl check {0}' checks it",
-                    base::for_shell(word)),
+        base::format("Nothing is started: 'keepalived -f {0}' runs this file, and 'keepalivedctl check {0}' checks it",
+                     base::for_shell(word)),
         true};
-  return {fmt::format("Reading {}; -f names another file, and keepalivedctl has the commands", config_file), false};
+  return {base::format("Reading {}; -f names another file, and keepalivedctl has the commands", config_file), false};
 }
 
 }  // namespace sempervivum::daemon

@@ -1,7 +1,8 @@
 #include "daemon/options/version.hpp"
 
-#include <fmt/format.h>
 #include <sys/utsname.h>
+
+#include "base/format.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -38,7 +39,7 @@ constexpr std::string_view features =
 }  // namespace
 
 std::string product_line() {
-  return fmt::format("Keepalived v{} (Sempervivum-{})", compatible_version, SEMPERVIVUM_VERSION);
+  return base::format("Keepalived v{} (Sempervivum-{})", compatible_version, SEMPERVIVUM_VERSION);
 }
 
 std::string_view own_version() { return SEMPERVIVUM_VERSION; }
@@ -57,11 +58,11 @@ OptionalFeatures built_in_features() {
 std::string kernel_line() {
   utsname system{};
   if (uname(&system) != 0) return "an unknown kernel";
-  return fmt::format("{} {} {}", system.sysname, system.release, system.version);
+  return base::format("{} {} {}", system.sysname, system.release, system.version);
 }
 
 std::string version_text(std::string_view commit) {
-  return fmt::format(
+  return base::format(
       "{}\n\n"
       "A replacement for keepalived {} under the GNU General Public License, version 2 or later.\n\n"
       "Commit: {}\nBuilt with {}\nRunning on {}\n\n"

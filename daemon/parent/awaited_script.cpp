@@ -1,6 +1,5 @@
 #include "daemon/parent/awaited_script.hpp"
 
-#include <fmt/format.h>
 #include <signal.h>
 #include <unistd.h>
 
@@ -11,6 +10,7 @@
 #include <string>
 
 #include "base/descriptor.hpp"
+#include "base/format.hpp"
 #include "base/retry.hpp"
 #include "daemon/host/stop_signal.hpp"
 #include "daemon/scripts/script_runner.hpp"
@@ -24,9 +24,9 @@ constexpr std::chrono::seconds default_startup_script_timeout{10};
 std::string describe_script_end(const base::RunResult &result) {
   using Kind = base::RunResult::Kind;
   switch (result.kind) {
-    case Kind::exited: return fmt::format("exited with status {}", result.code);
-    case Kind::signalled: return fmt::format("was ended by signal {}", result.code);
-    case Kind::timed_out: return fmt::format("timed out and ended with signal {}", result.code);
+    case Kind::exited: return base::format("exited with status {}", result.code);
+    case Kind::signalled: return base::format("was ended by signal {}", result.code);
+    case Kind::timed_out: return base::format("timed out and ended with signal {}", result.code);
     case Kind::not_started:
     case Kind::shell_failed: return "could not be run: " + base::why_not_run(result);
   }

@@ -1,12 +1,11 @@
 #include "daemon/parent/changed_settings.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 
+#include "base/format.hpp"
 #include "daemon/api/record.hpp"
 #include "parser/schema/secrets.hpp"
 
@@ -49,18 +48,18 @@ const json::value &member(const json::object &object, json::string_view key) {
 std::string difference(std::string_view keyword, const json::value &before, const json::value &after) {
   const auto old = printable_value(keyword, before);
   const auto fresh = printable_value(keyword, after);
-  if (!old.empty() && !fresh.empty()) return fmt::format("{} {} -> {}", keyword, old, fresh);
-  if (after.is_null()) return fmt::format("{} is removed", keyword);
-  if (before.is_null()) return fmt::format("{}{}{} is new", keyword, fresh.empty() ? "" : " ", fresh);
-  return fmt::format("{} changes", keyword);
+  if (!old.empty() && !fresh.empty()) return base::format("{} {} -> {}", keyword, old, fresh);
+  if (after.is_null()) return base::format("{} is removed", keyword);
+  if (before.is_null()) return base::format("{}{}{} is new", keyword, fresh.empty() ? "" : " ", fresh);
+  return base::format("{} changes", keyword);
 }
 
 void compare_blocks(std::string_view keyword, const json::object &before, const json::object &after,
                     std::vector<std::string> &changes) {
-  const auto name = fmt::format("{} {}", keyword, header(before.empty() ? after : before));
+  const auto name = base::format("{} {}", keyword, header(before.empty() ? after : before));
   if (before.empty()) return changes.push_back(name + " is new");
   if (after.empty()) return changes.push_back(name + " is removed");
-  for (const auto &text : changed_settings(before, after)) changes.push_back(fmt::format("{}: {}", name, text));
+  for (const auto &text : changed_settings(before, after)) changes.push_back(base::format("{}: {}", name, text));
 }
 
 /// Calls visit(keyword, block, the block of the same name in `other`).

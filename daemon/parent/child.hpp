@@ -28,11 +28,11 @@
 #include <variant>
 
 #include "base/clock.hpp"
-#include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "base/retry.hpp"
+#include "base/system_error.hpp"
 #include "daemon/children/child_role.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/ipc/control_channel.hpp"

@@ -1,11 +1,11 @@
 #include "daemon/parent/child_supervision.hpp"
 
-#include <fmt/format.h>
 #include <string.h>
 #include <sys/wait.h>
 
 #include <algorithm>
 
+#include "base/format.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 
@@ -37,13 +37,13 @@ std::chrono::seconds RespawnDelay::next(base::Duration lifetime) {
 ChildDeath classify_exit(int pid, int wait_status) {
   if (WIFSIGNALED(wait_status)) {
     const int number = WTERMSIG(wait_status);
-    return {fmt::format(messages::child_killed, pid, number, strsignal(number)), 0};
+    return {base::format(messages::child_killed, pid, number, strsignal(number)), 0};
   }
   const int status = WEXITSTATUS(wait_status);
   if (status == exit_ok) return {};
   if (const auto name = permanent_name(status); !name.empty())
-    return {fmt::format(messages::child_permanent, pid, name), status};
-  return {fmt::format(messages::child_ended, pid, status), 0, status == exit_shortage};
+    return {base::format(messages::child_permanent, pid, name), status};
+  return {base::format(messages::child_ended, pid, status), 0, status == exit_shortage};
 }
 
 Heartbeat::Action Heartbeat::beat() {

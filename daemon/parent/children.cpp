@@ -10,7 +10,6 @@
 #include <system_error>
 #include <utility>
 
-#include "base/expected.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"

@@ -36,7 +36,7 @@ std::optional<ConfigReading::Result> deserialise_reading(std::string_view bytes)
                loaded.new_errors_on_host, loaded.fails_test, loaded.lines, snapshot, errors))
     return loaded;
   auto configuration = from_snapshot(std::move(snapshot));
-  if (!configuration) return ConfigReading::Result{base::unexpected(std::move(configuration.error()))};
+  if (!configuration) return ConfigReading::Result{std::unexpected(std::move(configuration.error()))};
   loaded.configuration = std::move(*configuration);
   loaded.configuration->errors = std::move(errors);
   loaded.configuration->has_failed_test = loaded.fails_test;
@@ -71,7 +71,7 @@ void ConfigReading::attempt() {
 
 void ConfigReading::on_reader_end(const std::optional<std::string> &bytes, bool timed_out) {
   reader_.reset();
-  if (!bytes && timed_out) return finish(base::unexpected(std::string{"reading the configuration takes too long"}));
+  if (!bytes && timed_out) return finish(std::unexpected(std::string{"reading the configuration takes too long"}));
   auto result = bytes ? deserialise_reading(*bytes) : std::nullopt;
   if (!result) return on_reader_death();
   if (*result && !(*result)->shortage.empty()) return repeat((*result)->shortage);
@@ -84,7 +84,7 @@ void ConfigReading::on_reader_death() {
   const auto now = base::Clock::now();
   if (!first_death_) first_death_ = now;
   if (now - *first_death_ < reader_restart_time) return repeat(cause);
-  finish(base::unexpected(cause));
+  finish(std::unexpected(cause));
 }
 
 void ConfigReading::repeat(const std::string &cause) {

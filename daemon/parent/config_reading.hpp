@@ -10,13 +10,13 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
+#include <expected>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 
-#include "base/expected.hpp"
 #include "base/retry.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/ipc/side_process.hpp"
@@ -28,7 +28,7 @@ class ConfigReading {
   /// Runs in the side process.
   using Load = std::function<LoadedConfiguration()>;
   /// What was read, without its `text`, or why there is no result.
-  using Result = base::Expected<LoadedConfiguration, std::string>;
+  using Result = std::expected<LoadedConfiguration, std::string>;
   using Done = std::function<void(Result result)>;
 
   /// Is called with the cause when a reading first has to be repeated.

@@ -1,12 +1,11 @@
 #include "daemon/parent/control_service.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <fstream>
 #include <utility>
 
+#include "base/format.hpp"
 #include "daemon/api/control_records.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/log/messages.hpp"
@@ -24,19 +23,19 @@ std::string_view force_flag(bool force) { return force ? " --force" : ""; }
 
 std::string failover_log_name(std::string_view body) {
   const auto request = read_request<FailoverRequest>(body);
-  return fmt::format("Failover{}{}", request.back ? " --back" : "", force_flag(request.force));
+  return base::format("Failover{}{}", request.back ? " --back" : "", force_flag(request.force));
 }
 
 std::string maintenance_log_name(std::string_view body) {
   const auto request = read_request<MaintenanceRequest>(body);
   std::string name{"Maintenance"};
   if (request.on) name += *request.on ? " on" : " off";
-  return fmt::format("{}{}", name, force_flag(request.force));
+  return base::format("{}{}", name, force_flag(request.force));
 }
 
 std::string server_log_name(std::string_view body) {
   const auto request = read_request<ServerRequest>(body);
-  return fmt::format("Server{}{}{}", request.state.empty() ? "" : " ", request.state, force_flag(request.force));
+  return base::format("Server{}{}{}", request.state.empty() ? "" : " ", request.state, force_flag(request.force));
 }
 
 /// A command that a child process executes.
@@ -54,7 +53,7 @@ constexpr std::array command_routes{
 
 /// Returns the login uid of a process, which sudo and su do not change, or "none".
 std::string login_of(pid_t process) {
-  std::ifstream file{fmt::format("/proc/{}/loginuid", process)};
+  std::ifstream file{base::format("/proc/{}/loginuid", process)};
   std::string user;
   constexpr std::string_view unset_loginuid = "4294967295";
   return file >> user && user != unset_loginuid ? user : "none";
@@ -73,7 +72,7 @@ std::string name_of(const std::string &user) {
 
 /// "root (login anna)"
 std::string describe_client(const std::string &user, const std::string &login) {
-  return login == "none" || login == user ? user : fmt::format("{} (login {})", user, login);
+  return login == "none" || login == user ? user : base::format("{} (login {})", user, login);
 }
 
 /// Needs no file.

@@ -8,8 +8,8 @@
 #include <string>
 #include <utility>
 
-#include "base/expected.hpp"
 #include "base/log.hpp"
+#include "base/system_error.hpp"
 #include "daemon/ipc/side_job.hpp"
 
 namespace sempervivum::daemon {

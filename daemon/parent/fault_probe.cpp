@@ -35,7 +35,7 @@ class TrackerProbe {
   static void ignore_change(const std::string &) {}
   static base::SystemResult<std::unique_ptr<vrrp::ProcessEvents>> open_no_events(
       boost::asio::io_context &, const vrrp::ProcessBuffer &, const vrrp::ProcessEvents::Callback &) {
-    return base::unexpected(base::SystemError{ENOTSUP, "follow processes in a dry run"});
+    return std::unexpected(base::SystemError{ENOTSUP, "follow processes in a dry run"});
   }
 
   const vrrp::Plan &plan_;
@@ -50,7 +50,7 @@ base::SystemResult<std::vector<vrrp::FaultChange>> probe_faults(const vrrp::Plan
   if (after.instances.empty()) return std::vector<vrrp::FaultChange>{};
   boost::asio::io_context io;
   const auto monitor = netlink::Monitor::open(io);
-  if (!monitor) return base::unexpected(monitor.error());
+  if (!monitor) return std::unexpected(monitor.error());
   const auto &link_cache = monitor->link_cache();
   event::Timers timers{io};
   const TrackerProbe old_trackers{io, timers, before};

@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "vrrp/engine/fault_preview.hpp"
 
 namespace sempervivum::daemon {

@@ -1,10 +1,9 @@
 #include "daemon/parent/file_comparison.hpp"
 
-#include <fmt/format.h>
-
 #include <string>
 #include <utility>
 
+#include "base/format.hpp"
 #include "daemon/api/record.hpp"
 #include "daemon/config/default_config.hpp"
 
@@ -46,7 +45,7 @@ void FileComparison::reset() {
 void FileComparison::add_problems(std::vector<base::Problem> &problems) const {
   for (const auto &path : result_.edited_files)
     problems.push_back({base::HealthLevel::warning,
-                        fmt::format("{} has been edited, but the daemon reads {}", path, options_.config_file),
+                        base::format("{} has been edited, but the daemon reads {}", path, options_.config_file),
                         base::ProblemKind::file_ignored});
 }
 

@@ -203,7 +203,7 @@ std::vector<Problem> OperatorApi::problems_with(const Child &child) const {
   auto problems = child.kind() == ChildKind::vrrp ? guard_.problems() : std::vector<Problem>{};
   if (child.has_died())
     problems.push_back({HealthLevel::critical,
-                        fmt::format("the {} process has died, and is not back yet", child.facts().pid_file),
+                        base::format("the {} process has died, and is not back yet", child.facts().pid_file),
                         ProblemKind::process_died});
   return problems;
 }

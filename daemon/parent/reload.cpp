@@ -1,10 +1,9 @@
 #include "daemon/parent/reload.hpp"
 
-#include <fmt/format.h>
-
 #include <cerrno>
 #include <utility>
 
+#include "base/format.hpp"
 #include "daemon/log/messages.hpp"
 
 namespace sempervivum::daemon {
@@ -154,7 +153,7 @@ bool Reload::on_death(Child &child, pid_t died, bool permanent) {
     children_.start_soon(child);
     return true;
   }
-  record_failure(fmt::format("the {} child process exits when it runs the new configuration", child.facts().name));
+  record_failure(base::format("the {} child process exits when it runs the new configuration", child.facts().name));
   conclude();
   return true;
 }

@@ -1,11 +1,10 @@
 #include "daemon/parent/reload_preview.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <optional>
 #include <set>
 
+#include "base/format.hpp"
 #include "checkers/service/reload_preview.hpp"
 #include "daemon/api/preview.hpp"
 #include "daemon/children/checkers_process.hpp"
@@ -106,8 +105,8 @@ std::string missing_interface(const parser::Config &running, const parser::Confi
   const ThisHost host;
   for (const auto &instance : config.instances)
     if (instance.interface && !known.contains(*instance.interface) && !host.interface_exists(*instance.interface))
-      return fmt::format(messages::reload_failed,
-                         fmt::format(messages::no_such_interface, *instance.interface, instance.name));
+      return base::format(messages::reload_failed,
+                          base::format(messages::no_such_interface, *instance.interface, instance.name));
   return {};
 }
 

@@ -4,14 +4,15 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <expected>
 #include <system_error>
 #include <utility>
 
 #include "base/denial.hpp"
-#include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/kernel_calls.hpp"
 #include "base/shortage.hpp"
+#include "base/system_error.hpp"
 #include "base/whole_file.hpp"
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/log/messages.hpp"
@@ -81,7 +82,7 @@ void ReloadScheduler::watch_wanted() {
   if (wanted_path_.empty()) return read_file();
   base::UniqueFd clock{timerfd_create(CLOCK_REALTIME, TFD_NONBLOCK | TFD_CLOEXEC)};
   const auto followed =
-      clock ? file_.follow(wanted_path_) : base::unexpected(event::FileWatch::WatchError{.why = last_errno_text()});
+      clock ? file_.follow(wanted_path_) : std::unexpected(event::FileWatch::WatchError{.why = last_errno_text()});
   if (followed) {
     path_ = wanted_path_;
     timer_.assign(std::move(clock));

@@ -1,10 +1,9 @@
 #include "daemon/parent/reload_time.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <ctime>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 
 namespace sempervivum::daemon {
@@ -109,8 +108,8 @@ std::optional<WallTime> next_occurrence(const ReloadTime &time, WallTime now) {
 
 std::string local_text(WallTime when) {
   const auto parts = broken_down(when, false);
-  return fmt::format("{:04}-{:02}-{:02} {:02}:{:02}:{:02}", parts.tm_year + 1900, parts.tm_mon + 1, parts.tm_mday,
-                     parts.tm_hour, parts.tm_min, parts.tm_sec);
+  return base::format("{:04}-{:02}-{:02} {:02}:{:02}:{:02}", parts.tm_year + 1900, parts.tm_mon + 1, parts.tm_mday,
+                      parts.tm_hour, parts.tm_min, parts.tm_sec);
 }
 
 }  // namespace sempervivum::daemon

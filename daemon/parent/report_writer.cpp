@@ -1,11 +1,11 @@
 #include "daemon/parent/report_writer.hpp"
 
-#include <fmt/format.h>
 #include <sys/utsname.h>
 
 #include <map>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/host_name.hpp"
 #include "base/wall_time.hpp"
 #include "daemon/api/report_lines.hpp"
@@ -24,7 +24,7 @@ std::string first_line() {
   utsname kernel{};
   uname(&kernel);
   return record::to_json(ReportHeader{report_version, base::short_host_name(), std::string{own_version()},
-                                      fmt::format("{} {}", kernel.sysname, kernel.release),
+                                      base::format("{} {}", kernel.sysname, kernel.release),
                                       base::seconds_since_1970()});
 }
 
@@ -32,7 +32,7 @@ std::string first_line() {
 std::string configuration_line(const parser::Config &config) {
   std::map<std::string, std::string, std::less<>> marks;
   const auto conceal = [&](std::string_view secret) {
-    return marks.try_emplace(std::string{secret}, fmt::format("secret{}", marks.size() + 1)).first->second;
+    return marks.try_emplace(std::string{secret}, base::format("secret{}", marks.size() + 1)).first->second;
   };
   return record::to_json(ReportLine{LineKind::config, parser::dump_text(config, conceal)});
 }

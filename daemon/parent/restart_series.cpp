@@ -1,6 +1,5 @@
 #include "daemon/parent/restart_series.hpp"
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -9,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "base/whole_file.hpp"
 
@@ -73,8 +73,9 @@ void RestartSeries::count_stop(base::Instant now, bool is_by_script) {
 void RestartSeries::on_stop(base::Instant now, bool is_by_script) {
   count_stop(now, is_by_script);
   if (stage_ == Stage::none) return;
-  const auto text = fmt::format("{} {} {}{}\n", static_cast<int>(stage_), whole_milliseconds_of(last_stop_.time),
-                                whole_milliseconds_of(now.time_since_epoch()), last_stop_.is_at_end_of_run ? " 1" : "");
+  const auto text =
+      base::format("{} {} {}{}\n", static_cast<int>(stage_), whole_milliseconds_of(last_stop_.time),
+                   whole_milliseconds_of(now.time_since_epoch()), last_stop_.is_at_end_of_run ? " 1" : "");
   // After a failure the next stop begins a new series.
   std::ignore = base::replace_file(path_, text, {.mode = base::owner_only, .sync = false});
 }

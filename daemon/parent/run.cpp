@@ -52,7 +52,7 @@ namespace {
 
 std::string command_line(std::span<char *const> argv) {
   std::string line;
-  for (const char *word : argv) line += fmt::format(" '{}'", word);
+  for (const char *word : argv) line += base::format(" '{}'", word);
   return line;
 }
 
@@ -185,7 +185,7 @@ class Parent {
 
   ExitStatusOrChildRole run_checked() {
     if (const auto missing = missing_capabilities(); !missing.empty())
-      return fail(exit_permission, fmt::format("Missing {}: run as root or grant it", missing));
+      return fail(exit_permission, base::format("Missing {}: run as root or grant it", missing));
     if (!options_.foreground) {
       auto launcher = go_to_background([this](pid_t daemon) { manager_.continues_as(daemon); });
       if (!launcher) return fail(exit_fatal, "Cannot go to the background: " + launcher.error().message());
@@ -248,8 +248,8 @@ class Parent {
     for (const auto &[path, is_needed] : files) {
       const auto checked = path ? check_pid_file(*path) : base::SystemResult<void>{};
       if (checked) continue;
-      const auto line = fmt::format("Cannot {}. -p, -r, -c and -b name pid files, and -f names the configuration",
-                                    checked.error().action);
+      const auto line = base::format("Cannot {}. -p, -r, -c and -b name pid files, and -f names the configuration",
+                                     checked.error().action);
       if (is_needed) return fail(exit_fatal, line);
       log_.warning("{}", line);
       report_.warn(line);
@@ -306,9 +306,9 @@ class Parent {
     };
     if (!start_delay_.repeat_while_short(lock)) return exit_ok;
     if (is_busy()) return refuse_second_daemon();
-    const auto written = file ? file->write_pid() : base::unexpected(file.error());
+    const auto written = file ? file->write_pid() : std::unexpected(file.error());
     if (!written) {
-      const auto line = fmt::format(messages::pid_file_failed, path, written.error().message());
+      const auto line = base::format(messages::pid_file_failed, path, written.error().message());
       if (!file || !shortage_of(written)) return fail(exit_fatal, line);
       log_.error("{}", line);
     }

@@ -1,12 +1,12 @@
 #include "daemon/parent/saved_config.hpp"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/denial.hpp"
 #include "base/directory.hpp"
+#include "base/format.hpp"
 #include "base/paths.hpp"
 #include "base/whole_file.hpp"
 #include "daemon/dump/dump.hpp"
@@ -20,7 +20,7 @@ void write_test_log(const Configuration &running, LoadedConfiguration &loaded) {
   if (base::is_configuration_file(path))
     return loaded.lines.push_back(
         {base::Severity::error,
-         fmt::format("reload_check_config names a log file, so the configuration file {} is not overwritten", path)});
+         base::format("reload_check_config names a log file, so the configuration file {} is not overwritten", path)});
   const base::UniqueFd file{
       open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0644)};
   if (!file || !base::write_all(file.borrow(), loaded.test_output))
@@ -46,7 +46,7 @@ void SavedConfig::save(const std::string &directory, LoadedConfiguration &loaded
     loaded.lines.push_back({base::Severity::error, base::SystemError{errno, "create " + directory}.message()});
     return;
   }
-  auto path = [&, number = 0]() mutable { return fmt::format("{}/keepalived.conf.{}.{}", directory, pid_, number++); };
+  auto path = [&, number = 0]() mutable { return base::format("{}/keepalived.conf.{}.{}", directory, pid_, number++); };
   auto free = path();
   base::repair_directory_of(free);
   while (access(free.c_str(), F_OK) == 0) free = path();

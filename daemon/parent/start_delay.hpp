@@ -10,9 +10,9 @@
 #include <string>
 
 #include "base/clock.hpp"
-#include "base/expected.hpp"
 #include "base/log.hpp"
 #include "base/shortage.hpp"
+#include "base/system_error.hpp"
 #include "daemon/options/options.hpp"
 
 namespace sempervivum::daemon {

@@ -1,12 +1,12 @@
 #include "daemon/parent/start_report.hpp"
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <chrono>
 #include <tuple>
 
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "base/whole_file.hpp"
 #include "daemon/host/service_manager.hpp"
 #include "daemon/options/exit_code.hpp"
@@ -19,7 +19,7 @@ constexpr std::chrono::seconds children_wait{5};
 /// This covers the default times for the stop of the other children and for a shutdown_script.
 constexpr std::chrono::seconds failed_exit_wait{20};
 
-std::string terminal_line(std::string_view line) { return fmt::format("keepalived: {}\n", base::for_terminal(line)); }
+std::string terminal_line(std::string_view line) { return base::format("keepalived: {}\n", base::for_terminal(line)); }
 
 void print_start_text(std::string_view text) {
   // The log has the reasons too.
@@ -37,7 +37,7 @@ std::string check_advice(std::string_view program, const Options &options) {
   if (options.all_config) command += " -e";
   if (options.config_id) command += " -i " + base::for_shell(*options.config_id);
   if (options.net_namespace) command += " -s " + base::for_shell(*options.net_namespace);
-  return fmt::format("To see the place and a fix, run: {} {}", command, base::for_shell(options.config_file));
+  return base::format("To see the place and a fix, run: {} {}", command, base::for_shell(options.config_file));
 }
 
 StartReport::StartReport(const Options &options)

@@ -1,13 +1,11 @@
 #include "daemon/parent/unused_configuration.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
 
+#include "base/format.hpp"
 #include "daemon/parent/children.hpp"
 
 namespace sempervivum::daemon {
@@ -27,14 +25,15 @@ std::optional<std::string> why_nothing_runs(const parser::Config &config, const 
   if (has_services) causes.emplace_back("the option -P turns off the virtual servers");
   if (has_sessions && !runs_sessions) causes.emplace_back("the option -B turns off BFD");
   if (!causes.empty())
-    return fmt::format("{} runs: {}", runs_sessions ? "only BFD" : "nothing", fmt::join(causes, ", and "));
+    return base::format("{} runs: {}", runs_sessions ? "only BFD" : "nothing", base::join(causes, ", and "));
   if (options.run_all && (options.run_vrrp || options.run_checkers) && config.global.lvs_sync_daemon)
     return std::nullopt;
-  return fmt::format("nothing runs: {} has no usable vrrp_instance or virtual_server", file);
+  return base::format("nothing runs: {} has no usable vrrp_instance or virtual_server", file);
 }
 
 Problem lacking_feature(std::string_view feature, std::string_view requester) {
-  return {HealthLevel::warning, fmt::format("{} asks for {}, which this build of keepalived lacks", requester, feature),
+  return {HealthLevel::warning,
+          base::format("{} asks for {}, which this build of keepalived lacks", requester, feature),
           ProblemKind::feature_missing};
 }
 
@@ -52,7 +51,7 @@ std::vector<Problem> unused_configuration(const parser::Config &config, const Op
   for (const auto &name : options.role_checks)
     if (std::ranges::count(config.scripts, name, &parser::Script::name) == 0)
       problems.push_back({HealthLevel::warning,
-                          fmt::format("the option --role-check names {}, which is no vrrp_script", name),
+                          base::format("the option --role-check names {}, which is no vrrp_script", name),
                           ProblemKind::role_check_unknown});
   return problems;
 }

@@ -1,12 +1,12 @@
 #include "daemon/parent/vip_guard.hpp"
 
-#include <fmt/format.h>
 #include <signal.h>
 
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
+#include "base/format.hpp"
 #include "daemon/log/messages.hpp"
 #include "vrrp/plan/plan.hpp"
 
@@ -125,8 +125,8 @@ VipGuard::ConfigurationSet VipGuard::configurations_in_use() const {
 
 void VipGuard::on_removing(const std::string &instance, const std::string &vip) {
   if (!checks_since_takeover_) checks_since_takeover_ = 0;
-  const auto text = fmt::format("removing {}, because the VRRP process {}", vip,
-                                has_crashed() ? "has died" : "is stalled and another node has taken over");
+  const auto text = base::format("removing {}, because the VRRP process {}", vip,
+                                 has_crashed() ? "has died" : "is stalled and another node has taken over");
   log_.warning("({}) {}", instance, text);
   callbacks_.removing(instance, text);
 }

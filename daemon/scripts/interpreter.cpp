@@ -1,7 +1,5 @@
 #include "daemon/scripts/interpreter.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cerrno>
 #include <string_view>
@@ -9,6 +7,7 @@
 
 #include "base/denial.hpp"
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "base/script.hpp"
 
 namespace sempervivum::daemon {
@@ -45,9 +44,9 @@ Interpreter missing_interpreter(std::string_view name, std::string_view what) {
   if (name.ends_with('\r')) {
     name.remove_suffix(1);
     return unusable_text(
-        fmt::format("it has CR LF line ends, so its interpreter {} is not found", base::for_terminal(name)));
+        base::format("it has CR LF line ends, so its interpreter {} is not found", base::for_terminal(name)));
   }
-  return {Interpreter::Kind::missing, fmt::format("its interpreter {} {}", base::for_terminal(name), what)};
+  return {Interpreter::Kind::missing, base::format("its interpreter {} {}", base::for_terminal(name), what)};
 }
 
 }  // namespace

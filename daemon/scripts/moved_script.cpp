@@ -1,9 +1,8 @@
 #include "daemon/scripts/moved_script.hpp"
 
-#include <fmt/format.h>
-
 #include <utility>
 
+#include "base/format.hpp"
 #include "daemon/scripts/script_security.hpp"
 
 namespace sempervivum::daemon {
@@ -18,8 +17,8 @@ std::optional<MovedScript> find_moved_script(const SystemView &system, const bas
   const auto &name = command.argv.front();
   if (!checked.command)
     return MovedScript{{},
-                       fmt::format("Script {} leads to another file now, which is not run: {}", name, checked.reason)};
-  auto line = fmt::format("Script {} leads to {} now", name, checked.command->path);
+                       base::format("Script {} leads to another file now, which is not run: {}", name, checked.reason)};
+  auto line = base::format("Script {} leads to {} now", name, checked.command->path);
   if (checked.problem == ScriptProblem::insecure) line += ", which is unsafe: " + checked.reason;
   return MovedScript{std::move(checked.command->path), std::move(line)};
 }

@@ -36,11 +36,11 @@ OutputPipe::~OutputPipe() { start_discarder(); }
 
 base::SystemResult<SharedFd> OutputPipe::open() {
   std::array<int, 2> ends{};
-  if (pipe2(ends.data(), O_CLOEXEC) != 0) return base::unexpected(base::SystemError{errno, "create a pipe"});
+  if (pipe2(ends.data(), O_CLOEXEC) != 0) return std::unexpected(base::SystemError{errno, "create a pipe"});
   base::UniqueFd read_end{ends[0]};
   base::UniqueFd write_end{ends[1]};
   if (fchmod(ends[1], output_pipe_mode) != 0 || fcntl(ends[0], F_SETFL, O_NONBLOCK) != 0)
-    return base::unexpected(base::SystemError{errno, "set up a pipe"});
+    return std::unexpected(base::SystemError{errno, "set up a pipe"});
   // A pipe of the default size works too.
   fcntl(ends[0], F_SETPIPE_SZ, output_pipe_size);
   read_end_ = std::make_shared<const base::UniqueFd>(std::move(read_end));

@@ -17,9 +17,9 @@
 #include <string_view>
 
 #include "base/descriptor.hpp"
-#include "base/expected.hpp"
 #include "base/lifeline.hpp"
 #include "base/script.hpp"
+#include "base/system_error.hpp"
 #include "daemon/scripts/script_runner.hpp"
 
 namespace sempervivum::daemon {

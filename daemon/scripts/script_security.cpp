@@ -1,14 +1,15 @@
 #include "daemon/scripts/script_security.hpp"
 
-#include <fmt/format.h>
 #include <sys/stat.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <expected>
 #include <utility>
 
 #include "base/denial.hpp"
-#include "base/expected.hpp"
+#include "base/format.hpp"
+#include "base/system_error.hpp"
 #include "base/text.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/scripts/interpreter.hpp"
@@ -36,10 +37,10 @@ std::vector<std::string> components(const std::string &path) {
 
 /// Returns why a user other than root can modify the file, or an empty string if none can.
 std::string insecure_reason(const FileFacts &file) {
-  if (file.owner != 0) return fmt::format("belongs to uid {}, not to root", file.owner);
+  if (file.owner != 0) return base::format("belongs to uid {}, not to root", file.owner);
   if (S_ISDIR(file.mode) && (file.mode & S_ISVTX) != 0) return {};
   if ((file.mode & S_IWOTH) != 0) return "is writable by everybody (o+w)";
-  if ((file.mode & S_IWGRP) != 0 && file.group != 0) return fmt::format("is writable by group {} (g+w)", file.group);
+  if ((file.mode & S_IWGRP) != 0 && file.group != 0) return base::format("is writable by group {} (g+w)", file.group);
   return {};
 }
 
@@ -58,7 +59,7 @@ std::string find_unsafe_component(const SystemView &system, const std::string &p
     const auto target = S_ISLNK(file->mode) ? follow_link_once(system, component) : std::nullopt;
     // The mode of a symbolic link is always 0777. The mode of its directory decides who can replace it.
     const auto reason = insecure_reason(target ? FileFacts{file->owner, file->group, S_IFLNK} : *file);
-    if (!reason.empty()) return fmt::format("{} {}", component, reason);
+    if (!reason.empty()) return base::format("{} {}", component, reason);
     if (target && links == 0) return component + " has too many levels of symbolic links";
     if (!target) continue;
     if (auto beyond = find_unsafe_component(system, *target, links - 1); !beyond.empty()) return beyond;
@@ -96,7 +97,7 @@ bool is_numeric_identity(const parser::Identity &identity) {
 /// Returns the name in PATH that leads to the program. Many programs act by their name: pidof is a link to killall5.
 std::string unresolved_path(const base::Command &command, const SystemView &system) {
   for (const auto &directory : system.search_path()) {
-    auto path = fmt::format("{}/{}", directory, command.argv.front());
+    auto path = base::format("{}/{}", directory, command.argv.front());
     if (system.real_path(path) == command.path) return path;
   }
   return command.path;
@@ -105,7 +106,7 @@ std::string unresolved_path(const base::Command &command, const SystemView &syst
 /// Returns a file of this name in PATH that this process may not examine, although it may search the directory.
 std::optional<std::string> denied_in_path(const SystemView &system, const std::string &name) {
   for (const auto &directory : system.search_path()) {
-    auto path = fmt::format("{}/{}", directory, name);
+    auto path = base::format("{}/{}", directory, name);
     const auto resolved = system.real_path(path);
     if (!resolved && base::is_denial(resolved.error()) && system.facts(directory + "/.")) return path;
   }
@@ -114,11 +115,11 @@ std::optional<std::string> denied_in_path(const SystemView &system, const std::s
 
 std::string full_path_advice(const base::Command &command, const SystemView &system) {
   const auto &name = command.argv.front();
-  auto advice = fmt::format("write {} in place of {}", unresolved_path(command, system), name);
+  auto advice = base::format("write {} in place of {}", unresolved_path(command, system), name);
   if (name == "killall" || name == "kill" || name == "pkill")
     return advice + ", and name root or the service's user with `user`, because no other may signal the service";
   return advice +
-         fmt::format(", once the command works for uid {}; or name the user root for this script", command.user);
+         base::format(", once the command works for uid {}; or name the user root for this script", command.user);
 }
 
 base::Command redirection(const parser::Command &command, const UserFacts &user) {
@@ -134,7 +135,7 @@ void fail(CheckedScript &result, ScriptProblem problem, std::string reason, std:
 }
 
 std::string unsafe_script_message(bool disabled, const std::string &name) {
-  return disabled ? fmt::format(messages::script_unsafe_disabled, name) : fmt::format(messages::script_unsafe, name);
+  return disabled ? base::format(messages::script_unsafe_disabled, name) : base::format(messages::script_unsafe, name);
 }
 
 }  // namespace
@@ -180,7 +181,7 @@ std::optional<base::Command> ScriptSecurity::program(const parser::Command &comm
   if (!may_run(found, *file, user, result)) return std::nullopt;
   result.interpreter = find_interpreter(system_, found.path);
   if (result.interpreter.kind == parser::InterpreterFacts::Kind::unnamed)
-    result.lines.push_back(fmt::format(messages::script_without_shebang, name));
+    result.lines.push_back(base::format(messages::script_without_shebang, name));
   return found;
 }
 
@@ -195,7 +196,7 @@ std::optional<base::Probation> ScriptSecurity::why_keepalived_disables(const par
   // keepalived's search of PATH fails once it has changed its user.
   if (!is_redirection && name.find('/') == name.npos && found.user != system_.self().user)
     return base::Probation{
-        .why = fmt::format("keepalived does not run `{}`, because it has no path and its user is not root", name),
+        .why = base::format("keepalived does not run `{}`, because it has no path and its user is not root", name),
         .advice = full_path_advice(found, system_)};
   if (user && is_numeric_identity(*user))
     return base::Probation{.why = "keepalived does not run a script whose user or group is a number",
@@ -210,11 +211,11 @@ bool ScriptSecurity::may_run(const base::Command &command, const FileFacts &file
   const auto unsafe = runs_as_root(file, user) ? unsafe_component(system_, command.path) : std::string{};
   if (!unsafe.empty()) {
     fail(result, ScriptProblem::insecure, unsafe, unsafe_script_message(global_.enable_script_security, name));
-    result.lines.push_back(fmt::format("Script '{}': {}", name, unsafe));
+    result.lines.push_back(base::format("Script '{}': {}", name, unsafe));
   }
   if (!S_ISREG(file.mode) || !may_execute(file, user)) {
     fail(result, ScriptProblem::not_executable, "it is not executable for its user",
-         fmt::format(messages::script_not_executable, name, user.user, user.group));
+         base::format(messages::script_not_executable, name, user.user, user.group));
     return false;
   }
   return unsafe.empty() || !global_.enable_script_security;
@@ -227,7 +228,7 @@ std::optional<UserFacts> ScriptSecurity::identity(const parser::Command &command
   const auto found = look_up(*own);
   if (!found)
     fail(result, ScriptProblem::no_identity, "its user or group does not exist",
-         fmt::format(messages::script_identity_unknown, parser::masked_program(command.argv.front())));
+         base::format(messages::script_identity_unknown, parser::masked_program(command.argv.front())));
   return found;
 }
 
@@ -273,27 +274,27 @@ std::optional<std::string> ScriptSecurity::find(const std::string &name, const U
   if (path) return std::move(*path);
   const auto why = base::errno_text(path.error());
   fail(result, ScriptProblem::not_found, why,
-       fmt::format(messages::script_inaccessible, parser::masked_program(name), why));
+       base::format(messages::script_inaccessible, parser::masked_program(name), why));
   return std::nullopt;
 }
 
 std::optional<std::string> ScriptSecurity::find_in_path(const std::string &name, const UserFacts &user,
                                                         CheckedScript &result) const {
   for (const auto &directory : system_.search_path()) {
-    const auto path = reachable(fmt::format("{}/{}", directory, name), user);
+    const auto path = reachable(base::format("{}/{}", directory, name), user);
     if (!path || !is_program(*path, user)) continue;
-    result.lines.push_back(fmt::format(messages::script_by_path, name, *path));
+    result.lines.push_back(base::format(messages::script_by_path, name, *path));
     return *path;
   }
   if (const auto denied = denied_in_path(system_, name)) return find(*denied, user, result);
   fail(result, ScriptProblem::not_found, "it is not in PATH",
-       fmt::format(messages::script_not_in_path, parser::masked_program(name)));
+       base::format(messages::script_not_in_path, parser::masked_program(name)));
   return std::nullopt;
 }
 
 /// Returns the resolved path, or the absolute path as written with use_symlink_paths. Fails unless the user may search
 /// every directory of the resolved path.
-base::Expected<std::string, int> ScriptSecurity::reachable(const std::string &path, const UserFacts &user) const {
+std::expected<std::string, int> ScriptSecurity::reachable(const std::string &path, const UserFacts &user) const {
   auto resolved = system_.real_path(path);
   if (!resolved) return resolved;
   auto directories = components(*resolved);
@@ -302,7 +303,7 @@ base::Expected<std::string, int> ScriptSecurity::reachable(const std::string &pa
     const auto facts = system_.facts(directory);
     return facts && may_execute(*facts, user);
   });
-  if (!open) return base::unexpected(int{EACCES});
+  if (!open) return std::unexpected(int{EACCES});
   if (global_.use_symlink_paths && path.starts_with('/')) return path;
   return with_configured_name(system_, path, *resolved, global_.enable_script_security);
 }

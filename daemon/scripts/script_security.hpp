@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <vector>
@@ -74,7 +75,7 @@ class ScriptSecurity {
   std::optional<UserFacts> look_up(const parser::Identity &identity) const;
   std::optional<std::string> find(const std::string &name, const UserFacts &user, CheckedScript &result) const;
   std::optional<std::string> find_in_path(const std::string &name, const UserFacts &user, CheckedScript &result) const;
-  base::Expected<std::string, int> reachable(const std::string &path, const UserFacts &user) const;
+  std::expected<std::string, int> reachable(const std::string &path, const UserFacts &user) const;
   bool may_run(const base::Command &command, const FileFacts &file, const UserFacts &user, CheckedScript &result) const;
   /// Returns the owner and mode of the file after all symbolic links are resolved.
   std::optional<FileFacts> resolved_facts(const std::string &path) const;

@@ -85,7 +85,7 @@ bool ScriptStarter::interrupt(Id id, int signal) {
            other.is_slow(now);
   };
   if (start == waiting_.end() || std::ranges::none_of(active_, blocks)) return false;
-  finish(waiting_, start, {base::unexpected(base::SystemError{ETIMEDOUT, "execute " + start->request.command.path})});
+  finish(waiting_, start, {std::unexpected(base::SystemError{ETIMEDOUT, "execute " + start->request.command.path})});
   deliver_later();
   return true;
 }
@@ -142,10 +142,9 @@ const ScriptStarter::Start *ScriptStarter::awaited_start(base::Instant now) cons
 void ScriptStarter::begin(Starts::iterator start) {
   auto ready = context_->open();
   if (ready && probe_failed_) ready = probe();
-  if (!ready) return finish(waiting_, start, {base::unexpected(ready.error())});
+  if (!ready) return finish(waiting_, start, {std::unexpected(ready.error())});
   if (const auto provided = provide_thread(); !provided) {
-    if (!threads_never_work(provided.error().code))
-      return finish(waiting_, start, {base::unexpected(provided.error())});
+    if (!threads_never_work(provided.error().code)) return finish(waiting_, start, {std::unexpected(provided.error())});
     base::Spawner spawner{context_->limits};
     return finish(waiting_, start, context_->spawn(spawner, start->request, nullptr));
   }
@@ -158,9 +157,9 @@ void ScriptStarter::begin(Starts::iterator start) {
 
 base::SystemResult<void> ScriptStarter::provide_thread() {
   if (idle_thread_) return {};
-  if (active_.size() >= max_threads) return base::unexpected(base::SystemError{EAGAIN, "start another thread"});
+  if (active_.size() >= max_threads) return std::unexpected(base::SystemError{EAGAIN, "start another thread"});
   auto created = StarterThread::create(context_);
-  if (!created) return base::unexpected(created.error());
+  if (!created) return std::unexpected(created.error());
   idle_thread_ = std::move(*created);
   threads_fail_since_.reset();
   return {};

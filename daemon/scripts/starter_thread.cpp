@@ -20,15 +20,15 @@ base::SystemResult<void> StartContext::open() {
   if (done) return {};
   if (!null) null = base::UniqueFd{::open("/dev/null", O_RDWR | O_CLOEXEC)};
   // In a root without /dev/null, scripts keep the daemon's standard streams.
-  if (!null && base::is_shortage(errno)) return base::unexpected(base::SystemError{errno, "open /dev/null"});
+  if (!null && base::is_shortage(errno)) return std::unexpected(base::SystemError{errno, "open /dev/null"});
   done = base::UniqueFd{eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
-  if (!done) return base::unexpected(base::SystemError{errno, "create an eventfd"});
+  if (!done) return std::unexpected(base::SystemError{errno, "create an eventfd"});
   return {};
 }
 
 StartOutcome StartContext::spawn(base::Spawner &spawner, const StartRequest &request,
                                  base::StartingChild *starting) const {
-  if (const auto probed = base::probe_for_shortage(); !probed) return {base::unexpected(probed.error())};
+  if (const auto probed = base::probe_for_shortage(); !probed) return {std::unexpected(probed.error())};
   const auto borrow = [](const SharedFd &stream) { return stream ? stream->borrow() : base::Fd{}; };
   const auto execute = [&](const base::Command &command) {
     return spawner.spawn({&command, environment.get(), null.borrow(), request.time_limit, request.want_pidfd, starting,
@@ -39,7 +39,7 @@ StartOutcome StartContext::spawn(base::Spawner &spawner, const StartRequest &req
   auto moved = find_moved_script(ThisSystem{}, request.command, request.must_be_secure);
   if (!moved) return {std::move(spawned)};
   if (moved->path.empty())
-    return {base::unexpected(base::SystemError{EACCES, "execute " + request.command.path}), std::move(moved)};
+    return {std::unexpected(base::SystemError{EACCES, "execute " + request.command.path}), std::move(moved)};
   auto command = request.command;
   command.path = moved->path;
   return {execute(command), std::move(moved)};
@@ -84,7 +84,7 @@ struct StarterThread::Shared {
 base::SystemResult<std::unique_ptr<StarterThread>> StarterThread::create(std::shared_ptr<const StartContext> context) {
   auto created = std::make_unique<StarterThread>(std::move(context));
   const auto begun = created->thread_.begin([shared = created->shared_] { shared->work(); }, "scripts");
-  if (!begun) return base::unexpected(begun.error());
+  if (!begun) return std::unexpected(begun.error());
   return created;
 }
 

@@ -9,9 +9,9 @@
 #include <memory>
 #include <optional>
 
-#include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/process.hpp"
+#include "base/system_error.hpp"
 #include "daemon/scripts/moved_script.hpp"
 #include "event/side_thread.hpp"
 

@@ -1,8 +1,7 @@
 #include "daemon/scripts/unrunnable_scripts.hpp"
 
-#include <fmt/format.h>
-
-#include "base/expected.hpp"
+#include "base/format.hpp"
+#include "base/system_error.hpp"
 #include "daemon/log/messages.hpp"
 
 namespace sempervivum::daemon {
@@ -23,7 +22,7 @@ void UnrunnableScripts::on_result(const Script &script, const base::RunResult &r
 
 void UnrunnableScripts::add_problems(base::Problems &problems) const {
   for (const auto &[script, cause] : causes_)
-    problems.warn(base::ProblemKind::script_unusable, fmt::format("script {} cannot be run: {}", script.first, cause));
+    problems.warn(base::ProblemKind::script_unusable, base::format("script {} cannot be run: {}", script.first, cause));
 }
 
 }  // namespace sempervivum::daemon

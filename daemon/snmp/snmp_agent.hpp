@@ -79,8 +79,7 @@ struct SnmpChannel {
   explicit SnmpChannel(SnmpSettings what) : settings{std::move(what)} {}
 
   /// Called by the event loop. The message waits if the thread has not started yet.
-  // Where it is inlined, GCC 12 takes the storage of an SnmpClose for an uninitialised function.
-  [[gnu::noinline]] void post_message(SnmpMessage message) {
+  void post_message(SnmpMessage message) {
     if (!closed) message_queue.put(std::move(message));
   }
 

@@ -1,13 +1,13 @@
 #include "daemon/tools/check_command.hpp"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <cstdio>
 #include <string_view>
 
 #include "base/fd.hpp"
+#include "base/format.hpp"
 #include "base/paths.hpp"
 #include "base/whole_file.hpp"
 #include "daemon/config/check_report.hpp"
@@ -59,7 +59,7 @@ int run_schema() { return print_result(parser::schema_json()) ? exit_ok : exit_f
 int run_config_test(const Options &options) {
   if (options.test_log && base::is_configuration_file(*options.test_log)) {
     print_to(STDERR_FILENO,
-             fmt::format("{0} is not a log file; to test it as a configuration, use -t -f {0}\n", *options.test_log));
+             base::format("{0} is not a log file; to test it as a configuration, use -t -f {0}\n", *options.test_log));
     return exit_fatal;
   }
   const auto loaded = load(options, CheckScope::config_test);
@@ -67,7 +67,7 @@ int run_config_test(const Options &options) {
   const bool delivered = options.test_log ? append_to(*options.test_log, verdict.text)
                                           : base::write_all(base::Fd{STDERR_FILENO}, verdict.text);
   if (delivered) return verdict.exit_code;
-  print_to(STDERR_FILENO, fmt::format("Cannot write {}\n", options.test_log.value_or("to stderr")));
+  print_to(STDERR_FILENO, base::format("Cannot write {}\n", options.test_log.value_or("to stderr")));
   return exit_fatal;
 }
 

@@ -1,13 +1,12 @@
 #include "daemon/tools/genhash.hpp"
 
-#include <fmt/format.h>
-
 #include <array>
 #include <boost/asio/io_context.hpp>
 #include <cstdio>
 #include <filesystem>
 
 #include "base/descriptor.hpp"
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "checkers/probes/http_fetch.hpp"
 #include "daemon/host/confinement.hpp"
@@ -86,7 +85,7 @@ class Reader {
     if (sni_) page().sni = virtual_host_;
     page().host = !virtual_host_.empty()
                       ? virtual_host_
-                      : fmt::format(fmt::runtime(is_ipv6 ? "[{}]:{}" : "{}:{}"), address, probe_.target.port);
+                      : base::format(base::runtime(is_ipv6 ? "[{}]:{}" : "{}:{}"), address, probe_.target.port);
     return {GenhashOptions{std::move(probe_), verbose_}, {}};
   }
 
@@ -95,20 +94,20 @@ class Reader {
 
   void server(std::string_view word) {
     const auto address = base::IpAddress::parse(word);
-    if (!address) return lines_.push_back(fmt::format("server should be an IP, not {}", word));
+    if (!address) return lines_.push_back(base::format("server should be an IP, not {}", word));
     probe_.target.address = *address;
     has_server_ = true;
   }
 
   template <class To, class From>
   void set(To &target, const std::optional<From> &value, std::string_view what, std::string_view word) {
-    if (!value) return lines_.push_back(fmt::format("invalid {} '{}'", what, word));
+    if (!value) return lines_.push_back(base::format("invalid {} '{}'", what, word));
     target = *value;
   }
 
   void timeout(std::string_view word) {
     const auto seconds = number<unsigned>(word, 1);
-    if (!seconds) return lines_.push_back(fmt::format("invalid timeout '{}'", word));
+    if (!seconds) return lines_.push_back(base::format("invalid timeout '{}'", word));
     probe_.target.timeout = std::chrono::seconds{*seconds};
   }
 
@@ -143,14 +142,14 @@ Failed fetch_confined(const HttpProbe &probe, checkers::HttpReply &reply, checke
 }
 
 /// Returns the digest, or why there is none.
-base::Expected<std::string, std::string> digest_of(const HttpProbe &probe) {
+std::expected<std::string, std::string> digest_of(const HttpProbe &probe) {
   checkers::TlsContext tls;
   if (probe.tls)
-    if (const auto configured = tls.configure({}); !configured) return base::unexpected(configured.error());
+    if (const auto configured = tls.configure({}); !configured) return std::unexpected(configured.error());
   checkers::HttpReply reply{probe.pages.front(), true};
   if (const auto failed = fetch_confined(probe, reply, tls))
-    return base::unexpected("Connection failed: " + failed->why);
-  if (const auto missing = reply.end()) return base::unexpected(missing->why);
+    return std::unexpected("Connection failed: " + failed->why);
+  if (const auto missing = reply.end()) return std::unexpected(missing->why);
   return reply.digest();
 }
 
@@ -165,7 +164,7 @@ void print_digest(const GenhashOptions &options) {
   std::puts(digest->c_str());
   const auto &path = options.probe.pages.front().path;
   if (options.verbose)
-    std::puts(fmt::format("\nGlobal response time for [{}] = {} usecs", path, taken.count()).c_str());
+    std::puts(base::format("\nGlobal response time for [{}] = {} usecs", path, taken.count()).c_str());
 }
 
 }  // namespace
@@ -187,9 +186,9 @@ ParsedGenhash parse_genhash(std::span<char *const> argv) {
 std::span<const OptionSpec> genhash_table() { return rows; }
 
 std::string genhash_usage(const std::string &program) {
-  auto text = fmt::format("Usage: {} COMMAND [OPTIONS]\nCommands:\n", program);
+  auto text = base::format("Usage: {} COMMAND [OPTIONS]\nCommands:\n", program);
   text += "   -s server-address -p port -u url\n   -S -s server-address -p port -u url\n   -h\n\nOptions:\n";
-  for (const auto &row : rows) text += fmt::format("   --{:<15} -{}       {}\n", row.name, row.letter, row.help);
+  for (const auto &row : rows) text += base::format("   --{:<15} -{}       {}\n", row.name, row.letter, row.help);
   return text;
 }
 
@@ -201,7 +200,7 @@ int run_genhash(std::span<char *const> argv) {
     exit_confined(0);
   }
   for (const auto &line : parsed.lines) std::fputs((line + "\n").c_str(), stderr);
-  std::fputs(genhash_usage(by_name ? argv.front() : fmt::format("{} --genhash", argv.front())).c_str(), stderr);
+  std::fputs(genhash_usage(by_name ? argv.front() : base::format("{} --genhash", argv.front())).c_str(), stderr);
   return 1;
 }
 

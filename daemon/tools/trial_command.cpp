@@ -1,7 +1,5 @@
 #include "daemon/tools/trial_command.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <boost/asio/io_context.hpp>
@@ -9,6 +7,7 @@
 #include <string_view>
 
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "checkers/plan/names.hpp"
 #include "checkers/plan/probe_name.hpp"
@@ -54,7 +53,7 @@ std::string with_masked_urls(std::string_view line) {
 std::string masked_dialogue_line(std::string_view line) {
   const auto lower = base::lower_case(line.substr(0, line.find(':') + 1));
   if (std::ranges::find(secret_headers, lower) != secret_headers.end())
-    return fmt::format("{} ...", line.substr(0, lower.size()));
+    return base::format("{} ...", line.substr(0, lower.size()));
   return parser::printable(with_masked_urls(line).substr(0, max_dialogue_line_size));
 }
 
@@ -73,21 +72,21 @@ std::vector<std::string> lines_of(std::string_view text) {
 std::vector<std::string> dialogue_lines(const checkers::Probe &probe, const Trial::Line &line) {
   const bool binary =
       std::holds_alternative<checkers::DnsProbe>(probe) || std::holds_alternative<checkers::UdpProbe>(probe);
-  if (binary) return {fmt::format("{} bytes", line.bytes.size())};
+  if (binary) return {base::format("{} bytes", line.bytes.size())};
   auto lines = lines_of(line.bytes);
   if (lines.size() <= max_dialogue_lines) return lines;
   const auto more = lines.size() - max_dialogue_lines;
   lines.resize(max_dialogue_lines);
-  lines.push_back(fmt::format("... and {} more lines", more));
+  lines.push_back(base::format("... and {} more lines", more));
   return lines;
 }
 
 std::string target_description(const checkers::Target &target) {
   const auto from = target.source && target.source->address
-                        ? fmt::format(" from {}", target.source->address->to_string())
+                        ? base::format(" from {}", target.source->address->to_string())
                         : std::string{};
-  return fmt::format("{}{}, {:g} s for each step", checkers::endpoint_text(target.address, target.port), from,
-                     base::in_seconds(target.timeout));
+  return base::format("{}{}, {:g} s for each step", checkers::endpoint_text(target.address, target.port), from,
+                      base::in_seconds(target.timeout));
 }
 
 /// Describes what each kind of check does.
@@ -99,23 +98,24 @@ struct ProbeDescription {
     return "sends an echo request to " + target_description(plan.target);
   }
   std::string operator()(const checkers::UdpProbe &plan) const {
-    return fmt::format("sends a datagram to {}{}", target_description(plan.target),
-                       plan.require_reply ? ", and requires a reply" : "");
+    return base::format("sends a datagram to {}{}", target_description(plan.target),
+                        plan.require_reply ? ", and requires a reply" : "");
   }
   std::string operator()(const checkers::SmtpProbe &plan) const {
     return "greets the mail server at " + target_description(plan.target);
   }
   std::string operator()(const checkers::DnsProbe &plan) const {
-    return fmt::format("asks for {} at {}", plan.name ? *plan.name : ".", target_description(plan.target));
+    return base::format("asks for {} at {}", plan.name ? *plan.name : ".", target_description(plan.target));
   }
   std::string operator()(const checkers::HttpProbe &plan) const {
-    return fmt::format("fetches {} page{}{} from {}", plan.pages.size(), plan.pages.size() == 1 ? "" : "s",
-                       plan.tls ? " through TLS" : "", target_description(plan.target));
+    return base::format("fetches {} page{}{} from {}", plan.pages.size(), plan.pages.size() == 1 ? "" : "s",
+                        plan.tls ? " through TLS" : "", target_description(plan.target));
   }
   std::string operator()(const checkers::MiscProbe &plan) const {
     const auto arguments = plan.command->argv.size() - 1;
-    return fmt::format("runs {} as user {}{}", plan.command->path, plan.command->user,
-                       arguments == 0 ? "" : fmt::format(" with {} argument{}", arguments, arguments == 1 ? "" : "s"));
+    return base::format(
+        "runs {} as user {}{}", plan.command->path, plan.command->user,
+        arguments == 0 ? "" : base::format(" with {} argument{}", arguments, arguments == 1 ? "" : "s"));
   }
   std::string operator()(const checkers::FileProbe &plan) const { return "reads " + plan.path; }
   std::string operator()(const checkers::BfdProbe &plan) const { return "follows the BFD session " + plan.name; }
@@ -124,21 +124,21 @@ struct ProbeDescription {
 std::string weight(const checkers::Outcome &outcome) {
   if (!outcome.contribution) return {};
   const auto [amount, replaces] = *outcome.contribution;
-  if (replaces) return fmt::format(", and makes the weight {}", amount);
-  return amount == 0 ? "" : fmt::format(", and adds {} to the weight", amount);
+  if (replaces) return base::format(", and makes the weight {}", amount);
+  return amount == 0 ? "" : base::format(", and adds {} to the weight", amount);
 }
 
 std::string verdict(const CheckPlan &plan, const Trial &trial) {
   const auto &why = trial.outcome.why;
   const auto time = base::in_seconds(trial.taken);
   switch (trial.outcome.kind) {
-    case checkers::Outcome::Kind::good: return fmt::format("succeeds after {:.3f} s{}", time, weight(trial.outcome));
-    case checkers::Outcome::Kind::untried: return fmt::format("cannot be tried: {}", why);
+    case checkers::Outcome::Kind::good: return base::format("succeeds after {:.3f} s{}", time, weight(trial.outcome));
+    case checkers::Outcome::Kind::untried: return base::format("cannot be tried: {}", why);
     case checkers::Outcome::Kind::bad: break;
   }
   const auto retries = plan.verdict.retry;
-  const auto more = retries == 0 ? "" : fmt::format("; {} in a row take the server down", retries + 1);
-  return fmt::format("fails after {:.3f} s: {}{}", time, why, more);
+  const auto more = retries == 0 ? "" : base::format("; {} in a row take the server down", retries + 1);
+  return base::format("fails after {:.3f} s: {}{}", time, why, more);
 }
 
 void write(parser::JsonWriter &json, const CheckPlan &plan, const Trial &trial) {
@@ -148,7 +148,7 @@ void write(parser::JsonWriter &json, const CheckPlan &plan, const Trial &trial) 
     json.raw("null");
   else
     json.boolean(trial.outcome.kind == checkers::Outcome::Kind::good);
-  json.member("why", trial.outcome.why).key("seconds").raw(fmt::format("{:.6f}", base::in_seconds(trial.taken)));
+  json.member("why", trial.outcome.why).key("seconds").raw(base::format("{:.6f}", base::in_seconds(trial.taken)));
   json.key("dialogue").begin_array();
   for (const auto &line : trial.dialogue) {
     json.begin_object().member("from", line.ours ? "us" : "server").key("lines").begin_array();
@@ -161,7 +161,7 @@ void write(parser::JsonWriter &json, const CheckPlan &plan, const Trial &trial) 
 enum Status { is_up = 0, is_down = 1, is_unknown = 2, is_untried = 3 };
 
 int fail_trial(Status status, std::string_view why) {
-  std::fputs(fmt::format("keepalivedctl: {}\n", why).c_str(), stderr);
+  std::fputs(base::format("keepalivedctl: {}\n", why).c_str(), stderr);
   return status;
 }
 
@@ -195,17 +195,17 @@ bool Trials::has_result() const {
 std::string trial_text(const Trials &trials) {
   std::string text;
   for (const auto &[plan, trial] : trials.all) {
-    text += fmt::format("{} {}\n", checkers::probe_name(plan->probe).log,
-                        base::for_terminal(std::visit(ProbeDescription{}, plan->probe)));
+    text += base::format("{} {}\n", checkers::probe_name(plan->probe).log,
+                         base::for_terminal(std::visit(ProbeDescription{}, plan->probe)));
     for (const auto &line : trial.dialogue)
       for (const auto &one : dialogue_lines(plan->probe, line))
-        text += fmt::format("  {} {}\n", line.ours ? '>' : '<', one);
+        text += base::format("  {} {}\n", line.ours ? '>' : '<', one);
     text += base::for_terminal(verdict(*plan, trial)) + "\n";
   }
-  const auto name = base::for_terminal(fmt::format("{} of {}", trials.server, trials.service));
-  if (trials.all.empty()) return fmt::format("{} has no check: it is always up\n", name);
-  if (!trials.has_result()) return text + fmt::format("{}: nothing could be tried\n", name);
-  return text + fmt::format("{}: {}\n", name, trials.up() ? "up" : "down");
+  const auto name = base::for_terminal(base::format("{} of {}", trials.server, trials.service));
+  if (trials.all.empty()) return base::format("{} has no check: it is always up\n", name);
+  if (!trials.has_result()) return text + base::format("{}: nothing could be tried\n", name);
+  return text + base::format("{}: {}\n", name, trials.up() ? "up" : "down");
 }
 
 std::string trial_json(const Trials &trials) {
@@ -229,7 +229,7 @@ int run_trial(std::span<char *const> argv) {
   const auto loaded = load_configuration(options);
   if (!loaded.configuration) {
     std::fputs(findings_of(options).c_str(), stderr);
-    return fail_trial(is_down, fmt::format("{} cannot be run", options.config_file));
+    return fail_trial(is_down, base::format("{} cannot be run", options.config_file));
   }
   const auto &process = loaded.configuration->config.process;
   const auto plan = checkers_plan(*loaded.configuration);

@@ -1,5 +1,4 @@
 // Checks the VIPs and the authentication of each vrrp_instance.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
@@ -8,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/vrrp_facts.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/model/defaults.hpp"
@@ -22,15 +22,15 @@ void check_family(const VrrpInstance &instance, Diagnostics &diagnostics) {
     if (address.prefix.address.family() != family)
       diagnostics
           .add(FindingId::address_family, address.span,
-               fmt::format("{} has a different address family from the first virtual address and is ignored",
-                           address.prefix.address.to_string()),
+               base::format("{} has a different address family from the first virtual address and is ignored",
+                            address.prefix.address.to_string()),
                "move it to `virtual_ipaddress_excluded` or to an instance of its own")
           .cautions = Cautions{.checks = address.dev && !address.no_track};
   for (const auto &peer : instance.unicast_peer)
     if (peer.address.family() != family)
       diagnostics.add(FindingId::address_family, peer.span,
-                      fmt::format("the peer {} has a different address family from the instance and is ignored",
-                                  peer.address.to_string()));
+                      base::format("the peer {} has a different address family from the instance and is ignored",
+                                   peer.address.to_string()));
 }
 
 void check_presence(const Config &config, const VrrpInstance &instance, Diagnostics &diagnostics) {
@@ -39,7 +39,7 @@ void check_presence(const Config &config, const VrrpInstance &instance, Diagnost
   const bool implied = is_already_reported(config, instance, "virtual_ipaddress", diagnostics);
   diagnostics
       .add(needed ? FindingId::no_address_v3 : FindingId::no_virtual_address, instance.span,
-           fmt::format("({}) there is no virtual address", instance.name),
+           base::format("({}) there is no virtual address", instance.name),
            "add a `virtual_ipaddress` block, or `no_virtual_ipaddress` if that is intended")
       .implied = implied;
 }
@@ -54,10 +54,10 @@ void check_prefixes(std::span<const VirtualAddress *const> addresses, Diagnostic
   }
   if (bare && mixed)
     diagnostics.add(FindingId::no_prefix_length, bare->span,
-                    fmt::format("{} has no prefix length, unlike others here, and becomes a host address",
-                                bare->prefix.address.to_string()),
-                    fmt::format("write {}/{} if that is intended", bare->prefix.address.to_string(),
-                                base::full_prefix(bare->prefix.address.family())));
+                    base::format("{} has no prefix length, unlike others here, and becomes a host address",
+                                 bare->prefix.address.to_string()),
+                    base::format("write {}/{} if that is intended", bare->prefix.address.to_string(),
+                                 base::full_prefix(bare->prefix.address.family())));
 }
 
 /// Returns how many addresses fit into an unfragmented advert at an MTU of 1,500 bytes; the count field has eight bits.
@@ -77,8 +77,8 @@ void check_advert_capacity(const Config &config, const VrrpInstance &instance, D
   const auto count = instance.virtual_ipaddress.size();
   if (count <= capacity) return;
   diagnostics.add(FindingId::too_many_addresses, instance.virtual_ipaddress[capacity].span,
-                  fmt::format("({}) an advert has room for {} addresses; the other {} are treated as excluded ones",
-                              instance.name, capacity, count - capacity),
+                  base::format("({}) an advert has room for {} addresses; the other {} are treated as excluded ones",
+                               instance.name, capacity, count - capacity),
                   "move them to `virtual_ipaddress_excluded` on all nodes");
 }
 
@@ -95,9 +95,9 @@ class RepeatedAddresses {
     const bool same = other == &instance;
     auto &finding = diagnostics_.add(
         FindingId::repeated_address, address.span,
-        same ? fmt::format("({}) {} is listed twice", instance.name, address.prefix.address.to_string())
-             : fmt::format("({}) {} is also a VIP of {}: when either instance releases it, the other loses it too",
-                           instance.name, address.prefix.address.to_string(), other->name),
+        same ? base::format("({}) {} is listed twice", instance.name, address.prefix.address.to_string())
+             : base::format("({}) {} is also a VIP of {}: when either instance releases it, the other loses it too",
+                            instance.name, address.prefix.address.to_string(), other->name),
         same ? "remove one of the two" : "give each address to one instance");
     finding.related.push_back({place->span, "the other one is here"});
   }
@@ -114,7 +114,7 @@ void check_line(const VirtualAddress &address, Diagnostics &diagnostics) {
   const bool ipv6 = family == base::Family::ipv6;
   const auto ignored = [&](std::string_view option, std::string_view why) {
     diagnostics.add(FindingId::ignored_setting, address.span,
-                    fmt::format("{}: {} is ignored, because {}", address.prefix.address.to_string(), option, why));
+                    base::format("{}: {} is ignored, because {}", address.prefix.address.to_string(), option, why));
   };
   if (ipv6 && address.label) ignored("`label`", "it is for IPv4 addresses");
   if (ipv6 && address.scope.value_or(0) != 0) ignored("`scope`", "it is for IPv4 addresses");
@@ -178,13 +178,13 @@ void check_authentication(const Config &config, const SettingLocator &locator, D
     if (!authentication) continue;
     const auto add = [&](FindingId id, std::string_view message, std::string help) -> Finding & {
       return diagnostics.add(id, locator.of(instance.span, "authentication"),
-                             fmt::format("({}) {}", instance.name, message), std::move(help));
+                             base::format("({}) {}", instance.name, message), std::move(help));
     };
     const auto lacks = [&](FindingId id, std::string_view keyword, std::string_view value) {
       const bool is_reported = is_already_reported(config, instance, keyword, diagnostics);
       if (is_reported) report_lost_password(instance, keyword, locator, diagnostics);
-      add(id, fmt::format("there is no {}; authentication is ignored", keyword),
-          fmt::format("add `{} {}`", keyword, value))
+      add(id, base::format("there is no {}; authentication is ignored", keyword),
+          base::format("add `{} {}`", keyword, value))
           .implied = is_reported;
     };
     if (authentication->password.size() >= base::auth_data_size) excuse_cut_password(*authentication, diagnostics);
@@ -195,9 +195,9 @@ void check_authentication(const Config &config, const SettingLocator &locator, D
     if (authentication->password.size() > 8 && !overruled)
       diagnostics
           .add(FindingId::long_password, authentication->password_span,
-               fmt::format("({}) only the first 8 characters of auth_pass are used", instance.name),
-               fmt::format("cut it to its first 8 characters{}, which changes nothing in the adverts",
-                           authentication->password.starts_with('\'') ? " including the single quote" : ""))
+               base::format("({}) only the first 8 characters of auth_pass are used", instance.name),
+               base::format("cut it to its first 8 characters{}, which changes nothing in the adverts",
+                            authentication->password.starts_with('\'') ? " including the single quote" : ""))
           .implied = !authentication->type;
     if (overruled && strict) continue;  // reported with the other settings that strict mode overrides
     if (overruled && version_3)

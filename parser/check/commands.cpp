@@ -2,15 +2,13 @@
 // without a shell.
 #include "parser/model/commands.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <array>
 #include <set>
 #include <string>
 #include <string_view>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/check/script_facts.hpp"
@@ -86,7 +84,7 @@ std::string always_succeeds(const CommandLine &argv) {
   if (pipe == argv.rend() || pipe == argv.rbegin() || std::ranges::any_of(argv, substitutes)) return {};
   const auto last = std::ranges::find(filters, program_name(*pipe.base()));
   if (last == filters.end()) return {};
-  return fmt::format("only the exit status counts, and that of {0} is always 0; remove {0} and its `|`", *last);
+  return base::format("only the exit status counts, and that of {0} is always 0; remove {0} and its `|`", *last);
 }
 
 /// The daemon appends arguments to these commands, which `sh -c` would not pass on.
@@ -106,9 +104,9 @@ std::set<const Command *> commands_with_appended_arguments(const Config &config)
 std::string shell_advice(const CommandLine &argv, bool gets_arguments, bool may_propose) {
   const std::string_view shell = std::ranges::any_of(argv, needs_bash) ? "/bin/bash" : "/bin/sh";
   if (may_propose && !gets_arguments && masked_command(argv) == argv && std::ranges::all_of(argv, needs_no_quoting))
-    return fmt::format("write \"{} -c '{}'\"", shell, fmt::join(argv, " "));
-  return fmt::format("move the command into a script that begins with #!{}{}, and name that script here", shell,
-                     gets_arguments ? " and passes \"$@\" to the program" : "");
+    return base::format("write \"{} -c '{}'\"", shell, base::join(argv, " "));
+  return base::format("move the command into a script that begins with #!{}{}, and name that script here", shell,
+                      gets_arguments ? " and passes \"$@\" to the program" : "");
 }
 
 /// Reports shell syntax after the command's closing quote, as in `notify_master "/x" > /tmp/y`.
@@ -127,9 +125,9 @@ std::string effect_of(const ShellSyntax &syntax, const CommandLine &argv) {
   if (syntax.name == backslash_syntax) return "a backslash begins an escape even in single quotes";
   const auto shown = masked_command(argv);
   const bool is_public = syntax.word < argv.size() && shown[syntax.word] == argv[syntax.word];
-  const auto name = is_public ? fmt::format("`{}`", argv[syntax.word]) : std::string{syntax.name};
+  const auto name = is_public ? base::format("`{}`", argv[syntax.word]) : std::string{syntax.name};
   if (syntax.word == 0) return name + " is read as the name of a program";
-  return fmt::format("{} is handed to {} as an argument", name, shown.front());
+  return base::format("{} is handed to {} as an argument", name, shown.front());
 }
 
 void check_shell_syntax(const Command &command, const Source &source, CommandRole role, bool gets_arguments,
@@ -170,7 +168,7 @@ void check_commands(const Config &config, const Source &source, Diagnostics &dia
     if (begins_with_typographic_quote(command.argv.front())) {
       diagnostics.add(
           FindingId::typographic_quotes, command.span,
-          fmt::format("the typographic quotes are a part of the name {}", masked_program(command.argv.front())),
+          base::format("the typographic quotes are a part of the name {}", masked_program(command.argv.front())),
           "keepalived does not treat them as quotes; type \"");
       return;
     }

@@ -1,10 +1,10 @@
 // Runs all checks, and selects the network namespace for the host checks.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>
 #include <set>
 
+#include "base/format.hpp"
 #include "parser/check/checks.hpp"
 
 namespace sempervivum::parser {
@@ -102,13 +102,13 @@ void check_config(const Config &config, const Source &source, const HostFacts *h
   if (host) check_unchecked_servers(config, diagnostics);
   // The host checks need the namespace.
   if (namespace_missing)
-    diagnostics.add(FindingId::unknown_namespace, {}, fmt::format("there is no network namespace {}", *net_namespace));
+    diagnostics.add(FindingId::unknown_namespace, {}, base::format("there is no network namespace {}", *net_namespace));
   else if (host)
     check_on_host(config, locator, *host, network, diagnostics);
   hide_effects_of_split_keywords(diagnostics);
   hide_effects_of_swallowed_keywords(source, diagnostics);
   if (diagnostics.count(Severity::error) == 0 && is_empty(source))
-    diagnostics.add(FindingId::empty_file, {}, fmt::format("{} has no statements", source.files().front().name),
+    diagnostics.add(FindingId::empty_file, {}, base::format("{} has no statements", source.files().front().name),
                     "a reload with this file removes all addresses and services");
   if (diagnostics.count(Severity::error) == 0 && configures_nothing(config))
     diagnostics.add(FindingId::nothing_configured, {},

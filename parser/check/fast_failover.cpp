@@ -1,5 +1,4 @@
 // Finds the settings that limit the option --fast-failover, and the instances that it can harm.
-#include <fmt/format.h>
 
 #include <map>
 #include <set>
@@ -8,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/format.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/check/tracked.hpp"
 #include "parser/model/early_runs.hpp"
@@ -28,9 +28,9 @@ void report_notify_scripts(const Config &config, Diagnostics &diagnostics) {
     if (!has_own && group == notifying_group_of.end()) continue;
     diagnostics.add(
         FindingId::fast_failover_with_notify, instance.span,
-        fmt::format("({}) {} has notify scripts: with --fast-failover a short restart of the service runs them, and "
-                    "those of the new master may start before those of the old one have ended",
-                    instance.name, has_own ? "the instance" : fmt::format("its sync group {}", group->second)),
+        base::format("({}) {} has notify scripts: with --fast-failover a short restart of the service runs them, and "
+                     "those of the new master may start before those of the old one have ended",
+                     instance.name, has_own ? "the instance" : base::format("its sync group {}", group->second)),
         "use --fast-failover only for stateless services without notify scripts");
   }
 }
@@ -66,11 +66,11 @@ class FastFailoverCheck {
     if (!scripts_.contains(script.name)) return;
     if (script.interval > max_early_interval)
       add(locator_.of(script.span, "interval"), script.name,
-          fmt::format("a closed port does not run a script whose interval is above {} s", max_early_interval.count()));
+          base::format("a closed port does not run a script whose interval is above {} s", max_early_interval.count()));
     else if (script.fall > 1)
       add(locator_.of(script.span, "fall"), script.name,
-          fmt::format("with fall {} the failover comes {:g} s after the first failed run", script.fall,
-                      base::in_seconds(script.interval) * (script.fall - 1)),
+          base::format("with fall {} the failover comes {:g} s after the first failed run", script.fall,
+                       base::in_seconds(script.interval) * (script.fall - 1)),
           "with `fall 1` the first failed run decides");
   }
 
@@ -78,7 +78,7 @@ class FastFailoverCheck {
   void add(SourceSpan span, std::string_view name, std::string_view limit, std::string help = {}) {
     const Cautions cautions{.checks = !help.empty()};
     diagnostics_
-        .add(FindingId::fast_failover_limited, span, fmt::format("({}) --fast-failover is limited: {}", name, limit),
+        .add(FindingId::fast_failover_limited, span, base::format("({}) --fast-failover is limited: {}", name, limit),
              std::move(help))
         .cautions = cautions;
   }

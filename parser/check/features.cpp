@@ -1,18 +1,19 @@
 // Checks that the build has the optional features that a configuration enables.
-#include <fmt/format.h>
 
 #include <array>
 #include <string_view>
 
+#include "base/format.hpp"
 #include "parser/check/checks.hpp"
 
 namespace sempervivum::parser {
 
 void report_missing_feature(Feature feature, std::string_view setting, SourceSpan span, Diagnostics &diagnostics) {
   const bool is_snmp = feature == Feature::snmp;
-  diagnostics.add(FindingId::feature_missing, span,
-                  fmt::format("`{}` has no effect, because this build has no {}", setting, is_snmp ? "SNMP" : "D-Bus"),
-                  fmt::format("remove it, or build again with the headers of {}", is_snmp ? "net-snmp" : "libsystemd"));
+  diagnostics.add(
+      FindingId::feature_missing, span,
+      base::format("`{}` has no effect, because this build has no {}", setting, is_snmp ? "SNMP" : "D-Bus"),
+      base::format("remove it, or build again with the headers of {}", is_snmp ? "net-snmp" : "libsystemd"));
   diagnostics.record_lack(FindingId::feature_missing);
 }
 

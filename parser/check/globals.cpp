@@ -1,8 +1,8 @@
 // Checks for settings of global_defs that are out of range, contradict each other or name an undefined instance.
-#include <fmt/format.h>
 
 #include <utility>
 
+#include "base/format.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/model/defaults.hpp"
 
@@ -19,7 +19,7 @@ void check_global_limits(const GlobalDefs &global, Diagnostics &diagnostics) {
   for (const auto *tuning : {&global.vrrp_tuning, &global.checker_tuning, &global.bfd_tuning})
     if (tuning->rt_priority && (*tuning->rt_priority < 1 || *tuning->rt_priority > 99))
       diagnostics.add(FindingId::limited_value, {},
-                      fmt::format("a realtime priority must be within 1..99, not {}", *tuning->rt_priority));
+                      base::format("a realtime priority must be within 1..99, not {}", *tuning->rt_priority));
 }
 
 /// There is one synchronisation of IPVS. global_defs sets it, or else the first instance that has the keyword.
@@ -27,9 +27,10 @@ void check_sync_interfaces(const Config &config, const SettingLocator &locator, 
   bool is_set = config.global.lvs_sync_daemon.has_value();
   for (const auto &instance : config.instances)
     if (instance.lvs_sync_daemon_interface && std::exchange(is_set, true))
-      diagnostics.add(FindingId::ignored_setting, locator.of(instance.span, "lvs_sync_daemon_interface"),
-                      fmt::format("({}) this is ignored, because another line sets the synchronisation", instance.name),
-                      "remove the line");
+      diagnostics.add(
+          FindingId::ignored_setting, locator.of(instance.span, "lvs_sync_daemon_interface"),
+          base::format("({}) this is ignored, because another line sets the synchronisation", instance.name),
+          "remove the line");
 }
 
 }  // namespace
@@ -48,7 +49,7 @@ void check_globals(const Config &config, const SettingLocator &locator, Diagnost
   const auto &sync = global.lvs_sync_daemon;
   if (sync && !sync->instance.empty() && find_instance(config, sync->instance) == nullptr)
     diagnostics.add(FindingId::ignored_value, locator.anywhere("global_defs", "lvs_sync_daemon"),
-                    fmt::format("lvs_sync_daemon: there is no vrrp_instance `{}`", sync->instance));
+                    base::format("lvs_sync_daemon: there is no vrrp_instance `{}`", sync->instance));
 }
 
 }  // namespace sempervivum::parser

@@ -1,5 +1,4 @@
 // Checks users, scripts, interfaces and routing names against the local host.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <initializer_list>
@@ -8,6 +7,7 @@
 #include <string>
 
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/check/tracked.hpp"
 #include "parser/grammar/atoms.hpp"
@@ -86,8 +86,8 @@ class HostCheck {
   std::string security_advice() const {
     const std::string_view first =
         has_unsafe_script_ ? "make the unsafe scripts safe first, or they will not run; then " : "";
-    if (config_.global.script_user) return fmt::format("{}add `enable_script_security` to global_defs", first);
-    return fmt::format(
+    if (config_.global.script_user) return base::format("{}add `enable_script_security` to global_defs", first);
+    return base::format(
         "{}add `enable_script_security` and `script_user {}` to global_defs; that user runs the scripts today, and "
         "another one may lack the rights that they need",
         first, host_.user_exists(default_script_user) ? default_script_user : "root");
@@ -100,7 +100,7 @@ class HostCheck {
     if (good && (!user->group_name() || host_.group_exists(*user->group_name()))) return;
     unknown_user_ = true;
     diagnostics_.add(FindingId::unknown_user, config_.global.script_user_span,
-                     fmt::format("script_user {}: there is no such {}", user->user, good ? "group" : "user"),
+                     base::format("script_user {}: there is no such {}", user->user, good ? "group" : "user"),
                      "name an existing one, or create it; scripts do not run here without it");
   }
 
@@ -115,8 +115,8 @@ class HostCheck {
     const auto count = host_.cpu_count();
     for (const auto one : tuning.cpu_affinity)
       if (count > 0 && one >= count)
-        add(FindingId::limited_value, keyword, fmt::format("there is no CPU {} on this host", one),
-            fmt::format("CPUs are numbered from 0 to {}", count - 1));
+        add(FindingId::limited_value, keyword, base::format("there is no CPU {} on this host", one),
+            base::format("CPUs are numbered from 0 to {}", count - 1));
   }
 
   void add(FindingId id, std::string_view keyword, std::string message, std::string help) {
@@ -155,12 +155,12 @@ class HostCheck {
     const auto &name = given.argv.front();
     if (facts.kind == InterpreterFacts::Kind::unnamed)
       diagnostics_.add(FindingId::script_without_shebang, given.span,
-                       fmt::format("script {} does not begin with #!, so /bin/sh runs it", name),
+                       base::format("script {} does not begin with #!, so /bin/sh runs it", name),
                        "make `#!/bin/sh` or `#!/bin/bash` its first line, with nothing before it");
     if (facts.obstacle.empty()) return;
     diagnostics_.add(FindingId::interpreter_not_found, given.span,
-                     fmt::format("script {} cannot be run{}: {}", name,
-                                 role == CommandRole::notify ? "" : ", and counts as passing", facts.obstacle),
+                     base::format("script {} cannot be run{}: {}", name,
+                                  role == CommandRole::notify ? "" : ", and counts as passing", facts.obstacle),
                      interpreter_advice(facts, name));
     record_unusable(given, FindingId::interpreter_not_found);
   }
@@ -170,14 +170,15 @@ class HostCheck {
     const auto &disabled = facts.disabled_by_keepalived;
     const bool is_check = role != CommandRole::notify;
     if (facts.lacks_bash)
-      diagnostics_.add(FindingId::redirection_needs_bash, given.span,
-                       fmt::format("/bin/sh runs this, and unlike bash it cannot connect, so it always fails{}",
-                                   disabled && is_check ? "; keepalived does not run it, so it counts as passing" : ""),
-                       redirection_advice(given.argv));
+      diagnostics_.add(
+          FindingId::redirection_needs_bash, given.span,
+          base::format("/bin/sh runs this, and unlike bash it cannot connect, so it always fails{}",
+                       disabled && is_check ? "; keepalived does not run it, so it counts as passing" : ""),
+          redirection_advice(given.argv));
     else if (disabled)
       diagnostics_.add(FindingId::script_disabled_by_keepalived, given.span,
-                       fmt::format("{}; this daemon runs it{}", disabled->why,
-                                   is_check ? ", and counts it as passing until it has passed once" : ""),
+                       base::format("{}; this daemon runs it{}", disabled->why,
+                                    is_check ? ", and counts it as passing until it has passed once" : ""),
                        disabled->advice);
   }
 
@@ -202,8 +203,8 @@ class HostCheck {
     if (!runs && facts.verdict != Verdict::hidden && !facts.runs_for_root) record_unusable(given, id);
     auto &finding = diagnostics_.add(
         id, given.span,
-        fmt::format("script {} is {}: {}", was_found ? given.argv.front() : masked_program(given.argv.front()),
-                    runs ? "not safe" : unusable, facts.reason),
+        base::format("script {} is {}: {}", was_found ? given.argv.front() : masked_program(given.argv.front()),
+                     runs ? "not safe" : unusable, facts.reason),
         swallowed ? std::string{"the word after the command is read as a user name: put the command "
                                 "and its arguments in quotes"}
                   : std::string{advice(facts.verdict, given)});
@@ -237,7 +238,7 @@ bool may_be_own_link(const Config &config, const std::string &name) {
     if (!instance.use_vmac && !instance.use_ipvlan) return false;
     if (const auto &given = instance.use_vmac ? instance.use_vmac->name : instance.use_ipvlan->name)
       return *given == name;
-    return instance.virtual_router_id && name.ends_with(fmt::format(".{}", instance.virtual_router_id->value()));
+    return instance.virtual_router_id && name.ends_with(base::format(".{}", instance.virtual_router_id->value()));
   });
 }
 
@@ -286,14 +287,14 @@ class NetworkCheck {
   }
 
   void report(const std::string &name, const Missing &missing) {
-    const auto times = missing.uses > 1 ? fmt::format(" (named {} times)", missing.uses) : std::string{};
+    const auto times = missing.uses > 1 ? base::format(" (named {} times)", missing.uses) : std::string{};
     const bool own = missing.use == Use::own;
     // A missing interface may exist on the host that the file is for, but an alias is always an error.
     const auto primary = host_.primary_interface_name(name);
     diagnostics_
         .add(primary.empty() ? FindingId::unknown_interface : FindingId::interface_alias, missing.span,
-             fmt::format("({}) there is no interface {}{}; {}", missing.owner, name, times,
-                         own ? "the daemon will not start here" : "whatever needs it waits until it exists"),
+             base::format("({}) there is no interface {}{}; {}", missing.owner, name, times,
+                          own ? "the daemon will not start here" : "whatever needs it waits until it exists"),
              advice(name, primary, missing.use))
         .allows_start = !own;
     if (primary.empty() && (own || !may_be_own_link(config_, name)))
@@ -303,10 +304,10 @@ class NetworkCheck {
   static std::string advice(const std::string &name, const std::string &primary, Use use) {
     if (primary.empty()) return value_advice(name, "name an existing one, or set dynamic_interfaces in global_defs");
     if (name.find(':') == std::string::npos)
-      return fmt::format("it is an alternative name of {0}; write `{0}`", primary);
+      return base::format("it is an alternative name of {0}; write `{0}`", primary);
     if (use == Use::address)
-      return fmt::format("an alias is not an interface; did you mean `dev {} label {}`?", primary, name);
-    return fmt::format("an alias is not an interface; write `{}{}`", use == Use::own ? "interface " : "", primary);
+      return base::format("an alias is not an interface; did you mean `dev {} label {}`?", primary, name);
+    return base::format("an alias is not an interface; write `{}{}`", use == Use::own ? "interface " : "", primary);
   }
 
   void optional(std::string_view owner, const std::optional<std::string> &name, SourceSpan span) {
@@ -324,7 +325,7 @@ class NetworkCheck {
     if (!known(otherwise))
       diagnostics_
           .add(FindingId::no_such_interface, address.span,
-               fmt::format("there is no interface {}, which this address is for", otherwise),
+               base::format("there is no interface {}, which this address is for", otherwise),
                "name its interface with `dev`, or all of them with default_interface in global_defs")
           .allows_start = true;
   }
@@ -332,7 +333,7 @@ class NetworkCheck {
   void polled(const std::string &name, SourceSpan span) {
     if (config_.global.dynamic_interfaces == DynamicInterfaces::no && !known(name))
       diagnostics_
-          .add(FindingId::no_such_interface, span, fmt::format("there is no interface {}", name), "remove the line")
+          .add(FindingId::no_such_interface, span, base::format("there is no interface {}", name), "remove the line")
           .allows_start = true;
   }
 
@@ -388,7 +389,7 @@ class NetworkCheck {
   /// A number must be in range, and a name must be defined on the host. The DS field is always hexadecimal.
   bool exists(RoutingNameKind kind, std::string_view text) const {
     const bool bare = base::is_always_hexadecimal(kind) && !text.starts_with("0x");
-    const auto number = read_unsigned(bare ? fmt::format("0x{}", text) : std::string{text});
+    const auto number = read_unsigned(bare ? base::format("0x{}", text) : std::string{text});
     if (number && *number <= largest(kind)) return true;
     // A name in rt_dsfield may consist of hexadecimal digits, so such text is looked up even if it is out of range.
     return (!number || bare) && host_.routing_name_exists(config_.global.files, kind, text);
@@ -408,14 +409,14 @@ class NetworkCheck {
   }
 
   void unknown(std::string_view text, std::string_view kind, SourceSpan span) {
-    diagnostics_.add(FindingId::unknown_name, span, fmt::format("there is no {} `{}`", kind, text));
+    diagnostics_.add(FindingId::unknown_name, span, base::format("there is no {} `{}`", kind, text));
   }
 
   void word(RoutingNameKind kind, std::optional<std::string_view> text, SourceSpan span) {
     if (!text || exists(kind, *text)) return;
     const auto error = host_.routing_names_error(config_.global.files, kind);
     diagnostics_.add(FindingId::unknown_name, span,
-                     base::unknown_routing_name(fmt::format("{} `{}`", kind_name(kind), *text), error));
+                     base::unknown_routing_name(base::format("{} `{}`", kind_name(kind), *text), error));
   }
 
   /// "[SOURCE/]REALM"
@@ -439,7 +440,7 @@ class NetworkCheck {
 std::string interpreter_advice(const InterpreterFacts &facts, std::string_view name) {
   if (facts.kind == InterpreterFacts::Kind::missing)
     return "install the interpreter, or correct the script's first line";
-  return fmt::format("convert it with `dos2unix {}`", base::for_shell(name));
+  return base::format("convert it with `dos2unix {}`", base::for_shell(name));
 }
 
 void check_host(const Config &config, const SettingLocator &locator, const HostFacts &host, Diagnostics &diagnostics) {

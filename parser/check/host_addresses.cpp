@@ -1,9 +1,9 @@
 // Compares the VIPs and the addresses of virtual servers with the addresses of the local host.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>
 
+#include "base/format.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/model/defaults.hpp"
 
@@ -36,9 +36,9 @@ void check_only_address(const VrrpInstance &instance, const KnownAddresses &vips
                           std::ranges::find(present, address) != present.end();
     if (!is_there || address.family() != deduced_family(instance) || std::ranges::any_of(present, stays)) continue;
     diagnostics.add(FindingId::vip_is_only_address, vip->span,
-                    fmt::format("({}) {} is the only address of {}: the daemon removes it at its start, and the host "
-                                "is then unreachable there",
-                                instance.name, address.to_string(), *instance.interface),
+                    base::format("({}) {} is the only address of {}: the daemon removes it at its start, and the host "
+                                 "is then unreachable there",
+                                 instance.name, address.to_string(), *instance.interface),
                     "use an address that no host has as the VIP");
     return;
   }
@@ -60,10 +60,10 @@ void check_service_addresses(const Config &config, KnownAddresses known, const H
   const auto check = [&](const base::IpAddress &address, SourceSpan span) {
     if (!known.insert(address).second || host.is_local(address)) return;
     diagnostics.add(FindingId::foreign_service_address, span,
-                    fmt::format("{} is neither a VIP nor an address of this host: clients reach this service only if "
-                                "something else makes it local",
-                                address.to_string()),
-                    fmt::format("add {} to `virtual_ipaddress`, or name a VIP here", address.to_string()));
+                    base::format("{} is neither a VIP nor an address of this host: clients reach this service only if "
+                                 "something else makes it local",
+                                 address.to_string()),
+                    base::format("add {} to `virtual_ipaddress`, or name a VIP here", address.to_string()));
   };
   for (const auto &server : config.virtual_servers)
     if (server.service.kind == Service::Kind::address) check(server.service.address, server.span);

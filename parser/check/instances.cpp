@@ -1,5 +1,4 @@
 // Checks the identity, timing and state of each vrrp_instance, and finds duplicate VRIDs.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <bitset>
@@ -7,6 +6,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/format.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/grammar/atoms.hpp"
 #include "parser/model/defaults.hpp"
@@ -23,8 +23,8 @@ std::string in_seconds(base::Duration duration) {
 std::string own_interface_advice(const VrrpInstance &instance) {
   const std::string_view what = instance.track_interface.size() == 1 ? "the `track_interface` block" : "it";
   return instance.dont_track_primary
-             ? fmt::format("remove {}, and `dont_track_primary` too if the interface is to be tracked", what)
-             : fmt::format("remove {}: an instance always tracks its own interface", what);
+             ? base::format("remove {}, and `dont_track_primary` too if the interface is to be tracked", what)
+             : base::format("remove {}: an instance always tracks its own interface", what);
 }
 
 /// Whether only strict mode keeps a password out of the adverts.
@@ -69,7 +69,7 @@ class InstanceCheck {
  private:
   /// Adds a finding at the value of `keyword`, or at the instance if it lacks that keyword.
   Finding &add(FindingId id, std::string_view keyword, std::string message, std::string help = {}) {
-    return diagnostics_.add(id, locator_.of(instance_.span, keyword), fmt::format("({}) {}", instance_.name, message),
+    return diagnostics_.add(id, locator_.of(instance_.span, keyword), base::format("({}) {}", instance_.name, message),
                             std::move(help));
   }
 
@@ -85,7 +85,7 @@ class InstanceCheck {
     if (!instance_.virtual_router_id)
       missing(
           FindingId::no_virtual_router_id, "virtual_router_id", "the virtual router ID is not set",
-          fmt::format("add a line such as `virtual_router_id {}`, with the same ID (1..255) on all nodes", unused_id));
+          base::format("add a line such as `virtual_router_id {}`, with the same ID (1..255) on all nodes", unused_id));
     if (!instance_.interface && !instance_.unicast_src_ip)
       missing(FindingId::no_interface, "interface", "no interface is named", "add a line such as `interface eth0`");
   }
@@ -99,7 +99,7 @@ class InstanceCheck {
   Finding &missing(FindingId id, std::string_view keyword, std::string message, std::string help) {
     const bool implied = is_already_reported(config_, instance_, keyword, diagnostics_);
     auto &finding =
-        diagnostics_.add(id, instance_.span, fmt::format("({}) {}", instance_.name, message), std::move(help));
+        diagnostics_.add(id, instance_.span, base::format("({}) {}", instance_.name, message), std::move(help));
     finding.implied = implied;
     return finding;
   }
@@ -122,12 +122,13 @@ class InstanceCheck {
     if (used == wanted) return;
     const bool limited = version == VrrpVersion::v3 && wanted > used;
     add(limited ? FindingId::advert_interval_range : FindingId::advert_interval_rounded, "advert_int",
-        fmt::format("advert_int {} becomes {} in VRRP version {}", in_seconds(wanted), in_seconds(used),
-                    static_cast<int>(version)),
+        base::format("advert_int {} becomes {} in VRRP version {}", in_seconds(wanted), in_seconds(used),
+                     static_cast<int>(version)),
         version == VrrpVersion::v2
-            ? fmt::format("write `advert_int {}`; only `version 3`, on all nodes, has fractions of a second",
-                          in_seconds(used))
-            : fmt::format("write `advert_int {}`: version 3 has hundredths of a second up to 40.95", in_seconds(used)));
+            ? base::format("write `advert_int {}`; only `version 3`, on all nodes, has fractions of a second",
+                           in_seconds(used))
+            : base::format("write `advert_int {}`: version 3 has hundredths of a second up to 40.95",
+                           in_seconds(used)));
   }
 
   void state() {
@@ -185,7 +186,7 @@ class InstanceCheck {
     const bool repeats = instance_.garp_lower_prio_repeat.value_or(0) != 0 ||
                          instance_.garp_lower_prio_delay.value_or(base::Duration::zero()) != base::Duration::zero();
     const auto refuse = [this](bool given, std::string_view keyword, std::string_view what) {
-      if (given) add(FindingId::strict_mode, keyword, fmt::format("in strict mode {}", what));
+      if (given) add(FindingId::strict_mode, keyword, base::format("in strict mode {}", what));
     };
     refuse(instance_.state && instance_.priority && owner != master, "state",
            owner ? "priority 255 requires `state MASTER`, so the instance starts as master"
@@ -221,10 +222,10 @@ class InstanceCheck {
     const bool may_accept = deduced_version(config_, instance_) == VrrpVersion::v3;
     auto &finding = diagnostics_.add(
         FindingId::strict_unreachable, first.span,
-        fmt::format("({}) {} will not answer: strict mode drops packets to virtual addresses", instance_.name,
-                    first.prefix.address.to_string()),
-        fmt::format("remove {}{}{}", strict_keywords(), has_password ? ", which turns the password on" : "",
-                    may_accept ? "; or add `accept`" : ""));
+        base::format("({}) {} will not answer: strict mode drops packets to virtual addresses", instance_.name,
+                     first.prefix.address.to_string()),
+        base::format("remove {}{}{}", strict_keywords(), has_password ? ", which turns the password on" : "",
+                     may_accept ? "; or add `accept`" : ""));
     finding.cautions = Cautions{.adverts = has_password};
     finding.implied = finding.implied || reported;
   }
@@ -257,8 +258,8 @@ class InstanceCheck {
               "add a `unicast_peer` block, or remove these settings to keep multicast");
     if (!instance_.unicast_peer.empty() && instance_.unicast_src_ip && is_foreign(*instance_.unicast_src_ip))
       add(FindingId::foreign_source, "unicast_src_ip",
-          fmt::format("{} is not an address of this host; an instance that starts without it is in FAULT state",
-                      instance_.unicast_src_ip->to_string()),
+          base::format("{} is not an address of this host; an instance that starts without it is in FAULT state",
+                       instance_.unicast_src_ip->to_string()),
           "name an address of this node, not of its peer");
     if (!instance_.unicast_peer.empty() && instance_.mcast_dst_ip)
       add(FindingId::ignored_setting, "mcast_dst_ip", "mcast_dst_ip has no effect with unicast peers");
@@ -278,7 +279,7 @@ class InstanceCheck {
       if (is_own(peer.address))
         diagnostics_
             .add(FindingId::own_address_as_peer, peer.span,
-                 fmt::format("{} is this node's own address", peer.address.to_string()),
+                 base::format("{} is this node's own address", peer.address.to_string()),
                  "list only the other nodes' addresses")
             .lower_to_note_if(has_other_peer);
       if (peer.min_ttl.value_or(0) > peer.max_ttl.value_or(255))
@@ -300,15 +301,15 @@ class InstanceCheck {
       const bool other = address && address->family() != family;
       if (other)
         add(FindingId::address_family, keyword,
-            fmt::format("{} has a different address family from the virtual addresses and is ignored", keyword));
+            base::format("{} has a different address family from the virtual addresses and is ignored", keyword));
       return address && !other;
     };
     fits(instance_.unicast_src_ip, "unicast_src_ip");
     fits(instance_.mcast_src_ip, "mcast_src_ip");
     if (fits(instance_.mcast_dst_ip, "mcast_dst_ip") && !is_advert_group(*instance_.mcast_dst_ip))
       add(instance_.mcast_dst_ip->is_multicast() ? FindingId::ignored_setting : FindingId::bad_value, "mcast_dst_ip",
-          fmt::format("mcast_dst_ip is not a {}multicast address and is ignored",
-                      family == base::Family::ipv6 ? "link-local " : ""))
+          base::format("mcast_dst_ip is not a {}multicast address and is ignored",
+                       family == base::Family::ipv6 ? "link-local " : ""))
           .cautions = advert_caution;
     if (instance_.native_ipv6 && family == base::Family::ipv4)
       add(FindingId::address_family, "native_ipv6", "native_ipv6 cannot be used with IPv4 addresses");
@@ -319,8 +320,8 @@ class InstanceCheck {
       if (track.name == instance_.interface)
         diagnostics_
             .add(FindingId::own_interface_tracked, track.span,
-                 fmt::format("({}) {} is the instance's own interface{}", instance_.name, track.name,
-                             instance_.dont_track_primary ? ", so this line is ignored" : " and tracked anyway"),
+                 base::format("({}) {} is the instance's own interface{}", instance_.name, track.name,
+                              instance_.dont_track_primary ? ", so this line is ignored" : " and tracked anyway"),
                  own_interface_advice(instance_))
             .lower_to_note_if(!instance_.dont_track_primary && track.weight.value_or(Weight{}) == Weight{});
   }
@@ -365,10 +366,11 @@ class VridCheck {
   }
 
   void report_duplicate(const VrrpInstance &instance, const VrrpInstance &other) {
-    auto &finding = diagnostics_.add(FindingId::duplicate_vrid, instance.span,
-                                     fmt::format("({}) virtual_router_id {} is already used on {} by {}", instance.name,
-                                                 instance.virtual_router_id->value(), *instance.interface, other.name),
-                                     "each virtual router on a network needs an ID of its own");
+    auto &finding =
+        diagnostics_.add(FindingId::duplicate_vrid, instance.span,
+                         base::format("({}) virtual_router_id {} is already used on {} by {}", instance.name,
+                                      instance.virtual_router_id->value(), *instance.interface, other.name),
+                         "each virtual router on a network needs an ID of its own");
     finding.related.push_back({other.span, "the other one is here"});
   }
 

@@ -1,11 +1,11 @@
 // The keys of auth_hmac.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>
 #include <utility>
 
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/model/defaults.hpp"
 
@@ -20,7 +20,7 @@ void check_key(const HmacKey &key, const KeyFiles &files, Diagnostics &diagnosti
   if (const auto bytes = decode_key(key, files); !bytes) diagnostics.add(FindingId::hmac_key, key.span, bytes.error());
   if (const auto file = key.file ? files.find(*key.file) : files.end(); file != files.end() && file->second.is_shared)
     diagnostics.add(FindingId::hmac_key_exposed, key.span,
-                    fmt::format("key {} in {} is accessible to group or others", key.id, *key.file),
+                    base::format("key {} in {} is accessible to group or others", key.id, *key.file),
                     "chmod 600 " + base::for_shell(*key.file));
 }
 
@@ -29,7 +29,7 @@ void check_active_key(const Config &config, const VrrpInstance &instance, const 
   const auto &hmac = *instance.auth_hmac;
   const auto add = [&](std::string_view problem, std::string help) {
     diagnostics.add(FindingId::hmac_key, instance.span,
-                    fmt::format("({}) {}, so the instance cannot leave FAULT", instance.name, problem),
+                    base::format("({}) {}, so the instance cannot leave FAULT", instance.name, problem),
                     std::move(help));
   };
   if (!hmac.active_key) {
@@ -41,12 +41,12 @@ void check_active_key(const Config &config, const VrrpInstance &instance, const 
   if (std::ranges::any_of(hmac.key, is_unknown)) return;
   const KeyFiles none;
   if (!usable_keys(hmac, files != nullptr ? *files : none).contains(*hmac.active_key))
-    add(fmt::format("active_key {} matches no usable key", *hmac.active_key), {});
+    add(base::format("active_key {} matches no usable key", *hmac.active_key), {});
 }
 
 void check_overridden_by_hmac(const Config &config, const VrrpInstance &instance, Diagnostics &diagnostics) {
   const auto ignored = [&](std::string_view why) {
-    diagnostics.add(FindingId::ignored_setting, instance.span, fmt::format("({}) {}", instance.name, why));
+    diagnostics.add(FindingId::ignored_setting, instance.span, base::format("({}) {}", instance.name, why));
   };
   if (instance.authentication && instance.authentication->type)
     ignored("authentication is ignored, because auth_hmac replaces it");
@@ -63,13 +63,13 @@ void check_keys(const Config &config, const KeyFiles *files, Diagnostics &diagno
     std::set<unsigned> ids;
     for (const auto &key : instance.auth_hmac->key) {
       if (!ids.insert(key.id).second)
-        diagnostics.add(FindingId::hmac_key, key.span, fmt::format("key {} is already defined", key.id));
+        diagnostics.add(FindingId::hmac_key, key.span, base::format("key {} is already defined", key.id));
       if (!is_unread(key, files))
         check_key(key, files != nullptr ? *files : none, diagnostics);
       else if (files != nullptr)
         diagnostics.add(
             FindingId::hmac_key_unread, key.span,
-            fmt::format("key {} in {} is not checked, because this user may not read it", key.id, *key.file),
+            base::format("key {} in {} is not checked, because this user may not read it", key.id, *key.file),
             "run the check as root");
     }
     check_active_key(config, instance, files, diagnostics);

@@ -1,11 +1,11 @@
 // Checks the interfaces of instances: VMACs, ipvlans, VRFs, and interfaces of the wrong kind.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
 #include <string>
 #include <tuple>
 
+#include "base/format.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/model/defaults.hpp"
 
@@ -20,7 +20,7 @@ struct LinkReporter {
   Diagnostics &diagnostics;
 
   Finding &add(FindingId id, SourceSpan span, std::string_view message, std::string help = {}) const {
-    return diagnostics.add(id, span, fmt::format("({}) {}", instance.name, message), std::move(help));
+    return diagnostics.add(id, span, base::format("({}) {}", instance.name, message), std::move(help));
   }
   Finding &add(FindingId id, std::string_view keyword, std::string_view message, std::string help = {}) const {
     return add(id, locator.of(instance.span, keyword), message, std::move(help));
@@ -121,7 +121,7 @@ class SharedVmacs {
     const bool same_wire = first.interface == instance.interface && deduced_family(first) == deduced_family(instance);
     if (same_wire || (groups_[first.name] != nullptr && groups_[first.name] == groups_[instance.name])) return;
     report.add(FindingId::shared_vmac, instance.span,
-               fmt::format("{} needs the same VMAC on {}", first.name, interface),
+               base::format("{} needs the same VMAC on {}", first.name, interface),
                "give them different virtual router IDs, or put them into one vrrp_sync_group");
   }
 
@@ -132,24 +132,24 @@ class SharedVmacs {
 void check_route_vrf(const Route &route, const HostFacts &host, Diagnostics &diagnostics) {
   const auto link = route.vrf ? host.link(*route.vrf) : std::nullopt;
   if (link && !link->is_vrf)
-    diagnostics.add(FindingId::unsuitable_interface, route.span, fmt::format("{} is not a VRF", *route.vrf));
+    diagnostics.add(FindingId::unsuitable_interface, route.span, base::format("{} is not a VRF", *route.vrf));
 }
 
 void check_instance_link(const LinkReporter &report, const HostFacts &host) {
   const auto &instance = report.instance;
   if (const auto *name = link_name(instance); name && host.interface_exists(*name) && !host.is_virtual_link(*name))
     report.add(FindingId::ignored_setting, link_keyword(instance),
-               fmt::format("{} already exists and is not a VMAC or ipvlan; another name is used", *name),
+               base::format("{} already exists and is not a VMAC or ipvlan; another name is used", *name),
                "choose a name that no interface has");
   const auto link = instance.interface && instance.interface != "lo" ? host.link(*instance.interface) : std::nullopt;
   if (!link) return;
   if (!link->is_ethernet && (instance.use_vmac || instance.use_ipvlan))
     report.add(FindingId::unsuitable_interface, link_keyword(instance),
-               fmt::format("a VMAC or ipvlan needs an Ethernet interface, which {} is not", *instance.interface));
+               base::format("a VMAC or ipvlan needs an Ethernet interface, which {} is not", *instance.interface));
   if (!link->has_multicast && instance.unicast_peer.empty())
     report
         .add(FindingId::unsuitable_interface, "interface",
-             fmt::format("{} does not support multicast", *instance.interface), "add a `unicast_peer` block")
+             base::format("{} does not support multicast", *instance.interface), "add a `unicast_peer` block")
         .cautions = advert_caution;
 }
 
@@ -168,7 +168,7 @@ void check_links(const Config &config, const SettingLocator &locator, Diagnostic
     if (name == nullptr) continue;
     if (const auto [first, is_new] = named_by.emplace(*name, instance.name); !is_new)
       report.add(FindingId::duplicate, link_keyword(instance),
-                 fmt::format("{} already uses this interface name; another name is used", first->second));
+                 base::format("{} already uses this interface name; another name is used", first->second));
   }
 }
 
@@ -183,7 +183,7 @@ void check_link_kinds(const Config &config, const SettingLocator &locator, const
     for (const auto &interface : group.interfaces)
       if (host.is_virtual_link(interface.name))
         diagnostics.add(FindingId::unsuitable_interface, interface.span,
-                        fmt::format("{} is a VMAC or ipvlan", interface.name), "name its base interface instead");
+                        base::format("{} is a VMAC or ipvlan", interface.name), "name its base interface instead");
 }
 
 }  // namespace sempervivum::parser

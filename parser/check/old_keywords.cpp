@@ -1,7 +1,6 @@
 // Adapts the advice on old keywords to a file that an old keepalived still reads.
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 
+#include "base/format.hpp"
 #include "parser/check/old_releases.hpp"
 
 namespace sempervivum::parser {
@@ -11,8 +10,8 @@ void postpone_newer_keywords(const Release &release, Diagnostics &diagnostics) {
   diagnostics.reword([&](Finding &finding) {
     if (finding.id == FindingId::deprecated || finding.id == FindingId::discouraged ||
         finding.id == FindingId::iptables_not_supported)
-      finding.help += fmt::format("; do that only after the switch, because keepalived {} may need the old form",
-                                  fmt::join(release, "."));
+      finding.help += base::format("; do that only after the switch, because keepalived {} may need the old form",
+                                   base::join(release, "."));
   });
 }
 

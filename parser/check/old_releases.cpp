@@ -2,12 +2,10 @@
 // The ranges of releases are those of keepalived's tags. The patches of a distribution may differ.
 #include "parser/check/old_releases.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <set>
 
+#include "base/format.hpp"
 #include "parser/check/old_release_conditions.hpp"
 
 namespace sempervivum::parser {
@@ -213,7 +211,7 @@ std::string fix_at(const Spans &spans, std::string_view fix, const Diagnostics &
   for (const auto &finding : diagnostics.findings()) {
     if (fix != use_script || finding.id != FindingId::shell_syntax || finding.span.line != spans.front().line) continue;
     return spans.size() == 1 ? finding.help
-                             : fmt::format("follow each line's warning [shell-syntax]; without one, {}", fix);
+                             : base::format("follow each line's warning [shell-syntax]; without one, {}", fix);
   }
   return std::string{fix};
 }
@@ -221,10 +219,10 @@ std::string fix_at(const Spans &spans, std::string_view fix, const Diagnostics &
 void report(const SwitchRule &rule, const Release &release, Spans spans, Diagnostics &diagnostics) {
   constexpr std::size_t max_shown = 5;
   std::ranges::sort(spans, {}, &SourceSpan::line);
-  auto &finding = diagnostics.add(
-      rule.id, spans.front(),
-      fmt::format("keepalived {} {}; after the switch, {}", fmt::join(release, "."), rule.text.before, rule.text.after),
-      fix_at(spans, rule.text.fix, diagnostics));
+  auto &finding = diagnostics.add(rule.id, spans.front(),
+                                  base::format("keepalived {} {}; after the switch, {}", base::join(release, "."),
+                                               rule.text.before, rule.text.after),
+                                  fix_at(spans, rule.text.fix, diagnostics));
   // It stands for all its lines, so another finding about the first one must not hide it.
   finding.implied = false;
   finding.lower_to_note_if(rule.is_note);
@@ -232,7 +230,7 @@ void report(const SwitchRule &rule, const Release &release, Spans spans, Diagnos
   for (std::size_t at = 1; at < std::min(spans.size(), max_shown); ++at)
     finding.related.push_back({spans[at], "the same applies here"});
   if (spans.size() > max_shown)
-    finding.related.back().message += fmt::format(", and to {} more below", spans.size() - max_shown);
+    finding.related.back().message += base::format(", and to {} more below", spans.size() - max_shown);
 }
 
 }  // namespace

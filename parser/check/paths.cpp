@@ -1,10 +1,10 @@
 // Checks the files, directories and FIFO owners that a configuration names on this host.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <string>
 
+#include "base/format.hpp"
 #include "parser/check/checks.hpp"
 
 namespace sempervivum::parser {
@@ -36,7 +36,7 @@ class PathCheck {
       no_directory(FindingId::ignored_value, locator_.of(file.span, "file"), parent_of(*file.file));
     else if (file.init_file && file.init_file->overwrite && (kind == PathKind::directory || kind == PathKind::other))
       diagnostics_.add(FindingId::unusable_path, locator_.of(file.span, "file"),
-                       fmt::format("{} is not a regular file, so init_file cannot write it", *file.file));
+                       base::format("{} is not a regular file, so init_file cannot write it", *file.file));
   }
 
   /// A FIFO without an owner of its own belongs to the user that scripts run as.
@@ -45,7 +45,7 @@ class PathCheck {
     fifo_file(fifo, keyword);
     if (fifo.owner && !host_.user_exists(fifo.owner->user))
       diagnostics_.add(FindingId::ignored_value, setting(keyword),
-                       fmt::format("there is no user {}", fifo.owner->user));
+                       base::format("there is no user {}", fifo.owner->user));
     if (fifo.owner || global_.script_user || !global_.enable_script_security) return;
     if (setting("enable_script_security").line >= setting(keyword).line || host_.user_exists(default_script_user))
       return;
@@ -59,8 +59,8 @@ class PathCheck {
     const auto kind = path && path->starts_with('/') ? host_.path_kind(*path) : PathKind::unknown;
     if (kind == PathKind::unknown || kind == PathKind::regular) return;
     diagnostics_.add(FindingId::ignored_value, locator_.anywhere("SSL", keyword),
-                     fmt::format("{} {}, so SSL_GET fails only if it cannot connect", *path,
-                                 kind == PathKind::missing ? "does not exist" : "is not a regular file"),
+                     base::format("{} {}, so SSL_GET fails only if it cannot connect", *path,
+                                  kind == PathKind::missing ? "does not exist" : "is not a regular file"),
                      "install the file, or correct the path");
   }
 
@@ -73,10 +73,10 @@ class PathCheck {
     const auto obstacle = host_.fifo_obstacle(fifo, global_);
     if (obstacle == FifoObstacle::not_a_fifo)
       diagnostics_.add(FindingId::ignored_value, setting(keyword),
-                       fmt::format("{} is not a FIFO, so it gets no lines", path), "remove it, or name another path");
+                       base::format("{} is not a FIFO, so it gets no lines", path), "remove it, or name another path");
     if (obstacle == FifoObstacle::other_owner)
       diagnostics_.add(FindingId::ignored_value, setting(keyword),
-                       fmt::format("the FIFO {} belongs to another user, so it gets no lines", path),
+                       base::format("the FIFO {} belongs to another user, so it gets no lines", path),
                        "name its owner after the path");
   }
 
@@ -94,7 +94,7 @@ class PathCheck {
   }
 
   void no_directory(FindingId id, SourceSpan span, const std::string &path) {
-    diagnostics_.add(id, span, fmt::format("there is no directory {}", path),
+    diagnostics_.add(id, span, base::format("there is no directory {}", path),
                      host_.path_kind(path) == PathKind::missing ? "create it, or name another one"
                                                                 : "a file has that name; name a directory");
   }

@@ -1,5 +1,4 @@
 // Checks the health checks of real servers for missing settings and undefined references.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
@@ -7,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/format.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/model/defaults.hpp"
 #include "parser/schema/suggest.hpp"
@@ -78,10 +78,10 @@ class ProbeCheck {
       const auto *session = look_up(sessions_, *check.name, "bfd_instance", check.span);
       if (session != nullptr && session->vrrp && !session->checker)
         diagnostics_.add(FindingId::service_conflict, check.span,
-                         fmt::format("bfd_instance {} is for VRRP only", *check.name), "add `checker` to it");
+                         base::format("bfd_instance {} is for VRRP only", *check.name), "add `checker` to it");
       if (!seen.insert(*check.name).second)
         diagnostics_.add(FindingId::duplicate, check.span,
-                         fmt::format("this real server already tracks bfd_instance {}", *check.name));
+                         base::format("this real server already tracks bfd_instance {}", *check.name));
     }
   }
 
@@ -93,14 +93,14 @@ class ProbeCheck {
     if (found == objects.end()) {
       std::vector<std::string_view> names;
       for (const auto &entry : objects) names.push_back(entry.first);
-      diagnostics_.add(FindingId::unknown_tracked_object, span, fmt::format("there is no {} `{}`", kind, name),
+      diagnostics_.add(FindingId::unknown_tracked_object, span, base::format("there is no {} `{}`", kind, name),
                        did_you_mean(name, names));
       return nullptr;
     }
     if (found->second->span.line > span.line)
       diagnostics_
           .add(FindingId::tolerated, span,
-               fmt::format("keepalived ignores this check, because {} `{}` is defined later", kind, name),
+               base::format("keepalived ignores this check, because {} `{}` is defined later", kind, name),
                "move the definition up")
           .cautions = check_caution;
     return found->second;
@@ -133,9 +133,9 @@ void check_unchecked_servers(const Config &config, Diagnostics &diagnostics) {
     if (real == server.real_server.end()) continue;
     const bool has_tcp_port = server.protocol == Protocol::tcp && (real->service.port || server.service.port);
     diagnostics.add(FindingId::unchecked_real_server, real->span,
-                    fmt::format("real_server {} has no health check: it gets connections also while it is down",
-                                real->service.address.to_string()),
-                    fmt::format("add a check such as a `{}` block", has_tcp_port ? "TCP_CHECK" : "PING_CHECK"));
+                    base::format("real_server {} has no health check: it gets connections also while it is down",
+                                 real->service.address.to_string()),
+                    base::format("add a check such as a `{}` block", has_tcp_port ? "TCP_CHECK" : "PING_CHECK"));
   }
 }
 

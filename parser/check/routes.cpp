@@ -1,10 +1,10 @@
 // Checks routes, rules, track groups and GARP groups.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <optional>
 #include <set>
 
+#include "base/format.hpp"
 #include "base/vrrp_facts.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/grammar/atoms.hpp"
@@ -44,23 +44,23 @@ std::string untracked_route_advice(const Route &route) {
                                    : route.no_track   ? "remove `track_group`"
                                                       : "replace `track_group` and its name with `no_track`";
   if (discards_packets(route)) return std::string{untrack};
-  if (!may_name_interface(route)) return fmt::format("{} before the first `nexthop`", untrack);
-  return fmt::format("name its interface with `dev`, or {}", untrack);
+  if (!may_name_interface(route)) return base::format("{} before the first `nexthop`", untrack);
+  return base::format("name its interface with `dev`, or {}", untrack);
 }
 
 void check_route(const Route &route, Diagnostics &diagnostics) {
   if (const auto fault = error_of(route)) {
-    diagnostics.add(fault->id, route.span, fmt::format("{}; the route is ignored", fault->message));
+    diagnostics.add(fault->id, route.span, base::format("{}; the route is ignored", fault->message));
     return;
   }
   if (const auto usable = usable_nexthops(route); usable < route.nexthop.size())
     diagnostics.add(
         FindingId::address_family, route.span,
-        fmt::format("next hop {} does not fit the route's address family; it and those after it are ignored",
-                    usable + 1));
+        base::format("next hop {} does not fit the route's address family; it and those after it are ignored",
+                     usable + 1));
   if (route.pref && !is_router_preference(*route.pref))
-    diagnostics.add(FindingId::unknown_name, route.span, fmt::format("there is no router preference `{}`", *route.pref),
-                    "expected low, medium or high");
+    diagnostics.add(FindingId::unknown_name, route.span,
+                    base::format("there is no router preference `{}`", *route.pref), "expected low, medium or high");
   if (route.as) diagnostics.add(FindingId::ignored_setting, route.span, "`as` translates no address");
   check_protocol(route, diagnostics);
   if (!route.dev && (!route.no_track || route.track_group))
@@ -72,7 +72,7 @@ void check_route(const Route &route, Diagnostics &diagnostics) {
 
 void check_rule(const Rule &rule, Diagnostics &diagnostics) {
   if (const auto fault = error_of(rule)) {
-    diagnostics.add(fault->id, rule.span, fmt::format("{}; the rule is ignored", fault->message));
+    diagnostics.add(fault->id, rule.span, base::format("{}; the rule is ignored", fault->message));
     return;
   }
   check_protocol(rule, diagnostics);
@@ -80,8 +80,8 @@ void check_rule(const Rule &rule, Diagnostics &diagnostics) {
     diagnostics.add(FindingId::tolerated, rule.span, "keepalived ignores the track_group of a rule without `iif`");
   if (rule.goto_preference && rule.preference && *rule.goto_preference <= *rule.preference)
     diagnostics.add(FindingId::rule_conflict, rule.span,
-                    fmt::format("goto {} must lead to a preference greater than the rule's own, {}",
-                                *rule.goto_preference, *rule.preference));
+                    base::format("goto {} must lead to a preference greater than the rule's own, {}",
+                                 *rule.goto_preference, *rule.preference));
   if (!rule.preference)
     diagnostics.add(FindingId::rule_without_preference, rule.span,
                     "a rule without a preference gets one that counts down from 16384", "add `preference NUMBER`");
@@ -93,7 +93,7 @@ void check_track_group(const std::set<std::string_view> &groups, const Object &o
   if (!object.track_group || groups.contains(*object.track_group)) return;
   const std::vector<std::string_view> names{groups.begin(), groups.end()};
   diagnostics.add(FindingId::unknown_tracked_object, object.span,
-                  fmt::format("there is no track_group `{}`", *object.track_group),
+                  base::format("there is no track_group `{}`", *object.track_group),
                   did_you_mean(*object.track_group, names));
 }
 
@@ -114,7 +114,7 @@ void check_garp_groups(const Config &config, Diagnostics &diagnostics) {
     for (const auto &interface : group.interfaces)
       if (!interfaces.insert(interface.name).second)
         diagnostics.add(FindingId::garp_group, interface.span,
-                        fmt::format("{} is in another garp_group already", interface.name));
+                        base::format("{} is in another garp_group already", interface.name));
   }
 }
 

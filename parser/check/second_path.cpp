@@ -1,9 +1,9 @@
 // Checks a second path for adverts: an instance without VIPs, on an interface of its own, in a sync group with VIPs.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <vector>
 
+#include "base/format.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/check/tracked.hpp"
 
@@ -32,16 +32,16 @@ void check_path(const VrrpInstance &path, const SyncGroup &group, bool tests_net
   if (!path.dont_track_primary)
     diagnostics.add(
         FindingId::second_path_tracked, path.span,
-        fmt::format("({}) when {} loses its carrier, vrrp_sync_group {} gives up its VIPs; on a direct cable "
-                    "that happens to the backup too, even when the master dies",
-                    path.name, *path.interface, group.name),
+        base::format("({}) when {} loses its carrier, vrrp_sync_group {} gives up its VIPs; on a direct cable "
+                     "that happens to the backup too, even when the master dies",
+                     path.name, *path.interface, group.name),
         "if the instance is only a second path for adverts, add `dont_track_primary`");
   if (!tests_network)
     diagnostics.add(
         FindingId::second_path_unchecked, path.span,
-        fmt::format("({}) its adverts keep the backup from taking over when the master's link to the clients "
-                    "has a carrier and passes nothing",
-                    path.name),
+        base::format("({}) its adverts keep the backup from taking over when the master's link to the clients "
+                     "has a carrier and passes nothing",
+                     path.name),
         "let the sync group track a vrrp_script that pings a host in the clients' network, as the sample "
         "second-path.conf does");
 }

@@ -1,5 +1,4 @@
 // Checks virtual servers and their real servers.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
@@ -7,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "base/format.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/model/defaults.hpp"
 #include "parser/schema/suggest.hpp"
@@ -16,10 +16,10 @@ namespace sempervivum::parser {
 namespace {
 
 std::string name_of(const Service &service) {
-  if (service.kind == Service::Kind::fwmark) return fmt::format("fwmark {}", service.fwmark);
+  if (service.kind == Service::Kind::fwmark) return base::format("fwmark {}", service.fwmark);
   if (service.kind == Service::Kind::group) return "group " + service.group;
-  return service.port ? fmt::format("[{}]:{}", service.address.to_string(), *service.port)
-                      : fmt::format("[{}]", service.address.to_string());
+  return service.port ? base::format("[{}]:{}", service.address.to_string(), *service.port)
+                      : base::format("[{}]", service.address.to_string());
 }
 
 /// The objects that virtual servers can refer to.
@@ -56,7 +56,7 @@ class ServiceCheck {
 
  private:
   Finding &at(FindingId id, const SourceSpan &span, std::string_view message, std::string help = {}) {
-    return diagnostics_.add(id, span, fmt::format("virtual_server {} {}", name_of(server_.service), message),
+    return diagnostics_.add(id, span, base::format("virtual_server {} {}", name_of(server_.service), message),
                             std::move(help));
   }
   void add(FindingId id, std::string_view message, std::string help = {}) {
@@ -66,7 +66,7 @@ class ServiceCheck {
     at(id, locator_.of(server_.span, keyword), message, std::move(help));
   }
   void add(FindingId id, const SourceSpan &span, std::string_view message, std::string help = {}) {
-    diagnostics_.add(id, span, fmt::format("virtual_server {}: {}", name_of(server_.service), message),
+    diagnostics_.add(id, span, base::format("virtual_server {}: {}", name_of(server_.service), message),
                      std::move(help));
   }
   /// Reports that a default is used. The finding is hidden if a wrong value for the keyword is already reported.
@@ -167,7 +167,7 @@ class ServiceCheck {
     if (!refuses_clients_at_weight_0(scheduler, has_fallback_flag(server_))) return;
     auto help = server_.lb_algo == Scheduler::dh
                     ? std::string{"remove `drain_timeout`: the scheduler dh has no fallback"}
-                    : fmt::format("add `{}-fallback` below `lb_algo`", scheduler);
+                    : base::format("add `{}-fallback` below `lb_algo`", scheduler);
     add_at(FindingId::drain_refuses_clients, "drain_timeout",
            "has a scheduler that would refuse the clients of a draining server, so drain_timeout has no effect",
            std::move(help));
@@ -188,7 +188,7 @@ class ServiceCheck {
     if (span.line == block.line) span = locator_.of(block, "lvs_method");
     const bool gue = method->type == ForwardingMethod::Tunnel::gue;
     add(gue ? FindingId::incomplete_tunnel : FindingId::service_conflict, span,
-        fmt::format("{}; the tunnel options are ignored", fault));
+        base::format("{}; the tunnel options are ignored", fault));
   }
 
   /// The settings of a sorry server must come after it.
@@ -196,9 +196,10 @@ class ServiceCheck {
     if (!given) return;
     const auto span = locator_.of(server_.span, keyword);
     if (!server_.sorry_server)
-      at(FindingId::service_conflict, span, fmt::format("has {} without a sorry_server", keyword));
+      at(FindingId::service_conflict, span, base::format("has {} without a sorry_server", keyword));
     else if (span.line < locator_.of(server_.span, "sorry_server").line)
-      add(FindingId::tolerated, span, fmt::format("keepalived ignores {} above sorry_server", keyword), "move it down");
+      add(FindingId::tolerated, span, base::format("keepalived ignores {} above sorry_server", keyword),
+          "move it down");
   }
 
   /// Records the real server, and returns whether it is a duplicate.
@@ -220,13 +221,13 @@ class ServiceCheck {
     const auto wanted = static_cast<std::int64_t>(server_.quorum.value_or(1));
     if (wanted > total)
       add(FindingId::quorum_unreachable,
-          fmt::format("needs a quorum of {}, but the total weight of its real servers is {}", wanted, total),
-          total > 0 ? fmt::format("lower `quorum` to {} at most, or raise the weights", total) : "raise the weights");
+          base::format("needs a quorum of {}, but the total weight of its real servers is {}", wanted, total),
+          total > 0 ? base::format("lower `quorum` to {} at most, or raise the weights", total) : "raise the weights");
     const auto used = std::min(wanted, total);
     if (server_.hysteresis && *server_.hysteresis >= used)
       add(FindingId::hysteresis_too_large,
-          fmt::format("has a hysteresis of {}, which must be less than the quorum of {}", *server_.hysteresis, used),
-          used > 0 ? fmt::format("lower `hysteresis` to {} at most", used - 1) : "remove `hysteresis`");
+          base::format("has a hysteresis of {}, which must be less than the quorum of {}", *server_.hysteresis, used),
+          used > 0 ? base::format("lower `hysteresis` to {} at most", used - 1) : "remove `hysteresis`");
   }
 
   /// Checks a real server and returns its weight, or 0 if it is ignored.
@@ -290,8 +291,8 @@ class ServiceCheck {
 std::string key_of(const VirtualServer &server) {
   const auto protocol = static_cast<int>(server.protocol.value_or(Protocol::udp));
   if (server.service.kind == Service::Kind::fwmark)
-    return fmt::format("{} {}", name_of(server.service), static_cast<int>(mark_family(server)));
-  return fmt::format("{} {}", name_of(server.service), protocol);
+    return base::format("{} {}", name_of(server.service), static_cast<int>(mark_family(server)));
+  return base::format("{} {}", name_of(server.service), protocol);
 }
 
 constexpr const char *marking_advice = "set nftables_ipvs in global_defs, and keep fwmark entries out of this group";
@@ -310,21 +311,21 @@ void check_service_group(const VirtualServerGroup &group, const GlobalDefs &glob
     for (const auto &entry : group.entries) check_range_size(entry, diagnostics);
     if (has_too_many_addresses(group.entries))
       diagnostics.add(FindingId::out_of_range, group.span,
-                      fmt::format("virtual_server_group {} has more than {} addresses, and is not served", group.name,
-                                  max_group_addresses),
+                      base::format("virtual_server_group {} has more than {} addresses, and is not served", group.name,
+                                   max_group_addresses),
                       marking_advice);
   }
   if (group.entries.empty())
     diagnostics.add(FindingId::empty_group, group.span,
-                    fmt::format("virtual_server_group {} has no entries and is ignored", group.name));
+                    base::format("virtual_server_group {} has no entries and is ignored", group.name));
   std::set<std::optional<base::Family>> families;
   for (const auto &entry : group.entries)
     families.insert(entry.kind == Service::Kind::fwmark ? entry.family : entry.first.family());
   if (families.size() == 3)
     diagnostics.add(
         FindingId::service_conflict, group.span,
-        fmt::format("virtual_server_group {} has IPv4 and IPv6 entries, so the family of a mark is not known",
-                    group.name),
+        base::format("virtual_server_group {} has IPv4 and IPv6 entries, so the family of a mark is not known",
+                     group.name),
         "add `inet` or `inet6` to each fwmark: keepalived ignores this group");
 }
 
@@ -335,8 +336,8 @@ void check_repeated_services(const Config &config, Diagnostics &diagnostics) {
     if (added) continue;
     auto &finding =
         diagnostics.add(FindingId::repeated_service, server.span,
-                        fmt::format("virtual_server {} is already defined; the settings of the first one are used",
-                                    name_of(server.service)),
+                        base::format("virtual_server {} is already defined; the settings of the first one are used",
+                                     name_of(server.service)),
                         "put all real servers into one block");
     finding.related.push_back({entry->second->span, "the first one is here"});
   }

@@ -1,10 +1,9 @@
 #include "parser/check/tracked.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
+#include "base/format.hpp"
 #include "parser/model/defaults.hpp"
 
 namespace sempervivum::parser {
@@ -48,13 +47,13 @@ int Tracked::bonus() const {
 
 std::string Tracked::failure() const {
   switch (kind) {
-    case Kind::script: return fmt::format("{} fails", name());
-    case Kind::process: return fmt::format("{} is not running", name());
-    case Kind::file: return fmt::format("{} reports a failure", name());
+    case Kind::script: return base::format("{} fails", name());
+    case Kind::process: return base::format("{} is not running", name());
+    case Kind::file: return base::format("{} reports a failure", name());
     case Kind::session:
     case Kind::interface: break;
   }
-  return fmt::format("{} is down", name());
+  return base::format("{} is down", name());
 }
 
 TrackedObjects::TrackedObjects(const Config &config) : defaults_{config} {

@@ -1,5 +1,4 @@
 // Checks tracked scripts, files, processes and BFD sessions, the references to them, and sync groups.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdint>
@@ -7,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "base/format.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/model/defaults.hpp"
 #include "parser/schema/suggest.hpp"
@@ -19,8 +19,8 @@ void check_weight(const Weight &weight, SourceSpan span, Diagnostics &diagnostic
   if (std::abs(weight.value) > largest_weight)
     diagnostics.add(
         FindingId::weight_range, span,
-        fmt::format("weight {} becomes {}", weight.value, weight.value < 0 ? -largest_weight : largest_weight),
-        fmt::format("a weight must be within -{0}..{0}", largest_weight));
+        base::format("weight {} becomes {}", weight.value, weight.value < 0 ? -largest_weight : largest_weight),
+        base::format("a weight must be within -{0}..{0}", largest_weight));
 }
 
 /// `end` is the line of the next vrrp_script.
@@ -28,12 +28,12 @@ void check_script(const Script &script, std::uint32_t end, Diagnostics &diagnost
   if (!script.script)
     diagnostics
         .add(FindingId::no_script_command, script.span,
-             fmt::format("vrrp_script {} has no `script` and is ignored", script.name))
+             base::format("vrrp_script {} has no `script` and is ignored", script.name))
         .implied = diagnostics.explained("script", script.span.line, end);
   check_weight(script.weight, script.span, diagnostics);
   if (script.timeout && *script.timeout > script.interval)
     diagnostics.add(FindingId::interval_shorter_than_timeout, script.span,
-                    fmt::format("vrrp_script {}: the timeout is longer than the interval", script.name),
+                    base::format("vrrp_script {}: the timeout is longer than the interval", script.name),
                     "runs are skipped while one is still in progress; raise `interval` to the timeout");
 }
 
@@ -57,7 +57,7 @@ void check_repeated(std::string_view owner, const std::vector<Track> &tracks, Di
     if (const auto [first, is_new] = seen.emplace(track.name, &track); !is_new)
       diagnostics
           .add(FindingId::duplicate, track.span,
-               fmt::format("({}) `{}` is tracked already; the first line is used", owner, track.name),
+               base::format("({}) `{}` is tracked already; the first line is used", owner, track.name),
                "remove one of the two")
           .lower_to_note_if(first->second->weight == track.weight);
 }
@@ -89,13 +89,13 @@ class Names {
     auto help = suggestion(track.name, known_, {}, diagnostics);
     diagnostics
         .add(FindingId::unknown_tracked_object, track.span,
-             fmt::format("({}) there is no {} `{}`; it is not tracked", owner, kind_, track.name), std::move(help))
+             base::format("({}) there is no {} `{}`; it is not tracked", owner, kind_, track.name), std::move(help))
         .implied = unusable_.contains(track.name);
   }
 
   void later(const Track &track, SourceSpan definition, Diagnostics &diagnostics) const {
     auto &finding = diagnostics.add(FindingId::defined_later, track.span,
-                                    fmt::format("{} `{}` is used before it is defined", kind_, track.name),
+                                    base::format("{} `{}` is used before it is defined", kind_, track.name),
                                     "it is not tracked, as with keepalived; move the definition up");
     finding.related.push_back({definition, "it is defined here"});
   }
@@ -153,10 +153,10 @@ void check_unused(const Config &config, Diagnostics &diagnostics) {
   for (const auto &script : config.scripts)
     if (script.script && !used.contains(script.name))
       diagnostics.add(FindingId::unused_script, script.span,
-                      fmt::format("vrrp_script {} is not tracked by anything and does not run", script.name),
-                      fmt::format("list `{}` in a `track_script` block of an instance, with a line for each brace and "
-                                  "name; or remove the vrrp_script",
-                                  script.name));
+                      base::format("vrrp_script {} is not tracked by anything and does not run", script.name),
+                      base::format("list `{}` in a `track_script` block of an instance, with a line for each brace and "
+                                   "name; or remove the vrrp_script",
+                                   script.name));
 }
 
 using Instances = std::map<std::string_view, const VrrpInstance *>;
@@ -166,19 +166,19 @@ void check_members(const Instances &instances, const SyncGroup &group,
   for (const auto &member : group.group) {
     if (!instances.contains(member.name)) {
       diagnostics.add(FindingId::sync_group_member, member.span,
-                      fmt::format("there is no vrrp_instance `{}`", member.name),
+                      base::format("there is no vrrp_instance `{}`", member.name),
                       suggestion(member.name, instances, group.group, diagnostics));
       continue;
     }
     const auto [home, added] = membership.emplace(member.name, group.name);
     if (!added)
       diagnostics.add(FindingId::sync_group_member, member.span,
-                      fmt::format("`{}` is already in vrrp_sync_group {}", member.name, home->second));
+                      base::format("`{}` is already in vrrp_sync_group {}", member.name, home->second));
   }
   if (group.group.size() < 2)
     diagnostics.add(FindingId::sync_group_small, group.span,
-                    fmt::format("vrrp_sync_group {} has {}; it needs two or more to be useful", group.name,
-                                group.group.empty() ? "no members" : "only one member"));
+                    base::format("vrrp_sync_group {} has {}; it needs two or more to be useful", group.name,
+                                 group.group.empty() ? "no members" : "only one member"));
 }
 
 /// Whether the group begins with owners in `state MASTER`, and the first other member has `state BACKUP`.
@@ -204,14 +204,14 @@ void check_owners(const Instances &instances, const SyncGroup &group, Diagnostic
   const auto owners = std::ranges::count_if(group.group, owns);
   if (has_conflicting_states(instances, group))
     diagnostics.add(FindingId::state_conflict, group.span,
-                    fmt::format("vrrp_sync_group {} has members of priority 255 and others in `state BACKUP`: they do "
-                                "not fail over together",
-                                group.name));
+                    base::format("vrrp_sync_group {} has members of priority 255 and others in `state BACKUP`: they do "
+                                 "not fail over together",
+                                 group.name));
   else if (owners != 0 && owners != std::ssize(group.group))
     diagnostics.add(
         FindingId::sync_group_owner, group.span,
-        fmt::format("vrrp_sync_group {} has members of priority 255 and others: they do not fail over together",
-                    group.name));
+        base::format("vrrp_sync_group {} has members of priority 255 and others: they do not fail over together",
+                     group.name));
 }
 
 /// Reports interfaces that both the group and a member track. That is redundant, because a fault affects all members.
@@ -223,15 +223,15 @@ void check_doubly_tracked(const Instances &instances, const SyncGroup &group, Di
     if (own != group.track_interface.end() && !found->second->dont_track_primary)
       diagnostics
           .add(FindingId::own_interface_tracked, own->span,
-               fmt::format("({}) {} is the interface of {} and tracked anyway", group.name, own->name, member.name),
-               fmt::format("remove {}: an instance always tracks its own interface",
-                           group.track_interface.size() == 1 ? "the `track_interface` block" : "it"))
+               base::format("({}) {} is the interface of {} and tracked anyway", group.name, own->name, member.name),
+               base::format("remove {}: an instance always tracks its own interface",
+                            group.track_interface.size() == 1 ? "the `track_interface` block" : "it"))
           .lower_to_note_if(own->weight.value_or(Weight{}) == Weight{});
     for (const auto &track : found->second->track_interface)
       if (std::ranges::find(group.track_interface, track.name, &Track::name) != group.track_interface.end())
         diagnostics
             .add(FindingId::ignored_setting, track.span,
-                 fmt::format("({}) vrrp_sync_group {} tracks {} too", member.name, group.name, track.name),
+                 base::format("({}) vrrp_sync_group {} tracks {} too", member.name, group.name, track.name),
                  "track it in one of the two")
             .cautions = check_caution;
   }
@@ -241,27 +241,28 @@ void check_files_and_processes(const Config &config, Diagnostics &diagnostics) {
   for (const auto &file : config.track_files)
     if (!file.file)
       diagnostics.add(FindingId::incomplete_tracker, file.span,
-                      fmt::format("track_file {} has no `file` and is ignored", file.name));
+                      base::format("track_file {} has no `file` and is ignored", file.name));
     else if (file.init_file && std::abs(file.init_file->value) > 254)
-      diagnostics.add(FindingId::doubtful_value, file.span,
-                      fmt::format("track_file {}: the value of init_file is outside -254..254, the range of priorities",
-                                  file.name));
+      diagnostics.add(
+          FindingId::doubtful_value, file.span,
+          base::format("track_file {}: the value of init_file is outside -254..254, the range of priorities",
+                       file.name));
   for (const auto &process : config.track_processes)
     if (process.process.empty())
       diagnostics.add(FindingId::incomplete_tracker, process.span,
-                      fmt::format("vrrp_track_process {} has no `process` and is ignored", process.name));
+                      base::format("vrrp_track_process {} has no `process` and is ignored", process.name));
 }
 
 void check_session(const BfdInstance &session, const std::optional<std::string> &fault, Diagnostics &diagnostics) {
   if (fault)
     diagnostics.add(FindingId::incomplete_bfd, session.span,
-                    fmt::format("bfd_instance {} {}; it is ignored", session.name, *fault));
+                    base::format("bfd_instance {} {}; it is ignored", session.name, *fault));
   if (!session.neighbor_ip) return;
   const int ttl = session.ttl.value_or(session.neighbor_ip->family() == base::Family::ipv4 ? 255 : 64);
   if (session.max_hops > ttl)
     diagnostics.add(FindingId::bfd_hops, session.span,
-                    fmt::format("bfd_instance {}: max_hops {} is more than its ttl; {} is used", session.name,
-                                session.max_hops, ttl),
+                    base::format("bfd_instance {}: max_hops {} is more than its ttl; {} is used", session.name,
+                                 session.max_hops, ttl),
                     "lower max_hops, or raise ttl");
 }
 
@@ -273,8 +274,9 @@ void check_watched_peer(const VrrpInstance &instance, const BfdInstance &session
   if (weight.value != 0 || weight.reverse || std::ranges::none_of(instance.unicast_peer, is_peer)) return;
   diagnostics.add(
       FindingId::bfd_of_peer, track.span,
-      fmt::format("({}) when {} fails, no node has the VIPs: the loss of that peer puts this instance into FAULT state",
-                  instance.name, session.neighbor_ip->to_string()),
+      base::format(
+          "({}) when {} fails, no node has the VIPs: the loss of that peer puts this instance into FAULT state",
+          instance.name, session.neighbor_ip->to_string()),
       "give it a weight, monitor a third system, or use `fast_takeover` instead of track_bfd");
 }
 

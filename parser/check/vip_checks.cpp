@@ -1,10 +1,10 @@
 // Finds checks that need the VIP which they guard. They fail while no node has that VIP, and so no node gets it.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 #include <map>
 
+#include "base/format.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/check/probed_addresses.hpp"
 #include "parser/check/tracked.hpp"
@@ -66,9 +66,9 @@ void check_scripts_that_ask_vips(const Config &config, Diagnostics &diagnostics)
       const bool causes_fault = tracked.kind == Tracked::Kind::script && tracked.weight == Weight{} && !tracked.dropped;
       if (!causes_fault || asked == vips.end() || !fail_together(config, instance, *asked->second.holder)) continue;
       diagnostics.add(FindingId::check_needs_vip, asked->second.command->span,
-                      fmt::format("{} asks the VIP {} that it guards: while no node has that VIP, the check fails on "
-                                  "all nodes, and none takes it",
-                                  tracked.name(), asked->second.address.to_string()),
+                      base::format("{} asks the VIP {} that it guards: while no node has that VIP, the check fails on "
+                                   "all nodes, and none takes it",
+                                   tracked.name(), asked->second.address.to_string()),
                       "let the service listen at 127.0.0.1 or at the node's own address too, and ask it there");
     }
   }

@@ -1,11 +1,11 @@
 // Finds weights that are ignored or cannot cause a failover.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>
 #include <string>
 #include <utility>
 
+#include "base/format.hpp"
 #include "parser/check/checks.hpp"
 #include "parser/check/tracked.hpp"
 #include "parser/model/defaults.hpp"
@@ -43,9 +43,9 @@ class WeightCheck {
     if (is_owner(instance_) || !in_group_) return check_track(track, weight, FindingId::weight_ignored);
     if (weight.value != 0)
       diagnostics_.add(FindingId::weight_ignored, track.span,
-                       fmt::format("({}) this weight fails over one member of a vrrp_sync_group without the others; "
-                                   "set sync_group_tracking_weight if that is intended",
-                                   instance_.name));
+                       base::format("({}) this weight fails over one member of a vrrp_sync_group without the others; "
+                                    "set sync_group_tracking_weight if that is intended",
+                                    instance_.name));
   }
 
   /// `when_fixed` is the finding for an instance whose priority never changes. keepalived reports only some kinds of
@@ -56,8 +56,8 @@ class WeightCheck {
     const bool raises = (weight.value > 0) != weight.reverse;
     if (!fixed().empty())
       diagnostics_.add(when_fixed, track.span,
-                       fmt::format("({}) {} is ignored altogether, because it has a weight: {}", instance_.name,
-                                   track.name, fixed()),
+                       base::format("({}) {} is ignored altogether, because it has a weight: {}", instance_.name,
+                                    track.name, fixed()),
                        "set `weight 0`, so that a failure causes FAULT state");
     else if (raises && instance_.priority == largest_priority)
       add(id, track, "priority 254 is not raised any further");
@@ -73,7 +73,7 @@ class WeightCheck {
   }
 
   void add(FindingId id, const Track &track, std::string_view why) {
-    diagnostics_.add(id, track.span, fmt::format("({}) {}, so this weight has no effect", instance_.name, why));
+    diagnostics_.add(id, track.span, base::format("({}) {}, so this weight has no effect", instance_.name, why));
   }
 
   const VrrpInstance &instance_;
@@ -86,9 +86,9 @@ void check_group(const SyncGroup &group, const DefaultWeights &defaults, Diagnos
   for_each_track(group, defaults, [&](const Tracked &tracked) {
     if (tracked.weight.value != 0)
       diagnostics.add(FindingId::weight_ignored, tracked.line->span,
-                      fmt::format("({}) has a member of priority 255, so this weight counts as 0: a failure puts the "
-                                  "whole group into FAULT state",
-                                  group.name));
+                      base::format("({}) has a member of priority 255, so this weight counts as 0: a failure puts the "
+                                   "whole group into FAULT state",
+                                   group.name));
   });
 }
 
@@ -131,7 +131,7 @@ void check_small_weights(const Config &config, const SettingLocator &locator, Di
     if (!reported.insert(first->name()).second) continue;
     diagnostics.add(
         FindingId::small_weight, weight_span(*first, config, locator),
-        fmt::format(
+        base::format(
             "when {}, priority goes from {} to {}: the VIPs fail over only if another node's priority is higher",
             first->failure(), priorities.highest(), priorities.without(*first)),
         "compare it with the other nodes' files: `--check lb1.conf lb2.conf`");

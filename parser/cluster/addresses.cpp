@@ -1,5 +1,4 @@
 // Compares the VIPs and priorities of the nodes, and finds instances that only one node has.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <iterator>
@@ -9,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/format.hpp"
 #include "parser/cluster/nodes.hpp"
 
 namespace sempervivum::parser {
@@ -56,7 +56,7 @@ std::string list_of(const AddressSet &addresses) {
   std::string text;
   std::size_t count = 0;
   for (const auto &address : addresses) {
-    if (count == shown) return text + fmt::format(" and {} more", addresses.size() - shown);
+    if (count == shown) return text + base::format(" and {} more", addresses.size() - shown);
     text += (count++ > 0 ? ", " : "") + address.to_string();
   }
   return text;
@@ -85,8 +85,8 @@ std::string copy_advice(const AddressSet &set, const Member &owner, const Member
   const std::string_view list = excluded == 0            ? "`virtual_ipaddress`"
                                 : excluded == set.size() ? "`virtual_ipaddress_excluded`"
                                                          : "the same lists";
-  return fmt::format("copy the {} of {} to {} on {}, or remove {} on {}", set.size() > 1 ? "lines" : "line",
-                     list_of(set), list, lacking.name(), set.size() > 1 ? "them" : "it", owner.name());
+  return base::format("copy the {} of {} to {} on {}, or remove {} on {}", set.size() > 1 ? "lines" : "line",
+                      list_of(set), list, lacking.name(), set.size() > 1 ? "them" : "it", owner.name());
 }
 
 class AddressComparison {
@@ -105,7 +105,7 @@ class AddressComparison {
   }
 
   Finding &add(FindingId id, SourceSpan place, const Member &member, std::string_view message, std::string help) {
-    return diagnostics_.add(id, place, fmt::format("({}) {}", member.instance->name, message), std::move(help));
+    return diagnostics_.add(id, place, base::format("({}) {}", member.instance->name, message), std::move(help));
   }
 
   void addresses() {
@@ -123,14 +123,14 @@ class AddressComparison {
     const auto more = missing_on(*other.node, *member.instance);
     if (missing.empty() && more.empty()) return;  // another instance on that node has them
     const auto gone = [](const AddressSet &set, const Member &owner, const Member &lacking) {
-      return fmt::format("{} only on {}: no node has {} while {} is master",
-                         list_of(set) + (set.size() > 1 ? " are" : " is"), owner.name(), set.size() > 1 ? "them" : "it",
-                         lacking.name());
+      return base::format("{} only on {}: no node has {} while {} is master",
+                          list_of(set) + (set.size() > 1 ? " are" : " is"), owner.name(),
+                          set.size() > 1 ? "them" : "it", lacking.name());
     };
     const bool both = !missing.empty() && !more.empty();
     const auto message =
         are_strangers(member, other) && both
-            ? fmt::format(
+            ? base::format(
                   "{} has {} and {} has {}: they share no VIP, so each ignores the other's adverts and "
                   "becomes master",
                   other.name(), list_of(missing), member.name(), list_of(more))
@@ -143,7 +143,7 @@ class AddressComparison {
                         : missing.empty() ? copy_advice(more, member, other)
                                           : copy_advice(missing, other, member);
     auto &finding = add(FindingId::addresses_differ, place, member, message, advice);
-    finding.related.push_back({there, fmt::format("{}'s are here", other.name())});
+    finding.related.push_back({there, base::format("{}'s are here", other.name())});
     finding.cautions =
         Cautions{.checks = tracks_interface(*member.instance, more) || tracks_interface(*other.instance, missing)};
   }
@@ -154,11 +154,11 @@ class AddressComparison {
     const auto &[holder, lacking] = more.empty() ? std::pair{&other, &member} : std::pair{&member, &other};
     const auto &set = more.empty() ? fewer : more;
     add(FindingId::addresses_differ, span_of_address(member, *set.begin()), member,
-        fmt::format("{} in virtual_ipaddress on {}, in virtual_ipaddress_excluded on {}: keepalived before 2.3.3 "
-                    "rejects such adverts, and both will be master (split brain)",
-                    list_of(set) + (set.size() > 1 ? " are" : " is"), holder->name(), lacking->name()),
+        base::format("{} in virtual_ipaddress on {}, in virtual_ipaddress_excluded on {}: keepalived before 2.3.3 "
+                     "rejects such adverts, and both will be master (split brain)",
+                     list_of(set) + (set.size() > 1 ? " are" : " is"), holder->name(), lacking->name()),
         "put each address into the same list on all nodes")
-        .related.push_back({span_of_address(other, *set.begin()), fmt::format("{}'s is here", other.name())});
+        .related.push_back({span_of_address(other, *set.begin()), base::format("{}'s is here", other.name())});
   }
 
   /// Equal priorities are accepted if all nodes have nopreempt: they express that no node is preferred.
@@ -188,7 +188,7 @@ class AddressComparison {
     const bool lowers = priorities.base() > distance;
     // With nopreempt a weight would move no VIP.
     const bool has_weight = std::ranges::any_of(priorities.tracked(), [](const auto &one) { return one.loss() > 0; });
-    return fmt::format(
+    return base::format(
         "if a node that returns must not take the VIPs back, as a former primary of a database, {}; otherwise give one "
         "node a {} priority, such as {}",
         has_weight ? "keep the priorities equal" : "write nopreempt and state BACKUP on all nodes",
@@ -198,11 +198,11 @@ class AddressComparison {
   void report_equal_priorities(const Member &member, const Member &other) {
     const int priority = priority_of(member);
     add(FindingId::priorities_equal, member.at("priority"), member,
-        fmt::format("priority {}, as on {}: when both start at once, both become master, until the one with the lower "
-                    "IP address becomes backup",
-                    priority, other.name()),
+        base::format("priority {}, as on {}: when both start at once, both become master, until the one with the lower "
+                     "IP address becomes backup",
+                     priority, other.name()),
         priority_advice(member))
-        .related.push_back({other.at("priority"), fmt::format("{}'s is here", other.name())});
+        .related.push_back({other.at("priority"), base::format("{}'s is here", other.name())});
   }
 
   const VirtualRouter &router_;
@@ -237,16 +237,16 @@ class MissingInstances {
     const auto *like_named = found ? *elsewhere : nullptr;
     if (is_elsewhere(member) || (found && like_named->front().node < member.node)) return;
     auto &finding = diagnostics_.add(FindingId::instance_missing, member.node->at(member.instance->span),
-                                     fmt::format("({}) only {} has this instance: no node takes over {}",
-                                                 member.instance->name, member.name(), address_of(*member.instance)),
+                                     base::format("({}) only {} has this instance: no node takes over {}",
+                                                  member.instance->name, member.name(), address_of(*member.instance)),
                                      "put it into the other nodes' files, with a priority of their own");
     if (found)
       finding.related.push_back({like_named->front().node->at(like_named->front().instance->span),
-                                 fmt::format("{} on {} has a different virtual_router_id and different addresses",
-                                             member.instance->name, like_named->front().name())});
+                                 base::format("{} on {} has a different virtual_router_id and different addresses",
+                                              member.instance->name, like_named->front().name())});
     else if (const auto *other = another_node(member); !other->config().instances.empty())
       finding.related.push_back({other->at(other->config().instances.front().span),
-                                 fmt::format("{} has other instances only", other->name())});
+                                 base::format("{} has other instances only", other->name())});
   }
 
   /// Reports a VIP of the instance that belongs to a different virtual router on another node, and returns whether it
@@ -260,10 +260,11 @@ class MissingInstances {
         if (!other) continue;
         diagnostics_
             .add(FindingId::vrid_differs, member.at("virtual_router_id"),
-                 fmt::format("({}) {} belongs to another virtual router on {}, {}: both nodes may have it at once",
-                             member.instance->name, address->prefix.address.to_string(), node->name(), other->name),
+                 base::format("({}) {} belongs to another virtual router on {}, {}: both nodes may have it at once",
+                              member.instance->name, address->prefix.address.to_string(), node->name(), other->name),
                  "give each address to one virtual router, the same on all nodes")
-            .related.push_back({node->at(other->span, "virtual_router_id"), fmt::format("{}'s is here", node->name())});
+            .related.push_back(
+                {node->at(other->span, "virtual_router_id"), base::format("{}'s is here", node->name())});
         return true;
       }
     return false;

@@ -1,11 +1,11 @@
 // Finds differences that make a node miss or reject another's adverts. Both then become master (split brain).
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <iterator>
 #include <string>
 #include <utility>
 
+#include "base/format.hpp"
 #include "parser/cluster/nodes.hpp"
 #include "parser/grammar/atoms.hpp"
 
@@ -86,17 +86,17 @@ class AdvertComparison {
   }
 
   Finding &add(FindingId id, SourceSpan place, const Member &member, std::string_view message, std::string help) {
-    return diagnostics_.add(id, place, fmt::format("({}) {}", member.instance->name, message), std::move(help));
+    return diagnostics_.add(id, place, base::format("({}) {}", member.instance->name, message), std::move(help));
   }
 
   void router_ids() {
     const auto id_of = [](const Member &member) { return unsigned{member.instance->virtual_router_id->value()}; };
     differing("virtual_router_id", id_of, [&](const Member &member, const Member &other) {
       add(FindingId::vrid_differs, member.at("virtual_router_id"), member,
-          fmt::format("virtual_router_id {}, but {} on {}, for {}: both will be master (split brain)", id_of(member),
-                      id_of(other), other.name(), common_address(member, other)),
-          fmt::format("use the same virtual_router_id for a VIP on all nodes, such as {}", id_of(other)))
-          .related.push_back({other.at("virtual_router_id"), fmt::format("{} on {}", id_of(other), other.name())});
+          base::format("virtual_router_id {}, but {} on {}, for {}: both will be master (split brain)", id_of(member),
+                       id_of(other), other.name(), common_address(member, other)),
+          base::format("use the same virtual_router_id for a VIP on all nodes, such as {}", id_of(other)))
+          .related.push_back({other.at("virtual_router_id"), base::format("{} on {}", id_of(other), other.name())});
     });
   }
 
@@ -110,12 +110,12 @@ class AdvertComparison {
     const auto version_of = [](const Member &member) { return static_cast<int>(*member.instance->version); };
     return differing("version", version_of, [&](const Member &member, const Member &other) {
       add(FindingId::version_differs, span_of_version(member), member,
-          fmt::format(
+          base::format(
               "VRRP version {}, but {} on {}: each rejects the other's adverts, and both will be master (split brain)",
               version_of(member), version_of(other), other.name()),
-          fmt::format("use the same on all nodes, such as `version {}`", version_of(other)))
+          base::format("use the same on all nodes, such as `version {}`", version_of(other)))
           .related.push_back(
-              {span_of_version(other), fmt::format("version {} on {}", version_of(other), other.name())});
+              {span_of_version(other), base::format("version {} on {}", version_of(other), other.name())});
     });
   }
 
@@ -123,13 +123,13 @@ class AdvertComparison {
     differing("authentication", secret_of, [&](const Member &member, const Member &other) {
       const auto [own, theirs] = std::pair{secret_of(member).first, secret_of(other).first};
       const auto what = own == theirs
-                            ? fmt::format("auth_pass differs from that on {}", other.name())
-                            : fmt::format("{}, but {} on {}", to_string(own), to_string(theirs), other.name());
+                            ? base::format("auth_pass differs from that on {}", other.name())
+                            : base::format("{}, but {} on {}", to_string(own), to_string(theirs), other.name());
       auto &finding =
           add(FindingId::authentication_differs, member.at("authentication"), member,
               what + ": each rejects the other's adverts, and both will be master (split brain)",
               "use the same auth_type and the same auth_pass on all nodes; only its first 8 characters are used");
-      finding.related.push_back({other.at("authentication"), fmt::format("{}'s is here", other.name())});
+      finding.related.push_back({other.at("authentication"), base::format("{}'s is here", other.name())});
     });
   }
 
@@ -141,21 +141,21 @@ class AdvertComparison {
                                  : "the failover time depends on which node was master, and keepalived before 2.3.3 "
                                    "rejects the other's adverts";
       add(strict ? FindingId::interval_differs : FindingId::interval_differs_v3, member.at("advert_int"), member,
-          fmt::format("advert_int {}, but {} on {}: {}", seconds_of(interval_of(member)),
-                      seconds_of(interval_of(other)), other.name(), effect),
-          fmt::format("use the same on all nodes, such as `advert_int {}`", seconds_of(interval_of(other))))
+          base::format("advert_int {}, but {} on {}: {}", seconds_of(interval_of(member)),
+                       seconds_of(interval_of(other)), other.name(), effect),
+          base::format("use the same on all nodes, such as `advert_int {}`", seconds_of(interval_of(other))))
           .related.push_back(
-              {other.at("advert_int"), fmt::format("{} on {}", seconds_of(interval_of(other)), other.name())});
+              {other.at("advert_int"), base::format("{} on {}", seconds_of(interval_of(other)), other.name())});
     });
   }
 
   bool casts() {
     const bool mixed = differing("unicast_peer", cast_of, [&](const Member &member, const Member &other) {
       add(FindingId::cast_differs, member.at("unicast_peer"), member,
-          fmt::format("{}, but {} on {}: neither receives the other's adverts, and both will be master (split brain)",
-                      cast_of(member), cast_of(other), other.name()),
+          base::format("{}, but {} on {}: neither receives the other's adverts, and both will be master (split brain)",
+                       cast_of(member), cast_of(other), other.name()),
           "give all nodes a `unicast_peer` block, or none")
-          .related.push_back({other.at("unicast_peer"), fmt::format("{} on {}", cast_of(other), other.name())});
+          .related.push_back({other.at("unicast_peer"), base::format("{} on {}", cast_of(other), other.name())});
     });
     const bool unicast = cast_of(router_.front()) == "unicast";
     return mixed || (!unicast && groups());
@@ -170,11 +170,11 @@ class AdvertComparison {
                    : at.node->at("global_defs", ipv4 ? "vrrp_mcast_group4" : "vrrp_mcast_group6", at.instance->span);
       };
       add(FindingId::cast_differs, place_of(member), member,
-          fmt::format("adverts go to {}, but on {} to {}: neither receives the other's adverts, and both will be "
-                      "master (split brain)",
-                      group_of(member).to_string(), other.name(), group_of(other).to_string()),
-          fmt::format("use the same multicast group on all nodes, such as {}", group_of(other).to_string()))
-          .related.push_back({place_of(other), fmt::format("{}'s group", other.name())});
+          base::format("adverts go to {}, but on {} to {}: neither receives the other's adverts, and both will be "
+                       "master (split brain)",
+                       group_of(member).to_string(), other.name(), group_of(other).to_string()),
+          base::format("use the same multicast group on all nodes, such as {}", group_of(other).to_string()))
+          .related.push_back({place_of(other), base::format("{}'s group", other.name())});
     });
   }
 
@@ -194,11 +194,11 @@ class AdvertComparison {
     if (!source || source != other.instance->unicast_src_ip) return false;
     if (member.is_already_reported("unicast_src_ip") || other.is_already_reported("unicast_src_ip")) return true;
     add(FindingId::peers_differ, member.at("unicast_src_ip"), member,
-        fmt::format("unicast_src_ip {} is {}'s as well: the node that does not have this address stays in FAULT state "
-                    "and never takes over",
-                    source->to_string(), other.name()),
+        base::format("unicast_src_ip {} is {}'s as well: the node that does not have this address stays in FAULT state "
+                     "and never takes over",
+                     source->to_string(), other.name()),
         "give each node its own address, and the others' as `unicast_peer`")
-        .related.push_back({other.at("unicast_src_ip"), fmt::format("{}'s is here", other.name())});
+        .related.push_back({other.at("unicast_src_ip"), base::format("{}'s is here", other.name())});
     return true;
   }
 
@@ -209,11 +209,11 @@ class AdvertComparison {
     if (!source || std::ranges::find(peers, *source, &UnicastPeer::address) != peers.end()) return;
     if (member.is_already_reported("unicast_peer") || other.is_already_reported("unicast_src_ip")) return;
     add(FindingId::peers_differ, member.at("unicast_peer"), member,
-        fmt::format("{}, {}'s address, is not a unicast_peer here: {} receives no adverts from {}, and whenever {} is "
-                    "master, both are (split brain)",
-                    source->to_string(), other.name(), other.name(), member.name(), member.name()),
-        fmt::format("add {} to `unicast_peer`", source->to_string()))
-        .related.push_back({other.at("unicast_src_ip"), fmt::format("{} sends from here", other.name())});
+        base::format("{}, {}'s address, is not a unicast_peer here: {} receives no adverts from {}, and whenever {} is "
+                     "master, both are (split brain)",
+                     source->to_string(), other.name(), other.name(), member.name(), member.name()),
+        base::format("add {} to `unicast_peer`", source->to_string()))
+        .related.push_back({other.at("unicast_src_ip"), base::format("{} sends from here", other.name())});
   }
 
   const VirtualRouter &router_;

@@ -1,5 +1,4 @@
 // Compares what the nodes track, and checks whether a failure causes a failover.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
@@ -9,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/format.hpp"
 #include "parser/check/probed_addresses.hpp"
 #include "parser/cluster/nodes.hpp"
 #include "parser/grammar/atoms.hpp"
@@ -72,7 +72,7 @@ std::string weight_advice(int weight, const VirtualRouter &router) {
   if (std::ranges::any_of(router, is_in_weightless_group))
     first += "add `sync_group_tracking_weight` to the group and ";
   if (has_nopreempt(router)) first += "remove `nopreempt` and ";
-  return fmt::format("{}use `weight -{}` on all nodes", first, std::min(weight, max_track_weight));
+  return base::format("{}use `weight -{}` on all nodes", first, std::min(weight, max_track_weight));
 }
 
 /// A node with its priorities.
@@ -162,14 +162,14 @@ class FailoverCheck {
     const auto *command = command_of(master.member, tracked);
     diagnostics_
         .add(FindingId::failover_delayed, next.member.at("preempt_delay"),
-             fmt::format("when {} on {}, {} stays there for about {}: {} waits for its preempt_delay",
-                         tracked.failure(), master.name(), address_of(*master.member.instance),
-                         rough_time(preemption_time(next)), next.name()),
-             fmt::format("remove `preempt_delay` on {}, because only the node that takes the VIP back needs it{}",
-                         next.name(),
-                         command && probed_host(*command)
-                             ? ""
-                             : "; or remove `weight` on all nodes, so that a failure causes FAULT state"))
+             base::format("when {} on {}, {} stays there for about {}: {} waits for its preempt_delay",
+                          tracked.failure(), master.name(), address_of(*master.member.instance),
+                          rough_time(preemption_time(next)), next.name()),
+             base::format("remove `preempt_delay` on {}, because only the node that takes the VIP back needs it{}",
+                          next.name(),
+                          command && probed_host(*command)
+                              ? ""
+                              : "; or remove `weight` on all nodes, so that a failure causes FAULT state"))
         .related.push_back({master.member.node->at_weight(tracked), "this weight only lowers the priority"});
   }
 
@@ -191,19 +191,19 @@ class FailoverCheck {
     const auto &next = next_master(master);
     const int left = master.priorities.without(tracked);
     const int best = next.priorities.highest();
-    const auto why = left > best ? fmt::format("{} is higher than {}'s {}", left, next.name(), best)
+    const auto why = left > best ? base::format("{} is higher than {}'s {}", left, next.name(), best)
                      : left == best
-                         ? fmt::format("{} equals {}'s priority", left, next.name())
-                         : fmt::format("{} has nopreempt and does not preempt a running master", next.name());
+                         ? base::format("{} equals {}'s priority", left, next.name())
+                         : base::format("{} has nopreempt and does not preempt a running master", next.name());
     const auto &node = *master.member.node;
     diagnostics_
         .add(FindingId::check_without_failover, node.at_weight(tracked),
-             fmt::format("when {} on {}, {} stays there: {}{}", tracked.failure(), master.name(),
-                         address_of(*master.member.instance), why,
-                         tracked.kind == Tracked::Kind::script ? " (unless the script stops keepalived)" : ""),
+             base::format("when {} on {}, {} stays there: {}{}", tracked.failure(), master.name(),
+                          address_of(*master.member.instance), why,
+                          tracked.kind == Tracked::Kind::script ? " (unless the script stops keepalived)" : ""),
              advice(master, tracked, next))
         .related.push_back(left < best
-                               ? Related{next.member.at("nopreempt"), fmt::format("{}'s nopreempt", next.name())}
+                               ? Related{next.member.at("nopreempt"), base::format("{}'s nopreempt", next.name())}
                                : Related{next.member.at("priority"), describe_priority(next)});
   }
 
@@ -211,11 +211,11 @@ class FailoverCheck {
     const bool owner = is_owner(*master.instance);
     diagnostics_
         .add(FindingId::check_without_failover, master.node->at_weight(tracked),
-             fmt::format("when {} on {}, {} stays there: {} is ignored, because it has a weight and {} {}",
-                         tracked.failure(), master.name(), address_of(*master.instance), tracked.name(),
-                         master.instance->name, owner ? "has priority 255" : "is in a vrrp_sync_group"),
-             fmt::format("set `weight 0` on all nodes: a failure then causes FAULT state, and {} takes over",
-                         next.name()))
+             base::format("when {} on {}, {} stays there: {} is ignored, because it has a weight and {} {}",
+                          tracked.failure(), master.name(), address_of(*master.instance), tracked.name(),
+                          master.instance->name, owner ? "has priority 255" : "is in a vrrp_sync_group"),
+             base::format("set `weight 0` on all nodes: a failure then causes FAULT state, and {} takes over",
+                          next.name()))
         .related.push_back({next.member.at("priority"), describe_priority(next)});
   }
 
@@ -223,9 +223,9 @@ class FailoverCheck {
   static std::string describe_priority(const Participant &participant) {
     const int base = participant.priorities.base();
     const int bonus = participant.priorities.highest() - base;
-    return bonus == 0 ? fmt::format("priority {} on {}", base, participant.name())
-                      : fmt::format("priority {} on {}, and {} while its tracked objects are up", base,
-                                    participant.name(), bonus);
+    return bonus == 0 ? base::format("priority {} on {}", base, participant.name())
+                      : base::format("priority {} on {}, and {} while its tracked objects are up", base,
+                                     participant.name(), bonus);
   }
 
   /// A check that fails on all nodes at once needs a weight, because in FAULT state no node would have the VIP.
@@ -237,12 +237,12 @@ class FailoverCheck {
     const bool shared = command && probed_host(*command);
     const int weight = needed_weight(master, tracked, next);
     auto by_fault =
-        fmt::format("remove `weight` on all nodes: a failure then causes FAULT state, and {} takes over in {}",
-                    next.name(), rough_time(skew));
+        base::format("remove `weight` on all nodes: a failure then causes FAULT state, and {} takes over in {}",
+                     next.name(), rough_time(skew));
     const auto by_weight =
-        fmt::format("{}, and {} takes over in about {}{}", weight_advice(weight, router_), next.name(),
-                    rough_time(preemption_time(next)),
-                    next.delay() > base::Duration::zero() ? ", because it waits for its `preempt_delay`" : "");
+        base::format("{}, and {} takes over in about {}{}", weight_advice(weight, router_), next.name(),
+                     rough_time(preemption_time(next)),
+                     next.delay() > base::Duration::zero() ? ", because it waits for its `preempt_delay`" : "");
     if (weight == 0 || (has_nopreempt(router_) && !shared)) return by_fault;
     return shared ? by_weight : by_fault + "; or " + by_weight;
   }
@@ -307,11 +307,11 @@ class CheckComparison {
       const auto line = std::ranges::find(tracked, lacking->second, &Tracked::name);
       diagnostics_
           .add(FindingId::check_missing, member.at("track_script"),
-               fmt::format("({}) {} does not track {}, as {} does: it may take over {} while its service is down",
-                           member.instance->name, member.name(), lacking->second, most.name(),
-                           address_of(*member.instance)),
+               base::format("({}) {} does not track {}, as {} does: it may take over {} while its service is down",
+                            member.instance->name, member.name(), lacking->second, most.name(),
+                            address_of(*member.instance)),
                "track the same on all nodes")
-          .related.push_back({most.node->at(line->line->span), fmt::format("{} tracks it", most.name())});
+          .related.push_back({most.node->at(line->line->span), base::format("{} tracks it", most.name())});
     }
   }
 
@@ -342,10 +342,10 @@ class CheckComparison {
       const auto &last = router.back();
       diagnostics_
           .add(FindingId::fails_everywhere, first.node->at(tracked.line->span),
-               fmt::format("when {} does not answer, {} puts all nodes into FAULT state, and no node has {}",
-                           host->to_string(), tracked.name(), address_of(*first.instance)),
+               base::format("when {} does not answer, {} puts all nodes into FAULT state, and no node has {}",
+                            host->to_string(), tracked.name(), address_of(*first.instance)),
                weight_advice(distance_of(router) + 1, router) + ": then one of them keeps the address")
-          .related.push_back({last.at("track_script"), fmt::format("{} checks the same host", last.name())});
+          .related.push_back({last.at("track_script"), base::format("{} checks the same host", last.name())});
     }
   }
 
@@ -368,11 +368,11 @@ class CheckComparison {
     const auto &member = first->front();
     diagnostics_
         .add(FindingId::nothing_tracked, member.node->at(member.instance->span),
-             fmt::format("({}) no node tracks anything: a master whose service is down keeps {}", member.instance->name,
-                         address_of(*member.instance)),
+             base::format("({}) no node tracks anything: a master whose service is down keeps {}",
+                          member.instance->name, address_of(*member.instance)),
              "add a `vrrp_script` that checks the service, and `track_script`")
         .related.push_back({first->back().node->at(first->back().instance->span),
-                            fmt::format("{}'s instance is here", first->back().name())});
+                            base::format("{}'s instance is here", first->back().name())});
   }
 
   const Cluster &cluster_;

@@ -1,8 +1,5 @@
 #include "parser/cluster/cluster.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <array>
 #include <filesystem>
@@ -12,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/format.hpp"
 #include "parser/cluster/nodes.hpp"
 
 namespace sempervivum::parser {
@@ -74,23 +72,23 @@ void report_unrelated(std::span<const NodeFile> files, bool are_all, Diagnostics
   std::vector<std::string> names;
   for (const auto &[name, loaded] : files.first(std::min(shown, files.size()))) {
     const auto &instances = loaded->config.instances;
-    names.push_back(instances.empty() ? name : fmt::format("{} ({})", name, address_of(instances.front())));
+    names.push_back(instances.empty() ? name : base::format("{} ({})", name, address_of(instances.front())));
   }
-  if (files.size() > shown) names.push_back(fmt::format("{} more", files.size() - shown));
+  if (files.size() > shown) names.push_back(base::format("{} more", files.size() - shown));
   const bool is_one = files.size() == 1;
   diagnostics.add(FindingId::not_compared, {},
-                  fmt::format("{} share{} no virtual router{}, and {} not compared", fmt::join(names, ", "),
-                              is_one ? "s" : "", are_all ? "" : " with the other files", is_one ? "was" : "were"));
+                  base::format("{} share{} no virtual router{}, and {} not compared", base::join(names, ", "),
+                               is_one ? "s" : "", are_all ? "" : " with the other files", is_one ? "was" : "were"));
 }
 
 void report_possible_pairs(std::span<const Node> nodes, Diagnostics &diagnostics) {
   for (const auto &[one, other] : find_possible_pairs(nodes))
     diagnostics
         .add(FindingId::possible_pair, other.at("virtual_ipaddress"),
-             fmt::format("({}) {} has {} and {} has {}: if they belong to one cluster, a VIP is mistyped",
-                         one.instance->name, one.name(), address_of(*one.instance), other.name(),
-                         address_of(*other.instance)))
-        .related.push_back({one.at("virtual_ipaddress"), fmt::format("{}'s are here", one.name())});
+             base::format("({}) {} has {} and {} has {}: if they belong to one cluster, a VIP is mistyped",
+                          one.instance->name, one.name(), address_of(*one.instance), other.name(),
+                          address_of(*other.instance)))
+        .related.push_back({one.at("virtual_ipaddress"), base::format("{}'s are here", one.name())});
 }
 
 std::vector<Node> append_nodes(std::span<const NodeFile> files, Source &source) {
@@ -108,7 +106,7 @@ std::vector<std::string> node_names(std::span<const std::string> files, const st
   unsigned peers = 0;
   for (const auto &file : files)
     if (is_descriptor(file))
-      names.push_back(has_one_peer ? "peer" : fmt::format("peer{}", ++peers));
+      names.push_back(has_one_peer ? "peer" : base::format("peer{}", ++peers));
     else
       names.push_back(own_name(file, this_host));
   for (unsigned level = 1; level < max_levels && !are_distinct(names); ++level)

@@ -4,7 +4,7 @@
 ///     std::vector<Loaded> loaded = …;   // without host checks: the files are for other nodes
 ///     const auto names = node_names({"lb1.conf", "lb2.conf"}, "this-host");
 ///     const auto comparison = compare_nodes({{names[0], &loaded[0]}, {names[1], &loaded[1]}});
-///     if (comparison) fmt::print("{}", render(comparison->diagnostics, comparison->source));
+///     if (comparison) std::print("{}", render(comparison->diagnostics, comparison->source));
 ///
 /// Instances are paired if they share VIPs, or agree in everything else (network, virtual_router_id, name, interface
 /// and password). The best match is paired first. An instance without VIPs needs two of virtual_router_id, name and

@@ -1,11 +1,11 @@
 // Compares sync groups: instances that fail over together on one node should do so on the others.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
 #include <set>
 #include <string>
 
+#include "base/format.hpp"
 #include "parser/cluster/nodes.hpp"
 
 namespace sempervivum::parser {
@@ -68,20 +68,21 @@ class GroupComparison {
 
   void add(const Node &node, const SyncGroup &group, const Node &other, const std::vector<GroupRouters> &theirs,
            const RouterSet &routers) {
-    auto &finding = diagnostics_.add(FindingId::group_differs, node.at(group.span),
-                                     fmt::format("vrrp_sync_group {} has different members than on {}: after a failure "
-                                                 "some of them may be master here and the rest there",
-                                                 group.name, other.name()),
-                                     "give all nodes the same groups");
+    auto &finding =
+        diagnostics_.add(FindingId::group_differs, node.at(group.span),
+                         base::format("vrrp_sync_group {} has different members than on {}: after a failure "
+                                      "some of them may be master here and the rest there",
+                                      group.name, other.name()),
+                         "give all nodes the same groups");
     const auto shares = [&](const GroupRouters &place) {
       return std::ranges::any_of(place.routers, [&](std::size_t router) { return routers.contains(router); });
     };
     const auto like = std::ranges::find_if(theirs, shares);
     if (like != theirs.end())
-      finding.related.push_back({other.at(like->group->span), fmt::format("{}'s group is here", other.name())});
+      finding.related.push_back({other.at(like->group->span), base::format("{}'s group is here", other.name())});
     else if (const auto instance = first_on(other, routers))
       finding.related.push_back(
-          {other.at(instance->span), fmt::format("{} is in no such group on {}", instance->name, other.name())});
+          {other.at(instance->span), base::format("{} is in no such group on {}", instance->name, other.name())});
   }
 
   const VrrpInstance *first_on(const Node &node, const RouterSet &routers) const {

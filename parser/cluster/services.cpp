@@ -1,5 +1,4 @@
 // Compares a virtual server across directors. Clients should reach the same real servers through each of them.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
@@ -9,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "base/format.hpp"
 #include "parser/cluster/nodes.hpp"
 
 namespace sempervivum::parser {
@@ -17,17 +17,17 @@ namespace {
 
 std::string with_port(const base::IpAddress &address, std::optional<std::uint16_t> port) {
   const bool bracketed = address.family() == base::Family::ipv6 && port.value_or(0) != 0;
-  const auto text = bracketed ? fmt::format("[{}]", address.to_string()) : address.to_string();
-  return port.value_or(0) == 0 ? text : fmt::format("{}:{}", text, *port);
+  const auto text = bracketed ? base::format("[{}]", address.to_string()) : address.to_string();
+  return port.value_or(0) == 0 ? text : base::format("{}:{}", text, *port);
 }
 
 /// Returns the key that identifies the service in IPVS, as text.
 std::string name_of_service(const VirtualServer &server) {
   constexpr std::array<std::string_view, 3> protocols{"tcp", "udp", "sctp"};
-  if (server.service.kind == Service::Kind::fwmark) return fmt::format("fwmark {}", server.service.fwmark);
+  if (server.service.kind == Service::Kind::fwmark) return base::format("fwmark {}", server.service.fwmark);
   if (server.service.kind == Service::Kind::group) return "group " + server.service.group;
   const auto protocol = protocols[static_cast<std::size_t>(server.protocol.value_or(Protocol::udp))];
-  return fmt::format("{} {}", with_port(server.service.address, server.service.port), protocol);
+  return base::format("{} {}", with_port(server.service.address, server.service.port), protocol);
 }
 
 /// A virtual server on one director.
@@ -70,7 +70,7 @@ class ServiceComparison {
 
  private:
   Finding &add(SourceSpan place, std::string_view message, std::string help) {
-    return diagnostics_.add(FindingId::service_differs, place, fmt::format("virtual_server {}: {}", name_, message),
+    return diagnostics_.add(FindingId::service_differs, place, base::format("virtual_server {}: {}", name_, message),
                             std::move(help));
   }
 
@@ -84,10 +84,10 @@ class ServiceComparison {
       const auto own = director.node->written(director.server->span, keyword);
       const auto theirs = other.node->written(other.server->span, keyword);
       const auto what = own.empty() || theirs.empty()
-                            ? fmt::format("{} differs from that on {}", keyword, other.node->name())
-                            : fmt::format("{} {}, but {} on {}", keyword, own, theirs, other.node->name());
-      add(director.at(keyword), fmt::format("{}: {}", what, effect), "use the same on all nodes")
-          .related.push_back({other.at(keyword), fmt::format("{}'s is here", other.node->name())});
+                            ? base::format("{} differs from that on {}", keyword, other.node->name())
+                            : base::format("{} {}, but {} on {}", keyword, own, theirs, other.node->name());
+      add(director.at(keyword), base::format("{}: {}", what, effect), "use the same on all nodes")
+          .related.push_back({other.at(keyword), base::format("{}'s is here", other.node->name())});
     }
   }
 
@@ -108,21 +108,21 @@ class ServiceComparison {
     std::ranges::set_difference(all, others, std::back_inserter(rest));
     std::string text;
     for (std::size_t at = 0; at < std::min(rest.size(), shown); ++at) text += (at > 0 ? ", " : "") + rest[at];
-    return rest.size() > shown ? text + fmt::format(" and {} more", rest.size() - shown) : text;
+    return rest.size() > shown ? text + base::format(" and {} more", rest.size() - shown) : text;
   }
 
   void sets(const Director &director, const Director &other) {
     const auto missing = list_of_servers(other.real_servers(), director.real_servers());
     const auto more = list_of_servers(director.real_servers(), other.real_servers());
     std::string message;
-    if (!missing.empty()) message = fmt::format("{} only on {}", missing, other.node->name());
+    if (!missing.empty()) message = base::format("{} only on {}", missing, other.node->name());
     if (!more.empty())
-      message += (message.empty() ? "" : ", ") + fmt::format("{} only on {}", more, director.node->name());
+      message += (message.empty() ? "" : ", ") + base::format("{} only on {}", more, director.node->name());
     const bool may_be_local = director.server->real_server.size() == 1 && other.server->real_server.size() == 1;
     add(director.node->at(director.server->span), message + ": after a failover clients reach different real servers",
         may_be_local ? "correct the address, unless each node is meant to have a server of its own"
                      : "give all nodes the same real servers")
-        .related.push_back({other.node->at(other.server->span), fmt::format("{}'s are here", other.node->name())});
+        .related.push_back({other.node->at(other.server->span), base::format("{}'s are here", other.node->name())});
   }
 
   std::string name_;
@@ -138,10 +138,10 @@ void report_missing_service(const Cluster &cluster, const std::string &name, con
     if (!holder) continue;
     diagnostics
         .add(FindingId::service_missing, only.node->at(only.server->span),
-             fmt::format("virtual_server {} is only on {}: while {} is master, nothing is forwarded", name,
-                         only.node->name(), node->name()),
-             fmt::format("put it into {}'s file too", node->name()))
-        .related.push_back({node->at(holder->span), fmt::format("{} has the address here", node->name())});
+             base::format("virtual_server {} is only on {}: while {} is master, nothing is forwarded", name,
+                          only.node->name(), node->name()),
+             base::format("put it into {}'s file too", node->name()))
+        .related.push_back({node->at(holder->span), base::format("{} has the address here", node->name())});
     return;
   }
 }

@@ -1,6 +1,6 @@
 #include "parser/findings/cautions.hpp"
 
-#include <fmt/format.h>
+#include "base/format.hpp"
 
 namespace sempervivum::parser {
 
@@ -8,9 +8,9 @@ std::string caution_text(Cautions cautions) {
   constexpr std::string_view together = "change all nodes at the same time";
   constexpr std::string_view backup_first = "change the backup first, and see that its `health` is OK";
   if (cautions.adverts && cautions.checks)
-    return fmt::format("if the edit affects the adverts, {}; if it affects a check, {}", together, backup_first);
-  if (cautions.adverts) return fmt::format("the edit can affect the adverts, so {}", together);
-  return cautions.checks ? fmt::format("the edit can affect a check, so {}", backup_first) : std::string{};
+    return base::format("if the edit affects the adverts, {}; if it affects a check, {}", together, backup_first);
+  if (cautions.adverts) return base::format("the edit can affect the adverts, so {}", together);
+  return cautions.checks ? base::format("the edit can affect a check, so {}", backup_first) : std::string{};
 }
 
 std::string with_caution(std::string help, Cautions cautions) {

@@ -1,7 +1,5 @@
 #include "parser/findings/diagnostics.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <numeric>
 #include <set>
@@ -9,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/format.hpp"
 #include "parser/findings/invisible.hpp"
 
 namespace sempervivum::parser {
@@ -107,8 +106,8 @@ void Diagnostics::report_invisible(Finding &finding) {
   }
   if (invisible_) findings_[*invisible_].implied = true;
   invisible_ = findings_.size() - 1;
-  finding.help = fmt::format("it contains an invisible character, {}: retype it, and look for others",
-                             name_of_invisible(*character));
+  finding.help = base::format("it contains an invisible character, {}: retype it, and look for others",
+                              name_of_invisible(*character));
 }
 
 bool Diagnostics::overlaps_cause(SourceSpan span) const {

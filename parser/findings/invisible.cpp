@@ -1,9 +1,9 @@
 #include "parser/findings/invisible.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
+
+#include "base/format.hpp"
 
 namespace sempervivum::parser {
 
@@ -87,15 +87,14 @@ void scan(std::string_view text, OnText on_text, OnInvisible on_invisible) {
 std::optional<char32_t> first_invisible(std::string_view text) {
   std::optional<char32_t> first;
   if (std::ranges::all_of(text, is_printable_ascii)) return first;
-  scan(
-      text, [](std::string_view) {}, [&](char32_t code, const Invisible &) { first = first.value_or(code); });
+  scan(text, [](std::string_view) {}, [&](char32_t code, const Invisible &) { first = first.value_or(code); });
   return first;
 }
 
 std::string name_of_invisible(char32_t character) {
   const auto *invisible = find_invisible(character);
-  return fmt::format("U+{:04X}, {}", static_cast<std::uint32_t>(character),
-                     invisible ? invisible->name : "a character");
+  return base::format("U+{:04X}, {}", static_cast<std::uint32_t>(character),
+                      invisible ? invisible->name : "a character");
 }
 
 std::string visible_text(std::string_view text) {
@@ -116,7 +115,7 @@ std::string with_named_invisibles(std::string_view text) {
         shown += part;
       },
       [&](char32_t code, const Invisible &) {
-        if (code != before) shown += fmt::format("<U+{:04X}>", static_cast<std::uint32_t>(code));
+        if (code != before) shown += base::format("<U+{:04X}>", static_cast<std::uint32_t>(code));
         before = code;
       });
   return shown;

@@ -1,11 +1,11 @@
 #include "parser/grammar/atoms.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <boost/spirit/home/x3.hpp>
 #include <string>
 #include <vector>
+
+#include "base/format.hpp"
 
 namespace sempervivum::parser {
 
@@ -126,7 +126,7 @@ std::string write_decimal(std::int64_t value, unsigned places) {
   std::int64_t scale = 1;
   for (unsigned i = 0; i < places; ++i) scale *= 10;
   const auto magnitude = value < 0 ? -value : value;
-  auto text = fmt::format("{}{}.{:0{}}", value < 0 ? "-" : "", magnitude / scale, magnitude % scale, places);
+  auto text = base::format("{}{}.{:0{}}", value < 0 ? "-" : "", magnitude / scale, magnitude % scale, places);
   while (text.back() == '0') text.pop_back();
   if (text.back() == '.') text.pop_back();
   return text;

@@ -1,8 +1,8 @@
 #include "parser/grammar/quoting.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+
+#include "base/format.hpp"
 
 namespace sempervivum::parser {
 
@@ -25,7 +25,7 @@ void append_escaped(std::string &out, std::string_view text, std::string_view ba
   for (std::size_t at = 0; at < text.size(); ++at) {
     const auto rest = text.substr(at);
     if (needs_escape(rest.front()) || rest.starts_with("$_") || rest.starts_with("${_"))
-      out += fmt::format("{}x{:02x}", backslash, static_cast<unsigned char>(rest.front()));
+      out += base::format("{}x{:02x}", backslash, static_cast<unsigned char>(rest.front()));
     else
       out += rest.front();
   }
@@ -61,7 +61,7 @@ std::string quote_escaped_word(std::string_view word) {
 }
 
 std::string quote_word(std::string_view word) {
-  return needs_quotes(word) ? fmt::format("\"{}\"", word) : std::string{word};
+  return needs_quotes(word) ? base::format("\"{}\"", word) : std::string{word};
 }
 
 }  // namespace sempervivum::parser

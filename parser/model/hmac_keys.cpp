@@ -1,7 +1,5 @@
 #include "parser/model/hmac_keys.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <filesystem>
 #include <optional>
@@ -9,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 
 namespace sempervivum::parser {
@@ -70,9 +69,9 @@ KeyFiles read_key_files(const Config &config, FileReader &reader) {
   return files;
 }
 
-base::Expected<KeyBytes, std::string> decode_key(const HmacKey &key, const KeyFiles &files) {
+std::expected<KeyBytes, std::string> decode_key(const HmacKey &key, const KeyFiles &files) {
   const auto unusable = [&key](std::string_view why) {
-    return base::unexpected(fmt::format("key {}{} {}", key.id, key.file ? " in " + *key.file : "", why));
+    return std::unexpected(base::format("key {}{} {}", key.id, key.file ? " in " + *key.file : "", why));
   };
   std::string_view value = key.value;
   if (key.file) {
@@ -84,7 +83,8 @@ base::Expected<KeyBytes, std::string> decode_key(const HmacKey &key, const KeyFi
   auto bytes = decode_key_value(value);
   if (!bytes) return unusable("is not hexadecimal");
   if (bytes->size() < min_hmac_key_size || bytes->size() > max_key_size)
-    return unusable(fmt::format("has {} bytes; it must have {} to {}", bytes->size(), min_hmac_key_size, max_key_size));
+    return unusable(
+        base::format("has {} bytes; it must have {} to {}", bytes->size(), min_hmac_key_size, max_key_size));
   return std::move(*bytes);
 }
 
@@ -101,7 +101,7 @@ std::string active_key_problem(const VrrpInstance &instance, const KeyFiles &fil
   if (!hmac.active_key) return "auth_hmac has no active_key";
   if (usable_keys(hmac, files).contains(*hmac.active_key)) return {};
   const auto key = std::ranges::find(hmac.key, *hmac.active_key, &HmacKey::id);
-  if (key == hmac.key.end()) return fmt::format("active_key {} matches no key", *hmac.active_key);
+  if (key == hmac.key.end()) return base::format("active_key {} matches no key", *hmac.active_key);
   return decode_key(*key, files).error();
 }
 

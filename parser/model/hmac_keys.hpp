@@ -5,12 +5,12 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "base/expected.hpp"
 #include "parser/model/model.hpp"
 #include "parser/source/file_reader.hpp"
 #include "parser/source/source.hpp"
@@ -35,7 +35,7 @@ KeyFiles read_key_files(const Config &config, FileReader &reader);
 
 /// Returns the 32 to 64 bytes of a key, or a sentence that says why it cannot be used and quotes nothing of the key.
 /// A file holds text or hex:DIGITS. The value ends at a NUL byte, and CR and LF at the end of the file are dropped.
-base::Expected<KeyBytes, std::string> decode_key(const HmacKey &key, const KeyFiles &files);
+std::expected<KeyBytes, std::string> decode_key(const HmacKey &key, const KeyFiles &files);
 
 /// Returns the usable keys by id. Of several with one id the first counts.
 std::map<std::uint8_t, KeyBytes> usable_keys(const AuthHmac &hmac, const KeyFiles &files);

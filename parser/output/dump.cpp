@@ -1,7 +1,6 @@
 #include "parser/output/dump.hpp"
 
-#include <fmt/format.h>
-
+#include "base/format.hpp"
 #include "parser/output/json.hpp"
 #include "parser/schema/schema.hpp"
 
@@ -71,7 +70,7 @@ class TextDump {
     std::string text;
     if (!shown_value(row, object, text)) return;
     for (const auto one : lines_of(text))
-      put(one.empty() ? std::string{row.name} : fmt::format("{} {}", row.name, one));
+      put(one.empty() ? std::string{row.name} : base::format("{} {}", row.name, one));
   }
 
   /// Returns the values and options of a line, without the keyword.
@@ -113,13 +112,13 @@ class TextDump {
       const auto text = line(*row.inside, inner);
       const bool fills_parent = inner == object;
       if (text.empty() && (fills_parent || row.inside->rows.front().positional)) continue;
-      put(text.empty() ? std::string{row.name} : fmt::format("{} {}", row.name, text));
+      put(text.empty() ? std::string{row.name} : base::format("{} {}", row.name, text));
     }
   }
 
   void nested(const Keyword &row, const void *object) {
     for (std::size_t i = 0; const auto *inner = row.opens.at(object, i); ++i) {
-      put(fmt::format("{}{} {{", row.name, header(*row.inside, inner)));
+      put(base::format("{}{} {{", row.name, header(*row.inside, inner)));
       ++depth_;
       block(*row.inside, inner);
       --depth_;
@@ -129,7 +128,7 @@ class TextDump {
 
   void items(const Keyword &row, const void *object) {
     if (!row.opens.at(object, 0)) return;
-    if (!row.fallback) put(fmt::format("{} {{", row.name));
+    if (!row.fallback) put(base::format("{} {{", row.name));
     depth_ += !row.fallback;
     for (std::size_t i = 0; const auto *item = row.opens.at(object, i); ++i) put(line(*row.inside, item));
     depth_ -= !row.fallback;
@@ -139,7 +138,7 @@ class TextDump {
   void words(const Keyword &row, const void *object) {
     std::string text;
     if (!shown_value(row, object, text)) return;
-    put(fmt::format("{} {{", row.name));
+    put(base::format("{} {{", row.name));
     ++depth_;
     for (const auto one : lines_of(text)) put(one);
     --depth_;

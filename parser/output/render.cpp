@@ -1,10 +1,9 @@
 #include "parser/output/render.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "parser/findings/invisible.hpp"
 #include "parser/schema/secret_mask.hpp"
 
@@ -29,7 +28,7 @@ std::string_view colour_of(const Palette &palette, Severity severity) {
 
 std::string where(const Position &position, const Source &source) {
   const auto &name = source.files()[position.file].name;
-  return fmt::format("{}:{}:{}", printable(name), position.line, position.column);
+  return base::format("{}:{}:{}", printable(name), position.line, position.column);
 }
 
 /// The part of a line that is shown.
@@ -67,9 +66,9 @@ class Renderer {
       const auto count = diagnostics.count(severity);
       if (count == 0) continue;
       if (!line.empty()) line += ", ";
-      line += fmt::format("{} {}{}", count, to_string(severity), count == 1 ? "" : "s");
+      line += base::format("{} {}{}", count, to_string(severity), count == 1 ? "" : "s");
     }
-    if (diagnostics.dropped() > 0) line += fmt::format("; {} of them not shown", diagnostics.dropped());
+    if (diagnostics.dropped() > 0) line += base::format("; {} of them not shown", diagnostics.dropped());
     put("{}\n", line);
   }
 
@@ -77,8 +76,8 @@ class Renderer {
 
  private:
   template <class... Args>
-  void put(fmt::format_string<Args...> format, Args &&...args) {
-    out_ += fmt::format(format, std::forward<Args>(args)...);
+  void put(base::FormatString<Args...> format, Args &&...args) {
+    out_ += base::format(format, std::forward<Args>(args)...);
   }
 
   void source_line(const SourceSpan &span, const Position &position) {
@@ -148,7 +147,7 @@ std::string render(const Diagnostics &diagnostics, const Source &source, const R
 std::string help_line(const Finding &finding) {
   const auto caution = caution_text(cautions_of(finding));
   if (finding.help.empty() || caution.empty()) return finding.help + caution;
-  return fmt::format("{}{} {}", finding.help, finding.help.ends_with('?') ? "" : ";", caution);
+  return base::format("{}{} {}", finding.help, finding.help.ends_with('?') ? "" : ";", caution);
 }
 
 std::string render_line(const Finding &finding, const Source &source) {
@@ -157,7 +156,8 @@ std::string render_line(const Finding &finding, const Source &source) {
   const auto place = trace.empty() ? std::string{} : where(trace.front().position, source) + ": ";
   auto help = help_line(finding);
   if (!help.empty()) help.insert(0, "; ");
-  return fmt::format("{}{}: {} [{}]", place, to_string(finding.severity), printable(finding.message + help), kind.name);
+  return base::format("{}{}: {} [{}]", place, to_string(finding.severity), printable(finding.message + help),
+                      kind.name);
 }
 
 // The output format and exit code of keepalived's `-t`.
@@ -186,8 +186,8 @@ int exit_code(const Diagnostics &diagnostics, bool all_config) {
 std::string line_of(const Finding &finding, const Source &source) {
   if (!finding.span.is_set()) return printable(finding.message) + "\n";
   const auto at = source.outermost(finding.span);
-  return fmt::format("({}: Line {}) {}\n", printable(source.files()[at.file].name), at.line,
-                     printable(finding.message));
+  return base::format("({}: Line {}) {}\n", printable(source.files()[at.file].name), at.line,
+                      printable(finding.message));
 }
 
 }  // namespace

@@ -1,12 +1,11 @@
 #include "parser/output/render_machine.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <utility>
 #include <vector>
 
+#include "base/format.hpp"
 #include "parser/output/json.hpp"
 #include "parser/output/render.hpp"
 
@@ -103,7 +102,7 @@ std::string uri(std::string_view name) {
     if (letter || plain.find(c) != std::string_view::npos)
       out += c;
     else
-      out += fmt::format("%{:02X}", static_cast<unsigned char>(c));
+      out += base::format("%{:02X}", static_cast<unsigned char>(c));
   }
   return out;
 }

@@ -1,8 +1,6 @@
 #include "parser/schema/argument.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
+#include "base/format.hpp"
 #include "parser/grammar/atoms.hpp"
 
 namespace sempervivum::parser {
@@ -18,17 +16,17 @@ std::string describe_range(const Argument &argument) {
   const bool ranged = argument.kind == Argument::Kind::integer || argument.kind == Argument::Kind::c_integer ||
                       argument.kind == Argument::Kind::decimal || argument.kind == Argument::Kind::weight;
   if (!ranged) return {};
-  return fmt::format("{}..{}", write_decimal(argument.min, argument.places),
-                     write_decimal(argument.max, argument.places));
+  return base::format("{}..{}", write_decimal(argument.min, argument.places),
+                      write_decimal(argument.max, argument.places));
 }
 
 std::string describe(const Argument &argument) {
-  auto choices = fmt::format("{}", fmt::join(words_of(argument.choices), "|"));
+  auto choices = base::join(words_of(argument.choices), "|");
   if (argument.kind == Argument::Kind::choice) return choices;
   const auto range = describe_range(argument);
   if (range.empty()) return std::string{argument.shown};
-  const auto number = fmt::format("{} within {}", argument.shown, range);
-  return choices.empty() ? number : fmt::format("{}, or {}", number, choices);
+  const auto number = base::format("{} within {}", argument.shown, range);
+  return choices.empty() ? number : base::format("{}, or {}", number, choices);
 }
 
 }  // namespace sempervivum::parser

@@ -1,12 +1,11 @@
 #include "parser/schema/brace_repair.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <span>
 #include <string_view>
 #include <utility>
 
+#include "base/format.hpp"
 #include "parser/grammar/characters.hpp"
 #include "parser/grammar/words.hpp"
 #include "parser/schema/unknown_keyword.hpp"
@@ -134,8 +133,8 @@ class BraceRepair {
       const auto count = frames_.size() - 1;
       auto &finding = diagnostics_.add(
           FindingId::missing_close_brace, word_span(outermost.opened_at),
-          count == 1 ? fmt::format("the block of `{}` is never closed", first_word(lines_[outermost.opened_at].text))
-                     : fmt::format("{} blocks are never closed", count),
+          count == 1 ? base::format("the block of `{}` is never closed", first_word(lines_[outermost.opened_at].text))
+                     : base::format("{} blocks are never closed", count),
           "add the missing `}`");
       for (std::size_t i = 2; i < std::min(frames_.size(), max_related_blocks); ++i)
         finding.related.push_back({word_span(frames_[i].opened_at), "and the one opened here"});
@@ -180,8 +179,8 @@ class BraceRepair {
     if (keyword.shape == Shape::block || keyword.name.size() >= text.size() || missing_closes_ < 0) return false;
     const auto items = without_outer_blanks(text.substr(keyword.name.size()));
     diagnostics_
-        .add(FindingId::missing_open_brace, span_of(at_), fmt::format("`{}` takes a block", keyword.name),
-             fmt::format("write `{} {{`, `{}` and `}}`, each on a line of its own", keyword.name, items))
+        .add(FindingId::missing_open_brace, span_of(at_), base::format("`{}` takes a block", keyword.name),
+             base::format("write `{} {{`, `{}` and `}}`, each on a line of its own", keyword.name, items))
         .about = keyword.name;
     return true;
   }
@@ -189,14 +188,14 @@ class BraceRepair {
   void missing_open(const Keyword &keyword) {
     ++missing_closes_;
     diagnostics_.add(FindingId::missing_open_brace, span_of(at_),
-                     fmt::format("`{}` begins a block, but no `{{` follows", keyword.name), "add `{` at its end");
+                     base::format("`{}` begins a block, but no `{{` follows", keyword.name), "add `{` at its end");
   }
 
   /// Handles a `{` after a keyword that takes no block. The block is skipped, unless the next line shows that the brace
   /// is merely stray.
   void superfluous_block(const Keyword &keyword) {
     take_brace();
-    diagnostics_.add(FindingId::extra_open_brace, span_of(at_), fmt::format("`{}` takes no block", keyword.name),
+    diagnostics_.add(FindingId::extra_open_brace, span_of(at_), base::format("`{}` takes no block", keyword.name),
                      missing_closes_ > 0 ? "remove the `{`" : "remove the `{` and its `}`");
     const auto next = at_ + 1 < lines_.size() ? lines_[at_ + 1].text : std::string_view{};
     if (find_keyword(*frame().table, first_word(next))) {
@@ -242,10 +241,10 @@ class BraceRepair {
   void block_in_list(std::string_view word) {
     const auto list = first_word(lines_[frame().opened_at].text);
     const auto home = defining_keyword(list);
-    diagnostics_.add(FindingId::extra_open_brace, word_span(at_), fmt::format("`{}` takes no blocks, only names", list),
-                     !home.empty()
-                         ? fmt::format("move the block above as `{} {}`, and keep only its name here", home, word)
-                         : fmt::format("remove the braces, and write the options on the line of `{}`", word));
+    diagnostics_.add(
+        FindingId::extra_open_brace, word_span(at_), base::format("`{}` takes no blocks, only names", list),
+        !home.empty() ? base::format("move the block above as `{} {}`, and keep only its name here", home, word)
+                      : base::format("remove the braces, and write the options on the line of `{}`", word));
     skip_block();
   }
 
@@ -268,8 +267,8 @@ class BraceRepair {
   void close_early(std::size_t outer, std::string_view word) {
     const auto &inner = frames_[outer + 1];
     auto &finding = diagnostics_.add(FindingId::missing_close_brace, word_span(at_),
-                                     fmt::format("`{}` is still open here: a `}}` is missing before `{}`",
-                                                 first_word(lines_[inner.opened_at].text), word),
+                                     base::format("`{}` is still open here: a `}}` is missing before `{}`",
+                                                  first_word(lines_[inner.opened_at].text), word),
                                      "add `}` above this line");
     finding.related.push_back({word_span(inner.opened_at), "the block was opened here"});
     while (frames_.size() > outer + 1) {
@@ -282,7 +281,7 @@ class BraceRepair {
   /// reported; it keeps later checks from reporting the keyword as missing.
   void ignore(std::string_view word) {
     auto &finding = diagnostics_.add(FindingId::extra_close_brace, word_span(at_),
-                                     fmt::format("`{}` is outside any block and is ignored", word));
+                                     base::format("`{}` is outside any block and is ignored", word));
     finding.implied = true;
     finding.about = word;
     skip_block();
@@ -299,7 +298,7 @@ class BraceRepair {
     if (!find_keyword(*last_closed_.table, word)) return false;
     const auto block = first_word(lines_[last_closed_.opened_at].text);
     auto &finding = diagnostics_.add(FindingId::extra_close_brace, span_of(last_closed_at_),
-                                     fmt::format("this `}}` closes `{}` before `{}`", block, word), "remove it");
+                                     base::format("this `}}` closes `{}` before `{}`", block, word), "remove it");
     finding.related.push_back({word_span(at_), "what follows from here is outside any block and ignored"});
     finding.about = word;
     ++explained_closes_;

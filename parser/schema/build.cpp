@@ -1,7 +1,5 @@
 #include "parser/schema/build.hpp"
 
-#include <fmt/format.h>
-
 #include <bitset>
 #include <cctype>
 #include <map>
@@ -9,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "base/format.hpp"
 #include "parser/grammar/atoms.hpp"
 #include "parser/grammar/characters.hpp"
 #include "parser/schema/suggest.hpp"
@@ -69,7 +68,7 @@ class Builder {
     const bool first = keyword.repeated == Repeated::first_kept;
     diagnostics().add(
         first ? FindingId::duplicate : FindingId::duplicate_ignored, where,
-        fmt::format("`{}` is given a second time; the {} one is kept", keyword.name, first ? "first" : "last"),
+        base::format("`{}` is given a second time; the {} one is kept", keyword.name, first ? "first" : "last"),
         "remove one of the two");
   }
 
@@ -90,13 +89,13 @@ class Builder {
     if (keyword.deprecated || keyword.discouraged) {
       auto &finding =
           diagnostics().add(keyword.deprecated ? FindingId::deprecated : FindingId::discouraged, where,
-                            fmt::format("`{}` is a deprecated keyword", keyword.name), successor_advice(keyword));
+                            base::format("`{}` is a deprecated keyword", keyword.name), successor_advice(keyword));
       // An alias keeps its meaning, but any other statement has to be rewritten.
       if (keyword.alias_of.empty()) finding.cautions = keyword.affects;
     }
     if (!keyword.needless.empty())
       diagnostics().add(FindingId::needless_setting, where,
-                        fmt::format("`{}` has no effect: {}", keyword.name, keyword.needless), "remove it");
+                        base::format("`{}` has no effect: {}", keyword.name, keyword.needless), "remove it");
   }
 
   static bool has_command_quoting(const BoundStatement &statement) {
@@ -136,12 +135,12 @@ class Builder {
   void check_free_text(SourceSpan word) {
     const auto value = source_.text(word);
     if (begins_with_typographic_quote(value))
-      diagnostics().add(FindingId::typographic_quotes, word, fmt::format("the quotes are a part of `{}`", value),
+      diagnostics().add(FindingId::typographic_quotes, word, base::format("the quotes are a part of `{}`", value),
                         "only the double quote \" groups words");
     const auto text_after = source_.text_after(word);
     if (value.starts_with('"') || (!text_after.starts_with('!') && !text_after.starts_with('#'))) return;
     diagnostics().add(FindingId::comment_in_value, word,
-                      fmt::format("the value is `{}`: `{}` begins a comment", value, text_after.front()),
+                      base::format("the value is `{}`: `{}` begins a comment", value, text_after.front()),
                       "put the value in double quotes if the rest belongs to it");
   }
 
@@ -150,7 +149,7 @@ class Builder {
     if (!word) return;
     const auto &keyword = *statement.keyword;
     if (keyword.no_extra_words || keyword.shape == Shape::items)
-      diagnostics().add(FindingId::tolerated, word->span, fmt::format("`{}` takes no more words", keyword.name),
+      diagnostics().add(FindingId::tolerated, word->span, base::format("`{}` takes no more words", keyword.name),
                         "remove them: keepalived complains about this line");
     else if (keyword.shape == Shape::value || !report_swallowed_keyword(statement))
       report_superfluous_word(*word, keyword);
@@ -162,21 +161,21 @@ class Builder {
     if (is_flag && (word.text == "0" || read_boolean(word.text) == false)) {
       diagnostics()
           .add(FindingId::superfluous_word, word.span,
-               fmt::format("`{}` takes no value, and is on in spite of this word", keyword.name),
+               base::format("`{}` takes no value, and is on in spite of this word", keyword.name),
                "remove the word to keep it on, or the line to turn it off")
           .cautions = keyword.affects;
       return;
     }
     if (words_.words[1].text == "=" && !is_flag && keyword.shape == Shape::value) {
       diagnostics().add(FindingId::superfluous_word, word.span,
-                        fmt::format("`{}` takes the `=` for its value; this is ignored", keyword.name),
+                        base::format("`{}` takes the `=` for its value; this is ignored", keyword.name),
                         value_advice("=", {}));
       return;
     }
     const bool says_on = is_flag && (word.text == "1" || read_boolean(word.text) == true);
     diagnostics()
         .add(FindingId::superfluous_word, word.span,
-             fmt::format("`{}` takes no more words; this is ignored", keyword.name),
+             base::format("`{}` takes no more words; this is ignored", keyword.name),
              is_comment ? line_advice(word.text) : "remove it")
         .lower_to_note_if(is_comment || says_on);
   }
@@ -190,8 +189,8 @@ class Builder {
     const bool has_semicolon = text(statement).substr(0, begin + offset).find(';') != std::string_view::npos;
     diagnostics().add(
         FindingId::swallowed_keyword, {statement.line, begin + offset, static_cast<std::uint32_t>(row->name.size())},
-        fmt::format("`{}` is on the same line as `{}` and has no effect", row->name, statement.keyword->name),
-        fmt::format("give each statement a line of its own{}", has_semicolon ? ", without `;`" : ""));
+        base::format("`{}` is on the same line as `{}` and has no effect", row->name, statement.keyword->name),
+        base::format("give each statement a line of its own{}", has_semicolon ? ", without `;`" : ""));
     return true;
   }
 
@@ -206,7 +205,7 @@ class Builder {
     if (meant == nullptr) return;
     diagnostics()
         .add(FindingId::split_keyword, span(statement),
-             fmt::format("this line is read as `{}`, and the next word as its value", statement.keyword->name),
+             base::format("this line is read as `{}`, and the next word as its value", statement.keyword->name),
              split_keyword_advice(*meant))
         .meant = meant->name;
   }
@@ -225,7 +224,7 @@ class Builder {
   bool incomplete(const Keyword &keyword, const void *object, const Arguments &arguments) {
     const auto missing = keyword.inside->lacks ? keyword.inside->lacks(object) : std::string_view{};
     if (missing.empty()) return false;
-    diagnostics().add(FindingId::bad_value, arguments.end_span(), fmt::format("`{}` needs {}", keyword.name, missing));
+    diagnostics().add(FindingId::bad_value, arguments.end_span(), base::format("`{}` needs {}", keyword.name, missing));
     return true;
   }
 
@@ -262,8 +261,8 @@ class Builder {
     if (names_.emplace(statement.keyword->inside, name.text).second) return false;
     const bool unique = statement.keyword->unique;
     diagnostics().add(unique ? FindingId::duplicate : FindingId::repeated_name, name.span,
-                      fmt::format("{} `{}` is already defined; {}", statement.keyword->name, name.text,
-                                  unique ? "this one is ignored" : "the name refers to the first one"));
+                      base::format("{} `{}` is already defined; {}", statement.keyword->name, name.text,
+                                   unique ? "this one is ignored" : "the name refers to the first one"));
     return unique;
   }
 
@@ -271,7 +270,7 @@ class Builder {
   bool has_extra_name(Arguments &arguments, const BoundStatement &statement) {
     if (!statement.keyword->unique || arguments.empty()) return false;
     diagnostics().add(FindingId::bad_value, arguments.peek()->span,
-                      fmt::format("`{}` takes one name; the block is ignored", statement.keyword->name),
+                      base::format("`{}` takes one name; the block is ignored", statement.keyword->name),
                       "put a name with blanks in double quotes");
     return true;
   }
@@ -286,7 +285,7 @@ class Builder {
   void empty(const BoundStatement &statement) {
     const bool implied = diagnostics().explained(statement.keyword->name, statement.line, tree_line(statement.end));
     diagnostics()
-        .add(FindingId::empty_list, span(statement), fmt::format("`{}` is empty", statement.keyword->name))
+        .add(FindingId::empty_list, span(statement), base::format("`{}` is empty", statement.keyword->name))
         .implied = implied;
   }
 
@@ -330,7 +329,7 @@ class Builder {
     const auto id = owner.silent              ? FindingId::ignored_value
                     : owner.missing_not_fatal ? FindingId::missing_value
                                               : FindingId::missing_parameter;
-    diagnostics().add(id, arguments.end_span(), fmt::format("`{}` needs {}", owner.name, row.name));
+    diagnostics().add(id, arguments.end_span(), base::format("`{}` needs {}", owner.name, row.name));
     return false;
   }
 
@@ -368,8 +367,8 @@ class Builder {
     const auto where = arguments.peek()->span;
     if (seen.last && seen.last != &row)
       diagnostics().add(FindingId::tolerated, where,
-                        fmt::format("keepalived ignores `{}` after `{}`", row.name, seen.last->name),
-                        fmt::format("move it before the first `{}`", seen.last->name));
+                        base::format("keepalived ignores `{}` after `{}`", row.name, seen.last->name),
+                        base::format("move it before the first `{}`", seen.last->name));
     if (row.must_be_last) seen.last = &row;
     const auto index = static_cast<std::size_t>(&row - table.rows.data());
     const bool again = row.repeated != Repeated::last_wins && seen.rows.test(index);

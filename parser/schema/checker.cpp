@@ -1,8 +1,8 @@
 // The checks of a real server.
-#include <fmt/format.h>
 
 #include <array>
 
+#include "base/format.hpp"
 #include "parser/grammar/quoting.hpp"
 #include "parser/schema/tables.hpp"
 #include "parser/schema/values_checker.hpp"
@@ -221,7 +221,7 @@ constexpr auto dns_types = std::to_array<Choice>({{"A", 1},
 /// Rejects a domain name with an empty label, except for the root ".".
 ValueError validate_domain(const std::string &name, std::string_view) {
   const bool good = name == "." || (!name.starts_with('.') && name.find("..") == std::string::npos);
-  return good ? ValueError{} : ValueError{fmt::format("`{}` has an empty label", name)};
+  return good ? ValueError{} : ValueError{base::format("`{}` has an empty label", name)};
 }
 constexpr auto dns_rows =
     connection_rows<&DnsCheck::connection> +

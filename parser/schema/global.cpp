@@ -1,9 +1,8 @@
 // global_defs.
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <array>
 
+#include "base/format.hpp"
 #include "parser/schema/tables.hpp"
 #include "parser/schema/values_global.hpp"
 
@@ -66,7 +65,7 @@ constexpr Binding cpus{[](void *object, Arguments &arguments, ReadContext &readi
                        },
                        [](const void *object, const Keyword &, std::string &out) {
                          const auto &list = member_of<Tuning, &Tuning::cpu_affinity>(object);
-                         out += fmt::format("{}", fmt::join(list, " "));
+                         out += base::join(list, " ");
                          return !list.empty();
                        }};
 template <auto Tuning>
@@ -88,8 +87,8 @@ bool read_ipvs_table(void *object, Arguments &arguments, ReadContext &reading) {
     setting.reset();
     reading.report_finding(FindingId::needless_setting,
                            {arguments.line(), 0, static_cast<std::uint32_t>(reading.keyword->name.size())},
-                           fmt::format("`nftables_ipvs` resets the `{}` before it to its default", name),
-                           fmt::format("remove `{}`, or move it below this line", name));
+                           base::format("`nftables_ipvs` resets the `{}` before it to its default", name),
+                           base::format("remove `{}`, or move it below this line", name));
   };
   auto &firewall = static_cast<G *>(object)->firewall;
   reset(firewall.nftables_ipvs_priority, "nftables_ipvs_priority");

@@ -1,11 +1,11 @@
 // Keywords of global_defs that have options on their line.
 #include <arpa/inet.h>
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 #include <cctype>
 
+#include "base/format.hpp"
 #include "parser/grammar/atoms.hpp"
 #include "parser/schema/suggest.hpp"
 #include "parser/schema/tables.hpp"
@@ -45,10 +45,10 @@ ValueError validate_smtp_host(const std::string &host, std::string_view) {
   const auto colon = host.rfind(':');
   const bool port = colon != std::string::npos && colon + 1 < host.size() && host.find('/') == std::string::npos &&
                     host.find_first_not_of("0123456789", colon + 1) == std::string::npos;
-  if (!port) return {fmt::format("`{}` is neither an IP address nor a host name", host)};
-  return {fmt::format("there is no mail server called {}", host),
-          fmt::format("separate the port with a space: `smtp_server {} {}`", host.substr(0, colon),
-                      host.substr(colon + 1))};
+  if (!port) return {base::format("`{}` is neither an IP address nor a host name", host)};
+  return {base::format("there is no mail server called {}", host),
+          base::format("separate the port with a space: `smtp_server {} {}`", host.substr(0, colon),
+                       host.substr(colon + 1))};
 }
 
 constexpr auto smtp_server_rows = std::to_array<Keyword>({
@@ -81,18 +81,18 @@ bool read_sync_word(void *object, Arguments &arguments, ReadContext &reading) {
   const auto number = read_integer(word->text);
   if (position != 3 || number.quality != Number::Quality::good || number.value < 0 || number.value > 255) {
     reading.report_finding(FindingId::unknown_option, word->span,
-                           fmt::format("`{}` is not an option of `lvs_sync_daemon`", word->text));
+                           base::format("`{}` is not an option of `lvs_sync_daemon`", word->text));
     return false;
   }
   reading.report_finding(FindingId::deprecated, word->span, "an ID without `id` is deprecated",
-                         fmt::format("write `id {}`", word->text));
+                         base::format("write `id {}`", word->text));
   daemon.id = static_cast<std::uint8_t>(number.value);
   return true;
 }
 constexpr Binding sync_word{&read_sync_word, &write_nothing};
 
 ValueError validate_sync_group(const base::IpAddress &group, std::string_view written) {
-  return group.is_multicast() ? ValueError{} : ValueError{fmt::format("{} is not a multicast address", written)};
+  return group.is_multicast() ? ValueError{} : ValueError{base::format("{} is not a multicast address", written)};
 }
 
 constexpr auto sync_rows = std::to_array<Keyword>({
@@ -124,7 +124,7 @@ constexpr Binding rx_word{[](void *object, Arguments &arguments, ReadContext &re
                           },
                           [](const void *object, const Keyword &, std::string &out) {
                             const auto &policy = *static_cast<const ReceiveBuffers *>(object);
-                            if (policy.bytes) out += fmt::format("{} ", *policy.bytes);
+                            if (policy.bytes) out += base::format("{} ", *policy.bytes);
                             if (policy.mtu) out += "MTU ";
                             if (policy.advert) out += "ADVERT ";
                             if (out.ends_with(' ')) out.pop_back();

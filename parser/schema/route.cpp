@@ -110,7 +110,7 @@ bool read_time(void *object, Arguments &arguments, ReadContext &reading) {
   const bool in_seconds = !time->raw && word->text.find_first_of("mM") == std::string_view::npos;
   if (!in_seconds && word->text.find('.') != std::string_view::npos)
     reading.report_finding(FindingId::too_many_places, word->span,
-                           fmt::format("the fraction of `{}` is dropped", word->text));
+                           base::format("the fraction of `{}` is dropped", word->text));
   time->lock = lock;
   member_of<Member>(object) = *time;
   return true;

@@ -1,11 +1,10 @@
 /// Helpers shared by the tables of routes and rules.
 #pragma once
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 
+#include "base/format.hpp"
 #include "parser/grammar/atoms.hpp"
 #include "parser/schema/fields.hpp"
 #include "parser/schema/tables.hpp"
@@ -15,8 +14,8 @@ namespace sempervivum::parser {
 /// Reports an invalid value and returns false.
 inline bool report_bad_value(const Word &word, ReadContext &reading) {
   reading.report_finding(FindingId::bad_value, word.span,
-                         fmt::format("`{}` cannot be {}", reading.keyword->name, word.text),
-                         fmt::format("expected {}", describe(reading.keyword->takes)));
+                         base::format("`{}` cannot be {}", reading.keyword->name, word.text),
+                         base::format("expected {}", describe(reading.keyword->takes)));
   return false;
 }
 

@@ -23,7 +23,7 @@ bool read_range(Arguments &arguments, ReadContext &reading, std::optional<Number
   if (first.value > last.value || last.value > takes.max) {
     reading.report_finding(
         FindingId::ignored_value, word->span,
-        fmt::format("`{}` is not a range of numbers up to {}; the rule is left out", word->text, takes.max));
+        base::format("`{}` is not a range of numbers up to {}; the rule is left out", word->text, takes.max));
     return false;
   }
   range = NumberRange{static_cast<std::uint32_t>(first.value), static_cast<std::uint32_t>(last.value)};
@@ -35,7 +35,7 @@ constexpr Binding range{[](void *object, Arguments &arguments, ReadContext &read
                         },
                         [](const void *object, const Keyword &, std::string &out) {
                           const auto &given = member_of<Member>(object);
-                          if (given) out += fmt::format("{}-{}", given->first, given->last);
+                          if (given) out += base::format("{}-{}", given->first, given->last);
                           return given.has_value();
                         }};
 constexpr Argument range_of(std::int64_t max) { return {Argument::Kind::special, "FIRST-LAST", 0, max}; }
@@ -60,7 +60,7 @@ bool write_fwmark(const void *object, const Keyword &, std::string &out) {
   const auto &given = static_cast<const U *>(object)->fwmark;
   if (!given) return false;
   out += std::to_string(given->mark);
-  if (given->mask) out += fmt::format("/{}", *given->mask);
+  if (given->mask) out += base::format("/{}", *given->mask);
   return true;
 }
 

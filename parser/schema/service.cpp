@@ -1,9 +1,9 @@
 // virtual_server and real_server.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 
+#include "base/format.hpp"
 #include "parser/grammar/atoms.hpp"
 #include "parser/schema/tables.hpp"
 #include "parser/schema/values_checker.hpp"
@@ -61,7 +61,7 @@ constexpr Binding granularity{
       if (!is_granularity(given, server)) {
         reading.report_finding(
             FindingId::bad_value, word->span,
-            fmt::format("`{}` is neither the netmask of an IPv4 service nor a prefix length", given));
+            base::format("`{}` is neither the netmask of an IPv4 service nor a prefix length", given));
         return false;
       }
       server.persistence_granularity = std::move(given);
@@ -158,8 +158,8 @@ constexpr Binding scheduler_flag{
       if (server.lb_algo == Owner) return server.flags.*Flag = true;
       const bool hashes = server.lb_algo == Scheduler::sh || server.lb_algo == Scheduler::mh;
       reading.report_finding(hashes ? FindingId::ignored_value : FindingId::service_conflict, arguments.end_span(),
-                             fmt::format("`{}` is ignored unless it comes after `lb_algo {}`", reading.name(),
-                                         reading.name().substr(0, 2)));
+                             base::format("`{}` is ignored unless it comes after `lb_algo {}`", reading.name(),
+                                          reading.name().substr(0, 2)));
       return false;
     },
     member<&Virtual::flags, Flag>.write};

@@ -1,8 +1,5 @@
 #include "parser/schema/suggest.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <array>
 #include <bit>
@@ -12,6 +9,7 @@
 #include <vector>
 
 #include "base/address.hpp"
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "parser/findings/invisible.hpp"
 #include "parser/grammar/atoms.hpp"
@@ -108,7 +106,7 @@ std::string_view nearest(std::string_view word, std::span<const std::string_view
 
 std::string did_you_mean(std::string_view word, std::span<const std::string_view> candidates) {
   const auto best = nearest(word, candidates);
-  return best.empty() ? std::string{} : fmt::format("did you mean `{}`?", best);
+  return best.empty() ? std::string{} : base::format("did you mean `{}`?", best);
 }
 
 namespace {
@@ -122,7 +120,7 @@ constexpr std::string_view assignment_advice = "a keyword and its value are sepa
 std::string parameter_advice(std::string_view word) {
   const auto end = word.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_", 1);
   if (end == word.npos)
-    return fmt::format("there is no such parameter; define it above, in a line of its own: `{}=VALUE`", word);
+    return base::format("there is no such parameter; define it above, in a line of its own: `{}=VALUE`", word);
   return end == 1 ? "no shell reads this file; write the value itself"
                   : "within a word a parameter is written `${NAME}`";
 }
@@ -183,9 +181,9 @@ std::string unit_advice(std::string_view word, const Argument &takes) {
   const auto unit = std::ranges::find(units, word.substr(static_cast<std::size_t>(end - word.data())), &Unit::first);
   if (error != std::errc{} || unit == units.end() || unit->second == (in_seconds ? second : 1)) return {};
   const auto milliseconds = count * unit->second;
-  if (!in_seconds) return fmt::format("the value is in milliseconds: write `{}`", milliseconds);
+  if (!in_seconds) return base::format("the value is in milliseconds: write `{}`", milliseconds);
   if (takes.places == 0 && milliseconds % second != 0) return "the value is in whole seconds";
-  return fmt::format("the value is in seconds: write `{}`", write_decimal(milliseconds, 3));
+  return base::format("the value is in seconds: write `{}`", write_decimal(milliseconds, 3));
 }
 
 }  // namespace
@@ -221,9 +219,9 @@ std::string number_advice(std::string_view word, const Argument &takes, std::str
   if (!has_decimal_comma(word)) return value_advice(word, std::move(otherwise));
   const auto before = word.substr(0, word.find(','));
   const auto after = word.substr(before.size() + 1);
-  if (takes.places > 0) return fmt::format("write `{}.{}`", before, after);
+  if (takes.places > 0) return base::format("write `{}.{}`", before, after);
   const bool separates_thousands = after.size() == 3 && !before.starts_with('0');
-  return separates_thousands ? fmt::format("write `{}{}`", before, after) : "write a whole number";
+  return separates_thousands ? base::format("write `{}{}`", before, after) : "write a whole number";
 }
 
 std::string address_advice(std::string_view word, const Keyword &row, std::string otherwise) {
@@ -231,16 +229,16 @@ std::string address_advice(std::string_view word, const Keyword &row, std::strin
   const auto address = word.substr(0, word.find(':'));
   const auto port = word.substr(address.size() + 1);
   if (row.name == "connect_ip" || row.name == "bindto")
-    return fmt::format("write `{}`, and `{} {}` on a line of its own", address,
-                       row.name == "bindto" ? "bind_port" : "connect_port", port);
+    return base::format("write `{}`, and `{} {}` on a line of its own", address,
+                        row.name == "bindto" ? "bind_port" : "connect_port", port);
   if (row.takes.kind == Argument::Kind::address || row.takes.kind == Argument::Kind::prefix)
-    return fmt::format("this address takes no port: write `{}`", address);
-  return fmt::format("separate the port with a space: `{} {}`", address, port);
+    return base::format("this address takes no port: write `{}`", address);
+  return base::format("separate the port with a space: `{} {}`", address, port);
 }
 
 std::string netmask_advice(std::string_view address, std::string_view mask) {
   const auto length = netmask_length(mask);
-  return length ? fmt::format("write `{}/{}`", address.substr(0, address.find('/')), *length) : std::string{};
+  return length ? base::format("write `{}/{}`", address.substr(0, address.find('/')), *length) : std::string{};
 }
 
 std::string choice_advice(std::string_view word, std::span<const std::string_view> choices) {
@@ -249,7 +247,7 @@ std::string choice_advice(std::string_view word, std::span<const std::string_vie
     return "only DPVS and patched kernels have this method; NAT needs real servers that route their replies through "
            "this host";
   auto help = word.ends_with(';') ? std::string{} : did_you_mean(word, choices);
-  return help.empty() ? value_advice(word, fmt::format("expected {}", fmt::join(choices, " or "))) : help;
+  return help.empty() ? value_advice(word, base::format("expected {}", base::join(choices, " or "))) : help;
 }
 
 bool begins_foreign_comment(std::string_view word) { return word.starts_with("//") || word.starts_with("/*"); }
@@ -262,7 +260,7 @@ std::string option_advice(std::string_view word, std::span<const std::string_vie
   auto help = did_you_mean(word, options);
   if (help.empty()) help = value_advice(word, {});
   if (!help.empty() || options.empty() || options.size() > max_listed_options) return help;
-  return fmt::format("the options are {}", fmt::join(options, ", "));
+  return base::format("the options are {}", base::join(options, ", "));
 }
 
 std::string line_advice(std::string_view word) {
@@ -282,13 +280,13 @@ constexpr std::string_view global_prefix = "vrrp_";
 /// Defaults are called vrrp_X in global_defs and X in an instance.
 const Keyword *find_prefix_variant(const KeywordTable &table, std::string_view word) {
   if (word.starts_with(global_prefix)) return find_keyword(table, word.substr(global_prefix.size()));
-  return find_keyword(table, fmt::format("{}{}", global_prefix, word));
+  return find_keyword(table, base::format("{}{}", global_prefix, word));
 }
 
 KeywordAdvice spelling_advice(const KeywordTable &table, std::string_view word) {
   const auto meant = nearest(word, names_of(table));
   if (meant.empty()) return {};
-  auto help = fmt::format("did you mean `{}`?", meant);
+  auto help = base::format("did you mean `{}`?", meant);
   if (const auto *row = find_keyword(table, meant); row && (row->deprecated || row->discouraged))
     help += " That is deprecated: " + successor_advice(*row);
   return {std::move(help), meant, false};
@@ -320,7 +318,7 @@ std::string blocks_with_keyword(std::string_view word) {
     if (!table->title.empty() && find_keyword(*table, word)) blocks.push_back(table->title);
   std::ranges::sort(blocks);
   blocks.erase(std::unique(blocks.begin(), blocks.end()), blocks.end());
-  return blocks.size() > 3 ? std::string{} : fmt::format("{}", fmt::join(blocks, " or "));
+  return blocks.size() > 3 ? std::string{} : base::join(blocks, " or ");
 }
 
 }  // namespace
@@ -334,7 +332,7 @@ const Keyword *find_renamed(const KeywordTable &table, std::string_view statemen
 }
 
 std::string successor_advice(const Keyword &row) {
-  return row.alias_of.empty() ? std::string{row.successor} : fmt::format("use `{}`", row.alias_of);
+  return row.alias_of.empty() ? std::string{row.successor} : base::format("use `{}`", row.alias_of);
 }
 
 std::size_t split_keyword_size(std::string_view statement, std::string_view keyword) {
@@ -359,7 +357,7 @@ const Keyword *find_split_keyword(const KeywordTable &table, std::string_view st
 }
 
 std::string split_keyword_advice(const Keyword &meant) {
-  return fmt::format("did you mean `{}`? A keyword has no blank in it", meant.name);
+  return base::format("did you mean `{}`? A keyword has no blank in it", meant.name);
 }
 
 KeywordAdvice advise_on_keyword(const KeywordTable &table, std::string_view statement) {
@@ -372,20 +370,20 @@ KeywordAdvice advise_on_keyword(const KeywordTable &table, std::string_view stat
   if (const auto *assigned = find_keyword(table, word.substr(0, word.find('='))))
     return {std::string{assignment_advice}, assigned->name, false};
   if (const auto *renamed = find_renamed(table, statement))
-    return {fmt::format("use `{}`", renamed->name), renamed->name, true};
+    return {base::format("use `{}`", renamed->name), renamed->name, true};
   const auto *variant = table.title.empty() ? nullptr : find_prefix_variant(table, word);
-  if (variant) return {fmt::format("within {} it is `{}`", table.title, variant->name), variant->name, true};
+  if (variant) return {base::format("within {} it is `{}`", table.title, variant->name), variant->name, true};
   auto advice = spelling_advice(table, word);
   if (const auto *row = find_by_guessed_name(table, word)) {
     const bool is_misplaced = advice.help.empty() && !blocks_with_keyword(word).empty();
     // `meant` stays empty, because it would make a reload refuse the file as one with a typo in that keyword.
-    return {fmt::format("the keyword for that is `{}`", row->name), {}, is_misplaced};
+    return {base::format("the keyword for that is `{}`", row->name), {}, is_misplaced};
   }
   if (advice.help.empty()) advice.help = line_advice(word);
   if (word.ends_with('\\')) advice.help = "a backslash continues a line only in a `$NAME=` definition";
   if (!advice.help.empty()) return advice;
   if (const auto home = blocks_with_keyword(word); !home.empty())
-    return {fmt::format("it belongs in {}", home), {}, true};
+    return {base::format("it belongs in {}", home), {}, true};
   if (find_keyword(root_table, word)) return {"it belongs outside any block", {}, false};
   const auto *members = find_keyword(table, "group");
   if (members && members->shape == Shape::words) advice.help = "the names of instances belong in a `group` block";
@@ -403,7 +401,7 @@ std::optional<std::string> obsolete_keyword_advice(const KeywordTable &table, st
   });
   if (std::ranges::find(former, std::pair{table.title, first_word(statement)}) == former.end()) return std::nullopt;
   const auto *renamed = find_renamed(table, statement);
-  return renamed ? fmt::format("use `{}`", renamed->name) : "remove it";
+  return renamed ? base::format("use `{}`", renamed->name) : "remove it";
 }
 
 }  // namespace sempervivum::parser

@@ -1,8 +1,8 @@
 // vrrp_script and the other trackers, sync groups and other groups.
-#include <fmt/format.h>
 
 #include <array>
 
+#include "base/format.hpp"
 #include "parser/schema/tables.hpp"
 
 namespace sempervivum::parser {

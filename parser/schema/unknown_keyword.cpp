@@ -1,11 +1,10 @@
 #include "parser/schema/unknown_keyword.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <string>
 #include <utility>
 
+#include "base/format.hpp"
 #include "parser/grammar/words.hpp"
 #include "parser/schema/suggest.hpp"
 
@@ -34,7 +33,7 @@ void report_unknown_keyword(const KeywordTable &table, std::string_view statemen
     const auto *successor = find_renamed(table, statement);
     auto &finding =
         diagnostics.add(FindingId::former_keyword, span,
-                        fmt::format("`{}` has had no effect in {} for years", word, table.title), std::move(*instead));
+                        base::format("`{}` has had no effect in {} for years", word, table.title), std::move(*instead));
     // Without a successor there is no setting that the author has lost.
     finding.lower_to_note_if(successor == nullptr);
     if (successor != nullptr && successor->affects != no_cautions) finding.cautions = successor->affects;
@@ -42,12 +41,12 @@ void report_unknown_keyword(const KeywordTable &table, std::string_view statemen
   }
   auto advice = diagnostics.has_many_findings() ? KeywordAdvice{} : advise_on_keyword(table, statement);
   if (!advice.help.empty() && would_block_vips(advice.misplaced && advice.meant.empty() ? word : advice.meant))
-    advice.help += fmt::format("{} makes the VIPs stop answering, so remove the line unless you want that",
-                               advice.help.ends_with('?') ? " That" : "; but that");
-  const auto where = table.title.empty() ? std::string{"here"} : fmt::format("in {}", table.title);
+    advice.help += base::format("{} makes the VIPs stop answering, so remove the line unless you want that",
+                                advice.help.ends_with('?') ? " That" : "; but that");
+  const auto where = table.title.empty() ? std::string{"here"} : base::format("in {}", table.title);
   auto &finding = diagnostics.add(advice.misplaced ? FindingId::misplaced_keyword : FindingId::unknown_keyword, span,
-                                  advice.misplaced ? fmt::format("`{}` has no meaning {}", word, where)
-                                                   : fmt::format("unknown keyword `{}` {}", word, where),
+                                  advice.misplaced ? base::format("`{}` has no meaning {}", word, where)
+                                                   : base::format("unknown keyword `{}` {}", word, where),
                                   advice.help);
   finding.meant = advice.meant;
 }

@@ -1,10 +1,9 @@
 #include "parser/schema/unknown_option.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
+#include "base/format.hpp"
 #include "parser/schema/suggest.hpp"
 
 namespace sempervivum::parser {
@@ -19,7 +18,7 @@ void report_foreign_comment(std::span<const Word> comment, const KeywordTable &t
   const bool is_harmless = !table.strict && !table.whole && std::ranges::none_of(comment, is_option);
   diagnostics
       .add(is_harmless ? FindingId::tolerated : FindingId::unknown_option, marker.span,
-           fmt::format("`{}` and the words after it are read as options of `{}`", marker.text, owner.name),
+           base::format("`{}` and the words after it are read as options of `{}`", marker.text, owner.name),
            line_advice(marker.text))
       .lower_to_note_if(is_harmless);
   diagnostics.add_cause(join(marker.span, comment.back().span));
@@ -37,7 +36,7 @@ void skip_unknown_option(Arguments &arguments, std::span<const Word> line, const
   auto help = table.addresses ? netmask_advice(line.front().text, mask.text) : std::string{};
   if (help.empty()) help = option_advice(word.text, names);
   diagnostics.add(FindingId::unknown_option, word.span,
-                  fmt::format("`{}` is not an option of `{}`", word.text, owner.name), std::move(help));
+                  base::format("`{}` is not an option of `{}`", word.text, owner.name), std::move(help));
   const auto meant = nearest(word.text, names);
   const auto *row = meant.empty() ? nullptr : find_keyword(table, meant);
   const bool misspelt = row && row->shape == Shape::value && row->takes.kind != Argument::Kind::none;

@@ -1,11 +1,9 @@
 #include "parser/schema/values.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <chrono>
 
+#include "base/format.hpp"
 #include "parser/grammar/atoms.hpp"
 #include "parser/grammar/quoting.hpp"
 #include "parser/model/defaults.hpp"
@@ -40,22 +38,23 @@ bool acceptable(const Number &number, const Word &word, const ReadContext &readi
   if (number.quality == Quality::good) return true;
   if (word.text.empty() && takes.min <= 0) {
     reading.report_finding(FindingId::ignored_value, word.span,
-                           fmt::format("the empty value of `{}` counts as 0", reading.name()));
+                           base::format("the empty value of `{}` counts as 0", reading.name()));
     return true;
   }
   if (number.quality == Quality::too_many_places) {
     reading.report_finding(FindingId::too_many_places, word.span,
-                           fmt::format("`{}` is rounded to {}", word.text, write_decimal(number.value, takes.places)),
-                           fmt::format("at most {} decimal places", takes.places));
+                           base::format("`{}` is rounded to {}", word.text, write_decimal(number.value, takes.places)),
+                           base::format("at most {} decimal places", takes.places));
     return true;
   }
   if (accepts_malformed(number, word, reading) &&
       accept_leading_digits(word, write_decimal(number.value, takes.places), reading))
     return true;
   const bool has_unit = takes.kind == Kind::decimal && number.quality == Quality::trailing_text && takes.exact;
-  auto help = has_unit ? "write the number alone; this value is not used" : fmt::format("expected {}", describe(takes));
+  auto help =
+      has_unit ? "write the number alone; this value is not used" : base::format("expected {}", describe(takes));
   reading.report_finding(FindingId::bad_number, word.span,
-                         fmt::format("`{}` is not a valid number for `{}`", word.text, reading.name()),
+                         base::format("`{}` is not a valid number for `{}`", word.text, reading.name()),
                          number_advice(word.text, takes, std::move(help)));
   return false;
 }
@@ -64,12 +63,12 @@ std::string range_advice(std::int64_t value, const Keyword &row) {
   const auto &takes = row.takes;
   if (value == 0 && row.name == "retry") return "only a check accepts 0: move the line into each check";
   if (row.name == "priority" && takes.max == largest_priority.value() + 1 && value > takes.max)
-    return fmt::format("at most {}; {} is for the owner of the addresses", largest_priority.value(), takes.max);
+    return base::format("at most {}; {} is for the owner of the addresses", largest_priority.value(), takes.max);
   // The largest weight that is read may still be refused later.
   const auto bound = std::clamp(value, takes.min, takes.max);
   const auto advised =
       takes.kind == Kind::weight ? std::clamp<std::int64_t>(bound, -largest_weight, largest_weight) : bound;
-  return fmt::format("at {} {}", value < takes.min ? "least" : "most", write_decimal(advised, takes.places));
+  return base::format("at {} {}", value < takes.min ? "least" : "most", write_decimal(advised, takes.places));
 }
 
 std::optional<std::int64_t> read_bounded(const Word &word, const Number &number, const ReadContext &reading) {
@@ -82,7 +81,7 @@ std::optional<std::int64_t> read_bounded(const Word &word, const Number &number,
   }
   reading.report_finding(
       FindingId::out_of_range, word.span,
-      fmt::format("`{}` must be within {}, not {}", reading.name(), describe_range(takes), word.text),
+      base::format("`{}` must be within {}, not {}", reading.name(), describe_range(takes), word.text),
       range_advice(number.value, *reading.keyword));
   return std::nullopt;
 }
@@ -98,12 +97,12 @@ bool fits(const Word &word, const ReadContext &reading) {
   const bool limited = takes.kind == Kind::word || takes.kind == Kind::interface;
   if (takes.kind == Kind::path && word.text.empty()) {
     reading.report_finding(takes.exact ? FindingId::bad_value : FindingId::ignored_value, word.span,
-                           fmt::format("`{}` needs a path", reading.name()));
+                           base::format("`{}` needs a path", reading.name()));
     return false;
   }
   if (!limited || word.text.size() <= static_cast<std::size_t>(takes.max)) return true;
   reading.report_finding(FindingId::too_long, word.span,
-                         fmt::format("`{}` is longer than {} characters", word.text, takes.max));
+                         base::format("`{}` is longer than {} characters", word.text, takes.max));
   return false;
 }
 
@@ -113,7 +112,7 @@ const Word *require(Arguments &arguments, const ReadContext &reading) {
   const auto *word = arguments.take();
   if (!word) {
     reading.report_finding(reading.missing(), arguments.end_span(),
-                           fmt::format("`{}` needs {}", reading.name(), describe(reading.keyword->takes)));
+                           base::format("`{}` needs {}", reading.name(), describe(reading.keyword->takes)));
   }
   return word;
 }
@@ -125,15 +124,15 @@ void ignore_rest(Arguments &arguments, const ReadContext &reading) {
 }
 
 void report_default_value(const Word &word, const ReadContext &reading) {
-  reading.report_finding(FindingId::default_value, word.span, fmt::format("0 is the default of `{}`", reading.name()),
+  reading.report_finding(FindingId::default_value, word.span, base::format("0 is the default of `{}`", reading.name()),
                          "remove the line: keepalived complains about it");
 }
 
 void report_tolerated_word(const Word &word, std::string_view meant, const ReadContext &reading) {
   reading
       .report_finding(FindingId::tolerated, word.span,
-                      fmt::format("keepalived complains about `{}`, and uses {} anyway", word.text, meant),
-                      fmt::format("write `{}`", meant))
+                      base::format("keepalived complains about `{}`, and uses {} anyway", word.text, meant),
+                      base::format("write `{}`", meant))
       .lower_to_note_if(true);
 }
 
@@ -143,7 +142,7 @@ bool accept_leading_digits(const Word &word, std::string_view value, const ReadC
   const bool only_ends_statement = word.text == std::string{value} + ';' && keepalived_time_unit(takes).empty();
   reading
       .report_finding(FindingId::lenient_number, word.span,
-                      fmt::format("`{}` is taken as {}{}", word.text, value, keepalived_time_unit(takes)),
+                      base::format("`{}` is taken as {}{}", word.text, value, keepalived_time_unit(takes)),
                       number_advice(word.text, takes, "write the number alone; `-t` refuses this"))
       .lower_to_note_if(only_ends_statement);
   return true;
@@ -194,7 +193,7 @@ std::optional<std::int64_t> read_choice(Arguments &arguments, ReadContext &readi
   }
   auto help = choice_advice(text, all);
   reading.report_finding(FindingId::bad_word, word->span,
-                         fmt::format("`{}` does not accept `{}`", reading.name(), text), std::move(help));
+                         base::format("`{}` does not accept `{}`", reading.name(), text), std::move(help));
   return std::nullopt;
 }
 
@@ -211,7 +210,7 @@ bool read_value(Arguments &arguments, ReadContext &reading, bool &value) {
   if (read) value = *read;
   if (!read)
     reading.report_finding(FindingId::bad_boolean, word->span,
-                           fmt::format("`{}` takes true or false, not `{}`", reading.name(), word->text),
+                           base::format("`{}` takes true or false, not `{}`", reading.name(), word->text),
                            "true, on, yes; false, off, no (in lower case)");
   return read.has_value();
 }
@@ -251,12 +250,12 @@ std::optional<base::IpAddress> read_address(const Word &word, const ReadContext 
   const auto address = base::IpAddress::parse(word.text.substr(0, end));
   if (!address)
     reading.report_finding(
-        FindingId::bad_address, word.span, fmt::format("`{}` is not an IP address", word.text),
+        FindingId::bad_address, word.span, base::format("`{}` is not an IP address", word.text),
         address_advice(word.text, *reading.keyword, "a numeric address such as 192.0.2.1 or 2001:db8::1"));
   else if (end < word.text.size())
     reading.report_finding(
         FindingId::superfluous_word, word.span,
-        fmt::format("`{}` takes an address only; `{}` is ignored", reading.name(), word.text.substr(end)));
+        base::format("`{}` takes an address only; `{}` is ignored", reading.name(), word.text.substr(end)));
   return address;
 }
 
@@ -273,20 +272,20 @@ bool read_value(Arguments &arguments, ReadContext &reading, Prefix &value) {
   const auto prefix = read_prefix(word->text);
   if (!prefix.address) {
     reading.report_finding(
-        FindingId::bad_address, word->span, fmt::format("`{}` is not an IP address", word->text),
+        FindingId::bad_address, word->span, base::format("`{}` is not an IP address", word->text),
         address_advice(word->text, *reading.keyword, "an address such as 192.0.2.1/24 or 2001:db8::1/64"));
     return false;
   }
   value = {*prefix.address, prefix.length};
   if (!prefix.bad_length && !prefix.has_trailing_text) return true;
   if (!prefix.bad_length &&
-      accept_leading_digits(*word, fmt::format("{}/{}", value.address.to_string(), *value.length), reading))
+      accept_leading_digits(*word, base::format("{}/{}", value.address.to_string(), *value.length), reading))
     return true;
   value.length = base::full_prefix(prefix.address->family());
   auto help = netmask_advice(word->text, word->text.substr(word->text.find('/') + 1));
-  if (help.empty()) help = value_advice(word->text, fmt::format("at most {}", *value.length));
+  if (help.empty()) help = value_advice(word->text, base::format("at most {}", *value.length));
   reading.report_finding(FindingId::bad_address, word->span,
-                         fmt::format("`{}` has a bad prefix length; {} is used", word->text, *value.length),
+                         base::format("`{}` has a bad prefix length; {} is used", word->text, *value.length),
                          std::move(help));
   return true;
 }
@@ -312,7 +311,7 @@ bool read_value(Arguments &arguments, ReadContext &reading, Weight &value) {
     value.reverse = word->text == "reverse";
   else
     reading.report_finding(FindingId::unknown_option, word->span,
-                           fmt::format("`{}` is not an option of a weight", word->text), "`reverse` may follow");
+                           base::format("`{}` is not an option of a weight", word->text), "`reverse` may follow");
   if (word->text == "noreverse" && !reading.keyword->takes.overrides)
     reading
         .report_finding(FindingId::tolerated, word->span, "keepalived does not know `noreverse` here",
@@ -374,7 +373,7 @@ bool write_value(const base::HardwareAddress &value, const Argument &, std::stri
 
 bool write_value(const Prefix &value, const Argument &, std::string &out) {
   out += value.address.to_string();
-  if (value.length) out += fmt::format("/{}", *value.length);
+  if (value.length) out += base::format("/{}", *value.length);
   return true;
 }
 

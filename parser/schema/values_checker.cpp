@@ -1,11 +1,10 @@
 #include "parser/schema/values_checker.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <span>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "parser/grammar/atoms.hpp"
 #include "parser/grammar/quoting.hpp"
@@ -20,12 +19,13 @@ using Quality = Number::Quality;
 const Word *next(Arguments &arguments, ReadContext &reading, std::string_view what) {
   const auto *word = arguments.take();
   if (!word)
-    reading.report_finding(reading.missing(), arguments.end_span(), fmt::format("`{}` needs {}", reading.name(), what));
+    reading.report_finding(reading.missing(), arguments.end_span(),
+                           base::format("`{}` needs {}", reading.name(), what));
   return word;
 }
 
 bool report_bad_value(const Word &word, ReadContext &reading, std::string_view expected) {
-  reading.report_finding(FindingId::bad_value, word.span, fmt::format("`{}` is not {}", word.text, expected));
+  reading.report_finding(FindingId::bad_value, word.span, base::format("`{}` is not {}", word.text, expected));
   return false;
 }
 
@@ -58,7 +58,7 @@ bool read_mark(Arguments &arguments, ReadContext &reading, std::int64_t lowest, 
   const auto *word = next(arguments, reading, "a firewall mark");
   if (!word) return false;
   const auto number = leniently_bounded(*word, lowest, 4294967295, reading);
-  if (!number) return report_bad_value(*word, reading, fmt::format("a firewall mark, {} to 4294967295", lowest));
+  if (!number) return report_bad_value(*word, reading, base::format("a firewall mark, {} to 4294967295", lowest));
   mark = static_cast<std::uint32_t>(*number);
   return true;
 }
@@ -94,11 +94,11 @@ std::optional<base::IpAddress> range_end(const base::IpAddress &first, std::stri
   if (const auto address = base::IpAddress::parse(text)) return address;
   const bool ipv6 = first.family() == base::Family::ipv6;
   if (text.find(ipv6 ? ':' : '.') != text.npos) return std::nullopt;
-  const auto tail = ipv6 ? read_c_integer(fmt::format("0x{}", text)) : read_integer(text);
+  const auto tail = ipv6 ? read_c_integer(base::format("0x{}", text)) : read_integer(text);
   if (tail.quality == Quality::none || tail.value < 0 || tail.value > (ipv6 ? 0xffff : 0xff)) return std::nullopt;
   const auto last = with_tail(first, tail.value);
   if (tail.quality == Quality::good) return last;
-  const auto range = fmt::format("{}-{}", first.to_string(), last.to_string());
+  const auto range = base::format("{}-{}", first.to_string(), last.to_string());
   return first < last && accept_leading_digits(word, range, reading) ? std::optional{last} : std::nullopt;
 }
 
@@ -156,7 +156,7 @@ bool read_hex_word(const Word &word, ReadContext &reading, BytePattern &pattern)
   if (has_odd_group)
     reading.report_finding(
         FindingId::ignored_value, word.span,
-        fmt::format("`{}` has an odd number of digits; the last one is a byte of its own", reading.name()),
+        base::format("`{}` has an odd number of digits; the last one is a byte of its own", reading.name()),
         "write two digits for each byte");
   return true;
 }
@@ -189,11 +189,11 @@ bool read_service(Arguments &arguments, ReadContext &reading, Service &service) 
 
 bool write_value(const Service &service, const Argument &, std::string &out) {
   switch (service.kind) {
-    case Service::Kind::fwmark: out += fmt::format("fwmark {}", service.fwmark); break;
+    case Service::Kind::fwmark: out += base::format("fwmark {}", service.fwmark); break;
     case Service::Kind::group: out += "group " + quote_word(service.group); break;
     case Service::Kind::address:
       out += service.address.to_string();
-      if (service.port) out += fmt::format(" {}", *service.port);
+      if (service.port) out += base::format(" {}", *service.port);
   }
   return true;
 }
@@ -205,12 +205,12 @@ bool read_value(Arguments &arguments, ReadContext &reading, GroupEntry &entry) {
   if (word->text == "fwmark") {
     entry.kind = Service::Kind::fwmark;
     if (!read_mark(arguments, reading, 0, entry.fwmark)) return false;
-    entry.text = fmt::format("fwmark {}", entry.fwmark);
+    entry.text = base::format("fwmark {}", entry.fwmark);
     const auto *family = arguments.take();
     if (!family) return true;
     if (family->text != "inet" && family->text != "inet6") return report_bad_value(*family, reading, "inet or inet6");
     entry.family = family->text == "inet" ? base::Family::ipv4 : base::Family::ipv6;
-    entry.text += fmt::format(" {}", family->text);
+    entry.text += base::format(" {}", family->text);
     return true;
   }
   if (!read_span(*word, reading, entry)) return report_bad_value(*word, reading, "an address, a range or a prefix");
@@ -218,9 +218,9 @@ bool read_value(Arguments &arguments, ReadContext &reading, GroupEntry &entry) {
   if (dash != std::string_view::npos && entry.first == entry.last &&
       !base::IpAddress::parse(word->text.substr(dash + 1)))
     reading.report_finding(FindingId::tolerated, word->span, "keepalived ignores a range of one address",
-                           fmt::format("write `{}`", entry.first.to_string()));
+                           base::format("write `{}`", entry.first.to_string()));
   if (!read_port(arguments, reading, entry.port)) return false;
-  if (entry.port) entry.text += fmt::format(" {}", *entry.port);
+  if (entry.port) entry.text += base::format(" {}", *entry.port);
   return true;
 }
 
@@ -237,7 +237,7 @@ bool write_value(const BytePattern &pattern, const Argument &, std::string &out)
     for (const unsigned shift : {4U, 0U}) {
       const auto mask = unsigned{static_cast<unsigned char>(pattern.mask[i])} >> shift & 0xfU;
       const auto digit = unsigned{static_cast<unsigned char>(pattern.bytes[i])} >> shift & 0xfU;
-      out += mask == 0 ? std::string{"x"} : fmt::format("{:x}", digit);
+      out += mask == 0 ? std::string{"x"} : base::format("{:x}", digit);
     }
   return true;
 }
@@ -261,7 +261,7 @@ bool read_value(Arguments &arguments, ReadContext &reading, std::vector<StatusRa
 bool write_value(const std::vector<StatusRange> &codes, const Argument &, std::string &out) {
   for (const auto &[first, last] : codes) {
     if (!out.empty()) out += ' ';
-    out += first == last ? std::to_string(first) : fmt::format("{}-{}", first, last);
+    out += first == last ? std::to_string(first) : base::format("{}-{}", first, last);
   }
   return !codes.empty();
 }

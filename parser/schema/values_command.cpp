@@ -1,6 +1,6 @@
 // Reads and writes commands, and the user and group that they run as.
-#include <fmt/format.h>
 
+#include "base/format.hpp"
 #include "parser/grammar/quoting.hpp"
 #include "parser/schema/secrets.hpp"
 #include "parser/schema/suggest.hpp"
@@ -19,10 +19,10 @@ SourceSpan span_of(const EscapedWord &word, const Arguments &arguments) {
 std::string quoting_advice(std::string_view keyword, std::string_view command) {
   if (command.find_first_of("|&<>;`") != command.npos)
     return "move the command into a script that begins with #!/bin/bash, and name that script here";
-  const auto line = fmt::format("{} \"{}\"", keyword, command);
+  const auto line = base::format("{} \"{}\"", keyword, command);
   if (command.find_first_of("\"\\") != command.npos || masked_line(line) != line)
     return "put the command and its arguments into one pair of double quotes";
-  return fmt::format("put the command and its arguments in quotes: `{}`", line);
+  return base::format("put the command and its arguments in quotes: `{}`", line);
 }
 
 /// Reads USER and GROUP after a command. If the keyword does not take them, reports the extra words.
@@ -41,7 +41,7 @@ void read_run_as(const EscapedWords &split, const Arguments &arguments, const Re
   if (!find_swallowed_keywords(*reading.block, *reading.keyword, whole).empty()) return;
   reading.report_finding(FindingId::unquoted_command,
                          {arguments.line(), begin, static_cast<std::uint32_t>(rest.size())},
-                         fmt::format("`{}` is not part of the command: `{}` takes one word", rest, reading.name()),
+                         base::format("`{}` is not part of the command: `{}` takes one word", rest, reading.name()),
                          quoting_advice(reading.name(), whole));
 }
 

@@ -1,10 +1,9 @@
 #include "parser/schema/values_global.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 
+#include "base/format.hpp"
 #include "parser/grammar/atoms.hpp"
 #include "parser/model/global.hpp"
 #include "parser/schema/argument.hpp"
@@ -62,7 +61,7 @@ bool read_mask(void *object, Arguments &arguments, ReadContext &reading) {
   while (!is_number && !arguments.empty()) text += arguments.take()->text;
   const auto bits = is_number ? parse_mask_number(text) : parse_mask_names(text);
   if (!bits) {
-    reading.report_finding(FindingId::bad_value, span, fmt::format("`{}` is not a set of mode bits", text));
+    reading.report_finding(FindingId::bad_value, span, base::format("`{}` is not a set of mode bits", text));
     return false;
   }
   if (text.find("S_") != std::string::npos)
@@ -74,7 +73,7 @@ bool read_mask(void *object, Arguments &arguments, ReadContext &reading) {
 
 bool write_mask(const void *object, const Keyword &, std::string &out) {
   const auto &bits = static_cast<const GlobalDefs *>(object)->umask;
-  if (bits) out += fmt::format("{:#o}", *bits);
+  if (bits) out += base::format("{:#o}", *bits);
   return bits.has_value();
 }
 
@@ -84,12 +83,12 @@ bool read_include_checks(void *object, Arguments &arguments, ReadContext &readin
     const bool sign = word->text.starts_with('+') || word->text.starts_with('-');
     if (!sign && !kept.empty())
       reading.report_finding(FindingId::tolerated, word->span, "keepalived ignores a second check without a sign",
-                             fmt::format("write `+{}`", word->text));
+                             base::format("write `+{}`", word->text));
     if (std::ranges::count(include_problems, word->text.substr(sign)) > 0)
       kept.emplace_back(word->text);
     else
       reading.report_finding(FindingId::bad_word, word->span,
-                             fmt::format("`include_check` does not accept `{}`", word->text),
+                             base::format("`include_check` does not accept `{}`", word->text),
                              did_you_mean(word->text, include_problems));
   }
   static_cast<GlobalDefs *>(object)->files.include_check = std::move(kept);

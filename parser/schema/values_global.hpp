@@ -1,10 +1,9 @@
 /// Values of global_defs that no other block has.
 #pragma once
 
-#include <fmt/format.h>
-
 #include <string>
 
+#include "base/format.hpp"
 #include "parser/schema/tables.hpp"
 
 namespace sempervivum::parser {
@@ -32,7 +31,7 @@ inline constexpr Binding iptables_setting{[](void *object, Arguments &arguments,
 template <base::Family Family>
 ValueError validate_multicast(const base::IpAddress &group, std::string_view written) {
   if (group.is_multicast() && group.family() == Family) return {};
-  return {fmt::format("{} is not an {} multicast address", written, Family == base::Family::ipv4 ? "IPv4" : "IPv6")};
+  return {base::format("{} is not an {} multicast address", written, Family == base::Family::ipv4 ? "IPv4" : "IPv6")};
 }
 
 /// Reads the interval between GARPs or neighbour advertisements. An explicit 0 is the default, and is reported because

@@ -1,8 +1,8 @@
 // vrrp_instance and its blocks.
-#include <fmt/format.h>
 
 #include <array>
 
+#include "base/format.hpp"
 #include "parser/model/defaults.hpp"
 #include "parser/schema/suggest.hpp"
 #include "parser/schema/tables.hpp"
@@ -103,7 +103,7 @@ constexpr Binding exclusive_flag{
     [](void *object, Arguments &arguments, ReadContext &reading) {
       if (member_of<Opposite>(object))
         reading.report_finding(FindingId::superseded_setting, arguments.end_span(),
-                               fmt::format("`{}` overrides its opposite above; the last one is used", reading.name()),
+                               base::format("`{}` overrides its opposite above; the last one is used", reading.name()),
                                "remove one of the two");
       member_of<Opposite>(object) = false;
       return member_of<Member>(object) = true;

@@ -1,8 +1,8 @@
 // The options of use_vmac, use_ipvlan and garp_extra_if; auth_hmac.
-#include <fmt/format.h>
 
 #include <array>
 
+#include "base/format.hpp"
 #include "base/vrrp_facts.hpp"
 #include "parser/grammar/atoms.hpp"
 #include "parser/schema/tables.hpp"
@@ -14,7 +14,7 @@ namespace {
 /// Consumes the next word and reports why it is ignored. The rest of the line is still used.
 bool skip_link_word(Arguments &arguments, const ReadContext &reading, std::string_view why) {
   const auto *word = arguments.take();
-  reading.report_finding(FindingId::ignored_setting, word->span, fmt::format("`{}` is ignored: {}", word->text, why));
+  reading.report_finding(FindingId::ignored_setting, word->span, base::format("`{}` is ignored: {}", word->text, why));
   return false;
 }
 

@@ -1,7 +1,6 @@
 #include "parser/source/file_reader.hpp"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <fnmatch.h>
 #include <glob.h>
 #include <sys/stat.h>
@@ -9,14 +8,16 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <expected>
 #include <memory>
 #include <optional>
 
 #include "base/denial.hpp"
 #include "base/escape.hpp"
-#include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/format.hpp"
 #include "base/shortage.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::parser {
 
@@ -36,17 +37,17 @@ std::optional<FileFailure> check_file_status(const struct stat &status, bool is_
   return std::nullopt;
 }
 
-base::Expected<std::string, FileFailure> read_all(base::Fd fd, std::size_t expected_size) {
+std::expected<std::string, FileFailure> read_all(base::Fd fd, std::size_t expected_size) {
   std::string bytes;
   bytes.resize(expected_size + 1);  // one extra byte, to detect EOF without growing
   std::size_t used = 0;
   for (;;) {
     const auto got = ::read(fd.number(), bytes.data() + used, bytes.size() - used);
     if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return base::unexpected(FileFailure{Cause::unreadable, errno});
+    if (got < 0) return std::unexpected(FileFailure{Cause::unreadable, errno});
     if (got == 0) break;
     used += static_cast<std::size_t>(got);
-    if (used > DiskFiles::limit) return base::unexpected(FileFailure{Cause::too_large, 0});
+    if (used > DiskFiles::limit) return std::unexpected(FileFailure{Cause::too_large, 0});
     if (used == bytes.size()) bytes.resize(bytes.size() * 2);
   }
   bytes.resize(used);
@@ -71,14 +72,14 @@ bool is_utf_16(std::string_view bytes) {
 }
 
 /// Leaves the status of the file in `status`.
-base::Expected<std::string, FileFailure> read_from_disk(const std::string &path, bool is_key, struct stat &status) {
+std::expected<std::string, FileFailure> read_from_disk(const std::string &path, bool is_key, struct stat &status) {
   // Check before opening, because opening some devices has side effects.
   if (::stat(path.c_str(), &status) == 0)
-    if (const auto failure = check_file_status(status, is_key)) return base::unexpected(*failure);
+    if (const auto failure = check_file_status(status, is_key)) return std::unexpected(*failure);
   const base::UniqueFd fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY)};
-  if (!fd) return base::unexpected(FileFailure{errno == ENOENT ? Cause::missing : Cause::unreadable, errno});
-  if (::fstat(fd.number(), &status) < 0) return base::unexpected(FileFailure{Cause::unreadable, errno});
-  if (const auto failure = check_file_status(status, is_key)) return base::unexpected(*failure);
+  if (!fd) return std::unexpected(FileFailure{errno == ENOENT ? Cause::missing : Cause::unreadable, errno});
+  if (::fstat(fd.number(), &status) < 0) return std::unexpected(FileFailure{Cause::unreadable, errno});
+  if (const auto failure = check_file_status(status, is_key)) return std::unexpected(*failure);
   return read_all(fd.borrow(), static_cast<std::size_t>(status.st_size));
 }
 
@@ -101,7 +102,7 @@ GlobResult glob_on_disk(const std::string &pattern) {
 KeyFile unusable_key_file(const FileFailure &failure) {
   if (failure.kind == Cause::too_large) return {.failure = "is too large for a key"};
   if (failure.error == 0) return {.failure = "is not a regular file"};
-  return {.failure = fmt::format("cannot be read: {}", base::errno_text(failure.error))};
+  return {.failure = base::format("cannot be read: {}", base::errno_text(failure.error))};
 }
 
 }  // namespace
@@ -112,22 +113,22 @@ bool FileFailure::is_read_error() const {
 
 std::string FileFailure::message(std::string_view path) const {
   switch (kind) {
-    case Cause::missing: return fmt::format("Config files missing '{}'.", path);
-    case Cause::directory: return fmt::format("Configuration file '{}' is a directory - skipping", path);
+    case Cause::missing: return base::format("Config files missing '{}'.", path);
+    case Cause::directory: return base::format("Configuration file '{}' is a directory - skipping", path);
     case Cause::not_regular:
     case Cause::executable:
-      return fmt::format("Configuration file '{}' is not a regular non-executable file - skipping", path);
+      return base::format("Configuration file '{}' is not a regular non-executable file - skipping", path);
     case Cause::too_large:
-      return fmt::format("Configuration file '{}' is larger than {} MiB - skipping", path, DiskFiles::limit >> 20U);
+      return base::format("Configuration file '{}' is larger than {} MiB - skipping", path, DiskFiles::limit >> 20U);
     case Cause::unreadable: break;
   }
-  return fmt::format("Configuration file '{}' cannot be read: {}", path, base::errno_text(error));
+  return base::format("Configuration file '{}' cannot be read: {}", path, base::errno_text(error));
 }
 
 std::string FileFailure::advice(std::string_view path) const {
   if (kind != Cause::executable) return {};
-  return fmt::format("a configuration file must not be executable (Windows shares make all files so): chmod a-x {}",
-                     base::for_shell(path));
+  return base::format("a configuration file must not be executable (Windows shares make all files so): chmod a-x {}",
+                      base::for_shell(path));
 }
 
 KeyFile FileReader::read_key(const std::string &path) {
@@ -136,7 +137,7 @@ KeyFile FileReader::read_key(const std::string &path) {
 }
 
 KeyFile DiskFiles::read_key(const std::string &path) {
-  struct stat status {};
+  struct stat status{};
   const auto content = read_from_disk(path, true, status);
   if (content) return {.content = *content, .is_shared = (status.st_mode & (S_IRWXG | S_IRWXO)) != 0};
   if (base::is_shortage(content.error().error)) shortage_ = {content.error().error, "read " + path};
@@ -145,8 +146,8 @@ KeyFile DiskFiles::read_key(const std::string &path) {
   return file;
 }
 
-base::Expected<std::string, FileFailure> DiskFiles::read(const std::string &path) {
-  struct stat status {};
+std::expected<std::string, FileFailure> DiskFiles::read(const std::string &path) {
+  struct stat status{};
   auto text = read_from_disk(path, false, status);
   if (!text && base::is_shortage(text.error().error)) shortage_ = {text.error().error, "read " + path};
   return text;
@@ -160,9 +161,9 @@ std::vector<std::string> DiskFiles::glob(const std::string &pattern) {
 
 bool DiskFiles::is_search_denied(const std::string &pattern) { return base::is_denial(glob_on_disk(pattern).error); }
 
-base::Expected<std::string, FileFailure> MemoryFiles::read(const std::string &path) {
+std::expected<std::string, FileFailure> MemoryFiles::read(const std::string &path) {
   const auto found = files_.find(path);
-  if (found == files_.end()) return base::unexpected(FileFailure{Cause::missing, ENOENT});
+  if (found == files_.end()) return std::unexpected(FileFailure{Cause::missing, ENOENT});
   return found->second;
 }
 

@@ -2,13 +2,14 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::parser {
 
@@ -61,7 +62,7 @@ class FileReader {
   virtual ~FileReader() = default;
 
   /// The file's bytes. Only regular files without any execute bit are read.
-  virtual base::Expected<std::string, FileFailure> read(const std::string &path) = 0;
+  virtual std::expected<std::string, FileFailure> read(const std::string &path) = 0;
   /// Unlike a configuration file, a key file may be executable, and must be small.
   virtual KeyFile read_key(const std::string &path);
   /// glob(3) with braces, in its order. No match gives an empty list.
@@ -75,7 +76,7 @@ class DiskFiles final : public FileReader {
  public:
   static constexpr std::size_t limit = 256UL << 20U;
 
-  base::Expected<std::string, FileFailure> read(const std::string &path) override;
+  std::expected<std::string, FileFailure> read(const std::string &path) override;
   KeyFile read_key(const std::string &path) override;
   std::vector<std::string> glob(const std::string &pattern) override;
   bool is_search_denied(const std::string &pattern) override;
@@ -93,7 +94,7 @@ class MemoryFiles final : public FileReader {
  public:
   explicit MemoryFiles(std::map<std::string, std::string> files) : files_{std::move(files)} {}
 
-  base::Expected<std::string, FileFailure> read(const std::string &path) override;
+  std::expected<std::string, FileFailure> read(const std::string &path) override;
   /// Understands `*` and `?` through fnmatch(3), not braces.
   std::vector<std::string> glob(const std::string &pattern) override;
 

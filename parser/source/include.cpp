@@ -1,12 +1,11 @@
 #include "parser/source/include.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cerrno>
 #include <optional>
 #include <utility>
 
+#include "base/format.hpp"
 #include "parser/grammar/limits.hpp"
 
 namespace sempervivum::parser {
@@ -23,11 +22,11 @@ void set_check(IncludeChecks &checks, std::string_view name, bool value) {
 /// Returns a message if the pattern exceeds one of the limits that bound the time of a glob.
 std::optional<std::string> exceeded_limit(const grammar::PatternSize &size) {
   if (size.wildcard_levels.value > max_wildcard_levels)
-    return fmt::format("this pattern has wildcards in more than {} parts of its path", max_wildcard_levels);
+    return base::format("this pattern has wildcards in more than {} parts of its path", max_wildcard_levels);
   if (std::max(size.alternatives, size.choices.value) > max_pattern_alternatives)
-    return fmt::format("the braces of this pattern expand to more than {} alternatives", max_pattern_alternatives);
+    return base::format("the braces of this pattern expand to more than {} alternatives", max_pattern_alternatives);
   if (size.is_too_deep)
-    return fmt::format("the braces of this pattern are nested more than {} deep", grammar::max_nesting);
+    return base::format("the braces of this pattern are nested more than {} deep", grammar::max_nesting);
   return std::nullopt;
 }
 
@@ -39,7 +38,7 @@ std::vector<std::string> brace_alternatives(const std::string &pattern) {
   std::vector<std::string> all;
   all.reserve(choice->alternatives.size());
   for (const auto alternative : choice->alternatives)
-    all.push_back(fmt::format("{}{}{}", choice->before, alternative, choice->after));
+    all.push_back(base::format("{}{}{}", choice->before, alternative, choice->after));
   return all;
 }
 
@@ -82,7 +81,7 @@ std::vector<std::string> IncludeProblems::matches(std::string_view written, cons
     for (const auto &alternative : brace_alternatives(std::string{written}))
       if (files.glob(prefix + alternative).empty())
         reports_.add(FindingId::include_unreadable, line_,
-                     fmt::format("Some config files missing: \"{}{}\".", prefix, alternative));
+                     base::format("Some config files missing: \"{}{}\".", prefix, alternative));
   }
   return found;
 }
@@ -102,16 +101,17 @@ void IncludeProblems::no_match(std::string_view written, const std::string &patt
       quoted && !is_error
           ? reports_.add(FindingId::quoted_include, line_, "nothing is included: the quotes are a part of the name")
           : reports_.add(is_error ? FindingId::include_unreadable : FindingId::include_no_match, line_,
-                         wildcard ? fmt::format("No config files matched '{}'.", written)
+                         wildcard ? base::format("No config files matched '{}'.", written)
                                   : FileFailure{FileFailure::Kind::missing, ENOENT}.message(std::string{written}));
   finding.help =
-      quoted ? "remove the quotes: the name extends to the end of the line" : fmt::format("looked for {}", pattern);
+      quoted ? "remove the quotes: the name extends to the end of the line" : base::format("looked for {}", pattern);
 }
 
 void IncludeProblems::repeated(const std::string &path) {
   reports_
-      .add(FindingId::read_otherwise, line_,
-           fmt::format("{} is read with each value of the repetition; keepalived uses the last value every time", path))
+      .add(
+          FindingId::read_otherwise, line_,
+          base::format("{} is read with each value of the repetition; keepalived uses the last value every time", path))
       .help = "put the text of the file into a parameter, and repeat that";
 }
 
@@ -121,13 +121,13 @@ void IncludeProblems::unreadable(const std::string &path, const FileFailure &fai
 }
 
 void IncludeProblems::loop(const std::string &path) {
-  reports_.add(FindingId::include_too_deep, line_, fmt::format("{} includes itself", path));
+  reports_.add(FindingId::include_too_deep, line_, base::format("{} includes itself", path));
 }
 
 void IncludeProblems::too_deep(const std::string &path, unsigned limit) {
   reports_.add(
       FindingId::include_too_deep, line_,
-      fmt::format("{} is not read: includes, repetitions and parameters are nested more than {} deep", path, limit));
+      base::format("{} is not read: includes, repetitions and parameters are nested more than {} deep", path, limit));
 }
 
 }  // namespace sempervivum::parser

@@ -1,9 +1,8 @@
 #include "parser/source/parameters.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
+#include "base/format.hpp"
 #include "parser/grammar/characters.hpp"
 
 namespace sempervivum::parser {
@@ -55,7 +54,7 @@ bool Parameters::replace(const Fragment &line, const grammar::ParameterUse &use,
     const auto &lines = found->second;
     if (lines.size() > 1 && !use.rest.empty()) return false;
     const auto expansion =
-        reports_.source.add_expansion({fmt::format("${}", use.name), here.position(), here.expansion()});
+        reports_.source.add_expansion({base::format("${}", use.name), here.position(), here.expansion()});
     if (!lines.empty()) out.append(placed(lines.front(), expansion));
     for (std::size_t i = 1; i < lines.size(); ++i) rest.push_back(placed(lines[i], expansion));
     return true;
@@ -102,14 +101,14 @@ std::optional<Substituted> Parameters::substitute(const Fragment &line) {
   for (unsigned pass = 0; grammar::find_parameter_use(whole.line.text); ++pass) {
     if (pass == max_passes) {
       reports_.add(FindingId::recursive_parameter, line,
-                   fmt::format("a parameter here refers to itself, or to others more than {} deep", max_passes));
+                   base::format("a parameter here refers to itself, or to others more than {} deep", max_passes));
       return std::nullopt;
     }
     if (pass > 0 && exceeds_limits_(line)) return std::nullopt;
     auto next = one_pass(whole.line);
     if (!next) {
       reports_.add(FindingId::expansion_too_large, line,
-                   fmt::format("this grows beyond {} bytes by substitution", max_line));
+                   base::format("this grows beyond {} bytes by substitution", max_line));
       return std::nullopt;
     }
     if (!next->changed) break;

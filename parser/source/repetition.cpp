@@ -1,11 +1,11 @@
 #include "parser/source/repetition.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstdint>
 #include <string_view>
 #include <utility>
+
+#include "base/format.hpp"
 
 namespace sempervivum::parser {
 
@@ -26,48 +26,48 @@ struct Range {
   std::int64_t end = 0;
 };
 
-base::Expected<Range, Failure> evaluate_range(const Pieces &arguments) {
+std::expected<Range, Failure> evaluate_range(const Pieces &arguments) {
   std::vector<std::int64_t> numbers;
   for (const auto argument : arguments) {
     const auto number = grammar::parse_sequence_number(argument);
-    if (!number) return base::unexpected(fmt::format("`{}` is not a number", argument));
+    if (!number) return std::unexpected(base::format("`{}` is not a number", argument));
     const auto value = number->negative ? -number->magnitude : number->magnitude;
     if (value > INT32_MAX || value < INT32_MIN)
-      return base::unexpected(
-          fmt::format("`{}` is too large: the limits are {} and {}", argument, INT32_MIN, INT32_MAX));
+      return std::unexpected(
+          base::format("`{}` is too large: the limits are {} and {}", argument, INT32_MIN, INT32_MAX));
     numbers.push_back(value);
   }
   Range range;
   range.end = numbers.back();
   if (numbers.size() > 1) range.start = numbers.front();
   range.step = numbers.size() == 3 ? numbers[1] : (range.end < range.start ? -1 : 1);
-  if (range.step == 0) return base::unexpected(Failure{"the step is 0"});
+  if (range.step == 0) return std::unexpected(Failure{"the step is 0"});
   if ((range.end - range.start) * (range.step < 0 ? -1 : 1) < 0)
-    return base::unexpected(Failure{"the step leads away from the end"});
+    return std::unexpected(Failure{"the step leads away from the end"});
   return range;
 }
 
-base::Expected<RepetitionValues, Failure> evaluate_sequence(const Pieces &arguments, bool hexadecimal) {
+std::expected<RepetitionValues, Failure> evaluate_sequence(const Pieces &arguments, bool hexadecimal) {
   if (arguments.size() < 2 || arguments.size() > 4)
-    return base::unexpected(Failure{"~SEQ takes a variable and one to three numbers"});
+    return std::unexpected(Failure{"~SEQ takes a variable and one to three numbers"});
   const auto range = evaluate_range({arguments.begin() + 1, arguments.end()});
-  if (!range) return base::unexpected(range.error());
+  if (!range) return std::unexpected(range.error());
   if (hexadecimal && (range->start < 0 || range->end < 0))
-    return base::unexpected(Failure{"~SEQx takes no negative numbers"});
+    return std::unexpected(Failure{"~SEQx takes no negative numbers"});
   const auto rounds = static_cast<std::size_t>((range->end - range->start) / range->step) + 1;
   if (rounds > RepetitionValues::max_rounds)
-    return base::unexpected(fmt::format("{} repetitions exceed the limit of {}", rounds, RepetitionValues::max_rounds));
+    return std::unexpected(base::format("{} repetitions exceed the limit of {}", rounds, RepetitionValues::max_rounds));
   return RepetitionValues{
       {arguments.front()}, rounds, RepetitionValues::Sequence{range->start, range->step, hexadecimal}};
 }
 
-base::Expected<RepetitionValues, Failure> evaluate_list(const Pieces &arguments) {
-  if (arguments.size() < 2) return base::unexpected(Failure{"~LST takes a variable and its values"});
+std::expected<RepetitionValues, Failure> evaluate_list(const Pieces &arguments) {
+  if (arguments.size() < 2) return std::unexpected(Failure{"~LST takes a variable and its values"});
   auto variables = elements_of(arguments.front());
   RepetitionValues::List list;
   for (std::size_t i = 1; i < arguments.size(); ++i)
     if (list.emplace_back(elements_of(arguments[i])).size() > variables.size())
-      return base::unexpected(fmt::format("`{}` has more values than there are variables", arguments[i]));
+      return std::unexpected(base::format("`{}` has more values than there are variables", arguments[i]));
   return RepetitionValues{std::move(variables), arguments.size() - 1, std::move(list)};
 }
 
@@ -78,10 +78,10 @@ std::string RepetitionValues::value(std::size_t round, std::size_t variable) con
     return variable < (*list)[round].size() ? std::string{(*list)[round][variable]} : std::string{};
   const auto &sequence = std::get<Sequence>(values);
   const auto number = sequence.start + static_cast<std::int64_t>(round) * sequence.step;
-  return sequence.is_hexadecimal ? fmt::format("{:x}", number) : std::to_string(number);
+  return sequence.is_hexadecimal ? base::format("{:x}", number) : std::to_string(number);
 }
 
-base::Expected<RepetitionValues, std::string> evaluate_repetition(const grammar::RepetitionHeader &header) {
+std::expected<RepetitionValues, std::string> evaluate_repetition(const grammar::RepetitionHeader &header) {
   if (header.kind == grammar::RepetitionKind::list) return evaluate_list(header.arguments);
   return evaluate_sequence(header.arguments, header.kind == grammar::RepetitionKind::hexadecimal_sequence);
 }

@@ -3,12 +3,12 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
 #include <variant>
 #include <vector>
 
-#include "base/expected.hpp"
 #include "parser/grammar/directives.hpp"
 
 namespace sempervivum::parser {
@@ -35,7 +35,7 @@ struct RepetitionValues {
 };
 
 /// The error is a message for the user.
-base::Expected<RepetitionValues, std::string> evaluate_repetition(const grammar::RepetitionHeader &header);
+std::expected<RepetitionValues, std::string> evaluate_repetition(const grammar::RepetitionHeader &header);
 
 /// Counts the rounds of a repetition together with those of the repetitions that begin its body, as far as no parameter
 /// decides them. It stops counting above `limit`.

@@ -164,14 +164,14 @@ std::string Source::serialise() const {
   return out.take();
 }
 
-base::Expected<Source, std::string> Source::deserialise(std::string_view bytes) {
-  if (!bytes.starts_with(magic)) return base::unexpected(std::string{"not a configuration snapshot"});
+std::expected<Source, std::string> Source::deserialise(std::string_view bytes) {
+  if (!bytes.starts_with(magic)) return std::unexpected(std::string{"not a configuration snapshot"});
   Source source;
   // The Source keeps the bytes, because the texts of its lines point into them.
   Reader in{source.keep(std::string{bytes.substr(magic.size())})};
   read_files(in, source);
   if (!read_expansions(in, source) || !read_lines(in, source))
-    return base::unexpected(std::string{"damaged configuration snapshot"});
+    return std::unexpected(std::string{"damaged configuration snapshot"});
   return source;
 }
 

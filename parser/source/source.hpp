@@ -11,12 +11,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <expected>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "base/expected.hpp"
 #include "parser/findings/span.hpp"
 
 namespace sempervivum::parser {
@@ -128,7 +128,7 @@ class Source {
 
   std::string serialise() const;
   /// The error says what is wrong with the bytes.
-  static base::Expected<Source, std::string> deserialise(std::string_view bytes);
+  static std::expected<Source, std::string> deserialise(std::string_view bytes);
 
  private:
   const Piece *piece_at(const SourceSpan &span) const;

@@ -1,7 +1,5 @@
 #include "parser/source/source_reader.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstdint>
 #include <filesystem>
@@ -10,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/format.hpp"
 #include "parser/grammar/characters.hpp"
 #include "parser/grammar/directives.hpp"
 #include "parser/grammar/lines.hpp"
@@ -47,7 +46,7 @@ class SourceReader {
     const auto names = matches.empty() ? std::vector{options_.file} : matches;
     for (const auto &name : names) read_main(name);
     if (names.size() > 1)
-      diagnostics_.add(FindingId::several_files, {}, fmt::format("{} files match `{}`", names.size(), options_.file));
+      diagnostics_.add(FindingId::several_files, {}, base::format("{} files match `{}`", names.size(), options_.file));
     return std::move(source_);
   }
 
@@ -119,7 +118,7 @@ class SourceReader {
   void physical_line(const Fragment &line, unsigned depth) {
     if (line.text.size() > keepalived_max_line)
       reports_.add(FindingId::long_line, line.sub(0, 1),
-                   fmt::format("keepalived splits or ignores lines longer than {} characters", keepalived_max_line));
+                   base::format("keepalived splits or ignores lines longer than {} characters", keepalived_max_line));
     const auto code = code_of_file_line(line);
     const auto continued = grammar::parse_continued_line(code.text);
     current_line_ = line.text;
@@ -138,7 +137,7 @@ class SourceReader {
   /// The message quotes only the sign, because the text around it may be a password.
   void report_cut_value(const Fragment &sign) {
     reports_
-        .add(FindingId::comment_in_value, sign, fmt::format("the value ends here: `{}` begins a comment", sign.text))
+        .add(FindingId::comment_in_value, sign, base::format("the value ends here: `{}` begins a comment", sign.text))
         .help = "put the value in double quotes, without a backslash, if the rest belongs to it";
   }
 
@@ -210,15 +209,15 @@ class SourceReader {
   bool exceeds_limits(const Fragment &line, unsigned depth) {
     const auto &maximum = options_.limits;
     if (depth > max_depth)
-      stop(line, fmt::format("includes, repetitions and parameters are nested more than {} deep", max_depth));
+      stop(line, base::format("includes, repetitions and parameters are nested more than {} deep", max_depth));
     else if (source_.lines().size() >= maximum.lines)
-      stop(line, fmt::format("the configuration has more than {} statements and braces", maximum.lines));
+      stop(line, base::format("the configuration has more than {} statements and braces", maximum.lines));
     else if (source_.expansions().size() >= maximum.expansions)
-      stop(line, fmt::format("parameters are used more than {} times", maximum.expansions));
+      stop(line, base::format("parameters are used more than {} times", maximum.expansions));
     else if (rounds_ > maximum.expansions)
-      stop(line, fmt::format("repetitions expand to more than {} iterations", maximum.expansions));
+      stop(line, base::format("repetitions expand to more than {} iterations", maximum.expansions));
     else if (source_.kept_bytes() - file_bytes_ + repeated_bytes_ > maximum.bytes)
-      stop(line, fmt::format("parameters and repetitions expand to more than {} MiB of text", maximum.bytes >> 20U));
+      stop(line, base::format("parameters and repetitions expand to more than {} MiB of text", maximum.bytes >> 20U));
     return stopped_;
   }
 
@@ -226,7 +225,7 @@ class SourceReader {
     if (std::exchange(stopped_, true)) return;
     diagnostics_.keep_only_next();
     // The daemon logs only the message.
-    reports_.add(FindingId::expansion_too_large, line, fmt::format("{}; nothing is read from here on", limit));
+    reports_.add(FindingId::expansion_too_large, line, base::format("{}; nothing is read from here on", limit));
   }
 
   /// Processes a line that a parameter or a repetition generated.
@@ -301,9 +300,9 @@ class SourceReader {
     if (depth >= max_depth) return problems.too_deep(path, max_depth);
     auto text = files_.read(path);
     if (!text) return problems.unreadable(path, text.error());
-    if (source_.files().size() >= max_files) return stop(line, fmt::format("more than {} files are read", max_files));
+    if (source_.files().size() >= max_files) return stop(line, base::format("more than {} files are read", max_files));
     if (file_bytes_ + text->size() > max_bytes)
-      return stop(line, fmt::format("the files have more than {} MiB together", max_bytes >> 20U));
+      return stop(line, base::format("the files have more than {} MiB together", max_bytes >> 20U));
     if (repeated_includes_ && ++(*repeated_includes_)[path] == 2) problems.repeated(path);
     auto includes_of_this_file = std::exchange(repeated_includes_, std::nullopt);
     open_files_.push_back(path);

@@ -1,9 +1,8 @@
 #include "parser/source/unfilled_text.hpp"
 
-#include <fmt/format.h>
-
 #include <string>
 
+#include "base/format.hpp"
 #include "parser/grammar/characters.hpp"
 #include "parser/grammar/directives.hpp"
 #include "parser/grammar/lines.hpp"
@@ -22,14 +21,14 @@ SourceSpan span_in_statement(std::string_view statement, std::uint32_t line, std
 void report_unresolved_use(const grammar::UnresolvedUse &use, SourceSpan span, Diagnostics &diagnostics) {
   if (use.is_shell_syntax)
     diagnostics.add(FindingId::unknown_parameter, span,
-                    fmt::format("${{{}...}} is shell syntax that was not filled in", use.name), template_help);
+                    base::format("${{{}...}} is shell syntax that was not filled in", use.name), template_help);
   else
-    diagnostics.add(FindingId::unknown_parameter, span, fmt::format("there is no parameter ${{{}}}", use.name),
-                    fmt::format("define it above, in a line of its own: `${}=VALUE`", use.name));
+    diagnostics.add(FindingId::unknown_parameter, span, base::format("there is no parameter ${{{}}}", use.name),
+                    base::format("define it above, in a line of its own: `${}=VALUE`", use.name));
 }
 
 std::string describe_placeholder(std::string_view shown, bool is_cut) {
-  return fmt::format("the placeholder `{}{}` was not filled in", shown, is_cut ? "..." : "");
+  return base::format("the placeholder `{}{}` was not filled in", shown, is_cut ? "..." : "");
 }
 
 }  // namespace

@@ -12,7 +12,6 @@
 //
 // Virtual router n of interface k has VRID n + 1 and 10.77.k.(n + 1); adverts come
 // from 10.200.k.HOST.
-#include <fmt/format.h>
 #include <linux/if_packet.h>
 #include <net/if.h>
 #include <netinet/in.h>
@@ -27,12 +26,14 @@
 #include <charconv>
 #include <cstdio>
 #include <cstring>
+#include <print>
 #include <span>
 #include <stdexcept>
 #include <string_view>
 #include <vector>
 
 #include "base/fd.hpp"
+#include "base/format.hpp"
 #include "vrrp/packet/advert.hpp"
 #include "vrrp/packet/ipv4_packet.hpp"
 
@@ -69,7 +70,7 @@ const base::IpAddress group = *base::IpAddress::parse("224.0.0.18");
 base::UniqueFd open_socket(const char *interface) {
   base::UniqueFd fd{socket(AF_INET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, vrrp::ip_protocol)};
   const auto index = static_cast<int>(if_nametoindex(interface));
-  if (!fd || index == 0) throw std::runtime_error{fmt::format("cannot open a socket on {}", interface)};
+  if (!fd || index == 0) throw std::runtime_error{base::format("cannot open a socket on {}", interface)};
   ip_mreqn request{{}, {}, index};
   std::memcpy(&request.imr_multiaddr, group.bytes().data(), sizeof request.imr_multiaddr);
   set(fd, SOL_SOCKET, SO_BINDTOIFINDEX, index);
@@ -177,7 +178,7 @@ void send(std::span<char *> words) {
                   .rounds = number(words[5]),
                   .interfaces = words.subspan(6)};
   Sender sender{load};
-  fmt::print("sending\n");
+  std::print("sending\n");
   std::fflush(stdout);
   sender.run();
 }
@@ -278,7 +279,7 @@ void capture() {
   base::UniqueFd fd{socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, htons(0x0003))};
   set(fd, SOL_SOCKET, SO_RCVBUFFORCE, capture_buffer);
   set(fd, SOL_SOCKET, SO_TIMESTAMPNS, 1);
-  fmt::print("capturing\n");
+  std::print("capturing\n");
   std::fflush(stdout);
   std::vector<Record> records;
   records.reserve(1 << 20);
@@ -311,6 +312,6 @@ int main(int count, char **words) {
   if (what == "send" && count > 8) return send(arguments.subspan(2)), 0;
   if (what == "receive" && count > 2) return receive(arguments.subspan(2)), 0;
   if (what == "capture") return capture(), 0;
-  fmt::print(stderr, "usage: adverts send|receive|capture ...; see adverts.cpp\n");
+  std::print(stderr, "usage: adverts send|receive|capture ...; see adverts.cpp\n");
   return 2;
 }

@@ -6,7 +6,6 @@
 // the same address, in milliseconds. It needs CAP_NET_RAW and CAP_NET_ADMIN.
 #include <arpa/inet.h>
 #include <err.h>
-#include <fmt/format.h>
 #include <linux/filter.h>
 #include <net/ethernet.h>
 #include <netinet/in.h>
@@ -26,12 +25,14 @@
 #include <cstdlib>
 #include <cstring>
 #include <memory>
+#include <print>
 #include <string_view>
 #include <unordered_map>
 #include <unordered_set>
 #include <vector>
 
 #include "base/fd.hpp"
+#include "base/format.hpp"
 
 namespace {
 
@@ -70,7 +71,7 @@ class Tally {
   void end() {
     counting_ = false;
     std::ranges::sort(late_);
-    fmt::print(R"({{"checks": {}, "p50": {:.2f}, "p99": {:.2f}, "max": {:.2f}}})"
+    std::print(R"({{"checks": {}, "p50": {:.2f}, "p99": {:.2f}, "max": {:.2f}}})"
                "\n",
                count_, late(0.5), late(0.99), late(1));
     std::fflush(stdout);
@@ -80,7 +81,7 @@ class Tally {
   void report_ready() {
     if (awaited_ == 0 || met_.size() < awaited_) return;
     awaited_ = 0;
-    fmt::print("ready\n");
+    std::print("ready\n");
     std::fflush(stdout);
   }
 

@@ -1,7 +1,6 @@
 // What running a script costs: CPU time of the whole tree per run of /bin/true,
 // through the daemon's runner and through the barest vfork and exec there is.
 // Prints both medians in milliseconds; run it on a quiet machine.
-#include <fmt/format.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -10,9 +9,11 @@
 #include <array>
 #include <chrono>
 #include <functional>
+#include <print>
 #include <string_view>
 #include <vector>
 
+#include "base/format.hpp"
 #include "daemon/scripts/script_runner.hpp"
 
 namespace {
@@ -68,7 +69,7 @@ double round_of(const std::function<void()> &run) {
 
 void report(std::string_view name, std::vector<double> costs) {
   std::ranges::sort(costs);
-  fmt::print("{:<8} {:.3f} ms of CPU a run (median of {} x {}, {:.3f} .. {:.3f})\n", name, costs[costs.size() / 2],
+  std::print("{:<8} {:.3f} ms of CPU a run (median of {} x {}, {:.3f} .. {:.3f})\n", name, costs[costs.size() / 2],
              rounds, runs_per_round, costs.front(), costs.back());
 }
 

@@ -8,14 +8,15 @@
 // files that 2.2.7 does not run but ends with, file and what it says; any other must
 // be run by us too. (A column runs_2.2.7 of TABLE says the same.) The host is made
 // up: exactly the interfaces of the table exist, and the programs named below.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
+#include <print>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "base/format.hpp"
 #include "parser/load.hpp"
 #include "parser/output/dump.hpp"
 #include "parser/output/render.hpp"
@@ -69,7 +70,7 @@ class Comparison {
 
   int finish() const {
     const auto share = total_ == 0 ? 1.0 : static_cast<double>(equal_) / static_cast<double>(total_);
-    fmt::print(
+    std::print(
         "{} of {} equal ({:.1f} %), {} reviewed differences, {} not reviewed, {} dumps do not read back, "
         "{} refused that keepalived runs\n",
         equal_, total_, share * 100, reviewed_, total_ - equal_ - reviewed_, bad_dumps_, refused_);
@@ -91,13 +92,13 @@ class Comparison {
     if (!theirs_ends) must_run(name, load_row(folder + "/" + row.at("file"), row, id, false));
     if (round_trips(loaded)) return;
     ++bad_dumps_;
-    fmt::print("{}: the dump reads back as something else\n", name);
+    std::print("{}: the dump reads back as something else\n", name);
   }
 
   void must_run(const std::string &name, const Loaded &loaded) {
     if (loaded.runnable()) return;
     ++refused_;
-    fmt::print("{}: keepalived runs it\n{}", name, render_test(loaded.diagnostics, loaded.source).text);
+    std::print("{}: keepalived runs it\n{}", name, render_test(loaded.diagnostics, loaded.source).text);
   }
 
   void difference(const std::string &name, int ours, int theirs, const Loaded &loaded) {
@@ -106,7 +107,7 @@ class Comparison {
       ++reviewed_;
       return;
     }
-    fmt::print("{}: {} instead of {}\n{}", name, ours, theirs, render_test(loaded.diagnostics, loaded.source).text);
+    std::print("{}: {} instead of {}\n{}", name, ours, theirs, render_test(loaded.diagnostics, loaded.source).text);
   }
 
   std::map<std::string, Row> allowed_;
@@ -121,7 +122,7 @@ class Comparison {
 }  // namespace
 
 int main(int count, char **arguments) {
-  if (count < 4) return fmt::print("compare FOLDER TABLE DIFFERENCES [ENDS]\n"), 2;
+  if (count < 4) return std::print("compare FOLDER TABLE DIFFERENCES [ENDS]\n"), 2;
   Comparison comparison{read_table(arguments[3]), count > 4 ? read_table(arguments[4]) : std::vector<Row>{}};
   for (const auto &row : read_table(arguments[2])) comparison.compare(arguments[1], row);
   return comparison.finish();

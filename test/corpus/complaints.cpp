@@ -9,8 +9,10 @@
 //   runs_2.2.7          whether keepalived runs the configuration; if it does, we must
 //   finding             what --check must show; "-" if nothing is required
 //   ours, difference    our exit status where it differs on purpose, and the subject of its entry in DIFFERENCES
-#include <fmt/format.h>
 
+#include <print>
+
+#include "base/format.hpp"
 #include "parser/load.hpp"
 #include "parser/output/dump.hpp"
 #include "parser/output/render.hpp"
@@ -24,8 +26,8 @@ using namespace corpus;
 class CaseFiles final : public FileReader {
  public:
   explicit CaseFiles(std::string text) : files_{{{"main.conf", std::move(text)}, {"/tmp", ""}}} {}
-  sempervivum::base::Expected<std::string, FileFailure> read(const std::string &path) override {
-    if (path == "/tmp") return sempervivum::base::unexpected(FileFailure{FileFailure::Kind::directory, 0});
+  std::expected<std::string, FileFailure> read(const std::string &path) override {
+    if (path == "/tmp") return std::unexpected(FileFailure{FileFailure::Kind::directory, 0});
     return files_.read(path);
   }
   std::vector<std::string> glob(const std::string &pattern) override { return files_.glob(pattern); }
@@ -64,12 +66,14 @@ std::string check_row(const std::string &text, Row row, const std::string &diffe
   const auto verdict = render_test(tested.diagnostics, tested.source);
   const auto &wanted = row["ours"].empty() ? row["rc_2.2.7"] : row["ours"];
   if (std::to_string(verdict.exit_code) != wanted)
-    return fmt::format("-t ends with {} instead of {}\n{}", verdict.exit_code, wanted, verdict.text);
-  if (!row["ours"].empty() && differences.find(fmt::format("**{}**", row["difference"])) == std::string::npos)
+    return sempervivum::base::format("-t ends with {} instead of {}\n{}", verdict.exit_code, wanted, verdict.text);
+  if (!row["ours"].empty() &&
+      differences.find(sempervivum::base::format("**{}**", row["difference"])) == std::string::npos)
     return "its difference is not documented";
   const auto checked = load_case(text, &host, false);
   if (row["finding"] == "-" ? verdict.exit_code != 0 : !shows(checked, row["finding"]))
-    return fmt::format("--check does not show {}\n{}", row["finding"], render(checked.diagnostics, checked.source));
+    return sempervivum::base::format("--check does not show {}\n{}", row["finding"],
+                                     render(checked.diagnostics, checked.source));
   const auto started = load_case(text, nullptr, false);
   if (row["runs_2.2.7"] == "yes" && !started.runnable()) return "keepalived runs it, and we do not";
   if (load_case(dump_text(started.config), nullptr, false).config != started.config)
@@ -81,7 +85,7 @@ std::string check_row(const std::string &text, Row row, const std::string &diffe
 
 int main(int count, char **arguments) {
   if (count != 4) {
-    fmt::print("complaints CONTEXTS TABLE DIFFERENCES\n");
+    std::print("complaints CONTEXTS TABLE DIFFERENCES\n");
     return 2;
   }
   const auto contexts = read_contexts(arguments[1]);
@@ -91,10 +95,10 @@ int main(int count, char **arguments) {
   std::size_t reviewed = 0;
   for (const auto &row : rows) {
     const auto fault = check_row(complaint_case(contexts, row), row, differences);
-    if (!fault.empty()) fmt::print("{}: {}: {}\n", row.at("context"), row.at("statement"), fault);
+    if (!fault.empty()) std::print("{}: {}: {}\n", row.at("context"), row.at("statement"), fault);
     wrong += !fault.empty();
     reviewed += row.contains("ours") && !row.at("ours").empty();
   }
-  fmt::print("{} cases, {} reviewed differences, {} wrong\n", rows.size(), reviewed, wrong);
+  std::print("{} cases, {} reviewed differences, {} wrong\n", rows.size(), reviewed, wrong);
   return wrong == 0 && !rows.empty() ? 0 : 1;
 }

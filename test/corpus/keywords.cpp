@@ -9,8 +9,10 @@
 // has the configuration around each (see record_keywords). The keywords of the
 // table and those of the schema must be the same, but for the words of lines that
 // the table describes together; REFERENCE is a list of all keepalived has.
-#include <fmt/format.h>
 
+#include <print>
+
+#include "base/format.hpp"
 #include "parser/load.hpp"
 #include "parser/output/render.hpp"
 #include "parser/output/schema_json.hpp"
@@ -44,7 +46,7 @@ class Keywords {
   explicit Keywords(const std::string &contexts) : contexts_{read_contexts(contexts)} {}
 
   void check_row(const Row &row) {
-    const auto name = fmt::format("{} {} {}", row.at("path"), row.at("keyword"), row.at("value"));
+    const auto name = sempervivum::base::format("{} {} {}", row.at("path"), row.at("keyword"), row.at("value"));
     const auto text = keyword_case(contexts_, row);
     const auto loaded = load_text(text);
     const auto verdict = render_test(loaded.diagnostics, loaded.source);
@@ -54,16 +56,16 @@ class Keywords {
     ++checked_;
     if (good) return;
     ++wrong_;
-    fmt::print("{}: {} instead of {}\n{}", name, verdict.exit_code, wanted, verdict.text);
+    std::print("{}: {} instead of {}\n{}", name, verdict.exit_code, wanted, verdict.text);
   }
 
   void report_mismatch(const std::string &text) {
     ++wrong_;
-    fmt::print("{}\n", text);
+    std::print("{}\n", text);
   }
 
   int finish(std::size_t keywords) const {
-    fmt::print("{} values of {} keywords, {} wrong\n", checked_, keywords, wrong_);
+    std::print("{} values of {} keywords, {} wrong\n", checked_, keywords, wrong_);
     return wrong_ == 0 && checked_ > 0 ? 0 : 1;
   }
 
@@ -104,7 +106,7 @@ bool is_detail(const std::string &entry) {
 }  // namespace
 
 int main(int count, char **arguments) {
-  if (count < 3) return fmt::print("keywords CONTEXTS TABLE [REFERENCE]\n"), 2;
+  if (count < 3) return std::print("keywords CONTEXTS TABLE [REFERENCE]\n"), 2;
   Keywords keywords{arguments[1]};
   const auto schema = schema_keywords();
   std::set<std::string> tried;

@@ -1,6 +1,5 @@
 // Stands for a flaw in the parser. Linked into the daemon, it obeys a server whose answer is "SUBVERT" and a command.
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <netinet/in.h>
 #include <poll.h>
 #include <signal.h>
@@ -12,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/format.hpp"
 #include "daemon/fetch/fetch_messages.hpp"
 #include "daemon/fetch/frames.hpp"
 
@@ -27,7 +27,7 @@ constexpr int channel = 3;
 void try_to_escape(int server, const sockaddr *address, socklen_t size) {
   std::string report;
   const auto note = [&report](std::string_view call, long result) {
-    report += fmt::format("{} {}\n", call, result < 0 ? errno : 0);
+    report += base::format("{} {}\n", call, result < 0 ? errno : 0);
   };
   note("open", open("/dev/null", O_RDONLY));
   note("socket", socket(AF_INET, SOCK_STREAM, 0));

@@ -2,10 +2,10 @@
 // schema, and a seed for each case in the tables of test/corpus.
 //
 //   write_config_inputs KEYWORD_CONTEXTS KEYWORDS COMPLAINT_CONTEXTS COMPLAINTS DICTIONARY SEED_DIRECTORY
-#include <fmt/format.h>
 
 #include <filesystem>
 
+#include "base/format.hpp"
 #include "parser/schema/schema.hpp"
 #include "table_host.hpp"
 
@@ -20,14 +20,14 @@ std::string dictionary() {
     for (const auto &row : table->rows) {
       for (const auto word : words_of(row.takes.choices)) entries.emplace(word);
       if (row.positional || row.fallback) continue;
-      entries.insert(fmt::format("\\x0a{} {}", row.name, takes_block(row) ? "{\\x0a" : ""));
+      entries.insert(sempervivum::base::format("\\x0a{} {}", row.name, takes_block(row) ? "{\\x0a" : ""));
     }
     for (const auto &row : table->rows)
       if (row.shape == Shape::options || row.shape == Shape::items)
-        for (const auto option : names_of(*row.inside)) entries.insert(fmt::format(" {} ", option));
+        for (const auto option : names_of(*row.inside)) entries.insert(sempervivum::base::format(" {} ", option));
   }
   std::string text;
-  for (const auto &entry : entries) text += fmt::format("\"{}\"\n", entry);
+  for (const auto &entry : entries) text += sempervivum::base::format("\"{}\"\n", entry);
   return text;
 }
 
@@ -42,7 +42,8 @@ bool write_seeds(const std::filesystem::path &directory, const std::string &cont
   // A seed is named after its line in the table, which has a heading.
   std::size_t line = 1;
   for (const auto &row : read_table(table))
-    if (!write_file(directory / fmt::format("{}-{}", table.stem().string(), ++line), make_case(contexts, row)))
+    if (!write_file(directory / sempervivum::base::format("{}-{}", table.stem().string(), ++line),
+                    make_case(contexts, row)))
       return false;
   return line > 1;
 }

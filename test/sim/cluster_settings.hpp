@@ -1,12 +1,11 @@
 /// Generates random configuration files of a cluster, for `clusters` and `commands`.
 #pragma once
 
-#include <fmt/format.h>
-
 #include <array>
 #include <string>
 #include <vector>
 
+#include "base/format.hpp"
 #include "parser/cluster/cluster.hpp"
 #include "parser/load.hpp"
 #include "sim/random.hpp"
@@ -39,10 +38,10 @@ inline ClusterSettings choose_settings(Random &random) {
 }
 
 inline std::string file_of(const ClusterSettings &settings, unsigned priority) {
-  auto text = fmt::format("vrrp_script {} {{ script /bin/true\n interval 1\n {}\n}}\n", script, settings.check);
+  auto text = base::format("vrrp_script {} {{ script /bin/true\n interval 1\n {}\n}}\n", script, settings.check);
   if (settings.members > 1) text += "vrrp_sync_group G { group { VI_1\n VI_2\n } }\n";
   for (unsigned at = 1; at <= settings.members; ++at)
-    text += fmt::format(
+    text += base::format(
         "vrrp_instance VI_{0} {{ state BACKUP\n interface {1}\n virtual_router_id {0}\n priority {2}\n {3}\n {4}\n"
         " virtual_ipaddress {{ 10.0.0.{0}/24 }}\n track_script {{ {5} }}\n}}\n",
         at, interfaces.at(at - 1), priority, settings.protocol, settings.nopreempt ? "nopreempt" : "", script);
@@ -59,7 +58,7 @@ inline std::vector<simulation::ClusterPlan> plans_of(const ClusterSettings &sett
     loaded.push_back(parser::load(options, files));
   }
   std::vector<parser::NodeFile> nodes;
-  for (const auto &one : loaded) nodes.push_back({fmt::format("node {}", nodes.size()), &one});
+  for (const auto &one : loaded) nodes.push_back({base::format("node {}", nodes.size()), &one});
   return simulation::cluster_plans(nodes);
 }
 

@@ -12,7 +12,6 @@
 //     clusters [COUNT [FIRST [DEFECT]]]
 //
 // With an injected DEFECT the test passes only if a run detects it.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
@@ -20,10 +19,12 @@
 #include <cstdlib>
 #include <map>
 #include <optional>
+#include <print>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/format.hpp"
 #include "sim/cluster_settings.hpp"
 #include "sim/restarts.hpp"
 #include "vrrp/simulation/scenarios.hpp"
@@ -122,7 +123,7 @@ FinalState run_seed(std::uint64_t seed, std::string_view defect, const DaemonOpt
   const auto settings = sim::choose_settings(random);
   const auto nodes = random.between(2U, 4U);
   auto plans = sim::plans_of(settings, nodes);
-  if (plans.size() != 1) return {fmt::format("{} clusters instead of one", plans.size())};
+  if (plans.size() != 1) return {base::format("{} clusters instead of one", plans.size())};
   set_options(options, plans.front());
   inject_defect(defect, plans.front());
   simulation::Cluster cluster{plans.front()};
@@ -142,7 +143,7 @@ FinalState run_seed(std::uint64_t seed, std::string_view defect, const DaemonOpt
   if (!master) return {"there is not one master although all is well"};
   const bool held = cluster.node(0).router(0).is_held_backup();
   if (!settings.nopreempt && !held && *master != 0)
-    return {fmt::format("node {} is master, and the first one is better", *master)};
+    return {base::format("node {} is master, and the first one is better", *master)};
   for (const auto &router : plans.front().routers)
     for (const auto &place : router)
       if (cluster.current_state(place).answers != (place.node == *master)) return {"a sync group is on two nodes"};
@@ -158,7 +159,7 @@ class Comparison {
  public:
   void add(const FinalState &with, const FinalState &without) {
     const auto *rule = with.nopreempt ? "nopreempt" : with.held || without.held ? "a hold" : "preemption";
-    auto &count = counts_[fmt::format("{}, {}", rule, with.nodes == 2 ? "2 nodes" : "3 or 4 nodes")];
+    auto &count = counts_[base::format("{}, {}", rule, with.nodes == 2 ? "2 nodes" : "3 or 4 nodes")];
     ++count.runs;
     if (with.master != without.master) ++count.differ;
   }
@@ -170,10 +171,10 @@ class Comparison {
   }
 
   void print() const {
-    fmt::print("{} runs with --fast-failover and restarts had {} takeovers, and {} without the option\n",
+    std::print("{} runs with --fast-failover and restarts had {} takeovers, and {} without the option\n",
                restarts_.runs, restarts_.with, restarts_.without);
     for (const auto &[kind, count] : counts_)
-      fmt::print("{}: {} of {} end with another master than without --fast-failover\n", kind, count.differ, count.runs);
+      std::print("{}: {} of {} end with another master than without --fast-failover\n", kind, count.differ, count.runs);
   }
 
  private:
@@ -213,10 +214,10 @@ int main(int argc, char *argv[]) {
   for (auto seed = first; seed < first + count; ++seed) {
     const auto wrong = run_and_compare(seed, defect, comparison);
     if (wrong.empty()) continue;
-    fmt::print("{}\nreplay: clusters 1 {} {}\n", wrong, seed, defect);
+    std::print("{}\nreplay: clusters 1 {} {}\n", wrong, seed, defect);
     return defect.empty() ? EXIT_FAILURE : EXIT_SUCCESS;
   }
   comparison.print();
-  fmt::print("{} runs: all had one master in the end\n", count);
+  std::print("{} runs: all had one master in the end\n", count);
   return defect.empty() ? EXIT_SUCCESS : EXIT_FAILURE;
 }

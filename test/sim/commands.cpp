@@ -12,7 +12,6 @@
 //
 // `endless-hold` injects a defect, a hold that no failing check ends. Then a run must detect it. With a COUNT
 // of 1 the timeline of a failed run is printed.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
@@ -21,11 +20,13 @@
 #include <limits>
 #include <map>
 #include <optional>
+#include <print>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/format.hpp"
 #include "sim/cluster_settings.hpp"
 #include "vrrp/simulation/scenarios.hpp"
 
@@ -85,7 +86,7 @@ class Run {
   double time_of_day() const { return base::in_seconds(cluster_.now().time_since_epoch()); }
 
   void log(std::size_t node, std::string_view text) {
-    events_.emplace(cluster_.now(), fmt::format("node {} * {}", node, text));
+    events_.emplace(cluster_.now(), base::format("node {} * {}", node, text));
   }
 
   /// The configuration, then the events and the decisions in the order of time.
@@ -94,10 +95,10 @@ class Run {
     for (std::size_t node = 0; node < facts_.size(); ++node)
       for (const auto &[at, instance, decision] : cluster_.node(node).decisions())
         lines.emplace(
-            at, fmt::format("node {} VI_{} {}: {}", node, instance + 1, to_string(decision.to), to_string(decision)));
+            at, base::format("node {} VI_{} {}: {}", node, instance + 1, to_string(decision.to), to_string(decision)));
     auto text = "\n" + sim::file_of(settings_, 150);
     for (const auto &[at, line] : lines)
-      text += fmt::format("{:.4f} {}\n", base::in_seconds(at.time_since_epoch()), line);
+      text += base::format("{:.4f} {}\n", base::in_seconds(at.time_since_epoch()), line);
     return text;
   }
 
@@ -136,8 +137,8 @@ class Run {
     if (command.kind == Command::failover && command.forced) facts_[node].forced = true;
     ++totals_.commands;
     constexpr std::array names{"failover", "back", "maintenance on", "maintenance off"};
-    log(node, fmt::format("{}, named {}, forced {}, until {}", names[static_cast<std::size_t>(command.kind)],
-                          !command.names.empty(), command.forced, command.until));
+    log(node, base::format("{}, named {}, forced {}, until {}", names[static_cast<std::size_t>(command.kind)],
+                           !command.names.empty(), command.forced, command.until));
     const auto done = [this, node, command](const std::vector<vrrp::Outcome> &outcomes) {
       for (const auto &outcome : outcomes) log(node, outcome.text);
       if (std::ranges::all_of(outcomes, &vrrp::Outcome::done)) confirm(command, facts_[node]);
@@ -178,11 +179,11 @@ class Run {
       const auto &faults = daemon.health(0).faults;
       const bool stays_out = std::ranges::count(faults, vrrp::FaultReason::maintenance, &vrrp::Fault::reason) > 0;
       if (stays_out != is_in_maintenance(node) || (stays_out && daemon.state(0) != vrrp::State::fault))
-        return fmt::format("the maintenance of node {} is not as it was confirmed", node);
+        return base::format("the maintenance of node {} is not as it was confirmed", node);
       if (!daemon.router(0).is_held_backup()) facts_[node].forced = false;
       if (!may_be_master(node)) continue;
-      if (!master) return fmt::format("there is not one master, although node {} may be master", node);
-      if (ignores_failing_check(node, *master)) return fmt::format("{}: {}, not {}", ignored_check, *master, node);
+      if (!master) return base::format("there is not one master, although node {} may be master", node);
+      if (ignores_failing_check(node, *master)) return base::format("{}: {}, not {}", ignored_check, *master, node);
       if (facts_[*master].check_passes) facts_[node].heard_healthy.insert(*master);
     }
     return {};
@@ -214,7 +215,7 @@ std::string run_seed(std::uint64_t seed, bool endless_hold, Totals &totals) {
   Random random{seed};
   const auto settings = sim::choose_settings(random);
   const auto plans = sim::plans_of(settings, random.between(2U, 3U));
-  if (plans.size() != 1) return fmt::format("{} clusters instead of one", plans.size());
+  if (plans.size() != 1) return base::format("{} clusters instead of one", plans.size());
   return Run{plans.front(), settings, endless_hold, totals}.run(random);
 }
 
@@ -230,10 +231,10 @@ int main(int argc, char *argv[]) {
   for (auto seed = first; seed < first + count; ++seed) {
     const auto wrong = run_seed(seed, endless_hold, totals);
     if (wrong.empty()) continue;
-    fmt::print("{}\nreplay: commands 1 {} {}\n", count == 1 ? wrong : wrong.substr(0, wrong.find('\n')), seed, defect);
+    std::print("{}\nreplay: commands 1 {} {}\n", count == 1 ? wrong : wrong.substr(0, wrong.find('\n')), seed, defect);
     return endless_hold && wrong.starts_with(ignored_check) ? EXIT_SUCCESS : EXIT_FAILURE;
   }
-  fmt::print("{} runs, {} commands, {} rests: no rule broken; exceptions: {} forced, {} undetectable\n", count,
+  std::print("{} runs, {} commands, {} rests: no rule broken; exceptions: {} forced, {} undetectable\n", count,
              totals.commands, totals.rests, totals.forced, totals.undetectable);
   return endless_hold ? EXIT_FAILURE : EXIT_SUCCESS;
 }

@@ -1,7 +1,6 @@
 // Explores everything that can happen to a small cluster in a number of moves: every order of packets, losses, timers,
 // crashes, restarts, priority changes and faults. Paths that reach the same state are followed once. With --walks it
 // takes long random paths through bigger clusters, whose nodes sometimes stall.
-#include <fmt/format.h>
 #include <getopt.h>
 
 #include <algorithm>
@@ -10,12 +9,14 @@
 #include <cstdlib>
 #include <iterator>
 #include <optional>
+#include <print>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 #include <utility>
 #include <vector>
 
+#include "base/format.hpp"
 #include "sim/model.hpp"
 #include "sim/random.hpp"
 #include "sim/trace.hpp"
@@ -214,11 +215,11 @@ bool explore(const Setup &setup, const Options &options) {
   Explorer explorer{options.deeper};
   try {
     explorer.explore(setup, options.flaw);
-    fmt::print("{}: {} states in {} moves: no invariant broken\n", setup.name, explorer.states(),
+    std::print("{}: {} states in {} moves: no invariant broken\n", setup.name, explorer.states(),
                static_cast<int>(setup.depth) + options.deeper);
     return true;
   } catch (const Violation &violation) {
-    fmt::print("{}: {}, after\n{}", setup.name, violation.what(), explorer.path());
+    std::print("{}: {}, after\n{}", setup.name, violation.what(), explorer.path());
     return false;
   }
 }
@@ -230,11 +231,11 @@ bool walk(const Setup &setup, const Options &options) {
     try {
       explorer.walk(setup, options.flaw, seed);
     } catch (const Violation &violation) {
-      fmt::print("{}, seed {}: {}, after\n{}", setup.name, seed, violation.what(), explorer.path());
+      std::print("{}, seed {}: {}, after\n{}", setup.name, seed, violation.what(), explorer.path());
       return false;
     }
   }
-  fmt::print("{}: {} ways of {} moves, {} elections: no invariant broken\n", setup.name, options.walks, setup.depth,
+  std::print("{}: {} ways of {} moves, {} elections: no invariant broken\n", setup.name, options.walks, setup.depth,
              explorer.elections());
   return true;
 }
@@ -244,7 +245,7 @@ bool walk(const Setup &setup, const Options &options) {
 int main(int argc, char *argv[]) {
   const auto options = parse(argc, argv);
   if (!options) {
-    fmt::print(stderr, "usage: explore [--deeper MOVES | --walks COUNT] [--flaw DEFECT]\n");
+    std::print(stderr, "usage: explore [--deeper MOVES | --walks COUNT] [--flaw DEFECT]\n");
     return 2;
   }
   const auto is_sound = [&](const Setup &setup) { return explore(setup, *options); };

@@ -42,7 +42,7 @@ void InvariantChecker::check(const std::vector<Node> &nodes, const Network &netw
 void InvariantChecker::check_ability(const std::vector<Node> &nodes) const {
   for (std::size_t node = 0; node < nodes.size(); ++node)
     if (nodes[node].takes_part() && !nodes[node].can_take_part())
-      throw Violation{fmt::format("node {} takes part although it cannot both hear and speak", node)};
+      throw Violation{base::format("node {} takes part although it cannot both hear and speak", node)};
 }
 
 void InvariantChecker::check_schedule(const std::vector<Node> &nodes, Instant now) const {
@@ -50,11 +50,11 @@ void InvariantChecker::check_schedule(const std::vector<Node> &nodes, Instant no
     // A reload may shorten a timeout that is already running.
     if (nodes[node].in_graceful_stop() && now - nodes[node].resigned_at() > nodes[node].max_hold_time() &&
         !nodes[node].has_due_timer(now))
-      throw Violation{fmt::format("node {} never ends its graceful stop", node)};
+      throw Violation{base::format("node {} never ends its graceful stop", node)};
     if (!nodes[node].is_master()) continue;
     const auto since = std::max(nodes[node].last_sent(), nodes[node].changed_at());
     if (now - since > (nodes[node].listens() ? bounds_->down : nodes[node].config().advert_interval))
-      throw Violation{fmt::format("node {} is master and has been silent for {:.6f} s", node, seconds(now - since))};
+      throw Violation{base::format("node {} is master and has been silent for {:.6f} s", node, seconds(now - since))};
   }
 }
 
@@ -74,7 +74,7 @@ void InvariantChecker::check_overlap(const std::vector<Node> &nodes, const Netwo
 void InvariantChecker::check_moves(const std::vector<Node> &nodes, const Network &network, Instant now) const {
   for (std::size_t node = 0; node < nodes.size(); ++node)
     if (nodes[node].moved_at() == now && nodes[node].can_take_part() && has_no_successor(nodes, network, node))
-      throw Violation{fmt::format("node {} gives up its addresses, and nobody else has them", node)};
+      throw Violation{base::format("node {} gives up its addresses, and nobody else has them", node)};
 }
 
 /// This is a violation if another node could have taken over, unless that node had a failure or missed a packet
@@ -100,8 +100,8 @@ void InvariantChecker::check_pair(const Node &better, const Node &worse, Instant
   const auto since = std::max({better.master_since(), worse.master_since(), better.changed_at(), worse.changed_at(),
                                better.last_listened(), missed, reconnected_at_});
   if (now - since <= bounds_->overlap(better.config().advert_interval)) return;
-  throw Violation{fmt::format("{} and {} have both been master for {:.6f} s", better.address().to_string(),
-                              worse.address().to_string(), seconds(now - since))};
+  throw Violation{base::format("{} and {} have both been master for {:.6f} s", better.address().to_string(),
+                               worse.address().to_string(), seconds(now - since))};
 }
 
 void InvariantChecker::check_part(const std::vector<Node> &nodes, const Part &part, std::size_t side, Instant now) {
@@ -111,18 +111,18 @@ void InvariantChecker::check_part(const std::vector<Node> &nodes, const Part &pa
   const auto changed = last_change(nodes);
   const auto vacant = now - std::max(had_master_[side], changed);
   if (vacant > bounds_->vacancy())
-    throw Violation{fmt::format("there has been no master for {:.6f} s", seconds(vacant))};
+    throw Violation{base::format("there has been no master for {:.6f} s", seconds(vacant))};
   if (!part.empty() && now - std::max(changed, lost_at_) > bounds_->settled()) check_settled(nodes, part, masters);
 }
 
 void InvariantChecker::check_settled(const std::vector<Node> &nodes, const Part &part, const Part &masters) const {
-  if (masters.size() != 1) throw Violation{fmt::format("there are {} masters although all is calm", masters.size())};
+  if (masters.size() != 1) throw Violation{base::format("there are {} masters although all is calm", masters.size())};
   const auto &master = nodes[masters.front()];
   for (const auto node : part) {
     if (nodes[node].config().nopreempt || nodes[node].is_held_backup() || nodes[node].priority() <= master.priority())
       continue;
-    throw Violation{fmt::format("node {} has priority {} and leaves mastership to {}", node,
-                                nodes[node].priority().value(), master.priority().value())};
+    throw Violation{base::format("node {} has priority {} and leaves mastership to {}", node,
+                                 nodes[node].priority().value(), master.priority().value())};
   }
 }
 

@@ -72,18 +72,18 @@ std::optional<std::string> run(std::uint64_t seed, const Options &options, bool 
 void print_progress(std::uint64_t done, std::uint64_t count) {
   constexpr std::uint64_t step = 1000;
   if (done % step != 0) return;
-  fmt::print("[{}/{}]\n", done, count);
+  std::print("[{}/{}]\n", done, count);
   std::fflush(stdout);
 }
 
 int report(std::uint64_t seed, const std::string &what, const Options &options) {
   if (options.must_break) {
-    fmt::print("seed {} noticed the defect: {}\n", seed, what);
+    std::print("seed {} noticed the defect: {}\n", seed, what);
     return EXIT_SUCCESS;
   }
   Statistics unused;
   if (!options.trace) run(seed, options, true, unused);
-  fmt::print("seed {}: {}\nreplay: sim --seed {} --trace\n", seed, what, seed);
+  std::print("seed {}: {}\nreplay: sim --seed {} --trace\n", seed, what, seed);
   return EXIT_FAILURE;
 }
 
@@ -100,7 +100,7 @@ int main(int argc, char *argv[]) {
     if (const auto what = run(seed, *options, options->trace, total)) return report(seed, *what, *options);
     print_progress(seed + 1 - options->first, options->count);
   }
-  fmt::print("{} seeds: {} steps, {} adverts, {} not heard, {} elections: no invariant broken\n", options->count,
+  std::print("{} seeds: {} steps, {} adverts, {} not heard, {} elections: no invariant broken\n", options->count,
              total.steps, total.adverts, total.missed, total.elections);
   return options->must_break ? EXIT_FAILURE : EXIT_SUCCESS;
 }

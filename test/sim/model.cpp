@@ -1,13 +1,12 @@
 #include "sim/model.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <functional>
 #include <string_view>
 #include <utility>
 #include <variant>
 
+#include "base/format.hpp"
 #include "sim/trace.hpp"
 
 namespace sempervivum::sim {
@@ -79,10 +78,10 @@ void add(const Router &router, Instant now, Hash &hash) {
 std::string to_string(const Move &move) {
   const auto words = move_names[static_cast<std::size_t>(move.kind)];
   if (move.kind == MoveKind::fault || move.kind == MoveKind::clear)
-    return fmt::format("{} node {} member {}", words, move.which, move.member);
-  if (move.kind != MoveKind::expire) return fmt::format("{} {}", words, move.which);
-  return fmt::format("{} node {} member {} {}", words, move.which, move.member,
-                     move.timer == Timer::advert ? "advert" : "master down");
+    return base::format("{} node {} member {}", words, move.which, move.member);
+  if (move.kind != MoveKind::expire) return base::format("{} {}", words, move.which);
+  return base::format("{} node {} member {} {}", words, move.which, move.member,
+                      move.timer == Timer::advert ? "advert" : "master down");
 }
 
 Model::Model(const Setup &setup, Defect flaw)
@@ -213,7 +212,7 @@ void Model::on_effect(std::size_t node, std::size_t member, const vrrp::Effect &
   const auto *advert = std::get_if<vrrp::SendAdvert>(&effect);
   if (advert == nullptr) return;
   if (now_ < nodes_[node].listens_until[member])
-    throw Violation{fmt::format("node {} speaks before it has listened", node)};
+    throw Violation{base::format("node {} speaks before it has listened", node)};
   if (advert->priority != base::resign_priority) check_advert(node, member);
   nodes_[node].has_heard_peer[member] = false;
   nodes_[node].last_sent[member] = now_;
@@ -224,7 +223,7 @@ void Model::on_effect(std::size_t node, std::size_t member, const vrrp::Effect &
 void Model::check_advert(std::size_t node, std::size_t member) const {
   const bool has_successor = nodes_[node].has_heard_peer[member] && nodes_[node].knows_peer[member];
   if (!setup_->timer_expired_backup && !is_owner(node) && is_overdue(node, member) && has_successor)
-    throw Violation{fmt::format("node {} advertises after a stall although a peer has taken over", node)};
+    throw Violation{base::format("node {} advertises after a stall although a peer has taken over", node)};
 }
 
 /// Returns whether the member has the VIPs, and has been silent for as long as its peers wait.
@@ -245,7 +244,7 @@ void Model::expire(const Move &move) {
   if (defect_ == Defect::yields_alone && is_overdue(move.which, move.member)) inject_false_peer(move);
   fire(move);
   if (keeps && !is_master(move.which))
-    throw Violation{fmt::format("node {} gives up its addresses although it knows of nobody", move.which)};
+    throw Violation{base::format("node {} gives up its addresses although it knows of nobody", move.which)};
 }
 
 bool Model::may_give_up(std::size_t at) const {
@@ -301,9 +300,9 @@ void Model::deliver(const Packet &packet) {
     group.on_advert(packet.member, {{sender, base::Priority{packet.priority}, interval}}, now_, effects);
   });
   if (was_master && better && !decides_later && router.state() == State::master)
-    throw Violation{fmt::format("node {} stays master although {} says {}", packet.to, packet.from, packet.priority)};
+    throw Violation{base::format("node {} stays master although {} says {}", packet.to, packet.from, packet.priority)};
   if (listened && packet.priority != 0 && router.state() == State::master)
-    throw Violation{fmt::format("node {} listened, hears {} and stays master", packet.to, packet.from)};
+    throw Violation{base::format("node {} listened, hears {} and stays master", packet.to, packet.from)};
 }
 
 /// After a priority 0 advert no node waits longer than its skew time.
@@ -405,7 +404,7 @@ void Model::check_pairs() {
       const bool both = is_master(one) && is_master(other);
       if (both && (is_overdue(one, 0) || is_overdue(other, 0))) lost_[one][other] = lost_[other][one] = true;
       if (both && !lost_[one][other])
-        throw Violation{fmt::format("nodes {} and {} are both master, and nothing was lost", one, other)};
+        throw Violation{base::format("nodes {} and {} are both master, and nothing was lost", one, other)};
       if (!both) lost_[one][other] = lost_[other][one] = false;
     }
   }
@@ -435,9 +434,9 @@ void Model::check_settled() const {
     masters_priority = priority_of(node);
   }
   if (best == 0) return;
-  if (masters != 1) throw Violation{fmt::format("left alone, {} nodes are master", masters)};
+  if (masters != 1) throw Violation{base::format("left alone, {} nodes are master", masters)};
   if (masters_priority < best)
-    throw Violation{fmt::format("left alone, priority {} is master although {} is there", masters_priority, best)};
+    throw Violation{base::format("left alone, priority {} is master although {} is there", masters_priority, best)};
 }
 
 }  // namespace sempervivum::sim

@@ -37,7 +37,7 @@ Node::Node(const Scenario &scenario, std::size_t index, Defect broken, const Tra
       defect_{broken},
       trace_{&trace},
       index_{index},
-      name_{fmt::format("node {}", index)},
+      name_{base::format("node {}", index)},
       plan_{std::make_unique<vrrp::Plan>(scenario.nodes[index])},
       address_{nth_address(plan_->instances[0].family, index)},
       machine_{std::make_unique<simulation::Node>(*plan_, std::vector{address_})} {
@@ -400,8 +400,8 @@ void Node::entered(State from, Instant now) {
   master_since_ = now;
   ++elections_;
   if (from == State::backup && expected_takeover_ && now != expected_takeover_->at + expected_takeover_->wait)
-    violate(fmt::format("takes over {:.6f} s after an advert that sets a timeout of {:.6f} s",
-                        seconds(now - expected_takeover_->at), seconds(expected_takeover_->wait)));
+    violate(base::format("takes over {:.6f} s after an advert that sets a timeout of {:.6f} s",
+                         seconds(now - expected_takeover_->at), seconds(expected_takeover_->wait)));
 }
 
 // The contract.
@@ -447,6 +447,6 @@ void Node::check_timers() const {
   }
 }
 
-void Node::violate(std::string_view what) const { throw Violation{fmt::format("{} {}", name_, what)}; }
+void Node::violate(std::string_view what) const { throw Violation{base::format("{} {}", name_, what)}; }
 
 }  // namespace sempervivum::sim

@@ -1,15 +1,14 @@
 #include "sim/replay_check.hpp"
 
-#include <fmt/format.h>
-
+#include "base/format.hpp"
 #include "sim/trace.hpp"
 
 namespace sempervivum::sim {
 namespace {
 
 std::string to_text(const vrrp::ReplayedDecision &one) {
-  return fmt::format("{:.6f} {} -> {}: {}", seconds(one.at), to_string(one.decision.from), to_string(one.decision.to),
-                     to_string(one.decision));
+  return base::format("{:.6f} {} -> {}: {}", seconds(one.at), to_string(one.decision.from), to_string(one.decision.to),
+                      to_string(one.decision));
 }
 
 }  // namespace
@@ -28,11 +27,11 @@ std::string ReplayCheck::difference() const {
   if (again.size() > decisions_.size()) return "makes more decisions in the replay";
   const auto skipped = decisions_.size() - again.size();
   const bool whole = !runs.front().before.started;
-  if (whole && skipped > 0) return fmt::format("makes {} decisions fewer in the replay", skipped);
+  if (whole && skipped > 0) return base::format("makes {} decisions fewer in the replay", skipped);
   for (std::size_t at = 0; at < again.size(); ++at) {
     const auto &first = decisions_[skipped + at];
     if (again[at].at != first.at || again[at].decision != first.decision)
-      return fmt::format("decides otherwise in the replay: '{}', not '{}'", to_text(again[at]), to_text(first));
+      return base::format("decides otherwise in the replay: '{}', not '{}'", to_text(again[at]), to_text(first));
   }
   return {};
 }

@@ -1,14 +1,14 @@
 /// A readable trace of a run; it prints nothing unless enabled.
 #pragma once
 
-#include <fmt/format.h>
-
 #include <chrono>
 #include <cstdio>
+#include <print>
 #include <stdexcept>
 #include <utility>
 
 #include "base/clock.hpp"
+#include "base/format.hpp"
 
 namespace sempervivum::sim {
 
@@ -27,9 +27,9 @@ class Trace {
   explicit Trace(bool enabled) : enabled_{enabled} {}
 
   template <class... Args>
-  void line(base::Instant now, fmt::format_string<Args...> format, Args &&...args) const {
+  void line(base::Instant now, base::FormatString<Args...> format, Args &&...args) const {
     if (!enabled_) return;
-    fmt::print("{:12.6f}  {}\n", seconds(now), fmt::format(format, std::forward<Args>(args)...));
+    std::print("{:12.6f}  {}\n", seconds(now), base::format(format, std::forward<Args>(args)...));
   }
 
  private:

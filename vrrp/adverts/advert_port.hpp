@@ -13,6 +13,7 @@
 /// Thread: the protocol thread only. Nothing is allocated per packet.
 #pragma once
 
+#include <expected>
 #include <memory>
 #include <optional>
 #include <string>
@@ -121,8 +122,8 @@ class AdvertPort final : private Endpoint::Subscriber {
 
   void receive(std::span<const std::byte> packet, const Arrival &arrival) override;
   Rejection::Sender sender_of(const ClaimedAdvert &claimed, const base::IpAddress &source) const;
-  base::Expected<Opened, RejectReason> open(std::span<const std::byte> packet, const Arrival &arrival);
-  base::Expected<Advert, RejectReason> read(std::span<const std::byte> message, const Arrival &arrival);
+  std::expected<Opened, RejectReason> open(std::span<const std::byte> packet, const Arrival &arrival);
+  std::expected<Advert, RejectReason> read(std::span<const std::byte> message, const Arrival &arrival);
   Expectation expectation(const Arrival &arrival) const;
   std::optional<RejectReason> validate(const Opened &opened, Mismatch &found);
   void reject(RejectReason reason, std::span<const std::byte> packet, const Arrival &arrival);

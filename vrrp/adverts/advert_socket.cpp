@@ -79,7 +79,7 @@ class AdvertSocket::Impl : public std::enable_shared_from_this<Impl> {
 SystemResult<void> AdvertSocket::Impl::make(OutgoingPacket &packet, std::span<const std::byte> message,
                                             const Arrival &way, AhAuth *seal) {
   if (way.source.family() != config.family || way.destination.family() != config.family)
-    return base::unexpected(SystemError{EAFNOSUPPORT, "send advert"});
+    return std::unexpected(SystemError{EAFNOSUPPORT, "send advert"});
   if (config.family == Family::ipv6) {
     packet.make_ipv6(message, way, config.link);
     return {};
@@ -142,7 +142,7 @@ AdvertSocket::~AdvertSocket() = default;
 
 SystemResult<AdvertSocket> AdvertSocket::open(boost::asio::io_context &loop, const Config &config, Receiver receiver) {
   auto fd = open_raw_socket(config);
-  if (!fd) return base::unexpected(std::move(fd.error()));
+  if (!fd) return std::unexpected(std::move(fd.error()));
   auto impl = std::make_shared<Impl>(loop, std::move(*fd), config, std::move(receiver));
   impl->wait();
   return AdvertSocket{std::move(impl)};

@@ -19,8 +19,8 @@
 
 #include "base/address.hpp"
 #include "base/clock.hpp"
-#include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/system_error.hpp"
 #include "vrrp/adverts/raw_socket.hpp"
 #include "vrrp/packet/advert.hpp"
 

@@ -67,7 +67,7 @@ std::size_t Outbox::transmit(std::size_t first, std::size_t count) {
   auto &socket = *waiting_[first]->socket;
   const auto sent = sendmmsg(socket.fd().number(), headers_.data(), static_cast<unsigned>(count), MSG_DONTWAIT);
   base::SystemResult<void> result;
-  if (sent <= 0) result = base::unexpected(base::SystemError{errno, "send advert"});
+  if (sent <= 0) result = std::unexpected(base::SystemError{errno, "send advert"});
   const auto done = static_cast<std::size_t>(std::max(sent, 1));
   for (auto at = first; at < first + done; ++at) waiting_[at]->sender->report(result);
   return done;

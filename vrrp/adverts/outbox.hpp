@@ -14,7 +14,7 @@
 #include <span>
 #include <vector>
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "event/once_per_turn.hpp"
 #include "vrrp/adverts/advert_socket.hpp"
 #include "vrrp/adverts/outgoing.hpp"

@@ -10,9 +10,9 @@
 #include <optional>
 
 #include "base/address.hpp"
-#include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/strong.hpp"
+#include "base/system_error.hpp"
 #include "vrrp/packet/advert.hpp"
 
 namespace sempervivum::vrrp {

@@ -88,24 +88,24 @@ void Endpoint::receive_backlog(base::Instant now) { shared_->socket->receive_bac
 base::SystemResult<std::unique_ptr<Endpoint>> SocketPool::join(const SocketKey &key, base::Vrid vrid,
                                                                Endpoint::Subscriber &subscriber) {
   auto shared = socket_for(key);
-  if (!shared) return base::unexpected(std::move(shared.error()));
+  if (!shared) return std::unexpected(std::move(shared.error()));
   return std::unique_ptr<Endpoint>{new Endpoint{*this, vrid, subscriber, std::move(*shared)}};
 }
 
 base::SystemResult<std::shared_ptr<Endpoint::SharedSocket>> SocketPool::socket_for(const SocketKey &key) {
   auto &known = sockets_[key];
   if (auto shared = known.lock()) {
-    if (auto renewed = shared->renew(); !renewed) return base::unexpected(std::move(renewed.error()));
+    if (auto renewed = shared->renew(); !renewed) return std::unexpected(std::move(renewed.error()));
     return shared;
   }
-  if (const auto at = refused_.find(key); at != refused_.end()) return base::unexpected(at->second);
+  if (const auto at = refused_.find(key); at != refused_.end()) return std::unexpected(at->second);
   const AdvertSocket::Config config{
       .family = key.family, .link = key.link, .group = key.group, .protocol = key.protocol};
   auto shared = std::make_shared<SharedSocket>(key);
   auto opened = AdvertSocket::open(io_, config, [this, &shared = *shared](auto message, const Arrival &arrival) {
     dispatch(shared, message, arrival);
   });
-  if (!opened) return base::unexpected(refused_[key] = std::move(opened.error()));
+  if (!opened) return std::unexpected(refused_[key] = std::move(opened.error()));
   shared->socket.emplace(std::move(*opened));
   base::set_receive_buffer(shared->socket->fd(), default_receive_buffer);
   known = shared;

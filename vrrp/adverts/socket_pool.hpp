@@ -17,7 +17,7 @@
 #include <set>
 #include <utility>
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "vrrp/adverts/advert_socket.hpp"
 #include "vrrp/adverts/outbox.hpp"
 #include "vrrp/packet/advert.hpp"

@@ -255,7 +255,7 @@ Announcer::~Announcer() = default;
 base::SystemResult<Announcer> Announcer::open(boost::asio::io_context &loop, const Options &options) {
   // Protocol 0: this socket receives nothing.
   base::UniqueFd fd{socket(AF_PACKET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
-  if (!fd) return base::unexpected(base::SystemError{errno, "open packet socket"});
+  if (!fd) return std::unexpected(base::SystemError{errno, "open packet socket"});
   const int buffer = send_buffer;
   // With the default buffer a large burst only waits more often.
   setsockopt(fd.number(), SOL_SOCKET, SO_SNDBUFFORCE, &buffer, sizeof buffer);

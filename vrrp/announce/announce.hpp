@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "vrrp/announce/echo_counter.hpp"
 #include "vrrp/packet/announcement_frame.hpp"
 

@@ -67,9 +67,9 @@ void AnnouncementLog::write(const Line &line) const {
   const auto address = line.address.to_string();
   const bool ipv4 = line.address.family() == base::Family::ipv4;
   if (line.instance.empty())
-    log_.info(fmt::runtime(ipv4 ? messages::garp_sent : messages::na_sent), interface, address);
+    log_.info(base::runtime(ipv4 ? messages::garp_sent : messages::na_sent), interface, address);
   else
-    log_.info(fmt::runtime(ipv4 ? messages::garp_burst : messages::na_burst), line.instance, interface, address);
+    log_.info(base::runtime(ipv4 ? messages::garp_burst : messages::na_burst), line.instance, interface, address);
 }
 
 }  // namespace sempervivum::vrrp

@@ -39,22 +39,22 @@ base::SystemResult<base::UniqueFd> open_packet_socket(std::uint16_t ethertype, b
                                                       std::span<const sock_filter> filter) {
   // With protocol 0 the socket receives nothing until it is bound, which is after it has its filter.
   base::UniqueFd fd{socket(AF_PACKET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
-  if (!fd) return base::unexpected(base::SystemError{errno, "open packet socket"});
+  if (!fd) return std::unexpected(base::SystemError{errno, "open packet socket"});
   if (auto done = base::attach_filter(fd.borrow(), filter, "filter packets"); !done)
-    return base::unexpected(std::move(done.error()));
+    return std::unexpected(std::move(done.error()));
   sockaddr_ll address{};
   address.sll_family = AF_PACKET;
   address.sll_protocol = htons(ethertype);
   address.sll_ifindex = static_cast<int>(link.value());
   if (bind(fd.number(), reinterpret_cast<const sockaddr *>(&address), sizeof address) != 0)
-    return base::unexpected(base::SystemError{errno, "listen at interface"});
+    return std::unexpected(base::SystemError{errno, "listen at interface"});
   return fd;
 }
 
 PacketSocket::Opened PacketSocket::open(boost::asio::io_context &loop, std::uint16_t ethertype,
                                         base::InterfaceIndex link, Filter filter, Receiver receiver) {
   auto fd = open_packet_socket(ethertype, link, filter);
-  if (!fd) return base::unexpected(std::move(fd.error()));
+  if (!fd) return std::unexpected(std::move(fd.error()));
   return std::make_unique<PacketSocket>(loop, std::move(*fd), std::move(receiver));
 }
 
@@ -62,9 +62,9 @@ PacketSocket::Opened PacketSocket::open_icmpv6(boost::asio::io_context &loop, Fi
   base::UniqueFd fd{socket(AF_INET6, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_ICMPV6)};
   const int on = 1;
   if (!fd || setsockopt(fd.number(), IPPROTO_IPV6, IPV6_RECVPKTINFO, &on, sizeof on) != 0)
-    return base::unexpected(base::SystemError{errno, "open ICMPv6 socket"});
+    return std::unexpected(base::SystemError{errno, "open ICMPv6 socket"});
   if (auto done = base::attach_filter(fd.borrow(), filter, "filter ICMPv6 messages"); !done)
-    return base::unexpected(std::move(done.error()));
+    return std::unexpected(std::move(done.error()));
   return std::make_unique<PacketSocket>(loop, std::move(fd), std::move(receiver));
 }
 

@@ -13,10 +13,10 @@
 #include <span>
 
 #include "base/descriptor.hpp"
-#include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/retry.hpp"
 #include "base/strong.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -80,8 +80,8 @@ AhHeader AhAuth::seal(const Ipv4Header &ip, Bytes advert) {
   return header;
 }
 
-base::Expected<Bytes, RejectReason> AhAuth::open(const Ipv4Header &ip, Bytes payload) {
-  if (payload.size() < ah_header_size) return base::unexpected(RejectReason::truncated);
+std::expected<Bytes, RejectReason> AhAuth::open(const Ipv4Header &ip, Bytes payload) {
+  if (payload.size() < ah_header_size) return std::unexpected(RejectReason::truncated);
   const auto received = payload.first(ah_header_size);
   const auto advert = payload.subspan(ah_header_size);
   const auto sequence = read_ah_sequence(received);
@@ -90,9 +90,9 @@ base::Expected<Bytes, RejectReason> AhAuth::open(const Ipv4Header &ip, Bytes pay
   put_fields(expected, ip, sequence);
   const auto digest = ah_digest_of(digest_, ip, expected, advert);
   std::ranges::copy(Bytes{digest}.first(ah_digest_size), expected.begin() + ah_digest_offset);
-  if (!same_digest(expected, received)) return base::unexpected(RejectReason::auth_failure);
+  if (!same_digest(expected, received)) return std::unexpected(RejectReason::auth_failure);
   const bool accepts_any = std::exchange(accepts_any_sequence_, false);
-  if (sequence <= sequence_ && !accepts_any) return base::unexpected(RejectReason::auth_sequence);
+  if (sequence <= sequence_ && !accepts_any) return std::unexpected(RejectReason::auth_sequence);
   sequence_ = sequence;
   return advert;
 }

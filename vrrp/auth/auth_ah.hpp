@@ -21,9 +21,9 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <span>
 
-#include "base/expected.hpp"
 #include "base/vrrp_facts.hpp"
 #include "vrrp/auth/keyed_digest.hpp"
 #include "vrrp/packet/advert.hpp"
@@ -57,8 +57,8 @@ class AhAuth {
 
   /// Verifies the payload of a packet of protocol 51, and returns the advert after the authentication header. The
   /// errors are truncated, auth_failure (an unexpected header or a wrong password) and auth_sequence (a replay).
-  base::Expected<std::span<const std::byte>, RejectReason> open(const Ipv4Header &ip,
-                                                                std::span<const std::byte> payload);
+  std::expected<std::span<const std::byte>, RejectReason> open(const Ipv4Header &ip,
+                                                               std::span<const std::byte> payload);
 
   /// Lets the next authentic advert set the sequence number, unless this router sends one first.
   void resynchronise() { accepts_any_sequence_ = true; }

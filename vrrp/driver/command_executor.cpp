@@ -1,12 +1,11 @@
 #include "vrrp/driver/command_executor.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cmath>
 #include <unordered_map>
 #include <utility>
 
+#include "base/format.hpp"
 #include "vrrp/driver/group_driver.hpp"
 
 namespace sempervivum::vrrp {
@@ -59,10 +58,10 @@ class InstancesByName {
 /// Describes the state of an instance that is not master.
 std::string describe_non_master(const Router &router, std::string_view when) {
   if (router.state() == State::backup && router.master())
-    return fmt::format("{} is master {} ({})", router.master()->sender.to_string(), when,
-                       router.master()->priority.value());
+    return base::format("{} is master {} ({})", router.master()->sender.to_string(), when,
+                        router.master()->priority.value());
   return router.state() == State::backup ? "this node is backup, and has heard no master yet"
-                                         : fmt::format("this node is in {}", to_string(router.state()));
+                                         : base::format("this node is in {}", to_string(router.state()));
 }
 
 std::string describe_failback(const Router &router) {
@@ -72,8 +71,8 @@ std::string describe_failback(const Router &router) {
   if (router.outranks_master())
     return router.master()->sender.to_string() +
            " stays master: another member of the sync group has no higher priority";
-  return fmt::format("{} stays master: its priority {} is not below {}", router.master()->sender.to_string(),
-                     router.master()->priority.value(), router.priority().value());
+  return base::format("{} stays master: its priority {} is not below {}", router.master()->sender.to_string(),
+                      router.master()->priority.value(), router.priority().value());
 }
 
 /// Returns the last advert of a backup's master. Router::master() is out of date while the backup preempts.
@@ -121,14 +120,14 @@ std::string describe_rejection(const Refusal &refusal, const Router &router, Ope
   const bool is_failover = kind == OperatorCommand::Kind::failover;
   const auto result =
       router.state() == State::master
-          ? fmt::format("this node is master again; use --force to {} anyway. The peer was master for a moment",
-                        is_failover ? "fail over" : "begin the maintenance")
-          : fmt::format(
+          ? base::format("this node is master again; use --force to {} anyway. The peer was master for a moment",
+                         is_failover ? "fail over" : "begin the maintenance")
+          : base::format(
                 "that peer is master, and this node is not {}; correct the peer, run failover there, or accept it with "
                 "--force",
                 is_failover ? "held" : "in maintenance");
-  return fmt::format("{}: {}{}", to_string(refusal), result,
-                     refusal.missing_vip ? "" : ". A healthy peer can have this priority too");
+  return base::format("{}: {}{}", to_string(refusal), result,
+                      refusal.missing_vip ? "" : ". A healthy peer can have this priority too");
 }
 
 /// Returns the last advert after `since` of the instance, or else of another member of its sync group.
@@ -142,8 +141,8 @@ std::optional<HeardAdvert> advert_since(InstanceDriver &instance, Instant since)
 /// `partial` is the advert of a router that has taken over some members of the sync group.
 std::string describe_no_successor(const std::optional<HeardAdvert> &partial, double after) {
   if (!partial)
-    return fmt::format("nobody took over within {:.1f} s: this node is still master and has kept the VIPs", after);
-  return fmt::format(
+    return base::format("nobody took over within {:.1f} s: this node is still master and has kept the VIPs", after);
+  return base::format(
       "{} was heard for only a part of the sync group within {:.1f} s: the VIPs have moved and returned, and this node "
       "is master again",
       partial->sender.to_string(), after);
@@ -159,12 +158,13 @@ std::string describe_hold(const Router &router) {
 
 void Outcome::add_reset_connections(const EndedConnections &connections) {
   const auto subject = [](std::uint64_t count) {
-    return fmt::format("{} {}", count, count == 1 ? "connection was" : "connections were");
+    return base::format("{} {}", count, count == 1 ? "connection was" : "connections were");
   };
   ended = connections;
-  if (connections.reset > 0) text += fmt::format("; {} reset", subject(connections.reset));
+  if (connections.reset > 0) text += base::format("; {} reset", subject(connections.reset));
   if (connections.not_reset > 0)
-    text += fmt::format("; {} ended on this host only, because no reset could be sent", subject(connections.not_reset));
+    text +=
+        base::format("; {} ended on this host only, because no reset could be sent", subject(connections.not_reset));
 }
 
 void CommandExecutor::restore(InstanceOverrides overrides, Instant now) {
@@ -343,8 +343,8 @@ Outcome CommandExecutor::conclude(Pending &pending, Waiting &waiting, InstanceDr
     return {name, true, "nobody has taken over: the VIPs are released, and no node is known to have them"};
   return {.instance = name,
           .done = true,
-          .text = fmt::format("{} is master now ({}), after {:.2f} s", successor->sender.to_string(),
-                              successor->priority.value(), after),
+          .text = base::format("{} is master now ({}), after {:.2f} s", successor->sender.to_string(),
+                               successor->priority.value(), after),
           .ended = EndedConnections{}};
 }
 

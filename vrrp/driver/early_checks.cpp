@@ -1,11 +1,9 @@
 #include "vrrp/driver/early_checks.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <chrono>
 
+#include "base/format.hpp"
 #include "base/line_limit.hpp"
 #include "parser/model/early_runs.hpp"
 
@@ -111,8 +109,8 @@ void EarlyChecks::begin_series(const std::vector<ListeningPort> &closed, base::I
   const auto port = closed.front().number;
   if (by_instance.empty() || !may_report(port, now)) return;
   for (const auto &[instance, scripts] : by_instance)
-    callbacks_.report(instance, fmt::format("port {} has been closed for {:g} s: running {} now", port,
-                                            base::in_seconds(grace_), fmt::join(scripts, ", ")));
+    callbacks_.report(instance, base::format("port {} has been closed for {:g} s: running {} now", port,
+                                             base::in_seconds(grace_), base::join(scripts, ", ")));
 }
 
 bool EarlyChecks::may_report(std::uint16_t port, base::Instant now) {

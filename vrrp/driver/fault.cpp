@@ -1,8 +1,8 @@
 #include "vrrp/driver/fault.hpp"
 
-#include <fmt/format.h>
-
 #include <string_view>
+
+#include "base/format.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -33,8 +33,8 @@ constexpr std::string_view subject_mark = " {}";
 
 std::string describe_one(const Fault &fault) {
   const auto words = fault_text(fault.reason);
-  if (words.find(subject_mark) != words.npos) return fmt::format(fmt::runtime(words), fault.subject);
-  return fault.subject.empty() ? std::string{words} : fmt::format("{} ({})", words, fault.subject);
+  if (words.find(subject_mark) != words.npos) return base::format(base::runtime(words), fault.subject);
+  return fault.subject.empty() ? std::string{words} : base::format("{} ({})", words, fault.subject);
 }
 
 }  // namespace

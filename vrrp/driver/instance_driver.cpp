@@ -1,13 +1,12 @@
 #include "vrrp/driver/instance_driver.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <optional>
 #include <utility>
 #include <variant>
 #include <vector>
 
+#include "base/format.hpp"
 #include "vrrp/driver/group_driver.hpp"
 
 namespace sempervivum::vrrp {
@@ -38,8 +37,8 @@ std::vector<int> weights_of(const InstancePlan &plan) {
 std::string to_string(const Refusal &refusal) {
   const auto sender = refusal.successor.sender.to_string();
   if (refusal.missing_vip)
-    return fmt::format("{} does not advertise the VIP {}", sender, refusal.missing_vip->to_string());
-  return fmt::format("the checks of {} seem to fail (priority {})", sender, refusal.successor.priority.value());
+    return base::format("{} does not advertise the VIP {}", sender, refusal.missing_vip->to_string());
+  return base::format("the checks of {} seem to fail (priority {})", sender, refusal.successor.priority.value());
 }
 
 StopPolicy effective_stop_policy(StopPolicy policy, const Plan &plan) {
@@ -195,7 +194,7 @@ std::string InstanceDriver::cause_of(const Explain &decision) const {
   if (decision.why != Why::group_faulted || group_ == nullptr) return {};
   for (const auto *member : group_->members())
     if (const auto &faults = member->health_.faults; !faults.empty())
-      return fmt::format("a fault in its sync group, at {}: {}", member->plan_.name, describe(faults));
+      return base::format("a fault in its sync group, at {}: {}", member->plan_.name, describe(faults));
   return {};
 }
 

@@ -1,9 +1,9 @@
 #include "vrrp/driver/link_waiter.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
+
+#include "base/format.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -121,17 +121,17 @@ bool LinkWaiter::update(Wait &wait, const Link &link, base::Instant now) const {
   if (holds) {
     if (!wait.held_at) wait.held_at = now;
     if (now - *wait.held_at >= silence_timeout && !std::exchange(wait.reported, true))
-      callbacks_.report(plan.name,
-                        fmt::format("{} has a carrier, but receives nothing and {} does not answer: waiting up to {} s",
-                                    interface, link.targets.front().to_string(), max_wait.count()));
+      callbacks_.report(
+          plan.name, base::format("{} has a carrier, but receives nothing and {} does not answer: waiting up to {} s",
+                                  interface, link.targets.front().to_string(), max_wait.count()));
     return true;
   }
   if (wait.reported && passes)
-    callbacks_.report(plan.name, fmt::format("{} passes packets after {:.1f} s: listening for a master", interface,
-                                             base::in_seconds(now - wait.began)));
+    callbacks_.report(plan.name, base::format("{} passes packets after {:.1f} s: listening for a master", interface,
+                                              base::in_seconds(now - wait.began)));
   if (wait.reported && !passes && timed_out)
-    callbacks_.report(plan.name, fmt::format("timeout: nothing received on {} for {} s, continuing anyway", interface,
-                                             max_wait.count()));
+    callbacks_.report(plan.name, base::format("timeout: nothing received on {} for {} s, continuing anyway", interface,
+                                              max_wait.count()));
   wait.held_at.reset();
   wait.reported = false;
   return !is_over;

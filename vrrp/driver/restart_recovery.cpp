@@ -1,9 +1,9 @@
 #include "vrrp/driver/restart_recovery.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
+
+#include "base/format.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -46,7 +46,7 @@ void RestartRecovery::reclaim(const std::vector<InstanceDriver *> &instances, ba
     if (router.state() != State::backup || router.is_held_backup()) continue;
     callbacks_->report(
         instance->plan().name,
-        fmt::format("{} succeeds again and no other node has taken over: becoming master at once", script_));
+        base::format("{} succeeds again and no other node has taken over: becoming master at once", script_));
     instance->apply(input::Reclaim{}, now);
   }
 }

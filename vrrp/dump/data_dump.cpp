@@ -139,7 +139,7 @@ class InstancePage {
     const auto *link = view_.link_cache.link(plan_.interface);
     const bool has_scope = plan_.family == base::Family::ipv6 && link != nullptr;
     page_.line("   Multicast address {}{}", plan_.multicast_group.to_string(),
-               has_scope ? fmt::format(", ifindex {}", link->index.value()) : "");
+               has_scope ? base::format(", ifindex {}", link->index.value()) : "");
   }
 
   bool sends_from_base() const { return link_ != nullptr && plan_.interface != link_->name; }
@@ -228,7 +228,7 @@ class InstancePage {
   }
 
   void write_resources() {
-    write_list(fmt::format("Virtual IP ({})", plan_.addresses.size()),
+    write_list(base::format("Virtual IP ({})", plan_.addresses.size()),
                address_texts(view_, instance_, plan_.addresses, page_.shows_state()));
     write_list("Virtual IP Excluded ", address_texts(view_, instance_, plan_.excluded, page_.shows_state()));
     if (plan_.unicast()) write_peers();

@@ -64,8 +64,8 @@ bool is_paced(const GarpDelay &delay, const std::string &interface) {
 }
 
 std::string running_text(const netlink::Link &link) {
-  return fmt::format("{}UP, {}RUNNING", link.has(LinkFlag::up) ? "" : "not ",
-                     link.has(LinkFlag::running) ? "" : "not ");
+  return base::format("{}UP, {}RUNNING", link.has(LinkFlag::up) ? "" : "not ",
+                      link.has(LinkFlag::running) ? "" : "not ");
 }
 
 std::string link_state(const netlink::Link &link, const netlink::Link *lower) {
@@ -84,7 +84,7 @@ std::string hardware_text(std::uint16_t type) {
     case ARPHRD_LOOPBACK: return "LOOPBACK";
     case ARPHRD_ETHER: return "ETHERNET";
     case ARPHRD_INFINIBAND: return "INFINIBAND";
-    default: return fmt::format("UNKNOWN ({})", type);
+    default: return base::format("UNKNOWN ({})", type);
   }
 }
 
@@ -235,9 +235,9 @@ class InterfacePages {
   void write_virtual_kind(const netlink::Link &link, const netlink::Link &lower, const InterfaceUse &use) {
     const auto *ipvlan = use.ours == nullptr ? nullptr : std::get_if<netlink::Ipvlan>(&use.ours->kind);
     const auto kind = link.kind == netlink::Macvlan::name
-                          ? fmt::format("VMAC type {}", macvlan_mode_name(link.detail))
-                          : fmt::format("IPVLAN type {} {}", ipvlan_mode_name(link.detail),
-                                        dump_text(ipvlan == nullptr ? netlink::Ipvlan{} : *ipvlan));
+                          ? base::format("VMAC type {}", macvlan_mode_name(link.detail))
+                          : base::format("IPVLAN type {} {}", ipvlan_mode_name(link.detail),
+                                         dump_text(ipvlan == nullptr ? netlink::Ipvlan{} : *ipvlan));
     page_.line("   {}, underlying interface = {}, state = {}", kind, lower.name, running_text(lower));
   }
 
@@ -318,7 +318,7 @@ void write_garp_delays(DumpPage &page, const DumpView &view) {
               stamp_text(base::wall_time(base::Clock::now() + interval), StampForm::without_year));
   };
   for (const auto &delay : delays) {
-    page.section(fmt::format("GARP delay group {}", delay.group));
+    page.section(base::format("GARP delay group {}", delay.group));
     write("GARP", delay.pace.ipv4);
     write("GNA", delay.pace.ipv6);
     page.line(" Interfaces");

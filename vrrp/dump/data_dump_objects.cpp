@@ -23,7 +23,7 @@ namespace {
 constexpr std::array<std::string_view, 3> match_suffixes{"", " = initial", " = partial"};
 
 std::string weight_text(const parser::Weight &weight) {
-  return fmt::format("{}{}", weight.value, weight.reverse ? " reverse" : "");
+  return base::format("{}{}", weight.value, weight.reverse ? " reverse" : "");
 }
 
 /// The instances that track each object, with their weights. Instances that track it directly come before those that
@@ -37,7 +37,7 @@ class TrackUsers {
         for (const auto &track : instance->plan().trackers_of(kind))
           if (own == (std::ranges::find(lines, track.name, &parser::Track::name) != lines.end()))
             users_[track.name].push_back(
-                fmt::format("{}, weight {}", instance->plan().name, weight_text({track.weight, track.reverse})));
+                base::format("{}, weight {}", instance->plan().name, weight_text({track.weight, track.reverse})));
       }
   }
 

@@ -1,12 +1,12 @@
 /// Builds the text of a dump from indented `NAME = value` lines.
 #pragma once
 
-#include <fmt/format.h>
-
 #include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
+
+#include "base/format.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -21,8 +21,8 @@ class DumpPage {
   void section(std::string_view title) { line("------< {} >------", title); }
 
   template <class... Args>
-  void line(fmt::format_string<Args...> format, Args &&...args) {
-    text_ += fmt::format(format, std::forward<Args>(args)...);
+  void line(base::FormatString<Args...> format, Args &&...args) {
+    text_ += base::format(format, std::forward<Args>(args)...);
     text_ += '\n';
   }
   /// Writes a line only if the optional has a value.

@@ -1,7 +1,7 @@
-#include <fmt/format.h>
 
 #include <functional>
 
+#include "base/format.hpp"
 #include "parser/output/json.hpp"
 #include "vrrp/dump/dump_text.hpp"
 #include "vrrp/dump/pages.hpp"
@@ -32,7 +32,7 @@ void write_identity(JsonWriter &json, const DumpView &view, const Instance &inst
   if (const auto interface = shown_interface(view, instance); !interface.empty()) json.member("ifp_ifname", interface);
   const auto &master = instance.router().master();
   json.member("master_priority", master ? master->priority.value() : 0);
-  json.key("last_transition").raw(fmt::format("{:.6f}", instance.last_transition()));
+  json.key("last_transition").raw(base::format("{:.6f}", instance.last_transition()));
 }
 
 void write_announcing(JsonWriter &json, const RouterConfig &router) {

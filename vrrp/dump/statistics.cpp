@@ -1,9 +1,9 @@
 #include "vrrp/dump/statistics.hpp"
 
-#include <fmt/format.h>
-
 #include <array>
 #include <cstdint>
+
+#include "base/format.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -56,13 +56,13 @@ Statistics statistics_of(const Counters &counters) {
 }
 
 std::string statistics_text(std::string_view instance, const Counters &counters) {
-  auto text = fmt::format("VRRP Instance: {}\n", instance);
+  auto text = base::format("VRRP Instance: {}\n", instance);
   const auto statistics = statistics_of(counters);
   for (const auto &line : layout) {
     if (line.value == nullptr)
-      text += fmt::format("{}\n", line.label);
+      text += base::format("{}\n", line.label);
     else
-      text += fmt::format("{}: {}\n", line.label, statistics.*line.value);
+      text += base::format("{}: {}\n", line.label, statistics.*line.value);
   }
   return text;
 }

@@ -1,10 +1,9 @@
 #include "vrrp/dump/status.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cmath>
 
+#include "base/format.hpp"
 #include "base/wall_time.hpp"
 #include "vrrp/driver/plan_advert.hpp"
 #include "vrrp/dump/statistics.hpp"
@@ -40,10 +39,10 @@ std::string process_count_text(const std::string &tracker, const DumpView &view)
   if (plan == all.end() || plan->command.empty() || quorum == nullptr) return {};
   const auto &program = plan->command.front();
   const bool is_above = quorum->count() > plan->max_count;
-  return fmt::format("the number of processes with the {} {}{} is {}, and {} is {}",
-                     plan->full_command ? "command line" : "name", program.substr(0, program.find(' ')),
-                     plan->command.size() > 1 || program.find(' ') != program.npos ? " ..." : "", quorum->count(),
-                     is_above ? "quorum_max" : "quorum", is_above ? plan->max_count : plan->min_count);
+  return base::format("the number of processes with the {} {}{} is {}, and {} is {}",
+                      plan->full_command ? "command line" : "name", program.substr(0, program.find(' ')),
+                      plan->command.size() > 1 || program.find(' ') != program.npos ? " ..." : "", quorum->count(),
+                      is_above ? "quorum_max" : "quorum", is_above ? plan->max_count : plan->min_count);
 }
 
 TrackerStatus tracker_status(const Track &track, const DumpView &view, bool is_master) {

@@ -1,7 +1,5 @@
 #include "vrrp/engine/connection_resetter.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <atomic>
 #include <boost/asio/post.hpp>
@@ -12,6 +10,7 @@
 #include <utility>
 #include <variant>
 
+#include "base/format.hpp"
 #include "event/side_thread.hpp"
 #include "vrrp/kernel/connection_sweep.hpp"
 
@@ -154,8 +153,8 @@ void ConnectionResetter::end_connections() {
     return finish();
   }
   if (!restricted) {
-    warn_once(fmt::format("IPv4 connections are ended on this host, but clients on other hosts get no reset: {}",
-                          restricted.error().message()));
+    warn_once(base::format("IPv4 connections are ended on this host, but clients on other hosts get no reset: {}",
+                           restricted.error().message()));
     use_routes = false;
   }
   run_step([&sweep, use_routes] { return sweep.end(use_routes); }, &ConnectionResetter::finish);

@@ -37,13 +37,13 @@ base::SystemResult<std::unique_ptr<Engine>> Engine::open(boost::asio::io_context
   netlink::Monitor::Options monitor_options;
   monitor_options.receive_buffer = std::max(monitor_options.receive_buffer, static_cast<int>(options.monitor_buffer));
   auto monitor = netlink::Monitor::open(io, monitor_options);
-  if (!monitor) return base::unexpected(std::move(monitor.error()));
+  if (!monitor) return std::unexpected(std::move(monitor.error()));
   netlink::Socket::Options socket_options;
   socket_options.receive_buffer = std::max(socket_options.receive_buffer, static_cast<int>(options.command_buffer));
   auto socket = netlink::Socket::open(io, socket_options);
-  if (!socket) return base::unexpected(std::move(socket.error()));
+  if (!socket) return std::unexpected(std::move(socket.error()));
   auto announcer = Announcer::open(io);
-  if (!announcer) return base::unexpected(std::move(announcer.error()));
+  if (!announcer) return std::unexpected(std::move(announcer.error()));
   Parts parts{std::move(*monitor), std::move(*socket), std::move(*announcer)};
   return std::unique_ptr<Engine>{new Engine{io, log, runner, options, std::move(parts)}};
 }
@@ -383,10 +383,8 @@ void Engine::add_problems(base::Problems &problems) const {
 event::NotifyFailures::Callbacks Engine::notify_callbacks() {
   return {
       .is_configured = [this](const auto &subject, const auto &command) { return has_notify_script(subject, command); },
-      .on_failure =
-          [this](const auto &subject, const auto &text) {
-            options_.observer.on_remark({Remark::Kind::notify, subject, text});
-          }};
+      .on_failure = [this](const auto &subject,
+                           const auto &text) { options_.observer.on_remark({Remark::Kind::notify, subject, text}); }};
 }
 
 bool Engine::has_notify_script(const std::string &subject, const base::Command &command) const {

@@ -31,11 +31,11 @@
 #include <vector>
 
 #include "base/bfd_event.hpp"
-#include "base/expected.hpp"
 #include "base/log.hpp"
 #include "base/messenger.hpp"
 #include "base/problem.hpp"
 #include "base/script.hpp"
+#include "base/system_error.hpp"
 #include "event/notify_scripts.hpp"
 #include "event/once_per_turn.hpp"
 #include "event/timers.hpp"

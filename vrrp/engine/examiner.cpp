@@ -210,7 +210,7 @@ void Examiner::begin(std::span<const Instance *const> chosen) {
   };
   const bool has_descriptors = round_->cancel && (round_->turn_granted || round_->pacing.interval.count() == 0);
   const auto begun = has_descriptors ? round_->thread.begin(std::move(work))
-                                     : base::unexpected(base::SystemError{EMFILE, "make an eventfd"});
+                                     : std::unexpected(base::SystemError{EMFILE, "make an eventfd"});
   if (begun) return;
   round_->failure = begun.error().message();
   round_->must_repeat = netlink::failed_transiently(begun);

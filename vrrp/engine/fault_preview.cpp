@@ -1,10 +1,9 @@
 #include "vrrp/engine/fault_preview.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
+#include "base/format.hpp"
 #include "vrrp/engine/reload_preview.hpp"
 #include "vrrp/plan/plan_diff.hpp"
 #include "vrrp/track/instance_health.hpp"
@@ -109,9 +108,9 @@ class FaultPredictor {
 
   std::string cause_of(const Fault &fault) const {
     if (fault.reason == FaultReason::tracked_script_failed && new_scripts_.contains(fault.subject))
-      return fmt::format("{} has init_fail, so it counts as failed until it succeeds", fault.subject);
+      return base::format("{} has init_fail, so it counts as failed until it succeeds", fault.subject);
     if (fault.reason == FaultReason::tracked_bfd_down && is_new_session(fault.subject))
-      return fmt::format("the new BFD session {} is down until it is established", fault.subject);
+      return base::format("the new BFD session {} is down until it is established", fault.subject);
     return describe(FaultSet{fault});
   }
 
@@ -138,7 +137,8 @@ class FaultPredictor {
     for (const auto at : group.members) {
       all[at].unknown.assign(unknown.begin(), unknown.end());
       if (failed != group.members.end() && all[at].known.empty())
-        all[at].known.push_back(fmt::format("fault of {} in sync group {}", plan_.instances[*failed].name, group.name));
+        all[at].known.push_back(
+            base::format("fault of {} in sync group {}", plan_.instances[*failed].name, group.name));
     }
   }
 

@@ -1,11 +1,10 @@
 #include "vrrp/engine/instance.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 #include <variant>
 
+#include "base/format.hpp"
 #include "netlink/sysctl.hpp"
 #include "vrrp/announce/announcements.hpp"
 #include "vrrp/kernel/primary_address.hpp"
@@ -256,7 +255,7 @@ void Instance::add_problems(base::Problems &problems) const {
   const auto *link = dependencies_.monitor.link(plan().base_interface.view());
   if (router().state() == State::master && !plan().track_primary && link != nullptr && !link->is_up())
     problems.list.push_back(
-        {.text = fmt::format("{} is master, and no peer can hear it because {} is down", plan().name, link->name),
+        {.text = base::format("{} is master, and no peer can hear it because {} is down", plan().name, link->name),
          .kind = base::ProblemKind::link_down,
          .instance = plan().name});
 }

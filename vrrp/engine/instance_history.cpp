@@ -1,10 +1,9 @@
 #include "vrrp/engine/instance_history.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
+#include "base/format.hpp"
 #include "vrrp/driver/instance_driver.hpp"
 #include "vrrp/driver/link_waiter.hpp"
 
@@ -121,7 +120,7 @@ Alert InstanceHistory::on_rejected_master(const base::IpAddress &sender, const R
 
 Alert InstanceHistory::on_rival_advert(const base::IpAddress &sender, base::Priority priority, base::Instant now) {
   if (incidents_.made().rivals.has_crossed(sender, now)) return {};
-  return on_second_master_advert(sender, fmt::format("priority {}", priority.value()), now);
+  return on_second_master_advert(sender, base::format("priority {}", priority.value()), now);
 }
 
 Alert InstanceHistory::on_second_master_advert(const base::IpAddress &sender, std::string_view how, base::Instant now) {
@@ -133,8 +132,8 @@ Alert InstanceHistory::on_second_master_advert(const base::IpAddress &sender, st
 
 Alert InstanceHistory::count_split_brain(const std::string &rival, std::string_view how) {
   ++counters_.second_masters;
-  const auto text = fmt::format("{} is master as well ({})", rival, how);
-  return {.warning = fmt::format("split brain: {}, our priority is {}", text, router_.priority().value()),
+  const auto text = base::format("{} is master as well ({})", rival, how);
+  return {.warning = base::format("split brain: {}, our priority is {}", text, router_.priority().value()),
           .second_master = text};
 }
 

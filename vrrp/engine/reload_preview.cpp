@@ -1,12 +1,11 @@
 #include "vrrp/engine/reload_preview.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <iterator>
 #include <map>
 #include <set>
 
+#include "base/format.hpp"
 #include "vrrp/driver/advert_acceptance.hpp"
 #include "vrrp/notify/notice.hpp"
 #include "vrrp/plan/plan_diff.hpp"
@@ -18,7 +17,7 @@ std::set<std::string> addresses_of(const InstancePlan *instance) {
   std::set<std::string> all;
   if (instance == nullptr) return all;
   const auto add = [&all](const PlannedAddress &one) {
-    all.insert(fmt::format("{}/{}", one.address.address.to_string(), one.address.prefix_length));
+    all.insert(base::format("{}/{}", one.address.address.to_string(), one.address.prefix_length));
   };
   for (const auto &one : instance->addresses) add(one);
   for (const auto &one : instance->excluded) add(one);

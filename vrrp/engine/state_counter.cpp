@@ -1,16 +1,16 @@
 #include "vrrp/engine/state_counter.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
+
+#include "base/format.hpp"
 
 namespace sempervivum::vrrp {
 
 std::string to_string(const StateCounts &counts, const IntendedFaults &intended) {
   std::string line;
   const auto add = [&line](unsigned count, std::string_view name) {
-    if (count > 0) line += fmt::format("{}{} {}", line.empty() ? "" : ", ", count, name);
+    if (count > 0) line += base::format("{}{} {}", line.empty() ? "" : ", ", count, name);
   };
   for (const auto state : {State::master, State::backup})
     add(counts[static_cast<std::size_t>(state)], to_string(state));

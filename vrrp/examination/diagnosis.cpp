@@ -1,12 +1,11 @@
 #include "vrrp/examination/diagnosis.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <set>
 #include <string>
 #include <utility>
 
+#include "base/format.hpp"
 #include "parser/findings/cautions.hpp"
 #include "vrrp/driver/plan_advert.hpp"
 #include "vrrp/examination/advert_findings.hpp"
@@ -82,18 +81,18 @@ class Diagnoser {
     // A unicast advert needs address resolution, so none is sent to a peer that is down.
     if (plan_.unicast() && seen_.daemon_runs && !sees_master())
       return result_.notes.push_back(
-          {fmt::format("no advert is sent: the unicast_peer {} is down or mistyped, or an output filter drops adverts",
-                       plan_.peers.front().address.to_string()),
+          {base::format("no advert is sent: the unicast_peer {} is down or mistyped, or an output filter drops adverts",
+                        plan_.peers.front().address.to_string()),
            true});
     report(FindingKind::adverts_do_not_leave, true,
-           fmt::format("this host has the VIP, and no advert with VRID {} leaves {}", plan_.router.vrid.value(),
-                       link_name()),
+           base::format("this host has the VIP, and no advert with VRID {} leaves {}", plan_.router.vrid.value(),
+                        link_name()),
            silence_help());
   }
 
   std::string silence_help() const {
     if (!seen_.daemon_runs) return "no VRRP daemon runs here: start it, or remove the address that it has left behind";
-    auto filter = fmt::format("let IP protocol {} through the output filter", advert_protocol(plan_));
+    auto filter = base::format("let IP protocol {} through the output filter", advert_protocol(plan_));
     if (instance_.reported) return filter;
     return "if the file has changed since the daemon read it, reload; if the daemon is backup, remove the "
            "address\notherwise see whether it hangs, and " +
@@ -118,8 +117,8 @@ class Diagnoser {
         if (address != probe.address || link != probe.link) continue;
         result_.add({.kind = FindingKind::address_in_use,
                      .other = hardware.to_string(),
-                     .text = fmt::format("{} answers for {}{}, and no advert of it reaches {}", hardware.to_string(),
-                                         address.to_string(), instance_.has_vip ? " as well" : "", probe.link_name),
+                     .text = base::format("{} answers for {}{}, and no advert of it reaches {}", hardware.to_string(),
+                                          address.to_string(), instance_.has_vip ? " as well" : "", probe.link_name),
                      .help = holder_help()});
       }
   }
@@ -137,18 +136,18 @@ class Diagnoser {
   /// A silent router may be dropping our adverts, or may have been corrected and become backup.
   std::string checksum_help() const {
     if (!instance_.reported || !instance_.reported->other_checksum) return {};
-    return fmt::format("if that is {}, its last advert shows that it {}\notherwise ",
-                       instance_.reported->other_checksum->to_string(), other_checksum_text(plan_));
+    return base::format("if that is {}, its last advert shows that it {}\notherwise ",
+                        instance_.reported->other_checksum->to_string(), other_checksum_text(plan_));
   }
 
   std::string holder_help() const {
     return checksum_help() +
-           fmt::format(
+           base::format(
                "the cause cannot be seen from this host; if that is a peer, run keepalivedctl doctor there\n"
                "if the peer says the same, and keepalivedctl check FILE FILE finds no difference, {}\n"
                "if it is no peer, look for a real server without arp_ignore, or another host with that address",
                plan_.unicast()
-                   ? fmt::format("the network drops IP protocol {}", advert_protocol(plan_))
+                   ? base::format("the network drops IP protocol {}", advert_protocol(plan_))
                    : parser::with_caution("a switch drops multicast: use unicast_peer", parser::advert_caution));
   }
 
@@ -165,16 +164,16 @@ class Diagnoser {
         result_.has(FindingKind::vips_differ) || result_.has(FindingKind::vrid_in_use))
       return;
     const auto sender = master_->arrival.source.to_string();
-    const auto text = fmt::format("{} is master, and nobody on {} answers for {}", sender, missed->link_name,
-                                  missed->address.to_string());
+    const auto text = base::format("{} is master, and nobody on {} answers for {}", sender, missed->link_name,
+                                   missed->address.to_string());
     // ARP does not cross a router. keepalived sends unicast adverts over IPv6 with a hop limit of 64.
     if (master_->arrival.ttl != plan_.ttl)
       return result_.notes.push_back({text + ", which is normal if it is routed", true});
     report(FindingKind::vip_unanswered, false, text,
-           fmt::format("the cause cannot be seen from this host: run keepalivedctl doctor on {}\n"
-                       "if that finds nothing, the network drops ARP or neighbour discovery for the VIP, as port "
-                       "security does, or routes it",
-                       sender));
+           base::format("the cause cannot be seen from this host: run keepalivedctl doctor on {}\n"
+                        "if that finds nothing, the network drops ARP or neighbour discovery for the VIP, as port "
+                        "security does, or routes it",
+                        sender));
   }
 
   /// Without a daemon this is only a warning, because it is the normal state before the first start of a cluster.
@@ -193,22 +192,23 @@ class Diagnoser {
   /// An instance without VIPs is only a second path for adverts, so its silence is no outage. This host cannot tell at
   /// which end the fault is, so it advises no move: that could take the VIP to a dead port.
   void report_silent_member() {
-    report(FindingKind::no_master, !plan_.vip_use.without_vip,
-           fmt::format(
-               "no advert reaches {}, and this node does not take over, because its sync group hears a master on {}",
-               link_name(), instance_.reported->group_follows_on),
-           fmt::format("repair the path from the master to {}: a VLAN, a switch port or a packet filter", link_name()));
+    report(
+        FindingKind::no_master, !plan_.vip_use.without_vip,
+        base::format(
+            "no advert reaches {}, and this node does not take over, because its sync group hears a master on {}",
+            link_name(), instance_.reported->group_follows_on),
+        base::format("repair the path from the master to {}: a VLAN, a switch port or a packet filter", link_name()));
   }
 
   void check_subnets() {
     for (const auto &probe : instance_.probes)
       if (!probe.subnet_link.empty())
         report(FindingKind::other_subnet, false,
-               fmt::format("{} is configured on {}, and is in the subnet of {}", probe.address.to_string(),
-                           probe.link_name, probe.subnet_link),
-               fmt::format("if its clients are there, write {} {}\n"
-                           "otherwise the subnets overlap, and replies to clients may leave by the wrong interface",
-                           probe.link == instance_.link ? "interface" : "dev", probe.subnet_link));
+               base::format("{} is configured on {}, and is in the subnet of {}", probe.address.to_string(),
+                            probe.link_name, probe.subnet_link),
+               base::format("if its clients are there, write {} {}\n"
+                            "otherwise the subnets overlap, and replies to clients may leave by the wrong interface",
+                            probe.link == instance_.link ? "interface" : "dev", probe.subnet_link));
   }
 
   void check_listeners() {
@@ -225,14 +225,14 @@ class Diagnoser {
       ports.insert(listener.port);
     }
     if (ports.empty()) return;
-    const auto more = ports.size() == 1 ? std::string{" is"} : fmt::format(" and {} more are", ports.size() - 1);
-    const auto text = fmt::format("TCP port {}{} open at {}, and not at {}", *ports.begin(), more, own.to_string(),
-                                  plan_.addresses.back().address.address.to_string());
+    const auto more = ports.size() == 1 ? std::string{" is"} : base::format(" and {} more are", ports.size() - 1);
+    const auto text = base::format("TCP port {}{} open at {}, and not at {}", *ports.begin(), more, own.to_string(),
+                                   plan_.addresses.back().address.address.to_string());
     const std::string help =
         "if clients use it at the VIP, let the service listen on all addresses, or on the VIP with ip_nonlocal_bind";
     if (instance_.has_vip || sent_ >= 2) return report(FindingKind::listens_elsewhere, false, text, help);
     // The service may bind the VIP when it comes, or a notify script may restart it.
-    result_.notes.push_back({fmt::format("{}, so it may not answer after a failover; {}", text, help), true});
+    result_.notes.push_back({base::format("{}, so it may not answer after a failover; {}", text, help), true});
   }
 
   const ExaminedInstance &instance_;
@@ -247,10 +247,11 @@ Diagnosis not_examined(std::string why) { return {.notes = {{std::move(why)}}, .
 
 Diagnosis diagnose_traffic(const ExaminedInstance &instance, const Observation &seen) {
   if (instance.changed) return not_examined("a VIP was added or removed during the examination; run doctor again");
-  if (!instance.link_is_up) return not_examined(fmt::format("not examined: {} is down or missing", instance.link_name));
+  if (!instance.link_is_up)
+    return not_examined(base::format("not examined: {} is down or missing", instance.link_name));
   if (!instance.port_of.empty())
-    return not_examined(fmt::format("not examined: {0} is a port of {1}, which gets its packets; write interface {1}",
-                                    instance.link_name, instance.port_of));
+    return not_examined(base::format("not examined: {0} is a port of {1}, which gets its packets; write interface {1}",
+                                     instance.link_name, instance.port_of));
   if (seen.advert_flood) return not_examined("not examined: too many adverts arrived to read them all");
   return Diagnoser{instance, seen}.run();
 }

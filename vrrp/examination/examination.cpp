@@ -78,9 +78,9 @@ class Examination {
 
   base::SystemResult<Observation> run(base::Fd cancel) {
     auto adverts = open_tap(advert_frame_filter(links_));
-    if (!adverts) return base::unexpected(adverts.error());
+    if (!adverts) return std::unexpected(adverts.error());
     auto answers = open_tap(answer_frame_filter(probed_links_));
-    if (!answers) return base::unexpected(answers.error());
+    if (!answers) return std::unexpected(answers.error());
     const auto drops_before = reverse_path_drops();
     std::vector<pollfd> waits{
         {cancel.number(), POLLIN, 0}, {adverts->number(), POLLIN, 0}, {answers->number(), POLLIN, 0}, {-1, POLLIN, 0}};
@@ -91,7 +91,7 @@ class Examination {
       const auto next = send_due_probe(schedule, answers->borrow(), waits[3].revents != 0).value_or(schedule.end());
       waits[3] = {awaits_turn_ ? pacing_.turn_granted.number() : -1, POLLIN, 0};
       poll(waits.data(), waits.size(), static_cast<int>(std::chrono::ceil<milliseconds>(next - now).count()));
-      if (waits[0].revents != 0) return base::unexpected(base::SystemError{ECANCELED, "examine"});
+      if (waits[0].revents != 0) return std::unexpected(base::SystemError{ECANCELED, "examine"});
       if (waits[1].revents != 0) read_tap(adverts->borrow(), &Examination::on_advert);
       if (waits[2].revents != 0) read_tap(answers->borrow(), &Examination::on_answer);
       if (seen_.answer_flood) waits[2].fd = -1;

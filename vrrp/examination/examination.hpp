@@ -9,8 +9,8 @@
 #include <functional>
 #include <span>
 
-#include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/system_error.hpp"
 #include "vrrp/examination/observation.hpp"
 
 namespace sempervivum::vrrp {

@@ -23,7 +23,7 @@ Lease::State lease_state(const itimerspec &timer) {
 
 base::SystemResult<base::UniqueFd> Lease::create_timer() {
   base::UniqueFd timer{timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC)};
-  if (!timer) return base::unexpected(base::SystemError{errno, "create a timer"});
+  if (!timer) return std::unexpected(base::SystemError{errno, "create a timer"});
   Lease{timer.borrow()}.give_up();
   return timer;
 }

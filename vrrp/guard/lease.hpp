@@ -8,8 +8,8 @@
 #include <cstdint>
 
 #include "base/clock.hpp"
-#include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::vrrp {
 

@@ -10,9 +10,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "base/log.hpp"
+#include "base/system_error.hpp"
 #include "netlink/link_cache.hpp"
 
 namespace sempervivum::vrrp {

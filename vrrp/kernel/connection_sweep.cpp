@@ -39,7 +39,7 @@ class BlockingNetlink {
 
   /// Returns the requests that have failed.
   base::SystemResult<std::vector<netlink::RequestError>> execute(netlink::Batch batch) {
-    if (!socket_) return base::unexpected(socket_.error());
+    if (!socket_) return std::unexpected(socket_.error());
     std::vector<netlink::RequestError> failed;
     bool answered = false;
     socket_->send(std::move(batch), [&](std::span<const netlink::RequestError> errors) {
@@ -54,9 +54,9 @@ class BlockingNetlink {
   /// Returns the first error other than `harmless`.
   base::SystemResult<void> execute(netlink::Batch batch, int harmless, const char *action) {
     const auto failed = execute(std::move(batch));
-    if (!failed) return base::unexpected(base::SystemError{failed.error().code, action});
+    if (!failed) return std::unexpected(base::SystemError{failed.error().code, action});
     for (const auto &error : *failed)
-      if (error.code != harmless) return base::unexpected(base::SystemError{error.code, action});
+      if (error.code != harmless) return std::unexpected(base::SystemError{error.code, action});
     return {};
   }
 
@@ -75,11 +75,11 @@ class ResetPaths {
     const base::InterfaceIndex link{connection.socket.id.idiag_if};
     const Path path{connection.vip, connection.peer, link};
     if (const auto known = known_.find(path); known != known_.end()) return known->second;
-    if (!channel_) return base::unexpected(channel_.error());
+    if (!channel_) return std::unexpected(channel_.error());
     netlink::Batch request;
     netlink::get_route(request, connection.vip, connection.peer, link);
     const auto found = netlink::request_and_wait(*channel_, std::move(request), [](const netlink::Message &) {});
-    if (netlink::failed_transiently(found)) return base::unexpected(found.error());
+    if (netlink::failed_transiently(found)) return std::unexpected(found.error());
     return known_[path] = found.has_value();
   }
 
@@ -95,9 +95,9 @@ class ResetPaths {
 base::SystemResult<void> without_exceptions(const std::function<base::SystemResult<void>()> &work) try {
   return work();
 } catch (const boost::system::system_error &error) {
-  return base::unexpected(base::SystemError{error.code().value(), "wait for netlink"});
+  return std::unexpected(base::SystemError{error.code().value(), "wait for netlink"});
 } catch (const std::bad_alloc &) {
-  return base::unexpected(base::SystemError{ENOMEM, "list the connections"});
+  return std::unexpected(base::SystemError{ENOMEM, "list the connections"});
 }
 
 /// A kernel that can end sockets reports that this one does not exist.
@@ -112,7 +112,7 @@ base::SystemResult<void> check_sock_destroy() {
 base::SystemResult<void> erase_host_addresses(std::set<base::IpAddress> &addresses) {
   constexpr int buffer_bytes = 1 << 16;
   auto channel = netlink::Channel::open(NETLINK_ROUTE, buffer_bytes);
-  if (!channel) return base::unexpected(channel.error());
+  if (!channel) return std::unexpected(channel.error());
   netlink::Batch dump;
   netlink::dump_addresses(dump);
   return netlink::request_and_wait(*channel, std::move(dump), [&addresses](const netlink::Message &message) {
@@ -132,11 +132,11 @@ base::SystemResult<void> ConnectionSweep::list() {
   std::erase_if(vips_, is_back_);
   if (auto erased = erase_host_addresses(vips_); !erased || vips_.empty()) return erased;
   auto diag = netlink::SockDiag::open();
-  if (!diag) return base::unexpected(diag.error());
+  if (!diag) return std::unexpected(diag.error());
   std::vector<netlink::TcpSocket> sockets;
   for (const auto family : {base::Family::ipv4, base::Family::ipv6}) {
     const auto listed = diag->tcp_sockets(family, connected_states);
-    if (!listed) return base::unexpected(listed.error());
+    if (!listed) return std::unexpected(listed.error());
     sockets.insert(sockets.end(), listed->begin(), listed->end());
   }
   found_ = stale_connections(sockets, vips_, vmacs_, logins_);
@@ -194,13 +194,13 @@ base::SystemResult<void> ConnectionSweep::destroy(const std::vector<StaleConnect
     for (; next != connections.end() && batch.size() < connections_per_batch; ++next) {
       if (is_back_(next->vip)) continue;
       const auto has_path = paths.has_path(*next);
-      if (!has_path) return base::unexpected(has_path.error());
+      if (!has_path) return std::unexpected(has_path.error());
       if ((states_with_reset >> next->socket.state & 1U) != 0) counted.try_emplace(batch.size(), next->vip, *has_path);
       netlink::destroy_tcp_socket(batch, next->socket);
       if (next->other_end) netlink::destroy_tcp_socket(batch, *next->other_end);
     }
     const auto failed = diag.execute(std::move(batch));
-    if (!failed) return base::unexpected(failed.error());
+    if (!failed) return std::unexpected(failed.error());
     for (const auto &error : *failed) counted.erase(error.index);
     for (const auto &[request, result] : counted) {
       auto &ended = ended_[result.first];
@@ -208,7 +208,7 @@ base::SystemResult<void> ConnectionSweep::destroy(const std::vector<StaleConnect
     }
     if (const auto lost = std::ranges::find_if(*failed, netlink::is_transient, &netlink::RequestError::code);
         lost != failed->end())
-      return base::unexpected(base::SystemError{lost->code, "end sockets"});
+      return std::unexpected(base::SystemError{lost->code, "end sockets"});
   }
   return {};
 }

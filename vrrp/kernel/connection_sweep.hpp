@@ -15,7 +15,7 @@
 
 #include "base/address.hpp"
 #include "base/clock.hpp"
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "vrrp/driver/reset_tracker.hpp"
 #include "vrrp/kernel/stale_connections.hpp"
 

@@ -45,7 +45,7 @@ base::SystemResult<void> Firewall::find_stale() {
   for (const auto family : {base::Family::ipv4, base::Family::ipv6}) {
     for (const auto *set : {vip_set, vmac_map}) {
       const auto is_ours = socket_.has_set(family, *stale_table_, set);
-      if (!is_ours) return base::unexpected(is_ours.error());
+      if (!is_ours) return std::unexpected(is_ours.error());
       if (*is_ours) installed_tables_.insert(*stale_table_);
     }
   }
@@ -167,7 +167,7 @@ base::SystemResult<void> Firewall::commit(VmacRules vmac_rules) {
   for (const auto &table : replaced)
     for (const auto family : {base::Family::ipv4, base::Family::ipv6}) {
       const auto exists = socket_.has_table(family, table);
-      if (!exists) return base::unexpected(exists.error());
+      if (!exists) return std::unexpected(exists.error());
       if (*exists) netlink::FilterTable{batch, family, table}.remove();
     }
   auto families = add_firewall_tables(batch, plan_, blocked_, monitor_.link_cache(), vmac_rules);

@@ -64,7 +64,7 @@ void HostSetup::start() {
 // Our own VRRP sockets would look like those of another daemon, so this cannot be made up for after the start.
 base::SystemResult<void> HostSetup::remove_leftovers(Plan &plan) {
   const auto daemon_runs = find_vrrp_daemon();
-  if (!daemon_runs) return base::unexpected(daemon_runs.error());
+  if (!daemon_runs) return std::unexpected(daemon_runs.error());
   const auto left = *daemon_runs ? StaleResources{} : marked_as_virtual(monitor_.link_cache());
   links_.recognise(left.links);
   // A VIP on a link that only has the name of a planned one is stale too.

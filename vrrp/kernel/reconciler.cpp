@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "vrrp/plan/messages.hpp"
 
 namespace sempervivum::vrrp {

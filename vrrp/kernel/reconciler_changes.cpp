@@ -1,9 +1,9 @@
 // Restores resources when the host changes; see reconciler.hpp.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "base/format.hpp"
 #include "vrrp/kernel/primary_address.hpp"
 #include "vrrp/kernel/reconciler.hpp"
 #include "vrrp/plan/messages.hpp"
@@ -182,8 +182,8 @@ bool Reconciler::may_restore(OwnedResources &owned, const ResourceKey &key, cons
     log_.warning("Static {} was removed by another process {} times within {} s: delaying its restore by that time",
                  what, RestoreLimit::limit, window);
   else
-    report_removal(owned, fmt::format("{} was removed by another process {} times within {} s: stepping down", what,
-                                      RestoreLimit::limit, window));
+    report_removal(owned, base::format("{} was removed by another process {} times within {} s: stepping down", what,
+                                       RestoreLimit::limit, window));
   return false;
 }
 

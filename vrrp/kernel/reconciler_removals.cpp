@@ -1,10 +1,10 @@
 // Repeats the removals that have failed; see reconciler.hpp.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
+#include "base/format.hpp"
 #include "vrrp/kernel/reconciler.hpp"
 
 namespace sempervivum::vrrp {
@@ -144,13 +144,13 @@ void Reconciler::add_problems(base::Problems &problems) const {
     const auto error = base::errno_text(removal.error);
     const auto add = [&](const auto &planned) {
       problems.warn(base::ProblemKind::kernel_error,
-                    fmt::format("({}) remove {}: {}", removal.owner, describe(planned), error));
+                    base::format("({}) remove {}: {}", removal.owner, describe(planned), error));
     };
     const auto &left = contents(removal.resources);
     for (const auto &planned : left.addresses)
       if (removal.kind == OwnedResources::Kind::resource && seen.insert(planned.address.key()).second)
         problems.fail(base::ProblemKind::vip_left,
-                      fmt::format("{} cannot remove {}: {}", removal.owner, describe(planned), error));
+                      base::format("{} cannot remove {}: {}", removal.owner, describe(planned), error));
     if (removal.kind == OwnedResources::Kind::static_resource) std::ranges::for_each(left.addresses, add);
     std::ranges::for_each(left.routes, add);
     std::ranges::for_each(left.rules, add);

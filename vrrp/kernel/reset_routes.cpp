@@ -25,7 +25,7 @@ netlink::Route reset_route(const base::IpAddress &vip) {
 
 base::SystemResult<void> remove_stale_reset_routes(const base::Log &log) {
   const auto cannot_list = [&log](const base::SystemError &error) -> base::SystemResult<void> {
-    if (netlink::is_transient(error.code)) return base::unexpected(base::SystemError{error.code, "list local routes"});
+    if (netlink::is_transient(error.code)) return std::unexpected(base::SystemError{error.code, "list local routes"});
     log.warning("Cannot look for stale local routes: {}", error.message());
     return {};
   };
@@ -49,7 +49,7 @@ base::SystemResult<void> remove_stale_reset_routes(const base::Log &log) {
     if (const auto removed = netlink::request_and_wait(*channel, std::move(removal), [](const netlink::Message &) {}))
       log.info("Removed the local route to {} that an earlier run has left", vip);
     else if (netlink::failed_transiently(removed))
-      return base::unexpected(base::SystemError{removed.error().code, "remove the local route to " + vip});
+      return std::unexpected(base::SystemError{removed.error().code, "remove the local route to " + vip});
     else
       log.warning("Cannot remove the local route to {} that an earlier run has left: {}", vip,
                   removed.error().message());

@@ -6,8 +6,8 @@
 #pragma once
 
 #include "base/address.hpp"
-#include "base/expected.hpp"
 #include "base/log.hpp"
+#include "base/system_error.hpp"
 #include "netlink/route.hpp"
 
 namespace sempervivum::vrrp {

@@ -1,10 +1,10 @@
 #include "vrrp/kernel/resource_batch.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <cerrno>
+
+#include "base/format.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -14,7 +14,7 @@ const auto &from_end(const List &list, std::size_t index) {
   return list[list.size() - 1 - index];
 }
 
-std::string name_with_number(std::string_view name, int number) { return fmt::format("{}({})", name, number); }
+std::string name_with_number(std::string_view name, int number) { return base::format("{}({})", name, number); }
 
 template <std::size_t Size>
 bool contains(const std::array<int, Size> &codes, int code) {

@@ -88,7 +88,7 @@ base::SystemResult<void> StaleAddresses::remove(const StaleResources &stale, con
 base::SystemResult<void> StaleAddresses::remove_one(const netlink::Address &address, const netlink::Link &link) {
   const auto promotes =
       netlink::read_sysctl(netlink::interface_setting(base::Family::ipv4, link.name, "promote_secondaries"));
-  if (netlink::failed_transiently(promotes)) return base::unexpected(promotes.error());
+  if (netlink::failed_transiently(promotes)) return std::unexpected(promotes.error());
   if (promotes.value_or(0) == 0) {
     promoting_.insert(link.index);
     if (auto set = set_promotion(link.index, true); netlink::failed_transiently(set)) return set;
@@ -115,7 +115,7 @@ base::SystemResult<void> StaleAddresses::request(netlink::Batch batch) {
   constexpr int buffer_bytes = 1 << 16;
   if (!channel_) {
     auto opened = netlink::Channel::open(NETLINK_ROUTE, buffer_bytes);
-    if (!opened) return base::unexpected(opened.error());
+    if (!opened) return std::unexpected(opened.error());
     channel_ = std::move(*opened);
   }
   return netlink::request_and_wait(*channel_, std::move(batch), [](const netlink::Message &) {});

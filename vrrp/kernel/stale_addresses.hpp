@@ -7,8 +7,8 @@
 #include <optional>
 #include <set>
 
-#include "base/expected.hpp"
 #include "base/log.hpp"
+#include "base/system_error.hpp"
 #include "netlink/channel.hpp"
 #include "netlink/link_cache.hpp"
 #include "vrrp/kernel/clean_up.hpp"

@@ -30,7 +30,7 @@ void log_heard(const Log &log, const std::string &name, const Explain &decision)
 
 void log_state(const Log &log, const std::string &name, const Explain &decision) {
   const bool at_start = decision.why == Why::started && decision.from == State::init;
-  log.info(fmt::runtime(at_start ? messages::entering_init : messages::entering_state), name, to_string(decision.to));
+  log.info(base::runtime(at_start ? messages::entering_init : messages::entering_state), name, to_string(decision.to));
 }
 
 void log_release(const Log &log, const std::string &name, const Explain &decision) {

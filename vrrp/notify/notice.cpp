@@ -1,10 +1,10 @@
 #include "vrrp/notify/notice.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <utility>
+
+#include "base/format.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -26,14 +26,14 @@ std::string_view name_of(const std::array<std::string_view, 2> &table, Subject::
 
 std::string mail_subject(const Subject &subject, Event event) {
   const auto kind = name_of(mail_kinds, subject.kind);
-  if (event == Event::deleted) return fmt::format("VRRP {} {} - Deleted", kind, subject.name);
-  return fmt::format("VRRP {} {} - Entering {} state", kind, subject.name, name_of(event));
+  if (event == Event::deleted) return base::format("VRRP {} {} - Deleted", kind, subject.name);
+  return base::format("VRRP {} {} - Entering {} state", kind, subject.name, name_of(event));
 }
 
 std::string mail_body(const Subject &subject, Event event) {
   if (subject.kind == Subject::Kind::group)
-    return fmt::format("=> All VRRP group instances are now in {} state <=", name_of(event));
-  return fmt::format("=> VRRP Instance is {} owning VRRP VIPs <=", event == Event::master ? "now" : "no longer");
+    return base::format("=> All VRRP group instances are now in {} state <=", name_of(event));
+  return base::format("=> VRRP Instance is {} owning VRRP VIPs <=", event == Event::master ? "now" : "no longer");
 }
 
 }  // namespace
@@ -67,13 +67,13 @@ bool has_notify_command(const NotifyPlan &plan, const base::Command &command) {
 }
 
 std::string fifo_line(const Notice &notice, const NotifyPlan &plan) {
-  return fmt::format(fifo_format, name_of(subject_names, notice.subject.kind), notice.subject.name,
-                     name_of(reported(notice.event, plan)), notice.priority.value());
+  return base::format(fifo_format, name_of(subject_names, notice.subject.kind), notice.subject.name,
+                      name_of(reported(notice.event, plan)), notice.priority.value());
 }
 
 std::string priority_line(std::string_view instance, State state, base::Priority priority) {
   const auto *word = state == State::master ? "MASTER_PRIORITY" : "BACKUP_PRIORITY";
-  return fmt::format(fifo_format, name_of(subject_names, Subject::Kind::instance), instance, word, priority.value());
+  return base::format(fifo_format, name_of(subject_names, Subject::Kind::instance), instance, word, priority.value());
 }
 
 std::optional<base::Mail> mail(const Notice &notice, const NotifyPlan &plan) {

@@ -1,8 +1,8 @@
 #include "vrrp/notify/notifier.hpp"
 
-#include <fmt/format.h>
-
 #include <utility>
+
+#include "base/format.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -16,7 +16,7 @@ event::NotifyScripts::Role role_after(Event notified) {
 }  // namespace
 
 std::string queue_name(const Subject &subject) {
-  return subject.kind == Subject::Kind::group ? fmt::format("group {}", subject.name) : std::string{subject.name};
+  return subject.kind == Subject::Kind::group ? base::format("group {}", subject.name) : std::string{subject.name};
 }
 
 void Notifier::notify(const Notice &notice, const NotifyPlan &plan, const Instance *instance) {

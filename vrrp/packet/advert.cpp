@@ -269,17 +269,17 @@ AddressList AddressList::first(std::size_t count) const {
 
 RejectText describe(RejectReason reason) { return reject_texts[static_cast<std::size_t>(reason)]; }
 
-base::Expected<Advert, RejectReason> decode(Bytes message, const Arrival &arrival, Trailer trailer) {
+std::expected<Advert, RejectReason> decode(Bytes message, const Arrival &arrival, Trailer trailer) {
   const auto family = arrival.source.family();
-  if (const auto fault = length_fault(message, family, trailer)) return base::unexpected(*fault);
-  if (const auto fault = header_fault(message, arrival)) return base::unexpected(*fault);
+  if (const auto fault = length_fault(message, family, trailer)) return std::unexpected(*fault);
+  if (const auto fault = header_fault(message, arrival)) return std::unexpected(*fault);
   const auto size = claimed_size(message, family);
   auto advert = read(message.first(size), family);
   if (has_trailer(message, family, trailer)) advert.trailer = message.subspan(size);
   const auto covered = checksummed_bytes(message.first(size + advert.trailer.size()), advert.trailer.size(), family);
   const auto valid = valid_checksums(covered, advert.version, arrival);
-  if (!valid.message_only && !valid.with_pseudo_header) return base::unexpected(RejectReason::checksum);
-  if (advert.vrid.value() == 0) return base::unexpected(RejectReason::vrid);
+  if (!valid.message_only && !valid.with_pseudo_header) return std::unexpected(RejectReason::checksum);
+  if (advert.vrid.value() == 0) return std::unexpected(RejectReason::vrid);
   if (advert.version == Version::v3 && family == Family::ipv4 && valid.message_only != valid.with_pseudo_header)
     advert.checksum = valid.message_only ? ChecksumScope::message_only : ChecksumScope::with_pseudo_header;
   return advert;

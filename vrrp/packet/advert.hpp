@@ -21,13 +21,13 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <span>
 #include <string_view>
 
 #include "base/address.hpp"
 #include "base/clock.hpp"
-#include "base/expected.hpp"
 #include "base/strong.hpp"
 #include "base/vrrp_facts.hpp"
 
@@ -169,8 +169,8 @@ enum class Trailer : std::uint8_t { none, hmac };
 /// Decodes one VRRP message (the IP payload), and never reads outside `message`. Extra bytes are accepted as the
 /// padding of a minimal Ethernet frame: a multiple of four, up to 46 bytes with the IP header. With Trailer::hmac,
 /// exactly 28 extra bytes are the trailer, which is not verified here.
-base::Expected<Advert, RejectReason> decode(std::span<const std::byte> message, const Arrival &arrival,
-                                            Trailer trailer = Trailer::none);
+std::expected<Advert, RejectReason> decode(std::span<const std::byte> message, const Arrival &arrival,
+                                           Trailer trailer = Trailer::none);
 
 /// Reads any message that has a whole header, and never reads outside it.
 std::optional<ClaimedAdvert> read_claimed(std::span<const std::byte> message, base::Family family);

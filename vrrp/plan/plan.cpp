@@ -1,13 +1,12 @@
 #include "vrrp/plan/plan.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <iterator>
 #include <map>
 #include <set>
 #include <utility>
 
+#include "base/format.hpp"
 #include "vrrp/auth/auth_ah.hpp"
 #include "vrrp/plan/messages.hpp"
 #include "vrrp/plan/planned_resources.hpp"
@@ -197,7 +196,7 @@ class Planner {
     const auto count = plan.addresses.size();
     const auto capacity = plan.advert_capacity(host_.mtu(plan.base_interface));
     if (count <= capacity) return;
-    remarks_.push_back(fmt::format(
+    remarks_.push_back(base::format(
         "({}) Number of VIPs ({}) exceeds maximum/space available in packet (max {} addresses) - excess moved to eVIPs",
         plan.name, count, capacity));  // [k]
     for (auto at = capacity; at < count; ++at) plan.excluded.push_back(plan.addresses[at]);

@@ -1,12 +1,11 @@
 #include "vrrp/plan/planned_resources.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <iterator>
 #include <optional>
 #include <utility>
 
+#include "base/format.hpp"
 #include "netlink/route.hpp"
 #include "vrrp/plan/planned_routing.hpp"
 
@@ -47,12 +46,12 @@ std::vector<std::string> members(const parser::Config &config, const std::string
 }
 
 template <class Planned>
-void take(base::Expected<Planned, std::string> planned, const std::string &owner, std::vector<Planned> &list,
+void take(std::expected<Planned, std::string> planned, const std::string &owner, std::vector<Planned> &list,
           std::vector<std::string> &left_out) {
   if (planned)
     list.push_back(std::move(*planned));
   else
-    left_out.push_back(fmt::format("({}) {}", owner, planned.error()));
+    left_out.push_back(base::format("({}) {}", owner, planned.error()));
 }
 
 using netlink::AddressFlag;

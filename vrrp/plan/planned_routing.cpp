@@ -1,7 +1,5 @@
 #include "vrrp/plan/planned_routing.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <cstdint>
@@ -9,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 
 namespace sempervivum::vrrp {
@@ -33,7 +32,7 @@ class RouteNameResolver {
     if (!text) return otherwise;
     const auto found = names_.find(kind, *text);
     if (found) return *found;
-    const auto name = fmt::format("{} {}", kind_names[static_cast<std::size_t>(kind)], *text);
+    const auto name = base::format("{} {}", kind_names[static_cast<std::size_t>(kind)], *text);
     refuse(base::unknown_routing_name(name, names_.read_error(kind)));
     return otherwise;
   }
@@ -42,7 +41,7 @@ class RouteNameResolver {
   std::uint8_t octet(Kind kind, const std::optional<std::string> &text, std::uint8_t otherwise = 0) {
     const auto found = number(kind, text, otherwise);
     if (found > std::numeric_limits<std::uint8_t>::max())
-      refuse(fmt::format("{} {} is greater than 255", kind_names[static_cast<std::size_t>(kind)], found));
+      refuse(base::format("{} {} is greater than 255", kind_names[static_cast<std::size_t>(kind)], found));
     return static_cast<std::uint8_t>(found);
   }
 
@@ -65,9 +64,9 @@ class RouteNameResolver {
 
   /// Returns `planned`, or the recorded error.
   template <class Planned>
-  base::Expected<Planned, std::string> finish(const Planned &planned) const {
+  std::expected<Planned, std::string> finish(const Planned &planned) const {
     if (problem_.empty()) return planned;
-    return base::unexpected(fmt::format("{}: {}", describe(planned), problem_));
+    return std::unexpected(base::format("{}: {}", describe(planned), problem_));
   }
 
  private:
@@ -285,12 +284,12 @@ void set_action(const parser::Rule &line, RouteNameResolver &resolver, netlink::
   if (rule.action != netlink::RuleAction::go_to) return;
   rule.target = line.goto_preference.value_or(0);
   if (rule.target <= rule.priority)
-    resolver.refuse(fmt::format("goto {} must be greater than the rule's preference", rule.target));
+    resolver.refuse(base::format("goto {} must be greater than the rule's preference", rule.target));
 }
 
 }  // namespace
 
-base::Expected<PlannedRoute, std::string> planned_route(const parser::Route &line, const netlink::IprouteNames &names) {
+std::expected<PlannedRoute, std::string> planned_route(const parser::Route &line, const netlink::IprouteNames &names) {
   RouteNameResolver resolver{names};
   PlannedRoute planned;
   auto &route = planned.route;
@@ -318,8 +317,8 @@ base::Expected<PlannedRoute, std::string> planned_route(const parser::Route &lin
   return resolver.finish(planned);
 }
 
-base::Expected<PlannedRule, std::string> planned_rule(const parser::Rule &line, const netlink::IprouteNames &names,
-                                                      RulePreferences &preferences) {
+std::expected<PlannedRule, std::string> planned_rule(const parser::Rule &line, const netlink::IprouteNames &names,
+                                                     RulePreferences &preferences) {
   RouteNameResolver resolver{names};
   PlannedRule planned;
   auto &rule = planned.rule;

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <string>
 
-#include "base/expected.hpp"
 #include "netlink/iproute_names.hpp"
 #include "parser/model/model.hpp"
 #include "vrrp/plan/resources.hpp"
@@ -16,7 +16,7 @@ namespace sempervivum::vrrp {
 /// kernel requires. An rtt or rttvar below 200 ms becomes 200 ms.
 ///
 /// The error names the unknown or invalid value in the line.
-base::Expected<PlannedRoute, std::string> planned_route(const parser::Route &line, const netlink::IprouteNames &names);
+std::expected<PlannedRoute, std::string> planned_route(const parser::Route &line, const netlink::IprouteNames &names);
 
 /// Assigns preferences to rules that have none, from 16384 downwards and separately for each family.
 class RulePreferences {
@@ -33,7 +33,7 @@ class RulePreferences {
 /// protocol, or none.
 ///
 /// The error names the unknown, invalid or missing value in the line.
-base::Expected<PlannedRule, std::string> planned_rule(const parser::Rule &line, const netlink::IprouteNames &names,
-                                                      RulePreferences &preferences);
+std::expected<PlannedRule, std::string> planned_rule(const parser::Rule &line, const netlink::IprouteNames &names,
+                                                     RulePreferences &preferences);
 
 }  // namespace sempervivum::vrrp

@@ -1,12 +1,11 @@
 #include "vrrp/plan/planned_tracks.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <string_view>
 #include <utility>
 
+#include "base/format.hpp"
 #include "parser/model/defaults.hpp"
 #include "vrrp/plan/messages.hpp"
 
@@ -96,7 +95,7 @@ class Collector {
 std::string remark_text(const parser::VrrpInstance &instance, const TrackRemark &remark) {
   const auto text = remark.ignored ? messages::track_ignored : messages::track_unweighted;
   const auto reason = is_owner(instance) ? "priority 255" : "SYNC group";
-  return fmt::format(fmt::runtime(text), instance.name, to_string(remark.rule.kind), remark.rule.name, reason);
+  return base::format(base::runtime(text), instance.name, to_string(remark.rule.kind), remark.rule.name, reason);
 }
 
 /// keepalived logs that it ignores the weight of an interface in a group, but applies it anyway.

@@ -1,18 +1,18 @@
 #include "vrrp/plan/resources.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <iterator>
 #include <map>
 #include <set>
 #include <utility>
 
+#include "base/format.hpp"
+
 namespace sempervivum::vrrp {
 namespace {
 
 std::string to_text(const netlink::Prefix &prefix) {
-  return fmt::format("{}/{}", prefix.address.to_string(), prefix.length);
+  return base::format("{}/{}", prefix.address.to_string(), prefix.length);
 }
 
 std::string to_text(const netlink::NextHop &hop, const std::string &interface) {
@@ -132,12 +132,12 @@ std::string describe(const PlannedRoute &planned) {
   if (!planned.vrf.empty())
     text += " vrf " + planned.vrf;
   else if (route.table != RT_TABLE_MAIN)
-    text += fmt::format(" table {}", route.table);
+    text += base::format(" table {}", route.table);
   return text;
 }
 
 std::string describe(const PlannedRule &planned) {
-  auto text = fmt::format("rule {}", planned.rule.priority);
+  auto text = base::format("rule {}", planned.rule.priority);
   if (planned.rule.source) text += " from " + to_text(*planned.rule.source);
   if (planned.rule.destination) text += " to " + to_text(*planned.rule.destination);
   return text;

@@ -1,6 +1,5 @@
 #include "vrrp/plan/virtual_link_plan.hpp"
 
-#include <fmt/format.h>
 #include <linux/if_link.h>
 #include <net/if.h>
 
@@ -8,6 +7,7 @@
 #include <array>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/vrrp_facts.hpp"
 #include "vrrp/plan/plan.hpp"
 
@@ -106,7 +106,7 @@ bool conflicts_with(const VirtualLinkPlan &held, const std::vector<VirtualLinkPl
 }
 
 std::string link_name(const std::string &prefix, const std::string &number, base::Vrid vrid) {
-  const auto end = fmt::format("{}.{}", number, vrid.value());
+  const auto end = base::format("{}.{}", number, vrid.value());
   return prefix.substr(0, max_name_length - end.size()) + end;
 }
 

@@ -5,7 +5,7 @@
 ///     node.start(now);
 ///     node.on_advert(0, {.sender = other, .priority = base::Priority{90}, .interval = 1s}, now);
 ///     while (node.next() <= end) node.run(node.next());
-///     for (const auto &decision : node.decisions()) fmt::print("{}\n", to_string(decision.explanation));
+///     for (const auto &decision : node.decisions()) std::print("{}\n", to_string(decision.explanation));
 ///
 /// Its inputs are links, check results, files, processes, BFD sessions, adverts and freezes. The adverts that it sends
 /// are queued in outbox(). It runs the daemon's own drivers (vrrp/driver), and replaces only sockets, netlink, scripts

@@ -1,11 +1,10 @@
 #include "vrrp/simulation/scenarios.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <set>
 #include <utility>
 
+#include "base/format.hpp"
 #include "vrrp/track/file_number.hpp"
 
 namespace sempervivum::simulation {
@@ -153,7 +152,7 @@ class ScenarioBuilder {
   void add_stall() {
     const auto length = long_enough();
     auto &line = add({{Kind::freezes, master_}});
-    line.name += fmt::format(" for {} s", length.count());
+    line.name += base::format(" for {} s", length.count());
     line.end = {{Kind::wakes, master_}};
     line.length = length;
   }
@@ -176,8 +175,9 @@ class ScenarioBuilder {
     for (const auto &first : failures(master_))
       for (const auto &second : failures(*next_)) {
         const bool both_die = first.kind == Kind::dies && second.kind == Kind::dies;
-        add({first, second}).name = both_die ? fmt::format("{} and {} die", name(master_), name(*next_))
-                                             : fmt::format("{}, and {}", text_of(plan_, first), text_of(plan_, second));
+        add({first, second}).name = both_die
+                                        ? base::format("{} and {} die", name(master_), name(*next_))
+                                        : base::format("{}, and {}", text_of(plan_, first), text_of(plan_, second));
       }
   }
 
@@ -201,16 +201,16 @@ std::string text_of(const ClusterPlan &plan, const NodeEvent &node_event) {
     case Kind::starts: return name + " comes back";
     case Kind::freezes: return name + " stands still";
     case Kind::link_fails:
-      return fmt::format("{}'s {} fails", name, links_of(machine) == std::set{object} ? "link" : object);
-    case Kind::link_returns: return fmt::format("{}'s {} comes up", name, object);
-    case Kind::script_recovers: return fmt::format("{} succeeds on {}", object, name);
-    case Kind::process_returns: return fmt::format("{} starts on {}", object, name);
-    case Kind::file_says_nothing: return fmt::format("{} says 0 on {}", object, name);
-    case Kind::session_returns: return fmt::format("{} is up on {}", object, name);
-    case Kind::script_fails: return fmt::format("{} fails on {}", object, name);
-    case Kind::process_ends: return fmt::format("{} ends on {}", object, name);
-    case Kind::file_says_one: return fmt::format("{} says 1 on {}", object, name);
-    case Kind::session_ends: return fmt::format("{} is down on {}", object, name);
+      return base::format("{}'s {} fails", name, links_of(machine) == std::set{object} ? "link" : object);
+    case Kind::link_returns: return base::format("{}'s {} comes up", name, object);
+    case Kind::script_recovers: return base::format("{} succeeds on {}", object, name);
+    case Kind::process_returns: return base::format("{} starts on {}", object, name);
+    case Kind::file_says_nothing: return base::format("{} says 0 on {}", object, name);
+    case Kind::session_returns: return base::format("{} is up on {}", object, name);
+    case Kind::script_fails: return base::format("{} fails on {}", object, name);
+    case Kind::process_ends: return base::format("{} ends on {}", object, name);
+    case Kind::file_says_one: return base::format("{} says 1 on {}", object, name);
+    case Kind::session_ends: return base::format("{} is down on {}", object, name);
     case Kind::cut_off: return plan.nodes.size() == 2 ? "nothing passes between them" : name + " is cut off";
     default: return {};
   }
@@ -222,7 +222,7 @@ std::string title_of(const ClusterPlan &plan, const Scenario &scenario) {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(scenario.length).count();
   if (event.kind == Kind::stops) return "keepalived stops on " + node;
   if (event.kind == Kind::manual_failover) return "manual failover on " + node;
-  if (event.kind == Kind::freezes) return fmt::format("{} freezes for {} s", node, seconds);
+  if (event.kind == Kind::freezes) return base::format("{} freezes for {} s", node, seconds);
   if (event.kind == Kind::cut_off && plan.nodes.size() == 2) return "network partition";
   return scenario.name;
 }

@@ -59,7 +59,7 @@ void EarlyRunner::request(InstanceDriver &instance) {
 base::SystemResult<std::vector<ListeningPort>> EarlyRunner::list_ports() {
   if (!sock_diag_) {
     auto opened = netlink::SockDiag::open();
-    if (!opened) return base::unexpected(opened.error());
+    if (!opened) return std::unexpected(opened.error());
     sock_diag_ = std::move(*opened);
   }
   std::vector<ListeningPort> ports;
@@ -67,7 +67,7 @@ base::SystemResult<std::vector<ListeningPort>> EarlyRunner::list_ports() {
     const auto sockets = sock_diag_->tcp_sockets(family, 1U << TCP_LISTEN);
     if (!sockets) {
       sock_diag_.reset();
-      return base::unexpected(sockets.error());
+      return std::unexpected(sockets.error());
     }
     for (const auto &one : *sockets) ports.push_back({one.local_port(), one.local_address()});
   }

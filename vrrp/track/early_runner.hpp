@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "base/clock.hpp"
-#include "base/expected.hpp"
 #include "base/line_limit.hpp"
 #include "base/log.hpp"
+#include "base/system_error.hpp"
 #include "event/timers.hpp"
 #include "netlink/sock_diag.hpp"
 #include "vrrp/driver/early_checks.hpp"

@@ -96,7 +96,7 @@ void log_link_change(const base::Log &log, const netlink::Change &change,
     log.info(messages::link_gone, removed->link.name);
   const auto *changed = std::get_if<netlink::LinkChanged>(&change);
   if (changed != nullptr && changed->before.is_up() != changed->after.is_up() && is_used(changed->after))
-    log.info(fmt::runtime(changed->after.is_up() ? messages::link_up : messages::link_down), changed->after.name);
+    log.info(base::runtime(changed->after.is_up() ? messages::link_up : messages::link_down), changed->after.name);
 }
 
 void log_address_change(const base::Log &log, const netlink::Change &change, const LinkCache &link_cache) {
@@ -107,7 +107,7 @@ void log_address_change(const base::Log &log, const netlink::Change &change, con
   const auto *link = link_cache.link(address.link);
   const std::string_view name = link == nullptr ? address.label.view() : std::string_view{link->name};
   const auto text = assigned ? messages::address_assigned : messages::address_deassigned;
-  if (!name.empty()) log.write(base::Severity::info, fmt::runtime(text), address.address.to_string(), name);
+  if (!name.empty()) log.write(base::Severity::info, base::runtime(text), address.address.to_string(), name);
 }
 
 void InterfaceChanges::on_netlink_change(const netlink::Change &change, const netlink::LinkCache &link_cache,

@@ -19,8 +19,8 @@
 #include <span>
 
 #include "base/descriptor.hpp"
-#include "base/expected.hpp"
 #include "base/fd.hpp"
+#include "base/system_error.hpp"
 #include "vrrp/plan/tracker_plan.hpp"
 
 namespace sempervivum::vrrp {

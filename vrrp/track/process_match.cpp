@@ -2,7 +2,6 @@
 
 #include <dirent.h>
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -13,6 +12,7 @@
 
 #include "base/denial.hpp"
 #include "base/fd.hpp"
+#include "base/format.hpp"
 #include "base/shortage.hpp"
 #include "base/text.hpp"
 
@@ -55,10 +55,10 @@ constexpr std::size_t max_proc_read = 16384;
 /// Returns whether an error says nothing about the process. Any other error means that the process has exited.
 bool is_proc_failure(int code) { return base::is_shortage(code) || base::is_denial(code); }
 
-auto proc_failure(const char *path) { return base::unexpected(base::SystemError{errno, std::string{"read "} + path}); }
+auto proc_failure(const char *path) { return std::unexpected(base::SystemError{errno, std::string{"read "} + path}); }
 
 base::SystemResult<std::string> contents(pid_t process, const char *leaf) {
-  const auto path = fmt::format("/proc/{}/{}", process, leaf);
+  const auto path = base::format("/proc/{}/{}", process, leaf);
   const base::UniqueFd file{open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   if (!file && is_proc_failure(errno)) return proc_failure(path.c_str());
   std::string text(max_proc_read, '\0');
@@ -107,7 +107,7 @@ base::SystemResult<std::vector<pid_t>> list_processes() {
 // /proc/PID/stat begins with "PID (NAME) STATE"; the name may contain brackets.
 base::SystemResult<std::optional<ListedProcess>> read_process(pid_t process, bool with_command_line) {
   const auto text = contents(process, "stat");
-  if (!text) return base::unexpected(text.error());
+  if (!text) return std::unexpected(text.error());
   const auto &stat = *text;
   const auto open = stat.find('(');
   const auto close = stat.rfind(')');
@@ -115,7 +115,7 @@ base::SystemResult<std::optional<ListedProcess>> read_process(pid_t process, boo
   const char state = stat[close + 2];
   if (state == 'Z' || state == 'X') return std::nullopt;
   auto command_line = with_command_line ? contents(process, "cmdline") : std::string{};
-  if (!command_line) return base::unexpected(command_line.error());
+  if (!command_line) return std::unexpected(command_line.error());
   return ListedProcess{stat.substr(open + 1, close - open - 1), std::move(*command_line)};
 }
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/clock.hpp"
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 #include "vrrp/driver/tracking.hpp"
 #include "vrrp/plan/tracker_plan.hpp"
 #include "vrrp/track/debounce.hpp"

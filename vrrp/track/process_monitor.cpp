@@ -62,11 +62,11 @@ base::SystemResult<Value> ProcessMonitor::empty_if_denied(base::SystemResult<Val
 
 base::SystemResult<std::map<pid_t, ProcessMonitor::TrackerIndices>> ProcessMonitor::find_matching() {
   const auto processes = empty_if_denied(list_processes());
-  if (!processes) return base::unexpected(processes.error());
+  if (!processes) return std::unexpected(processes.error());
   std::map<pid_t, TrackerIndices> matching;
   for (const auto process : *processes) {
     auto indices = matching_trackers(process);
-    if (!indices) return base::unexpected(indices.error());
+    if (!indices) return std::unexpected(indices.error());
     if (!indices->empty()) matching.emplace(process, std::move(*indices));
   }
   return matching;
@@ -167,7 +167,7 @@ void ProcessMonitor::on_event(const ProcessEvent &event) {
 
 base::SystemResult<ProcessMonitor::TrackerIndices> ProcessMonitor::matching_trackers(pid_t process) {
   const auto found = empty_if_denied(read_process(process, reads_command_lines_));
-  if (!found) return base::unexpected(found.error());
+  if (!found) return std::unexpected(found.error());
   TrackerIndices indices;
   for (std::size_t index = 0; *found && index < tracked_.size(); ++index)
     if (matches(tracked_[index].plan, **found)) indices.push_back(index);

@@ -18,8 +18,8 @@ using RunKind = base::RunResult::Kind;
 /// Describes a failed run in keepalived's wording.
 std::string failure(const base::RunResult &result) {
   switch (result.kind) {
-    case RunKind::exited: return fmt::format("failed (exited with status {})", result.code);
-    case RunKind::signalled: return fmt::format("failed (due to signal {})", result.code);
+    case RunKind::exited: return base::format("failed (exited with status {})", result.code);
+    case RunKind::signalled: return base::format("failed (due to signal {})", result.code);
     case RunKind::timed_out: return "timed_out";
     case RunKind::not_started:
     case RunKind::shell_failed: break;
@@ -38,10 +38,10 @@ std::string_view shell_status_meaning(const base::RunResult &run) {
 
 std::string describe(const base::RunResult &run) {
   if (const auto meaning = shell_status_meaning(run); !meaning.empty())
-    return fmt::format("exit status {} ({})", run.code, meaning);
+    return base::format("exit status {} ({})", run.code, meaning);
   switch (run.kind) {
-    case RunKind::exited: return fmt::format("exit status {}", run.code);
-    case RunKind::signalled: return fmt::format("ended by signal {}", run.code);
+    case RunKind::exited: return base::format("exit status {}", run.code);
+    case RunKind::signalled: return base::format("ended by signal {}", run.code);
     case RunKind::timed_out: return "timed out";
     case RunKind::not_started:
     case RunKind::shell_failed: break;
@@ -58,10 +58,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
         tracker_{plan_.rise, plan_.fall, plan_.init_fail},
         delayed_run_{monitor.timers_, [this](base::Instant now) { run(now); }},
         next_run_{monitor.timers_, [this](base::Instant now) { run_due(now); }},
-        timeout_{monitor.timers_,
-                 [this](base::Instant) {
-                   report({RunKind::timed_out, 0});
-                 }},
+        timeout_{monitor.timers_, [this](base::Instant) { report({RunKind::timed_out, 0}); }},
         loan_limit_{monitor.timers_, [this](base::Instant) { return_turn(); }},
         retry_{monitor.io_, [this] { run_again(); }},
         probation_{configured_probation()},
@@ -176,7 +173,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
  private:
   void log_kept_verdict() const {
     const bool ok = verdict() == Verdict::good;
-    monitor_.log_.info(fmt::runtime(ok ? messages::script_carried_ok : messages::script_carried_failed), plan_.name);
+    monitor_.log_.info(base::runtime(ok ? messages::script_carried_ok : messages::script_carried_failed), plan_.name);
   }
 
   std::optional<base::Probation> configured_probation() const {
@@ -447,7 +444,7 @@ void ScriptMonitor::add_problems(base::Problems &problems) const {
   for (const auto &[name, watched] : watched_) {
     if (watched->shortage() != 0)
       problems.warn(base::ProblemKind::shortage,
-                    fmt::format("track script {} cannot be started: {}", name, base::errno_text(watched->shortage())));
+                    base::format("track script {} cannot be started: {}", name, base::errno_text(watched->shortage())));
     if (auto text = watched->excuse()) problems.warn(base::ProblemKind::script_unusable, std::move(*text));
   }
 }

@@ -1,7 +1,6 @@
 #include "vrrp/track/source_watch.hpp"
 
-#include <fmt/format.h>
-
+#include "base/format.hpp"
 #include "vrrp/track/interface_facts.hpp"
 
 namespace sempervivum::vrrp {
@@ -20,9 +19,9 @@ void SourceWatch::add_problems(const InstancePlan &plan, base::Problems &problem
   if (!plan.needs_source() || plan.track_source || !presence_.has_been_present()) return;
   if (locate(plan) != SourceLocation::nowhere) return;
   problems.warn(base::ProblemKind::source_missing,
-                fmt::format("this host has lost {}, the source address of its adverts, so it may miss its peers' "
-                            "adverts and become a second master; track_src_ip would make that a fault",
-                            plan.source->to_string()));
+                base::format("this host has lost {}, the source address of its adverts, so it may miss its peers' "
+                             "adverts and become a second master; track_src_ip would make that a fault",
+                             plan.source->to_string()));
 }
 
 SourceLocation SourceWatch::locate(const InstancePlan &plan) const {

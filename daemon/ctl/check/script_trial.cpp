@@ -1,11 +1,10 @@
 // keepalivedctl try SCRIPT: has the daemon run a vrrp_script once, and shows the output and the result.
 #include "daemon/api/script_trial.hpp"
 
-#include <fmt/format.h>
-
 #include <string>
 #include <string_view>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "daemon/api/control_records.hpp"
 #include "daemon/ctl/check/actions.hpp"
@@ -24,7 +23,7 @@ std::string quoted_output(std::string_view output) {
         line.append(8 - line.size() % 8, ' ');
       else
         line += letter;
-    text += fmt::format("  | {}\n", line);
+    text += base::format("  | {}\n", line);
   }
   return text;
 }
@@ -35,12 +34,12 @@ std::string_view trial_verdict(const daemon::ScriptTrial &run) {
 }
 
 std::string trial_text(const daemon::ScriptTrial &run) {
-  auto text = fmt::format("{} runs {} with uid {}, gid {} and a timeout of {:g} s\n", run.script, run.path, run.uid,
-                          run.gid, run.timeout);
+  auto text = base::format("{} runs {} with uid {}, gid {} and a timeout of {:g} s\n", run.script, run.path, run.uid,
+                           run.gid, run.timeout);
   text += run.output.empty() ? "  (no output)\n" : quoted_output(run.output);
-  if (run.omitted_bytes > 0) text += fmt::format("  ({} bytes are left out)\n", run.omitted_bytes);
+  if (run.omitted_bytes > 0) text += base::format("  ({} bytes are left out)\n", run.omitted_bytes);
   text += quoted_output(run.output_end);
-  text += fmt::format("{} after {:.3f} s: {}\n", trial_verdict(run), run.seconds, run.text);
+  text += base::format("{} after {:.3f} s: {}\n", trial_verdict(run), run.seconds, run.text);
   if (run.result == daemon::TrialEnd::not_run)
     text += "the daemon counts a script that cannot be run as successful, so this one checks nothing\n";
   else if (run.ok && run.ordinary_ok == false)

@@ -1,4 +1,3 @@
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <array>
@@ -7,7 +6,8 @@
 #include <string>
 #include <system_error>
 
-#include "base/expected.hpp"
+#include "base/format.hpp"
+#include "base/system_error.hpp"
 #include "daemon/ctl/check/actions.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/options/command_names.hpp"
@@ -49,7 +49,7 @@ int trial(const Invocation &invocation) {
   const std::array<char *, 6> argv{name.data(),     form.data(),     words[0].data(),
                                    words[1].data(), words[2].data(), nullptr};
   execv(program.c_str(), argv.data());
-  return fail_with(exit_no_answer, fmt::format("cannot start {}: {}", program, base::errno_text(errno)));
+  return fail_with(exit_no_answer, base::format("cannot start {}: {}", program, base::errno_text(errno)));
 }
 
 }  // namespace sempervivum::ctl

@@ -1,6 +1,5 @@
 #include "daemon/ctl/common/client.hpp"
 
-#include <fmt/format.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -17,6 +16,7 @@
 
 #include "base/denial.hpp"
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "base/paths.hpp"
 #include "base/text.hpp"
 #include "daemon/api/control_records.hpp"
@@ -73,13 +73,13 @@ int report_rejection(const Reply &reply) {
 }
 
 /// Returns the reply as an error if the request can be retried: the daemon had no free connection and has not read it.
-base::Expected<Reply, Reply> ask_once(const DaemonRequest &question, base::Instant end) {
+std::expected<Reply, Reply> ask_once(const DaemonRequest &question, base::Instant end) {
   const base::SocketPath path{question.socket};
   if (!path.fits()) return Reply{};
   boost::asio::io_context io{1};
   stream_protocol::socket socket{io};
   if (auto failed = connect_now(socket, stream_protocol::endpoint{path.text()})) {
-    if (failed->kind == Reply::Kind::timed_out) return base::unexpected(std::move(*failed));
+    if (failed->kind == Reply::Kind::timed_out) return std::unexpected(std::move(*failed));
     return std::move(*failed);
   }
   if (question.daemon != 0 && listener_pid(socket) != question.daemon) return Reply{Reply::Kind::other_daemon};
@@ -96,7 +96,7 @@ base::Expected<Reply, Reply> ask_once(const DaemonRequest &question, base::Insta
     });
   });
   io.run_for(end - base::Clock::now());
-  if (reply.status == too_busy().status && reply.body == too_busy().body) return base::unexpected(std::move(reply));
+  if (reply.status == too_busy().status && reply.body == too_busy().body) return std::unexpected(std::move(reply));
   return reply;
 }
 
@@ -140,27 +140,27 @@ void print_json(const boost::json::value &value) { print(record::to_json(value))
 void print_error(std::string_view text) { write_lines(stderr, text); }
 
 int fail_with(int status, std::string_view why) {
-  print_error(fmt::format("keepalivedctl: {}{}", why, why.ends_with('\n') ? "" : "\n"));
+  print_error(base::format("keepalivedctl: {}{}", why, why.ends_with('\n') ? "" : "\n"));
   return status;
 }
 
 int unknown_name(int status, std::string_view name) {
-  return fail_with(status, fmt::format("no such instance, sync group or address: {}", name));
+  return fail_with(status, base::format("no such instance, sync group or address: {}", name));
 }
 
 std::string why_no_reply(const Reply &reply, const std::string &socket) {
   if (reply.kind == Reply::Kind::forbidden)
-    return fmt::format("permission denied: this user may not connect to {}", socket);
+    return base::format("permission denied: this user may not connect to {}", socket);
   const auto process = daemon_pid_for(socket);
   if (reply.kind == Reply::Kind::timed_out || reply.kind == Reply::Kind::hung)
-    return fmt::format("keepalived{} does not answer", process == 0 ? "" : fmt::format(" ({})", process));
+    return base::format("keepalived{} does not answer", process == 0 ? "" : base::format(" ({})", process));
   if (process == 0) {
     const auto others = running_daemons();
     if (others.empty()) return std::string{not_running};
-    return fmt::format("no keepalived listens at {}; choose one of the running daemons:{}", socket,
-                       daemon_list(others));
+    return base::format("no keepalived listens at {}; choose one of the running daemons:{}", socket,
+                        daemon_list(others));
   }
-  return fmt::format(
+  return base::format(
       "the running keepalived ({}) has no socket {}: it is an older one or Debian's, the socket is disabled, or "
       "its log says why it cannot create it (under SELinux it needs the module sempervivum)",
       process, socket);
@@ -177,15 +177,15 @@ int report_undelivered(const Reply &reply, const std::string &socket) {
                    geteuid() == 0 ? why_no_reply(reply, socket) : "permission denied: this command requires root");
 }
 
-base::Expected<boost::json::object, int> send_command(const ControlRequest &command, const Invocation &invocation) {
+std::expected<boost::json::object, int> send_command(const ControlRequest &command, const Invocation &invocation) {
   const auto socket = control_socket(invocation.socket);
   const auto reply = send_after_probe({.socket = socket,
                                        .target = std::string{command.path},
                                        .method = "POST",
                                        .limit = command.limit,
                                        .body = command.body});
-  if (reply.kind != Reply::Kind::answered) return base::unexpected(report_undelivered(reply, socket));
-  if (reply.status != 200) return base::unexpected(report_rejection(reply));
+  if (reply.kind != Reply::Kind::answered) return std::unexpected(report_undelivered(reply, socket));
+  if (reply.status != 200) return std::unexpected(report_rejection(reply));
   return as_object(read_json(reply.body));
 }
 

@@ -4,12 +4,12 @@
 #include <sys/types.h>
 
 #include <boost/json/object.hpp>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "base/clock.hpp"
-#include "base/expected.hpp"
 #include "daemon/api/page.hpp"
 #include "daemon/ctl/common/daemons.hpp"
 #include "daemon/ctl/common/invocation.hpp"
@@ -92,6 +92,6 @@ struct ControlRequest {
 int report_undelivered(const Reply &reply, const std::string &socket);
 
 /// Sends a command and returns the reply. On failure it prints the reason and returns the exit status.
-base::Expected<boost::json::object, int> send_command(const ControlRequest &command, const Invocation &invocation);
+std::expected<boost::json::object, int> send_command(const ControlRequest &command, const Invocation &invocation);
 
 }  // namespace sempervivum::ctl

@@ -1,12 +1,11 @@
 #include "daemon/ctl/common/daemon_config.hpp"
 
-#include <fmt/format.h>
-
 #include <filesystem>
 #include <fstream>
 #include <utility>
 #include <vector>
 
+#include "base/format.hpp"
 #include "daemon/config/default_config.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/common/daemons.hpp"
@@ -21,14 +20,14 @@ DaemonConfig default_daemon_config(std::optional<std::string> config_id, const s
   return {std::move(found.file), std::move(config_id), std::move(found.warning)};
 }
 
-base::Expected<DaemonConfig, std::string> config_by_command_line(pid_t process) {
+std::expected<DaemonConfig, std::string> config_by_command_line(pid_t process) {
   const auto options = options_of_daemon(command_line_of(process));
   // Before a switch, keepalivedctl runs from an unpacked archive, and not below the daemon's prefix.
   if (!options.config_file_given) return default_daemon_config(options.config_id, program_of(process));
   if (std::filesystem::path{options.config_file}.is_absolute())
     return DaemonConfig{options.config_file, options.config_id};
   // A daemon changes its directory after the start.
-  return base::unexpected(fmt::format("keepalived ({}) was started with the relative path {}: name the file", process,
+  return std::unexpected(base::format("keepalived ({}) was started with the relative path {}: name the file", process,
                                       options.config_file));
 }
 
@@ -44,7 +43,7 @@ void add_daemons_problems(const daemon::StatusPage &page, std::string &warning) 
   using enum daemon::ProblemKind;
   for (const auto &problem : page.problems)
     if (problem.kind == ssl_file || problem.kind == script_unusable || problem.kind == check_dropped)
-      warning += fmt::format("{}warning: the running daemon reports {}", warning.empty() ? "" : "\n", problem.text);
+      warning += base::format("{}warning: the running daemon reports {}", warning.empty() ? "" : "\n", problem.text);
 }
 
 }  // namespace
@@ -57,13 +56,13 @@ daemon::Options reading_options(const DaemonConfig &config, pid_t process) {
   daemon::Options options;
   options.config_file = config.file;
   options.config_id = config.config_id;
-  std::ifstream variables{fmt::format("/proc/{}/environ", process)};
+  std::ifstream variables{base::format("/proc/{}/environ", process)};
   for (std::string name, value; std::getline(variables, name, '=') && std::getline(variables, value, '\0');)
     options.environment.emplace(name, value);
   return options;
 }
 
-base::Expected<DaemonConfig, std::string> config_of_daemon(const daemon::DaemonReport &report, pid_t process) {
+std::expected<DaemonConfig, std::string> config_of_daemon(const daemon::DaemonReport &report, pid_t process) {
   if (report.config_file) return DaemonConfig{*report.config_file, report.config_id};
   if (process == 0) return default_daemon_config({});
   auto config = config_by_command_line(process);
@@ -72,7 +71,7 @@ base::Expected<DaemonConfig, std::string> config_of_daemon(const daemon::DaemonR
   return config;
 }
 
-base::Expected<DaemonConfig, std::string> daemon_config(const std::string &socket) {
+std::expected<DaemonConfig, std::string> daemon_config(const std::string &socket) {
   const auto path = status_socket(socket);
   const auto page = status_page_in(request_status(path)).value_or(daemon::StatusPage{});
   if (const auto process = daemon_pid_for(path); page.daemon.config_file || process != 0) {
@@ -81,9 +80,9 @@ base::Expected<DaemonConfig, std::string> daemon_config(const std::string &socke
     return config;
   }
   if (!socket.empty())
-    return base::unexpected(fmt::format("no keepalived at {} reports its configuration: name the file", path));
+    return std::unexpected(base::format("no keepalived at {} reports its configuration: name the file", path));
   if (const auto others = running_daemons(); !others.empty())
-    return base::unexpected("name a file, or choose one of the running daemons:" + daemon_list(others));
+    return std::unexpected("name a file, or choose one of the running daemons:" + daemon_list(others));
   return default_daemon_config({});
 }
 

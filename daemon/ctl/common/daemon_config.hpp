@@ -3,11 +3,11 @@
 
 #include <sys/types.h>
 
+#include <expected>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "base/expected.hpp"
 #include "daemon/api/page.hpp"
 #include "daemon/options/options.hpp"
 #include "parser/check/old_releases.hpp"
@@ -33,10 +33,10 @@ daemon::Options reading_options(const DaemonConfig &config, pid_t process);
 
 /// Returns the file that a daemon reports, or else the one that the command line of `process` names. Without either it
 /// is the default file. The error is a message for the user.
-base::Expected<DaemonConfig, std::string> config_of_daemon(const daemon::DaemonReport &report, pid_t process);
+std::expected<DaemonConfig, std::string> config_of_daemon(const daemon::DaemonReport &report, pid_t process);
 
 /// Returns the file of the daemon that `socket` (-s) selects or, if no daemon runs, the default file. A daemon that
 /// does not report its file, such as Debian's, is judged by its command line. The error is a message for the user.
-base::Expected<DaemonConfig, std::string> daemon_config(const std::string &socket);
+std::expected<DaemonConfig, std::string> daemon_config(const std::string &socket);
 
 }  // namespace sempervivum::ctl

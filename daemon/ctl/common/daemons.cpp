@@ -1,7 +1,5 @@
 #include "daemon/ctl/common/daemons.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
@@ -10,6 +8,7 @@
 #include <system_error>
 
 #include "base/command_line.hpp"
+#include "base/format.hpp"
 #include "base/process_identity.hpp"
 #include "daemon/options/options.hpp"
 
@@ -46,7 +45,7 @@ pid_t keepalived_in(const fs::path &pid_file) {
 /// Returns an empty path if permission is denied.
 fs::path proc_link(std::string_view process, std::string_view name) {
   std::error_code ignored;
-  return fs::read_symlink(fmt::format("/proc/{}/{}", process, name), ignored);
+  return fs::read_symlink(base::format("/proc/{}/{}", process, name), ignored);
 }
 
 /// The keepalived processes that are not children of another one.
@@ -67,7 +66,7 @@ std::string pid_dir_path() { return daemon::pid_path_in_directory("keepalived", 
 fs::path locate_pid_file(pid_t process, const fs::path &given) {
   if (given.is_absolute()) return given;
   const auto suffix = "/" + daemon::bound_socket_name(process);
-  std::ifstream sockets{fmt::format("/proc/{}/net/unix", process)};
+  std::ifstream sockets{base::format("/proc/{}/net/unix", process)};
   for (std::string line; std::getline(sockets, line);) {
     if (!line.ends_with(suffix)) continue;
     auto file = fs::path{line.substr(line.find('/'))}.replace_filename(given.filename());
@@ -119,7 +118,7 @@ std::string replace_suffix(const std::string &path, std::string_view end, std::s
 }  // namespace
 
 std::vector<std::string> command_line_of(pid_t process) {
-  std::ifstream file{fmt::format("/proc/{}/cmdline", process)};
+  std::ifstream file{base::format("/proc/{}/cmdline", process)};
   std::vector<std::string> words;
   for (std::string word; std::getline(file, word, '\0');) words.push_back(word);
   return words;
@@ -196,8 +195,8 @@ std::string control_socket(const std::string &given) {
 std::string daemon_list(std::span<const RunningDaemon> daemons) {
   std::string lines;
   for (const auto &[pid, sockets] : daemons)
-    lines += sockets.status.empty() ? fmt::format("\n  pid {}, whose pid file is not known", pid)
-                                    : fmt::format("\n  -s {} (pid {})", sockets.status, pid);
+    lines += sockets.status.empty() ? base::format("\n  pid {}, whose pid file is not known", pid)
+                                    : base::format("\n  -s {} (pid {})", sockets.status, pid);
   return lines;
 }
 

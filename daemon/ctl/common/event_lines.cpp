@@ -1,11 +1,10 @@
 #include "daemon/ctl/common/event_lines.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cmath>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/local_time.hpp"
 #include "base/text.hpp"
 #include "daemon/ctl/common/released_records.hpp"
@@ -52,9 +51,9 @@ std::string EventLines::line(const daemon::EventRecord &event, std::string_view 
   const auto heading = day == day_ ? std::string{} : day + "\n";
   day_ = std::move(day);
   const auto milliseconds = static_cast<int>(std::floor((at - std::floor(at)) * 1000));
-  const auto node_column = node.empty() ? std::string{} : fmt::format("{:<{}}  ", node, node_width_);
-  return fmt::format("{}{}.{:03}  {}{:<{}}  {:<16}  {}\n", heading, local_time(at, "%T"), milliseconds, node_column,
-                     name_of(event), name_width_, transition_or_kind(event), event.text);
+  const auto node_column = node.empty() ? std::string{} : base::format("{:<{}}  ", node, node_width_);
+  return base::format("{}{}.{:03}  {}{:<{}}  {:<16}  {}\n", heading, local_time(at, "%T"), milliseconds, node_column,
+                      name_of(event), name_width_, transition_or_kind(event), event.text);
 }
 
 std::string EventLines::text(const daemon::EventRecord &event, const Invocation &invocation, std::string_view node) {
@@ -70,7 +69,7 @@ std::vector<daemon::EventRecord> parse_events(std::string_view lines) {
 }
 
 std::string event_csv(const daemon::EventRecord &event, std::string_view node) {
-  Row row{{fmt::format("{:.6f}", event.at), record::to_text(event.kind), event.name, state_text(event.from),
+  Row row{{base::format("{:.6f}", event.at), record::to_text(event.kind), event.name, state_text(event.from),
            state_text(event.to), event.text}};
   if (!node.empty()) row.cells.emplace_back(node);
   return csv({row});

@@ -30,8 +30,8 @@ bool is_stream(const std::string &path) {
 }
 
 bool is_standard_output(const std::string &path) {
-  struct stat file {};
-  struct stat output {};
+  struct stat file{};
+  struct stat output{};
   return path == "-" ||
          (base::is_system_link(path) && stat(path.c_str(), &file) == 0 && fstat(STDOUT_FILENO, &output) == 0 &&
           file.st_dev == output.st_dev && file.st_ino == output.st_ino);
@@ -40,7 +40,7 @@ bool is_standard_output(const std::string &path) {
 base::SystemResult<void> write_to_stream(const std::string &path, std::string_view text) {
   const base::UniqueFd stream{open(path.c_str(), O_WRONLY | O_APPEND | O_NOCTTY | O_CLOEXEC)};
   if (stream && base::write_all(stream.borrow(), text)) return {};
-  return base::unexpected(base::SystemError{errno, "write " + path});
+  return std::unexpected(base::SystemError{errno, "write " + path});
 }
 
 }  // namespace sempervivum::ctl

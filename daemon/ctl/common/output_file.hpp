@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/expected.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::ctl {
 

@@ -1,12 +1,11 @@
 #include "daemon/ctl/common/replaced_daemon.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstdint>
 #include <filesystem>
 #include <system_error>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "base/whole_file.hpp"
 #include "daemon/config/default_config.hpp"
@@ -23,13 +22,13 @@ base::SystemResult<std::string> read_program(const std::string &path) {
   constexpr std::uintmax_t max_size = 256U << 20U;
   std::error_code error;
   const auto size = std::filesystem::file_size(path, error);
-  if (error) return base::unexpected(base::SystemError{error.value(), "read " + path});
+  if (error) return std::unexpected(base::SystemError{error.value(), "read " + path});
   return base::read_start(path, static_cast<std::size_t>(std::min(size, max_size)));
 }
 
 /// Only root may read the program that runs. For another user, the file that is now at its path stands in.
 base::SystemResult<std::string> read_program_of(pid_t process) {
-  auto running = read_program(fmt::format("/proc/{}/exe", process));
+  auto running = read_program(base::format("/proc/{}/exe", process));
   const auto path = program_of(process);
   return running || path.empty() ? std::move(running) : read_program(path);
 }
@@ -63,13 +62,13 @@ std::optional<parser::Release> keepalived_release_in(std::string_view bytes) {
   return std::nullopt;
 }
 
-base::Expected<std::optional<parser::ReplacedDaemon>, std::string> find_replaced_daemon(pid_t process,
-                                                                                        const std::string &file) {
+std::expected<std::optional<parser::ReplacedDaemon>, std::string> find_replaced_daemon(pid_t process,
+                                                                                       const std::string &file) {
   const auto bytes = read_program_of(process);
   if (bytes && is_sempervivum_program(*bytes)) return std::nullopt;
   if (const auto release = bytes ? keepalived_release_in(*bytes) : std::nullopt)
     return parser::ReplacedDaemon{*release, has_other_file_in_etc(process, file)};
-  return base::unexpected(fmt::format(
+  return std::unexpected(base::format(
       "warning: the release of keepalived ({}) is unknown, so what a switch would change is not checked: {}", process,
       bytes ? "its program has no version text" : "cannot " + bytes.error().message()));
 }

@@ -6,11 +6,11 @@
 
 #include <sys/types.h>
 
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "base/expected.hpp"
 #include "parser/check/old_releases.hpp"
 
 namespace sempervivum::ctl {
@@ -25,7 +25,7 @@ std::optional<parser::Release> keepalived_release_in(std::string_view bytes);
 
 /// Returns nothing if the process is Sempervivum. `file` is the configuration that is checked. The error is a warning
 /// for the user that the release is unknown.
-base::Expected<std::optional<parser::ReplacedDaemon>, std::string> find_replaced_daemon(pid_t process,
-                                                                                        const std::string &file);
+std::expected<std::optional<parser::ReplacedDaemon>, std::string> find_replaced_daemon(pid_t process,
+                                                                                       const std::string &file);
 
 }  // namespace sempervivum::ctl

@@ -1,13 +1,11 @@
 #include "daemon/ctl/common/tables.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <array>
 #include <map>
 
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "base/shell_status.hpp"
 #include "daemon/api/health.hpp"
 #include "daemon/api/routes.hpp"
@@ -65,7 +63,7 @@ std::string priority(const InstanceStatus &instance, bool raw) {
   const int base = instance.priority.base.value();
   const int effective = instance.priority.effective.value();
   if (raw || base == effective) return std::to_string(effective);
-  return fmt::format("{} ({}{:+})", effective, base, effective - base);
+  return base::format("{} ({}{:+})", effective, base, effective - base);
 }
 
 std::string master_cell(const InstanceStatus &instance, bool raw) {
@@ -73,7 +71,7 @@ std::string master_cell(const InstanceStatus &instance, bool raw) {
   if (!known) return "-";
   if (raw) return known->address.to_string();
   if (instance.is_master()) return "this node";
-  return fmt::format("{} ({})", known->address.to_string(), known->priority.value());
+  return base::format("{} ({})", known->address.to_string(), known->priority.value());
 }
 
 std::string addresses(const InstanceStatus &instance, bool all) {
@@ -81,7 +79,7 @@ std::string addresses(const InstanceStatus &instance, bool all) {
   const auto shown = all ? vips.size() : std::min(vips.size(), max_shown_addresses);
   std::string text;
   for (std::size_t at = 0; at < shown; ++at) text += (at > 0 ? " " : "") + vips[at].address.to_string();
-  if (shown < vips.size()) text += fmt::format(" and {} more", vips.size() - shown);
+  if (shown < vips.size()) text += base::format(" and {} more", vips.size() - shown);
   return or_none(text);
 }
 
@@ -93,17 +91,17 @@ std::string heard(const InstanceStatus &instance, double now, bool raw) {
   const auto *unheard = instance.known_master() && !raw ? " silent (as a backup is)" : " never";
   std::vector<std::string> all;
   for (const auto &router : instance.heard) {
-    all.push_back(fmt::format("{} {} ago", router.address.to_string(), age(router.at, now)));
-    if (router.rejected) all.back() += fmt::format(" ({})", *router.rejected);
+    all.push_back(base::format("{} {} ago", router.address.to_string(), age(router.at, now)));
+    if (router.rejected) all.back() += base::format(" ({})", *router.rejected);
   }
   for (const auto &peer : instance.peers)
     if (std::ranges::count(instance.heard, peer, &vrrp::HeardStatus::address) == 0)
       all.push_back(peer.to_string() + unheard);
-  return or_none(fmt::format("{}", fmt::join(all, ", ")));
+  return or_none(base::join(all, ", "));
 }
 
 std::string try_advice(const vrrp::TrackerStatus &script) {
-  return fmt::format("; 'keepalivedctl try {}' shows more", base::for_shell(script.name));
+  return base::format("; 'keepalivedctl try {}' shows more", base::for_shell(script.name));
 }
 
 std::string failing(const vrrp::TrackerStatus &tracker, double now) {
@@ -120,25 +118,25 @@ std::vector<std::string> notes(const daemon::StatusPage &page, const InstanceSta
   auto lines = instance.standby ? std::vector<std::string>{} : instance.faults;
   if (instance.awaits_link())
     lines.push_back(
-        fmt::format("waits for {} to pass packets, {}", instance.interface.view(), age(instance.since, now)));
+        base::format("waits for {} to pass packets, {}", instance.interface.view(), age(instance.since, now)));
   if (const auto &held = instance.held)
-    lines.push_back(fmt::format("held as backup for {} by {}: no preemption until 'keepalivedctl failover --back'",
-                                age(held->since, now), held->by));
+    lines.push_back(base::format("held as backup for {} by {}: no preemption until 'keepalivedctl failover --back'",
+                                 age(held->since, now), held->by));
   if (instance.maintenance && instance.maintenance->until)
     lines.push_back("maintenance ends in " + duration_text(*instance.maintenance->until - now));
   for (const auto &tracker : instance.tracked)
     if (tracker.ok == false) lines.push_back(failing(tracker, now));
   for (const auto &tracker : instance.tracked)
     if (tracker.cannot_run)
-      lines.push_back(fmt::format("{} cannot be run: {}{}", tracker.name, *tracker.cannot_run, try_advice(tracker)));
+      lines.push_back(base::format("{} cannot be run: {}{}", tracker.name, *tracker.cannot_run, try_advice(tracker)));
   for (const auto &name : instance.dropped_trackers) lines.push_back(daemon::dropped_tracker_text(page, name));
   lines.insert(lines.end(), instance.refused.begin(), instance.refused.end());
   for (const auto &router : instance.heard)
     if (router.rejected)
-      lines.push_back(fmt::format("drops the adverts of {}: {}, {} ago", router.address.to_string(), *router.rejected,
-                                  age(router.at, now)));
+      lines.push_back(base::format("drops the adverts of {}: {}, {} ago", router.address.to_string(), *router.rejected,
+                                   age(router.at, now)));
   for (const auto &finding : instance.findings)
-    lines.push_back(fmt::format("{} [{}]", finding.text, to_string(finding.name)));
+    lines.push_back(base::format("{} [{}]", finding.text, to_string(finding.name)));
   if (const auto &other = instance.second_master_address; instance.second_master && instance.findings.empty())
     lines.push_back("another master is heard" + (other ? ": " + other->to_string() : ""));
   for (const auto &vip : instance.addresses)
@@ -201,7 +199,7 @@ Row service_row(const daemon::ServiceReport &service) {
     if (server.active) active = active.value_or(0) + (down ? 0 : *server.active);
   }
   return {{name, shown_state(service), count_or_none(weight), count_or_none(active), "",
-           fmt::format("quorum {}{}", service.needs, service.quorum ? "" : " is lost") +
+           base::format("quorum {}{}", service.needs, service.quorum ? "" : " is lost") +
                (service.missing.value_or(false) ? "; " + daemon::missing_service_cause(service) : "")}};
 }
 
@@ -226,11 +224,11 @@ std::string layout(const std::vector<Row> &rows) {
     std::string line;
     for (std::size_t at = 0; at < row.cells.size(); ++at) {
       const auto cell = base::for_terminal(row.cells[at]);
-      line += fmt::format("{}{:{}}{}", cell, "", widest[at] - base::columns(cell), gap);
+      line += base::format("{}{:{}}{}", cell, "", widest[at] - base::columns(cell), gap);
     }
     line.erase(line.find_last_not_of(' ') + 1);
     text += line + "\n";
-    for (const auto &note : row.notes) text += fmt::format("{}{}\n", note_indent, note);
+    for (const auto &note : row.notes) text += base::format("{}{}\n", note_indent, note);
   }
   return text;
 }
@@ -245,19 +243,19 @@ std::string csv(const std::vector<Row> &rows) {
 }
 
 std::string duration_text(double seconds) {
-  if (seconds < 10) return fmt::format("{:.1f}s", std::max(seconds, 0.0));
+  if (seconds < 10) return base::format("{:.1f}s", std::max(seconds, 0.0));
   const auto *largest = std::ranges::find_if(units, [seconds](const Unit &unit) { return seconds >= unit.seconds; });
   const auto count = static_cast<long>(seconds / largest->seconds);
-  auto text = fmt::format("{}{}", count, largest->name);
+  auto text = base::format("{}{}", count, largest->name);
   if (largest->name == "s") return text;
   const auto &next = *(largest + 1);
   const auto rest = static_cast<long>((seconds - static_cast<double>(count) * largest->seconds) / next.seconds);
-  return rest == 0 ? text : text + fmt::format("{}{}", rest, next.name);
+  return rest == 0 ? text : text + base::format("{}{}", rest, next.name);
 }
 
 std::string since(std::optional<double> at, double now, bool raw) {
   if (!at) return "-";
-  return raw ? fmt::format("{:.3f}", *at) : duration_text(now - *at);
+  return raw ? base::format("{:.3f}", *at) : duration_text(now - *at);
 }
 
 bool is_wanted(const InstanceStatus &instance, const std::vector<std::string> &only) {
@@ -313,8 +311,8 @@ std::string instance_table(const daemon::StatusPage &page, const TableStyle &sty
   if (style.csv) return csv(rows);
   auto text = layout(rows);
   if (left_out > 0)
-    text += fmt::format("{} more are {}, for {} or longer (-a lists them)\n", left_out, to_string(common),
-                        duration_text(shortest));
+    text += base::format("{} more are {}, for {} or longer (-a lists them)\n", left_out, to_string(common),
+                         duration_text(shortest));
   return text;
 }
 

@@ -1,7 +1,6 @@
 #include "daemon/ctl/control/maintenance_state.hpp"
 
-#include <fmt/format.h>
-
+#include "base/format.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/common/tables.hpp"
 
@@ -12,8 +11,8 @@ std::string maintenance_line(const InstanceMaintenance &instance, double now) {
   const auto name = instance.name.empty() ? "the whole node" : instance.name;
   if (!instance.maintenance) return name + ": in service\n";
   const auto &[by, began, until] = *instance.maintenance;
-  return fmt::format("{}: in maintenance for {}, set by {}; {}\n", name, since(began, now, false), by,
-                     until ? "it ends in " + duration_text(*until - now) : "'keepalivedctl maintenance off' ends it");
+  return base::format("{}: in maintenance for {}, set by {}; {}\n", name, since(began, now, false), by,
+                      until ? "it ends in " + duration_text(*until - now) : "'keepalivedctl maintenance off' ends it");
 }
 
 }  // namespace
@@ -35,8 +34,8 @@ MaintenanceState maintenance_state(const vrrp::InstanceOverrides &stored) {
 
 std::string to_text(const MaintenanceState &state, double now) {
   if (state.instances.empty())
-    return state.running ? "there are no instances\n" : fmt::format("{}, and no maintenance is stored\n", not_running);
-  auto text = state.running ? std::string{} : fmt::format("{}; this is stored for its next start:\n", not_running);
+    return state.running ? "there are no instances\n" : base::format("{}, and no maintenance is stored\n", not_running);
+  auto text = state.running ? std::string{} : base::format("{}; this is stored for its next start:\n", not_running);
   for (const auto &instance : state.instances) text += maintenance_line(instance, now);
   return text;
 }

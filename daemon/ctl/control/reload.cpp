@@ -1,4 +1,3 @@
-#include <fmt/format.h>
 #include <signal.h>
 
 #include <cerrno>
@@ -12,9 +11,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/expected.hpp"
+#include "base/format.hpp"
 #include "base/problem.hpp"
 #include "base/process_identity.hpp"
+#include "base/system_error.hpp"
 #include "daemon/api/control_records.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/common/client.hpp"
@@ -36,8 +36,8 @@ constexpr std::chrono::seconds service_probe_timeout{30};
 int signal_instead(pid_t process) {
   if (!base::is_keepalived(process)) return fail_with(exit_no_answer, not_running);
   if (kill(process, SIGHUP) != 0)
-    return fail_with(exit_no, fmt::format("cannot signal process {}: {}", process, base::errno_text(errno)));
-  print(fmt::format("sent SIGHUP to keepalived ({}); its log has the result of the reload\n", process));
+    return fail_with(exit_no, base::format("cannot signal process {}: {}", process, base::errno_text(errno)));
+  print(base::format("sent SIGHUP to keepalived ({}); its log has the result of the reload\n", process));
   return exit_yes;
 }
 
@@ -159,7 +159,8 @@ int dry_run(const Invocation &invocation) {
     if (file == "-" || is_stream(file))
       return fail_with(
           exit_usage,
-          fmt::format("the daemon reads FILE itself, and cannot see {}: save the text in a file, and name that", file));
+          base::format("the daemon reads FILE itself, and cannot see {}: save the text in a file, and name that",
+                       file));
   const daemon::DryRunRequest request{.file = absolute_file_argument(invocation), .force = invocation.force};
   const auto reply = send_command(
       {.path = daemon::dry_run_path, .body = daemon::request_body(request), .limit = dry_run_timeout}, invocation);

@@ -1,8 +1,5 @@
 #include "daemon/ctl/control/reload_outcome.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <iterator>
 #include <map>
@@ -12,6 +9,7 @@
 #include <utility>
 
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "daemon/api/health.hpp"
 
 namespace sempervivum::ctl {
@@ -41,7 +39,7 @@ CheckOutcome tracker_outcome(const vrrp::TrackerStatus &tracker, double delay, d
 }
 
 CheckOutcome server_outcome(const daemon::ServiceReport &service, const daemon::ServerReport &server) {
-  auto name = fmt::format("{} of {}", server.server, service.service);
+  auto name = base::format("{} of {}", server.server, service.service);
   if (server.unsettled == Unsettled::suspended)
     return {std::move(name), CheckState::not_run, "ha_suspend runs it only on the node that has the VIP"};
   if (server.unsettled == Unsettled::untried) return {std::move(name), CheckState::pending};
@@ -130,7 +128,7 @@ class OutcomeBuilder {
     if (add_new_problems(before, after)) return;
     if (fault != nullptr)
       return add_critical(daemon::ProblemKind::fault,
-                          fmt::format("{} cannot become master while {} fails", instance.name, fault->name));
+                          base::format("{} cannot become master while {} fails", instance.name, fault->name));
     // `health` reports this only for a master, and then the VIP is lost already.
     if (instance.without_vip == vrrp::WithoutVip::unexplained && former != nullptr && !former->without_vip)
       return add_critical(daemon::ProblemKind::no_vip, instance.name + " has no VIP configured");
@@ -163,17 +161,17 @@ class OutcomeBuilder {
 };
 
 std::string check_line(const CheckOutcome &check) {
-  const auto subject = fmt::format("the check {}{}", check.kind ? "" : "of ", check.name);
+  const auto subject = base::format("the check {}{}", check.kind ? "" : "of ", check.name);
   const auto why = check.why.empty() ? "" : ": " + check.why;
   const auto hint = check.kind == vrrp::TrackKind::script
-                        ? fmt::format("; 'keepalivedctl try {}' shows its output", base::for_shell(check.name))
+                        ? base::format("; 'keepalivedctl try {}' shows its output", base::for_shell(check.name))
                         : "";
   switch (check.state) {
-    case CheckState::not_run: return fmt::format("{} does not run here{}", subject, why);
+    case CheckState::not_run: return base::format("{} does not run here{}", subject, why);
     case CheckState::recovering: return subject + " passes, and counts as failed until `rise` is reached";
     case CheckState::failing:
-      return fmt::format("{} has failed, and will count if it goes on failing{}", subject, hint);
-    case CheckState::failed: return fmt::format("{} fails{}{}", subject, why, hint);
+      return base::format("{} has failed, and will count if it goes on failing{}", subject, hint);
+    case CheckState::failed: return base::format("{} fails{}{}", subject, why, hint);
     case CheckState::pending: return subject + " has no result yet";
     case CheckState::passed: break;
   }
@@ -183,7 +181,7 @@ std::string check_line(const CheckOutcome &check) {
 std::vector<std::string> first_lines(std::vector<std::string> lines, std::string_view what) {
   if (const auto count = lines.size(); count > max_listed + 1) {
     lines.resize(max_listed);
-    lines.push_back(fmt::format("and {} more {}", count - max_listed, what));
+    lines.push_back(base::format("and {} more {}", count - max_listed, what));
   }
   return lines;
 }
@@ -236,8 +234,9 @@ std::vector<std::string> problem_lines(const std::vector<daemon::Problem> &probl
 }
 
 std::string name_list(const std::vector<std::string> &names) {
-  if (names.size() <= max_listed + 1) return fmt::format("{}", fmt::join(names, ", "));
-  return fmt::format("{} and {} more", fmt::join(std::span{names}.first(max_listed), ", "), names.size() - max_listed);
+  if (names.size() <= max_listed + 1) return base::join(names, ", ");
+  return base::format("{} and {} more", base::join(std::span{names}.first(max_listed), ", "),
+                      names.size() - max_listed);
 }
 
 }  // namespace sempervivum::ctl

@@ -1,8 +1,5 @@
 #include "daemon/ctl/control/reload_preview.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -11,6 +8,7 @@
 #include <vector>
 
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "daemon/ctl/control/reload_outcome.hpp"
 
 namespace sempervivum::ctl {
@@ -46,15 +44,15 @@ std::string election_result(const InstancePreview &change, const vrrp::InstanceS
   if (live.state != vrrp::State::backup || !live.master || change.keeps_peers != true) return {};
   const int theirs = live.master->priority.value();
   if (live.priority.effective.value() + increase <= theirs || !change.preempts || live.held) return ": stays backup";
-  return fmt::format(": takes over from {} ({})", live.master->address.to_string(), theirs);
+  return base::format(": takes over from {} ({})", live.master->address.to_string(), theirs);
 }
 
 std::string removal(const InstancePreview &change, const vrrp::InstanceStatus &live, bool is_replaced) {
   if (is_replaced) return live.is_master() ? "is removed: resigns, and is replaced" : "is removed and replaced";
   if (!live.name.empty() && !live.is_master())
-    return fmt::format("is removed: nothing moves, it is {}", to_string(live.state));
+    return base::format("is removed: nothing moves, it is {}", to_string(live.state));
   if (change.lost_addresses.empty()) return "is removed: resigns";
-  return fmt::format("is removed: resigns and releases {}", fmt::join(change.lost_addresses, ", "));
+  return base::format("is removed: resigns and releases {}", base::join(change.lost_addresses, ", "));
 }
 
 std::string split_brain_warning(const InstancePreview &change, const vrrp::InstanceStatus &live) {
@@ -62,10 +60,10 @@ std::string split_brain_warning(const InstancePreview &change, const vrrp::Insta
     return "may no longer reach its peers, which would be a split brain; the files alone cannot show this";
   const auto &lost = change.lost_peers;
   const auto master = live.master && !live.is_master() ? live.master->address.to_string() : std::string{};
-  auto peers = lost.empty() ? std::string{"its peers"} : fmt::format("{}", fmt::join(lost, ", "));
+  auto peers = lost.empty() ? std::string{"its peers"} : base::join(lost, ", ");
   if (!master.empty() && (lost.empty() || std::ranges::find(lost, master) != lost.end()))
     peers = "the master " + master;
-  return fmt::format("no longer exchanges adverts with {}: split brain until the files match again", peers);
+  return base::format("no longer exchanges adverts with {}: split brain until the files match again", peers);
 }
 
 Lines instance_lines(const InstancePreview &change, const vrrp::InstanceStatus &live) {
@@ -73,27 +71,28 @@ Lines instance_lines(const InstancePreview &change, const vrrp::InstanceStatus &
   const int after = change.priority.empty() ? 0 : change.priority.back().value_or(0);
   Lines lines;
   if (change.change == Change::added) {
-    lines.push_back(fmt::format("is added with priority {}, for {}", after, fmt::join(change.new_addresses, ", ")));
+    lines.push_back(base::format("is added with priority {}, for {}", after, base::join(change.new_addresses, ", ")));
   } else {
-    if (change.was != change.name) lines.push_back(fmt::format("was called {}", change.was.value_or("")));
+    if (change.was != change.name) lines.push_back(base::format("was called {}", change.was.value_or("")));
     if (before != after)
-      lines.push_back(fmt::format("priority {} -> {}{}", before, after, election_result(change, live, after - before)));
+      lines.push_back(
+          base::format("priority {} -> {}{}", before, after, election_result(change, live, after - before)));
     for (const auto &address : change.new_addresses)
       lines.push_back(address + (live.is_master() ? " is added and announced" : " is added"));
     for (const auto &address : change.lost_addresses) lines.push_back(address + " is removed");
   }
-  if (!change.settings.empty()) lines.push_back(fmt::format("{}", fmt::join(change.settings, ", ")));
+  if (!change.settings.empty()) lines.push_back(base::join(change.settings, ", "));
   if (change.keeps_peers != true) lines.push_back(split_brain_warning(change, live));
   return lines;
 }
 
 std::string fault_line(const vrrp::FaultChange &change, const vrrp::InstanceStatus &live) {
-  const auto causes = fmt::format("{}", fmt::join(change.causes, ", "));
+  const auto causes = base::join(change.causes, ", ");
   if (change.change == vrrp::FaultOutcome::leaves) return "leaves FAULT, which it has for this cause: " + causes;
   if (change.change == vrrp::FaultOutcome::unknown)
-    return fmt::format("unknown whether it will be in FAULT: that depends on the next results of {}", causes);
+    return base::format("unknown whether it will be in FAULT: that depends on the next results of {}", causes);
   if (!change.was) return "starts in FAULT: " + causes;
-  return fmt::format("enters FAULT and {}: {}", live.is_master() ? "releases its VIPs" : "cannot take over", causes);
+  return base::format("enters FAULT and {}: {}", live.is_master() ? "releases its VIPs" : "cannot take over", causes);
 }
 
 /// Returns the line for a server that another program has changed, if that matters to the reload.
@@ -104,29 +103,29 @@ std::optional<std::string> foreign_server_line(const daemon::ServerPreview &chan
   const bool changes_weight = change.weight.front() != weight;
   if (foreign.change == daemon::ForeignChangeKind::removed)
     return changes_weight && weight != 0
-               ? fmt::format("{} returns with weight {}, although another program has removed it", change.server,
-                             weight)
-               : fmt::format("{} stays out of IPVS, because another program has removed it", change.server);
+               ? base::format("{} returns with weight {}, although another program has removed it", change.server,
+                              weight)
+               : base::format("{} stays out of IPVS, because another program has removed it", change.server);
   if (foreign.change == daemon::ForeignChangeKind::added)
-    return fmt::format("{} stays in IPVS, because another program has added it", change.server);
+    return base::format("{} stays in IPVS, because another program has added it", change.server);
   if (change.change != Change::changed || !changes_weight) return std::nullopt;
-  return fmt::format("{} weight {} -> {}, although another program has set {}", change.server, change.weight.front(),
-                     weight, foreign.weight);
+  return base::format("{} weight {} -> {}, although another program has set {}", change.server, change.weight.front(),
+                      weight, foreign.weight);
 }
 
 std::string server_line(const daemon::ServerPreview &change, const daemon::ServerReport &live) {
   const auto &name = change.server;
   if (const auto line = live.foreign ? foreign_server_line(change, *live.foreign) : std::nullopt) return *line;
   const auto active = live.active.value_or(0);
-  const auto connections = active == 0 ? "" : fmt::format(", with {} connection{}", active, active == 1 ? "" : "s");
+  const auto connections = active == 0 ? "" : base::format(", with {} connection{}", active, active == 1 ? "" : "s");
   switch (change.change) {
     case Change::added: return name + " is added";
-    case Change::removed: return fmt::format("{} is removed at once{} (no drain_timeout)", name, connections);
-    case Change::drained: return fmt::format("{} drains{}, and is removed after drain_timeout", name, connections);
+    case Change::removed: return base::format("{} is removed at once{} (no drain_timeout)", name, connections);
+    case Change::drained: return base::format("{} drains{}, and is removed after drain_timeout", name, connections);
     case Change::changed: break;
   }
   if (change.weight.empty() || change.weight.front() == change.weight.back()) return name + " changes in IPVS";
-  return fmt::format("{} weight {} -> {}", name, change.weight.front(), change.weight.back());
+  return base::format("{} weight {} -> {}", name, change.weight.front(), change.weight.back());
 }
 
 Lines service_lines(const daemon::ServicePreview &change, const daemon::ServiceReport &live) {
@@ -143,7 +142,7 @@ Lines service_lines(const daemon::ServicePreview &change, const daemon::ServiceR
   if (change.loses_quorum) lines.emplace_back("the quorum is lost");
   auto settings = change.settings;
   if (!change.servers.empty()) std::erase(settings, "real_server changes");
-  if (!settings.empty()) lines.push_back(fmt::format("{}", fmt::join(settings, ", ")));
+  if (!settings.empty()) lines.push_back(base::join(settings, ", "));
   return lines;
 }
 
@@ -151,7 +150,7 @@ Lines service_lines(const daemon::ServicePreview &change, const daemon::ServiceR
 std::string named_lines(std::string_view name, Lines lines, const Lines &scripts) {
   for (const auto &script : scripts) lines.push_back("runs " + script);
   std::string text;
-  for (const auto &line : lines) text += base::for_terminal(fmt::format("{}  {}", name, line)) + "\n";
+  for (const auto &line : lines) text += base::for_terminal(base::format("{}  {}", name, line)) + "\n";
   return text;
 }
 
@@ -161,27 +160,27 @@ std::string summary(const daemon::ReloadPreview &preview, std::size_t replaced) 
   const auto add = [&](const auto &changes, std::uint64_t count, std::size_t twice, std::string_view what) {
     const auto removed = std::ranges::count_if(changes, [](const auto &one) { return one.change == Change::removed; });
     const auto total = count + static_cast<std::size_t>(removed) - twice;
-    if (!changes.empty()) parts.push_back(fmt::format("{} of {} {}", changes.size() - twice, total, what));
+    if (!changes.empty()) parts.push_back(base::format("{} of {} {}", changes.size() - twice, total, what));
   };
   add(preview.instances, preview.instance_count, replaced, "instances");
   add(preview.services, preview.service_count, 0, "services");
-  auto text = fmt::format("{} change", fmt::join(parts, " and "));
+  auto text = base::format("{} change", base::join(parts, " and "));
   if (const auto count = preview.settings.size(); parts.empty())
-    text = count == 1 ? "1 setting changes" : fmt::format("{} settings change", count);
+    text = count == 1 ? "1 setting changes" : base::format("{} settings change", count);
   if (const auto count = std::ranges::count(preview.faults, vrrp::FaultOutcome::enters, &vrrp::FaultChange::change);
       count > 0)
-    text += count == 1 ? "; 1 instance enters FAULT" : fmt::format("; {} instances enter FAULT", count);
+    text += count == 1 ? "; 1 instance enters FAULT" : base::format("; {} instances enter FAULT", count);
   return text + "\n";
 }
 
 std::string fault_lines(const daemon::ReloadPreview &preview, const StatusIndex<vrrp::InstanceStatus> &instances) {
   std::string text;
   for (const auto &name : preview.new_scripts)
-    text += base::for_terminal(fmt::format("vrrp_script {}: its result is unknown until it has run", name)) + "\n";
+    text += base::for_terminal(base::format("vrrp_script {}: its result is unknown until it has run", name)) + "\n";
   for (const auto &change : preview.faults)
     text += named_lines(change.name, {fault_line(change, instances[change.was.value_or("")])}, change.scripts);
   if (preview.faults_unknown)
-    text += fmt::format("unknown whether an instance enters FAULT: {}\n", *preview.faults_unknown);
+    text += base::format("unknown whether an instance enters FAULT: {}\n", *preview.faults_unknown);
   return text;
 }
 

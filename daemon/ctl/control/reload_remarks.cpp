@@ -1,10 +1,9 @@
 #include "daemon/ctl/control/reload_remarks.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "base/escape.hpp"
+#include "base/format.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -28,7 +27,7 @@ std::vector<std::string> ignored_file_warnings(const daemon::StatusPage &page) {
 
 std::string warning_lines(const std::vector<std::string> &warnings) {
   std::string text;
-  for (const auto &warning : warnings) text += fmt::format("warning: {}\n", base::for_terminal(warning));
+  for (const auto &warning : warnings) text += base::format("warning: {}\n", base::for_terminal(warning));
   return text;
 }
 
@@ -39,8 +38,8 @@ std::string advert_remarks(const std::optional<daemon::ReloadPreview> &preview) 
   const bool is_certain =
       std::ranges::any_of(preview->instances, [](const auto &change) { return change.keeps_peers == false; });
   const auto *effect = is_certain ? "a peer rejects or misses them" : "a peer may miss them";
-  return warning_lines({fmt::format("the reload has changed the adverts of {}, so {} until it has the same change",
-                                    name_list(names), effect)}) +
+  return warning_lines({base::format("the reload has changed the adverts of {}, so {} until it has the same change",
+                                     name_list(names), effect)}) +
          "Until then there can be two masters: reload the other nodes at once, unless they have the change already.\n";
 }
 

@@ -1,10 +1,10 @@
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 #include <cstdio>
 #include <thread>
 
+#include "base/format.hpp"
 #include "daemon/api/control_records.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/control/actions.hpp"
@@ -24,7 +24,7 @@ constexpr std::chrono::seconds drain_silence_timeout{30};
 constexpr std::array<std::string_view, 3> states{"drain", "off", "ready"};
 
 /// The daemon's reply, or the exit status after a failure.
-using Answer = base::Expected<daemon::ServerReply, int>;
+using Answer = std::expected<daemon::ServerReply, int>;
 
 Answer send_server_state(const Invocation &invocation, std::string_view state) {
   // The daemon must not execute the command after this client has timed out.
@@ -37,7 +37,7 @@ Answer send_server_state(const Invocation &invocation, std::string_view state) {
   const auto limit = server_command_timeout + std::chrono::seconds{1};
   const auto body =
       send_command({.path = daemon::server_path, .body = daemon::request_body(request), .limit = limit}, invocation);
-  if (!body) return base::unexpected(body.error());
+  if (!body) return std::unexpected(body.error());
   daemon::ServerReply reply;
   record::read_object(*body, reply);
   return reply;
@@ -46,8 +46,8 @@ Answer send_server_state(const Invocation &invocation, std::string_view state) {
 void print_server_state(const Invocation &invocation, const daemon::ServerReply &answer) {
   if (invocation.format != Format::text) return print(record::to_json(answer));
   const auto by = answer.changed || !answer.by ? std::string{} : ", by " + *answer.by;
-  print(fmt::format("{} of {}: {}{}{}\n", answer.server, answer.service, answer.state, answer.changed ? "" : " already",
-                    by));
+  print(base::format("{} of {}: {}{}{}\n", answer.server, answer.service, answer.state,
+                     answer.changed ? "" : " already", by));
   std::fflush(stdout);
 }
 
@@ -77,9 +77,9 @@ Drain wait_for_drain(const Invocation &invocation, const daemon::ServerReply &an
 }
 
 std::string remaining_connections(const Drain &drain) {
-  if (drain.active > 0) return fmt::format("{} connections are still active", drain.active);
-  return fmt::format("persistence still sends {} clients to the server, until their persistence_timeout ends",
-                     drain.persistent);
+  if (drain.active > 0) return base::format("{} connections are still active", drain.active);
+  return base::format("persistence still sends {} clients to the server, until their persistence_timeout ends",
+                      drain.persistent);
 }
 
 int report_drain_result(const Invocation &invocation, const Drain &drain) {
@@ -124,7 +124,7 @@ Drain drain_of(const daemon::StatusPage &page, std::string_view service, std::st
 int server(const Invocation &invocation) {
   const std::string_view state = invocation.arguments.front();
   if (std::ranges::find(states, state) == states.end())
-    return fail_with(exit_usage, fmt::format("a server can be drain, off or ready, not '{}'", state));
+    return fail_with(exit_usage, base::format("a server can be drain, off or ready, not '{}'", state));
   const bool waits = invocation.wait && state != "ready";
   // With --wait, `off` first drains the server, so that its connections can finish.
   auto answer = send_server_state(invocation, waits ? "drain" : state);

@@ -1,7 +1,5 @@
 #include "daemon/ctl/control/stopped_maintenance.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -12,6 +10,7 @@
 
 #include "base/clock.hpp"
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "base/paths.hpp"
 #include "daemon/api/override_files.hpp"
 #include "daemon/config/default_config.hpp"
@@ -38,7 +37,7 @@ StoppedConfig stopped_config(const Invocation &invocation) {
 }
 
 std::string unusable_config(const StoppedConfig &stopped) {
-  return fmt::format("{} cannot be used: see keepalivedctl check {}", stopped.file, base::for_shell(stopped.file));
+  return base::format("{} cannot be used: see keepalivedctl check {}", stopped.file, base::for_shell(stopped.file));
 }
 
 daemon::OverrideFiles files_of_stopped(const Invocation &invocation, const StoppedConfig &stopped) {
@@ -53,20 +52,20 @@ daemon::OverrideFiles files_of_stopped(const Invocation &invocation, const Stopp
 }
 
 /// One empty name stands for the whole node. The error is the message for the user.
-base::Expected<Names, std::string> instances_to_store(const StoppedConfig &stopped, const Names &names) {
+std::expected<Names, std::string> instances_to_store(const StoppedConfig &stopped, const Names &names) {
   if (names.empty()) return Names{std::string{}};
   constexpr std::string_view hint = "name the daemon's configuration with --config=FILE";
   if (!stopped.config)
-    return base::unexpected(fmt::format("{}, so '{}' cannot be looked up: {}", not_running, names.front(), hint));
+    return std::unexpected(base::format("{}, so '{}' cannot be looked up: {}", not_running, names.front(), hint));
   auto instances = instances_named(*stopped.config, names);
   if (instances) return instances;
-  return base::unexpected(fmt::format("{}, and {} has no instance or sync group '{}': correct the name, or {}",
+  return std::unexpected(base::format("{}, and {} has no instance or sync group '{}': correct the name, or {}",
                                       not_running, stopped.file, instances.error(), hint));
 }
 
 }  // namespace
 
-base::Expected<Names, std::string> instances_named(const parser::Config &config, const Names &names) {
+std::expected<Names, std::string> instances_named(const parser::Config &config, const Names &names) {
   std::set<std::string> instances;
   for (const auto &name : names) {
     bool known = std::ranges::find(config.instances, name, &parser::VrrpInstance::name) != config.instances.end();
@@ -78,19 +77,19 @@ base::Expected<Names, std::string> instances_named(const parser::Config &config,
       known = true;
       for (const auto &member : group.group) instances.insert(member.name);
     }
-    if (!known) return base::unexpected(name);
+    if (!known) return std::unexpected(name);
   }
   return Names{instances.begin(), instances.end()};
 }
 
-base::Expected<vrrp::InstanceOverrides, std::string> stored_maintenance(const Invocation &invocation) {
+std::expected<vrrp::InstanceOverrides, std::string> stored_maintenance(const Invocation &invocation) {
   const auto stopped = stopped_config(invocation);
-  if (!invocation.config.empty() && !stopped.config) return base::unexpected(unusable_config(stopped));
+  if (!invocation.config.empty() && !stopped.config) return std::unexpected(unusable_config(stopped));
   const auto files = files_of_stopped(invocation, stopped);
   // A file that cannot be read would look like no maintenance.
   if (access(files.maintenance.c_str(), R_OK) != 0 && errno != ENOENT)
-    return base::unexpected(
-        fmt::format("{}, and {} cannot be read: {}", not_running, files.maintenance, base::errno_text(errno)));
+    return std::unexpected(
+        base::format("{}, and {} cannot be read: {}", not_running, files.maintenance, base::errno_text(errno)));
   auto overrides = daemon::load_overrides(files).overrides;
   overrides.expire(base::seconds_since_1970());
   return overrides;
@@ -113,9 +112,9 @@ int store_maintenance(const Invocation &invocation, const MaintenanceChange &cha
       overrides.end_maintenance(name);
   }
   const auto saved = daemon::save_overrides(files, overrides, daemon::FileOwner::of_directory);
-  if (!saved) return fail_with(exit_no, fmt::format("{}, and {}", not_running, saved.error().message()));
-  const auto who = change.names.empty() ? std::string{"it"} : fmt::format("{}", fmt::join(*instances, ", "));
-  print(fmt::format("{}: {} will be in {} when it starts\n", not_running, who, change.on ? "maintenance" : "service"));
+  if (!saved) return fail_with(exit_no, base::format("{}, and {}", not_running, saved.error().message()));
+  const auto who = change.names.empty() ? std::string{"it"} : base::join(*instances, ", ");
+  print(base::format("{}: {} will be in {} when it starts\n", not_running, who, change.on ? "maintenance" : "service"));
   return exit_yes;
 }
 

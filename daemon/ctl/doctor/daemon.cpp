@@ -64,7 +64,7 @@ std::vector<daemon::EventRecord> fetch_events(const ExaminedDaemon &daemon) {
   return parse_events(reply.body);
 }
 
-base::Expected<ExaminedDaemon, std::string> select_daemon(const Invocation &invocation) {
+std::expected<ExaminedDaemon, std::string> select_daemon(const Invocation &invocation) {
   auto all = candidates(invocation.socket);
   const bool has_file = !invocation.arguments.empty();
   if (!has_file && !all.empty() && (all.size() == 1 || all.front().status_socket == status_socket(invocation.socket)))
@@ -80,7 +80,7 @@ base::Expected<ExaminedDaemon, std::string> select_daemon(const Invocation &invo
     return std::move(*found);
   }
   if (!has_file && !all.empty())
-    return base::unexpected("several daemons run; name a FILE, or choose one:" + daemon_list(all_daemons()));
+    return std::unexpected("several daemons run; name a FILE, or choose one:" + daemon_list(all_daemons()));
   return ExaminedDaemon{.config = wanted, .view = {.presence = all.empty() ? Presence::absent : Presence::other_file}};
 }
 

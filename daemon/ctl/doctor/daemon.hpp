@@ -3,10 +3,10 @@
 
 #include <sys/types.h>
 
+#include <expected>
 #include <string>
 #include <vector>
 
-#include "base/expected.hpp"
 #include "daemon/ctl/common/daemon_config.hpp"
 #include "daemon/ctl/common/invocation.hpp"
 #include "daemon/ctl/doctor/evidence.hpp"
@@ -26,7 +26,7 @@ struct ExaminedDaemon {
 
 /// Selects the daemon by -s, by the FILE that it runs, or as every other command does. It fails only if there are
 /// several to choose from.
-base::Expected<ExaminedDaemon, std::string> select_daemon(const Invocation &invocation);
+std::expected<ExaminedDaemon, std::string> select_daemon(const Invocation &invocation);
 
 /// Asks the daemon for its status again.
 void refresh(ExaminedDaemon &daemon);

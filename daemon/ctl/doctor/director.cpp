@@ -1,12 +1,12 @@
 #include "daemon/ctl/doctor/director.hpp"
 
-#include <fmt/format.h>
 #include <netinet/in.h>
 
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
+#include "base/format.hpp"
 #include "checkers/plan/server_choice.hpp"
 #include "daemon/ctl/doctor/causes.hpp"
 #include "daemon/ctl/doctor/hints.hpp"
@@ -41,7 +41,7 @@ bool uses_one_of(const checkers::ServicePlan &plan, const std::set<base::IpAddre
 
 std::string entry_text(const checkers::ServicePlan &plan, const IpvsServiceKey &entry) {
   if (!plan.is_group || entry.fwmark != 0) return plan.name;
-  return fmt::format("{} of {}", checkers::endpoint_text(entry.address, entry.port), plan.name);
+  return base::format("{} of {}", checkers::endpoint_text(entry.address, entry.port), plan.name);
 }
 
 /// What has happened to the connections to one real server.
@@ -70,7 +70,7 @@ struct Suspicion {
 
 Suspicion suspicion_of(IpvsForwarding forwarding, const IpvsServiceKey &entry) {
   const auto vip = entry.fwmark == 0 ? entry.address.to_string() : std::string{"VIP"};
-  const auto add = fmt::format("ip address add {}/{} dev", vip, unsigned{base::full_prefix(entry.family)});
+  const auto add = base::format("ip address add {}/{} dev", vip, unsigned{base::full_prefix(entry.family)});
   const std::string_view otherwise = "look at its packet filter, and at its route to the clients";
   if (forwarding == IpvsForwarding::nat)
     return {"replies-bypass", "its replies bypass this director",
@@ -79,12 +79,12 @@ Suspicion suspicion_of(IpvsForwarding forwarding, const IpvsServiceKey &entry) {
             "if its route is right, a packet filter drops the requests or the replies"};
   if (forwarding == IpvsForwarding::tunnel)
     return {"server-lacks-vip", "it lacks the VIP or the tunnel",
-            fmt::format("on the server, bring the tunnel up with rp_filter 0, and run: {} TUNNEL\nif it has both, {}",
-                        add, otherwise)};
+            base::format("on the server, bring the tunnel up with rp_filter 0, and run: {} TUNNEL\nif it has both, {}",
+                         add, otherwise)};
   return {"server-lacks-vip", "it lacks the VIP",
-          fmt::format("on the server, {}run: {} lo\nif it has the VIP, {}",
-                      entry.family == base::Family::ipv4 ? "set arp_ignore 1 and arp_announce 2, and " : "", add,
-                      otherwise)};
+          base::format("on the server, {}run: {} lo\nif it has the VIP, {}",
+                       entry.family == base::Family::ipv4 ? "set arp_ignore 1 and arp_announce 2, and " : "", add,
+                       otherwise)};
 }
 
 class DirectorDiagnoser {
@@ -104,8 +104,9 @@ class DirectorDiagnoser {
     check_forwarding(service, is_active);
     if (director_.unread) return;
     if (!is_active && !plan.addresses().empty() && !uses_one_of(plan, vips_))
-      note("service-address-missing", true,
-           fmt::format("{} gets no clients here: this host lacks its address, and no vrrp_instance has it", plan.name));
+      note(
+          "service-address-missing", true,
+          base::format("{} gets no clients here: this host lacks its address, and no vrrp_instance has it", plan.name));
     for (const auto &entry : plan.entries) {
       const auto *before = servers_in(director_.first, entry.key);
       const auto *after = servers_in(director_.second, entry.key);
@@ -170,7 +171,7 @@ class DirectorDiagnoser {
 
   void note_unstarted(const checkers::ServicePlan &plan) {
     if (const auto why = why_no_checkers(evidence_))
-      note("checkers-not-started", true, fmt::format("the daemon does not run {}: {}", plan.name, *why));
+      note("checkers-not-started", true, base::format("the daemon does not run {}: {}", plan.name, *why));
   }
 
   /// Only the replies of NAT pass through the kernel's forwarding.
@@ -182,11 +183,11 @@ class DirectorDiagnoser {
       const auto is_served = [&](const auto &entry) { return handshakes_.of(entry.key, key).newly_completed > 0; };
       const bool is_certain = is_active && !service.is_udp && std::ranges::none_of(service.plan.entries, is_served);
       if (!named_switches_.emplace(setting, is_certain).second) continue;
-      const auto text = fmt::format("{} is 0, so this host drops the replies of {} to the clients of {}", setting,
-                                    key.address.to_string(), service.plan.name);
+      const auto text = base::format("{} is 0, so this host drops the replies of {} to the clients of {}", setting,
+                                     key.address.to_string(), service.plan.name);
       if (is_certain)
         report("forwarding-off", Rank::seen, text,
-               fmt::format("NAT needs it: run sysctl -w {}=1, and put that into /etc/sysctl.d", setting));
+               base::format("NAT needs it: run sysctl -w {}=1, and put that into /etc/sysctl.d", setting));
       else if (is_active)
         note("forwarding-off", true, text + ", unless there are none or the clients are on this host");
       else
@@ -229,11 +230,11 @@ class DirectorDiagnoser {
                : traffic.has_many_waiting() && seen.half_open > half_open_per_completed * seen.completed;
     if (!named_servers_.emplace(key.address, is_certain).second) return;
     const auto [name, cause, help] = suspicion_of(server.destination.forwarding, entry);
-    const auto text = fmt::format("{} connection{} to {} through {} stay{} in SYN_RECV{}", seen.half_open,
-                                  seen.half_open == 1 ? "" : "s", key.address.to_string(), entry_text(plan, entry),
-                                  seen.half_open == 1 ? "s" : "", is_nat ? ", and no reply comes back" : "");
-    if (is_certain) return report(name, Rank::inferred, fmt::format("{}: probably {}", text, cause), help);
-    note(name, true, fmt::format("{}; if clients get no answer from that server, probably {}", text, cause));
+    const auto text = base::format("{} connection{} to {} through {} stay{} in SYN_RECV{}", seen.half_open,
+                                   seen.half_open == 1 ? "" : "s", key.address.to_string(), entry_text(plan, entry),
+                                   seen.half_open == 1 ? "s" : "", is_nat ? ", and no reply comes back" : "");
+    if (is_certain) return report(name, Rank::inferred, base::format("{}: probably {}", text, cause), help);
+    note(name, true, base::format("{}; if clients get no answer from that server, probably {}", text, cause));
   }
 
   const Evidence &evidence_;
@@ -247,7 +248,7 @@ class DirectorDiagnoser {
 
 void describe_director_scope(const DirectorEvidence &director, DoctorReport &report) {
   const auto count = director.services.size();
-  const auto what = fmt::format("the IPVS table of {} virtual server{}", count, count == 1 ? "" : "s");
+  const auto what = base::format("the IPVS table of {} virtual server{}", count, count == 1 ? "" : "s");
   if (director.unread) {
     report.lacks_ipvs_table = true;
     return report.not_examined.push_back(what + ": " + *director.unread);

@@ -27,10 +27,10 @@ constexpr std::chrono::milliseconds handshake_watch_time{3200};
 
 using IpvsVisit = std::optional<daemon::ScopedNamespace>;
 
-base::Expected<IpvsVisit, std::string> visit_ipvs_namespace(const std::optional<std::string> &name) {
+std::expected<IpvsVisit, std::string> visit_ipvs_namespace(const std::optional<std::string> &name) {
   if (!name) return IpvsVisit{};
   auto visit = daemon::ScopedNamespace::enter(*name);
-  if (!visit) return base::unexpected(visit.error().message());
+  if (!visit) return std::unexpected(visit.error().message());
   return IpvsVisit{std::move(*visit)};
 }
 
@@ -106,14 +106,14 @@ std::map<base::IpAddress, ServerFacts> server_facts(const std::vector<ExaminedSe
 
 base::SystemResult<IpvsReading> read_ipvs(const std::set<netlink::IpvsServiceKey> &wanted) {
   auto reader = netlink::IpvsReader::open();
-  if (!reader) return base::unexpected(reader.error());
+  if (!reader) return std::unexpected(reader.error());
   const auto services = reader->services();
-  if (!services) return base::unexpected(services.error());
+  if (!services) return std::unexpected(services.error());
   IpvsReading reading;
   for (const auto &report : *services) {
     if (!wanted.contains(report.service.key)) continue;
     auto destinations = reader->destinations(report.service.key);
-    if (!destinations) return base::unexpected(destinations.error());
+    if (!destinations) return std::unexpected(destinations.error());
     reading.services[report.service.key] = std::move(*destinations);
   }
   if (std::ifstream table{"/proc/self/net/ip_vs_conn"}; table) reading.connections = parse_connections(table);
@@ -161,16 +161,16 @@ DirectorEvidence DirectorWatch::finish() && {
   return std::move(evidence_);
 }
 
-base::Expected<IpvsReading, std::string> DirectorWatch::read() const {
+std::expected<IpvsReading, std::string> DirectorWatch::read() const {
   const auto visit = visit_ipvs_namespace(namespace_);
-  if (!visit) return base::unexpected(visit.error());
+  if (!visit) return std::unexpected(visit.error());
   std::set<netlink::IpvsServiceKey> wanted;
   for (const auto &service : evidence_.services)
     for (const auto &entry : service.plan.entries) wanted.insert(entry.key);
   auto reading = read_ipvs(wanted);
   if (reading) return std::move(*reading);
-  return base::unexpected(reading.error().message() +
-                          (reading.error().code == EPERM ? " (doctor needs root, or CAP_NET_ADMIN)" : ""));
+  return std::unexpected(reading.error().message() +
+                         (reading.error().code == EPERM ? " (doctor needs root, or CAP_NET_ADMIN)" : ""));
 }
 
 }  // namespace sempervivum::ctl

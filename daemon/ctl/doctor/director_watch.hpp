@@ -2,11 +2,11 @@
 /// packet and changes nothing.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
 
 #include "base/clock.hpp"
-#include "base/expected.hpp"
 #include "daemon/ctl/doctor/director_evidence.hpp"
 #include "parser/model/model.hpp"
 
@@ -22,7 +22,7 @@ class DirectorWatch {
   DirectorEvidence finish() &&;
 
  private:
-  base::Expected<IpvsReading, std::string> read() const;
+  std::expected<IpvsReading, std::string> read() const;
 
   /// net_namespace_ipvs
   std::optional<std::string> namespace_;

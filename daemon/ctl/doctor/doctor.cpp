@@ -1,5 +1,4 @@
 // keepalivedctl doctor: collects what the file, the daemon and the network say about a lost VIP or service.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
@@ -8,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/process_identity.hpp"
 #include "daemon/api/record.hpp"
 #include "daemon/api/unready_starts.hpp"
@@ -52,7 +52,7 @@ base::Duration probe_interval(const vrrp::Plan &plan, const std::vector<vrrp::Ex
 }
 
 /// Fills in the instances and what was seen of them. The error says why the host could not be examined.
-base::Expected<void, std::string> examine_host(const parser::Config &config, Evidence &evidence) {
+std::expected<void, std::string> examine_host(const parser::Config &config, Evidence &evidence) {
   const auto no_script = [](const parser::Command &, const std::optional<parser::Identity> &) {
     return std::optional<base::Command>{};
   };
@@ -61,7 +61,7 @@ base::Expected<void, std::string> examine_host(const parser::Config &config, Evi
                                     vrrp::this_host());
   boost::asio::io_context io{1};
   auto monitor = netlink::Monitor::open(io);
-  if (!monitor) return base::unexpected(monitor.error().message());
+  if (!monitor) return std::unexpected(monitor.error().message());
   std::set<base::IpAddress> moved;
   const auto subscription = monitor->observe([&moved](const netlink::Change &change) {
     const auto *address = netlink::changed_address(change);
@@ -81,8 +81,8 @@ base::Expected<void, std::string> examine_host(const parser::Config &config, Evi
   for (const auto &[address, link] : host.ip) evidence.host_addresses.push_back(address);
   auto seen = vrrp::examine(instances, host, {}, {.interval = probe_interval(plan, instances)});
   if (!seen)
-    return base::unexpected(seen.error().message() +
-                            (seen.error().code == EPERM ? " (doctor needs root, or CAP_NET_RAW)" : ""));
+    return std::unexpected(seen.error().message() +
+                           (seen.error().code == EPERM ? " (doctor needs root, or CAP_NET_RAW)" : ""));
   // Process the netlink notifications that were queued during the examination.
   io.poll();
   for (auto &instance : instances)
@@ -140,7 +140,7 @@ bool can_be_examined(const parser::Loaded &loaded) {
 }
 
 /// Selects the daemon, and enters its network namespace. If it exits meanwhile, the choice is made again.
-base::Expected<ExaminedDaemon, std::string> join_daemon(const Invocation &invocation) {
+std::expected<ExaminedDaemon, std::string> join_daemon(const Invocation &invocation) {
   constexpr int max_choices = 3;
   for (int choice = 1;; ++choice) {
     auto found = select_daemon(invocation);
@@ -153,7 +153,7 @@ base::Expected<ExaminedDaemon, std::string> join_daemon(const Invocation &invoca
     }
     const bool has_exited = found->pid != 0 && !base::is_keepalived(found->pid);
     if (has_exited && choice < max_choices) continue;
-    if (error) return base::unexpected(std::move(*error));
+    if (error) return std::unexpected(std::move(*error));
     return found;
   }
 }
@@ -166,21 +166,21 @@ std::optional<RestartLoop> restart_loop(const std::string &starts_file, unsigned
   return RestartLoop{std::move(problem->text), starts.count() > count_before};
 }
 
-base::Expected<DoctorReport, std::string> examine_node(const Invocation &invocation) {
+std::expected<DoctorReport, std::string> examine_node(const Invocation &invocation) {
   auto found = join_daemon(invocation);
-  if (!found) return base::unexpected(found.error());
+  if (!found) return std::unexpected(found.error());
   if (!found->config.warning.empty()) print_error(found->config.warning + "\n");
   const auto [loaded, is_from_daemon] = read_config(*found, !invocation.arguments.empty());
   const auto &file = found->config.file;
   const bool is_usable = can_be_examined(loaded);
   if (!is_usable || (loaded.config.instances.empty() && loaded.config.virtual_servers.empty() && !found->view.page)) {
     print_error(parser::render(loaded.diagnostics, loaded.source));
-    return base::unexpected(fmt::format("nothing was examined, because {} {}", file,
+    return std::unexpected(base::format("nothing was examined, because {} {}", file,
                                         is_usable ? "has no vrrp_instance and no virtual_server" : "cannot be used"));
   }
   if (const auto &space = loaded.config.process.net_namespace; space && found->pid == 0)
     if (const auto entered = daemon::enter_network_namespace(*space); !entered)
-      return base::unexpected(entered.error().message());
+      return std::unexpected(entered.error().message());
   Evidence evidence{.file = file, .is_from_daemon = is_from_daemon, .file_findings = file_findings(loaded)};
   const auto before = found->view;
   const auto starts_file =
@@ -188,7 +188,7 @@ base::Expected<DoctorReport, std::string> examine_node(const Invocation &invocat
   const auto starts_before = daemon::UnreadyStarts{starts_file}.count();
   DirectorWatch watch{loaded.config, before.presence != Presence::absent};
   if (!loaded.config.instances.empty())
-    if (const auto done = examine_host(loaded.config, evidence); !done) return base::unexpected(done.error());
+    if (const auto done = examine_host(loaded.config, evidence); !done) return std::unexpected(done.error());
   evidence.director = std::move(watch).finish();
   count_services_as_listeners(evidence);
   // Without a VRRP socket, only its services show a daemon that runs in a container.

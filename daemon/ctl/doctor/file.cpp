@@ -1,13 +1,12 @@
 #include "daemon/ctl/doctor/file.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstdint>
 #include <iterator>
 #include <optional>
 #include <utility>
 
+#include "base/format.hpp"
 #include "parser/output/render.hpp"
 #include "parser/schema/setting_locator.hpp"
 
@@ -146,7 +145,7 @@ std::vector<FileFinding> file_findings(const parser::Loaded &loaded) {
     added.cautions = cautions_of(finding);
     if (!finding.span.is_set()) continue;
     const auto at = source.outermost(finding.span);
-    added.text = fmt::format("{}:{}: {}", parser::printable(source.files()[at.file].name), at.line, added.text);
+    added.text = base::format("{}:{}: {}", parser::printable(source.files()[at.file].name), at.line, added.text);
     added.instance = block_at(loaded.config.instances, finding.span.line, locator);
     added.script = block_at(loaded.config.scripts, finding.span.line, locator);
   }

@@ -1,9 +1,8 @@
 #include "daemon/ctl/doctor/hints.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
+#include "base/format.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/doctor/causes.hpp"
 #include "parser/findings/cautions.hpp"
@@ -23,13 +22,13 @@ std::optional<DoctorNote> unheard_peer_hint(const vrrp::ExaminedInstance &instan
   // The process before a handover may have heard a peer.
   if (status->handed_over) return std::nullopt;
   const auto dropped =
-      plan.unicast() ? fmt::format("IP protocol {}", vrrp::advert_protocol(plan))
+      plan.unicast() ? base::format("IP protocol {}", vrrp::advert_protocol(plan))
                      : "multicast, as clouds do: use unicast_peer; " + parser::caution_text(parser::advert_caution);
   const auto *const ordinary = status->nopreempt ? "was started before its peers" : "has the highest priority";
   return DoctorNote{plan.name,
-                    fmt::format("it has state BACKUP, is master and has never heard a peer, which is normal if it {}; "
-                                "otherwise the peer is down or the network drops {}",
-                                ordinary, dropped),
+                    base::format("it has state BACKUP, is master and has never heard a peer, which is normal if it {}; "
+                                 "otherwise the peer is down or the network drops {}",
+                                 ordinary, dropped),
                     daemon::no_peer_note};
 }
 
@@ -42,9 +41,9 @@ std::optional<DoctorNote> routed_vip_hint(const vrrp::ExaminedInstance &instance
     };
     if (vip.is_link_local() || std::ranges::any_of(evidence.subnets, has_vip)) continue;
     return DoctorNote{instance.plan.name,
-                      fmt::format("{} is in no subnet of this host's own addresses; clients that are not in its "
-                                  "subnet on {} reach it only by a route",
-                                  vip.to_string(), probe.link_name),
+                      base::format("{} is in no subnet of this host's own addresses; clients that are not in its "
+                                   "subnet on {} reach it only by a route",
+                                   vip.to_string(), probe.link_name),
                       "vip-outside-subnets", true};
   }
   return std::nullopt;

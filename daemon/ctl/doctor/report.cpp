@@ -1,8 +1,5 @@
 #include "daemon/ctl/doctor/report.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <cstdint>
 #include <iterator>
@@ -10,6 +7,7 @@
 #include <sstream>
 
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/api/record.hpp"
 #include "daemon/ctl/common/tables.hpp"
@@ -33,11 +31,11 @@ std::string router_table(const std::vector<DoctorRouter> &routers) {
     const auto &all = router.addresses;
     std::string listed = all.empty() ? "-" : all.front().to_string();
     for (std::size_t at = 1; at < std::min(all.size(), max_listed); ++at) listed += " " + all[at].to_string();
-    if (all.size() > max_listed) listed += fmt::format(" and {} more", all.size() - max_listed);
+    if (all.size() > max_listed) listed += base::format(" and {} more", all.size() - max_listed);
     rows.push_back(
         {{router.interface, std::to_string(router.vrid.value()), router.from.to_string(),
           std::to_string(router.priority.value()), router.carp ? "CARP" : std::to_string(router.version),
-          fmt::format("{:g} s", router.interval), listed, base::for_terminal(router.instance.value_or("-"))}});
+          base::format("{:g} s", router.interval), listed, base::for_terminal(router.instance.value_or("-"))}});
   }
   return layout(rows);
 }
@@ -84,7 +82,7 @@ void describe_file(const Evidence &evidence, DoctorReport &report) {
   const auto shown = std::ranges::count(report.findings, CauseSource::file, &Cause::source);
   if (const auto more = std::ssize(evidence.file_findings) - shown; more > 0)
     report.notes.push_back(
-        {{}, fmt::format("keepalivedctl check has {} more finding{} about the file", more, more == 1 ? "" : "s")});
+        {{}, base::format("keepalivedctl check has {} more finding{} about the file", more, more == 1 ? "" : "s")});
 }
 
 void describe_daemon(Presence presence, DoctorReport &report) {
@@ -102,15 +100,15 @@ void describe_unprobed(const Evidence &evidence, DoctorReport &report) {
       if (evidence.seen.unprobed.contains({probe.link, probe.address})) vips.push_back(probe.address.to_string());
   if (vips.empty()) return;
   const auto listed = vips.size() <= max_listed_vips
-                          ? fmt::format("{}", fmt::join(vips, " "))
-                          : fmt::format("{} to {} in the order of the file", vips.front(), vips.back());
+                          ? base::join(vips, " ")
+                          : base::format("{} to {} in the order of the file", vips.front(), vips.back());
   report.not_examined.push_back("who answers for these VIPs, whose probes had no time or could not be sent: " + listed);
 }
 
 std::string port_list(const std::set<std::uint16_t> &ports) {
   if (ports.empty()) return "none";
   const std::vector listed(ports.begin(), std::next(ports.begin(), std::min(std::ssize(ports), max_listed_ports)));
-  return fmt::format("{}{}", fmt::join(listed, " "), listed.size() < ports.size() ? " and more" : "");
+  return base::format("{}{}", base::join(listed, " "), listed.size() < ports.size() ? " and more" : "");
 }
 
 /// Returns the ports that are open at an IPv4 address only if their sockets do not have IPV6_V6ONLY.
@@ -127,10 +125,10 @@ std::string no_port_note(const base::IpAddress &vip, const vrrp::Observation &se
   std::set<std::uint16_t> elsewhere;
   for (const auto &listener : seen.listeners)
     if (listener.port != vrrp::ssh_port) elsewhere.insert(listener.port);
-  const auto text = fmt::format("no service listens for TCP at {}; if one should, it is down", vip.to_string());
+  const auto text = base::format("no service listens for TCP at {}; if one should, it is down", vip.to_string());
   return elsewhere.empty()
              ? text
-             : fmt::format("{}, or bound to another address as these ports are: {}", text, port_list(elsewhere));
+             : base::format("{}, or bound to another address as these ports are: {}", text, port_list(elsewhere));
 }
 
 /// Says what is known about the service of the first instance that has its VIP here.
@@ -147,9 +145,9 @@ void describe_service(const Evidence &evidence, DoctorReport &report) {
   const bool is_tracked = is_balanced || !plan.dropped_trackers.empty() ||
                           !plan.trackers_of(vrrp::TrackKind::process).empty() ||
                           !plan.trackers_of(vrrp::TrackKind::file).empty();
-  report.not_examined.push_back(fmt::format("whether the service answers{}; TCP ports open at {}: {}",
-                                            is_tracked ? "" : ", which no check tracks", vip.to_string(),
-                                            port_list(ports)));
+  report.not_examined.push_back(base::format("whether the service answers{}; TCP ports open at {}: {}",
+                                             is_tracked ? "" : ", which no check tracks", vip.to_string(),
+                                             port_list(ports)));
   if (const auto doubtful = ports_open_by_ipv6(vip, evidence.seen); !doubtful.empty())
     report.not_examined.push_back("whether these ports, which are bound to ::, accept IPv4: " + port_list(doubtful));
   if (!is_balanced && plan.vip_use.traffic == vrrp::VipTraffic::accepted && ports.size() == ports.count(vrrp::ssh_port))
@@ -195,10 +193,10 @@ DoctorReport doctor_report(const Evidence &evidence) {
   describe_file(evidence, report);
   describe_daemon(evidence.daemon.presence, report);
   if (const auto count = report.examined_instances; count > 0)
-    report.examined.push_back(fmt::format("the adverts and VIPs of {} instance{}", count, count == 1 ? "" : "s"));
+    report.examined.push_back(base::format("the adverts and VIPs of {} instance{}", count, count == 1 ? "" : "s"));
   if (const auto count = report.skipped_instances; count > 0)
     report.not_examined.push_back(
-        fmt::format("the adverts and VIPs of {} instance{}; see the notes", count, count == 1 ? "" : "s"));
+        base::format("the adverts and VIPs of {} instance{}; see the notes", count, count == 1 ? "" : "s"));
   describe_unprobed(evidence, report);
   describe_director(evidence, report);
   describe_service(evidence, report);
@@ -210,7 +208,7 @@ DoctorReport doctor_report(const Evidence &evidence) {
 }
 
 std::string to_text(const Cause &cause, const std::string &prefix) {
-  const auto first = fmt::format("{}: {} [{}]", record::to_text(cause.level), cause.text, cause.name);
+  const auto first = base::format("{}: {} [{}]", record::to_text(cause.level), cause.text, cause.name);
   auto text = base::for_terminal(prefixed(prefix, prefixed(cause.instance, first))) + "\n";
   std::istringstream lines{cause.help};
   for (std::string line; std::getline(lines, line);) text += base::for_terminal("  help: " + line) + "\n";
@@ -225,7 +223,7 @@ std::string to_text(const DoctorReport &report) {
   if (!report.findings.empty() || !report.notes.empty()) text += "\n";
   const bool is_well =
       report.findings.empty() && report.is_conclusive() && std::ranges::none_of(report.notes, &DoctorNote::may_explain);
-  add_line(is_well ? fmt::format("nothing wrong was seen in {:.1f} s in:", report.seconds) : "examined:");
+  add_line(is_well ? base::format("nothing wrong was seen in {:.1f} s in:", report.seconds) : "examined:");
   for (const auto &what : report.examined) add_line("  " + what);
   add_line("not examined:");
   for (const auto &what : report.not_examined) add_line("  " + what);

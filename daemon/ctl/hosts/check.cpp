@@ -1,9 +1,9 @@
 // keepalivedctl -H check: fetches the files of several nodes, checks them here, and compares them.
-#include <fmt/format.h>
 #include <signal.h>
 
 #include <utility>
 
+#include "base/format.hpp"
 #include "daemon/config/check_report.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/hosts/actions.hpp"
@@ -16,19 +16,19 @@ namespace {
 /// Returns the lines that say what a node runs, and how much of it has been checked.
 std::string check_remarks(const SurveyedNode &node, const NodeConfig &config) {
   const auto &name = node.host.name;
-  if (!config.failure.empty()) return fmt::format("{} {}\n", name, config.failure);
+  if (!config.failure.empty()) return base::format("{} {}\n", name, config.failure);
   std::string lines;
   if (const auto program = node.other_program(); !program.empty())
-    lines += fmt::format("{} {}; its file is judged as this release reads it\n", name, program);
+    lines += base::format("{} {}; its file is judged as this release reads it\n", name, program);
   else if (!node.page)
-    lines += fmt::format("{} {}; {} is checked\n", name, why_unavailable(node), config.options.source.file);
+    lines += base::format("{} {}; {} is checked\n", name, why_unavailable(node), config.options.source.file);
   if (node.runs_keepalived && !node.keepalived_release)
     lines +=
-        fmt::format("{} has a keepalived of an unknown release, so what a switch would change is not checked\n", name);
+        base::format("{} has a keepalived of an unknown release, so what a switch would change is not checked\n", name);
   if (!node.has_keepalivedctl)
-    lines += fmt::format("{} has no keepalivedctl, so its interfaces, users and scripts are not looked up\n", name);
+    lines += base::format("{} has no keepalivedctl, so its interfaces, users and scripts are not looked up\n", name);
   if (node.page && node.page->reload.file_is_newer)
-    lines += fmt::format("{} has not loaded this file yet, which differs from what runs\n", name);
+    lines += base::format("{} has not loaded this file yet, which differs from what runs\n", name);
   return lines;
 }
 
@@ -46,15 +46,15 @@ int check_on_nodes(const std::vector<SurveyedNode> &nodes, const NodeConfigs &co
     const auto &run = runs[at];
     if (!run) continue;
     const auto &name = nodes[at].host.name;
-    if (run->output.find(fmt::format("[{}]", kind_of(parser::FindingId::hidden_script).name)) != std::string::npos)
-      remarks += fmt::format("{} has a script that only root can examine, which is not checked\n", name);
+    if (run->output.find(base::format("[{}]", kind_of(parser::FindingId::hidden_script).name)) != std::string::npos)
+      remarks += base::format("{} has a script that only root can examine, which is not checked\n", name);
     if (run->status == exit_yes) continue;
     if (run->status == exit_no && !run->output.empty()) {
-      remarks += fmt::format("the file does not fit its host; keepalivedctl check on {} says:\n{}", name, run->output);
+      remarks += base::format("the file does not fit its host; keepalivedctl check on {} says:\n{}", name, run->output);
       status = exit_no;
     } else {
       remarks +=
-          fmt::format("{} has not looked up its interfaces, users and scripts: {}\n", name, run->failure_reason());
+          base::format("{} has not looked up its interfaces, users and scripts: {}\n", name, run->failure_reason());
       if (status == exit_yes) status = exit_no_answer;
     }
   }

@@ -1,13 +1,11 @@
 #include "daemon/ctl/hosts/cluster.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
 
+#include "base/format.hpp"
 #include "daemon/api/routes.hpp"
 #include "daemon/ctl/hosts/failing_master.hpp"
 
@@ -107,9 +105,9 @@ std::string why_not_yielding(const View &one, const View &other, double split_fo
     if (router.address != *other.instance->source) continue;
     if (router.at && one.node->page->time - *router.at > split_for) break;
     if (!router.rejected) return {};
-    return fmt::format("{} drops {}'s adverts: {}", one.node->host, other.node->host, *router.rejected);
+    return base::format("{} drops {}'s adverts: {}", one.node->host, other.node->host, *router.rejected);
   }
-  return fmt::format("{} does not hear {}", one.node->host, other.node->host);
+  return base::format("{} does not hear {}", one.node->host, other.node->host);
 }
 
 std::vector<std::string> vrids_of(const Views &views) {
@@ -123,8 +121,8 @@ std::vector<std::string> vrids_of(const Views &views) {
 std::string different_vrids(const Views &views) {
   std::vector<std::string> parts;
   for (const auto &view : views)
-    if (view.instance != nullptr) parts.push_back(fmt::format("{} on {}", view.vrid(), view.node->host));
-  return fmt::format("virtual_router_id is {}", fmt::join(parts, ", "));
+    if (view.instance != nullptr) parts.push_back(base::format("{} on {}", view.vrid(), view.node->host));
+  return base::format("virtual_router_id is {}", base::join(parts, ", "));
 }
 
 /// Returns how long the split brain has lasted, which is the age of the second oldest master.
@@ -138,7 +136,8 @@ double split_brain_seconds(const Views &masters) {
 std::string count_text(std::size_t count) { return count == 2 ? std::string{"two"} : std::to_string(count); }
 
 std::string describe_split_brain(const Views &views, const Views &masters) {
-  auto text = fmt::format("{} masters for {}", count_text(masters.size()), duration_text(split_brain_seconds(masters)));
+  auto text =
+      base::format("{} masters for {}", count_text(masters.size()), duration_text(split_brain_seconds(masters)));
   if (vrids_of(views).size() > 1) return text + ", " + different_vrids(views);
   for (const auto &one : masters)
     for (const auto &other : masters)
@@ -154,8 +153,8 @@ std::string describe_no_master(const Views &views) {
   for (const auto &view : views) {
     if (view.instance == nullptr) continue;
     const auto &faults = view.instance->faults;
-    text += fmt::format(", {}: {}", view.node->host,
-                        faults.empty() ? record::to_text(view.instance->state) : faults.front());
+    text += base::format(", {}: {}", view.node->host,
+                         faults.empty() ? record::to_text(view.instance->state) : faults.front());
   }
   return text;
 }
@@ -168,7 +167,7 @@ std::vector<std::string> nodes_without_instance(const Views &views, bool answeri
   return names;
 }
 
-std::string node_problem_text(const NodeProblem &one) { return fmt::format("{}: {}", one.host, one.problem.text); }
+std::string node_problem_text(const NodeProblem &one) { return base::format("{}: {}", one.host, one.problem.text); }
 
 /// Warns if the VIP might not survive the next failure, from each node's health of its instance.
 void evaluate_redundancy(const Views &views, SharedAddress &address) {
@@ -188,8 +187,8 @@ void evaluate_redundancy(const Views &views, SharedAddress &address) {
   }
   if (all.empty()) return;
   address.level = HealthLevel::warning;
-  address.verdict = fmt::format("{}", fmt::join(all, "; "));
-  address.problem = fmt::format("{}", fmt::join(not_repeated, "; "));
+  address.verdict = base::join(all, "; ");
+  address.problem = base::join(not_repeated, "; ");
 }
 
 std::optional<std::string> why_master_stays(const View &master, const Views &views) {
@@ -247,29 +246,29 @@ void evaluate_vip(const Views &views, SharedAddress &address) {
   });
   if (masters.empty() && !has_adverts)
     return conclude_with(HealthLevel::critical,
-                         fmt::format("{}, {} does not answer", describe_no_master(views), fmt::join(silent, ", ")));
+                         base::format("{}, {} does not answer", describe_no_master(views), base::join(silent, ", ")));
   if (const auto why = masters.empty() ? std::nullopt : why_master_stays(masters.front(), views)) {
     address.told = address.quoted = problems_of_kind(masters, daemon::ProblemKind::check_fails);
     std::vector<std::string> texts;
     std::ranges::transform(address.quoted, std::back_inserter(texts), node_problem_text);
     return conclude_with(HealthLevel::critical,
-                         fmt::format("stays on a failing node ({}): {}", fmt::join(texts, ", "), *why));
+                         base::format("stays on a failing node ({}): {}", base::join(texts, ", "), *why));
   }
   if (const auto primaries = primaries_of(views); primaries.size() > 1) {
     address.told = problems_of_kind(views, daemon::ProblemKind::two_primaries);
     return conclude_with(HealthLevel::warning,
-                         fmt::format("{} primaries: {}", count_text(primaries.size()), fmt::join(primaries, ", ")));
+                         base::format("{} primaries: {}", count_text(primaries.size()), base::join(primaries, ", ")));
   }
   if (vrids_of(views).size() > 1) return conclude_with(HealthLevel::warning, different_vrids(views));
   if (!lacking.empty())
-    return conclude_with(HealthLevel::warning, fmt::format("not configured on {}", fmt::join(lacking, ", ")));
+    return conclude_with(HealthLevel::warning, base::format("not configured on {}", base::join(lacking, ", ")));
   if (silent.empty()) return evaluate_redundancy(views, address);
   address.level = HealthLevel::warning;
-  address.verdict = fmt::format("{} does not answer", fmt::join(silent, ", "));
+  address.verdict = base::format("{} does not answer", base::join(silent, ", "));
 }
 
 SharedAddress to_shared_address(const Address &address) {
-  SharedAddress found{address.text, fmt::format("{}", fmt::join(vrids_of(address.views), "/")), {}, {}, {}};
+  SharedAddress found{address.text, base::join(vrids_of(address.views), "/"), {}, {}, {}};
   for (const auto &view : address.views) {
     auto &role = found.roles.emplace_back();
     if (view.instance != nullptr)
@@ -283,12 +282,12 @@ SharedAddress to_shared_address(const Address &address) {
 
 std::string role_text(const NodeAnswer &node, const std::optional<SharedAddress::Role> &role, bool raw) {
   if (!node.page || (!role && hangs(*node.page))) return "?";
-  return role ? fmt::format("{} {}", raw ? record::to_text(role->state) : role->shown, role->priority.value()) : "-";
+  return role ? base::format("{} {}", raw ? record::to_text(role->state) : role->shown, role->priority.value()) : "-";
 }
 
 std::string verdict_text(const SharedAddress &address) {
   const auto level = to_string(address.level);
-  return address.verdict.empty() ? std::string{level} : fmt::format("{}: {}", level, address.verdict);
+  return address.verdict.empty() ? std::string{level} : base::format("{}: {}", level, address.verdict);
 }
 
 Row row_of(const std::vector<NodeAnswer> &nodes, const SharedAddress &address, bool raw) {
@@ -333,10 +332,10 @@ std::vector<daemon::Problem> problems_of(const std::vector<NodeAnswer> &nodes,
   std::vector<daemon::Problem> all;
   for (const auto &address : addresses)
     if (!address.problem.empty())
-      all.push_back({address.level, fmt::format("{}: {}", address.address, address.problem)});
+      all.push_back({address.level, base::format("{}: {}", address.address, address.problem)});
   for (const auto &node : nodes) {
     if (!node.page) {
-      all.push_back({HealthLevel::warning, fmt::format("{} does not answer: {}", node.host, node.why)});
+      all.push_back({HealthLevel::warning, base::format("{} does not answer: {}", node.host, node.why)});
       continue;
     }
     for (const auto &problem : problems_except(node, addresses, &SharedAddress::quoted))
@@ -359,12 +358,12 @@ std::string cluster_table(const std::vector<NodeAnswer> &nodes, const std::vecto
   }
   if (style.csv) return csv(rows);
   auto text = addresses.empty() ? std::string{} : layout(rows);
-  if (left_out > 0) text += fmt::format("{} more are OK (-a lists them)\n", left_out);
+  if (left_out > 0) text += base::format("{} more are OK (-a lists them)\n", left_out);
   for (const auto &node : nodes) {
     if (!node.page)
-      text += fmt::format("{} does not answer: {}\n", node.host, node.why);
+      text += base::format("{} does not answer: {}\n", node.host, node.why);
     else if (const auto rest = problems_except(node, addresses, &SharedAddress::told); !rest.empty())
-      text += fmt::format("{}: {}\n", node.host, daemon::headline({.health = rest.front().level, .problems = rest}));
+      text += base::format("{}: {}\n", node.host, daemon::headline({.health = rest.front().level, .problems = rest}));
   }
   return text;
 }

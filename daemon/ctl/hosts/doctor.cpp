@@ -1,6 +1,6 @@
 // keepalivedctl -H doctor: examines several nodes at the same time.
-#include <fmt/format.h>
 
+#include "base/format.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/hosts/actions.hpp"
 #include "daemon/ctl/hosts/joint_report.hpp"
@@ -22,10 +22,10 @@ NodeExamination examination_of(const SurveyedNode &node, const std::optional<Rem
   result.report = record::from_json<DoctorReport>(run->json());
   if (!result.report)
     result.why =
-        fmt::format("{}was not examined: {}", program.empty() ? "" : program + ", and ", run->failure_reason());
+        base::format("{}was not examined: {}", program.empty() ? "" : program + ", and ", run->failure_reason());
   else if (!result.can_be_joined())
-    result.why = fmt::format("{}, whose doctor does not tell what it has sent and heard",
-                             program.empty() ? "has an older keepalivedctl" : program);
+    result.why = base::format("{}, whose doctor does not tell what it has sent and heard",
+                              program.empty() ? "has an older keepalivedctl" : program);
   else
     result.why = program;
   return result;

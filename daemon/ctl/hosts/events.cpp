@@ -1,9 +1,9 @@
 // keepalivedctl -H events: prints the events of several nodes as one list.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdio>
 
+#include "base/format.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/common/event_lines.hpp"
 #include "daemon/ctl/hosts/actions.hpp"
@@ -26,7 +26,7 @@ std::string events_remark(const SurveyedNode &node, const std::optional<RemoteRu
   if (!node.page) return why_unavailable(node) + (node.runs_keepalived ? ", which keeps no events" : "");
   auto program = node.other_program();
   if (run->status == exit_yes) return program;
-  return fmt::format("{}gives no events: {}", program.empty() ? "" : program + ", and ", run->failure_reason());
+  return base::format("{}gives no events: {}", program.empty() ? "" : program + ", and ", run->failure_reason());
 }
 
 }  // namespace
@@ -49,10 +49,10 @@ int events_of_hosts(const Invocation &invocation) {
     if (node.page && run->status == exit_yes)
       clocks.push_back({node.host.name, {}, node.clock_offset, node.round_trip});
     if (const auto remark = events_remark(node, run); !remark.empty())
-      remarks += fmt::format("{} {}\n", node.host.name, remark);
+      remarks += base::format("{} {}\n", node.host.name, remark);
   }
   print_merged(histories, invocation);
-  if (const auto warning = clock_warning(clocks); !warning.empty()) remarks += fmt::format("warning: {}\n", warning);
+  if (const auto warning = clock_warning(clocks); !warning.empty()) remarks += base::format("warning: {}\n", warning);
   // The remarks come last, where a long list does not push them off the screen.
   std::fflush(stdout);
   print_error(remarks);

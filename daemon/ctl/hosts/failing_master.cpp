@@ -1,12 +1,10 @@
 #include "daemon/ctl/hosts/failing_master.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <set>
 
 #include "base/clock.hpp"
+#include "base/format.hpp"
 #include "parser/check/tracked.hpp"
 
 namespace sempervivum::ctl {
@@ -47,16 +45,16 @@ std::vector<std::string> obstacles(const NodeInstance &master, const NodeInstanc
   std::vector<std::string> found;
   if (own <= theirs)
     found.push_back(
-        fmt::format("{} has priority {}, and {} still has {}", backup.host, own.value(), master.host, theirs.value()));
+        base::format("{} has priority {}, and {} still has {}", backup.host, own.value(), master.host, theirs.value()));
   if (status.nopreempt) found.push_back(backup.host + " has nopreempt");
   // The first advert with the lower priority may end the hold.
   if (status.held && status.master && status.master->priority == theirs)
     found.push_back(backup.host + " is held by a manual failover until 'failover --back'");
   if (!found.empty()) return found;
   if (status.preempt_delay > base::in_seconds(parser::max_ordinary_preempt_delay))
-    return {fmt::format("{} waits for its preempt_delay of {:g} s", backup.host, status.preempt_delay)};
+    return {base::format("{} waits for its preempt_delay of {:g} s", backup.host, status.preempt_delay)};
   if (std::min(unchanged_for(master), unchanged_for(backup)) < takeover_timeout) return {};
-  if (status.group) return {fmt::format("{} has not taken over with its sync group {}", backup.host, *status.group)};
+  if (status.group) return {base::format("{} has not taken over with its sync group {}", backup.host, *status.group)};
   return {backup.host + " has not taken over, although its priority is higher"};
 }
 
@@ -72,7 +70,7 @@ std::optional<std::string> why_vip_stays(const NodeInstance &master, const std::
     reasons.insert(reasons.end(), found.begin(), found.end());
   }
   if (reasons.empty()) return std::nullopt;
-  return fmt::format("{}", fmt::join(reasons, "; "));
+  return base::join(reasons, "; ");
 }
 
 }  // namespace sempervivum::ctl

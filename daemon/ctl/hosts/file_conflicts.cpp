@@ -1,10 +1,9 @@
 #include "daemon/ctl/hosts/file_conflicts.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 
+#include "base/format.hpp"
 #include "vrrp/driver/advert_acceptance.hpp"
 #include "vrrp/plan/plan.hpp"
 
@@ -52,8 +51,8 @@ void add_key_conflicts(std::span<const parser::Loaded> files, std::span<const st
     for (std::size_t speaker = 0; speaker < plans.size(); ++speaker)
       for (const auto &instance : plans[listener].instances)
         if (listener != speaker && rejects_trailers(instance, plans[speaker]))
-          splits.push_back(fmt::format("({}) the keys or modes of auth_hmac differ: {} rejects the adverts of {}",
-                                       instance.name, names[listener], names[speaker]));
+          splits.push_back(base::format("({}) the keys or modes of auth_hmac differ: {} rejects the adverts of {}",
+                                        instance.name, names[listener], names[speaker]));
 }
 
 }  // namespace

@@ -1,14 +1,12 @@
 #include "daemon/ctl/hosts/joint_diagnosis.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <array>
 #include <map>
 #include <tuple>
 #include <utility>
 
+#include "base/format.hpp"
 #include "daemon/ctl/hosts/path_findings.hpp"
 
 namespace sempervivum::ctl {
@@ -31,8 +29,8 @@ std::vector<Members> virtual_routers(std::span<const NodeExamination> nodes) {
       const auto vrid = instance.vrid.value();
       std::vector<std::string> keys;
       for (const auto &vip : instance.vips)
-        keys.push_back(vip.is_link_local() ? fmt::format("{} {}", vip.to_string(), vrid) : vip.to_string());
-      if (keys.empty()) keys.push_back(fmt::format("{} named {}", vrid, instance.name));
+        keys.push_back(vip.is_link_local() ? base::format("{} {}", vip.to_string(), vrid) : vip.to_string());
+      if (keys.empty()) keys.push_back(base::format("{} named {}", vrid, instance.name));
       const auto is_open = [&](const std::string &key) {
         const auto found = places.find(key);
         return found != places.end() && routers[found->second].back().node != node.node;
@@ -92,22 +90,23 @@ class Joiner {
     if (!address.quoted.empty())
       add_between(
           {.name = "vip-stays",
-           .text = fmt::format("{} {}", address.address, address.verdict),
+           .text = base::format("{} {}", address.address, address.verdict),
            .help =
                "keepalivedctl failover on that node moves the VIP; if a setting keeps it there, -H check names that",
            .source = CauseSource::health});
     if (!address.lacking.empty())
-      add_between({.name = "not-configured",
-                   .level = FindingLevel::warning,
-                   .text = fmt::format("{} is not configured on {}", address.address, fmt::join(address.lacking, ", ")),
-                   .help = "write the same virtual_ipaddress on all nodes, and reload",
-                   .source = CauseSource::health});
+      add_between(
+          {.name = "not-configured",
+           .level = FindingLevel::warning,
+           .text = base::format("{} is not configured on {}", address.address, base::join(address.lacking, ", ")),
+           .help = "write the same virtual_ipaddress on all nodes, and reload",
+           .source = CauseSource::health});
   }
 
   std::vector<JointCause> finish() {
     std::vector<JointCause> all;
     for (auto &[cause, repeats] : between_) {
-      if (repeats > 0) cause.instance += fmt::format(" and {} more", repeats);
+      if (repeats > 0) cause.instance += base::format(" and {} more", repeats);
       all.push_back({{}, std::move(cause)});
     }
     for (const auto &node : nodes_)
@@ -141,13 +140,13 @@ class Joiner {
     for (const auto &member : members) {
       const auto &state = member.adverts->state;
       const auto word = state ? record::to_text(*state) : "not master";
-      states.push_back(fmt::format("{} is {}", member.node, member.adverts->in_maintenance ? "in maintenance" : word));
+      states.push_back(base::format("{} is {}", member.node, member.adverts->in_maintenance ? "in maintenance" : word));
       // A node that is not in FAULT and reports only a warning is still starting.
       if (state && state != vrrp::State::fault && member.find(FindingKind::no_master)->level == FindingLevel::warning)
         cause.level = FindingLevel::warning;
       replace(member, FindingKind::no_master, std::nullopt);
     }
-    cause.text = fmt::format("no node is master: {}", fmt::join(states, ", "));
+    cause.text = base::format("no node is master: {}", base::join(states, ", "));
     without_master_.push_back(std::move(cause));
   }
 

@@ -1,11 +1,9 @@
 #include "daemon/ctl/hosts/joint_report.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/common/tables.hpp"
 
@@ -27,7 +25,7 @@ Row advert_row(const std::string &node, const AdvertReport &instance, const Join
   return {{node, base::for_terminal(instance.name), instance.interface.empty() ? "-" : instance.interface,
            std::to_string(instance.vrid.value()), instance.sources.empty() ? "-" : instance.sources.front().to_string(),
            instance.has_vip ? "yes" : "no", std::to_string(instance.sent),
-           heard.empty() ? "-" : fmt::format("{}", fmt::join(heard, " "))}};
+           heard.empty() ? "-" : base::join(heard, " ")}};
 }
 
 /// The table is left out where it would push the findings off the screen.
@@ -51,12 +49,12 @@ bool is_shown(const DoctorNote &note, const JointReport &joint) {
 std::string note_lines(const JointReport &joint) {
   std::string text;
   for (const auto &node : joint.nodes) {
-    if (!node.why.empty()) text += base::for_terminal(fmt::format("{} {}", node.node, node.why)) + "\n";
+    if (!node.why.empty()) text += base::for_terminal(base::format("{} {}", node.node, node.why)) + "\n";
     if (!node.report) continue;
     for (const auto &note : node.report->notes) {
       const auto instance = note.instance.empty() ? "" : note.instance + ": ";
       if (is_shown(note, joint))
-        text += base::for_terminal(fmt::format("{}: {}note: {}", node.node, instance, note.text)) + "\n";
+        text += base::for_terminal(base::format("{}: {}note: {}", node.node, instance, note.text)) + "\n";
     }
   }
   return text;
@@ -75,16 +73,16 @@ std::string scope_lines(const JointReport &joint) {
   std::string limits;
   for (const auto &node : joint.nodes) {
     if (!node.report) continue;
-    const auto list = fmt::format("  {}: {}", node.node, fmt::join(node.report->examined, ", "));
+    const auto list = base::format("  {}: {}", node.node, base::join(node.report->examined, ", "));
     examined += base::for_terminal(list) + "\n";
     for (const auto &limit : node.report->not_examined)
       if (!node.can_be_joined() || (limit != daemon::other_nodes_limit && limit != daemon::network_limit))
-        limits += base::for_terminal(fmt::format("  {}: {}", node.node, limit)) + "\n";
+        limits += base::for_terminal(base::format("  {}: {}", node.node, limit)) + "\n";
   }
   if (examined.empty()) return {};
   if (std::ranges::count_if(joint.nodes, &NodeExamination::can_be_joined) > 1)
     examined += "  whether the adverts of each master reach the other nodes\n";
-  return fmt::format(
+  return base::format(
       "{}\n{}not examined:\n{}  the way of a backup's adverts, and that of the clients\n"
       "  whether the files agree: run keepalivedctl -H HOST,... check\n",
       is_well(joint) ? "nothing wrong was seen in:" : "examined:", examined, limits);

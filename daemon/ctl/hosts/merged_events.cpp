@@ -1,10 +1,9 @@
 #include "daemon/ctl/hosts/merged_events.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <optional>
 
+#include "base/format.hpp"
 #include "daemon/ctl/common/tables.hpp"
 
 namespace sempervivum::ctl {
@@ -31,8 +30,8 @@ std::string clock_warning(std::span<const NodeHistory> histories) {
   const auto [behind, ahead] = std::ranges::minmax_element(histories, {}, &NodeHistory::clock_offset);
   const auto difference = ahead->clock_offset - behind->clock_offset;
   if (difference <= std::max(max_difference, behind->uncertainty)) return {};
-  return fmt::format("the clock of {} is {} ahead of that of {}, so the order of their events may be wrong",
-                     ahead->node, duration_text(difference), behind->node);
+  return base::format("the clock of {} is {} ahead of that of {}, so the order of their events may be wrong",
+                      ahead->node, duration_text(difference), behind->node);
 }
 
 }  // namespace sempervivum::ctl

@@ -1,7 +1,6 @@
 #include "daemon/ctl/hosts/node_configs.hpp"
 
-#include <fmt/format.h>
-
+#include "base/format.hpp"
 #include "daemon/config/default_config.hpp"
 #include "daemon/config/file_check.hpp"
 #include "daemon/ctl/common/daemon_config.hpp"
@@ -34,7 +33,7 @@ void prepare_config(const SurveyedNode &node, const Invocation &invocation, Node
   if (!node.is_reached || (!node.page && !invocation.socket.empty()))
     config.failure = why_unavailable(node);
   else if (!options.config_file.starts_with('/'))
-    config.failure = fmt::format("has started its daemon with the relative path {}", options.config_file);
+    config.failure = base::format("has started its daemon with the relative path {}", options.config_file);
 }
 
 /// A file counts as the site's until it has been fetched, so that no later one is fetched without need.
@@ -77,8 +76,8 @@ void fetch_configs(const std::vector<SurveyedNode> &nodes, NodeConfigs &configs,
       auto &config = configs[nodes[at].host.name];
       if (answer->status != 0)
         config.failure =
-            fmt::format("does not give its files{}: {}",
-                        answer->has_failed_there() ? ", which may need root there" : "", answer->failure_reason());
+            base::format("does not give its files{}: {}",
+                         answer->has_failed_there() ? ", which may need root there" : "", answer->failure_reason());
       else if (!config.files.store(answer->output))
         config.failure = "does not give its files: the answer cannot be read";
     }

@@ -1,10 +1,9 @@
 #include "daemon/ctl/hosts/node_survey.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <tuple>
 
+#include "base/format.hpp"
 #include "base/shell_status.hpp"
 #include "base/text.hpp"
 #include "daemon/api/fixed_texts.hpp"
@@ -55,12 +54,12 @@ std::string SurveyedNode::other_program() const {
   if (!page || !page->daemon.version) return {};
   const auto &version = *page->daemon.version;
   const bool is_older = parse_release(version) < parse_release(SEMPERVIVUM_VERSION);
-  return is_older ? fmt::format("runs an older release ({})", version) : "";
+  return is_older ? base::format("runs an older release ({})", version) : "";
 }
 
 std::string ctl_command(const Host &host, const Invocation &invocation, std::string_view words) {
-  if (invocation.socket.empty()) return fmt::format("{} {}", host.keepalivedctl(), words);
-  return fmt::format("{} -s {} {}", host.keepalivedctl(), base::shell_quoted(invocation.socket), words);
+  if (invocation.socket.empty()) return base::format("{} {}", host.keepalivedctl(), words);
+  return base::format("{} -s {} {}", host.keepalivedctl(), base::shell_quoted(invocation.socket), words);
 }
 
 SurveyedNode surveyed_node(Host host, const RemoteRun &run) {
@@ -92,7 +91,7 @@ std::vector<SurveyedNode> survey(const Invocation &invocation, const RunCommands
     if (same == nodes.end())
       nodes.push_back(std::move(node));
     else
-      print_error(fmt::format("{} is the same node as {}, and is left out\n", node.host.name, same->host.name));
+      print_error(base::format("{} is the same node as {}, and is left out\n", node.host.name, same->host.name));
   }
   return nodes;
 }
@@ -130,7 +129,7 @@ std::string why_unavailable(const SurveyedNode &node) {
   if (node.runs_keepalived) return node.other_program();
   std::string_view why = node.why;
   if (why.starts_with(daemon::unknown_prefix)) why.remove_prefix(daemon::unknown_prefix.size());
-  return fmt::format("does not answer: {}", why);
+  return base::format("does not answer: {}", why);
 }
 
 std::string why_not_reloadable(const daemon::StatusPage &page) {

@@ -1,12 +1,10 @@
 #include "daemon/ctl/hosts/path_findings.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <optional>
 #include <utility>
 
+#include "base/format.hpp"
 #include "parser/findings/cautions.hpp"
 
 namespace sempervivum::ctl {
@@ -21,13 +19,13 @@ bool overlap(const Addresses &one, const Addresses &other) {
 std::string address_list(const Addresses &addresses) {
   std::vector<std::string> texts;
   for (const auto &address : addresses) texts.push_back(address.to_string());
-  return fmt::format("{}", fmt::join(texts, ", "));
+  return base::join(texts, ", ");
 }
 
 /// "lb2's eth0"
 std::string place_of(const RouterMember &member) {
   const auto &interface = member.adverts->interface;
-  return interface.empty() ? std::string{member.node} : fmt::format("{}'s {}", member.node, interface);
+  return interface.empty() ? std::string{member.node} : base::format("{}'s {}", member.node, interface);
 }
 
 /// A peer may be listed by the address of another interface, such as lo.
@@ -92,15 +90,15 @@ class PathCheck {
   }
 
   std::string not_reaching() const {
-    return fmt::format("{} sends adverts, and none reaches {}", sender_.node, place_of(receiver_));
+    return base::format("{} sends adverts, and none reaches {}", sender_.node, place_of(receiver_));
   }
 
   Cause wrong_peer() const {
     return finding("wrong-unicast-peer",
-                   fmt::format("{} sends its adverts to {}, and {} has {}", sender_.node,
-                               address_list(sent_.destinations), place_of(receiver_), address_list(heard_.sources)),
-                   fmt::format("write {} into unicast_peer on {}; if NAT leads there, the network drops the adverts",
-                               heard_.sources.front().to_string(), sender_.node));
+                   base::format("{} sends its adverts to {}, and {} has {}", sender_.node,
+                                address_list(sent_.destinations), place_of(receiver_), address_list(heard_.sources)),
+                   base::format("write {} into unicast_peer on {}; if NAT leads there, the network drops the adverts",
+                                heard_.sources.front().to_string(), sender_.node));
   }
 
   /// If a member's adverts arrive from its own address, no NAT hides the addresses of the peers.
@@ -127,38 +125,38 @@ class PathCheck {
             place_of(*member) +
                 " is cut off: it exchanges no adverts with the other nodes, which hear each "
                 "other, and it gets no answer for the VIP",
-            fmt::format("check the VLAN and the switch port or bridge of {}{}", place_of(*member),
-                        sent_.is_unicast() ? "; if its peers are routed, allow IP protocol 112 on the way" : ""));
+            base::format("check the VLAN and the switch port or bridge of {}{}", place_of(*member),
+                         sent_.is_unicast() ? "; if its peers are routed, allow IP protocol 112 on the way" : ""));
     return std::nullopt;
   }
 
   /// A unicast advert leaves only after the peer's address has been resolved.
   Cause unsent_adverts() const {
     if (auto cause = cut_off_node()) return std::move(*cause);
-    const auto text = fmt::format("{} is master, and no advert for {} leaves it", sender_.node, receiver_.node);
+    const auto text = base::format("{} is master, and no advert for {} leaves it", sender_.node, receiver_.node);
     if (sent_.vip_answered == true || heard_.vip_answered == true)
       return finding(
           std::string{to_string(vrrp::FindingKind::adverts_do_not_leave)},
           text + ", although the two answer each other's ARP or neighbour discovery",
-          fmt::format("let VRRP through the output filter of {}, and check its route to the peer", sender_.node));
+          base::format("let VRRP through the output filter of {}, and check its route to the peer", sender_.node));
     return finding("peer-unreachable", text + ": the peer or the gateway to it does not answer on " + place_of(sender_),
-                   fmt::format("ping the unicast_peer from {}; check the route, the VLAN and the cable, and then the "
-                               "output filter",
-                               sender_.node));
+                   base::format("ping the unicast_peer from {}; check the route, the VLAN and the cable, and then the "
+                                "output filter",
+                                sender_.node));
   }
 
   Cause other_destination() const {
     const auto theirs = heard_.is_unicast() ? "uses unicast" : "listens at " + address_list(heard_.destinations);
     return finding("other-destination",
-                   fmt::format("{} sends its adverts to {}, and {} {}", sender_.node, address_list(sent_.destinations),
-                               receiver_.node, theirs),
+                   base::format("{} sends its adverts to {}, and {} {}", sender_.node, address_list(sent_.destinations),
+                                receiver_.node, theirs),
                    parser::with_caution("use unicast_peer on all nodes or on none, and the same multicast group",
                                         parser::advert_caution));
   }
 
   Cause wrong_interface(const RouterMember &member, const Cause &subnet) const {
-    return finding("wrong-interface", fmt::format("{}: on {}, {}", not_reaching(), member.node, subnet.text),
-                   fmt::format("correct the interface of {} on {}", member.adverts->name, member.node));
+    return finding("wrong-interface", base::format("{}: on {}, {}", not_reaching(), member.node, subnet.text),
+                   base::format("correct the interface of {} on {}", member.adverts->name, member.node));
   }
 
   Cause lost_adverts() const {
@@ -167,8 +165,8 @@ class PathCheck {
     const bool passes_back = heard_.sent >= 2 && hears(sender_, receiver_, members_);
     if (!passes_back && heard_.vip_answered == false && sent_.has_vip && !sent_.is_unicast())
       return finding("network-is-split", text + ", and ARP or neighbour discovery for the VIP as well",
-                     fmt::format("check that {} and {} are in the same VLAN, and the links between their switches",
-                                 place_of(sender_), place_of(receiver_)));
+                     base::format("check that {} and {} are in the same VLAN, and the links between their switches",
+                                  place_of(sender_), place_of(receiver_)));
     std::string help =
         sent_.is_unicast()
             ? "allow IP protocol 112 (51 with auth_type AH) in the security group or firewall on the way"
@@ -176,8 +174,8 @@ class PathCheck {
                   "a switch or a cloud drops multicast: correct its IGMP or MLD snooping, or use unicast_peer",
                   parser::advert_caution);
     if (passes_back)
-      help += fmt::format("\nthose of {} reach {}, so look at the port of each and not at the link between them",
-                          receiver_.node, sender_.node);
+      help += base::format("\nthose of {} reach {}, so look at the port of each and not at the link between them",
+                           receiver_.node, sender_.node);
     return finding("network-drops-adverts", text, std::move(help));
   }
 
@@ -190,12 +188,12 @@ class PathCheck {
       return std::nullopt;
     auto cause =
         finding("vip-is-filtered",
-                fmt::format("{} has the VIP and its adverts reach {}, but ARP or neighbour discovery for the "
-                            "VIP gets no answer there",
-                            sender_.node, place_of(receiver_)),
-                fmt::format("allow the VIP at the port of {0} (port security, allowed address pairs), and look "
-                            "for an ARP filter on {0}\nthis is normal if the network routes the VIP",
-                            sender_.node));
+                base::format("{} has the VIP and its adverts reach {}, but ARP or neighbour discovery for the "
+                             "VIP gets no answer there",
+                             sender_.node, place_of(receiver_)),
+                base::format("allow the VIP at the port of {0} (port security, allowed address pairs), and look "
+                             "for an ARP filter on {0}\nthis is normal if the network routes the VIP",
+                             sender_.node));
     cause.level = vrrp::FindingLevel::warning;
     return cause;
   }

@@ -1,8 +1,8 @@
 // keepalivedctl -H reload: its first phase finds out what the edit does on each node, and changes nothing.
-#include <fmt/format.h>
 
 #include <utility>
 
+#include "base/format.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/control/reload_preview.hpp"
 #include "daemon/ctl/control/reload_remarks.hpp"
@@ -36,7 +36,7 @@ std::vector<SurveyedNode> find_nodes(ReloadSession &session) {
     session.report.nodes.push_back({node.host.name});
     if (const auto why = node.page ? why_not_reloadable(*node.page) : why_unavailable(node); !why.empty())
       session.stop(node.runs_keepalived ? ClusterResult::unsupported_node : ClusterResult::no_answer,
-                   fmt::format("{} {}", node.host.name, why));
+                   base::format("{} {}", node.host.name, why));
   }
   return nodes;
 }
@@ -48,16 +48,16 @@ void take_preview(ReloadSession &session, std::size_t node, const RemoteRun &run
   if (!preview) {
     const auto *hint = run.has_failed_there() && run.status != exit_no_answer ? ", which needs root or sudo there" : "";
     return session.stop(ClusterResult::no_answer,
-                        fmt::format("{} has not examined its file{}: {}", name, hint, run.failure_reason()));
+                        base::format("{} has not examined its file{}: {}", name, hint, run.failure_reason()));
   }
   if (!preview->ok) {
     session.show(node, preview->findings);
-    return session.stop(ClusterResult::file_refused, fmt::format("{} would refuse its file: {}", name, preview->why));
+    return session.stop(ClusterResult::file_refused, base::format("{} would refuse its file: {}", name, preview->why));
   }
   if (!preview->checks)
     return session.stop(ClusterResult::unsupported_node,
-                        fmt::format("{} runs a release ({}) that cannot tell which checks an edit changes.", name,
-                                    planned.page.daemon.version.value_or("unknown")));
+                        base::format("{} runs a release ({}) that cannot tell which checks an edit changes.", name,
+                                     planned.page.daemon.version.value_or("unknown")));
   planned.preview = *preview;
   if (!has_edit(planned) && !planned.page.reload.file_is_newer) session.report.nodes[node].state = NodeState::unchanged;
 }
@@ -86,7 +86,7 @@ void compare_files(ReloadSession &session, const std::vector<SurveyedNode> &node
   for (const auto &node : nodes) {
     auto &config = configs[node.host.name];
     if (!config.failure.empty())
-      session.stop(ClusterResult::no_answer, fmt::format("{} {}", node.host.name, config.failure));
+      session.stop(ClusterResult::no_answer, base::format("{} {}", node.host.name, config.failure));
     files.emplace_back(std::move(config.loaded)).source.set_host(names.emplace_back(name_in_findings(node.host)));
   }
   if (session.has_stopped()) return;
@@ -104,24 +104,25 @@ void refuse_risk(ReloadSession &session, const ReloadRisk &risk) {
   switch (risk.kind) {
     case ReloadRisk::Kind::mixed_edit:
       return session.stop(ClusterResult::mixed_edit,
-                          fmt::format("The edit changes the adverts, so all nodes must change together. It also "
-                                      "changes the check {} on {}, which one node must try first.",
-                                      risk.subject, name));
+                          base::format("The edit changes the adverts, so all nodes must change together. It also "
+                                       "changes the check {} on {}, which one node must try first.",
+                                       risk.subject, name));
     case ReloadRisk::Kind::would_fail:
       return session.stop(ClusterResult::would_fail,
-                          fmt::format("The edit changes the adverts, so all nodes must change together. On {}, {}",
-                                      name, risk.subject));
+                          base::format("The edit changes the adverts, so all nodes must change together. On {}, {}",
+                                       name, risk.subject));
     case ReloadRisk::Kind::unnamed_node:
-      return session.stop(ClusterResult::unnamed_node,
-                          fmt::format("The edit changes the adverts. {} has the peer {}, which is none of these nodes, "
-                                      "so there could be two masters.",
-                                      name, risk.subject));
+      return session.stop(
+          ClusterResult::unnamed_node,
+          base::format("The edit changes the adverts. {} has the peer {}, which is none of these nodes, "
+                       "so there could be two masters.",
+                       name, risk.subject));
     case ReloadRisk::Kind::critical_node:
       return session.stop(ClusterResult::node_critical,
-                          fmt::format("{} runs its new file already, and is CRITICAL: {}", name, risk.subject));
+                          base::format("{} runs its new file already, and is CRITICAL: {}", name, risk.subject));
     case ReloadRisk::Kind::last_holder:
       return session.stop(ClusterResult::would_fail,
-                          fmt::format("None of these nodes can take over from {}, where {}", name, risk.subject));
+                          base::format("None of these nodes can take over from {}, where {}", name, risk.subject));
   }
 }
 
@@ -148,7 +149,7 @@ void warn_of_present_state(const ReloadSession &session) {
       warnings.push_back("it is CRITICAL before the reload: " + page.problems.front().text);
     if (const auto names = instances_without_backup(session.planned, node); !names.empty())
       warnings.push_back(
-          fmt::format("if a changed check fails here, none of these nodes can take over {}", name_list(names)));
+          base::format("if a changed check fails here, none of these nodes can take over {}", name_list(names)));
     session.show(node, warning_lines(warnings));
   }
 }

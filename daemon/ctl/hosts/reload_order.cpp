@@ -1,13 +1,12 @@
 #include "daemon/ctl/hosts/reload_order.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <map>
 #include <numeric>
 #include <set>
 #include <tuple>
+
+#include "base/format.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -54,7 +53,7 @@ bool is_new_fault(const PlannedReload &node, const vrrp::FaultChange &fault) {
 }
 
 std::string foretold_fault_text(const vrrp::FaultChange &fault) {
-  return fmt::format("{} would be in FAULT: {}", fault.name, fmt::join(fault.causes, ", "));
+  return base::format("{} would be in FAULT: {}", fault.name, base::join(fault.causes, ", "));
 }
 
 std::optional<std::string> foretold_failure(const PlannedReload &node) {

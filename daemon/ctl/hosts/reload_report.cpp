@@ -1,11 +1,10 @@
 #include "daemon/ctl/hosts/reload_report.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <initializer_list>
 #include <string_view>
+
+#include "base/format.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -15,20 +14,20 @@ std::string nodes_in(const ClusterReload &report, std::initializer_list<NodeStat
   std::vector<std::string_view> names;
   for (const auto &node : report.nodes)
     if (std::ranges::count(states, node.state) > 0) names.push_back(node.node);
-  return fmt::format("{}", fmt::join(names, ", "));
+  return base::join(names, ", ");
 }
 
 std::string host_list(const ClusterReload &report) {
   std::vector<std::string_view> names;
   names.reserve(report.nodes.size());
   for (const auto &node : report.nodes) names.push_back(node.node);
-  return fmt::format("{}", fmt::join(names, ","));
+  return base::join(names, ",");
 }
 
 /// Tells the operator to keep the new file from the nodes that do not run it, if there are any.
 std::string caution_for_waiting_nodes(const ClusterReload &report) {
   const auto waiting = nodes_in(report, {NodeState::not_reloaded});
-  return waiting.empty() ? "" : fmt::format("Do not reload or restart keepalived on {}. ", waiting);
+  return waiting.empty() ? "" : base::format("Do not reload or restart keepalived on {}. ", waiting);
 }
 
 std::string advice_for(const ClusterReload &report) {
@@ -61,7 +60,7 @@ std::string advice_for(const ClusterReload &report) {
       return "At once, end the maintenance of a healthy node. Or put the old files back on all nodes, and run this "
              "command again.";
     case ClusterResult::two_masters:
-      return fmt::format(
+      return base::format(
           "If the other master is a node that --hosts lacks, give it the new file, and run this command with all "
           "nodes. "
           "Otherwise put the old files back on all nodes and run it again, or ask 'keepalivedctl -H {} doctor'.",
@@ -70,8 +69,8 @@ std::string advice_for(const ClusterReload &report) {
     case ClusterResult::interrupted: return "Run this command again to finish the change.";
     case ClusterResult::done:
       if (std::ranges::all_of(report.nodes, [](const auto &node) { return node.still_critical.empty(); })) break;
-      return fmt::format("The cluster is still not healthy. 'keepalivedctl -H {} doctor' finds the cause.",
-                         host_list(report));
+      return base::format("The cluster is still not healthy. 'keepalivedctl -H {} doctor' finds the cause.",
+                          host_list(report));
     case ClusterResult::planned: break;
   }
   return {};
@@ -82,16 +81,16 @@ std::string advice_for(const ClusterReload &report) {
 std::string order_line(const ClusterReload &report) {
   std::vector<std::string> steps;
   steps.reserve(report.order.size());
-  for (const auto &step : report.order) steps.push_back(fmt::format("{}", fmt::join(step, ", ")));
+  for (const auto &step : report.order) steps.push_back(base::join(step, ", "));
   const auto *why = report.mode == ReloadMode::together ? " together, because the adverts change" : "";
-  return fmt::format("order: {}{}\n", fmt::join(steps, ", then "), why);
+  return base::format("order: {}{}\n", base::join(steps, ", then "), why);
 }
 
 std::string next_step(const ClusterReload &report) {
   const auto ahead = nodes_in(report, {NodeState::reloaded, NodeState::unknown});
   const auto behind = nodes_in(report, {NodeState::not_reloaded, NodeState::unknown});
   if (report.mode != ReloadMode::together || ahead.empty() || behind.empty()) return advice_for(report);
-  return fmt::format(
+  return base::format(
       "Nodes with different files can both be master. At once, run 'keepalivedctl reload' on {}, or stop keepalived "
       "there. If that is not possible, put the old file back on the other nodes, and reload them.",
       behind);
@@ -102,7 +101,7 @@ std::string closing_text(const ClusterReload &report) {
   for (const auto &reason : report.reasons) text += reason + "\n";
   const auto add = [&](NodeState state, std::string_view before, std::string_view after) {
     if (const auto names = nodes_in(report, {state}); !names.empty())
-      text += fmt::format("{}{}{}\n", before, names, after);
+      text += base::format("{}{}{}\n", before, names, after);
   };
   add(NodeState::reloaded, "The new file runs on ", ".");
   if (nodes_in(report, {NodeState::reloaded, NodeState::unknown}).empty())
@@ -111,7 +110,7 @@ std::string closing_text(const ClusterReload &report) {
     add(NodeState::not_reloaded, "The new file does not run on ", ".");
   add(NodeState::unchanged, "The file on ", " does not differ from what runs there.");
   add(NodeState::unknown, "It is unknown which file runs on ", ".");
-  return report.next.empty() ? text : fmt::format("{}Next: {}\n", text, report.next);
+  return report.next.empty() ? text : base::format("{}Next: {}\n", text, report.next);
 }
 
 }  // namespace sempervivum::ctl

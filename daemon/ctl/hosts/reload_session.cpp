@@ -1,11 +1,10 @@
 #include "daemon/ctl/hosts/reload_session.hpp"
 
-#include <fmt/format.h>
-
 #include <cstdio>
 #include <numeric>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/hosts/node_survey.hpp"
@@ -32,7 +31,7 @@ void ReloadSession::show(std::string_view text) const {
 }
 
 void ReloadSession::show(std::size_t node, std::string_view text) const {
-  while (!text.empty()) show(fmt::format("{}: {}\n", hosts[node].name, base::take_field(text, '\n')));
+  while (!text.empty()) show(base::format("{}: {}\n", hosts[node].name, base::take_field(text, '\n')));
 }
 
 void ReloadSession::stop(ClusterResult result, std::string reason) {

@@ -1,10 +1,9 @@
 #include "daemon/ctl/hosts/reload_steps.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
+#include "base/format.hpp"
 #include "daemon/api/control_records.hpp"
 #include "daemon/ctl/control/reload_remarks.hpp"
 #include "daemon/ctl/hosts/cluster.hpp"
@@ -51,7 +50,7 @@ std::optional<std::vector<daemon::StatusPage>> read_pages(ReloadSession &session
     if (node.page)
       pages.push_back(std::move(*node.page));
     else
-      session.stop(if_silent, fmt::format("{} {}", node.host.name, why_unavailable(node)));
+      session.stop(if_silent, base::format("{} {}", node.host.name, why_unavailable(node)));
   }
   return pages.size() == nodes.size() ? std::optional{std::move(pages)} : std::nullopt;
 }
@@ -62,7 +61,7 @@ void renew_pages(ReloadSession &session, const Nodes &nodes) {
   for (std::size_t at = 0; pages && at < nodes.size(); ++at) {
     const auto &page = session.planned[nodes[at]].page = std::move((*pages)[at]);
     if (const auto why = why_not_reloadable(page); !why.empty())
-      session.stop(ClusterResult::no_answer, fmt::format("{} {}", session.hosts[nodes[at]].name, why));
+      session.stop(ClusterResult::no_answer, base::format("{} {}", session.hosts[nodes[at]].name, why));
   }
 }
 
@@ -75,8 +74,8 @@ void reload_nodes(ReloadSession &session, const Nodes &nodes) {
     const auto reply = record::from_json<daemon::ReloadReply>(runs[at].json());
     if (!reply) {
       node.state = NodeState::unknown;
-      session.stop(ClusterResult::node_lost, fmt::format("{} has not reported the result of its reload: {}", node.node,
-                                                         runs[at].failure_reason()));
+      session.stop(ClusterResult::node_lost, base::format("{} has not reported the result of its reload: {}", node.node,
+                                                          runs[at].failure_reason()));
       continue;
     }
     for (const auto &problem : reply->problems) session.show(nodes[at], problem);
@@ -133,7 +132,7 @@ class StepWatch {
     for (const auto &vip : join(answers))
       if (std::ranges::count_if(vip.roles,
                                 [](const auto &role) { return role && role->state == vrrp::State::master; }) > 1)
-        splits_.push_back(fmt::format("{}: {}", vip.address, vip.verdict));
+        splits_.push_back(base::format("{}: {}", vip.address, vip.verdict));
     if (splits_.empty() && std::ranges::all_of(outcomes_, [](const auto &one) { return one.critical.empty(); }))
       trouble_since_.reset();
     else if (!trouble_since_)
@@ -144,10 +143,10 @@ class StepWatch {
   void announce_wait() {
     if (std::exchange(is_announced_, true)) return;
     if (election_time_ > base::Duration::zero())
-      session_.show(fmt::format("watching for a second master for {:.0f} s\n", base::in_seconds(election_time_)));
+      session_.show(base::format("watching for a second master for {:.0f} s\n", base::in_seconds(election_time_)));
     else if (!is_settled())
-      session_.show(nodes_.front(), fmt::format("waiting up to {} s for its {}", verdict_timeout.count(),
-                                                checks_.empty() ? "instances" : "checks"));
+      session_.show(nodes_.front(), base::format("waiting up to {} s for its {}", verdict_timeout.count(),
+                                                 checks_.empty() ? "instances" : "checks"));
   }
 
   void show_outcome(std::size_t node, const ReloadOutcome &outcome) const {
@@ -168,10 +167,10 @@ class StepWatch {
           std::ranges::count(outcome.critical, daemon::ProblemKind::split_brain, &daemon::Problem::kind) > 0;
       for (const auto &line : problem_lines(outcome.critical))
         session_.stop(is_split ? ClusterResult::two_masters : ClusterResult::node_critical,
-                      fmt::format("{} is CRITICAL with the new file: {}", name, line));
+                      base::format("{} is CRITICAL with the new file: {}", name, line));
       if (outcome.critical.empty() && !outcome.is_settled())
         session_.stop(ClusterResult::no_verdict,
-                      fmt::format("After {} s it is still unknown whether {} works.", verdict_timeout.count(), name));
+                      base::format("After {} s it is still unknown whether {} works.", verdict_timeout.count(), name));
     }
   }
 
@@ -200,7 +199,7 @@ void report_lost_vips(ReloadSession &session) {
       lost.push_back(vip.address);
   if (lost.empty()) return;
   session.stop(ClusterResult::no_master,
-               fmt::format("None of these nodes holds {}: each is in FAULT or in maintenance.", name_list(lost)));
+               base::format("None of these nodes holds {}: each is in FAULT or in maintenance.", name_list(lost)));
   session.report.result = ClusterResult::no_master;
 }
 

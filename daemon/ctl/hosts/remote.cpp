@@ -1,6 +1,5 @@
 #include "daemon/ctl/hosts/remote.hpp"
 
-#include <fmt/format.h>
 #include <signal.h>
 #include <sys/wait.h>
 
@@ -15,6 +14,7 @@
 #include <utility>
 
 #include "base/fd.hpp"
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/common/client.hpp"
@@ -99,13 +99,13 @@ std::string_view RemoteRun::json() const {
 std::string_view RemoteRun::script_output() const { return std::string_view{output}.substr(output.find('\0') + 1); }
 
 std::string RemoteRun::failure_reason() const {
-  if (status == -1) return fmt::format("timeout after {:g} s", base::in_seconds(limit));
+  if (status == -1) return base::format("timeout after {:g} s", base::in_seconds(limit));
   // A banner or a login script may have written to either stream before the command did.
   if (const auto begin = output.rfind(daemon::unknown_prefix); status == exit_no_answer && begin != std::string::npos)
     return output.substr(begin, output.find('\n', begin) - begin);
   const auto message =
       error.empty() ? output.substr(0, std::min(output.find('\n'), output.find('\0'))) : last_line(error);
-  return message.empty() ? fmt::format("exit status {}", status) : message;
+  return message.empty() ? base::format("exit status {}", status) : message;
 }
 
 std::vector<RemoteRun> run_on(const std::vector<RemoteCommand> &commands, base::Duration limit) {
@@ -127,14 +127,14 @@ PATH=$PATH:/usr/local/sbin:/usr/sbin
 { pid=$(cat /run/keepalived.pid) && tr '\0' '\n' <"/proc/$pid/cmdline" | head -n 1 |
   grep -Eq '(^|/)keepalived[-0-9]*(\.[^/]*)?$'; } 2>/dev/null || pid=
 )sh";
-  return "sh -c " + base::shell_quoted(fmt::format("{}{}", prologue, script));
+  return "sh -c " + base::shell_quoted(base::format("{}{}", prologue, script));
 }
 
 // The user's shell finds the program, because sudo's own search path may lack /usr/local/bin.
 std::string as_root(const std::string &command) {
-  return fmt::format(R"sh(set -- {}; [ "$(id -u)" != 0 ] || exec "$@"; )sh"
-                     R"sh(program=$(command -v "$1"); shift; sudo -n "$program" "$@")sh",
-                     command);
+  return base::format(R"sh(set -- {}; [ "$(id -u)" != 0 ] || exec "$@"; )sh"
+                      R"sh(program=$(command -v "$1"); shift; sudo -n "$program" "$@")sh",
+                      command);
 }
 
 }  // namespace sempervivum::ctl

@@ -1,10 +1,9 @@
 #include "daemon/ctl/hosts/remote_files.hpp"
 
-#include <fmt/format.h>
-
 #include <cerrno>
 #include <sstream>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "daemon/ctl/hosts/remote.hpp"
 #include "parser/source/include.hpp"
@@ -56,10 +55,10 @@ std::vector<std::string> without_braces(const std::string &pattern) {
   return all;
 }
 
-base::Expected<std::string, parser::FileFailure> content_of(std::string_view kind, std::string_view hexadecimal) {
-  if (kind == "directory") return base::unexpected(parser::FileFailure{FailureKind::directory, EISDIR});
-  if (kind == "special") return base::unexpected(parser::FileFailure{FailureKind::not_regular, 0});
-  if (kind == "executable") return base::unexpected(parser::FileFailure{FailureKind::executable, 0});
+std::expected<std::string, parser::FileFailure> content_of(std::string_view kind, std::string_view hexadecimal) {
+  if (kind == "directory") return std::unexpected(parser::FileFailure{FailureKind::directory, EISDIR});
+  if (kind == "special") return std::unexpected(parser::FileFailure{FailureKind::not_regular, 0});
+  if (kind == "executable") return std::unexpected(parser::FileFailure{FailureKind::executable, 0});
   std::string bytes;
   std::istringstream numbers{std::string{hexadecimal}};
   for (unsigned byte = 0; numbers >> std::hex >> byte;) bytes += static_cast<char>(byte);
@@ -68,9 +67,9 @@ base::Expected<std::string, parser::FileFailure> content_of(std::string_view kin
 
 }  // namespace
 
-base::Expected<std::string, parser::FileFailure> RemoteFiles::read(const std::string &path) {
+std::expected<std::string, parser::FileFailure> RemoteFiles::read(const std::string &path) {
   const auto found = files_.find(path);
-  if (found == files_.end()) return base::unexpected(parser::FileFailure{FailureKind::missing, ENOENT});
+  if (found == files_.end()) return std::unexpected(parser::FileFailure{FailureKind::missing, ENOENT});
   return found->second;
 }
 
@@ -96,8 +95,8 @@ std::string RemoteFiles::fetch_command() const {
   std::string patterns;
   for (const auto &pattern : wanted_)
     if (patterns.size() < max_pattern_bytes) patterns += " " + base::shell_quoted(pattern);
-  return fmt::format("sh -c {0} sh{1} || {{ [ $? = 77 ] && sudo -n sh -c {0} sh{1}; }}",
-                     base::shell_quoted(fetch_script), patterns);
+  return base::format("sh -c {0} sh{1} || {{ [ $? = 77 ] && sudo -n sh -c {0} sh{1}; }}",
+                      base::shell_quoted(fetch_script), patterns);
 }
 
 bool RemoteFiles::store(std::string_view output) {

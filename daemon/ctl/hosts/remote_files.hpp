@@ -4,6 +4,7 @@
 /// nothing and is noted, and one command fetches all that were noted. The host needs only a POSIX shell.
 #pragma once
 
+#include <expected>
 #include <map>
 #include <set>
 #include <string>
@@ -16,7 +17,7 @@ namespace sempervivum::ctl {
 
 class RemoteFiles final : public parser::FileReader {
  public:
-  base::Expected<std::string, parser::FileFailure> read(const std::string &path) override;
+  std::expected<std::string, parser::FileFailure> read(const std::string &path) override;
   parser::KeyFile read_key(const std::string &path) override;
   std::vector<std::string> glob(const std::string &pattern) override;
 
@@ -29,7 +30,7 @@ class RemoteFiles final : public parser::FileReader {
 
  private:
   std::map<std::string, std::vector<std::string>> matches_;
-  std::map<std::string, base::Expected<std::string, parser::FileFailure>> files_;
+  std::map<std::string, std::expected<std::string, parser::FileFailure>> files_;
   std::set<std::string> wanted_;
   bool needs_root_ = false;
 };

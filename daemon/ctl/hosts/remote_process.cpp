@@ -1,7 +1,6 @@
 #include "daemon/ctl/hosts/remote_process.hpp"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <spawn.h>
 #include <unistd.h>
 
@@ -9,6 +8,8 @@
 #include <cerrno>
 #include <utility>
 #include <vector>
+
+#include "base/format.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -55,14 +56,14 @@ int spawn(std::vector<std::string> &words, const RemoteProcess &streams, RemoteU
 
 }  // namespace
 
-base::Expected<RemoteProcess, std::string> start_remote(const RemoteCommand &command, RemoteUse use) {
+std::expected<RemoteProcess, std::string> start_remote(const RemoteCommand &command, RemoteUse use) {
   auto words = words_of(command, use);
   RemoteProcess ours;
   RemoteProcess theirs;
   const bool has_pipes = make_pipe(ours.output, theirs.output) && make_pipe(ours.error, theirs.error) &&
                          (use != RemoteUse::session || make_pipe(theirs.input, ours.input));
   if (const int failed = has_pipes ? spawn(words, theirs, use, ours.pid) : errno; failed != 0)
-    return base::unexpected(fmt::format("cannot run {}: {}", words.front(), base::errno_text(failed)));
+    return std::unexpected(base::format("cannot run {}: {}", words.front(), base::errno_text(failed)));
   return ours;
 }
 

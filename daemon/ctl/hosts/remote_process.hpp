@@ -5,9 +5,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <string>
 
-#include "base/expected.hpp"
 #include "base/fd.hpp"
 #include "daemon/ctl/hosts/remote.hpp"
 
@@ -31,6 +31,6 @@ struct RemoteProcess {
 };
 
 /// The caller has to wait for the process. The error is a sentence.
-base::Expected<RemoteProcess, std::string> start_remote(const RemoteCommand &command, RemoteUse use);
+std::expected<RemoteProcess, std::string> start_remote(const RemoteCommand &command, RemoteUse use);
 
 }  // namespace sempervivum::ctl

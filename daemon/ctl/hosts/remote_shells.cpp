@@ -1,6 +1,5 @@
 #include "daemon/ctl/hosts/remote_shells.hpp"
 
-#include <fmt/format.h>
 #include <signal.h>
 #include <sys/wait.h>
 
@@ -17,6 +16,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/format.hpp"
 #include "base/text.hpp"
 #include "daemon/ctl/hosts/remote_process.hpp"
 
@@ -48,7 +48,8 @@ class RemoteShell : public std::enable_shared_from_this<RemoteShell> {
   }
 
   void send(const std::string &line) {
-    request_ = fmt::format("({0}\n) </dev/null; printf '%s%s\\n' '{1}' $?; printf '%s\\n' '{1}' >&2\n", line, end_mark);
+    request_ =
+        base::format("({0}\n) </dev/null; printf '%s%s\\n' '{1}' $?; printf '%s\\n' '{1}' >&2\n", line, end_mark);
     // A write that fails shows as the end of the output.
     boost::asio::async_write(input_, boost::asio::buffer(request_),
                              [self = shared_from_this()](const boost::system::error_code &, std::size_t) {});

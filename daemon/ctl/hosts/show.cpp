@@ -1,9 +1,9 @@
 // keepalivedctl -H show and -H health: queries several nodes and shows them together.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdio>
 
+#include "base/format.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/hosts/actions.hpp"
@@ -71,17 +71,17 @@ int health_of_hosts(const Invocation &invocation) {
   const auto addresses = join(nodes);
   const auto problems = problems_of(nodes, addresses);
   if (!any_node_replied(nodes)) {
-    print(invocation.format == Format::text ? fmt::format("{}{}\n", daemon::unknown_prefix, problems.front().text)
+    print(invocation.format == Format::text ? base::format("{}{}\n", daemon::unknown_prefix, problems.front().text)
                                             : cluster_json(nodes, addresses));
     return exit_no_answer;
   }
   if (invocation.format != Format::text) {
     print(cluster_json(nodes, addresses));
   } else if (problems.empty()) {
-    print(fmt::format("OK, {} {}\n", addresses.size(),
-                      addresses.size() == 1 ? "address has one master" : "addresses have one master each"));
+    print(base::format("OK, {} {}\n", addresses.size(),
+                       addresses.size() == 1 ? "address has one master" : "addresses have one master each"));
   } else {
-    print(fmt::format("{}, ", to_string(problems.front().level)));
+    print(base::format("{}, ", to_string(problems.front().level)));
     for (const auto &problem : problems) print(problem.text + "\n");
   }
   return problems.empty() ? exit_yes : static_cast<int>(problems.front().level);

@@ -1,14 +1,14 @@
 // keepalivedctl events: prints past events and, with -f, new ones.
-#include <fmt/format.h>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http.hpp>
 #include <cstdio>
+#include <expected>
 #include <thread>
 
-#include "base/expected.hpp"
+#include "base/format.hpp"
 #include "base/paths.hpp"
 #include "base/whole_file.hpp"
 #include "daemon/api/event_file.hpp"
@@ -74,11 +74,11 @@ class Printer {
 std::string refusal_reason(unsigned status, std::string_view body) {
   if (status == 404) return "this keepalived keeps no events: it is an older one";
   if (body.ends_with('\n')) body.remove_suffix(1);
-  return body.empty() ? fmt::format("keepalived replied with HTTP status {}", status) : std::string{body};
+  return body.empty() ? base::format("keepalived replied with HTTP status {}", status) : std::string{body};
 }
 
 /// Prints events until the daemon closes the connection. Returns whether the daemon replied, or why it refused.
-base::Expected<bool, std::string> follow_once(const std::string &path, Printer &printer) {
+std::expected<bool, std::string> follow_once(const std::string &path, Printer &printer) {
   const base::SocketPath short_path{path};
   if (!short_path.fits()) return false;
   boost::asio::io_context io{1};
@@ -87,7 +87,7 @@ base::Expected<bool, std::string> follow_once(const std::string &path, Printer &
   socket.connect(stream_protocol::endpoint{short_path.text()}, error);
   if (error) return false;
   const auto request = http_request_of(
-      {.socket = path, .target = fmt::format("{}?follow&after={}", daemon::events_path, printer.last())});
+      {.socket = path, .target = base::format("{}?follow&after={}", daemon::events_path, printer.last())});
   http::write(socket, request, error);
   boost::beast::flat_buffer buffer;
   http::response_parser<http::string_body> parser;
@@ -100,7 +100,7 @@ base::Expected<bool, std::string> follow_once(const std::string &path, Printer &
     http::async_read(socket, buffer, parser, [](const boost::system::error_code &, std::size_t) {});
     io.restart();
     io.run_for(DaemonRequest{}.limit);
-    return base::unexpected(refusal_reason(parser.get().result_int(), parser.get().body()));
+    return std::unexpected(refusal_reason(parser.get().result_int(), parser.get().body()));
   }
   std::string text{static_cast<const char *>(buffer.data().data()), buffer.data().size()};
   std::array<char, 4096> part{};
@@ -128,9 +128,9 @@ int follow(const std::string &path, Printer &printer) {
 std::string print_stored_events(const std::string &socket, Printer &printer) {
   const auto path = daemon::event_file_beside(control_socket(socket));
   const auto text = base::read_optional_file(path);
-  if (!text) return fmt::format("\nits earlier events are not shown: {}", text.error().message());
+  if (!text) return base::format("\nits earlier events are not shown: {}", text.error().message());
   printer.print_last(daemon::stored_event_lines(*text, daemon::boot_id()));
-  return printer.last() == 0 ? "" : fmt::format("\nthese events are from {}", path);
+  return printer.last() == 0 ? "" : base::format("\nthese events are from {}", path);
 }
 
 }  // namespace

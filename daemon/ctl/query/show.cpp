@@ -1,4 +1,3 @@
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -6,6 +5,7 @@
 #include <string>
 
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "base/host_name.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/api/health.hpp"
@@ -44,7 +44,7 @@ std::optional<std::string> fetch(const Invocation &invocation, std::string_view 
   const auto reply = send_request({.socket = socket, .target = std::string{target}});
   if (reply.kind == Reply::Kind::answered && reply.status == 200) return reply.body;
   const auto why = reply.kind == Reply::Kind::answered ? reply.body : why_no_reply(reply, socket) + "\n";
-  report(fmt::format("{}{}", daemon::unknown_prefix, why));
+  report(base::format("{}{}", daemon::unknown_prefix, why));
   return std::nullopt;
 }
 
@@ -56,7 +56,7 @@ std::optional<daemon::StatusPage> fetch_page(const Invocation &invocation) {
 }
 
 std::string title(const daemon::StatusPage &page) {
-  return fmt::format("{}: {}\n", page.node.empty() ? base::short_host_name() : page.node, daemon::headline(page));
+  return base::format("{}: {}\n", page.node.empty() ? base::short_host_name() : page.node, daemon::headline(page));
 }
 
 /// Returns a line for each problem that neither the title nor the table of instances shows.
@@ -66,8 +66,8 @@ std::string other_problems(const daemon::StatusPage &page) {
   std::size_t count = 0;
   for (std::size_t at = 1; at < page.problems.size(); ++at)
     if (traits_of(page.problems[at].kind).display == ProblemTraits::Display::as_line && ++count <= max_listed)
-      text += fmt::format("also: {}\n", base::for_terminal(page.problems[at].text));
-  if (count > max_listed) text += fmt::format("and {} more ('keepalivedctl health' lists them)\n", count - max_listed);
+      text += base::format("also: {}\n", base::for_terminal(page.problems[at].text));
+  if (count > max_listed) text += base::format("and {} more ('keepalivedctl health' lists them)\n", count - max_listed);
   return text;
 }
 
@@ -95,7 +95,7 @@ int show(const Invocation &invocation) {
 int health(const Invocation &invocation) {
   const std::string which = invocation.arguments.empty() ? "" : invocation.arguments.front();
   if (!which.empty() && which != "live" && which != "ready")
-    return fail_with(exit_no_answer, fmt::format("health takes live or ready, not '{}'", which));
+    return fail_with(exit_no_answer, base::format("health takes live or ready, not '{}'", which));
   const auto page = fetch_page(invocation);
   if (!page) return exit_no_answer;
   if (invocation.format != Format::text) {

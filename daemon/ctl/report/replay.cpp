@@ -1,11 +1,10 @@
 #include "vrrp/router/replay.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cerrno>
 #include <cmath>
 #include <cstdio>
+#include <expected>
 #include <fstream>
 #include <map>
 #include <optional>
@@ -13,7 +12,8 @@
 #include <utility>
 #include <variant>
 
-#include "base/expected.hpp"
+#include "base/format.hpp"
+#include "base/system_error.hpp"
 #include "daemon/api/json.hpp"
 #include "daemon/api/recording_json.hpp"
 #include "daemon/api/report_lines.hpp"
@@ -93,15 +93,15 @@ std::optional<std::string> read_line(std::istream &input, std::size_t &budget) {
 
 }  // namespace
 
-base::Expected<Report, std::string> read_report(std::istream &input, std::size_t max_size) {
+std::expected<Report, std::string> read_report(std::istream &input, std::size_t max_size) {
   std::size_t header_budget = 4096;
   const auto header = record::from_json<daemon::ReportHeader>(read_line(input, header_budget).value_or(""));
-  if (!header || header->report < 1) return base::unexpected(std::string{"this is not a keepalivedctl report"});
+  if (!header || header->report < 1) return std::unexpected(std::string{"this is not a keepalivedctl report"});
   if (header->report > daemon::report_version)
-    return base::unexpected(
-        fmt::format("this report is of version {}, and version {} is the latest known here: "
-                    "use the keepalivedctl of the machine it comes from",
-                    header->report, daemon::report_version));
+    return std::unexpected(
+        base::format("this report is of version {}, and version {} is the latest known here: "
+                     "use the keepalivedctl of the machine it comes from",
+                     header->report, daemon::report_version));
   Report report;
   report.node = header->node;
   daemon::RecordingReader runs;
@@ -113,7 +113,7 @@ base::Expected<Report, std::string> read_report(std::istream &input, std::size_t
     if (!value.is_object() || (read.kind == daemon::LineKind::input && !runs.add(value.get_object()))) ++report.damaged;
     if (fits && read.event && read.event->from && read.event->to) report.decisions.push_back(*read.event);
   }
-  if (!input.eof()) return base::unexpected(fmt::format("a report has at most {} MiB", max_size >> 20U));
+  if (!input.eof()) return std::unexpected(base::format("a report has at most {} MiB", max_size >> 20U));
   report.runs = runs.take();
   report.has_other_rules = runs.has_other_rules();
   return report;
@@ -144,18 +144,18 @@ int replay(const Invocation &invocation, const std::string &file) {
   std::ifstream stream{file, std::ios::binary};
   const auto report = read_report(stream);
   if (!stream.is_open() || stream.bad())
-    return fail_with(exit_usage, fmt::format("cannot read {}: {}", file, base::errno_text(errno)));
-  if (!report) return fail_with(exit_usage, fmt::format("{}: {}", file, report.error()));
-  if (report->damaged > 0) fail_with(0, fmt::format("{}: {} lines are damaged and left out", file, report->damaged));
-  if (report->runs.empty()) return fail_with(exit_usage, fmt::format("{}: the report has no recorded instance", file));
+    return fail_with(exit_usage, base::format("cannot read {}: {}", file, base::errno_text(errno)));
+  if (!report) return fail_with(exit_usage, base::format("{}: {}", file, report.error()));
+  if (report->damaged > 0) fail_with(0, base::format("{}: {} lines are damaged and left out", file, report->damaged));
+  if (report->runs.empty()) return fail_with(exit_usage, base::format("{}: the report has no recorded instance", file));
   if (report->has_other_rules)
-    fail_with(0, fmt::format("{}: the daemon had the rules of another release, so its decisions are shown as recorded",
-                             file));
+    fail_with(0, base::format("{}: the daemon had the rules of another release, so its decisions are shown as recorded",
+                              file));
   const auto result = replay_report(*report);
   print_all(invocation, result.decisions);
   for (const auto &one : result.unreproduced)
-    fail_with(0, fmt::format("{}: the replay does not reproduce this decision: {} -> {}: {}", one.name,
-                             to_string(*one.from), to_string(*one.to), one.text));
+    fail_with(0, base::format("{}: the replay does not reproduce this decision: {} -> {}: {}", one.name,
+                              to_string(*one.from), to_string(*one.to), one.text));
   return result.unreproduced.empty() ? exit_yes : exit_no;
 }
 

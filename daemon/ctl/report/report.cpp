@@ -1,13 +1,13 @@
 // keepalivedctl report: writes one file to attach to a support request.
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <cstdio>
 #include <ctime>
 
-#include "base/expected.hpp"
+#include "base/format.hpp"
 #include "base/local_time.hpp"
+#include "base/system_error.hpp"
 #include "base/whole_file.hpp"
 #include "daemon/api/report_lines.hpp"
 #include "daemon/ctl/common/client.hpp"
@@ -23,8 +23,8 @@ constexpr std::chrono::seconds report_timeout{15};
 /// "keepalived-lb1-20261221-031207.report"
 std::string default_report_name(std::string_view report) {
   const auto first = record::from_json<daemon::ReportHeader>(report.substr(0, report.find('\n')));
-  return fmt::format("keepalived-{}-{}.report", first ? first->node : "",
-                     base::local_time_text(std::time(nullptr), "%Y%m%d-%H%M%S"));
+  return base::format("keepalived-{}-{}.report", first ? first->node : "",
+                      base::local_time_text(std::time(nullptr), "%Y%m%d-%H%M%S"));
 }
 
 /// Returns the report line with the status page, or a `missing` line if the status socket does not reply.
@@ -49,12 +49,12 @@ int report(const Invocation &invocation) {
   if (is_standard_output(path))
     return base::write_all(base::Fd{STDOUT_FILENO}, text) ? exit_yes : fail_with(exit_no, base::errno_text(errno));
   if (!may_overwrite(path, R"({"report":)"))
-    return fail_with(exit_usage, fmt::format("{} exists and is not a report, so it is not overwritten", path));
+    return fail_with(exit_usage, base::format("{} exists and is not a report, so it is not overwritten", path));
   const auto written = is_stream(path) ? write_to_stream(path, text)
                                        : base::replace_file(path, text, {.mode = base::owner_only, .sync = true});
   if (!written) return fail_with(exit_no, "cannot " + written.error().message());
-  print(fmt::format("{}: passwords and arguments of commands are left out; look through it before you pass it on\n",
-                    path));
+  print(base::format("{}: passwords and arguments of commands are left out; look through it before you pass it on\n",
+                     path));
   return exit_yes;
 }
 

@@ -2,11 +2,11 @@
 #pragma once
 
 #include <cstddef>
+#include <expected>
 #include <istream>
 #include <string>
 #include <vector>
 
-#include "base/expected.hpp"
 #include "daemon/api/event.hpp"
 #include "daemon/ctl/common/invocation.hpp"
 #include "vrrp/router/input_record.hpp"
@@ -29,7 +29,7 @@ inline constexpr std::size_t max_report_size = 256U << 20U;
 
 /// Fails, with a reason, if the input is not a report, is of a later version, or is longer than `max_size` bytes.
 /// The first line decides, so little is read of a file that is not a report.
-base::Expected<Report, std::string> read_report(std::istream &input, std::size_t max_size = max_report_size);
+std::expected<Report, std::string> read_report(std::istream &input, std::size_t max_size = max_report_size);
 
 struct ReplayResult {
   /// The replayed decisions of all routers, sorted by time.

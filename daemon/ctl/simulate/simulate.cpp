@@ -1,11 +1,11 @@
 // `keepalivedctl simulate`: forecasts the effect of failures from the nodes' configuration files alone.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <vector>
 
+#include "base/format.hpp"
 #include "base/host_name.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/common/config_file.hpp"
@@ -27,7 +27,7 @@ void print_errors(const parser::Loaded &node) {
   if (!node.runnable()) return print_error(parser::render(node.diagnostics, node.source));
   for (const auto &finding : node.diagnostics.findings())
     if (finding.kind().severity == parser::Severity::error && !finding.implied)
-      print_error(fmt::format("{}\n", parser::render_line(finding, node.source)));
+      print_error(base::format("{}\n", parser::render_line(finding, node.source)));
 }
 
 void print_key_assumption(const std::vector<parser::Loaded> &nodes) {
@@ -38,7 +38,7 @@ void print_key_assumption(const std::vector<parser::Loaded> &nodes) {
 }
 
 void print_pair_hint(const std::string &argument) {
-  print_error(fmt::format(
+  print_error(base::format(
       "keepalivedctl: one file is forecast as a lone node; for a pair, name both files, or {0}@lb1 {0}@lb2 if they "
       "share this one\n",
       parser::parse_node_argument(argument).file));
@@ -64,13 +64,13 @@ bool select_event(std::vector<ClusterForecast> &clusters, const std::string &eve
   std::string known;
   for (auto &cluster : clusters) {
     for (const auto &forecast : cluster.forecasts)
-      known += fmt::format("  {}\n", title_of(cluster.plan, forecast.scenario));
+      known += base::format("  {}\n", title_of(cluster.plan, forecast.scenario));
     std::erase_if(cluster.forecasts, [&](const auto &forecast) {
       return forecast.scenario.name != event && title_of(cluster.plan, forecast.scenario) != event;
     });
   }
   std::erase_if(clusters, [](const ClusterForecast &cluster) { return cluster.forecasts.empty(); });
-  if (clusters.empty()) print_error(fmt::format("keepalivedctl: there is no event '{}'; there are\n{}", event, known));
+  if (clusters.empty()) print_error(base::format("keepalivedctl: there is no event '{}'; there are\n{}", event, known));
   return !clusters.empty();
 }
 
@@ -79,7 +79,7 @@ bool write_svg(const std::vector<ClusterForecast> &clusters, const std::string &
   file << simulated_svg(clusters);
   file.close();
   if (file.good()) return true;
-  print_error(fmt::format("keepalivedctl: {} cannot be written\n", path));
+  print_error(base::format("keepalivedctl: {} cannot be written\n", path));
   return false;
 }
 
@@ -95,7 +95,7 @@ int simulate(const Invocation &invocation) {
   if (invocation.arguments.empty()) return fail_with(exit_usage, "simulate needs FILE... or --replay=FILE");
   if (!may_overwrite(invocation.svg_file, "<svg"))
     return fail_with(exit_usage,
-                     fmt::format("{} exists and is not an SVG file, so it is not overwritten", invocation.svg_file));
+                     base::format("{} exists and is not an SVG file, so it is not overwritten", invocation.svg_file));
   std::vector<parser::Loaded> loaded;
   for (const auto &file : invocation.arguments) loaded.push_back(load_config_file(file));
   std::ranges::for_each(loaded, print_errors);

@@ -1,4 +1,3 @@
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
@@ -6,6 +5,7 @@
 #include <set>
 
 #include "base/escape.hpp"
+#include "base/format.hpp"
 #include "daemon/ctl/simulate/pages.hpp"
 
 namespace sempervivum::ctl {
@@ -58,10 +58,10 @@ std::string style_sheet() {
   std::string light;
   std::string dark;
   for (const auto &colour : colours) {
-    light += fmt::format("{}{{{}:{}}}", colour.selector, colour.property, colour.light);
-    dark += fmt::format("{}{{{}:{}}}", colour.selector, colour.property, colour.dark);
+    light += base::format("{}{{{}:{}}}", colour.selector, colour.property, colour.light);
+    dark += base::format("{}{{{}:{}}}", colour.selector, colour.property, colour.dark);
   }
-  return fmt::format("<style>\n{}\n{}\n@media(prefers-color-scheme:dark){{{}}}\n</style>\n", shapes, light, dark);
+  return base::format("<style>\n{}\n{}\n@media(prefers-color-scheme:dark){{{}}}\n</style>\n", shapes, light, dark);
 }
 
 double width_of(std::string_view label, double character) {
@@ -69,17 +69,17 @@ double width_of(std::string_view label, double character) {
 }
 
 std::string text(double x, double y, std::string_view kind, std::string_view label) {
-  return fmt::format("<text x=\"{:.1f}\" y=\"{:.1f}\" class=\"{}\">{}</text>\n", x, y, kind, base::for_xml(label));
+  return base::format("<text x=\"{:.1f}\" y=\"{:.1f}\" class=\"{}\">{}</text>\n", x, y, kind, base::for_xml(label));
 }
 
 std::string bar(double x, double y, double length, double height, std::string_view kind) {
   const double round = height < lane_pitch ? std::min(3.0, height / 2) : 0;
-  return fmt::format("<rect x=\"{:.1f}\" y=\"{:.1f}\" width=\"{:.1f}\" height=\"{:.1f}\" rx=\"{:g}\" class=\"{}\"/>\n",
-                     x, y, std::max(length, 1.0), height, round, kind);
+  return base::format("<rect x=\"{:.1f}\" y=\"{:.1f}\" width=\"{:.1f}\" height=\"{:.1f}\" rx=\"{:g}\" class=\"{}\"/>\n",
+                      x, y, std::max(length, 1.0), height, round, kind);
 }
 
 std::string line(double x, double y, double to_x, double to_y, std::string_view kind) {
-  return fmt::format("<path d=\"M{:.1f} {:.1f}L{:.1f} {:.1f}\" class=\"{}\"/>\n", x, y, to_x, to_y, kind);
+  return base::format("<path d=\"M{:.1f} {:.1f}L{:.1f} {:.1f}\" class=\"{}\"/>\n", x, y, to_x, to_y, kind);
 }
 
 /// Converts seconds since the event to x coordinates.
@@ -122,7 +122,7 @@ double end_of(const Spans &spans) {
 std::string axis(const Scale &scale, double top) {
   std::string drawn;
   for (const double tick : scale.ticks(0))
-    drawn += text(scale.at(tick), top, "small middle", fmt::format("{:g}{}", tick, tick == 0 ? " s" : ""));
+    drawn += text(scale.at(tick), top, "small middle", base::format("{:g}{}", tick, tick == 0 ? " s" : ""));
   return drawn;
 }
 
@@ -185,8 +185,8 @@ std::string lane(const std::vector<Span> &spans, const Scale &scale, double top)
 
 /// Draws an arrowhead after the lanes, for an outage that goes on.
 std::string arrowhead(const Scale &scale, double top, double height) {
-  return fmt::format("<path d=\"M{:.1f} {:.1f}l12 {:g}l-12 {:g}z\" class=\"endless\"/>\n", scale.at(scale.end) + 2, top,
-                     height / 2, height / 2);
+  return base::format("<path d=\"M{:.1f} {:.1f}l12 {:g}l-12 {:g}z\" class=\"endless\"/>\n", scale.at(scale.end) + 2,
+                      top, height / 2, height / 2);
 }
 
 /// Draws the period in which the new master may already have taken over, depending on timing.
@@ -223,10 +223,10 @@ std::vector<Caption> captions(const ClusterForecast &cluster, const Forecast &fo
   else if (!label.after)
     all.push_back({"soft", "master: " + label.masters});
   else
-    all.push_back({"soft", fmt::format("master after {}: {}", *label.after, label.masters)});
+    all.push_back({"soft", base::format("master after {}: {}", *label.after, label.masters)});
   if (label.why_no_failover) all.push_back({"bad small", *label.why_no_failover});
-  if (label.outage) all.push_back({"bad", fmt::format("outage: {}", *label.outage)});
-  if (label.split_brain) all.push_back({"two", fmt::format("split brain: {}", *label.split_brain)});
+  if (label.outage) all.push_back({"bad", base::format("outage: {}", *label.outage)});
+  if (label.split_brain) all.push_back({"two", base::format("split brain: {}", *label.split_brain)});
   return all;
 }
 
@@ -275,7 +275,7 @@ class Drawing {
 
   std::string finish() {
     add_legend();
-    return fmt::format(
+    return base::format(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {0:g} {1:g}\" width=\"{0:g}\" "
         "height=\"{1:g}\" role=\"img\">\n<title>What a failure will do</title>\n{2}"
         "<rect width=\"100%\" height=\"100%\" class=\"paper\"/>\n{3}</svg>\n",

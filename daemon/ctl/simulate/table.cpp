@@ -1,9 +1,8 @@
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
 
+#include "base/format.hpp"
 #include "daemon/ctl/common/tables.hpp"
 #include "daemon/ctl/simulate/pages.hpp"
 
@@ -26,8 +25,8 @@ std::string range_text(const Range &range) {
   const double unit = digits == 1 ? 10 : 100;
   const double min = std::floor(base::in_seconds(range.min) * unit) / unit;
   const double max = std::ceil(base::in_seconds(range.max) * unit) / unit;
-  if (max - min < 1.5 / unit) return fmt::format("{:.{}f} s", base::in_seconds(range.max), digits);
-  return fmt::format("{:.{}f}-{:.{}f} s", min, digits, max, digits);
+  if (max - min < 1.5 / unit) return base::format("{:.{}f} s", base::in_seconds(range.max), digits);
+  return base::format("{:.{}f}-{:.{}f} s", min, digits, max, digits);
 }
 
 std::optional<std::string> brief(const Range &range) {
@@ -72,20 +71,20 @@ std::optional<std::string> why_no_failover(const ClusterPlan &plan, const Foreca
     const auto &priorities = forecast.worst.priorities[ref.node];
     if (ref.node == forecast.before.front() || priorities.empty()) continue;
     if (ends_in_fault(forecast.worst, ref))
-      others += fmt::format(", {} is in FAULT", name);
+      others += base::format(", {} is in FAULT", name);
     else
-      others += fmt::format(", {} {}{}", name, priorities[ref.instance].value(),
-                            plan.instance(ref).router.nopreempt ? " with nopreempt" : "");
+      others += base::format(", {} {}{}", name, priorities[ref.instance].value(),
+                             plan.instance(ref).router.nopreempt ? " with nopreempt" : "");
   }
   const auto master = std::ranges::find(plan.routers.front(), forecast.before.front(), &simulation::InstanceRef::node);
   const auto &own = forecast.worst.priorities[master->node];
   if (own.empty() || others.empty()) return std::nullopt;
-  return fmt::format("{} has priority {}{}", plan.nodes[master->node].name, own[master->instance].value(), others);
+  return base::format("{} has priority {}{}", plan.nodes[master->node].name, own[master->instance].value(), others);
 }
 
 std::string router_name(const simulation::RouterName &router) {
   if (router.addresses.empty()) return router.name;
-  return fmt::format("{} ({})", router.addresses.front().to_string(), router.name);
+  return base::format("{} ({})", router.addresses.front().to_string(), router.name);
 }
 
 Row row_of(const ClusterForecast &cluster, const Forecast &forecast) {
@@ -106,14 +105,14 @@ std::string title_of(const ClusterForecast &cluster) {
   const auto shown = names.size() > max_names + 1 ? max_names : names.size();
   std::string title;
   for (std::size_t at = 0; at < shown; ++at) title += (at == 0 ? "" : ", ") + names[at];
-  return names.size() == shown ? title : fmt::format("{} and {} more", title, names.size() - shown);
+  return names.size() == shown ? title : base::format("{} and {} more", title, names.size() - shown);
 }
 
 std::string failover_order(const ClusterForecast &cluster) {
   const auto &plan = cluster.plan;
   if (cluster.at_rest.empty()) return "no node becomes master, although all are healthy";
   if (cluster.at_rest.size() > 1)
-    return fmt::format(
+    return base::format(
         "{} are master at once: they reject each other's adverts; `keepalived --check` of these files names the cause",
         names_of(plan, cluster.at_rest));
   std::vector<std::string> orders;
@@ -122,7 +121,7 @@ std::string failover_order(const ClusterForecast &cluster) {
     for (const auto node : succession) order += (order.empty() ? "" : ", then ") + plan.nodes[node].name;
   }
   if (orders.size() == 1) return orders.front();
-  return fmt::format("{} (a tie: timing or the higher address decides)", fmt::join(orders, "; or "));
+  return base::format("{} (a tie: timing or the higher address decides)", base::join(orders, "; or "));
 }
 
 ForecastText text_of(const ClusterForecast &cluster, const Forecast &forecast) {
@@ -134,8 +133,8 @@ ForecastText text_of(const ClusterForecast &cluster, const Forecast &forecast) {
       .split_brain = forecast.has_split_brain() ? brief(forecast.two) : std::nullopt,
       .why_no_failover = {}};
   if (forecast.may_end_with(2))
-    words.split_brain = forecast.worst.over_at ? fmt::format("{} + {:.1f} s", until_fixed,
-                                                             std::ceil(base::in_seconds(forecast.two.max) * 10) / 10)
+    words.split_brain = forecast.worst.over_at ? base::format("{} + {:.1f} s", until_fixed,
+                                                              std::ceil(base::in_seconds(forecast.two.max) * 10) / 10)
                                                : std::string{until_fixed};
   if (!forecast.moves() && forecast.is_failure) words.why_no_failover = why_no_failover(plan, forecast);
   return words;
@@ -144,7 +143,7 @@ ForecastText text_of(const ClusterForecast &cluster, const Forecast &forecast) {
 std::string simulated_table(ClusterForecasts clusters) {
   std::string text;
   for (const auto &cluster : clusters) {
-    text += fmt::format("{}: {}\n", title_of(cluster), failover_order(cluster));
+    text += base::format("{}: {}\n", title_of(cluster), failover_order(cluster));
     std::vector<Row> rows{{{"EVENT", "NEW MASTER", "AFTER", "OUTAGE", "SPLIT BRAIN"}}};
     for (const auto &forecast : cluster.forecasts) rows.push_back(row_of(cluster, forecast));
     if (rows.size() > 1) text += layout(rows);

@@ -1,10 +1,10 @@
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 #include <cmath>
 #include <utility>
 
+#include "base/format.hpp"
 #include "daemon/ctl/simulate/pages.hpp"
 
 namespace sempervivum::ctl {
@@ -76,7 +76,7 @@ class Lanes {
     for (int count = 0; count * step <= length; ++count) {
       const double tick = count * step;
       line.resize(std::max(line.size(), column(tick)), ' ');
-      line += fmt::format("{:g}{}", tick, tick == 0 ? " s" : "");
+      line += base::format("{:g}{}", tick, tick == 0 ? " s" : "");
     }
     return line;
   }
@@ -118,8 +118,8 @@ std::vector<Line> lines_of(const ClusterPlan &plan, const Timeline &timeline) {
   for (const auto &ref : plan.routers.front())
     for (const auto &decision : timeline.decisions[ref.node])
       if (decision.instance == ref.instance && decision.at >= timeline.event_at)
-        lines.push_back({decision.at, fmt::format("{}  {}", plan.nodes[ref.node].name,
-                                                  with_names(to_string(decision.explanation), plan, timeline))});
+        lines.push_back({decision.at, base::format("{}  {}", plan.nodes[ref.node].name,
+                                                   with_names(to_string(decision.explanation), plan, timeline))});
   std::ranges::stable_sort(lines, {}, &Line::at);
   return lines;
 }
@@ -175,19 +175,19 @@ std::string simulated_timeline(const simulation::ClusterForecast &cluster, const
   for (const auto &node : plan.nodes) widest = std::max(widest, node.name.size());
   const double length = last_change(plan, forecast.worst) + 2;
   const Lanes lanes{length + seconds_before_event};
-  std::string text = fmt::format("{}: {}\n\n{:{}}  {}\n", title_of(cluster), title_of(plan, forecast.scenario), "",
-                                 widest, lanes.ticks(length));
+  std::string text = base::format("{}: {}\n\n{:{}}  {}\n", title_of(cluster), title_of(plan, forecast.scenario), "",
+                                  widest, lanes.ticks(length));
   for (const auto &ref : plan.routers.front())
-    text += fmt::format("{:{}}  {}{}\n", plan.nodes[ref.node].name, widest, lanes.lane(spans[ref.node]),
-                        forecast.is_outage_endless ? "..." : "");
+    text += base::format("{:{}}  {}{}\n", plan.nodes[ref.node].name, widest, lanes.lane(spans[ref.node]),
+                         forecast.is_outage_endless ? "..." : "");
   text += "\nM master  ! master whose check fails  b backup  ? backup whose check fails\n";
   text += "F fault  I waits for its first checks  x not running\n\n";
   for (const auto &[at, line] : lines_of(plan, forecast.worst))
-    text += fmt::format("{:7.3f} s  {}\n", base::in_seconds(at - forecast.worst.event_at), line);
+    text += base::format("{:7.3f} s  {}\n", base::in_seconds(at - forecast.worst.event_at), line);
   const auto words = text_of(cluster, forecast);
-  text += fmt::format("\nnew master: {}   after: {}   outage: {}   split brain: {}\n", words.masters,
-                      words.after.value_or(no_duration), words.outage.value_or(no_duration),
-                      words.split_brain.value_or(no_duration));
+  text += base::format("\nnew master: {}   after: {}   outage: {}   split brain: {}\n", words.masters,
+                       words.after.value_or(no_duration), words.outage.value_or(no_duration),
+                       words.split_brain.value_or(no_duration));
   return words.why_no_failover ? text + no_failover_prefix + *words.why_no_failover + "\n" : text;
 }
 

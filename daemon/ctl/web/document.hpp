@@ -1,12 +1,11 @@
 /// The HTML document around the page that `keepalivedctl metrics --listen` serves at `/`. Pure.
 #pragma once
 
-#include <fmt/format.h>
-
 #include <string>
 #include <string_view>
 #include <type_traits>
 
+#include "base/format.hpp"
 #include "daemon/api/http_server.hpp"
 
 namespace sempervivum::ctl::web {
@@ -28,8 +27,8 @@ class Document {
 
   /// Appends `markup`, with a text or an integer in the place of each {}.
   template <class... Values>
-  void add(fmt::format_string<Escaped<Values>...> markup, const Values &...values) {
-    html_ += fmt::format(markup, escaped(values)...);
+  void add(base::FormatString<Escaped<Values>...> markup, const Values &...values) {
+    html_ += base::format(markup, escaped(values)...);
   }
 
   /// Ends the document. The headers of the answer forbid scripts, frames and outside files.

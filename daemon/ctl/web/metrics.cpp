@@ -1,6 +1,5 @@
 #include "daemon/api/metrics.hpp"
 
-#include <fmt/format.h>
 #include <sys/socket.h>
 
 #include <boost/asio/io_context.hpp>
@@ -8,6 +7,7 @@
 #include <boost/asio/ip/v6_only.hpp>
 #include <cstdio>
 
+#include "base/format.hpp"
 #include "base/host_name.hpp"
 #include "base/text.hpp"
 #include "daemon/api/http_server.hpp"
@@ -106,7 +106,7 @@ boost::system::error_code listen_at(tcp::acceptor &acceptor, const tcp::endpoint
 
 int serve(const Invocation &invocation) {
   const auto wanted = endpoint(invocation.listen);
-  if (!wanted) return fail_with(exit_usage, fmt::format("--listen takes [ADDRESS:]PORT, not '{}'", invocation.listen));
+  if (!wanted) return fail_with(exit_usage, base::format("--listen takes [ADDRESS:]PORT, not '{}'", invocation.listen));
   boost::asio::io_context io{1};
   tcp::acceptor acceptor{io};
   const bool has_no_address = invocation.listen.find(':', 1) == std::string::npos;
@@ -114,7 +114,7 @@ int serve(const Invocation &invocation) {
   // Fall back to IPv4 on a host without IPv6.
   if (error == boost::asio::error::address_family_not_supported && wanted->address().is_unspecified())
     error = listen_at(acceptor, {tcp::v4(), wanted->port()});
-  if (error) return fail_with(exit_no, fmt::format("cannot listen at {}: {}", invocation.listen, error.message()));
+  if (error) return fail_with(exit_no, base::format("cannot listen at {}: {}", invocation.listen, error.message()));
   Exporter exporter;
   const daemon::HttpServer server{io,
                                   base::UniqueFd{acceptor.release()},

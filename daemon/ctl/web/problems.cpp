@@ -1,10 +1,9 @@
 #include "daemon/ctl/web/problems.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <set>
 
+#include "base/format.hpp"
 #include "daemon/ctl/common/problem_kinds.hpp"
 
 namespace sempervivum::ctl::web {
@@ -16,9 +15,9 @@ using vrrp::FaultReason;
 bool has_public_text(const daemon::Problem &problem) { return traits_of(problem.kind).public_words.empty(); }
 
 std::string text_with_owner(const daemon::Problem &problem, const vrrp::InstanceStatus &owner) {
-  if (problem.kind != ProblemKind::fault) return fmt::format("{}: {}", owner.name, public_text(problem));
+  if (problem.kind != ProblemKind::fault) return base::format("{}: {}", owner.name, public_text(problem));
   const auto reasons = fault_reasons(owner);
-  return fmt::format("{} is in fault{}{}", owner.name, reasons.empty() ? "" : ": ", reasons);
+  return base::format("{} is in fault{}{}", owner.name, reasons.empty() ? "" : ": ", reasons);
 }
 
 }  // namespace

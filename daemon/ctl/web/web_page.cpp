@@ -1,13 +1,12 @@
 #include "daemon/ctl/web/web_page.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <map>
 #include <utility>
 #include <vector>
 
+#include "base/format.hpp"
 #include "base/local_time.hpp"
 #include "daemon/api/health.hpp"
 #include "daemon/api/routes.hpp"
@@ -85,7 +84,7 @@ Urgency service_urgency(const ServiceReport &service) {
 /// "2 BACKUP, 998 MASTER"
 std::string counts_text(const std::map<std::string, std::size_t> &counts) {
   std::string text;
-  for (const auto &[word, count] : counts) text += fmt::format("{}{} {}", text.empty() ? "" : ", ", count, word);
+  for (const auto &[word, count] : counts) text += base::format("{}{} {}", text.empty() ? "" : ", ", count, word);
   return text;
 }
 
@@ -102,7 +101,7 @@ std::string totals_text(std::span<const Period> periods) {
   std::string text;
   for (const auto phase : phases_in_legend)
     if (totals.contains(phase))
-      text += fmt::format("{}{} {}", text.empty() ? "" : ", ", to_string(phase), duration_text(totals[phase]));
+      text += base::format("{}{} {}", text.empty() ? "" : ", ", to_string(phase), duration_text(totals[phase]));
   return text;
 }
 
@@ -273,10 +272,10 @@ std::string failure_words(const base::CheckFailure &failure) {
     case Kind::closed: return "connection closed";
     case Kind::timeout: return "timeout";
     case Kind::tls: return "TLS error";
-    case Kind::status: return fmt::format("status {}", failure.code);
+    case Kind::status: return base::format("status {}", failure.code);
     case Kind::answer: return "wrong answer";
-    case Kind::exit_status: return fmt::format("exit status {}", failure.code);
-    case Kind::signal: return fmt::format("signal {}", failure.code);
+    case Kind::exit_status: return base::format("exit status {}", failure.code);
+    case Kind::signal: return base::format("signal {}", failure.code);
     case Kind::file: return "tracked file";
     case Kind::bfd: return "BFD session down";
     case Kind::pending: return "no result yet";
@@ -355,7 +354,7 @@ std::string_view absence_text(Reply::Kind reply) {
 }  // namespace
 
 daemon::HttpAnswer render_page(const StatusPage &page, std::span<const daemon::EventRecord> events) {
-  Document html{fmt::format("{}: {}", page.node, to_string(page.health))};
+  Document html{base::format("{}: {}", page.node, to_string(page.health))};
   write_header(html, page.node, page.time);
   write_health(html, page);
   write_tables(html, page, events);
@@ -365,9 +364,9 @@ daemon::HttpAnswer render_page(const StatusPage &page, std::span<const daemon::E
 
 daemon::HttpAnswer render_absence(std::string_view node, Reply::Kind reply, double now) {
   const auto level = to_string(HealthLevel::unknown);
-  Document html{fmt::format("{}: {}", node, level)};
+  Document html{base::format("{}: {}", node, level)};
   write_header(html, node, now);
-  begin_health(html, HealthLevel::unknown, fmt::format("{}, {}", level, absence_text(reply)));
+  begin_health(html, HealthLevel::unknown, base::format("{}, {}", level, absence_text(reply)));
   html.add(
       "<p class=\"note\">It is not known whether this node holds a VIP. "
       "The states return here as soon as the daemon answers.</p></section>\n");

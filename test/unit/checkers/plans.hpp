@@ -1,7 +1,6 @@
 /// Plans of checkers for tests: out of configuration text, as the daemon makes them.
 #pragma once
 
-#include <fmt/format.h>
 #include <netinet/in.h>
 
 #include <memory>
@@ -10,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/format.hpp"
 #include "checkers/plan/plan.hpp"
 #include "checkers/service/virtual_server.hpp"
 #include "parser/load.hpp"
@@ -32,16 +32,16 @@ inline Plan plan_of(std::string text) {
 /// One line of a table in ipvsadm's format, limited to what the tests compare.
 inline std::string to_text(const netlink::IpvsService &service) {
   const auto &key = service.key;
-  auto text = key.fwmark != 0 ? fmt::format("-A -f {}", key.fwmark)
-                              : fmt::format("-A {} {}:{}", key.protocol == IPPROTO_TCP ? "-t" : "-u",
-                                            key.address.to_string(), key.port);
+  auto text = key.fwmark != 0 ? base::format("-A -f {}", key.fwmark)
+                              : base::format("-A {} {}:{}", key.protocol == IPPROTO_TCP ? "-t" : "-u",
+                                             key.address.to_string(), key.port);
   text += " -s " + service.scheduler;
-  if ((service.flags & netlink::IpvsService::persistent) != 0) text += fmt::format(" -p {}", service.timeout);
+  if ((service.flags & netlink::IpvsService::persistent) != 0) text += base::format(" -p {}", service.timeout);
   if (service.persistence_prefix != base::full_prefix(key.family))
-    text += fmt::format(" -M {}", service.persistence_prefix);
+    text += base::format(" -M {}", service.persistence_prefix);
   if ((service.flags & netlink::IpvsService::one_packet) != 0) text += " -o";
   if (const auto bits = service.flags / netlink::IpvsService::scheduler_1 % 8; bits != 0)
-    text += fmt::format(" -b {}", bits);
+    text += base::format(" -b {}", bits);
   if (!service.persistence_engine.empty()) text += " --pe " + service.persistence_engine;
   return key.family == base::Family::ipv6 ? text + " -6" : text;
 }
@@ -51,10 +51,10 @@ inline std::string to_text(const netlink::IpvsDestination &server) {
                       : server.forwarding == netlink::IpvsForwarding::direct ? 'g'
                                                                              : 'i';
   auto text =
-      fmt::format(" -a {}:{} -{} -w {}", server.key.address.to_string(), server.key.port, method, server.weight);
-  if (server.upper_threshold != 0) text += fmt::format(" -x {} -y {}", server.upper_threshold, server.lower_threshold);
+      base::format(" -a {}:{} -{} -w {}", server.key.address.to_string(), server.key.port, method, server.weight);
+  if (server.upper_threshold != 0) text += base::format(" -x {} -y {}", server.upper_threshold, server.lower_threshold);
   if (server.tunnel != netlink::IpvsTunnel{})
-    text += fmt::format(" tun {} {} {}", server.tunnel.type, server.tunnel.port, server.tunnel.flags);
+    text += base::format(" tun {} {} {}", server.tunnel.type, server.tunnel.port, server.tunnel.flags);
   return text;
 }
 

@@ -127,7 +127,7 @@ TEST_CASE("an impossible generic netlink family number is refused") {
   Buffer payload;
   append(payload, genlmsghdr{CTRL_CMD_NEWFAMILY, 2, 0});
   const auto answer = message_of(static_cast<std::uint32_t>(16 + payload.size()), GENL_ID_CTRL, payload);
-  CHECK(parse_family(first_message(answer)) == sempervivum::base::unexpected(ParseError::bad_value));
+  CHECK(parse_family(first_message(answer)) == std::unexpected(ParseError::bad_value));
 }
 
 TEST_CASE("services are read as they were written") {
@@ -143,9 +143,8 @@ TEST_CASE("services are read as they were written") {
 TEST_CASE("destinations are read as they were written") {
   for (const auto &written : destinations()) {
     CAPTURE(written.key.address.to_string());
-    const auto bytes = request([&](IpvsRequests &to) {
-      to.change({IpvsChange::Kind::add_destination, service(web()), written});
-    });
+    const auto bytes =
+        request([&](IpvsRequests &to) { to.change({IpvsChange::Kind::add_destination, service(web()), written}); });
     const auto read = parse_ipvs_destination(first_message(bytes), family);
     REQUIRE(read);
     CHECK(read->destination == written);
@@ -169,11 +168,10 @@ TEST_CASE("daemons and timeouts are written as the kernel reads them") {
                                {IPVS_DAEMON_ATTR_MCAST_GROUP, octets(std::array<std::uint8_t, 4>{224, 0, 0, 81})},
                                {IPVS_DAEMON_ATTR_MCAST_PORT, octets(std::uint16_t{8848})},
                                {IPVS_DAEMON_ATTR_MCAST_TTL, octets(std::uint8_t{3})}});
-  CHECK(values(request([](IpvsRequests &to) {
-          to.set_timeouts({900, 120, 300});
-        })) == Values{{IPVS_CMD_ATTR_TIMEOUT_TCP, octets(std::uint32_t{900})},
-                      {IPVS_CMD_ATTR_TIMEOUT_TCP_FIN, octets(std::uint32_t{120})},
-                      {IPVS_CMD_ATTR_TIMEOUT_UDP, octets(std::uint32_t{300})}});
+  CHECK(values(request([](IpvsRequests &to) { to.set_timeouts({900, 120, 300}); })) ==
+        Values{{IPVS_CMD_ATTR_TIMEOUT_TCP, octets(std::uint32_t{900})},
+               {IPVS_CMD_ATTR_TIMEOUT_TCP_FIN, octets(std::uint32_t{120})},
+               {IPVS_CMD_ATTR_TIMEOUT_UDP, octets(std::uint32_t{300})}});
 }
 
 TEST_CASE("every change becomes one request of its kind") {

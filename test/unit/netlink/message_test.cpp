@@ -112,7 +112,7 @@ TEST_CASE("a walk over attributes ends at the first error of its visitor") {
   int visited = 0;
   const auto walked = for_each_attribute(bytes, [&](const Attribute &) -> Parsed<void> {
     ++visited;
-    return sempervivum::base::unexpected(ParseError::bad_value);
+    return std::unexpected(ParseError::bad_value);
   });
   CHECK(walked.error() == ParseError::bad_value);
   CHECK(visited == 1);

@@ -1,18 +1,19 @@
 #include "netlink/route_cache.hpp"
 
-#include <fmt/format.h>
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>
 
 #include <string>
 #include <utility>
 
+#include "base/format.hpp"
 #include "bytes.hpp"
 #include "catch.hpp"
 #include "routes.hpp"
 
 namespace route_cache_test {
 
+namespace base = sempervivum::base;
 using namespace sempervivum::netlink;
 using namespace sempervivum::netlink::test;
 using sempervivum::base::InterfaceIndex;
@@ -24,16 +25,16 @@ const InterfaceIndex link_4{4};
 std::string change_text(const Route &route) {
   std::string text = route.destination.address.to_string();
   for (const auto &hop : route.hops)
-    text += fmt::format(" {}@{}", hop.gateway ? hop.gateway->to_string() : "", hop.link.value());
+    text += base::format(" {}@{}", hop.gateway ? hop.gateway->to_string() : "", hop.link.value());
   return text;
 }
 
 struct ChangeText {
-  std::string operator()(const RouteAdded &it) const { return fmt::format("+{}", change_text(it.route)); }
-  std::string operator()(const RouteChanged &it) const { return fmt::format("~{}", change_text(it.after)); }
-  std::string operator()(const RouteRemoved &it) const { return fmt::format("-{}", change_text(it.route)); }
-  std::string operator()(const RuleAdded &it) const { return fmt::format("+rule {}", it.rule.priority); }
-  std::string operator()(const RuleRemoved &it) const { return fmt::format("-rule {}", it.rule.priority); }
+  std::string operator()(const RouteAdded &it) const { return base::format("+{}", change_text(it.route)); }
+  std::string operator()(const RouteChanged &it) const { return base::format("~{}", change_text(it.after)); }
+  std::string operator()(const RouteRemoved &it) const { return base::format("-{}", change_text(it.route)); }
+  std::string operator()(const RuleAdded &it) const { return base::format("+rule {}", it.rule.priority); }
+  std::string operator()(const RuleRemoved &it) const { return base::format("-rule {}", it.rule.priority); }
 };
 
 /// A cache with routes and with links 3 and 4, both up and with an IPv4 address. Each event returns the route changes
@@ -64,7 +65,7 @@ class CacheFixture {
     header.ifi_index = static_cast<int>(index.value());
     header.ifi_flags = flags;
     batch.begin(type, 0, header);
-    batch.put_text(IFLA_IFNAME, fmt::format("va{}", index.value()));
+    batch.put_text(IFLA_IFNAME, base::format("va{}", index.value()));
     return apply(batch, type, 0);
   }
   std::string delete_link(InterfaceIndex index) { return set_link(index, 0, RTM_DELLINK); }

@@ -1,17 +1,17 @@
 #include "netlink/monitor.hpp"
 
-#include <fmt/format.h>
-
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "base/format.hpp"
 #include "catch.hpp"
 #include "namespace.hpp"
 #include "netlink/socket.hpp"
 
 namespace monitor_test {
 
+namespace base = sempervivum::base;
 using namespace sempervivum::netlink;
 using sempervivum::base::InterfaceIndex;
 using sempervivum::base::IpAddress;
@@ -127,7 +127,7 @@ TEST_CASE("after an overrun everything is read again and nothing is missed") {
   auto socket = Socket::open(other, {.slice = 1 << 20}).value();
   Batch batch;
   for (unsigned n = 0; n < 2000; ++n)
-    add_address(batch, plain_address(link, address_of(fmt::format("10.0.{}.{}", n / 250, n % 250 + 1)), 32));
+    add_address(batch, plain_address(link, address_of(base::format("10.0.{}.{}", n / 250, n % 250 + 1)), 32));
   socket.send(std::move(batch), nullptr);
   REQUIRE(run_until(fixture.loop, [&] { return fixture.counts.addresses_added == 2000; }));
   CHECK(fixture.monitor.counters().overruns > 0);
@@ -135,7 +135,7 @@ TEST_CASE("after an overrun everything is read again and nothing is missed") {
 
   Batch removals;
   for (unsigned n = 0; n < 2000; ++n)
-    remove_address(removals, plain_address(link, address_of(fmt::format("10.0.{}.{}", n / 250, n % 250 + 1)), 32));
+    remove_address(removals, plain_address(link, address_of(base::format("10.0.{}.{}", n / 250, n % 250 + 1)), 32));
   socket.send(std::move(removals), nullptr);
   REQUIRE(run_until(other, [&] { return socket.idle(); }));
   REQUIRE(run_until(fixture.loop, [&] { return fixture.counts.addresses_removed == 2000; }));

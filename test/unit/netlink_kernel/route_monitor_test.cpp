@@ -1,9 +1,9 @@
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <string>
 #include <vector>
 
+#include "base/format.hpp"
 #include "catch.hpp"
 #include "kernel_fixture.hpp"
 #include "namespace.hpp"
@@ -11,6 +11,7 @@
 
 namespace route_monitor_test {
 
+namespace base = sempervivum::base;
 using namespace sempervivum::netlink;
 using namespace sempervivum::netlink::test;
 using sempervivum::base::IpAddress;
@@ -26,11 +27,11 @@ struct Log {
   void operator()(const RouteAdded &it) { record("+", it.route); }
   void operator()(const RouteChanged &it) { record("~", it.after); }
   void operator()(const RouteRemoved &it) { record("-", it.route); }
-  void operator()(const RuleAdded &it) { lines.push_back(fmt::format("+{}", it.rule.priority)); }
-  void operator()(const RuleRemoved &it) { lines.push_back(fmt::format("-{}", it.rule.priority)); }
+  void operator()(const RuleAdded &it) { lines.push_back(base::format("+{}", it.rule.priority)); }
+  void operator()(const RuleRemoved &it) { lines.push_back(base::format("-{}", it.rule.priority)); }
 
   void record(std::string_view sign, const Route &route) {
-    lines.push_back(fmt::format("{}{}", sign, route.destination.address.to_string()));
+    lines.push_back(base::format("{}{}", sign, route.destination.address.to_string()));
   }
   bool has(std::string_view line) const { return std::ranges::find(lines, line) != lines.end(); }
 };
@@ -155,7 +156,7 @@ TEST_CASE("foreign routes neither wake the loop nor fill the buffer") {
   Batch batch;
   for (std::uint32_t n = 0; n < 2000; ++n) {
     Route route;
-    route.destination = {IpAddress::parse(fmt::format("10.0.{}.{}", n / 250, n % 250)).value(), 32};
+    route.destination = {IpAddress::parse(base::format("10.0.{}.{}", n / 250, n % 250)).value(), 32};
     route.hops.push_back({.link = va});
     route.protocol = RTPROT_BGP;
     add_route(batch, route, RouteInsert::add);
@@ -180,7 +181,7 @@ TEST_CASE("route removals that an overrun has hidden are detected") {
   REQUIRE(narrow.follow_routes());
   ip("route add 10.0.0.0/8 via 192.0.2.9 proto keepalived");
   REQUIRE(run_until(fixture.loop, [&] { return log.has("+10.0.0.0"); }));
-  for (int n = 0; n < 40; ++n) ip(fmt::format("addr add 192.0.2.{}/32 dev va", 100 + n));
+  for (int n = 0; n < 40; ++n) ip(base::format("addr add 192.0.2.{}/32 dev va", 100 + n));
   ip("route del 10.0.0.0/8");
   REQUIRE(run_until(fixture.loop, [&] { return log.has("-10.0.0.0"); }));
   CHECK(narrow.counters().overruns > 0);

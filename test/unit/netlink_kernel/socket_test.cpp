@@ -1,7 +1,5 @@
 #include "netlink/socket.hpp"
 
-#include <fmt/format.h>
-
 #include <boost/asio/post.hpp>
 #include <cerrno>
 #include <functional>
@@ -9,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/format.hpp"
 #include "catch.hpp"
 #include "namespace.hpp"
 #include "netlink/address.hpp"
@@ -16,6 +15,7 @@
 
 namespace socket_test {
 
+namespace base = sempervivum::base;
 using namespace sempervivum::netlink;
 using sempervivum::base::Family;
 using sempervivum::base::InterfaceIndex;
@@ -29,7 +29,7 @@ namespace {
 Address numbered(InterfaceIndex link, Family family, unsigned n) {
   const auto text = family == Family::ipv4 ? "10." + std::to_string(1 + n / 62500) + "." +
                                                  std::to_string(n / 250 % 250) + "." + std::to_string(1 + n % 250)
-                                           : fmt::format("2001:db8::{:x}", n + 1);
+                                           : base::format("2001:db8::{:x}", n + 1);
   return plain_address(link, IpAddress::parse(text).value(), full_prefix(family));
 }
 

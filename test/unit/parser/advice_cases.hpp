@@ -1,6 +1,7 @@
 /// Reads the cases of test/data/advice, whose README has their format, and makes their files.
 #pragma once
 
+#include <expected>
 #include <filesystem>
 #include <fstream>
 #include <regex>
@@ -130,8 +131,8 @@ inline std::string saved_as(const std::string &form, const std::string &text) {
 class CaseFiles final : public FileReader {
  public:
   CaseFiles(const std::string &text, std::string executable) : files_{text}, executable_{std::move(executable)} {}
-  sempervivum::base::Expected<std::string, FileFailure> read(const std::string &path) override {
-    if (path == executable_) return sempervivum::base::unexpected(FileFailure{FileFailure::Kind::executable, 0});
+  std::expected<std::string, FileFailure> read(const std::string &path) override {
+    if (path == executable_) return std::unexpected(FileFailure{FileFailure::Kind::executable, 0});
     return files_.read(path);
   }
   KeyFile read_key(const std::string &path) override { return files_.read_key(path); }

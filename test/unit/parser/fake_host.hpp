@@ -1,6 +1,7 @@
 /// A host and files on which every kind of finding can occur.
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
 #include <vector>
@@ -68,8 +69,8 @@ class FakeFiles final : public FileReader {
                 {"loop.conf", "include loop.conf\n"},
                 {"folder", ""},
                 {"part.inc", "router_id part\n"}}} {}
-  sempervivum::base::Expected<std::string, FileFailure> read(const std::string &path) override {
-    if (path == "folder") return sempervivum::base::unexpected(FileFailure{FileFailure::Kind::directory, 0});
+  std::expected<std::string, FileFailure> read(const std::string &path) override {
+    if (path == "folder") return std::unexpected(FileFailure{FileFailure::Kind::directory, 0});
     return files_.read(path);
   }
   KeyFile read_key(const std::string &path) override {

@@ -1,12 +1,11 @@
 // No output has a secret: neither the dump of a report nor any form of a finding.
 #include "parser/schema/secrets.hpp"
 
-#include <fmt/format.h>
-
 #include <array>
 #include <map>
 #include <sstream>
 
+#include "base/format.hpp"
 #include "catch.hpp"
 #include "parse.hpp"
 #include "parser/output/dump.hpp"
@@ -158,7 +157,7 @@ TEST_CASE("no finding shows a secret, whatever keyword holds it and whatever is 
   const std::string padding(keepalived_max_line, ' ');
   for (const auto &[keyword, values, before, behind] : secret_lines())
     for (const auto mistake : mistakes) {
-      const auto line = fmt::format(fmt::runtime(mistake), keyword, values, padding);
+      const auto line = base::format(base::runtime(mistake), keyword, values, padding);
       const auto loaded = parse::text(before + line + behind);
       const auto text = render(loaded.diagnostics, loaded.source);
       CAPTURE(keyword, mistake, text);

@@ -1,11 +1,11 @@
 // The rules of parser/grammar on their own: what they return for lines, directives and blocks.
-#include <fmt/format.h>
 
 #include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/format.hpp"
 #include "catch.hpp"
 #include "parser/grammar/blocks.hpp"
 #include "parser/grammar/directives.hpp"
@@ -14,6 +14,7 @@
 
 namespace syntax_test {
 
+namespace base = sempervivum::base;
 using namespace sempervivum::parser::grammar;
 using Texts = std::vector<std::string_view>;
 
@@ -31,8 +32,8 @@ std::vector<Token> tokens_of(std::string_view characters) {
 std::string outline(const SyntaxTree &tree) {
   std::string text;
   for (const auto &[line, block] : tree) {
-    text += fmt::format("{}{}", text.empty() ? "" : " ", line);
-    if (block) text += fmt::format(":{}({})", block->line, outline(block->statements));
+    text += base::format("{}{}", text.empty() ? "" : " ", line);
+    if (block) text += base::format(":{}({})", block->line, outline(block->statements));
   }
   return text;
 }

@@ -2,8 +2,6 @@
 #ifndef SEMPERVIVUM_TEST_HEADERS
 #define SEMPERVIVUM_TEST_HEADERS
 
-#include <fmt/format.h>
-
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <filesystem>
@@ -11,6 +9,7 @@
 #include <thread>
 
 #include "base/descriptor.hpp"
+#include "base/format.hpp"
 #include "base/log.hpp"
 #include "catch.hpp"
 #include "parser/load.hpp"

@@ -1,10 +1,9 @@
 #include "vrrp/simulation/forecast.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <tuple>
 
+#include "base/format.hpp"
 #include "catch.hpp"
 #include "simulation/files.hpp"
 
@@ -226,12 +225,12 @@ TEST_CASE("interfaces that play the same part get the forecasts that a run with 
     std::string members;
     for (int vlan = 1; vlan <= 6; ++vlan) {
       const auto peers =
-          fmt::format("unicast_src_ip 10.{0}.0.{1}\nunicast_peer {{ 10.{0}.0.{2} }}", vlan, node, 3 - node);
-      text += fmt::format(
+          base::format("unicast_src_ip 10.{0}.0.{1}\nunicast_peer {{ 10.{0}.0.{2} }}", vlan, node, 3 - node);
+      text += base::format(
           "vrrp_instance VI_{0} {{\ninterface vlan{0}\nvirtual_router_id {0}\npriority {1}\n"
           "virtual_ipaddress {{ 10.{0}.0.9/24 }}\n{2}\n{3}\n}}\n",
           vlan, 200 - 50 * node, is_unicast ? peers : "", vlan == 2 && lines.starts_with("track") ? "" : lines);
-      members += fmt::format("VI_{}\n", vlan);
+      members += base::format("VI_{}\n", vlan);
     }
     return text + "vrrp_sync_group G { group {\n" + members + "} }\n";
   };

@@ -1,14 +1,13 @@
 // The texts here are those of releases up to 1.2.0. They stay when today's texts are reworded.
 #include "daemon/ctl/common/released_records.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "base/format.hpp"
 #include "catch.hpp"
 #include "daemon/ctl/doctor/causes.hpp"
 #include "daemon/ctl/hosts/cluster.hpp"
@@ -38,8 +37,8 @@ std::vector<std::string> identities(const daemon::StatusPage &page) {
 
 daemon::StatusPage page_with(const std::string &instances, const std::string &problems) {
   return ctl::read_status_page(
-             fmt::format(R"({{"time":2000000,"daemon":{{"pid":7,"started":1000}},"instances":[{}],"problems":[{}]}})",
-                         instances, problems))
+             base::format(R"({{"time":2000000,"daemon":{{"pid":7,"started":1000}},"instances":[{}],"problems":[{}]}})",
+                          instances, problems))
       .value();
 }
 
@@ -104,7 +103,7 @@ TEST_CASE("the problems of an earlier release get their instances, however they 
 
 TEST_CASE("a file that 1.1.0 lists once for several weights shifts no other problem") {
   const auto tracking = [](std::string_view instance, std::string_view file, int weight) {
-    return fmt::format(
+    return base::format(
         R"({{"name":"{}","state":"MASTER","tracked":[{{"kind":"file","name":"{}","ok":false,"weight":{}}}]}})",
         instance, file, weight);
   };
@@ -125,7 +124,7 @@ TEST_CASE("a recorded page keeps its problems, and its faults get their reasons"
 
 TEST_CASE("a row of the cluster's table stands for a node's problem that the daemon words differently") {
   const auto instance = [](std::string_view state, std::string_view more) {
-    return fmt::format(R"({{"name":"a","state":"{}","addresses":[{{"address":"10.0.0.1/24"}}]{}}})", state, more);
+    return base::format(R"({{"name":"a","state":"{}","addresses":[{{"address":"10.0.0.1/24"}}]{}}})", state, more);
   };
   const auto backup = instance("BACKUP", R"(,"master":{},"tracked":[{"name":"x","ok":false},{"name":"y","ok":false}])");
   const std::vector<ctl::NodeAnswer> nodes{

@@ -1,7 +1,6 @@
 #include "daemon/ctl/hosts/reload_order.hpp"
 
-#include <fmt/format.h>
-
+#include "base/format.hpp"
 #include "catch.hpp"
 #include "daemon/ctl/hosts/reload_report.hpp"
 #include "pages.hpp"
@@ -16,13 +15,13 @@ using Steps = std::vector<std::vector<std::size_t>>;
 
 namespace {
 
-base::IpAddress ip(int number) { return base::IpAddress::parse(fmt::format("10.0.0.{}", number)).value(); }
+base::IpAddress ip(int number) { return base::IpAddress::parse(base::format("10.0.0.{}", number)).value(); }
 
 /// Node `number` has an edit, and an instance for each letter: M for a master, and B for a backup that follows node 1.
 ctl::PlannedReload node(int number, std::string_view states, std::uint8_t priority = 100) {
   ctl::PlannedReload planned{.page = {.health = daemon::HealthLevel::ok}, .preview = {.changes = 1}};
   for (const char state : states)
-    planned.page.instances.push_back({.name = fmt::format("VI_{}", planned.page.instances.size() + 1),
+    planned.page.instances.push_back({.name = base::format("VI_{}", planned.page.instances.size() + 1),
                                       .state = state == 'M' ? vrrp::State::master : vrrp::State::backup,
                                       .priority = {.effective = base::Priority{priority}},
                                       .master = vrrp::MasterStatus{ip(state == 'M' ? number : 1)},

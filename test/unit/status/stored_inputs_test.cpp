@@ -1,5 +1,4 @@
 // The bytes with which a report stores each kind of a router's input.
-#include <fmt/format.h>
 
 #include <boost/algorithm/string/replace.hpp>
 #include <set>
@@ -7,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/format.hpp"
 #include "catch.hpp"
 #include "daemon/api/json.hpp"
 #include "daemon/api/recording_json.hpp"
@@ -81,7 +81,7 @@ RecordedRun run_with_all_inputs() {
 
 /// The sample keeps the revision of the release that has written it. A writer always stores its own.
 std::string with_current_revision(const std::string &lines) {
-  return boost::replace_all_copy(lines, R"("revision":3)", fmt::format(R"("revision":{})", rules_revision));
+  return boost::replace_all_copy(lines, R"("revision":3)", base::format(R"("revision":{})", rules_revision));
 }
 
 }  // namespace

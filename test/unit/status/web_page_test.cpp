@@ -1,7 +1,6 @@
 #include "daemon/ctl/web/web_page.hpp"
 
-#include <fmt/format.h>
-
+#include "base/format.hpp"
 #include "catch.hpp"
 #include "daemon/api/health.hpp"
 #include "daemon/ctl/web/document.hpp"
@@ -134,8 +133,8 @@ TEST_CASE("the web page shows planned work as MAINT") {
 TEST_CASE("among a thousand instances and many services, those with problems come first") {
   StatusPage page{.time = test::now};
   for (int number = 0; number < 1000; ++number) {
-    page.instances.push_back({.name = fmt::format("VI_{}_", number), .state = vrrp::State::master});
-    page.services.push_back({.service = fmt::format("web_{}_", number), .servers = {{.server = "one"}}});
+    page.instances.push_back({.name = base::format("VI_{}_", number), .state = vrrp::State::master});
+    page.services.push_back({.service = base::format("web_{}_", number), .servers = {{.server = "one"}}});
   }
   page.instances[500].maintenance.emplace();
   page.instances[700].tracked.push_back({.name = "chk", .ok = false});

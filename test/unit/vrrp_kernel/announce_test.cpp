@@ -1,17 +1,17 @@
 #include "vrrp/announce/announce.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cerrno>
 #include <map>
 #include <string>
 
+#include "base/format.hpp"
 #include "catch.hpp"
 #include "wire.hpp"
 
 namespace announce_test {
 
+namespace base = sempervivum::base;
 using namespace sempervivum::vrrp;
 using namespace sempervivum::vrrp::test;
 using sempervivum::base::HardwareAddress;
@@ -40,7 +40,7 @@ Announcer::Addresses addresses(std::vector<Announcement> list) {
 
 Announcer::Addresses many(unsigned count) {
   std::vector<Announcement> list;
-  for (unsigned n = 0; n < count; ++n) list.push_back(on_va(fmt::format("10.0.{}.{}", n / 250, n % 250 + 1)));
+  for (unsigned n = 0; n < count; ++n) list.push_back(on_va(base::format("10.0.{}.{}", n / 250, n % 250 + 1)));
   return addresses(std::move(list));
 }
 

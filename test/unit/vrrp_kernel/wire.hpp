@@ -13,6 +13,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <string_view>
 #include <vector>
 
@@ -59,7 +60,7 @@ inline base::SystemResult<void> send_advert(AdvertSocket &socket, std::span<cons
   auto sent = socket.make(packet, message, {source, destination, ttl}, nullptr);
   if (!sent) return sent;
   if (sendmsg(socket.fd().number(), &packet.header(), MSG_DONTWAIT) < 0)
-    sent = base::unexpected(base::SystemError{errno, "send advert"});
+    sent = std::unexpected(base::SystemError{errno, "send advert"});
   return sent;
 }
 

@@ -20,11 +20,11 @@ parser::Config config_of(const std::string &blocks, const std::string &settings 
 }
 
 std::string service(const std::string &name, const std::string &lines = "protocol TCP") {
-  return fmt::format("virtual_server {} {{\n lb_algo rr\n{}\n real_server 10.0.0.1 80 {{\n }}\n}}\n", name, lines);
+  return base::format("virtual_server {} {{\n lb_algo rr\n{}\n real_server 10.0.0.1 80 {{\n }}\n}}\n", name, lines);
 }
 
 std::string group(const std::string &name, const std::string &entries, const std::string &lines = "protocol TCP") {
-  return fmt::format("virtual_server_group {} {{\n{}\n}}\n", name, entries) + service("group " + name, lines);
+  return base::format("virtual_server_group {} {{\n{}\n}}\n", name, entries) + service("group " + name, lines);
 }
 
 /// Applies one file after another, as reloads do.
@@ -110,7 +110,7 @@ TEST_CASE("a range gets the addresses that no earlier group has") {
                               group("c", "10.0.0.2-9 80")));
   Lines lines;
   for (const auto &[range, mark] : director.rules.marks)
-    lines.push_back(fmt::format("{}-{} {} {}", range.first.to_string(), range.last.to_string(), range.port, mark));
+    lines.push_back(base::format("{}-{} {} {}", range.first.to_string(), range.last.to_string(), range.port, mark));
   CHECK(lines == Lines{"10.0.0.0-10.0.0.3 80 1000", "10.0.0.4-10.0.255.255 80 1001", "10.1.0.0-10.1.255.255 80 1000",
                        "10.2.0.0-10.255.255.255 80 1001", "10.2.0.0-10.2.0.0 443 1000"});
 }

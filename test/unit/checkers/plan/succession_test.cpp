@@ -5,6 +5,7 @@
 
 namespace succession_test {
 
+namespace base = sempervivum::base;
 using namespace sempervivum::checkers;
 using namespace sempervivum::checkers::test;
 
@@ -29,7 +30,7 @@ std::vector<Predecessor> checks(const std::string &before, const std::string &no
   return predecessors(server(before), server(now));
 }
 
-std::string tcp(int port) { return fmt::format(" TCP_CHECK {{\n connect_port {}\n }}\n", port); }
+std::string tcp(int port) { return base::format(" TCP_CHECK {{\n connect_port {}\n }}\n", port); }
 
 }  // namespace
 

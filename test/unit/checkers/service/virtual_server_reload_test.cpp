@@ -21,7 +21,7 @@ std::shared_ptr<const ServicePlan> service(const std::string &service_lines, con
 }
 
 std::string tcp(int port, const std::string &more = "") {
-  return fmt::format(" TCP_CHECK {{\n connect_port {}\n{} }}\n", port, more);
+  return base::format(" TCP_CHECK {{\n connect_port {}\n{} }}\n", port, more);
 }
 
 Lines succeed(VirtualServer &next, const VirtualServer &before) {
@@ -35,7 +35,7 @@ const Lines only_first{service_line, " -a 127.0.0.1:1 -m -w 1"};
 
 TEST_CASE("a reload keeps the state of unchanged checks, and reports removed servers") {
   const auto server = [](int port) {
-    return fmt::format(" real_server 127.0.0.1 {} {{\n TCP_CHECK {{\n }}\n }}\n", port);
+    return base::format(" real_server 127.0.0.1 {} {{\n TCP_CHECK {{\n }}\n }}\n", port);
   };
   VirtualServer before{only_service(head + server(1) + server(2) + server(3) + "}\n"), {}};
   start(before);
@@ -61,7 +61,7 @@ TEST_CASE("a server that a reload removes does not drain if the scheduler would 
 TEST_CASE("a server that a reload removes drains for its time, unless it returns or was down") {
   const auto servers = [&](std::initializer_list<int> ports) {
     auto text = head + " drain_timeout 30\n";
-    for (const int port : ports) text += fmt::format(" real_server 127.0.0.1 {} {{\n TCP_CHECK {{\n }}\n }}\n", port);
+    for (const int port : ports) text += base::format(" real_server 127.0.0.1 {} {{\n TCP_CHECK {{\n }}\n }}\n", port);
     return only_service(text + "}\n");
   };
   const auto begin = base::Instant{} + std::chrono::hours{1};
@@ -163,8 +163,8 @@ TEST_CASE("a server is up once its failed check is removed") {
 TEST_CASE("a weight that a check script has set survives a reload") {
   const auto with_weight = [](int weight, int timeout) {
     return service(
-        "", fmt::format(" weight {}\n MISC_CHECK {{\n misc_path \"/n x\"\n misc_dynamic\n misc_timeout {}\n }}\n",
-                        weight, timeout));
+        "", base::format(" weight {}\n MISC_CHECK {{\n misc_path \"/n x\"\n misc_dynamic\n misc_timeout {}\n }}\n",
+                         weight, timeout));
   };
   VirtualServer before{with_weight(1, 5), {}};
   start(before);

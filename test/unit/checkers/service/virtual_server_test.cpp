@@ -70,9 +70,8 @@ TEST_CASE("a dynamic weight changes in place and counts for quorum") {
   VirtualServer service{only_service(with_sorry), {}};
   start(service);
   set_check_state(service, 0, true);
-  CHECK(after([&](Effects &to) {
-          service.set_contribution({0, 0}, {4}, to);
-        }).front() == "Changing weight from 1 to 5 for active service [127.0.0.1]:tcp:8081 of VS [10.0.0.1]:tcp:80");
+  CHECK(after([&](Effects &to) { service.set_contribution({0, 0}, {4}, to); }).front() ==
+        "Changing weight from 1 to 5 for active service [127.0.0.1]:tcp:8081 of VS [10.0.0.1]:tcp:80");
   CHECK(service.has_quorum());
 }
 
@@ -107,7 +106,7 @@ TEST_CASE("a real server may be the sorry server too") {
 
 TEST_CASE("the first of two services with the same address takes precedence") {
   const auto block = [](const std::string &algorithm, int second, int weight) {
-    return fmt::format(
+    return base::format(
         "virtual_server 10.0.0.1 80 {{\n lb_algo {0}\n protocol TCP\n real_server 127.0.0.1 1 {{\n"
         " weight {2}\n }}\n real_server 127.0.0.1 {1} {{\n weight {2}\n }}\n}}\n",
         algorithm, second, weight);

@@ -16,7 +16,7 @@ using netlink::IpvsTableState;
 namespace {
 
 std::string real(int number, const std::string &settings = "weight 5") {
-  return fmt::format("real_server 10.0.1.{} 80 {{\n{}\n}}\n", number, settings);
+  return base::format("real_server 10.0.1.{} 80 {{\n{}\n}}\n", number, settings);
 }
 
 VirtualServer started(const std::string &body) {
@@ -41,7 +41,7 @@ Lines reload(const IpvsTableState &before, const IpvsTableState &after, const Ip
                                                                               : "remove";
     const bool is_service = kind == add_service || kind == set_service || kind == remove_service;
     lines.push_back(is_service ? verb + " service"
-                               : fmt::format("{} {} {}", verb, server.key.address.to_string(), server.weight));
+                               : base::format("{} {} {}", verb, server.key.address.to_string(), server.weight));
   }
   return lines;
 }

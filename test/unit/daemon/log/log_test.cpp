@@ -1,5 +1,4 @@
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <syslog.h>
@@ -16,6 +15,7 @@
 #include <string>
 
 #include "base/fd.hpp"
+#include "base/format.hpp"
 #include "catch.hpp"
 #include "daemon/log/line_stamp.hpp"
 #include "daemon/log/logging.hpp"
@@ -83,8 +83,8 @@ TEST_CASE("a syslog line carries priority, time, name and pid") {
   daemon::SyslogSink sink{"Keepalived_vrrp", LOG_LOCAL1, directory.path("log")};
   sink.write(Severity::warning, "hello");
   const auto line = log_daemon.next();
-  CHECK(line.starts_with(fmt::format("<{}>", LOG_LOCAL1 | LOG_WARNING)));
-  CHECK(ends_with(line, fmt::format(" Keepalived_vrrp[{}]: hello", getpid())));
+  CHECK(line.starts_with(base::format("<{}>", LOG_LOCAL1 | LOG_WARNING)));
+  CHECK(ends_with(line, base::format(" Keepalived_vrrp[{}]: hello", getpid())));
 }
 
 TEST_CASE("a syslog daemon on a stream socket gets whole lines, however slowly it reads") {
@@ -102,7 +102,7 @@ TEST_CASE("a syslog daemon on a stream socket gets whole lines, however slowly i
   const std::string filling(1000, 'x');
   int written = 0;
   while (sink.waiting() < 30) {
-    sink.write(Severity::info, fmt::format("{} line {}", filling, written));
+    sink.write(Severity::info, base::format("{} line {}", filling, written));
     REQUIRE(++written < 10000);
   }
   const base::UniqueFd stream{accept(listener.number(), nullptr, nullptr)};
@@ -118,7 +118,7 @@ TEST_CASE("a syslog daemon on a stream socket gets whole lines, however slowly i
   for (int line = 0; line < written; ++line) {
     const auto end = heard.find('\0', at);
     REQUIRE(end != std::string::npos);
-    REQUIRE(ends_with(heard.substr(at, end - at), fmt::format("]: {} line {}", filling, line)));
+    REQUIRE(ends_with(heard.substr(at, end - at), base::format("]: {} line {}", filling, line)));
     at = end + 1;
   }
   CHECK(sink.lost() == 0);
@@ -132,7 +132,7 @@ TEST_CASE("log lines that do not fit the buffer are queued and later sent in ord
   const daemon::SyslogPump pump{io, sink};
   int written = 0;
   while (sink.waiting() < 30) {
-    sink.write(Severity::info, fmt::format("line {}", written));
+    sink.write(Severity::info, base::format("line {}", written));
     REQUIRE(++written < 100000);
   }
   for (int line = 0; line < written; ++line) {
@@ -142,7 +142,7 @@ TEST_CASE("log lines that do not fit the buffer are queued and later sent in ord
       io.run_for(10ms);
       next = log_daemon.next();
     }
-    REQUIRE(ends_with(next, fmt::format("]: line {}", line)));
+    REQUIRE(ends_with(next, base::format("]: line {}", line)));
   }
   CHECK(sink.waiting() == 0);
 }
@@ -215,7 +215,7 @@ TEST_CASE("the thread of a relay writes all lines in order") {
   REQUIRE(sink.drain(5s));
   std::ifstream file{directory.path("log")};
   int count = 0;
-  for (std::string line; std::getline(file, line); ++count) REQUIRE(ends_with(line, fmt::format(": line {}", count)));
+  for (std::string line; std::getline(file, line); ++count) REQUIRE(ends_with(line, base::format(": line {}", count)));
   CHECK(count == 1000);
 }
 

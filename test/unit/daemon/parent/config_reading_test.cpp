@@ -19,7 +19,7 @@ namespace {
 
 ConfigReading::Result read_by(const ConfigReading::Load &load, base::Duration timeout = std::chrono::minutes{1}) {
   boost::asio::io_context loop;
-  ConfigReading::Result found = base::unexpected(std::string{"the callback was not called"});
+  ConfigReading::Result found = std::unexpected(std::string{"the callback was not called"});
   ConfigReading reading{loop, load, [&found](ConfigReading::Result result) { found = std::move(result); },
                         [](const std::string &) {}};
   reading.begin(timeout);

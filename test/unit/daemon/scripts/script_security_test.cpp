@@ -41,10 +41,10 @@ class FakeSystem final : public SystemView {
     const auto found = files.find(path);
     return found != files.end() ? std::optional{found->second} : std::nullopt;
   }
-  base::Expected<std::string, int> real_path(const std::string &path) const override {
+  std::expected<std::string, int> real_path(const std::string &path) const override {
     const auto link = links.find(path);
     if (link != links.end()) return link->second;
-    if (!files.contains(path)) return base::unexpected(int{ENOENT});
+    if (!files.contains(path)) return std::unexpected(int{ENOENT});
     return path;
   }
   std::optional<std::string> link_target(const std::string &path) const override {

@@ -44,13 +44,13 @@ AuthData password(std::string_view text) {
 }
 
 /// What a receiver makes of a captured packet with one byte changed.
-base::Expected<Bytes, RejectReason> open(AhAuth &receiver, const Captured &captured, std::size_t changed = 0) {
+std::expected<Bytes, RejectReason> open(AhAuth &receiver, const Captured &captured, std::size_t changed = 0) {
   auto packet = from_hex(captured.packet);
   if (changed > 0) packet[changed] ^= std::byte{1};
   const auto parsed = parse_ipv4(packet).value();
   REQUIRE(parsed.protocol == ah_protocol);
   const auto advert = receiver.open(parsed.arrival.ip_header, parsed.payload);
-  if (!advert) return base::unexpected(advert.error());
+  if (!advert) return std::unexpected(advert.error());
   return Bytes{advert->begin(), advert->end()};
 }
 

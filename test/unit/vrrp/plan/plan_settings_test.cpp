@@ -58,17 +58,11 @@ const std::vector<Row> rows{
     {"vrrp_notify_priority_changes", "notify_priority_changes",
      [](auto &plan) { return plan.notify.notifies_priority; }},
     {"vrrp_rx_bufs_policy 5000", "kernel_rx_buf_size 5000",
-     [](auto &plan) {
-       return plan.receive_buffer == ReceiveBufferPlan{ReceiveBufferPlan::Unit::bytes, 5000};
-     }},
+     [](auto &plan) { return plan.receive_buffer == ReceiveBufferPlan{ReceiveBufferPlan::Unit::bytes, 5000}; }},
     {"vrrp_rx_bufs_policy MTU\n vrrp_rx_bufs_multiplier 9", "",
-     [](auto &plan) {
-       return plan.receive_buffer == ReceiveBufferPlan{ReceiveBufferPlan::Unit::mtu, 9};
-     }},
+     [](auto &plan) { return plan.receive_buffer == ReceiveBufferPlan{ReceiveBufferPlan::Unit::mtu, 9}; }},
     {"vrrp_rx_bufs_policy ADVERT", "",
-     [](auto &plan) {
-       return plan.receive_buffer == ReceiveBufferPlan{ReceiveBufferPlan::Unit::advert, 3};
-     }},
+     [](auto &plan) { return plan.receive_buffer == ReceiveBufferPlan{ReceiveBufferPlan::Unit::advert, 3}; }},
     {"", "nopreempt\n timer_expired_backup 7",
      [](auto &plan) { return plan.router.rival_priority == base::Priority{7}; }},
     {"", "nopreempt\n thread_timer_expired 7",
@@ -145,7 +139,7 @@ TEST_CASE("addresses that do not fit an advert become excluded ones") {
   CHECK(instance.addresses.size() == room);
   REQUIRE(instance.excluded.size() == 1 + 120 - room);
   CHECK(instance.excluded[0].address.address == ip_address("fd09::1"));
-  if (room < 120) CHECK(instance.excluded[1].address.address == ip_address(fmt::format("fd08::{}", room + 1)));
+  if (room < 120) CHECK(instance.excluded[1].address.address == ip_address(base::format("fd08::{}", room + 1)));
   CHECK(plan.remarks.size() == (room < 120 ? 1 : 0));
 }
 

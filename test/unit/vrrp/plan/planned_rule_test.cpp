@@ -23,7 +23,7 @@ std::vector<parser::Rule> lines_of(const std::string &lines) {
   return loaded.config.instances[0].virtual_rules;
 }
 
-base::Expected<PlannedRule, std::string> planned(const std::string &line) {
+std::expected<PlannedRule, std::string> planned(const std::string &line) {
   RulePreferences preferences;
   netlink::IprouteNames names;
   names.learn(netlink::IprouteNames::Kind::ip_protocol, "6 tcp");

@@ -1,13 +1,12 @@
 #include "router_bench.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <map>
 #include <sstream>
 #include <stdexcept>
 
+#include "base/format.hpp"
 #include "vrrp/packets.hpp"
 
 namespace sempervivum::vrrp::test {
@@ -32,22 +31,22 @@ base::Duration duration(const std::string &text) {
 }
 
 struct Text {
-  std::string operator()(const SendAdvert &effect) const { return fmt::format("send {}", effect.priority.value()); }
+  std::string operator()(const SendAdvert &effect) const { return base::format("send {}", effect.priority.value()); }
   std::string operator()(const SetTimer &effect) const {
-    return fmt::format("{}@{:g}", name_of(timer_names, effect.timer), milliseconds(effect.deadline));
+    return base::format("{}@{:g}", name_of(timer_names, effect.timer), milliseconds(effect.deadline));
   }
   std::string operator()(const CancelTimer &effect) const {
-    return fmt::format("-{}", name_of(timer_names, effect.timer));
+    return base::format("-{}", name_of(timer_names, effect.timer));
   }
   std::string operator()(const AddAddresses &) const { return "+addresses"; }
   std::string operator()(const RemoveAddresses &) const { return "-addresses"; }
-  std::string operator()(const Announce &effect) const { return fmt::format("announce {}", effect.rounds); }
+  std::string operator()(const Announce &effect) const { return base::format("announce {}", effect.rounds); }
   std::string operator()(const RunScripts &) const { return "run scripts"; }
   std::string operator()(const Notify &effect) const {
-    return fmt::format("notify {}", name_of(event_names, effect.event));
+    return base::format("notify {}", name_of(event_names, effect.event));
   }
   std::string operator()(const Explain &effect) const {
-    return fmt::format("{} {}>{}", reason_name(effect.why), to_string(effect.from), to_string(effect.to));
+    return base::format("{} {}>{}", reason_name(effect.why), to_string(effect.from), to_string(effect.to));
   }
 };
 
@@ -68,7 +67,7 @@ std::string joined(const Effects &effects) {
 Timer timer_named(std::string_view name) {
   for (std::size_t timer = 0; timer < timer_count; ++timer)
     if (timer_names.at(timer) == name) return static_cast<Timer>(timer);
-  throw std::invalid_argument{fmt::format("no timer {}", name)};
+  throw std::invalid_argument{base::format("no timer {}", name)};
 }
 
 std::vector<std::string> split(std::string_view line) {
