@@ -57,7 +57,7 @@ std::string state_file_text(const char *key, const InstanceOverrides::List &over
 }
 
 std::optional<uid_t> owner_of_directory(const std::string &file) {
-  struct stat status {};
+  struct stat status{};
   if (stat(std::filesystem::path{file}.parent_path().c_str(), &status) != 0) return std::nullopt;
   return status.st_uid;
 }

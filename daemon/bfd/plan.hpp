@@ -19,7 +19,7 @@ struct SessionPlan {
   std::string name;
   base::IpAddress neighbor;
   /// The interface of a link-local neighbour. If it is empty, the route decides.
-  std::string interface {};
+  std::string interface{};
   std::optional<base::IpAddress> source{};
   Timing timing{};
   std::uint8_t ttl = 255;

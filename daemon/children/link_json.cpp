@@ -43,9 +43,8 @@ std::string to_lines(const netlink::LinkCache &link_cache) {
                   link.address.to_string(),
                   link_name(link_cache, link.master),
                   link_name(link_cache, link.lower)};
-    link_cache.for_each_address(link.index, [&](const auto &one) {
-      line.addresses.push_back({one.address, one.prefix_length});
-    });
+    link_cache.for_each_address(link.index,
+                                [&](const auto &one) { line.addresses.push_back({one.address, one.prefix_length}); });
     all += record::to_json(line);
   });
   return all;

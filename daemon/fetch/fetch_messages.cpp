@@ -65,8 +65,7 @@ FetchVerdict verdict_of(const Outcome &outcome) {
 std::optional<Outcome> outcome_for(FetchVerdict verdict, std::string why, base::CheckFailure failure) {
   if (verdict == FetchVerdict::good) return checkers::good();
   if (why.empty() || why.size() > max_fetch_reason_size) return std::nullopt;
-  std::ranges::replace_if(
-      why, [](char one) { return one < ' ' || one > '~'; }, '?');
+  std::ranges::replace_if(why, [](char one) { return one < ' ' || one > '~'; }, '?');
   if (verdict == FetchVerdict::bad) return checkers::bad(std::move(why), failure.kind, failure.code);
   if (verdict == FetchVerdict::untried) return checkers::untried(std::move(why));
   if (verdict == FetchVerdict::postponed) return checkers::postponed(std::move(why));

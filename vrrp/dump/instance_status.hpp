@@ -60,7 +60,7 @@ struct Cidr {
 
 struct AddressStatus {
   Cidr address{};
-  base::InterfaceName interface {};
+  base::InterfaceName interface{};
   /// The kernel has the address.
   bool present = true;
   /// Adverts do not list the address.
@@ -200,7 +200,7 @@ BOOST_DESCRIBE_ENUM(WithoutVip, declared, implied, unexplained)
 
 struct InstanceStatus {
   std::string name{};
-  base::InterfaceName interface {};
+  base::InterfaceName interface{};
   base::Vrid vrid{};
   base::Family family = base::Family::ipv4;
   State state = State::init;

@@ -60,9 +60,7 @@ void Cluster::apply_event(const NodeEvent &node_event) {
     case Kind::starts: return node.start(now_);
     case Kind::dies: return node.crash();
     case Kind::stops: return node.stop(now_);
-    case Kind::manual_failover:
-      return node.execute(
-          {}, [](const auto &) {}, now_);
+    case Kind::manual_failover: return node.execute({}, [](const auto &) {}, now_);
     case Kind::freezes: return node.freeze();
     case Kind::wakes: return node.wake(now_);
     case Kind::link_fails: return node.set_link(object, false, now_);

@@ -59,8 +59,7 @@ InterfaceFacts interface_facts(const InstancePlan &plan, const Binding &binding,
 
 std::vector<Track> tracks(const InstancePlan &plan, const netlink::LinkCache &link_cache,
                           const TrackerResults &results) {
-  return tracks(
-      plan, [&](const std::string &name) { return is_up(link_cache.link(name), results); }, results);
+  return tracks(plan, [&](const std::string &name) { return is_up(link_cache.link(name), results); }, results);
 }
 
 std::vector<Track> tracks(const InstancePlan &plan, const std::function<bool(const std::string &)> &is_link_up,

@@ -14,7 +14,7 @@ namespace sempervivum::ctl {
 struct AdvertReport {
   std::string name{};
   /// The interface below any VMAC; empty for a unicast instance without one.
-  std::string interface {};
+  std::string interface{};
   base::Vrid vrid{};
   std::vector<base::IpAddress> vips{};
   /// Empty if no daemon has reported it.

@@ -74,9 +74,8 @@ TEST_CASE("an ipvlan yields the same request as in ip link") {
       "58000000100005065601046b0000000000000000000000000000000000000000080005000300000009000300697076310000000024001200"
       "0a00"
       "01006970766c616e00001400020006000100000000000600020000000000");
-  const auto ours = request([&](Batch &batch) {
-    make_link(batch, {"ipv1", base_link, Ipvlan{IPVLAN_MODE_L2, 0}, {}});
-  });
+  const auto ours =
+      request([&](Batch &batch) { make_link(batch, {"ipv1", base_link, Ipvlan{IPVLAN_MODE_L2, 0}, {}}); });
   CHECK(ours.size() == bridge.size());
   CHECK(attributes(ours) == attributes(bridge));
   const auto alone = from_hex(

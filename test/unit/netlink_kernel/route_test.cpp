@@ -131,10 +131,7 @@ std::vector<Route> every_kind(InterfaceIndex va) {
               it.preferred_source = address("fd00::1");
               set_metrics(it);
             }),
-      route("fd02::", 64, va, "fd00::9",
-            [](Route &it) {
-              it.source = Prefix{address("fd09::"), 48};
-            }),
+      route("fd02::", 64, va, "fd00::9", [](Route &it) { it.source = Prefix{address("fd09::"), 48}; }),
       route("fd03::", 64, va, "fd00::9",
             [va](Route &it) {
               it.hops[0].weight = 3;
@@ -204,10 +201,7 @@ TEST_CASE("encapsulations that the kernel lacks are refused, and the others are 
   fixture.add_pair();
   const auto va = fixture.index("va");
   const Route wanted[] = {
-      route("198.51.111.0", 24, va, "192.0.2.9",
-            [](Route &it) {
-              it.hops[0].encap = MplsEncap{{100, 200}, 0};
-            }),
+      route("198.51.111.0", 24, va, "192.0.2.9", [](Route &it) { it.hops[0].encap = MplsEncap{{100, 200}, 0}; }),
       // A destination of the type that has a locally unique identifier.
       route("fd07::2000:0:0:1", 128, va, "fd00::9", [](Route &it) { it.hops[0].encap = IlaEncap{0x0001000200030004}; }),
   };

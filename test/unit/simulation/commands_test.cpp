@@ -144,10 +144,7 @@ TEST_CASE("a second command shares the refusal that is under way, unless it is f
   };
   ClusterFixture fixture{{node(150), node(100)}};
   REQUIRE(fixture.master_after(Failure::script_fails, 1) == 0U);
-  fixture.cluster.act(0, [](simulation::Node &it, base::Instant now) {
-    it.execute(
-        {}, [](const auto &) {}, now);
-  });
+  fixture.cluster.act(0, [](simulation::Node &it, base::Instant now) { it.execute({}, [](const auto &) {}, now); });
   fixture.cluster.run_for(950ms);
   REQUIRE(fixture.cluster.node(1).state(0) == State::master);
   REQUIRE(fixture.cluster.node(0).router(0).in_switchover());
@@ -277,8 +274,7 @@ TEST_CASE("maintenance off ends a maintenance that is still beginning") {
   ClusterFixture fixture{{plain(150), plain(100)}};
   const auto node = GENERATE(std::size_t{0}, std::size_t{1});
   fixture.cluster.act(node, [](simulation::Node &it, base::Instant now) {
-    it.execute(
-        {.kind = Command::maintenance}, [](const std::vector<vrrp::Outcome> &) {}, now);
+    it.execute({.kind = Command::maintenance}, [](const std::vector<vrrp::Outcome> &) {}, now);
   });
   CHECK(fixture.execute(node, {.kind = Command::end_maintenance}).text == "back in service");
   CHECK(fixture.master_at_rest() == 0U);
@@ -289,8 +285,7 @@ TEST_CASE("a failover that a stop interrupts does not claim that the VIPs are ke
   ClusterFixture fixture{{plain(150), plain(100)}};
   std::vector<vrrp::Outcome> answer;
   fixture.cluster.act(0, [&](simulation::Node &it, base::Instant now) {
-    it.execute(
-        {}, [&](const std::vector<vrrp::Outcome> &outcomes) { answer = outcomes; }, now);
+    it.execute({}, [&](const std::vector<vrrp::Outcome> &outcomes) { answer = outcomes; }, now);
   });
   REQUIRE(fixture.master_after(Failure::stops, 0) == 1U);
   CHECK(answer.at(0).text == "the daemon is stopping, which releases the VIPs");
@@ -322,8 +317,7 @@ TEST_CASE("a timed maintenance ends even if its timer fires early") {
                                   .keep = [](const vrrp::InstanceOverrides &) {},
                                   .set_deadline = [&](std::optional<base::Instant> at) { deadline = at; }}};
   const base::Instant start{1h};
-  executor.execute(
-      {.kind = Command::maintenance, .until = 1002}, [](const auto &) {}, start);
+  executor.execute({.kind = Command::maintenance, .until = 1002}, [](const auto &) {}, start);
   REQUIRE(deadline == start + 2s);
   time_of_day = 1001.75;
   executor.expire(start + 2s);

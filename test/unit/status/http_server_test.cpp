@@ -132,7 +132,7 @@ TEST_CASE("a socket gets the requested mode, and replaces a stale socket file") 
   const auto path = directory.path("new/status.sock");
   REQUIRE(daemon::listen_at({.path = path, .mode = 0666}));
   REQUIRE(daemon::listen_at({.path = path, .mode = 0600}));
-  struct stat facts {};
+  struct stat facts{};
   REQUIRE(stat(path.c_str(), &facts) == 0);
   CHECK(S_ISSOCK(facts.st_mode));
   CHECK((facts.st_mode & 0777) == 0600);

@@ -74,10 +74,8 @@ TEST_CASE("status, digest and pattern all have to be right") {
       {page(), hello, good()},
       {page(), "HTTP/1.0 204 No Content\r\n\r\n", good()},
       {page(), "HTTP/1.0 404 Not Found\r\n\r\n", bad("HTTP status code 404", FailureKind::status, 404)},
-      {page_with([](HttpPage &it) {
-         it.statuses = {{200, 200}, {404, 404}};
-       }),
-       "HTTP/1.0 404 Not Found\r\n\r\n", good()},
+      {page_with([](HttpPage &it) { it.statuses = {{200, 200}, {404, 404}}; }), "HTTP/1.0 404 Not Found\r\n\r\n",
+       good()},
       {with_digest, hello, bad("MD5 digest " + std::string{hello_digest})},
       {with_regex("h.l+o$"), hello, good()},
       {with_regex("bye"), hello, bad("Regex match failed")},

@@ -31,7 +31,7 @@ std::string contents(const std::string &path) {
 }
 
 mode_t mode_of(const std::string &path) {
-  struct stat facts {};
+  struct stat facts{};
   stat(path.c_str(), &facts);
   return facts.st_mode & 07777;
 }

@@ -165,10 +165,7 @@ const Case cases[] = {
      "advert-refused"},
     {"no master", [](DiagnosisFixture &s) { s.alone(); }, "no-master"},
     {"a master with a long interval",
-     [](DiagnosisFixture &s) {
-       s.unheard().us.reported = {vrrp::State::backup, true};
-     },
-     ""},
+     [](DiagnosisFixture &s) { s.unheard().us.reported = {vrrp::State::backup, true}; }, ""},
     {"a VIP that answers no probe", [](DiagnosisFixture &s) { s.seen.holders.clear(); }, "vip-unanswered"},
     {"a routed VIP",
      [](DiagnosisFixture &s) {
@@ -202,10 +199,7 @@ const Case cases[] = {
      ""},
     {"keepalived, addressed at a second address",
      [](DiagnosisFixture &s) { s.unicast().master().us.first_address = s.host(9); }, "advert-refused"},
-    {"sshd at the own address only",
-     [](DiagnosisFixture &s) {
-       s.alone().master().seen.listeners = {{s.host(1), 22}};
-     },
+    {"sshd at the own address only", [](DiagnosisFixture &s) { s.alone().master().seen.listeners = {{s.host(1), 22}}; },
      ""},
     {"unicast peers that are down", [](DiagnosisFixture &s) { s.unicast().alone().master(0); }, "note"},
     {"a VIP left by a killed daemon",
@@ -260,28 +254,14 @@ const Case cases[] = {
     {"a switch that drops multicast", [](DiagnosisFixture &s) { s.unheard().master(); }, "address-in-use"},
     {"adverts through a tunnel", [](DiagnosisFixture &s) { s.unicast().seen.routers.clear(); }, ""},
     {"a port at the own address only",
-     [](DiagnosisFixture &s) {
-       s.alone().master().seen.listeners = {{s.host(1), 80}};
-     },
-     "listens-elsewhere"},
+     [](DiagnosisFixture &s) { s.alone().master().seen.listeners = {{s.host(1), 80}}; }, "listens-elsewhere"},
     {"a port at both",
-     [](DiagnosisFixture &s) {
-       s.alone().master().seen.listeners = {{s.host(1), 80}, {s.host(100), 80}};
-     },
-     ""},
-    {"a port of a backup",
-     [](DiagnosisFixture &s) {
-       s.seen.listeners = {{s.host(1), 80}};
-     },
-     "note"},
+     [](DiagnosisFixture &s) { s.alone().master().seen.listeners = {{s.host(1), 80}, {s.host(100), 80}}; }, ""},
+    {"a port of a backup", [](DiagnosisFixture &s) { s.seen.listeners = {{s.host(1), 80}}; }, "note"},
     {"a VIP that came or went", [](DiagnosisFixture &s) { s.filtered().us.changed = true; }, "note"},
     {"an interface that is down", [](DiagnosisFixture &s) { s.master(0).us.link_is_up = false; }, "note"},
     {"an interface without ARP", [](DiagnosisFixture &s) { s.us.probes.clear(); }, "note"},
-    {"a probe that was not needed",
-     [](DiagnosisFixture &s) {
-       s.seen.unprobed = {{eth0, s.host(100)}};
-     },
-     ""},
+    {"a probe that was not needed", [](DiagnosisFixture &s) { s.seen.unprobed = {{eth0, s.host(100)}}; }, ""},
     {"a flood of adverts", [](DiagnosisFixture &s) { s.master(0).seen.advert_flood = true; }, "note"},
     {"a flood of ARP", [](DiagnosisFixture &s) { s.filtered().seen.answer_flood = true; }, "filtered-here note"},
 };

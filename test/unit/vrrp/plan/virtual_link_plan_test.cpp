@@ -72,8 +72,7 @@ TEST_CASE("a virtual link cannot take the name of a real interface, which keeps 
   const HostInterfaces host{.is_real = [](const auto &name) { return name == "eth1"; }};
   const auto loaded =
       parse::text(instance("VI_1", 51, "use_vmac eth1\n vmac_xmit_base\n track_interface {\n eth1 weight -60\n}"));
-  const auto plan = make_plan(
-      loaded.config, [](const auto &, const auto &) { return std::nullopt; }, {}, {}, host);
+  const auto plan = make_plan(loaded.config, [](const auto &, const auto &) { return std::nullopt; }, {}, {}, host);
   CHECK(names(plan) == Strings{"vrrp.51@eth0"});
   CHECK(plan.links[0].configured_name == "eth1");
   CHECK(std::ranges::find(plan.instances[0].trackers, TrackRule{TrackKind::interface, "eth1", -60, false}) !=
