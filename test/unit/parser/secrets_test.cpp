@@ -2,7 +2,9 @@
 #include "parser/schema/secrets.hpp"
 
 #include <array>
+#include <functional>
 #include <map>
+#include <ranges>
 #include <sstream>
 
 #include "base/format.hpp"
@@ -151,16 +153,23 @@ constexpr auto mistakes = std::to_array<std::string_view>({
     "{0} \\\n{1}",       "$V=\n{0}\n{1}",
 });
 
+std::vector<FindingId> shown_findings(const Loaded &loaded) {
+  return loaded.diagnostics.findings() | std::views::filter(std::not_fn(&Finding::implied)) |
+         std::views::transform(&Finding::id) | std::ranges::to<std::vector>();
+}
+
 }  // namespace
 
 TEST_CASE("no finding shows a secret, whatever keyword holds it and whatever is wrong with its line") {
   const std::string padding(keepalived_max_line, ' ');
+  const auto without_mistake = shown_findings(parse::text(everything));
   for (const auto &[keyword, values, before, behind] : secret_lines())
     for (const auto mistake : mistakes) {
       const auto line = base::format(base::runtime(mistake), keyword, values, padding);
       const auto loaded = parse::text(before + line + behind);
       const auto text = render(loaded.diagnostics, loaded.source);
       CAPTURE(keyword, mistake, text);
+      CHECK(shown_findings(loaded) != without_mistake);
       CHECK(text.find("esame") == std::string::npos);
       CHECK(text.find("73 65") == std::string::npos);
     }
