@@ -1,8 +1,7 @@
 """The build directories of test/run, with the options and the environment of each."""
 
-import shutil
-
 from lab.checks import ROOT
+from lab.compilers import with_clang, with_gcc
 
 QUICK, OPTIMIZED, SANITIZED, CLANG = (ROOT / name for name in ("build", "build-optimized", "build-sanitized", "build-clang"))
 THREADS = ROOT / "build-threads"
@@ -28,13 +27,15 @@ SETUP = {
     # File by file, as a developer builds.
     CLANG: ("--unity=off",),
 }
-# Debian 13 has no Clang 16.
-CLANG_VERSION = 16 if shutil.which("clang++-16") else 19
-WITH_CLANG = {"CXX": f"clang++-{CLANG_VERSION}", "CC": f"clang-{CLANG_VERSION}"}
+# A finding ends the program with a signal, because a test may expect the exit status 1.
 ENVIRONMENT = {
-    CLANG: WITH_CLANG,
-    SANITIZED: {"UBSAN_OPTIONS": "print_stacktrace=1", "ASAN_OPTIONS": "detect_stack_use_after_return=1"},
+    SANITIZED: {"UBSAN_OPTIONS": "print_stacktrace=1:abort_on_error=1", "ASAN_OPTIONS": "detect_stack_use_after_return=1"},
 }
+
+
+def compiler_of(build):
+    """Returns the words that go before `meson setup`."""
+    return "env", f"CXX={(with_clang() if build == CLANG else with_gcc())['CXX']}"
 
 
 def is_sanitized(build):

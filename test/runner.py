@@ -14,7 +14,6 @@ import os
 import pathlib
 import re
 import shlex
-import shutil
 import signal
 import subprocess
 import sys
@@ -23,14 +22,13 @@ import time
 
 import long_run
 import schedule
-from builds import CLANG, ENVIRONMENT, OPTIMIZED, QUICK, SANITIZED, SETUP, THREADS, is_sanitized
+from builds import CLANG, ENVIRONMENT, OPTIMIZED, QUICK, SANITIZED, SETUP, THREADS, compiler_of, is_sanitized
 from console import Console
 from lab import counts, keepalived, rights, traces
 from lab.checks import ROOT
 from lab.counts import Count
 from lab.earlier import RELEASES
 from lab.minimal_root import root_for_tests
-from lab.systems import SYSTEM_COMPILER
 from long_run import Step
 from schedule import Kind, Task
 
@@ -126,7 +124,7 @@ def configure_step(build, units):
     """Only a failure is counted, here and in the steps that compile."""
     wanted = ("-Dwerror=true", "-Dtests=enabled", f"-Dunit_tests={str(units).lower()}")
     how = ("configure", build) if (build / "build.ninja").is_file() else ("setup", build, ROOT, *SETUP[build])
-    commands = ["meson", *how, *wanted], ["ninja", "-C", build, "build.ninja"]
+    commands = [*compiler_of(build), "meson", *how, *wanted], ["ninja", "-C", build, "build.ninja"]
     script = " && ".join(shlex.join(map(str, command)) for command in commands)
     return step(f"configuring {build.name}/", [*idle_priority(), "sh", "-c", script], Count, build)
 
@@ -317,8 +315,8 @@ IN_MACHINES = {
 # Under emulation, the full version of the last test takes seven minutes, which is too long.
 IN_BRIEF = ("the package on a machine, in brief", "service", "--build", OPTIMIZED, "--brief")
 # The programs of test/bench, with their usual minutes.
-BENCHES = {"failover": 37, "pairs": 17, "start": 2, "reload": 4, "config": 1, "growth": 5, "vips": 11, "scale": 39, "checkers": 14,
-           "bfd": 3, "page": 1}
+BENCHES = {"failover": 37, "pairs": 17, "start": 2, "memory": 1, "reload": 4, "config": 1, "growth": 5, "vips": 11, "scale": 39,
+           "checkers": 14, "bfd": 3, "page": 1}
 
 
 def vm_step(name, command, *arguments):
@@ -330,8 +328,8 @@ def counting_step(name, command, kind=namespace_step):
     return kind(name, command, lambda: counts.of_summary(log_of(name).read_text(errors="replace")))
 
 
-def syntax_step(name, *arguments):
-    return counting_step(name, [*idle_priority(), ROOT / "test/release/syntax", "--debian-13", *arguments])
+def debian_13_syntax_step():
+    return counting_step("syntax on Debian 13", [*idle_priority(), ROOT / "test/release/syntax", "--debian-13"])
 
 
 def rpm_step():
@@ -354,19 +352,9 @@ def fuzz_step(name):
     return counting_step(f"the fuzzer {name}", [ROOT / "test/fuzz/run", "--seconds", FUZZ_SECONDS, "--coverage", name], step)
 
 
-def newer_compiler_step():
-    """Checks the syntax with the newest compiler and Boost that this machine can get. Debian 13's lie between the release's
-    and Debian 12's, and --long tries all."""
-    if shutil.which("micromamba"):
-        return counting_step("syntax with the release's compiler", [*idle_priority(), ROOT / "test/release/syntax"], step)
-    return syntax_step("syntax on Debian 13")
-
-
-def system_compiler_step():
-    """Checks the syntax with the distribution's compiler, unless the builds have used it. Packages are built with it."""
-    if os.path.realpath(shutil.which(os.environ.get("CXX", "c++")) or "") == os.path.realpath(SYSTEM_COMPILER):
-        return Count()
-    return counting_step("syntax with the system's compiler", [*idle_priority(), ROOT / "test/release/syntax", "--system"], step)
+def release_syntax_step():
+    """The release has a newer Boost and an older glibc than Debian."""
+    return counting_step("syntax with the release's libraries", [*idle_priority(), ROOT / "test/release/syntax"], step)
 
 
 def extended_tasks(optimized):
@@ -380,8 +368,7 @@ def extended_tasks(optimized):
         Task(Kind.TESTING, lambda: vm_step(*IN_BRIEF), (optimized.computing_suites,)),
         *BuildTasks(SANITIZED, suites=SANITIZED_SUITES).all,
         Task(Kind.COMPUTING, tidy_step),
-        Task(Kind.COMPUTING, newer_compiler_step),
-        Task(Kind.COMPUTING, system_compiler_step),
+        Task(Kind.COMPUTING, release_syntax_step),
     ]
 
 
@@ -513,16 +500,14 @@ def long_steps():
         Step("faults-upgrade", 7, with_optimized(faults_step, "continuity in an upgrade", "--upgrade-from", RELEASES[-1], "*/upgrade*")),
         Step("tidy", 40, bound(tidy_step, "--all")),
         Step("clang", 40, clang_step),
-        Step("syntax", 10, bound(syntax_step, "syntax on Debian 13, with the tests", "--tests")),
-        Step("syntax-armhf", 10, bound(syntax_step, "syntax on armhf", "--architecture=armhf", "--tests")),
+        Step("syntax", 10, debian_13_syntax_step),
         Step("unit-arm64", 30, bound(counting_step, "unit tests on arm64", [release / "unit-arm64"])),
         Step("package", 15, bound(step, "the package from its source", [ROOT / "contrib/debian/build", LOGS / "package"])),
         Step("readme", 70, bound(counting_step, "README on bare Debian 12 and 13", [release / "readme"])),
         Step("rpm", 1, with_optimized(rpm_step)),
         Step("release", 20, bound(counting_step, "the release", [release / "portable"])),
         Step("repository", 15, bound(counting_step, "the repository, with apt and dnf", [release / "repository"])),
-        Step("release-arm64", 9, bound(vm_step, "the release on arm64", "arm", "arm64")),
-        Step("armhf", 23, bound(vm_step, "Debian 13's build on armhf", "arm", "armhf")),
+        Step("release-arm64", 9, bound(vm_step, "the release on arm64", "arm")),
         Step("bare", 20, bound(counting_step, "the release in a bare Debian 11", [release / "bare"])),
         Step("upgrade", 38, with_optimized(counting_step, "upgrades under systemd", [release / "upgrade", OPTIMIZED])),
         Step("tutorial", 4, with_optimized(counting_step, "the tutorial's pair under systemd", [release / "tutorial", OPTIMIZED])),

@@ -28,6 +28,10 @@ jobs:
           apt-get install --yes --no-install-recommends git ca-certificates
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
+      - &install-micromamba
+        uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       - run: contrib/demo
       - run: test/run
 
@@ -44,6 +48,7 @@ jobs:
     steps:
       - *install-git
       - uses: actions/checkout@v5
+      - *install-micromamba
       - name: Prepare the host of a site
         run: |
           echo 'APT::Get::Assume-Yes "true";' >/etc/apt/apt.conf.d/90assume-yes
@@ -67,6 +72,7 @@ jobs:
         with:
           # clang-tidy examines what the last commit has changed.
           fetch-depth: 0
+      - *install-micromamba
       - run: .ci/run
 
   release:
@@ -81,9 +87,7 @@ jobs:
       - name: Compare the tag with the version
         run: test "$GITHUB_REF_NAME" = "v$(contrib/tools/version)"
       - run: contrib/prepare release
-      - uses: mamba-org/setup-micromamba@v3
-        with:
-          init-shell: none
+      - *install-micromamba
       - name: Make the release, and sign it if there is a key
         env:
           SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
@@ -106,9 +110,11 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
+      - *install-micromamba
       - name: Build the image
         run: |
           podman build --build-arg SEMPERVIVUM_COMMIT="$(contrib/tools/commit)" \
+              --volume "$(command -v micromamba):/usr/local/bin/micromamba:ro" \
               -f contrib/container/Containerfile -t localhost/sempervivum .
       - run: podman save -o sempervivum.tar localhost/sempervivum
       - uses: actions/upload-artifact@v6

@@ -30,8 +30,7 @@ b_asneeded = false
 cpp_args = ['-isystem', '$libraries/usr/include', '-isystem', '$libraries/usr/include/$machine-linux-gnu',
   '-ffile-prefix-map=$root=.', '-ffile-prefix-map=$work=.', '-ffile-prefix-map=$sources=.',
   '-ffile-prefix-map=$build/$sources=.']
-cpp_link_args = ['-static-libstdc++', '-static-libgcc', '-pthread', '-lrt', '-ldl',
-  '-Wl,--build-id,--allow-shlib-undefined']
+cpp_link_args = ['-pthread', '-lrt', '-ldl', '-Wl,--build-id,--allow-shlib-undefined']
 
 [project options]
 tests = 'disabled'

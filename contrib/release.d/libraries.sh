@@ -31,15 +31,11 @@ use_libmnl() {
   describe libmnl "$2" "" "-Wl,$libraries/libmnl.so.0"
 }
 
-use_header_only_libraries() {
-  use_headers "$conda/include/boost" "$conda/include/fmt" "$conda/include/tl"
-  describe fmt "$(conda_version "$conda" fmt)" -DFMT_HEADER_ONLY ""
-  describe tl-expected "$(conda_version "$conda" cpp-expected)" "" ""
+use_boost() {
+  use_headers "$conda/include/boost"
   # Meson accepts a Boost only if it has some library, though none is linked.
   "$(tool ar)" rcs "$libraries/boost/libboost_none.a"
   bundle boost "$(conda_version "$conda" libboost-headers)" BSL-1.0 "The authors of Boost" "$conda"/licences/libboost-headers/*
-  bundle fmt "$(conda_version "$conda" fmt)" MIT "Victor Zverovich and contributors" "$conda"/licences/fmt/*
-  bundle tl-expected "$(conda_version "$conda" cpp-expected)" CC0-1.0 "Sy Brand" "$conda"/licences/cpp-expected/*
 }
 
 # The files keep their times, so that preparing them again causes no compilation.
@@ -47,7 +43,7 @@ prepare_libraries() {
   rm -rf "$libraries"
   mkdir -p "$libraries/pkgconfig" "$libraries/boost" "$libraries/licences" "$libraries/usr/include"
   "use_libraries_for_$machine"
-  use_header_only_libraries
+  use_boost
   bundle gcc "$(conda_version "$work/toolchain-$machine" "gxx_impl_linux-${machine#x86_}")" \
     "GPL-3.0-or-later WITH GCC-exception-3.1" "Free Software Foundation, Inc." \
     "$work/toolchain-$machine/share/licenses/gcc/RUNTIME.LIBRARY.EXCEPTION"

@@ -1,7 +1,7 @@
 # Part of contrib/release: the toolchain and the libraries for x86-64, from conda-forge and from the host.
 # shellcheck shell=sh disable=SC2034,SC2154
 
-# The build for arm64 uses the build tools and the header-only libraries too.
+# The build for arm64 uses the build tools and Boost too.
 fetch_for_x86_64() {
   tools=$work/toolchain-x86_64 conda=$work/conda-libraries
   fetch_conda "the compiler" "$tools" gxx_impl_linux-64=16 sysroot_linux-64=2.17 meson ninja pkgconf ||
@@ -10,7 +10,7 @@ fetch_for_x86_64() {
   # PREFIX. A daemon that runs as root must not look for those in WORK, so the prefix is one that only root can write to.
   # The kernel's headers are not with the compiler, because its sysroot requires those of Linux 3.10.
   fetch_conda "the libraries" "$conda" --relocate-prefix /usr/lib libopenssl-static=3 pcre2-static=10 \
-    libboost-headers=1.91 fmt=12 cpp-expected=1.3 kernel-headers_linux-64=6.12 ||
+    libboost-headers=1.91 kernel-headers_linux-64=6.12 ||
     unavailable "the libraries cannot be fetched from conda-forge"
 }
 

@@ -21,7 +21,7 @@ NOTICEABLE_LOAD = 0.02
 KINDS = ("ours", "keepalived")
 # The daemon and the observers get a CPU each, so that they do not delay each other.
 DAEMON_CPU, OBSERVER_CPU = 0, 1
-BUILD_COMMAND = "meson setup build-optimized -Dunit_tests=false && ninja -C build-optimized"
+BUILD_COMMAND = "CXX=$(contrib/tools/compiler) meson setup build-optimized -Dunit_tests=false && ninja -C build-optimized"
 
 
 def optimized_daemon(path):
@@ -29,7 +29,7 @@ def optimized_daemon(path):
     facts = pathlib.Path(path).resolve().parent.parent / "meson-info/intro-buildoptions.json"
     if facts.is_file():
         chosen = {option["name"]: option["value"] for option in json.loads(facts.read_text())}
-        if chosen["optimization"] not in ("2", "3") or chosen["b_sanitize"] not in ("none", []):
+        if chosen["optimization"] not in ("s", "2", "3") or chosen["b_sanitize"] not in ("none", []):
             raise argparse.ArgumentTypeError(f"{path} is not an optimised build; make one with: {BUILD_COMMAND}")
     if not os.access(path, os.X_OK):
         raise argparse.ArgumentTypeError(f"{path} is not a program; build it with: {BUILD_COMMAND}")

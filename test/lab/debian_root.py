@@ -1,8 +1,8 @@
-"""A minimal Debian 13 with a compiler and our libraries, for this machine's architecture or for another one.
+"""A minimal Debian 13 with our libraries and conda-forge's compiler, for x86-64 or for arm64.
 
 A root is bootstrapped once, from the mirror that this machine's apt uses, into the tests' cache. Nothing is
 installed on the machine itself and no architecture is added to it. Commands run in namespaces of their own and
-see the sources, read-only, as /source and a build directory as /build.
+see the sources, read-only, as /source, the compiler as /compiler, and a build directory as /build.
 """
 
 import os
@@ -12,28 +12,28 @@ import subprocess
 
 from lab import cache
 from lab.checks import ROOT
+from lab.compilers import conda_gcc, conda_tool
 
 SUITE = "trixie"
 TOOLS = ("base-files", "dash", "coreutils", "util-linux", "sed", "meson", "ninja-build")
-LIBRARIES = ("pkgconf", "libboost-dev", "libmnl-dev", "libssl-dev", "libpcre2-dev", "libfmt-dev", "libexpected-dev",
-             "libsystemd-dev", "libsnmp-dev", "libcatch2-dev")
-# These have headers only, and one package serves every architecture.
-FOR_ALL = ("libexpected-dev",)
-# Debian's name of an architecture: the GNU triplet and Meson's cpu_family.
-TARGETS = {"arm64": ("aarch64-linux-gnu", "aarch64"), "armhf": ("arm-linux-gnueabihf", "arm")}
-CROSS_FILE = """[binaries]
-cpp = '{0}-g++'
-ar = '{0}-ar'
-strip = '{0}-strip'
-pkg-config = '{0}-pkg-config'
+LIBRARIES = ("pkgconf", "libc6-dev", "libboost-dev", "libmnl-dev", "libssl-dev", "libpcre2-dev", "libsystemd-dev", "libsnmp-dev",
+             "libcatch2-dev")
+# Debian's name of an architecture, and that of the compiler and of Meson.
+MACHINES = {"amd64": "x86_64", "arm64": "aarch64"}
+MACHINE_FILE = """[binaries]
+cpp = ['{cpp}', '--sysroot=/']
+ar = '{ar}'
+strip = '{strip}'
+pkg-config = '{machine}-linux-gnu-pkg-config'
 [host_machine]
 system = 'linux'
-cpu_family = '{1}'
-cpu = '{1}'
+cpu_family = '{machine}'
+cpu = '{machine}'
 endian = 'little'
 """
 NAMESPACES = ("unshare", "--mount", "--net", "--pid", "--ipc", "--fork", "--kill-child")
-ENTER = """root=$1 source=$2 build=$3; shift 3
+ENTER = """root=$1 source=$2 build=$3 compiler=$4; shift 4
+mount --bind -o ro "$compiler" "$root/compiler"
 mount --bind -o ro "$source" "$root/source"
 mount --bind "$build" "$root/build"
 mount --rbind /dev "$root/dev"
@@ -74,25 +74,19 @@ def bootstrap(directory, packages, architecture, variant, suite=SUITE, native=No
                     f"--architectures={','.join(dict.fromkeys((native, architecture or native)))}",
                     "--dpkgopt=force-unsafe-io", f"--include={','.join(packages)}",
                     suite, directory, f"deb {mirror()} {suite} main")
-    for name in ("source", "build", "dev", "proc", "tmp", "run"):
+    for name in ("source", "compiler", "build", "dev", "proc", "tmp", "run"):
         (directory / name).mkdir(exist_ok=True)
-
-
-def packages_for(architecture):
-    if architecture is None:
-        return [*TOOLS, "g++", *LIBRARIES]
-    foreign = [name if name in FOR_ALL else f"{name}:{architecture}" for name in (*LIBRARIES, "libstdc++6")]
-    return [*TOOLS, f"g++-{TARGETS[architecture][0]}", *foreign]
 
 
 class Root:
     """Raises cache.Unavailable. Packages are only unpacked, which is enough for a compiler and takes a fraction
     of the time, unless `programs` names further ones to run in it."""
 
-    def __init__(self, build, architecture=None, programs=()):
+    def __init__(self, build, architecture="amd64", programs=()):
         require_bootstrap()
-        self.build, self.architecture = build, architecture
-        packages = [*packages_for(architecture), *programs]
+        self.build, self.machine = build, MACHINES[architecture]
+        self.compiler = conda_gcc(self.machine)
+        packages = [*TOOLS, *(f"{name}:{architecture}" for name in LIBRARIES), *programs]
         self.path = cache.CACHE / f"root-{SUITE}-{cache.hash_of(packages):x}"
         with cache.unavailable_on_error("Debian 13 root"), cache.cached_directory(self.path) as directory:
             if directory:
@@ -101,17 +95,18 @@ class Root:
 
     def run(self, *command, **options):
         """Returns the finished process; all that it printed is in its stdout, unless `options` say otherwise."""
-        return subprocess.run([*NAMESPACES, "sh", "-ec", ENTER, "enter", self.path, ROOT, self.build, *command],
+        return subprocess.run([*NAMESPACES, "sh", "-ec", ENTER, "enter", self.path, ROOT, self.build, self.compiler, *command],
                               stdin=subprocess.DEVNULL, text=True, errors="replace", check=False,
                               **{"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, **options})
 
     def configure(self, *options):
         """Whether Meson has configured the build directory; its words are printed if it has not."""
         self.build.mkdir(parents=True, exist_ok=True)
-        if self.architecture:
-            (self.build / "cross.ini").write_text(CROSS_FILE.format(*TARGETS[self.architecture]))
-            options += ("--cross-file=/build/cross.ini",)
-        done = self.run("meson", "setup", "--reconfigure", "/build", "/source", "-Dwerror=true", *options)
+        tools = {key: conda_tool("/compiler", self.machine, name) for key, name in (("cpp", "g++"), ("ar", "ar"), ("strip", "strip"))}
+        (self.build / "machine.ini").write_text(MACHINE_FILE.format(machine=self.machine, **tools))
+        kind = "native" if self.machine == "x86_64" else "cross"
+        done = self.run("meson", "setup", "--reconfigure", "/build", "/source", f"--{kind}-file=/build/machine.ini", "-Dwerror=true",
+                        *options)
         if done.returncode != 0:
             print(done.stdout)
         return done.returncode == 0

@@ -4,8 +4,8 @@ import re
 import shutil
 import subprocess
 
-from lab.checks import ROOT, run
-from lab.systems import debian
+from lab.checks import ROOT, require, run
+from lab.systems import LOCAL_AUTHORITIES, debian
 
 CONTAINERFILE = ROOT / "contrib/container/Containerfile"
 IMAGE = "localhost/sempervivum"
@@ -37,6 +37,10 @@ class Buildah:
             # A build for the Debian package has its units in /lib, and a copy of that would replace the image's link.
             shutil.rmtree(self.directory / "stage/image/lib", ignore_errors=True)
             options.append(f"--build-context=build={self.directory / 'stage'}")
+        else:
+            require("micromamba")
+            options += [f"--volume={shutil.which('micromamba')}:/usr/local/bin/micromamba:ro",
+                        f"--volume={LOCAL_AUTHORITIES}:{LOCAL_AUTHORITIES}:ro"]
         self.build(CONTAINERFILE, IMAGE, ROOT, *options)
 
     def _import_base_images(self):

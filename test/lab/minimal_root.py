@@ -7,7 +7,10 @@ import os
 import shutil
 import subprocess
 
-from lab.systems import debian
+from lab import cache
+from lab.checks import put, skip
+from lab.compilers import conda_gcc, conda_tool
+from lab.systems import LOCAL_AUTHORITIES, debian
 
 # A chroot would not do: it allows no user namespace, and a command that enters a mount namespace would leave it.
 # The shell stays as process 1, and reaps the orphans.
@@ -42,6 +45,21 @@ class MinimalRoot:
         for name in ("etc/resolv.conf", "etc/hosts"):
             (self.path / name).unlink(missing_ok=True)
             shutil.copy(f"/{name}", self.path / name)
+
+    def add_gcc(self):
+        """Puts GCC 16 into its PATH. Skips the program if that cannot be fetched."""
+        try:
+            subprocess.run(["cp", "--archive", conda_gcc(), self.path / "opt/gcc"], check=True)
+        except cache.Unavailable as why:
+            skip(why)
+        put(self.path / "usr/local/bin/c++", f'#!/bin/sh\nexec {conda_tool("/opt/gcc", "x86_64", "g++")} --sysroot=/ "$@"\n', 0o755)
+
+    def add_micromamba(self):
+        """Puts this machine's micromamba into its PATH, with the certificates that downloads need."""
+        shutil.copy(shutil.which("micromamba"), self.path / "usr/local/bin")
+        shutil.copytree(LOCAL_AUTHORITIES, self.path / LOCAL_AUTHORITIES[1:], dirs_exist_ok=True)
+        script = "apt-get update && apt-get install --yes --no-install-recommends ca-certificates"
+        subprocess.run(self.command("sh", "-c", script), stdout=subprocess.DEVNULL, check=True)
 
     def copy_of(self, other):
         self._copy(other.path)

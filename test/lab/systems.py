@@ -7,8 +7,10 @@ from lab.checks import require, skip
 from lab.debian_root import bootstrap
 from lab.namespace import children, status_of
 
-# The compiler of the distribution. PATH may lead to a newer one.
+# The compiler of the distribution, with which the earlier releases were built.
 SYSTEM_COMPILER = "/usr/bin/g++"
+# The certificates that this machine trusts besides Debian's. A root needs them too if a proxy stands before conda-forge.
+LOCAL_AUTHORITIES = "/usr/local/share/ca-certificates"
 
 
 def own_suite():

@@ -38,10 +38,10 @@ def test_a_bench_refuses_a_build_with_sanitizers(tmp_path):
 
 
 def test_a_bench_says_how_to_build_a_missing_daemon(tmp_path):
-    assert "build it with: meson setup build-optimized" in refusal("start", tmp_path / "daemon/keepalived")
+    assert "build it with: CXX=$(contrib/tools/compiler) meson setup build-optimized" in refusal("start", tmp_path / "daemon/keepalived")
 
 
-@pytest.mark.parametrize("options", [{"optimization": "2", "b_sanitize": "none"}, {}], ids=["optimised", "installed"])
+@pytest.mark.parametrize("options", [{"optimization": "s", "b_sanitize": "none"}, {}], ids=["optimised", "installed"])
 def test_a_bench_accepts_a_daemon_that_is_built_for_use(tmp_path, options):
     daemon = daemon_in(tmp_path, **options)
     assert common.optimized_daemon(daemon) == daemon

@@ -41,7 +41,7 @@ STAND_INS = {
 NONE = "(none)"
 DEBIAN_12 = {"libboost-dev": "1.74.0.3", "libcatch2-dev": NONE, "promtool": NONE}
 DEBIAN_13 = {"libboost-dev": "1.83.0.2", "libboost1.81-dev": NONE, "clang-format-22": NONE}
-UBUNTU_22 = {**DEBIAN_12, "libboost1.81-dev": NONE, "g++": "4:11.2.0-1ubuntu1", "meson": "0.61.2-1"}
+UBUNTU_22 = {**DEBIAN_12, "libboost1.81-dev": NONE, "meson": "0.61.2-1"}
 
 
 def relocated(name):
@@ -96,12 +96,12 @@ def test_prepare_installs_nothing_if_only_an_unavailable_optional_package_is_mis
 def test_prepare_lists_the_requirements_and_points_to_the_release_if_it_cannot_install(tmp_path, apt):
     done, words = prepare(tmp_path, UBUNTU_22, apt=apt)
     assert done.returncode == 1 and "install" not in words
-    for line in ("g++ (12 or later)", "meson (1.0 or later)", "libboost-dev (1.81 or later) or libboost1.81-dev"):
+    for line in ("meson (1.0 or later)", "libboost-dev (1.81 or later) or libboost1.81-dev"):
         assert f"  {line}\n" in done.stderr
     assert all(word in done.stderr for word in ("contrib/release", "micromamba", "contrib/docs/install.md"))
 
 
-def test_the_packages_for_a_release_can_be_installed_where_the_compiler_is_too_old(tmp_path):
+def test_the_packages_for_a_release_can_be_installed_where_meson_is_too_old(tmp_path):
     done, words = prepare(tmp_path, UBUNTU_22, groups=("release",))
     assert done.returncode == 0 and "libmnl-dev" in words
     page = (ROOT / "contrib/docs/install.md").read_text()

@@ -37,6 +37,7 @@ def script(path, text):
 @pytest.mark.parametrize("capabilities", LACKING)
 def test_without_namespaces_the_packages_of_the_system_tests_are_not_installed(tmp_path, capabilities):
     script(tmp_path / "contrib/prepare", 'echo "$@"; exit 9')
+    script(tmp_path / "contrib/tools/compiler", "echo c++")
     (tmp_path / "test").mkdir()
     (tmp_path / "test/lab").symlink_to(ROOT / "test/lab")
     shutil.copy(ROOT / "test/run", tmp_path / "test")

@@ -43,7 +43,7 @@ def find_obstacle(config):
     if rights.obstacle():
         return rights.obstacle()
     if not config.option.daemon and not DEFAULT_DAEMON.exists():
-        return "the daemon is not built: run meson setup build && meson compile -C build"
+        return "the daemon is not built: run contrib/demo or test/run"
     try:
         keepalived.unpack()
     except keepalived.Unavailable as why:

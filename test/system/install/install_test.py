@@ -10,6 +10,7 @@ import xml.etree.ElementTree
 import pytest
 
 from lab import config, guide
+from lab.compilers import with_gcc
 from lab.operator_view import Operator
 from system.conftest import ROOT
 from system.support import old_keepalived
@@ -53,8 +54,8 @@ class Installation:
 
     def __init__(self, directory, prefix):
         self.prefix, self.build, self.root = prefix, directory / "build", directory / "root"
-        run("meson", "setup", self.build, ROOT, f"--prefix={prefix}", "-Dtests=disabled", "-Dsysv=enabled",
-            "-Ddbus=enabled")
+        run("env", f"CXX={with_gcc()['CXX']}", "meson", "setup", self.build, ROOT, f"--prefix={prefix}", "-Dtests=disabled",
+            "-Dsysv=enabled", "-Ddbus=enabled")
         self.install(self.root)
 
     def install(self, root):
