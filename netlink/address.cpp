@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 namespace sempervivum::netlink {
 namespace {
@@ -87,7 +88,7 @@ Address plain_address(base::InterfaceIndex link, const base::IpAddress &address,
 }
 
 base::IpAddress network_address(const base::IpAddress &address, std::uint8_t prefix_length) {
-  std::vector<std::byte> network{address.bytes().begin(), address.bytes().end()};
+  auto network = std::ranges::to<std::vector>(address.bytes());
   for (std::size_t bit = prefix_length; bit < 8 * network.size(); ++bit)
     network[bit / 8] &= ~(std::byte{0x80} >> (bit % 8));
   return {address.family(), network};

@@ -10,6 +10,7 @@
 #include <expected>
 #include <limits>
 #include <optional>
+#include <utility>
 
 #include "base/address.hpp"
 #include "base/interface_name.hpp"
@@ -33,7 +34,7 @@ enum class AddressFlag : std::uint32_t {
   noprefixroute = IFA_F_NOPREFIXROUTE,
   autojoin = IFA_F_MCAUTOJOIN,
 };
-constexpr std::uint32_t bit(AddressFlag flag) { return static_cast<std::uint32_t>(flag); }
+constexpr std::uint32_t bit(AddressFlag flag) { return std::to_underlying(flag); }
 
 /// The infinite lifetime.
 inline constexpr std::uint32_t forever = std::numeric_limits<std::uint32_t>::max();
@@ -107,10 +108,7 @@ struct Prefix {
 
 /// Reads the address of a prefix. `length` comes from the message header.
 inline Parsed<void> read_prefix(base::Family family, std::uint8_t length, Bytes value, std::optional<Prefix> &target) {
-  const auto address = read_address(family, value);
-  if (!address) return std::unexpected(address.error());
-  target = Prefix{*address, length};
-  return {};
+  return read_address(family, value).transform([&](const auto &address) { target = Prefix{address, length}; });
 }
 
 /// 0.0.0.0/0 or ::/0, which ip(8) calls "default" and "all".

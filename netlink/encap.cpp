@@ -100,9 +100,7 @@ Parsed<void> read_attribute(const Attribute &attribute, IlaEncap &encap) {
 
 template <class Tunnel>
 Parsed<Encap> parse_content(Bytes value, Tunnel tunnel) {
-  const auto read = read_attributes(value, tunnel, read_attribute);
-  if (!read) return std::unexpected(read.error());
-  return *read;
+  return read_attributes(value, tunnel, read_attribute);
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include <array>
 #include <bit>
 #include <span>
+#include <utility>
 
 namespace sempervivum::netlink {
 namespace {
@@ -62,10 +63,7 @@ Parsed<void> read_family(Bytes value, std::optional<base::Family> &family) {
 }
 
 Parsed<void> read_flags(Bytes value, std::uint32_t &flags) {
-  const auto both = read<ip_vs_flags>(value);
-  if (!both) return std::unexpected(both.error());
-  flags = both->flags & IpvsService::own_flags;
-  return {};
+  return read<ip_vs_flags>(value).transform([&](ip_vs_flags both) { flags = both.flags & IpvsService::own_flags; });
 }
 
 /// Reads a counter of 32 or 64 bits.
@@ -257,7 +255,7 @@ void IpvsRequests::put_destination_key(const IpvsDestinationKey &key) {
 void IpvsRequests::put_destination(const IpvsDestination &destination) {
   const auto nest = batch_.nest(IPVS_CMD_ATTR_DEST);
   put_destination_key(destination.key);
-  batch_.put(IPVS_DEST_ATTR_FWD_METHOD, static_cast<std::uint32_t>(destination.forwarding));
+  batch_.put(IPVS_DEST_ATTR_FWD_METHOD, std::to_underlying(destination.forwarding));
   batch_.put(IPVS_DEST_ATTR_WEIGHT, destination.weight);
   batch_.put(IPVS_DEST_ATTR_U_THRESH, destination.upper_threshold);
   batch_.put(IPVS_DEST_ATTR_L_THRESH, destination.lower_threshold);
@@ -269,7 +267,7 @@ void IpvsRequests::put_destination(const IpvsDestination &destination) {
 
 void IpvsRequests::change(const IpvsChange &change) {
   using enum IpvsChange::Kind;
-  begin(change_commands[static_cast<std::size_t>(change.kind)]);
+  begin(change_commands[std::to_underlying(change.kind)]);
   if (change.kind == add_service || change.kind == set_service) return put_service(change.service);
   put_key(change.service.key);
   if (change.kind == remove_service) return;
@@ -281,7 +279,7 @@ void IpvsRequests::change(const IpvsChange &change) {
 void IpvsRequests::start_daemon(const IpvsSyncDaemon &daemon) {
   begin(IPVS_CMD_NEW_DAEMON);
   const auto nest = batch_.nest(IPVS_CMD_ATTR_DAEMON);
-  batch_.put(IPVS_DAEMON_ATTR_STATE, static_cast<std::uint32_t>(daemon.role));
+  batch_.put(IPVS_DAEMON_ATTR_STATE, std::to_underlying(daemon.role));
   batch_.put_text(IPVS_DAEMON_ATTR_MCAST_IFN, daemon.interface);
   batch_.put(IPVS_DAEMON_ATTR_SYNC_ID, daemon.id);
   if (daemon.max_length) batch_.put(IPVS_DAEMON_ATTR_SYNC_MAXLEN, *daemon.max_length);
@@ -295,7 +293,7 @@ void IpvsRequests::start_daemon(const IpvsSyncDaemon &daemon) {
 void IpvsRequests::stop_daemon(IpvsSyncRole role) {
   begin(IPVS_CMD_DEL_DAEMON);
   const auto nest = batch_.nest(IPVS_CMD_ATTR_DAEMON);
-  batch_.put(IPVS_DAEMON_ATTR_STATE, static_cast<std::uint32_t>(role));
+  batch_.put(IPVS_DAEMON_ATTR_STATE, std::to_underlying(role));
 }
 
 void IpvsRequests::set_timeouts(const IpvsTimeouts &timeouts) {

@@ -41,9 +41,7 @@ base::SystemResult<std::vector<Report>> collect(Channel &channel, Batch request,
 base::SystemResult<IpvsReader> IpvsReader::open() {
   auto channel = Channel::open(NETLINK_GENERIC, receive_buffer);
   if (!channel) return std::unexpected(channel.error());
-  const auto family = find_family(*channel);
-  if (!family) return std::unexpected(family.error());
-  return IpvsReader{std::move(*channel), *family};
+  return find_family(*channel).transform([&](auto family) { return IpvsReader{std::move(*channel), family}; });
 }
 
 base::SystemResult<std::vector<IpvsServiceReport>> IpvsReader::services() {
@@ -62,8 +60,7 @@ base::SystemResult<IpvsTimeouts> IpvsReader::timeouts() {
   Batch request;
   IpvsRequests{request, family_}.get_timeouts();
   const auto answers = collect(channel_, std::move(request), family_, parse_ipvs_timeouts);
-  if (!answers) return std::unexpected(answers.error());
-  return answers->empty() ? IpvsTimeouts{} : answers->front();
+  return answers.transform([](const auto &all) { return all.empty() ? IpvsTimeouts{} : all.front(); });
 }
 
 }  // namespace sempervivum::netlink

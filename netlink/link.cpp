@@ -13,6 +13,7 @@
 #include <cerrno>
 #include <span>
 #include <string_view>
+#include <utility>
 
 namespace sempervivum::netlink {
 
@@ -28,7 +29,7 @@ Parsed<void> read_hardware_address(Bytes value, base::HardwareAddress &address) 
 Parsed<void> read_state(Bytes value, OperState &state) {
   const auto number = read<std::uint8_t>(value);
   if (!number) return std::unexpected(number.error());
-  state = *number <= static_cast<std::uint8_t>(OperState::up) ? OperState{*number} : OperState::unknown;
+  state = *number <= std::to_underlying(OperState::up) ? OperState{*number} : OperState::unknown;
   return {};
 }
 
@@ -84,7 +85,7 @@ Parsed<void> read_attribute(const Attribute &attribute, Link &link) {
   }
 }
 
-constexpr bool is(Ipv4Setting setting, int number) { return static_cast<int>(setting) == number; }
+constexpr bool is(Ipv4Setting setting, int number) { return std::to_underlying(setting) == number; }
 static_assert(is(Ipv4Setting::rp_filter, IPV4_DEVCONF_RP_FILTER) && is(Ipv4Setting::tag, IPV4_DEVCONF_TAG) &&
               is(Ipv4Setting::arp_filter, IPV4_DEVCONF_ARPFILTER) &&
               is(Ipv4Setting::arp_ignore, IPV4_DEVCONF_ARP_IGNORE) &&
@@ -120,13 +121,13 @@ void put_ipv4(Batch &batch, const Ipv4Settings &settings) {
   if (settings.empty()) return;
   const auto family = batch.nest_unmarked(AF_INET);
   const auto values = batch.nest_unmarked(IFLA_INET_CONF);
-  for (const auto &[setting, value] : settings) batch.put(static_cast<std::uint16_t>(setting), value);
+  for (const auto &[setting, value] : settings) batch.put(std::to_underlying(setting), value);
 }
 
 void put_ipv6(Batch &batch, const std::optional<AddressGeneration> &generation) {
   if (!generation) return;
   const auto family = batch.nest_unmarked(AF_INET6);
-  batch.put(IFLA_INET6_ADDR_GEN_MODE, static_cast<std::uint8_t>(*generation));
+  batch.put(IFLA_INET6_ADDR_GEN_MODE, std::to_underlying(*generation));
 }
 
 void put_families(Batch &batch, const LinkSettings &settings) {

@@ -69,7 +69,7 @@ struct Link {
   /// The sysctl net.ipv4.conf.NAME.tag: a number that the kernel only stores.
   std::uint32_t tag = 0;
 
-  bool has(LinkFlag flag) const { return (flags & static_cast<std::uint32_t>(flag)) != 0; }
+  bool has(LinkFlag flag) const { return (flags & std::to_underlying(flag)) != 0; }
   /// Whether the link is up for VRRP: administratively up and with carrier.
   bool is_up() const { return has(LinkFlag::up) && has(LinkFlag::running); }
   bool operator==(const Link &) const = default;

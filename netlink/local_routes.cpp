@@ -13,10 +13,9 @@ namespace sempervivum::netlink {
 base::SystemResult<void> LocalRoutes::open() {
   constexpr int receive_buffer = 32 * 1024;
   if (channel_) return {};
-  auto channel = Channel::open(NETLINK_ROUTE, receive_buffer);
-  if (!channel) return std::unexpected(std::move(channel.error()));
-  channel_.emplace(std::move(*channel));
-  return {};
+  return Channel::open(NETLINK_ROUTE, receive_buffer).transform([this](Channel &&opened) {
+    channel_.emplace(std::move(opened));
+  });
 }
 
 base::SystemResult<bool> LocalRoutes::is_local(const base::IpAddress &address, base::InterfaceIndex vrf) {

@@ -142,9 +142,7 @@ Parsed<T> read(Bytes value) {
 
 template <class From, class To>
 Parsed<void> assign(const Parsed<From> &from, To &to) {
-  if (!from) return std::unexpected(from.error());
-  to = To{*from};
-  return {};
+  return from.transform([&to](const From &value) { to = To{value}; });
 }
 
 template <class T>

@@ -214,7 +214,7 @@ void Monitor::Impl::limit_phase() {
 
 void Monitor::Impl::finish_phase() {
   const auto last = dumps_routes_ ? Phase::rules : Phase::addresses;
-  if (phase_ != last) return request_dump(static_cast<Phase>(static_cast<int>(phase_) + 1));
+  if (phase_ != last) return request_dump(static_cast<Phase>(std::to_underlying(phase_) + 1));
   phase_ = Phase::idle;
   timer_.cancel();
   if (!dump_due_) end_full_dump();

@@ -312,10 +312,9 @@ base::SystemResult<bool> FilterSocket::exists(Batch query) {
 
 base::SystemResult<void> FilterSocket::open() {
   if (channel_) return {};
-  auto opened = Channel::open(NETLINK_NETFILTER, filter_reply_buffer);
-  if (!opened) return std::unexpected(opened.error());
-  channel_ = std::move(*opened);
-  return {};
+  return Channel::open(NETLINK_NETFILTER, filter_reply_buffer).transform([this](Channel &&opened) {
+    channel_ = std::move(opened);
+  });
 }
 
 base::SystemResult<void> FilterSocket::request(Batch batch, const std::function<void(const Message &)> &visit) {

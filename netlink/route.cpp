@@ -46,9 +46,7 @@ class HopReader {
 
   /// The encapsulation is parsed last, because its type and content come in any order.
   Parsed<NextHop> finish() {
-    const auto read = assign(parse_encap(encap_type_, encap_), hop.encap);
-    if (!read) return std::unexpected(read.error());
-    return hop;
+    return assign(parse_encap(encap_type_, encap_), hop.encap).transform([this] { return hop; });
   }
 
   NextHop hop;
@@ -146,7 +144,7 @@ rtmsg header_of(const Route &route) {
   header.rtm_table = fits_octet(route.table) ? static_cast<std::uint8_t>(route.table) : std::uint8_t{RT_TABLE_UNSPEC};
   header.rtm_protocol = route.protocol;
   header.rtm_scope = route.scope;
-  header.rtm_type = static_cast<std::uint8_t>(route.type);
+  header.rtm_type = std::to_underlying(route.type);
   if (has_one_hop(route) && route.hops.front().onlink) header.rtm_flags = RTNH_F_ONLINK;
   return header;
 }
@@ -156,7 +154,7 @@ void put_gateway(Batch &batch, base::Family family, const base::IpAddress &gatew
   const auto number = static_cast<std::uint16_t>(base::socket_family(gateway.family()));
   std::vector<std::byte> via(sizeof number);
   std::memcpy(via.data(), &number, sizeof number);
-  via.insert(via.end(), gateway.bytes().begin(), gateway.bytes().end());
+  via.append_range(gateway.bytes());
   batch.put(RTA_VIA, via);
 }
 
@@ -244,7 +242,7 @@ Parsed<Route> parse_route(const Message &message) {
 }
 
 void add_route(Batch &batch, const Route &route, RouteInsert insert) {
-  batch.begin(RTM_NEWROUTE, static_cast<std::uint16_t>(insert), header_of(route));
+  batch.begin(RTM_NEWROUTE, std::to_underlying(insert), header_of(route));
   put_identity(batch, route);
   if (has_one_hop(route) && route.hops.front().realms != 0) batch.put(RTA_FLOW, route.hops.front().realms);
   if (route.expires != 0) batch.put(RTA_EXPIRES, route.expires);
@@ -283,8 +281,8 @@ void Metrics::lock(std::uint16_t number, bool locked) {
 }
 
 void Metrics::set(Metric metric, std::uint32_t value, bool locked) {
-  values_[static_cast<std::size_t>(metric)] = value;
-  lock(static_cast<std::uint16_t>(metric), locked);
+  values_[std::to_underlying(metric)] = value;
+  lock(std::to_underlying(metric), locked);
 }
 
 void Metrics::set_congestion_control(std::string name, bool locked) {

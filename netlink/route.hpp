@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/address.hpp"
@@ -51,8 +52,8 @@ class Metrics {
  public:
   /// A value of 0 means unset. The kernel does not adjust a locked value to what it learns about the path.
   void set(Metric metric, std::uint32_t value, bool locked = false);
-  std::uint32_t get(Metric metric) const { return values_[static_cast<std::size_t>(metric)]; }
-  bool is_locked(Metric metric) const { return (locks_ & lock_of(static_cast<std::uint16_t>(metric))) != 0; }
+  std::uint32_t get(Metric metric) const { return values_[std::to_underlying(metric)]; }
+  bool is_locked(Metric metric) const { return (locks_ & lock_of(std::to_underlying(metric))) != 0; }
 
   /// `name` is "reno", "bbr" or the like. The kernel rejects an unknown one with EINVAL.
   void set_congestion_control(std::string name, bool locked = false);

@@ -18,7 +18,7 @@ bool same_but_for_lifetime(const Route &left, Route right) {
 }
 
 bool uses_link(const Route &route, base::InterfaceIndex link) {
-  return std::ranges::any_of(route.hops, [link](const NextHop &hop) { return hop.link == link; });
+  return std::ranges::contains(route.hops, link, &NextHop::link);
 }
 
 bool has_hop(const Route &route, const NextHop &hop) {

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <limits>
 #include <span>
+#include <utility>
 
 namespace sempervivum::netlink {
 namespace {
@@ -73,7 +74,7 @@ fib_rule_hdr header_of(const Rule &rule) {
   header.src_len = length_of(rule.source);
   header.tos = rule.tos;
   header.table = is_short(rule.table) ? static_cast<std::uint8_t>(rule.table) : std::uint8_t{RT_TABLE_UNSPEC};
-  header.action = static_cast<std::uint8_t>(rule.action);
+  header.action = std::to_underlying(rule.action);
   if (rule.inverted) header.flags = FIB_RULE_INVERT;
   return header;
 }

@@ -179,7 +179,7 @@ std::string describe_line(const Source &source, const Finding &error) {
 std::optional<std::string> find_damage(const Diagnostics &running, const Diagnostics &fresh) {
   if (fresh.full(Severity::error)) return "the file has too many errors to tell what a reload would remove";
   for (const auto &error : fresh.findings()) {
-    if (error.implied || std::ranges::find(file_damage, error.id) == file_damage.end()) continue;
+    if (error.implied || !std::ranges::contains(file_damage, error.id)) continue;
     const auto known = std::ranges::count(running.findings(), error.message, &Finding::message);
     if (std::ranges::count(fresh.findings(), error.message, &Finding::message) > known)
       return "the file is damaged: " + error.message;

@@ -4,6 +4,7 @@
 #include <boost/asio/post.hpp>
 #include <chrono>
 #include <map>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -112,7 +113,7 @@ void Engine::when_settled(std::function<void()> done) {
 void Engine::start_checks(const std::vector<Service *> &before) {
   stage_ = Stage::checking;
   edited_checks_ = 0;
-  for (std::size_t index = 0; index < services_.size(); ++index) start_checks(*services_[index], before[index]);
+  for (const auto [service, predecessor] : std::views::zip(services_, before)) start_checks(*service, predecessor);
   follow_addresses();
   apply_known_verdicts();
 }
@@ -355,8 +356,7 @@ void Engine::mark(Service &service) {
   while (!more.empty()) {
     auto &next = *more.back();
     more.pop_back();
-    if (marked_.emplace(next.plan().given, &next).second)
-      more.insert(more.end(), next.sharing.begin(), next.sharing.end());
+    if (marked_.emplace(next.plan().given, &next).second) more.append_range(next.sharing);
   }
   if (first) boost::asio::post(dependencies_.loop, lifeline_.guard([this] { update_marked(); }));
 }
@@ -470,8 +470,8 @@ HandoverState Engine::hand_over() {
   for (const auto &service : services_) {
     auto &servers = state.services.emplace_back(service->virtual_server.state()).servers;
     state.services.back().unsettled = !is_settled(*service);
-    for (std::size_t server = 0; server < service->changed_at.size(); ++server)
-      servers[server].since = std::chrono::nanoseconds{service->changed_at[server].time_since_epoch()}.count();
+    for (auto [server, since] : std::views::zip(servers, service->changed_at))
+      server.since = std::chrono::nanoseconds{since.time_since_epoch()}.count();
     for (const auto &check : service->checks)
       if (check->verdict().checked()) servers[check->id().server].checks[check->id().check].proven = true;
   }
@@ -490,7 +490,7 @@ bool Engine::is_settled(const Service &service) const {
 }
 
 void Engine::restore_settings(const HandoverState &state) {
-  sessions_.insert(state.sessions.begin(), state.sessions.end());
+  sessions_.insert_range(state.sessions);
   if (const auto &timeouts = state.original_timeouts; timeouts.size() == 3)
     table_.restore_original_timeouts({timeouts[0], timeouts[1], timeouts[2]});
 }

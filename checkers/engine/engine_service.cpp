@@ -1,5 +1,7 @@
 #include "checkers/engine/engine_service.hpp"
 
+#include <ranges>
+
 #include "base/format.hpp"
 #include "checkers/plan/probe_name.hpp"
 
@@ -32,7 +34,7 @@ std::optional<base::Unsettled> unsettled_of(const Checker &check, bool is_suspen
 
 ServiceStatus Engine::Service::status() const {
   auto status = virtual_server.status();
-  for (std::size_t server = 0; server < changed_at.size(); ++server) status.servers[server].since = changed_at[server];
+  for (auto [server, since] : std::views::zip(status.servers, changed_at)) server.since = since;
   for (const auto &check : checks) {
     auto &server = status.servers[check->id().server];
     if (!virtual_server.check_up(check->id()) && server.why.empty()) {

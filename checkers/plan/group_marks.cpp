@@ -25,7 +25,7 @@ void replace_entries(ServicePlan &service, std::uint32_t mark) {
   std::vector<netlink::IpvsService> by_family;
   for (const auto &entry : service.entries) {
     const auto key = marked_service(entry.key.family, mark);
-    if (std::ranges::find(by_family, key, &netlink::IpvsService::key) != by_family.end()) continue;
+    if (std::ranges::contains(by_family, key, &netlink::IpvsService::key)) continue;
     auto &added = by_family.emplace_back(entry);
     added.key = key;
     added.timeout = timeout;

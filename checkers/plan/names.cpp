@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "base/format.hpp"
 
@@ -9,7 +10,7 @@ namespace sempervivum::checkers {
 
 std::string_view protocol_name(std::optional<parser::Protocol> protocol) {
   constexpr std::array<std::string_view, 3> words{"tcp", "udp", "sctp"};
-  return protocol ? words[static_cast<std::size_t>(*protocol)] : "none";
+  return protocol ? words[std::to_underlying(*protocol)] : "none";
 }
 
 std::string address_name(const base::IpAddress &address, std::optional<parser::Protocol> protocol, std::uint16_t port) {

@@ -38,7 +38,7 @@ constexpr std::array<std::uint16_t, 3> tunnel_checksums{IP_VS_TUNNEL_ENCAP_FLAG_
 /// Maps an enumerator of the parser to the kernel's value.
 template <class Table, class Enum>
 constexpr auto kernel_value(const Table &table, Enum value) {
-  return table[static_cast<std::size_t>(value)];
+  return table[std::to_underlying(value)];
 }
 
 }  // namespace

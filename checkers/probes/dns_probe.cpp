@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <random>
+#include <utility>
 
 #include "base/format.hpp"
 #include "checkers/probes/datagram.hpp"
@@ -96,7 +97,7 @@ DnsAnswer evaluate_dns_answer(std::span<const std::byte> message, std::uint16_t 
 
 Probing probe(const DnsProbe &plan, ProbeTools tools, base::Instant end) {
   const auto id = random_id();
-  const auto question = encode_question(id, plan.name ? *plan.name : root, static_cast<std::uint16_t>(plan.type));
+  const auto question = encode_question(id, plan.name ? *plan.name : root, std::to_underlying(plan.type));
   if (!question) co_return bad("invalid DNS name", FailureKind::other);
   Datagrams socket{tools, plan.target, end, max_dns_answer};
   if (auto failed = socket.send(*question, Datagrams::LocalConnectError::untried)) co_return *failed;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 #include "base/format.hpp"
 
@@ -51,7 +52,7 @@ constexpr auto options = std::to_array<Option>({
 std::uint32_t bits_of(const std::vector<std::string> &words) {
   std::uint32_t bits = 0;
   for (const auto &option : options)
-    if (std::ranges::find(words, option.word) != words.end()) bits |= option.bit;
+    if (std::ranges::contains(words, option.word)) bits |= option.bit;
   return bits;
 }
 
@@ -94,9 +95,7 @@ std::expected<Regex, std::string> Regex::compile(const PagePattern &pattern) {
 }
 
 std::vector<std::string_view> regex_option_names() {
-  std::vector<std::string_view> words;
-  for (const auto &option : options) words.emplace_back(option.word);
-  return words;
+  return options | std::views::transform(&Option::word) | std::ranges::to<std::vector<std::string_view>>();
 }
 
 std::size_t Regex::look_back() const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <limits>
+#include <utility>
 
 namespace sempervivum::checkers {
 namespace {
@@ -11,7 +12,7 @@ constexpr std::array<std::string_view, 3> state_names{"ready", "drain", "off"};
 
 }  // namespace
 
-std::string_view to_string(AdminState state) { return state_names[static_cast<std::size_t>(state)]; }
+std::string_view to_string(AdminState state) { return state_names[std::to_underlying(state)]; }
 
 std::optional<AdminState> admin_state(std::string_view word) {
   const auto *found = std::ranges::find(state_names, word);

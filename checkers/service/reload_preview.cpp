@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <ranges>
 #include <set>
 
 #include "checkers/plan/succession.hpp"
@@ -60,8 +61,7 @@ struct Tables {
 
 /// Lists each server once, however many entries the service has.
 std::vector<ServerChange> changes_of(const Tables &tables, const ServicePlan &before, const ServicePlan &after) {
-  std::set<netlink::IpvsServiceKey> all;
-  for (const auto &[key, entry] : tables.before) all.insert(key);
+  const auto all = tables.before | std::views::keys | std::ranges::to<std::set>();
   std::vector<ServerChange> changes;
   for (const auto &change : reconcile(tables.after, tables.before, all)) {
     using enum IpvsChange::Kind;
@@ -74,7 +74,7 @@ std::vector<ServerChange> changes_of(const Tables &tables, const ServicePlan &be
     if (change.kind == add_destination) server_change.kind = ServerChange::Kind::added;
     if (change.kind == remove_destination) server_change.kind = ServerChange::Kind::removed;
     if (change.kind == set_destination && !configured) server_change.kind = ServerChange::Kind::drained;
-    if (std::ranges::find(changes, server_change) == changes.end()) changes.push_back(std::move(server_change));
+    if (!std::ranges::contains(changes, server_change)) changes.push_back(std::move(server_change));
   }
   return changes;
 }
@@ -147,7 +147,7 @@ std::vector<ServiceChange> preview_reload(const Plan &before, const Plan &after)
   const auto origins = predecessors(before, after);
   std::vector<ServiceChange> changes;
   for (std::size_t index = 0; index < before.services.size(); ++index)
-    if (std::ranges::find(origins, index) == origins.end()) changes.push_back(removed(before.services[index]));
+    if (!std::ranges::contains(origins, index)) changes.push_back(removed(before.services[index]));
   for (std::size_t index = 0; index < after.services.size(); ++index) {
     const auto &service = after.services[index];
     if (origins[index] == Predecessor::none)

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <ranges>
 #include <utility>
 
 #include "checkers/plan/messages.hpp"
@@ -94,8 +95,8 @@ void VirtualServer::preset(CheckId id, bool up, const Contribution &contribution
 }
 
 void VirtualServer::start(Effects &effects) {
-  for (std::size_t index = 0; index < servers_.size(); ++index)
-    if (settings_.notify_at_start && servers_[index].alive) notify_server(plan_->servers[index], true, effects);
+  for (const auto [server, plan] : std::views::zip(servers_, plan_->servers))
+    if (settings_.notify_at_start && server.alive) notify_server(plan, true, effects);
   if (enough()) return gain_quorum(Occasion::start, effects);
   quorum_ = false;
   // Nothing went down, so the missing quorum is reported only if a sorry server takes over.

@@ -53,7 +53,7 @@ std::string choices_of(const OptionSpec &option) {
   std::erase_if(words, [](char character) { return character >= 'A' && character <= 'Z'; });
   std::ranges::replace(words, '|', ' ');
   if (std::string_view{option.name} == "signum") return "STOP RELOAD DATA STATS STATS_CLEAR JSON";
-  return option.argument_name.find('|') == std::string_view::npos ? std::string{} : words;
+  return option.argument_name.contains('|') ? words : std::string{};
 }
 
 std::string command_names(const Program &program) {
@@ -67,7 +67,7 @@ std::vector<OptionSpec> general_options(const Program &program) {
   auto options = program.options;
   std::erase_if(options, [&program](const OptionSpec &option) {
     const auto takes_it = [&option](const Program::Command &command) {
-      return std::ranges::count(command.options, option.letter, &OptionSpec::letter) > 0;
+      return std::ranges::contains(command.options, option.letter, &OptionSpec::letter);
     };
     return std::ranges::any_of(program.commands, takes_it) && !takes_it(program.commands.front());
   });
@@ -241,8 +241,7 @@ std::string zsh_completion(const Program &program) {
   // The options of other commands may stand before the command. "!" makes zsh accept them without offering them.
   auto before_command = zsh_arguments(general);
   for (const auto &option : program.options)
-    if (std::ranges::count(general, option.letter, &OptionSpec::letter) == 0)
-      before_command += zsh_entries(option, "!");
+    if (!std::ranges::contains(general, option.letter, &OptionSpec::letter)) before_command += zsh_entries(option, "!");
   std::string cases;
   for (const auto &command : program.commands) cases += zsh_case(command, program);
   return base::format(R"(#compdef {}

@@ -30,7 +30,7 @@ namespace {
 /// Whether `text` begins with a keyword, or with commands as in "maintenance on: ...". These keep their lower case.
 bool begins_with_name(std::string_view text) {
   if (text.substr(0, text.find(' ')).find_first_of("_:") != std::string_view::npos) return true;
-  return text.find(": ") != std::string_view::npos && ctl::is_command(text.substr(0, text.find_first_of(" ,")));
+  return text.contains(": ") && ctl::is_command(text.substr(0, text.find_first_of(" ,")));
 }
 
 /// Returns a tagged paragraph. `text` is a phrase as in --help, and becomes a sentence.

@@ -98,7 +98,7 @@ std::string argument_text(const Keyword &row) {
 
 std::string positional_heading(const Keyword &row) {
   auto text = describe(row.takes);
-  if (text.find(row.name) != std::string::npos) return text;
+  if (text.contains(row.name)) return text;
   return text.empty() ? std::string{row.name} : base::format("{}: {}", row.name, text);
 }
 
@@ -146,7 +146,7 @@ Rows own_rows(const KeywordTable &place, const KeywordTable *model) {
 std::vector<std::string_view> missing_names(const KeywordTable &place, const KeywordTable &model) {
   std::vector<std::string_view> names;
   for (const auto &row : model.rows)
-    if (std::ranges::find(place.rows, row.name, &Keyword::name) == place.rows.end()) names.push_back(row.name);
+    if (!std::ranges::contains(place.rows, row.name, &Keyword::name)) names.push_back(row.name);
   return names;
 }
 

@@ -35,7 +35,7 @@ keepalived reports these as unknown. It does the same for a keyword whose row na
 std::string with_backslashes(std::string_view text, std::string_view special) {
   std::string escaped;
   for (const char c : text) {
-    if (special.find(c) != std::string_view::npos) escaped += '\\';
+    if (special.contains(c)) escaped += '\\';
     escaped += c;
   }
   return escaped;
@@ -114,7 +114,7 @@ std::string table_section(const KeywordTable &place, const KeywordTable *model) 
 
 /// Appends the table and then those inside it, unless it is listed already.
 void add_with_inner_tables(std::vector<const KeywordTable *> &tables, const KeywordTable &place) {
-  if (std::ranges::find(tables, &place) != tables.end()) return;
+  if (std::ranges::contains(tables, &place)) return;
   tables.push_back(&place);
   std::vector<const KeywordTable *> inner;
   for (const auto &row : place.rows)

@@ -26,8 +26,7 @@ struct Topic {
   std::array<std::string_view, 8> marks;
 
   bool has(std::string_view name) const {
-    return std::ranges::any_of(marks,
-                               [=](auto mark) { return !mark.empty() && name.find(mark) != std::string_view::npos; });
+    return std::ranges::any_of(marks, [=](auto mark) { return !mark.empty() && name.contains(mark); });
   }
 };
 constexpr std::array topics{

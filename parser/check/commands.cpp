@@ -42,7 +42,7 @@ bool is_shell_syntax(std::string_view word) {
 CommandLine with_separate_pipes(const CommandLine &argv) {
   CommandLine words;
   for (std::string_view rest : argv) {
-    while (rest.find('|') != rest.npos && rest.find("||") == rest.npos) {
+    while (rest.contains('|') && !rest.contains("||")) {
       if (const auto part = base::take_field(rest, '|'); !part.empty()) words.emplace_back(part);
       words.emplace_back("|");
     }
@@ -51,13 +51,11 @@ CommandLine with_separate_pipes(const CommandLine &argv) {
   return words;
 }
 
-bool names_connection(std::string_view word) {
-  return word.find("/dev/tcp/") != word.npos || word.find("/dev/udp/") != word.npos;
-}
+bool names_connection(std::string_view word) { return word.contains("/dev/tcp/") || word.contains("/dev/udp/"); }
 
 /// /bin/sh is dash on Debian, which reads `&>` as `&` and `>`, so that a check always succeeds.
 bool needs_bash(std::string_view word) {
-  const auto has = [=](std::string_view part) { return word.find(part) != word.npos; };
+  const auto has = [=](std::string_view part) { return word.contains(part); };
   return has("&>") || has("|&") || names_connection(word) || has("<<<") || has("<(") || has(">&/") || word == ">&" ||
          word == "[[" || word == "==" || word == "source";
 }
@@ -67,9 +65,9 @@ bool needs_no_quoting(std::string_view word) { return !word.empty() && word.find
 
 /// Returns advice for a check that would succeed in a shell even while its service is down, or an empty string.
 std::string always_succeeds(const CommandLine &argv) {
-  const auto has = [&](std::string_view name) { return std::ranges::find(argv, name, program_name) != argv.end(); };
+  const auto has = [&](std::string_view name) { return std::ranges::contains(argv, name, program_name); };
   const auto is_full = [](std::string_view word) {
-    return word == "--full" || (word.starts_with('-') && !word.starts_with("--") && word.find('f') != word.npos);
+    return word == "--full" || (word.starts_with('-') && !word.starts_with("--") && word.contains('f'));
   };
   if ((has("ps") && (has("grep") || has("egrep"))) || (has("pgrep") && std::ranges::any_of(argv, is_full)))
     return "in a shell this search may find itself and always succeed; write \"/usr/bin/pgrep -x NAME\" with the name "
@@ -78,9 +76,7 @@ std::string always_succeeds(const CommandLine &argv) {
   constexpr auto filters = std::to_array<std::string_view>({"wc", "head", "tail", "cut", "tee", "cat", "sed", "tr"});
   const auto pipe = std::find(argv.rbegin(), argv.rend(), "|");
   // In a command substitution it is the output of the pipeline that counts.
-  const auto substitutes = [](std::string_view word) {
-    return word.find("$(") != word.npos || word.find('`') != word.npos;
-  };
+  const auto substitutes = [](std::string_view word) { return word.contains("$(") || word.contains('`'); };
   if (pipe == argv.rend() || pipe == argv.rbegin() || std::ranges::any_of(argv, substitutes)) return {};
   const auto last = std::ranges::find(filters, program_name(*pipe.base()));
   if (last == filters.end()) return {};

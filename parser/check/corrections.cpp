@@ -128,8 +128,7 @@ class Corrections {
       case FindingId::switch_changes_behaviour: return of_all_places(finding);
       // Only a `;` spoils the value before the keyword.
       case FindingId::swallowed_keyword:
-        return lines_[line].text.find(';') != std::string_view::npos ? of_line(line)
-                                                                     : place.inherited | of_swallowed(line);
+        return lines_[line].text.contains(';') ? of_line(line) : place.inherited | of_swallowed(line);
       case FindingId::superfluous_word: return takes_free_text(place.row) ? of_line(line) : no_cautions;
       case FindingId::unknown_option: return of_line(line) | of_unknown_option(finding.span);
       default: return of_line(line);
@@ -253,7 +252,7 @@ class Corrections {
   Cautions of_block_comment(std::uint32_t line) const {
     const auto limit = std::min(lines_.size(), line + max_examined_lines);
     auto last = line;
-    while (last + 1 < limit && lines_[last].text.find("*/") == std::string_view::npos) ++last;
+    while (last + 1 < limit && !lines_[last].text.contains("*/")) ++last;
     return of_lines(line + 1, last + 1);
   }
 

@@ -303,8 +303,7 @@ class NetworkCheck {
 
   static std::string advice(const std::string &name, const std::string &primary, Use use) {
     if (primary.empty()) return value_advice(name, "name an existing one, or set dynamic_interfaces in global_defs");
-    if (name.find(':') == std::string::npos)
-      return base::format("it is an alternative name of {0}; write `{0}`", primary);
+    if (!name.contains(':')) return base::format("it is an alternative name of {0}; write `{0}`", primary);
     if (use == Use::address)
       return base::format("an alias is not an interface; did you mean `dev {} label {}`?", primary, name);
     return base::format("an alias is not an interface; write `{}{}`", use == Use::own ? "interface " : "", primary);

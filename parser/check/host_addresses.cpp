@@ -32,8 +32,8 @@ void check_only_address(const VrrpInstance &instance, const KnownAddresses &vips
     const auto stays = [&](const base::IpAddress &other) {
       return other.family() == address.family() && !vips.contains(other);
     };
-    const bool is_there = vip->dev.value_or(*instance.interface) == *instance.interface &&
-                          std::ranges::find(present, address) != present.end();
+    const bool is_there =
+        vip->dev.value_or(*instance.interface) == *instance.interface && std::ranges::contains(present, address);
     if (!is_there || address.family() != deduced_family(instance) || std::ranges::any_of(present, stays)) continue;
     diagnostics.add(FindingId::vip_is_only_address, vip->span,
                     base::format("({}) {} is the only address of {}: the daemon removes it at its start, and the host "
@@ -47,7 +47,7 @@ void check_only_address(const VrrpInstance &instance, const KnownAddresses &vips
 /// A route of type local makes a whole network local, so such a file is not judged.
 bool adds_local_route(const Config &config) {
   const auto has_local = [](const std::vector<Route> &routes) {
-    return std::ranges::find(routes, RouteType::local, &Route::type) != routes.end();
+    return std::ranges::contains(routes, RouteType::local, &Route::type);
   };
   return has_local(config.static_routes) ||
          std::ranges::any_of(config.instances, has_local, &VrrpInstance::virtual_routes);

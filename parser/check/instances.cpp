@@ -4,6 +4,7 @@
 #include <bitset>
 #include <map>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "base/format.hpp"
@@ -123,7 +124,7 @@ class InstanceCheck {
     const bool limited = version == VrrpVersion::v3 && wanted > used;
     add(limited ? FindingId::advert_interval_range : FindingId::advert_interval_rounded, "advert_int",
         base::format("advert_int {} becomes {} in VRRP version {}", in_seconds(wanted), in_seconds(used),
-                     static_cast<int>(version)),
+                     std::to_underlying(version)),
         version == VrrpVersion::v2
             ? base::format("write `advert_int {}`; only `version 3`, on all nodes, has fractions of a second",
                            in_seconds(used))

@@ -76,7 +76,7 @@ struct WrittenCommand {
   /// The text between the outer quotes.
   std::string line;
 
-  bool has_path() const { return command.argv.front().find('/') != std::string::npos; }
+  bool has_path() const { return command.argv.front().contains('/'); }
 };
 
 /// Skips the commands of scripts that never run.

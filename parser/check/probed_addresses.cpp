@@ -15,7 +15,7 @@ bool is_network_client(std::string_view word) {
   constexpr auto clients = std::to_array<std::string_view>(
       {"curl", "wget", "nc", "ncat", "netcat", "telnet", "ping", "ping6", "fping", "arping", "dig", "nslookup", "mysql",
        "mysqladmin", "psql", "pg_isready", "redis-cli", "check_http", "check_tcp"});
-  return std::ranges::find(clients, program_name(word)) != clients.end();
+  return std::ranges::contains(clients, program_name(word));
 }
 
 /// Returns what follows the scheme of a URL, or the /dev/tcp/ of bash.

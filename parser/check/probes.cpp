@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 #include <string>
 #include <vector>
@@ -91,8 +92,7 @@ class ProbeCheck {
                         std::string_view kind, SourceSpan span) {
     const auto found = objects.find(name);
     if (found == objects.end()) {
-      std::vector<std::string_view> names;
-      for (const auto &entry : objects) names.push_back(entry.first);
+      const auto names = objects | std::views::keys | std::ranges::to<std::vector>();
       diagnostics_.add(FindingId::unknown_tracked_object, span, base::format("there is no {} `{}`", kind, name),
                        did_you_mean(name, names));
       return nullptr;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <ranges>
 #include <set>
 
 #include "base/format.hpp"
@@ -91,7 +92,7 @@ void check_rule(const Rule &rule, Diagnostics &diagnostics) {
 template <class Object>
 void check_track_group(const std::set<std::string_view> &groups, const Object &object, Diagnostics &diagnostics) {
   if (!object.track_group || groups.contains(*object.track_group)) return;
-  const std::vector<std::string_view> names{groups.begin(), groups.end()};
+  const auto names = std::ranges::to<std::vector>(groups);
   diagnostics.add(FindingId::unknown_tracked_object, object.span,
                   base::format("there is no track_group `{}`", *object.track_group),
                   did_you_mean(*object.track_group, names));

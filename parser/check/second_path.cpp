@@ -54,7 +54,7 @@ void check_second_paths(const Config &config, Diagnostics &diagnostics) {
   for (const auto &group : config.sync_groups) {
     GroupMembers members;
     for (const auto &instance : config.instances)
-      if (std::ranges::count(group.group, instance.name, &NameReference::name) > 0) members.push_back(&instance);
+      if (std::ranges::contains(group.group, instance.name, &NameReference::name)) members.push_back(&instance);
     const bool tests_network = std::ranges::any_of(
         members, [&](const VrrpInstance *one) { return std::ranges::any_of(objects.of(*one), can_test_network); });
     for (const auto *member : members)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 #include <string>
 #include <utility>
@@ -78,8 +79,7 @@ class ServiceCheck {
 
   void group() {
     if (server_.service.kind != Service::Kind::group || references_.groups.contains(server_.service.group)) return;
-    std::vector<std::string_view> names;
-    for (const auto &[name, unused] : references_.groups) names.push_back(name);
+    const auto names = references_.groups | std::views::keys | std::ranges::to<std::vector<std::string_view>>();
     const auto likely = did_you_mean(server_.service.group, names);
     add(FindingId::unknown_group, "does not exist: there is no virtual_server_group of that name",
         likely.empty() ? "add a `virtual_server_group` block" : likely);
@@ -107,7 +107,7 @@ class ServiceCheck {
     if (server_.service.kind != Service::Kind::group) return server_.service.kind == kind;
     const auto group = references_.groups.find(server_.service.group);
     if (group == references_.groups.end()) return kind == Service::Kind::address;
-    return std::ranges::any_of(group->second->entries, [kind](const auto &entry) { return entry.kind == kind; });
+    return std::ranges::contains(group->second->entries, kind, &GroupEntry::kind);
   }
   bool has_addresses() const { return has(Service::Kind::address); }
 
@@ -289,7 +289,7 @@ class ServiceCheck {
 
 /// Returns the key that identifies a service in IPVS.
 std::string key_of(const VirtualServer &server) {
-  const auto protocol = static_cast<int>(server.protocol.value_or(Protocol::udp));
+  const auto protocol = std::to_underlying(server.protocol.value_or(Protocol::udp));
   if (server.service.kind == Service::Kind::fwmark)
     return base::format("{} {}", name_of(server.service), static_cast<int>(mark_family(server)));
   return base::format("{} {}", name_of(server.service), protocol);
@@ -307,7 +307,7 @@ void check_range_size(const GroupEntry &entry, Diagnostics &diagnostics) {
 
 void check_service_group(const VirtualServerGroup &group, const GlobalDefs &global, Diagnostics &diagnostics) {
   if (!global.firewall.nftables_ipvs ||
-      std::ranges::count(group.entries, Service::Kind::fwmark, &GroupEntry::kind) > 0) {
+      std::ranges::contains(group.entries, Service::Kind::fwmark, &GroupEntry::kind)) {
     for (const auto &entry : group.entries) check_range_size(entry, diagnostics);
     if (has_too_many_addresses(group.entries))
       diagnostics.add(FindingId::out_of_range, group.span,

@@ -31,10 +31,8 @@ struct ShellWord {
   std::string after_backslashes;
 };
 
-bool has_text(std::string_view word, std::string_view part) { return word.find(part) != word.npos; }
-
 bool is_listed_program(std::span<const std::string_view> programs, std::string_view word) {
-  return std::ranges::find(programs, program_name(word)) != programs.end();
+  return std::ranges::contains(programs, program_name(word));
 }
 
 bool begins_name(std::string_view text) { return text.find_first_of(name_characters) == 0; }
@@ -57,7 +55,7 @@ std::vector<ShellWord> split_as_shell(std::string_view line) {
     bool is_active = false;
     if (one == '\\' && at + 1 < line.size()) {
       ++at;
-      if (quote == '\'' || has_text(" \\\"'", line.substr(at, 1))) word.after_backslashes += line[at];
+      if (quote == '\'' || std::string_view{" \\\"'"}.contains(line[at])) word.after_backslashes += line[at];
     } else if (one == quote) {
       quote = '\0';
     } else if (quote == '\0' && (one == '"' || one == '\'')) {
@@ -73,9 +71,9 @@ std::vector<ShellWord> split_as_shell(std::string_view line) {
 /// `>`, `2>&1`, `x>>/var/log/x`, `>log`; but `>5`, `>=`, `a->b` and `<title>` may be arguments.
 bool has_redirection(std::string_view word) {
   const auto arrow = word.find_first_of("<>");
-  if (arrow == word.npos || has_text(word, "->") || has_text(word, "=>")) return false;
+  if (arrow == word.npos || word.contains("->") || word.contains("=>")) return false;
   const auto target = word.substr(std::min(word.find_first_not_of("<>", arrow), word.size()));
-  if (word[arrow] == '<' && has_text(target, ">")) return false;
+  if (word[arrow] == '<' && target.contains(">")) return false;
   const bool begins_word = word.find_first_not_of("12") == arrow;
   return target.empty() || target.find_first_of("&/~(") == 0 || (begins_word && begins_name(target));
 }
@@ -83,7 +81,7 @@ bool has_redirection(std::string_view word) {
 /// A variable counts if it is in capitals, as is usual in the environment. A password may have a `$` in its middle.
 bool has_variable(std::string_view word) {
   const auto sign = word.find('$');
-  if (sign == word.npos || (sign > 0 && !has_text("=/:.-_", word.substr(sign - 1, 1)))) return false;
+  if (sign == word.npos || (sign > 0 && !std::string_view{"=/:.-_"}.contains(word[sign - 1]))) return false;
   const auto name = word.substr(sign + 1, 2);
   return name.size() == 2 && name.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ_0123456789{") == name.npos;
 }
@@ -91,12 +89,12 @@ bool has_variable(std::string_view word) {
 /// Only a path counts, because a shell leaves a word alone that matches no file. `/health?full` is the path of a URL.
 bool has_wildcard(std::string_view word) {
   const auto wildcard = word.find_first_of("*?[");
-  if (wildcard == word.npos || !word.starts_with('/') || has_text(word, "=")) return false;
+  if (wildcard == word.npos || !word.starts_with('/') || word.contains("=")) return false;
   const auto rest = word.substr(wildcard + 1);
   return word[wildcard] != '?' || rest.size() < 3 || rest.find_first_not_of(name_characters) != rest.npos;
 }
 
-bool has_home_directory(std::string_view word) { return word == "~" || (word.starts_with('~') && has_text(word, "/")); }
+bool has_home_directory(std::string_view word) { return word == "~" || (word.starts_with('~') && word.contains("/")); }
 
 /// What the earlier words of a line say about the next one.
 struct WordContext {
@@ -122,24 +120,24 @@ struct WordContext {
 bool has_pipe(std::string_view word, const WordContext &context) {
   const auto bar = word.rfind('|');
   if (bar == word.npos) return false;
-  return !context.takes_pattern || word.starts_with('|') || word.ends_with('|') || has_text(word, "||") ||
+  return !context.takes_pattern || word.starts_with('|') || word.ends_with('|') || word.contains("||") ||
          is_listed_program(filter_programs, word.substr(bar + 1));
 }
 
 /// A lone `;` ends the -exec of find(1), and lists of settings have one between their items.
 bool has_separator(std::string_view word, const WordContext &context) {
   if (word == ";") return !context.has_find;
-  return word.ends_with(';') || (has_text(word, ";") && !has_text(word, "="));
+  return word.ends_with(';') || (word.contains(";") && !word.contains("="));
 }
 
 /// Returns the name of the syntax, or an empty string.
 std::string_view intended_syntax(std::string_view word, const WordContext &context) {
   if (context.is_script || context.is_relayed) return {};
-  if (has_text(word, "$(")) return "`$(`";
-  if (has_text(word, "`")) return "a backquote";
+  if (word.contains("$(")) return "`$(`";
+  if (word.contains("`")) return "a backquote";
   if (has_pipe(word, context)) return "`|`";
-  if (has_redirection(word)) return has_text(word, ">") ? "`>`" : "`<`";
-  if (has_text(word, "&&") || word.starts_with('&') || word.ends_with('&')) return "`&`";
+  if (has_redirection(word)) return word.contains(">") ? "`>`" : "`<`";
+  if (word.contains("&&") || word.starts_with('&') || word.ends_with('&')) return "`&`";
   if (has_separator(word, context)) return "`;`";
   if (has_variable(word)) return "`$`";
   if (has_home_directory(word)) return "`~`";
@@ -150,7 +148,7 @@ std::string_view intended_syntax(std::string_view word, const WordContext &conte
 bool is_changed_by_shell(const ShellWord &word) {
   const std::string_view active = word.active;
   return active.find_first_of("|&;<>()`") != active.npos || active.find_first_of("#~") == 0 ||
-         has_text(active.substr(0, active.size() - 1), "$") ||
+         active.substr(0, active.size() - 1).contains("$") ||
          word.after_backslashes.find_first_not_of(".nrt") != active.npos;
 }
 

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <cstdlib>
 #include <map>
+#include <ranges>
 #include <set>
 
 #include "base/format.hpp"
@@ -44,8 +45,8 @@ std::string suggestion(std::string_view word, const Map &known, const std::vecto
                        const Diagnostics &diagnostics) {
   if (known.size() > max_candidates || diagnostics.has_many_findings()) return {};
   std::vector<std::string_view> names;
-  std::set<std::string_view> listed;
-  for (const auto &item : list) listed.insert(item.name);
+  const auto listed =
+      list | std::views::transform(&NameReference::name) | std::ranges::to<std::set<std::string_view>>();
   for (const auto &[name, unused] : known)
     if (!listed.contains(name)) names.push_back(name);
   return did_you_mean(word, names);
@@ -134,9 +135,9 @@ struct AllNames {
 
 /// Returns the scripts that instances and groups track, including the likely targets of misspelt names.
 std::set<std::string_view> used_scripts(const Config &config, const Diagnostics &diagnostics) {
-  std::vector<std::string_view> scripts;
-  for (const auto &script : config.scripts) scripts.push_back(script.name);
-  const std::set<std::string_view> known{scripts.begin(), scripts.end()};
+  const auto scripts =
+      config.scripts | std::views::transform(&Script::name) | std::ranges::to<std::vector<std::string_view>>();
+  const auto known = std::ranges::to<std::set>(scripts);
   std::set<std::string_view> used;
   const auto add = [&](const std::vector<Track> &tracks) {
     for (const auto &track : tracks)
@@ -228,7 +229,7 @@ void check_doubly_tracked(const Instances &instances, const SyncGroup &group, Di
                             group.track_interface.size() == 1 ? "the `track_interface` block" : "it"))
           .lower_to_note_if(own->weight.value_or(Weight{}) == Weight{});
     for (const auto &track : found->second->track_interface)
-      if (std::ranges::find(group.track_interface, track.name, &Track::name) != group.track_interface.end())
+      if (std::ranges::contains(group.track_interface, track.name, &Track::name))
         diagnostics
             .add(FindingId::ignored_setting, track.span,
                  base::format("({}) vrrp_sync_group {} tracks {} too", member.name, group.name, track.name),
@@ -308,9 +309,9 @@ void check_sessions(const Config &config, Diagnostics &diagnostics) {
   const std::span all{config.bfd_instances};
   const auto faults = bfd_session_errors(all);
   std::map<std::string_view, const BfdInstance *> sessions;
-  for (std::size_t at = 0; at < all.size(); ++at) {
-    check_session(all[at], faults[at], diagnostics);
-    sessions.emplace(all[at].name, &all[at]);
+  for (const auto [session, fault] : std::views::zip(all, faults)) {
+    check_session(session, fault, diagnostics);
+    sessions.emplace(session.name, &session);
   }
   for (const auto &instance : config.instances)
     for (const auto &track : instance.track_bfd) {

@@ -18,13 +18,13 @@ namespace {
 /// With one of these words the command may connect elsewhere, or pass without an answer.
 bool makes_target_uncertain(std::string_view word) {
   constexpr auto words = std::to_array<std::string_view>({"--resolve", "--connect-to", "Host:", "ip", "!"});
-  return std::ranges::find(words, program_name(word)) != words.end();
+  return std::ranges::contains(words, program_name(word));
 }
 
 bool fail_together(const Config &config, const VrrpInstance &one, const VrrpInstance &other) {
   return &one == &other || std::ranges::any_of(config.sync_groups, [&](const SyncGroup &group) {
-    return std::ranges::count(group.group, one.name, &NameReference::name) > 0 &&
-           std::ranges::count(group.group, other.name, &NameReference::name) > 0;
+    return std::ranges::contains(group.group, one.name, &NameReference::name) &&
+           std::ranges::contains(group.group, other.name, &NameReference::name);
   });
 }
 

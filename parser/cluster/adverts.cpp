@@ -206,7 +206,7 @@ class AdvertComparison {
   void lacks_peer(const Member &member, const Member &other) {
     const auto &source = other.instance->unicast_src_ip;
     const auto &peers = member.instance->unicast_peer;
-    if (!source || std::ranges::find(peers, *source, &UnicastPeer::address) != peers.end()) return;
+    if (!source || std::ranges::contains(peers, *source, &UnicastPeer::address)) return;
     if (member.is_already_reported("unicast_peer") || other.is_already_reported("unicast_src_ip")) return;
     add(FindingId::peers_differ, member.at("unicast_peer"), member,
         base::format("{}, {}'s address, is not a unicast_peer here: {} receives no adverts from {}, and whenever {} is "

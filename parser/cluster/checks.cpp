@@ -49,7 +49,7 @@ const Command *command_of(const Member &member, const Tracked &tracked) {
 /// Such a check causes a failover without failing.
 bool stops_the_daemon(const Command &command) {
   const auto words = command_words(command);
-  const auto has = [&](std::string_view word) { return std::ranges::find(words, word, program_name) != words.end(); };
+  const auto has = [&](std::string_view word) { return std::ranges::contains(words, word, program_name); };
   return (has("keepalived") || has("keepalived.service")) && (has("stop") || has("killall") || has("pkill"));
 }
 
@@ -60,7 +60,7 @@ bool has_nopreempt(const VirtualRouter &router) {
 bool is_in_weightless_group(const Member &member) {
   return std::ranges::any_of(member.node->config().sync_groups, [&](const SyncGroup &group) {
     return !group.sync_group_tracking_weight &&
-           std::ranges::find(group.group, member.instance->name, &NameReference::name) != group.group.end();
+           std::ranges::contains(group.group, member.instance->name, &NameReference::name);
   });
 }
 
@@ -143,7 +143,7 @@ class FailoverCheck {
     std::set<int> losses{0};
     for (const auto &other : master.priorities.tracked())
       if (&other != &tracked)
-        for (const int loss : std::vector<int>{losses.begin(), losses.end()})
+        for (const int loss : std::ranges::to<std::vector>(losses))
           if (loss + other.loss() <= margin) losses.insert(loss + other.loss());
     return *losses.rbegin() + tracked.loss() > margin;
   }

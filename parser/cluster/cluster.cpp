@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <ranges>
 #include <set>
 #include <string>
 #include <system_error>
@@ -37,7 +38,7 @@ std::string ancestor_name(std::string_view file, unsigned level) {
 }
 
 bool is_descriptor(std::string_view file) {
-  return file.find('@') == file.npos &&
+  return !file.contains('@') &&
          (file == "/dev/stdin" || file.starts_with("/dev/fd/") || file.starts_with("/proc/self/fd/"));
 }
 
@@ -46,7 +47,7 @@ std::string own_name(std::string_view file, const std::string &this_host) {
   static constexpr std::array<std::string_view, 6> usual{"keepalived", "etc", "local", "usr", ".", ".."};
   auto name = stem_of(file);
   if (name != usual.front()) return name;
-  for (unsigned level = 1; std::ranges::count(usual, name) > 0; ++level) name = ancestor_name(file, level);
+  for (unsigned level = 1; std::ranges::contains(usual, name); ++level) name = ancestor_name(file, level);
   return name.empty() ? this_host : name;
 }
 
@@ -110,9 +111,9 @@ std::vector<std::string> node_names(std::span<const std::string> files, const st
     else
       names.push_back(own_name(file, this_host));
   for (unsigned level = 1; level < max_levels && !are_distinct(names); ++level)
-    for (std::size_t at = 0; at < files.size(); ++at)
-      if (!is_descriptor(files[at])) names[at] = ancestor_name(files[at], level);
-  return are_distinct(names) ? names : std::vector<std::string>{files.begin(), files.end()};
+    for (auto [name, file] : std::views::zip(names, files))
+      if (!is_descriptor(file)) name = ancestor_name(file, level);
+  return are_distinct(names) ? names : std::ranges::to<std::vector>(files);
 }
 
 NodeArgument parse_node_argument(const std::string &argument) {
@@ -141,7 +142,7 @@ std::optional<Comparison> compare_nodes(std::span<const NodeFile> files) {
   if (clusters.empty()) return std::nullopt;
   std::set<const Node *> compared;
   for (const auto &cluster : clusters) {
-    compared.insert(cluster.nodes.begin(), cluster.nodes.end());
+    compared.insert_range(cluster.nodes);
     compare_adverts(cluster, comparison.diagnostics);
     compare_addresses(cluster, comparison.diagnostics);
     compare_groups(cluster, comparison.diagnostics);
@@ -150,8 +151,8 @@ std::optional<Comparison> compare_nodes(std::span<const NodeFile> files) {
   }
   report_possible_pairs(nodes, comparison.diagnostics);
   std::vector<NodeFile> others;
-  for (std::size_t at = 0; at < nodes.size(); ++at)
-    if (!compared.contains(&nodes[at])) others.push_back(files[at]);
+  for (const auto [node, file] : std::views::zip(nodes, files))
+    if (!compared.contains(&node)) others.push_back(file);
   if (!others.empty()) report_unrelated(others, false, comparison.diagnostics);
   comparison.diagnostics.sort();
   // One line may stand for many instances, by a repetition or in global_defs.

@@ -40,7 +40,7 @@ class GroupComparison {
     for (std::size_t number = 0; number < cluster_.routers.size(); ++number) {
       const auto &router = cluster_.routers[number];
       const auto own = std::ranges::find(router, &node, &Member::node);
-      if (own != router.end() && std::ranges::find(router, &other, &Member::node) != router.end())
+      if (own != router.end() && std::ranges::contains(router, &other, &Member::node))
         numbers.emplace(own->instance->name, number);
     }
     std::vector<GroupRouters> groups;
@@ -61,7 +61,7 @@ class GroupComparison {
       if (their_sets.contains(routers)) continue;
       const auto is_reported = [&](std::size_t router) { return reported_.contains(router); };
       if (std::ranges::any_of(routers, is_reported)) continue;
-      reported_.insert(routers.begin(), routers.end());
+      reported_.insert_range(routers);
       add(node, *group, other, theirs, routers);
     }
   }

@@ -2,6 +2,7 @@
 
 #include <array>
 #include <iterator>
+#include <ranges>
 #include <tuple>
 #include <utility>
 
@@ -213,9 +214,7 @@ class Pairing {
     std::vector<std::pair<int, Pair>> pairs;
     for (const auto &[pair, likeness] : likeness_) pairs.emplace_back(-likeness, pair);
     std::ranges::sort(pairs);
-    std::vector<Pair> sorted;
-    for (const auto &[likeness, pair] : pairs) sorted.push_back(pair);
-    return sorted;
+    return pairs | std::views::values | std::ranges::to<std::vector>();
   }
 
   std::vector<Candidate> candidates_;

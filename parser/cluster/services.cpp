@@ -4,6 +4,7 @@
 #include <array>
 #include <iterator>
 #include <map>
+#include <ranges>
 #include <set>
 #include <string>
 #include <utility>
@@ -26,7 +27,7 @@ std::string name_of_service(const VirtualServer &server) {
   constexpr std::array<std::string_view, 3> protocols{"tcp", "udp", "sctp"};
   if (server.service.kind == Service::Kind::fwmark) return base::format("fwmark {}", server.service.fwmark);
   if (server.service.kind == Service::Kind::group) return "group " + server.service.group;
-  const auto protocol = protocols[static_cast<std::size_t>(server.protocol.value_or(Protocol::udp))];
+  const auto protocol = protocols[std::to_underlying(server.protocol.value_or(Protocol::udp))];
   return base::format("{} {}", with_port(server.service.address, server.service.port), protocol);
 }
 
@@ -47,8 +48,8 @@ struct Director {
   bool watches_one_server() const {
     return server->real_server.size() == 1 && (server->real_server.front().notify_down || server->quorum_down);
   }
-  unsigned scheduler() const { return static_cast<unsigned>(server->lb_algo.value_or(Scheduler::wlc)); }
-  unsigned method() const { return static_cast<unsigned>(server->lb_kind.value_or(ForwardingMethod{}).kind); }
+  unsigned scheduler() const { return std::to_underlying(server->lb_algo.value_or(Scheduler::wlc)); }
+  unsigned method() const { return std::to_underlying(server->lb_kind.value_or(ForwardingMethod{}).kind); }
   unsigned persistence() const { return server->persistence_timeout.value_or(0); }
 };
 
@@ -106,8 +107,7 @@ class ServiceComparison {
     constexpr std::size_t shown = 3;
     std::vector<std::string> rest;
     std::ranges::set_difference(all, others, std::back_inserter(rest));
-    std::string text;
-    for (std::size_t at = 0; at < std::min(rest.size(), shown); ++at) text += (at > 0 ? ", " : "") + rest[at];
+    auto text = base::join(rest | std::views::take(shown), ", ");
     return rest.size() > shown ? text + base::format(" and {} more", rest.size() - shown) : text;
   }
 

@@ -64,7 +64,7 @@ std::string clipped(std::string text) {
 
 Finding &Diagnostics::add(FindingId id, SourceSpan span, std::string message, std::string help) {
   const auto severity = kind_of(id).severity;
-  seen_.set(static_cast<std::size_t>(id));
+  seen_.set(std::to_underlying(id));
   if (keeps_one_ && !findings_.empty()) return overflow_ = Finding{.id = id, .span = span};
   if (full(severity)) {
     ++dropped_[index_of(severity)];
@@ -143,7 +143,7 @@ bool Diagnostics::fatal() const {
 std::vector<std::string_view> Diagnostics::lacks() const {
   std::vector<std::string_view> names;
   for (const auto &kind : all_finding_kinds())
-    if (lacks_.test(static_cast<std::size_t>(kind.id))) names.push_back(kind.name);
+    if (lacks_.test(std::to_underlying(kind.id))) names.push_back(kind.name);
   return names;
 }
 

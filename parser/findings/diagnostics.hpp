@@ -17,6 +17,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "parser/findings/cautions.hpp"
@@ -299,7 +300,7 @@ struct Finding {
 inline Cautions cautions_of(const Finding &finding) { return finding.cautions.value_or(no_cautions); }
 
 /// The number of kinds of findings.
-inline constexpr std::size_t finding_kinds = static_cast<std::size_t>(FindingId::needless_setting) + 1;
+inline constexpr std::size_t finding_kinds = std::to_underlying(FindingId::needless_setting) + 1;
 
 class Diagnostics {
  public:
@@ -320,7 +321,7 @@ class Diagnostics {
   /// Counts the findings of this severity that are shown or were beyond the capacity.
   std::size_t count(Severity severity) const;
   /// Whether there was such a finding, kept or not.
-  bool seen(FindingId id) const { return seen_.test(static_cast<std::size_t>(id)); }
+  bool seen(FindingId id) const { return seen_.test(std::to_underlying(id)); }
   /// Whether a finding after line `begin` and before line `end` already reports that `keyword` is misspelt or has a
   /// wrong value.
   bool explained(std::string_view keyword, std::uint32_t begin, std::uint32_t end = UINT32_MAX) const;
@@ -350,7 +351,7 @@ class Diagnostics {
   /// Whether the daemon cannot run with this configuration.
   bool fatal() const;
   /// Records that a finding of this kind is about something that the daemon needs and this host cannot provide.
-  void record_lack(FindingId id) { lacks_.set(static_cast<std::size_t>(id)); }
+  void record_lack(FindingId id) { lacks_.set(std::to_underlying(id)); }
   /// Returns the names of those kinds.
   std::vector<std::string_view> lacks() const;
   /// The largest class seen.
@@ -364,7 +365,7 @@ class Diagnostics {
  private:
   void report_invisible(Finding &finding);
 
-  static constexpr std::size_t index_of(Severity severity) { return static_cast<std::size_t>(severity); }
+  static constexpr std::size_t index_of(Severity severity) { return std::to_underlying(severity); }
   using PerSeverity = std::array<std::size_t, 3>;
 
   std::vector<Finding> findings_;

@@ -1,5 +1,6 @@
 // The kinds of findings, one row each.
 #include <array>
+#include <utility>
 
 #include "parser/findings/diagnostics.hpp"
 
@@ -355,14 +356,14 @@ static_assert(kinds.size() == finding_kinds, "every kind has its row");
 
 constexpr bool in_order() {
   for (std::size_t i = 0; i < kinds.size(); ++i)
-    if (static_cast<std::size_t>(kinds[i].id) != i) return false;
+    if (std::to_underlying(kinds[i].id) != i) return false;
   return true;
 }
 static_assert(in_order(), "the table follows the enumerators");
 
 }  // namespace
 
-const FindingKind &kind_of(FindingId id) { return kinds[static_cast<std::size_t>(id)]; }
+const FindingKind &kind_of(FindingId id) { return kinds[std::to_underlying(id)]; }
 
 std::span<const FindingKind> all_finding_kinds() { return kinds; }
 

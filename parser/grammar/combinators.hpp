@@ -87,7 +87,7 @@ struct ContainsParser : Matcher<ContainsParser> {
 
   bool parse(const char *&at, const char *end, const auto & /*context*/, auto & /*rule_value*/,
              auto & /*attribute*/) const {
-    return std::string_view{at, end}.find(wanted) != std::string_view::npos;
+    return std::string_view{at, end}.contains(wanted);
   }
 
   char wanted;

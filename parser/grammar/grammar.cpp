@@ -1,4 +1,5 @@
 // Runs the rules. Only this file includes them, because Spirit is slow to compile.
+#include <ranges>
 #include <utility>
 
 #include "parser/grammar/block_rules.hpp"
@@ -197,9 +198,8 @@ std::string without_grouping_quotes(std::string_view written) {
 std::optional<std::vector<std::string>> split_command(std::string_view command) {
   auto split = split_escaped(command);
   if (split.unterminated) return std::nullopt;
-  std::vector<std::string> argv;
-  for (auto &word : split.words) argv.push_back(std::move(word.text));
-  return argv;
+  return split.words | std::views::transform(&EscapedWord::text) | std::views::as_rvalue |
+         std::ranges::to<std::vector>();
 }
 
 }  // namespace sempervivum::parser

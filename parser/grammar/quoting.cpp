@@ -10,7 +10,7 @@ namespace {
 
 /// Whether the word would begin a directive, or be the use of a built-in parameter.
 bool resembles_directive(std::string_view word) {
-  return word.find_first_of("@~$") == 0 || word.starts_with("include") || word.find("$_") != std::string_view::npos;
+  return word.find_first_of("@~$") == 0 || word.starts_with("include") || word.contains("$_");
 }
 
 bool needs_quotes(std::string_view word) {

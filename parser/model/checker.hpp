@@ -4,6 +4,7 @@
 #include <array>
 #include <span>
 #include <string_view>
+#include <utility>
 
 #include "parser/model/common.hpp"
 
@@ -321,7 +322,7 @@ struct VirtualServer {
 };
 
 inline std::string_view scheduler_name(const VirtualServer &server) {
-  return scheduler_names[static_cast<std::size_t>(server.lb_algo.value_or(Scheduler::wlc))];
+  return scheduler_names[std::to_underlying(server.lb_algo.value_or(Scheduler::wlc))];
 }
 
 /// flag-1 is the kernel's name for both sh-fallback and mh-fallback.

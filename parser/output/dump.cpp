@@ -1,5 +1,7 @@
 #include "parser/output/dump.hpp"
 
+#include <ranges>
+
 #include "base/format.hpp"
 #include "parser/output/json.hpp"
 #include "parser/schema/schema.hpp"
@@ -19,12 +21,10 @@ bool value_of(const Keyword &row, const void *object, std::string &text) {
 
 /// Splits the value of a repeatable keyword, which has one line for each occurrence.
 std::vector<std::string_view> lines_of(std::string_view text) {
+  // A keyword without a value still has its line, but split() yields nothing for an empty text.
+  if (text.empty()) return {text};
   std::vector<std::string_view> lines;
-  for (auto end = text.find('\n'); end != std::string_view::npos; end = text.find('\n')) {
-    lines.push_back(text.substr(0, end));
-    text.remove_prefix(end + 1);
-  }
-  lines.push_back(text);
+  for (const auto line : std::views::split(text, '\n')) lines.emplace_back(line);
   return lines;
 }
 

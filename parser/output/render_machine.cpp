@@ -99,7 +99,7 @@ std::string uri(std::string_view name) {
   std::string out{name.starts_with('/') ? "file://" : ""};
   for (const char c : name) {
     const bool letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-    if (letter || plain.find(c) != std::string_view::npos)
+    if (letter || plain.contains(c))
       out += c;
     else
       out += base::format("%{:02X}", static_cast<unsigned char>(c));
@@ -204,7 +204,7 @@ class Sarif {
     if (finding.related.empty() && trace.size() < 2) return;
     std::vector<Location> written;
     const auto once = [&](const Location &place) {
-      if (std::ranges::find(written, place) == written.end()) location(written.emplace_back(place));
+      if (!std::ranges::contains(written, place)) location(written.emplace_back(place));
     };
     json_.key("relatedLocations").begin_array();
     for (const auto &other : finding.related) {

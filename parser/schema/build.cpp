@@ -186,7 +186,7 @@ class Builder {
     const auto found = find_swallowed_keywords(*reading_.block, *statement.keyword, text(statement).substr(begin));
     if (found.empty()) return false;
     const auto &[row, offset] = found.front();
-    const bool has_semicolon = text(statement).substr(0, begin + offset).find(';') != std::string_view::npos;
+    const bool has_semicolon = text(statement).substr(0, begin + offset).contains(';');
     diagnostics().add(
         FindingId::swallowed_keyword, {statement.line, begin + offset, static_cast<std::uint32_t>(row->name.size())},
         base::format("`{}` is on the same line as `{}` and has no effect", row->name, statement.keyword->name),

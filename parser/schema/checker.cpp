@@ -220,7 +220,7 @@ constexpr auto dns_types = std::to_array<Choice>({{"A", 1},
                                                   {"DNSKEY", 48}});
 /// Rejects a domain name with an empty label, except for the root ".".
 ValueError validate_domain(const std::string &name, std::string_view) {
-  const bool good = name == "." || (!name.starts_with('.') && name.find("..") == std::string::npos);
+  const bool good = name == "." || (!name.starts_with('.') && !name.contains(".."));
   return good ? ValueError{} : ValueError{base::format("`{}` has an empty label", name)};
 }
 constexpr auto dns_rows =

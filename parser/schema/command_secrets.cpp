@@ -46,7 +46,7 @@ bool introduces_secret(std::string_view option) {
   constexpr auto parts = std::to_array<std::string_view>({"pass", "token", "secret", "key", "auth", "user", "header"});
   if (option == "-p" || option == "-a" || option == "-u" || option == "-H") return true;
   return option.starts_with("--") &&
-         std::ranges::any_of(parts, [=](std::string_view part) { return option.find(part) != option.npos; });
+         std::ranges::any_of(parts, [=](std::string_view part) { return option.contains(part); });
 }
 
 /// A name, an address or a path. It has no `=`, `:` or `@`, which assignments and credentials have.
@@ -89,7 +89,7 @@ std::string_view program_name(std::string_view path) { return path.substr(path.r
 
 bool is_assignment(std::string_view word) {
   const auto name = word.substr(0, word.find('='));
-  return !name.empty() && name.size() < word.size() && is_plain_name(name) && name.find('/') == name.npos;
+  return !name.empty() && name.size() < word.size() && is_plain_name(name) && !name.contains('/');
 }
 
 std::string masked_program(std::string_view word) {
@@ -144,7 +144,7 @@ bool CommandWords::classify(std::string_view word) {
 
 /// The first word is the name of a file, unless it is an assignment such as `MYSQL_PWD=sesame`, a URL or a list.
 bool CommandWords::is_public_program(std::string_view word) {
-  if (word.find('=') != word.npos) {
+  if (word.contains('=')) {
     program_ = Program::wrapper;
     return false;
   }

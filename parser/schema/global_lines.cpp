@@ -20,7 +20,7 @@ using S = LvsSyncDaemon;
 
 /// Whether the host looks like an IPv4 address but is invalid, such as 192.0.2.300.
 bool is_mistyped_address(const std::string &host) {
-  if (host.find(':') != std::string::npos) return false;
+  if (host.contains(':')) return false;
   const auto last_label = host.rfind('.') + 1;
   in_addr unused{};
   return std::ranges::count(host, '.') == 3 && host.find_first_not_of("0123456789.") > last_label &&
@@ -34,7 +34,7 @@ bool may_be_host_name(std::string_view name) {
     return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.' || c >= 0x80;
   };
   if (name.ends_with('.')) name.remove_suffix(1);
-  const bool has_empty_label = name.empty() || name.starts_with('.') || name.find("..") != std::string_view::npos;
+  const bool has_empty_label = name.empty() || name.starts_with('.') || name.contains("..");
   return !has_empty_label && name.size() <= max_name_size && std::ranges::all_of(name, is_allowed);
 }
 
@@ -43,7 +43,7 @@ ValueError validate_smtp_host(const std::string &host, std::string_view) {
   const bool is_address = base::IpAddress::parse(host.substr(0, host.find('%'))).has_value();
   if (is_address || (may_be_host_name(host) && !is_mistyped_address(host))) return {};
   const auto colon = host.rfind(':');
-  const bool port = colon != std::string::npos && colon + 1 < host.size() && host.find('/') == std::string::npos &&
+  const bool port = colon != std::string::npos && colon + 1 < host.size() && !host.contains('/') &&
                     host.find_first_not_of("0123456789", colon + 1) == std::string::npos;
   if (!port) return {base::format("`{}` is neither an IP address nor a host name", host)};
   return {base::format("there is no mail server called {}", host),

@@ -108,7 +108,7 @@ bool read_time(void *object, Arguments &arguments, ReadContext &reading) {
   const auto whole = std::chrono::duration_cast<std::chrono::milliseconds>(time->time).count();
   if (time->raw.value_or(0) + whole > reading.keyword->takes.max) return report_bad_value(*word, reading);
   const bool in_seconds = !time->raw && word->text.find_first_of("mM") == std::string_view::npos;
-  if (!in_seconds && word->text.find('.') != std::string_view::npos)
+  if (!in_seconds && word->text.contains('.'))
     reading.report_finding(FindingId::too_many_places, word->span,
                            base::format("the fraction of `{}` is dropped", word->text));
   time->lock = lock;

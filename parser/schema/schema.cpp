@@ -10,7 +10,7 @@ std::vector<const KeywordTable *> reachable_tables() {
   std::vector<const KeywordTable *> tables{&root_table};
   for (std::size_t i = 0; i < tables.size(); ++i) {
     for (const auto &row : tables[i]->rows)
-      if (row.inside && std::ranges::find(tables, row.inside) == tables.end()) tables.push_back(row.inside);
+      if (row.inside && !std::ranges::contains(tables, row.inside)) tables.push_back(row.inside);
   }
   return tables;
 }

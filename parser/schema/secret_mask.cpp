@@ -13,9 +13,7 @@ namespace sempervivum::parser {
 namespace {
 
 /// The parser may split a line at any of these characters, and a message may quote any part.
-constexpr bool ends_quoted_word(char c) {
-  return is_blank(c) || std::string_view{"\"'`\\{}#!"}.find(c) != std::string_view::npos;
-}
+constexpr bool ends_quoted_word(char c) { return is_blank(c) || std::string_view{"\"'`\\{}#!"}.contains(c); }
 
 /// Calls visit(offset, word).
 template <class Visit>
@@ -157,7 +155,7 @@ bool SecretMask::follows_definition(std::uint32_t line) const {
   if (position.line < 2 || find_where(is_blank, stray.text) != stray.text.npos) return false;
   --position.line;
   const auto above = without_outer_blanks(source_.file_line(position));
-  return above.starts_with('$') && above.find('=') != above.npos;
+  return above.starts_with('$') && above.contains('=');
 }
 
 std::string SecretMask::mask_statement(std::uint32_t line) const {

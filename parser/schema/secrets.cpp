@@ -163,7 +163,7 @@ constexpr bool is_multibyte(char c) { return (static_cast<unsigned char>(c) & 0x
 
 /// `/` and `.` do not delimit a keyword, because a path may contain one.
 constexpr bool may_border_keyword(char c) {
-  return is_blank(c) || is_multibyte(c) || std::string_view{"{}=:\"#!$"}.find(c) != std::string_view::npos;
+  return is_blank(c) || is_multibyte(c) || std::string_view{"{}=:\"#!$"}.contains(c);
 }
 
 /// Whether the word is a short number or one of the choices, and the value of a keyword without a secret.
@@ -172,7 +172,7 @@ bool is_plain_value(const Keyword &row, std::string_view word) {
   if (word.ends_with(';')) word.remove_suffix(1);
   const bool is_number = word.size() <= max_number_size && word.find_first_not_of("-0123456789") == word.npos;
   return secret_part(row) == Secret::nothing &&
-         (is_number || std::ranges::count(row.takes.choices, word, &Choice::word) > 0);
+         (is_number || std::ranges::contains(row.takes.choices, word, &Choice::word));
 }
 
 class LineMasker {

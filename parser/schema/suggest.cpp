@@ -145,7 +145,7 @@ bool is_placeholder(std::string_view word) {
       {{"<", ">"}, {"%", "%"}, {"@", "@"}, {"__", "__"}, {"{{", "}}"}, {"[", "]"}});
   const auto encloses = [=](const auto &pair) {
     return word.size() > pair.first.size() + pair.second.size() && word.starts_with(pair.first) &&
-           word.ends_with(pair.second) && word.find(':') == std::string_view::npos;
+           word.ends_with(pair.second) && !word.contains(':');
   };
   return std::ranges::any_of(pairs, encloses) || word == "x.x.x.x" || word == "X.X.X.X" || word.starts_with("YOUR_") ||
          word.starts_with("your_") || word.starts_with("CHANGE");
@@ -155,7 +155,7 @@ bool is_placeholder(std::string_view word) {
 std::string typographic_advice(std::string_view word) {
   if (is_typographic_quote(word)) return "typographic quotes are ordinary characters; use \"";
   for (const std::string_view dash : {"\xe2\x80\x93", "\xe2\x80\x94", "\xe2\x88\x92", "\xe2\x80\x90", "\xe2\x80\x91"})
-    if (word.find(dash) != std::string_view::npos) return "this dash is not a minus sign; type `-`";
+    if (word.contains(dash)) return "this dash is not a minus sign; type `-`";
   if (word.starts_with("\xef\xbc")) return "these are full-width characters; type ordinary ones";
   return {};
 }
@@ -210,7 +210,7 @@ std::string value_advice(std::string_view word, std::string otherwise) {
   if (auto typographic = typographic_advice(word); !typographic.empty()) return typographic;
   if (word.starts_with('=')) return "remove the `=`: the value follows its keyword";
   if (word.starts_with('$')) return parameter_advice(word);
-  if (word.find('$') != std::string_view::npos) return "within a word a parameter is written `${NAME}`";
+  if (word.contains('$')) return "within a word a parameter is written `${NAME}`";
   return otherwise;
 }
 
@@ -255,8 +255,7 @@ bool begins_foreign_comment(std::string_view word) { return word.starts_with("//
 std::string option_advice(std::string_view word, std::span<const std::string_view> options) {
   if (is_netmask_keyword(word)) return "write the prefix length after the address: 192.0.2.1/24";
   if (begins_foreign_comment(word)) return line_advice(word);
-  if (std::ranges::find(options, word.substr(0, word.find('='))) != options.end())
-    return std::string{assignment_advice};
+  if (std::ranges::contains(options, word.substr(0, word.find('=')))) return std::string{assignment_advice};
   auto help = did_you_mean(word, options);
   if (help.empty()) help = value_advice(word, {});
   if (!help.empty() || options.empty() || options.size() > max_listed_options) return help;
@@ -269,7 +268,7 @@ std::string line_advice(std::string_view word) {
   if (begins_foreign_comment(word) || word == "*/" || word.starts_with("--") || word.starts_with(';'))
     return "a comment begins with `#` or `!`";
   if (word.ends_with(';')) return "remove the `;`: a statement ends with its line";
-  if (word.find('=') != std::string_view::npos && !word.starts_with('$')) return std::string{assignment_advice};
+  if (word.contains('=') && !word.starts_with('$')) return std::string{assignment_advice};
   return {};
 }
 
@@ -328,7 +327,7 @@ const Keyword *find_renamed(const KeywordTable &table, std::string_view statemen
   if (word == "nb_get_retry") return find_keyword(table, "retry");
   if (word == "lvs_id") return find_keyword(table, "router_id");
   if (word != "vrrp_mcast_group") return nullptr;
-  return find_keyword(table, statement.find(':') == statement.npos ? "vrrp_mcast_group4" : "vrrp_mcast_group6");
+  return find_keyword(table, statement.contains(':') ? "vrrp_mcast_group6" : "vrrp_mcast_group4");
 }
 
 std::string successor_advice(const Keyword &row) {
@@ -399,7 +398,7 @@ std::optional<std::string> obsolete_keyword_advice(const KeywordTable &table, st
       {"global_defs", "lvs_id"},
       {"global_defs", "vrrp_mcast_group"},
   });
-  if (std::ranges::find(former, std::pair{table.title, first_word(statement)}) == former.end()) return std::nullopt;
+  if (!std::ranges::contains(former, std::pair{table.title, first_word(statement)})) return std::nullopt;
   const auto *renamed = find_renamed(table, statement);
   return renamed ? base::format("use `{}`", renamed->name) : "remove it";
 }

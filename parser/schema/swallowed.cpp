@@ -20,7 +20,7 @@ std::size_t length_of_value(std::string_view text, std::string_view quotes) {
       ++at;
     else if (c == open)
       open = '\0';
-    else if (open == '\0' && quotes.find(c) != quotes.npos)
+    else if (open == '\0' && quotes.contains(c))
       open = c;
   }
   return text.size();

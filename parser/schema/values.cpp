@@ -187,7 +187,7 @@ std::optional<std::int64_t> read_choice(Arguments &arguments, ReadContext &readi
     if (!digits.empty() && choice.word == digits && accept_leading_digits(*word, digits, reading)) return choice.value;
   const auto all = words_of(takes.choices);
   const auto by_default = (reading.keyword->positional && reading.owner ? reading.owner : reading.keyword)->otherwise;
-  if (equals_ignoring_case(text, by_default) && std::ranges::find(all, by_default) != all.end()) {
+  if (equals_ignoring_case(text, by_default) && std::ranges::contains(all, by_default)) {
     report_tolerated_word(*word, by_default, reading);
     return std::nullopt;
   }

@@ -93,7 +93,7 @@ std::optional<base::IpAddress> range_end(const base::IpAddress &first, std::stri
                                          const ReadContext &reading) {
   if (const auto address = base::IpAddress::parse(text)) return address;
   const bool ipv6 = first.family() == base::Family::ipv6;
-  if (text.find(ipv6 ? ':' : '.') != text.npos) return std::nullopt;
+  if (text.contains(ipv6 ? ':' : '.')) return std::nullopt;
   const auto tail = ipv6 ? read_c_integer(base::format("0x{}", text)) : read_integer(text);
   if (tail.quality == Quality::none || tail.value < 0 || tail.value > (ipv6 ? 0xffff : 0xff)) return std::nullopt;
   const auto last = with_tail(first, tail.value);

@@ -1,5 +1,7 @@
 // Reads and writes commands, and the user and group that they run as.
 
+#include <ranges>
+
 #include "base/format.hpp"
 #include "parser/grammar/quoting.hpp"
 #include "parser/schema/secrets.hpp"
@@ -81,9 +83,8 @@ std::optional<std::vector<std::string>> split_arguments(const EscapedWord &word,
   auto split = split_escaped(word.text);
   if (!split.is_closed_by_end) return std::nullopt;
   report_stray_quote(word.text[*split.unterminated], span, reading);
-  std::vector<std::string> argv;
-  for (auto &one : split.words) argv.push_back(std::move(one.text));
-  return argv;
+  return split.words | std::views::transform(&EscapedWord::text) | std::views::as_rvalue |
+         std::ranges::to<std::vector>();
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 #include "base/format.hpp"
 #include "parser/grammar/atoms.hpp"
@@ -37,17 +38,16 @@ std::optional<unsigned> parse_mask_number(std::string_view text) {
 }
 
 std::optional<unsigned> parse_mask_names(std::string_view text) {
+  if (text.empty()) return std::nullopt;
   unsigned bits = 0;
-  for (;;) {
-    const auto bar = text.find('|');
-    auto name = text.substr(0, bar);
+  for (const auto field : std::views::split(text, '|')) {
+    std::string_view name{field};
     if (name.starts_with("S_")) name.remove_prefix(2);
     const auto found = std::ranges::find(mode_names, name, &Choice::word);
     if (found == mode_names.end()) return std::nullopt;
     bits |= static_cast<unsigned>(found->value);
-    if (bar == std::string_view::npos) return bits;
-    text.remove_prefix(bar + 1);
   }
+  return bits;
 }
 
 }  // namespace
@@ -64,7 +64,7 @@ bool read_mask(void *object, Arguments &arguments, ReadContext &reading) {
     reading.report_finding(FindingId::bad_value, span, base::format("`{}` is not a set of mode bits", text));
     return false;
   }
-  if (text.find("S_") != std::string::npos)
+  if (text.contains("S_"))
     reading.report_finding(FindingId::tolerated, span, "keepalived knows the mode bits only without `S_`",
                            "remove each `S_`");
   static_cast<GlobalDefs *>(object)->umask = bits;
@@ -84,7 +84,7 @@ bool read_include_checks(void *object, Arguments &arguments, ReadContext &readin
     if (!sign && !kept.empty())
       reading.report_finding(FindingId::tolerated, word->span, "keepalived ignores a second check without a sign",
                              base::format("write `+{}`", word->text));
-    if (std::ranges::count(include_problems, word->text.substr(sign)) > 0)
+    if (std::ranges::contains(include_problems, word->text.substr(sign)))
       kept.emplace_back(word->text);
     else
       reading.report_finding(FindingId::bad_word, word->span,

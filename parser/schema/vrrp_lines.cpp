@@ -37,7 +37,7 @@ std::string_view vmac_address_error(const std::optional<base::HardwareAddress> &
 bool read_vmac_word(void *object, Arguments &arguments, ReadContext &reading) {
   auto &vmac = *static_cast<Vmac *>(object);
   auto text = arguments.peek()->text;
-  if (text.find(':') == std::string_view::npos) return read_link_name(arguments, reading, vmac.name);
+  if (!text.contains(':')) return read_link_name(arguments, reading, vmac.name);
   if (vmac.address) return skip_link_word(arguments, reading, "the interface has a MAC address already");
   if (text.ends_with(':')) text.remove_suffix(1);
   const auto address = read_hardware_address(text);

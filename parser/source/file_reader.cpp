@@ -179,7 +179,7 @@ Encoding encoding_of(std::string_view bytes) {
   if (!bytes.empty() && bytes.find_first_not_of('\0') == std::string_view::npos) return {.blank = true};
   const auto first_return = bytes.find('\r');
   return {.marked = bytes.starts_with(utf_8_mark),
-          .old_line_ends = first_return != std::string_view::npos && bytes.find('\n') == std::string_view::npos};
+          .old_line_ends = first_return != std::string_view::npos && !bytes.contains('\n')};
 }
 
 std::string plain_text(std::string bytes, const Encoding &encoding) {

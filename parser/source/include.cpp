@@ -46,7 +46,7 @@ std::string literal_pattern(std::string_view path) {
   constexpr std::string_view special = R"(*?[]{}\)";
   std::string pattern;
   for (const char each : path) {
-    if (special.find(each) != special.npos) pattern += '\\';
+    if (special.contains(each)) pattern += '\\';
     pattern += each;
   }
   return pattern;

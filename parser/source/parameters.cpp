@@ -9,7 +9,7 @@ namespace sempervivum::parser {
 
 Finding &TextReports::add(FindingId id, const Fragment &where, std::string message) const {
   std::vector<Piece> pieces{where.first};
-  pieces.insert(pieces.end(), where.more.begin(), where.more.end());
+  pieces.append_range(where.more);
   const auto line = source.add_hidden_line(where.text, pieces);
   return diagnostics.add(id, {line, 0, static_cast<std::uint32_t>(where.text.size())}, std::move(message));
 }
@@ -112,7 +112,7 @@ std::optional<Substituted> Parameters::substitute(const Fragment &line) {
       return std::nullopt;
     }
     if (!next->changed) break;
-    next->rest.insert(next->rest.end(), whole.rest.begin(), whole.rest.end());
+    next->rest.append_range(whole.rest);
     whole = std::move(*next);
     if (!whole.rest.empty() || (begins_with_tilde(whole.line) && !begins_with_tilde(line))) break;
   }

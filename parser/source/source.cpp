@@ -122,7 +122,7 @@ void Source::reserve_lines(std::size_t count) {
 
 void Source::add_line(std::string_view text, std::span<const Piece> pieces) {
   const auto first = static_cast<std::uint32_t>(pieces_.size());
-  pieces_.insert(pieces_.end(), pieces.begin(), pieces.end());
+  pieces_.append_range(pieces);
   lines_.push_back({text, first, static_cast<std::uint32_t>(pieces.size()), false});
 }
 

@@ -295,7 +295,7 @@ class SourceReader {
 
   void include_file(const std::string &path, IncludeProblems &problems, const Fragment &line, unsigned depth) {
     const auto normal = [](const std::string &name) { return std::filesystem::path{name}.lexically_normal(); };
-    const bool loop = std::ranges::find(open_files_, normal(path), normal) != open_files_.end();
+    const bool loop = std::ranges::contains(open_files_, normal(path), normal);
     if (loop) return problems.loop(path);
     if (depth >= max_depth) return problems.too_deep(path, max_depth);
     auto text = files_.read(path);
@@ -313,7 +313,7 @@ class SourceReader {
 
   void emit(const Fragment &part) {
     pieces_.assign(1, part.first);
-    if (!part.more.empty()) pieces_.insert(pieces_.end(), part.more.begin(), part.more.end());
+    if (!part.more.empty()) pieces_.append_range(part.more);
     source_.add_line(part.text, pieces_);
     report_unfilled_text(part.text, static_cast<std::uint32_t>(source_.lines().size() - 1), diagnostics_);
     if (const auto list = grammar::parse_include_check(part.text)) checks_ = apply_include_check(*list, checks_);
