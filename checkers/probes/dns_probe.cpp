@@ -1,8 +1,10 @@
 #include "checkers/probes/dns_probe.hpp"
 
-#include <algorithm>
 #include <array>
+#include <boost/endian/arithmetic.hpp>
+#include <boost/endian/conversion.hpp>
 #include <random>
+#include <ranges>
 #include <utility>
 
 #include "base/format.hpp"
@@ -14,37 +16,24 @@ namespace {
 constexpr std::size_t dns_header_size = 12;
 constexpr std::size_t max_dns_label = 63;
 constexpr std::size_t max_dns_name = 255;
-constexpr unsigned response_bit = 0x80;
+constexpr unsigned response_bit = 0x8000;
 constexpr unsigned code_mask = 0x0f;
 constexpr std::uint16_t recursion_desired = 0x0100;
 constexpr std::uint16_t internet = 1;
 
-void put16(std::vector<std::byte> &message, std::uint16_t value) {
-  message.push_back(static_cast<std::byte>(value >> 8));
-  message.push_back(static_cast<std::byte>(value & 0xff));
-}
-
 bool put_label(std::vector<std::byte> &message, std::string_view label) {
   if (label.empty() || label.size() > max_dns_label) return false;
   message.push_back(static_cast<std::byte>(label.size()));
-  for (const char c : label) message.push_back(static_cast<std::byte>(c));
+  message.append_range(std::as_bytes(std::span{label}));
   return true;
 }
 
 bool put_name(std::vector<std::byte> &message, std::string_view name) {
   if (name.ends_with('.')) name.remove_suffix(1);
-  while (!name.empty()) {
-    const auto end = std::min(name.find('.'), name.size());
-    if (!put_label(message, name.substr(0, end))) return false;
-    if (end + 1 == name.size()) return false;
-    name.remove_prefix(std::min(end + 1, name.size()));
-  }
+  for (const auto label : std::views::split(name, '.'))
+    if (!put_label(message, std::string_view{label})) return false;
   message.push_back(std::byte{0});
   return message.size() - dns_header_size <= max_dns_name;
-}
-
-unsigned octet(std::span<const std::byte> message, std::size_t index) {
-  return std::to_integer<unsigned>(message[index]);
 }
 
 /// Longer answers are truncated; only the header is evaluated.
@@ -76,22 +65,23 @@ Outcome dns_error(const DnsProbe &plan, unsigned code) {
 }  // namespace
 
 std::optional<std::vector<std::byte>> encode_question(std::uint16_t id, std::string_view name, std::uint16_t type) {
-  std::vector<std::byte> message;
-  put16(message, id);
-  put16(message, recursion_desired);
-  put16(message, 1);
-  message.resize(dns_header_size);
+  using boost::endian::big_uint16_t;
+  // One question, and no answers, authorities or additional records.
+  const std::array<big_uint16_t, dns_header_size / 2> header{id, recursion_desired, 1, 0, 0, 0};
+  auto message = std::ranges::to<std::vector>(std::as_bytes(std::span{header}));
   if (!put_name(message, name)) return std::nullopt;
-  put16(message, type);
-  put16(message, internet);
+  const std::array<big_uint16_t, 2> type_and_class{type, internet};
+  message.append_range(std::as_bytes(std::span{type_and_class}));
   return message;
 }
 
 DnsAnswer evaluate_dns_answer(std::span<const std::byte> message, std::uint16_t id) {
   if (message.size() < dns_header_size) return {DnsAnswer::Kind::foreign, 0};
-  const auto received_id = octet(message, 0) << 8 | octet(message, 1);
-  if (received_id != id || (octet(message, 2) & response_bit) == 0) return {DnsAnswer::Kind::foreign, 0};
-  const auto code = octet(message, 3) & code_mask;
+  const auto *header = reinterpret_cast<const unsigned char *>(message.data());
+  const auto received_id = boost::endian::load_big_u16(header);
+  const unsigned flags = boost::endian::load_big_u16(header + 2);
+  if (received_id != id || (flags & response_bit) == 0) return {DnsAnswer::Kind::foreign, 0};
+  const auto code = flags & code_mask;
   return {code == 0 ? DnsAnswer::Kind::good : DnsAnswer::Kind::refused, code};
 }
 

@@ -6,6 +6,7 @@
 #include <cctype>
 
 #include "base/format.hpp"
+#include "base/text.hpp"
 #include "parser/grammar/atoms.hpp"
 #include "parser/schema/suggest.hpp"
 #include "parser/schema/tables.hpp"
@@ -110,12 +111,12 @@ constexpr auto sync_rows = std::to_array<Keyword>({
 constexpr Binding rx_word{[](void *object, Arguments &arguments, ReadContext &reading) {
                             auto &policy = *static_cast<ReceiveBuffers *>(object);
                             const auto word = arguments.peek()->text;
-                            if (equals_ignoring_case(word, "MTU")) {
+                            if (base::equal_ignoring_case(word, "MTU")) {
                               arguments.take();
                               policy.mtu = true;
                               return true;
                             }
-                            if (equals_ignoring_case(word, "ADVERT")) {
+                            if (base::equal_ignoring_case(word, "ADVERT")) {
                               arguments.take();
                               policy.advert = true;
                               return true;

@@ -1,6 +1,7 @@
 // virtual_routes and static_routes: the tokens of a line.
 #include "parser/schema/route.hpp"
 
+#include "base/text.hpp"
 #include "parser/schema/suggest.hpp"
 
 namespace sempervivum::parser {
@@ -85,7 +86,7 @@ std::optional<TimeMetric> parse_time(std::string_view text) {
   const auto number = read_decimal(text.substr(0, digits), 3);
   if (number.quality == Number::Quality::none || number.quality == Number::Quality::trailing_text) return std::nullopt;
   if (number.value / 1000 > uint32_limit) return std::nullopt;
-  const auto is_unit = [unit](std::string_view name) { return equals_ignoring_case(unit, name); };
+  const auto is_unit = [unit](std::string_view name) { return base::equal_ignoring_case(unit, name); };
   TimeMetric time;
   if (unit.empty())
     time.raw = static_cast<std::uint32_t>(number.value / 1000);

@@ -23,8 +23,6 @@ namespace {
 /// A longer word cannot be a misspelt keyword. EditDistance needs a bit for each letter.
 constexpr std::size_t max_misspelt_length = 64;
 
-bool same(char left, char right) { return base::to_lower(left) == base::to_lower(right); }
-
 /// Whether `negated` is `word` with a prefix that reverses its meaning.
 bool negates(std::string_view negated, std::string_view word) {
   if (!negated.ends_with(word)) return false;
@@ -82,10 +80,6 @@ class EditDistance {
 };
 
 }  // namespace
-
-bool equals_ignoring_case(std::string_view left, std::string_view right) {
-  return std::ranges::equal(left, right, same);
-}
 
 std::string_view nearest(std::string_view word, std::span<const std::string_view> candidates) {
   std::string_view best;
@@ -243,7 +237,8 @@ std::string netmask_advice(std::string_view address, std::string_view mask) {
 
 std::string choice_advice(std::string_view word, std::span<const std::string_view> choices) {
   // Full NAT needs no route back through the director, so NAT in its place would break the service.
-  if (equals_ignoring_case(word, "FNAT") || equals_ignoring_case(word, "FULLNAT") || equals_ignoring_case(word, "SNAT"))
+  if (base::equal_ignoring_case(word, "FNAT") || base::equal_ignoring_case(word, "FULLNAT") ||
+      base::equal_ignoring_case(word, "SNAT"))
     return "only DPVS and patched kernels have this method; NAT needs real servers that route their replies through "
            "this host";
   auto help = word.ends_with(';') ? std::string{} : did_you_mean(word, choices);

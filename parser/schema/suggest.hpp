@@ -13,8 +13,6 @@ namespace sempervivum::parser {
 /// With more candidates than this nothing is suggested, because the search would be too slow.
 inline constexpr std::size_t max_candidates = 1000;
 
-bool equals_ignoring_case(std::string_view left, std::string_view right);
-
 /// Returns the first candidate that the fewest edits (insert, delete, replace, swap adjacent letters) make of `word`,
 /// ignoring case; empty if none is close enough.
 std::string_view nearest(std::string_view word, std::span<const std::string_view> candidates);

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "base/format.hpp"
+#include "base/text.hpp"
 #include "parser/grammar/atoms.hpp"
 #include "parser/grammar/quoting.hpp"
 #include "parser/model/defaults.hpp"
@@ -178,7 +179,7 @@ std::optional<std::int64_t> read_choice(Arguments &arguments, ReadContext &readi
   const auto text = word ? word->text : std::string_view{};
   for (const auto &choice : takes.choices)
     if (choice.word.empty() ? !word
-                            : choice.word == text || (takes.any_case && equals_ignoring_case(choice.word, text)))
+                            : choice.word == text || (takes.any_case && base::equal_ignoring_case(choice.word, text)))
       return choice.value;
   if (!word) return std::nullopt;
   // keepalived reads a choice of numbers as a number, which text may follow.
@@ -187,7 +188,7 @@ std::optional<std::int64_t> read_choice(Arguments &arguments, ReadContext &readi
     if (!digits.empty() && choice.word == digits && accept_leading_digits(*word, digits, reading)) return choice.value;
   const auto all = words_of(takes.choices);
   const auto by_default = (reading.keyword->positional && reading.owner ? reading.owner : reading.keyword)->otherwise;
-  if (equals_ignoring_case(text, by_default) && std::ranges::contains(all, by_default)) {
+  if (base::equal_ignoring_case(text, by_default) && std::ranges::contains(all, by_default)) {
     report_tolerated_word(*word, by_default, reading);
     return std::nullopt;
   }

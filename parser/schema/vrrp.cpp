@@ -3,6 +3,7 @@
 #include <array>
 
 #include "base/format.hpp"
+#include "base/text.hpp"
 #include "parser/model/defaults.hpp"
 #include "parser/schema/suggest.hpp"
 #include "parser/schema/tables.hpp"
@@ -48,7 +49,7 @@ bool read_version(void *object, Arguments &arguments, ReadContext &reading) {
 constexpr Binding version{&read_version, member<&I::version>.write};
 
 bool is_other_word_for_backup(std::string_view word) {
-  return word != "BACKUP" && (equals_ignoring_case(word, "BACKUP") || equals_ignoring_case(word, "SLAVE"));
+  return word != "BACKUP" && (base::equal_ignoring_case(word, "BACKUP") || base::equal_ignoring_case(word, "SLAVE"));
 }
 
 /// `state BACKUP` does not override an earlier `state MASTER`.

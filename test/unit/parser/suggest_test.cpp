@@ -4,6 +4,7 @@
 #include <array>
 #include <random>
 
+#include "base/text.hpp"
 #include "catch.hpp"
 #include "parse.hpp"
 
@@ -16,7 +17,7 @@ namespace {
 /// The definition of the distance: the whole table.
 std::size_t edits_between(std::string_view left, std::string_view right) {
   const auto same = [&](std::size_t i, std::size_t j) {
-    return equals_ignoring_case(left.substr(i - 1, 1), right.substr(j - 1, 1));
+    return sempervivum::base::equal_ignoring_case(left.substr(i - 1, 1), right.substr(j - 1, 1));
   };
   std::vector table(left.size() + 1, std::vector<std::size_t>(right.size() + 1));
   for (std::size_t i = 0; i <= left.size(); ++i) {
