@@ -1,5 +1,6 @@
 #include "bfd/packet.hpp"
 
+#include <boost/endian/conversion.hpp>
 #include <optional>
 
 #include "base/format.hpp"
@@ -48,12 +49,11 @@ using Bytes = std::span<const std::byte>;
 unsigned byte_at(Bytes bytes, std::size_t at) { return std::to_integer<unsigned>(bytes[at]); }
 
 std::uint32_t number_at(Bytes bytes, std::size_t at) {
-  return byte_at(bytes, at) << 24U | byte_at(bytes, at + 1) << 16U | byte_at(bytes, at + 2) << 8U |
-         byte_at(bytes, at + 3);
+  return boost::endian::load_big_u32(reinterpret_cast<const unsigned char *>(bytes.subspan(at, 4).data()));
 }
 
 void put_number(std::span<std::byte> bytes, std::size_t at, std::uint32_t value) {
-  for (unsigned byte = 0; byte < 4; ++byte) bytes[at + byte] = static_cast<std::byte>(value >> (24U - 8U * byte));
+  boost::endian::store_big_u32(reinterpret_cast<unsigned char *>(bytes.subspan(at, 4).data()), value);
 }
 
 void put_interval(std::span<std::byte> bytes, std::size_t at, std::chrono::microseconds interval) {

@@ -50,15 +50,7 @@ void put_fields(AhHeader &header, const Ipv4Header &ip, std::uint32_t sequence) 
   writer.put8(length_in_words);
   writer.put16(0);
   writer.put(source_of(ip));
-  writer.put16(sequence >> 16U);
-  writer.put16(sequence & 0xffffU);
-}
-
-std::uint32_t read_ah_sequence(Bytes header) {
-  std::uint32_t sequence = 0;
-  for (const auto octet : header.subspan(ah_sequence_offset, 4))
-    sequence = sequence << 8U | std::to_integer<std::uint32_t>(octet);
-  return sequence;
+  store_big(header, ah_sequence_offset, sequence);
 }
 
 KeyedDigest::Value ah_digest_of(KeyedDigest &digest, const Ipv4Header &ip, const AhHeader &header, Bytes advert) {
@@ -84,7 +76,7 @@ std::expected<Bytes, RejectReason> AhAuth::open(const Ipv4Header &ip, Bytes payl
   if (payload.size() < ah_header_size) return std::unexpected(RejectReason::truncated);
   const auto received = payload.first(ah_header_size);
   const auto advert = payload.subspan(ah_header_size);
-  const auto sequence = read_ah_sequence(received);
+  const auto sequence = load_big<std::uint32_t>(received, ah_sequence_offset);
   // Build the header that a peer would have sent, and compare all fields.
   AhHeader expected{};
   put_fields(expected, ip, sequence);

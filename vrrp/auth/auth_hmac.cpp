@@ -38,19 +38,13 @@ bool is_beyond(HmacSequence sequence, HmacSequence clock, HmacSequence window) {
   return distance(sequence, clock) > static_cast<std::int64_t>(window);
 }
 
-HmacSequence read_sequence(Bytes trailer) {
-  HmacSequence sequence = 0;
-  for (std::size_t at = sequence_offset; at < digest_offset; ++at) sequence = sequence << 8 | octet(trailer, at);
-  return sequence;
-}
-
 /// Writes the fields before the digest.
 void put_fields(HmacTrailer &trailer, std::uint8_t key, HmacSequence sequence) {
   ByteWriter writer{trailer};
   writer.put8(extension_type);
   writer.put8(key);
   writer.put16(0);
-  for (int shift = 48; shift >= 0; shift -= 16) writer.put16(static_cast<unsigned>(sequence >> shift & 0xffff));
+  store_big(trailer, sequence_offset, sequence);
 }
 
 bool is_well_formed(Bytes trailer) {
@@ -151,7 +145,7 @@ std::optional<RejectReason> HmacAuth::verify(Bytes message, Bytes trailer, const
   if (!is_well_formed(trailer)) return RejectReason::auth_ext_malformed;
   auto *key = find(octet(trailer, key_id_offset));
   if (key == nullptr) return RejectReason::auth_ext_unknown_key;
-  const auto sequence = read_sequence(trailer);
+  const auto sequence = load_big<HmacSequence>(trailer, sequence_offset);
   if (is_stale(sequence, now)) return RejectReason::auth_ext_stale;
   const auto digest = digest_of(key->digest, message, trailer, source);
   if (!same_digest(Bytes{digest}.first(digest_size), trailer.subspan(digest_offset)))

@@ -59,14 +59,11 @@ std::vector<sock_filter> filter_on(const std::set<base::InterfaceIndex> &links, 
 }
 
 std::uint8_t byte_at(FrameBytes bytes, std::size_t index) { return std::to_integer<std::uint8_t>(bytes[index]); }
-unsigned word_at(FrameBytes bytes, std::size_t index) {
-  return unsigned{byte_at(bytes, index)} << 8U | byte_at(bytes, index + 1);
-}
 
 /// Returns an Ipv4Packet for IPv6 too, because both headers have the fields that are needed.
 std::optional<Ipv4Packet> parse_either_family(FrameBytes packet) {
   if (packet.size() < ipv6_header_bytes || byte_at(packet, 0) >> 4 != 6) return parse_ipv4(packet);
-  const auto length = word_at(packet, 4);
+  const auto length = load_big<std::uint16_t>(packet, 4);
   if (length > packet.size() - ipv6_header_bytes) return std::nullopt;
   return Ipv4Packet{.arrival = {.source = IpAddress{Family::ipv6, packet.subspan(8)},
                                 .destination = IpAddress{Family::ipv6, packet.subspan(24)},
@@ -118,7 +115,7 @@ ProbeFrame build_solicitation(const AddressProbe &probe) {
   writer.put_padded(probe.hardware.bytes(), ETH_ALEN);
   const auto message = std::span{frame.packet}.subspan(ipv6_header_bytes);
   const auto sum = sum_pseudo_header(probe.source, IpAddress{Family::ipv6, group}, IPPROTO_ICMPV6, length);
-  ByteWriter{message.subspan(2)}.put16(finish_checksum(sum + sum_words(message)));
+  store_big(message, 2, finish_checksum(sum + sum_words(message)));
   return frame;
 }
 

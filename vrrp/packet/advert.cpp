@@ -54,17 +54,8 @@ constexpr std::array<RejectText, reject_reason_count> reject_texts{{
 
 std::uint8_t octet(Bytes bytes, std::size_t index) { return std::to_integer<std::uint8_t>(bytes[index]); }
 
-std::uint16_t word(Bytes bytes, std::size_t index) {
-  return static_cast<std::uint16_t>(octet(bytes, index) << 8 | octet(bytes, index + 1));
-}
-
 void put_octet(std::span<std::byte> bytes, std::size_t index, unsigned value) {
   bytes[index] = static_cast<std::byte>(value & 0xff);
-}
-
-void put_word(std::span<std::byte> bytes, std::size_t index, unsigned value) {
-  put_octet(bytes, index, value >> 8);
-  put_octet(bytes, index + 1, value);
 }
 
 bool has_pseudo_header(Version version, Family family, ChecksumScope scope) {
@@ -144,7 +135,7 @@ std::optional<RejectReason> length_fault(Bytes message, Family family, Trailer t
 
 base::Centiseconds interval_of(Bytes message, Version version) {
   if (version == Version::v2) return std::chrono::seconds{octet(message, 5)};
-  return base::Centiseconds{word(message, 4) & max_v3_interval};
+  return base::Centiseconds{load_big<std::uint16_t>(message, 4) & max_v3_interval};
 }
 
 std::optional<RejectReason> header_fault(Bytes message, const Arrival &arrival) {
@@ -176,7 +167,7 @@ Advert read(Bytes message, Family family) {
 /// Writes bytes 4 and 5, in which the versions differ.
 void put_interval(const Advert &advert, std::span<std::byte> message) {
   if (advert.version == Version::v3) {
-    put_word(message, 4, static_cast<unsigned>(advert.interval.count()) & max_v3_interval);
+    store_big(message, 4, static_cast<std::uint16_t>(advert.interval.count() & max_v3_interval));
     return;
   }
   put_octet(message, 4, static_cast<unsigned>(advert.auth));
@@ -185,12 +176,12 @@ void put_interval(const Advert &advert, std::span<std::byte> message) {
 
 void put_checksum(const Advert &advert, const IpAddress &source, const IpAddress &destination,
                   std::span<std::byte> message, ChecksumScope scope) {
-  put_word(message, checksum_offset, 0);
+  store_big<std::uint16_t>(message, checksum_offset, 0);
   const auto covered = checksummed_bytes(message, advert.trailer.size(), source.family());
   auto sum = sum_words(covered);
   if (has_pseudo_header(advert.version, source.family(), scope))
     sum += sum_pseudo_header(source, destination, ip_protocol, covered.size());
-  put_word(message, checksum_offset, finish_checksum(sum));
+  store_big(message, checksum_offset, finish_checksum(sum));
 }
 
 std::optional<RejectReason> peer_fault(const Arrival &arrival, std::span<const Peer> peers) {

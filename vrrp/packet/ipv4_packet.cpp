@@ -39,7 +39,7 @@ Ipv4Header build_ipv4_header(const base::IpAddress &source, const base::IpAddres
   writer.put16(0);  // checksum, below
   writer.put(source.bytes().first(sizeof(in_addr)));
   writer.put(destination.bytes().first(sizeof(in_addr)));
-  ByteWriter{std::span{header}.subspan(header_checksum_offset)}.put16(finish_checksum(sum_words(header)));
+  store_big(header, header_checksum_offset, finish_checksum(sum_words(header)));
   return header;
 }
 
@@ -47,7 +47,7 @@ std::optional<Ipv4Packet> parse_ipv4(std::span<const std::byte> packet) {
   const auto octet = [packet](std::size_t index) { return std::to_integer<std::uint8_t>(packet[index]); };
   if (packet.size() < ipv4_header_size || octet(0) >> 4 != version_4) return std::nullopt;
   const auto header_size = std::size_t{octet(0) & 0x0fU} * 4;
-  const auto total = std::size_t{octet(total_length_offset)} << 8 | octet(total_length_offset + 1);
+  const std::size_t total = load_big<std::uint16_t>(packet, total_length_offset);
   if (header_size < ipv4_header_size || total < header_size || total > packet.size()) return std::nullopt;
   Ipv4Packet parsed;
   parsed.arrival = {address_at(packet, source_offset), address_at(packet, destination_offset), octet(ttl_offset)};

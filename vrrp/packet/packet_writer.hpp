@@ -1,7 +1,9 @@
-/// Writes a packet sequentially in network byte order, and computes its checksum.
+/// Reads and writes the fields of a packet in network byte order, and computes its checksum.
 #pragma once
 
 #include <algorithm>
+#include <boost/endian/conversion.hpp>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -9,6 +11,20 @@
 #include "base/address.hpp"
 
 namespace sempervivum::vrrp {
+
+/// Returns the number in network order at `offset`. The caller must check the length; subspan() asserts it.
+template <std::unsigned_integral Number>
+Number load_big(std::span<const std::byte> bytes, std::size_t offset) {
+  const auto *field = reinterpret_cast<const unsigned char *>(bytes.subspan(offset, sizeof(Number)).data());
+  return boost::endian::endian_load<Number, sizeof(Number), boost::endian::order::big>(field);
+}
+
+/// Writes a number in network order at `offset`, under the same condition.
+template <std::unsigned_integral Number>
+void store_big(std::span<std::byte> bytes, std::size_t offset, Number value) {
+  auto *field = reinterpret_cast<unsigned char *>(bytes.subspan(offset, sizeof(Number)).data());
+  boost::endian::endian_store<Number, sizeof(Number), boost::endian::order::big>(field, value);
+}
 
 /// The caller must provide a buffer that is large enough.
 class ByteWriter {
