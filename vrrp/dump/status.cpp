@@ -2,13 +2,15 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
+#include <utility>
 
 #include "base/format.hpp"
 #include "base/wall_time.hpp"
 #include "vrrp/driver/plan_advert.hpp"
 #include "vrrp/dump/statistics.hpp"
+#include "vrrp/examination/host_facts.hpp"
 #include "vrrp/examination/observation.hpp"
-#include "vrrp/examination/other_interface.hpp"
 #include "vrrp/track/instance_health.hpp"
 
 namespace sempervivum::vrrp {
@@ -187,6 +189,39 @@ void add_role_and_faults(InstanceStatus &status, const Instance &instance, const
     status.faults.push_back(describe(FaultSet{fault}));
   }
 }
+
+/// Finds a VIP that a backup has on another interface, such as lo, and answers ARP for.
+/// It is an index of the host's IPv4 addresses, valid until the cache changes.
+class OtherInterfaces {
+ public:
+  explicit OtherInterfaces(const netlink::LinkCache &link_cache) : link_cache_{link_cache} {
+    link_cache.for_each_link([this](const netlink::Link &link) {
+      link_cache_.for_each_address(link.index, [&](const netlink::Address &one) {
+        if (one.address.family() == base::Family::ipv4) links_.emplace(one.address, &link);
+      });
+    });
+  }
+
+  /// Returns the first such VIP with the name of the other interface. The host's own addresses do not count.
+  std::optional<std::pair<base::IpAddress, std::string>> answered_vip(const InstancePlan &plan) const {
+    if (plan.router.priority == base::owner_priority) return std::nullopt;
+    for (const auto *list : {&plan.addresses, &plan.excluded})
+      for (const auto &vip : *list) {
+        const auto found = links_.find(vip.address.address);
+        if (found == links_.end() || plan.source == found->first) continue;
+        const auto *link = link_cache_.link(vip.interface);
+        const auto &other = *found->second;
+        if (link != nullptr && link != &other && uses_arp(*link) &&
+            link_cache_.vrf_of(*link) == link_cache_.vrf_of(other) && answers_all_arp(link->name))
+          return std::pair{found->first, other.name};
+      }
+    return std::nullopt;
+  }
+
+ private:
+  const netlink::LinkCache &link_cache_;
+  std::map<base::IpAddress, const netlink::Link *> links_;
+};
 
 InstanceStatus full_status(const DumpView &view, const Instance &instance, const TrackerResults &results,
                            const OtherInterfaces &others) {

@@ -4,12 +4,12 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <optional>
 #include <utility>
 
 #include "netlink/route.hpp"
 #include "netlink/sysctl.hpp"
 #include "vrrp/kernel/link_settings.hpp"
-#include "vrrp/kernel/managed_link.hpp"
 #include "vrrp/plan/messages.hpp"
 #include "vrrp/plan/virtual_link_plan.hpp"
 
@@ -52,6 +52,29 @@ bool is_copied(const netlink::Address &address) {
 }
 
 }  // namespace
+
+/// A planned link and its state.
+struct VirtualLinks::ManagedLink {
+  ManagedLink(VirtualLinks &links, VirtualLinkPlan its_plan)
+      : plan{std::move(its_plan)},
+        retry_alarm{links.timers_, [this, &links](base::Instant) { links.reconcile(*this); }},
+        addresses{links.reconciler_, [](base::Instant) {}, OwnedResources::Kind::static_resource} {}
+
+  VirtualLinkPlan plan;
+  /// The last known link-local address of the base, if the link has a copy of it.
+  std::optional<base::IpAddress> copied;
+  bool wanted = true;
+  /// The link has been requested and is not up yet.
+  bool is_requested = false;
+  bool failed = false;
+  /// A request has failed for a transient reason. The next retry sets the link up anew.
+  bool incomplete = false;
+  /// The index of the created or reused link; 0 if there is none.
+  base::InterfaceIndex index;
+  RestoreLimit limit;
+  event::Alarm retry_alarm;
+  OwnedResources addresses;
+};
 
 VirtualLinks::VirtualLinks(boost::asio::io_context &io, netlink::Socket &socket, netlink::Monitor &monitor,
                            Reconciler &reconciler, event::Timers &timers, base::Log log)

@@ -4,13 +4,14 @@
 #include <array>
 #include <map>
 #include <set>
+#include <span>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "parser/cluster/nodes.hpp"
 #include "vrrp/driver/advert_acceptance.hpp"
 #include "vrrp/simulation/node.hpp"
-#include "vrrp/simulation/plan_index.hpp"
 
 namespace sempervivum::simulation {
 namespace {
@@ -168,6 +169,90 @@ void find_receivers(ClusterPlan &plan) {
         if (from != to && accepts_adverts_of(speaker(to), speaker(from)) && !is_foreign_to(speaker(to), speaker(from)))
           plan.receivers[from.node][from.instance].push_back(to);
 }
+
+// Excerpts.
+
+template <class Tracker>
+std::map<std::string_view, std::size_t> index_by_name(const std::vector<Tracker> &trackers) {
+  std::map<std::string_view, std::size_t> indexes;
+  for (std::size_t index = 0; index < trackers.size(); ++index) indexes.emplace(trackers[index].name, index);
+  return indexes;
+}
+
+/// Returns the trackers of that kind that some instance of `part` uses, in their order.
+template <class Tracker>
+std::vector<Tracker> used_trackers(const std::vector<Tracker> &trackers,
+                                   const std::map<std::string_view, std::size_t> &indexes, const vrrp::Plan &part,
+                                   vrrp::TrackKind kind) {
+  std::set<std::size_t> used;
+  for (const auto &instance : part.instances)
+    for (const auto &track : instance.trackers_of(kind))
+      if (const auto found = indexes.find(track.name); found != indexes.end()) used.insert(found->second);
+  std::vector<Tracker> kept;
+  kept.reserve(used.size());
+  for (const auto index : used) kept.push_back(trackers[index]);
+  return kept;
+}
+
+vrrp::GroupPlan group_excerpt(const vrrp::GroupPlan &group, std::span<const std::size_t> instances) {
+  auto kept = group;
+  kept.members.clear();
+  for (const auto member : group.members)
+    if (const auto found = std::ranges::lower_bound(instances, member); found != instances.end() && *found == member)
+      kept.members.push_back(static_cast<std::size_t>(found - instances.begin()));
+  return kept;
+}
+
+/// Cuts the plan of some instances out of a node's plan, in time that does not depend on the size of the rest.
+class PlanIndex {
+ public:
+  /// `plan` must outlive the index.
+  explicit PlanIndex(const vrrp::Plan &plan)
+      : plan_{&plan},
+        scripts_{index_by_name(plan.scripts)},
+        processes_{index_by_name(plan.trackers.processes)},
+        sessions_{index_by_name(plan.trackers.sessions)} {
+    for (std::size_t group = 0; group < plan.groups.size(); ++group)
+      for (const auto member : plan.groups[group].members) groups_.emplace(member, group);
+  }
+
+  /// Returns a plan with only these instances, their sync groups and their trackers. `instances` are ascending
+  /// indexes. An instance with `fast_takeover` depends on every BFD session, whether it tracks it or not.
+  vrrp::Plan excerpt(std::span<const std::size_t> instances) const {
+    using vrrp::InstancePlan;
+    using vrrp::TrackKind;
+    const auto &trackers = plan_->trackers;
+    vrrp::Plan part;
+    part.has_notify_fifo = plan_->has_notify_fifo;
+    part.notifies = plan_->notifies;
+    part.startup_delay = plan_->startup_delay;
+    part.fast_failover = plan_->fast_failover;
+    part.trackers.delays = trackers.delays;
+    std::set<std::size_t> groups;
+    for (const auto index : instances) {
+      part.instances.push_back(plan_->instances[index]);
+      if (const auto group = groups_.find(index); group != groups_.end()) groups.insert(group->second);
+    }
+    for (const auto group : groups) part.groups.push_back(group_excerpt(plan_->groups[group], instances));
+    part.scripts = used_trackers(plan_->scripts, scripts_, part, TrackKind::script);
+    part.trackers.processes = used_trackers(trackers.processes, processes_, part, TrackKind::process);
+    if (std::ranges::any_of(part.instances, [](const InstancePlan &instance) { return instance.fast_takeover; }))
+      part.trackers.sessions = trackers.sessions;
+    else
+      part.trackers.sessions = used_trackers(trackers.sessions, sessions_, part, TrackKind::bfd);
+    return part;
+  }
+
+ private:
+  using Indexes = std::map<std::string_view, std::size_t>;
+
+  const vrrp::Plan *plan_;
+  Indexes scripts_;
+  Indexes processes_;
+  Indexes sessions_;
+  /// The index of each instance's sync group, if it has one.
+  std::map<std::size_t, std::size_t> groups_;
+};
 
 /// Returns a cluster of these virtual routers alone. Names, sources, sessions and receivers are left to the caller.
 ClusterPlan excerpt(std::span<const PlanIndex> nodes, const std::vector<VirtualRouter> &routers) {
