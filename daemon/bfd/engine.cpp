@@ -268,7 +268,7 @@ void Engine::warn_of_neighbour(const Reject &reject, const Arrival &arrival) {
 
 void Engine::refuse(const Reject &reject, const Arrival &arrival) {
   warn_of_neighbour(reject, arrival);
-  if (!reject_limits_[static_cast<std::size_t>(reject.reason)].admit(base::Clock::now())) return;
+  if (!reject_limits_[std::to_underlying(reject.reason)].admit(base::Clock::now())) return;
   const auto words = to_string(reject);
   const auto source = arrival.source.to_string();
   const bool unfit = reject.reason == RejectReason::no_session || reject.reason == RejectReason::authenticated;

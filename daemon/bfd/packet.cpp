@@ -2,6 +2,7 @@
 
 #include <boost/endian/conversion.hpp>
 #include <optional>
+#include <utility>
 
 #include "base/format.hpp"
 
@@ -82,13 +83,12 @@ std::optional<Reject> find_fault(Bytes bytes) {
 
 }  // namespace
 
-std::string_view to_string(State state) { return state_names[static_cast<std::size_t>(state)]; }
+std::string_view to_string(State state) { return state_names[std::to_underlying(state)]; }
 
-std::string_view to_string(Diagnostic diagnostic) { return diagnostic_names[static_cast<std::size_t>(diagnostic)]; }
+std::string_view to_string(Diagnostic diagnostic) { return diagnostic_names[std::to_underlying(diagnostic)]; }
 
 std::string to_string(const Reject &reject) {
-  return base::format(base::runtime(reject_texts[static_cast<std::size_t>(reject.reason)]), reject.found,
-                      reject.expected);
+  return base::format(base::runtime(reject_texts[std::to_underlying(reject.reason)]), reject.found, reject.expected);
 }
 
 std::array<std::byte, packet_size> encode(const Packet &packet) {

@@ -9,6 +9,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace sempervivum::bfd {
 
@@ -64,7 +65,7 @@ enum class RejectReason : std::uint8_t {
   no_session,
   ttl_too_low,
 };
-inline constexpr std::size_t reject_reason_count = static_cast<std::size_t>(RejectReason::ttl_too_low) + 1;
+inline constexpr std::size_t reject_reason_count = std::to_underlying(RejectReason::ttl_too_low) + 1;
 
 struct Reject {
   RejectReason reason = RejectReason::too_short;

@@ -6,6 +6,7 @@
 #include <limits>
 #include <map>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "base/format.hpp"
@@ -218,7 +219,7 @@ class ChecksPage {
     constexpr std::array versions{"1.0", "1.1", "1.0C"};
     const auto &given = check.given(probe.tls ? check.given_server->ssl_get : check.given_server->http_get);
     page_.line("   Keepalive method = {}_GET, http protocol {}", probe.tls ? "SSL" : "HTTP",
-               versions[static_cast<std::size_t>(probe.protocol)]);
+               versions[std::to_underlying(probe.protocol)]);
     page_.given("   Virtualhost", given.virtualhost);
     page_.line("   Enable SNI {}", given.enable_sni ? "set" : "unset");
     page_.line("   Fast recovery {}", probe.fast_recovery ? "set" : "unset");

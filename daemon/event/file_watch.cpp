@@ -39,8 +39,7 @@ constexpr std::array<std::uint32_t, 13> file_systems_without_inotify{
 bool lacks_inotify(const std::string &directory) {
   struct statfs facts{};
   if (statfs(directory.c_str(), &facts) != 0) return false;
-  return std::ranges::find(file_systems_without_inotify, static_cast<std::uint32_t>(facts.f_type)) !=
-         file_systems_without_inotify.end();
+  return std::ranges::contains(file_systems_without_inotify, static_cast<std::uint32_t>(facts.f_type));
 }
 
 std::pair<std::string, std::string> split(const std::string &path) {
@@ -124,7 +123,7 @@ int FileWatch::watch_directory(const std::string &directory) {
 /// Removes the watch unless another file needs it.
 void FileWatch::release(int directory) {
   const auto uses = [directory](const auto &file) {
-    return std::ranges::count(file.second.watches, directory, &Watch::directory) > 0;
+    return std::ranges::contains(file.second.watches, directory, &Watch::directory);
   };
   if (directory >= 0 && std::ranges::none_of(files_, uses)) inotify_rm_watch(inotify_.number(), directory);
 }

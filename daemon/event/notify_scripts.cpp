@@ -57,7 +57,7 @@ class NotifyScripts::Queue {
   /// Returns the script with this number, which must not have ended, and its event.
   auto find(std::size_t run) {
     const auto has_it = [run](const NotifyEvent &event) {
-      return std::ranges::count(event.scripts, run, &NotifyScript::run) > 0;
+      return std::ranges::contains(event.scripts, run, &NotifyScript::run);
     };
     const auto event = std::ranges::find_if(started, has_it);
     return std::pair{event, std::ranges::find(event->scripts, run, &NotifyScript::run)};

@@ -147,7 +147,7 @@ void SnmpWorker::register_trees() {
         library_.create_handler_registration(application, on_request, name.data(), name.size(), access);
     if (registration == nullptr) continue;
     registration->my_reg_void = this;
-    if (std::ranges::count(channel_.settings.tree.shared_roots, root) > 0)
+    if (std::ranges::contains(channel_.settings.tree.shared_roots, root))
       registration->priority = DEFAULT_MIB_PRIORITY + 1;
     library_.register_handler(registration);
   }

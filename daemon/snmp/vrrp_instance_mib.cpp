@@ -2,6 +2,7 @@
 #include <linux/rtnetlink.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "daemon/snmp/vrrp_view.hpp"
 
@@ -179,7 +180,7 @@ const vrrp::LinkStatus *InstanceRow::link(const std::string &name) const {
   return at == view.status.links.end() ? nullptr : &at->second;
 }
 
-std::int64_t state_number(vrrp::State state) { return static_cast<std::int64_t>(state); }
+std::int64_t state_number(vrrp::State state) { return std::to_underlying(state); }
 
 std::int64_t scope_number(std::uint8_t scope) {
   switch (scope) {

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <utility>
 
 #include "base/clock.hpp"
 #include "base/line_limit.hpp"
@@ -39,10 +40,10 @@ struct Counters {
   /// The reason of the last rejection.
   std::optional<RejectReason> last_rejected{};
 
-  std::uint64_t of(RejectReason reason) const { return rejected ? (*rejected)[static_cast<std::size_t>(reason)] : 0; }
+  std::uint64_t of(RejectReason reason) const { return rejected ? (*rejected)[std::to_underlying(reason)] : 0; }
   void count(RejectReason reason) {
     if (!rejected) rejected.emplace();
-    ++(*rejected)[static_cast<std::size_t>(reason)];
+    ++(*rejected)[std::to_underlying(reason)];
   }
 };
 
@@ -52,7 +53,7 @@ using base::LineLimit;
 class RejectLog {
  public:
   std::optional<std::uint64_t> admit(RejectReason reason, base::Instant now) {
-    return limits_[static_cast<std::size_t>(reason)].admit(now);
+    return limits_[std::to_underlying(reason)].admit(now);
   }
 
  private:

@@ -42,7 +42,7 @@ class Pacer::Lane {
   void add(const std::shared_ptr<Job> &job, const Burst &replaced, base::Instant now) {
     if (queue_.empty() && now > free_at_ + spacing_) busy_since_ = now;
     const auto position = std::ranges::find_if(queue_, [&](const std::weak_ptr<Job> &queued) {
-      return !replaced.later.empty() && std::ranges::find(replaced.later, queued.lock()) != replaced.later.end();
+      return !replaced.later.empty() && std::ranges::contains(replaced.later, queued.lock());
     });
     if (position == queue_.end()) {
       queue_.push_back(job);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <stdexcept>
+#include <utility>
 
 #include "vrrp/packet/packet_writer.hpp"
 
@@ -55,7 +56,7 @@ bool is_well_formed(Bytes trailer) {
 std::array<std::byte, 4 + source_field_size> pseudo_header(Bytes message, const base::IpAddress &source) {
   std::array<std::byte, 4 + source_field_size> header{};
   ByteWriter writer{header};
-  writer.put8(static_cast<unsigned>(source.family()));
+  writer.put8(std::to_underlying(source.family()));
   writer.put8(octet(message, 0) >> 4U);
   writer.put8(octet(message, 1));
   writer.put8(0);

@@ -16,7 +16,7 @@ bool reaches(const AdvertEndpoint &speaker, const AdvertEndpoint &listener) {
   const auto &to = listener.plan;
   if (from.router.vrid != to.router.vrid || from.family != to.family || from.unicast() != to.unicast()) return false;
   if (!from.unicast()) return from.multicast_group == to.multicast_group;
-  return std::ranges::find(from.peers, listener.source, &Peer::address) != from.peers.end();
+  return std::ranges::contains(from.peers, listener.source, &Peer::address);
 }
 
 }  // namespace
@@ -58,7 +58,7 @@ bool accepts_trailers_of(const InstancePlan &listener, const InstancePlan &speak
     return !listener.hmac || listener.hmac->mode != HmacMode::enforce;
   const auto &keys = speaker.hmac->keys;
   const auto active = std::ranges::find(keys, speaker.hmac->active_key, &HmacKey::id);
-  return listener.hmac && active != keys.end() && std::ranges::count(listener.hmac->keys, *active) > 0;
+  return listener.hmac && active != keys.end() && std::ranges::contains(listener.hmac->keys, *active);
 }
 
 bool is_foreign_to(const AdvertEndpoint &listener, const AdvertEndpoint &speaker) {

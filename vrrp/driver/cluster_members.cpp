@@ -14,11 +14,11 @@ bool lists_own_vip(const InstancePlan &plan, const AddressList &vips) {
 
 bool is_foreign_advert(const InstancePlan &plan, const base::IpAddress &sender, const AddressList &vips) {
   if (plan.addresses.empty() || vips.size() == 0) return false;
-  return std::ranges::count(plan.peers, sender, &Peer::address) == 0 && !lists_own_vip(plan, vips);
+  return !std::ranges::contains(plan.peers, sender, &Peer::address) && !lists_own_vip(plan, vips);
 }
 
 bool ClusterMembers::admit(const InstancePlan &plan, const base::IpAddress &sender, const AddressList &vips) {
-  if (std::ranges::find(routers_, sender) != routers_.end()) return true;
+  if (std::ranges::contains(routers_, sender)) return true;
   if (lists_own_vip(plan, vips)) add(sender);
   return !is_foreign_advert(plan, sender, vips);
 }

@@ -196,8 +196,8 @@ std::optional<std::string> CommandExecutor::unknown(const OperatorCommand &comma
 /// Sync groups are chosen as a whole.
 CommandExecutor::Instances CommandExecutor::chosen(const OperatorCommand &command) const {
   const auto is_named = [&](const InstanceDriver *instance) {
-    return command.names.empty() || std::ranges::find(command.names, instance->plan().name) != command.names.end() ||
-           std::ranges::find(command.names, group_of(*instance)) != command.names.end();
+    return command.names.empty() || std::ranges::contains(command.names, instance->plan().name) ||
+           std::ranges::contains(command.names, group_of(*instance));
   };
   auto found = callbacks_.instances();
   std::erase_if(found, [&](InstanceDriver *one) { return std::ranges::none_of(group_members_of(*one), is_named); });
@@ -382,7 +382,7 @@ void CommandExecutor::record_maintenance(Pending &pending, const std::string &in
   const auto &command = pending.command;
   if (command.names.empty()) {
     // The instance's own entry stays as it is.
-    if (std::ranges::count(overrides_.maintenance(), instance, &InstanceOverride::instance) > 0) return;
+    if (std::ranges::contains(overrides_.maintenance(), instance, &InstanceOverride::instance)) return;
     pending.provisional.push_back(instance);
   } else {
     for (auto &other : pending_) std::erase(other.provisional, instance);

@@ -33,7 +33,7 @@ constexpr std::string_view subject_mark = " {}";
 
 std::string describe_one(const Fault &fault) {
   const auto words = fault_text(fault.reason);
-  if (words.find(subject_mark) != words.npos) return base::format(base::runtime(words), fault.subject);
+  if (words.contains(subject_mark)) return base::format(base::runtime(words), fault.subject);
   return fault.subject.empty() ? std::string{words} : base::format("{} ({})", words, fault.subject);
 }
 

@@ -243,7 +243,7 @@ void InstanceDriver::set_health(const Health &evaluated, Instant now) {
 /// its adverts. Later, a resignation would only restart their skew time.
 void InstanceDriver::repeat_lost_resignation(Instant now) {
   const auto &faults = health_.faults;
-  if (std::ranges::count(faults, FaultReason::interface_down, &Fault::reason) > 0) has_lost_link_ = true;
+  if (std::ranges::contains(faults, FaultReason::interface_down, &Fault::reason)) has_lost_link_ = true;
   if (std::ranges::any_of(faults, blocks_adverts, &Fault::reason) || !std::exchange(has_lost_link_, false)) return;
   const bool is_awaited = now < router_.earliest_takeover() && last_advert_at_ < router_.last_advertised();
   if (router_.state() == State::fault && is_awaited) on_effect(SendAdvert{base::resign_priority});

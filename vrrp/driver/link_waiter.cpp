@@ -25,7 +25,7 @@ void LinkWaiter::begin(InstanceDriver &instance, base::Instant at) {
   const auto &plan = instance.plan();
   if (!plan.awaits_link()) return;
   auto &link = links_[{plan.base_interface.text(), plan.family}];
-  if (std::ranges::find(link.waits, &instance, &Wait::instance) != link.waits.end()) return;
+  if (std::ranges::contains(link.waits, &instance, &Wait::instance)) return;
   link.waits.push_back({.instance = &instance, .began = at});
   link.next_tick = at;
 }
@@ -49,7 +49,7 @@ void LinkWaiter::on_neighbour(const std::string &interface, const base::IpAddres
     const auto found = links_.find({interface, family});
     if (found == links_.end()) continue;
     auto &link = found->second;
-    const bool is_answer = std::ranges::find(link.targets, neighbour) != link.targets.end();
+    const bool is_answer = std::ranges::contains(link.targets, neighbour);
     if (is_answer) {
       link.answered_at = now;
       link.unanswered_ticks = 0;
@@ -96,7 +96,7 @@ void LinkWaiter::find_targets(Link &link) const {
   for (const auto &wait : link.waits)
     for (const auto &target : callbacks_.targets(wait.instance->plan())) {
       if (targets.size() == max_probe_targets) return;
-      if (std::ranges::find(targets, target) == targets.end()) targets.push_back(target);
+      if (!std::ranges::contains(targets, target)) targets.push_back(target);
     }
 }
 

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -216,7 +217,7 @@ class InstancePage {
       page_.line("   Preempt delay = {} secs", seconds_text(config.preempt_delay));
     page_.line("   Promote_secondaries = {}", enabled(plan_.promote_secondaries && link_ == nullptr));
     if (config.version == Version::v2)
-      page_.line("   Authentication type = {}", authentication_names[static_cast<std::size_t>(plan_.auth)]);
+      page_.line("   Authentication type = {}", authentication_names[std::to_underlying(plan_.auth)]);
     if (plan_.auth != AuthType::none && plan_.auth != AuthType::ah) page_.line("   Password = {}", masked_password);
     page_.given("   Kernel rx buffer size", settings_.kernel_rx_buf_size);
     if (settings_.debug > 0) page_.line("   Debug level = {}", settings_.debug);

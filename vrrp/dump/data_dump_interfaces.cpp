@@ -60,7 +60,7 @@ std::vector<GarpDelay> garp_delays(const DumpView &view) {
 }
 
 bool is_paced(const GarpDelay &delay, const std::string &interface) {
-  return std::ranges::find(delay.pace.interfaces, interface) != delay.pace.interfaces.end();
+  return std::ranges::contains(delay.pace.interfaces, interface);
 }
 
 std::string running_text(const netlink::Link &link) {

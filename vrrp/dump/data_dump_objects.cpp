@@ -35,7 +35,7 @@ class TrackUsers {
       for (const auto &instance : view.instances) {
         const auto &lines = settings_of(view, *instance).*given;
         for (const auto &track : instance->plan().trackers_of(kind))
-          if (own == (std::ranges::find(lines, track.name, &parser::Track::name) != lines.end()))
+          if (own == std::ranges::contains(lines, track.name, &parser::Track::name))
             users_[track.name].push_back(
                 base::format("{}, weight {}", instance->plan().name, weight_text({track.weight, track.reverse})));
       }
@@ -106,7 +106,7 @@ void write_track_scripts(DumpPage &page, const DumpView &view) {
     const auto first_result = page.shows_state() ? script.rise - 1 : 0;
     page.line("   Result = {}", verdict == Verdict::unknown ? first_result : view.scripts.result(script.name));
     page.line("   Insecure = no");
-    page.line("   Init state = {}", init_state_names[static_cast<std::size_t>(verdict)]);
+    page.line("   Init state = {}", init_state_names[std::to_underlying(verdict)]);
     page.line("   Status = {}", verdict == Verdict::good ? "GOOD" : "BAD");
     page.line("   Script uid:gid = {}:{}", script.command.user, script.command.group);
     page.line("   VRRP instances :");

@@ -109,9 +109,8 @@ std::vector<TrackRule> tracked_interfaces(const DumpView &view, const Instance &
 
 std::vector<TrackRule> own_tracks(std::span<const TrackRule> planned, const std::vector<parser::Track> &lines) {
   std::vector<TrackRule> own(planned.begin(), planned.end());
-  std::erase_if(own, [&](const TrackRule &track) {
-    return std::ranges::find(lines, track.name, &parser::Track::name) == lines.end();
-  });
+  std::erase_if(
+      own, [&](const TrackRule &track) { return !std::ranges::contains(lines, track.name, &parser::Track::name); });
   return own;
 }
 

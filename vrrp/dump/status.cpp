@@ -43,7 +43,7 @@ std::string process_count_text(const std::string &tracker, const DumpView &view)
   const bool is_above = quorum->count() > plan->max_count;
   return base::format("the number of processes with the {} {}{} is {}, and {} is {}",
                       plan->full_command ? "command line" : "name", program.substr(0, program.find(' ')),
-                      plan->command.size() > 1 || program.find(' ') != program.npos ? " ..." : "", quorum->count(),
+                      plan->command.size() > 1 || program.contains(' ') ? " ..." : "", quorum->count(),
                       is_above ? "quorum_max" : "quorum", is_above ? plan->max_count : plan->min_count);
 }
 

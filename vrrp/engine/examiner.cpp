@@ -40,7 +40,7 @@ ReportedState reported_state_of(const Instance &instance, base::Instant now) {
   for (const auto &router : instance.heard().all()) {
     if (!router.rejected) continue;
     const bool is_confirmed =
-        std::ranges::count(instance.history().findings(), router.address.to_string(), &DoctorFinding::other) > 0;
+        std::ranges::contains(instance.history().findings(), router.address.to_string(), &DoctorFinding::other);
     if (router.rejected->is_foreign())
       reported.ignored.push_back(router.address);
     else if (router.rejected->sender == Rejection::Sender::master &&
@@ -61,7 +61,7 @@ bool has_ceased(const Instance &instance, const std::string &router) {
 void keep_holders(std::vector<DoctorFinding> &findings, std::span<const DoctorFinding> earlier) {
   for (const auto &one : earlier)
     if ((one.kind == FindingKind::address_in_use || one.kind == FindingKind::advert_refused) &&
-        std::ranges::find(findings, one.other, &DoctorFinding::other) == findings.end())
+        !std::ranges::contains(findings, one.other, &DoctorFinding::other))
       findings.push_back(one);
 }
 
@@ -158,7 +158,7 @@ void Examiner::match_announcements(base::Instant now) {
       const auto found = announced.find(vip.address.address);
       if (found == announced.end()) continue;
       for (const auto &sender : found->second)
-        if (std::ranges::find(own, sender.hardware) == own.end()) add_announcer(instance->plan(), sender, now);
+        if (!std::ranges::contains(own, sender.hardware)) add_announcer(instance->plan(), sender, now);
     }
   }
 }

@@ -65,7 +65,7 @@ class FaultPredictor {
   }
 
   bool is_new_session(const std::string &name) const {
-    return std::ranges::count(running_.trackers.sessions, name, &SessionPlan::name) == 0;
+    return !std::ranges::contains(running_.trackers.sessions, name, &SessionPlan::name);
   }
 
   /// A session is down until the BFD process first reports it.

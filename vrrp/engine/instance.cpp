@@ -268,7 +268,7 @@ void Instance::perform(const SendAdvert &effect, base::Priority) {
 }
 
 void Instance::perform(const SetTimer &effect, base::Priority) {
-  auto &alarm = alarms_[static_cast<std::size_t>(effect.timer)];
+  auto &alarm = alarms_[std::to_underlying(effect.timer)];
   if (!alarm) {
     auto due = [this, timer = effect.timer](base::Instant now) { on_timer(timer, now); };
     alarm = std::make_unique<event::Alarm>(dependencies_.timers, std::move(due));
@@ -277,7 +277,7 @@ void Instance::perform(const SetTimer &effect, base::Priority) {
 }
 
 void Instance::perform(const CancelTimer &effect, base::Priority) {
-  if (const auto &alarm = alarms_[static_cast<std::size_t>(effect.timer)]) alarm->cancel();
+  if (const auto &alarm = alarms_[std::to_underlying(effect.timer)]) alarm->cancel();
 }
 
 void Instance::perform(const AddAddresses &, base::Priority) {
@@ -413,7 +413,7 @@ void Instance::perform(const Explain &decision, base::Priority) {
 // The history.
 
 InstanceHistory::Circumstances Instance::circumstances() const {
-  return {.in_maintenance = std::ranges::count(health().faults, FaultReason::maintenance, &Fault::reason) > 0,
+  return {.in_maintenance = std::ranges::contains(health().faults, FaultReason::maintenance, &Fault::reason),
           .awaits_links = plan().await_link != AwaitLink::off,
           .last_advert = last_advert()};
 }

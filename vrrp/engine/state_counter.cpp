@@ -12,9 +12,8 @@ std::string to_string(const StateCounts &counts, const IntendedFaults &intended)
   const auto add = [&line](unsigned count, std::string_view name) {
     if (count > 0) line += base::format("{}{} {}", line.empty() ? "" : ", ", count, name);
   };
-  for (const auto state : {State::master, State::backup})
-    add(counts[static_cast<std::size_t>(state)], to_string(state));
-  const auto in_fault = counts[static_cast<std::size_t>(State::fault)];
+  for (const auto state : {State::master, State::backup}) add(counts[std::to_underlying(state)], to_string(state));
+  const auto in_fault = counts[std::to_underlying(State::fault)];
   const auto planned = std::min(intended.in_maintenance, in_fault);
   const auto standbys = std::min(intended.standbys, in_fault - planned);
   add(standbys, "STANDBY");
@@ -33,14 +32,14 @@ StateCounter::StateCounter(boost::asio::io_context &io, Report report, Follower 
 void StateCounter::move(std::string_view instance, State from, State to) {
   if (from == to) return;
   if (follower_) follower_(instance, to);
-  auto &left = counts_[static_cast<std::size_t>(from)];
+  auto &left = counts_[std::to_underlying(from)];
   if (left > 0) --left;
-  ++counts_[static_cast<std::size_t>(to)];
+  ++counts_[std::to_underlying(to)];
   if (report_) report_later_.ask();
 }
 
 void StateCounter::on_faults_changed() {
-  if (report_ && counts_[static_cast<std::size_t>(State::fault)] > 0) report_later_.ask();
+  if (report_ && counts_[std::to_underlying(State::fault)] > 0) report_later_.ask();
 }
 
 }  // namespace sempervivum::vrrp

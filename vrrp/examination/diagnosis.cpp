@@ -218,7 +218,7 @@ class Diagnoser {
     std::set<std::uint16_t> ports;
     IpAddress own;
     for (const auto &listener : seen_.listeners) {
-      if (std::ranges::find(instance_.own_addresses, listener.address) == instance_.own_addresses.end() ||
+      if (!std::ranges::contains(instance_.own_addresses, listener.address) ||
           (!ports.empty() && listener.address != own) || served.contains(listener.port))
         continue;
       own = listener.address;

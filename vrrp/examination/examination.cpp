@@ -216,7 +216,7 @@ class Examination {
   }
   bool is_from_elsewhere(const sockaddr_ll &from) const {
     return from.sll_pkttype != PACKET_OUTGOING && from.sll_pkttype != PACKET_OTHERHOST &&
-           std::ranges::find(host_.hardware, sender_of(from)) == host_.hardware.end();
+           !std::ranges::contains(host_.hardware, sender_of(from));
   }
   /// Takes one from the budget `left`. Returns false, and sets `flood`, if the budget is used up.
   static bool spend(std::size_t &left, bool &flood) {
@@ -269,7 +269,7 @@ class Examination {
     if (is_own_answer(from, packet) || !is_from_elsewhere(from)) return;
     const AddressHolder holder{*address, link_of(from), sender_of(from)};
     auto &holders = seen_.holders;
-    if (std::ranges::find(holders, holder) == holders.end() &&
+    if (!std::ranges::contains(holders, holder) &&
         std::cmp_less(std::ranges::count(holders, *address, &AddressHolder::address), max_holders_per_vip))
       holders.push_back(holder);
   }

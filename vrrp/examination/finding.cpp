@@ -12,6 +12,6 @@ void Diagnosis::add(DoctorFinding finding) {
   if (std::ranges::none_of(findings, is_same)) findings.push_back(std::move(finding));
 }
 
-bool Diagnosis::has(FindingKind kind) const { return std::ranges::count(findings, kind, &DoctorFinding::kind) > 0; }
+bool Diagnosis::has(FindingKind kind) const { return std::ranges::contains(findings, kind, &DoctorFinding::kind); }
 
 }  // namespace sempervivum::vrrp

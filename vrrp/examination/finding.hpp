@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace sempervivum::vrrp {
@@ -28,7 +29,7 @@ enum class FindingKind : std::uint8_t {
   no_master,
   other_subnet,
 };
-inline constexpr std::size_t finding_kind_count = static_cast<std::size_t>(FindingKind::other_subnet) + 1;
+inline constexpr std::size_t finding_kind_count = std::to_underlying(FindingKind::other_subnet) + 1;
 
 /// Returns the name in the output, which scripts rely on.
 constexpr std::string_view to_string(FindingKind kind) {
@@ -37,7 +38,7 @@ constexpr std::string_view to_string(FindingKind kind) {
       "vrid-in-use",     "advert-refused", "address-in-use",       "listens-elsewhere", "source-in-use",
       "peer-not-listed", "stray-vip",      "vips-differ",          "vip-unanswered",    "no-master",
       "other-subnet"};
-  return names[static_cast<std::size_t>(kind)];
+  return names[std::to_underlying(kind)];
 }
 
 struct DoctorFinding {

@@ -82,9 +82,9 @@ bool is_on_host(const base::IpAddress &address, const LinkCache &link_cache) {
 /// Chooses as SocketPool::dispatch() does: by the peer and, among the instances that have it, by the own address.
 bool is_of_other_instance(const ExaminedInstance &instance, const UnicastPath &path) {
   const auto &plan = instance.plan;
-  if (std::ranges::count(plan.peers, path.peer, &Peer::address) == 0)
-    return plan.unicast() && std::ranges::count(instance.paths_of_others, path.peer, &UnicastPath::peer) > 0;
-  return plan.source != path.own && std::ranges::count(instance.paths_of_others, path) > 0;
+  if (!std::ranges::contains(plan.peers, path.peer, &Peer::address))
+    return plan.unicast() && std::ranges::contains(instance.paths_of_others, path.peer, &UnicastPath::peer);
+  return plan.source != path.own && std::ranges::contains(instance.paths_of_others, path);
 }
 
 }  // namespace

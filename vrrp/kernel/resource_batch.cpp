@@ -16,11 +16,6 @@ const auto &from_end(const List &list, std::size_t index) {
 
 std::string name_with_number(std::string_view name, int number) { return base::format("{}({})", name, number); }
 
-template <std::size_t Size>
-bool contains(const std::array<int, Size> &codes, int code) {
-  return std::ranges::find(codes, code) != codes.end();
-}
-
 // Removing a route that the kernel never accepted fails with any of the errors with which it refuses to add one.
 constexpr std::array gone_address{EADDRNOTAVAIL, ENODEV};
 constexpr std::array gone_route{ESRCH, ENODEV, ENETUNREACH, EHOSTUNREACH, EINVAL, EOPNOTSUPP};
@@ -31,19 +26,19 @@ using Part = ResourceBatch::Subject;
 Part subject(bool adding, const PlannedAddress &planned, int code) {
   return {adding, resource_key(planned), describe(planned),
           adding ? name_with_number("RTM_NEWADDR", RTM_NEWADDR) : name_with_number("RTM_DELADDR", RTM_DELADDR),
-          adding ? code == EEXIST : contains(gone_address, code)};
+          adding ? code == EEXIST : std::ranges::contains(gone_address, code)};
 }
 
 Part subject(bool adding, const PlannedRoute &planned, int code) {
   return {adding, resource_key(planned), describe(planned),
           adding ? name_with_number("RTM_NEWROUTE", RTM_NEWROUTE) : name_with_number("RTM_DELROUTE", RTM_DELROUTE),
-          adding ? code == EEXIST : contains(gone_route, code)};
+          adding ? code == EEXIST : std::ranges::contains(gone_route, code)};
 }
 
 Part subject(bool adding, const PlannedRule &planned, int code) {
   return {adding, resource_key(planned), describe(planned),
           adding ? name_with_number("RTM_NEWRULE", RTM_NEWRULE) : name_with_number("RTM_DELRULE", RTM_DELRULE),
-          adding ? code == EEXIST : contains(gone_rule, code)};
+          adding ? code == EEXIST : std::ranges::contains(gone_rule, code)};
 }
 
 void remove(netlink::Batch &batch, const Resources &removed) {

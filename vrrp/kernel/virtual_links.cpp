@@ -114,7 +114,7 @@ std::string VirtualLinks::free_name(const Plan &plan, const VirtualLinkPlan &lin
   const auto owner = std::ranges::find(plan.instances, link.owner, &InstancePlan::name);
   const auto vrid = owner == plan.instances.end() ? base::Vrid{} : owner->router.vrid;
   const auto is_free = [&](const std::string &name) {
-    return std::ranges::find(plan.links, name, &VirtualLinkPlan::name) == plan.links.end() && can_take(link, name);
+    return !std::ranges::contains(plan.links, name, &VirtualLinkPlan::name) && can_take(link, name);
   };
   auto name = link_name(default_link_prefix, "", vrid);
   for (unsigned number = 1; !is_free(name); ++number)
@@ -138,7 +138,7 @@ void VirtualLinks::remove_unplanned(const std::set<base::InterfaceIndex> &left,
   for (const auto index : left) {
     const auto *link = monitor_.link(index);
     if (link == nullptr) continue;
-    if (std::ranges::find(plans, link->name, &VirtualLinkPlan::name) != plans.end()) continue;
+    if (std::ranges::contains(plans, link->name, &VirtualLinkPlan::name)) continue;
     log_.info(messages::left_removed, "interface " + link->name);
     send_removal({.name = link->name, .index = index});
   }

@@ -18,10 +18,10 @@ constexpr std::array<std::string_view, 2> mail_kinds{"Instance", "Group"};
 
 constexpr std::string_view fifo_format = "{} \"{}\" {} {}";
 
-std::string_view name_of(Event event) { return event_names[static_cast<std::size_t>(event)]; }
+std::string_view name_of(Event event) { return event_names[std::to_underlying(event)]; }
 
 std::string_view name_of(const std::array<std::string_view, 2> &table, Subject::Kind kind) {
-  return table[static_cast<std::size_t>(kind)];
+  return table[std::to_underlying(kind)];
 }
 
 std::string mail_subject(const Subject &subject, Event event) {
@@ -60,7 +60,7 @@ std::vector<base::Command> notify_commands(const Notice &notice, const NotifyPla
 
 bool has_notify_command(const NotifyPlan &plan, const base::Command &command) {
   if (!plan.scripts) return false;
-  if (std::ranges::find(plan.scripts->by_event, command) != plan.scripts->by_event.end()) return true;
+  if (std::ranges::contains(plan.scripts->by_event, command)) return true;
   const auto *any = plan.any();
   return any != nullptr && any->path == command.path &&
          std::ranges::mismatch(any->argv, command.argv).in1 == any->argv.end();

@@ -1,6 +1,7 @@
 #include "vrrp/packet/advert.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "vrrp/packet/packet_writer.hpp"
 
@@ -103,7 +104,7 @@ bool is_frame_padding(std::size_t received, std::size_t expected, Family family)
 }
 
 bool is_known(std::uint8_t version) {
-  return version == static_cast<std::uint8_t>(Version::v2) || version == static_cast<std::uint8_t>(Version::v3);
+  return version == std::to_underlying(Version::v2) || version == std::to_underlying(Version::v3);
 }
 
 std::uint8_t version_of(Bytes message) { return octet(message, 0) >> 4; }
@@ -119,7 +120,7 @@ bool has_trailer(Bytes message, Family family, Trailer trailer) {
 
 bool has_unknown_auth(Bytes message) {
   return static_cast<Version>(version_of(message)) == Version::v2 &&
-         octet(message, 4) > static_cast<std::uint8_t>(AuthType::ah);
+         octet(message, 4) > std::to_underlying(AuthType::ah);
 }
 
 std::optional<RejectReason> length_fault(Bytes message, Family family, Trailer trailer) {
@@ -170,7 +171,7 @@ void put_interval(const Advert &advert, std::span<std::byte> message) {
     store_big(message, 4, static_cast<std::uint16_t>(advert.interval.count() & max_v3_interval));
     return;
   }
-  put_octet(message, 4, static_cast<unsigned>(advert.auth));
+  put_octet(message, 4, std::to_underlying(advert.auth));
   put_octet(message, 5, static_cast<unsigned>(std::chrono::floor<std::chrono::seconds>(advert.interval).count()));
 }
 
@@ -258,7 +259,7 @@ AddressList AddressList::first(std::size_t count) const {
   return {family_, packed_.first(std::min(count, size()) * base::address_size(family_))};
 }
 
-RejectText describe(RejectReason reason) { return reject_texts[static_cast<std::size_t>(reason)]; }
+RejectText describe(RejectReason reason) { return reject_texts[std::to_underlying(reason)]; }
 
 std::expected<Advert, RejectReason> decode(Bytes message, const Arrival &arrival, Trailer trailer) {
   const auto family = arrival.source.family();
@@ -278,7 +279,7 @@ std::expected<Advert, RejectReason> decode(Bytes message, const Arrival &arrival
 
 std::optional<ClaimedAdvert> read_claimed(Bytes message, Family family) {
   if (message.size() < advert_header_size) return std::nullopt;
-  const bool v2 = version_of(message) == static_cast<std::uint8_t>(Version::v2);
+  const bool v2 = version_of(message) == std::to_underlying(Version::v2);
   const bool is_carp = v2 && octet(message, 3) == carp_auth_words && message.size() == carp_size;
   const std::size_t count = is_carp ? 0 : octet(message, 3);
   return ClaimedAdvert{.version = version_of(message),

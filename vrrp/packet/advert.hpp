@@ -25,6 +25,7 @@
 #include <optional>
 #include <span>
 #include <string_view>
+#include <utility>
 
 #include "base/address.hpp"
 #include "base/clock.hpp"
@@ -151,7 +152,7 @@ enum class RejectReason : std::uint8_t {
   unicast_source,   // not a configured peer
   own_packet,       // our own advert, looped back
 };
-inline constexpr std::size_t reject_reason_count = static_cast<std::size_t>(RejectReason::own_packet) + 1;
+inline constexpr std::size_t reject_reason_count = std::to_underlying(RejectReason::own_packet) + 1;
 
 /// The counter name and the log text of a reason. The name is keepalived's where it has one ("ip_ttl_err"); reasons
 /// that keepalived counts together share a name. The text is also the reason's name in JSON and in the labels of

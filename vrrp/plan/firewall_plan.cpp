@@ -1,6 +1,7 @@
 #include "vrrp/plan/firewall_plan.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "vrrp/plan/plan.hpp"
 
@@ -32,9 +33,7 @@ FilteredVip filtered_vip(const base::InterfaceName &interface, const netlink::Ad
 
 bool FirewallPlan::empty() const { return vmacs4.empty() && vmacs6.empty() && vips.empty(); }
 
-bool FirewallPlan::has(VipSet set) const {
-  return std::ranges::any_of(vips, [set](const auto &entry) { return entry.second == set; });
-}
+bool FirewallPlan::has(VipSet set) const { return std::ranges::contains(vips | std::views::values, set); }
 
 bool FirewallPlan::needs_index_of(const std::string &interface) const {
   const auto is_base = [&](const auto &entry) { return entry.second == interface; };

@@ -44,7 +44,7 @@ void set_mail(NotifyPlan &plan, const std::optional<bool> &own, const parser::Gl
 
 const parser::SyncGroup *group_of(const std::string &instance, const parser::Config &config) {
   const auto has_it = [&](const parser::SyncGroup &group) {
-    return std::ranges::find(group.group, instance, &parser::NameReference::name) != group.group.end();
+    return std::ranges::contains(group.group, instance, &parser::NameReference::name);
   };
   const auto at = std::ranges::find_if(config.sync_groups, has_it);
   return at == config.sync_groups.end() ? nullptr : &*at;
@@ -61,7 +61,7 @@ bool notifies_priority(const parser::VrrpInstance &instance, const parser::Confi
 
 const base::Command *NotifyPlan::of(Event event) const {
   if (!scripts) return nullptr;
-  const auto &command = scripts->by_event[static_cast<std::size_t>(event)];
+  const auto &command = scripts->by_event[std::to_underlying(event)];
   return command ? &*command : nullptr;
 }
 
@@ -70,7 +70,7 @@ const base::Command *NotifyPlan::any() const { return scripts && scripts->any ? 
 void NotifyPlan::set(Event event, std::optional<base::Command> command) {
   if (!command) return;
   if (!scripts) scripts.emplace();
-  scripts->by_event[static_cast<std::size_t>(event)] = std::move(command);
+  scripts->by_event[std::to_underlying(event)] = std::move(command);
 }
 
 void NotifyPlan::set_any(std::optional<base::Command> command) {

@@ -212,7 +212,7 @@ class Planner {
     for (const auto &planned : plan.resources().addresses) {
       const auto name = planned.interface.text();
       const bool is_meant = given->all || links_.is_vmac(name);
-      if (name != own && is_meant && std::ranges::find(names, name) == names.end()) names.push_back(name);
+      if (name != own && is_meant && !std::ranges::contains(names, name)) names.push_back(name);
     }
   }
 
@@ -314,7 +314,7 @@ std::span<const TrackRule> InstancePlan::trackers_of(TrackKind kind) const {
 
 bool InstancePlan::tracks(TrackKind kind, std::string_view object) const {
   const auto all = trackers_of(kind);
-  return std::ranges::find(all, object, &TrackRule::name) != all.end();
+  return std::ranges::contains(all, object, &TrackRule::name);
 }
 
 std::size_t InstancePlan::advert_capacity(std::size_t mtu) const {
@@ -333,7 +333,7 @@ void track_resources(InstancePlan &instance, std::string_view own_link) {
   const auto routed = tracked_interfaces(Resources{{}, instance.routes, instance.rules});
   for (auto &name : tracked_interfaces(instance.resources())) {
     const bool is_primary = name == instance.interface || name == own_link || name == instance.base_interface;
-    const bool is_exempt = is_primary && std::ranges::find(routed, name) == routed.end();
+    const bool is_exempt = is_primary && !std::ranges::contains(routed, name);
     if (instance.track_primary ? name == instance.interface : is_exempt) continue;
     std::erase_if(instance.trackers,
                   [&](const TrackRule &rule) { return rule.kind == TrackKind::interface && rule.name == name; });
@@ -347,7 +347,7 @@ Plan make_plan(const parser::Config &config, const CommandResolver &resolve, con
 }
 
 const GarpIntervals *intervals_of(const std::vector<GarpIntervals> &all, const std::string &interface) {
-  const auto names = [&](const GarpIntervals &one) { return std::ranges::count(one.interfaces, interface) > 0; };
+  const auto names = [&](const GarpIntervals &one) { return std::ranges::contains(one.interfaces, interface); };
   auto found = std::ranges::find_if(all, names);
   if (found == all.end()) found = std::ranges::find_if(all, [](const auto &one) { return one.interfaces.empty(); });
   return found == all.end() ? nullptr : &*found;

@@ -15,7 +15,7 @@ constexpr std::array hmac_modes{HmacMode::enforce, HmacMode::permissive, HmacMod
 
 AuthType type_of(const parser::VrrpInstance &instance) {
   if (!instance.authentication || !instance.authentication->type) return AuthType::none;
-  return auth_types[static_cast<std::size_t>(*instance.authentication->type)];
+  return auth_types[std::to_underlying(*instance.authentication->type)];
 }
 
 AuthData password_of(const parser::VrrpInstance &instance) {
@@ -39,7 +39,7 @@ HmacConfig hmac_of(const parser::VrrpInstance &instance, const parser::KeyFiles 
   const bool monotonic = hmac.anti_replay == parser::AuthHmac::AntiReplay::monotonic;
   return HmacConfig{.keys = std::move(keys),
                     .active_key = *hmac.active_key,
-                    .mode = *instance.strict_mode ? HmacMode::enforce : hmac_modes[static_cast<std::size_t>(hmac.mode)],
+                    .mode = *instance.strict_mode ? HmacMode::enforce : hmac_modes[std::to_underlying(hmac.mode)],
                     .anti_replay = monotonic ? AntiReplay::monotonic : AntiReplay::time,
                     .time_window = window_of(instance)};
 }

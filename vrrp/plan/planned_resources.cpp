@@ -20,8 +20,7 @@ std::vector<std::string> groups(const parser::Config &config) {
   std::vector<std::string> names{""};
   const auto add = [&names](const auto &lines) {
     for (const auto &line : lines)
-      if (line.track_group && std::ranges::find(names, *line.track_group) == names.end())
-        names.push_back(*line.track_group);
+      if (line.track_group && !std::ranges::contains(names, *line.track_group)) names.push_back(*line.track_group);
   };
   add(config.static_addresses);
   add(config.static_routes);

@@ -32,7 +32,7 @@ class RouteNameResolver {
     if (!text) return otherwise;
     const auto found = names_.find(kind, *text);
     if (found) return *found;
-    const auto name = base::format("{} {}", kind_names[static_cast<std::size_t>(kind)], *text);
+    const auto name = base::format("{} {}", kind_names[std::to_underlying(kind)], *text);
     refuse(base::unknown_routing_name(name, names_.read_error(kind)));
     return otherwise;
   }
@@ -41,7 +41,7 @@ class RouteNameResolver {
   std::uint8_t octet(Kind kind, const std::optional<std::string> &text, std::uint8_t otherwise = 0) {
     const auto found = number(kind, text, otherwise);
     if (found > std::numeric_limits<std::uint8_t>::max())
-      refuse(base::format("{} {} is greater than 255", kind_names[static_cast<std::size_t>(kind)], found));
+      refuse(base::format("{} {} is greater than 255", kind_names[std::to_underlying(kind)], found));
     return static_cast<std::uint8_t>(found);
   }
 
@@ -296,7 +296,7 @@ std::expected<PlannedRoute, std::string> planned_route(const parser::Route &line
   planned.vrf = line.vrf.value_or("");
   route.destination = destination(line);
   if (line.from) route.source = to_prefix(*line.from);
-  route.type = route_types[static_cast<std::size_t>(line.type)];
+  route.type = route_types[std::to_underlying(line.type)];
   planned.insert = insertion(line, route.type);
   route.table = resolver.number(Kind::table, line.table, RT_TABLE_MAIN);
   const auto protocol = resolver.octet(Kind::protocol, line.protocol, netlink::keepalived_protocol);

@@ -16,7 +16,7 @@ namespace {
 constexpr std::array<std::string_view, track_kind_count> track_kind_names{"script", "interface", "file", "process",
                                                                           "bfd"};
 
-std::string_view to_string(TrackKind kind) { return track_kind_names[static_cast<std::size_t>(kind)]; }
+std::string_view to_string(TrackKind kind) { return track_kind_names[std::to_underlying(kind)]; }
 
 /// Looks up the definitions of tracked objects, for their default weights and their positions in the file.
 struct Definitions {

@@ -100,7 +100,7 @@ template <class Planned>
 std::vector<Planned> missing_from(const std::vector<Planned> &others, const std::vector<Planned> &planned) {
   std::vector<Planned> missing;
   std::ranges::copy_if(planned, std::back_inserter(missing),
-                       [&others](const Planned &one) { return std::ranges::find(others, one) == others.end(); });
+                       [&others](const Planned &one) { return !std::ranges::contains(others, one); });
   return missing;
 }
 

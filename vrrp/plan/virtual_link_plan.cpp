@@ -191,7 +191,7 @@ std::optional<std::string> VirtualLinkPlanner::own_link(const parser::VrrpInstan
     if (ipvlan.address) link.address = netlink::Prefix{ipvlan.address->address, ipvlan.address->effective_length()};
   }
   const bool taken = name && (name == instance.interface || host_.is_real(*name) ||
-                              std::ranges::find(links_, *name, &VirtualLinkPlan::name) != links_.end());
+                              std::ranges::contains(links_, *name, &VirtualLinkPlan::name));
   if (taken) link.configured_name = *std::exchange(name, std::nullopt);
   link.name = name ? *name : free_name(prefix_, instance.family, *instance.virtual_router_id);
   links_.push_back(link);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -122,7 +123,7 @@ enum class Why : std::uint8_t {
   stalled_master,  // master: no peer is known to have taken over
   stalled_backup,  // backup: the adverts of its master were queued
 };
-inline constexpr std::size_t why_count = static_cast<std::size_t>(Why::stalled_backup) + 1;
+inline constexpr std::size_t why_count = std::to_underlying(Why::stalled_backup) + 1;
 /// Returns the name under which events and reports store the reason, such as "master_silent".
 std::string_view reason_name(Why why);
 

@@ -1,5 +1,6 @@
 #include "vrrp/router/replay.hpp"
 
+#include <utility>
 #include <variant>
 
 namespace sempervivum::vrrp {
@@ -16,9 +17,9 @@ void skip_routine_adverts(Router &router, base::Instant last) {
   if (!renewed) return;
   auto snapshot = router.snapshot();
   // After a reload to a shorter interval a master keeps its later stall deadline, so `last` may precede `renewed`.
-  auto &down = snapshot.deadlines[static_cast<std::size_t>(Timer::master_down)];
+  auto &down = snapshot.deadlines[std::to_underlying(Timer::master_down)];
   if (down != never && last > *renewed) down += last - *renewed;
-  if (auto &advert = snapshot.deadlines[static_cast<std::size_t>(Timer::advert)]; advert <= last) {
+  if (auto &advert = snapshot.deadlines[std::to_underlying(Timer::advert)]; advert <= last) {
     advert = slot_after(advert, snapshot.config.advert_interval, last);
     snapshot.stall_deadline += last - *renewed;
   }

@@ -83,7 +83,7 @@ void Router::apply(const input::Expire &input, Instant now, Effects &effects) {
   if (deadline > now) return;
   if (!is_steady_master(now) || has_missed_adverts(now)) report(input, now);
   const auto due = std::exchange(deadline, never);
-  handle(triggers[static_cast<std::size_t>(input.timer)], {.now = now, .effects = effects, .due = due});
+  handle(triggers[std::to_underlying(input.timer)], {.now = now, .effects = effects, .due = due});
 }
 
 void Router::apply(const input::SetPriority &input, Instant now, Effects &effects) {

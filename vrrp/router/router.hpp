@@ -102,7 +102,7 @@ class Router {
   /// the adverts that have arrived.
   void apply(const input::Expire &input, base::Instant now, Effects &effects);
   std::optional<base::Instant> deadline(Timer timer) const {
-    const auto at = vars_.deadlines[static_cast<std::size_t>(timer)];
+    const auto at = vars_.deadlines[std::to_underlying(timer)];
     return at == never ? std::nullopt : std::optional{at};
   }
   base::Duration skew_time() const;
@@ -234,7 +234,7 @@ class Router {
     release_hold,
     stop,
   };
-  static constexpr std::size_t trigger_count = static_cast<std::size_t>(Trigger::stop) + 1;
+  static constexpr std::size_t trigger_count = std::to_underlying(Trigger::stop) + 1;
 
   /// One input with its arguments, for the duration of one call.
   struct Step {
@@ -394,7 +394,7 @@ class Router {
   void shift(Timer timer, base::Duration by, Step &step);
   void disarm(Timer timer, Step &step);
   void disarm_all(Step &step);
-  base::Instant &deadline_of(Timer timer) { return vars_.deadlines[static_cast<std::size_t>(timer)]; }
+  base::Instant &deadline_of(Timer timer) { return vars_.deadlines[std::to_underlying(timer)]; }
 
   RouterState vars_;
   /// Reset by every input that is not a routine advert.

@@ -107,7 +107,7 @@ bool Router::nearly_took_over(Instant at) const {
 
 bool Router::is_routine(const HeardAdvert &advert, Instant now) const {
   return routine_ && advert == *vars_.master &&
-         vars_.deadlines[static_cast<std::size_t>(Timer::master_down)] - now >= routine_->near_failover_margin;
+         vars_.deadlines[std::to_underlying(Timer::master_down)] - now >= routine_->near_failover_margin;
 }
 
 void Router::allow_preemption(Step &) { vars_.may_preempt = true; }

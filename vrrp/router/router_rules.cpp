@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <utility>
 
 #include "vrrp/router/router.hpp"
 
@@ -16,7 +17,7 @@ template <std::size_t Rows, std::size_t Columns, class Rule, std::size_t Count>
 constexpr auto handler_table(const std::array<Rule, Count> &rules) {
   std::array<std::array<decltype(Rule::handler), Columns>, Rows> table{};
   for (const auto &rule : rules)
-    table[static_cast<std::size_t>(rule.when)][static_cast<std::size_t>(rule.trigger)] = rule.handler;
+    table[static_cast<std::size_t>(rule.when)][std::to_underlying(rule.trigger)] = rule.handler;
   return table;
 }
 
@@ -153,9 +154,9 @@ struct Router::Rules {
 Router::Handler Router::handler_of(Trigger trigger) const {
   static constexpr auto by_state = handler_table<state_count, trigger_count>(Rules::of_states);
   static constexpr auto by_phase = handler_table<master_phase_count, trigger_count>(Rules::of_phases);
-  const auto &handlers = vars_.phase == MasterPhase::normal ? by_state[static_cast<std::size_t>(vars_.state)]
-                                                            : by_phase[static_cast<std::size_t>(vars_.phase)];
-  return handlers[static_cast<std::size_t>(trigger)];
+  const auto &handlers = vars_.phase == MasterPhase::normal ? by_state[std::to_underlying(vars_.state)]
+                                                            : by_phase[std::to_underlying(vars_.phase)];
+  return handlers[std::to_underlying(trigger)];
 }
 
 }  // namespace sempervivum::vrrp

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <utility>
 
 #include "base/rare.hpp"
 #include "vrrp/router/router_config.hpp"
@@ -24,7 +25,7 @@ enum class MasterPhase : std::uint8_t {
   /// Has resigned for a graceful stop, and keeps the VIPs until it hears the new master.
   stopping,
 };
-inline constexpr std::size_t master_phase_count = static_cast<std::size_t>(MasterPhase::stopping) + 1;
+inline constexpr std::size_t master_phase_count = std::to_underlying(MasterPhase::stopping) + 1;
 
 /// A conflict with another router of priority 255.
 struct OwnerConflict {

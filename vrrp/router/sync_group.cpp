@@ -303,7 +303,7 @@ MemberHealth SyncGroup::health() const {
 void SyncGroup::notify_if_changed(State before, std::size_t mark, GroupEffects &effects) {
   state_ = members_.front().router->state();
   if (state_ == before) return;
-  const GroupEffect notifications{std::nullopt, Notify{events[static_cast<std::size_t>(state_)]}};
+  const GroupEffect notifications{std::nullopt, Notify{events[std::to_underlying(state_)]}};
   const bool first = before == State::init && state_ != State::master;
   effects.insert(first ? effects.begin() + static_cast<std::ptrdiff_t>(mark) : effects.end(), notifications);
 }

@@ -141,7 +141,7 @@ Session session(const UndividedCluster &whole, const ClusterPlan &plan, std::siz
   Session session{.name = planned.name, .node = std::nullopt};
   for (std::size_t other = 0; other < plan.nodes.size(); ++other) {
     const auto &addresses = plan.nodes[other].sources;
-    if (other != node && std::ranges::find(addresses, planned.neighbor) != addresses.end()) session.node = other;
+    if (other != node && std::ranges::contains(addresses, planned.neighbor)) session.node = other;
   }
   const auto found = whole.sessions[node].by_name.find(planned.name);
   if (found == whole.sessions[node].by_name.end()) return session;

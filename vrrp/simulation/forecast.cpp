@@ -145,7 +145,7 @@ class Observer {
 
   RunResult watch() {
     for (const auto &sample : timeline_.samples) {
-      if (std::ranges::find(router_, sample.ref) == router_.end()) continue;
+      if (!std::ranges::contains(router_, sample.ref)) continue;
       if (sample.at >= timeline_.event_at) begin();
       account_until(sample.at);
       add_sample(sample);
@@ -192,7 +192,7 @@ class Observer {
     std::erase(holders_, node);
     if (!sample.answers) return;
     holders_.insert(std::ranges::lower_bound(holders_, node), node);
-    const bool is_new = std::ranges::find(before(), node) == before().end();
+    const bool is_new = !std::ranges::contains(before(), node);
     if (sample.at >= timeline_.event_at && is_new && !outcome_.after) outcome_.after = sample.at - timeline_.event_at;
   }
 
@@ -251,8 +251,7 @@ void add(Forecast &forecast, const RunResult &outcome, bool first) {
   forecast.is_outage_endless = forecast.is_outage_endless || outcome.ends_in_outage;
   if (outcome.after && !forecast.after) forecast.after = Range{*outcome.after, *outcome.after};
   if (outcome.after) forecast.after->widen(*outcome.after);
-  if (std::ranges::find(forecast.masters, outcome.masters) == forecast.masters.end())
-    forecast.masters.push_back(outcome.masters);
+  if (!std::ranges::contains(forecast.masters, outcome.masters)) forecast.masters.push_back(outcome.masters);
 }
 
 Holders at_rest(const ClusterPlan &plan) {
@@ -282,7 +281,7 @@ ClusterForecast forecast_cluster(const ClusterPlan &cluster) {
   const auto &plan = result.plan;
   result.at_rest = at_rest(plan);
   for (std::size_t node = 0; node < plan.nodes.size(); ++node)
-    if (auto order = succession(plan, node); std::ranges::find(result.successions, order) == result.successions.end())
+    if (auto order = succession(plan, node); !std::ranges::contains(result.successions, order))
       result.successions.push_back(std::move(order));
   // Omitted interfaces share the forecast of the one that stands for them.
   std::map<std::pair<std::size_t, std::string>, Forecast> by_link;

@@ -228,7 +228,7 @@ std::string title_of(const ClusterPlan &plan, const Scenario &scenario) {
 }
 
 bool fails_check(const ClusterPlan &plan, const NodeEvent &node_event) {
-  if (std::ranges::count(tracked_objects(plan, node_event.node), node_event, &Tracked::failure) == 0) return false;
+  if (!std::ranges::contains(tracked_objects(plan, node_event.node), node_event, &Tracked::failure)) return false;
   if (node_event.kind != Kind::file_says_one) return true;
   // With a positive weight the number raises the priority.
   for (const auto &instance : plan.nodes[node_event.node].plan.instances)

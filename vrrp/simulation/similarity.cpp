@@ -186,7 +186,7 @@ ClusterPlan without_duplicates(const ClusterPlan &plan) {
   const auto roles = roles_of(plan);
   std::vector<VirtualRouter> kept;
   for (auto one = roles.begin(); one != roles.end(); ++one)
-    if (std::find(roles.begin(), one, *one) == one)
+    if (!std::ranges::contains(roles.begin(), one, *one))
       kept.push_back(plan.routers[static_cast<std::size_t>(one - roles.begin())]);
   return with_routers(plan, kept);
 }
@@ -215,7 +215,7 @@ ClusterPlan without_similar_links(const ClusterPlan &plan) {
     std::vector<Segment> alike;
     std::ranges::copy_if(simulated, std::back_inserter(alike),
                          [&](const Segment &one) { return parts[one] == parts[segment]; });
-    const bool is_known = std::ranges::count(alike, segment) > 0;
+    const bool is_known = std::ranges::contains(alike, segment);
     if (is_private && !is_known && alike.size() == segments_per_part) {
       for (std::size_t port = 0; port < segment.size(); ++port) omitted[segment[port]] = alike.back()[port].second;
       continue;

@@ -186,9 +186,9 @@ void ProcessMonitor::set_matches(pid_t process, TrackerIndices indices) {
   if (at != matching_.end()) matching_.erase(at);
   if (!indices.empty()) matching_[process] = indices;
   for (const auto index : indices)
-    if (std::ranges::find(before, index) == before.end()) count(index, +1);
+    if (!std::ranges::contains(before, index)) count(index, +1);
   for (const auto index : before)
-    if (std::ranges::find(indices, index) == indices.end()) count(index, -1);
+    if (!std::ranges::contains(indices, index)) count(index, -1);
 }
 
 void ProcessMonitor::count(std::size_t index, int more) {
