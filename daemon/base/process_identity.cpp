@@ -1,23 +1,24 @@
 #include "base/process_identity.hpp"
 
 #include <cstdint>
-#include <fstream>
 #include <string>
 
 #include "base/format.hpp"
 #include "base/text.hpp"
+#include "base/whole_file.hpp"
 
 namespace sempervivum::base {
 namespace {
 
 std::string process_status_field(pid_t pid, std::string_view label) {
-  std::ifstream file{base::format("/proc/{}/status", pid)};
-  for (std::string line; std::getline(file, line);)
-    if (line.starts_with(label)) return line.substr(label.size());
-  return {};
+  return field_after(label, read_proc(std::to_string(pid), "status"), '\n');
 }
 
 }  // namespace
+
+std::string read_proc(std::string_view process, std::string_view file) {
+  return read_file(base::format("/proc/{}/{}", process, file)).value_or("");
+}
 
 bool is_keepalived_program(std::string_view path) {
   const auto name = path.substr(path.rfind('/') + 1);
@@ -26,9 +27,8 @@ bool is_keepalived_program(std::string_view path) {
 }
 
 bool is_keepalived(pid_t pid) {
-  std::ifstream file{base::format("/proc/{}/cmdline", pid)};
-  std::string program;
-  return pid > 0 && std::getline(file, program, '\0') && is_keepalived_program(program);
+  const auto words = read_proc(std::to_string(pid), "cmdline");
+  return pid > 0 && is_keepalived_program(words.substr(0, words.find('\0')));
 }
 
 std::string process_name(pid_t pid) { return process_status_field(pid, "Name:\t"); }

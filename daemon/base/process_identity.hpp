@@ -8,6 +8,10 @@
 
 namespace sempervivum::base {
 
+/// Returns /proc/PROCESS/FILE, where `process` is a pid or "self". It is empty if the process is gone or not ours to
+/// read.
+std::string read_proc(std::string_view process, std::string_view file);
+
 /// Whether the program is called keepalived, or is a copy such as keepalived.new or keepalived-2.2.7.
 bool is_keepalived_program(std::string_view path);
 

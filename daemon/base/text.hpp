@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <charconv>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <string_view>
 
@@ -30,6 +31,20 @@ inline std::string_view take_field(std::string_view &text, char separator) {
   const auto field = text.substr(0, text.find(separator));
   text.remove_prefix(std::min(field.size() + 1, text.size()));
   return field;
+}
+
+/// Returns a view of the fields of `text`. An empty text has none, and a separator at the end is followed by an empty
+/// one.
+inline auto split(std::string_view text, char separator) {
+  return text | std::views::split(separator) |
+         std::views::transform([](auto field) { return std::string_view{field}; });
+}
+
+/// Returns the rest of the first field that begins with `prefix`, or an empty text.
+inline std::string field_after(std::string_view prefix, std::string_view text, char separator) {
+  for (const auto field : split(text, separator))
+    if (field.starts_with(prefix)) return std::string{field.substr(prefix.size())};
+  return {};
 }
 
 /// Quotes a word for a POSIX shell.

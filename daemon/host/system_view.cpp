@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <climits>
 #include <cstdlib>
+#include <ranges>
 #include <string_view>
 
 #include "base/text.hpp"
@@ -16,16 +17,6 @@
 
 namespace sempervivum::daemon {
 namespace {
-
-std::vector<std::string> split(std::string_view list) {
-  std::vector<std::string> parts;
-  while (!list.empty()) {
-    const auto end = std::min(list.find(':'), list.size());
-    if (end > 0) parts.emplace_back(list.substr(0, end));
-    list.remove_prefix(std::min(end + 1, list.size()));
-  }
-  return parts;
-}
 
 std::string standard_path() {
   std::array<char, 256> text{};
@@ -90,7 +81,9 @@ std::optional<gid_t> ThisSystem::group(const std::string &name) const {
 
 std::vector<std::string> ThisSystem::search_path() const {
   const char *path = std::getenv("PATH");
-  return split(path != nullptr ? path : standard_path());
+  const std::string list = path != nullptr ? path : standard_path();
+  return base::split(list, ':') | std::views::filter([](auto directory) { return !directory.empty(); }) |
+         std::ranges::to<std::vector<std::string>>();
 }
 
 UserFacts ThisSystem::self() const { return {geteuid(), getegid()}; }

@@ -59,11 +59,11 @@ std::string masked_dialogue_line(std::string_view line) {
 
 std::vector<std::string> lines_of(std::string_view text) {
   std::vector<std::string> lines;
-  while (!text.empty()) {
-    auto line = base::take_field(text, '\n');
+  for (auto line : base::split(text, '\n')) {
     if (line.ends_with('\r')) line.remove_suffix(1);
     lines.push_back(masked_dialogue_line(line));
   }
+  if (text.ends_with('\n')) lines.pop_back();
   return lines;
 }
 

@@ -12,6 +12,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <limits>
+#include <ranges>
 #include <thread>
 
 #include "base/denial.hpp"
@@ -55,12 +56,10 @@ pid_t listener_pid(stream_protocol::socket &socket) {
 
 /// JSON and metrics pass unchanged, because their own escaping has already removed all control characters.
 void write_lines(std::FILE *stream, std::string_view text) {
-  for (auto end = text.find('\n'); !text.empty(); end = text.find('\n')) {
-    const auto line = base::for_terminal(text.substr(0, end));
+  for (const auto [index, part] : std::views::enumerate(base::split(text, '\n'))) {
+    if (index > 0) std::fputc('\n', stream);
+    const auto line = base::for_terminal(part);
     std::fwrite(line.data(), 1, line.size(), stream);
-    if (end == std::string_view::npos) return;
-    std::fputc('\n', stream);
-    text.remove_prefix(end + 1);
   }
 }
 

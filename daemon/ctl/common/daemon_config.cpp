@@ -1,11 +1,12 @@
 #include "daemon/ctl/common/daemon_config.hpp"
 
 #include <filesystem>
-#include <fstream>
 #include <utility>
 #include <vector>
 
 #include "base/format.hpp"
+#include "base/process_identity.hpp"
+#include "base/text.hpp"
 #include "daemon/config/default_config.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/common/daemons.hpp"
@@ -56,9 +57,11 @@ daemon::Options reading_options(const DaemonConfig &config, pid_t process) {
   daemon::Options options;
   options.config_file = config.file;
   options.config_id = config.config_id;
-  std::ifstream variables{base::format("/proc/{}/environ", process)};
-  for (std::string name, value; std::getline(variables, name, '=') && std::getline(variables, value, '\0');)
-    options.environment.emplace(name, value);
+  const auto variables = base::read_proc(std::to_string(process), "environ");
+  for (std::string_view rest = variables; rest.contains('=');) {
+    const auto name = base::take_field(rest, '=');
+    options.environment.emplace(name, base::take_field(rest, '\0'));
+  }
   return options;
 }
 

@@ -10,6 +10,7 @@
 #include "base/command_line.hpp"
 #include "base/format.hpp"
 #include "base/process_identity.hpp"
+#include "base/text.hpp"
 #include "daemon/options/options.hpp"
 
 namespace sempervivum::ctl {
@@ -118,9 +119,9 @@ std::string replace_suffix(const std::string &path, std::string_view end, std::s
 }  // namespace
 
 std::vector<std::string> command_line_of(pid_t process) {
-  std::ifstream file{base::format("/proc/{}/cmdline", process)};
+  const auto text = base::read_proc(std::to_string(process), "cmdline");
   std::vector<std::string> words;
-  for (std::string word; std::getline(file, word, '\0');) words.push_back(word);
+  for (std::string_view rest = text; !rest.empty();) words.emplace_back(base::take_field(rest, '\0'));
   return words;
 }
 
