@@ -7,7 +7,10 @@
 #include <filesystem>
 #include <new>
 #include <span>
+#include <string>
 
+#include "base/escape.hpp"
+#include "base/format.hpp"
 #include "daemon/config/check_report.hpp"
 #include "daemon/config/default_config.hpp"
 #include "daemon/fetch/fetch_server.hpp"
@@ -16,7 +19,6 @@
 #include "daemon/options/commit.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/options.hpp"
-#include "daemon/options/stray_arguments.hpp"
 #include "daemon/options/version.hpp"
 #include "daemon/parent/run.hpp"
 #include "daemon/status/status_server.hpp"
@@ -29,6 +31,7 @@
 namespace {
 
 using namespace sempervivum::daemon;
+namespace base = sempervivum::base;
 
 constexpr int exit_out_of_memory = 204;
 
@@ -85,6 +88,55 @@ int perform(const Options &options, std::span<char *const> argv) {
   }
   sempervivum::event::use_side_stacks();
   return run_daemon(options, argv);
+}
+
+/// An argument that is not an option. keepalived ignores it and starts.
+struct StrayArgument {
+  std::string word;
+  /// The word is a command of keepalivedctl.
+  bool is_command = false;
+  /// The word names a regular file other than `config_file`.
+  bool is_other_file = false;
+  /// The command line has no other word.
+  bool is_alone = false;
+  /// This argument or a later one is keepalivedctl itself, as in `podman run IMAGE keepalivedctl check`.
+  bool names_ctl = false;
+  /// The daemon would be started, and not only its file be tested.
+  bool would_start = false;
+  /// See ParsedOptions.
+  std::string meant_option{};
+};
+
+struct StrayVerdict {
+  /// The line for stderr.
+  std::string message;
+  bool prevents_start = false;
+};
+
+/// `stop`, keepalivedctl or one of its commands prevents the start, which would take the VIPs on a node that was
+/// stopped for repair. So does `keepalived FILE`, which would run another file than it names. Any other command line
+/// may be that of a service that has always run, and only gets a hint. `config_file` is the file that the daemon reads.
+StrayVerdict evaluate_stray_argument(const StrayArgument &argument, const std::string &config_file) {
+  const auto &word = argument.word;
+  if (argument.names_ctl)
+    return {"Nothing is started: keepalivedctl is a program of its own, and not an argument of keepalived", true};
+  if (argument.is_command)
+    return {base::format("Nothing is started: use 'keepalivedctl {}' for this command", word), true};
+  if (argument.would_start && word == "stop")
+    return {
+        "Nothing is started or stopped: to stop the daemon, use 'systemctl stop keepalived' or "
+        "'service keepalived stop', or send SIGTERM to the process in its pid file",
+        true};
+  if (!argument.meant_option.empty())
+    return {base::format("The option has its default value, because its value must follow a '=': write {}",
+                         argument.meant_option),
+            false};
+  if (argument.is_other_file && argument.is_alone)
+    return {
+        base::format("Nothing is started: 'keepalived -f {0}' runs this file, and 'keepalivedctl check {0}' checks it",
+                     base::for_shell(word)),
+        true};
+  return {base::format("Reading {}; -f names another file, and keepalivedctl has the commands", config_file), false};
 }
 
 /// Explains an argument that is not an option, and returns whether it prevents the start.

@@ -4,16 +4,21 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <optional>
+#include <string>
 #include <utility>
+#include <vector>
 
+#include "base/format.hpp"
 #include "base/wall_time.hpp"
 #include "daemon/api/control_records.hpp"
 #include "daemon/api/page.hpp"
 #include "daemon/api/script_trial.hpp"
+#include "daemon/config/configuration.hpp"
 #include "daemon/config/file_check.hpp"
+#include "daemon/ipc/command.hpp"
 #include "daemon/options/runtime_paths.hpp"
 #include "daemon/options/version.hpp"
-#include "daemon/parent/trial_refusal.hpp"
 #include "daemon/parent/unused_configuration.hpp"
 
 namespace sempervivum::daemon {
@@ -35,6 +40,21 @@ EventRecord stop_event(const StopPlan &plan, double at) {
     event.reason = std::string{stop_for_handover};
   }
   return event;
+}
+
+/// Refuses `keepalivedctl try SCRIPT` for a name that is unknown, or whose script is missing, insecure or has an
+/// unknown user. Only the parent knows why a script may not run.
+std::optional<CommandReply> trial_refusal(const Configuration &running, const std::string &name) {
+  std::vector<std::string> names;
+  names.reserve(running.config.scripts.size());
+  for (const auto &script : running.config.scripts) names.push_back(script.name);
+  if (std::ranges::find(names, name) == names.end())
+    return CommandReply{404, base::format("no vrrp_script is named '{}'; the running configuration has {}\n", name,
+                                          names.empty() ? "none" : base::join(names, ", "))};
+  const auto unused = std::ranges::find(running.unused_scripts, name, &UnusedScript::tracker);
+  if (unused == running.unused_scripts.end()) return std::nullopt;
+  return CommandReply{409, base::format("the daemon does not run {}: {}: {}; reload after you have fixed that\n", name,
+                                        unused->path, unused->why)};
 }
 
 }  // namespace

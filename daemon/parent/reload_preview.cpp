@@ -1,10 +1,15 @@
 #include "daemon/parent/reload_preview.hpp"
 
 #include <algorithm>
+#include <boost/asio/io_context.hpp>
+#include <cerrno>
+#include <memory>
 #include <optional>
 #include <set>
+#include <vector>
 
 #include "base/format.hpp"
+#include "base/system_error.hpp"
 #include "checkers/service/reload_preview.hpp"
 #include "daemon/api/preview.hpp"
 #include "daemon/children/checkers_process.hpp"
@@ -13,11 +18,18 @@
 #include "daemon/config/host_facts.hpp"
 #include "daemon/log/messages.hpp"
 #include "daemon/parent/changed_settings.hpp"
-#include "daemon/parent/fault_probe.hpp"
 #include "daemon/tools/check_command.hpp"
+#include "event/timers.hpp"
+#include "netlink/local_routes.hpp"
+#include "netlink/monitor.hpp"
 #include "parser/output/dump.hpp"
 #include "vrrp/engine/changed_trackers.hpp"
+#include "vrrp/engine/fault_preview.hpp"
 #include "vrrp/engine/reload_preview.hpp"
+#include "vrrp/kernel/nonlocal_bind.hpp"
+#include "vrrp/track/file_monitor.hpp"
+#include "vrrp/track/interface_facts.hpp"
+#include "vrrp/track/process_monitor.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -108,6 +120,58 @@ std::string missing_interface(const parser::Config &running, const parser::Confi
       return base::format(messages::reload_failed,
                           base::format(messages::no_such_interface, *instance.interface, instance.name));
   return {};
+}
+
+/// The daemon's own monitors for the files and processes of a plan. They read once, because their loop never runs.
+class TrackerProbe {
+ public:
+  TrackerProbe(boost::asio::io_context &io, event::Timers &timers, const vrrp::Plan &plan)
+      : plan_{plan},
+        files_{io, base::Log{}, ignore_change},
+        processes_{io, timers, base::Log{}, ignore_change, open_no_events} {
+    files_.watch(plan.trackers.files);
+    processes_.watch(plan.trackers.processes, {});
+  }
+
+  vrrp::ProbedPlan results() const {
+    return {plan_, [this](const std::string &name) { return files_.number(name); },
+            [this](const std::string &name) { return processes_.verdict(name); }};
+  }
+
+ private:
+  static void ignore_change(const std::string &) {}
+  static base::SystemResult<std::unique_ptr<vrrp::ProcessEvents>> open_no_events(
+      boost::asio::io_context &, const vrrp::ProcessBuffer &, const vrrp::ProcessEvents::Callback &) {
+    return std::unexpected(base::SystemError{ENOTSUP, "follow processes in a dry run"});
+  }
+
+  const vrrp::Plan &plan_;
+  vrrp::FileMonitor files_;
+  vrrp::ProcessMonitor processes_;
+};
+
+/// Gathers the facts of this host that vrrp/engine/fault_preview needs: links, addresses, tracked files and processes.
+/// It blocks, so it runs in the side process of a dry run. It changes nothing, and runs no script. Fails if the links
+/// cannot be read.
+base::SystemResult<std::vector<vrrp::FaultChange>> probe_faults(const vrrp::Plan &before, const vrrp::Plan &after,
+                                                                const vrrp::RunningResults &running) {
+  if (after.instances.empty()) return std::vector<vrrp::FaultChange>{};
+  boost::asio::io_context io;
+  const auto monitor = netlink::Monitor::open(io);
+  if (!monitor) return std::unexpected(monitor.error());
+  const auto &link_cache = monitor->link_cache();
+  event::Timers timers{io};
+  const TrackerProbe old_trackers{io, timers, before};
+  const TrackerProbe trackers{io, timers, after};
+  vrrp::NonlocalBind nonlocal_bind;
+  netlink::LocalRoutes routes;
+  // A look-up that fails does not show that the address is missing.
+  const auto has_local_source = [&](const vrrp::InstancePlan &instance) {
+    return routes.is_local(*instance.source, vrrp::vrf_of(instance, link_cache)).value_or(true);
+  };
+  return vrrp::preview_faults(
+      old_trackers.results(), trackers.results(),
+      {link_cache, running, [&](base::Family family) { return nonlocal_bind.is_allowed(family); }, has_local_source});
 }
 
 void add_faults(const vrrp::Plan &before, const vrrp::Plan &after, const vrrp::RunningResults &results,
