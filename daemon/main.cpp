@@ -51,7 +51,7 @@ void report(const ParsedOptions &parsed) {
 void find_config_file(ParsedOptions &parsed) {
   auto &options = parsed.options;
   const std::array reading{Action::run, Action::check, Action::config_test, Action::dump_config};
-  if (options.config_file_given || std::ranges::find(reading, options.action) == reading.end()) return;
+  if (options.config_file_given || !std::ranges::contains(reading, options.action)) return;
   const auto found = find_default_config();
   options.config_file = found.file;
   if (!found.warning.empty()) parsed.remarks.push_back(found.warning + "; -f names the file to read");

@@ -102,7 +102,7 @@ std::string headline(const StatusPage &page) {
 
 bool has_address(const vrrp::InstanceStatus &instance, std::string_view wanted) {
   const auto address = vrrp::Cidr::parse(wanted);
-  const bool has_prefix = wanted.find('/') != std::string_view::npos;
+  const bool has_prefix = wanted.contains('/');
   return address && std::ranges::any_of(instance.addresses, [&](const vrrp::AddressStatus &vip) {
            return vip.address.ip == address->ip && (!has_prefix || vip.address.prefix == address->prefix);
          });

@@ -16,7 +16,7 @@ bool has_octet(const IpAddress &address, std::size_t index, std::uint8_t value, 
 int socket_family(Family family) { return family == Family::ipv4 ? AF_INET : AF_INET6; }
 
 std::optional<IpAddress> IpAddress::parse(std::string_view text) {
-  const auto family = text.find(':') == text.npos ? Family::ipv4 : Family::ipv6;
+  const auto family = text.contains(':') ? Family::ipv6 : Family::ipv4;
   std::array<char, INET6_ADDRSTRLEN> terminated{};
   if (text.size() >= terminated.size()) return std::nullopt;
   std::copy(text.begin(), text.end(), terminated.begin());

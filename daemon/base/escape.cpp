@@ -128,7 +128,7 @@ std::string for_label(std::string_view text) {
 std::string for_shell(std::string_view word) {
   const auto is_plain = [](char one) {
     const auto byte = static_cast<unsigned char>(one);
-    return byte >= 0x80 || std::isalnum(byte) != 0 || std::string_view{"%+,-./:@_"}.find(one) != std::string_view::npos;
+    return byte >= 0x80 || std::isalnum(byte) != 0 || std::string_view{"%+,-./:@_"}.contains(one);
   };
   return !word.empty() && std::ranges::all_of(word, is_plain) ? std::string{word} : shell_quoted(word);
 }

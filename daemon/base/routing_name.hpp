@@ -4,12 +4,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <utility>
 
 namespace sempervivum::base {
 
 /// A handover passes the names to another release in this order.
 enum class RoutingNameKind : std::uint8_t { table, protocol, scope, realm, dsfield, group, ip_protocol };
-inline constexpr std::size_t routing_name_kinds = static_cast<std::size_t>(RoutingNameKind::ip_protocol) + 1;
+inline constexpr std::size_t routing_name_kinds = std::to_underlying(RoutingNameKind::ip_protocol) + 1;
 
 /// Returns whether a number of this kind is hexadecimal even without 0x. A name, such as EF, may then look like one.
 constexpr bool is_always_hexadecimal(RoutingNameKind kind) { return kind == RoutingNameKind::dsfield; }

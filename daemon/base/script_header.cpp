@@ -13,8 +13,7 @@ std::string_view without_header_blanks(std::string_view text) { return trimmed(t
 
 bool has_command_with_crlf(std::string_view text) {
   while (!text.empty())
-    if (const auto line = take_field(text, '\n'); line.ends_with('\r') && line.find('#') == std::string_view::npos)
-      return true;
+    if (const auto line = take_field(text, '\n'); line.ends_with('\r') && !line.contains('#')) return true;
   return false;
 }
 
@@ -24,7 +23,7 @@ ScriptHeader parse_script_header(std::string_view start) {
   using Format = ScriptHeader::Format;
   if (start.starts_with("\xff\xfe") || start.starts_with("\xfe\xff")) return {.format = Format::utf16};
   const auto line = start.substr(0, start.find('\n'));
-  if (line.find('\0') != std::string_view::npos) return {.format = Format::binary};
+  if (line.contains('\0')) return {.format = Format::binary};
   const auto command = line.starts_with("#!") ? without_header_blanks(line.substr(2)) : std::string_view{};
   if (command.empty()) return {.format = Format::plain, .has_crlf = has_command_with_crlf(start)};
   const auto interpreter = command.substr(0, command.find_first_of(header_blanks));

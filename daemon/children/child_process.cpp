@@ -36,7 +36,7 @@ std::vector<vrrp::FilePlan> tracked_files(const Configuration &configuration, co
   if (files.empty() || needs_vrrp(configuration.config, options)) return files;
   if (!needs_checkers(configuration.config, options)) return {};
   std::erase_if(files, [checked = checkers_plan(configuration).files](const vrrp::FilePlan &file) {
-    return std::ranges::count(checked, file.name, &event::TrackedFile::name) == 0;
+    return !std::ranges::contains(checked, file.name, &event::TrackedFile::name);
   });
   return files;
 }
@@ -46,7 +46,7 @@ void initialise_new_files(boost::asio::io_context &io, base::Log log, const Opti
                           const Configuration &before, const Configuration &after) {
   auto files = tracked_files(after, options);
   std::erase_if(files, [known = tracked_files(before, options)](const vrrp::FilePlan &file) {
-    return std::ranges::count(known, file.path, &vrrp::FilePlan::path) > 0;
+    return std::ranges::contains(known, file.path, &vrrp::FilePlan::path);
   });
   vrrp::FileMonitor{io, log, [](const std::string &) {}}.initialise(files);
 }

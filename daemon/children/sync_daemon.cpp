@@ -118,7 +118,7 @@ void SyncDaemon::change() {
   const bool inherits = std::exchange(inherits_, false);
   const bool in_doubt = std::exchange(in_doubt_, false);
   const auto has = [](const auto &daemons, Role role) {
-    return std::ranges::count(daemons, role, &netlink::IpvsSyncDaemon::role) > 0;
+    return std::ranges::contains(daemons, role, &netlink::IpvsSyncDaemon::role);
   };
   std::vector<Role> stopped;
   for (const auto role : both_sync_roles)

@@ -55,7 +55,7 @@ vrrp::Plan with_options(vrrp::Plan plan, const Options &options) {
   vrrp::set_fast_failover(plan, options.fast_failover);
   for (auto &instance : plan.instances) instance.reset_connections = options.reset_connections;
   for (auto &instance : plan.instances) instance.await_link = options.await_link;
-  for (auto &script : plan.scripts) script.is_role_check = std::ranges::count(options.role_checks, script.name) > 0;
+  for (auto &script : plan.scripts) script.is_role_check = std::ranges::contains(options.role_checks, script.name);
   return plan;
 }
 

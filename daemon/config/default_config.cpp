@@ -60,7 +60,7 @@ std::string ignored_files_warning(const std::string &chosen, std::span<const std
 }  // namespace
 
 bool is_keepalived_sample(std::string_view text) {
-  if (text.size() >= max_sample_size || text.find("include") != text.npos) return false;
+  if (text.size() >= max_sample_size || text.contains("include")) return false;
   parser::LoadOptions options;
   options.source.file = "sample";
   options.known = true;

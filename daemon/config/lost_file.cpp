@@ -39,7 +39,7 @@ std::set<std::uint32_t> files_with_losses(const parser::Source &before, const pa
 std::optional<std::string> find_lost_file(std::string_view running, const parser::Loaded &fresh,
                                           parser::FileReader &files) {
   const auto &findings = fresh.diagnostics.findings();
-  const bool skips = std::ranges::count(findings, parser::FindingId::include_skipped, &parser::Finding::id) > 0;
+  const bool skips = std::ranges::contains(findings, parser::FindingId::include_skipped, &parser::Finding::id);
   const bool has_unmatched = std::ranges::any_of(findings, matches_nothing);
   const auto before = parser::Source::deserialise(skips || has_unmatched ? running : "");
   if (!before) return std::nullopt;
@@ -49,7 +49,7 @@ std::optional<std::string> find_lost_file(std::string_view running, const parser
   std::optional<std::string> unread;
   for (std::uint32_t number = 1; number < before->files().size(); ++number) {
     const auto &name = before->files()[number].name;
-    if (std::ranges::count(fresh.source.files(), name, &parser::SourceFile::name) > 0) continue;
+    if (std::ranges::contains(fresh.source.files(), name, &parser::SourceFile::name)) continue;
     const auto text = files.read(name);
     if (!text && skips && text.error().is_read_error()) return name + ", which cannot be read";
     if (!text) --unexplained;

@@ -101,7 +101,7 @@ std::string choose_hosts(Invocation &invocation, std::string_view value) {
     const auto host = value.substr(begin, end - begin);
     // ssh would read a leading dash as an option.
     if (host.empty() || host.front() == '-') return base::format("--hosts takes HOST,..., not '{}'", value);
-    if (std::ranges::count(invocation.hosts, host) == 0) invocation.hosts.emplace_back(host);
+    if (!std::ranges::contains(invocation.hosts, host)) invocation.hosts.emplace_back(host);
     begin = end + 1;
   }
   return {};

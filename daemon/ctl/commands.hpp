@@ -32,7 +32,7 @@ struct Command {
   /// Takes the place of `run` with --hosts.
   int (*run_on_hosts)(const Invocation &invocation) = nullptr;
 
-  bool takes(char letter) const { return letter == 's' || letter == 'h' || options.find(letter) != options.npos; }
+  bool takes(char letter) const { return letter == 's' || letter == 'h' || options.contains(letter); }
   /// The exit status of the other commands is a verdict, or tells whether something was changed.
   bool is_output_the_result() const {
     return (group == CommandGroup::query && name != "health" && name != "master") || name == "simulate";

@@ -27,7 +27,7 @@ std::string help_for(std::string_view help, std::string_view command) {
   for (auto rest = help; !rest.empty();) {
     const auto clause = base::take_field(rest, ';');
     const auto colon = clause.find(": ");
-    if (colon != std::string_view::npos && clause.substr(0, colon).find(command) != std::string_view::npos)
+    if (colon != std::string_view::npos && clause.substr(0, colon).contains(command))
       return std::string{clause.substr(colon + 2)};
   }
   return std::string{help};

@@ -35,11 +35,11 @@ ProcessPlace own_process_place() {
 }
 
 bool exit_ends_container(const ProcessPlace &place, pid_t sender) {
-  if (place.pid == 1 || std::ranges::count(container_monitors, place.session_starter) > 0) return true;
+  if (place.pid == 1 || std::ranges::contains(container_monitors, place.session_starter)) return true;
   // systemd announces a stop that no start follows, also in a container.
   if (place.is_in_host_pid_namespace || place.init == "systemd") return false;
   const bool is_passed_on = sender == 1 && place.init_handles_sigterm;
-  return is_passed_on || place.is_session_started_from_outside || std::ranges::count(container_inits, place.init) > 0;
+  return is_passed_on || place.is_session_started_from_outside || std::ranges::contains(container_inits, place.init);
 }
 
 }  // namespace sempervivum::daemon

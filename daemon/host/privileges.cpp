@@ -8,6 +8,7 @@
 #include <array>
 #include <cerrno>
 #include <tuple>
+#include <utility>
 
 #include "daemon/host/account.hpp"
 
@@ -60,7 +61,7 @@ constexpr std::uint64_t bit(unsigned capability) { return std::uint64_t{1} << ca
 std::vector<Privilege> privileges(ChildKind kind) {
   std::vector<Privilege> all;
   for (const auto &row : privilege_table)
-    if ((row.used_by >> static_cast<unsigned>(kind) & 1U) != 0) all.push_back(row.privilege);
+    if ((row.used_by >> std::to_underlying(kind) & 1U) != 0) all.push_back(row.privilege);
   return all;
 }
 

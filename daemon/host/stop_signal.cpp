@@ -22,13 +22,13 @@ constexpr std::array<std::string_view, 3> service_commands{"systemctl", "service
 /// Pids are used again, so the parents that are read one by one could form a circle.
 constexpr std::size_t max_ancestors = 64;
 
-bool is_service_command(std::string_view name) { return std::ranges::count(service_commands, name) > 0; }
+bool is_service_command(std::string_view name) { return std::ranges::contains(service_commands, name); }
 
 bool names_own_service(std::string_view word, std::string_view control_groups) {
   constexpr std::string_view suffix = ".service";
   word.remove_prefix(word.rfind('/') + 1);
   if (word.ends_with(suffix)) word.remove_suffix(suffix.size());
-  return word == "keepalived" || control_groups.find(base::format("/{}{}\n", word, suffix)) != std::string_view::npos;
+  return word == "keepalived" || control_groups.contains(base::format("/{}{}\n", word, suffix));
 }
 
 /// Returns the processes from a child of this one down to `process`, or none if `process` is no descendant.

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <ctime>
+#include <utility>
 
 #include "base/clock.hpp"
 #include "base/format.hpp"
@@ -87,7 +88,7 @@ void SyslogSink::report_lost() {
 }
 
 std::string SyslogSink::datagram(base::Severity severity, std::string_view line) const {
-  return base::format("<{}>{} {}[{}]: {}", facility_ | static_cast<int>(severity), syslog_stamp(std::time(nullptr)),
+  return base::format("<{}>{} {}[{}]: {}", facility_ | std::to_underlying(severity), syslog_stamp(std::time(nullptr)),
                       ident_, getpid(), line);
 }
 

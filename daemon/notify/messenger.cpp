@@ -12,7 +12,7 @@ void add_fifo(MessengerSettings &settings, const parser::NotifyFifo &fifo, bool 
               const Configuration &configuration) {
   auto &fifos = settings.fifos;
   const auto &owners = configuration.names.fifo_owners;
-  if (!fifo.path || std::ranges::find(fifos, *fifo.path, &FifoSettings::path) != fifos.end()) return;
+  if (!fifo.path || std::ranges::contains(fifos, *fifo.path, &FifoSettings::path)) return;
   const auto owner = owners.find(*fifo.path);
   if (owner == owners.end()) return settings.ownerless_fifos.push_back(*fifo.path);
   const auto reader = read && fifo.script ? configuration.commands.find(*fifo.script, std::nullopt) : std::nullopt;

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "daemon/options/options.hpp"
 #include "parser/model/global.hpp"
@@ -47,6 +48,6 @@ inline constexpr std::array child_table{
                 &parser::GlobalDefs::bfd_process_name, &parser::GlobalDefs::bfd_tuning},
 };
 
-inline const ChildTraits &traits(ChildKind kind) { return child_table[static_cast<std::size_t>(kind)]; }
+inline const ChildTraits &traits(ChildKind kind) { return child_table[std::to_underlying(kind)]; }
 
 }  // namespace sempervivum::daemon

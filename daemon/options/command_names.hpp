@@ -11,9 +11,7 @@ inline constexpr std::array<std::string_view, 17> command_names{
     "show",        "status", "health", "master", "servers", "metrics",  "events", "reload", "failover",
     "maintenance", "server", "check",  "try",    "doctor",  "simulate", "report", "help"};
 
-constexpr bool is_command(std::string_view word) {
-  return std::ranges::find(command_names, word) != command_names.end();
-}
+constexpr bool is_command(std::string_view word) { return std::ranges::contains(command_names, word); }
 
 /// The argv[0] with which `keepalivedctl try` executes the daemon's program. The arguments are `text` or `json`, the
 /// file, the service and the server.

@@ -295,9 +295,7 @@ void apply_option(Parsed &parsed, const base::GivenOption &given) {
   if (row.argument != required || !given.value.empty()) return row.apply(parsed, given.value);
   if (given.spelling.starts_with("--"))
     return parsed.errors.push_back(base::format("Missing parameter for option --{}", row.name));
-  const auto is_among = [&](std::string_view letters) {
-    return !given.lacks_value && letters.find(row.letter) != letters.npos;
-  };
+  const auto is_among = [&](std::string_view letters) { return !given.lacks_value && letters.contains(row.letter); };
   if (is_among(takes_empty_value)) return row.apply(parsed, given.value);
   if (!is_among(ignored_with_empty_value)) parsed.errors.push_back("Missing parameter for option " + given.spelling);
 }

@@ -33,7 +33,7 @@ std::vector<std::string> default_config_files(std::string_view program) {
   std::vector<std::string> files;
   if (installed && !prefix.empty() && prefix != "/usr") files.push_back(below(prefix));
   for (const auto &file : {std::string{default_config_file}, below("/usr/local")})
-    if (std::ranges::find(files, file) == files.end()) files.push_back(file);
+    if (!std::ranges::contains(files, file)) files.push_back(file);
   return files;
 }
 

@@ -69,7 +69,7 @@ void for_each_block(const json::object &config, const json::object &other, const
   for (const auto &[key, value] : config) {
     const auto *blocks = blocks_of(value);
     const auto keyword = word(key);
-    if (blocks == nullptr || std::ranges::find(except, keyword) != except.end()) continue;
+    if (blocks == nullptr || std::ranges::contains(except, keyword)) continue;
     const NamedBlocks others{other, keyword};
     for (const auto &block : *blocks) visit(keyword, block.as_object(), others[header(block.as_object())]);
   }

@@ -48,7 +48,7 @@ std::optional<CommandReply> trial_refusal(const Configuration &running, const st
   std::vector<std::string> names;
   names.reserve(running.config.scripts.size());
   for (const auto &script : running.config.scripts) names.push_back(script.name);
-  if (std::ranges::find(names, name) == names.end())
+  if (!std::ranges::contains(names, name))
     return CommandReply{404, base::format("no vrrp_script is named '{}'; the running configuration has {}\n", name,
                                           names.empty() ? "none" : base::join(names, ", "))};
   const auto unused = std::ranges::find(running.unused_scripts, name, &UnusedScript::tracker);

@@ -88,7 +88,7 @@ std::tm day_of(const chrono::year_month_day &date) {
 std::optional<ReloadTime> parse_reload_time(std::string_view text) {
   text = text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
   ReloadTime time;
-  if (text.find('-') != std::string_view::npos) {
+  if (text.contains('-')) {
     time.date = take_date(text);
     if (!time.date) return std::nullopt;
   }

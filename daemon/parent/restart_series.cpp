@@ -40,7 +40,7 @@ RestartSeries::RestartSeries(std::string path, base::Instant now) : path_{std::m
   const auto stopped_at = next();
   const auto started_at = whole_milliseconds_of(now.time_since_epoch());
   const auto max_step = whole_milliseconds_of(max_series_step);
-  if (stage < 0 || stage > static_cast<std::int64_t>(Stage::by_script)) return;
+  if (stage < 0 || stage > std::to_underlying(Stage::by_script)) return;
   if (time_to_stop < 0 || time_to_stop > max_step) return;
   // A time in the future is from an earlier boot.
   if (stopped_at < 0 || stopped_at > started_at || started_at - stopped_at > max_step) return;

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "daemon/children/child_role.hpp"
 #include "daemon/options/child.hpp"
@@ -29,8 +30,8 @@ template <class T>
 struct PerChild {
   std::array<T, child_table.size()> all{};
 
-  T &operator[](ChildKind kind) { return all[static_cast<std::size_t>(kind)]; }
-  const T &operator[](ChildKind kind) const { return all[static_cast<std::size_t>(kind)]; }
+  T &operator[](ChildKind kind) { return all[std::to_underlying(kind)]; }
+  const T &operator[](ChildKind kind) const { return all[std::to_underlying(kind)]; }
 };
 
 struct StopFacts {

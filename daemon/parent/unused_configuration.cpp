@@ -49,7 +49,7 @@ std::vector<Problem> unused_configuration(const parser::Config &config, const Op
     problems.push_back(lacking_feature("SNMP", options.snmp ? "the option --snmp" : "the configuration"));
   if (!built_in.dbus && config.global.dbus.enable) problems.push_back(lacking_feature("D-Bus", "the configuration"));
   for (const auto &name : options.role_checks)
-    if (std::ranges::count(config.scripts, name, &parser::Script::name) == 0)
+    if (!std::ranges::contains(config.scripts, name, &parser::Script::name))
       problems.push_back({HealthLevel::warning,
                           base::format("the option --role-check names {}, which is no vrrp_script", name),
                           ProblemKind::role_check_unknown});

@@ -142,7 +142,7 @@ void ScriptRunner::adopt(pid_t pid, std::function<void()> ended) {
 }
 
 void ScriptRunner::terminate(pid_t pid) {
-  if (pid > 0 && std::ranges::count(runs_, pid, &Run::pid) > 0) kill(pid, SIGTERM);
+  if (pid > 0 && std::ranges::contains(runs_, pid, &Run::pid)) kill(pid, SIGTERM);
 }
 
 void ScriptRunner::watch_adopted(Position run) {

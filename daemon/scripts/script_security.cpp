@@ -194,7 +194,7 @@ std::optional<base::Probation> ScriptSecurity::why_keepalived_disables(const par
     return base::Probation{.why = "keepalived does not run a redirection unless it begins with `</`",
                            .advice = parser::redirection_advice(command.argv)};
   // keepalived's search of PATH fails once it has changed its user.
-  if (!is_redirection && name.find('/') == name.npos && found.user != system_.self().user)
+  if (!is_redirection && !name.contains('/') && found.user != system_.self().user)
     return base::Probation{
         .why = base::format("keepalived does not run `{}`, because it has no path and its user is not root", name),
         .advice = full_path_advice(found, system_)};
@@ -269,7 +269,7 @@ std::optional<UserFacts> ScriptSecurity::look_up(const parser::Identity &identit
 
 std::optional<std::string> ScriptSecurity::find(const std::string &name, const UserFacts &user,
                                                 CheckedScript &result) const {
-  if (name.find('/') == std::string::npos) return find_in_path(name, user, result);
+  if (!name.contains('/')) return find_in_path(name, user, result);
   auto path = reachable(name, user);
   if (path) return std::move(*path);
   const auto why = base::errno_text(path.error());

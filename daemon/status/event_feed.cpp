@@ -20,7 +20,7 @@ std::uint64_t query_number(std::string_view text, std::string_view mark) {
 }
 
 bool wants_follow(std::string_view target) {
-  return target.substr(std::min(target.find('?'), target.size())).find("follow") != std::string_view::npos;
+  return target.substr(std::min(target.find('?'), target.size())).contains("follow");
 }
 
 }  // namespace

@@ -52,8 +52,7 @@ std::string with_masked_urls(std::string_view line) {
 
 std::string masked_dialogue_line(std::string_view line) {
   const auto lower = base::lower_case(line.substr(0, line.find(':') + 1));
-  if (std::ranges::find(secret_headers, lower) != secret_headers.end())
-    return base::format("{} ...", line.substr(0, lower.size()));
+  if (std::ranges::contains(secret_headers, lower)) return base::format("{} ...", line.substr(0, lower.size()));
   return parser::printable(with_masked_urls(line).substr(0, max_dialogue_line_size));
 }
 

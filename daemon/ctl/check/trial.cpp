@@ -29,8 +29,7 @@ std::string daemon_program() {
 /// A single path is a FILE whose other arguments are missing, unless a daemon runs that can look it up as a name.
 bool names_script(const Invocation &invocation) {
   if (invocation.arguments.size() != 1) return false;
-  return invocation.arguments.front().find('/') == std::string::npos ||
-         daemon_pid_for(control_socket(invocation.socket)) != 0;
+  return !invocation.arguments.front().contains('/') || daemon_pid_for(control_socket(invocation.socket)) != 0;
 }
 
 }  // namespace

@@ -50,7 +50,7 @@ parser::Release parse_release(std::string_view text) {
   return numbers;
 }
 
-bool is_sempervivum_program(std::string_view bytes) { return bytes.find("(Sempervivum") != bytes.npos; }
+bool is_sempervivum_program(std::string_view bytes) { return bytes.contains("(Sempervivum"); }
 
 std::optional<parser::Release> keepalived_release_in(std::string_view bytes) {
   constexpr std::string_view label = "Keepalived v";

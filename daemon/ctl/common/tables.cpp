@@ -95,7 +95,7 @@ std::string heard(const InstanceStatus &instance, double now, bool raw) {
     if (router.rejected) all.back() += base::format(" ({})", *router.rejected);
   }
   for (const auto &peer : instance.peers)
-    if (std::ranges::count(instance.heard, peer, &vrrp::HeardStatus::address) == 0)
+    if (!std::ranges::contains(instance.heard, peer, &vrrp::HeardStatus::address))
       all.push_back(peer.to_string() + unheard);
   return or_none(base::join(all, ", "));
 }

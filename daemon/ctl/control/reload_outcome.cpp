@@ -188,7 +188,7 @@ std::vector<std::string> first_lines(std::vector<std::string> lines, std::string
 
 }  // namespace
 
-bool ReloadOutcome::has(CheckState state) const { return std::ranges::count(checks, state, &CheckOutcome::state) > 0; }
+bool ReloadOutcome::has(CheckState state) const { return std::ranges::contains(checks, state, &CheckOutcome::state); }
 
 bool ReloadOutcome::is_settled() const {
   return has_first_results() && !has(CheckState::failing) && !has(CheckState::recovering) && !has_waiting_instance;

@@ -61,8 +61,7 @@ std::string split_brain_warning(const InstancePreview &change, const vrrp::Insta
   const auto &lost = change.lost_peers;
   const auto master = live.master && !live.is_master() ? live.master->address.to_string() : std::string{};
   auto peers = lost.empty() ? std::string{"its peers"} : base::join(lost, ", ");
-  if (!master.empty() && (lost.empty() || std::ranges::find(lost, master) != lost.end()))
-    peers = "the master " + master;
+  if (!master.empty() && (lost.empty() || std::ranges::contains(lost, master))) peers = "the master " + master;
   return base::format("no longer exchanges adverts with {}: split brain until the files match again", peers);
 }
 

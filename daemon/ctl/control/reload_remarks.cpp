@@ -48,7 +48,7 @@ std::string outcome_remarks(const daemon::ReloadPreview &preview, const std::opt
     return warning_lines(check_lines(*outcome)) + warning_lines(problem_lines(outcome->critical)) +
            advice_for_other_nodes(*outcome, !changed_adverts(preview).empty());
   const bool enters_fault =
-      std::ranges::count(preview.faults, vrrp::FaultOutcome::enters, &vrrp::FaultChange::change) > 0;
+      std::ranges::contains(preview.faults, vrrp::FaultOutcome::enters, &vrrp::FaultChange::change);
   if (!enters_fault && (!preview.checks || preview.checks->empty())) return {};
   return warning_lines({"the reload may have caused a fault, and the daemon's status cannot be read"}) +
          "The other nodes should wait until the log shows that this node is not in FAULT state.\n";

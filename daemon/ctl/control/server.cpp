@@ -123,7 +123,7 @@ Drain drain_of(const daemon::StatusPage &page, std::string_view service, std::st
 
 int server(const Invocation &invocation) {
   const std::string_view state = invocation.arguments.front();
-  if (std::ranges::find(states, state) == states.end())
+  if (!std::ranges::contains(states, state))
     return fail_with(exit_usage, base::format("a server can be drain, off or ready, not '{}'", state));
   const bool waits = invocation.wait && state != "ready";
   // With --wait, `off` first drains the server, so that its connections can finish.

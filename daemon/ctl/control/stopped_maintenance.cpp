@@ -68,11 +68,10 @@ std::expected<Names, std::string> instances_to_store(const StoppedConfig &stoppe
 std::expected<Names, std::string> instances_named(const parser::Config &config, const Names &names) {
   std::set<std::string> instances;
   for (const auto &name : names) {
-    bool known = std::ranges::find(config.instances, name, &parser::VrrpInstance::name) != config.instances.end();
+    bool known = std::ranges::contains(config.instances, name, &parser::VrrpInstance::name);
     if (known) instances.insert(name);
     for (const auto &group : config.sync_groups) {
-      const bool is_member =
-          known && std::ranges::find(group.group, name, &parser::NameReference::name) != group.group.end();
+      const bool is_member = known && std::ranges::contains(group.group, name, &parser::NameReference::name);
       if (group.name != name && !is_member) continue;
       known = true;
       for (const auto &member : group.group) instances.insert(member.name);

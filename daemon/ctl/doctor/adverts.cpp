@@ -12,7 +12,7 @@ namespace {
 std::vector<base::IpAddress> sources_of(const vrrp::ExaminedInstance &instance, const vrrp::InstanceStatus *status) {
   std::vector<base::IpAddress> all;
   const auto add = [&all](const base::IpAddress &address) {
-    if (std::ranges::count(all, address) == 0) all.push_back(address);
+    if (!std::ranges::contains(all, address)) all.push_back(address);
   };
   if (status != nullptr && status->source) add(*status->source);
   if (instance.plan.source && instance.has_source) add(*instance.plan.source);
@@ -42,8 +42,8 @@ std::optional<bool> is_vip_answered(const vrrp::ExaminedInstance &instance, cons
   std::optional<bool> answered;
   for (const auto &probe : instance.probes)
     if (!seen.unprobed.contains({probe.link, probe.address}))
-      answered = answered.value_or(false) ||
-                 std::ranges::count(seen.holders, probe.address, &vrrp::AddressHolder::address) > 0;
+      answered =
+          answered.value_or(false) || std::ranges::contains(seen.holders, probe.address, &vrrp::AddressHolder::address);
   return answered;
 }
 

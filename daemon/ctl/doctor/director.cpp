@@ -271,7 +271,7 @@ void describe_director(const Evidence &evidence, DoctorReport &report) {
   for (const auto &service : evidence.director.services) diagnoser.check(service);
   // The daemon's own problem of that name says the same.
   std::erase_if(diagnoser.causes,
-                [&](const Cause &one) { return std::ranges::count(report.findings, one.name, &Cause::name) > 0; });
+                [&](const Cause &one) { return std::ranges::contains(report.findings, one.name, &Cause::name); });
   std::ranges::move(condensed(std::move(diagnoser.causes)), std::back_inserter(report.findings));
   std::ranges::stable_sort(report.findings, {}, &Cause::rank);
   std::ranges::move(condensed(std::move(diagnoser.notes)), std::back_inserter(report.notes));

@@ -60,7 +60,7 @@ std::vector<DoctorRouter> heard_routers(const Evidence &evidence) {
 bool lacks_filter(const DaemonView &view) {
   return view.page && std::ranges::any_of(view.page->processes, [](const daemon::ProcessReport &process) {
            return process.problems &&
-                  std::ranges::count(*process.problems, base::ProblemKind::filter_missing, &base::Problem::kind) > 0;
+                  std::ranges::contains(*process.problems, base::ProblemKind::filter_missing, &base::Problem::kind);
          });
 }
 
@@ -169,10 +169,10 @@ std::string prefixed(const std::string &instance, const std::string &line) {
 }  // namespace
 
 bool DoctorReport::has_error() const {
-  return std::ranges::count(findings, vrrp::FindingLevel::error, &Cause::level) > 0;
+  return std::ranges::contains(findings, vrrp::FindingLevel::error, &Cause::level);
 }
 
-bool DoctorReport::is_conclusive() const { return complete && std::ranges::count(not_examined, no_answer_limit) == 0; }
+bool DoctorReport::is_conclusive() const { return complete && !std::ranges::contains(not_examined, no_answer_limit); }
 
 DoctorReport doctor_report(const Evidence &evidence) {
   DoctorReport report{

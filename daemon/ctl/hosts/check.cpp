@@ -46,7 +46,7 @@ int check_on_nodes(const std::vector<SurveyedNode> &nodes, const NodeConfigs &co
     const auto &run = runs[at];
     if (!run) continue;
     const auto &name = nodes[at].host.name;
-    if (run->output.find(base::format("[{}]", kind_of(parser::FindingId::hidden_script).name)) != std::string::npos)
+    if (run->output.contains(base::format("[{}]", kind_of(parser::FindingId::hidden_script).name)))
       remarks += base::format("{} has a script that only root can examine, which is not checked\n", name);
     if (run->status == exit_yes) continue;
     if (run->status == exit_no && !run->output.empty()) {

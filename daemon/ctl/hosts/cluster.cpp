@@ -456,7 +456,7 @@ std::string cluster_json(const std::vector<NodeAnswer> &nodes, const std::vector
       const auto &host = nodes[at].host;
       page.addresses.back().nodes.push_back(role ? ClusterRole{host, role->state, role->priority} : ClusterRole{host});
       auto &vrids = page.addresses.back().vrids;
-      if (role && std::ranges::find(vrids, role->vrid) == vrids.end()) vrids.push_back(role->vrid);
+      if (role && !std::ranges::contains(vrids, role->vrid)) vrids.push_back(role->vrid);
     }
   }
   return record::to_json(page);

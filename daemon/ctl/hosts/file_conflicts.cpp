@@ -69,7 +69,7 @@ FileConflicts find_conflicts(std::span<parser::Loaded> files, std::span<const st
   conflicts.comparison = parser::compare_nodes(nodes);
   if (!conflicts.comparison) conflicts.comparison = parser::unrelated_nodes(nodes);
   for (const auto &finding : conflicts.comparison->diagnostics.findings())
-    if (!finding.implied && std::ranges::count(splitting_findings, finding.id) > 0)
+    if (!finding.implied && std::ranges::contains(splitting_findings, finding.id))
       conflicts.splits.push_back(finding.message);
   if (std::ranges::any_of(files, has_hmac)) add_key_conflicts(files, names, conflicts.splits);
   return conflicts;

@@ -15,7 +15,7 @@ std::string sender_name(const base::IpAddress &address, const JointReport &joint
   for (const auto &node : joint.nodes)
     if (node.can_be_joined())
       for (const auto &instance : *node.report->instances)
-        if (std::ranges::count(instance.sources, address) > 0) return node.node;
+        if (std::ranges::contains(instance.sources, address)) return node.node;
   return address.to_string();
 }
 

@@ -90,7 +90,7 @@ bool has_any_of(const std::vector<base::IpAddress> &addresses) {
   bool found = false;
   cache.for_each_link([&](const netlink::Link &link) {
     cache.for_each_address(link.index, [&](const netlink::Address &one) {
-      found = found || std::ranges::count(addresses, one.address) > 0;
+      found = found || std::ranges::contains(addresses, one.address);
     });
   });
   return found;

@@ -218,7 +218,7 @@ std::vector<Cause> path_findings(std::span<const RouterMember> members) {
   for (const auto &sender : members)
     for (const auto &receiver : members) {
       auto cause = &sender == &receiver ? std::nullopt : PathCheck{sender, receiver, members}.run();
-      if (cause && std::ranges::count(all, cause->text, &Cause::text) == 0) all.push_back(std::move(*cause));
+      if (cause && !std::ranges::contains(all, cause->text, &Cause::text)) all.push_back(std::move(*cause));
     }
   return all;
 }

@@ -126,7 +126,7 @@ class UnnamedRouters {
     auto peers = change.peers.empty() ? running.peers : change.peers;
     std::erase_if(peers, [&](const base::IpAddress &peer) { return own.contains(peer); });
     for (const auto &peer : peers)
-      if (!is_named(peer) && (peers.size() >= nodes_.size() || std::ranges::count(running.peers, peer) == 0))
+      if (!is_named(peer) && (peers.size() >= nodes_.size() || !std::ranges::contains(running.peers, peer)))
         return peer;
     return std::nullopt;
   }

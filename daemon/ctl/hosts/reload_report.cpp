@@ -13,7 +13,7 @@ namespace {
 std::string nodes_in(const ClusterReload &report, std::initializer_list<NodeState> states) {
   std::vector<std::string_view> names;
   for (const auto &node : report.nodes)
-    if (std::ranges::count(states, node.state) > 0) names.push_back(node.node);
+    if (std::ranges::contains(states, node.state)) names.push_back(node.node);
   return base::join(names, ", ");
 }
 

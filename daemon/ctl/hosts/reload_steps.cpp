@@ -164,7 +164,7 @@ class StepWatch {
       const auto &name = session_.hosts[nodes_[at]].name;
       show_outcome(nodes_[at], outcome);
       const bool is_split =
-          std::ranges::count(outcome.critical, daemon::ProblemKind::split_brain, &daemon::Problem::kind) > 0;
+          std::ranges::contains(outcome.critical, daemon::ProblemKind::split_brain, &daemon::Problem::kind);
       for (const auto &line : problem_lines(outcome.critical))
         session_.stop(is_split ? ClusterResult::two_masters : ClusterResult::node_critical,
                       base::format("{} is CRITICAL with the new file: {}", name, line));

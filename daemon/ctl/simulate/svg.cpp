@@ -195,8 +195,7 @@ std::string earliest(const Forecast &forecast, const Spans &spans, const Scale &
   const double min = base::in_seconds(forecast.after->min);
   for (std::size_t node = 0; node < spans.size(); ++node)
     for (const auto &span : spans[node])
-      if (span.state == SpanState::master && span.from > min &&
-          std::ranges::find(forecast.before, node) == forecast.before.end())
+      if (span.state == SpanState::master && span.from > min && !std::ranges::contains(forecast.before, node))
         return bar(scale.at(min), top + static_cast<double>(node) * lane_pitch, scale.at(span.from) - scale.at(min),
                    lane_height, "early");
   return {};

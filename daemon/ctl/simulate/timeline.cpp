@@ -29,7 +29,7 @@ constexpr auto span_texts = std::to_array<SpanText>({{"INIT", 'I'},
                                                      {"FAILING", '!'},
                                                      {"FAILING_BACKUP", '?'}});
 
-char mark_of(SpanState state) { return span_texts[static_cast<std::size_t>(state)].mark; }
+char mark_of(SpanState state) { return span_texts[std::to_underlying(state)].mark; }
 
 SpanState state_of(const StateSample &sample) {
   if (!sample.is_running) return SpanState::gone;
@@ -48,8 +48,7 @@ SpanState state_of(const StateSample &sample) {
 double last_change(const ClusterPlan &plan, const Timeline &timeline) {
   auto last = timeline.over_at.value_or(timeline.event_at);
   for (const auto &sample : timeline.samples)
-    if (std::ranges::find(plan.routers.front(), sample.ref) != plan.routers.front().end())
-      last = std::max(last, sample.at);
+    if (std::ranges::contains(plan.routers.front(), sample.ref)) last = std::max(last, sample.at);
   return base::in_seconds(last - timeline.event_at);
 }
 
@@ -126,7 +125,7 @@ std::vector<Line> lines_of(const ClusterPlan &plan, const Timeline &timeline) {
 
 }  // namespace
 
-std::string_view name_of(SpanState state) { return span_texts[static_cast<std::size_t>(state)].name; }
+std::string_view name_of(SpanState state) { return span_texts[std::to_underlying(state)].name; }
 
 std::vector<std::vector<Span>> spans_of(const ClusterPlan &plan, const Timeline &timeline) {
   const double end = last_change(plan, timeline) + 2;

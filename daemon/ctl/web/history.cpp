@@ -72,7 +72,7 @@ std::vector<Period> state_periods(const vrrp::InstanceStatus &instance, Events e
 std::optional<bool> tells_of_maintenance(const EventRecord &event) {
   if (event.kind == EventKind::fault)
     return event.fault_reasons &&
-           std::ranges::count(*event.fault_reasons, vrrp::FaultReason::maintenance, &vrrp::Fault::reason) > 0;
+           std::ranges::contains(*event.fault_reasons, vrrp::FaultReason::maintenance, &vrrp::Fault::reason);
   if (!is_decision(event) || event.from == event.to) return std::nullopt;
   if (event.to != State::fault) return event.from == State::fault ? std::optional{false} : std::nullopt;
   const bool is_switchover =
