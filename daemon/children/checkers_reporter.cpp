@@ -1,5 +1,6 @@
 #include "daemon/children/checkers_reporter.hpp"
 
+#include <ranges>
 #include <set>
 #include <utility>
 #include <vector>
@@ -82,8 +83,8 @@ std::string title(const checkers::ServicePlan &plan) {
 ServiceReport service_report(const checkers::ServicePlan &plan, const checkers::ServiceStatus &status,
                              const IpvsStatisticsCache *statistics_cache) {
   ServiceReport report{.service = plan.name, .quorum = status.quorum, .title = title(plan), .needs = plan.quorum};
-  for (std::size_t at = 0; at < status.servers.size() && at < plan.servers.size(); ++at)
-    report.servers.push_back(server_report(plan, plan.servers[at], status.servers[at], statistics_cache));
+  for (const auto &[planned, server] : std::views::zip(plan.servers, status.servers))
+    report.servers.push_back(server_report(plan, planned, server, statistics_cache));
   if (plan.sorry && !status.quorum) {
     auto sorry = destination_report(plan, plan.sorry->destination, statistics_cache);
     if (sorry.in_table.value_or(true)) report.sorry_server = std::move(sorry);
@@ -137,9 +138,9 @@ void add_foreign_changes(ServiceReport &report, const checkers::ServicePlan &pla
       const auto change = servers.find(checkers::destination_for(plan.sorry->destination, entry.key).key);
       if (change != servers.end()) mark_foreign(*report.sorry_server, change->second);
     }
-    for (std::size_t at = 0; at < report.servers.size(); ++at) {
-      const auto change = servers.extract(checkers::destination_for(plan.servers[at].destination, entry.key).key);
-      if (!change.empty()) mark_foreign(report.servers[at], change.mapped());
+    for (const auto &[planned, server] : std::views::zip(plan.servers, report.servers)) {
+      const auto change = servers.extract(checkers::destination_for(planned.destination, entry.key).key);
+      if (!change.empty()) mark_foreign(server, change.mapped());
     }
     for (const auto &[key, change] : servers) {
       if (!listed.insert(key).second) continue;

@@ -80,7 +80,7 @@ std::vector<VrrpTable> tables_of(const VrrpMibs &mibs) {
   for (const auto &part : parts_of(mibs)) {
     if (!part.served) continue;
     const auto own = part.tables();
-    tables.insert(tables.end(), own.begin(), own.end());
+    tables.append_range(own);
   }
   std::ranges::sort(tables, {}, &VrrpTable::root);
   return tables;

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdlib>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <span>
 #include <string>
@@ -122,7 +123,7 @@ int report_lacks(const std::vector<std::string_view> &lacks) {
 std::vector<std::string_view> lacks_at_start(std::span<const parser::Loaded> files) {
   std::set<std::string_view> lacks;
   for (const auto &file : files) {
-    for (const auto name : file.diagnostics.lacks()) lacks.insert(name);
+    lacks.insert_range(file.diagnostics.lacks());
     if (const auto id = parser::FindingId::foreign_source; file.diagnostics.seen(id)) lacks.insert(kind_of(id).name);
   }
   return {lacks.begin(), lacks.end()};
@@ -132,14 +133,13 @@ std::vector<std::string_view> lacks_at_start(std::span<const parser::Loaded> fil
 /// passes, because a tool may check it in another directory, or before it installs the included files.
 int report_idle_files(std::span<const parser::Loaded> files, std::span<const std::string> names) {
   int status = exit_ok;
-  for (std::size_t at = 0; at < files.size(); ++at) {
-    const auto &file = files[at];
+  for (const auto &[file, name] : std::views::zip(files, names)) {
     if (!parser::serves_nothing(file.config, file.source) || file.diagnostics.seen(parser::FindingId::include_no_match))
       continue;
     const auto why = base::format(
         "the check fails, because {} has no VIP and no virtual server; an instance that needs no VIP says so with "
         "`no_virtual_ipaddress`\n",
-        base::for_terminal(names[at]));
+        base::for_terminal(name));
     // The exit status is the verdict, also if the reader has closed the pipe.
     std::ignore = base::write_all(base::Fd{STDERR_FILENO}, why);
     status = exit_fatal;
@@ -173,7 +173,7 @@ bool print_result(std::string_view text) {
 int check_nodes(std::span<const parser::Loaded> loaded, std::span<const std::string> names, bool hosts_pass,
                 const Options &options) {
   std::vector<parser::NodeFile> nodes;
-  for (std::size_t at = 0; at < loaded.size(); ++at) nodes.push_back({names[at], &loaded[at]});
+  for (const auto &[name, file] : std::views::zip(names, loaded)) nodes.push_back({name, &file});
   auto comparison = parser::compare_nodes(nodes);
   if (!comparison && nodes.size() > 1) comparison = parser::unrelated_nodes(nodes);
   return report_findings(loaded, comparison ? &*comparison : nullptr, options,

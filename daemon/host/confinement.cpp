@@ -178,9 +178,7 @@ base::SystemResult<Confinement> confine() {
   prctl(PR_SET_DUMPABLE, 0);
   forbid_new_privileges();
   const bool is_root = geteuid() == 0;
-  const auto filtered = set_filter();
-  if (!filtered) return std::unexpected(filtered.error());
-  return Confinement{is_root, *filtered};
+  return set_filter().transform([&](auto filtered) { return Confinement{is_root, filtered}; });
 }
 
 void exit_confined(int status) {

@@ -1,6 +1,7 @@
 #include "daemon/notify/messenger.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "base/format.hpp"
@@ -52,11 +53,11 @@ void Messenger::configure(const MessengerSettings &settings) {
   for (const auto &fifo : settings.fifos) kept.push_back(take(fifo));
   // Destroy the obsolete FIFOs first, because a new one may have the same path.
   fifos_ = std::move(kept);
-  for (std::size_t at = 0; at < fifos_.size(); ++at)
-    if (fifos_[at])
-      fifos_[at]->reload(reader_grace_);
+  for (const auto &[fifo, wanted] : std::views::zip(fifos_, settings.fifos))
+    if (fifo)
+      fifo->reload(reader_grace_);
     else
-      fifos_[at] = std::make_unique<NotifyFifo>(io_, log_, starter_, settings.fifos[at]);
+      fifo = std::make_unique<NotifyFifo>(io_, log_, starter_, wanted);
   ownerless_fifos_ = settings.ownerless_fifos;
   configure_mail(settings.mail);
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <utility>
 #include <vector>
@@ -45,9 +46,7 @@ EventRecord stop_event(const StopPlan &plan, double at) {
 /// Refuses `keepalivedctl try SCRIPT` for a name that is unknown, or whose script is missing, insecure or has an
 /// unknown user. Only the parent knows why a script may not run.
 std::optional<CommandReply> trial_refusal(const Configuration &running, const std::string &name) {
-  std::vector<std::string> names;
-  names.reserve(running.config.scripts.size());
-  for (const auto &script : running.config.scripts) names.push_back(script.name);
+  const auto names = running.config.scripts | std::views::transform(&parser::Script::name);
   if (!std::ranges::contains(names, name))
     return CommandReply{404, base::format("no vrrp_script is named '{}'; the running configuration has {}\n", name,
                                           names.empty() ? "none" : base::join(names, ", "))};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <ranges>
 
 #include "base/escape.hpp"
 #include "base/format.hpp"
@@ -20,8 +21,8 @@ std::vector<std::size_t> widths(const std::vector<Row> &rows) {
   std::vector<std::size_t> widest;
   for (const auto &row : rows) {
     widest.resize(std::max(widest.size(), row.cells.size()));
-    for (std::size_t at = 0; at < row.cells.size(); ++at)
-      widest[at] = std::max(widest[at], base::columns(base::for_terminal(row.cells[at])));
+    for (const auto &[width, cell] : std::views::zip(widest, row.cells))
+      width = std::max(width, base::columns(base::for_terminal(cell)));
   }
   return widest;
 }
@@ -130,7 +131,7 @@ std::vector<std::string> notes(const daemon::StatusPage &page, const InstanceSta
     if (tracker.cannot_run)
       lines.push_back(base::format("{} cannot be run: {}{}", tracker.name, *tracker.cannot_run, try_advice(tracker)));
   for (const auto &name : instance.dropped_trackers) lines.push_back(daemon::dropped_tracker_text(page, name));
-  lines.insert(lines.end(), instance.refused.begin(), instance.refused.end());
+  lines.append_range(instance.refused);
   for (const auto &router : instance.heard)
     if (router.rejected)
       lines.push_back(base::format("drops the adverts of {}: {}, {} ago", router.address.to_string(), *router.rejected,
@@ -177,7 +178,7 @@ std::string count_or_none(const std::optional<Number> &count) {
 /// Returns the configured servers, and then those that another program has added.
 std::vector<ServerReport> listed_servers(const daemon::ServiceReport &service) {
   auto servers = service.servers;
-  if (const auto &more = service.foreign_servers) servers.insert(servers.end(), more->begin(), more->end());
+  if (const auto &more = service.foreign_servers) servers.append_range(*more);
   return servers;
 }
 
@@ -222,9 +223,9 @@ std::string layout(const std::vector<Row> &rows) {
   std::string text;
   for (const auto &row : rows) {
     std::string line;
-    for (std::size_t at = 0; at < row.cells.size(); ++at) {
-      const auto cell = base::for_terminal(row.cells[at]);
-      line += base::format("{}{:{}}{}", cell, "", widest[at] - base::columns(cell), gap);
+    for (const auto &[raw_cell, width] : std::views::zip(row.cells, widest)) {
+      const auto cell = base::for_terminal(raw_cell);
+      line += base::format("{}{:{}}{}", cell, "", width - base::columns(cell), gap);
     }
     line.erase(line.find_last_not_of(' ') + 1);
     text += line + "\n";
@@ -235,10 +236,7 @@ std::string layout(const std::vector<Row> &rows) {
 
 std::string csv(const std::vector<Row> &rows) {
   std::string text;
-  for (const auto &row : rows) {
-    for (std::size_t at = 0; at < row.cells.size(); ++at) text += (at > 0 ? "," : "") + csv_cell(row.cells[at]);
-    text += "\n";
-  }
+  for (const auto &row : rows) text += base::join(row.cells | std::views::transform(csv_cell), ",") + "\n";
   return text;
 }
 

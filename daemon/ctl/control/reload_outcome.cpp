@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <ranges>
 #include <set>
 #include <span>
 #include <string_view>
@@ -227,10 +228,8 @@ std::vector<std::string> check_lines(const ReloadOutcome &outcome) {
 }
 
 std::vector<std::string> problem_lines(const std::vector<daemon::Problem> &problems) {
-  std::vector<std::string> texts;
-  texts.reserve(problems.size());
-  for (const auto &problem : problems) texts.push_back(problem.text);
-  return first_lines(std::move(texts), "problems");
+  return first_lines(problems | std::views::transform(&daemon::Problem::text) | std::ranges::to<std::vector>(),
+                     "problems");
 }
 
 std::string name_list(const std::vector<std::string> &names) {

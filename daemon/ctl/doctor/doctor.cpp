@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <utility>
@@ -78,7 +79,7 @@ std::expected<void, std::string> examine_host(const parser::Config &config, Evid
   for (const auto &one : config.instances)
     if (one.state != parser::InitialState::master) evidence.with_state_backup.insert(one.name);
   const auto host = vrrp::host_addresses(monitor->link_cache(), own);
-  for (const auto &[address, link] : host.ip) evidence.host_addresses.push_back(address);
+  evidence.host_addresses.append_range(host.ip | std::views::keys);
   auto seen = vrrp::examine(instances, host, {}, {.interval = probe_interval(plan, instances)});
   if (!seen)
     return std::unexpected(seen.error().message() +

@@ -1,6 +1,7 @@
 #include "daemon/ctl/doctor/hints.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "base/format.hpp"
 #include "daemon/api/fixed_texts.hpp"
@@ -62,9 +63,7 @@ std::vector<DoctorNote> doctor_hints(const Evidence &evidence, std::span<const v
                      "no-daemon-visible",
                      true});
   const auto unstarted = why_no_vrrp(evidence);
-  for (std::size_t at = 0; at < diagnoses.size(); ++at) {
-    const auto &instance = evidence.instances[at];
-    const auto &diagnosis = diagnoses[at];
+  for (const auto &[instance, diagnosis] : std::views::zip(evidence.instances, diagnoses)) {
     // The finding no-master says it in its help.
     if (unstarted && !diagnosis.has(vrrp::FindingKind::no_master))
       hints.push_back({instance.plan.name, "the daemon does not run it: " + *unstarted, "vrrp-not-started", true});

@@ -1,6 +1,7 @@
 // keepalivedctl -H check: fetches the files of several nodes, checks them here, and compares them.
 #include <signal.h>
 
+#include <ranges>
 #include <utility>
 
 #include "base/format.hpp"
@@ -42,10 +43,9 @@ int check_on_nodes(const std::vector<SurveyedNode> &nodes, const NodeConfigs &co
     return config.files.needs_root() ? as_root(command) : command;
   });
   int status = exit_yes;
-  for (std::size_t at = 0; at < nodes.size(); ++at) {
-    const auto &run = runs[at];
+  for (const auto &[node, run] : std::views::zip(nodes, runs)) {
     if (!run) continue;
-    const auto &name = nodes[at].host.name;
+    const auto &name = node.host.name;
     if (run->output.contains(base::format("[{}]", kind_of(parser::FindingId::hidden_script).name)))
       remarks += base::format("{} has a script that only root can examine, which is not checked\n", name);
     if (run->status == exit_yes) continue;

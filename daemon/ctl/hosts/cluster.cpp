@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <utility>
@@ -124,7 +125,7 @@ std::optional<std::string> why_vip_stays(const NodeInstance &master, const std::
     if (!is_healthier(backup.status, failing)) continue;
     const auto found = obstacles(master, backup);
     if (found.empty()) return std::nullopt;
-    reasons.insert(reasons.end(), found.begin(), found.end());
+    reasons.append_range(found);
   }
   if (reasons.empty()) return std::nullopt;
   return base::join(reasons, "; ");
@@ -370,7 +371,8 @@ std::string verdict_text(const SharedAddress &address) {
 
 Row row_of(const std::vector<NodeAnswer> &nodes, const SharedAddress &address, bool raw) {
   Row row{{address.address, address.vrid}};
-  for (std::size_t at = 0; at < nodes.size(); ++at) row.cells.push_back(role_text(nodes[at], address.roles[at], raw));
+  for (const auto &[node, role] : std::views::zip(nodes, address.roles))
+    row.cells.push_back(role_text(node, role, raw));
   row.cells.push_back(verdict_text(address));
   return row;
 }
@@ -390,7 +392,7 @@ std::vector<daemon::Problem> problems_except(const NodeAnswer &node, const std::
 
 Row heading(const std::vector<NodeAnswer> &nodes) {
   Row row{{"ADDRESS", "VRID"}};
-  for (const auto &node : nodes) row.cells.push_back(node.host);
+  row.cells.append_range(nodes | std::views::transform(&NodeAnswer::host));
   return row;
 }
 
@@ -451,9 +453,8 @@ std::string cluster_json(const std::vector<NodeAnswer> &nodes, const std::vector
   for (const auto &node : nodes) page.nodes.push_back({node.host, node.page.has_value(), node.why});
   for (const auto &address : addresses) {
     page.addresses.push_back({address.address, address.vrid, address.level, address.verdict});
-    for (std::size_t at = 0; at < nodes.size(); ++at) {
-      const auto &role = address.roles[at];
-      const auto &host = nodes[at].host;
+    for (const auto &[node, role] : std::views::zip(nodes, address.roles)) {
+      const auto &host = node.host;
       page.addresses.back().nodes.push_back(role ? ClusterRole{host, role->state, role->priority} : ClusterRole{host});
       auto &vrids = page.addresses.back().vrids;
       if (role && !std::ranges::contains(vrids, role->vrid)) vrids.push_back(role->vrid);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <ranges>
 
 #include "base/format.hpp"
 #include "daemon/ctl/common/client.hpp"
@@ -42,9 +43,7 @@ int events_of_hosts(const Invocation &invocation) {
   // The nodes whose daemon has answered; the clock of another node is unknown.
   std::vector<NodeHistory> clocks;
   std::string remarks;
-  for (std::size_t at = 0; at < nodes.size(); ++at) {
-    const auto &node = nodes[at];
-    const auto &run = runs[at];
+  for (const auto &[node, run] : std::views::zip(nodes, runs)) {
     if (run) histories.push_back({node.host.name, parse_events(run->json())});
     if (node.page && run->status == exit_yes)
       clocks.push_back({node.host.name, {}, node.clock_offset, node.round_trip});

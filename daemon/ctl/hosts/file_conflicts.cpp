@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 #include "base/format.hpp"
 #include "vrrp/driver/advert_acceptance.hpp"
@@ -61,10 +62,10 @@ FileConflicts find_conflicts(std::span<parser::Loaded> files, std::span<const st
   FileConflicts conflicts;
   if (files.size() < 2) return conflicts;
   std::vector<parser::NodeFile> nodes;
-  for (std::size_t at = 0; at < files.size(); ++at) {
+  for (const auto &[name, file] : std::views::zip(names, files)) {
     // A file may need its daemon's environment. Without that it can lack a setting that the comparison requires.
-    if (files[at].runnable()) files[at].diagnostics = {};
-    nodes.push_back({names[at], &files[at]});
+    if (file.runnable()) file.diagnostics = {};
+    nodes.push_back({name, &file});
   }
   conflicts.comparison = parser::compare_nodes(nodes);
   if (!conflicts.comparison) conflicts.comparison = parser::unrelated_nodes(nodes);

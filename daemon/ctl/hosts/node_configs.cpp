@@ -1,5 +1,7 @@
 #include "daemon/ctl/hosts/node_configs.hpp"
 
+#include <ranges>
+
 #include "base/format.hpp"
 #include "daemon/config/default_config.hpp"
 #include "daemon/config/file_check.hpp"
@@ -69,11 +71,10 @@ void fetch_configs(const std::vector<SurveyedNode> &nodes, NodeConfigs &configs,
   for (bool is_complete = false; !is_complete;) {
     const auto answers = run_on_some(nodes, file_timeout, line_for, run);
     is_complete = true;
-    for (std::size_t at = 0; at < nodes.size(); ++at) {
-      const auto &answer = answers[at];
+    for (const auto &[node, answer] : std::views::zip(nodes, answers)) {
       if (!answer) continue;
       is_complete = false;
-      auto &config = configs[nodes[at].host.name];
+      auto &config = configs[node.host.name];
       if (answer->status != 0)
         config.failure =
             base::format("does not give its files{}: {}",

@@ -9,6 +9,7 @@
 #include <array>
 #include <boost/asio/io_context.hpp>
 #include <memory>
+#include <ranges>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -147,8 +148,8 @@ std::vector<SurveyedNode> survey(const Invocation &invocation, const RunCommands
   }
   const auto runs = run(commands, ssh_timeout);
   std::vector<SurveyedNode> nodes;
-  for (std::size_t at = 0; at < runs.size(); ++at) {
-    auto node = surveyed_node(commands[at].host, runs[at]);
+  for (const auto &[command, answer] : std::views::zip(commands, runs)) {
+    auto node = surveyed_node(command.host, answer);
     const auto same = std::ranges::find_if(nodes, [&](const SurveyedNode &one) { return is_same_daemon(one, node); });
     if (same == nodes.end())
       nodes.push_back(std::move(node));
@@ -164,9 +165,8 @@ void identify_daemons(std::vector<SurveyedNode> &nodes, const Invocation &invoca
     return node.is_reached && !is_known ? script_command(identify_script) : "";
   };
   const auto answers = run_on_some(nodes, ssh_timeout, line_for, run);
-  for (std::size_t at = 0; at < nodes.size(); ++at)
-    if (const auto &answer = answers[at]; answer && answer->status == 0)
-      read_identity(answer->script_output(), !invocation.socket.empty(), nodes[at]);
+  for (const auto &[node, answer] : std::views::zip(nodes, answers))
+    if (answer && answer->status == 0) read_identity(answer->script_output(), !invocation.socket.empty(), node);
 }
 
 std::vector<std::optional<RemoteRun>> run_on_some(const std::vector<SurveyedNode> &nodes, base::Duration limit,
@@ -182,7 +182,7 @@ std::vector<std::optional<RemoteRun>> run_on_some(const std::vector<SurveyedNode
   }
   auto runs = run(commands, limit);
   std::vector<std::optional<RemoteRun>> results(nodes.size());
-  for (std::size_t at = 0; at < runs.size(); ++at) results[places[at]] = std::move(runs[at]);
+  for (const auto &[place, answer] : std::views::zip(places, runs)) results[place] = std::move(answer);
   return results;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <ranges>
 #include <utility>
 
 #include "base/format.hpp"
@@ -17,9 +18,7 @@ bool overlap(const Addresses &one, const Addresses &other) {
 }
 
 std::string address_list(const Addresses &addresses) {
-  std::vector<std::string> texts;
-  for (const auto &address : addresses) texts.push_back(address.to_string());
-  return base::join(texts, ", ");
+  return base::join(addresses | std::views::transform(&base::IpAddress::to_string), ", ");
 }
 
 /// "lb2's eth0"

@@ -86,8 +86,7 @@ AddressSet addresses_of(const PlannedReload &node) {
   AddressSet all;
   for (const auto &instance : node.page.instances)
     if (instance.source) all.insert(*instance.source);
-  for (const auto &change : node.preview.instances)
-    all.insert(change.own_addresses.begin(), change.own_addresses.end());
+  for (const auto &change : node.preview.instances) all.insert_range(change.own_addresses);
   return all;
 }
 
@@ -221,8 +220,8 @@ daemon::ChangedChecks checks_to_watch(std::span<const PlannedReload> nodes, cons
   for (const auto &later : std::span{order.steps}.subspan(step))
     for (const auto at : later) {
       const auto checks = nodes[at].preview.checks.value_or(daemon::ChangedChecks{});
-      all.trackers.insert(all.trackers.end(), checks.trackers.begin(), checks.trackers.end());
-      all.servers.insert(all.servers.end(), checks.servers.begin(), checks.servers.end());
+      all.trackers.append_range(checks.trackers);
+      all.servers.append_range(checks.servers);
     }
   return all;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <ranges>
 #include <string_view>
 
 #include "base/format.hpp"
@@ -18,10 +19,7 @@ std::string nodes_in(const ClusterReload &report, std::initializer_list<NodeStat
 }
 
 std::string host_list(const ClusterReload &report) {
-  std::vector<std::string_view> names;
-  names.reserve(report.nodes.size());
-  for (const auto &node : report.nodes) names.push_back(node.node);
-  return base::join(names, ",");
+  return base::join(report.nodes | std::views::transform(&NodeReload::node), ",");
 }
 
 /// Tells the operator to keep the new file from the nodes that do not run it, if there are any.

@@ -1,6 +1,7 @@
 #include "daemon/ctl/hosts/reload_steps.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "base/format.hpp"
@@ -30,13 +31,13 @@ std::vector<RemoteRun> run_twice_if_needed(ReloadSession &session, const Nodes &
   auto runs = session.run_ctl(nodes, words, limit, at_signal);
   Nodes failed;
   std::vector<RemoteRun *> first_runs;
-  for (std::size_t at = 0; at < nodes.size(); ++at) {
-    if (runs[at].status == exit_yes || runs[at].status == exit_no) continue;
-    failed.push_back(nodes[at]);
-    first_runs.push_back(&runs[at]);
+  for (const auto &[node, run] : std::views::zip(nodes, runs)) {
+    if (run.status == exit_yes || run.status == exit_no) continue;
+    failed.push_back(node);
+    first_runs.push_back(&run);
   }
   auto second_runs = session.run_ctl(failed, words, limit, at_signal);
-  for (std::size_t at = 0; at < failed.size(); ++at) *first_runs[at] = std::move(second_runs[at]);
+  for (const auto &[first, second] : std::views::zip(first_runs, second_runs)) *first = std::move(second);
   return runs;
 }
 
@@ -45,8 +46,8 @@ std::optional<std::vector<daemon::StatusPage>> read_pages(ReloadSession &session
                                                           ClusterResult if_silent) {
   const auto runs = run_twice_if_needed(session, nodes, "show --json", ssh_timeout, RemoteShells::AtSignal::give_up);
   std::vector<daemon::StatusPage> pages;
-  for (std::size_t at = 0; at < nodes.size(); ++at) {
-    auto node = surveyed_node(session.hosts[nodes[at]], runs[at]);
+  for (const auto &[index, run] : std::views::zip(nodes, runs)) {
+    auto node = surveyed_node(session.hosts[index], run);
     if (node.page)
       pages.push_back(std::move(*node.page));
     else
@@ -69,22 +70,22 @@ void renew_pages(ReloadSession &session, const Nodes &nodes) {
 void reload_nodes(ReloadSession &session, const Nodes &nodes) {
   const auto runs =
       run_twice_if_needed(session, nodes, "reload --json", node_reload_timeout, RemoteShells::AtSignal::finish);
-  for (std::size_t at = 0; at < nodes.size(); ++at) {
-    auto &node = session.report.nodes[nodes[at]];
-    const auto reply = record::from_json<daemon::ReloadReply>(runs[at].json());
+  for (const auto &[index, run] : std::views::zip(nodes, runs)) {
+    auto &node = session.report.nodes[index];
+    const auto reply = record::from_json<daemon::ReloadReply>(run.json());
     if (!reply) {
       node.state = NodeState::unknown;
-      session.stop(ClusterResult::node_lost, base::format("{} has not reported the result of its reload: {}", node.node,
-                                                          runs[at].failure_reason()));
+      session.stop(ClusterResult::node_lost,
+                   base::format("{} has not reported the result of its reload: {}", node.node, run.failure_reason()));
       continue;
     }
-    for (const auto &problem : reply->problems) session.show(nodes[at], problem);
+    for (const auto &problem : reply->problems) session.show(index, problem);
     if (!reply->ok) {
       session.stop(ClusterResult::file_refused, node.node + " has refused its file.");
       continue;
     }
     node.state = NodeState::reloaded;
-    session.show(nodes[at], "reloaded");
+    session.show(index, "reloaded");
   }
 }
 
@@ -119,14 +120,13 @@ class StepWatch {
     if (!pages) return false;
     outcomes_.clear();
     std::vector<NodeAnswer> answers;
-    for (std::size_t at = 0; at < nodes_.size(); ++at) {
-      const auto &outcome =
-          outcomes_.emplace_back(evaluate_reload(session_.planned[nodes_[at]], checks_, (*pages)[at], elapsed()));
-      auto &node = session_.report.nodes[nodes_[at]];
+    for (const auto &[index, page] : std::views::zip(nodes_, *pages)) {
+      const auto &outcome = outcomes_.emplace_back(evaluate_reload(session_.planned[index], checks_, page, elapsed()));
+      auto &node = session_.report.nodes[index];
       node.checks = outcome.checks;
       node.critical = outcome.critical;
       node.still_critical = outcome.still_critical;
-      answers.push_back({node.node, std::move((*pages)[at])});
+      answers.push_back({node.node, std::move(page)});
     }
     splits_.clear();
     for (const auto &vip : join(answers))

@@ -10,6 +10,7 @@
 #include <boost/asio/read.hpp>
 #include <filesystem>
 #include <memory>
+#include <ranges>
 #include <system_error>
 #include <utility>
 
@@ -113,8 +114,8 @@ std::vector<RemoteRun> run_on(const std::vector<RemoteCommand> &commands, base::
   boost::asio::io_context io{1};
   std::vector<std::unique_ptr<SshCall>> calls;
   calls.reserve(runs.size());
-  for (std::size_t at = 0; at < runs.size(); ++at)
-    calls.push_back(std::make_unique<SshCall>(io, runs[at], commands[at]));
+  for (const auto &[run, command] : std::views::zip(runs, commands))
+    calls.push_back(std::make_unique<SshCall>(io, run, command));
   io.run_for(limit);
   calls.clear();
   return runs;

@@ -85,7 +85,7 @@ std::vector<std::string> RemoteFiles::glob(const std::string &pattern) {
     if (found == matches_.end())
       wanted_.insert(plain);
     else
-      all.insert(all.end(), found->second.begin(), found->second.end());
+      all.append_range(found->second);
   }
   return all;
 }

@@ -12,6 +12,7 @@
 #include <boost/asio/write.hpp>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -192,18 +193,17 @@ std::vector<RemoteRun> RemoteShells::run(const std::vector<RemoteCommand> &comma
   loop_->io.poll();
   if (gives_up()) return runs;
   std::vector<std::shared_ptr<RemoteShell>> shells;
-  for (std::size_t at = 0; at < runs.size(); ++at) {
-    if (const auto &shell = shells.emplace_back(loop_->open(commands[at].host, runs[at])))
-      shell->send(commands[at].line);
-    limit = std::max(limit, runs[at].limit);
+  for (const auto &[command, run] : std::views::zip(commands, runs)) {
+    if (const auto &shell = shells.emplace_back(loop_->open(command.host, run))) shell->send(command.line);
+    limit = std::max(limit, run.limit);
   }
   const auto is_done = [](const auto &shell) { return !shell || shell->has_answered() || shell->has_ended(); };
   loop_->run_until(limit, [&] { return gives_up() || std::ranges::all_of(shells, is_done); });
-  for (std::size_t at = 0; at < runs.size(); ++at) {
-    if (!shells[at]) continue;
-    const bool is_usable = shells[at]->has_answered();
-    shells[at]->take_answer(runs[at]);
-    if (!is_usable) loop_->close(commands[at].host.name);
+  for (const auto &[command, run, shell] : std::views::zip(commands, runs, shells)) {
+    if (!shell) continue;
+    const bool is_usable = shell->has_answered();
+    shell->take_answer(run);
+    if (!is_usable) loop_->close(command.host.name);
   }
   return runs;
 }

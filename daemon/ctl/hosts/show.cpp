@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <ranges>
 
 #include "base/format.hpp"
 #include "daemon/api/fixed_texts.hpp"
@@ -36,14 +37,13 @@ std::vector<NodeAnswer> ask_hosts(const Invocation &invocation) {
     return may_be_keepalived ? as_root(script_command(dump_script)) : "";
   });
   std::vector<NodeAnswer> answers;
-  for (std::size_t at = 0; at < nodes.size(); ++at) {
-    auto &answer = answers.emplace_back(NodeAnswer{nodes[at].host.name, std::move(nodes[at].page), nodes[at].why});
-    const auto &dump = dumps[at];
+  for (const auto &[node, dump] : std::views::zip(nodes, dumps)) {
+    auto &answer = answers.emplace_back(NodeAnswer{node.host.name, std::move(node.page), node.why});
     if (!dump) continue;
     if (dump->status == 0) answer.page = page_from_dump(dump->script_output());
     if (answer.page)
       answer.why.clear();
-    else if (!nodes[at].has_keepalivedctl)
+    else if (!node.has_keepalivedctl)
       answer.why += ", and " + (dump->status == 0 ? "its output is not a status page" : dump->failure_reason());
   }
   return answers;

@@ -50,9 +50,9 @@ std::optional<std::string> fetch(const Invocation &invocation, std::string_view 
 
 std::optional<daemon::StatusPage> fetch_page(const Invocation &invocation) {
   // Monitoring reads the first line of standard output, so a failure is reported there.
-  const auto body = fetch(invocation, daemon::status_path, print);
-  if (!body) return std::nullopt;
-  return read_status_page(*body).value_or(daemon::StatusPage{});
+  return fetch(invocation, daemon::status_path, print).transform([](const auto &body) {
+    return read_status_page(body).value_or(daemon::StatusPage{});
+  });
 }
 
 std::string title(const daemon::StatusPage &page) {

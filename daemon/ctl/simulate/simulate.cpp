@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <ranges>
 #include <vector>
 
 #include "base/format.hpp"
@@ -49,7 +50,7 @@ std::vector<ClusterForecast> forecast_clusters(const Invocation &invocation,
   const auto &files = invocation.arguments;
   const auto names = parser::node_names(files, parser::config_id_of(base::host_name()));
   std::vector<parser::NodeFile> nodes;
-  for (std::size_t at = 0; at < files.size(); ++at) nodes.push_back({names[at], &loaded[at]});
+  for (const auto &[name, file] : std::views::zip(names, loaded)) nodes.push_back({name, &file});
   auto plans = simulation::cluster_plans(nodes);
   for (auto &plan : plans)
     for (auto &node : plan.nodes) {

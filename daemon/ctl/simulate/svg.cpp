@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <ranges>
 #include <set>
 
 #include "base/escape.hpp"
@@ -268,7 +269,8 @@ class Drawing {
     }
     body_ += axis(shared, y_);
     y_ += 14;
-    for (std::size_t at = 0; at < timelines.size(); ++at) add(cluster, cluster.forecasts[at], timelines[at], shared);
+    for (const auto &[forecast, timeline] : std::views::zip(cluster.forecasts, timelines))
+      add(cluster, forecast, timeline, shared);
     y_ += 12;
   }
 

@@ -1,6 +1,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <ranges>
 
 #include "base/format.hpp"
 #include "daemon/ctl/common/tables.hpp"
@@ -100,11 +101,9 @@ Row row_of(const ClusterForecast &cluster, const Forecast &forecast) {
 
 std::string title_of(const ClusterForecast &cluster) {
   constexpr std::size_t max_names = 3;
-  std::vector<std::string> names;
-  for (const auto &router : cluster.routers) names.push_back(router_name(router));
+  const auto names = cluster.routers | std::views::transform(router_name);
   const auto shown = names.size() > max_names + 1 ? max_names : names.size();
-  std::string title;
-  for (std::size_t at = 0; at < shown; ++at) title += (at == 0 ? "" : ", ") + names[at];
+  auto title = base::join(names | std::views::take(shown), ", ");
   return names.size() == shown ? title : base::format("{} and {} more", title, names.size() - shown);
 }
 
