@@ -1,6 +1,7 @@
 #include "bfd/plan.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace sempervivum::bfd {
 namespace {
@@ -41,9 +42,7 @@ SessionPlan plan_of(const parser::BfdInstance &instance) {
 }  // namespace
 
 std::vector<SessionPlan> make_plan(const std::vector<parser::BfdInstance> &instances) {
-  std::vector<SessionPlan> plans;
-  for (const auto &instance : instances) plans.push_back(plan_of(instance));
-  return plans;
+  return instances | std::views::transform(plan_of) | std::ranges::to<std::vector>();
 }
 
 }  // namespace sempervivum::bfd

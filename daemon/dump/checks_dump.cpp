@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <limits>
 #include <map>
+#include <ranges>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -47,12 +48,10 @@ std::vector<ListedCheck> list_checks(const parser::Config &config, const checker
   std::vector<ListedCheck> checks;
   for (std::size_t index = 0; index < details.services.size(); ++index) {
     const auto &service = details.plan->services[index];
-    for (std::size_t member = 0; member < service.servers.size(); ++member) {
-      const auto &server = service.servers[member];
-      const auto &shown = details.services[index].servers[member];
+    for (const auto &[server, shown] : std::views::zip(service.servers, details.services[index].servers)) {
       const auto &given = config.virtual_servers[service.given].real_server[server.given];
-      for (std::size_t check = 0; check < server.checks.size(); ++check)
-        checks.push_back({&service, &server, &given, &server.checks[check], &shown.checks[check], shown.reloaded});
+      for (const auto &[check, shown_check] : std::views::zip(server.checks, shown.checks))
+        checks.push_back({&service, &server, &given, &check, &shown_check, shown.reloaded});
     }
   }
   std::ranges::stable_sort(checks, {}, [](const ListedCheck &check) {

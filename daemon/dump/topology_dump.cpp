@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <ranges>
 
 #include "checkers/plan/plan_check.hpp"
 #include "daemon/dump/checkers_dump.hpp"
@@ -40,8 +41,8 @@ class TopologyPage {
     page_.section("LVS Topology");
     page_.line(" System is compiled with LVS v{}.{}.{}", NVERSION(IP_VS_VERSION_CODE));
     for (const auto &group : config_.virtual_server_groups) write_group(group);
-    for (std::size_t index = 0; index < services_.size(); ++index)
-      write_service(config_.virtual_servers[services_[index].given], services_[index], details_.services[index]);
+    for (const auto &[plan, shown] : std::views::zip(services_, details_.services))
+      write_service(config_.virtual_servers[plan.given], plan, shown);
     return page_.take();
   }
 
@@ -67,11 +68,9 @@ class TopologyPage {
 
   GroupUse use_of(const parser::VirtualServerGroup &group) const {
     GroupUse use;
-    for (std::size_t index = 0; index < services_.size(); ++index) {
-      const auto &plan = services_[index];
+    for (const auto &[plan, shown] : std::views::zip(services_, details_.services)) {
       if (!plan.is_group || config_.virtual_servers[plan.given].service.group != group.name) continue;
       const auto by_address = std::ranges::find(plan.entries, 0U, [](const auto &entry) { return entry.key.fwmark; });
-      const auto &shown = details_.services[index];
       if (by_address != plan.entries.end()) use.by_protocol[by_address->key.protocol] += shown.destinations;
       use.by_family[plan.entries.front().key.family] += shown.destinations;
       if (!plan.marked.empty()) use.marks[plan.marked.front().protocol] = plan.entries.front().key.fwmark;
@@ -140,10 +139,10 @@ class TopologyPage {
     page_.line("   alive = 1");
     page_.line("   quorum_state_up = {:d}", details.quorum);
     page_.line("   reloaded = {:d}", details.reloaded);
-    for (std::size_t index = 0; index < plan.servers.size(); ++index) {
-      write_server(given, plan.servers[index], details.servers[index]);
-      write_server_state(plan.servers[index], details.servers[index]);
-      write_tracked(plan.servers[index]);
+    for (const auto &[server, shown] : std::views::zip(plan.servers, details.servers)) {
+      write_server(given, server, shown);
+      write_server_state(server, shown);
+      write_tracked(server);
     }
   }
 

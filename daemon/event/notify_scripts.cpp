@@ -289,8 +289,8 @@ bool NotifyScripts::is_script_awaited(base::Instant now) const {
 std::vector<NotifyEvent> NotifyScripts::unfinished() const {
   std::vector<NotifyEvent> events;
   for (const auto &[name, queue] : queues_) {
-    events.insert(events.end(), queue->started.begin(), queue->started.end());
-    events.insert(events.end(), queue->waiting.begin(), queue->waiting.end());
+    events.append_range(queue->started);
+    events.append_range(queue->waiting);
   }
   std::set<std::string> changed;
   for (const auto &event : events)

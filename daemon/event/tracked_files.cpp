@@ -6,6 +6,7 @@
 
 #include <cerrno>
 #include <cstdlib>
+#include <ranges>
 #include <set>
 #include <system_error>
 #include <utility>
@@ -64,8 +65,7 @@ TrackedFiles::TrackedFiles(boost::asio::io_context &io, base::Log log, Changed c
       retry_{io, [this] { repeat(); }} {}
 
 void TrackedFiles::watch(const std::vector<TrackedFile> &files) {
-  std::set<std::string> paths;
-  for (const auto &file : files) paths.insert(file.path);
+  const auto paths = files | std::views::transform(&TrackedFile::path) | std::ranges::to<std::set>();
   watch_.keep_only(paths);
   const auto before = std::exchange(files_, {});
   if (files.empty()) return;

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <ranges>
 #include <utility>
 
 #include "base/clock.hpp"
@@ -91,9 +92,7 @@ void FetchProcess::submit(FetchId id, const checkers::PageOrder &order, base::Un
 bool FetchProcess::is_silent() const { return silent_ticks_ >= ticks_until_silent; }
 
 std::vector<FetchId> FetchProcess::in_flight() const {
-  std::vector<FetchId> ids;
-  for (const auto &[id, probe] : probes_) ids.push_back(id);
-  return ids;
+  return probes_ | std::views::keys | std::ranges::to<std::vector>();
 }
 
 void FetchProcess::on_message(std::string_view message) {

@@ -49,8 +49,7 @@ void Fetcher::configure(std::optional<checkers::FetchSetup> setup) {
   setup_ = std::move(setup);
   std::vector<FetchId> interrupted;
   for (auto *slot : {&shared_, &isolated_})
-    if (const auto process = std::move(*slot))
-      for (const auto id : process->in_flight()) interrupted.push_back(id);
+    if (const auto process = std::move(*slot)) interrupted.append_range(process->in_flight());
   restart_.reset();
   if (!setup_) {
     cannot_start_ = false;

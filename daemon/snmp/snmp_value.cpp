@@ -14,7 +14,7 @@ Oid oid(std::string_view dotted) {
 }
 
 Oid operator+(Oid left, const Oid &right) {
-  left.insert(left.end(), right.begin(), right.end());
+  left.append_range(right);
   return left;
 }
 

@@ -231,7 +231,8 @@ std::vector<VrrpTable> vrrp_route_tables() {
 
 std::vector<VrrpTable> vrrp_tables() {
   auto tables = vrrp_instance_tables();
-  for (auto part : {vrrp_tracking_tables(), vrrp_route_tables()}) tables.insert(tables.end(), part.begin(), part.end());
+  tables.append_range(vrrp_tracking_tables());
+  tables.append_range(vrrp_route_tables());
   return tables;
 }
 

@@ -87,9 +87,8 @@ void Endpoint::receive_backlog(base::Instant now) { shared_->socket->receive_bac
 
 base::SystemResult<std::unique_ptr<Endpoint>> SocketPool::join(const SocketKey &key, base::Vrid vrid,
                                                                Endpoint::Subscriber &subscriber) {
-  auto shared = socket_for(key);
-  if (!shared) return std::unexpected(std::move(shared.error()));
-  return std::unique_ptr<Endpoint>{new Endpoint{*this, vrid, subscriber, std::move(*shared)}};
+  return socket_for(key).transform(
+      [&](auto shared) { return std::unique_ptr<Endpoint>{new Endpoint{*this, vrid, subscriber, std::move(shared)}}; });
 }
 
 base::SystemResult<std::shared_ptr<Endpoint::SharedSocket>> SocketPool::socket_for(const SocketKey &key) {

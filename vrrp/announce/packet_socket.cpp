@@ -53,9 +53,9 @@ base::SystemResult<base::UniqueFd> open_packet_socket(std::uint16_t ethertype, b
 
 PacketSocket::Opened PacketSocket::open(boost::asio::io_context &loop, std::uint16_t ethertype,
                                         base::InterfaceIndex link, Filter filter, Receiver receiver) {
-  auto fd = open_packet_socket(ethertype, link, filter);
-  if (!fd) return std::unexpected(std::move(fd.error()));
-  return std::make_unique<PacketSocket>(loop, std::move(*fd), std::move(receiver));
+  return open_packet_socket(ethertype, link, filter).transform([&](base::UniqueFd fd) {
+    return std::make_unique<PacketSocket>(loop, std::move(fd), std::move(receiver));
+  });
 }
 
 PacketSocket::Opened PacketSocket::open_icmpv6(boost::asio::io_context &loop, Filter filter, Receiver receiver) {

@@ -15,7 +15,7 @@ std::vector<std::byte> packed_addresses(const InstancePlan &plan) {
   std::vector<std::byte> packed;
   for (const auto &planned : plan.addresses) {
     const auto octets = planned.address.address.bytes();
-    packed.insert(packed.end(), octets.begin(), octets.end());
+    packed.append_range(octets);
   }
   return packed;
 }

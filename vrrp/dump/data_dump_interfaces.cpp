@@ -42,7 +42,7 @@ std::vector<GarpDelay> garp_delays(const DumpView &view) {
   std::vector<GarpDelay> delays;
   std::set<std::string> known;
   for (const auto &pace : view.plan.paces) {
-    known.insert(pace.interfaces.begin(), pace.interfaces.end());
+    known.insert_range(pace.interfaces);
     if (!pace.interfaces.empty()) {
       delays.push_back({static_cast<int>(delays.size()) + 1, pace});
       continue;

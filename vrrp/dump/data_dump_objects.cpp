@@ -7,6 +7,7 @@
 #include <iterator>
 #include <limits>
 #include <map>
+#include <ranges>
 #include <string>
 #include <utility>
 #include <vector>
@@ -190,8 +191,7 @@ void write_static(DumpPage &page, std::string_view title, const DumpView &view, 
     std::ranges::copy_if(lines, std::back_inserter(own),
                          [&](const Line &line) { return line.track_group.value_or("") == plan.group; });
     auto found = text(plan, own);
-    for (std::size_t at = 0; at < found.size() && at < own.size(); ++at)
-      texts.emplace(own[at].span.line, std::move(found[at]));
+    for (auto [line, entry] : std::views::zip(own, found)) texts.emplace(line.span.line, std::move(entry));
   }
   if (!texts.empty()) page.section(title);
   for (const auto &[line, entry] : texts) page.line("     {}", entry);

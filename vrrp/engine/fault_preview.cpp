@@ -133,9 +133,9 @@ class FaultPredictor {
   void spread(const GroupPlan &group, std::vector<PredictedFaults> &all) const {
     const auto failed = std::ranges::find_if(group.members, [&](std::size_t at) { return !all[at].known.empty(); });
     std::set<std::string> unknown;
-    for (const auto at : group.members) unknown.insert(all[at].unknown.begin(), all[at].unknown.end());
+    for (const auto at : group.members) unknown.insert_range(all[at].unknown);
     for (const auto at : group.members) {
-      all[at].unknown.assign(unknown.begin(), unknown.end());
+      all[at].unknown.assign_range(unknown);
       if (failed != group.members.end() && all[at].known.empty())
         all[at].known.push_back(
             base::format("fault of {} in sync group {}", plan_.instances[*failed].name, group.name));

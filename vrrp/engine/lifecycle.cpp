@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -215,10 +216,8 @@ void Engine::change_instances(Plan plan) {
 }
 
 std::vector<InstanceIdentity> Engine::running_identities() const {
-  std::vector<InstanceIdentity> identities;
-  identities.reserve(instances_.size());
-  for (const auto &instance : instances_) identities.push_back(identity_of(instance->plan()));
-  return identities;
+  return instances_ | std::views::transform([](const auto &instance) { return identity_of(instance->plan()); }) |
+         std::ranges::to<std::vector>();
 }
 
 void Engine::stop_removed(const Instances &before, const PlanDiff &difference, base::Instant now) {

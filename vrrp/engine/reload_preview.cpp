@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <ranges>
 #include <set>
 
 #include "base/format.hpp"
@@ -77,10 +78,9 @@ InstanceChange change_of(InstanceChange::Kind kind, const InstancePlan *before, 
 }  // namespace
 
 std::vector<std::string> scripts_at(Event event, const InstancePlan &instance) {
-  std::vector<std::string> paths;
   const Notice notice{{Subject::Kind::instance, instance.name}, event, instance.router.priority};
-  for (const auto &command : notify_commands(notice, instance.notify)) paths.push_back(command.path);
-  return paths;
+  return notify_commands(notice, instance.notify) | std::views::transform(&base::Command::path) |
+         std::ranges::to<std::vector>();
 }
 
 std::vector<InstanceChange> preview_reload(const Plan &before, const Plan &after, const IsOwnAddress &is_own) {

@@ -53,7 +53,7 @@ std::vector<sock_filter> filter_on(const std::set<base::InterfaceIndex> &links, 
     }
     program.push_back(drop_frame);
   }
-  program.insert(program.end(), tests.begin(), tests.end());
+  program.append_range(tests);
   program.insert(program.end(), {pass_frame, drop_frame});
   return program;
 }

@@ -54,8 +54,8 @@ void VipRemover::remove(InstancePlan instance) {
 }
 
 void VipRemover::remove_routing(const Resources &unplanned) {
-  std::ranges::copy(unplanned.routes, std::back_inserter(routing_.routes));
-  std::ranges::copy(unplanned.rules, std::back_inserter(routing_.rules));
+  routing_.routes.append_range(unplanned.routes);
+  routing_.rules.append_range(unplanned.rules);
   if (!awaits_reply_ && !routing_.empty()) next_attempt_.schedule();
 }
 

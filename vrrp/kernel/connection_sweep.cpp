@@ -43,7 +43,7 @@ class BlockingNetlink {
     std::vector<netlink::RequestError> failed;
     bool answered = false;
     socket_->send(std::move(batch), [&](std::span<const netlink::RequestError> errors) {
-      failed.assign(errors.begin(), errors.end());
+      failed.assign_range(errors);
       answered = true;
     });
     io_.restart();
@@ -137,7 +137,7 @@ base::SystemResult<void> ConnectionSweep::list() {
   for (const auto family : {base::Family::ipv4, base::Family::ipv6}) {
     const auto listed = diag->tcp_sockets(family, connected_states);
     if (!listed) return std::unexpected(listed.error());
-    sockets.insert(sockets.end(), listed->begin(), listed->end());
+    sockets.append_range(*listed);
   }
   found_ = stale_connections(sockets, vips_, vmacs_, logins_);
   return {};

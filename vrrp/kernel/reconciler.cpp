@@ -1,7 +1,7 @@
 #include "vrrp/kernel/reconciler.hpp"
 
 #include <algorithm>
-#include <iterator>
+#include <ranges>
 #include <utility>
 
 #include "base/system_error.hpp"
@@ -12,9 +12,9 @@ namespace {
 
 /// Appends `more` to `all`, keeping the order in which resources are set.
 void append(Resources &all, const Resources &more) {
-  std::ranges::copy(more.addresses, std::back_inserter(all.addresses));
-  std::ranges::copy(more.routes, std::back_inserter(all.routes));
-  std::ranges::copy(more.rules, std::back_inserter(all.rules));
+  all.addresses.append_range(more.addresses);
+  all.routes.append_range(more.routes);
+  all.rules.append_range(more.rules);
 }
 
 }  // namespace
@@ -353,9 +353,8 @@ bool Reconciler::is_in_place(const Resources &held) const {
     return is_named(planned.address.link, planned.interface.view());
   };
   const auto leads_there = [this](const PlannedRoute &planned) {
-    for (std::size_t at = 0; at < planned.interfaces.size(); ++at)
-      if (!planned.interfaces[at].empty() && !is_named(planned.route.hops[at].link, planned.interfaces[at]))
-        return false;
+    for (const auto &[hop, interface] : std::views::zip(planned.route.hops, planned.interfaces))
+      if (!interface.empty() && !is_named(hop.link, interface)) return false;
     return planned.vrf.empty() || monitor_.link(planned.vrf) != nullptr;
   };
   return std::ranges::all_of(held.addresses, is_present) && std::ranges::all_of(held.routes, leads_there);

@@ -1,7 +1,6 @@
 // Repeats the removals that have failed; see reconciler.hpp.
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 #include "base/format.hpp"
@@ -67,9 +66,9 @@ void Reconciler::handle_removal_reply(const ResourceBatch::Subjects &subjects,
     if (subject.adding || subject.harmless) continue;
     if (sent.error == 0) log_failure(sent.owner, subject, error);
     auto &all = failed[error.code];
-    std::ranges::copy(one.addresses, std::back_inserter(all.addresses));
-    std::ranges::copy(one.routes, std::back_inserter(all.routes));
-    std::ranges::copy(one.rules, std::back_inserter(all.rules));
+    all.addresses.append_range(one.addresses);
+    all.routes.append_range(one.routes);
+    all.rules.append_range(one.rules);
   }
   for (auto &[code, resources] : failed) {
     // Routes are removed from the end of their list.

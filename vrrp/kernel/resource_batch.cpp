@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <ranges>
 
 #include "base/format.hpp"
 
@@ -42,10 +43,8 @@ Part subject(bool adding, const PlannedRule &planned, int code) {
 }
 
 void remove(netlink::Batch &batch, const Resources &removed) {
-  for (std::size_t at = 0; at < removed.rules.size(); ++at)
-    netlink::remove_rule(batch, from_end(removed.rules, at).rule);
-  for (std::size_t at = 0; at < removed.routes.size(); ++at)
-    netlink::remove_route(batch, from_end(removed.routes, at).route);
+  for (const auto &planned : removed.rules | std::views::reverse) netlink::remove_rule(batch, planned.rule);
+  for (const auto &planned : removed.routes | std::views::reverse) netlink::remove_route(batch, planned.route);
   for (const auto &planned : removed.addresses) netlink::remove_address(batch, planned.address);
 }
 

@@ -46,7 +46,7 @@ class VirtualLinks {
   /// interface, without a virtual MAC.
   void resolve_name_conflicts(Plan &plan);
   /// Records the links that an earlier run has left as ours, so that their names can be reused.
-  void recognise(const std::set<base::InterfaceIndex> &left) { ours_.insert(left.begin(), left.end()); }
+  void recognise(const std::set<base::InterfaceIndex> &left) { ours_.insert_range(left); }
   /// Of the links that an earlier run has `left`, removes those that `plans` do not name. The others are reused or
   /// replaced later.
   void remove_unplanned(const std::set<base::InterfaceIndex> &left, const std::vector<VirtualLinkPlan> &plans);

@@ -324,7 +324,7 @@ std::size_t InstancePlan::advert_capacity(std::size_t mtu) const {
 
 Resources InstancePlan::resources() const {
   auto all = addresses;
-  all.insert(all.end(), excluded.begin(), excluded.end());
+  all.append_range(excluded);
   return {std::move(all), routes, rules};
 }
 

@@ -4,6 +4,7 @@
 #include <array>
 #include <map>
 #include <numeric>
+#include <ranges>
 #include <utility>
 
 namespace sempervivum::vrrp {
@@ -65,9 +66,7 @@ void pair_by(const PairingRule &rule, const Identities &before, const Identities
 InstanceIdentity identity_of(const InstancePlan &instance) { return {instance.key(), instance.name}; }
 
 Identities identities_of(const std::vector<InstancePlan> &instances) {
-  Identities identities;
-  for (const auto &instance : instances) identities.push_back(identity_of(instance));
-  return identities;
+  return instances | std::views::transform(identity_of) | std::ranges::to<std::vector>();
 }
 
 PlanDiff diff(const Identities &before, const Identities &after) {

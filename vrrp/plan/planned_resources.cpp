@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <optional>
+#include <ranges>
 #include <utility>
 
 #include "base/format.hpp"
@@ -37,11 +38,9 @@ std::vector<Line> of_group(const std::vector<Line> &lines, const std::string &gr
 }
 
 std::vector<std::string> members(const parser::Config &config, const std::string &group) {
-  std::vector<std::string> names;
   const auto at = std::ranges::find(config.track_groups, group, &parser::TrackGroup::name);
-  if (at != config.track_groups.end())
-    for (const auto &member : at->group) names.push_back(member.name);
-  return names;
+  if (at == config.track_groups.end()) return {};
+  return at->group | std::views::transform(&parser::NameReference::name) | std::ranges::to<std::vector>();
 }
 
 template <class Planned>
@@ -119,10 +118,8 @@ std::vector<PlannedRule> RoutePlanner::rules(const std::string &owner, const std
 
 std::vector<PlannedAddress> planned_addresses(const std::vector<parser::VirtualAddress> &lines,
                                               const InterfaceFor &interface_for) {
-  std::vector<PlannedAddress> planned;
-  planned.reserve(lines.size());
-  for (const auto &line : lines) planned.push_back(planned_address(line, interface_for(line)));
-  return planned;
+  const auto plan_line = [&](const auto &line) { return planned_address(line, interface_for(line)); };
+  return lines | std::views::transform(plan_line) | std::ranges::to<std::vector>();
 }
 
 }  // namespace sempervivum::vrrp

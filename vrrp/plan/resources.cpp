@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -128,7 +129,7 @@ std::string describe(const PlannedAddress &planned) {
 std::string describe(const PlannedRoute &planned) {
   const auto &route = planned.route;
   auto text = "route " + to_text(route.destination);
-  for (std::size_t at = 0; at < route.hops.size(); ++at) text += to_text(route.hops[at], planned.interfaces[at]);
+  for (const auto &[hop, interface] : std::views::zip(route.hops, planned.interfaces)) text += to_text(hop, interface);
   if (!planned.vrf.empty())
     text += " vrf " + planned.vrf;
   else if (route.table != RT_TABLE_MAIN)
@@ -148,7 +149,7 @@ std::vector<std::string> tracked_interfaces(const Resources &resources) {
   for (const auto &planned : resources.addresses)
     if (planned.track) names.insert(planned.interface.text());
   for (const auto &planned : resources.routes)
-    if (planned.track) names.insert(planned.interfaces.begin(), planned.interfaces.end());
+    if (planned.track) names.insert_range(planned.interfaces);
   for (const auto &planned : resources.rules)
     if (planned.track) names.insert({planned.rule.input, planned.rule.output});
   names.erase("");

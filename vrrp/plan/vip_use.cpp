@@ -42,7 +42,7 @@ std::optional<WithoutVip> why_without_vip(const parser::VrrpInstance &instance, 
 void plan_vip_use(const parser::Config &config, Plan &plan) {
   const auto services = service_addresses(config);
   std::set<std::size_t> grouped;
-  for (const auto &group : plan.groups) grouped.insert(group.members.begin(), group.members.end());
+  for (const auto &group : plan.groups) grouped.insert_range(group.members);
   for (std::size_t at = 0; at < plan.instances.size(); ++at) {
     const auto &given = config.instances[at];
     auto &instance = plan.instances[at];

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <ranges>
 #include <set>
 #include <span>
 #include <string_view>
@@ -106,7 +107,7 @@ base::IpAddress placeholder(base::Family family, std::size_t rank) {
 base::IpAddress guess_source(const ClusterPlan &plan, const VirtualRouter &router, const InstanceRef &ref,
                              std::set<base::IpAddress> excluded) {
   const auto family = plan.instance(ref).family;
-  for (const auto &address : known_addresses(plan, ref)) excluded.insert(address);
+  excluded.insert_range(known_addresses(plan, ref));
   for (const auto &other : router)
     for (const auto &address : known_addresses(plan, other))
       if (address.family() == family && !excluded.contains(address)) return address;
@@ -161,8 +162,8 @@ void find_receivers(ClusterPlan &plan) {
     return vrrp::AdvertEndpoint{plan.instance(ref), plan.nodes[ref.node].sources[ref.instance]};
   };
   plan.receivers.resize(plan.nodes.size());
-  for (std::size_t node = 0; node < plan.nodes.size(); ++node)
-    plan.receivers[node].resize(plan.nodes[node].plan.instances.size());
+  for (auto [receivers, node] : std::views::zip(plan.receivers, plan.nodes))
+    receivers.resize(node.plan.instances.size());
   for (const auto &router : plan.routers)
     for (const auto &from : router)
       for (const auto &to : router)
@@ -188,10 +189,8 @@ std::vector<Tracker> used_trackers(const std::vector<Tracker> &trackers,
   for (const auto &instance : part.instances)
     for (const auto &track : instance.trackers_of(kind))
       if (const auto found = indexes.find(track.name); found != indexes.end()) used.insert(found->second);
-  std::vector<Tracker> kept;
-  kept.reserve(used.size());
-  for (const auto index : used) kept.push_back(trackers[index]);
-  return kept;
+  return used | std::views::transform([&](std::size_t index) { return trackers[index]; }) |
+         std::ranges::to<std::vector>();
 }
 
 vrrp::GroupPlan group_excerpt(const vrrp::GroupPlan &group, std::span<const std::size_t> instances) {
@@ -296,10 +295,8 @@ std::vector<ClusterPlan> divide(const UndividedCluster &whole) {
   const auto home = ties(whole);
   for (std::size_t at = 0; at < whole.routers.size(); ++at) parts[home.of(at)].push_back(whole.routers[at]);
   const std::vector<PlanIndex> nodes(whole.plans.begin(), whole.plans.end());
-  std::vector<ClusterPlan> plans;
-  plans.reserve(parts.size());
-  for (const auto &[first, routers] : parts) plans.push_back(part_of(whole, nodes, routers));
-  return plans;
+  const auto plan_part = [&](const auto &routers) { return part_of(whole, nodes, routers); };
+  return parts | std::views::values | std::views::transform(plan_part) | std::ranges::to<std::vector>();
 }
 
 }  // namespace
@@ -314,7 +311,7 @@ std::vector<ClusterPlan> cluster_plans(std::span<const parser::NodeFile> files) 
   for (const auto &file : files) nodes.emplace_back(file, 0);
   std::vector<ClusterPlan> plans;
   for (const auto &cluster : parser::find_clusters(nodes))
-    for (auto &plan : divide(undivided_cluster(cluster))) plans.push_back(std::move(plan));
+    plans.append_range(divide(undivided_cluster(cluster)) | std::views::as_rvalue);
   return plans;
 }
 
@@ -327,11 +324,9 @@ ClusterPlan with_routers(const ClusterPlan &plan, const std::vector<VirtualRoute
     part.nodes[node].name = plan.nodes[node].name;
     part.nodes[node].sessions = plan.nodes[node].sessions;
   }
-  for (std::size_t router = 0; router < routers.size(); ++router)
-    for (std::size_t member = 0; member < routers[router].size(); ++member) {
-      const auto &[node, instance] = routers[router][member];
-      part.nodes[node].sources[part.routers[router][member].instance] = plan.nodes[node].sources[instance];
-    }
+  for (const auto &[router, renumbered] : std::views::zip(routers, part.routers))
+    for (const auto &[from, to] : std::views::zip(router, renumbered))
+      part.nodes[to.node].sources[to.instance] = plan.nodes[from.node].sources[from.instance];
   find_receivers(part);
   return part;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <ranges>
 #include <utility>
 #include <variant>
 
@@ -178,8 +179,7 @@ void Node::hand_over(Instant now) {
       if (state(at) == State::master) outbox_.push_back({at, priority(at)});
       inherited.push_back(router(at).snapshot());
     }
-    std::vector<State> groups;
-    for (const auto &group : groups_) groups.push_back(group.state());
+    const auto groups = groups_ | std::views::transform(&vrrp::GroupDriver::state) | std::ranges::to<std::vector>();
     groups_.clear();
     instances_.clear();
     timers_ = {};
@@ -190,7 +190,7 @@ void Node::hand_over(Instant now) {
 void Node::reload(Instant now) {
   handle(now, [&] {
     if (early_) early_->on_reload(now);
-    for (std::size_t at = 0; at < instances_.size(); ++at) instances_[at].reconfigure(plan_->instances[at], now);
+    for (auto [instance, planned] : std::views::zip(instances_, plan_->instances)) instance.reconfigure(planned, now);
     refresh();
   });
 }
@@ -239,8 +239,8 @@ void Node::set_file(const std::string &file, int number, Instant now) {
 
 void Node::set_script(const std::string &script, bool succeeds, Instant next) {
   set_member(failing_, script, !succeeds);
-  for (std::size_t at = 0; at < checks_.size(); ++at)
-    if (plan_->scripts[at].name == script) checks_[at].next = next;
+  for (auto [planned, check] : std::views::zip(plan_->scripts, checks_))
+    if (planned.name == script) check.next = next;
 }
 
 void Node::set_session(const std::string &session, base::BfdEvent event, Instant now) {

@@ -1,6 +1,7 @@
 #include "vrrp/simulation/scenarios.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -84,7 +85,7 @@ class ScenarioBuilder {
     add({{Kind::starts, master_}}, {{Kind::dies, master_}});
     add_late_port();
     auto links = links_of(plan_.nodes[master_].plan);
-    for (const auto &[omitted, kept] : plan_.nodes[master_].omitted_links) links.insert(omitted);
+    links.insert_range(plan_.nodes[master_].omitted_links | std::views::keys);
     for (const auto &link : links) add({{Kind::link_fails, master_, link}});
     for (const auto &failure : tracked_failures(master_)) add_failure(failure);
     add_stall();
@@ -118,9 +119,7 @@ class ScenarioBuilder {
 
   /// Returns, for each tracked object, the change that makes the node less healthy.
   std::vector<NodeEvent> tracked_failures(std::size_t node) const {
-    std::vector<NodeEvent> failures;
-    for (const auto &one : tracked_objects(plan_, node)) failures.push_back(one.failure());
-    return failures;
+    return tracked_objects(plan_, node) | std::views::transform(&Tracked::failure) | std::ranges::to<std::vector>();
   }
 
   /// Adds the failure on the master, and the same failure on the next master after it.
@@ -291,7 +290,7 @@ std::vector<Scenario> scenarios(const ClusterPlan &plan) {
   const Steps away_and_back{{{Kind::dies, *master}}, {{Kind::starts, *master}}};
   const auto later = master_after(plan, away_and_back);
   if (later && later != master)
-    for (auto &line : ScenarioBuilder{plan, *later, away_and_back}.write()) lines.push_back(std::move(line));
+    lines.append_range(ScenarioBuilder{plan, *later, away_and_back}.write() | std::views::as_rvalue);
   return lines;
 }
 

@@ -6,6 +6,7 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <tuple>
@@ -130,16 +131,15 @@ std::vector<std::optional<std::size_t>> group_indexes(const vrrp::Plan &plan) {
 
 /// Returns the roles of each virtual router.
 std::vector<std::vector<Role>> roles_of(const ClusterPlan &plan) {
-  std::vector<std::vector<std::optional<std::size_t>>> groups;
-  groups.reserve(plan.nodes.size());
-  for (const auto &node : plan.nodes) groups.push_back(group_indexes(node.plan));
+  const auto groups = plan.nodes | std::views::transform([](const auto &node) { return group_indexes(node.plan); }) |
+                      std::ranges::to<std::vector>();
   std::vector<std::vector<Role>> all;
   for (const auto &router : plan.routers) {
     auto &roles = all.emplace_back();
     for (const auto &[node, index] : router) {
       const auto &instance = plan.instance({node, index});
-      std::vector<std::size_t> receivers;
-      for (const auto &receiver : plan.receivers[node][index]) receivers.push_back(receiver.node);
+      auto receivers =
+          plan.receivers[node][index] | std::views::transform(&InstanceRef::node) | std::ranges::to<std::vector>();
       roles.push_back({node, instance.base_interface.text(), groups[node][index], plan.nodes[node].sources[index],
                        std::move(receivers), behaviour_of(plan.nodes[node].plan, instance)});
     }
@@ -217,7 +217,7 @@ ClusterPlan without_similar_links(const ClusterPlan &plan) {
                          [&](const Segment &one) { return parts[one] == parts[segment]; });
     const bool is_known = std::ranges::contains(alike, segment);
     if (is_private && !is_known && alike.size() == segments_per_part) {
-      for (std::size_t port = 0; port < segment.size(); ++port) omitted[segment[port]] = alike.back()[port].second;
+      for (const auto &[port, kept_port] : std::views::zip(segment, alike.back())) omitted[port] = kept_port.second;
       continue;
     }
     if (is_private && !is_known) simulated.push_back(segment);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/asio/post.hpp>
+#include <ranges>
 #include <utility>
 
 #include "base/denial.hpp"
@@ -218,7 +219,7 @@ void ProcessMonitor::start_scan() {
   auto processes = empty_if_denied(list_processes());
   if (!processes) return mark_stale(processes.error());
   pending_ = std::move(*processes);
-  for (const auto &[process, indices] : matching_) pending_.push_back(process);
+  pending_.append_range(matching_ | std::views::keys);
   continue_scan();
 }
 
