@@ -5,17 +5,20 @@
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "base/format.hpp"
+#include "parser/findings/diagnostics.hpp"
 #include "parser/grammar/characters.hpp"
 #include "parser/grammar/directives.hpp"
 #include "parser/grammar/lines.hpp"
 #include "parser/source/file_reader.hpp"
 #include "parser/source/include.hpp"
+#include "parser/source/parameters.hpp"
 #include "parser/source/repetition.hpp"
-#include "parser/source/unfilled_text.hpp"
 
 namespace sempervivum::parser {
 
@@ -27,6 +30,44 @@ constexpr std::size_t max_reserved_lines = 1'000'000;
 std::string directory_of(const std::string &path, const std::string &otherwise) {
   const auto slash = path.rfind('/');
   return slash == std::string::npos ? otherwise : path.substr(0, slash == 0 ? 1 : slash);
+}
+
+constexpr const char *template_help = "this file is a template; give keepalived the rendered file";
+
+SourceSpan span_in_statement(std::string_view statement, std::uint32_t line, std::string_view part) {
+  return {line, static_cast<std::uint32_t>(offset_in(statement, part)), static_cast<std::uint32_t>(part.size())};
+}
+
+/// Only the name is shown. What follows it may be a secret, as the default in ${PASSWORD:-sesame} is.
+void report_unresolved_use(const grammar::UnresolvedUse &use, SourceSpan span, Diagnostics &diagnostics) {
+  if (use.is_shell_syntax)
+    diagnostics.add(FindingId::unknown_parameter, span,
+                    base::format("${{{}...}} is shell syntax that was not filled in", use.name), template_help);
+  else
+    diagnostics.add(FindingId::unknown_parameter, span, base::format("there is no parameter ${{{}}}", use.name),
+                    base::format("define it above, in a line of its own: `${}=VALUE`", use.name));
+}
+
+std::string describe_placeholder(std::string_view shown, bool is_cut) {
+  return base::format("the placeholder `{}{}` was not filled in", shown, is_cut ? "..." : "");
+}
+
+/// Reports text that should have been replaced: undefined parameters, and the placeholders of templates. `statement` is
+/// a logical line, whose parameters are already substituted.
+void report_unfilled_text(std::string_view statement, std::uint32_t line, Diagnostics &diagnostics) {
+  if (const auto use = grammar::find_unresolved_use(statement))
+    report_unresolved_use(*use, span_in_statement(statement, line, use->text), diagnostics);
+  for (auto found = grammar::find_placeholder(statement); found; found = grammar::find_placeholder(found->rest)) {
+    const auto name = grammar::placeholder_name(found->text);
+    auto &finding = diagnostics.add(FindingId::unfilled_placeholder, span_in_statement(statement, line, found->text),
+                                    describe_placeholder(name, name != found->text), template_help);
+    finding.about = statement.substr(0, find_where(is_blank, statement));
+  }
+}
+
+/// Reports a line that is just `@NAME@`.
+void report_placeholder(const Fragment &line, const TextReports &reports) {
+  reports.add(FindingId::unfilled_placeholder, line, describe_placeholder(line.text, false));
 }
 
 class SourceReader {
