@@ -7,6 +7,7 @@ import stat
 import pytest
 
 from lab import config
+from lab.checks import ROOT
 from lab.daemon import OPTIONS
 
 
@@ -160,6 +161,17 @@ def test_an_administrators_link_survives_every_start(node, kind):
 def test_the_file_of_original_sysctls_and_the_fifo_are_not_writable_by_others_with_umask_0(node):
     node.start(config.whole(instance("use_vmac"), globals_=("umask 0", "notify_fifo /run/fifo"))).wait_state("MASTER")
     assert [stat.S_IMODE(node.namespace.path(path).stat().st_mode) for path in ("/run/vrrp.pid.kept", "/run/fifo")] == [0o600, 0o644]
+
+
+def test_the_original_sysctls_that_8b6ba59a_has_stored_are_restored(node):
+    stored = (ROOT / "test/data/stored/8b6ba59a.kept").read_text()
+    paths = [f"/proc/sys/net/{line.split()[0]}" for line in stored.splitlines()]
+    for path in paths:
+        node.run("sh", "-c", f"echo 1 > {path}")
+    node.namespace.write("/run/vrrp.pid.kept", stored)
+    node.start(config.whole(instance("use_vmac"))).wait_state("MASTER")
+    node.daemon.stop()
+    assert node.run("cat", *paths).split() == ["0", "0", "0"]
 
 
 # The host's own addresses.

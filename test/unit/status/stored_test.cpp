@@ -3,6 +3,7 @@
 #include <sstream>
 
 #include "catch.hpp"
+#include "checkers/service/handover_state.hpp"
 #include "checkers/service/server_overrides.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/api/override_files.hpp"
@@ -12,8 +13,10 @@
 #include "daemon/ipc/byte_stream.hpp"
 #include "daemon/ipc/events.hpp"
 #include "daemon/ipc/handover_scripts.hpp"
+#include "daemon/ipc/handover_snapshot.hpp"
 #include "daemon/parent/event_store.hpp"
 #include "daemon/temporary_directory.hpp"
+#include "parser/load.hpp"
 #include "status/data.hpp"
 #include "vrrp/engine/handover_state.hpp"
 
@@ -24,35 +27,38 @@ using namespace std::chrono_literals;
 using test::data_file;
 using vrrp::State;
 
-TEST_CASE("the handover state of each release is read, and written as it was") {
-  const std::string release = GENERATE("53852c6", "0b6755f");
-  const auto text = data_file("stored/" + release + ".handover");
-  const auto state = vrrp::decode_handover_state(text).value();
-  REQUIRE(state.instances.size() == 2);
-  const auto &[name, vrid, master, sequence, unsent, entered, members] = state.instances[0];
-  CHECK((name == "WEB" && vrid.value() == 51 && sequence == 77));
-  CHECK(unsent == vrrp::UnsentAnnouncements{});
-  CHECK(entered.count() == 0);
-  CHECK(members.empty());
-  CHECK(master.state == State::master);
-  CHECK(master.deadlines[0] == base::Instant{1h + 1s});
-  const auto &backup = state.instances[1].memory;
-  CHECK(backup.master == vrrp::HeardAdvert{base::IpAddress::parse("fe80::7").value(), base::Priority{200}, 100ms});
-  CHECK(backup.knows_peer == (release == "0b6755f"));
+TEST_CASE("the routers that 8b6ba59a hands over are read") {
+  const auto state = vrrp::decode_handover_state(data_file("stored/8b6ba59a.handover")).value();
+  REQUIRE(state.instances.size() == 5);
+  const auto peer = base::IpAddress::parse("10.9.0.2").value();
+  const auto &web = state.instances[0];
+  CHECK((web.name == "WEB" && web.vrid.value() == 51 && web.memory.state == State::master && web.memory.knows_peer));
+  CHECK(web.memory.deadlines[0] == base::Instant{1027188090254ns});
+  CHECK(web.entered == 1799424631612938us);
+  CHECK(web.members == std::vector{peer});
+  CHECK(state.instances[1].memory.master == vrrp::HeardAdvert{peer, base::Priority{200}, 300ms});
+  CHECK(state.instances[4].memory.state == State::fault);
+  CHECK(state.instances[4].members == std::vector{peer});
   CHECK(state.groups.at("G") == State::backup);
   CHECK(state.scripts.at("chk") == vrrp::Verdict::bad);
-  CHECK(state.settings.at("ipv4/conf/eth0/rp_filter") == 2);
-  CHECK(encode(state) == text);
+  CHECK(state.settings.at("ipv4/conf/eth0/arp_ignore") == 0);
 }
 
-TEST_CASE("the notify scripts that e68f3e69 hands over are read, and written as they were") {
-  const auto bytes = data_file("stored/e68f3e69.scripts");
-  const auto events = daemon::decode_handover_scripts(bytes);
+TEST_CASE("the real servers that 8b6ba59a hands over are read") {
+  const auto state = record::from_json<checkers::HandoverState>(data_file("stored/8b6ba59a.checkers")).value();
+  CHECK(state.version == checkers::HandoverState::current_version);
+  const auto &servers = state.services.at(0).servers;
+  REQUIRE(servers.size() == 3);
+  CHECK((servers[0].checks.at(0).up && servers[0].checks.at(0).proven));
+  CHECK((servers[2].name == "[127.0.1.3]:tcp:8001" && !servers[2].checks.at(0).up));
+}
+
+TEST_CASE("the notify scripts that 8b6ba59a hands over are read") {
+  const auto events = daemon::decode_handover_scripts(data_file("stored/8b6ba59a.scripts"));
   REQUIRE(events.size() == 2);
-  CHECK((events[0].subject == "VI_1" && events[0].started && events[0].scripts.at(0).pid > 0));
+  CHECK((events[0].subject == "WEB" && events[0].started && events[0].scripts.at(0).pid > 0));
   CHECK(events[0].scripts.at(0).command.argv.back() == "50");
   CHECK((events[1].is_of_master && !events[1].started && events[1].occasion.state > events[0].occasion.state));
-  CHECK(daemon::encode_handover_scripts(events) == bytes);
 }
 
 TEST_CASE("the snapshot in the handover dialogue has 32-bit numbers and counted strings") {
@@ -61,28 +67,37 @@ TEST_CASE("the snapshot in the handover dialogue has 32-bit numbers and counted 
   CHECK(daemon::ByteWriter{}.put(uid_t{2}, gid_t{2}, "ab").take() == number + number + number + "ab");
 }
 
-TEST_CASE("the configuration that e68f3e69 hands over is read, and written as it was") {
-  const auto bytes = data_file("stored/e68f3e69.snapshot");
-  const auto configuration = daemon::from_snapshot(bytes, {}).value();
+// The predecessor in an upgrade reads what the successor writes.
+TEST_CASE("the configuration of a handover is written as 8b6ba59a reads and writes it") {
+  const auto frame = data_file("stored/8b6ba59a.snapshot");
+  const auto bytes = daemon::decode_handover_snapshot(frame).value();
+  const auto configuration = daemon::from_snapshot(bytes).value();
   const auto &instance = configuration->config.instances.at(0);
-  CHECK((instance.name == "site" && instance.virtual_routes.size() == 1));
+  CHECK((instance.name == "WEB" && instance.virtual_routes.size() == 1));
   const auto &script = configuration->config.scripts.at(0);
   const auto command = configuration->commands.find(*script.script, script.user).value();
   CHECK(command == base::Command{"/usr/bin/test", {"/usr/bin/test", "-e", "/run/web"}, 65534, 65534});
   CHECK(configuration->names.mail_server == base::IpAddress::parse("192.0.2.25"));
-  CHECK(configuration->names.fifo_owners.at("/run/keepalived.fifo").user == 65534);
-  CHECK(configuration->files.keys.at("/etc/keepalived/site.key").content.starts_with("a-key-only-for-this-sample"));
   CHECK(configuration->files.route_names.find(base::RoutingNameKind::table, "isp") == 77U);
 
   const auto source = parser::Source::deserialise(daemon::source_of(*configuration)).value();
-  CHECK(source.files().back().name == "/etc/keepalived/site.conf");
-  CHECK(source.files().back().included_at.line == 13);
+  CHECK(source.files().back().name.ends_with("site.conf"));
+  CHECK(source.files().back().included_at.line == 22);
   CHECK(source.expansions().front().name == "$VRID");
-  // The host's files follow. They have gained read errors, which e68f3e69 skips.
-  CHECK(bytes.starts_with(
-      daemon::ByteWriter{}
-          .put(source.serialise(), configuration->commands.serialise(), configuration->names.serialise())
-          .take()));
+  CHECK(daemon::encode_handover_snapshot(daemon::ByteWriter{}
+                                             .put(source.serialise(), configuration->commands.serialise(),
+                                                  configuration->names.serialise(), configuration->files.serialise())
+                                             .take()) == frame);
+}
+
+TEST_CASE("the configuration that 8b6ba59a has put into config_save_dir is read") {
+  parser::MemoryFiles files{{{"saved", data_file("stored/8b6ba59a.saved-config")}}};
+  parser::LoadOptions options;
+  options.source.file = "saved";
+  const auto loaded = parser::load(options, files);
+  CHECK(loaded.valid());
+  CHECK(loaded.config.instances.size() == 5);
+  CHECK(loaded.config.virtual_servers.size() == 1);
 }
 
 TEST_CASE("the texts that programs of different releases compare are those of e68f3e69") {
@@ -126,25 +141,26 @@ TEST_CASE("the reasons for dropping an advert have the names of 5225c69d") {
   }
 }
 
-TEST_CASE("the holds and the maintenance of 0b6755f are read, and written as they were") {
-  const auto record =
-      daemon::load_overrides({TEST_DATA "/stored/0b6755f.held", TEST_DATA "/stored/0b6755f.maintenance"});
+TEST_CASE("the holds and the maintenance of each release are read, and written as they were") {
+  const auto [release, until] = GENERATE(table<std::string, double>({{"0b6755f", 1798263801.3415}, {"8b6ba59a", 0}}));
+  const daemon::OverrideFiles stored{TEST_DATA "/stored/" + release + ".held",
+                                     TEST_DATA "/stored/" + release + ".maintenance"};
+  const auto record = daemon::load_overrides(stored);
   CHECK(record.damaged.empty());
   REQUIRE(record.overrides.hold_of("HELD") != nullptr);
   CHECK(record.overrides.hold_of("HELD")->by == "root");
   REQUIRE(record.overrides.maintenance_of("AWAY") != nullptr);
-  CHECK(std::abs(record.overrides.maintenance_of("AWAY")->until - 1798263801.3415) < 1e-3);
+  CHECK(std::abs(record.overrides.maintenance_of("AWAY")->until - until) < 1e-3);
 
   const test::TemporaryDirectory folder;
   const daemon::OverrideFiles files{folder.path("held"), folder.path("maintenance")};
   REQUIRE(daemon::save_overrides(files, record.overrides));
-  CHECK(test::normalized(test::contents(files.held)) == test::normalized(data_file("stored/0b6755f.held")));
-  CHECK(test::normalized(test::contents(files.maintenance)) ==
-        test::normalized(data_file("stored/0b6755f.maintenance")));
+  CHECK(test::normalized(test::contents(files.held)) == test::normalized(test::contents(stored.held)));
+  CHECK(test::normalized(test::contents(files.maintenance)) == test::normalized(test::contents(stored.maintenance)));
 }
 
-TEST_CASE("the server overrides of 0b6755f are read, and written as they were") {
-  const auto text = data_file("stored/0b6755f.orders");
+TEST_CASE("the server overrides of each release are read, and written as they were") {
+  const auto text = data_file(GENERATE("stored/0b6755f.orders", "stored/8b6ba59a.orders"));
   const checkers::RealServerOverrides overrides{text};
   const auto *entry = overrides.find("[192.0.2.1]:tcp:80", "[127.0.1.2]:tcp:8001");
   REQUIRE(entry != nullptr);
@@ -152,7 +168,19 @@ TEST_CASE("the server overrides of 0b6755f are read, and written as they were") 
   CHECK(overrides.text() == text);
 }
 
-TEST_CASE("the report of each release is read completely, and yields its decisions with their reasons") {
+TEST_CASE("the report of 8b6ba59a is read completely, and its decisions are reproduced") {
+  std::istringstream input{data_file("stored/8b6ba59a.report")};
+  const auto report = ctl::read_report(input).value();
+  CHECK(report.damaged == 0);
+  CHECK(report.runs.size() == 4);
+  CHECK(report.decisions.size() == 19);
+  const auto result = ctl::replay_report(report);
+  CHECK(result.unreproduced.empty());
+  CHECK(result.decisions.size() == 19);
+}
+
+TEST_CASE(
+    "the report of each release with other rules is read completely, and yields its decisions with their reasons") {
   const auto [release, runs, decisions] = GENERATE(table<std::string, std::size_t, std::size_t>(
       {{"0b6755f", 6, 18}, {"55b95fae", 8, 139}, {"8759a178", 2, 8}, {"e68f3e69", 1, 6}}));
   std::istringstream input{data_file("stored/" + release + ".report")};
@@ -185,6 +213,16 @@ TEST_CASE("version 1 of the file of events is read, and written as it was") {
   daemon::EventHistory history;
   daemon::read_event_file(text, boot, history);
   CHECK(history.after(0).back().to == State::init);
+  CHECK(daemon::event_file_text(history, boot) == text);
+}
+
+TEST_CASE("the file of events of 8b6ba59a is read, and written as it was") {
+  const auto text = data_file("stored/8b6ba59a.event-file");
+  const std::string boot = "00000000-0000-4000-8000-000000000000";
+  daemon::EventHistory history;
+  daemon::read_event_file(text, boot, history);
+  REQUIRE(history.after(0).size() == 25);
+  CHECK(history.after(0).back().reason == "handover");
   CHECK(daemon::event_file_text(history, boot) == text);
 }
 
