@@ -10,7 +10,17 @@ from lab.checks import ROOT, put, run, skip
 from lab.debian_package import make_package
 from lab.systems import SYSTEM_COMPILER, own_suite
 
-RELEASES = ("0b6755f", "55b95fae", "8759a178", "e68f3e69", "29af0241", "751dd624", "5225c69d")
+# An upgrade from the previous release moves no VIP. Meeting the older one may cost a restart, but never gives two masters.
+RELEASES = OLDER, PREVIOUS = "5225c69d", "8b6ba59a"
+# The libraries that only these releases need: their names for pkg-config, Debian's packages and the compiler's flags.
+HEADER_LIBRARIES = (("fmt", "libfmt-dev", "-DFMT_HEADER_ONLY"), ("tl-expected", "libexpected-dev", ""))
+
+
+def unpack_header_libraries(directory):
+    """Installs nothing: `directory` gets the headers, and the files by which pkg-config finds them."""
+    for name, package, flags in HEADER_LIBRARIES:
+        run("dpkg-deb", "--extract", cache.package(package), directory)
+        put(directory / f"{name}.pc", f"Name: {name}\nDescription: {package}\nVersion: 0\nCflags: -I{directory}/usr/include {flags}\n")
 
 
 def build_earlier_package(commit, sources):
@@ -21,10 +31,11 @@ def build_earlier_package(commit, sources):
     run("tar", "-xf", "sources.tar", cwd=sources)
     # The earlier script would install packages on this machine.
     put(sources / "contrib/prepare", "#!/bin/sh\n", 0o755)
+    unpack_header_libraries(sources / "libraries")
     # An earlier release may not build with a newer compiler. That compiler's libstdc++ may also come first in the library
     # path, and dpkg then finds no package for it.
     make_package(sources / "build", sources, "-Doptimization=0", "-Dcpp_link_args=-static-libstdc++ -static-libgcc",
-                 sources=sources, compiler=SYSTEM_COMPILER)
+                 f"-Dpkg_config_path={sources}/libraries", sources=sources, compiler=SYSTEM_COMPILER)
 
 
 def earlier_package(commit):
