@@ -25,12 +25,8 @@ BusSettings bus_settings(const parser::Config &config, const Options &options) {
 
 std::vector<BusInstance> bus_instances(const vrrp::Plan &plan, const BusPathSettings &paths) {
   std::vector<BusInstance> all;
-  for (const auto &one : plan.instances) {
+  for (const auto &one : plan.instances)
     all.push_back({one.name, instance_path(paths, one.base_interface.text(), one.router.vrid, one.family)});
-    // Clients of releases up to 0.3.0 know only the path with the name of the VMAC.
-    if (one.interface != one.base_interface)
-      all.push_back({one.name, instance_path(paths, one.interface.text(), one.router.vrid, one.family)});
-  }
   return all;
 }
 

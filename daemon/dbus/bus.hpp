@@ -34,7 +34,7 @@ struct BusSettings {
   bool operator==(const BusSettings &) const = default;
 };
 
-/// A vrrp_instance and one of its object paths.
+/// A vrrp_instance and its object path.
 struct BusInstance {
   std::string name;
   std::string path;

@@ -175,12 +175,11 @@ def test_the_dbus_service_name_and_object_paths_follow_the_configuration(lab, bi
     bus_node.bus.close()
 
 
-def test_an_instance_with_a_vmac_is_named_for_its_interface_and_keeps_its_former_path(bus_node):
+def test_an_instance_with_a_vmac_is_named_only_for_its_interface(bus_node):
     bus_node.start(text().replace("priority 100", "priority 100\nuse_vmac"))
-    former = FIRST.replace("eth0", "vrrp_51")
-    bus_node.wait_signal((former, "VrrpStatusChange", [2]))
-    for path in (FIRST, former):
-        assert bus_node.bus.properties(path)["State"]["data"] == [2, "Master"]
+    bus_node.wait_signal((FIRST, "VrrpStatusChange", [2]))
+    assert bus_node.bus.properties(FIRST)["State"]["data"] == [2, "Master"]
+    assert FIRST.replace("eth0", "vrrp_51") not in bus_node.bus.tree()
 
 
 def test_the_service_returns_after_a_handover_without_an_error(bus_node):

@@ -197,13 +197,12 @@ def test_the_up_time_of_version_2_is_the_time_at_which_the_instance_came_up(node
         snmp.close()
 
 
-@pytest.mark.parametrize("module", ("VRRPV3-MIB", "VRRPv3-MIB"))
-def test_the_mib_of_version_3_has_the_name_of_the_rfc_and_is_found_by_its_former_one(binaries, tmp_path, module):
+def test_the_mib_of_version_3_has_the_name_of_the_rfc(binaries, tmp_path):
     # Debian lacks the IETF's modules.
     (tmp_path / "smi.txt").write_text("SNMPv2-SMI DEFINITIONS ::= BEGIN mib-2 OBJECT IDENTIFIER ::= { iso 3 6 1 2 1 } END\n")
     built = pathlib.Path(binaries["ours"]).parents[1] / "contrib"
     for name in ("vrrpv3MIB", "vrrpv3OperationsStatus"):
-        done = subprocess.run(["snmptranslate", "-M", f"{tmp_path}:{built}", f"{module}::{name}"], capture_output=True, text=True,
+        done = subprocess.run(["snmptranslate", "-M", f"{tmp_path}:{built}", f"VRRPV3-MIB::{name}"], capture_output=True, text=True,
                               env={**os.environ, "SNMP_PERSISTENT_DIR": os.devnull})
         assert done.stdout == f"VRRPV3-MIB::{name}\n", done.stderr
 
