@@ -24,11 +24,6 @@ constexpr double reminder_time = 3600;
 /// A former master keeps its VIPs for a moment, until its successor has announced them.
 constexpr double release_grace = 5;
 
-/// Earlier releases count only the errors that came with a reload.
-std::uint64_t error_count(const ReloadReport &reload) {
-  return reload.errors.value_or(reload.skipped_errors.value_or(0));
-}
-
 /// Returns whether the instance would take over if it had no hold.
 bool is_held_back(const InstanceStatus &instance) {
   return !instance.master || (!instance.nopreempt && instance.priority.effective > instance.master->priority);
@@ -167,7 +162,7 @@ void HealthCheck::process(const ProcessReport &process) {
 
 void HealthCheck::reload(const ReloadReport &reload) {
   if (reload.ok == false) warn(Kind::reload_refused, "the last reload was refused");
-  if (const auto errors = error_count(reload); errors > 0)
+  if (const auto errors = reload.errors.value_or(0); errors > 0)
     warn(Kind::lines_skipped, base::format("the running configuration has {} error{}; see 'keepalivedctl check'",
                                            errors, errors > 1 ? "s" : ""));
   if (reload.delayed_by) warn(Kind::shortage, "the reload is delayed: " + *reload.delayed_by);
@@ -228,7 +223,7 @@ void HealthCheck::standby(const InstanceStatus &instance) {
 void HealthCheck::master(const InstanceStatus &instance) {
   // An error in the file may have cost the instance its virtual_ipaddress block.
   if (instance.without_vip == vrrp::WithoutVip::unexplained ||
-      (instance.without_vip == vrrp::WithoutVip::implied && error_count(page_.reload) > 0))
+      (instance.without_vip == vrrp::WithoutVip::implied && page_.reload.errors.value_or(0) > 0))
     fail(Kind::no_vip, instance.name + " is master, and has no VIP configured");
   for (const auto &vip : instance.addresses)
     if (!vip.present)
@@ -368,7 +363,7 @@ void sort_by_kind(std::vector<Problem> &problems) {
 
 const Problem *listed_problem(const StatusPage &page, const Problem &problem) {
   const auto listed = std::ranges::find_if(page.problems, [&](const Problem &one) {
-    return one.known_kind() == problem.kind && one.subject.value_or("") == problem.subject.value_or("") &&
+    return one.kind == problem.kind && one.subject.value_or("") == problem.subject.value_or("") &&
            one.concerns(problem.instance.value_or(""));
   });
   return listed == page.problems.end() ? nullptr : &*listed;

@@ -47,10 +47,7 @@ struct Problem {
   Omittable<std::vector<std::string>> other_instances{};
   /// The tracker that fails or is dropped, or the process that is still starting.
   Omittable<std::string> subject{};
-  /// The kind that keepalivedctl has inferred, if the daemon is so old that it sends none.
-  std::optional<ProblemKind> inferred_kind{};
 
-  ProblemKind known_kind() const { return inferred_kind.value_or(kind); }
   bool concerns(const std::string &name) const {
     return instance == name || (other_instances && std::ranges::count(*other_instances, name) > 0);
   }

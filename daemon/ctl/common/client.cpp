@@ -26,7 +26,6 @@
 #include "daemon/api/record.hpp"
 #include "daemon/api/routes.hpp"
 #include "daemon/ctl/common/http_request.hpp"
-#include "daemon/ctl/common/released_records.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -131,7 +130,7 @@ Reply request_events(const std::string &socket, base::Duration limit) {
 
 std::optional<daemon::StatusPage> status_page_in(const Reply &reply) {
   if (reply.kind != Reply::Kind::answered || reply.status != 200) return std::nullopt;
-  return read_status_page(reply.body);
+  return record::from_json<daemon::StatusPage>(reply.body);
 }
 
 void print(std::string_view text) { write_lines(stdout, text); }

@@ -93,14 +93,9 @@ std::set<std::string> possible_pid_files() {
 }
 
 SocketPaths sockets_of(const std::string &pid_file, pid_t pid) {
-  auto beside = daemon::sockets_beside(pid_file);
-  if (pid_file == daemon::system_pid_path()) {
-    // With `-p /run/keepalived.pid`, earlier releases had their sockets only next to that file.
-    return path_exists(beside.control) && !path_exists(daemon::system_sockets().control) ? beside
-                                                                                         : daemon::system_sockets();
-  }
-  const bool by_use_pid_dir = pid_file == pid_dir_path() && pid_file_option(command_line_of(pid)).empty();
-  return by_use_pid_dir ? daemon::system_sockets() : beside;
+  const bool is_system = pid_file == daemon::system_pid_path() ||
+                         (pid_file == pid_dir_path() && pid_file_option(command_line_of(pid)).empty());
+  return is_system ? daemon::system_sockets() : daemon::sockets_beside(pid_file);
 }
 
 /// The sockets to use without -s.

@@ -3,9 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <string>
-#include <vector>
-
-#include "daemon/api/health.hpp"
 
 namespace sempervivum::ctl {
 namespace {
@@ -69,62 +66,7 @@ vrrp::FaultSet released_fault_list(std::string_view text) {
   return faults;
 }
 
-/// Returns whether a released text fits a problem of an instance. Some kinds never named their instance.
-bool fits(const std::string &text, const daemon::Problem &problem) {
-  using enum daemon::ProblemKind;
-  const auto &instance = *problem.instance;
-  switch (problem.kind) {
-    case maintenance:
-    case hold: return true;
-    case check_fails:
-    case check_dropped: return text.starts_with(problem.subject.value_or("") + " ");
-    case vip_blocked: return text.ends_with(" of " + instance);
-    case vips_differ: return text.ends_with(" than " + instance + " has here");
-    default: return text.starts_with(instance + " ") || text.starts_with(instance + ": ");
-  }
-}
-
-/// Up to 1.1.0 a tracked file was one problem, also if its instances give it different weights.
-void share_with_listed(const daemon::Problem &problem, daemon::StatusPage &page) {
-  const auto listed = std::ranges::find_if(page.problems, [&](const daemon::Problem &one) {
-    return one.known_kind() == daemon::ProblemKind::check_fails && one.subject == problem.subject.value_or("");
-  });
-  if (problem.kind != daemon::ProblemKind::check_fails || listed == page.problems.end()) return;
-  listed->share_with(*problem.instance);
-  for (const auto &other : problem.other_instances.value_or(std::vector<std::string>{})) listed->share_with(other);
-}
-
-/// Finds the page's problems again, and pairs them with the daemon's by their kinds, in order. The first releases
-/// sent no kinds.
-void name_instances(daemon::StatusPage &page) {
-  auto unpaired = daemon::evaluate_health(page, page.time).problems;
-  for (auto &listed : page.problems) {
-    const auto found = std::ranges::find_if(unpaired, [&](const daemon::Problem &one) {
-      if (listed.kind == daemon::ProblemKind::other) return one.text == listed.text;
-      return one.kind == listed.kind && (!one.instance || fits(listed.text, one));
-    });
-    if (found == unpaired.end()) continue;
-    listed.instance = found->instance;
-    listed.other_instances = found->other_instances;
-    listed.subject = found->subject;
-    listed.inferred_kind = found->kind;
-    unpaired.erase(found);
-  }
-  for (const auto &problem : unpaired) share_with_listed(problem, page);
-}
-
 }  // namespace
-
-std::optional<daemon::StatusPage> read_status_page(std::string_view json) {
-  auto page = record::from_json<daemon::StatusPage>(json);
-  if (!page) return page;
-  for (auto &instance : page->instances)
-    if (instance.fault_reasons.empty())
-      for (const auto &text : instance.faults) instance.fault_reasons.push_back(released_fault(text));
-  const auto is_typed = [](const daemon::Problem &problem) { return problem.instance || problem.subject; };
-  if (!page->problems.empty() && std::ranges::none_of(page->problems, is_typed)) name_instances(*page);
-  return page;
-}
 
 std::optional<daemon::EventRecord> read_event(std::string_view line) {
   auto event = daemon::parse_event(line);

@@ -20,12 +20,9 @@ NodeExamination examination_of(const SurveyedNode &node, const std::optional<Rem
     return result;
   }
   result.report = record::from_json<DoctorReport>(run->json());
-  if (!result.report)
-    result.why =
-        base::format("{}was not examined: {}", program.empty() ? "" : program + ", and ", run->failure_reason());
-  else if (!result.can_be_joined())
-    result.why = base::format("{}, whose doctor does not tell what it has sent and heard",
-                              program.empty() ? "has an older keepalivedctl" : program);
+  if (!result.can_be_joined())
+    result.why = base::format("{}was not examined: {}", program.empty() ? "" : program + ", and ",
+                              result.report ? "its report is incomplete" : run->failure_reason());
   else
     result.why = program;
   return result;

@@ -21,8 +21,8 @@
 #include "base/shell_status.hpp"
 #include "base/text.hpp"
 #include "daemon/api/fixed_texts.hpp"
+#include "daemon/api/record.hpp"
 #include "daemon/ctl/common/client.hpp"
-#include "daemon/ctl/common/released_records.hpp"
 #include "daemon/ctl/common/replaced_daemon.hpp"
 #include "netlink/monitor.hpp"
 
@@ -129,7 +129,7 @@ SurveyedNode surveyed_node(Host host, const RemoteRun &run) {
   SurveyedNode node{.host = std::move(host)};
   node.has_keepalivedctl = run.status == exit_yes || run.status == exit_no_answer;
   node.is_reached = node.has_keepalivedctl || run.status == base::command_not_found;
-  if (run.status == exit_yes) node.page = read_status_page(run.json());
+  if (run.status == exit_yes) node.page = record::from_json<daemon::StatusPage>(run.json());
   node.round_trip = run.answered_at - run.started_at;
   if (node.page)
     node.clock_offset = node.page->time - run.answered_at;

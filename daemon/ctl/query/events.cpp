@@ -72,7 +72,6 @@ class Printer {
 
 /// Returns the daemon's own words for a refusal, or the HTTP status if it gave none.
 std::string refusal_reason(unsigned status, std::string_view body) {
-  if (status == 404) return "this keepalived keeps no events: it is an older one";
   if (body.ends_with('\n')) body.remove_suffix(1);
   return body.empty() ? base::format("keepalived replied with HTTP status {}", status) : std::string{body};
 }

@@ -9,10 +9,10 @@
 #include "base/host_name.hpp"
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/api/health.hpp"
+#include "daemon/api/record.hpp"
 #include "daemon/api/routes.hpp"
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/common/problem_kinds.hpp"
-#include "daemon/ctl/common/released_records.hpp"
 #include "daemon/ctl/query/actions.hpp"
 
 namespace sempervivum::ctl {
@@ -51,7 +51,7 @@ std::optional<std::string> fetch(const Invocation &invocation, std::string_view 
 std::optional<daemon::StatusPage> fetch_page(const Invocation &invocation) {
   // Monitoring reads the first line of standard output, so a failure is reported there.
   return fetch(invocation, daemon::status_path, print).transform([](const auto &body) {
-    return read_status_page(body).value_or(daemon::StatusPage{});
+    return record::from_json<daemon::StatusPage>(body).value_or(daemon::StatusPage{});
   });
 }
 

@@ -42,7 +42,6 @@ int report(const Invocation &invocation) {
       send_request({.socket = socket, .target = "/v1/report", .method = "POST", .limit = report_timeout});
   if (reply.kind == Reply::Kind::forbidden) return fail_with(exit_no, "permission denied: report requires root");
   if (reply.kind != Reply::Kind::answered) return fail_with(exit_no_answer, why_no_reply(reply, socket));
-  if (reply.status == 404) return fail_with(exit_no_answer, "this keepalived writes no reports: it is an older one");
   if (reply.status != 200) return fail_with(exit_no, reply.body);
   const auto text = reply.body + status_line(socket);
   const auto path = invocation.arguments.empty() ? default_report_name(text) : invocation.arguments.front();

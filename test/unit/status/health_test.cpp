@@ -106,7 +106,6 @@ TEST_CASE("a node that cannot serve is critical but live, because a restart woul
 TEST_CASE("errors in the running configuration are a warning that leaves the node ready") {
   CHECK(verdict(status_with(R"("reload":{"ok":true,"skipped_errors":0,"errors":2})")) ==
         "live ready WARNING: the running configuration has 2 errors; see 'keepalivedctl check'");
-  CHECK(verdict(status_with(R"("reload":{"ok":true,"skipped_errors":1})")).starts_with("live ready WARNING"));
 }
 
 TEST_CASE("a master without a VIP is critical unless that is intended") {
