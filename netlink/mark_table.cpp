@@ -115,11 +115,8 @@ class MarkTable {
     std::map<unsigned, FilterElements> by_port;
     for (const auto &[range, mark] : rules_.marks) {
       if (range.first.family() != family_ || range.protocol != protocol.number) continue;
-      auto networks = networks_of(range, mark_prefix_step);
-      // Release 0.3 reads only single addresses, and needs one of each group to keep its mark.
-      networks.emplace_back(range.first, base::full_prefix(family_));
       auto &maps = range.port == 0 ? by_address : by_port;
-      for (const auto &[address, length] : networks)
+      for (const auto &[address, length] : networks_of(range, mark_prefix_step))
         maps[length].try_emplace(element_key(range.key_at(address)), filter_value(mark));
     }
     for (const auto &[length, elements] : by_address) add_map(protocol, false, length, elements);

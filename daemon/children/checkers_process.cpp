@@ -120,14 +120,7 @@ std::optional<checkers::HandoverState> CheckersProcess::take_over(HandoverClient
   return state;
 }
 
-// An older release knows nothing of the marks, and would leave their services in use without checks.
-void CheckersProcess::prepare_hand_over(Successor successor, const std::function<void()> &done) {
-  if (!marker_.has_marks() || successor == Successor::current) return engine_->when_settled(done);
-  log_.warning("The new process does not support nftables_ipvs: each entry of a group becomes a separate IPVS service");
-  marker_.halt();
-  run_without_marks();
-  engine_->when_settled([this, done] { marker_.remove(done); });
-}
+void CheckersProcess::prepare_hand_over(const std::function<void()> &done) { engine_->when_settled(done); }
 
 checkers::Plan CheckersProcess::plan_without_marks() const {
   return checkers_plan(*configuration_, checkers::Marking::unavailable);

@@ -46,7 +46,7 @@ class CheckersProcess final : public Engine {
   void on_bfd_report(const SessionReport &report) override;
   void stop(std::function<void()> done) override;
   void await_successor() override { messenger_.await_successor(); }
-  void prepare_hand_over(Successor successor, const std::function<void()> &done) override;
+  void prepare_hand_over(const std::function<void()> &done) override;
   std::string hand_over() override;
   event::NotifyScripts *notify_scripts() override { return engine_ ? &engine_->notify_scripts() : nullptr; }
   std::string unsent_events() const override { return events_.unsent_lines(); }

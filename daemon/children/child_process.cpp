@@ -189,7 +189,7 @@ void ChildProcess::reload(std::string snapshot, const DnsResults &names,
   if (stopping_) return;
   log_.info(messages::child_reloading);
   if (handover_server_ && snapshot == configuration_->snapshot) return done({});
-  auto configuration = from_snapshot(std::move(snapshot), configuration_->files);
+  auto configuration = from_snapshot(std::move(snapshot));
   if (!configuration) return done(configuration.error());
   // The snapshot of a successor comes without results.
   if (const auto &known = configuration_->names; known.is_host_resolved)
@@ -284,8 +284,8 @@ HandoverServer::Callbacks ChildProcess::handover_callbacks(base::Duration delay)
   callbacks.reload = [this](std::string snapshot, std::function<void(const std::string &)> done) {
     reload(std::move(snapshot), {}, std::move(done));
   };
-  callbacks.prepare = [this](Successor successor, std::function<void()> ready) {
-    engine_.prepare_hand_over(successor, [this, ready = std::move(ready)] {
+  callbacks.prepare = [this](std::function<void()> ready) {
+    engine_.prepare_hand_over([this, ready = std::move(ready)] {
       if (!stopping_) ready();
     });
   };

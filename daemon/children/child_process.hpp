@@ -95,7 +95,7 @@ class Engine {
   /// Stops the engine. `done` is called from the event loop once all pending output has been sent.
   virtual void stop(std::function<void()> done) = 0;
   /// Calls `done`, at once or from the loop, when hand_over() would leave nothing half done.
-  virtual void prepare_hand_over(Successor /*successor*/, const std::function<void()> &done) { done(); }
+  virtual void prepare_hand_over(const std::function<void()> &done) { done(); }
   /// Returns the state that the successor needs, or an empty string if there is none. The engine changes nothing
   /// afterwards.
   virtual std::string hand_over() { return {}; }

@@ -279,15 +279,14 @@ KnownSessions known_sessions(const Configuration &configuration, const Options &
   return sessions;
 }
 
-std::expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot,
-                                                                         const HostFiles &otherwise) {
+std::expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot) {
   std::string_view source;
   std::string_view commands;
   std::string_view names;
-  ByteReader in{snapshot};
-  if (!in.read(source, commands, names)) return std::unexpected(std::string{"a damaged snapshot"});
   std::string_view file_bytes;
-  auto files = in.read(file_bytes) ? HostFiles::deserialise(file_bytes) : otherwise;
+  ByteReader in{snapshot};
+  if (!in.read(source, commands, names, file_bytes)) return std::unexpected(std::string{"a damaged snapshot"});
+  auto files = HostFiles::deserialise(file_bytes);
   if (!files) return std::unexpected(std::string{"a damaged list of files"});
   parser::LoadOptions options;
   options.known = true;

@@ -121,10 +121,8 @@ KnownSessions known_sessions(const Configuration &configuration, const Options &
 /// then changes nothing.
 base::SystemResult<std::vector<std::string>> read_host_files_again(Configuration &configuration);
 
-/// Builds a configuration from the snapshot of another process. It reads no file. In a handover the snapshot may come
-/// from a release that sends no HostFiles, and then gets `otherwise`.
-std::expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot,
-                                                                         const HostFiles &otherwise = {});
+/// Builds a configuration from the snapshot of another process. It reads no file.
+std::expected<std::shared_ptr<Configuration>, std::string> from_snapshot(std::string snapshot);
 
 /// Returns the number of errors that are in `after` but not in `before`.
 std::size_t count_new_errors(std::vector<std::string> before, std::vector<std::string> after);

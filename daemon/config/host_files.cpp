@@ -37,7 +37,7 @@ netlink::IprouteNames read_route_names(const parser::Config &config) {
   return names;
 }
 
-// The names of each kind are followed by the read error of each kind, which releases up to 0.3.0 skip and do not send.
+// The names of each kind are followed by the read error of each kind.
 std::string HostFiles::serialise() const {
   std::vector<std::string> names(2 * routing_name_kinds);
   for (std::size_t kind = 0; kind < routing_name_kinds; ++kind) {
@@ -54,8 +54,7 @@ std::optional<HostFiles> HostFiles::deserialise(std::string_view bytes) {
   ByteReader in{bytes};
   HostFiles files;
   std::vector<std::string> names;
-  if (!in.read(names)) return std::nullopt;
-  names.resize(2 * routing_name_kinds);
+  if (!in.read(names) || names.size() != 2 * routing_name_kinds) return std::nullopt;
   for (std::size_t kind = 0; kind < routing_name_kinds; ++kind) {
     files.route_names.learn(static_cast<RoutingNameKind>(kind), names[kind]);
     files.route_names.add_read_error(static_cast<RoutingNameKind>(kind), names[routing_name_kinds + kind]);

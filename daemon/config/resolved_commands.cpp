@@ -200,17 +200,14 @@ std::vector<event::NotifyEvent> ResolvedCommands::with_groups(std::vector<event:
 }
 
 // Each entry is two strings: the key and the command. An empty command must not run.
-//
-// A predecessor in a handover runs this table for a moment, and may know no probations or groups. It takes such a
-// record for the key of a command that it never looks up. A check without an interpreter is hidden from it, because it
-// would fail.
+// A probation, or the supplementary groups, follow as an entry whose key is that record, and whose command is empty.
 std::string ResolvedCommands::serialise() const {
   ByteWriter out;
   for (const auto &[key, command] : entries_) {
     const auto found = command ? probations_.find(key) : probations_.end();
     const auto *probation = found == probations_.end() ? nullptr : &found->second;
     const bool lacks_interpreter = probation != nullptr && probation->until == base::Probation::Until::started;
-    out.put(key, command && !lacks_interpreter ? bytes_of(*command) : "");
+    out.put(key, command ? bytes_of(*command) : "");
     if (probation != nullptr)
       out.put(ByteWriter{}
                   .put(probation_record, key, bytes_of(*command), std::uint32_t{lacks_interpreter}, probation->why,

@@ -32,9 +32,8 @@
 /// (ipc/report.hpp).
 ///
 /// In a handover the successor sends `reload` and `claim`. Its predecessor replies with `reloaded`, and with
-/// `handover_state`. `notify_scripts` precedes that if the claim asks for them (ipc/handover_scripts.hpp), and so
-/// does `event_history` if the successor has sent an empty one before its claim. Other releases know no bodies, so all
-/// of these travel in memory files.
+/// `handover_state`, which `notify_scripts` (ipc/handover_scripts.hpp) and `event_history` precede. The dialogue has no
+/// bodies: all of these travel in memory files.
 #pragma once
 
 #include <boost/asio/io_context.hpp>

@@ -26,9 +26,9 @@ namespace {
 
 using Kind = ControlMessage::Kind;
 
-/// The text of a claim. Older releases send none, and ignore it.
-constexpr std::string_view current_claim = "takes notify scripts and marks";
-/// The text of a reload whose sender exits after a refusal. Releases before 1.3 send none, and ignore it.
+/// At a claim with any other text, 1.3.0 dissolves the marks of nftables_ipvs and starts the waiting scripts.
+constexpr std::string_view claim_text = "takes notify scripts and marks";
+/// The text of a reload whose sender exits after a refusal.
 constexpr std::string_view exits_if_refused = "exits if refused";
 constexpr std::chrono::seconds handover_reload_timeout{5};
 constexpr std::chrono::seconds pid_file_interval{1};
@@ -144,7 +144,6 @@ void HandoverServer::accept() {
   successor_ = peer(socket.borrow());
   if (successor_ == 0) return listen();
   connection_ = socket.borrow();
-  wants_events_ = false;
   const auto on_closed = [this] {
     successor_ = 0;
     listen();
@@ -156,10 +155,9 @@ void HandoverServer::accept() {
 
 void HandoverServer::answer(const ControlMessage &message) {
   if (message.kind == Kind::claim) {
-    const auto successor = message.text == current_claim ? Successor::current : Successor::older;
-    return callbacks_.prepare(successor, lifeline_.guard([this, successor] { hand_over(successor); }));
+    if (message.text != claim_text) return give_up();
+    return callbacks_.prepare(lifeline_.guard([this] { hand_over(); }));
   }
-  if (message.kind == Kind::event_history) wants_events_ = true;
   if (message.kind != Kind::reload) return;
   auto snapshot = decode_handover_snapshot(read_memory_file(message.file.borrow()).value_or(""));
   const auto done = [this, starts_anyway = message.text != exits_if_refused](const std::string &refusal) {
@@ -171,10 +169,10 @@ void HandoverServer::answer(const ControlMessage &message) {
 }
 
 // The state bypasses the queue, because this process may exit only if the successor has it.
-void HandoverServer::hand_over(Successor successor) {
+void HandoverServer::hand_over() {
   auto file = memory_file("estate", {});
   if (!file || !write_memory_file(file->borrow(), callbacks_.handover_state())) return give_up();
-  pass_on_scripts(successor);
+  pass_on_scripts();
   pass_on_events();
   // The successor may need the name for its own handover before this process has exited.
   listener_.close();
@@ -184,18 +182,14 @@ void HandoverServer::hand_over(Successor successor) {
   callbacks_.handed_over(successor_);
 }
 
-void HandoverServer::pass_on_scripts(Successor successor) {
+void HandoverServer::pass_on_scripts() {
   const auto events = callbacks_.notify_scripts();
   if (events.empty()) return;
-  if (successor == Successor::current) {
-    auto file = memory_file("notify scripts", encode_handover_scripts(events));
-    if (file && send_message(connection_, {Kind::notify_scripts, {}, std::move(*file)})) return;
-  }
-  callbacks_.end_waits();
+  auto file = memory_file("notify scripts", encode_handover_scripts(events));
+  if (!file || !send_message(connection_, {Kind::notify_scripts, {}, std::move(*file)})) callbacks_.end_waits();
 }
 
 void HandoverServer::pass_on_events() {
-  if (!wants_events_) return;
   auto file = memory_file("events", callbacks_.event_history());
   // The VIPs matter more than the history, so the handover goes on without it.
   if (file) std::ignore = send_message(connection_, {Kind::event_history, {}, std::move(*file)});
@@ -230,7 +224,7 @@ void HandoverServer::give_up() {
   callbacks_.unclaimed();
 }
 
-// Releases before 1.3 have not resolved the path.
+// Releases before 1.3 listen under the unresolved path. One that is not found would stay master beside this process.
 HandoverClient::Found HandoverClient::find(const std::string &pid_file) {
   const auto resolved = resolved_pid_file(pid_file);
   auto found = connect_to(resolved);
@@ -275,9 +269,9 @@ bool HandoverClient::send_configuration(const std::string &snapshot, bool can_st
 }
 
 std::string HandoverClient::claim(std::chrono::seconds timeout) {
-  // The handover goes on without the history if this fails. Older releases ignore the request.
+  // 1.3.0 sends the history only on this request. The handover goes on without the history if it fails.
   std::ignore = send_message(socket_.borrow(), {Kind::event_history});
-  if (!send_message(socket_.borrow(), {Kind::claim, std::string{current_claim}})) return {};
+  if (!send_message(socket_.borrow(), {Kind::claim, std::string{claim_text}})) return {};
   const auto end = base::Clock::now() + timeout;
   auto answer = receive_before(socket_.borrow(), end);
   std::string scripts;

@@ -6,8 +6,9 @@
 /// connects and sends its configuration, which the old process applies as a reload. At the last moment the successor
 /// claims the handover state. The old process replies and exits without cleaning up, so only the pid changes.
 ///
-/// The old process stops normally if no successor connects in time, if the service manager stops the service, or if it
-/// cannot apply a configuration with which the successor goes on to start.
+/// The old process stops normally if no successor connects in time, if the service manager stops the service, if it
+/// cannot apply a configuration with which the successor goes on to start, or if it does not know the claim. It keeps
+/// the connection until it exits, because a successor without the state waits for that, and then starts cold.
 ///
 /// Both sides accept only a peer that runs as the same user.
 #pragma once
@@ -33,13 +34,6 @@
 
 namespace sempervivum::daemon {
 
-/// What a successor understands, according to the text of its claim.
-enum class Successor : unsigned char {
-  /// A release before 0.3.0, which takes over neither notify scripts nor the marks of nftables_ipvs.
-  older,
-  current,
-};
-
 /// Connects to a socket of its own as a successor would, and fails only if a security policy denies that.
 base::SystemResult<void> probe_for_handover();
 
@@ -51,12 +45,12 @@ class HandoverServer {
     /// cannot.
     std::function<void(std::string snapshot, std::function<void(const std::string &refusal)> done)> reload;
     /// Calls `ready`, at once or later, when the state can be handed over.
-    std::function<void(Successor successor, std::function<void()> ready)> prepare;
+    std::function<void(std::function<void()> ready)> prepare;
     /// Returns the serialised state. The process exits once that has been sent.
     std::function<std::string()> handover_state;
     /// Returns the notify scripts that run or wait.
     std::function<std::vector<event::NotifyEvent>()> notify_scripts;
-    /// Starts those that wait, because the successor cannot inherit them.
+    /// Starts those that wait, if they cannot be sent to the successor.
     std::function<void()> end_waits;
     /// Returns the lines of the event history (ipc/events.hpp).
     std::function<std::string()> event_history;
@@ -82,8 +76,8 @@ class HandoverServer {
   void listen();
   void accept();
   void answer(const ControlMessage &message);
-  void hand_over(Successor successor);
-  void pass_on_scripts(Successor successor);
+  void hand_over();
+  void pass_on_scripts();
   void pass_on_events();
   void watch_service_socket();
   void watch_pid_file(std::string path, bool was_taken);
@@ -96,8 +90,6 @@ class HandoverServer {
   boost::asio::steady_timer pid_file_timer_;
   Callbacks callbacks_;
   pid_t successor_ = 0;
-  /// The successor has asked for the events. One that has not would take them for a damaged state.
-  bool wants_events_ = false;
   std::unique_ptr<ControlChannel> channel_;
   /// The connection of `channel_`.
   base::Fd connection_;

@@ -1,6 +1,6 @@
 #include "daemon/ipc/handover_snapshot.hpp"
 
-#include <boost/beast/zlib/inflate_stream.hpp>
+#include <algorithm>
 #include <cstdint>
 
 #include "daemon/ipc/byte_stream.hpp"
@@ -8,9 +8,7 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr std::uint32_t max_snapshot_size = 1U << 30U;
-/// Deflate needs at least two bits for its longest match, which has 258 bytes.
-constexpr std::size_t max_compression_ratio = 1032;
+constexpr std::size_t block_header_size = 5;
 constexpr std::size_t max_stored_block = 0xffff;
 /// Deflate with a window of 32 KiB.
 constexpr std::string_view zlib_header = "\x78\x01";
@@ -50,22 +48,14 @@ std::string encode_handover_snapshot(std::string_view snapshot) {
 }
 
 std::optional<std::string> decode_handover_snapshot(std::string_view bytes) {
-  namespace zlib = boost::beast::zlib;
   std::uint32_t size = 0;
-  const auto prefix = sizeof size + zlib_header.size();
-  if (bytes.size() < prefix || !ByteReader{bytes}.read(size) || size > max_snapshot_size) return std::nullopt;
-  // A damaged size must not cost a gigabyte of memory.
-  if (size / max_compression_ratio > bytes.size()) return std::nullopt;
-  std::string snapshot(size, '\0');
-  zlib::z_params buffers;
-  buffers.next_in = bytes.data() + prefix;
-  buffers.avail_in = bytes.size() - prefix;
-  buffers.next_out = snapshot.data();
-  buffers.avail_out = snapshot.size();
-  boost::system::error_code error;
-  zlib::inflate_stream{}.write(buffers, zlib::Flush::finish, error);
-  if (error != zlib::error::end_of_stream || buffers.avail_out != 0 || !bytes.ends_with(zlib_trailer(snapshot)))
-    return std::nullopt;
+  if (!ByteReader{bytes}.read(size)) return std::nullopt;
+  std::string snapshot;
+  auto at = sizeof size + zlib_header.size() + block_header_size;
+  for (; snapshot.size() < size && at < bytes.size(); at += max_stored_block + block_header_size)
+    snapshot += bytes.substr(at, std::min(max_stored_block, size - snapshot.size()));
+  // A snapshot has only one encoding, so this checks the size, the headers and the checksum.
+  if (encode_handover_snapshot(snapshot) != bytes) return std::nullopt;
   return snapshot;
 }
 

@@ -11,8 +11,7 @@ namespace sempervivum::daemon {
 /// The stream consists of stored blocks. Compression would gain nothing within one host.
 std::string encode_handover_snapshot(std::string_view snapshot);
 
-/// Reads compressed streams too, which earlier releases send. Returns nothing if the bytes are
-/// damaged or the snapshot is larger than 1 GiB.
+/// Returns nothing if the bytes are damaged or compressed.
 std::optional<std::string> decode_handover_snapshot(std::string_view bytes);
 
 }  // namespace sempervivum::daemon

@@ -168,7 +168,7 @@ void hear_successor(std::string_view bytes) {
   bool is_handed_over = false;
   daemon::HandoverServer::Callbacks callbacks;
   callbacks.reload = [](const std::string &snapshot, const auto &done) { done(snapshot.empty() ? "it is empty" : ""); };
-  callbacks.prepare = [](daemon::Successor, const auto &ready) { ready(); };
+  callbacks.prepare = [](const auto &ready) { ready(); };
   callbacks.handover_state = [] { return "state"; };
   callbacks.notify_scripts = [] { return std::vector<event::NotifyEvent>{{.subject = "VI"}}; };
   callbacks.end_waits = [] {};

@@ -13,20 +13,16 @@ constexpr std::string_view instance_mark = "instance";
 constexpr std::string_view group_mark = "group";
 constexpr std::string_view script_mark = "script";
 constexpr std::string_view setting_mark = "setting";
-// Flags of an instance, which is identified by name and VRID. Older releases ignore them.
+constexpr std::string_view session_mark = "session";
+constexpr std::string_view probation_mark = "is on probation";
+constexpr std::string_view inheriting_mark = "has an inherited verdict";
+// These add to an earlier record of an instance, which is identified by name and VRID.
 constexpr std::string_view peer_mark = "knows a peer";
 constexpr std::string_view listening_mark = "listens";
-// Releases without BFD ignore this record.
-constexpr std::string_view session_mark = "session";
-// Further records of an instance. They are written last and in this order, because older releases stop reading at a
-// record that they do not know.
 constexpr std::string_view several_mark = "has heard several routers";
 constexpr std::string_view unsent_mark = "has yet to announce";
 constexpr std::string_view entered_mark = "entered its state";
 constexpr std::string_view members_mark = "has shared a VIP with";
-// These follow the records above, in this order, for the same reason.
-constexpr std::string_view probation_mark = "is on probation";
-constexpr std::string_view inheriting_mark = "has an inherited verdict";
 constexpr std::string_view end_mark = "end";
 
 // No interval is longer, and no host is up for longer. The router's sums and products of such times cannot overflow.
@@ -204,10 +200,16 @@ bool read_record(Reader &in, HandoverState &handover_state) {
   return in.good();
 }
 
-void write_instance_flags(Writer &out, const HandoverState::Instance &instance) {
-  const auto &[name, vrid, memory, sequence, unsent, entered, members] = instance;
-  if (memory.knows_peer) out.text(peer_mark).text(name).number(vrid.value());
-  if (memory.phase == MasterPhase::listening) out.text(listening_mark).text(name).number(vrid.value());
+void write_instance_additions(Writer &out, const HandoverState::Instance &instance) {
+  const auto add = [&](std::string_view mark) -> Writer & {
+    return out.text(mark).text(instance.name).number(instance.vrid.value());
+  };
+  if (instance.memory.knows_peer) add(peer_mark);
+  if (instance.memory.phase == MasterPhase::listening) add(listening_mark);
+  if (instance.memory.heard_several) add(several_mark);
+  if (instance.unsent.rounds > 0) write(add(unsent_mark), instance.unsent);
+  if (instance.entered.count() != 0) add(entered_mark).number(instance.entered.count());
+  if (!instance.members.empty()) write(add(members_mark), instance.members);
 }
 
 bool has_end_mark(std::string_view text) {
@@ -235,19 +237,8 @@ std::string encode(const HandoverState &handover_state) {
   for (const auto &[name, verdict] : handover_state.scripts)
     out.text(script_mark).text(name).number(static_cast<int>(verdict));
   for (const auto &[path, value] : handover_state.settings) out.text(setting_mark).text(path).number(value);
-  for (const auto &instance : handover_state.instances) write_instance_flags(out, instance);
   for (const auto &[name, up] : handover_state.sessions) out.text(session_mark).text(name).number(up ? 1 : 0);
-  for (const auto &instance : handover_state.instances)
-    if (instance.memory.heard_several) out.text(several_mark).text(instance.name).number(instance.vrid.value());
-  for (const auto &instance : handover_state.instances)
-    if (instance.unsent.rounds > 0)
-      write(out.text(unsent_mark).text(instance.name).number(instance.vrid.value()), instance.unsent);
-  for (const auto &instance : handover_state.instances)
-    if (instance.entered.count() != 0)
-      out.text(entered_mark).text(instance.name).number(instance.vrid.value()).number(instance.entered.count());
-  for (const auto &instance : handover_state.instances)
-    if (!instance.members.empty())
-      write(out.text(members_mark).text(instance.name).number(instance.vrid.value()), instance.members);
+  for (const auto &instance : handover_state.instances) write_instance_additions(out, instance);
   for (const auto &name : handover_state.scripts_on_probation) out.text(probation_mark).text(name);
   for (const auto &name : handover_state.scripts_inheriting) out.text(inheriting_mark).text(name);
   return out.text(end_mark).take();

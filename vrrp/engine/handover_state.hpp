@@ -5,8 +5,8 @@
 /// virtual links and packet filter rules stay in the kernel, where the successor finds them.
 ///
 /// The format is a sequence of NUL-terminated text fields, the first of which is the version. Another version or an
-/// incomplete text is rejected. A reader ignores everything from the first unknown record on. New record types must
-/// therefore follow all existing ones, so that both older and newer releases can read the text.
+/// incomplete text is rejected. A reader ignores everything from the first unknown record on. The instances come first,
+/// so that it still knows each VIP that the predecessor leaves on the host.
 #pragma once
 
 #include <chrono>
@@ -33,7 +33,7 @@ struct HandoverState {
     /// The sequence number of the authentication header.
     std::uint32_t sequence = 0;
     UnsentAnnouncements unsent{};
-    /// When the state was entered, since 1970. It is zero from a release that does not send it.
+    /// When the state was entered, since 1970. It is zero if that is unknown.
     std::chrono::microseconds entered{};
     /// The routers that have advertised one of its VIPs (driver/cluster_members.hpp).
     std::vector<base::IpAddress> members{};

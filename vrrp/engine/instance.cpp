@@ -393,7 +393,7 @@ void Instance::repeat() {
 
 void Instance::perform(const Explain &decision, base::Priority) {
   const auto conclusions = history_.on_performed(decision, circumstances(), base::Clock::now());
-  // resume() has the time of an inherited state, unless the previous release did not send it.
+  // resume() has the time of an inherited state, unless that is unknown.
   if (decision.from != decision.to && (decision.why != Why::inherited || !last_transition_)) last_transition_.emplace();
   if (joins_election(decision)) dependencies_.source_announcer.announce(plan(), port_.source());
   if (conclusions.needs_await_link) suggest_await_link();

@@ -12,7 +12,7 @@ import pytest
 from lab import config, dumps, keepalived
 from lab.balancer import BOTH, CHECKERS, ONE, PRELOADED, TWO, Balancer, service, tcp
 from lab.daemon import CONFIG
-from system.support import older_successor, strace
+from system.support import strace
 from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
 HANDOVER = (*CHECKERS, "--handover=20")
@@ -250,16 +250,6 @@ def test_a_handover_keeps_the_marks_and_changes_no_service(director):
     assert not director.kernel.changes
     new.stop()
     assert not director.tables()
-
-
-def test_a_successor_of_an_older_release_gets_a_service_for_each_entry(director):
-    old = director.run(file("mail"), HANDOVER)
-    old.signal(signal.SIGTERM)
-    old.wait_parent_exit()
-    older_successor.claim(director.node)
-    old.wait_exit()
-    assert old.logged("does not support nftables_ipvs") and not director.tables()
-    director.wait_services("tcp 127.0.3.1:80")
 
 
 def test_a_flushed_ruleset_is_restored(director):

@@ -96,6 +96,30 @@ def test_a_backup_and_a_sync_group_keep_their_states_across_a_handover(lab, node
     assert min(later - earlier for earlier, later in zip(stamps, stamps[1:])) < 0.95, "one out of turn"
 
 
+# Sends a message of the dialogue, and waits for the end of the connection. It prints the replies and then the addresses.
+UNKNOWN_SUCCESSOR = """
+import socket, subprocess, sys
+with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as successor:
+    successor.connect("\\0sempervivum-handover:/run/vrrp.pid")
+    successor.send(bytes([int(sys.argv[1])]))
+    print([reply[0] for reply in iter(lambda: successor.recv(4096), b"")], flush=True)
+subprocess.run(["ip", "address"], check=True)
+"""
+RELOAD, RELOADED, CLAIM = 1, 2, 8
+
+
+@pytest.mark.parametrize(("message", "replies"), ((CLAIM, []), (RELOAD, [RELOADED])), ids=("claim", "configuration"))
+def test_a_successor_that_is_not_understood_gets_no_state_and_is_kept_waiting_until_the_vip_is_gone(node, message, replies):
+    old = node.start(whole(node, 200), options=(*OPTIONS, "--handover=60"))
+    node.wait_holds(ADDRESS)
+    old.signal(signal.SIGTERM)
+    old.wait_parent_exit()
+    received, addresses = node.run("/usr/bin/python3", "-c", UNKNOWN_SUCCESSOR, str(message)).split("\n", 1)
+    assert received == str(replies) and ADDRESS not in addresses
+    old.wait_exit()
+    assert old.logged("sent 0 priority") and not old.logged("Handed over")
+
+
 def test_a_handover_applies_a_changed_configuration_like_a_reload(node):
     node.start(whole(node, 200, OTHER), options=HANDOVER)
     node.wait_holds("10.9.0.101")

@@ -9,7 +9,6 @@ import pytest
 from lab import config
 from lab.balancer import CHECKERS, ONE, Balancer, service, tcp
 from lab.daemon import OPTIONS, PATIENT
-from system.support import older_successor
 from system.support.keepalivedctl import CTL, ctl_beside, wait_health
 
 ADDRESS = config.V3.virtual_address
@@ -181,16 +180,6 @@ def test_a_handover_ends_the_overdue_script_of_a_state_that_is_over(node, states
     node.lab.watch.observe(1)
     wait_health(node, "OK", HEALTH_TIMEOUT)
     assert "master is terminated" not in steps(node)
-
-
-def test_for_a_successor_of_an_older_release_a_waiting_script_starts_at_once(node):
-    node.start(gated(node, "backup", "master", held=["backup"]), options=(*PATIENT, "--handover=20"))
-    node.wait_holds(ADDRESS)
-    node.daemon.signal(signal.SIGTERM)
-    node.daemon.wait_parent_exit()
-    older_successor.claim(node)
-    wait_step(node, "master ends")
-    assert steps(node) == ["backup begins", "master begins", "master ends"]
 
 
 def director(balancer):

@@ -31,36 +31,28 @@ TEST_CASE("only new configuration errors make a reload fail") {
   CHECK(refusal({"b"}, {"a", "b", "c"}).find("has 2 errors;") != std::string::npos);
 }
 
-TEST_CASE(
-    "a snapshot carries keys and route names, and one from an older release uses those of the running configuration") {
+TEST_CASE("a snapshot carries keys and route names, and is refused without them") {
   HostFiles files;
   files.keys["/key"] = {.content = "secret", .is_shared = true};
   files.route_names.learn(netlink::IprouteNames::Kind::table, "77 late");
-  const auto older = ByteWriter{}
-                         .put(parser::Source{}.serialise(), ResolvedCommands{}.serialise(), ResolvedNames{}.serialise())
-                         .take();
-  const auto newer = older + to_bytes(files.serialise());
-  for (const auto &configuration : {from_snapshot(newer), from_snapshot(older, files)}) {
-    REQUIRE(configuration);
-    const auto &found = (*configuration)->files;
-    CHECK(found.keys.at("/key").content == "secret");
-    CHECK(found.keys.at("/key").is_shared);
-    CHECK(found.route_names.find(netlink::IprouteNames::Kind::table, "late") == 77U);
-  }
+  const auto rest = ByteWriter{}
+                        .put(parser::Source{}.serialise(), ResolvedCommands{}.serialise(), ResolvedNames{}.serialise())
+                        .take();
+  const auto found = from_snapshot(rest + to_bytes(files.serialise())).value()->files;
+  CHECK(found.keys.at("/key").content == "secret");
+  CHECK(found.keys.at("/key").is_shared);
+  CHECK(found.route_names.find(netlink::IprouteNames::Kind::table, "late") == 77U);
+  CHECK_FALSE(from_snapshot(rest));
 }
 
-TEST_CASE("a read error of route names is passed on, and the names of 0.3.0 have none") {
+TEST_CASE("a read error of route names is passed on, and a list without the errors is refused") {
   using Kind = netlink::IprouteNames::Kind;
   HostFiles files;
   files.route_names.add_read_error(Kind::realm, "read rt_realms: Permission denied");
   const auto passed = HostFiles::deserialise(files.serialise()).value().route_names;
   CHECK(passed.read_error(Kind::realm) == "read rt_realms: Permission denied");
   CHECK(passed.read_error(Kind::table).empty());
-
-  const std::vector<std::string> names{"77 late\n", "", "", "", "", "", ""};
-  const auto older = HostFiles::deserialise(to_bytes(names)).value().route_names;
-  CHECK(older.find(Kind::table, "late") == 77U);
-  CHECK(older.read_error(Kind::table).empty());
+  CHECK_FALSE(HostFiles::deserialise(to_bytes(std::vector<std::string>(base::routing_name_kinds))));
 }
 
 TEST_CASE("only host names are resolved, and the last answer is kept when DNS fails") {

@@ -1,5 +1,7 @@
 #include "vrrp/engine/handover_state.hpp"
 
+#include <tuple>
+
 #include "catch.hpp"
 
 namespace handover_state_test {
@@ -71,75 +73,31 @@ TEST_CASE("handover state is read as it was written") {
   CHECK(read->find("VI 1", base::Vrid{1}) == nullptr);
 }
 
-TEST_CASE("a reader skips unknown additions to the format") {
+TEST_CASE("each optional record is read as it was written, and for its own instance") {
   auto written = handover_state();
-  written.instances[1].memory.state = State::master;
-  const auto old = encode(written);
-  written.instances[0].memory.knows_peer = true;
-  written.instances[1].memory.phase = MasterPhase::listening;
-  const auto text = encode(written);
-  CHECK(text.starts_with(old.substr(0, old.size() - std::string_view{"end"}.size() - 1)));
-  const auto read = decode_handover_state(text);
-  REQUIRE(read);
-  CHECK(read->instances[0].memory.knows_peer);
-  CHECK_FALSE(read->instances[0].memory.phase == MasterPhase::listening);
-  CHECK(read->instances[1].memory.phase == MasterPhase::listening);
-  CHECK_FALSE(decode_handover_state(old)->instances[1].memory.phase == MasterPhase::listening);
-}
-
-TEST_CASE("inherited verdicts follow the records that older releases read") {
-  auto written = handover_state();
-  written.scripts_on_probation = {"other"};
-  const auto old = encode(written);
-  written.scripts_inheriting = {"chk"};
-  const auto text = encode(written);
-  CHECK(text.starts_with(old.substr(0, old.size() - std::string_view{"end"}.size() - 1)));
-  const auto read = decode_handover_state(text);
-  REQUIRE(read);
-  CHECK(read->scripts_inheriting == written.scripts_inheriting);
-  CHECK(read->scripts_on_probation == written.scripts_on_probation);
-}
-
-TEST_CASE("unsent announcements follow the records that older releases read") {
-  auto written = handover_state();
-  written.instances[1].memory.heard_several = true;
-  const auto old = encode(written);
-  written.instances[0].unsent = {.addresses = {other, *base::IpAddress::parse("fd00::1"), own}, .rounds = 4};
-  const auto text = encode(written);
-  CHECK(text.starts_with(old.substr(0, old.size() - std::string_view{"end"}.size() - 1)));
-  const auto read = decode_handover_state(text);
-  REQUIRE(read);
-  CHECK(read->instances[0].unsent == written.instances[0].unsent);
-  CHECK(read->instances[1].unsent == UnsentAnnouncements{});
-}
-
-TEST_CASE("the time at which a state was entered follows the records that older releases read") {
-  auto written = handover_state();
-  const auto old = encode(written);
-  written.instances[0].entered = std::chrono::seconds{1'700'000'000};
-  const auto text = encode(written);
-  CHECK(text.starts_with(old.substr(0, old.size() - std::string_view{"end"}.size() - 1)));
-  CHECK(decode_handover_state(text).value().instances[0].entered == written.instances[0].entered);
-}
-
-TEST_CASE("the members of a cluster follow the records that older releases read") {
-  auto written = handover_state();
-  written.instances[1].entered = std::chrono::seconds{1'700'000'000};
-  const auto old = encode(written);
-  written.instances[0].members = {other, own};
-  const auto text = encode(written);
-  CHECK(text.starts_with(old.substr(0, old.size() - std::string_view{"end"}.size() - 1)));
-  CHECK(decode_handover_state(text).value().instances[0].members == written.instances[0].members);
-}
-
-TEST_CASE("the scripts on probation follow the records that older releases read") {
-  auto written = handover_state();
-  written.instances[0].members = {other};
-  const auto old = encode(written);
+  auto &first = written.instances[0];
+  first.memory.knows_peer = true;
+  first.memory.heard_several = true;
+  first.memory.phase = MasterPhase::listening;
+  first.unsent = {.addresses = {other, *base::IpAddress::parse("fd00::1"), own}, .rounds = 4};
+  first.entered = std::chrono::seconds{1'700'000'000};
+  first.members = {other, own};
+  written.sessions["peer"] = true;
   written.scripts_on_probation = {"one", "two"};
-  const auto text = encode(written);
-  CHECK(text.starts_with(old.substr(0, old.size() - std::string_view{"end"}.size() - 1)));
-  CHECK(decode_handover_state(text).value().scripts_on_probation == written.scripts_on_probation);
+  written.scripts_inheriting = {"chk"};
+  const auto read = decode_handover_state(encode(written)).value();
+  for (const std::size_t at : {0U, 1U}) {
+    const auto &[was, is] = std::tie(written.instances.at(at), read.instances.at(at));
+    CHECK(is.memory.knows_peer == was.memory.knows_peer);
+    CHECK(is.memory.heard_several == was.memory.heard_several);
+    CHECK(is.memory.phase == was.memory.phase);
+    CHECK(is.unsent == was.unsent);
+    CHECK(is.entered == was.entered);
+    CHECK(is.members == was.members);
+  }
+  CHECK(read.sessions == written.sessions);
+  CHECK(read.scripts_on_probation == written.scripts_on_probation);
+  CHECK(read.scripts_inheriting == written.scripts_inheriting);
 }
 
 TEST_CASE("incomplete handover state is rejected") {
