@@ -3,7 +3,9 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <iterator>
+#include <map>
 #include <memory>
 #include <set>
 #include <utility>
@@ -14,7 +16,6 @@
 #include "daemon/api/fixed_texts.hpp"
 #include "daemon/config/file_check.hpp"
 #include "daemon/config/lost_check.hpp"
-#include "daemon/config/lost_file.hpp"
 #include "daemon/config/resolved_commands.hpp"
 #include "daemon/host/system_view.hpp"
 #include "daemon/ipc/byte_stream.hpp"
@@ -141,6 +142,60 @@ void run_reload_check(const Options &options, parser::FileReader &files, LoadedC
   auto result = parser::render_test(tested.diagnostics, tested.source, options.all_config);
   loaded.fails_test = result.exit_code != exit_ok;
   loaded.test_output = std::move(result.text);
+}
+
+bool matches_nothing(const parser::Finding &finding) {
+  return finding.id == parser::FindingId::include_no_match || finding.id == parser::FindingId::quoted_include;
+}
+
+/// A source keeps only those include lines that have a finding.
+std::ptrdiff_t count_failed_includes(const parser::Source &source) {
+  return std::ranges::count_if(source.lines(), [](const parser::Source::Line &line) {
+    return line.hidden && base::trimmed(line.text, " \t").starts_with("include");
+  });
+}
+
+/// Returns the numbers of the files of `before` that have a statement of which `after` has fewer.
+std::set<std::uint32_t> files_with_losses(const parser::Source &before, const parser::Source &after) {
+  std::map<std::string_view, int> lost;
+  for (const auto &line : before.lines()) ++lost[line.text];
+  for (const auto &line : after.lines()) --lost[line.text];
+  std::set<std::uint32_t> files;
+  for (const auto &line : before.lines())
+    if (!line.hidden && line.piece_count > 0 && lost[line.text] > 0)
+      files.insert(before.pieces(line).front().position.file);
+  return files;
+}
+
+/// Finds an included file that a reload would drop although it may still have its statements, and returns it with the
+/// cause: "/etc/a.conf, which is executable". A file that is deleted or emptied does not count. Nor does one whose
+/// include line is gone, or whose statements have moved. `running` is a snapshot of the source that runs.
+///
+/// The files are read again, because the finding for a denied directory names only the pattern of the include.
+std::optional<std::string> find_lost_file(std::string_view running, const parser::Loaded &fresh,
+                                          parser::FileReader &files) {
+  const auto &findings = fresh.diagnostics.findings();
+  const bool skips = std::ranges::contains(findings, parser::FindingId::include_skipped, &parser::Finding::id);
+  const bool has_unmatched = std::ranges::any_of(findings, matches_nothing);
+  const auto before = parser::Source::deserialise(skips || has_unmatched ? running : "");
+  if (!before) return std::nullopt;
+  const auto with_losses = files_with_losses(*before, fresh.source);
+  // Each file that is deleted explains one include that has begun to fail.
+  auto unexplained = count_failed_includes(fresh.source) - count_failed_includes(*before);
+  std::optional<std::string> unread;
+  for (std::uint32_t number = 1; number < before->files().size(); ++number) {
+    const auto &name = before->files()[number].name;
+    if (std::ranges::contains(fresh.source.files(), name, &parser::SourceFile::name)) continue;
+    const auto text = files.read(name);
+    if (!text && skips && text.error().is_read_error()) return name + ", which cannot be read";
+    if (!text) --unexplained;
+    if (!with_losses.contains(number)) continue;
+    if (!text && skips && text.error().kind == parser::FileFailure::Kind::executable)
+      return name + ", which is executable";
+    if (text && !text->empty()) unread = name;
+  }
+  if (!unread || !has_unmatched || unexplained <= 0) return std::nullopt;
+  return *unread + ", while a new include line matches nothing";
 }
 
 LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles &files,
