@@ -509,7 +509,7 @@ def long_steps():
         Step("repository", 15, bound(counting_step, "the repository, with apt and dnf", [release / "repository"])),
         Step("release-arm64", 9, bound(vm_step, "the release on arm64", "arm")),
         Step("bare", 20, bound(counting_step, "the release in a bare Debian 11", [release / "bare"])),
-        Step("upgrade", 38, with_optimized(counting_step, "upgrades under systemd", [release / "upgrade", OPTIMIZED])),
+        Step("upgrade", 12, with_optimized(counting_step, "upgrades under systemd", [release / "upgrade", OPTIMIZED])),
         Step("tutorial", 4, with_optimized(counting_step, "the tutorial's pair under systemd", [release / "tutorial", OPTIMIZED])),
         Step("container", 15, bound(counting_step, "the container image", [release / "container"])),
         Step("podman", 8, with_optimized(engine_step, "podman")),
