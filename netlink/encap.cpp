@@ -100,7 +100,7 @@ Parsed<void> read_attribute(const Attribute &attribute, IlaEncap &encap) {
 
 template <class Tunnel>
 Parsed<Encap> parse_content(Bytes value, Tunnel tunnel) {
-  return read_attributes(value, tunnel, read_attribute);
+  return read_attributes(value, std::move(tunnel), read_attribute);
 }
 
 }  // namespace

@@ -32,6 +32,7 @@ struct IpvsOrder {
   }
 
  private:
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): only the comparison above uses it
   static const IpvsDestinationKey &key(const IpvsDestinationKey &one) { return one; }
   static const IpvsDestinationKey &key(const IpvsDestination &one) { return one.key; }
 };

@@ -47,6 +47,7 @@ base::SystemResult<std::string> read_setting() {
 
 GroupRange parsed(const std::string &text) {
   GroupRange range;
+  // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): the kernel's numbers have 32 bits
   if (std::sscanf(text.c_str(), "%lld %lld", &range.first, &range.last) != 2) return {};
   return range;
 }

@@ -105,7 +105,7 @@ std::optional<ChildRole> Children::spawn(Child &child) {
 ChildRole Children::enter_child(const Child &child, base::UniqueFd control, pid_t parent) noexcept {
   try {
     io_.notify_fork(boost::asio::execution_context::fork_child);
-  } catch (const boost::system::system_error &) {
+  } catch (const boost::system::system_error &) {  // NOLINT(bugprone-empty-catch)
     // Asio has left the parent's epoll instance by now, and nothing else matters for a loop that never runs again. It
     // fails here for good once epoll has refused a descriptor, because it still lists that one.
   }

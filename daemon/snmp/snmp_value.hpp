@@ -64,7 +64,7 @@ Cell cell(Value value) {
   else if constexpr (std::is_same_v<Value, base::IpAddress>)
     return address_bytes(value);
   else if constexpr (std::is_convertible_v<Value, std::string_view>)
-    return std::string{std::string_view{value}};
+    return std::string{std::move(value)};
   else if constexpr (requires { value.has_value(); })
     return value ? cell(*value) : Cell{};
   else

@@ -33,6 +33,7 @@ struct Matcher : x3::parser<Derived> {
 
 template <auto Member, class Subject>
 struct FieldParser : Matcher<FieldParser<Member, Subject>> {
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): some of Spirit's parsers have no move constructor
   explicit FieldParser(Subject inner) : subject{std::move(inner)} {}
 
   bool parse(const char *&at, const char *end, const auto &context, auto &rule_value, auto & /*attribute*/) const {

@@ -39,7 +39,7 @@ bool read_uint64(void *object, Arguments &arguments, ReadContext &reading) {
   if (!word) return false;
   const auto value = read_unsigned(word->text);
   if (!value) return report_bad_value(*word, reading);
-  member_of<Member>(object) = *value;
+  member_of<Member>(object) = value;
   return true;
 }
 template <auto Member>

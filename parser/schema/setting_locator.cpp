@@ -29,12 +29,13 @@ bool walk_block(std::span<const Source::Line> lines, std::size_t block, std::siz
   for (auto at = block + 1; at < std::min(end, lines.size()); ++at) {
     const auto text = lines[at].text;
     if (lines[at].hidden) continue;
-    if (text == "{")
+    if (text == "{") {
       ++depth;
-    else if (depth == 0 || (text == "}" && --depth == 0) || begins_same_block(lines, block, at))
-      return true;
-    else if (depth == 1 && text != "}")
-      visit(at);
+      continue;
+    }
+    if (depth > 0 && text == "}") --depth;
+    if (depth == 0 || begins_same_block(lines, block, at)) return true;
+    if (depth == 1 && text != "}") visit(at);
   }
   return false;
 }

@@ -86,7 +86,7 @@ class Source {
   // Not copyable: the lines of a copy would point into the original's text.
   Source(const Source &) = delete;
   Source &operator=(const Source &) = delete;
-  Source(Source &&) = default;
+  Source(Source &&) noexcept = default;
   Source &operator=(Source &&) = default;
   ~Source() = default;
 

@@ -117,7 +117,7 @@ class AdvertPort final : private Endpoint::Subscriber {
   Advert own_advert(base::Priority priority) const;
   void send_once(base::Priority priority, Outbox::Rank rank);
   void send_to(const base::IpAddress &destination, const Advert &advert, Outbox::Rank rank);
-  const base::IpAddress &checksum_destination(const base::IpAddress &destination) const;
+  base::IpAddress checksum_destination(const base::IpAddress &destination) const;
   void report(const base::SystemResult<void> &sent) override;
 
   void receive(std::span<const std::byte> packet, const Arrival &arrival) override;

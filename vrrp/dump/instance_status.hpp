@@ -281,7 +281,7 @@ struct InstanceStatus {
   bool is_sound_standby() const { return standby && heard_master; }
   /// Returns the master that the instance is, follows or hears.
   std::optional<MasterStatus> known_master() const {
-    if (heard_master) return *heard_master;
+    if (heard_master) return heard_master;
     return master;
   }
   bool awaits_link() const { return waits && state == State::backup && !takes_over_in; }

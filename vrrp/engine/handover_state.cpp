@@ -2,8 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <limits>
+
+#include "base/text.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -88,12 +89,10 @@ class Reader {
   void fail() { good_ = false; }
 
   std::int64_t parse(std::string_view field, std::int64_t lowest = INT64_MIN, std::int64_t highest = INT64_MAX) {
-    std::int64_t value = 0;
-    const auto *end = field.data() + field.size();
-    const auto done = std::from_chars(field.data(), end, value);
-    const bool whole = done.ec == std::errc{} && done.ptr == end && value >= lowest && value <= highest;
-    if (!whole) fail();
-    return whole ? value : 0;
+    const auto value = base::parse_number<std::int64_t>(field);
+    if (value && *value >= lowest && *value <= highest) return *value;
+    fail();
+    return 0;
   }
 
   std::string_view rest_;

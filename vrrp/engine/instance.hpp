@@ -138,6 +138,7 @@ class Instance final : public InstanceDriver,
   std::vector<std::string> kernel_errors() const;
 
   /// Sets the health that start() needs. A member of a sync group is then started by its group.
+  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): it adds reports, which resume() must not repeat
   void set_initial_health(const Health &health, base::Instant now);
   /// Replaces that and start() after a handover: continues from the state in the previous process.
   void resume(const HandoverState::Instance &before, const Health &health, base::Instant now);

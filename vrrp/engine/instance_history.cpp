@@ -101,7 +101,7 @@ bool InstanceHistory::is_prompt_after_stall(const Explain &decision, const std::
 
 Alert InstanceHistory::check_for_rival(const Explain &decision, base::Instant now) {
   if (!decision.sender) return {};
-  if (decision.why == Why::preempted) incidents_.made().rivals.on_preempted(*decision.sender, now);
+  if (decision.why == Why::preempted) incidents_.made().rivals.on_preempted(decision.sender, now);
   // In a sync group the sender is that of another member's advert, and may be on another network.
   if (decision.why == Why::successor_fails) incidents_.made().rivals.on_preempted(std::nullopt, now);
   return stays_master(decision) ? on_rival_advert(*decision.sender, decision.their_priority, now) : Alert{};

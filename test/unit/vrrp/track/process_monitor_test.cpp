@@ -43,7 +43,7 @@ struct Kernel {
   event::Timers timers{io};
   vrrp::ProcessEvents::Callback deliver;
   vrrp::ProcessMonitor monitor{io, timers, base::Log{book}, [](const std::string &) {},
-                               [this](auto &loop, const auto &, auto callback) {
+                               [this](auto &loop, const auto &, const auto &callback) {
                                  int ends[2] = {-1, -1};
                                  socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0, ends);
                                  other_end = base::UniqueFd{ends[1]};
