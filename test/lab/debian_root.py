@@ -45,8 +45,8 @@ exec chroot "$root" env -C /build PATH=/usr/sbin:/usr/bin HOME=/tmp TMPDIR=/tmp 
 """
 
 
-def mirror():
-    """Where this machine's apt fetches its own release of Debian."""
+def mirror(suffix=""):
+    """Where this machine's apt fetches its own release of Debian, or with the suffix "-security" its security updates."""
     system = platform.freedesktop_os_release()
     if system["ID"] != "debian":
         raise cache.Unavailable("this system is not Debian, so its apt knows no mirror of Debian")
@@ -54,9 +54,9 @@ def mirror():
     releases = (system.get("VERSION_CODENAME"), "stable", "oldstable", "testing", "sid", "unstable")
     for release in releases:
         for line in listed.splitlines():
-            if line.startswith(f"{release} main "):
+            if line.startswith(f"{release}{suffix} main "):
                 return line.split()[-1]
-    raise cache.Unavailable("apt's sources name no mirror of Debian")
+    raise cache.Unavailable(f"apt's sources name no mirror of Debian{suffix}")
 
 
 def require_bootstrap():

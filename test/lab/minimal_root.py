@@ -3,6 +3,7 @@
 Commands use this machine's network, for apt. Each has its own processes and mounts, so nothing that it starts outlives it.
 """
 
+import contextlib
 import os
 import shutil
 import subprocess
@@ -10,6 +11,7 @@ import subprocess
 from lab import cache
 from lab.checks import put, skip
 from lab.compilers import conda_gcc, conda_tool
+from lab.debian_root import mirror
 from lab.systems import LOCAL_AUTHORITIES, debian
 
 # A chroot would not do: it allows no user namespace, and a command that enters a mount namespace would leave it.
@@ -45,6 +47,9 @@ class MinimalRoot:
         for name in ("etc/resolv.conf", "etc/hosts"):
             (self.path / name).unlink(missing_ok=True)
             shutil.copy(f"/{name}", self.path / name)
+        # A user's Debian has this source too. Debian 12 has version 22 of Clang's tools only there.
+        with contextlib.suppress(cache.Unavailable):
+            put(self.path / "etc/apt/sources.list.d/security.list", f"deb {mirror('-security')} {suite}-security main\n")
 
     def add_gcc(self):
         """Puts GCC 16 into its PATH. Skips the program if that cannot be fetched."""

@@ -40,7 +40,7 @@ STAND_INS = {
 }
 NONE = "(none)"
 DEBIAN_12 = {"libboost-dev": "1.74.0.3", "libcatch2-dev": NONE, "promtool": NONE}
-DEBIAN_13 = {"libboost-dev": "1.83.0.2", "libboost1.81-dev": NONE, "clang-format-22": NONE}
+DEBIAN_13 = {"libboost-dev": "1.83.0.2", "libboost1.81-dev": NONE}
 UBUNTU_22 = {**DEBIAN_12, "libboost1.81-dev": NONE, "meson": "0.61.2-1"}
 
 
@@ -70,7 +70,7 @@ def prepare(directory, offered, installed=None, apt=True, groups=("build", "test
 
 
 @pytest.mark.parametrize("offered, chosen", [
-    (DEBIAN_12, {"libboost1.81-dev", "catch2", "clang-format-22"}),
+    (DEBIAN_12, {"libboost1.81-dev", "catch2"}),
     (DEBIAN_13, {"libboost-dev", "libcatch2-dev", "promtool"}),
 ], ids=["Debian 12", "Debian 13"])
 def test_prepare_installs_the_package_alternative_that_is_available_and_new_enough(tmp_path, offered, chosen):
@@ -88,7 +88,7 @@ def test_the_quick_tests_install_none_of_the_large_tools(tmp_path):
 
 
 def test_prepare_installs_nothing_if_only_an_unavailable_optional_package_is_missing(tmp_path):
-    done, words = prepare(tmp_path, DEBIAN_13, installed={"clang-format-22": "", "*": "9:9"})
+    done, words = prepare(tmp_path, {**DEBIAN_13, "clang-format-22": NONE}, installed={"clang-format-22": "", "*": "9:9"})
     assert (done.returncode, done.stdout, words) == (0, "", set())
 
 
