@@ -20,8 +20,9 @@ LIBRARIES = ("pkgconf", "libc6-dev", "libboost-dev", "libmnl-dev", "libssl-dev",
              "libcatch2-dev")
 # Debian's name of an architecture, and that of the compiler and of Meson.
 MACHINES = {"amd64": "x86_64", "arm64": "aarch64"}
+# The cross compiler does not know Debian's directories for an architecture.
 MACHINE_FILE = """[binaries]
-cpp = ['{cpp}', '--sysroot=/']
+cpp = ['{cpp}', '--sysroot=/', '-idirafter', '/usr/include/{machine}-linux-gnu', '-B/usr/lib/{machine}-linux-gnu']
 ar = '{ar}'
 strip = '{strip}'
 pkg-config = '{machine}-linux-gnu-pkg-config'
