@@ -25,7 +25,9 @@ case "$*" in
 esac"""
 DPKG_QUERY = """if [ "$1" = -L ]; then
   shift
-  for name; do printf '%s\\n' "$HOME/lib/systemd/system/$name.service" "$HOME/etc/init.d/$name"; done
+  for name; do
+    printf '%s\\n' "$HOME/lib/systemd/system/$name.service" "$HOME/lib/systemd/user/$name.service" "$HOME/etc/init.d/$name"
+  done
   exit
 fi
 for name; do :; done
@@ -115,6 +117,7 @@ def test_prepare_neither_starts_nor_enables_a_new_service_and_keeps_the_others(t
         (tmp_path / "broken").touch()
     done, _ = prepare(tmp_path, DEBIAN_12)
     assert done.returncode == int(broken) and "left disabled: nginx.service\n" in done.stdout
+    assert "rm:" not in done.stderr
     assert (tmp_path / "policy-status").read_text() == "101\n" and not (tmp_path / "policy").exists()
     assert [path.name for directory in (WANTS, "etc/rc2.d") for path in (tmp_path / directory).iterdir()] == ["old.service", "K01nginx"]
 
