@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/format.hpp"
+#include "base/system_error.hpp"
 
 namespace sempervivum::ctl {
 namespace {
