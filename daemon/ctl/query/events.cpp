@@ -87,12 +87,13 @@ std::expected<bool, std::string> follow_once(const std::string &path, Printer &p
   if (error) return false;
   const auto request = http_request_of(
       {.socket = path, .target = base::format("{}?follow&after={}", daemon::events_path, printer.last())});
-  http::write(socket, request, error);
   boost::beast::flat_buffer buffer;
   http::response_parser<http::string_body> parser;
   bool answered = false;
-  http::async_read_header(socket, buffer, parser,
-                          [&](const boost::system::error_code &failed, std::size_t) { answered = !failed; });
+  http::async_write(socket, request, [&](const boost::system::error_code &, std::size_t) {
+    http::async_read_header(socket, buffer, parser,
+                            [&](const boost::system::error_code &failed, std::size_t) { answered = !failed; });
+  });
   io.run_for(DaemonRequest{}.limit);
   if (!answered) return false;
   if (parser.get().result() != http::status::ok) {
