@@ -6,6 +6,8 @@ if not catch2.found()
     verbose: true)
   subdir_done()
 endif
+# Clang warns of the __COUNTER__ in Catch2's macros.
+catch2 = declare_dependency(dependencies: catch2, compile_args: compiler.get_supported_arguments('-Wno-c2y-extensions'))
 
 # Tests run for a moment and compile for minutes: only what they test is optimized. Each
 # file has helpers with short names, and a namespace of its own for them, which lets a unity build join it.
