@@ -11,8 +11,8 @@ json::value read_json(std::string_view text) {
   // The state files contain instance names as they are in the configuration, whatever its encoding.
   json::parse_options options;
   options.allow_invalid_utf8 = true;
-  auto value = json::parse(text, error, {}, options);
-  return error ? json::value{} : value;
+  // After an error, the result is null.
+  return json::parse(text, error, {}, options);
 }
 
 std::string_view get_string(const json::object &object, std::string_view key) {
