@@ -60,11 +60,17 @@ Character first_character(std::string_view text) {
   return {text.substr(0, size), code, true};
 }
 
+/// Returns whether the byte is an ASCII character that no format replaces.
+bool is_always_kept(char byte) {
+  return byte >= ' ' && byte <= '~' && byte != '"' && byte != '\\' && byte != '<' && byte != '>' && byte != '&';
+}
+
 /// `replace` returns the replacement of a character, or an empty string to keep the character.
 template <class Replace>
 std::string replace_characters(std::string_view text, Replace replace) {
-  std::string result;
-  result.reserve(text.size());
+  // Most texts need no replacement, and are copied at once.
+  std::string result{text.begin(), std::ranges::find_if_not(text, is_always_kept)};
+  text.remove_prefix(result.size());
   while (!text.empty()) {
     const auto character = first_character(text);
     const std::string replacement = replace(character);

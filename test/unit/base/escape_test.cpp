@@ -28,6 +28,14 @@ TEST_CASE("each output format escapes the characters that it cannot show") {
   CHECK(for_label(row.text) == row.label);
 }
 
+TEST_CASE("an ASCII character is escaped in the same way after a letter of ASCII as after any other") {
+  for (auto *const escape : {for_terminal, for_log, for_json, for_xml, for_label})
+    for (int code = 0; code < 0x80; ++code) {
+      const std::string character(1, static_cast<char>(code));
+      CHECK("ü" + escape("u" + character) == escape("üu" + character));
+    }
+}
+
 TEST_CASE("overlong, truncated and out-of-range sequences are not UTF-8") {
   CHECK(for_terminal("\xc0\xaf") == R"(\xc0\xaf)");
   CHECK(for_terminal("\xe5\x8c") == R"(\xe5\x8c)");
