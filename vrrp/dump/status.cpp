@@ -191,20 +191,15 @@ void add_role_and_faults(InstanceStatus &status, const Instance &instance, const
 }
 
 /// Finds a VIP that a backup has on another interface, such as lo, and answers ARP for.
-/// It is an index of the host's IPv4 addresses, valid until the cache changes.
+/// The first search makes an index of the host's IPv4 addresses, which is valid until the cache changes.
 class OtherInterfaces {
  public:
-  explicit OtherInterfaces(const netlink::LinkCache &link_cache) : link_cache_{link_cache} {
-    link_cache.for_each_link([this](const netlink::Link &link) {
-      link_cache_.for_each_address(link.index, [&](const netlink::Address &one) {
-        if (one.address.family() == base::Family::ipv4) links_.emplace(one.address, &link);
-      });
-    });
-  }
+  explicit OtherInterfaces(const netlink::LinkCache &link_cache) : link_cache_{link_cache} {}
 
   /// Returns the first such VIP with the name of the other interface. The host's own addresses do not count.
-  std::optional<std::pair<base::IpAddress, std::string>> answered_vip(const InstancePlan &plan) const {
+  std::optional<std::pair<base::IpAddress, std::string>> answered_vip(const InstancePlan &plan) {
     if (plan.router.priority == base::owner_priority) return std::nullopt;
+    if (!std::exchange(has_index_, true)) make_index();
     for (const auto *list : {&plan.addresses, &plan.excluded})
       for (const auto &vip : *list) {
         const auto found = links_.find(vip.address.address);
@@ -219,12 +214,21 @@ class OtherInterfaces {
   }
 
  private:
+  void make_index() {
+    link_cache_.for_each_link([this](const netlink::Link &link) {
+      link_cache_.for_each_address(link.index, [&](const netlink::Address &one) {
+        if (one.address.family() == base::Family::ipv4) links_.emplace(one.address, &link);
+      });
+    });
+  }
+
   const netlink::LinkCache &link_cache_;
+  bool has_index_ = false;
   std::map<base::IpAddress, const netlink::Link *> links_;
 };
 
 InstanceStatus full_status(const DumpView &view, const Instance &instance, const TrackerResults &results,
-                           const OtherInterfaces &others) {
+                           OtherInterfaces &others) {
   const auto &plan = instance.plan();
   auto status = basic_status(instance);
   status.name = plan.name;
@@ -269,7 +273,7 @@ InstanceStatus full_status(const DumpView &view, const Instance &instance, const
 
 std::vector<InstanceStatus> take_instances(const DumpView &view, std::size_t first, std::size_t count) {
   const auto results = view.trackers.results(view.scripts);
-  const OtherInterfaces others{view.link_cache};
+  OtherInterfaces others{view.link_cache};
   std::vector<InstanceStatus> all;
   for (auto index = first; index < view.instances.size() && all.size() < count; ++index)
     all.push_back(full_status(view, *view.instances[index], results, others));
