@@ -136,6 +136,12 @@ std::string ThisHost::driver_of(const std::string &name) const {
 bool ThisHost::is_virtual_link(const std::string &name) const { return netlink::is_macvlan_or_ipvlan(driver_of(name)); }
 
 std::optional<parser::LinkFacts> ThisHost::link(const std::string &name) const {
+  const auto [known, is_new] = links_.try_emplace(name);
+  if (is_new) known->second = read_link(name);
+  return known->second;
+}
+
+std::optional<parser::LinkFacts> ThisHost::read_link(const std::string &name) const {
   ifreq request{};
   name.copy(request.ifr_name, sizeof(request.ifr_name) - 1);
   if (ioctl(socket_.number(), SIOCGIFFLAGS, &request) != 0) return std::nullopt;

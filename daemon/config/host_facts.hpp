@@ -49,6 +49,7 @@ class ThisHost final : public parser::HostFacts {
   std::string name_in_kernel(const std::string &name) const;
   /// Returns the name of the interface's driver, or an empty string if it is unknown.
   std::string driver_of(const std::string &name) const;
+  std::optional<parser::LinkFacts> read_link(const std::string &name) const;
 
   ThisSystem system_;
   /// Read on first use by a route or rule.
@@ -57,6 +58,8 @@ class ThisHost final : public parser::HostFacts {
   base::UniqueFd socket_;
   /// Each address with the name of its interface. Read on first use.
   mutable std::optional<std::multimap<base::IpAddress, std::string>> addresses_;
+  /// Each is read on first use, because hundreds of instances may share an interface.
+  mutable std::map<std::string, std::optional<parser::LinkFacts>> links_;
   mutable netlink::LocalRoutes local_routes_;
   mutable std::unique_ptr<ThisHost> within_;
 };
