@@ -333,7 +333,7 @@ std::size_t split_keyword_size(std::string_view statement, std::string_view keyw
   std::size_t size = 0;
   for (const char letter : keyword) {
     if (letter == '_') continue;
-    size = statement.find_first_not_of("_ \t", size);
+    size = find_where([](char one) { return one != '_' && one != ' ' && one != '\t'; }, statement, size);
     if (size == statement.npos || base::to_lower(statement[size]) != base::to_lower(letter)) return 0;
     ++size;
   }
