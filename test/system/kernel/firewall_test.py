@@ -226,11 +226,13 @@ def test_a_recreated_vmac_is_filtered_again(node):
     wait_rule(node, '"vrrp.51" : "eth0"')
 
 
-def test_an_nftables_transaction_may_exceed_the_default_socket_buffer(node):
+def test_an_nftables_transaction_may_exceed_the_default_socket_buffer(node, slack):
     addresses = [f"10.{128 + number // 256}.{number % 256}.1" for number in range(15000)]
     node.start(config.whole(instance("no_accept", config.block("virtual_ipaddress_excluded", *addresses))))
     node.daemon.wait_state("MASTER", 30)
     assert set(re.findall(r"10\.1\d\d\.\d+\.1\b", node.run("nft", "list", "ruleset"))) == set(addresses)
+    # The kernel alone needs seconds of CPU time to add and remove so many addresses.
+    node.daemon.stop(30 * slack)
 
 
 def start_with_old_nftables(lab, binary, directory, lacks):
