@@ -13,6 +13,8 @@ inline constexpr std::string_view unknown_path_reply = "there is no such order\n
 
 /// Begins the line that says why the parent refuses a reload. keepalivedctl prints the rest of the line.
 inline constexpr std::string_view reload_refusal_prefix = "Reload refused: ";
+/// Among the problems of a reload, this line tells a daemon that stops from one that refuses its file.
+inline constexpr std::string_view reload_cancelled_line = "The reload is cancelled, because the daemon stops";
 
 /// Begins the line in which keepalivedctl says why there is no status. `-H` reads it from other nodes.
 inline constexpr std::string_view unknown_prefix = "UNKNOWN, ";

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/format.hpp"
+#include "daemon/api/fixed_texts.hpp"
 #include "daemon/log/messages.hpp"
 
 namespace sempervivum::daemon {
@@ -66,7 +67,7 @@ void Reload::abandon() {
   reading_.abandon();
   queued_rule_.reset();
   if (!was_pending) return;
-  log_.warning("The reload is cancelled, because the daemon stops");
+  log_.warning("{}", reload_cancelled_line);
   callbacks_.ended("the daemon stops");
 }
 

@@ -1,5 +1,6 @@
 #include <signal.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
@@ -76,7 +77,8 @@ void print_refusal(std::vector<std::string> problems, const daemon::ReloadPrevie
       why.erase(0, daemon::reload_refusal_prefix.size());
   }
   for (const auto &problem : problems) print_error(problem + "\n");
-  print_error("refused: the configuration that ran before still runs\n");
+  if (!std::ranges::contains(problems, daemon::reload_cancelled_line))
+    print_error("refused: the configuration that ran before still runs\n");
 }
 
 /// What the status shows after the reload. It is empty if the status cannot be read.

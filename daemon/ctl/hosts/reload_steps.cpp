@@ -6,6 +6,7 @@
 
 #include "base/format.hpp"
 #include "daemon/api/control_records.hpp"
+#include "daemon/api/fixed_texts.hpp"
 #include "daemon/ctl/control/reload_remarks.hpp"
 #include "daemon/ctl/hosts/cluster.hpp"
 #include "daemon/ctl/hosts/node_survey.hpp"
@@ -80,6 +81,11 @@ void reload_nodes(ReloadSession &session, const Nodes &nodes) {
       continue;
     }
     for (const auto &problem : reply->problems) session.show(index, problem);
+    if (std::ranges::contains(reply->problems, daemon::reload_cancelled_line)) {
+      node.state = NodeState::unknown;
+      session.stop(ClusterResult::node_lost, node.node + " has stopped during its reload.");
+      continue;
+    }
     if (!reply->ok) {
       session.stop(ClusterResult::file_refused, node.node + " has refused its file.");
       continue;

@@ -242,6 +242,20 @@ def test_a_check_that_stops_keepalived_does_not_reach_the_master(lab, binaries):
     assert "lb1" not in site.reloaded() and site.moves() == []
 
 
+def test_a_daemon_that_stops_before_its_reload_has_ended_is_lost_and_has_refused_nothing(lab, binaries):
+    site = Site(lab, binaries, files())
+    backup = site.nodes[1]
+    # The suspended child keeps the reload open. Without --force, it would prevent the reload.
+    site.wrap_ctl(backup, '[ "$*" = "reload --json" ] || exec $real "$@"\nkill -STOP $(cat /run/vrrp.pid)\nexec $real "$@" --force')
+    site.edit(files(vips=(VIP, OTHER_VIP)))
+    command = site.begin(site.hosts, "reload")
+    backup.daemon.wait_logged("Reloading", 60)
+    backup.daemon.signal(signal.SIGTERM)
+    status, text = command.result()
+    assert status == 1 and "lb2 has stopped during its reload.\n" in text and "refused" not in text, text
+    assert "Next: Do not reload or restart keepalived on lb1. " in text and site.reloaded() == [], text
+
+
 def test_a_connection_that_breaks_at_the_reload_is_opened_again(lab, binaries):
     site = Site(lab, binaries, files(password("old")))
     site.wrap_ctl(site.nodes[1], 'if [ "$*" = "reload --json" ] && mkdir /run/lab/once; then kill -KILL 0; fi\nexec $real "$@"')

@@ -8,7 +8,8 @@ import pytest
 from lab import config
 from lab.balancer import Balancer
 from lab.daemon import BINARY, CONFIG, OPTIONS
-from system.support.keepalivedctl import CTL, ctl, ctl_beside
+from lab.namespace import signal_each
+from system.support.keepalivedctl import CTL, Command, ctl, ctl_beside
 from system.support.status_setups import MASTER, started
 
 SCRIPT = "/run/checks/ok"
@@ -219,3 +220,15 @@ def test_a_reload_applies_an_error_of_this_host_only_by_force(node, block):
     assert "error: " in assert_refused(node, "the new configuration has 1 error")
     assert ctl(node, "reload", "--force")[0] == 0
     assert ctl(node, "reload")[0] == 0, "the error is no longer new"
+
+
+def test_a_reload_that_a_stop_cancels_does_not_say_that_the_old_configuration_runs(node):
+    node.start(CHECKED)
+    node.daemon.wait_state("MASTER")
+    signal_each((node.daemon.child(),), signal.SIGSTOP)
+    # Without --force, a child that hangs prevents the reload.
+    command = Command(node, "reload", "--force")
+    node.daemon.wait_logged("Reloading", 30)
+    node.daemon.signal(signal.SIGTERM)
+    status, text = command.result()
+    assert status == 1 and text.endswith("The reload is cancelled, because the daemon stops\n"), text

@@ -109,6 +109,7 @@ TEST_CASE("the texts that programs of different releases compare are those of e6
   CHECK(daemon::network_limit == "what the network drops, for example by a cloud's source address check");
   CHECK(std::string_view{daemon::no_peer_note} == "no-peer-heard");
   CHECK(daemon::reload_refusal_prefix == "Reload refused: ");
+  CHECK(daemon::reload_cancelled_line == "The reload is cancelled, because the daemon stops");
 }
 
 TEST_CASE("the reasons for dropping an advert have the names of 5225c69d") {
