@@ -49,6 +49,7 @@ class ControlService {
     others_[std::move(path)] = {std::move(name), std::move(handler)};
   }
   void open(const SocketSpec &spec) { opener_.open(spec); }
+  void restore_socket() { opener_.restore(); }
 
  private:
   void on_opened(base::UniqueFd listener);

@@ -290,6 +290,8 @@ void OperatorApi::execute(ChildKind kind, ControlCommand command, ReplyCallback 
 void OperatorApi::on_reload_begin() {
   reloads_.read_at = base::Moment{};
   waiting_ = std::exchange(waiting_for_next_, {});
+  status_service_.restore_socket();
+  control_service_.restore_socket();
 }
 
 void OperatorApi::on_reload_end(const ReloadResult &result, std::size_t skipped_errors) {

@@ -1,5 +1,8 @@
 #include "daemon/parent/socket_opener.hpp"
 
+#include <unistd.h>
+
+#include <cerrno>
 #include <utility>
 
 #include "base/shortage.hpp"
@@ -14,6 +17,12 @@ void SocketOpener::open(SocketSpec spec) {
   if (!spec_.path.empty()) attempt();
 }
 
+void SocketOpener::restore() {
+  if (spec_.path.empty() || access(spec_.path.c_str(), F_OK) == 0 || errno != ENOENT) return;
+  log_.info("The socket {} is missing: opening it again", spec_.path);
+  attempt();
+}
+
 void SocketOpener::attempt() {
   auto socket = listen_at(spec_);
   if (!socket) {
@@ -21,6 +30,7 @@ void SocketOpener::attempt() {
     if (base::is_shortage(socket.error().code)) retry_.schedule();
     return;
   }
+  retry_.reset();
   file_ = SocketFile{spec_.path};
   opened_(std::move(*socket));
 }

@@ -25,6 +25,8 @@ class SocketOpener {
 
   /// Does nothing if the socket is disabled.
   void open(SocketSpec spec);
+  /// Opens a new socket if the file is missing. The callback then replaces the former listener.
+  void restore();
 
  private:
   void attempt();

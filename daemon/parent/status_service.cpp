@@ -52,7 +52,10 @@ StatusService::StatusService(boost::asio::io_context &io, base::Log log, Wanted 
               [this](base::UniqueFd listener) { on_opened(std::move(listener)); }},
       timer_{io} {}
 
+/// A status process that runs has a former listener. It exits when its channel is closed.
 void StatusService::on_opened(base::UniqueFd listener) {
+  server_.reset();
+  timer_.cancel();
   listener_.emplace(io_, std::move(listener));
   wait();
 }

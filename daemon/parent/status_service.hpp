@@ -36,6 +36,7 @@ class StatusService {
   StatusService(boost::asio::io_context &io, base::Log log, Wanted wanted);
 
   void open(const SocketSpec &spec) { opener_.open(spec); }
+  void restore_socket() { opener_.restore(); }
   /// Sends a report to the status process, if that runs.
   void pass_on(Report report);
 
