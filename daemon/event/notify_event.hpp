@@ -54,6 +54,8 @@ struct NotifyEvent {
   base::Instant happened{};
   /// When its scripts were started. It is empty while the event waits.
   std::optional<base::Instant> started{};
+  /// It has happened during the stop of this process.
+  bool is_of_stop = false;
   /// It comes from the predecessor.
   bool is_inherited = false;
   /// It is inherited and its state is over, so its scripts are ended when they have had their time.

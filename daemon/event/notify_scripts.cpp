@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -34,6 +35,13 @@ bool are_same(const NotifyEvent &one, const NotifyEvent &other) {
 /// covers the way from BACKUP to MASTER.
 base::Duration longest_lead(base::Duration wait) { return wait + wait / 3; }
 
+/// The path may be that of an interpreter, so the files among the arguments count too.
+bool is_same_program(const base::Command &one, const base::Command &other) {
+  const auto files =
+      std::views::drop(1) | std::views::filter([](const std::string &word) { return word.contains('/'); });
+  return one.path == other.path && std::ranges::equal(one.argv | files, other.argv | files);
+}
+
 void shorten_wait_for_stop(NotifyEvent &event, base::Instant now) {
   if (event.is_of_master)
     event.default_wait = std::min(event.default_wait, now - event.started.value() + master_wait_at_stop);
@@ -52,6 +60,16 @@ class NotifyScripts::Queue {
       return std::ranges::any_of(event.scripts, &NotifyScript::is_postponed);
     };
     return std::ranges::any_of(started, has_one);
+  }
+
+  /// Returns whether each script of `event` also runs for a state of its subject before the stop.
+  bool has_only_lasting_scripts(const NotifyEvent &event) const {
+    return std::ranges::all_of(event.scripts, [&](const NotifyScript &script) {
+      const auto is_same = [&](const NotifyScript &other) { return is_same_program(script.command, other.command); };
+      return std::ranges::any_of(started, [&](const NotifyEvent &earlier) {
+        return !earlier.is_of_stop && earlier.subject == event.subject && std::ranges::any_of(earlier.scripts, is_same);
+      });
+    });
   }
 
   /// Returns the script with this number, which must not have ended, and its event.
@@ -100,7 +118,8 @@ void NotifyScripts::submit(const std::string &subject, Commands commands, base::
                     .occasion = occasion,
                     .is_of_master = role != Role::inactive,
                     .default_wait = default_wait,
-                    .happened = now};
+                    .happened = now,
+                    .is_of_stop = failures_.is_stopping()};
   for (auto &command : commands) event.scripts.push_back({std::move(command)});
   auto &queue = queue_of(queue_name);
   if (role != Role::stays_active && !failures_.is_stopping()) mark_left_over(queue, subject, now);
@@ -257,10 +276,22 @@ void NotifyScripts::when_settled(std::function<void()> done) {
 }
 
 /// A script without a process is waited for as long as others get theirs, because it is in the same line.
-base::Instant NotifyScripts::earliest_exit(const NotifyEvent &event) const {
+base::Instant NotifyScripts::earliest_exit(const Queue &queue, const NotifyEvent &event) const {
   auto start = event.started.value();
   for (const auto &script : event.scripts) start = std::max(start, script.pid == 0 ? last_spawn_ : script.spawned);
+  if (event.is_of_stop && !limits_.wait && !queue.has_only_lasting_scripts(event))
+    return start + limits_.stop_script_wait;
   return start + std::max(wait_of(event), limits_.min_wait_at_exit);
+}
+
+void NotifyScripts::log_unfinished_stop_scripts(base::Instant now) const {
+  for (const auto &[name, queue] : queues_)
+    for (const auto &event : queue->started) {
+      if (!event.is_of_stop) continue;
+      for (const auto &script : event.scripts)
+        log_.warning("({}) notify script {} has run for {:.0f} s at the stop, and is ended", event.subject,
+                     script.command.path, base::in_seconds(now - event.started.value()));
+    }
 }
 
 void NotifyScripts::finish_if_settled(base::Instant now) {
@@ -268,20 +299,21 @@ void NotifyScripts::finish_if_settled(base::Instant now) {
   for (const auto &[name, queue] : queues_) {
     if (!queue->waiting.empty() || queue->has_postponed()) return;
     for (const auto &event : queue->started)
-      if (const auto end = earliest_exit(event); now < end) return settle_timer_.arm(end);
+      if (const auto end = earliest_exit(*queue, event); now < end) return settle_timer_.arm(end);
   }
   settle_timer_.cancel();
+  log_unfinished_stop_scripts(now);
   std::exchange(on_settled_, nullptr)();
 }
 
 bool NotifyScripts::is_script_awaited(base::Instant now) const {
   if (now < last_spawn_ + limits_.min_wait_at_exit && !retry_.is_failing()) return true;
-  const auto is_awaited = [&](const NotifyEvent &event) {
-    return now < std::max(event.started.value() + longest_lead(wait_of(event)), earliest_exit(event)) &&
-           std::ranges::any_of(event.scripts, [](const NotifyScript &script) { return script.pid != 0; });
-  };
-  return std::ranges::any_of(queues_,
-                             [&](const auto &entry) { return std::ranges::any_of(entry.second->started, is_awaited); });
+  for (const auto &[name, queue] : queues_)
+    for (const auto &event : queue->started)
+      if (now < std::max(event.started.value() + longest_lead(wait_of(event)), earliest_exit(*queue, event)) &&
+          std::ranges::any_of(event.scripts, [](const NotifyScript &script) { return script.pid != 0; }))
+        return true;
+  return false;
 }
 
 // The handover.
@@ -338,7 +370,7 @@ void NotifyScripts::end_left_over_scripts(base::Instant now) {
   for (const auto &[name, queue] : queues_)
     for (auto &event : queue->started) {
       if (!event.is_left_over) continue;
-      if (const auto end = earliest_exit(event); now < end) {
+      if (const auto end = earliest_exit(*queue, event); now < end) {
         next = std::min(next, end);
         continue;
       }

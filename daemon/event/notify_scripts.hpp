@@ -4,6 +4,9 @@
 /// of the same subject, by the exit of the process, and by its successor after a handover. Then the next scripts start
 /// beside them, or the process exits and they get SIGTERM.
 ///
+/// The exit waits longer for the scripts of the stop, because they may save data. It does not while the same program
+/// still runs for an earlier state of the subject, because such a program is not expected to end.
+///
 /// A script that has outlived a handover gets SIGTERM once its time and its state are over, because it could undo the
 /// work of the next state. If that state ends after the handover, a script that has run for a minute by then is spared.
 ///
@@ -46,6 +49,8 @@ struct NotifyLimits {
   base::Duration skipped_after = std::chrono::seconds{1};
   /// The exit waits at least this long for a script, as keepalived does.
   base::Duration min_wait_at_exit = std::chrono::seconds{1};
+  /// Without the option, the exit waits this long for a script of the stop.
+  base::Duration stop_script_wait = std::chrono::minutes{1};
 };
 
 class NotifyScripts {
@@ -96,7 +101,8 @@ class NotifyScripts {
 
   Queue &queue_of(const std::string &name);
   base::Duration wait_of(const NotifyEvent &event) const { return limits_.wait.value_or(event.default_wait); }
-  base::Instant earliest_exit(const NotifyEvent &event) const;
+  base::Instant earliest_exit(const Queue &queue, const NotifyEvent &event) const;
+  void log_unfinished_stop_scripts(base::Instant now) const;
   base::Instant start_time(const Queue &queue) const;
   void advance(Queue &queue, base::Instant now);
   void skip_master_events(Queue &queue, const std::string &subject) const;

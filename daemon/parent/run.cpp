@@ -126,8 +126,8 @@ bool is_another_daemon_running(const Options &options, const parser::Config &con
 
 /// The time that a daemon gets to begin its stop, if it has been signalled just before this start.
 constexpr std::chrono::milliseconds predecessor_reaction_time{300};
-/// This covers child_wait_time and a shutdown_script, and is less than systemd allows for a start.
-constexpr std::chrono::minutes predecessor_stop_timeout{1};
+/// This covers the stop scripts, child_wait_time and a shutdown_script, and is less than systemd allows for a start.
+constexpr std::chrono::seconds predecessor_stop_timeout{85};
 /// Scripts run at each start, and may restart the daemon. This limits such a loop to one start a second.
 constexpr std::chrono::seconds min_lifetime_with_scripts{1};
 
