@@ -91,8 +91,10 @@ BOOST_DESCRIBE_STRUCT(ServerReply, (), (service, server, state, changed, by, at)
 
 struct ReloadRequest {
   bool force = false;
+  /// The unit or the init script asks, so `force` accepts no emptied file and no lost include.
+  record::Omittable<bool> service{};
 };
-BOOST_DESCRIBE_STRUCT(ReloadRequest, (), (force))
+BOOST_DESCRIBE_STRUCT(ReloadRequest, (), (force, service))
 
 struct ReloadReply {
   bool ok = false;

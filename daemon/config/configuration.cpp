@@ -199,7 +199,8 @@ std::optional<std::string> find_lost_file(std::string_view running, const parser
 }
 
 LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles &files,
-                                       const std::optional<ResolvedNames> &earlier, const Configuration *running) {
+                                       const std::optional<ResolvedNames> &earlier, const Configuration *running,
+                                       ReloadRule rule) {
   const auto reading = source_options(options);
   auto parsed =
       parser::load({.source = reading, .net_namespace = options.net_namespace, .reads_key_files = true}, files);
@@ -241,7 +242,8 @@ LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles
   loaded.configuration->has_failed_test = loaded.fails_test;
   loaded.configuration->digest = digest_of(parsed.source);
   loaded.configuration->random_seed = reading.built_ins.random_seed;
-  if (const auto lost = running != nullptr ? find_lost_check(*running, *loaded.configuration, options) : std::nullopt)
+  if (running == nullptr || rule != ReloadRule::strict) return loaded;
+  if (const auto lost = find_lost_check(*running, *loaded.configuration, options))
     loaded.silent_loss = "would lose " + *lost;
   return loaded;
 }
@@ -261,7 +263,7 @@ LoadedConfiguration load_configuration(const Options &options, const std::option
   parser::DiskFiles files;
   auto probe = base::probe_for_shortage();
   if (probe) {
-    loaded = read_configuration(options, files, earlier, running);
+    loaded = read_configuration(options, files, earlier, running, rule);
     if (running != nullptr && rule == ReloadRule::strict && loaded.configuration) find_errors_on_host(*running, loaded);
     probe = base::probe_for_shortage();
   }
@@ -388,10 +390,12 @@ std::optional<ReloadRefusal> reason_to_refuse(const Configuration &running, cons
   if (const auto *fixed = fixed_setting(running.config.process, loaded.configuration->config.process))
     return refusal(base::format("{} can only be changed by a restart", fixed), "");
   if (rule == ReloadRule::tolerant) return std::nullopt;
-  if (const auto all = std::max(count, loaded.new_errors_on_host); all > 0)
+  if (const auto all = std::max(count, loaded.new_errors_on_host); all > 0 && rule == ReloadRule::strict)
     return for_errors(all, ". With --force the wrong lines are skipped and the rest is applied");
   if (loaded.silent_loss.empty()) return std::nullopt;
-  return refusal("the new configuration " + loaded.silent_loss, "; the running one stays. With --force it is applied");
+  const auto *remedy =
+      rule == ReloadRule::strict ? "With --force it is applied" : "'keepalivedctl reload --force' applies it";
+  return refusal("the new configuration " + loaded.silent_loss, base::format("; the running one stays. {}", remedy));
 }
 
 }  // namespace sempervivum::daemon

@@ -52,10 +52,13 @@ struct Configuration {
   bool joins_running_daemon = false;
 };
 
-/// What makes a reload fail.
+/// What makes a reload fail. Each rule refuses less than the one before.
 enum class ReloadRule : std::uint8_t {
   /// Any new error, and a silent loss. This suits an operator, who sees the reply and can correct the file.
   strict,
+  /// An emptied file and a lost include too, but no other new errors than for `tolerant`. This is for the service's
+  /// reload, whose caller sees a refusal, but may be a generator that always writes some wrong line.
+  service,
   /// Only errors that would remove something that runs. A program that sends SIGHUP never learns of a refusal, so all
   /// its later changes would be lost too.
   tolerant,

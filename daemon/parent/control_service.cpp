@@ -136,7 +136,8 @@ void ControlService::on_request(const HttpRequest &request, HttpServer::Respond 
       execute_(route->kind, {request.target, request.body, std::move(client), request.process, request.ssh_logins},
                [respond](const CommandReply &answer) { respond(to_http(answer)); });
     });
-  const auto rule = reload_rule(read_request<ReloadRequest>(request.body).force);
+  const auto wanted = read_request<ReloadRequest>(request.body);
+  const auto rule = wanted.force && wanted.service.value_or(false) ? ReloadRule::service : reload_rule(wanted.force);
   reload_(rule, [respond = std::move(respond)](const ReloadResult &result) {
     respond({result.taken ? 200U : 409U, reply_body(ReloadReply{result.taken, result.problems}), "application/json"});
   });

@@ -219,12 +219,14 @@ int reload(const Invocation &invocation) {
     expected.preview = record::from_json<daemon::ReloadPreview>(dry.body);
     expected.page = read_page(socket);
   }
+  daemon::ReloadRequest request{.force = invocation.force};
+  if (service) request.service = true;
   const DaemonRequest question{.socket = socket,
                                .target = std::string{daemon::reload_path},
                                .method = "POST",
                                .limit = reload_timeout,
                                .daemon = service.value_or(0),
-                               .body = daemon::request_body(daemon::ReloadRequest{invocation.force})};
+                               .body = daemon::request_body(request)};
   const auto reply = service ? send_after_probe(question, service_probe_timeout) : send_after_probe(question);
   switch (reply.kind) {
     case Reply::Kind::answered: return print_result(invocation, reply, expected, socket);
