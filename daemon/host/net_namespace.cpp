@@ -2,10 +2,13 @@
 
 #include <fcntl.h>
 #include <sched.h>
+#include <sys/stat.h>
 
 #include <cerrno>
 #include <filesystem>
 #include <system_error>
+
+#include "base/format.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -14,6 +17,11 @@ constexpr const char *own_namespace_path = "/proc/self/ns/net";
 constexpr const char *init_namespace_path = "/proc/1/ns/net";
 
 }  // namespace
+
+std::string network_namespace_id() {
+  std::error_code hidden;
+  return std::filesystem::read_symlink(own_namespace_path, hidden);
+}
 
 base::SystemResult<void> enter_network_namespace(const std::string &name) {
   const auto path = "/run/netns/" + name;
@@ -42,6 +50,16 @@ base::SystemResult<ScopedNamespace> ScopedNamespace::enter(const std::string &na
   if (!home || !space || setns(space.number(), CLONE_NEWNET) != 0)
     return std::unexpected(base::SystemError{errno, "enter network namespace " + path});
   return ScopedNamespace{std::move(home)};
+}
+
+base::SystemResult<ScopedNamespace> ScopedNamespace::enter_by_id(const std::string &id) {
+  namespace fs = std::filesystem;
+  if (id == network_namespace_id()) return ScopedNamespace{base::UniqueFd{}};
+  std::error_code error;
+  for (fs::directory_iterator at{"/run/netns", error}; !error && at != fs::directory_iterator{}; at.increment(error))
+    if (struct stat facts{}; stat(at->path().c_str(), &facts) == 0 && id == base::format("net:[{}]", facts.st_ino))
+      return enter(at->path().filename());
+  return std::unexpected(base::SystemError{ENOENT, "find the network namespace " + id});
 }
 
 ScopedNamespace::~ScopedNamespace() {

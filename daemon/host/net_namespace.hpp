@@ -10,6 +10,9 @@
 
 namespace sempervivum::daemon {
 
+/// Returns a text such as "net:[4026531840]" for the caller's namespace. It is empty if /proc does not show that.
+std::string network_namespace_id();
+
 /// Moves into the network namespace `name` of `ip netns`.
 base::SystemResult<void> enter_network_namespace(const std::string &name);
 
@@ -21,6 +24,8 @@ class ScopedNamespace {
  public:
   /// `name` is a namespace of `ip netns`. An empty name means the namespace of process 1.
   static base::SystemResult<ScopedNamespace> enter(const std::string &name);
+  /// `id` is a result of network_namespace_id(). It must be that of the caller, or of a namespace of `ip netns`.
+  static base::SystemResult<ScopedNamespace> enter_by_id(const std::string &id);
   ScopedNamespace(ScopedNamespace &&) noexcept = default;
   ScopedNamespace &operator=(ScopedNamespace &&) = delete;
   ScopedNamespace(const ScopedNamespace &) = delete;

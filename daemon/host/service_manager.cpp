@@ -60,9 +60,10 @@ ServiceManager ServiceManager::from_environment() {
   for (const auto *name : {"LISTEN_PID", "LISTEN_FDS", "LISTEN_FDNAMES", "WATCHDOG_PID"}) unsetenv(name);
   const auto path = take_environment_variable("NOTIFY_SOCKET");
   const auto watchdog = watchdog_time(take_environment_variable("WATCHDOG_USEC"));
-  if (!path.starts_with('/') && !path.starts_with('@')) return {};
-  ServiceManager manager{path};
-  manager.watchdog_ = watchdog;
+  const bool has_socket = path.starts_with('/') || path.starts_with('@');
+  auto manager = has_socket ? ServiceManager{path} : ServiceManager{};
+  if (has_socket) manager.watchdog_ = watchdog;
+  manager.unit_ = take_environment_variable("SEMPERVIVUM_UNIT");
   return manager;
 }
 
@@ -78,6 +79,10 @@ void ServiceManager::continues_as(pid_t process) {
 void ServiceManager::ready() { notify(base::format("READY=1\nMAINPID={}", getpid())); }
 
 void ServiceManager::reloading() { notify(base::format("RELOADING=1\nMONOTONIC_USEC={}", monotonic_microseconds())); }
+
+void ServiceManager::extend_timeout(base::Duration time) {
+  notify(base::format("EXTEND_TIMEOUT_USEC={}", std::chrono::duration_cast<std::chrono::microseconds>(time).count()));
+}
 
 void ServiceManager::stopping() { notify("STOPPING=1"); }
 void ServiceManager::status(std::string_view text) { notify(base::format("STATUS={}", text)); }

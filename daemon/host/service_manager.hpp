@@ -26,11 +26,13 @@ class ServiceManager {
   /// Without a service manager, all notifications are dropped.
   ServiceManager() = default;
 
-  /// Reads NOTIFY_SOCKET and WATCHDOG_USEC and removes them from the environment, so that children and scripts cannot
-  /// send notifications in the daemon's name.
+  /// Reads NOTIFY_SOCKET, WATCHDOG_USEC and SEMPERVIVUM_UNIT and removes them from the environment, so that children
+  /// and scripts cannot act in the daemon's name.
   static ServiceManager from_environment();
 
   bool is_present() const { return !path_.empty(); }
+  /// Returns the name of a unit that cleans up after its daemon, or an empty string.
+  const std::string &unit() const { return unit_; }
 
   /// Reports that another process is the main process from now on. A unit of Type=notify needs this if its command
   /// lacks --dont-fork. Nothing is sent unless systemd has started this process itself, because the environment may
@@ -40,6 +42,8 @@ class ServiceManager {
   void ready();
   void reloading();
   void stopping();
+  /// Asks for at least this much more time for the stop. systemd 236 and later grant it.
+  void extend_timeout(base::Duration time);
   /// Sets the line that `systemctl status` shows.
   void status(std::string_view text);
   /// Reports the errno with which the service fails.
@@ -62,6 +66,7 @@ class ServiceManager {
   [[nodiscard]] bool send(std::string_view state, base::Fd file = {}) const;
 
   std::string path_;
+  std::string unit_;
   base::UniqueFd socket_;
   base::Duration watchdog_{0};
   std::deque<std::string> unsent_;

@@ -19,8 +19,6 @@
 namespace sempervivum::daemon {
 namespace {
 
-constexpr std::chrono::seconds default_startup_script_timeout{10};
-
 std::string describe_script_end(const base::RunResult &result) {
   using Kind = base::RunResult::Kind;
   switch (result.kind) {
@@ -44,7 +42,7 @@ Shortage run_and_wait(std::string_view what, const parser::OptionalCommand &scri
   if (const auto prepared = base::prepare_loop(io); !prepared) return prepared.error().message();
   ScriptRunner runner{io};
   runner.starter().configure(configuration.config.global.enable_script_security);
-  const auto limit = timeout.value_or(default_startup_script_timeout);
+  const auto limit = timeout.value_or(default_script_timeout);
   const auto last_start = base::Clock::now() + limit;
   std::function<void()> start;
   base::Retry retry{io, [&start] { start(); }};

@@ -1,6 +1,7 @@
 /// The parent's two scripts, for which it waits outside its event loop.
 #pragma once
 
+#include <chrono>
 #include <optional>
 #include <string_view>
 
@@ -10,6 +11,8 @@
 #include "daemon/parent/start_delay.hpp"
 
 namespace sempervivum::daemon {
+
+inline constexpr std::chrono::seconds default_script_timeout{10};
 
 /// Runs startup_script or shutdown_script and waits for it.
 ///

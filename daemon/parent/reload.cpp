@@ -41,8 +41,8 @@ void Reload::start() {
 void Reload::request(ReloadRule rule) {
   if (children_.is_stopping()) return;
   if (!reading_.busy() && !configurations_.candidate) return begin(rule);
-  // A signal must not be lost because a strict request shares its reload.
-  if (queued_rule_ != ReloadRule::tolerant) queued_rule_ = rule;
+  // A signal must not be lost because a stricter request shares its reload.
+  queued_rule_ = std::max(queued_rule_.value_or(rule), rule);
   log_.info("Reload requested while one is in progress: queued");
 }
 
@@ -94,6 +94,7 @@ void Reload::on_loaded(ConfigReading::Result loaded) {
     return finish();
   }
   configurations_.candidate = std::move(loaded->configuration);
+  callbacks_.applying();
   distribute();
 }
 

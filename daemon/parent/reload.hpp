@@ -31,6 +31,8 @@ class Reload {
     std::function<void()> began;
     /// Is called once for a reload that a shortage delays.
     std::function<void(const std::string &cause)> delayed;
+    /// The children are about to get the candidate.
+    std::function<void()> applying;
     /// All children run the accepted configuration again, which is the new one or the old one.
     std::function<void()> settled;
     /// `failure` is empty if the reload has succeeded. Any user may read it.

@@ -33,6 +33,7 @@
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
 #include "daemon/options/socket_paths.hpp"
+#include "daemon/parent/awaited_script.hpp"
 #include "daemon/parent/dump_job.hpp"
 #include "vrrp/kernel/clean_up.hpp"
 
@@ -133,6 +134,7 @@ Reload::Callbacks Supervisor::reload_callbacks() {
   };
   return {.began = began,
           .delayed = [this](const std::string &cause) { operators_.on_reload_delayed(cause); },
+          .applying = [this] { recorder_.update(); },
           .settled = [this] { on_configuration_settled(); },
           .ended = ended};
 }
@@ -155,6 +157,7 @@ ExitStatusOrChildRole Supervisor::run(Callbacks callbacks) {
   if (auto role = run_loop()) return with_parent_state(std::move(*role));
   clean_up_after_vrrp_crash();
   clean_up_after_checkers_crash();
+  recorder_.remove_all();
   return status_;
 }
 
@@ -227,6 +230,7 @@ void Supervisor::start_children() {
 }
 
 void Supervisor::on_configuration_settled() {
+  recorder_.update();
   // An override ends when its real server is removed. Without virtual servers no checker process runs to do that.
   const bool had_checkers = std::exchange(has_checkers_, children_.is_needed(ChildKind::checkers));
   if (had_checkers && !has_checkers_) overrides_removal_.request();
@@ -335,7 +339,7 @@ void Supervisor::on_message(Child &child, ControlMessage message) {
     case ControlMessage::Kind::reload_postponed: return reload_.on_postponed(child, message.text);
     case ControlMessage::Kind::status: return manager_.status(message.text);
     case ControlMessage::Kind::alive: return child.on_alive();
-    case ControlMessage::Kind::awaits_script: return child.on_awaits_script(children_.stop_timeout());
+    case ControlMessage::Kind::awaits_script: return on_awaits_script(child);
     case ControlMessage::Kind::first_script_result: return restarts_.on_first_result(base::Clock::now());
     case ControlMessage::Kind::handed_over:
       if (!child.is_handing_over()) return;
@@ -349,6 +353,14 @@ void Supervisor::on_message(Child &child, ControlMessage message) {
     case ControlMessage::Kind::dump: return bfd_files_.write_dump(std::move(message.body));
     default: return operators_.on_message(child, std::move(message));
   }
+}
+
+/// systemd's timeout may be shorter than the wait for a stop script. Its SIGKILL would cut off that script.
+void Supervisor::on_awaits_script(Child &child) {
+  child.on_awaits_script(children_.stop_timeout());
+  if (!children_.is_stopping()) return;
+  const auto &timeout = running().config.global.shutdown_script_timeout;
+  manager_.extend_timeout(children_.stop_timeout() + timeout.value_or(default_script_timeout));
 }
 
 /// Keeps the state of a BFD session for children that start later, and for the event history.

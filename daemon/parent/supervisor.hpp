@@ -27,6 +27,7 @@
 #include "daemon/parent/operator_api.hpp"
 #include "daemon/parent/reload.hpp"
 #include "daemon/parent/restart_series.hpp"
+#include "daemon/parent/service_record.hpp"
 #include "daemon/parent/stop_plan.hpp"
 #include "daemon/parent/vip_guard.hpp"
 #include "event/signals.hpp"
@@ -80,6 +81,7 @@ class Supervisor {
   void reap();
   void on_death(Child &child, int wait_status);
   void on_message(Child &child, ControlMessage message);
+  void on_awaits_script(Child &child);
   void on_bfd_report(const ControlMessage &message);
   void watchdog_tick();
   void on_stop_signal(const signalfd_siginfo &info);
@@ -109,6 +111,7 @@ class Supervisor {
   boost::asio::steady_timer watchdog_timer_{io_};
   boost::asio::steady_timer trim_timer_{io_};
 
+  ServiceRecorder recorder_{io_, log_, options_, manager_.unit(), configurations_};
   BfdFiles bfd_files_{io_, options_, log_, configurations_};
   SideJob dump_job_;
   SideJob overrides_removal_;

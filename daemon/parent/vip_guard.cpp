@@ -23,14 +23,6 @@ constexpr int stall_checks_before_kill = 30;
 /// The time for a restart after the crash of a process that had no master, but may have had a VIP yet to remove.
 constexpr std::chrono::seconds restart_allowance{1};
 
-vrrp::Plan plan_without_scripts(const Configuration &configuration) {
-  const auto no_script = [](const parser::Command &, const std::optional<parser::Identity> &) {
-    return std::optional<base::Command>{};
-  };
-  return vrrp::make_plan(configuration.config, no_script, configuration.files.route_names, configuration.files.keys,
-                         vrrp::this_host());
-}
-
 std::vector<vrrp::InstancePlan> instances_of(const std::set<std::shared_ptr<Configuration>> &configurations) {
   std::vector<vrrp::InstancePlan> all;
   for (const auto &configuration : configurations) {
@@ -54,6 +46,14 @@ vrrp::Resources routing_of(const Configuration &configuration) {
 }
 
 }  // namespace
+
+vrrp::Plan plan_without_scripts(const Configuration &configuration) {
+  const auto no_script = [](const parser::Command &, const std::optional<parser::Identity> &) {
+    return std::optional<base::Command>{};
+  };
+  return vrrp::make_plan(configuration.config, no_script, configuration.files.route_names, configuration.files.keys,
+                         vrrp::this_host());
+}
 
 VipGuard::VipGuard(boost::asio::io_context &io, const Options &options, base::Log log,
                    const Configurations &configurations, const Child &vrrp, base::Fd lease, Callbacks callbacks)

@@ -31,6 +31,9 @@
 
 namespace sempervivum::daemon {
 
+/// Returns the resources of a configuration, for a process that only removes them.
+vrrp::Plan plan_without_scripts(const Configuration &configuration);
+
 class VipGuard {
  public:
   struct Callbacks {

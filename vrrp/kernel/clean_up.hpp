@@ -17,6 +17,8 @@
 
 namespace sempervivum::vrrp {
 
+struct Plan;
+
 struct StaleResources {
   std::set<base::InterfaceIndex> links;
   /// The addresses that are not on one of `links`.
@@ -45,5 +47,9 @@ bool is_vrrp_daemon_running();
 /// node has the VIPs by now, and nothing else would remove them here. Blocks until the kernel has finished. During a
 /// shortage it tries again, for ten seconds at most.
 void clean_up(base::Log log, const std::string &saved_settings_file, const std::string &filter_table);
+
+/// Like clean_up(), but it removes only the virtual links of `plan`, and no addresses, routes or rules. So it also
+/// works beside another daemon, and spares what one with the option -V has left.
+void clean_up_links_of(const Plan &plan, base::Log log, const std::string &saved_settings_file);
 
 }  // namespace sempervivum::vrrp
