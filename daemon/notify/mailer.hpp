@@ -43,7 +43,8 @@ struct MailSettings {
 
 class Mailer {
  public:
-  static constexpr std::size_t max_queued = 100;
+  /// A failover queues one mail for each instance before the first connection is made.
+  static constexpr std::size_t max_queued = 4096;
 
   Mailer(boost::asio::io_context &io, base::Log log);
   ~Mailer();
