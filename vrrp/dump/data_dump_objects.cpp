@@ -284,7 +284,8 @@ void write_counters(DumpPage &page, const DumpView &view) {
   if (view.instances.empty()) return;
   page.section("VRRP Counters");
   for (const auto &instance : view.instances) {
-    page.line(" VRRP Instance {}", instance->plan().name);
+    // Readers of keepalived's dump take each line with "VRRP Instance" for an instance.
+    page.line(" Counters of {}", instance->plan().name);
     if (const auto &faults = instance->health().faults; !faults.empty())
       page.line("   Fault reasons = {}", describe(faults));
     write_one(page, instance->history().counters());
