@@ -10,9 +10,9 @@
 namespace sempervivum::checkers {
 namespace {
 
+/// No server is verified, so a check has a result without the CA file.
 bool lacks_key(const std::optional<parser::SslSettings> &ssl, const TlsKeys &keys) {
-  return ssl && ((ssl->ca && keys.ca.empty()) || (ssl->certificate && keys.certificate.empty()) ||
-                 (ssl->key && keys.key.empty()));
+  return ssl && ((ssl->certificate && keys.certificate.empty()) || (ssl->key && keys.key.empty()));
 }
 
 }  // namespace

@@ -20,12 +20,24 @@ using boost::system::system_error;
 // If OpenSSL cannot be initialised, making the context fails and reports it.
 void initialise_without_host_policy() { OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr); }
 
+/// OpenSSL 3.5 and later send a post-quantum key share by default. The ClientHello then needs two TCP segments, which
+/// some servers and firewalls refuse. Here only X25519 has a share (`*`), and a server may ask for another group.
+void keep_hello_short(ssl::context &context) {
+  constexpr unsigned long openssl_3_5 = 0x30500000;
+  if (OpenSSL_version_num() < openssl_3_5) return;
+  // `?` skips a group that the library lacks. If the list is refused all the same, the default groups stay.
+  SSL_CTX_set1_groups_list(context.native_handle(),
+                           "?*X25519:?secp256r1:?X448:?secp521r1:?secp384r1:?ffdhe2048:?ffdhe3072:?ffdhe4096:"
+                           "?ffdhe6144:?ffdhe8192:?X25519MLKEM768");
+}
+
 /// Without the callback, OpenSSL would ask for the password of a key on the terminal.
 std::unique_ptr<ssl::context> make_context(const std::string &password) {
   auto context = std::make_unique<ssl::context>(ssl::context::tls_client);
   context->set_verify_mode(ssl::verify_none);
   SSL_CTX_set_security_level(context->native_handle(), 0);
   SSL_CTX_set_options(context->native_handle(), SSL_OP_LEGACY_SERVER_CONNECT);
+  keep_hello_short(*context);
   context->set_password_callback([password](std::size_t, auto) { return password; });
   return context;
 }
