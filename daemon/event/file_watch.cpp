@@ -11,6 +11,7 @@
 #include <cerrno>
 #include <cstring>
 #include <expected>
+#include <ranges>
 #include <system_error>
 #include <utility>
 
@@ -26,6 +27,13 @@ namespace {
 /// All directories use one mask, because one watch can serve both a file and the wait for another file's directory.
 constexpr std::uint32_t watched_events =
     IN_CLOSE_WRITE | IN_MOVED_TO | IN_MOVED_FROM | IN_DELETE | IN_CREATE | IN_MOVE_SELF | IN_ONLYDIR;
+
+/// A directory further up is watched only for its own renaming. Another file may need more events of it.
+constexpr std::uint32_t ancestor_events = IN_MOVE_SELF | IN_ONLYDIR | IN_MASK_ADD;
+
+/// These directories are never renamed, and a security policy may forbid a watch on them.
+constexpr auto fixed_directories =
+    std::to_array<std::string_view>({"/", ".", "/dev", "/etc", "/run", "/tmp", "/usr", "/var", "/var/lib", "/var/run"});
 
 /// Limits the retries when a directory is created and removed during the search. Events report later changes.
 constexpr int max_seek_rounds = 20;
@@ -46,6 +54,13 @@ std::pair<std::string, std::string> split(const std::string &path) {
   const auto slash = path.rfind('/');
   if (slash == std::string::npos) return {".", path};
   return {slash == 0 ? "/" : path.substr(0, slash), path.substr(slash + 1)};
+}
+
+/// Adds the directories above the directory of `path`.
+void add_ancestors(const std::string &path, std::set<std::string> &ancestors) {
+  auto directory = split(split(path).first).first;
+  for (; !std::ranges::contains(fixed_directories, directory); directory = split(directory).first)
+    ancestors.insert(directory);
 }
 
 bool exists(const std::string &path) { return access(path.c_str(), F_OK) == 0; }
@@ -80,7 +95,7 @@ std::expected<void, FileWatch::WatchError> FileWatch::follow(const std::string &
   if (files_.contains(path)) return {};
   auto [directory, leaf] = split(path);
   if (lacks_inotify(directory)) return std::unexpected(WatchError{false, "its file system does not support inotify"});
-  const int number = watch_directory(directory);
+  const int number = add_watch(directory, watched_events);
   const int error = number < 0 ? errno : 0;
   if (number < 0 && !base::is_shortage(error))
     return std::unexpected(WatchError{error == ENOENT, base::errno_text(error)});
@@ -98,34 +113,40 @@ int FileWatch::shortage(const std::string &path) const {
 
 int FileWatch::File::error() const {
   const auto failed = std::ranges::find_if(watches, &Watch::error);
-  return failed == watches.end() ? 0 : failed->error;
+  return failed == watches.end() ? ancestor_error : failed->error;
 }
 
 void FileWatch::keep_only(const std::set<std::string> &paths) {
   for (auto at = files_.begin(); at != files_.end();) {
     const auto file = at++;
     if (paths.contains(file->first)) continue;
-    const auto watches = std::move(file->second.watches);
+    const auto dropped = std::move(file->second);
     files_.erase(file);
-    for (const auto &watch : watches) release(watch.directory);
+    release(dropped);
   }
 }
 
 /// Returns the watch descriptor, or -1 with errno set.
-int FileWatch::watch_directory(const std::string &directory) {
+int FileWatch::add_watch(const std::string &directory, std::uint32_t events) {
   if (const auto opened = open(); !opened) {
     errno = opened.error().code;
     return -1;
   }
-  return inotify_add_watch(inotify_.number(), directory.c_str(), watched_events);
+  return inotify_add_watch(inotify_.number(), directory.c_str(), events);
 }
 
 /// Removes the watch unless another file needs it.
 void FileWatch::release(int directory) {
   const auto uses = [directory](const auto &file) {
-    return std::ranges::contains(file.second.watches, directory, &Watch::directory);
+    return std::ranges::contains(file.second.watches, directory, &Watch::directory) ||
+           std::ranges::contains(file.second.ancestors, directory);
   };
   if (directory >= 0 && std::ranges::none_of(files_, uses)) inotify_rm_watch(inotify_.number(), directory);
+}
+
+void FileWatch::release(const File &former) {
+  for (const auto &watch : former.watches) release(watch.directory);
+  for (const int directory : former.ancestors) release(directory);
 }
 
 /// Watches the file's directory or, while that is missing, its nearest existing ancestor.
@@ -139,16 +160,37 @@ void FileWatch::rewatch(Watch &watch) {
   if (base::is_shortage(watch.error)) watch_again_.schedule();
 }
 
-/// Resolves the file's links again. A link may change before its watch exists, so this repeats until none has changed.
+/// A directory that is missing or forbidden is left out.
+void FileWatch::watch_ancestors(File &file, const std::vector<std::string> &route) {
+  std::set<std::string> directories;
+  add_ancestors(file.watches.front().path, directories);
+  for (const auto &step : route) add_ancestors(step, directories);
+  file.ancestors.clear();
+  file.ancestor_error = 0;
+  for (const auto &directory : directories) {
+    const int number = add_watch(directory, ancestor_events);
+    if (number >= 0)
+      file.ancestors.push_back(number);
+    else if (base::is_shortage(errno))
+      file.ancestor_error = errno;
+  }
+  if (file.ancestor_error != 0) watch_again_.schedule();
+}
+
+/// Resolves the file's path again, and renews all its watches if a link or a directory on the way is another one. That
+/// may happen before its watch exists, so this repeats until nothing has changed.
 void FileWatch::watch_route(File &file) {
   auto &watches = file.watches;
   for (int round = 0; round < max_seek_rounds; ++round) {
     const auto route = base::link_route(watches.front().path);
-    const std::vector<Watch> before{watches.begin() + 1, watches.end()};
-    if (std::ranges::equal(route, before, {}, {}, &Watch::path)) return;
-    watches.erase(watches.begin() + 1, watches.end());
-    for (const auto &step : route) rewatch(watches.emplace_back(Watch{.path = step}));
-    for (const auto &watch : before) release(watch.directory);
+    const auto before = file;
+    watch_ancestors(file, route);
+    const bool has_same_links = std::ranges::equal(route, watches | std::views::drop(1), {}, {}, &Watch::path);
+    if (has_same_links && file.ancestors == before.ancestors) return;
+    watches.resize(1);
+    for (const auto &step : route) watches.push_back({.path = step});
+    for (auto &watch : watches) rewatch(watch);
+    release(before);
   }
 }
 
@@ -177,7 +219,7 @@ std::string FileWatch::watch_nearest_directory(Watch &watch) {
   auto sought = watch.path;
   for (;;) {
     auto [directory, leaf] = split(sought);
-    watch.directory = watch_directory(directory);
+    watch.directory = add_watch(directory, watched_events);
     watch.error = watch.directory < 0 ? errno : 0;
     watch.awaited = sought != watch.path;
     if (watch.directory < 0 && !base::is_shortage(watch.error) && directory != sought) {
@@ -208,7 +250,7 @@ void FileWatch::read_events() {
     if ((event.mask & IN_MOVE_SELF) != 0) inotify_rm_watch(inotify_.number(), event.wd);
     const std::string_view leaf{event.len > 0 ? buffer.data() + at + sizeof event : ""};
     for (auto &[path, file] : files_) {
-      bool has_changed = false;
+      bool has_changed = (event.mask & IN_IGNORED) != 0 && std::ranges::contains(file.ancestors, event.wd);
       for (auto &watch : file.watches) has_changed = concerns(event, leaf, watch) || has_changed;
       if (!has_changed) continue;
       watch_route(file);

@@ -5,7 +5,8 @@
 /// until it returns. Files on file systems without inotify events (proc, sysfs, cgroup, network file systems) are
 /// refused.
 ///
-/// If the path has symbolic links, each of them and the target are watched too.
+/// If the path has symbolic links, each of them and the target are watched too. So are the directories above them,
+/// which may be renamed.
 ///
 /// If a shortage of watches, descriptors or memory prevents a watch, it is tried again until it exists. The file then
 /// counts as changed, because events were missed.
@@ -16,6 +17,7 @@
 #include <sys/inotify.h>
 
 #include <boost/asio/io_context.hpp>
+#include <cstdint>
 #include <expected>
 #include <functional>
 #include <map>
@@ -76,14 +78,20 @@ class FileWatch {
   struct File {
     /// The watch of the file's own path, and then those of base::link_route().
     std::vector<Watch> watches;
+    /// The watch descriptors of the directories above those of `watches`.
+    std::vector<int> ancestors;
+    /// The errno of the shortage that has left one of these directories without a watch, or 0.
+    int ancestor_error = 0;
     bool is_loss_reported = false;
 
     /// Returns the error of the first watch that has one, or 0.
     int error() const;
   };
 
-  int watch_directory(const std::string &directory);
+  int add_watch(const std::string &directory, std::uint32_t events);
+  void watch_ancestors(File &file, const std::vector<std::string> &route);
   void release(int directory);
+  void release(const File &former);
   void rewatch(Watch &watch);
   std::string watch_nearest_directory(Watch &watch);
   void watch_route(File &file);
