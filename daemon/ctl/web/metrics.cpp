@@ -15,6 +15,7 @@
 #include "daemon/ctl/common/client.hpp"
 #include "daemon/ctl/common/event_lines.hpp"
 #include "daemon/ctl/web/actions.hpp"
+#include "daemon/ctl/web/problems.hpp"
 #include "daemon/ctl/web/web_page.hpp"
 
 namespace sempervivum::ctl {
@@ -24,19 +25,10 @@ using boost::asio::ip::tcp;
 
 constexpr const char *metrics_path = "/metrics";
 
-/// The reply to Prometheus or a load balancer when the daemon does not answer.
-daemon::HttpAnswer answer_without_daemon(bool wants_metrics) {
-  if (wants_metrics) return {200, daemon::metrics_when_down(), daemon::metrics_type};
-  return {503, "keepalived does not answer\n"};
-}
-
-daemon::HttpAnswer forward_to_daemon(const std::string &socket, const daemon::HttpRequest &request) {
-  const auto *route = daemon::find_route(request.target);
-  if (route == nullptr || !route->over_tcp) return {404, "there is no such page\n"};
-  const bool wants_metrics = route->path == metrics_path;
-  auto reply = send_request({.socket = socket, .target = request.target});
-  if (reply.kind != Reply::Kind::answered) return answer_without_daemon(wants_metrics);
-  return {reply.status, std::move(reply.body), wants_metrics ? daemon::metrics_type : "text/plain"};
+daemon::HttpAnswer forward_metrics(const std::string &socket) {
+  auto reply = send_request({.socket = socket, .target = metrics_path});
+  if (reply.kind != Reply::Kind::answered) return {200, daemon::metrics_when_down(), daemon::metrics_type};
+  return {reply.status, std::move(reply.body), daemon::metrics_type};
 }
 
 /// Answers the requests that arrive over TCP.
@@ -44,13 +36,28 @@ class Exporter {
  public:
   daemon::HttpAnswer answer(const std::string &socket, const daemon::HttpRequest &request) {
     if (request.method != "GET") return daemon::method_not_allowed("GET, HEAD");
-    const bool wants_page = request.target == "/" || request.target.starts_with("/?");
-    return wants_page ? web_page(socket) : forward_to_daemon(socket, request);
+    if (request.target == "/" || request.target.starts_with("/?")) return web_page(socket);
+    const auto *route = daemon::find_route(request.target);
+    if (route == nullptr || !route->over_tcp) return {404, "there is no such page\n"};
+    return route->path == metrics_path ? forward_metrics(socket) : probe(socket, request.target);
   }
 
  private:
   /// A parent that hangs sends no events, and the page must still tell of it.
   static constexpr std::chrono::milliseconds events_timeout{500};
+
+  /// The daemon's own answer to a probe quotes a problem, which may have paths and users. So the probe is answered
+  /// here, with the texts of the web page.
+  daemon::HttpAnswer probe(const std::string &socket, std::string_view target) {
+    auto status = request_status(socket);
+    if (!probed_ || probed_->status != status.body) {
+      auto page = status_page_in(status);
+      if (!page) return {503, "keepalived does not answer\n"};
+      page->problems = web::public_problems(*page);
+      probed_ = PublicStatus{std::move(status.body), std::move(*page)};
+    }
+    return daemon::answer(probed_->page, target);
+  }
 
   /// The daemon repeats its status for up to a second, so the page is rendered only when a reply has changed.
   daemon::HttpAnswer web_page(const std::string &socket) {
@@ -75,7 +82,12 @@ class Exporter {
     std::string events;
     daemon::HttpAnswer page;
   };
+  struct PublicStatus {
+    std::string status;
+    daemon::StatusPage page;
+  };
   std::optional<Rendered> last_;
+  std::optional<PublicStatus> probed_;
 };
 
 /// Parses "9165", ":9165", "10.0.0.1:9165" or "[::1]:9165". Returns nothing for any other form.
