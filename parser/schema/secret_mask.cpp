@@ -1,6 +1,8 @@
 #include "parser/schema/secret_mask.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <optional>
 #include <vector>
 
 #include "parser/grammar/characters.hpp"
@@ -65,6 +67,73 @@ bool is_about_stray_line(const Finding &finding) {
          (finding.id == FindingId::extra_close_brace && finding.implied);
 }
 
+/// Returns where in its statement the words begin that a finding has not understood, or nothing.
+std::optional<std::size_t> doubtful_offset(const Finding &finding, std::string_view statement) {
+  using enum FindingId;
+  const std::size_t begin = finding.span.offset;
+  const std::size_t end = begin + finding.span.length;
+  const auto end_of_word = [&](std::size_t at) {
+    return std::min(find_where(is_blank, statement, at), statement.size());
+  };
+  switch (finding.id) {
+    case unknown_keyword:
+    case misplaced_keyword:
+    case former_keyword:
+      // The parser has recognised the keyword that was meant, and so the first value too.
+      if (finding.id == unknown_keyword && finding.meant.empty()) return begin;
+      return std::min(statement.find('='), end_of_word(find_where(std::not_fn(is_blank), statement, end)));
+    // What follows a command is taken for its user.
+    case unknown_user:
+    case notify_not_found:
+    case script_not_found: return end;
+    case bad_repetition:
+    case unterminated_quote:
+    case long_line:
+    case extra_open_brace:
+    case extra_close_brace:
+    case split_keyword:
+    case superfluous_word:
+    case swallowed_keyword:
+    case bad_number:
+    case lenient_number:
+    case bad_boolean:
+    case bad_address:
+    case bad_word:
+    case bad_value:
+    case too_long:
+    case tolerated:
+    case unknown_option:
+    case unknown_tracked_object:
+    case sync_group_member:
+    case unknown_name: return begin;
+    case ignored_value: return may_hold_secret(first_word(statement)) ? std::nullopt : std::optional{begin};
+    default: break;
+  }
+  // A comparison of nodes quotes their lines, and does not know their own findings.
+  return finding.id >= check_without_failover && finding.id <= not_compared ? std::optional{end} : std::nullopt;
+}
+
+template <class Key>
+void add_doubtful_part(std::map<Key, DoubtfulPart> &parts, const Key &key, const DoubtfulPart &part) {
+  auto &known = parts.try_emplace(key, part).first->second;
+  known = {std::min(known.offset, part.offset), known.is_among_secrets || part.is_among_secrets};
+}
+
+/// Returns for each logical line whether it is in a block such as `authentication`, or opens one.
+std::vector<bool> lines_among_secrets(const Source &source) {
+  std::vector<bool> result;
+  std::vector<bool> blocks{false};
+  bool opens_secrets = false;
+  for (const auto &line : source.lines()) {
+    if (!line.hidden && line.text == "{") blocks.push_back(opens_secrets);
+    if (!line.hidden && line.text == "}" && blocks.size() > 1) blocks.pop_back();
+    const auto keyword = first_word(line.text);
+    opens_secrets = is_block_of_secrets(keyword);
+    result.push_back(blocks.back() || opens_secrets || keyword.starts_with("auth"));
+  }
+  return result;
+}
+
 /// No keyword is that long without an underscore.
 bool looks_like_key(std::string_view word) {
   constexpr std::size_t min_length = 24;
@@ -91,18 +160,47 @@ SecretMask::MaskedLine::MaskedLine(std::string_view clear, std::string masked) :
   });
 }
 
+std::optional<std::size_t> SecretMask::MaskedLine::find_secret(std::string_view word) const {
+  if (const auto found = secret_words.find(word); found != secret_words.end()) return found->second;
+  // A message may quote what follows an address.
+  if (word.find_first_of("/-") != 0) return std::nullopt;
+  for (const auto &[secret, offset] : secret_words)
+    if (secret.ends_with(word)) return offset + secret.size() - word.size();
+  return std::nullopt;
+}
+
 SecretMask::SecretMask(const Source &source, const Diagnostics &diagnostics) : source_{source} {
   if (diagnostics.empty()) return;
   for (const auto &finding : diagnostics.findings()) {
     if (finding.id == FindingId::unknown_keyword) unknown_.emplace(finding.span.line, finding.meant);
     if (finding.id == FindingId::comment_in_value) mask_cut_definition(finding.span);
   }
+  find_doubtful_parts(diagnostics);
   find_stray_secrets(diagnostics);
   for (std::uint32_t line = 0; line < source.lines().size(); ++line) {
     const auto pieces = source.pieces(source.lines()[line]);
     const bool is_as_written = pieces.size() == 1 && pieces.front().expansion == Piece::no_expansion;
     if (!is_as_written || unknown_.contains(line)) note_origins(line);
   }
+}
+
+void SecretMask::find_doubtful_parts(const Diagnostics &diagnostics) {
+  std::vector<bool> among_secrets;
+  for (const auto &finding : diagnostics.findings()) {
+    if (finding.span.line >= source_.lines().size()) continue;
+    const auto &line = source_.lines()[finding.span.line];
+    const auto offset = doubtful_offset(finding, line.text);
+    if (!offset) continue;
+    if (among_secrets.empty()) among_secrets = lines_among_secrets(source_);
+    const bool is_among_secrets = among_secrets[finding.span.line];
+    add_doubtful_part(doubtful_statements_, finding.span.line, {*offset, is_among_secrets});
+    // The rest of the physical line is included, because the block of an unknown keyword is skipped without findings.
+    const auto trace = source_.trace({finding.span.line, static_cast<std::uint32_t>(*offset), 0});
+    if (trace.empty()) continue;
+    const auto &position = trace.front().position;
+    add_doubtful_part(doubtful_file_lines_, {position.file, position.line}, {position.column - 1, is_among_secrets});
+  }
+  if (!doubtful_statements_.empty()) known_words_.emplace(source_);
 }
 
 /// A parameter with a comment sign in its value is likely a password, even if this node does not use it.
@@ -166,7 +264,10 @@ std::string SecretMask::mask_statement(std::uint32_t line) const {
     return masked;
   }
   const auto unknown = unknown_.find(line);
-  return unknown == unknown_.end() ? masked_line(text) : masked_unknown_statement(text, unknown->second);
+  auto masked = unknown == unknown_.end() ? masked_line(text) : masked_unknown_statement(text, unknown->second);
+  if (const auto part = doubtful_statements_.find(line); part != doubtful_statements_.end())
+    known_words_->mask_others(text, part->second, masked);
+  return masked;
 }
 
 void SecretMask::note_origins(std::uint32_t line) {
@@ -210,7 +311,21 @@ const SecretMask::MaskedLine &SecretMask::masked_file_line(const Position &posit
     mask_rest(masked, grammar::parse_code(clear).text.size() + 1);
   }
   if (const auto stray = stray_offsets_.find(key); stray != stray_offsets_.end()) mask_rest(masked, stray->second);
+  if (const auto part = doubtful_file_lines_.find(key); part != doubtful_file_lines_.end())
+    known_words_->mask_others(grammar::parse_code(clear).text, part->second, masked);
   return file_lines_.try_emplace(key, clear, std::move(masked)).first->second;
+}
+
+std::string_view SecretMask::file_line(const Position &position) {
+  const std::string_view masked = masked_file_line(position).text;
+  const auto clear = source_.file_line(position);
+  const auto code = grammar::parse_code(clear).text;
+  if (code.size() == clear.size()) return masked;
+  // A comment sign stays if it may be the mistake: it cuts a value, or is all that the line has.
+  const auto last = code.find_last_not_of(" \t");
+  const bool is_escaped = clear[code.size()] == '\\';
+  if (!is_escaped && last != code.npos && last + 1 < code.size()) return masked.substr(0, last + 1);
+  return masked.substr(0, code.size() + (is_escaped ? 2 : 1));
 }
 
 std::string SecretMask::message(const SourceSpan &span, std::string text) {
@@ -225,8 +340,8 @@ std::string SecretMask::message(const SourceSpan &span, std::string text) {
   const auto quoted = text.substr(first_quote, is_clipped ? text.npos : text.rfind('`') - first_quote);
   for_each_quoted_word(quoted, [&](std::size_t at, std::string_view word) {
     for (const auto *line : {&physical, &logical})
-      if (const auto found = line->secret_words.find(word); found != line->secret_words.end())
-        text.replace(first_quote + at, word.size(), line->text, found->second, word.size());
+      if (const auto offset = line->find_secret(word))
+        text.replace(first_quote + at, word.size(), line->text, *offset, word.size());
   });
   return text;
 }

@@ -82,10 +82,14 @@ class EditDistance {
 }  // namespace
 
 std::string_view nearest(std::string_view word, std::span<const std::string_view> candidates) {
+  return nearest(word, candidates, tolerance(word));
+}
+
+std::string_view nearest(std::string_view word, std::span<const std::string_view> candidates, std::size_t max_edits) {
   std::string_view best;
   if (word.empty() || word.size() > max_misspelt_length || candidates.size() > max_candidates) return best;
   const EditDistance distances{word};
-  std::size_t best_distance = tolerance(word) + 1;
+  std::size_t best_distance = max_edits + 1;
   for (const auto candidate : candidates) {
     // Each letter that one word has more than the other takes an edit.
     if (candidate.size() >= word.size() + best_distance || word.size() >= candidate.size() + best_distance) continue;

@@ -16,6 +16,8 @@ inline constexpr std::size_t max_candidates = 1000;
 /// Returns the first candidate that the fewest edits (insert, delete, replace, swap adjacent letters) make of `word`,
 /// ignoring case; empty if none is close enough.
 std::string_view nearest(std::string_view word, std::span<const std::string_view> candidates);
+/// The same with a limit of the caller's.
+std::string_view nearest(std::string_view word, std::span<const std::string_view> candidates, std::size_t max_edits);
 
 /// "did you mean `priority`?", or empty.
 std::string did_you_mean(std::string_view word, std::span<const std::string_view> candidates);
