@@ -93,6 +93,37 @@ std::chrono::nanoseconds unit_of(unsigned places) {
   return std::chrono::nanoseconds{nanoseconds};
 }
 
+/// Matches `ms`, `msec`, `millis` and the like.
+bool names_milliseconds(std::string_view unit) {
+  const auto lower = base::lower_case(unit);
+  return lower.starts_with("ms") || lower.starts_with("milli");
+}
+
+/// Returns a time that is given in milliseconds in the unit of its keyword, rounded up.
+std::int64_t from_milliseconds(std::string_view word, const Argument &takes) {
+  const std::int64_t microseconds = read_decimal(word, 3).value;
+  const std::int64_t unit = unit_of(takes.places) / std::chrono::microseconds{1};
+  return microseconds / unit + (microseconds % unit > 0 ? 1 : 0);
+}
+
+/// Reads a decimal. A time in seconds that may have trailing text obeys the unit `ms`, also as a word of its own.
+Number read_time(const Word &word, Arguments &arguments, const ReadContext &reading) {
+  const auto &takes = reading.keyword->takes;
+  auto number = takes.places > 0 ? read_decimal(word.text, takes.places) : read_integer(word.text);
+  if (takes.shown != "SECONDS" || takes.exact || number.quality == Number::Quality::none) return number;
+  const auto suffix = word.text.substr(std::min(word.text.find_first_not_of("+0123456789."), word.text.size()));
+  const auto *next = arguments.peek();
+  const bool has_unit_word = suffix.empty() && next != nullptr && names_milliseconds(next->text);
+  if (!has_unit_word && !names_milliseconds(suffix)) return number;
+  number.value = from_milliseconds(word.text, takes);
+  if (!has_unit_word) return number;
+  const auto seconds = write_decimal(number.value, takes.places);
+  reading.report_finding(FindingId::read_otherwise, join(word.span, arguments.take()->span),
+                         base::format("this time is taken as {} s; keepalived ignores the unit", seconds),
+                         base::format("the value is in seconds: write `{}`", seconds));
+  return number;
+}
+
 bool fits(const Word &word, const ReadContext &reading) {
   const auto &takes = reading.keyword->takes;
   const bool limited = takes.kind == Kind::word || takes.kind == Kind::interface;
@@ -165,8 +196,7 @@ std::optional<std::int64_t> read_number(Arguments &arguments, ReadContext &readi
   const auto &takes = reading.keyword->takes;
   for (const auto &choice : takes.choices)
     if (choice.word == word->text) return choice.value;
-  if (takes.kind == Kind::decimal && takes.places > 0)
-    return read_bounded(*word, read_decimal(word->text, takes.places), reading);
+  if (takes.kind == Kind::decimal) return read_bounded(*word, read_time(*word, arguments, reading), reading);
   if (takes.kind == Kind::c_integer) return read_bounded(*word, read_c_integer(word->text), reading);
   return read_bounded(*word, read_integer(word->text), reading);
 }
