@@ -4,10 +4,12 @@
 #include <bitset>
 #include <cctype>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "base/format.hpp"
 #include "parser/grammar/atoms.hpp"
@@ -69,6 +71,33 @@ void skip_unknown_option(Arguments &arguments, std::span<const Word> line, const
   const auto *row = meant.empty() ? nullptr : find_keyword(table, meant);
   const bool misspelt = row && row->shape == Shape::value && row->takes.kind != Argument::Kind::none;
   if (misspelt || is_netmask_keyword(word.text)) arguments.take();
+}
+
+/// A statement that has set a value of an object.
+struct GivenValue {
+  const void *object = nullptr;
+  std::string_view keyword;
+  std::uint32_t line = 0;
+};
+
+/// Returns the keyword's value in `object`, or nothing. A keyword with a list or a syntax of its own may add to what
+/// earlier statements have set, so it has no such value.
+std::optional<std::string> single_value(const Keyword &keyword, const void *object) {
+  const auto kind = keyword.takes.kind;
+  std::string text;
+  const bool is_single = kind != Argument::Kind::special && kind != Argument::Kind::words;
+  if (is_single && keyword.fills.write != nullptr && keyword.fills.write(object, keyword, text)) return text;
+  return std::nullopt;
+}
+
+/// Returns the file of a statement that is written as it is, and for all nodes. A snapshot has no such statements.
+std::optional<std::uint32_t> file_of_plain_statement(const Source &source, std::uint32_t line) {
+  const auto &first = source.pieces(source.lines()[line]).front();
+  const auto written = source.file_line(first.position);
+  if (first.expansion != Piece::no_expansion || written.empty() ||
+      written.substr(0, first.position.column - 1).contains('@'))
+    return std::nullopt;
+  return first.position.file;
 }
 
 class Builder {
@@ -153,7 +182,7 @@ class Builder {
     auto arguments = arguments_of(statement, true);
     reading_.keyword = statement.keyword;
     reading_.lenient = true;
-    const bool good = statement.keyword->fills.read(object, arguments, reading_);
+    const bool good = read_and_compare(object, statement, arguments);
     reading_.lenient = false;
     const bool swallows = report_swallowed_keyword(statement);
     if (!good) return;
@@ -163,6 +192,35 @@ class Builder {
                               "keepalived 2.2.7 complains about this quote: the line has an odd number of quotes",
                               "write a quote that is meant as a character as `\\\\x22`");
     if (statement.keyword->takes.kind == Argument::Kind::word) check_free_text(arguments.last_span());
+  }
+
+  /// Reads the value, and reports if it replaces a different one that an earlier statement has given.
+  bool read_and_compare(void *object, const BoundStatement &statement, Arguments &arguments) {
+    const auto &keyword = *statement.keyword;
+    const auto name = keyword.alias_of.empty() ? keyword.name : keyword.alias_of;
+    const auto earlier = std::ranges::find_if(
+        given_, [&](const GivenValue &given) { return given.object == object && given.keyword == name; });
+    const bool is_repeated = earlier != given_.end() && keyword.repeated == Repeated::last_wins;
+    const auto before = is_repeated ? single_value(keyword, object) : std::nullopt;
+    if (!keyword.fills.read(object, arguments, reading_)) return false;
+    if (before && before != single_value(keyword, object)) report_second_value(statement, earlier->line);
+    if (earlier == given_.end())
+      given_.push_back({object, name, statement.line});
+    else
+      earlier->line = statement.line;
+    return true;
+  }
+
+  /// A conditional, a parameter or another file overrides a value on purpose.
+  void report_second_value(const BoundStatement &statement, std::uint32_t earlier) {
+    const auto file = file_of_plain_statement(source_, statement.line);
+    if (!file || file != file_of_plain_statement(source_, earlier)) return;
+    const SourceSpan first{earlier, 0, static_cast<std::uint32_t>(source_.lines()[earlier].text.size())};
+    diagnostics()
+        .add(FindingId::superseded_setting, span(statement),
+             base::format("`{}` is given again with another value; the last one is used", statement.keyword->name),
+             "remove one of the two")
+        .related.push_back({first, "this value has no effect"});
   }
 
   /// Warns about typographic quotes and comment characters in a free-text value, which no other check rejects.
@@ -271,7 +329,10 @@ class Builder {
       return keyword.opens.discard(parent);
     report_extra_words(arguments, statement);
     reserve_nested(object, at + 1, statement.end);
+    const auto outer_values = given_.size();
     block(*keyword.inside, object, at + 1, statement.end);
+    // A second block of another kind, such as global_defs, continues the first one.
+    if (keyword.opens.repeats) given_.resize(outer_values);
   }
 
   /// Reserves memory for the nested blocks, to avoid moving hundreds of them repeatedly. It covers only the first
@@ -441,6 +502,8 @@ class Builder {
   const Tree &tree_;
   ReadContext reading_;
   Words words_;
+  /// The values of the objects that later statements can still change.
+  std::vector<GivenValue> given_;
   std::set<std::pair<const KeywordTable *, std::string_view>> names_;
 };
 
