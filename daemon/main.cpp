@@ -11,8 +11,10 @@
 
 #include "base/escape.hpp"
 #include "base/format.hpp"
+#include "base/paths.hpp"
 #include "daemon/config/check_report.hpp"
 #include "daemon/config/default_config.hpp"
+#include "daemon/config/file_check.hpp"
 #include "daemon/fetch/fetch_server.hpp"
 #include "daemon/options/absolute_paths.hpp"
 #include "daemon/options/command_names.hpp"
@@ -37,6 +39,10 @@ constexpr int exit_out_of_memory = 204;
 
 void print(std::FILE *stream, const std::string &text) { std::fputs(text.c_str(), stream); }
 
+int print_answer(const std::string &text, int stream) {
+  return print_result(text, base::Fd{stream}) ? exit_ok : exit_fatal;
+}
+
 void report(const ParsedOptions &parsed) {
   for (const auto &line : parsed.remarks) print(stderr, line + "\n");
   for (const auto &line : parsed.errors) print(stderr, line + "\n");
@@ -57,12 +63,24 @@ void find_config_file(ParsedOptions &parsed) {
   if (!found.warning.empty()) parsed.remarks.push_back(found.warning + "; -f names the file to read");
 }
 
+/// The log is opened before the daemon reads its configuration, and it cannot recognise each included file by itself.
+void spare_included_file(ParsedOptions &parsed) {
+  auto &log_file = parsed.options.log_file;
+  std::error_code ignored;
+  if (!log_file || !std::filesystem::is_regular_file(*log_file, ignored) || base::is_configuration_file(*log_file) ||
+      !base::is_same_file(*log_file, files_to_read(parsed.options)))
+    return;
+  parsed.remarks.push_back(base::format("Cannot open log file {}: it is a configuration file", *log_file));
+  log_file.reset();
+}
+
 /// The tools name a file as the user has typed it.
 void fix_paths_of_daemon(ParsedOptions &parsed) {
   if (parsed.options.action != Action::run) return;
   if (const auto made = make_paths_absolute(parsed.options); !made)
     parsed.errors.push_back("Cannot " + made.error().message());
   for (auto &remark : separate_pid_files(parsed.options)) parsed.remarks.push_back(std::move(remark));
+  spare_included_file(parsed);
 }
 
 // A SIGHUP must not kill a daemon that has just started, so signals are blocked before any of our code runs, including
@@ -77,9 +95,9 @@ void take_signals_as_a_tool() {
 int perform(const Options &options, std::span<char *const> argv) {
   if (options.action != Action::run) take_signals_as_a_tool();
   switch (options.action) {
-    case Action::print_usage: print(stderr, usage_text()); return exit_ok;
-    case Action::print_version: print(stderr, version_text(source_commit())); return exit_ok;
-    case Action::print_signal: print(stdout, std::to_string(options.signal) + "\n"); return exit_ok;
+    case Action::print_usage: return print_answer(usage_text(), STDERR_FILENO);
+    case Action::print_version: return print_answer(version_text(source_commit()), STDERR_FILENO);
+    case Action::print_signal: return print_answer(std::to_string(options.signal) + "\n", STDOUT_FILENO);
     case Action::check: return run_check(options);
     case Action::config_test: return run_config_test(options);
     case Action::dump_config: return run_dump(options);

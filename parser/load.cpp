@@ -1,5 +1,8 @@
 #include "parser/load.hpp"
 
+#include <algorithm>
+#include <filesystem>
+
 #include "parser/check/corrections.hpp"
 #include "parser/model/defaults.hpp"
 #include "parser/schema/build.hpp"
@@ -23,6 +26,16 @@ ParsedSource parse_source(Source source, Diagnostics diagnostics, const LoadOpti
   return {std::move(loaded), std::move(tree)};
 }
 
+/// The daemon never destroys a file of its configuration.
+void spare_source_files(Config &config, const Source &source) {
+  const auto normal = [](const std::string &name) { return std::filesystem::path{name}.lexically_normal(); };
+  for (auto &tracked : config.track_files) {
+    if (!tracked.file || !tracked.init_file || !tracked.init_file->overwrite) continue;
+    const auto is_tracked = [&](const SourceFile &file) { return normal(file.name) == normal(*tracked.file); };
+    tracked.init_file->overwrite = std::ranges::none_of(source.files(), is_tracked);
+  }
+}
+
 Loaded check_and_complete(ParsedSource parsed, const LoadOptions &options, std::optional<KeyFiles> key_files) {
   auto loaded = std::move(parsed.loaded);
   const auto &namespace_name = options.net_namespace ? options.net_namespace : loaded.config.process.net_namespace;
@@ -37,6 +50,7 @@ Loaded check_and_complete(ParsedSource parsed, const LoadOptions &options, std::
   if (options.fast_failover) check_fast_failover(loaded.config, SettingLocator{loaded.source}, loaded.diagnostics);
   if (options.replaced) check_switch(*options.replaced, loaded.config, loaded.source, options.host, loaded.diagnostics);
   derive_cautions(loaded.config, loaded.source, parsed.tree, loaded.diagnostics);
+  spare_source_files(loaded.config, loaded.source);
   resolve_defaults(loaded.config);
   loaded.diagnostics.sort();
   mask_secrets(loaded.source, loaded.diagnostics);

@@ -8,10 +8,33 @@
 #include <cstddef>
 #include <deque>
 #include <filesystem>
+#include <string_view>
 #include <system_error>
 #include <utility>
 
+#include "base/text.hpp"
+#include "base/whole_file.hpp"
+
 namespace sempervivum::base {
+namespace {
+
+bool begins_like_configuration(std::string_view text) {
+  constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
+  if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
+  const bool has_block = text.contains('{');
+  while (!text.empty()) {
+    const auto line = trimmed(take_field(text, '\n'), " \t\r");
+    if (line.empty() || line.starts_with('#') || line.starts_with('!')) continue;
+    const auto word = line.substr(0, line.find_first_of(" \t{"));
+    if (word.find_first_of("$@~") == 0 || word.starts_with("include")) return true;
+    const bool has_form_of_keyword =
+        word.contains('_') && word.find_first_not_of("abcdefghijklmnopqrstuvwxyz_") == word.npos;
+    return has_block && (has_form_of_keyword || word == "instance" || word == "SSL");
+  }
+  return false;
+}
+
+}  // namespace
 
 SystemResult<std::string> absolute_path(const std::string &path) {
   if (path.starts_with('/')) return path;
@@ -61,8 +84,21 @@ bool is_system_link(const std::string &path) {
   return std::filesystem::is_symlink(path, error) && std::ranges::any_of(link_route(path), is_of_system);
 }
 
-bool is_configuration_file(const std::string &path) {
-  return path.ends_with(".conf") && access(path.c_str(), F_OK) == 0;
+bool is_same_file(const std::string &path, std::span<const std::string> files) {
+  std::error_code missing;
+  return std::ranges::any_of(files, [&](const auto &file) { return std::filesystem::equivalent(path, file, missing); });
+}
+
+bool has_configuration_text(const std::string &path) {
+  constexpr std::size_t max_examined = 16384;
+  std::error_code missing;
+  if (!std::filesystem::is_regular_file(path, missing)) return false;
+  return begins_like_configuration(read_start(path, max_examined).value_or(""));
+}
+
+bool is_configuration_file(const std::string &path, std::span<const std::string> sources) {
+  if (access(path.c_str(), F_OK) != 0) return false;
+  return path.ends_with(".conf") || has_configuration_text(path) || is_same_file(path, sources);
 }
 
 SocketPath::SocketPath(std::string path) : text_{std::move(path)} {

@@ -1,6 +1,7 @@
 /// Finds out which file a path means.
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -21,9 +22,17 @@ std::vector<std::string> link_route(const std::string &path);
 /// system, and may mean another file in each process.
 bool is_system_link(const std::string &path);
 
-/// Returns whether `path` exists and has the name of a configuration file. An option or a keyword that names such a
-/// file for its output is a mistake.
-bool is_configuration_file(const std::string &path);
+/// Returns whether `path` leads to the same file as one of `files`.
+bool is_same_file(const std::string &path, std::span<const std::string> files);
+
+/// Returns whether `path` is a regular file that begins like a configuration: after its comments comes an include, a
+/// directive, or a keyword and later a block. No log, dump or number begins so.
+bool has_configuration_text(const std::string &path);
+
+/// Returns whether `path` exists and has the name or the text of a configuration file. An option or a keyword that
+/// names such a file for its output is a mistake. An included file may have neither, so a caller that knows the files
+/// that were read passes them as `sources`.
+bool is_configuration_file(const std::string &path, std::span<const std::string> sources = {});
 
 /// The path of a socket for bind(2) or connect(2), which take at most 107 bytes. A deep directory is reached through a
 /// descriptor, which stays open as long as this object.

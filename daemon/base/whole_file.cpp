@@ -26,16 +26,16 @@ bool write_all(Fd file, std::string_view text) {
   return true;
 }
 
-bool is_output_wanted() {
+bool is_output_wanted(Fd stream) {
   struct stat facts{};
-  return fstat(STDOUT_FILENO, &facts) == 0 && !S_ISFIFO(facts.st_mode) && !S_ISSOCK(facts.st_mode);
+  return fstat(stream.number(), &facts) == 0 && !S_ISFIFO(facts.st_mode) && !S_ISSOCK(facts.st_mode);
 }
 
-SystemResult<void> check_replaceable(const std::string &path) {
+SystemResult<void> check_replaceable(const std::string &path, std::span<const std::string> sources) {
   struct stat facts{};
   if ((stat(path.c_str(), &facts) == 0 && !S_ISREG(facts.st_mode)) || is_system_link(path))
     return std::unexpected(SystemError{EEXIST, "replace " + path + ", which is not a regular file"});
-  if (is_configuration_file(path))
+  if (is_configuration_file(path, sources))
     return std::unexpected(SystemError{EEXIST, "replace " + path + ", which is a configuration file"});
   return {};
 }

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -17,9 +18,9 @@ namespace sempervivum::base {
 /// Writes all of `text`, continuing after partial writes. Returns false with errno set on failure.
 [[nodiscard]] bool write_all(Fd file, std::string_view text);
 
-/// Returns whether a failed write to standard output has lost data, as on a full disk. It has not if the caller has
+/// Returns whether a failed write to a standard stream has lost data, as on a full disk. It has not if the caller has
 /// closed the stream or the pipe, and so wants no output.
-bool is_output_wanted();
+bool is_output_wanted(Fd stream);
 
 inline constexpr mode_t owner_only = 0600;
 
@@ -36,8 +37,8 @@ struct FileReplacement {
 };
 
 /// Fails with EEXIST unless `path` is missing, a regular file, or a link to one of these. It also fails for a
-/// configuration file, and for a link such as /dev/stdout.
-SystemResult<void> check_replaceable(const std::string &path);
+/// link such as /dev/stdout, and for a configuration file; see is_configuration_file().
+SystemResult<void> check_replaceable(const std::string &path, std::span<const std::string> sources = {});
 
 /// Removes a file that passes check_replaceable(). A missing file is no error.
 SystemResult<void> remove_file(const std::string &path);

@@ -24,6 +24,7 @@
 #include "daemon/config/piped_files.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "parser/cluster/cluster.hpp"
+#include "parser/grammar/directives.hpp"
 #include "parser/output/render.hpp"
 #include "parser/output/render_machine.hpp"
 
@@ -109,14 +110,16 @@ void append_service_path() {
   setenv("PATH", (own == nullptr ? service : own + (":" + service)).c_str(), 1);
 }
 
+/// Says why a file without errors fails, and returns the exit status.
+int fail_check(std::string_view why) {
+  // The exit status is the verdict, also if the reader has closed the pipe.
+  std::ignore = base::write_all(base::Fd{STDERR_FILENO}, base::format("the check fails, because {}\n", why));
+  return exit_fatal;
+}
+
 /// Returns the exit status for files without errors. `lacks` are kinds of findings.
 int report_lacks(const std::vector<std::string_view> &lacks) {
-  if (lacks.empty()) return exit_ok;
-  const auto why =
-      base::format("the check fails, because this host lacks what the file needs: {}\n", base::join(lacks, ", "));
-  // The exit status is the verdict, also if the reader has closed the pipe.
-  std::ignore = base::write_all(base::Fd{STDERR_FILENO}, why);
-  return exit_fatal;
+  return lacks.empty() ? exit_ok : fail_check("this host lacks what the file needs: " + base::join(lacks, ", "));
 }
 
 /// These files are yet to be started, and a start without the source address leads to FAULT state.
@@ -129,42 +132,63 @@ std::vector<std::string_view> lacks_at_start(std::span<const parser::Loaded> fil
   return {lacks.begin(), lacks.end()};
 }
 
-/// A template whose variable is unset renders a file that removes all VIPs. A file whose include matches nothing
-/// passes, because a tool may check it in another directory, or before it installs the included files.
+/// Returns whether the file serves nothing, and has an include without a wildcard whose file is missing.
+bool is_idle_without_its_include(const parser::Loaded &file) {
+  const auto names_missing_file = [&](const parser::Finding &finding) {
+    if (finding.id != parser::FindingId::include_no_match && finding.id != parser::FindingId::quoted_include)
+      return false;
+    const auto include = parser::grammar::parse_include(file.source.text(finding.span));
+    return include && include->pattern.find_first_of("*?[") == std::string_view::npos;
+  };
+  return std::ranges::any_of(file.diagnostics.findings(), names_missing_file) &&
+         parser::serves_nothing(file.config, file.source);
+}
+
+int report_missing_include(std::string_view name) {
+  return fail_check(base::format("an included file is missing, and without it {} has no VIP and no virtual server",
+                                 base::for_terminal(name)));
+}
+
+/// A template whose variable is unset renders a file that removes all VIPs. A file whose wildcard matches nothing
+/// passes, because a tool may check it before it installs the included files.
 int report_idle_files(std::span<const parser::Loaded> files, std::span<const std::string> names) {
   int status = exit_ok;
   for (const auto &[file, name] : std::views::zip(files, names)) {
-    if (!parser::serves_nothing(file.config, file.source) || file.diagnostics.seen(parser::FindingId::include_no_match))
-      continue;
-    const auto why = base::format(
-        "the check fails, because {} has no VIP and no virtual server; an instance that needs no VIP says so with "
-        "`no_virtual_ipaddress`\n",
-        base::for_terminal(name));
-    // The exit status is the verdict, also if the reader has closed the pipe.
-    std::ignore = base::write_all(base::Fd{STDERR_FILENO}, why);
-    status = exit_fatal;
+    if (is_idle_without_its_include(file))
+      status = report_missing_include(name);
+    else if (parser::serves_nothing(file.config, file.source) &&
+             !file.diagnostics.seen(parser::FindingId::include_no_match))
+      status = fail_check(base::format(
+          "{} has no VIP and no virtual server; an instance that needs no VIP says so with `no_virtual_ipaddress`",
+          base::for_terminal(name)));
   }
   return status;
 }
 
+bool prevents_start(const parser::Finding &finding) { return finding.kind().fatal && !finding.allows_start; }
+
 /// The daemon may be able to read a file that this user cannot.
-bool prevents_start(const parser::Finding &finding) {
-  return finding.kind().fatal && !finding.allows_start && finding.id != parser::FindingId::file_unreadable &&
+bool surely_prevents_start(const parser::Finding &finding) {
+  return prevents_start(finding) && finding.id != parser::FindingId::file_unreadable &&
          finding.id != parser::FindingId::include_unreadable;
 }
 
 void report_failing_start(const parser::Loaded &file) {
-  if (std::ranges::none_of(file.diagnostics.findings(), prevents_start)) return;
+  if (std::ranges::none_of(file.diagnostics.findings(), surely_prevents_start)) return;
   // The exit status is the verdict, also if the reader has closed the pipe.
   std::ignore = base::write_all(base::Fd{STDOUT_FILENO}, "the daemon would not start on this host with this file\n");
 }
 
 }  // namespace
 
-bool print_result(std::string_view text) {
-  if (base::write_all(base::Fd{STDOUT_FILENO}, text)) return true;
+bool would_not_start(const parser::Loaded &file) {
+  return std::ranges::any_of(file.diagnostics.findings(), prevents_start);
+}
+
+bool print_result(std::string_view text, base::Fd stream) {
+  if (base::write_all(stream, text)) return true;
   const base::SystemError error{errno, "write to standard output"};
-  if (!base::is_output_wanted()) return true;
+  if (!base::is_output_wanted(stream)) return true;
   // If this message is lost too, the exit status remains.
   std::ignore = base::write_all(base::Fd{STDERR_FILENO}, base::format("Cannot {}\n", error.message()));
   return false;
@@ -185,7 +209,9 @@ int run_host_check(const Options &options, const std::optional<parser::ReplacedD
   parser::DiskFiles reader;
   const auto loaded = check_file(options, CheckScope::this_host, reader, replaced);
   const auto status = report_findings({&loaded, 1}, nullptr, options, success_line({&options.config_file, 1}));
-  return status == exit_ok ? report_lacks(loaded.diagnostics.lacks()) : status;
+  if (status != exit_ok) return status;
+  if (is_idle_without_its_include(loaded)) return report_missing_include(options.config_file);
+  return report_lacks(loaded.diagnostics.lacks());
 }
 
 int run_check(const Options &options) {
@@ -194,6 +220,8 @@ int run_check(const Options &options) {
   PipedFiles reader;
   if (options.config_file_given || !options.files_to_check.empty())
     for (const auto &argument : all.files_to_check) reader.add(parser::parse_node_argument(argument).file);
+  else
+    all.check_host = true;
   if (all.check_host) append_service_path();
   const bool is_single = all.files_to_check.size() == 1;
   auto loaded = check_each(all, is_single || all.check_host ? CheckScope::this_host : CheckScope::any_host, reader);

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <functional>
 #include <optional>
+#include <ranges>
 #include <string_view>
 #include <system_error>
 #include <utility>
@@ -38,6 +39,16 @@ parser::SourceOptions source_options(const Options &options) {
           .built_ins = {.config_id = options.config_id.value_or(parser::config_id_of(base::host_name())),
                         .environment = std::bind_front(environment, options.environment),
                         .random_seed = static_cast<std::uint32_t>(std::time(nullptr))}};
+}
+
+std::vector<std::string> files_to_read(const Options &options) {
+  parser::DiskFiles files;
+  parser::Diagnostics ignored;
+  return file_names(parser::read_source(source_options(options), files, ignored));
+}
+
+std::vector<std::string> file_names(const parser::Source &source) {
+  return source.files() | std::views::transform(&parser::SourceFile::name) | std::ranges::to<std::vector>();
 }
 
 parser::Loaded check_file(const Options &options, CheckScope scope, parser::FileReader &files,

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "daemon/options/options.hpp"
 #include "netlink/iproute_names.hpp"
@@ -14,6 +15,11 @@ namespace sempervivum::daemon {
 
 /// Returns the parser's options for the files that the command line names.
 parser::SourceOptions source_options(const Options &options);
+
+/// Returns the names of the main file and of the included files. It reads them all.
+std::vector<std::string> files_to_read(const Options &options);
+/// Returns the names of the files that a source was read from.
+std::vector<std::string> file_names(const parser::Source &source);
 
 /// What a file is checked for.
 enum class CheckScope : unsigned char {

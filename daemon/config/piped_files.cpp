@@ -9,6 +9,7 @@
 #include <cerrno>
 
 #include "base/fd.hpp"
+#include "base/whole_file.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -48,19 +49,27 @@ PipeText read_pipe(const std::string &path, const struct stat &file) {
 
 void PipedFiles::add(const std::string &path) {
   struct stat file{};
-  if (pipes_.contains(path)) return;
+  if (texts_.contains(path)) return;
   if (path == "-") {
-    pipes_.emplace(path, read_to_end(base::Fd{STDIN_FILENO}));
+    texts_.emplace(path, read_to_end(base::Fd{STDIN_FILENO}));
     return;
   }
   if (stat(path.c_str(), &file) != 0) return;
   if (S_ISFIFO(file.st_mode) || (S_ISSOCK(file.st_mode) && is_standard_input(file)))
-    pipes_.emplace(path, read_pipe(path, file));
+    texts_.emplace(path, read_pipe(path, file));
+}
+
+void PipedFiles::add_executable(const std::string &path) {
+  struct stat file{};
+  if (stat(path.c_str(), &file) != 0 || !S_ISREG(file.st_mode) || (file.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)) == 0)
+    return;
+  const auto text = base::read_file(path);
+  texts_.emplace(path, text ? PipeText{*text} : unreadable_pipe(text.error().code));
 }
 
 std::expected<std::string, parser::FileFailure> PipedFiles::read(const std::string &path) {
-  const auto pipe = pipes_.find(path);
-  return pipe == pipes_.end() ? disk_.read(path) : pipe->second;
+  const auto pipe = texts_.find(path);
+  return pipe == texts_.end() ? disk_.read(path) : pipe->second;
 }
 
 }  // namespace sempervivum::daemon

@@ -1,5 +1,5 @@
-/// Reads the files of --check, which may be pipes: `<(ssh lb2 cat /etc/keepalived/keepalived.conf)`, /dev/stdin, or `-`
-/// for standard input.
+/// Reads the files of --check and -t, which may be pipes: `<(ssh lb2 cat /etc/keepalived/keepalived.conf)`, /dev/stdin,
+/// or `-` for standard input.
 #pragma once
 
 #include <expected>
@@ -18,6 +18,10 @@ class PipedFiles final : public parser::FileReader {
   /// If `path` is a pipe, reads it to its end and keeps the text, because a file may be loaded several times. An empty
   /// pipe is unreadable: the command that feeds it has probably failed.
   void add(const std::string &path);
+  /// If `path` is an executable file, which the daemon would refuse, reads it all the same.
+  void add_executable(const std::string &path);
+  /// Returns whether one of the two has taken `path`.
+  bool has(const std::string &path) const { return texts_.contains(path); }
 
   std::expected<std::string, parser::FileFailure> read(const std::string &path) override;
   parser::KeyFile read_key(const std::string &path) override { return disk_.read_key(path); }
@@ -26,7 +30,7 @@ class PipedFiles final : public parser::FileReader {
 
  private:
   parser::DiskFiles disk_;
-  std::map<std::string, std::expected<std::string, parser::FileFailure>> pipes_;
+  std::map<std::string, std::expected<std::string, parser::FileFailure>> texts_;
 };
 
 }  // namespace sempervivum::daemon

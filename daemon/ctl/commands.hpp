@@ -33,9 +33,11 @@ struct Command {
   int (*run_on_hosts)(const Invocation &invocation) = nullptr;
 
   bool takes(char letter) const { return letter == 's' || letter == 'h' || options.contains(letter); }
-  /// The exit status of the other commands is a verdict, or tells whether something was changed.
-  bool is_output_the_result() const {
-    return (group == CommandGroup::query && name != "health" && name != "master") || name == "simulate";
+  /// Otherwise the exit status is a verdict, or tells whether something was changed.
+  bool is_output_the_result(const Invocation &invocation) const {
+    if (name == "health" || name == "master") return false;
+    return group == CommandGroup::query || name == "simulate" || name == "doctor" || invocation.dry_run ||
+           invocation.format != Format::text || (name == "maintenance" && invocation.arguments.empty());
   }
   int execute(const Invocation &invocation) const {
     return invocation.hosts.empty() ? run(invocation) : run_on_hosts(invocation);

@@ -1,3 +1,5 @@
+#include <unistd.h>
+
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
@@ -14,12 +16,12 @@ namespace {
 using namespace sempervivum::ctl;
 
 /// Reports output that is lost, as on a full disk, and returns the exit status.
-int confirm_output(const Command &command, int status) {
+int confirm_output(bool is_the_result, int status) {
   const int error = std::fflush(stdout) == 0 ? 0 : errno;
-  if (std::ferror(stdout) == 0 || !sempervivum::base::is_output_wanted()) return status;
+  if (std::ferror(stdout) == 0 || !sempervivum::base::is_output_wanted(sempervivum::base::Fd{STDOUT_FILENO}))
+    return status;
   const auto cause = error == 0 ? "" : ": " + sempervivum::base::errno_text(error);
-  return fail_with(status == exit_yes && command.is_output_the_result() ? exit_no : status,
-                   "cannot write to standard output" + cause);
+  return fail_with(status == exit_yes && is_the_result ? exit_no : status, "cannot write to standard output" + cause);
 }
 
 }  // namespace
@@ -32,8 +34,9 @@ int main(int argc, char *argv[]) try {
   if (parsed.command != nullptr && parsed.command->name == "try")
     for (char *word : words.subspan(1)) std::memset(word, 0, std::strlen(word));
   std::fputs(parsed.text.c_str(), parsed.status == exit_yes ? stdout : stderr);
-  if (parsed.command == nullptr) return parsed.status;
-  return confirm_output(*parsed.command, parsed.command->execute(parsed.invocation));
+  if (parsed.command == nullptr) return confirm_output(true, parsed.status);
+  return confirm_output(parsed.command->is_output_the_result(parsed.invocation),
+                        parsed.command->execute(parsed.invocation));
 } catch (const std::exception &error) {
   std::fprintf(stderr, "keepalivedctl: %s\n", error.what());
   return sempervivum::ctl::exit_no_answer;

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/log.hpp"
 #include "base/system_error.hpp"
@@ -37,7 +38,8 @@ class DumpWriter {
  public:
   DumpWriter(boost::asio::io_context &io, base::Log log);
 
-  void write(const std::string &path, std::string text);
+  /// `sources` are the files of the configuration, which the dump must not replace.
+  void write(const std::string &path, std::string text, std::vector<std::string> sources = {});
 
  private:
   boost::asio::io_context &io_;

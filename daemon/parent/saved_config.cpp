@@ -11,13 +11,23 @@
 #include "base/whole_file.hpp"
 #include "daemon/dump/dump.hpp"
 #include "daemon/options/runtime_paths.hpp"
+#include "parser/source/snapshot.hpp"
 
 namespace sempervivum::daemon {
+namespace {
+
+/// `configuration` may be null.
+bool is_file_of(const Configuration *configuration, const std::string &path) {
+  return configuration != nullptr &&
+         base::is_configuration_file(path, parser::files_in_snapshot(source_of(*configuration)));
+}
+
+}  // namespace
 
 void write_test_log(const Configuration &running, LoadedConfiguration &loaded) {
   const auto path = running.config.global.files.reload_check_config.value_or("");
   if (path.empty()) return;
-  if (base::is_configuration_file(path))
+  if (is_file_of(&running, path) || is_file_of(loaded.configuration.get(), path))
     return loaded.lines.push_back(
         {base::Severity::error,
          base::format("reload_check_config names a log file, so the configuration file {} is not overwritten", path)});
@@ -33,6 +43,7 @@ void SavedConfig::on_loaded(LoadedConfiguration &loaded) {
     const auto &files = config.global.files;
     if (files.config_save_dir) save(*files.config_save_dir, loaded);
     reload_file_ = reload_file_path(options_, config);
+    if (reload_file_ && is_file_of(loaded.configuration.get(), *reload_file_)) reload_file_.reset();
   }
   if (reload_file_) base::discard_file(*reload_file_);
 }

@@ -20,6 +20,7 @@ int run_dump(const Options &options);
 int run_schema();
 
 /// -t, with keepalived's output format and exit statuses. It writes to stderr, or to the file that -t names.
+/// An executable or piped file is a copy of a configuration, and fails only if the daemon would not start with it.
 int run_config_test(const Options &options);
 
 }  // namespace sempervivum::daemon

@@ -9,6 +9,7 @@
 #include "base/format.hpp"
 #include "base/text.hpp"
 #include "checkers/probes/http_fetch.hpp"
+#include "daemon/config/check_report.hpp"
 #include "daemon/host/confinement.hpp"
 
 namespace sempervivum::daemon {
@@ -153,18 +154,19 @@ std::expected<std::string, std::string> digest_of(const HttpProbe &probe) {
   return reply.digest();
 }
 
-void print_digest(const GenhashOptions &options) {
+/// Returns false if the output is lost.
+bool print_digest(const GenhashOptions &options) {
   const auto begin = base::Clock::now();
   const auto digest = digest_of(options.probe);
   const auto taken = std::chrono::duration_cast<std::chrono::microseconds>(base::Clock::now() - begin);
   if (!digest) {
     std::fputs((digest.error() + "\n").c_str(), stderr);
-    return;
+    return true;
   }
-  std::puts(digest->c_str());
+  auto text = *digest + "\n";
   const auto &path = options.probe.pages.front().path;
-  if (options.verbose)
-    std::puts(base::format("\nGlobal response time for [{}] = {} usecs", path, taken.count()).c_str());
+  if (options.verbose) text += base::format("\nGlobal response time for [{}] = {} usecs\n", path, taken.count());
+  return print_result(text);
 }
 
 }  // namespace
@@ -195,10 +197,7 @@ std::string genhash_usage(const std::string &program) {
 int run_genhash(std::span<char *const> argv) {
   const bool by_name = std::filesystem::path{argv.front()}.filename() == own_name;
   const auto parsed = parse_genhash(by_name ? argv : argv.subspan(1));
-  if (parsed.options) {
-    print_digest(*parsed.options);
-    exit_confined(0);
-  }
+  if (parsed.options) exit_confined(print_digest(*parsed.options) ? 0 : 1);
   for (const auto &line : parsed.lines) std::fputs((line + "\n").c_str(), stderr);
   std::fputs(genhash_usage(by_name ? argv.front() : base::format("{} --genhash", argv.front())).c_str(), stderr);
   return 1;

@@ -33,7 +33,8 @@ std::string genhash_usage(const std::string &program);
 /// Every option, in the order of the usage.
 std::span<const base::OptionSpec> genhash_table();
 
-/// Returns the exit status: 1 for wrong usage, otherwise 0, even if the page could not be fetched (as keepalived does).
+/// Returns the exit status: 1 for wrong usage or lost output, otherwise 0, even if the page could not be fetched (as
+/// keepalived does).
 int run_genhash(std::span<char *const> argv);
 
 }  // namespace sempervivum::daemon

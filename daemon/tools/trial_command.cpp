@@ -13,6 +13,7 @@
 #include "checkers/plan/probe_name.hpp"
 #include "checkers/plan/server_choice.hpp"
 #include "daemon/children/checkers_process.hpp"
+#include "daemon/config/check_report.hpp"
 #include "daemon/config/configuration.hpp"
 #include "daemon/fetch/fetcher.hpp"
 #include "daemon/host/confinement.hpp"
@@ -242,9 +243,10 @@ int run_trial(std::span<char *const> argv) {
   if (trials.all.empty()) std::fputs(findings_of(options).c_str(), stderr);
   // The output is made from what the server has sent.
   if (const auto confined = confine(); !confined) return fail_trial(is_untried, confined.error().message());
-  std::fputs((argv[1] == std::string_view{"json"} ? trial_json(trials) : trial_text(trials)).c_str(), stdout);
+  const bool wants_json = argv[1] == std::string_view{"json"};
+  const bool is_printed = print_result(wants_json ? trial_json(trials) : trial_text(trials));
   if (!trials.has_result()) exit_confined(is_untried);
-  exit_confined(trials.up() ? is_up : is_down);
+  exit_confined(trials.up() && (is_printed || !wants_json) ? is_up : is_down);
 }
 
 }  // namespace sempervivum::daemon

@@ -38,8 +38,8 @@ std::string trial_text(const Trials &trials);
 std::string trial_json(const Trials &trials);
 
 bool is_trial(std::span<char *const> argv);
-/// Returns 0 if the server is up, 1 if it is down or the configuration is unusable, 2 if there is no such server, and 3
-/// if no check could be run.
+/// Returns 0 if the server is up, 1 if it is down, the configuration is unusable or the JSON is lost, 2 if there is no
+/// such server, and 3 if no check could be run.
 int run_trial(std::span<char *const> argv);
 
 }  // namespace sempervivum::daemon

@@ -148,7 +148,7 @@ std::vector<std::string_view> Diagnostics::lacks() const {
 }
 
 KeepalivedClass Diagnostics::worst_class() const {
-  auto worst = raised_class_;
+  auto worst = KeepalivedClass::none;
   for (const auto &kind : all_finding_kinds())
     if (seen(kind.id)) worst = std::max(worst, kind.keepalived_class);
   return worst;

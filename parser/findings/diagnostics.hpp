@@ -356,8 +356,6 @@ class Diagnostics {
   std::vector<std::string_view> lacks() const;
   /// The largest class seen.
   KeepalivedClass worst_class() const;
-  /// Records a class for a finding that keepalived rates higher than others of its kind.
-  void raise_class(KeepalivedClass least) { raised_class_ = std::max(raised_class_, least); }
 
   /// Sorts the findings by line and removes duplicates.
   void sort();
@@ -377,7 +375,6 @@ class Diagnostics {
   PerSeverity dropped_{};
   std::bitset<finding_kinds> seen_;
   std::bitset<finding_kinds> lacks_;
-  KeepalivedClass raised_class_ = KeepalivedClass::none;
   Finding overflow_{};
   bool keeps_one_ = false;
 };

@@ -170,16 +170,14 @@ constexpr int exit_fatal_class = 4;
 constexpr int exit_config_error = 5;
 constexpr int exit_security = 6;
 
-/// A main file that is missing, or is no plain file, counts only with -e. If the network namespace is missing,
-/// keepalived exits early with status 0.
-int exit_code(const Diagnostics &diagnostics, bool all_config) {
+/// If the network namespace is missing, keepalived exits early with status 0.
+int exit_code(const Diagnostics &diagnostics) {
   if (diagnostics.seen(FindingId::include_unreadable)) return exit_security;
   if (diagnostics.seen(FindingId::unknown_namespace)) return exit_ok;
   if (diagnostics.seen(FindingId::missing_parameter)) return exit_missing_parameter;
   const auto worst = diagnostics.worst_class();
   if (worst == KeepalivedClass::security) return exit_security;
   if (worst > KeepalivedClass::fatal) return exit_config_error;
-  if (worst == KeepalivedClass::file_not_found && !all_config) return exit_ok;
   return worst <= KeepalivedClass::logged_only ? exit_ok : exit_fatal_class;
 }
 
@@ -192,7 +190,7 @@ std::string line_of(const Finding &finding, const Source &source) {
 
 }  // namespace
 
-ConfigTestResult render_test(const Diagnostics &diagnostics, const Source &source, bool all_config) {
+ConfigTestResult render_test(const Diagnostics &diagnostics, const Source &source, bool) {
   ConfigTestResult verdict;
   for (const auto &finding : diagnostics.findings()) {
     // Warnings and notes that keepalived does not print are omitted.
@@ -202,7 +200,7 @@ ConfigTestResult render_test(const Diagnostics &diagnostics, const Source &sourc
         finding.kind().keepalived_class == KeepalivedClass::none && finding.kind().severity == Severity::warning;
     if (printed && !ours) verdict.text += line_of(finding, source);
   }
-  verdict.exit_code = exit_code(diagnostics, all_config);
+  verdict.exit_code = exit_code(diagnostics);
   return verdict;
 }
 

@@ -3,8 +3,11 @@
 // short. Texts are prefixed with their length.
 //
 // A handover sends these bytes to another release, so the format must not change. test/data/stored has a sample.
+#include "parser/source/snapshot.hpp"
+
 #include <algorithm>
 #include <optional>
+#include <ranges>
 
 #include "parser/source/source.hpp"
 
@@ -136,6 +139,14 @@ bool read_lines(Reader &in, Source &source) {
 }
 
 }  // namespace
+
+std::vector<std::string> files_in_snapshot(std::string_view snapshot) {
+  if (!snapshot.starts_with(magic)) return {};
+  Source source;
+  Reader in{snapshot.substr(magic.size())};
+  read_files(in, source);
+  return source.files() | std::views::transform(&SourceFile::name) | std::ranges::to<std::vector>();
+}
 
 std::string Source::serialise() const {
   Writer out;

@@ -96,7 +96,6 @@ class SourceReader {
     auto text = files_.read(name);
     if (!text) {
       diagnostics_.add(FindingId::file_unreadable, {}, text.error().message(name), text.error().advice(name));
-      if (text.error().is_read_error()) diagnostics_.raise_class(KeepalivedClass::fatal);
       return;
     }
     open_files_.assign(1, name);
