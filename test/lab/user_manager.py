@@ -58,9 +58,12 @@ def is_available():
 class UserManager:
     """Scripts of the service reach this manager with `systemctl --user`."""
 
-    def __init__(self, node):
+    def __init__(self, node, as_in_debian=False):
         self._node = node
         unit = (project_root() / "contrib/systemd/keepalived.service.in").read_text()
+        if as_in_debian:
+            more = (project_root() / "contrib/debian/end-programs").read_text().replace("/usr/sbin", "@sbindir@")
+            unit += "[Service]\n" + more
         for path, text in {"/run/lab/units/keepalived.service": re.sub(r"@\w+@", os.path.dirname(BINARY), unit),
                            "/run/lab/units/keepalived.service.d/lab.conf": DROP_IN,
                            "/run/lab/units/idle.target": "[Unit]\nDefaultDependencies=no\n", LOG: ""}.items():
@@ -78,8 +81,8 @@ class UserManager:
         self._node.namespace.write(OPTIONS_FILE, f'SEMPERVIVUM_ARGS="{options}"\n')
         self.request("start")
 
-    def request(self, verb):
-        self._systemctl(verb, "keepalived")
+    def request(self, verb, check=True):
+        self._systemctl(verb, "keepalived", check=check)
 
     def show(self, name):
         return self._systemctl("show", "--value", f"--property={name}", "keepalived")

@@ -27,8 +27,8 @@ AS_RELEASED = pytest.mark.parametrize("installed", ["/usr"], indirect=True)
 # version's src/core/load-fragment-gperf.gperf.m4 before adding it. systemd 239 (RHEL 8) knows them all.
 SYSTEMD_219 = {
     "Unit": {"Description", "Documentation", "After", "Wants"},
-    "Service": {"Type", "Environment", "EnvironmentFile", "ExecStart", "ExecReload", "ExecStop", "KillMode", "Restart", "RestartSec",
-                "RestartForceExitStatus", "StartLimitInterval", "FileDescriptorStoreMax", "NotifyAccess",
+    "Service": {"Type", "Environment", "EnvironmentFile", "ExecStart", "ExecReload", "ExecStop", "ExecStopPost", "KillMode", "Restart",
+                "RestartSec", "RestartForceExitStatus", "StartLimitInterval", "FileDescriptorStoreMax", "NotifyAccess",
                 "User", "NoNewPrivileges", "ProtectSystem", "ProtectHome",
                 "PrivateTmp", "PrivateDevices", "CapabilityBoundingSet", "RestrictAddressFamilies",
                 "SystemCallErrorNumber", "SystemCallFilter", "SystemCallArchitectures"},

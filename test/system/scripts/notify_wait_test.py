@@ -126,6 +126,37 @@ def test_the_exit_waits_for_a_stop_script_and_then_signals_it(node, option, leas
     wait_step(node, "stop is terminated")
 
 
+def outlasts_the_usual_limits(node, step):
+    """Stops the daemon, and lets the script of `step` end only after child_wait_time and the wait of other events."""
+    node.daemon.signal(signal.SIGTERM)
+    wait_step(node, f"{step} begins")
+    node.lab.watch.observe(6)
+    release(node, step)
+    assert node.daemon.wait_exit() == 0
+    assert steps(node)[-1] == f"{step} ends"
+
+
+@pytest.mark.parametrize("of_group", (False, True), ids=("instance", "group"))
+@pytest.mark.parametrize("line", ('notify_stop "/run/lab/gated STOP"', "notify /run/lab/any"), ids=("notify_stop", "notify"))
+def test_by_default_a_slow_stop_script_finishes(node, line, of_group):
+    install_script(node, held=["STOP"])
+    node.namespace.write("/run/lab/any", "#!/bin/sh\nexec /run/lab/gated $3\n", mode=0o755)
+    group = config.block("vrrp_sync_group G", config.block("group", "VI_1", "VI_2"), line) + config.instance(name="VI_2", vrid=52)
+    blocks = (group, config.pair_instance(config.V3, 1, 150)) if of_group else (config.pair_instance(config.V3, 1, 150, line),)
+    node.start(config.whole(*blocks, globals_=ROOT))
+    node.wait_holds(ADDRESS)
+    outlasts_the_usual_limits(node, "STOP")
+
+
+def test_a_script_that_lasts_in_every_state_does_not_delay_the_exit(node):
+    install_script(node, held=["INSTANCE"])
+    node.start(config.whole(config.pair_instance(config.V3, 1, 150, "notify /run/lab/gated"), globals_=ROOT))
+    node.wait_holds(ADDRESS)
+    before = time.monotonic()
+    assert node.daemon.stop() == 0
+    assert time.monotonic() - before < 10 and node.daemon.logged("at the stop, and is ended")
+
+
 def test_the_wait_for_a_stop_script_does_not_count_for_child_wait_time(lab, node):
     node.start("child_wait_time 2\n" + gated(node, "stop", held=["stop"]), options=PATIENT)
     node.wait_holds(ADDRESS)
@@ -197,6 +228,15 @@ def test_quorum_up_starts_beside_a_slow_quorum_down(lab, balancer):
     assert "down ends" not in steps(balancer.node)
     release(balancer.node, "down")
     balancer.node.daemon.wait_logged("ended after the script of a later state had started")
+
+
+def test_by_default_a_slow_quorum_down_finishes_at_the_stop(balancer):
+    install_script(balancer.node, held=["down"])
+    balancer.serve("127.0.1.1")
+    more = ' omega\n quorum_down "/run/lab/gated down"'
+    balancer.start(config.block("global_defs", *ROOT) + service("192.0.2.1 80", tcp(), ONE, more=more))
+    balancer.wait({ONE: 1})
+    outlasts_the_usual_limits(balancer.node, "down")
 
 
 def test_a_director_hands_its_scripts_over(lab, balancer):

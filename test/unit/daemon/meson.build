@@ -11,6 +11,7 @@ unit_tests += {'daemon': {
     'fetch/suspects_test.cpp',
     'host/account_test.cpp',
     'host/container_test.cpp',
+    'host/left_programs_test.cpp',
     'host/pid_file_test.cpp',
     'host/privileges_test.cpp',
     'host/service_manager_test.cpp',

@@ -261,6 +261,29 @@ TEST_CASE("only the option lets a script of MASTER hold back a stop script for i
   }
 }
 
+TEST_CASE("the exit waits longer for a script of the stop, unless the program still runs for an earlier state") {
+  struct Row {
+    std::vector<std::string> earlier, at_stop;
+    bool is_awaited;
+  };
+  const auto row = GENERATE(values<Row>({{{"/up"}, {"/save"}, true},
+                                         {{"/any", "MASTER"}, {"/any", "STOP"}, false},
+                                         {{"/sh", "/up"}, {"/sh", "/save"}, true}}));
+  ScriptsFixture fixture{{.min_wait_at_exit = 0s}};
+  fixture.notify_scripts.submit("VI_1", {{.path = row.earlier[0], .argv = row.earlier}}, 1ms);
+  fixture.notify_scripts.on_stop();
+  fixture.notify_scripts.submit("VI_1", {{.path = row.at_stop[0], .argv = row.at_stop}}, 1ms);
+  bool is_settled = false;
+  fixture.notify_scripts.when_settled([&] { is_settled = true; });
+  if (row.is_awaited) {
+    fixture.io.run_for(100ms);
+    CHECK_FALSE(is_settled);
+    while (fixture.runner.running() > 0) fixture.runner.end();
+  }
+  while (!is_settled) REQUIRE(fixture.io.run_one_for(10s) == 1);
+  CHECK(fixture.book.count("at the stop, and is ended") == (row.is_awaited ? 0 : 1));
+}
+
 TEST_CASE("without a wait the exit still gives a script its least time") {
   ScriptsFixture fixture{{.wait = 0s, .min_wait_at_exit = 100ms}};
   const auto before = base::Clock::now();
