@@ -187,7 +187,7 @@ constexpr std::array table{
               apply_fast_failover},
     OptionRow{0, "notify-wait", required, "SECONDS",
               "how long the next notify script and the exit wait for a notify script (three advert intervals and at "
-              "most 3; for real and virtual servers 2); with 0 all start at once",
+              "most 3; for real and virtual servers 2; for a stop script 60); with 0 all start at once",
               apply_notify_wait},
     OptionRow{0, "await-link", optional, "nopreempt|always",
               "after a start or a new carrier, become master only when the link passes packets (60 s at most): "

@@ -61,7 +61,7 @@ def test_a_command_in_the_check_does_what_the_table_says(lab, binaries, command)
     if not runs_again:
         lab.watch.poll(lambda: not master.run("pgrep", "-x", "keepalived", check=False), TIMEOUT, "the daemon has ended")
         lab.wait_adverts(3, backup.name)
-        # These hosts have the init script, and only the systemd unit cleans up after SIGKILL.
+        # These hosts have the init script, with which the page says that SIGKILL leaves the VIP.
         assert not master.run("pgrep", "-x", "keepalived", check=False) and master.holds(VIP) == ("-9" in command or not vip_leaves)
         master.run("systemctl", "start", "keepalived")
     wait_health(master, "ready to take over", TIMEOUT, program="keepalivedctl")
