@@ -7,6 +7,7 @@ import pathlib
 import queue
 import re
 import signal
+import socket
 import ssl
 import subprocess
 import threading
@@ -442,13 +443,18 @@ def test_without_an_ssl_file_only_the_connect_can_fail(balancer, tmp_path, file,
     text = f"SSL {{\n password sesame\n ca {KEYS}/ca\n certificate {KEYS}/own.crt\n key {KEYS}/key\n}}\n"
     text += service(SERVICE, get("SSL_GET"), ONE, TWO)
     daemon = balancer.start(text)
-    daemon.wait_logged("a file of the SSL block is not loaded", 20)
-    balancer.wait({ONE: 1})
+    if file == "ca":
+        # No server is verified, so the check does not need that file.
+        balancer.watch.poll(lambda: requests, 20, "a request")
+        balancer.wait({})
+    else:
+        daemon.wait_logged("a file of the SSL block is not loaded", 20)
+        balancer.wait({ONE: 1})
     assert bool(requests) == (file == "ca"), "a good key is used without the CA file"
     balancer.watch.poll(lambda: "ssl_file" in problems(balancer), 20, "health warns")
     results = {command: ctl(balancer.node, command) for command in ("check", "health", "doctor")}
     assert all(f"{KEYS}/{file}" in output + errors for _, output, errors in results.values()), results
-    assert (results["check"][0], results["health"][0]) == (0, 1)
+    assert results["check"][0] == 0 and (results["health"][0] == 1 or file == "ca")
     balancer.node.namespace.write("/run/lab/copy.conf", text)
     balancer.node.run(BINARY, "-t", "-f", "/run/lab/copy.conf")
     status, output, _ = ctl(balancer.node, "check", "/run/lab/copy.conf")
@@ -476,6 +482,17 @@ def test_with_the_earlier_contents_of_a_lost_ssl_file_a_wrong_answer_fails(balan
     balancer.watch.poll(lambda: "ssl_file" in problems(balancer), 20, "health warns")
     answers.append(BUSY)
     balancer.wait({})
+
+
+def test_the_client_hello_fits_into_one_segment(balancer):
+    sizes = []
+
+    def answer(connection):
+        sizes.append(int.from_bytes(connection.recv(5, socket.MSG_WAITALL)[3:], "big"))
+    balancer.serve("127.0.1.1", answer)
+    balancer.start(service(SERVICE, get("SSL_GET"), ONE))
+    balancer.watch.poll(lambda: sizes, 20, "a ClientHello")
+    assert 0 < sizes[0] < 1000
 
 
 def test_an_ssl_file_that_no_check_needs_is_no_problem(balancer):

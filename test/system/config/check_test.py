@@ -97,7 +97,11 @@ def config_test_status(node, path, *prefix):
 def test_config_test_fails_on_a_file_that_it_may_not_read(subject):
     subject.run("install", "-m", "600", "/dev/null", "/tmp/private.conf")
     assert config_test_status(subject, "/tmp/private.conf", *NOBODY) == 4
-    assert config_test_status(subject, "/tmp/missing.conf", *NOBODY) == 0
+
+
+@pytest.mark.parametrize("path", ("/tmp/missing.conf", "/tmp", "/dev/null"))
+def test_config_test_fails_without_a_file(node, path):
+    assert config_test_status(node, path) == 4
 
 
 def test_config_test_fails_on_a_directory_that_it_may_not_enter(node):

@@ -8,6 +8,7 @@ import pytest
 from lab import guide
 
 PAGE = guide.page("check.md")
+OWN_FILE = "/etc/keepalived/keepalived.conf"
 NO_START = "the daemon would not start on this host with this file"
 FILE = """vrrp_instance site {
     interface eth0
@@ -65,13 +66,48 @@ WITHOUT_VIP = re.sub(r"virtual_ipaddress \{.*?\}", "#", FILE, flags=re.DOTALL)
     ("static_ipaddress {\n192.0.2.9/24 dev eth0\n}\n", 0),
     ("bfd_instance peer {\nneighbor_ip 192.0.2.2\n}\n", 0),
     ("virtual_server 192.0.2.1 80 {\nreal_server 192.0.2.8 80 {\n}\n}\n", 0),
-    ("include conf.d/*.conf\n", 0)],
+    ("include conf.d/*.conf\n", 0),
+    ("include missing.conf\n", 1),
+    ("include conf.d/*.conf\ninclude missing.conf\n", 1),
+    (FILE + "include missing.conf\n", 0)],
     ids=["empty", "globals", "empty-list", "empty-list-and-notify", "no-list", "intended", "cloud", "dbus", "routes",
-         "excluded", "static", "bfd", "director", "include"])
+         "excluded", "static", "bfd", "director", "wildcard", "include", "both", "spare-include"])
 def test_the_line_for_ansible_fails_for_a_file_that_serves_nothing(host, text, status):
     got, output = run(host, shown("validate") % "new.conf", new=text)
     assert got == status and ("has no VIP and no virtual server" in output) == bool(status), output
     assert run(host, "keepalived --check new.conf")[0] == 0
+
+
+@pytest.mark.parametrize("command", ["keepalived --check", "keepalived --check=json", "keepalivedctl check"])
+@pytest.mark.parametrize("text, status", [(FILE, 0), (FILE.replace("eth0", "eth9"), 1), ("include missing.conf\n", 1)],
+                         ids=["right", "interface", "include"])
+def test_without_a_file_the_check_asks_whether_this_host_runs_its_own(host, command, text, status):
+    host.namespace.write(OWN_FILE, text)
+    assert run(host, command)[0] == status
+    assert run(host, f"keepalived --check -f {OWN_FILE}")[0] == 0
+
+
+@pytest.mark.parametrize("command, mode", [("keepalived -t -f a.conf", 0o755), ("cat a.conf | keepalived -t -f /proc/self/fd/0", 0o644)],
+                         ids=["executable", "pipe"])
+@pytest.mark.parametrize("change, status", [
+    (("nopreempt", "nopremept"), 0), (("51", "51;"), 0), (("51", "999"), 5), (("eth0", "eth9"), 5), (("nopreempt", "state"), 2)],
+    ids=["typo", "lenient", "vrid", "interface", "value"])
+def test_config_test_reads_a_copy_and_fails_only_if_the_daemon_would_not_start(host, command, mode, change, status):
+    got, output = run(host, command, mode, a=FILE.replace(*change))
+    assert got == status and "Line " in output, output
+
+
+def test_config_test_fails_for_an_executable_file_in_the_default_place(host):
+    host.namespace.write(OWN_FILE, FILE, 0o755)
+    assert [run(host, command)[0] for command in ("keepalived -t", f"keepalived -t -f {OWN_FILE}")] == [4, 4]
+
+
+def test_a_second_value_fails_only_the_strict_check(host):
+    text = FILE.replace("nopreempt", "priority 150\npriority 50")
+    assert run(host, "keepalived -t -f a.conf", a=text) == (0, "")
+    assert run(host, "keepalived --check=host a.conf")[0] == 0
+    status, output = run(host, "keepalived --check=strict a.conf")
+    assert status == 1 and "[superseded-setting]" in output
 
 
 def test_the_line_for_pre_commit_compares_the_files_and_ignores_the_host(host):

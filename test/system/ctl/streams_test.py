@@ -27,11 +27,18 @@ def test_a_report_is_written_into_a_stream(running, line):
 
 @pytest.mark.parametrize("command, status", (
     (f"{CTL} metrics", 1), (f"{CTL} show --json", 1), (f"{CTL} simulate {CONFIG}", 1), (f"{CTL} check --json", 1),
-    (f"$DAEMON --dump-config {CONFIG}", 1), (f"{CTL} health", 0), (f"{CTL} reload", 0)))
+    (f"$DAEMON --dump-config {CONFIG}", 1), ("$DAEMON --signum=JSON", 1), (f"{CTL} --help", 1), (f"{CTL} --version", 1),
+    (f"{CTL} reload --dry-run", 1), (f"{CTL} reload --json", 1), (f"{CTL} maintenance", 1), (f"{CTL} health", 0),
+    (f"{CTL} health --json", 0), (f"{CTL} master --json VI_1", 0), (f"{CTL} reload", 0)))
 def test_output_that_is_lost_fails_a_command_whose_result_it_is(running, command, status):
     result = running.run(f"{command} > /dev/full")
     assert result.status == status and "write to standard output" in result.errors, result
     assert running.run(f"{command} >&-").status == 0
+
+
+@pytest.mark.parametrize("option", ("--help", "--version"))
+def test_the_daemon_fails_if_its_help_or_version_is_lost(shell, option):
+    assert [shell.run(f"$DAEMON {option} {redirection}").status for redirection in ("2> /dev/full", "2>&-")] == [1, 0]
 
 
 @pytest.mark.parametrize("command", (f"{CTL} check -", "$DAEMON --check -", "$DAEMON --dump-config -"))

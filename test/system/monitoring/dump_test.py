@@ -136,7 +136,7 @@ def test_the_dump_lists_fault_reasons_after_the_lines_that_keepalived_writes(nod
     node.start(config.pair(config.V3, 1, 100, "unicast_fault_no_peer"))
     node.daemon.wait_state("FAULT")
     (data,) = dumped(node, [dumps.DATA])
-    assert data.split(dumps.COUNTERS)[1].startswith(" VRRP Instance VI_1\n   Fault reasons = ")
+    assert data.split(dumps.COUNTERS)[1].startswith(" Counters of VI_1\n   Fault reasons = ")
 
 
 def test_the_version_line_can_be_parsed_as_the_ansible_role_parses_it(subject):

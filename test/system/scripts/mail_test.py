@@ -103,6 +103,14 @@ def test_mails_arrive_in_the_order_of_events(node, server):
     assert states == ["MASTER", *["FAULT", "BACKUP", "MASTER"] * 5]
 
 
+def test_no_mail_is_lost_when_many_instances_change_together(node, server):
+    mail_server = server(node)
+    instances = [config.instance("advert_int 1", config.block("virtual_ipaddress", f"198.51.100.{vrid}"), name=f"VI_{vrid}", vrid=vrid)
+                 for vrid in range(1, 151)]
+    node.start(config.whole(*instances, globals_=(*MAIL_SETTINGS, "smtp_alert")))
+    node.lab.watch.until(lambda: len(mail_server.mails) == 2 * len(instances), 60, "the mails of BACKUP and MASTER")
+
+
 @pytest.mark.alone
 def test_a_mail_server_that_hangs_delays_no_advert(node, server, slack):
     mail_server = server(node, mute=True)

@@ -116,10 +116,10 @@ TEST_CASE("without a thread there is no dump, and the next one is written") {
     daemon::DumpWriter writer{fixture.io, fixture.log};
     {
       const NoThreads none;
-      writer.write(directory.path("first"), "text");
+      writer.write(directory.path("first"), "text", {});
     }
     CHECK(fixture.logged("No dump to " + directory.path("first")));
-    writer.write(directory.path("second"), "text");
+    writer.write(directory.path("second"), "text", {});
   }
   CHECK_FALSE(std::filesystem::exists(directory.path("first")));
   CHECK(std::filesystem::file_size(directory.path("second")) == 4);

@@ -255,6 +255,37 @@ TEST_CASE("a tracked file follows the switch of a linked directory") {
   CHECK(site.becomes(3));
 }
 
+TEST_CASE("a tracked file follows a linked directory that is removed and linked again") {
+  Channel site;
+  site.put("1");
+  fs::create_directory_symlink("app/state", site.root / "current");
+  site.files.watch({{.name = "flag", .path = (site.root / "current/flag").string()}});
+  fs::create_directory(site.root / "next");
+  std::ofstream{site.root / "next/flag"} << 2;
+  fs::remove(site.root / "current");
+  CHECK(site.becomes(0));
+  fs::create_directory_symlink("next", site.root / "current");
+  CHECK(site.becomes(2));
+  std::ofstream{site.root / "next/flag"} << 3;
+  CHECK(site.becomes(3));
+}
+
+TEST_CASE("a file is still tracked after a directory above its own is renamed") {
+  Channel site;
+  site.put("1");
+  fs::create_directory_symlink("app/state", site.root / "current");
+  const auto path = GENERATE(as<std::string>{}, "app/state/flag", "current/flag");
+  site.files.watch({{.name = "flag", .path = (site.root / path).string()}});
+  for (const int number : {2, 4}) {
+    fs::rename(site.root / "app", site.root / std::to_string(number));
+    if (number == 2) CHECK(site.becomes(0));
+    site.put(std::to_string(number));
+    CHECK(site.becomes(number));
+    site.put(std::to_string(number + 1));
+    CHECK(site.becomes(number + 1));
+  }
+}
+
 TEST_CASE("init_file replaces a link, and writes nothing through it") {
   Channel site;
   const auto link = site.root / "link";

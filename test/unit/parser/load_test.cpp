@@ -247,8 +247,7 @@ TEST_CASE("a missing file gives one fatal finding") {
   const auto loaded = parse::files({});
   CHECK(parse::findings(loaded) == Lines{"file-unreadable"});
   CHECK_FALSE(loaded.runnable());
-  CHECK(parse::render_test(loaded.diagnostics, loaded.source).exit_code == 0);
-  CHECK(parse::render_test(loaded.diagnostics, loaded.source, true).exit_code == 4);
+  CHECK(parse::render_test(loaded.diagnostics, loaded.source).exit_code == 4);
 }
 
 }  // namespace load_test

@@ -121,6 +121,41 @@ TEST_CASE("the digits of a number with trailing text are used where keepalived u
   CHECK(range.config.virtual_server_groups.at(0).entries.at(0).last.to_string() == "192.0.2.9");
 }
 
+TEST_CASE("a time obeys the unit ms") {
+  using std::chrono::milliseconds;
+  for (const std::string time : {"500ms", "500 ms", "500msec", "500MS", "500ms;", "499.5ms"}) {
+    CAPTURE(time);
+    const auto loaded =
+        parse::text("vrrp_script s {\nscript /bin/true\ninterval " + time + "\ntimeout " + time + "\n}\n");
+    CHECK(loaded.valid());
+    CHECK(loaded.config.scripts.at(0).interval == milliseconds{500});
+    CHECK(loaded.config.scripts.at(0).timeout == milliseconds{500});
+  }
+  const auto whole = parse::text(parse::instance("garp_master_delay 1500ms"));
+  CHECK(whole.config.instances.at(0).garp_master_delay == milliseconds{2000});
+}
+
+TEST_CASE("a second, different value is reported unless it overrides on purpose") {
+  const auto is_reported = [](const std::string &lines) {
+    const auto loaded = parse::files({{"main.conf", parse::instance(lines)}, {"other.conf", "priority 50\n"}});
+    return parse::found(loaded, "superseded-setting");
+  };
+  for (const auto *lines : {"priority 150\npriority 50", "virtual_router_id 52", "advert_int 1\nadvert_int 2",
+                            "state MASTER\nstate BACKUP", "authentication {\nauth_pass a\nauth_pass b\n}",
+                            "authentication {\nauth_pass a\n}\nauthentication {\nauth_pass b\n}"}) {
+    CAPTURE(lines);
+    CHECK(is_reported(lines));
+  }
+  for (const auto *lines :
+       {"priority 150\npriority 150", "advert_int 1\nadvert_int 1.0", "priority 150\n@host priority 50",
+        "priority 150\ninclude other.conf", "include other.conf\npriority 150", "$D=priority 50\n$D\npriority 150"}) {
+    CAPTURE(lines);
+    CHECK_FALSE(is_reported(lines));
+  }
+  CHECK_FALSE(parse::found(parse::text(parse::instance("priority 150") + parse::instance("priority 50", "VI_2")),
+                           "superseded-setting"));
+}
+
 TEST_CASE("the time of a check is in seconds also with trailing text, and the finding names keepalived's unit") {
   check_same_meaning({
       {service("connect_timeout 3s"), service("connect_timeout 3"), "lenient-number"},

@@ -242,6 +242,37 @@ TEST_CASE("a secret on a line of its own is not shown") {
     CHECK(parse::rendered(parse::text(conf)).find("`auth_typ`") != std::string::npos);
 }
 
+TEST_CASE("a word that is not understood is shown only if it resembles a known one") {
+  const auto authentication = [](const std::string &line) { return "authentication {\n" + line + "\n}"; };
+  for (const std::string secret : {"Zq7sesame", "sesame", "open_sesame", "s3same!x"})
+    for (const auto &lines : {
+             "track_script {\n\"/usr/bin/mysqladmin ping -p" + secret + "\"\n}",
+             "track_script {\n/usr/bin/redis-cli -a " + secret + "\n}",
+             authentication("auth_type " + secret),
+             authentication("auth_type PASS " + secret),
+             authentication("auth_type PAS # " + secret),
+             "authentification { auth_type PASS pw " + secret + " }",
+             "PW=" + secret,
+             "$X=" + secret + "\nstate $X",
+             secret,
+             "priority " + secret,
+             "priority 100 " + secret,
+             "priorty 100 " + secret,
+             "priority 999 # " + secret,
+             "unicast_src_ip 192.0.2.1/" + secret,
+             "unicast_peer {\n" + secret + "\n}",
+         }) {
+      const auto loaded = parse::text(parse::instance(lines));
+      CAPTURE(lines, parse::rendered(loaded));
+      CHECK_FALSE(parse::findings(loaded).empty());
+      CHECK_FALSE(all_findings(loaded).contains("same"));
+    }
+  CHECK_FALSE(all_findings(parse::text(parse::instance(authentication("auth_type PASS 918273")))).contains("918273"));
+  for (const std::string line : {"state MASTR", "priority 10O", "advert_int 1s", "unicast_src_ip 192.0.2.300",
+                                 "track_everything", "priority $PRIORITY", "nopreempt yes", "state VI_2"})
+    CHECK(parse::rendered(parse::text(parse::instance(line))).contains("    " + line + "\n"));
+}
+
 TEST_CASE("a placeholder in a password is not shown") {
   for (const std::string value : {"x${sesame}", "${sesame}", "x${sesame:-y}", "{{sesame}}x", "${PASS:-sesame}",
                                   "${PASS=sesame}", "{{ pass | default('sesame') }}"}) {
