@@ -41,13 +41,17 @@ std::vector<vrrp::FilePlan> tracked_files(const Configuration &configuration, co
   return files;
 }
 
-/// Applies init_file when a process starts in a running daemon. Only new files have no value that could be continued.
+/// Applies init_file in a running daemon. Only new files have no value that could be continued. Unless the daemon
+/// `restarts`, a file that exists stays as it is.
 void initialise_new_files(boost::asio::io_context &io, base::Log log, const Options &options,
-                          const Configuration &before, const Configuration &after) {
+                          const Configuration &before, const Configuration &after, bool restarts) {
   auto files = tracked_files(after, options);
+  std::erase_if(files, [](const vrrp::FilePlan &file) { return !file.init; });
+  if (files.empty()) return;
   std::erase_if(files, [known = tracked_files(before, options)](const vrrp::FilePlan &file) {
     return std::ranges::contains(known, file.path, &vrrp::FilePlan::path);
   });
+  for (auto &file : files) file.init->overwrite = file.init->overwrite && restarts;
   vrrp::FileMonitor{io, log, [](const std::string &) {}}.initialise(files);
 }
 
@@ -77,7 +81,7 @@ ChildProcess::ChildProcess(boost::asio::io_context &io, base::Log log, ChildRole
   } else {
     from_bfd_.emplace(io_, std::move(kind_ == ChildKind::vrrp ? role.vrrp_feed : role.checkers_feed),
                       [this](const SessionReport &report) { engine_.on_bfd_report(report); });
-    if (role.joined) initialise_new_files(io_, log_, options_, *role.joined, *configuration_);
+    if (role.joined) initialise_new_files(io_, log_, options_, *role.joined, *configuration_, false);
   }
   wait_for_reports();
 }
@@ -195,7 +199,8 @@ void ChildProcess::reload(std::string snapshot, const DnsResults &names,
   if (const auto &known = configuration_->names; known.is_host_resolved)
     (*configuration)->names.merge({.mail_server = std::nullopt, .host = known.host});
   (*configuration)->names.merge(names);
-  if (handover_server_) initialise_new_files(io_, log_, options_, *configuration_, **configuration);
+  if (kind_ != ChildKind::bfd)
+    initialise_new_files(io_, log_, options_, *configuration_, **configuration, static_cast<bool>(handover_server_));
   if (const auto accepted = engine_.reload(**configuration); !accepted) return done(accepted.error());
   configuration_ = std::move(*configuration);
   runner_.unrunnable().clear();

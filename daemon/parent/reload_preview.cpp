@@ -1,5 +1,7 @@
 #include "daemon/parent/reload_preview.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <cerrno>
@@ -125,8 +127,9 @@ std::string missing_interface(const parser::Config &running, const parser::Confi
 /// The daemon's own monitors for the files and processes of a plan. They read once, because their loop never runs.
 class TrackerProbe {
  public:
-  TrackerProbe(boost::asio::io_context &io, event::Timers &timers, const vrrp::Plan &plan)
+  TrackerProbe(boost::asio::io_context &io, event::Timers &timers, const vrrp::Plan &plan, const vrrp::Plan &running)
       : plan_{plan},
+        running_{running},
         files_{io, base::Log{}, ignore_change},
         processes_{io, timers, base::Log{}, ignore_change, open_no_events} {
     files_.watch(plan.trackers.files);
@@ -134,11 +137,20 @@ class TrackerProbe {
   }
 
   vrrp::ProbedPlan results() const {
-    return {plan_, [this](const std::string &name) { return files_.number(name); },
+    return {plan_, [this](const std::string &name) { return number_after_reload(name); },
             [this](const std::string &name) { return processes_.verdict(name); }};
   }
 
  private:
+  /// A reload writes the init_file value of a file that is missing and was not tracked before.
+  std::optional<int> number_after_reload(const std::string &name) const {
+    const auto number = files_.number(name);
+    if (!number) return number;
+    const auto &file = *std::ranges::find(plan_.trackers.files, name, &vrrp::FilePlan::name);
+    const bool is_new = !std::ranges::contains(running_.trackers.files, file.path, &vrrp::FilePlan::path);
+    return file.init && is_new && access(file.path.c_str(), F_OK) != 0 ? file.init->value : number;
+  }
+
   static void ignore_change(const std::string &) {}
   static base::SystemResult<std::unique_ptr<vrrp::ProcessEvents>> open_no_events(
       boost::asio::io_context &, const vrrp::ProcessBuffer &, const vrrp::ProcessEvents::Callback &) {
@@ -146,6 +158,7 @@ class TrackerProbe {
   }
 
   const vrrp::Plan &plan_;
+  const vrrp::Plan &running_;
   vrrp::FileMonitor files_;
   vrrp::ProcessMonitor processes_;
 };
@@ -161,8 +174,8 @@ base::SystemResult<std::vector<vrrp::FaultChange>> probe_faults(const vrrp::Plan
   if (!monitor) return std::unexpected(monitor.error());
   const auto &link_cache = monitor->link_cache();
   event::Timers timers{io};
-  const TrackerProbe old_trackers{io, timers, before};
-  const TrackerProbe trackers{io, timers, after};
+  const TrackerProbe old_trackers{io, timers, before, before};
+  const TrackerProbe trackers{io, timers, after, before};
   vrrp::NonlocalBind nonlocal_bind;
   netlink::LocalRoutes routes;
   // A look-up that fails does not show that the address is missing.
