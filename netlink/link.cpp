@@ -3,6 +3,7 @@
 #include <linux/ethtool.h>
 #include <linux/if_link.h>
 #include <linux/ip.h>
+#include <linux/netconf.h>
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>
 #include <linux/sockios.h>
@@ -120,7 +121,8 @@ void begin(Batch &batch, std::uint16_t type, const LinkReference &link, unsigned
 void put_ipv4(Batch &batch, const Ipv4Settings &settings) {
   if (settings.empty()) return;
   const auto family = batch.nest_unmarked(AF_INET);
-  const auto values = batch.nest_unmarked(IFLA_INET_CONF);
+  // Linux 7.1 refuses the request without NLA_F_NESTED here.
+  const auto values = batch.nest(IFLA_INET_CONF);
   for (const auto &[setting, value] : settings) batch.put(std::to_underlying(setting), value);
 }
 
@@ -153,6 +155,18 @@ Parsed<Link> parse_link(const Message &message) {
   auto read = read_attributes(rest, link, read_attribute);
   if (read && read->name.empty()) return std::unexpected(ParseError::bad_value);
   return read;
+}
+
+std::optional<base::InterfaceIndex> link_of_settings(const Message &message) {
+  Bytes rest = message.payload;
+  if (message.type != RTM_NEWNETCONF || !take<std::uint32_t>(rest)) return std::nullopt;
+  while (const auto attribute = take_attribute(rest)) {
+    if (attribute->type != NETCONFA_IFINDEX) continue;
+    const auto index = read<std::int32_t>(attribute->value).value_or(0);
+    if (index > 0) return base::InterfaceIndex{static_cast<std::uint32_t>(index)};
+    if (index == NETCONFA_IFINDEX_ALL) return base::InterfaceIndex{};
+  }
+  return std::nullopt;
 }
 
 void dump_links(Batch &batch) {

@@ -79,6 +79,9 @@ struct Link {
 /// which arrive as RTM_NEWLINK but do not describe the link.
 Parsed<Link> parse_link(const Message &message);
 
+/// Returns the link whose sysctls have changed according to an RTM_NEWNETCONF, or 0 for those of "all".
+std::optional<base::InterfaceIndex> link_of_settings(const Message &message);
+
 /// Requests all links, without their statistics.
 void dump_links(Batch &batch);
 

@@ -5,9 +5,11 @@
 #include <linux/rtnetlink.h>
 #include <poll.h>
 
+#include <algorithm>
 #include <boost/asio/steady_timer.hpp>
 #include <cerrno>
 #include <cstddef>
+#include <set>
 #include <utility>
 
 #include "base/descriptor.hpp"
@@ -28,6 +30,10 @@ constexpr int backlog_turns = 64;
 constexpr auto max_monitor_delay = std::chrono::milliseconds{200};
 /// A dump is started again if one of its phases has not ended after this time.
 constexpr auto dump_timeout = std::chrono::seconds{5};
+/// An incomplete dump is repeated at once until there have been this many in a row.
+constexpr int max_incomplete_dumps = 3;
+/// A dump of 10,000 addresses takes about 20 ms, so this keeps the repetitions below 1 % of a core.
+constexpr auto max_interrupted_delay = std::chrono::seconds{5};
 
 constexpr std::uint32_t type_at = offsetof(nlmsghdr, nlmsg_type);
 constexpr std::uint32_t flags_at = offsetof(nlmsghdr, nlmsg_flags);
@@ -58,11 +64,8 @@ class Monitor::Impl : public std::enable_shared_from_this<Impl> {
       : channel_{std::move(channel)},
         waiter_{loop, channel_.fd()},
         timer_{loop},
-        dump_retry_{loop,
-                    [this] {
-                      if (phase_ == Phase::idle) refresh();
-                    },
-                    max_monitor_delay},
+        dump_retry_{loop, [this] { repeat_dump(); }, max_monitor_delay},
+        interrupted_retry_{loop, [this] { repeat_dump(); }, max_interrupted_delay},
         receive_retry_{loop, [this] { shared_from_this()->on_readable(); }, max_monitor_delay} {}
   Impl(const Impl &) = delete;
   Impl &operator=(const Impl &) = delete;
@@ -73,6 +76,7 @@ class Monitor::Impl : public std::enable_shared_from_this<Impl> {
   void refresh();
   void stop_notifications();
   base::SystemResult<void> follow_routes();
+  base::SystemResult<void> follow_settings() { return channel_.join({RTNLGRP_IPV4_NETCONF}); }
   bool knows_routes() const { return routes_read_; }
 
   LinkCache link_cache;
@@ -80,6 +84,7 @@ class Monitor::Impl : public std::enable_shared_from_this<Impl> {
   Counters counters;
   Observers<Change> observers;
   Observers<RouteChange> route_observers;
+  Observers<base::InterfaceIndex> settings_observers;
 
  private:
   /// The phases of a dump, in order. Routes and rules are dumped only after follow_routes().
@@ -94,6 +99,9 @@ class Monitor::Impl : public std::enable_shared_from_this<Impl> {
   void update_caches(const Message &message);
   void begin_full_dump();
   void end_full_dump();
+  void end_incomplete_dump();
+  void end_route_dump();
+  void repeat_dump();
   void request_dump(Phase phase);
   void fail(int code);
   void limit_phase();
@@ -106,23 +114,27 @@ class Monitor::Impl : public std::enable_shared_from_this<Impl> {
   base::Descriptor waiter_;
   boost::asio::steady_timer timer_;
   base::Retry dump_retry_;
+  base::Retry interrupted_retry_;
   base::Retry receive_retry_;
   ReceiveBuffer buffer_ = ReceiveBuffer(notification_buffer_size);
   Changes changes_;
   RouteChanges route_changes_;
+  std::set<base::InterfaceIndex> changed_settings_;
   bool follows_routes_ = false;
   bool dumps_routes_ = false;  // the running dump includes routes and rules
   bool routes_read_ = false;
   Phase phase_ = Phase::idle;
   std::uint32_t sequence_ = 0;
-  bool dump_due_ = false;  // messages were lost, so another dump is due
-  int error_ = 0;          // errno of the last dump
+  bool dump_due_ = false;        // messages were lost, so another dump is due
+  bool is_interrupted_ = false;  // links or addresses have changed during the running dump
+  int incomplete_dumps_ = 0;     // since the last complete one, up to max_incomplete_dumps
+  int error_ = 0;                // errno of the last dump
 };
 
 base::SystemResult<void> Monitor::Impl::read_everything(base::Duration timeout) {
   const auto deadline = base::Clock::now() + timeout;
   refresh();
-  while (phase_ != Phase::idle || dump_due_) {
+  while (counters.dumps == 0 && incomplete_dumps_ < max_incomplete_dumps) {
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - base::Clock::now());
     if (left.count() <= 0) error_ = ETIMEDOUT;
     if (error_ != 0) return std::unexpected(base::SystemError{error_, "read links and addresses"});
@@ -142,7 +154,12 @@ void Monitor::Impl::refresh() {
   request_dump(Phase::links);
 }
 
+void Monitor::Impl::repeat_dump() {
+  if (phase_ == Phase::idle) refresh();
+}
+
 void Monitor::Impl::begin_full_dump() {
+  is_interrupted_ = false;
   dumps_routes_ = follows_routes_;
   link_cache.begin_dump();
   if (dumps_routes_) routes.begin_dump();
@@ -151,11 +168,28 @@ void Monitor::Impl::begin_full_dump() {
 void Monitor::Impl::end_full_dump() {
   ++counters.dumps;
   error_ = 0;
+  incomplete_dumps_ = 0;
   dump_retry_.reset();
+  interrupted_retry_.reset();
   const auto first_change = changes_.size();
   link_cache.end_dump(changes_);
   if (!dumps_routes_) return;
   for (auto i = first_change; i < changes_.size(); ++i) routes.infer_removals(changes_[i], link_cache, route_changes_);
+  end_route_dump();
+}
+
+// The routes and rules are complete unless messages were lost.
+void Monitor::Impl::end_incomplete_dump() {
+  incomplete_dumps_ = std::min(incomplete_dumps_ + 1, max_incomplete_dumps);
+  if (incomplete_dumps_ < max_incomplete_dumps) dump_due_ = true;
+  if (dump_due_) return;
+  error_ = 0;
+  dump_retry_.reset();
+  if (dumps_routes_) end_route_dump();
+  interrupted_retry_.schedule();
+}
+
+void Monitor::Impl::end_route_dump() {
   routes.end_dump(route_changes_);
   routes_read_ = true;
 }
@@ -173,8 +207,9 @@ base::SystemResult<void> Monitor::Impl::follow_routes() {
 
 void Monitor::Impl::stop_notifications() {
   channel_.leave({RTNLGRP_LINK, RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR, RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE,
-                  RTNLGRP_IPV4_RULE, RTNLGRP_IPV6_RULE});
+                  RTNLGRP_IPV4_RULE, RTNLGRP_IPV6_RULE, RTNLGRP_IPV4_NETCONF});
   timer_.cancel();
+  interrupted_retry_.reset();
   dump_retry_.reset();
   receive_retry_.reset();
   waiter_.cancel();
@@ -217,7 +252,8 @@ void Monitor::Impl::finish_phase() {
   if (phase_ != last) return request_dump(static_cast<Phase>(std::to_underlying(phase_) + 1));
   phase_ = Phase::idle;
   timer_.cancel();
-  if (!dump_due_) end_full_dump();
+  if (dump_due_ || is_interrupted_) return end_incomplete_dump();
+  end_full_dump();
 }
 
 bool Monitor::Impl::is_answer(const Message &message) const {
@@ -225,7 +261,10 @@ bool Monitor::Impl::is_answer(const Message &message) const {
 }
 
 void Monitor::Impl::handle_answer(const Message &message) {
-  if ((message.flags & NLM_F_DUMP_INTR) != 0) dump_due_ = true;
+  if ((message.flags & NLM_F_DUMP_INTR) != 0) {
+    is_interrupted_ = true;
+    dump_due_ = dump_due_ || phase_ > Phase::addresses;
+  }
   if (message.type == NLMSG_DONE) {
     // A dump that a shortage has cut short must not count as complete: all that it lacks would seem to be removed.
     const auto code = code_of_done(message);
@@ -241,6 +280,7 @@ void Monitor::Impl::handle(const Message &message) {
   ++counters.messages;
   if (is_answer(message)) handle_answer(message);
   if (message.type == NLMSG_OVERRUN) on_lost_messages();
+  if (const auto link = link_of_settings(message)) changed_settings_.insert(*link);
   update_caches(message);
 }
 
@@ -262,6 +302,7 @@ void Monitor::Impl::handle(Bytes datagram) {
 
 void Monitor::Impl::on_lost_messages() {
   ++counters.overruns;
+  changed_settings_.emplace();
   dump_due_ = true;
 }
 
@@ -301,6 +342,7 @@ void Monitor::Impl::notify_observers() {
   const auto route_changes = std::exchange(route_changes_, {});
   for (const auto &change : changes) observers.notify(change);
   for (const auto &change : route_changes) route_observers.notify(change);
+  for (const auto link : std::exchange(changed_settings_, {})) settings_observers.notify(link);
 }
 
 // After a failed receive the socket stays readable, so waiting for it would be a busy loop.
@@ -346,6 +388,12 @@ bool Monitor::knows_routes() const { return impl_->knows_routes(); }
 const RouteCache &Monitor::routes() const { return impl_->routes; }
 
 Subscription Monitor::observe_routes(RouteObserver observer) { return impl_->route_observers.add(std::move(observer)); }
+
+base::SystemResult<void> Monitor::follow_settings() { return impl_->follow_settings(); }
+
+Subscription Monitor::observe_settings(Observers<base::InterfaceIndex>::Observer observer) {
+  return impl_->settings_observers.add(std::move(observer));
+}
 
 void Monitor::receive_backlog() { impl_->receive_backlog(); }
 void Monitor::refresh() { impl_->refresh(); }

@@ -7,6 +7,10 @@
 /// datagram, an inconsistent dump), the monitor dumps everything again without blocking and reports the differences.
 /// Observers then miss only intermediate states. A dump or a receive that fails is repeated until it succeeds.
 ///
+/// While another program changes addresses quickly, the kernel interrupts every dump, which may then lack an entry.
+/// After a few attempts open() returns with all that they have listed. The dump is then repeated at growing intervals,
+/// and only one that is not interrupted removes entries.
+///
 /// The monitor receives only the routes of our protocol and routes that replace others. A socket filter drops the rest
 /// before they cost memory or a wake-up, and since Linux 4.20 dumps are filtered too. For a dump the kernel still walks
 /// all its routes, which takes about 30 ms for a million.
@@ -95,6 +99,11 @@ class Monitor {
   const RouteCache &routes() const;
   /// Route changes are reported after the link and address changes of the same loop iteration.
   [[nodiscard]] Subscription observe_routes(RouteObserver observer);
+
+  /// Starts to monitor the IPv4 sysctls that the kernel reports, such as rp_filter. A second call has no effect.
+  base::SystemResult<void> follow_settings();
+  /// The observer gets the index of the link. It gets 0 for "all", and if notifications were lost.
+  [[nodiscard]] Subscription observe_settings(Observers<base::InterfaceIndex>::Observer observer);
 
   /// Reads the notifications that have queued, and calls the observers at once. An observer must not call it.
   void receive_backlog();

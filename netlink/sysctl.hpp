@@ -12,11 +12,13 @@
 
 #include "base/address.hpp"
 #include "base/system_error.hpp"
+#include "netlink/link.hpp"
 
 namespace sempervivum::netlink {
 
 /// Returns "ipv4/conf/INTERFACE/SETTING" or its IPv6 form. "all" and "default" are not real interfaces.
 std::string interface_setting(base::Family family, std::string_view interface, std::string_view setting);
+std::string interface_setting(std::string_view interface, Ipv4Setting setting);
 
 /// Fails with ENOENT (no such setting or interface) or EINVAL (the value is not a single integer).
 base::SystemResult<std::int64_t> read_sysctl(const std::string &path);

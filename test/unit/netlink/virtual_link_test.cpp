@@ -42,7 +42,8 @@ std::map<std::uint16_t, Buffer> attributes(const Buffer &bytes) {
 
 }  // namespace
 
-// The requests keepalived 2.2.7 sends for "use_vmac" (captured with strace).
+// The requests keepalived 2.2.7 sends for "use_vmac" (captured with strace), but with NLA_F_NESTED in
+// IFLA_INET_CONF, which Linux 7.1 demands.
 TEST_CASE("the settings of a VMAC yield the same request as in keepalived") {
   const InterfaceIndex vmac{4};
   const LinkSettings ipv4{.ipv4 = {{Ipv4Setting::arp_ignore, 1},
@@ -50,7 +51,7 @@ TEST_CASE("the settings of a VMAC yield the same request as in keepalived") {
                                    {Ipv4Setting::rp_filter, 0},
                                    {Ipv4Setting::promote_secondaries, 1}}};
   CHECK(request([&](Batch &batch) { set_link(batch, vmac, ipv4); }) ==
-        captured_request("4c000000100005005ffa036b00000000000000000400000000000000000000002c001a00280002002400010008"
+        captured_request("4c000000100005005ffa036b00000000000000000400000000000000000000002c001a00280002002400018008"
                          "00130001000000080017000100000008000800000000000800140001000000"));
   CHECK(request([&](Batch &batch) { set_link(batch, vmac, {.addresses = AddressGeneration::none}); }) ==
         captured_request(
