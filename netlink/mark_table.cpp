@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <ranges>
 #include <utility>
 
 namespace sempervivum::netlink {
@@ -89,11 +90,18 @@ base::SystemResult<void> read_mark_maps(FilterSocket &socket, base::Family famil
   return {};
 }
 
+bool is_mark_set(std::string_view name) {
+  return std::ranges::any_of(marked_protocols, [name](const MarkedProtocol &protocol) {
+    return name.starts_with(protocol.by_port) || name.starts_with(protocol.by_address) || name == protocol.exempt ||
+           name == protocol.of_keepalived;
+  });
+}
+
 /// Writes the table of one family.
 class MarkTable {
  public:
-  MarkTable(Batch &batch, base::Family family, const MarkRules &rules)
-      : table_{batch, family, rules.table},
+  MarkTable(Batch &batch, base::Family family, const FilterTarget &target, const MarkRules &rules)
+      : table_{batch, family, target},
         family_{family},
         layout_{family == base::Family::ipv4 ? marked_ipv4 : marked_ipv6},
         rules_{rules} {
@@ -155,37 +163,40 @@ bool MarkRules::has(base::Family family) const {
   return std::ranges::any_of(marks, [family](const auto &entry) { return entry.first.first.family() == family; });
 }
 
-base::SystemResult<void> replace_mark_tables(FilterSocket &socket, const std::set<std::string> &replaced,
-                                             const MarkRules &rules) {
-  auto batch = begin_filter_transaction();
-  for (const auto family : mark_families) {
-    for (const auto &name : replaced) {
-      const auto exists = socket.has_table(family, name);
-      if (!exists) return std::unexpected(exists.error());
-      if (!*exists) continue;
-      // The addition keeps the removal from failing if another program removes the table meanwhile.
-      FilterTable old{batch, family, name};
-      old.add();
-      old.remove();
-    }
-    if (!rules.has(family)) continue;
-    MarkTable table{batch, family, rules};
-    for (const auto &protocol : marked_protocols) table.add(protocol);
-  }
-  return socket.commit(std::move(batch));
+TableLayout mark_table_layout() {
+  static constexpr std::array chains{mark_chain};
+  return {chains, is_mark_set};
 }
 
-base::SystemResult<DestinationMarks> read_marks(FilterSocket &socket, const std::string &table) {
-  DestinationMarks marks;
+void add_mark_tables(Batch &batch, const FilterTarget &target, const MarkRules &rules) {
   for (const auto family : mark_families) {
-    const auto exists = socket.has_table(family, table);
-    if (!exists) return std::unexpected(exists.error());
-    if (!*exists) continue;
+    if (!rules.has(family)) continue;
+    MarkTable table{batch, family, target, rules};
+    for (const auto &protocol : marked_protocols) table.add(protocol);
+  }
+}
+
+base::SystemResult<DestinationMarks> read_marks(FilterSocket &socket, const std::set<std::string> &tables) {
+  FilterRuleset present;
+  if (auto listed = tables.empty() ? base::SystemResult<void>{} : socket.read_tables(present); !listed)
+    return std::unexpected(listed.error());
+  DestinationMarks marks;
+  for (const auto &[family, table] : present | std::views::keys) {
+    if (!tables.contains(table)) continue;
     for (const auto &protocol : marked_protocols)
       if (const auto done = read_mark_maps(socket, family, table, protocol, marks); !done)
         return std::unexpected(done.error());
   }
   return marks;
+}
+
+base::SystemResult<DestinationMarks> read_marks(FilterSocket &socket, const std::string &configured) {
+  FilterRuleset present;
+  if (auto listed = socket.read_tables(present); !listed) return std::unexpected(listed.error());
+  std::set<std::string> tables;
+  for (const auto &[family, table] : present | std::views::keys)
+    if (is_table_name_for(table, configured)) tables.insert(table);
+  return read_marks(socket, tables);
 }
 
 }  // namespace sempervivum::netlink

@@ -12,11 +12,13 @@
 #include <string>
 
 #include "netlink/destination_range.hpp"
+#include "netlink/own_tables.hpp"
 #include "netlink/packet_filter.hpp"
 
 namespace sempervivum::netlink {
 
 struct MarkRules {
+  /// The configured name.
   std::string table;
   std::int32_t priority = 0;
   bool counters = false;
@@ -30,12 +32,15 @@ struct MarkRules {
   bool operator==(const MarkRules &) const = default;
 };
 
-/// Removes the tables with the names in `replaced` and adds those of `rules`, in one transaction.
-base::SystemResult<void> replace_mark_tables(FilterSocket &socket, const std::set<std::string> &replaced,
-                                             const MarkRules &rules);
+TableLayout mark_table_layout();
 
-/// Returns the marks in the tables of that name. Of a range in keepalived's tables it returns the first address.
+/// Appends the requests that create the tables of `rules`.
+void add_mark_tables(Batch &batch, const FilterTarget &target, const MarkRules &rules);
+
+/// Returns the marks in the tables with these names. Of a range in keepalived's tables it returns the first address.
 /// It fails only with transient errors.
-base::SystemResult<DestinationMarks> read_marks(FilterSocket &socket, const std::string &table);
+base::SystemResult<DestinationMarks> read_marks(FilterSocket &socket, const std::set<std::string> &tables);
+/// Returns the marks in all tables that a daemon may use for the configured name.
+base::SystemResult<DestinationMarks> read_marks(FilterSocket &socket, const std::string &configured);
 
 }  // namespace sempervivum::netlink

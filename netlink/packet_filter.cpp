@@ -3,11 +3,13 @@
 #include <arpa/inet.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netlink.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <utility>
 
 #include "base/socket_options.hpp"
+#include "netlink/filter_contents.hpp"
 #include "netlink/transient.hpp"
 
 namespace sempervivum::netlink {
@@ -71,16 +73,12 @@ void put_host_byte_order(Batch &batch, FilterType key, FilterType value) {
 
 void ignore_reply(const Message &) {}
 
-/// Returns the value of the first attribute of that type, or no bytes.
-Bytes filter_attribute(Bytes attributes, std::uint16_t type) {
-  while (const auto attribute = take_attribute(attributes))
-    if (attribute->type == type) return attribute->value;
-  return {};
-}
-
-FilterValue read_filter_value(Bytes element, std::uint16_t type) {
-  const auto value = filter_attribute(filter_attribute(element, type), NFTA_DATA_VALUE);
-  return {reinterpret_cast<const char *>(value.data()), value.size()};
+/// Begins a request about one table. Every kind of request has the table's name in the same attribute.
+Batch table_query(nf_tables_msg_types type, std::uint16_t flags, const FilterTableKey &table) {
+  Batch query;
+  begin_filter_request(query, type, flags, base::socket_family(table.first));
+  query.put_text(NFTA_TABLE_NAME, table.second);
+  return query;
 }
 
 }  // namespace
@@ -156,12 +154,12 @@ void FilterRule::verdict(std::int32_t code, const char *chain) {
   if (chain != nullptr) batch_.put_text(NFTA_VERDICT_CHAIN, chain);
 }
 
-FilterTable::FilterTable(Batch &batch, base::Family family, std::string name)
-    : batch_{batch}, family_{family}, name_{std::move(name)} {}
+FilterTable::FilterTable(Batch &batch, base::Family family, FilterTarget target)
+    : batch_{batch}, family_{family}, target_{std::move(target)} {}
 
 void FilterTable::begin(nf_tables_msg_types type, std::uint16_t flags, std::uint16_t name_attribute) {
   begin_filter_request(batch_, type, flags, base::socket_family(family_));
-  batch_.put_text(name_attribute, name_);
+  batch_.put_text(name_attribute, target_.name);
 }
 
 void FilterTable::add() { begin(NFT_MSG_NEWTABLE, NLM_F_CREATE, NFTA_TABLE_NAME); }
@@ -238,13 +236,38 @@ void FilterTable::put_elements(nf_tables_msg_types type, std::uint16_t flags, co
 FilterRule FilterTable::add_rule(const char *chain) {
   begin(NFT_MSG_NEWRULE, NLM_F_CREATE | NLM_F_APPEND, NFTA_RULE_TABLE);
   batch_.put_text(NFTA_RULE_CHAIN, chain);
+  const auto record = filter_value(FilterStamp::record_type) + filter_value(std::uint8_t{sizeof(FilterStamp)}) +
+                      filter_value(target_.stamp);
+  batch_.put(NFTA_RULE_USERDATA, std::as_bytes(std::span{record}));
   return FilterRule{batch_};
 }
 
-Batch begin_filter_transaction() {
+void FilterTable::remove_rule(const std::string &chain, const FilterValue &handle) {
+  begin(NFT_MSG_DELRULE, 0, NFTA_RULE_TABLE);
+  batch_.put_text(NFTA_RULE_CHAIN, chain);
+  batch_.put(NFTA_RULE_HANDLE, std::as_bytes(std::span{handle}));
+}
+
+void FilterTable::remove_chain(const std::string &chain) {
+  begin(NFT_MSG_DELCHAIN, NLM_F_NONREC, NFTA_CHAIN_TABLE);
+  batch_.put_text(NFTA_CHAIN_NAME, chain);
+}
+
+void FilterTable::remove_set(const std::string &set) {
+  begin(NFT_MSG_DELSET, 0, NFTA_SET_TABLE);
+  batch_.put_text(NFTA_SET_NAME, set);
+}
+
+Batch begin_filter_transaction(std::optional<std::uint32_t> generation) {
   Batch batch;
   put_batch_mark(batch, NFNL_MSG_BATCH_BEGIN);
+  if (generation) put_number(batch, NFNL_BATCH_GENID, *generation);
   return batch;
+}
+
+std::uint64_t FilterSocket::inode() const {
+  struct stat facts{};
+  return fstat(channel_->fd().number(), &facts) == 0 ? facts.st_ino : 0;
 }
 
 base::SystemResult<void> FilterSocket::commit(Batch transaction) {
@@ -270,44 +293,48 @@ std::optional<std::uint32_t> FilterSocket::generation() {
   return id;
 }
 
-base::SystemResult<bool> FilterSocket::has_table(base::Family family, const std::string &table) {
+base::SystemResult<void> FilterSocket::read_tables(FilterRuleset &ruleset) {
   Batch query;
-  begin_filter_request(query, NFT_MSG_GETTABLE, 0, base::socket_family(family));
-  query.put_text(NFTA_TABLE_NAME, table);
-  return exists(std::move(query));
+  begin_filter_request(query, NFT_MSG_GETTABLE, NLM_F_DUMP, AF_UNSPEC);
+  return read(std::move(query), ruleset);
 }
 
-base::SystemResult<bool> FilterSocket::has_set(base::Family family, const std::string &table, const char *set) {
-  Batch query;
-  begin_filter_request(query, NFT_MSG_GETSET, 0, base::socket_family(family));
-  query.put_text(NFTA_SET_TABLE, table);
-  query.put_text(NFTA_SET_NAME, set);
-  return exists(std::move(query));
+base::SystemResult<void> FilterSocket::read_table(const FilterTableKey &table, FilterRuleset &ruleset) {
+  return read(table_query(NFT_MSG_GETTABLE, 0, table), ruleset);
+}
+
+base::SystemResult<void> FilterSocket::read_sets(const FilterTableKey &table, FilterRuleset &ruleset) {
+  return read(table_query(NFT_MSG_GETSET, NLM_F_DUMP, table), ruleset);
+}
+
+base::SystemResult<void> FilterSocket::read_chain(const FilterTableKey &table, const char *chain,
+                                                  FilterRuleset &ruleset) {
+  auto query = table_query(NFT_MSG_GETCHAIN, 0, table);
+  query.put_text(NFTA_CHAIN_NAME, chain);
+  if (auto done = read(std::move(query), ruleset); !done) return done;
+  auto &contents = ruleset[table];
+  if (!std::ranges::contains(contents.chains, std::string_view{chain})) return {};
+  auto rules = table_query(NFT_MSG_GETRULE, NLM_F_DUMP, table);
+  rules.put_text(NFTA_RULE_CHAIN, chain);
+  // Kernels before Linux 4.8 list the rules of all tables and chains.
+  FilterRuleset listed;
+  auto done = read(std::move(rules), listed);
+  for (auto &rule : listed[table].rules)
+    if (rule.chain == chain) contents.rules.push_back(std::move(rule));
+  return done;
 }
 
 base::SystemResult<FilterElements> FilterSocket::elements(base::Family family, const std::string &table,
                                                           const char *set) {
-  Batch query;
-  begin_filter_request(query, NFT_MSG_GETSETELEM, NLM_F_DUMP, base::socket_family(family));
-  query.put_text(NFTA_SET_ELEM_LIST_TABLE, table);
+  auto query = table_query(NFT_MSG_GETSETELEM, NLM_F_DUMP, {family, table});
   query.put_text(NFTA_SET_ELEM_LIST_SET, set);
-  FilterElements found;
-  const auto done = request(std::move(query), [&found](const Message &reply) {
-    auto attributes = reply.payload;
-    if (!take<nfgenmsg>(attributes)) return;
-    auto list = filter_attribute(attributes, NFTA_SET_ELEM_LIST_ELEMENTS);
-    while (const auto element = take_attribute(list))
-      found.try_emplace(read_filter_value(element->value, NFTA_SET_ELEM_KEY),
-                        read_filter_value(element->value, NFTA_SET_ELEM_DATA));
-  });
-  if (failed_transiently(done)) return std::unexpected(done.error());
-  return found;
+  FilterRuleset found;
+  return read(std::move(query), found).transform([&] { return std::move(found[{family, table}].sets[set]); });
 }
 
-base::SystemResult<bool> FilterSocket::exists(Batch query) {
-  const auto found = request(std::move(query), ignore_reply);
-  if (failed_transiently(found)) return std::unexpected(found.error());
-  return found.has_value();
+base::SystemResult<void> FilterSocket::read(Batch query, FilterRuleset &ruleset) {
+  auto done = request(std::move(query), [&ruleset](const Message &reply) { add_to_ruleset(ruleset, reply); });
+  return failed_transiently(done) ? done : base::SystemResult<void>{};
 }
 
 base::SystemResult<void> FilterSocket::open() {

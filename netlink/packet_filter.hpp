@@ -1,7 +1,7 @@
 /// The kernel's packet filter (nf_tables): the tables, sets, chains and expressions that the daemon needs.
 ///
 ///     auto batch = begin_filter_transaction();
-///     FilterTable table{batch, base::Family::ipv4, "keepalived"};
+///     FilterTable table{batch, base::Family::ipv4, {"keepalived"}};
 ///     table.add();
 ///     ...
 ///     socket.commit(std::move(batch));
@@ -13,6 +13,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "netlink/channel.hpp"
 
@@ -35,6 +36,30 @@ struct FilterType {
 
 /// Keys and their values. The values are empty unless the set is a map.
 using FilterElements = std::map<FilterValue, FilterValue>;
+
+/// Tells who has written a rule. It is a record in the rule's user data, which other releases read too.
+struct FilterStamp {
+  /// nft(8) skips a record of this type.
+  static constexpr std::uint8_t record_type = 0x70;
+
+  /// It is the same for all processes of one daemon, also after a restart.
+  std::uint64_t daemon = 0;
+  /// The inode of the writer's FilterSocket, which exists for as long as the writer does.
+  std::uint64_t socket = 0;
+
+  bool operator==(const FilterStamp &) const = default;
+};
+
+/// The name of a table, and the stamp of its rules.
+struct FilterTarget {
+  std::string name;
+  FilterStamp stamp{};
+};
+
+struct FilterContents;
+using FilterTableKey = std::pair<base::Family, std::string>;
+/// See filter_contents.hpp.
+using FilterRuleset = std::map<FilterTableKey, FilterContents>;
 
 /// Bytes of a packet, counted from the start of a header (NFT_PAYLOAD_*).
 struct PacketField {
@@ -70,7 +95,7 @@ class FilterRule {
 /// Writes the requests for a table of one family into a batch.
 class FilterTable {
  public:
-  FilterTable(Batch &batch, base::Family family, std::string name);
+  FilterTable(Batch &batch, base::Family family, FilterTarget target);
 
   void add();
   /// Removes the table with its contents. The transaction fails if the table does not exist.
@@ -89,6 +114,10 @@ class FilterTable {
   /// An element that the set lacks is no error.
   void remove_elements(const char *set, const FilterElements &elements);
   FilterRule add_rule(const char *chain);
+  /// These fail the transaction if their subject is missing or in use.
+  void remove_rule(const std::string &chain, const FilterValue &handle);
+  void remove_chain(const std::string &chain);
+  void remove_set(const std::string &set);
 
  private:
   void begin(nf_tables_msg_types type, std::uint16_t flags, std::uint16_t name_attribute);
@@ -97,11 +126,12 @@ class FilterTable {
 
   Batch &batch_;
   base::Family family_;
-  std::string name_;
+  FilterTarget target_;
   std::uint32_t sets_ = 0;
 };
 
-Batch begin_filter_transaction();
+/// With a `generation`, the transaction fails with ERESTART if the ruleset has another one. Linux 4.12 added that test.
+Batch begin_filter_transaction(std::optional<std::uint32_t> generation = std::nullopt);
 
 /// A socket to nf_tables. The kernel has carried out each request when the call returns.
 ///
@@ -111,18 +141,23 @@ class FilterSocket {
   /// Opens the socket now, in the present network namespace.
   base::SystemResult<void> open();
   bool is_open() const { return channel_.has_value(); }
+  /// Returns the inode of the open socket, as /proc/net/netlink lists it.
+  std::uint64_t inode() const;
   /// Carries out all of the transaction or none of it.
   base::SystemResult<void> commit(Batch transaction);
   /// Returns a number that each commit in this network namespace increments, or nothing if the kernel has none.
   std::optional<std::uint32_t> generation();
-  /// These fail only with transient errors (transient.hpp). A kernel without nf_tables has no table.
-  base::SystemResult<bool> has_table(base::Family family, const std::string &table);
-  base::SystemResult<bool> has_set(base::Family family, const std::string &table, const char *set);
+  /// These add what they find to `ruleset`, and fail only with transient errors (transient.hpp). A kernel without
+  /// nf_tables has no table. Tables and sets are read without their contents, and a chain is read with its rules.
+  base::SystemResult<void> read_tables(FilterRuleset &ruleset);
+  base::SystemResult<void> read_table(const FilterTableKey &table, FilterRuleset &ruleset);
+  base::SystemResult<void> read_sets(const FilterTableKey &table, FilterRuleset &ruleset);
+  base::SystemResult<void> read_chain(const FilterTableKey &table, const char *chain, FilterRuleset &ruleset);
   /// A set that does not exist has no elements.
   base::SystemResult<FilterElements> elements(base::Family family, const std::string &table, const char *set);
 
  private:
-  base::SystemResult<bool> exists(Batch query);
+  base::SystemResult<void> read(Batch query, FilterRuleset &ruleset);
   base::SystemResult<void> request(Batch batch, const std::function<void(const Message &)> &visit);
 
   std::optional<Channel> channel_;

@@ -19,14 +19,14 @@ namespace sempervivum::daemon {
 namespace {
 
 void remove_left_services(checkers::IpvsUpdater &table, GroupMarker &marker, const Configuration &running,
-                          const ConfigurationSet &crashed_with) {
+                          const ConfigurationSet &crashed_with, const std::string &pid_path) {
   const auto mark_as_ours = [&table](const checkers::Plan &plan) {
     table.mark_as_ours(checkers::services_of(plan, table.table_at_start()));
   };
   for (const auto &configuration : crashed_with) mark_as_ours(checkers_plan(*configuration));
   const auto plan = checkers_plan(running);
   mark_as_ours(plan);
-  if (const auto marked = marker.start(running.config, plan)) mark_as_ours(*marked);
+  if (const auto marked = marker.start(running.config, plan, pid_path)) mark_as_ours(*marked);
   table.mark_as_ours(marker.take_former_services());
   if (plan.flush_on_stop == parser::FlushOnStop::everything)
     table.flush();
@@ -46,7 +46,8 @@ base::SystemResult<void> release_ipvs(base::Log log, const Options &options, con
   checkers::IpvsUpdater table{io, std::move(*socket), std::move(*contents), log};
   GroupMarker marker{io, log, [] {}};
   SyncDaemon sync{io, log, ChildKind::checkers, options};
-  remove_left_services(table, marker, running, crashed_with);
+  remove_left_services(table, marker, running, crashed_with,
+                       child_pid_path(ChildKind::checkers, options, running.config.process));
   sync.configure(running.config, {});
   int unfinished = 3;
   const auto on_finished = [&unfinished] { --unfinished; };

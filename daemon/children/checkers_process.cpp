@@ -93,7 +93,8 @@ EngineStart CheckersProcess::start(const Configuration &configuration, ParentCal
   for (const auto &former : std::exchange(former_plans_, {})) engine_->inherit_services(former);
   auto configured = checkers_plan(configuration);
   engine_->inherit_services(configured);
-  auto plan = marker_.start(configuration.config, std::move(configured));
+  auto plan = marker_.start(configuration.config, std::move(configured),
+                            child_pid_path(ChildKind::checkers, options_, configuration.config.process));
   engine_->inherit_services(marker_.take_former_services());
   engine_->start(plan ? std::move(*plan) : plan_without_marks(), inherited);
   log_configuration();

@@ -1,25 +1,27 @@
 #include "daemon/children/group_marker.hpp"
 
 #include <algorithm>
-#include <array>
-#include <chrono>
 #include <iterator>
 
 #include "daemon/host/net_namespace.hpp"
 #include "netlink/transient.hpp"
 
 namespace sempervivum::daemon {
-namespace {
-
-/// Without the tables no packet reaches a group, so their removal must not wait for an operator.
-constexpr std::chrono::seconds mark_table_watch_interval{1};
-
-}  // namespace
 
 GroupMarker::GroupMarker(boost::asio::io_context &io, base::Log log, std::function<void()> on_refused)
-    : log_{log}, on_refused_{std::move(on_refused)}, watch_timer_{io}, retry_{io, [this] { repeat(); }} {}
+    : log_{log},
+      on_refused_{std::move(on_refused)},
+      tables_{io,
+              log,
+              netlink::mark_table_layout(),
+              {.write = [this](auto &batch, const auto &target) { netlink::add_mark_tables(batch, target, rules_); },
+               .restore = [this] { repeat(); },
+               .in_namespace = [this](const auto &work) { return in_ipvs_namespace(work); }}},
+      retry_{io, [this] { repeat(); }} {}
 
-std::optional<checkers::Plan> GroupMarker::start(const parser::Config &config, checkers::Plan plan) {
+std::optional<checkers::Plan> GroupMarker::start(const parser::Config &config, checkers::Plan plan,
+                                                 const std::string &pid_path) {
+  tables_.set_daemon(pid_path);
   ipvs_namespace_ = config.process.net_namespace_ipvs;
   const auto settings = checkers::mark_settings(config);
   Search search{settings.table};
@@ -30,32 +32,39 @@ std::optional<checkers::Plan> GroupMarker::start(const parser::Config &config, c
   if (search.addresses.empty()) return plan;
   search_ = std::move(search);
   // After a failure the groups are numbered anew, and install() reports it if it lasts.
-  if (connect() && read_former()) marks_.adopt(config, plan, *search_->found);
+  if (read_former()) {
+    marks_.adopt(config, plan, *search_->found);
+    marks_.adopt(config, {}, search_->of_others);
+  }
   return reload(config, std::move(plan));
 }
 
 std::optional<checkers::Plan> GroupMarker::reload(const parser::Config &config, checkers::Plan plan) {
-  if (!config.global.firewall.nftables_ipvs && !search_ && tables_.empty() && failure_.empty()) return plan;
+  if (!config.global.firewall.nftables_ipvs && !search_ && !tables_.may_exist() && failure_.empty()) return plan;
   auto rules = marks_.apply(config, plan);
-  if (rules == rules_ && generation_ && generation_ == socket_.generation()) return plan;
+  if (rules == rules_ && tables_.are_intact()) return plan;
   rules_ = std::move(rules);
   if (!install()) return std::nullopt;
   return plan;
 }
 
-/// The tables belong in the network namespace of IPVS.
-base::SystemResult<void> GroupMarker::connect() {
-  if (socket_.is_open() || !ipvs_namespace_) return {};
+base::SystemResult<void> GroupMarker::in_ipvs_namespace(const netlink::OwnTables::Work &work) const {
+  if (!ipvs_namespace_) return work();
   const auto visit = ScopedNamespace::enter(*ipvs_namespace_);
   if (!visit) return std::unexpected(visit.error());
-  return socket_.open();
+  return work();
 }
 
 base::SystemResult<void> GroupMarker::read_former() {
   if (search_->found) return {};
-  auto found = netlink::read_marks(socket_, search_->table);
+  const auto names = tables_.find(search_->table);
+  if (!names) return std::unexpected(names.error());
+  auto found = netlink::read_marks(tables_.socket(), names->replaceable);
   if (!found) return std::unexpected(found.error());
+  auto of_others = netlink::read_marks(tables_.socket(), names->of_other_daemons);
+  if (!of_others) return std::unexpected(of_others.error());
   search_->found = std::move(*found);
+  search_->of_others = std::move(*of_others);
   return {};
 }
 
@@ -65,7 +74,7 @@ base::SystemResult<void> GroupMarker::find_former() {
   const auto &found = *search_->found;
   const auto is_marked = [&](const auto &range) { return !netlink::marks_in(found, range).empty(); };
   if (!found.empty() && (has_marks() || std::ranges::any_of(search_->addresses, is_marked))) {
-    tables_.insert(search_->table);
+    tables_.adopt(search_->table);
     for (const auto &[destination, mark] : found)
       former_services_.insert(checkers::marked_service(destination.first.family(), mark));
   }
@@ -74,22 +83,12 @@ base::SystemResult<void> GroupMarker::find_former() {
 }
 
 base::SystemResult<void> GroupMarker::commit() {
-  generation_.reset();
-  if (!search_ && !has_marks() && tables_.empty()) return {};
-  if (auto ready = connect().and_then([this] { return find_former(); }); !ready) return ready;
-  // The generation is read first, so that a commit of another program right after ours is not taken for ours.
-  const auto before = socket_.generation();
-  auto replaced = tables_;
-  if (has_marks()) replaced.insert(rules_.table);
-  auto done = netlink::replace_mark_tables(socket_, replaced, rules_);
-  if (netlink::failed_transiently(done)) tables_ = std::move(replaced);
-  if (!done) return done;
-  tables_.clear();
-  if (!has_marks()) return {};
-  tables_.insert(rules_.table);
-  has_worked_ = true;
-  if (before) generation_ = *before + 1;
-  return {};
+  tables_.stop_watch();
+  if (auto found = find_former(); !found) return found;
+  if (!has_marks() && !tables_.may_exist()) return {};
+  auto done = tables_.replace(has_marks() ? std::optional{rules_.table} : std::nullopt);
+  has_worked_ = has_worked_ || (done && has_marks());
+  return done;
 }
 
 bool GroupMarker::install() {
@@ -106,7 +105,6 @@ bool GroupMarker::install() {
     retry_.schedule();
   else
     retry_.reset();
-  watch();
   return !is_refused;
 }
 
@@ -115,23 +113,9 @@ void GroupMarker::repeat() {
   if (on_removed_ && !retry_.is_failing()) std::exchange(on_removed_, nullptr)();
 }
 
-void GroupMarker::watch() {
-  lifeline_.call_after(watch_timer_, mark_table_watch_interval, [this] {
-    if (!has_marks() || retry_.is_failing()) return;
-    if (!lacks_tables()) return watch();
-    log_.warning("Another program has removed the nftables table {}: restoring it", rules_.table);
-    repeat();
-  });
-}
-
-bool GroupMarker::lacks_tables() {
-  return std::ranges::any_of(std::array{base::Family::ipv4, base::Family::ipv6}, [this](base::Family family) {
-    return rules_.has(family) && !socket_.has_table(family, rules_.table).value_or(true);
-  });
-}
-
 void GroupMarker::halt() {
   rules_ = {};
+  tables_.stop_watch();
   retry_.reset();
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <optional>
 #include <utility>
 
 #include "netlink/transient.hpp"
@@ -21,41 +22,31 @@ bool may_succeed_later(const base::SystemResult<void> &result) {
 
 }  // namespace
 
-Firewall::Firewall(boost::asio::io_context &io, const netlink::Monitor &monitor, base::Log log)
+Firewall::Firewall(boost::asio::io_context &io, const netlink::Monitor &monitor, base::Log log,
+                   const std::string &runtime_file)
     : monitor_{monitor},
       log_{log},
+      tables_{io,
+              log,
+              firewall_layout(),
+              {.write = [this](auto &batch, const auto &target) { write_tables(batch, target); },
+               .restore = [this] { apply(); }}},
       flush_later_{io, [this] { flush(); }},
       unblock_later_{io, [this] { unblock_released(); }},
-      retry_{io, [this] { apply(); }} {}
+      retry_{io, [this] { apply(); }} {
+  tables_.set_daemon(runtime_file);
+}
 
 void Firewall::set_wanted(FirewallPlan plan) {
-  if (plan == plan_ && generation_ && generation_ == socket_.generation()) return;
+  if (plan == plan_ && tables_.are_intact()) return;
   plan_ = std::move(plan);
   std::erase_if(requested_, [this](const FilteredVip &vip) { return !plan_.vips.contains(vip); });
   apply();
 }
 
 void Firewall::remove_stale(const std::string &table) {
-  stale_table_ = table;
+  tables_.adopt(table);
   apply();
-}
-
-base::SystemResult<void> Firewall::find_stale() {
-  if (!stale_table_) return {};
-  for (const auto family : {base::Family::ipv4, base::Family::ipv6}) {
-    for (const auto *set : {vip_set, vmac_map}) {
-      const auto is_ours = socket_.has_set(family, *stale_table_, set);
-      if (!is_ours) return std::unexpected(is_ours.error());
-      if (*is_ours) installed_tables_.insert(*stale_table_);
-    }
-  }
-  stale_table_.reset();
-  return {};
-}
-
-bool Firewall::lacks_tables() const {
-  return std::ranges::any_of(
-      families_, [this](base::Family family) { return !socket_.has_table(family, plan_.table).value_or(true); });
 }
 
 void Firewall::on_netlink_change(const netlink::Change &change) {
@@ -85,9 +76,9 @@ void Firewall::on_request(const Resources &removed, const Resources &added) {
     if (blocked_.insert(*vip).second) fresh.insert(*vip);
   }
   if (fresh.empty()) return;
-  auto transaction = netlink::begin_filter_transaction();
-  block_vips(transaction, plan_.table, fresh, monitor_.link_cache());
-  change_sets(std::move(transaction));
+  // The change fails if another program has removed a table.
+  if (!tables_.change([&](auto &batch, const auto &table) { block_vips(batch, table, fresh, monitor_.link_cache()); }))
+    apply();
 }
 
 // A VIP may be on its interface without a request: after a handover, or when a reload has added no_accept.
@@ -106,17 +97,10 @@ void Firewall::unblock_released() {
     if (!must_block(entry.first)) released.insert(entry);
   if (released.empty()) return;
   for (const auto &[vip, set] : released) blocked_.erase(vip);
-  auto transaction = netlink::begin_filter_transaction();
-  unblock_vips(transaction, plan_.table, released, blocked_, monitor_.link_cache());
-  change_sets(std::move(transaction));
-}
-
-/// If the transaction fails, for example because another program has removed a table, the tables are made anew.
-void Firewall::change_sets(netlink::Batch transaction) {
-  if (families_.empty()) return;
-  const bool is_unchanged = generation_ && generation_ == socket_.generation();
-  if (!socket_.commit(std::move(transaction))) return apply();
-  if (is_unchanged) ++*generation_;
+  const auto unblock = [&](auto &batch, const auto &table) {
+    unblock_vips(batch, table, released, blocked_, monitor_.link_cache());
+  };
+  if (!tables_.change(unblock)) apply();
 }
 
 void Firewall::flush() {
@@ -125,8 +109,6 @@ void Firewall::flush() {
 
 void Firewall::apply() {
   has_new_interface_ = has_new_source_ = false;
-  generation_.reset();
-  families_.clear();
   blocked_ = plan_.vips;
   std::erase_if(blocked_, [this](const auto &entry) { return !must_block(entry.first); });
   const auto done = install();
@@ -140,45 +122,24 @@ void Firewall::apply() {
 }
 
 base::SystemResult<void> Firewall::install() {
-  if (auto found = find_stale(); !found) return found;
-  if (plan_.empty() && installed_tables_.empty()) return {};
-  auto rules = vmac_rules_;
-  auto done = commit(rules);
+  if (plan_.empty() && !tables_.may_exist()) return {};
+  const auto known = vmac_rules_;
+  auto done = tables_.replace(plan_.empty() ? std::nullopt : std::optional{plan_.table});
   const bool has_vmacs = !plan_.vmacs4.empty() || !plan_.vmacs6.empty();
-  while (has_vmacs && rules != VmacRules::none && lacks_filter_feature(done)) {
-    rules = rules == VmacRules::all ? VmacRules::without_oifkind : VmacRules::none;
-    done = commit(rules);
+  while (has_vmacs && vmac_rules_ != VmacRules::none && lacks_filter_feature(done)) {
+    vmac_rules_ = vmac_rules_ == VmacRules::all ? VmacRules::without_oifkind : VmacRules::none;
+    done = tables_.replace(plan_.table);
   }
-  if (!done) return done;
-  if (rules == VmacRules::none && vmac_rules_ != VmacRules::none)
+  if (!done) vmac_rules_ = known;
+  if (vmac_rules_ == VmacRules::none && known != VmacRules::none)
     log_.warning(
         "The kernel lacks nf_tables or its dup expression: VMACs send their own IGMP and MLD reports, so a switch may "
         "learn a virtual MAC at a backup's port");
-  vmac_rules_ = rules;
-  return {};
+  return done;
 }
 
-base::SystemResult<void> Firewall::commit(VmacRules vmac_rules) {
-  // The generation is read first, so that a commit of another program right after ours is not taken for ours.
-  const auto before = socket_.generation();
-  auto batch = netlink::begin_filter_transaction();
-  auto replaced = installed_tables_;
-  if (!plan_.empty()) replaced.insert(plan_.table);
-  for (const auto &table : replaced)
-    for (const auto family : {base::Family::ipv4, base::Family::ipv6}) {
-      const auto exists = socket_.has_table(family, table);
-      if (!exists) return std::unexpected(exists.error());
-      if (*exists) netlink::FilterTable{batch, family, table}.remove();
-    }
-  auto families = add_firewall_tables(batch, plan_, blocked_, monitor_.link_cache(), vmac_rules);
-  auto done = socket_.commit(std::move(batch));
-  if (netlink::failed_transiently(done)) installed_tables_ = std::move(replaced);
-  if (!done) return done;
-  installed_tables_.clear();
-  if (!plan_.empty()) installed_tables_.insert(plan_.table);
-  families_ = std::move(families);
-  if (before) generation_ = *before + 1;
-  return {};
+void Firewall::write_tables(netlink::Batch &batch, const netlink::FilterTarget &target) const {
+  add_firewall_tables(batch, target, plan_, blocked_, monitor_.link_cache(), vmac_rules_);
 }
 
 }  // namespace sempervivum::vrrp

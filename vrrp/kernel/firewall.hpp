@@ -1,24 +1,23 @@
 /// Keeps our nftables tables in line with the plan.
 ///
 /// The tables are replaced in one transaction, so no packet sees an intermediate state. That happens at start, at a
-/// reload, and when an interface of the plan or a VMAC's source address appears. A failover changes only the sets: a
-/// VIP enters its set before it is added to its interface, and leaves the set after it is gone from there. A
-/// transaction that fails for a shortage is repeated until it succeeds.
+/// reload, when an interface of the plan or a VMAC's source address appears, and when another program has changed them
+/// (netlink/own_tables.hpp). A failover changes only the sets: a VIP enters its set before it is added to its
+/// interface, and leaves the set after it is gone from there. A transaction that fails for a shortage is repeated until
+/// it succeeds.
 ///
 /// Thread: the protocol thread only.
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <optional>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "base/log.hpp"
 #include "base/retry.hpp"
 #include "event/once_per_turn.hpp"
 #include "netlink/monitor.hpp"
-#include "netlink/packet_filter.hpp"
+#include "netlink/own_tables.hpp"
 #include "vrrp/kernel/firewall_rules.hpp"
 #include "vrrp/plan/resources.hpp"
 
@@ -26,10 +25,12 @@ namespace sempervivum::vrrp {
 
 class Firewall {
  public:
-  Firewall(boost::asio::io_context &io, const netlink::Monitor &monitor, base::Log log);
+  /// `runtime_file` tells this daemon's tables from those of another.
+  Firewall(boost::asio::io_context &io, const netlink::Monitor &monitor, base::Log log,
+           const std::string &runtime_file = {});
 
   /// Installs the plan's tables before it returns; an empty plan removes ours. A failure is logged.
-  /// The same plan is installed again only if the ruleset has changed since, for example by `nft flush ruleset`.
+  /// The same plan is installed again only if another program has changed the tables.
   void set_wanted(FirewallPlan plan);
   /// Removes the tables of that name if they filter VIPs or VMACs, as those of a daemon that was killed do.
   void remove_stale(const std::string &table);
@@ -40,8 +41,6 @@ class Firewall {
   /// Updates the sets now if they lack an element.
   void flush();
 
-  /// Asks the kernel whether a table that we have installed is gone. False if that cannot be found out.
-  bool lacks_tables() const;
   /// Returns whether no change is being retried.
   bool idle() const { return !retry_.is_failing(); }
   /// Describes the failure that is being retried; empty if there is none.
@@ -52,31 +51,21 @@ class Firewall {
 
  private:
   void apply();
-  base::SystemResult<void> find_stale();
   base::SystemResult<void> install();
-  base::SystemResult<void> commit(VmacRules vmac_rules);
   bool must_block(const FilteredVip &vip) const;
   void unblock_released();
-  void change_sets(netlink::Batch transaction);
+  void write_tables(netlink::Batch &batch, const netlink::FilterTarget &target) const;
 
   const netlink::Monitor &monitor_;
   base::Log log_;
-  mutable netlink::FilterSocket socket_;
+  netlink::OwnTables tables_;
   FirewallPlan plan_;
   /// The VIPs of plan_ that have been requested and not released since. The monitor may not know them yet.
   std::set<FilteredVip> requested_;
   /// The VIPs that the sets have.
   FilteredVips blocked_;
-  /// The names of the tables that we have installed, or may have if a reply was lost.
-  std::set<std::string> installed_tables_;
-  /// The families in which the commit of plan_ made a table; empty if it failed.
-  std::vector<base::Family> families_;
-  /// The argument of remove_stale(), until the kernel has been asked for it.
-  std::optional<std::string> stale_table_;
   /// Why the last apply() has failed; empty after a success.
   std::string failure_;
-  /// The generation of the ruleset that the commit of plan_ made; nothing if it failed.
-  std::optional<std::uint32_t> generation_;
   VmacRules vmac_rules_ = VmacRules::all;
   /// The sets lack the element of a new interface, or of a new link-local address below a VMAC.
   bool has_new_interface_ = false;

@@ -5,6 +5,7 @@
 // The kernel's header must follow those of the C library.
 #include <linux/netfilter.h>
 
+#include <algorithm>
 #include <array>
 #include <map>
 #include <string>
@@ -22,6 +23,13 @@ using netlink::FilterRule;
 using netlink::FilterType;
 using netlink::FilterValue;
 using netlink::PacketField;
+
+constexpr auto vip_set = "vips";
+constexpr auto discovery_set = "neighbor-discovery";
+constexpr auto vmac_map = "vmac_map";
+constexpr auto vmac_set = "vmac_set";
+constexpr auto parent_set_stem = "parent_vmacs_";
+constexpr auto parent_chain = "parent_link_local";
 
 /// The data types of nft(8). A concatenation has 6 bits for the type of each part.
 constexpr FilterType ipv4_addr_type{7, 4};
@@ -91,6 +99,11 @@ constexpr VipSetRow vips_by_name{VipSet::link_local_name, base::Family::ipv6, "v
                                  ipv6_and_name_type};
 constexpr std::array vip_set_rows{ipv4_vips, ipv6_vips, vips_by_index, vips_by_name};
 
+bool is_firewall_set(std::string_view name) {
+  return std::ranges::contains(vip_set_rows, name, &VipSetRow::name) || name == discovery_set || name == vmac_map ||
+         name == vmac_set || name.starts_with(parent_set_stem);
+}
+
 std::optional<FilterValue> index_value(std::string_view interface, const netlink::LinkCache &links) {
   const auto *link = links.link(interface);
   if (link == nullptr) return std::nullopt;
@@ -118,9 +131,9 @@ FilterRule &load_icmpv6_type(FilterRule &&rule) {
 /// Writes the table of one family.
 class FirewallTable {
  public:
-  FirewallTable(netlink::Batch &batch, base::Family family, const FirewallPlan &plan, const FilteredVips &blocked,
-                const netlink::LinkCache &links)
-      : table_{batch, family, plan.table}, plan_{plan}, blocked_{blocked}, links_{links} {
+  FirewallTable(netlink::Batch &batch, base::Family family, const netlink::FilterTarget &target,
+                const FirewallPlan &plan, const FilteredVips &blocked, const netlink::LinkCache &links)
+      : table_{batch, family, target}, plan_{plan}, blocked_{blocked}, links_{links} {
     table_.add();
     table_.add_chain(from_vip.chain, from_vip.hook, plan.priority);
   }
@@ -146,7 +159,7 @@ class FirewallTable {
         if (is_own_link_local(one)) copies[address_value(one.address)].try_emplace(*index);
       });
     }
-    table_.add_set("vmac_set", iface_index_type, vmacs);
+    table_.add_set(vmac_set, iface_index_type, vmacs);
     add_parent_chain(copies);
 
     const auto icmpv6_from_macvlan = [rules](FilterRule &&rule, std::uint8_t type) -> FilterRule & {
@@ -158,9 +171,7 @@ class FirewallTable {
                .load(NFT_META_OIF, NFT_REG_2)
                .duplicate(vmac_map));
     icmpv6_from_macvlan(table_.add_rule(from_vip.chain), neighbour_advert).verdict(NFT_JUMP, parent_chain);
-    drop(icmpv6_from_macvlan(table_.add_rule(from_vip.chain), router_solicitation)
-             .load(NFT_META_OIF)
-             .in_set("vmac_set"));
+    drop(icmpv6_from_macvlan(table_.add_rule(from_vip.chain), router_solicitation).load(NFT_META_OIF).in_set(vmac_set));
   }
 
   void filter_ipv4_vips() {
@@ -172,12 +183,12 @@ class FirewallTable {
 
   void filter_ipv6_vips() {
     const FilterElements discovery{{filter_value(neighbour_solicitation), {}}, {filter_value(neighbour_advert), {}}};
-    table_.add_set("neighbor-discovery", icmpv6_type_type, discovery, NFT_SET_CONSTANT);
+    table_.add_set(discovery_set, icmpv6_type_type, discovery, NFT_SET_CONSTANT);
     add_vip_set(ipv6_vips);
     table_.add_chain(to_vip.chain, to_vip.hook, plan_.priority);
     for (const auto &direction : {to_vip, from_vip}) {
       table_.add_chain(direction.link_local_chain);
-      load_icmpv6_type(table_.add_rule(direction.chain)).in_set("neighbor-discovery").verdict(NF_ACCEPT);
+      load_icmpv6_type(table_.add_rule(direction.chain)).in_set(discovery_set).verdict(NF_ACCEPT);
       table_.add_rule(direction.chain)
           .load(direction.ipv6_address)
           .mask(padded_to_16("\xff\xc0"))
@@ -192,7 +203,6 @@ class FirewallTable {
  private:
   /// The indexes of the VMACs above the interfaces that have a link-local address.
   using VmacsByAddress = std::map<FilterValue, FilterElements>;
-  static constexpr auto parent_chain = "parent_link_local";
 
   /// Adds the chain that drops a VMAC's neighbour adverts for an address of its parent. keepalived tests the source
   /// address instead of the target, and so drops a master's proxy adverts too.
@@ -203,7 +213,7 @@ class FirewallTable {
     table_.add_chain(parent_chain);
     unsigned number = 0;
     for (const auto &[address, vmacs] : copies) {
-      const auto set = "parent_vmacs_" + std::to_string(++number);
+      const auto set = parent_set_stem + std::to_string(++number);
       table_.add_set(set.c_str(), iface_index_type, vmacs);
       drop(table_.add_rule(parent_chain).load(neighbour_target).equals(address).load(NFT_META_OIF).in_set(set.c_str()));
     }
@@ -264,33 +274,36 @@ bool is_own_link_local(const netlink::Address &address) {
          !is_marked_virtual(address);
 }
 
-std::vector<base::Family> add_firewall_tables(netlink::Batch &batch, const FirewallPlan &plan,
-                                              const FilteredVips &blocked, const netlink::LinkCache &links,
-                                              VmacRules vmac_rules) {
-  std::vector<base::Family> families;
+netlink::TableLayout firewall_layout() {
+  static constexpr std::array chains{from_vip.chain, to_vip.chain, from_vip.link_local_chain, to_vip.link_local_chain,
+                                     parent_chain};
+  return {chains, is_firewall_set};
+}
+
+void add_firewall_tables(netlink::Batch &batch, const netlink::FilterTarget &target, const FirewallPlan &plan,
+                         const FilteredVips &blocked, const netlink::LinkCache &links, VmacRules vmac_rules) {
   const bool has_vmacs4 = vmac_rules != VmacRules::none && !plan.vmacs4.empty();
   if (has_vmacs4 || plan.has(VipSet::ipv4)) {
-    FirewallTable table{batch, families.emplace_back(base::Family::ipv4), plan, blocked, links};
+    FirewallTable table{batch, base::Family::ipv4, target, plan, blocked, links};
     if (has_vmacs4) table.filter_ipv4_vmacs(vmac_rules);
     if (plan.has(VipSet::ipv4)) table.filter_ipv4_vips();
   }
   const bool has_vmacs6 = vmac_rules != VmacRules::none && !plan.vmacs6.empty();
   const bool has_vips6 = plan.has(VipSet::ipv6) || plan.has(VipSet::link_local) || plan.has(VipSet::link_local_name);
   if (has_vmacs6 || has_vips6) {
-    FirewallTable table{batch, families.emplace_back(base::Family::ipv6), plan, blocked, links};
+    FirewallTable table{batch, base::Family::ipv6, target, plan, blocked, links};
     if (has_vmacs6) table.filter_ipv6_vmacs(vmac_rules);
     if (has_vips6) table.filter_ipv6_vips();
   }
-  return families;
 }
 
-void block_vips(netlink::Batch &batch, const std::string &table, const FilteredVips &vips,
+void block_vips(netlink::Batch &batch, const netlink::FilterTarget &table, const FilteredVips &vips,
                 const netlink::LinkCache &links) {
   for (const auto &row : vip_set_rows)
     netlink::FilterTable{batch, row.family, table}.add_elements(row.name, vip_elements(row.set, vips, links));
 }
 
-void unblock_vips(netlink::Batch &batch, const std::string &table, const FilteredVips &vips,
+void unblock_vips(netlink::Batch &batch, const netlink::FilterTarget &table, const FilteredVips &vips,
                   const FilteredVips &blocked, const netlink::LinkCache &links) {
   for (const auto &row : vip_set_rows) {
     auto elements = vip_elements(row.set, vips, links);

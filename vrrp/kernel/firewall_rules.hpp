@@ -5,18 +5,13 @@
 #pragma once
 
 #include <cstdint>
-#include <vector>
 
 #include "netlink/batch.hpp"
 #include "netlink/link_cache.hpp"
+#include "netlink/own_tables.hpp"
 #include "vrrp/plan/firewall_plan.hpp"
 
 namespace sempervivum::vrrp {
-
-/// The set of VIPs, which the table of either family has if it filters any.
-inline constexpr auto vip_set = "vips";
-/// The tables for VMACs have this map.
-inline constexpr auto vmac_map = "vmac_map";
 
 /// How much of the rules for VMACs the kernel supports.
 enum class VmacRules : std::uint8_t {
@@ -30,17 +25,18 @@ enum class VmacRules : std::uint8_t {
 /// Returns whether the address is a link-local one of the host, which a VMAC above its interface may copy.
 bool is_own_link_local(const netlink::Address &address);
 
+netlink::TableLayout firewall_layout();
+
 /// The sets get the VIPs of `blocked`. Elements that need the index of an interface that `links` does not have are left
-/// out. Returns the families that get a table.
-std::vector<base::Family> add_firewall_tables(netlink::Batch &batch, const FirewallPlan &plan,
-                                              const FilteredVips &blocked, const netlink::LinkCache &links,
-                                              VmacRules vmac_rules);
+/// out.
+void add_firewall_tables(netlink::Batch &batch, const netlink::FilterTarget &target, const FirewallPlan &plan,
+                         const FilteredVips &blocked, const netlink::LinkCache &links, VmacRules vmac_rules);
 
 /// Adds VIPs to the sets of existing tables.
-void block_vips(netlink::Batch &batch, const std::string &table, const FilteredVips &vips,
+void block_vips(netlink::Batch &batch, const netlink::FilterTarget &table, const FilteredVips &vips,
                 const netlink::LinkCache &links);
 /// Removes VIPs from the sets. An element stays if one of `blocked` has the same address.
-void unblock_vips(netlink::Batch &batch, const std::string &table, const FilteredVips &vips,
+void unblock_vips(netlink::Batch &batch, const netlink::FilterTarget &table, const FilteredVips &vips,
                   const FilteredVips &blocked, const netlink::LinkCache &links);
 
 }  // namespace sempervivum::vrrp

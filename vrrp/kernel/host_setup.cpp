@@ -22,16 +22,16 @@ constexpr base::Duration static_address_timeout = std::chrono::milliseconds{200}
 }  // namespace
 
 HostSetup::HostSetup(boost::asio::io_context &io, netlink::Socket &socket, netlink::Monitor &monitor,
-                     Reconciler &reconciler, event::Timers &timers, base::Log log, std::string memory_file)
+                     Reconciler &reconciler, event::Timers &timers, base::Log log, const std::string &memory_file)
     : log_{log},
       socket_{socket},
       monitor_{monitor},
       reconciler_{reconciler},
       stale_addresses_{log},
-      settings_{io, log, std::move(memory_file)},
+      settings_{io, log, memory_file},
       static_resources_{reconciler, timers},
       links_{io, socket, monitor, reconciler, timers, log},
-      firewall_{io, monitor, log},
+      firewall_{io, monitor, log, memory_file},
       start_retry_{io, [this] { start(); }},
       release_retry_{io, [this] { continue_release(); }, max_release_delay},
       static_timeout_{timers, [this](base::Instant) { finish_preparing(); }},
@@ -213,9 +213,6 @@ void HostSetup::add_problems(base::Problems &problems) const {
   if (const auto refusal = firewall_.refusal(); !refusal.empty())
     problems.warn(base::ProblemKind::filter_missing,
                   "the kernel has refused our nftables rules: " + refusal + "; a reload tries again");
-  if (firewall_.lacks_tables())
-    problems.warn(base::ProblemKind::filter_missing,
-                  "another program has removed our nftables rules; a reload restores them");
 }
 
 StaticResources::StaticResource::StaticResource(Reconciler &reconciler, event::Timers &timers, StaticPlan its_plan)

@@ -67,7 +67,7 @@ class StaticResources {
 class HostSetup {
  public:
   HostSetup(boost::asio::io_context &io, netlink::Socket &socket, netlink::Monitor &monitor, Reconciler &reconciler,
-            event::Timers &timers, base::Log log, std::string memory_file = {});
+            event::Timers &timers, base::Log log, const std::string &memory_file = {});
 
   /// Makes prepare() leave the addresses and links of an earlier run, even if the plan lacks them (option -V).
   void keep_leftovers() { keeps_leftovers_ = true; }
@@ -90,8 +90,7 @@ class HostSetup {
   /// loop once the kernel has confirmed this and all of the reconciler's removals. It waits for the end of a shortage.
   void release(bool keep, std::function<void()> done);
   bool is_released() const { return is_released_; }
-  /// Adds the changes that are being retried, the reconciler's included. It also asks the kernel whether another
-  /// program has removed one of our nftables tables.
+  /// Adds the changes that are being retried, the reconciler's included.
   void add_problems(base::Problems &problems) const;
 
  private:

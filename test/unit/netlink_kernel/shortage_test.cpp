@@ -5,6 +5,7 @@
 
 #include "failing_calls.hpp"
 #include "kernel_fixture.hpp"
+#include "netlink/filter_contents.hpp"
 #include "netlink/packet_filter.hpp"
 #include "netlink/sysctl.hpp"
 #include "without_descriptors.hpp"
@@ -66,9 +67,11 @@ TEST_CASE("a failing receive causes no busy loop, and loses neither replies nor 
 TEST_CASE("a table that cannot be queried is not reported as absent") {
   IN_NETWORK_NAMESPACE
   FilterSocket socket;
-  CHECK(socket.has_table(Family::ipv4, "keepalived") == false);
+  FilterRuleset ruleset;
+  CHECK(socket.read_tables(ruleset));
+  CHECK(ruleset.empty());
   const FailingCall failing{FailingCall::sendto, ENOBUFS};
-  const auto found = socket.has_table(Family::ipv4, "keepalived");
+  const auto found = socket.read_tables(ruleset);
   // A kernel without nfnetlink refuses the socket, so nothing is sent.
   CHECK(found.has_value() == (failing.count() == 0));
 }

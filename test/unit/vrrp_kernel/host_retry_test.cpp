@@ -197,7 +197,7 @@ TEST_CASE("a stop before the instances have started removes their leftover VIPs"
   CHECK(host.until([&] { return host.setup.is_released() && !host.has_vip(); }));
 }
 
-TEST_CASE("nftables rules are set after a shortage, and their removal by another program is noticed") {
+TEST_CASE("nftables rules are set after a shortage, and again after their removal by another program") {
   IN_NETWORK_NAMESPACE
   if (std::system("nft list ruleset") != 0) {
     WARN("skipped: needs nft and nf_tables");
@@ -214,9 +214,9 @@ TEST_CASE("nftables rules are set after a shortage, and their removal by another
   }
   REQUIRE(host.until([&] { return firewall.idle(); }));
   CHECK(host.book.lines.size() == 1);
-  CHECK_FALSE(firewall.lacks_tables());
   REQUIRE(std::system("nft delete table ip ours") == 0);
-  CHECK(firewall.lacks_tables());
+  CHECK(host.until([&] { return host.book.lines.size() == 2; }));
+  CHECK(std::system("nft list table ip ours >/dev/null") == 0);
 }
 
 TEST_CASE("announcements that cannot be sent are sent later, unless they are cancelled") {
