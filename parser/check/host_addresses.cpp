@@ -35,11 +35,11 @@ void check_only_address(const VrrpInstance &instance, const KnownAddresses &vips
     const bool is_there =
         vip->dev.value_or(*instance.interface) == *instance.interface && std::ranges::contains(present, address);
     if (!is_there || address.family() != deduced_family(instance) || std::ranges::any_of(present, stays)) continue;
-    diagnostics.add(FindingId::vip_is_only_address, vip->span,
-                    base::format("({}) {} is the only address of {}: the daemon removes it at its start, and the host "
-                                 "is then unreachable there",
-                                 instance.name, address.to_string(), *instance.interface),
-                    "use an address that no host has as the VIP");
+    diagnostics.add(
+        FindingId::vip_is_only_address, vip->span,
+        base::format("({}) {} is the only address of {}: the host cannot give it up, so the instance cannot work",
+                     instance.name, address.to_string(), *instance.interface),
+        "use an address that no host has as the VIP");
     return;
   }
 }

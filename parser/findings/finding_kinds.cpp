@@ -316,7 +316,7 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {unsuitable_interface, "unsuitable-interface", warning, C::general, false,
      "An interface of the wrong kind, such as one without multicast for multicast adverts."},
     {vip_is_only_address, "vip-is-only-address", warning, C::none, false,
-     "A VIP that is the only address of the instance's interface; the daemon removes it at its start.", advert_caution},
+     "A VIP that is the only address of the instance's interface; the host cannot give it up.", advert_caution},
     {foreign_service_address, "foreign-service-address", note, C::none, false,
      "A virtual server on an address that is neither a VIP nor an address of this host.", advert_caution},
     {unusable_path, "unusable-path", warning, C::general, false, "A path that names the wrong kind of file."},

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/wall_time.hpp"
+#include "vrrp/kernel/only_addresses.hpp"
 #include "vrrp/plan/messages.hpp"
 #include "vrrp/track/instance_health.hpp"
 #include "vrrp/track/interface_facts.hpp"
@@ -201,6 +202,8 @@ Health Engine::health(Instance &instance, bool is_running) {
   results.is_running = is_running;
   auto health = evaluate_health(instance.plan(), host, results,
                                 {instance.socket_error(), commands_.overrides().maintenance_of(instance.plan().name)});
+  if (auto fault = only_address_fault(instance.plan(), host_setup_.only_addresses()))
+    health.faults.push_back(std::move(*fault));
   if (awaits_successor_) health.doubt = Doubt{DoubtReason::stopping};
   const bool must_poll = std::ranges::any_of(health.faults, needs_polling, &Fault::reason);
   if (must_poll && !fault_poll_.is_armed()) fault_poll_.arm(base::Clock::now() + fault_poll_interval);
@@ -320,6 +323,11 @@ void Engine::handle_interface_changes() {
   sockets_.clear_open_errors();
   const auto now = base::Clock::now();
   const auto changes = std::exchange(changes_, {});
+  std::vector<const InstancePlan *> plans;
+  for (const auto &instance : instances_) plans.push_back(&instance->plan());
+  if (!stop_sequence_.is_cleaning_up() &&
+      std::ranges::any_of(plans, [&](const auto *plan) { return changes.concern(*plan); }))
+    host_setup_.update_only_addresses(plans);
   for (const auto &instance : instances_)
     if (changes.concern(instance->plan())) refresh(*instance, now);
 }

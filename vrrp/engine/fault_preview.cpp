@@ -5,6 +5,7 @@
 
 #include "base/format.hpp"
 #include "vrrp/engine/reload_preview.hpp"
+#include "vrrp/kernel/only_addresses.hpp"
 #include "vrrp/plan/plan_diff.hpp"
 #include "vrrp/track/instance_health.hpp"
 
@@ -39,6 +40,7 @@ class FaultPredictor {
                  .bfd = [this](const std::string &name) { return session_verdict(name); }} {
     own_.set_plan(plan_);
     own_.update();
+    only_addresses_ = only_addresses(plan_.instances, host.link_cache);
     for (const auto &link : plan_.links)
       if (host.link_cache.link(link.name) == nullptr) future_links_.emplace(link.name, &link);
   }
@@ -124,6 +126,7 @@ class FaultPredictor {
     for (const auto &fault : evaluate_health(instance, host, results).faults)
       if (fault.reason != FaultReason::no_source_address || !has_planned_source)
         predicted.known.push_back(cause_of(fault));
+    if (const auto fault = only_address_fault(instance, only_addresses_)) predicted.known.push_back(cause_of(*fault));
     for (const auto &track : tracks(instance, host_.link_cache, results))
       if (is_pending(track)) predicted.unknown.emplace_back(track.subject);
     return predicted;
@@ -146,6 +149,7 @@ class FaultPredictor {
   const Plan &running_;
   const PreviewHost &host_;
   OwnAddresses own_;
+  std::vector<PlannedAddress> only_addresses_;
   std::set<std::string> new_scripts_;
   TrackerResults results_;
   /// The virtual links of the plan that do not exist yet, by name.

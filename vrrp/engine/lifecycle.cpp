@@ -106,7 +106,9 @@ void Engine::start_instances(Plan plan) {
   for (auto &instance : plan.instances) instances_.push_back(make_instance(std::move(instance)));
   for (const auto &instance : instances_) apply_binding(*instance);
   // In a handover neither process sends adverts from here to the end of this function.
-  if (const auto state = is_handover ? options_.inherit() : std::nullopt) resume_instances(*state, now);
+  const auto state = is_handover ? options_.inherit() : std::nullopt;
+  if (is_handover) host_setup_.inherit_settings(state ? state->settings : WantedSettings{});
+  if (state) resume_instances(*state, now);
   prepare_starts(plan.groups, now);
   commands_.restore_holds(base::Clock::now());
   groups_.arrange(std::move(plan.groups), instances_, now);
@@ -316,7 +318,6 @@ HandoverState Engine::hand_over() {
 void Engine::resume_instances(const HandoverState &handover_state, base::Instant now) {
   scripts_.restore(handover_state.scripts, handover_state.scripts_on_probation, handover_state.scripts_inheriting);
   for (const auto &[session, up] : handover_state.sessions) trackers_.restore_bfd(session, up);
-  host_setup_.settings().inherit(handover_state.settings);
   groups_.restore(handover_state.groups);
   for (const auto &instance : instances_) {
     const auto *before = handover_state.find(instance->plan().name, instance->plan().router.vrid);

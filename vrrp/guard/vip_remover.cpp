@@ -7,6 +7,7 @@
 
 #include "base/shortage.hpp"
 #include "netlink/monitor.hpp"
+#include "vrrp/kernel/only_addresses.hpp"
 #include "vrrp/kernel/primary_address.hpp"
 
 namespace sempervivum::vrrp {
@@ -33,13 +34,15 @@ const netlink::Link *link_with_vip(const InstancePlan &instance, PlannedAddress 
 
 }  // namespace
 
-Resources removable_resources(const InstancePlan &instance, const netlink::LinkCache &link_cache) {
+Resources removable_resources(const InstancePlan &instance, const netlink::LinkCache &link_cache,
+                              std::span<const PlannedAddress> only) {
   auto found = resolve(instance.resources(), link_cache).found;
   const bool is_owner = instance.router.priority == base::owner_priority;
   for (auto &vip : std::exchange(found.addresses, {})) {
     const auto *link = link_with_vip(instance, vip, link_cache);
     if (link == nullptr) continue;
     vip.address.link = link->index;
+    if (std::ranges::any_of(only, [&vip](const auto &one) { return one.address.key() == vip.address.key(); })) continue;
     if (!is_owner || !is_hosts_own(*link_cache.address(vip.address.key()), link_cache)) found.addresses.push_back(vip);
   }
   return found.addresses.empty() ? Resources{} : found;
@@ -64,8 +67,9 @@ void VipRemover::attempt() {
   const auto monitor = netlink::Monitor::open(io_);
   if (!monitor) return fail(monitor.error().message());
   auto left = resolve(routing_, monitor->link_cache()).found;
+  const auto only = only_addresses(instances_, monitor->link_cache());
   for (const auto &instance : instances_) {
-    auto found = removable_resources(instance, monitor->link_cache());
+    auto found = removable_resources(instance, monitor->link_cache(), only);
     std::erase_if(found.addresses, [this](const PlannedAddress &vip) { return refused_.contains(describe(vip)); });
     if (found.addresses.empty()) continue;
     for (const auto &vip : found.addresses)

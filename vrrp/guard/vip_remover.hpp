@@ -25,8 +25,9 @@
 namespace sempervivum::vrrp {
 
 /// Returns the instance's VIPs that are on the host and, if there are any, its routes and rules. The address that an
-/// address owner had before the daemon ran is not among them.
-Resources removable_resources(const InstancePlan &instance, const netlink::LinkCache &link_cache);
+/// address owner had before the daemon ran is not among them, and neither are the host's `only` addresses.
+Resources removable_resources(const InstancePlan &instance, const netlink::LinkCache &link_cache,
+                              std::span<const PlannedAddress> only);
 
 class VipRemover {
  public:

@@ -5,6 +5,7 @@
 
 #include "netlink/link.hpp"
 #include "vrrp/kernel/clean_up.hpp"
+#include "vrrp/kernel/only_addresses.hpp"
 #include "vrrp/kernel/primary_address.hpp"
 
 namespace sempervivum::vrrp {
@@ -31,6 +32,7 @@ HostSetup::HostSetup(boost::asio::io_context &io, netlink::Socket &socket, netli
       settings_{io, log, memory_file},
       static_resources_{reconciler, timers},
       links_{io, socket, monitor, reconciler, timers, log},
+      settings_watch_{monitor, timers, links_, settings_, log},
       firewall_{io, monitor, log, memory_file},
       start_retry_{io, [this] { start(); }},
       release_retry_{io, [this] { continue_release(); }, max_release_delay},
@@ -89,6 +91,7 @@ void HostSetup::apply_pending_plan() {
   keep_own_addresses(plan);
   static_resources_.set_wanted(plan.static_resources);
   firewall_.set_wanted(plan.firewall);
+  settings_watch_.set_wanted(plan.links);
   reconciler_.begin_change();
   links_.set_wanted(plan.links, [this] { await_static_addresses(); });
 }
@@ -109,6 +112,8 @@ void HostSetup::finish_preparing() {
   static_timeout_.cancel();
   // The filter must be ready before a VMAC joins a group, or its report would attract the master's traffic.
   firewall_.flush();
+  // The host's addresses may have changed during the wait.
+  keep_own_addresses(*pending_plan_);
   reconciler_.end_change();
   pending_plan_ = nullptr;
   is_alone_at_start_ = false;
@@ -121,7 +126,7 @@ void HostSetup::finish_plan() {
 }
 
 /// Protects the VIPs of an address owner (priority 255) that the host had before. They stay even when a reload removes
-/// them or their instance.
+/// them or their instance. So does a VIP that is the host's only address.
 void HostSetup::keep_own_addresses(const Plan &plan) {
   auto own = reconciler_.kept_addresses();
   for (const auto &instance : plan.instances) {
@@ -140,7 +145,47 @@ void HostSetup::keep_own_addresses(const Plan &plan) {
         log_.info("({}) {} is the host's own address: it is kept in every state", instance.name, describe(planned));
     }
   }
-  reconciler_.keep_addresses(std::move(own));
+  keep_only_addresses(vrrp::only_addresses(plan.instances, monitor_.link_cache()), std::move(own));
+}
+
+// Before Linux 5.18 a VIP that a master has added has no mark either.
+void HostSetup::keep_only_addresses(std::vector<PlannedAddress> found, std::set<OwnAddress> kept) {
+  std::erase_if(found,
+                [this](const auto &vip) { return !reconciler_.is_kept(vip) && reconciler_.holds(vip.address.key()); });
+  for (const auto &vip : found) {
+    if (!std::ranges::contains(only_addresses_, vip))
+      log_.error("The VIP {} is the host's only address there: it is kept, and its instance stays in FAULT",
+                 describe(vip));
+    kept.emplace(vip);
+  }
+  only_addresses_ = std::move(found);
+  reconciler_.keep_addresses(std::move(kept));
+}
+
+// Once the host has another address, the kept one is a VIP like any other, which only a master may have.
+void HostSetup::update_only_addresses(std::span<const InstancePlan *const> instances) {
+  if (pending_plan_ != nullptr) return;
+  const auto before = only_addresses_;
+  auto kept = reconciler_.kept_addresses();
+  for (const auto &vip : before) kept.erase(OwnAddress{vip});
+  keep_only_addresses(vrrp::only_addresses(instances, monitor_.link_cache()), std::move(kept));
+  for (const auto &vip : before) {
+    if (reconciler_.is_kept(vip) || monitor_.link_cache().address(vip.address.key()) == nullptr) continue;
+    // The new address may be a secondary one of the VIP.
+    if (vip.address.address.family() == base::Family::ipv4) promote_on({vip.interface});
+    reconciler_.remove({.addresses = {vip}, .routes = {}, .rules = {}}, "host");
+  }
+}
+
+// The host's address may be missing at the moment of the handover, and may return as a secondary one of a VIP.
+void HostSetup::inherit_settings(const std::map<std::string, std::int64_t> &originals) {
+  promote_on(settings_.formerly_promoting(originals));
+  settings_.inherit(originals);
+}
+
+void HostSetup::promote_on(const std::set<base::InterfaceName> &interfaces) {
+  for (const auto &interface : interfaces) shared_networks_.assume_host_address(interface);
+  settings_.promote_secondaries(shared_networks_.interfaces());
 }
 
 /// Returns the interfaces that carry VMACs of another daemon.
@@ -160,6 +205,7 @@ void HostSetup::on_netlink_change(const netlink::Change &change) {
     settings_.promote_secondaries(shared_networks_.interfaces());
   firewall_.on_netlink_change(change);
   links_.on_netlink_change(change);
+  settings_watch_.on_netlink_change(change);
   if (awaits_static_addresses_) check_static_later_.ask();
 }
 
@@ -169,6 +215,7 @@ void HostSetup::release(bool keep, std::function<void()> done) {
   if (pending_plan_ != nullptr) abandon_start();
   settings_.share(shared_interfaces());
   if (!keep) static_resources_.release();
+  settings_watch_.set_wanted({});
   links_.release(keep);
   await_replies();
 }
@@ -210,6 +257,8 @@ void HostSetup::add_problems(base::Problems &problems) const {
   for (const auto &failure : {links_.failure(), settings_.failure(), firewall_.failure()})
     if (!failure.empty()) problems.warn(base::ProblemKind::kernel_error, failure);
   settings_.add_problems(problems);
+  links_.add_problems(problems);
+  settings_watch_.add_problems(problems);
   if (const auto refusal = firewall_.refusal(); !refusal.empty())
     problems.warn(base::ProblemKind::filter_missing,
                   "the kernel has refused our nftables rules: " + refusal + "; a reload tries again");

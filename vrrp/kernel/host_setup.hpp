@@ -5,8 +5,10 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -22,6 +24,7 @@
 #include "vrrp/kernel/firewall.hpp"
 #include "vrrp/kernel/interface_settings.hpp"
 #include "vrrp/kernel/reconciler.hpp"
+#include "vrrp/kernel/settings_watch.hpp"
 #include "vrrp/kernel/shared_networks.hpp"
 #include "vrrp/kernel/stale_addresses.hpp"
 #include "vrrp/kernel/virtual_links.hpp"
@@ -84,6 +87,12 @@ class HostSetup {
   void update_track_groups(const std::function<bool(const std::string &instance)> &is_faulted) {
     static_resources_.update_track_groups(is_faulted);
   }
+  /// The VIPs that are the host's only address (only_addresses.hpp). They are kept, and their instances must not run.
+  std::span<const PlannedAddress> only_addresses() const { return only_addresses_; }
+  /// Call it with the running instances when the host's addresses have changed, before their health is evaluated.
+  void update_only_addresses(std::span<const InstancePlan *const> instances);
+  /// Takes over the sysctls of the previous process in a handover; `originals` is empty if that has failed.
+  void inherit_settings(const std::map<std::string, std::int64_t> &originals);
   InterfaceSettings &settings() { return settings_; }
   const InterfaceSettings &settings() const { return settings_; }
   /// Undoes the setup when the daemon stops. With `keep` only the sysctls are restored. `done` is called from the event
@@ -104,6 +113,8 @@ class HostSetup {
   void await_replies();
   void continue_release();
   void keep_own_addresses(const Plan &plan);
+  void keep_only_addresses(std::vector<PlannedAddress> found, std::set<OwnAddress> kept);
+  void promote_on(const std::set<base::InterfaceName> &interfaces);
   std::set<std::string> shared_interfaces() const;
 
   base::Log log_;
@@ -124,11 +135,13 @@ class HostSetup {
   std::function<void()> released_;
   std::string start_failure_;
   std::set<base::InterfaceIndex> stale_links_;
+  std::vector<PlannedAddress> only_addresses_;
   StaleAddresses stale_addresses_;
   SharedNetworks shared_networks_;
   InterfaceSettings settings_;
   StaticResources static_resources_;
   VirtualLinks links_;
+  SettingsWatch settings_watch_;
   Firewall firewall_;
   base::Retry start_retry_;
   base::Retry release_retry_;

@@ -4,6 +4,7 @@
 #include <boost/asio/io_context.hpp>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -15,6 +16,8 @@
 #include "vrrp/plan/plan.hpp"
 
 namespace sempervivum::vrrp {
+
+inline constexpr const char *rp_filter_of_all = "ipv4/conf/all/rp_filter";
 
 /// Values by path below /proc/sys/net.
 using WantedSettings = std::map<std::string, std::int64_t>;
@@ -59,10 +62,18 @@ class InterfaceSettings {
   base::SystemResult<void> load_originals();
   /// Sets the sysctls of an interface that has been created or recreated.
   void renew(const std::string &interface);
+  /// Returns the value of all/rp_filter or of an ARP setting of a base interface if it breaks a VMAC, unless the sysctl
+  /// is being retried or has been refused.
+  std::optional<std::int64_t> unsuitable_value(const std::string &path) const;
+  /// Sets such a sysctl. The stop restores the value that the other program has written.
+  void set_again(const std::string &path);
   /// Returns the values from before any of our processes changed them, for a handover.
   std::map<std::string, std::int64_t> originals() const;
-  /// Takes over the original values of the previous process, and restores them at the end.
+  /// Takes over the original values of the previous process, and restores them at the end. The sysctls that
+  /// the previous process has restored meanwhile are set again.
   void inherit(const std::map<std::string, std::int64_t> &originals);
+  /// Returns the interfaces whose promote_secondaries is among `originals`, and is not wanted at present.
+  std::set<base::InterfaceName> formerly_promoting(const std::map<std::string, std::int64_t> &originals) const;
   /// Leaves the restoring to another process.
   void forget();
   /// Restores all sysctls, for a stop.
@@ -77,6 +88,7 @@ class InterfaceSettings {
 
  private:
   void apply();
+  void mark_unset(const std::string &path, std::int64_t value);
   void take_over_originals();
   void release_unwanted();
   base::SystemResult<void> plan_rp_filters();

@@ -2,6 +2,8 @@
 
 #include <variant>
 
+#include "netlink/sysctl.hpp"
+
 namespace sempervivum::vrrp {
 
 netlink::LinkSettings kind_settings(const VirtualLinkPlan &plan) {
@@ -15,6 +17,32 @@ netlink::LinkSettings kind_settings(const VirtualLinkPlan &plan) {
   if (plan.family == base::Family::ipv4)
     settings.ipv4.insert(settings.ipv4.end(), {{accept_local, 1}, {rp_filter, 0}, {promote_secondaries, 1}});
   return settings;
+}
+
+std::vector<LinkSysctl> ipv4_sysctls(const VirtualLinkPlan &plan) {
+  std::vector<LinkSysctl> all;
+  for (const auto &[setting, value] : kind_settings(plan).ipv4)
+    all.push_back({netlink::interface_setting(plan.name, setting), value});
+  return all;
+}
+
+std::vector<LinkSysctl> ipv6_sysctls(const VirtualLinkPlan &plan) {
+  const auto path = [&plan](const char *name) {
+    return netlink::interface_setting(base::Family::ipv6, plan.name, name);
+  };
+  std::vector<LinkSysctl> all{{path(ipv6_switch), plan.ipv6 ? 0 : 1, plan.ipv6}};
+  if (plan.ipv6 && std::holds_alternative<netlink::Macvlan>(plan.kind)) all.push_back({path("accept_ra"), 0, false});
+  return all;
+}
+
+std::vector<std::string> base_sysctls(const VirtualLinkPlan &plan) {
+  using enum netlink::Ipv4Setting;
+  if (!is_ipv4_vmac(plan)) return {};
+  return {netlink::interface_setting(plan.base, arp_ignore), netlink::interface_setting(plan.base, arp_filter)};
+}
+
+bool is_ipv4_vmac(const VirtualLinkPlan &plan) {
+  return plan.family == base::Family::ipv4 && std::holds_alternative<netlink::Macvlan>(plan.kind);
 }
 
 std::optional<netlink::LinkSettings> inherited_settings(const VirtualLinkPlan &plan, const netlink::Link &link,

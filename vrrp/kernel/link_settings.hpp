@@ -1,7 +1,10 @@
-/// The netlink settings of a VMAC or ipvlan interface. The functions are pure.
+/// The settings of a VMAC or ipvlan interface. The functions are pure.
 #pragma once
 
+#include <cstdint>
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "netlink/link.hpp"
 #include "netlink/link_cache.hpp"
@@ -14,6 +17,24 @@ inline constexpr std::uint32_t own_link_tag = 0x56525250;  // "VRRP"
 
 /// Returns the settings that depend only on the kind and family of the link. They are those of keepalived 2.3.
 netlink::LinkSettings kind_settings(const VirtualLinkPlan &plan);
+
+struct LinkSysctl {
+  /// Below /proc/sys/net.
+  std::string path;
+  std::int64_t value = 0;
+  /// The link's VIPs or adverts need it.
+  bool is_essential = true;
+};
+
+inline constexpr auto ipv6_switch = "disable_ipv6";
+
+/// Returns the IPv4 part of kind_settings() as sysctls.
+std::vector<LinkSysctl> ipv4_sysctls(const VirtualLinkPlan &plan);
+/// Returns the IPv6 settings, which netlink cannot change.
+std::vector<LinkSysctl> ipv6_sysctls(const VirtualLinkPlan &plan);
+/// Returns the sysctls that must be on, so that the base of an IPv4 VMAC answers ARP only for its own addresses.
+std::vector<std::string> base_sysctls(const VirtualLinkPlan &plan);
+bool is_ipv4_vmac(const VirtualLinkPlan &plan);
 
 /// Returns the changes that give `link` the VRF and the group of its base interface, or nothing if it has them.
 /// A group in the plan overrides that of the base. A link in a bridge or bond stays there.

@@ -61,6 +61,11 @@ bool SharedNetworks::record(const netlink::Link &link, const netlink::Address &a
   return !std::exchange(at->second.has_host_address, true);
 }
 
+void SharedNetworks::assume_host_address(const base::InterfaceName &interface) {
+  for (auto &[key, network] : networks_)
+    if (key.first == interface) network.has_host_address = true;
+}
+
 std::set<base::InterfaceName> SharedNetworks::interfaces() const {
   std::set<base::InterfaceName> names;
   for (const auto &[key, network] : networks_)

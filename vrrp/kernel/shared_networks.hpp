@@ -21,6 +21,8 @@ class SharedNetworks {
   void set_plan(const Plan &plan, const netlink::LinkCache &link_cache);
   /// Must be called for every change. Returns whether interfaces() may have grown.
   bool on_netlink_change(const netlink::Change &change, const netlink::LinkCache &link_cache);
+  /// Counts the interface's networks as shared with the host, because a previous process has done so.
+  void assume_host_address(const base::InterfaceName &interface);
   /// Our virtual links are not among them, because they are created with promote_secondaries.
   std::set<base::InterfaceName> interfaces() const;
 

@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/format.hpp"
 #include "netlink/route.hpp"
 #include "netlink/sysctl.hpp"
 #include "vrrp/kernel/link_settings.hpp"
@@ -47,6 +48,13 @@ PlannedAddress own_address(const std::string &interface, const netlink::Prefix &
   return {interface, address, true};
 }
 
+/// Each family has a request of its own, because a kernel without IPv6 refuses a request with both as a whole.
+void put_settings(netlink::Batch &batch, const netlink::LinkReference &link, const VirtualLinkPlan &plan) {
+  auto settings = kind_settings(plan);
+  netlink::set_link(batch, link, {.ipv4 = std::move(settings.ipv4)});
+  if (settings.addresses) netlink::set_link(batch, link, {.addresses = settings.addresses});
+}
+
 bool is_copied(const netlink::Address &address) {
   return address.address.family() == base::Family::ipv6 && address.address.is_link_local() && address.is_usable();
 }
@@ -71,6 +79,8 @@ struct VirtualLinks::ManagedLink {
   bool incomplete = false;
   /// The index of the created or reused link; 0 if there is none.
   base::InterfaceIndex index;
+  /// The errno with which the kernel has refused to turn off the generation of IPv6 addresses, or 0.
+  int generation_error = 0;
   RestoreLimit limit;
   event::Alarm retry_alarm;
   OwnedResources addresses;
@@ -142,6 +152,13 @@ void VirtualLinks::remove_unplanned(const std::set<base::InterfaceIndex> &left,
     log_.info(messages::left_removed, "interface " + link->name);
     send_removal({.name = link->name, .index = index});
   }
+}
+
+std::pair<const VirtualLinkPlan *, const netlink::Link *> VirtualLinks::find_ready(const std::string &name) const {
+  const auto at = links_.find(name);
+  const auto *link = at == links_.end() ? nullptr : monitor_.link(at->second->index);
+  if (link == nullptr || link->name != name) return {};
+  return {&at->second->plan, link};
 }
 
 void VirtualLinks::set_wanted(std::vector<VirtualLinkPlan> plans, std::function<void()> ready) {
@@ -303,7 +320,7 @@ void VirtualLinks::make(ManagedLink &managed) {
   const auto *base = monitor_.link(plan.base);
   netlink::Batch batch;
   netlink::make_link(batch, {.name = plan.name, .lower = base->index, .kind = plan.kind, .address = plan.hardware});
-  netlink::set_link(batch, plan.name, kind_settings(plan));
+  put_settings(batch, plan.name, plan);
   if (const auto inherited = inherited_settings(plan, {}, monitor_.link_cache()))
     netlink::set_link(batch, plan.name, *inherited);
   managed.is_requested = true;
@@ -325,24 +342,51 @@ void VirtualLinks::on_created(ManagedLink &managed, Errors errors) {
     return notify_if_ready();
   }
   log_.info(messages::vmac_made, plan.owner, plan.name);
-  set_up(managed, {});
+  report_refused(managed, errors, 1);
+  set_up(managed);
 }
 
 /// Configures a link that an earlier run or a failed attempt has left. One that is down must have its settings before
 /// it comes up.
 void VirtualLinks::reuse(ManagedLink &managed, const netlink::Link &link) {
   netlink::Batch batch;
-  netlink::set_link(batch, link.index, kind_settings(managed.plan));
+  put_settings(batch, link.index, managed.plan);
   ours_.insert(link.index);
   managed.is_requested = !link.has(netlink::LinkFlag::up);
-  if (managed.is_requested) return send(managed, std::move(batch), &VirtualLinks::set_up);
-  send(managed, std::move(batch), nullptr);
+  if (managed.is_requested) return send(managed, std::move(batch), &VirtualLinks::on_reused_while_down);
+  send(managed, std::move(batch), &VirtualLinks::on_reused);
   configure_ipv6(managed);
   finish(managed, link);
 }
 
+void VirtualLinks::on_reused(ManagedLink &managed, Errors errors) { report_refused(managed, errors, 0); }
+
+void VirtualLinks::on_reused_while_down(ManagedLink &managed, Errors errors) {
+  on_reused(managed, errors);
+  set_up(managed);
+}
+
+/// `first` is the position of put_settings() in the batch. EAFNOSUPPORT means that the link has no IPv6 at all.
+void VirtualLinks::report_refused(ManagedLink &managed, Errors errors, std::size_t first) {
+  managed.generation_error = 0;
+  for (const auto &error : errors) {
+    if (error.code == ENODEV || error.code == EAFNOSUPPORT) continue;
+    log_.warning("({}) the kernel has refused a setting of {}: {}", managed.plan.owner, managed.plan.name,
+                 error.message());
+    if (error.index == first + 1 && kind_settings(managed.plan).addresses) managed.generation_error = error.code;
+  }
+}
+
+void VirtualLinks::add_problems(base::Problems &problems) const {
+  for (const auto &[name, managed] : links_)
+    if (managed->generation_error != 0)
+      problems.warn(base::ProblemKind::kernel_error,
+                    base::format("cannot turn off the generation of IPv6 addresses on {}: {}", name,
+                                 base::errno_text(managed->generation_error)));
+}
+
 /// A setting that the kernel has refused for good does not keep the link down.
-void VirtualLinks::set_up(ManagedLink &managed, Errors) {
+void VirtualLinks::set_up(ManagedLink &managed) {
   const auto &plan = managed.plan;
   configure_ipv6(managed);
   if (managed.incomplete) return;
@@ -363,18 +407,14 @@ void VirtualLinks::on_set_up(ManagedLink &managed, Errors errors) {
 
 // This must run before the link comes up, or it would generate an address, join groups and accept router adverts.
 void VirtualLinks::configure_ipv6(ManagedLink &managed) {
-  const auto &plan = managed.plan;
-  const auto set = [&](const char *setting, std::int64_t value) {
-    const auto path = netlink::interface_setting(base::Family::ipv6, plan.name, setting);
-    if (netlink::read_sysctl(path) == value) return;
+  for (const auto &[path, value, is_essential] : ipv6_sysctls(managed.plan)) {
+    if (netlink::read_sysctl(path) == value) continue;
     const auto done = netlink::write_sysctl(path, value);
     if (netlink::failed_transiently(done))
       set_up_later(managed, done.error().message());
     else if (!done && done.error().code != ENOENT)
       log_.warning(messages::setting_failed, done.error().message());
-  };
-  set("disable_ipv6", plan.ipv6 ? 0 : 1);
-  if (plan.ipv6 && std::holds_alternative<netlink::Macvlan>(plan.kind)) set("accept_ra", 0);
+  }
 }
 
 /// Completes the setup of a link that is up.

@@ -20,10 +20,12 @@
 #include <set>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
+#include "base/problem.hpp"
 #include "base/retry.hpp"
 #include "event/timers.hpp"
 #include "netlink/monitor.hpp"
@@ -52,6 +54,8 @@ class VirtualLinks {
   void remove_unplanned(const std::set<base::InterfaceIndex> &left, const std::vector<VirtualLinkPlan> &plans);
   /// Returns whether this run or an earlier one created the link.
   bool is_ours(const netlink::Link &link) const { return ours_.contains(link.index); }
+  /// Returns the plan and the link of that name if it has been set up, and otherwise two null pointers.
+  std::pair<const VirtualLinkPlan *, const netlink::Link *> find_ready(const std::string &name) const;
   /// Creates the missing links of `plans`. Other links stay until drop_others(), unless they conflict with these.
   /// `ready` is called once every link is up or has failed, or after one second; it is called at once if there is
   /// nothing to wait for. It replaces an earlier callback.
@@ -66,6 +70,8 @@ class VirtualLinks {
   bool idle() const { return failed_removals_.empty(); }
   /// Describes the failure that is being retried; empty if there is none.
   std::string failure() const { return retry_.is_failing() ? failure_ : std::string{}; }
+  /// Adds the refused settings that SettingsWatch does not check.
+  void add_problems(base::Problems &problems) const;
 
  private:
   struct ManagedLink;
@@ -90,7 +96,10 @@ class VirtualLinks {
   void finish(ManagedLink &managed, const netlink::Link &link);
   void reuse(ManagedLink &managed, const netlink::Link &link);
   void on_created(ManagedLink &managed, Errors errors);
-  void set_up(ManagedLink &managed, Errors errors);
+  void on_reused(ManagedLink &managed, Errors errors);
+  void on_reused_while_down(ManagedLink &managed, Errors errors);
+  void report_refused(ManagedLink &managed, Errors errors, std::size_t first);
+  void set_up(ManagedLink &managed);
   void on_set_up(ManagedLink &managed, Errors errors);
   void on_base_followed(ManagedLink &managed, Errors errors);
   void follow_base(const ManagedLink &managed);
