@@ -309,6 +309,7 @@ IN_MACHINES = {
     "snmp": (5, "SNMP of load balancing beside keepalived's", *cases_in_machine("vm/snmp")),
     "directors": (10, "doctor on directors that lose their service", *cases_in_machine("system/ctl/director_outage")),
     "selinux": (5, "SELinux enforcing", "selinux", OPTIMIZED_DAEMON),
+    "udev": (2, "VMACs under udev", "udev", OPTIMIZED_DAEMON),
     "without-root": (10, "the daemon without root", "without-root", "--build", OPTIMIZED),
     "service": (7, "the package on a whole machine", "service", "--build", OPTIMIZED),
 }

@@ -257,7 +257,27 @@ def test_a_flushed_ruleset_is_restored(director):
     for _ in range(2):
         director.node.run("nft", "flush", "ruleset")
         director.watch.until(lambda: director.marks() == [1000, 0, 0], 10, "the marks")
-    daemon.wait_logged("Another program has removed the nftables table keepalived_ipvs")
+    daemon.wait_logged("Another program has removed or changed the nftables table keepalived_ipvs")
+
+
+@pytest.mark.parametrize("first", ("flush ruleset", ""), ids=("instead", "in addition"))
+def test_the_marks_of_a_saved_ruleset_are_replaced(director, first):
+    director.run(file("web"))
+    director.node.namespace.write("/run/lab/saved.nft", f"{first}\n{director.node.run('nft', 'list', 'ruleset')}")
+    director.reload(file("mail"))
+    director.node.run("nft", "-f", "/run/lab/saved.nft")
+    director.watch.poll(lambda: director.marks() == [0, 1001, 0], 10, "the marks")
+
+
+def test_the_hosts_table_of_the_configured_name_stays(director):
+    director.node.run("nft", "add table ip filter; add chain ip filter in { type filter hook input priority 0; }; "
+                             "add rule ip filter in tcp dport 23 drop")
+    before, settings = director.node.run("nft", "list", "ruleset"), ("nftables_ipvs filter",)
+    director.run(file("web", "mail", settings=settings)).kill()
+    daemon = director.run(file("mail", settings=settings))
+    assert director.marks() == [0, 1001, 0] and "table ip filter_sempervivum" in director.tables()
+    daemon.stop()
+    assert director.node.run("nft", "list", "ruleset") == before
 
 
 def test_a_shortage_is_reported_and_the_rules_follow(director, tmp_path):

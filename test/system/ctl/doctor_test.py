@@ -46,11 +46,13 @@ def test_a_vip_on_the_wrong_interface_is_named_with_the_keyword_that_moves_it(no
 
 def test_rp_filter_is_named_on_the_vmac_of_a_vip_with_another_interface(node):
     node.run("sh", "-ec", "ip link add eth1 up type veth peer far; ip link set far up; ip address add 172.20.0.1/16 dev eth1")
-    node.start(config.pair(V4, 1, 200, "use_vmac_addr").replace("10.9.0.100/24", "172.20.0.100/16 dev eth1"))
+    # With a read-only /proc/sys the daemon cannot turn the filter off again.
+    read_only = ("unshare", "--mount", "sh", "-ec", 'mount --bind -o ro /proc/sys /proc/sys; exec "$@"', "sh")
+    node.start(config.pair(V4, 1, 200, "use_vmac_addr").replace("10.9.0.100/24", "172.20.0.100/16 dev eth1"), prefix=read_only)
     node.wait_holds("172.20.0.100")
     assert doctor(node)[1] == []
     node.run("sh", "-c", "echo 1 > /proc/sys/net/ipv4/conf/all/rp_filter")
-    assert doctor(node)[1] == ["rp-filter"]
+    assert "rp-filter" in doctor(node)[1]
 
 
 def test_doctor_first_blames_a_vip_in_two_instances_when_two_nodes_hold_it(lab, binaries):

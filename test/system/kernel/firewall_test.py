@@ -179,17 +179,6 @@ def test_a_reload_renames_the_nftables_table(node):
     node.lab.watch.until(lambda: tables(node) == ["two"], 3, "only the new table")
 
 
-@pytest.mark.parametrize("damage", ["flush ruleset", "flush table ip keepalived", "flush set ip keepalived vips"])
-def test_a_reload_restores_a_flushed_filter(node, damage):
-    node.start(config.whole(instance("no_accept")))
-    node.wait_holds("10.9.0.100")
-    intact = ruleset(node)
-    node.run("nft", damage)
-    assert ruleset(node) != intact
-    node.reload()
-    node.lab.watch.until(lambda: ruleset(node) == intact, 3, "the rules")
-
-
 def test_a_filter_that_a_killed_daemon_left_is_removed_when_none_is_needed(node):
     node.start(config.whole(instance("no_accept")))
     node.wait_holds("10.9.0.100")
@@ -279,10 +268,10 @@ def test_health_warns_of_refused_rules_until_a_reload_succeeds(lab, binaries, tm
 
 
 def test_refused_rules_of_a_vmac_are_only_logged(lab, binaries):
-    """Only its owner can change an owned table, which lasts until that program exits."""
+    """Only its owner can change an owned table, which lasts until that program exits. This one looks like a leftover."""
     node = lab.node("a", binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])})
     with subprocess.Popen(node.namespace.command("nft", "-i"), stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as owner:
-        owner.stdin.write(b"add table ip keepalived { flags owner; }\n")
+        owner.stdin.write(b"add table ip keepalived { flags owner; set vips { type ipv4_addr; }; chain out { }; }\n")
         owner.stdin.flush()
         lab.watch.poll(lambda: tables(node), 10, "the owned table")
         node.start(config.whole(instance("use_vmac"))).wait_state("MASTER")

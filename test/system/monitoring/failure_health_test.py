@@ -20,16 +20,6 @@ def node(lab, binaries):
     return lab.node("a", binaries["ours"], binds={CTL: ctl_beside(binaries["ours"])})
 
 
-def test_rules_that_another_program_has_flushed_are_a_warning_until_a_reload(node):
-    node.start(config.pair(config.V3, 1, 150, "no_accept"))
-    node.wait_holds(ADDRESS)
-    wait_health(node, "OK")
-    node.run("nft", "flush ruleset")
-    wait_health(node, "WARNING, another program has removed our nftables rules")
-    node.reload()
-    wait_health(node, "OK")
-
-
 def test_a_daemon_that_keeps_restarting_is_a_warning_until_it_gets_ready(node):
     node.namespace.write("/run/lab/check", "#!/bin/sh\nuntil [ -e /run/lab/go ]; do sleep 0.05; done\n", 0o755)
     text = config.whole(config.block("vrrp_script chk", "script /run/lab/check", "timeout 60"),

@@ -112,10 +112,21 @@ def test_a_tracked_file_is_initialised_at_start(subject, before, init, after):
     assert subject.namespace.path(NUMBER).read_text().strip() == after
 
 
-def test_a_reload_does_not_write_an_init_file(node):
+@pytest.mark.parametrize("before, priority", ((None, 107), ("3", 103)), ids=("missing", "present"))
+def test_a_reload_writes_a_new_init_file_only_if_it_is_missing(node, before, priority):
+    if before is not None:
+        write(node, before)
     node.start(config.pair(config.V3, 1, 90)).wait_state("MASTER")
-    node.reload(tracking_file("weight 1", "init_file 7"))
-    wait_priority(node, 100)
+    node.reload(tracking_file("weight 1", "init_file 7 overwrite"))
+    wait_priority(node, priority)
+
+
+def test_a_reload_does_not_write_a_tracked_file_that_was_deleted(node):
+    node.start(tracking_file("weight 1", "init_file 7"))
+    wait_priority(node, 107)
+    node.namespace.path(NUMBER).unlink()
+    node.reload(tracking_file("weight 1", "init_file 7", priority=90))
+    wait_priority(node, 90)
     assert not node.namespace.path(NUMBER).exists()
 
 

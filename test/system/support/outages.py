@@ -414,7 +414,9 @@ def reverse_path_filter(pair):
 def reverse_path_filter_with_a_vmac(pair):
     pair.add(None, "use_vmac")
     pair.start()
-    pair.b.run("sysctl", "-qw", "net/ipv4/conf/vrrp.51/rp_filter=1")
+    # The daemon sets the value back, unless another program insists on it.
+    pair.lab.watch.poll(lambda: pair.b.run("sysctl", "-qw", "net/ipv4/conf/vrrp.51/rp_filter=1")
+                        or pair.b.daemon.logged("Not setting a sysctl back"), 30, "the daemon gives way", 0.02)
     pair.b.daemon.wait_state("MASTER")
 
 
