@@ -99,7 +99,7 @@ constexpr auto track_file_rows = std::to_array<Keyword>({
                             "The number times this is added to the priority; 0: a number other than 0 is a fault.",
                             "1")),
     options("init_file", object<&TrackFile::init_file>, init_file_line,
-            "Writes the file at start, if it does not exist."),
+            "Writes the file at start, or at the reload that adds it, if it does not exist."),
 });
 
 bool read_both_delays(void *object, Arguments &arguments, ReadContext &reading) {
