@@ -23,6 +23,7 @@
 #include "daemon/options/options.hpp"
 #include "daemon/options/version.hpp"
 #include "daemon/parent/run.hpp"
+#include "daemon/parent/service_end.hpp"
 #include "daemon/status/status_server.hpp"
 #include "daemon/tools/check_command.hpp"
 #include "daemon/tools/genhash.hpp"
@@ -198,6 +199,7 @@ int main(int argc, char *argv[]) try {
   }
   if (is_fetch_server(words)) run_fetch_server(FetchOrigin::executed);
   if (is_status_server(words)) return run_status_server(words);
+  if (is_service_end(words)) return run_service_end(words);
   auto parsed = parse_options(words);
   find_config_file(parsed);
   fix_paths_of_daemon(parsed);
