@@ -152,6 +152,8 @@ def test_the_page_shows_no_command_path_user_or_secret(lab, single):
     answers = [page.wait_text("faulty is in fault: tracked script failed, tracked file", "not tracked", "10.9.0.102/32 MASTER",
                               "10.9.0.103/32 MASTER", "no usable auth_hmac key", "2 down")]
     assert MARK in ctl(node, "health")[1] + ctl(node, "--json")[1] and MARK in ctl(node, "servers")[1]
+    probes = [page.ask(target).body.decode() for target in ("/livez", "/readyz")]
+    assert all(text.startswith("CRITICAL, ") and MARK not in text for text in probes), probes
     assert ctl(node, "server", "drain", "--force", "10.9.0.102:80", "127.0.1.2:80")[0] == 0
     answers.append(page.wait_text("1 drain"))
     assert ctl(node, "maintenance", "on", "--force")[0] == 0
