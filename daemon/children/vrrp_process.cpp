@@ -24,6 +24,7 @@
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
+#include "parser/source/snapshot.hpp"
 #include "vrrp/dump/pages.hpp"
 #include "vrrp/kernel/clean_up.hpp"
 #include "vrrp/plan/stop_times.hpp"
@@ -276,7 +277,9 @@ void VrrpProcess::dump(DumpKind kind) {
   if (!engine_) return;
   log_.info(base::runtime(dump_message(kind)), getpid());
   auto text = dump_text(kind);
-  if (!text.empty()) dumps_.write(dump_path(kind, "", options_, configuration_->config), std::move(text));
+  if (!text.empty())
+    dumps_.write(dump_path(kind, "", options_, configuration_->config), std::move(text),
+                 parser::files_in_snapshot(source_of(*configuration_)));
   if (kind == DumpKind::statistics_and_clear) engine_->clear_counters();
 }
 
