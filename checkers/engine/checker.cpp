@@ -83,7 +83,7 @@ void Checker::repeat_untried() {
 }
 
 void Checker::track_obstacle(const Outcome &outcome, base::Instant now) {
-  if (outcome.kind != Outcome::Kind::untried && !outcome.is_unrunnable()) return obstacle_.reset();
+  if (outcome.kind != Outcome::Kind::untried) return obstacle_.reset();
   if (!obstacle_) obstacle_ = std::make_unique<Obstacle>();
   obstacle_->why = outcome.why;
   obstacle_->at = now;
@@ -129,6 +129,9 @@ void Checker::finish(const Outcome &outcome, base::Instant now) {
     else if (report.up)
       last_.reset();
     next = decision.next_check;
+  } else if (outcome.is_unrunnable) {
+    report.changed = verdict_.end_unfounded_down();
+    report.up = verdict_.up();
   }
   track_obstacle(outcome, now);
   arm(next_due(next, now));

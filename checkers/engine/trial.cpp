@@ -104,7 +104,6 @@ Trial try_check(const CheckPlan &plan, base::ScriptRunner &runner, boost::asio::
     trial.outcome = untried("only the daemon runs the BFD session; see keepalivedctl servers for its result");
   else
     trial.outcome = run_round(plan, {loop, runner, pages, &recorder}, paused);
-  if (trial.outcome.is_unrunnable()) trial.outcome = untried(trial.outcome.why);
   trial.taken = base::Clock::now() - begin - paused;
   return trial;
 }

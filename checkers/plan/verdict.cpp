@@ -9,6 +9,11 @@ Decision Verdict::record(CheckResult result, const VerdictConfig &config, const 
   return result == CheckResult::success ? succeed(config, round) : fail(config, round);
 }
 
+bool Verdict::end_unfounded_down() {
+  if (checked_ || (proven_ && !is_borrowed_)) return false;
+  return !std::exchange(up_, true);
+}
+
 Decision Verdict::succeed(const VerdictConfig &config, const Round &round) {
   failures_ = 0;
   page_ = std::exchange(awaits_failed_page_, false) ? 0 : page_ + 1;

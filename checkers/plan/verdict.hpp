@@ -37,6 +37,8 @@ struct Assumption {
   bool proven = false;
   /// A reload has added the server, which may still be starting. `retry` applies to its first failure too.
   bool is_added = false;
+  /// The state is that of the server, which its other checks have decided.
+  bool is_borrowed = false;
 
   bool retries_first_failure() const { return proven || is_added; }
 
@@ -65,10 +67,17 @@ struct Decision {
 class Verdict {
  public:
   explicit Verdict(const Assumption &assumed)
-      : up_{assumed.up}, proven_{assumed.proven}, retries_first_failure_{assumed.retries_first_failure()} {}
+      : up_{assumed.up},
+        proven_{assumed.proven},
+        is_borrowed_{assumed.is_borrowed},
+        retries_first_failure_{assumed.retries_first_failure()} {}
 
   /// `config` may change at a reload; the state and the failure count are kept. `round` must not change.
   Decision record(CheckResult result, const VerdictConfig &config, const Round &round = {});
+
+  /// Call it when the check cannot be run. The check then keeps its state, unless it is down without ever having
+  /// failed, as with `alpha`: the same mistake is usually on all directors. Returns whether it has come up.
+  bool end_unfounded_down();
 
   /// Continues the count of a check that a reload has edited. The round begins anew, because its urls may differ.
   void continue_count(const Verdict &before) { failures_ = before.failures_; }
@@ -87,6 +96,7 @@ class Verdict {
 
   bool up_;
   bool proven_;
+  bool is_borrowed_;
   bool retries_first_failure_;
   bool checked_ = false;
   /// The check has several urls, and the one that took it down has not passed since.

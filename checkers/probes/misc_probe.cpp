@@ -15,9 +15,9 @@ constexpr int first_weight_status = 2;
 
 Outcome weighed(Contribution contribution) { return {Outcome::Kind::good, {}, contribution}; }
 
-Outcome unrunnable(const base::RunResult &result, bool dynamic) {
-  auto outcome = dynamic ? weighed({}) : good();
-  outcome.why = "the script cannot be run: " + base::why_not_run(result);
+Outcome unrunnable(const base::RunResult &result) {
+  auto outcome = untried("the script cannot be run: " + base::why_not_run(result));
+  outcome.is_unrunnable = true;
   return outcome;
 }
 
@@ -40,7 +40,8 @@ Outcome evaluate_misc(const base::RunResult &result, bool dynamic) {
       return bad(base::format("due to signal {}", result.code), FailureKind::signal, result.code);
     case base::RunResult::Kind::timed_out: return bad("timed out", FailureKind::timeout);
     case base::RunResult::Kind::not_started:
-    case base::RunResult::Kind::shell_failed: return unrunnable(result, dynamic);
+    case base::RunResult::Kind::excused:
+    case base::RunResult::Kind::shell_failed: return unrunnable(result);
   }
   if (result.code == 0) return dynamic ? weighed({}) : good();
   if (dynamic && result.code >= first_weight_status) return weighed({result.code - first_weight_status, true});

@@ -60,8 +60,7 @@ struct Outcome {
     untried,
   };
   Kind kind = Kind::good;
-  /// Why the probe failed or could not run: "Connection refused", "HTTP status code 503". A good outcome has
-  /// one only if its script cannot be run.
+  /// Why the probe failed or could not run: "Connection refused", "HTTP status code 503".
   std::string why;
   /// Set if the check affects the weight.
   std::optional<Contribution> contribution;
@@ -73,6 +72,8 @@ struct Outcome {
   bool in_dialogue = false;
   /// The probe is `untried` for lack of resources, so it is worth repeating soon.
   bool lacked_resources = false;
+  /// The probe is `untried` because its script cannot be run.
+  bool is_unrunnable = false;
   /// Where in `why` the text of explained() begins.
   std::size_t explanation = std::string::npos;
   /// The kind of `why`, for a bad outcome.
@@ -80,8 +81,6 @@ struct Outcome {
 
   /// `why` without its explanation, for the log lines whose wording is keepalived's.
   std::string_view bare_reason() const { return std::string_view{why}.substr(0, explanation); }
-  /// The script cannot be run. As in keepalived that counts as a success, although it says nothing about the server.
-  bool is_unrunnable() const { return kind == Kind::good && !why.empty(); }
   bool operator==(const Outcome &) const = default;
 };
 

@@ -440,6 +440,7 @@ void VirtualServer::init_from_table(std::size_t server, const netlink::IpvsTable
 void VirtualServer::inherit(std::size_t server, const VirtualServer &before, std::size_t old) {
   const auto &plan = plan_->servers[server];
   const auto origins = predecessors(before.plan_->servers[old], plan);
+  const bool keeps_a_check = std::ranges::any_of(origins, [](auto one) { return one.index != Predecessor::none; });
   servers_[server].weight_before_reload = before.weight(old);
   servers_[server].failed_in_drain = before.servers_[old].failed_in_drain;
   for (std::size_t check = 0; check < origins.size(); ++check) {
@@ -447,7 +448,8 @@ void VirtualServer::inherit(std::size_t server, const VirtualServer &before, std
     const auto [index, same] = origins[check];
     if (index != Predecessor::none) checks_[number(id)] = before.checks_[before.number({old, index})];
     if (index != Predecessor::none && !same) assume(id, {check_up(id), true});
-    if (index == Predecessor::none && is_probed(plan.checks[check].probe)) assume(id, {before.alive(old), true});
+    if (index == Predecessor::none && is_probed(plan.checks[check].probe))
+      assume(id, {.up = before.alive(old), .proven = true, .is_borrowed = keeps_a_check});
     // Without misc_dynamic no later result would take the script's weight back.
     const auto *program = std::get_if<MiscProbe>(&plan.checks[check].probe);
     if (program != nullptr && !program->dynamic) checks_[number(id)].contribution = {};

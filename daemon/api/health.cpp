@@ -166,10 +166,8 @@ void HealthCheck::reload(const ReloadReport &reload) {
     warn(Kind::lines_skipped, base::format("the running configuration has {} error{}; see 'keepalivedctl check'",
                                            errors, errors > 1 ? "s" : ""));
   if (reload.delayed_by) warn(Kind::shortage, "the reload is delayed: " + *reload.delayed_by);
-  // The instances report their own track scripts.
   for (const auto &script : reload.unused_scripts)
-    if (script.tracker.empty())
-      warn(Kind::script_unusable, base::format("script {} is not used: {}", script.path, script.why));
+    warn(Kind::script_unusable, base::format("script {} is not used: {}", script.path, script.why));
   if (reload.file_is_newer) warn(Kind::file_changed, "the configuration file is newer than what runs");
 }
 
@@ -181,7 +179,7 @@ void HealthCheck::instance(const InstanceStatus &instance) {
     health_.ready = false;
     return warn(Kind::maintenance, base::format("maintenance since {}, set by {}", time_text(*command), command->by));
   }
-  for (const auto &name : instance.dropped_trackers) warn(Kind::check_dropped, dropped_tracker_text(page_, name), name);
+  for (const auto &name : instance.dropped_trackers) warn(Kind::check_dropped, dropped_tracker_text(name), name);
   if (instance.flapping)
     warn(Kind::flapping, base::format("{} keeps moving: {} failovers within {} minutes", instance.name,
                                       *instance.flapping, vrrp::FlapDetector::window.count()));
@@ -251,7 +249,7 @@ void HealthCheck::backup(const InstanceStatus &instance) {
   if (const auto *check = instance.passing_role_check(); check != nullptr && instance.second_primary && master)
     warn(Kind::two_primaries, two_primaries_text(instance, *check, master->address));
   // A missing result is the normal state after a start or a reload, so only the headline tells of it.
-  if (instance.defers_preemption && instance.defers_preemption->reason == vrrp::DoubtReason::excused)
+  if (instance.defers_preemption && vrrp::is_lasting(instance.defers_preemption->reason))
     warn(Kind::no_preemption, no_preemption_text(instance));
   const auto &vip = instance.stray_vip;
   if (!vip || now_ - instance.since.value_or(started_) <= release_grace || is_master_of(*vip)) return;
@@ -369,10 +367,7 @@ const Problem *listed_problem(const StatusPage &page, const Problem &problem) {
   return listed == page.problems.end() ? nullptr : &*listed;
 }
 
-std::string dropped_tracker_text(const StatusPage &page, const std::string &name) {
-  for (const auto &script : page.reload.unused_scripts)
-    if (script.tracker == name)
-      return base::format("{} is configured but not tracked: {}: {}", name, script.path, script.why);
+std::string dropped_tracker_text(const std::string &name) {
   return name + " is configured but not tracked; the log says why";
 }
 
@@ -382,6 +377,7 @@ std::string no_preemption_text(const InstanceStatus &instance) {
     switch (why) {
       case vrrp::DoubtReason::no_result: return name + " has no result yet";
       case vrrp::DoubtReason::excused: return name + " has not passed yet";
+      case vrrp::DoubtReason::cannot_run: return name + " cannot be run";
       case vrrp::DoubtReason::stopping: break;
     }
     return "keepalived is stopping";

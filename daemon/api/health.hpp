@@ -26,7 +26,7 @@ struct Health {
 void sort_by_kind(std::vector<Problem> &problems);
 
 /// Says that an instance does not track `name`, with the cause if it is a script.
-std::string dropped_tracker_text(const StatusPage &page, const std::string &name);
+std::string dropped_tracker_text(const std::string &name);
 
 /// Returns whether another program has removed servers of the service or set their weights, and has left none that
 /// takes connections.

@@ -191,6 +191,10 @@ void describe_router(Fields &fields, T &router) {
   fields("scripts_wanted_at", router.scripts_wanted_at);
   fields("full_deadline", router.full_deadline);
   fields("defers_preemption", router.defers_preemption);
+  fields("preempts_fallen_master", router.preempts_fallen_master);
+  fields("waits_longer", router.waits_longer);
+  fields("is_first_wait", router.is_first_wait);
+  fields("master_peak", router.master_peak);
 }
 
 /// Rejects settings that a router cannot run with; for example, it divides by its advert interval.
@@ -210,7 +214,6 @@ void describe_input(auto &, input::Stop &) {}
 void describe_input(auto &, input::StopGracefully &) {}
 
 void describe_input(auto &fields, input::SetLinkPasses &input) { fields("yes", input.passes); }
-void describe_input(auto &fields, input::DeferPreemption &input) { fields("yes", input.defers); }
 void describe_input(auto &fields, input::SetMayBecomeMaster &input) { fields("yes", input.allowed); }
 void describe_input(auto &fields, input::RestoreHold &input) { fields("yes", input.awaits_other); }
 void describe_input(auto &fields, input::Expire &input) { fields("timer", input.timer); }
@@ -219,6 +222,12 @@ void describe_input(auto &fields, input::JoinSwitchover &input) { fields("advert
 void describe_input(auto &fields, input::RefuseSuccessor &input) { fields("delay", input.delay); }
 void describe_input(auto &fields, input::TakeBack &input) { fields("advert", input.successor); }
 void describe_input(auto &fields, input::Reconfigure &input) { fields.config("config", input.config); }
+
+void describe_input(auto &fields, input::DeferPreemption &input) {
+  fields("yes", input.defers);
+  fields("unless_master_falls", input.unless_master_falls);
+  fields("waits_longer", input.waits_longer);
+}
 
 void describe_input(auto &fields, input::Start &input) {
   fields("yes", input.ready);

@@ -1,4 +1,4 @@
-/// A configured script that the daemon does not run.
+/// A configured script that the daemon does not run. A check is never one, because it is tried at each interval.
 #pragma once
 
 #include <boost/describe/class.hpp>
@@ -11,11 +11,9 @@ struct UnusedScript {
   std::string path{};
   /// "its interpreter /usr/bin/python does not exist"
   std::string why{};
-  /// The name of the vrrp_script; empty for any other script.
-  std::string tracker{};
 
   bool operator==(const UnusedScript &) const = default;
 };
-BOOST_DESCRIBE_STRUCT(UnusedScript, (), (path, why, tracker))
+BOOST_DESCRIBE_STRUCT(UnusedScript, (), (path, why))
 
 }  // namespace sempervivum::daemon

@@ -13,7 +13,7 @@ bool Probation::excuses(const RunResult &run) const {
 }
 
 std::string Probation::text(std::string_view subject) const {
-  return base::format("{} {}, and counts as passing until it {}: {}; {}", subject,
+  return base::format("{} {}, and has no result until it {}: {}; {}", subject,
                       until == Until::passed ? "has never passed" : "does not start",
                       until == Until::passed ? "has" : "does", why, advice);
 }

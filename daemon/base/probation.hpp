@@ -1,7 +1,7 @@
 /// Checks whose failures do not count yet.
 ///
 /// keepalived does not run some checks that this daemon can run, so nobody knows whether they work. The same mistake is
-/// usually on all nodes. Such a check runs, but counts as passing until its probation ends.
+/// usually on all nodes. Such a check runs, but has no result until its probation ends.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +26,7 @@ struct Probation {
   /// What the user should write or do.
   std::string advice{};
 
-  /// Returns whether the run counts as passing only because of the probation. Any other run ends the probation. The
+  /// Returns whether the run has no result because of the probation. Any other run ends the probation. The
   /// run must not have lacked resources.
   bool excuses(const RunResult &run) const;
   /// Returns the text for the log and for `health`. `subject` is such as "track script chk".

@@ -21,7 +21,17 @@ namespace sempervivum::base {
 /// Runs the scripts that have no `#!` line.
 inline constexpr const char *fallback_shell = "/bin/sh";
 
-/// A command that passed the security checks and can be executed.
+/// What the security test has found for a command, when the configuration was read.
+enum class Clearance : std::uint8_t {
+  granted,
+  /// The program was missing, not executable or refused. Each start looks it up and tests it again, and `path` is only
+  /// a name for messages.
+  at_each_start,
+  /// The user or the group does not exist, so no start succeeds. `path` is only a name for messages.
+  no_identity,
+};
+
+/// A command with its program and its user. Only a check can have another clearance than `granted`.
 struct Command {
   /// argv[0] stays as configured; `path` is what is executed.
   std::string path;
@@ -30,6 +40,7 @@ struct Command {
   gid_t group = 0;
   /// The supplementary groups. If there are none, `group` takes their place.
   std::vector<gid_t> groups{};
+  Clearance clearance = Clearance::granted;
 
   bool operator==(const Command &) const = default;
 };
@@ -40,8 +51,10 @@ struct RunResult {
     signalled,
     timed_out,
     not_started,
-    /// The script has no `#!` line, and the shell has exited with 126 or 127.
+    /// The script has no `#!` line and has never passed, and the shell has exited with 126 or 127.
     shell_failed,
+    /// A check has failed during its probation (probation.hpp).
+    excused,
   };
   Kind kind = Kind::exited;
   /// Exit status, signal number, or errno.
@@ -50,13 +63,15 @@ struct RunResult {
   bool ok() const { return kind == Kind::exited && code == 0; }
   /// Whether the script could not be started for lack of resources. That says nothing about the script or its subject.
   bool lacked_resources() const { return kind == Kind::not_started && is_shortage(code); }
-  /// Whether the script could not be run for a reason of its own, such as a missing file. As in keepalived, a check
-  /// does not fail then: the same mistake is usually on all nodes.
-  bool is_unrunnable() const { return kind == Kind::shell_failed || (kind == Kind::not_started && !is_shortage(code)); }
+  /// Whether the script could not be run for a reason of its own, such as a missing file. A check has no result
+  /// then. It must not fail, because the same mistake is usually on all nodes.
+  bool is_unrunnable() const {
+    return kind == Kind::shell_failed || kind == Kind::excused || (kind == Kind::not_started && !is_shortage(code));
+  }
   bool operator==(const RunResult &) const = default;
 };
 
-/// Returns the cause of a result that is `not_started` or `shell_failed`, in words.
+/// Returns the cause of a result that is `not_started`, `shell_failed` or `excused`, in words.
 std::string why_not_run(const RunResult &result);
 
 class ScriptRunner {

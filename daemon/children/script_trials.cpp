@@ -21,6 +21,7 @@ TrialEnd trial_end(const base::RunResult &run) {
     case Kind::signalled: return TrialEnd::signalled;
     case Kind::timed_out: return TrialEnd::timed_out;
     case Kind::not_started:
+    case Kind::excused:
     case Kind::shell_failed: break;
   }
   return TrialEnd::not_run;
@@ -98,7 +99,10 @@ class ScriptTrials::Trial {
     result_.seconds = base::in_seconds(base::Clock::now() - began_);
     if (answer_ && run.lacked_resources()) return refuse(trial_shortage_reply({run.code, "start " + result_.path}));
     const auto *moved = runner_.starter().move_of(script_.command.path, script_.command.user);
-    if (moved != nullptr) result_.path = moved->path.empty() ? script_.command.argv.front() : moved->path;
+    if (moved != nullptr && !moved->path.empty()) result_.path = moved->path;
+    if (answer_ && moved != nullptr && moved->path.empty())
+      return refuse(
+          {409, base::format("the daemon cannot run {}: {}: {}\n", script_.name, result_.path, moved->obstacle)});
     result_.ok = run.ok();
     if (const auto verdict = monitor_.verdict(script_.name); verdict != vrrp::Verdict::unknown)
       result_.ordinary_ok = verdict == vrrp::Verdict::good;

@@ -219,7 +219,7 @@ parser::ScriptFacts ThisHost::script(const parser::Command &command, const parse
   return {verdict_of(checked.problem),
           checked.reason,
           checked.interpreter,
-          checked.disabled_by_keepalived,
+          checked.command ? checked.disabled_by_keepalived : std::nullopt,
           lacks_bash,
           runs_for_root,
           checked.command ? checked.command->path : ""};

@@ -70,10 +70,10 @@ class CheckSurvey {
   }
 
  private:
-  /// A script without its interpreter is started, but counts as passing.
+  /// A script without its interpreter is started, but has no result.
   bool can_run(const parser::OptionalCommand &command, const std::optional<parser::Identity> &user) const {
     const auto resolved = command ? commands_.find(*command, user) : std::nullopt;
-    if (!resolved) return false;
+    if (!resolved || resolved->clearance != base::Clearance::granted) return false;
     const auto probation = probations_.find(base::probation_key(*resolved));
     return probation == probations_.end() || probation->second.until != base::Probation::Until::started;
   }

@@ -14,6 +14,7 @@ namespace {
 /// The key of a command begins with the name of a user, which has no line feed.
 constexpr std::string_view probation_record = "\nprobation";
 constexpr std::string_view groups_record = "\ngroups";
+constexpr std::string_view uncleared_record = "\nuncleared";
 
 std::string key_of(const parser::Command &command, const std::optional<parser::Identity> &user) {
   ByteWriter key;
@@ -37,12 +38,6 @@ std::optional<base::Command> read_command(std::string_view bytes) {
   while (!in.at_end())
     if (!in.read(command.argv.emplace_back())) return std::nullopt;
   return command;
-}
-
-/// Only the name of a file that was found is surely no secret.
-std::string shown_name(const parser::Command &command, ScriptProblem problem) {
-  const bool was_found = problem != ScriptProblem::not_found && problem != ScriptProblem::no_identity;
-  return was_found ? command.argv.front() : parser::masked_program(command.argv.front());
 }
 
 std::optional<base::Probation> probation_of(const CheckedScript &checked) {
@@ -78,7 +73,7 @@ class CommandResolver {
  private:
   void resolve_script(const parser::Script &script) {
     if (!script.script) return;
-    const auto problem = resolve_check(*script.script, script.user, script.name);
+    const auto problem = resolve_check(*script.script, script.user);
     if (problem == ScriptProblem::not_found) add_message(messages::track_script_not_found, script.name);
     if (problem == ScriptProblem::no_identity) add_message(messages::track_script_no_user, script.name);
     if (problem == ScriptProblem::insecure && config_.global.enable_script_security)
@@ -103,7 +98,7 @@ class CommandResolver {
 
   void resolve_misc_check(const parser::MiscCheck &check) {
     if (!check.misc_path) return;
-    const auto problem = resolve_check(*check.misc_path, check.user, {});
+    const auto problem = resolve_check(*check.misc_path, check.user);
     const auto name = shown_name(*check.misc_path, problem);
     if (problem == ScriptProblem::not_found) add_message(messages::misc_script_not_found, name);
     if (problem == ScriptProblem::no_identity) add_message(messages::misc_script_no_user, name);
@@ -116,34 +111,32 @@ class CommandResolver {
     if (!command) return;
     auto checked = security_.check(*command, std::nullopt);
     if (checked.interpreter.kind == parser::InterpreterFacts::Kind::wrong_text_format) checked.command.reset();
-    add(*command, std::nullopt, std::move(checked), {});
+    if (!checked.command) record_unused(*command, checked);
+    report(*command, checked);
+    result_.resolved.add(*command, std::nullopt, std::move(checked.command));
   }
 
-  ScriptProblem resolve_check(const parser::Command &command, const std::optional<parser::Identity> &user,
-                              const std::string &tracker) {
-    auto checked = security_.check(command, user);
-    const auto problem = checked.problem;
-    auto probation = probation_of(checked);
-    add(command, user, std::move(checked), tracker);
-    if (probation) result_.resolved.add_probation(command, user, std::move(*probation));
-    return problem;
+  /// A check that may not run now is kept, because leaving it out would count as passing.
+  ScriptProblem resolve_check(const parser::Command &command, const std::optional<parser::Identity> &user) {
+    const auto checked = security_.check(command, user);
+    report(command, checked);
+    result_.resolved.add(command, user, checked.command ? checked.command : checked.uncleared);
+    if (auto probation = probation_of(checked)) result_.resolved.add_probation(command, user, std::move(*probation));
+    return checked.problem;
   }
 
-  void add(const parser::Command &command, const std::optional<parser::Identity> &user, CheckedScript checked,
-           const std::string &tracker) {
-    if (!checked.command) record_unused(command, checked, tracker);
-    for (auto &line : checked.lines) result_.lines.push_back(std::move(line));
+  void report(const parser::Command &command, const CheckedScript &checked) {
+    result_.lines.append_range(checked.lines);
     if (const auto &obstacle = checked.interpreter.obstacle; !obstacle.empty())
       result_.lines.push_back(base::format("Script {} {}: {}", command.argv.front(),
                                            checked.command ? "cannot be run" : "is not used", obstacle));
     runs_ = runs_ || checked.command;
     insecure_ = insecure_ || checked.problem == ScriptProblem::insecure;
-    result_.resolved.add(command, user, std::move(checked.command));
   }
 
-  void record_unused(const parser::Command &command, const CheckedScript &checked, const std::string &tracker) {
+  void record_unused(const parser::Command &command, const CheckedScript &checked) {
     const auto &obstacle = checked.interpreter.obstacle;
-    UnusedScript script{shown_name(command, checked.problem), obstacle.empty() ? checked.reason : obstacle, tracker};
+    UnusedScript script{shown_name(command, checked.problem), obstacle.empty() ? checked.reason : obstacle};
     if (std::ranges::find(result_.unused, script) == result_.unused.end()) result_.unused.push_back(std::move(script));
   }
 
@@ -201,19 +194,26 @@ std::vector<event::NotifyEvent> ResolvedCommands::with_groups(std::vector<event:
 
 // Each entry is two strings: the key and the command. An empty command must not run.
 // A probation, or the supplementary groups, follow as an entry whose key is that record, and whose command is empty.
+// So does a command without clearance, which a process that does not know that record must not run.
 std::string ResolvedCommands::serialise() const {
   ByteWriter out;
   for (const auto &[key, command] : entries_) {
     const auto found = command ? probations_.find(key) : probations_.end();
     const auto *probation = found == probations_.end() ? nullptr : &found->second;
     const bool lacks_interpreter = probation != nullptr && probation->until == base::Probation::Until::started;
-    out.put(key, command ? bytes_of(*command) : "");
+    const bool is_cleared = command && command->clearance == base::Clearance::granted;
+    const auto cleared = is_cleared ? bytes_of(*command) : "";
+    out.put(key, cleared);
     if (probation != nullptr)
-      out.put(ByteWriter{}
-                  .put(probation_record, key, bytes_of(*command), std::uint32_t{lacks_interpreter}, probation->why,
-                       probation->advice)
-                  .take(),
-              "");
+      out.put(
+          ByteWriter{}
+              .put(probation_record, key, cleared, std::uint32_t{lacks_interpreter}, probation->why, probation->advice)
+              .take(),
+          "");
+    if (command && !is_cleared) {
+      const std::uint32_t has_identity = command->clearance != base::Clearance::no_identity;
+      out.put(ByteWriter{}.put(uncleared_record, key, bytes_of(*command), has_identity).take(), "");
+    }
     if (command && !command->groups.empty()) out.put(ByteWriter{}.put(groups_record, key, command->groups).take(), "");
   }
   return out.take();
@@ -225,6 +225,21 @@ bool ResolvedCommands::read_groups(std::string_view record) {
   std::string_view mark;
   std::string key;
   return in.read(mark) && mark == groups_record && in.read(key) && entries_[key] && in.read(entries_[key]->groups);
+}
+
+/// Returns false if the bytes are no record of a command without clearance.
+bool ResolvedCommands::read_uncleared(std::string_view record) {
+  ByteReader in{record};
+  std::string_view mark;
+  std::string key;
+  std::string_view bytes;
+  std::uint32_t has_identity = 0;
+  if (!in.read(mark) || mark != uncleared_record || !in.read(key, bytes, has_identity)) return false;
+  auto command = read_command(bytes);
+  if (!command || command->argv.empty()) return false;
+  command->clearance = has_identity != 0 ? base::Clearance::at_each_start : base::Clearance::no_identity;
+  entries_[key] = std::move(command);
+  return true;
 }
 
 /// Returns false if the bytes are no record of a probation.
@@ -252,7 +267,7 @@ std::expected<ResolvedCommands, std::string> ResolvedCommands::deserialise(std::
     const bool complete = in.read(key, value);
     auto command = read_command(value);
     if (!complete || (!value.empty() && !command)) return std::unexpected(std::string{"a damaged list of commands"});
-    if (!resolved.read_probation(key) && !resolved.read_groups(key))
+    if (!resolved.read_probation(key) && !resolved.read_uncleared(key) && !resolved.read_groups(key))
       resolved.entries_[std::move(key)] = std::move(command);
   }
   return resolved;

@@ -46,6 +46,7 @@ class ResolvedCommands {
 
  private:
   bool read_probation(std::string_view record);
+  bool read_uncleared(std::string_view record);
   bool read_groups(std::string_view record);
 
   std::map<std::string, std::optional<base::Command>> entries_;

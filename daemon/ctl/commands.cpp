@@ -109,7 +109,7 @@ std::string choose_hosts(Invocation &invocation, std::string_view value) {
 
 std::string choose_await_link(Invocation &invocation, std::string_view value) {
   const auto mode = vrrp::parse_await_link(value);
-  if (!mode) return base::format("--await-link takes nopreempt or always, not '{}'", value);
+  if (!mode) return base::format("--await-link takes nopreempt, always or off, not '{}'", value);
   invocation.await_link = *mode;
   return {};
 }
@@ -162,7 +162,7 @@ constexpr std::array option_table{
            store_value<&Invocation::event>, "an event, such as 'lb1 dies'"},
     Option{'g', "svg", required, "FILE", "simulate: draw the timelines into FILE", store_value<&Invocation::svg_file>,
            "the name of a file"},
-    Option{'L', "await-link", optional_if_long, "nopreempt|always", "simulate: the daemons run with this option",
+    Option{'L', "await-link", optional_if_long, "nopreempt|always|off", "simulate: the daemons run with this option",
            choose_await_link},
     Option{'Q', "fast-failover", optional_if_long, "SECONDS", "check, simulate: the daemons run with this option",
            choose_fast_failover},

@@ -116,7 +116,8 @@ void apply_reset_connections(Parsed &parsed, Value value) {
 
 void apply_await_link(Parsed &parsed, Value value) {
   const auto mode = vrrp::parse_await_link(value);
-  if (!mode) return parsed.errors.push_back(base::format("--await-link takes nopreempt or always, not '{}'", value));
+  if (!mode)
+    return parsed.errors.push_back(base::format("--await-link takes nopreempt, always or off, not '{}'", value));
   parsed.options.await_link = *mode;
 }
 
@@ -189,9 +190,9 @@ constexpr std::array table{
               "how long the next notify script and the exit wait for a notify script (three advert intervals and at "
               "most 3; for real and virtual servers 2; for a stop script 60); with 0 all start at once",
               apply_notify_wait},
-    OptionRow{0, "await-link", optional, "nopreempt|always",
+    OptionRow{0, "await-link", optional, "nopreempt|always|off",
               "after a start or a new carrier, become master only when the link passes packets (60 s at most): "
-              "instances with nopreempt or preempt_delay, or all",
+              "instances with nopreempt or preempt_delay (the default), all, or none",
               apply_await_link},
     OptionRow{0, "reset-connections", required, "auto|always|never",
               "reset the TCP connections to VIPs that a peer has taken over: (auto) after keepalivedctl failover and "

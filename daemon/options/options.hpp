@@ -79,7 +79,7 @@ struct Options {
   /// --notify-wait: how long a notify script is waited for.
   std::optional<base::Duration> notify_wait;
   vrrp::ResetConnections reset_connections = vrrp::ResetConnections::automatic;
-  vrrp::AwaitLink await_link = vrrp::AwaitLink::off;
+  vrrp::AwaitLink await_link = vrrp::default_await_link;
   /// False with --no-examination: a master neither probes nor captures packets to look for a second master.
   bool examine_masters = true;
   /// False with -I: at stop the services and servers stay in IPVS.

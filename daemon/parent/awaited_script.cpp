@@ -26,6 +26,7 @@ std::string describe_script_end(const base::RunResult &result) {
     case Kind::signalled: return base::format("was ended by signal {}", result.code);
     case Kind::timed_out: return base::format("timed out and ended with signal {}", result.code);
     case Kind::not_started:
+    case Kind::excused:
     case Kind::shell_failed: return "could not be run: " + base::why_not_run(result);
   }
   return {};

@@ -43,17 +43,12 @@ EventRecord stop_event(const StopPlan &plan, double at) {
   return event;
 }
 
-/// Refuses `keepalivedctl try SCRIPT` for a name that is unknown, or whose script is missing, insecure or has an
-/// unknown user. Only the parent knows why a script may not run.
+/// Refuses `keepalivedctl try SCRIPT` for a name that is unknown.
 std::optional<CommandReply> trial_refusal(const Configuration &running, const std::string &name) {
   const auto names = running.config.scripts | std::views::transform(&parser::Script::name);
-  if (!std::ranges::contains(names, name))
-    return CommandReply{404, base::format("no vrrp_script is named '{}'; the running configuration has {}\n", name,
-                                          names.empty() ? "none" : base::join(names, ", "))};
-  const auto unused = std::ranges::find(running.unused_scripts, name, &UnusedScript::tracker);
-  if (unused == running.unused_scripts.end()) return std::nullopt;
-  return CommandReply{409, base::format("the daemon does not run {}: {}: {}; reload after you have fixed that\n", name,
-                                        unused->path, unused->why)};
+  if (std::ranges::contains(names, name)) return std::nullopt;
+  return CommandReply{404, base::format("no vrrp_script is named '{}'; the running configuration has {}\n", name,
+                                        names.empty() ? "none" : base::join(names, ", "))};
 }
 
 }  // namespace

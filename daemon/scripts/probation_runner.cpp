@@ -24,7 +24,7 @@ base::RunResult ProbationRunner::judge(const std::string &key, const std::string
     return result;
   }
   if (before == Stage::untried) log_.warning("{}", entry.probation.text("Check script " + path));
-  return result.is_unrunnable() ? result : base::RunResult{};
+  return result.is_unrunnable() ? result : base::RunResult{base::RunResult::Kind::excused, 0};
 }
 
 void ProbationRunner::configure(const base::Probations &probations) {

@@ -1,4 +1,4 @@
-/// Runs the scripts of the checker process, and lets a MISC_CHECK on probation (base/probation.hpp) exit with 0.
+/// Runs the scripts of the checker process, and excuses the failures of a MISC_CHECK on probation (base/probation.hpp).
 ///
 /// A probation belongs to a command and its user, so it ends for all real servers that have the same command. It does
 /// not return at a reload.

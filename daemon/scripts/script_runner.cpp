@@ -60,6 +60,7 @@ std::unique_ptr<base::Environment> script_environment() {
 struct ScriptRunner::Run {
   Run(boost::asio::io_context &io, const base::Command &command, base::Duration its_timeout, Done callback)
       : script{command.path, command.user},
+        argv{command.argv},
         timeout{its_timeout},
         done{std::move(callback)},
         pidfd{io},
@@ -69,6 +70,7 @@ struct ScriptRunner::Run {
   bool is_check() const { return timeout > base::Duration::zero(); }
 
   UnrunnableScripts::Script script;
+  std::vector<std::string> argv;
   base::Duration timeout;
   /// Empty if the result is not needed, or has been reported.
   Done done;
@@ -251,9 +253,10 @@ bool ScriptRunner::collect(Position run) {
   if (is_failure_to_load(*result)) {
     if (const auto probed = starter_.probe(); !probed)
       result = {Kind::not_started, probed.error().code};
-    else if (run->by_shell && result->kind == Kind::exited)
+    else if (run->by_shell && result->kind == Kind::exited && !passed_by_shell_.contains({run->script, run->argv}))
       result->kind = Kind::shell_failed;
   }
+  if (run->by_shell && run->is_check() && result->ok()) passed_by_shell_.emplace(run->script, run->argv);
   // The processes of the script may have ignored the SIGTERM that has ended it.
   if (run->timed_out && result->kind == Kind::signalled) kill(-run->pid, SIGKILL);
   finish(run, *result);

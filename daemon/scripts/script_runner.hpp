@@ -22,6 +22,8 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
@@ -97,6 +99,8 @@ class ScriptRunner final : public base::ScriptRunner {
   ExitDetection exit_detection_;
   base::Log log_;
   UnrunnableScripts unrunnable_;
+  /// The checks without `#!` that have passed, with their arguments. Each of their failures counts.
+  std::set<std::pair<UnrunnableScripts::Script, std::vector<std::string>>> passed_by_shell_;
   /// The destructor of `starter_` still starts scripts, and reads this.
   bool ends_checks_ = false;
   ScriptStarter starter_;

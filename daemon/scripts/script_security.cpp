@@ -114,6 +114,7 @@ std::optional<std::string> denied_in_path(const SystemView &system, const std::s
 }
 
 std::string full_path_advice(const base::Command &command, const SystemView &system) {
+  if (command.clearance != base::Clearance::granted) return "write the program's full path";
   const auto &name = command.argv.front();
   auto advice = base::format("write {} in place of {}", unresolved_path(command, system), name);
   if (name == "killall" || name == "kill" || name == "pkill")
@@ -126,6 +127,14 @@ base::Command redirection(const parser::Command &command, const UserFacts &user)
   std::string line = ":";
   for (const auto &word : command.argv) line.append(" ").append(word);
   return {base::fallback_shell, {"sh", "-c", std::move(line)}, user.user, user.group};
+}
+
+/// No user and no group can have this number.
+constexpr UserFacts nobody_at_all{static_cast<uid_t>(-1), static_cast<gid_t>(-1)};
+
+base::Command uncleared(const parser::Command &command, ScriptProblem problem, const UserFacts &user,
+                        base::Clearance clearance) {
+  return {shown_name(command, problem), command.argv, user.user, user.group, {}, clearance};
 }
 
 void fail(CheckedScript &result, ScriptProblem problem, std::string reason, std::string line) {
@@ -145,17 +154,26 @@ std::string unsafe_component(const SystemView &system, const std::string &path) 
   return find_unsafe_component(system, path, max_links);
 }
 
+std::string shown_name(const parser::Command &command, ScriptProblem problem) {
+  const bool was_found = problem != ScriptProblem::not_found && problem != ScriptProblem::no_identity;
+  return was_found ? command.argv.front() : parser::masked_program(command.argv.front());
+}
+
 CheckedScript ScriptSecurity::check(const parser::Command &command, const std::optional<parser::Identity> &user) {
   CheckedScript result;
   const auto run_as = identity(command, user, result);
-  if (!run_as) return result;
+  if (!run_as) {
+    result.uncleared = uncleared(command, result.problem, nobody_at_all, base::Clearance::no_identity);
+    return result;
+  }
   result.command =
       parser::is_redirection_command(command.argv) ? redirection(command, *run_as) : program(command, *run_as, result);
-  if (!result.command) return result;
+  if (!result.command) result.uncleared = uncleared(command, result.problem, *run_as, base::Clearance::at_each_start);
+  auto &found = result.command ? *result.command : *result.uncleared;
   const auto &named = command.run_as ? command.run_as : user ? user : global_.script_user;
   if (global_.set_supplementary_groups || (named && named->has_colon()))
-    result.command->groups = system_.groups_of(named ? named->user : parser::default_script_user);
-  result.disabled_by_keepalived = why_keepalived_disables(command, named, *result.command);
+    found.groups = system_.groups_of(named ? named->user : parser::default_script_user);
+  result.disabled_by_keepalived = why_keepalived_disables(command, named, found);
   return result;
 }
 
@@ -175,6 +193,7 @@ std::optional<base::Command> ScriptSecurity::program(const parser::Command &comm
   const auto file = resolved_facts(*path);
   if (!file) {
     result.problem = ScriptProblem::not_found;
+    result.reason = base::errno_text(ENOENT);
     return std::nullopt;
   }
   base::Command found{*path, command.argv, user.user, user.group};
@@ -196,7 +215,8 @@ std::optional<base::Probation> ScriptSecurity::why_keepalived_disables(const par
   // keepalived's search of PATH fails once it has changed its user.
   if (!is_redirection && !name.contains('/') && found.user != system_.self().user)
     return base::Probation{
-        .why = base::format("keepalived does not run `{}`, because it has no path and its user is not root", name),
+        .why = base::format("keepalived does not run `{}`, because it has no path and its user is not root",
+                            found.clearance == base::Clearance::granted ? name : found.path),
         .advice = full_path_advice(found, system_)};
   if (user && is_numeric_identity(*user))
     return base::Probation{.why = "keepalived does not run a script whose user or group is a number",

@@ -36,6 +36,8 @@ enum class ScriptProblem : std::uint8_t {
 struct CheckedScript {
   /// Set if the script may run.
   std::optional<base::Command> command;
+  /// Set if it may not. A check is tried in this form (base::Clearance).
+  std::optional<base::Command> uncleared;
   ScriptProblem problem = ScriptProblem::none;
   /// A short description of the problem: "/opt/x is writable by everybody (o+w)".
   std::string reason;
@@ -43,7 +45,7 @@ struct CheckedScript {
   std::vector<std::string> lines;
   /// An obstacle does not remove `command`, because it may be gone at the next run.
   parser::InterpreterFacts interpreter;
-  /// Set if the script may run here, although keepalived disables it.
+  /// Set if keepalived disables the script for a reason that does not hold here.
   std::optional<base::Probation> disabled_by_keepalived;
 };
 
@@ -86,6 +88,9 @@ class ScriptSecurity {
   /// The default script user, looked up at most once.
   std::optional<std::optional<UserFacts>> default_;
 };
+
+/// Returns the command's first word for a message. Only the name of a file that was found is surely no secret.
+std::string shown_name(const parser::Command &command, ScriptProblem problem);
 
 /// Names the component of the absolute `path`, or of a link target on it, that lets a user other than root modify the
 /// program, and the reason. Returns an empty string if the path is secure.

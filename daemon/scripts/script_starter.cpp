@@ -185,7 +185,7 @@ void ScriptStarter::record_move(const base::Command &command, std::optional<Move
     return;
   }
   auto &known = moves_[{command.path, command.user}];
-  if (known != *moved) log_.info("{}", moved->line);
+  if (known != *moved && !moved->path.empty()) log_.info("{}", moved->line);
   known = std::move(*moved);
 }
 

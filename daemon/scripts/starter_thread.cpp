@@ -34,10 +34,13 @@ StartOutcome StartContext::spawn(base::Spawner &spawner, const StartRequest &req
     return spawner.spawn({&command, environment.get(), null.borrow(), request.time_limit, request.want_pidfd, starting,
                           borrow(request.streams.input), borrow(request.streams.output)});
   };
-  auto spawned = execute(request.command);
-  if (spawned || !base::is_missing(spawned.error().code)) return {std::move(spawned)};
+  std::optional<StartResult> spawned;
+  if (request.command.clearance == base::Clearance::granted) {
+    spawned = execute(request.command);
+    if (*spawned || !base::is_missing(spawned->error().code)) return {std::move(*spawned)};
+  }
   auto moved = find_moved_script(ThisSystem{}, request.command, request.must_be_secure);
-  if (!moved) return {std::move(spawned)};
+  if (!moved) return {std::move(*spawned)};
   if (moved->path.empty())
     return {std::unexpected(base::SystemError{EACCES, "execute " + request.command.path}), std::move(moved)};
   auto command = request.command;

@@ -13,9 +13,11 @@ void UnrunnableScripts::on_result(const Script &script, const base::RunResult &r
     if (causes_.erase(script) > 0) log_.info("Script {} runs again", path);
     return;
   }
-  const auto cause = base::why_not_run(result) + (moved == nullptr ? "" : ". " + moved->line);
+  const bool is_refused = moved != nullptr && moved->path.empty();
+  const auto cause =
+      is_refused ? moved->obstacle : base::why_not_run(result) + (moved == nullptr ? "" : ". " + moved->line);
   if (std::exchange(causes_[script], cause) == cause) return;
-  if (result.kind == base::RunResult::Kind::not_started)
+  if (result.kind == base::RunResult::Kind::not_started && !is_refused)
     log_.warning(messages::script_exec_failed, path, result.code, base::errno_text(result.code));
   log_.warning("Script {} cannot be run: {}", path, cause);
 }

@@ -160,7 +160,7 @@ class HostCheck {
     if (facts.obstacle.empty()) return;
     diagnostics_.add(FindingId::interpreter_not_found, given.span,
                      base::format("script {} cannot be run{}: {}", name,
-                                  role == CommandRole::notify ? "" : ", and counts as passing", facts.obstacle),
+                                  role == CommandRole::notify ? "" : ", and so has no result", facts.obstacle),
                      interpreter_advice(facts, name));
     record_unusable(given, FindingId::interpreter_not_found);
   }
@@ -173,12 +173,12 @@ class HostCheck {
       diagnostics_.add(
           FindingId::redirection_needs_bash, given.span,
           base::format("/bin/sh runs this, and unlike bash it cannot connect, so it always fails{}",
-                       disabled && is_check ? "; keepalived does not run it, so it counts as passing" : ""),
+                       disabled && is_check ? "; keepalived does not run it, so it never has a result" : ""),
           redirection_advice(given.argv));
     else if (disabled)
       diagnostics_.add(FindingId::script_disabled_by_keepalived, given.span,
                        base::format("{}; this daemon runs it{}", disabled->why,
-                                    is_check ? ", and counts it as passing until it has passed once" : ""),
+                                    is_check ? ", and ignores its failures until it has passed once" : ""),
                        disabled->advice);
   }
 

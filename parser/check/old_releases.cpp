@@ -129,7 +129,7 @@ constexpr auto rules = std::to_array<SwitchRule>({
      {"skips a command that begins with a redirection", "it runs, and a check can fail", use_script}},
     {oldest, {2, 2, 5}, checks_on_probation, changes,
      {"searches PATH for a user other than root too, unlike 2.2.7",
-      "this check counts as passing at each start, even if the service is dead", "write the program's full path"}},
+      "the failures of this check do not count after each start, until it has passed", "write the program's full path"}},
     {oldest, {2, 0, 0}, searches_of_command_lines, changes,
      {"runs this search in a shell, which it may find", "it fails unless it finds another process",
       "try the command on each node, and correct its pattern"}},

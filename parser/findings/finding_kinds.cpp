@@ -333,8 +333,7 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {interpreter_not_found, "interpreter-not-found", warning, C::none, false,
      "A script that cannot be run because its interpreter is missing, as it is with CR LF line ends."},
     {script_disabled_by_keepalived, "script-disabled-by-keepalived", warning, C::none, false,
-     "A script that keepalived does not run, and this daemon does. A check counts as passing until it has passed "
-     "once."},
+     "A script that keepalived does not run, and this daemon does. A check has no result until it has passed once."},
     {redirection_needs_bash, "redirection-needs-bash", error, C::none, false,
      "A command such as </dev/tcp/HOST/PORT on a host whose /bin/sh is not bash. It always fails."},
     {script_unsafe, "script-unsafe", warning, C::general, false,

@@ -1,7 +1,7 @@
 /// Sends and receives the adverts of one instance: encoding, authentication, validation and counters.
 ///
 /// An advert that passes all checks goes to the listener. A rejected advert is counted, and logged once a minute for
-/// each reason. So is an advert of another cluster with the same VRID (driver/cluster_members.hpp).
+/// each reason. So is an advert of another cluster with the same VRID (driver/foreign_advert.hpp).
 ///
 /// The port is muted while its interface is down. The kernel would queue unicast adverts for address resolution and
 /// send them when the link is back, so peers would get stale adverts and even stale resignations. The port therefore
@@ -27,7 +27,6 @@
 #include "vrrp/adverts/socket_pool.hpp"
 #include "vrrp/auth/auth_ah.hpp"
 #include "vrrp/auth/auth_hmac.hpp"
-#include "vrrp/driver/cluster_members.hpp"
 #include "vrrp/packet/advert.hpp"
 #include "vrrp/plan/plan.hpp"
 #include "vrrp/router/router.hpp"
@@ -80,13 +79,12 @@ class AdvertPort final : private Endpoint::Subscriber {
   void send_with_successors_vips(base::Priority priority);
   /// Returns the last AH sequence number, or 0 without AH.
   std::uint32_t sequence() const { return header_ ? header_->sequence() : 0; }
-  const ClusterMembers &members() const { return members_; }
   /// A master that restarts begins a new series of AH sequence numbers, unless a backup takes over and continues the
   /// old one. A router in FAULT cannot, so it accepts any number. Call this when it leaves FAULT, because it may have
   /// received nothing meanwhile.
   void resynchronise();
   /// Continues from the state of a previous process.
-  void resume(std::uint32_t sequence, std::span<const base::IpAddress> members);
+  void resume(std::uint32_t sequence);
   /// See AdvertSocket::receive_backlog.
   void receive_backlog(base::Instant now) {
     if (endpoint_) endpoint_->receive_backlog(now);
@@ -152,7 +150,6 @@ class AdvertPort final : private Endpoint::Subscriber {
   /// The last send error. It is logged once, until a send succeeds again.
   base::Rare<std::string> send_error_;
   HeardRouters heard_;
-  ClusterMembers members_;
   base::Rare<std::string> socket_error_;
   /// Declared last, because its destructor sends the queued adverts.
   std::unique_ptr<Endpoint> endpoint_;

@@ -7,17 +7,20 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <tuple>
 #include <utility>
 
 #include "vrrp/announce/announcements.hpp"
+#include "vrrp/packet/announcement_frame.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
 
 constexpr std::array<sock_filter, 1> every_arp_packet{{BPF_STMT(BPF_RET | BPF_K, PacketSocket::whole_packet)}};
 
-constexpr std::array<sock_filter, 4> advertisements_only{{
+constexpr std::array<sock_filter, 5> neighbour_discovery_only{{
     BPF_STMT(BPF_LD | BPF_B | BPF_ABS, offsetof(icmp6_hdr, icmp6_type)),
+    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ND_NEIGHBOR_SOLICIT, 1, 0),
     BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ND_NEIGHBOR_ADVERT, 0, 1),
     BPF_STMT(BPF_RET | BPF_K, PacketSocket::whole_packet),
     BPF_STMT(BPF_RET | BPF_K, 0),
@@ -66,7 +69,7 @@ void LinkProber::tick(base::Instant now) {
         std::make_shared<const std::vector<Announcement>>(std::exchange(probes_, {})), 1);
   if (const auto next = waiter_.deadline()) return tick_.arm(*next);
   arp_.reset();
-  advertisements_.reset();
+  discovery_.reset();
 }
 
 std::vector<base::IpAddress> LinkProber::targets(const InstancePlan &plan) {
@@ -108,11 +111,11 @@ bool LinkProber::listen(base::Family family) {
     keep(arp_, PacketSocket::open(dependencies_.loop, ETHERTYPE_ARP, {}, every_arp_packet,
                                   [this](auto link, auto packet) { on_arp(link, packet); }));
   if (family == base::Family::ipv4) return arp_ != nullptr;
-  if (!advertisements_)
-    keep(advertisements_,
-         PacketSocket::open_icmpv6(dependencies_.loop, advertisements_only,
-                                   [this](auto link, auto packet) { on_neighbour_advert(link, packet); }));
-  return arp_ && advertisements_;
+  if (!discovery_)
+    keep(discovery_,
+         PacketSocket::open_icmpv6(dependencies_.loop, neighbour_discovery_only,
+                                   [this](auto link, auto packet) { on_neighbour_discovery(link, packet); }));
+  return arp_ && discovery_;
 }
 
 void LinkProber::give_up(const base::SystemError &error) {
@@ -127,6 +130,9 @@ void LinkProber::probe(const std::string &interface, const base::IpAddress &targ
   const auto source = near != nullptr ? near->address : dependencies_.own.source(link->index, target.family());
   // An ARP request may come from 0.0.0.0 (RFC 5227), but a solicitation from :: would be taken for an address conflict.
   if (!source && target.family() == base::Family::ipv6) return;
+  // Without the membership the probes of a peer are not heard, and the wait goes on. The next probe tries again.
+  if (target.family() == base::Family::ipv6 && discovery_)
+    std::ignore = discovery_->join(link->index, solicited_node(target));
   probes_.push_back({.address = source.value_or(base::IpAddress::any(target.family())),
                      .link = link->index,
                      .hardware_type = link->hardware_type,
@@ -147,11 +153,19 @@ void LinkProber::on_arp(base::InterfaceIndex index, std::span<const std::byte> p
                        base::Clock::now());
 }
 
-void LinkProber::on_neighbour_advert(base::InterfaceIndex index, std::span<const std::byte> packet) {
+// Both messages have their target in the same place. The first option of a solicitation has the sender's hardware
+// address, after its type and length.
+void LinkProber::on_neighbour_discovery(base::InterfaceIndex index, std::span<const std::byte> packet) {
   const auto *link = dependencies_.link_cache.link(index);
   if (link == nullptr || packet.size() < sizeof(nd_neighbor_advert)) return;
-  const auto target = packet.subspan(offsetof(nd_neighbor_advert, nd_na_target), sizeof(in6_addr));
-  waiter_.on_neighbour(link->name, {base::Family::ipv6, target}, base::Clock::now());
+  const base::IpAddress target{base::Family::ipv6,
+                               packet.subspan(offsetof(nd_neighbor_advert, nd_na_target), sizeof(in6_addr))};
+  if (packet.front() == std::byte{ND_NEIGHBOR_ADVERT})
+    return waiter_.on_neighbour(link->name, target, base::Clock::now());
+  const auto own = link->address.bytes();
+  constexpr auto sender_at = sizeof(nd_neighbor_solicit) + sizeof(nd_opt_hdr);
+  if (packet.size() >= sender_at + own.size() && !std::ranges::equal(packet.subspan(sender_at, own.size()), own))
+    waiter_.on_solicitation(link->name, target, base::Clock::now());
 }
 
 }  // namespace sempervivum::vrrp

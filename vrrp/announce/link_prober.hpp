@@ -53,7 +53,7 @@ class LinkProber {
   void give_up(const base::SystemError &error);
   void probe(const std::string &interface, const base::IpAddress &target);
   void on_arp(base::InterfaceIndex index, std::span<const std::byte> packet);
-  void on_neighbour_advert(base::InterfaceIndex index, std::span<const std::byte> packet);
+  void on_neighbour_discovery(base::InterfaceIndex index, std::span<const std::byte> packet);
 
   Dependencies dependencies_;
   LinkWaiter waiter_;
@@ -63,7 +63,7 @@ class LinkProber {
   std::vector<Announcement> probes_;
   Announcer::Burst burst_;
   std::unique_ptr<PacketSocket> arp_;
-  std::unique_ptr<PacketSocket> advertisements_;
+  std::unique_ptr<PacketSocket> discovery_;
   bool failure_logged_ = false;
 };
 

@@ -76,6 +76,15 @@ PacketSocket::PacketSocket(boost::asio::io_context &loop, base::UniqueFd fd, Rec
   wait();
 }
 
+base::SystemResult<void> PacketSocket::join(base::InterfaceIndex link, const base::IpAddress &group) {
+  ipv6_mreq membership{.ipv6mr_multiaddr = {}, .ipv6mr_interface = link.value()};
+  std::memcpy(&membership.ipv6mr_multiaddr, group.bytes().data(), sizeof(in6_addr));
+  if (setsockopt(fd_.number(), IPPROTO_IPV6, IPV6_JOIN_GROUP, &membership, sizeof membership) != 0 &&
+      errno != EADDRINUSE)
+    return std::unexpected(base::SystemError{errno, "join a multicast group"});
+  return {};
+}
+
 void PacketSocket::wait() {
   waiter_.when_readable([this] {
     for (std::size_t i = 0; i < frames_per_turn && read(); ++i) continue;

@@ -12,6 +12,7 @@
 #include <memory>
 #include <span>
 
+#include "base/address.hpp"
 #include "base/descriptor.hpp"
 #include "base/fd.hpp"
 #include "base/retry.hpp"
@@ -42,6 +43,9 @@ class PacketSocket {
   PacketSocket(boost::asio::io_context &loop, base::UniqueFd fd, Receiver receiver);
   PacketSocket(const PacketSocket &) = delete;
   PacketSocket &operator=(const PacketSocket &) = delete;
+
+  /// Lets a socket of open_icmpv6() receive the messages to a multicast group. It may be a member already.
+  [[nodiscard]] base::SystemResult<void> join(base::InterfaceIndex link, const base::IpAddress &group);
 
  private:
   void wait();

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "vrrp/driver/cluster_members.hpp"
+#include "vrrp/driver/foreign_advert.hpp"
 #include "vrrp/driver/plan_advert.hpp"
 #include "vrrp/packet/advert.hpp"
 

@@ -29,7 +29,7 @@ bool accepts_adverts_of(const AdvertEndpoint &listener, const AdvertEndpoint &sp
 /// plans need their real keys, so accepts_adverts_of() leaves the trailers out.
 bool accepts_trailers_of(const InstancePlan &listener, const InstancePlan &speaker);
 /// Returns whether an instance that has not heard the speaker before takes it for another cluster
-/// (cluster_members.hpp).
+/// (foreign_advert.hpp).
 bool is_foreign_to(const AdvertEndpoint &listener, const AdvertEndpoint &speaker);
 
 }  // namespace sempervivum::vrrp

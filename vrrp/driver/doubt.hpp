@@ -12,12 +12,19 @@ namespace sempervivum::vrrp {
 enum class DoubtReason : std::uint8_t {
   /// The tracker has no result, or only that of a command that a reload has replaced.
   no_result,
-  /// The script fails, and counts as passing because of its probation (base/probation.hpp).
+  /// The script has never worked: it cannot be run, or fails during its probation (base/probation.hpp).
   excused,
+  /// The script cannot be run any more, and keeps its last verdict.
+  cannot_run,
   /// The daemon has been stopped, and this process waits for a successor.
   stopping,
 };
-BOOST_DESCRIBE_ENUM(DoubtReason, no_result, excused, stopping)
+BOOST_DESCRIBE_ENUM(DoubtReason, no_result, excused, cannot_run, stopping)
+
+/// Returns whether the doubt may last until an operator acts. The same mistake may then be on all nodes.
+constexpr bool is_lasting(DoubtReason reason) {
+  return reason == DoubtReason::excused || reason == DoubtReason::cannot_run;
+}
 
 struct Doubt {
   DoubtReason reason = DoubtReason::no_result;

@@ -18,6 +18,12 @@ using base::Instant;
 /// address of a cloud.
 constexpr base::Duration notify_head_start = std::chrono::milliseconds{250};
 
+input::DeferPreemption deferral_of(const Health &health) {
+  if (!health.doubt) return {};
+  const auto reason = health.doubt->reason;
+  return {.defers = true, .unless_master_falls = is_lasting(reason), .waits_longer = reason == DoubtReason::excused};
+}
+
 RouterConfig router_config(const InstancePlan &plan) {
   auto config = plan.router;
   config.unicast_peers = static_cast<std::uint8_t>(std::min<std::size_t>(plan.peers.size(), 255));
@@ -85,14 +91,14 @@ std::optional<Instant> InstanceDriver::reset_time() const {
 MemberHealth InstanceDriver::member_health() const {
   return {.ready = health_.ready,
           .faulted = !health_.faults.empty(),
-          .defers_preemption = health_.doubt.has_value(),
+          .deferral = deferral_of(health_),
           .follows_group = !health_.has_link || plan_.vip_use.without_vip.has_value()};
 }
 
 void InstanceDriver::set_initial_health(const Health &health, Instant now) {
   health_ = health;
   apply(input::SetPriority{health.priority}, now);
-  apply(input::DeferPreemption{health.doubt.has_value()}, now);
+  apply(deferral_of(health), now);
 }
 
 void InstanceDriver::start(Instant now) {
@@ -110,7 +116,7 @@ void InstanceDriver::resume(const RouterState &memory, const Health &health, Ins
 
 void InstanceDriver::run_ungrouped(Instant now) {
   router_.apply(input::SetMayBecomeMaster{true});
-  apply(input::DeferPreemption{health_.doubt.has_value()}, now);
+  apply(deferral_of(health_), now);
   apply(fault_input(), now);
   if (health_.ready) apply(input::SetReady{}, now);
 }
@@ -232,7 +238,7 @@ void InstanceDriver::set_health(const Health &evaluated, Instant now) {
   repeat_lost_resignation(now);
   apply(input::SetPriority{health.priority}, now);
   if (group_ != nullptr) return apply(fault_input(), now);
-  apply(input::DeferPreemption{health.doubt.has_value()}, now);
+  apply(deferral_of(health), now);
   const bool has_become_ready = health.ready && !before.ready;
   const bool may_end_fault = has_become_ready && router_.state() == State::fault;
   if (before.faults.empty() != health.faults.empty() || may_end_fault) apply(fault_input(), now);

@@ -19,6 +19,12 @@ constexpr std::chrono::seconds silence_timeout{1};
 constexpr std::chrono::seconds solicitation_interval{1};
 constexpr auto ipv6_silence_timeout = solicitation_interval + 2 * probe_tick;
 
+/// `gap` is the time since the last answer. Several neighbours answer one probe at about the same time.
+bool is_answer_to_next_probe(base::Duration gap, base::Family family) {
+  const base::Duration interval = family == base::Family::ipv6 ? base::Duration{solicitation_interval} : probe_tick;
+  return gap > interval / 2 && gap < interval * 3 / 2;
+}
+
 }  // namespace
 
 void LinkWaiter::begin(InstanceDriver &instance, base::Instant at) {
@@ -42,22 +48,34 @@ void LinkWaiter::forget(const InstanceDriver &instance) {
   std::erase_if(link->second.waits, [&](const Wait &wait) { return wait.instance == &instance; });
 }
 
-// An IPv6 packet proves that the link passes packets only if it comes from a neighbour that we have probed. Any other
-// one may come from the blocked port of a Linux bridge itself.
+// An IPv6 packet proves that the link passes packets only if it concerns a neighbour that we have probed. Any other one
+// may come from the blocked port of a Linux bridge itself.
 void LinkWaiter::on_neighbour(const std::string &interface, const base::IpAddress &neighbour, base::Instant now) {
   for (const auto family : probed_families) {
     const auto found = links_.find({interface, family});
     if (found == links_.end()) continue;
     auto &link = found->second;
-    const bool is_answer = std::ranges::contains(link.targets, neighbour);
-    if (is_answer) {
-      link.answered_at = now;
-      link.unanswered_ticks = 0;
+    if (!std::ranges::contains(link.targets, neighbour)) {
+      if (neighbour.family() == base::Family::ipv4) on_traffic(found->first, link, now);
+      continue;
     }
-    if (link.passes) continue;
-    link.passes = is_answer || (neighbour.family() == base::Family::ipv4 && !callbacks_.has_guests(interface));
-    if (link.passes) update(link, now);
+    if (link.answered_at && is_answer_to_next_probe(now - *link.answered_at, family)) link.counts_silence = true;
+    link.answered_at = now;
+    link.unanswered_ticks = 0;
+    if (!std::exchange(link.passes, true)) update(link, now);
   }
+}
+
+void LinkWaiter::on_solicitation(const std::string &interface, const base::IpAddress &target, base::Instant now) {
+  const auto found = links_.find({interface, base::Family::ipv6});
+  if (found != links_.end() && std::ranges::contains(found->second.targets, target))
+    on_traffic(found->first, found->second, now);
+}
+
+void LinkWaiter::on_traffic(const Key &key, Link &link, base::Instant now) const {
+  if (link.passes || callbacks_.has_guests(key.first)) return;
+  link.passes = true;
+  update(link, now);
 }
 
 std::optional<base::Instant> LinkWaiter::deadline() const {
@@ -78,7 +96,7 @@ void LinkWaiter::tick(const Key &key, Link &link, base::Instant now) {
   link.next_tick = now + probe_tick;
   if (link.answered_at && now - *link.answered_at >= (is_ipv6 ? ipv6_silence_timeout : silence_timeout)) {
     link.answered_at.reset();
-    link.passes = false;
+    if (std::exchange(link.counts_silence, false)) link.passes = false;
   }
   const bool probes = link.unanswered_ticks < fast_ticks || link.unanswered_ticks % ticks_per_second == 0;
   ++link.unanswered_ticks;

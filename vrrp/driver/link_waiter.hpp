@@ -4,9 +4,10 @@
 /// probed when an instance starts and whenever its carrier returns. The wait ends when the instance receives an advert
 /// or becomes master, and after 60 s at the latest. An instance without a neighbour to probe does not wait.
 ///
-/// A link passes packets from the first answer of a probed neighbour, or from the first ARP packet of another host
-/// unless that may be a guest of this one. It stops passing when the neighbours have answered and are then silent for a
-/// second; with IPv6, which allows one probe a second, for a second and a half.
+/// A link passes packets from the first answer of a probed neighbour, or from the first request of another host unless
+/// that may be a guest of this one. It stops passing when the neighbours have answered and are then silent for a
+/// second; with IPv6, which allows one probe a second, for a second and a half. A neighbour may limit its answers, so a
+/// further silence counts only if two probes in a row have been answered since the last one.
 ///
 /// Pure: the time is an argument, and a callback sends the probes.
 #pragma once
@@ -47,6 +48,8 @@ class LinkWaiter {
   void forget(const InstanceDriver &instance);
   /// Takes the sender of an ARP packet of another host, or the target of a neighbour advertisement.
   void on_neighbour(const std::string &interface, const base::IpAddress &neighbour, base::Instant now);
+  /// Takes the target of a neighbour solicitation of another host, which may be a peer that waits too.
+  void on_solicitation(const std::string &interface, const base::IpAddress &target, base::Instant now);
 
   /// Returns when expire() is due, or nothing if no instance waits. Only begin() and expire() bring it forward.
   std::optional<base::Instant> deadline() const;
@@ -66,6 +69,7 @@ class LinkWaiter {
     bool passes = false;
     /// The last answer of a target. It is cleared after a second of silence.
     std::optional<base::Instant> answered_at;
+    bool counts_silence = true;
     unsigned unanswered_ticks = 0;
     base::Instant probed_at = base::Instant::min();
     base::Instant next_tick;
@@ -73,6 +77,7 @@ class LinkWaiter {
   using Key = std::pair<std::string, base::Family>;
 
   void tick(const Key &key, Link &link, base::Instant now);
+  void on_traffic(const Key &key, Link &link, base::Instant now) const;
   void find_targets(Link &link) const;
   void update(Link &link, base::Instant now) const;
   bool update(Wait &wait, const Link &link, base::Instant now) const;

@@ -9,7 +9,7 @@ namespace {
 
 int contribution(const Track &track) {
   const bool counts = track.weight > 0 ? track.verdict == Verdict::good : track.verdict == Verdict::bad;
-  if (!counts) return 0;
+  if (!counts || track.is_void) return 0;
   return track.reverse ? -track.weight : track.weight;
 }
 
@@ -34,12 +34,21 @@ WeightRange pending_weights(const Facts &facts) {
   return range;
 }
 
-std::optional<Doubt> first_doubt(const Facts &facts) {
-  if (facts.base_priority == base::owner_priority) return std::nullopt;
-  for (const auto &track : facts.tracks)
-    if (track.doubt || !has_result(track.verdict))
-      return Doubt{track.doubt.value_or(DoubtReason::no_result), std::string{track.subject}};
-  return std::nullopt;
+/// The higher rank restricts the router more (input::DeferPreemption).
+int rank(DoubtReason reason) {
+  if (!is_lasting(reason)) return 2;
+  return reason == DoubtReason::excused ? 1 : 0;
+}
+
+std::optional<Doubt> gravest_doubt(const Facts &facts) {
+  std::optional<Doubt> gravest;
+  if (facts.base_priority == base::owner_priority) return gravest;
+  for (const auto &track : facts.tracks) {
+    if (!track.doubt && has_result(track.verdict)) continue;
+    const auto reason = track.doubt.value_or(DoubtReason::no_result);
+    if (!gravest || rank(reason) > rank(gravest->reason)) gravest = Doubt{reason, std::string{track.subject}};
+  }
+  return gravest;
 }
 
 base::Priority clamp(int total) { return base::Priority{static_cast<std::uint8_t>(std::clamp(total, 1, 254))}; }
@@ -128,7 +137,7 @@ Health evaluate(const Facts &facts) {
           .sound = (facts.interface.up || !facts.interface.tracked) && std::ranges::all_of(facts.tracks, is_sound),
           .has_link = facts.interface.up,
           .pending = pending_weights(facts),
-          .doubt = first_doubt(facts)};
+          .doubt = gravest_doubt(facts)};
 }
 
 void PendingWeights::keep_priority(int unclamped) {

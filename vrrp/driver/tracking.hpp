@@ -65,6 +65,8 @@ struct Track {
   Verdict verdict = Verdict::unknown;
   /// Why a verdict `good` or `bad` does not tell whether the node can serve.
   std::optional<DoubtReason> doubt{};
+  /// It is a script that has never worked. Its verdict is the one that causes no fault, and adds no weight.
+  bool is_void = false;
 };
 
 bool is_fault(const Track &track);
@@ -112,7 +114,7 @@ struct Health {
   bool has_link = true;
   /// The weights of the trackers without a result.
   WeightRange pending{};
-  /// The first reason not to preempt. No tracker is one for an owner, because it has its addresses as backup too.
+  /// The gravest reason not to preempt. No tracker is one for an owner, because it has its addresses as backup too.
   std::optional<Doubt> doubt{};
 
   bool operator==(const Health &) const = default;

@@ -263,7 +263,6 @@ void Engine::on_state_change(std::string_view instance, State state) {
   lease_.on_change();
   if (early_runner_) early_runner_->on_state_change();
   examiner_.on_state_change(instance, state);
-  split_brain_repair_.on_state_change(instance, state);
 }
 
 void Engine::on_announcement(base::InterfaceIndex link, const base::IpAddress &address,
@@ -273,7 +272,7 @@ void Engine::on_announcement(base::InterfaceIndex link, const base::IpAddress &a
   const auto *interface = monitor_.link(link);
   if (interface == nullptr || !own_.is_planned(address)) return;
   const auto now = base::Clock::now();
-  split_brain_repair_.on_announcement(now);
+  split_brain_repair_.on_announcement(address, now);
   examiner_.on_announcement(address, sender, may_be_echo, commands_.has_command());
   stop_sequence_.on_announcement(interface->name, address, now);
 }

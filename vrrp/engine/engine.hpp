@@ -214,6 +214,7 @@ class Engine final : private Instance::Listener {
   EarlyRunner::Dependencies early_runner_dependencies();
 
   void on_master_stopped() override { stop_sequence_.on_master_stopped(); }
+  void on_master_left(const Instance &instance) override { split_brain_repair_.on_master_left(instance); }
   void on_decision() override {
     if (commands_.is_watching()) poll_commands_.ask();
   }

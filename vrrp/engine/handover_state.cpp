@@ -160,7 +160,8 @@ bool read_instance_addition(Reader &in, std::string_view mark, HandoverState &ha
   const base::Vrid vrid{static_cast<std::uint8_t>(in.number(1, 255))};
   auto unsent = mark == unsent_mark ? read_unsent(in) : UnsentAnnouncements{};
   const std::chrono::microseconds entered{mark == entered_mark ? in.number() : 0};
-  auto members = mark == members_mark ? read_addresses(in) : std::vector<base::IpAddress>{};
+  // Only release 1.3.0 writes this record, and other records follow it.
+  if (mark == members_mark) read_addresses(in);
   const auto whose = std::ranges::find_if(handover_state.instances,
                                           [&](const auto &one) { return one.name == name && one.vrid == vrid; });
   if (whose == handover_state.instances.end()) return in.good();
@@ -168,7 +169,6 @@ bool read_instance_addition(Reader &in, std::string_view mark, HandoverState &ha
   if (mark == several_mark) whose->memory.heard_several = true;
   if (mark == unsent_mark) whose->unsent = std::move(unsent);
   if (mark == entered_mark) whose->entered = entered;
-  if (mark == members_mark) whose->members = std::move(members);
   if (mark == listening_mark) whose->memory.phase = MasterPhase::listening;
   return in.good();
 }
@@ -208,7 +208,6 @@ void write_instance_additions(Writer &out, const HandoverState::Instance &instan
   if (instance.memory.heard_several) add(several_mark);
   if (instance.unsent.rounds > 0) write(add(unsent_mark), instance.unsent);
   if (instance.entered.count() != 0) add(entered_mark).number(instance.entered.count());
-  if (!instance.members.empty()) write(add(members_mark), instance.members);
 }
 
 bool has_end_mark(std::string_view text) {

@@ -35,8 +35,6 @@ struct HandoverState {
     UnsentAnnouncements unsent{};
     /// When the state was entered, since 1970. It is zero if that is unknown.
     std::chrono::microseconds entered{};
-    /// The routers that have advertised one of its VIPs (driver/cluster_members.hpp).
-    std::vector<base::IpAddress> members{};
   };
 
   std::vector<Instance> instances;

@@ -54,7 +54,7 @@ void Instance::set_initial_health(const Health &health, base::Instant now) {
 void Instance::resume(const HandoverState::Instance &before, const Health &health, base::Instant now) {
   if (!health.faults.empty()) report_faults(health.faults);
   is_handed_over_ = true;
-  port_.resume(before.sequence, before.members);
+  port_.resume(before.sequence);
   InstanceDriver::resume(before.memory, health, now);
   if (before.entered.count() != 0 && router().state() == before.memory.state)
     last_transition_.emplace(base::in_seconds(before.entered));
@@ -92,8 +92,7 @@ HandoverState::Instance Instance::handover_record() const {
           .memory = router().snapshot(),
           .sequence = port_.sequence(),
           .unsent = burst_.unsent(),
-          .entered = std::chrono::round<std::chrono::microseconds>(std::chrono::duration<double>{last_transition()}),
-          .members = port_.members().all()};
+          .entered = std::chrono::round<std::chrono::microseconds>(std::chrono::duration<double>{last_transition()})};
 }
 
 void Instance::on_new_health(const Health &before) {
@@ -119,12 +118,11 @@ void Instance::release_obsolete(const InstancePlan &fresh) {
 void Instance::on_new_plan() {
   port_.apply_plan();
   if (router().state() != State::master) return;
-  if (hold_resources()) schedule_second_burst();
+  if (hold_resources()) schedule_burst(plan().router.announce.delay);
   announce_extra();
 }
 
-void Instance::schedule_second_burst() {
-  const auto delay = plan().router.announce.delay;
+void Instance::schedule_burst(base::Duration delay) {
   if (delay.count() == 0) return;
   second_burst_ = std::make_unique<event::Alarm>(dependencies_.timers,
                                                  [this](base::Instant) { announce(plan().router.announce.repeat); });
@@ -194,13 +192,6 @@ void Instance::report_faults(const FaultSet &faults) {
 
 void Instance::announce_once() {
   if (router().state() == State::master) announce(1);
-}
-
-void Instance::suggest_await_link() const {
-  dependencies_.log.info(
-      "({}) became a second master despite nopreempt: if the switch port of {} starts forwarding late, use the option "
-      "--await-link",
-      plan().name, plan().base_interface.view());
 }
 
 void Instance::repeat_state() {
@@ -396,7 +387,6 @@ void Instance::perform(const Explain &decision, base::Priority) {
   // resume() has the time of an inherited state, unless that is unknown.
   if (decision.from != decision.to && (decision.why != Why::inherited || !last_transition_)) last_transition_.emplace();
   if (joins_election(decision)) dependencies_.source_announcer.announce(plan(), port_.source());
-  if (conclusions.needs_await_link) suggest_await_link();
   report(conclusions.alert);
   if (decision.why == Why::successor_fails && router().state() == State::master)
     port_.send_with_successors_vips(router().priority());
@@ -405,6 +395,7 @@ void Instance::perform(const Explain &decision, base::Priority) {
   dependencies_.state_counter.move(plan().name, decision.from, decision.to);
   if (conclusions.is_logged) log_decision(dependencies_.log, plan().name, decision, cause_of(decision));
   if (decision.to == State::init && history_.woke_at()) dependencies_.listener.on_stop_after_stall(*this);
+  if (decision.from == State::master && decision.to != State::master) dependencies_.listener.on_master_left(*this);
   if (decision.from == State::master && decision.to == State::init) dependencies_.listener.on_master_stopped();
   if (router().started() && !router().in_graceful_stop() && !router().in_switchover()) set_accept_local(true);
   dependencies_.listener.on_decision();
@@ -414,16 +405,22 @@ void Instance::perform(const Explain &decision, base::Priority) {
 
 InstanceHistory::Circumstances Instance::circumstances() const {
   return {.in_maintenance = std::ranges::contains(health().faults, FaultReason::maintenance, &Fault::reason),
-          .awaits_links = plan().await_link != AwaitLink::off,
           .last_advert = last_advert()};
 }
 
 void Instance::on_rejected(const Rejection &rejection, const Arrival &arrival, bool is_of_master) {
   on_any_advert(arrival.at);
-  if (is_of_master) report(history_.on_rejected_master(arrival.source, rejection, arrival.at));
+  if (!is_of_master) return;
+  report(history_.on_rejected_master(arrival.source, rejection, arrival.at));
+  // Each further advert postpones the burst, so it leads the clients back when that master has gone.
+  if (router().state() == State::master && !router().in_switchover()) schedule_burst(2 * rejection.interval);
 }
 
+// Clients may have followed a second master that has gone without a word to this one.
 void Instance::set_findings(std::vector<DoctorFinding> findings) {
+  const auto has_error = [](const auto &all) { return std::ranges::any_of(all, &DoctorFinding::is_error); };
+  if (router().state() == State::master && has_error(history_.findings()) && !has_error(findings))
+    announce(plan().router.announce.repeat);
   for (const auto &alert : history_.set_findings(std::move(findings), base::Clock::now())) report(alert);
 }
 

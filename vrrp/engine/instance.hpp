@@ -65,6 +65,8 @@ class Instance final : public InstanceDriver,
     virtual ~Listener() = default;
 
     virtual void on_master_stopped() = 0;
+    /// Called when an instance has left MASTER, for whichever state.
+    virtual void on_master_left(const Instance &instance) = 0;
     /// Called when an instance stops while InstanceHistory::woke_at() has a value.
     virtual void on_stop_after_stall(Instance &instance) = 0;
     /// Called after every decision, and after an advert that differs from the one before.
@@ -192,9 +194,8 @@ class Instance final : public InstanceDriver,
   void report_faults(const FaultSet &faults);
   InstanceHistory::Circumstances circumstances() const;
   void report(const InstanceHistory::Alert &alert);
-  void suggest_await_link() const;
   bool hold_resources();
-  void schedule_second_burst();
+  void schedule_burst(base::Duration delay);
   void stop_announcing();
   void remove_leftover_vips();
   void announce_extra();

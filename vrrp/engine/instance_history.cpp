@@ -5,7 +5,6 @@
 
 #include "base/format.hpp"
 #include "vrrp/driver/instance_driver.hpp"
-#include "vrrp/driver/link_waiter.hpp"
 
 namespace sempervivum::vrrp {
 namespace {
@@ -55,9 +54,8 @@ InstanceHistory::Conclusions InstanceHistory::on_performed(const Explain &decisi
   count(decision, now);
   record(decision, now);
   Conclusions conclusions;
-  if (router_.config().nopreempt && !circumstances.awaits_links)
-    conclusions.needs_await_link = has_joined_as_second_master(decision, now);
-  if (!is_prompt_after_stall(decision, circumstances.last_advert)) conclusions.alert = check_for_rival(decision, now);
+  if (!is_prompt_of_predecessor(decision, circumstances.last_advert, now))
+    conclusions.alert = check_for_rival(decision, now);
   if (may_recur_quickly(decision)) conclusions.is_logged = incidents_.made().near_lines.admit(now).has_value();
   return conclusions;
 }
@@ -75,10 +73,9 @@ void InstanceHistory::count(const Explain &decision, base::Instant now) {
 }
 
 void InstanceHistory::record(const Explain &decision, base::Instant now) {
-  if (decision.why == Why::started || decision.why == Why::recovered) joined_at_ = now;
-  if (decision.why == Why::following) joined_at_ = base::Instant::min();
   if (decision.why != Why::priority_changed && !is_near_miss(decision.why)) last_decision_ = decision;
   if (decision.to != State::master || decision.from == State::master) return;
+  mastered_at_ = now;
   mastered_by_ = decision.why;
   if (decision.why == Why::master_left) mastered_by_ = Why::master_resigned;
   if (decision.why == Why::successor_fails) mastered_by_ = Why::preempted;
@@ -86,17 +83,13 @@ void InstanceHistory::record(const Explain &decision, base::Instant now) {
 
 // The detection of a second master (split brain).
 
-/// Returns true at most once after each start or fault.
-bool InstanceHistory::has_joined_as_second_master(const Explain &decision, base::Instant now) {
-  const bool loses = decision.why == Why::higher_priority || decision.why == Why::higher_address;
-  if (!stays_master(decision) && !loses) return false;
-  return now <= std::exchange(joined_at_, base::Instant::min()) + LinkWaiter::max_wait;
-}
-
-/// Returns whether the advert is a prompt of the master that this one has replaced because it was silent.
-bool InstanceHistory::is_prompt_after_stall(const Explain &decision, const std::optional<HeardAdvert> &before) const {
-  return decision.their_priority == prompt_priority && mastered_by_ == Why::master_silent && before &&
-         before->sender == decision.sender && before->priority != prompt_priority;
+/// Returns whether the advert is a prompt of the master that this one has replaced because it was silent. That master
+/// has stalled, or had left before this router could hear it.
+bool InstanceHistory::is_prompt_of_predecessor(const Explain &decision, const std::optional<HeardAdvert> &before,
+                                               base::Instant now) const {
+  if (decision.their_priority != prompt_priority || mastered_by_ != Why::master_silent) return false;
+  if (!before) return now < mastered_at_ + router_.master_down_interval();
+  return before->sender == decision.sender && before->priority != prompt_priority;
 }
 
 Alert InstanceHistory::check_for_rival(const Explain &decision, base::Instant now) {

@@ -35,15 +35,11 @@ class InstanceHistory {
   /// What the history needs to know of the instance besides its router.
   struct Circumstances {
     bool in_maintenance = false;
-    /// The instance runs with --await-link.
-    bool awaits_links = false;
     /// See InstanceDriver::last_advert().
     std::optional<HeardAdvert> last_advert{};
   };
 
   struct Conclusions {
-    /// Despite nopreempt, it has become a second master soon after its start or the end of a fault.
-    bool needs_await_link = false;
     Alert alert{};
     /// A busy host causes many near misses with a short advert interval, so only one a minute is logged.
     bool is_logged = true;
@@ -105,8 +101,8 @@ class InstanceHistory {
 
   void count(const Explain &decision, base::Instant now);
   void record(const Explain &decision, base::Instant now);
-  bool has_joined_as_second_master(const Explain &decision, base::Instant now);
-  bool is_prompt_after_stall(const Explain &decision, const std::optional<HeardAdvert> &before) const;
+  bool is_prompt_of_predecessor(const Explain &decision, const std::optional<HeardAdvert> &before,
+                                base::Instant now) const;
   Alert check_for_rival(const Explain &decision, base::Instant now);
   Alert on_rival_advert(const base::IpAddress &sender, base::Priority priority, base::Instant now);
   Alert on_second_master_advert(const base::IpAddress &sender, std::string_view how, base::Instant now);
@@ -117,8 +113,7 @@ class InstanceHistory {
   Counters counters_;
   FlapDetector flaps_;
   base::Rare<Incidents> incidents_;
-  /// When it started or left FAULT, unless it has heard a master since.
-  base::Instant joined_at_ = base::Instant::min();
+  base::Instant mastered_at_ = base::Instant::min();
   std::optional<Why> mastered_by_;
   std::optional<Explain> last_decision_;
 };

@@ -4,6 +4,10 @@
 /// MAC address. A winner that has announced nothing was master all along. The loser then sends one more advert, which
 /// makes the winner announce its VIPs. This prompt has the lowest priority, so that it unseats nobody.
 ///
+/// The winner's announcements may also have been lost because its link to the clients was silent, as when a sync group
+/// follows another member. So a former master prompts too if it hears the new one only late, and has seen none of its
+/// announcements. So does an instance that a reload has put in the place of a master.
+///
 /// A master that gives up its VIPs after a stall always prompts its successor, because its kernel may have answered
 /// ARP requests after the successor's announcements.
 ///
@@ -13,6 +17,8 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,21 +43,34 @@ class SplitBrainRepair {
 
   explicit SplitBrainRepair(const Dependencies &dependencies);
 
-  void on_state_change(std::string_view instance, State state);
+  void on_master_left(const Instance &instance);
   /// Sends the prompt that is due after a stall, if any. Returns false if it has to wait for the link or the successor.
   bool prompt_after_stall(Instance &instance, base::Instant now) const;
   /// Another host has announced one of our VIPs.
-  void on_announcement(base::Instant now) { announced_at_ = now; }
+  void on_announcement(const base::IpAddress &vip, base::Instant now) { announced_at_[vip] = now; }
 
  private:
+  /// An instance has left MASTER.
+  struct Departure {
+    base::Instant at;
+    /// The instance has stopped. A reload may start another one with its name.
+    bool has_stopped = false;
+    /// When a master was first heard afterwards.
+    std::optional<base::Instant> heard_at{};
+  };
+  using PromptedGroups = std::set<const GroupDriver *>;
+
+  void schedule_pass(base::Instant at);
   void prompt_winners(base::Instant now);
-  bool has_lost_to_silent_winner(const Instance &instance, base::Instant lost_at) const;
+  [[nodiscard]] bool repair(Instance &instance, Departure &departure, PromptedGroups &prompted,
+                            base::Instant now) const;
+  bool was_announced(const InstancePlan &plan, base::Instant since) const;
   void prompt(Instance &instance, std::string_view reason) const;
 
   Dependencies dependencies_;
-  base::Instant announced_at_ = base::Instant::min();
-  /// The instances that have just entered BACKUP or FAULT, and when they did.
-  std::map<std::string, base::Instant, std::less<>> entered_at_;
+  std::map<base::IpAddress, base::Instant> announced_at_;
+  std::map<std::string, Departure, std::less<>> departures_;
+  base::Instant next_pass_ = base::Instant::max();
   event::Alarm prompt_;
 };
 

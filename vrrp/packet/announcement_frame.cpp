@@ -25,14 +25,8 @@ base::IpAddress all_nodes() {
   return base::IpAddress{base::Family::ipv6, octets};
 }
 
-/// A solicitation goes to the solicited-node group of its target (RFC 4291 section 2.7.1).
 base::IpAddress destination_group(const Announcement &announcement) {
-  if (!announcement.probed) return all_nodes();
-  std::array<std::byte, 16> octets{std::byte{0xff}, std::byte{0x02}};
-  octets[11] = std::byte{1};
-  octets[12] = std::byte{0xff};
-  std::ranges::copy(announcement.probed->bytes().last(3), octets.end() - 3);
-  return base::IpAddress{base::Family::ipv6, octets};
+  return announcement.probed ? solicited_node(*announcement.probed) : all_nodes();
 }
 
 // RFC 826. A request with equal sender and target addresses is an announcement (RFC 5227).
@@ -111,6 +105,14 @@ base::HardwareAddress map_to_infiniband(const base::IpAddress &group, std::span<
 }
 
 }  // namespace
+
+base::IpAddress solicited_node(const base::IpAddress &target) {
+  std::array<std::byte, 16> octets{std::byte{0xff}, std::byte{0x02}};
+  octets[11] = std::byte{1};
+  octets[12] = std::byte{0xff};
+  std::ranges::copy(target.bytes().last(3), octets.end() - 3);
+  return base::IpAddress{base::Family::ipv6, octets};
+}
 
 std::size_t build_announcement(const Announcement &announcement, AnnouncementFrame &frame) {
   return announcement.address.family() == base::Family::ipv4 ? build_arp(announcement, frame)

@@ -49,4 +49,7 @@ std::size_t build_announcement(const Announcement &announcement, AnnouncementFra
 /// ff02::1 for IPv6 (RFC 2464 section 7; InfiniBand: RFC 4391 section 4).
 base::HardwareAddress announcement_destination(const Announcement &announcement);
 
+/// Returns the multicast group to which a solicitation of this IPv6 address goes (RFC 4291 section 2.7.1).
+base::IpAddress solicited_node(const base::IpAddress &target);
+
 }  // namespace sempervivum::vrrp

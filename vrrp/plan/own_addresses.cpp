@@ -67,8 +67,16 @@ bool OwnAddresses::update() {
     moved = true;
     sources_.erase(key);
     if (found != nullptr) sources_.emplace(key, found->address);
+    remember_former(key, before);
   }
   return moved;
+}
+
+void OwnAddresses::remember_former(const LinkAndFamily &key, const std::optional<base::IpAddress> &before) {
+  if (!sources_.contains(key))
+    former_sources_.erase(key);
+  else if (before && !link_cache_.can_send(key.first, *before))
+    former_sources_.try_emplace(key, *before);
 }
 
 bool OwnAddresses::is_virtual(const Address &address) const {
@@ -111,6 +119,12 @@ const Address *OwnAddresses::primary(const LinkAndFamily &key) const {
   };
   const auto is_plain = [&](const Address &address) { return !is_shared(address) && !is_static(address); };
   const auto is_first_choice = [&](const Address &address) { return is_plain(address) && !is_secondary(address); };
+  if (const auto former = former_sources_.find(key); former != former_sources_.end()) {
+    const auto is_former = [&](const Address &address) {
+      return address.address == former->second && is_plain(address);
+    };
+    if (const auto *found = first(is_former)) return found;
+  }
   if (const auto *found = first(is_first_choice)) return found;
   if (const auto *found = first(is_plain)) return found;
   if (const auto *found = first(is_shared)) return found;

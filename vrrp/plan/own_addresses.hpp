@@ -10,6 +10,8 @@
 /// An address of static_ipaddress is an own address although it carries the mark. It is the source only of an interface
 /// that has no other.
 ///
+/// A source that is removed and added again is the source again, because peers may accept no other.
+///
 /// Thread: the protocol thread only.
 #pragma once
 
@@ -56,6 +58,7 @@ class OwnAddresses {
   bool is_vip(const base::IpAddress &address) const;
   bool is_static(const netlink::Address &address) const;
   const netlink::Address *primary(const LinkAndFamily &key) const;
+  void remember_former(const LinkAndFamily &key, const std::optional<base::IpAddress> &before);
 
   const netlink::LinkCache &link_cache_;
   /// The kernel supports IFA_PROTO.
@@ -67,6 +70,8 @@ class OwnAddresses {
   std::set<base::IpAddress> static_;
   std::set<base::IpAddress> configured_;
   std::map<LinkAndFamily, base::IpAddress> sources_;
+  /// The sources that were replaced because they had been removed.
+  std::map<LinkAndFamily, base::IpAddress> former_sources_;
   std::set<LinkAndFamily> outdated_;
 };
 

@@ -21,7 +21,7 @@ namespace sempervivum::vrrp {
 
 /// A report stores this number, and is replayed only if it has the current one. Raise it when a Router comes to decide
 /// differently for the same inputs.
-inline constexpr unsigned rules_revision = 4;
+inline constexpr unsigned rules_revision = 5;
 
 /// An input, and a summary of the routine adverts before it: those of the current master, or our own.
 struct RecordedInput {

@@ -188,6 +188,7 @@ void Router::begin(Step &step) {
   if (at_once && vars_.may_become_master) return become_master(step, Why::owner);
   become_backup(step, vars_.state == State::init ? Why::started : Why::recovered);
   vars_.wants_master = at_once;
+  vars_.is_first_wait = !at_once;
 }
 
 void Router::enter_fault(Step &step) {
@@ -244,6 +245,7 @@ void Router::become_backup(Step &step, Why why) {
   vars_.wants_master = false;
   vars_.listened = false;
   vars_.may_preempt = false;
+  vars_.is_first_wait = false;
   vars_.preempting.reset();
   arm(Timer::master_down, std::max(step.now, vars_.startup_delay_ends) + first_wait(from, step), step);
   explain(step, why, from);
@@ -302,6 +304,7 @@ void Router::change_priority(Priority effective, Step &step) {
 bool Router::has_learned_interval() const { return vars_.config.version == Version::v3 && vars_.master.has_value(); }
 
 void Router::learn_master(const HeardAdvert &advert) {
+  if (!is_below_peak(advert)) vars_.master_peak = advert.priority;
   vars_.master = advert;
   if (vars_.config.version == Version::v3) vars_.master_interval = advert.interval;
 }
@@ -363,6 +366,7 @@ void Router::resume(const RouterState &before, base::Instant now, Effects &effec
   vars_.state = before.state;
   vars_.master_interval = before.master_interval;
   vars_.master = before.master;
+  if (before.master) vars_.master_peak = before.master->priority;
   vars_.stall_deadline = before.stall_deadline;
   vars_.resigned = before.resigned;
   vars_.may_preempt = before.may_preempt;

@@ -87,6 +87,8 @@ class Router {
   /// While it defers preemption, a backup follows a master of any priority, as a held one does. It still takes over
   /// from a master that resigns or falls silent, and its preempt_delay runs.
   void apply(const input::DeferPreemption &input, base::Instant now, Effects &effects);
+  /// Returns whether the master advertises a lower priority than it did before.
+  bool has_fallen_master() const;
   void apply(const input::SetOwnAddress &input);
   /// While its link does not pass packets a backup does not take over (driver/link_waiter.hpp).
   void apply(const input::SetLinkPasses &input, base::Instant now, Effects &effects);
@@ -309,6 +311,7 @@ class Router {
   bool is_new_peer(const HeardAdvert &advert) const;
   void count_peer(const HeardAdvert &advert);
   bool is_one_of_pair() const { return vars_.config.unicast_peers <= 1 && !vars_.heard_several; }
+  bool is_below_peak(const HeardAdvert &advert) const;
   bool has_master_fallen(const HeardAdvert &advert) const;
   bool is_taking_over_early() const { return vars_.scripts_wanted_at != never || vars_.full_deadline != never; }
   void take_over_early_after_resignation(Why why, Step &step);

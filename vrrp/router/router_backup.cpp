@@ -44,7 +44,8 @@ void Router::on_lower_priority(Step &step) {
   const bool is_delayed = vars_.config.preempt_delay.count() > 0 && !vars_.may_preempt;
   if (is_delayed && !deadline(Timer::preempt_delay))
     arm(Timer::preempt_delay, step.now + vars_.config.preempt_delay, step);
-  if (is_delayed || vars_.defers_preemption) return accept_master(step);
+  const bool is_deferred = vars_.defers_preemption && !(vars_.preempts_fallen_master && is_below_peak(*step.advert));
+  if (is_delayed || is_deferred) return accept_master(step);
   const bool has_fallen = has_master_fallen(*step.advert);
   vars_.preempting = *step.advert;
   explain(step, Why::preempting, vars_.state);
@@ -52,12 +53,24 @@ void Router::on_lower_priority(Step &step) {
 }
 
 void Router::apply(const input::DeferPreemption &input, Instant now, Effects &effects) {
-  if (input.defers == vars_.defers_preemption) return;
+  if (input == input::DeferPreemption{vars_.defers_preemption, vars_.preempts_fallen_master, vars_.waits_longer})
+    return;
   report(input, now);
   routine_.reset();
   vars_.defers_preemption = input.defers;
+  vars_.preempts_fallen_master = input.unless_master_falls;
+  vars_.waits_longer = input.waits_longer;
   Step step{.now = now, .effects = effects};
-  if (input.defers && vars_.state == State::backup) stop_preempting(step);
+  const bool is_deferred = input.defers && !(input.unless_master_falls && has_fallen_master());
+  if (is_deferred && vars_.state == State::backup) stop_preempting(step);
+}
+
+bool Router::is_below_peak(const HeardAdvert &advert) const {
+  return vars_.master && vars_.master->sender == advert.sender && advert.priority < vars_.master_peak;
+}
+
+bool Router::has_fallen_master() const {
+  return vars_.master && is_below_peak(vars_.preempting.value_or(*vars_.master));
 }
 
 /// The adverts of the master that was to be preempted have not restarted the master down timer.
@@ -135,6 +148,9 @@ Duration Router::stall_threshold() const {
 
 void Router::master_is_down(Step &step) {
   if (vars_.awaits_other || awaits_link()) return arm(Timer::master_down, step.now + master_down_interval(), step);
+  const bool has_heard_nobody = !vars_.master && !vars_.preempting && !vars_.resigned;
+  if (std::exchange(vars_.is_first_wait, false) && vars_.waits_longer && has_heard_nobody)
+    return arm(Timer::master_down, step.now + vars_.config.advert_interval, step);
   const auto delay = step.now - step.due;
   if (delay >= stall_threshold() && !std::exchange(vars_.listened, true)) {
     step.stall = delay;

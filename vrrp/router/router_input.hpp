@@ -44,6 +44,12 @@ struct SetPriority {
 struct DeferPreemption {
   static constexpr std::string_view name = "defer preemption";
   bool defers = false;
+  /// The router preempts all the same when its master lowers its priority.
+  bool unless_master_falls = false;
+  /// A router that has heard no master waits one more advert interval, so that a router with a proven check wins.
+  bool waits_longer = false;
+
+  bool operator==(const DeferPreemption &) const = default;
 };
 struct SetOwnAddress {
   static constexpr std::string_view name = "source";

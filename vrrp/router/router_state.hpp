@@ -66,6 +66,13 @@ struct RouterState {
   bool may_preempt = false;
   /// It is unknown whether the node can serve, or the node is about to stop.
   bool defers_preemption = false;
+  /// See input::DeferPreemption.
+  bool preempts_fallen_master = false;
+  bool waits_longer = false;
+  /// The master down timer is the first one since the start or a fault, and has not been extended for `waits_longer`.
+  bool is_first_wait = false;
+  /// The highest priority that `master` has advertised.
+  base::Priority master_peak{};
   bool may_become_master = true;
   bool wants_master = false;
   /// The master down timer fired late, and has been extended once.

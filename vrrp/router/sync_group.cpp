@@ -49,7 +49,8 @@ void SyncGroup::start(Instant now, GroupEffects &effects) {
   was_faulted_ = !is_running && std::ranges::any_of(members_, is_in_fault);
   const auto all = health();
   const bool is_ready = all.ready || is_running;
-  pass_to_all(input::DeferPreemption{all.defers_preemption}, now, effects);
+  deferral_ = deferral();
+  pass_to_all(deferral_, now, effects);
   for (std::size_t member = 0; member < members_.size(); ++member) {
     const auto &router = *members_[member].router;
     if (!router.started()) {
@@ -69,7 +70,9 @@ void SyncGroup::on_advert(std::size_t member, const input::Advert &advert, Insta
   const auto before = members_[member].router->state();
   const auto mark = effects.size();
   const bool moves = in_switchover();
+  const bool had_fallen_master = members_[member].router->has_fallen_master();
   pass(member, advert, now, effects);
+  if (members_[member].router->has_fallen_master() != had_fallen_master) update_deferral(now, effects);
   if (moves) return continue_switchover(mark, now, effects);
   follow(member, before, now, effects);
   share_announcement(member, mark, now, effects);
@@ -103,8 +106,7 @@ void SyncGroup::set_health(std::size_t member, const MemberHealth &fresh, Instan
   members_[member].health = fresh;
   if (ending_) return end_faulty(member, now, effects);
   const auto after = health();
-  if (before.defers_preemption != after.defers_preemption)
-    pass_to_all(input::DeferPreemption{after.defers_preemption}, now, effects);
+  update_deferral(now, effects);
   if (before.ready != after.ready || before.faulted != after.faulted) apply_health(member, now, effects);
 }
 
@@ -294,9 +296,28 @@ bool SyncGroup::all_want(std::optional<std::size_t> but) const {
 MemberHealth SyncGroup::health() const {
   const MemberHealth all{.ready = std::ranges::all_of(members_, &MemberHealth::ready, &Member::health),
                          .faulted = std::ranges::any_of(members_, &MemberHealth::faulted, &Member::health)};
-  return {.ready = all.ready,
-          .faulted = all.means_fault(was_faulted_),
-          .defers_preemption = std::ranges::any_of(members_, &MemberHealth::defers_preemption, &Member::health)};
+  return {.ready = all.ready, .faulted = all.means_fault(was_faulted_)};
+}
+
+/// The members have one master, so its fall opens the gate of all, although only one may see it.
+input::DeferPreemption SyncGroup::deferral() const {
+  input::DeferPreemption all;
+  bool is_strict = false;
+  bool has_fallen_master = false;
+  for (const auto &member : members_) {
+    const auto &own = member.health.deferral;
+    all.defers |= own.defers;
+    all.waits_longer |= own.waits_longer;
+    is_strict |= own.defers && !own.unless_master_falls;
+    has_fallen_master |= member.router->has_fallen_master();
+  }
+  all.defers = all.defers && (is_strict || !has_fallen_master);
+  all.unless_master_falls = all.defers && !is_strict;
+  return all;
+}
+
+void SyncGroup::update_deferral(Instant now, GroupEffects &effects) {
+  if (const auto fresh = deferral(); std::exchange(deferral_, fresh) != fresh) pass_to_all(fresh, now, effects);
 }
 
 /// Notifies the group if its state has changed. At the start this precedes the members' effects.

@@ -47,7 +47,7 @@ using GroupEffects = std::vector<GroupEffect>;
 struct MemberHealth {
   bool ready = true;
   bool faulted = false;
-  bool defers_preemption = false;
+  input::DeferPreemption deferral{};
   /// Its link is down, or it has no VIPs. A switchover does not depend on what it hears.
   bool follows_group = false;
 
@@ -130,10 +130,14 @@ class SyncGroup {
   void finish_if_all_stopped(GroupEffects &effects);
   bool all_want(std::optional<std::size_t> but = std::nullopt) const;
   MemberHealth health() const;
+  input::DeferPreemption deferral() const;
+  void update_deferral(base::Instant now, GroupEffects &effects);
   void notify_if_changed(State before, std::size_t mark, GroupEffects &effects);
 
   std::vector<Member> members_;
   State state_;
+  /// What the members were given last.
+  input::DeferPreemption deferral_;
   /// The group had a fault before its start, or before the last change of a member's health.
   bool was_faulted_ = false;
   /// Set during a graceful stop.

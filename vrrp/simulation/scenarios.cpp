@@ -140,8 +140,7 @@ class ScenarioBuilder {
 
   /// The delay is that of classic spanning tree.
   void add_late_port() {
-    const auto has_option = [](const vrrp::InstancePlan &one) { return one.await_link != vrrp::AwaitLink::off; };
-    if (!next_ || std::ranges::none_of(plan_.nodes[master_].plan.instances, has_option)) return;
+    if (!next_ || std::ranges::none_of(plan_.nodes[master_].plan.instances, &vrrp::InstancePlan::awaits_link)) return;
     auto &line = add({{Kind::starts, master_}, {Kind::cut_off, master_}}, {{Kind::dies, master_}});
     line.length = 30s;
     line.name += " behind a port that forwards after 30 s";

@@ -1,5 +1,7 @@
 #include "vrrp/track/instance_health.hpp"
 
+#include <algorithm>
+#include <string>
 #include <vector>
 
 #include "vrrp/track/file_number.hpp"
@@ -14,13 +16,26 @@ Track script_track(const TrackRule &rule, const TrackerResults &results) {
   Track track{rule.kind, rule.name, rule.weight, rule.reverse, results.script(rule.name)};
   const bool is_inherited = results.is_inherited(rule.name);
   if (is_inherited) track.doubt = DoubtReason::no_result;
-  if (results.is_excused(rule.name)) {
+  const auto trouble = results.trouble(rule.name);
+  if (trouble == ScriptTrouble::cannot_run) track.doubt = DoubtReason::cannot_run;
+  if (trouble == ScriptTrouble::never_worked || trouble == ScriptTrouble::never_found) {
     track.doubt = DoubtReason::excused;
+    track.is_void = true;
     if (rule.reverse) track.verdict = Verdict::bad;
   }
   if (results.is_running && (!has_result(track.verdict) || (is_inherited && is_fault(track))))
     track.verdict = Verdict::unknown;
   return track;
+}
+
+/// Beside a script that works, one that was never found is most likely a line that someone has left in the file.
+void overlook_left_over_scripts(std::vector<Track> &tracks, const TrackerResults &results) {
+  const auto works = [](const Track &one) {
+    return one.kind == TrackKind::script && !one.doubt && has_result(one.verdict);
+  };
+  if (std::ranges::none_of(tracks, works)) return;
+  for (auto &track : tracks)
+    if (track.is_void && results.trouble(std::string{track.subject}) == ScriptTrouble::never_found) track.doubt.reset();
 }
 
 bool lacks_source(const InstancePlan &plan, const Host &host) {
@@ -79,6 +94,7 @@ std::vector<Track> tracks(const InstancePlan &plan, const std::function<bool(con
       case TrackKind::bfd: add(results.bfd(name)); break;
     }
   }
+  overlook_left_over_scripts(tracks, results);
   return tracks;
 }
 

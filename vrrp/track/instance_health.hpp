@@ -12,6 +12,7 @@
 #include "vrrp/driver/tracking.hpp"
 #include "vrrp/plan/own_addresses.hpp"
 #include "vrrp/plan/plan.hpp"
+#include "vrrp/track/script_trouble.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -24,8 +25,9 @@ struct TrackerResults {
   std::function<Verdict(const std::string &session)> bfd = {};
   /// The result may differ from the kernel's state because of interface_up_down_delays.
   std::function<bool(const netlink::Link &link)> is_up = [](const netlink::Link &link) { return link.is_up(); };
-  /// Returns whether a script is good only because of its probation. It then counts as passing with `reverse` too.
-  std::function<bool(const std::string &script)> is_excused = [](const std::string &) { return false; };
+  std::function<ScriptTrouble(const std::string &script)> trouble = [](const std::string &) {
+    return ScriptTrouble::none;
+  };
   /// Returns whether a script's verdict is that of a command that a reload has replaced.
   std::function<bool(const std::string &script)> is_inherited = [](const std::string &) { return false; };
   /// The instance or its sync group takes part in elections already. Neither init_fail nor an inherited verdict then

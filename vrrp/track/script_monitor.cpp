@@ -22,6 +22,7 @@ std::string failure(const base::RunResult &result) {
     case RunKind::signalled: return base::format("failed (due to signal {})", result.code);
     case RunKind::timed_out: return "timed_out";
     case RunKind::not_started:
+    case RunKind::excused:
     case RunKind::shell_failed: break;
   }
   return "failed";
@@ -44,6 +45,7 @@ std::string describe(const base::RunResult &run) {
     case RunKind::signalled: return base::format("ended by signal {}", run.code);
     case RunKind::timed_out: return "timed out";
     case RunKind::not_started:
+    case RunKind::excused:
     case RunKind::shell_failed: break;
   }
   return "cannot be run: " + base::why_not_run(run);
@@ -72,10 +74,17 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   ScriptState state() const { return {tracker_.settled_verdict(), plan_.interval, result_from_, plan_.fall}; }
   std::uint64_t early_runs() const { return early_runs_; }
   int shortage() const { return shortage_; }
-  bool is_on_probation() const { return probation_.has_value(); }
-  bool is_excused() const { return is_excused_; }
+  bool is_on_probation() const { return probation_ || is_excused_; }
   bool has_inherited_verdict() const { return has_inherited_verdict_; }
+  /// A successor learns at its first run whether the script can be run, and must not preempt before.
+  bool passes_on_old_verdict() const { return !is_excused_ && (has_inherited_verdict_ || lacks_result_); }
   bool tells_role() const { return plan_.is_role_check && has_answered_ && !is_excused_; }
+
+  ScriptTrouble trouble() const {
+    if (!is_excused_) return lacks_result_ ? ScriptTrouble::cannot_run : ScriptTrouble::none;
+    const bool is_found = plan_.command.clearance == base::Clearance::granted || has_started_;
+    return is_found ? ScriptTrouble::never_worked : ScriptTrouble::never_found;
+  }
 
   std::optional<base::Unsettled> unsettled() const {
     if (result_from_ < configured_at_) return base::Unsettled::untried;
@@ -84,21 +93,23 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   }
 
   std::optional<std::string> excuse() const {
-    if (!probation_ || !is_excused_) return std::nullopt;
+    if (!probation_ || !lacks_result_) return std::nullopt;
     return probation_->text("track script " + plan_.name);
   }
 
   std::optional<std::string> why_unrunnable() const {
-    if (probation_ && is_excused_) return probation_->why;
-    if (!last_run_ || !last_run_->is_unrunnable()) return std::nullopt;
+    if (!lacks_result_ || !last_run_) return std::nullopt;
+    if (plan_.command.clearance != base::Clearance::granted && last_run_->kind == RunKind::not_started)
+      return "its program is missing or may not run";
+    if (probation_) return probation_->why;
     return base::why_not_run(*last_run_);
   }
 
-  void restore(Verdict verdict, bool was_on_probation, bool is_inherited) {
+  void restore(Verdict verdict, bool was_on_probation, bool was_excused, bool is_inherited) {
     tracker_.restore(verdict);
     has_inherited_verdict_ = is_inherited;
     if (!was_on_probation) probation_.reset();
-    is_excused_ = was_on_probation && verdict == Verdict::good;
+    is_excused_ = was_excused;
   }
 
   /// `second_run` counts from the first run, which waits for `delay`.
@@ -172,6 +183,7 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
 
  private:
   void log_kept_verdict() const {
+    if (is_excused_) return;
     const bool ok = verdict() == Verdict::good;
     monitor_.log_.info(base::runtime(ok ? messages::script_carried_ok : messages::script_carried_failed), plan_.name);
   }
@@ -224,12 +236,10 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
     running_ = false;
     timeout_.cancel();
     if (result.lacked_resources()) return postpone(result.code);
-    // The file may be in the middle of its replacement, so the first run that finds it unusable has no result.
     const auto before = std::exchange(last_run_, result);
     if (result.is_unrunnable() && before != result)
       monitor_.log_.warning("Track script {} checks nothing; 'keepalivedctl try {}' shows why", plan_.name,
                             base::for_shell(plan_.name));
-    if (result.is_unrunnable() && before && !before->is_unrunnable()) return;
     report(result);
   }
 
@@ -243,51 +253,63 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   /// Counts each run once: at its end, or when it should have been killed if that comes first.
   void report(const base::RunResult &run) {
     if (std::exchange(reported_, true)) return;
-    const bool was_excused = is_excused_;
+    const auto before = std::pair{verdict(), trouble()};
     const bool has_told_role = tells_role();
+    const bool was_inherited = has_inherited_verdict_;
     judge_probation(run);
-    has_answered_ = run.kind == RunKind::exited && shell_status_meaning(run).empty();
-    const auto result = probation_ || run.is_unrunnable() ? base::RunResult{} : run;
+    has_started_ = has_started_ || run.kind != RunKind::not_started;
+    has_answered_ = run.kind == RunKind::exited && shell_status_meaning(run).empty() && !probation_;
     retry_.reset();
     if (std::exchange(shortage_, 0) != 0) monitor_.log_.info("Track script {} runs again", plan_.name);
-    if (result.kind == RunKind::exited && result.code != std::exchange(last_status_, result.code)) {
-      monitor_.log_.info(messages::script_status, plan_.name, result.code);
-      if (!shell_status_meaning(result).empty())
-        monitor_.log_.warning("Track script {}: {}; 'keepalivedctl try {}' shows its output", plan_.name,
-                              describe(result), base::for_shell(plan_.name));
-    }
     const bool is_first = std::exchange(result_from_, began_) == base::Instant::min();
-    const bool has_changed = tracker_.report(result.ok());
-    // Until `fall` is reached, the verdict is still the one that the probation gave.
-    is_excused_ = probation_ || (was_excused && !result.ok() && !has_changed);
-    const bool is_confirmed =
-        result.ok() == (verdict() == Verdict::good) && std::exchange(has_inherited_verdict_, false);
-    if (has_changed)
-      report_change(result);
-    else if (is_excused_ != was_excused)
+    lacks_result_ = probation_ || run.is_unrunnable();
+    if (lacks_result_)
+      excuse_if_new();
+    else
+      count(run);
+    if (before != std::pair{verdict(), trouble()})
       monitor_.changed_(plan_.name);
-    else if (is_confirmed && monitor_.on_confirmed_)
+    else if (was_inherited && !has_inherited_verdict_ && monitor_.on_confirmed_)
       monitor_.on_confirmed_(plan_.name);
     if (tells_role() != has_told_role && monitor_.on_role_answer_) monitor_.on_role_answer_();
     if (monitor_.on_result_) monitor_.on_result_();
     if (is_first && monitor_.on_first_result_) monitor_.on_first_result_();
   }
 
+  void excuse_if_new() {
+    if (has_result(verdict())) return;
+    tracker_.restore(Verdict::good);
+    is_excused_ = true;
+  }
+
+  void count(const base::RunResult &result) {
+    if (result.kind == RunKind::exited && result.code != std::exchange(last_status_, result.code)) {
+      monitor_.log_.info(messages::script_status, plan_.name, result.code);
+      if (!shell_status_meaning(result).empty())
+        monitor_.log_.warning("Track script {}: {}; 'keepalivedctl try {}' shows its output", plan_.name,
+                              describe(result), base::for_shell(plan_.name));
+    }
+    const bool has_changed = tracker_.report(result.ok());
+    if (result.ok() != (verdict() == Verdict::good)) return;
+    has_inherited_verdict_ = false;
+    if (std::exchange(is_excused_, false) || has_changed) record_verdict(result);
+  }
+
   /// Ends the probation, unless it excuses the run.
   void judge_probation(const base::RunResult &run) {
     if (!probation_) return;
     if (!probation_->excuses(run)) {
-      if (is_excused_) monitor_.log_.info("Track script {} works, and its failures count from now on", plan_.name);
+      if (lacks_result_ || is_excused_)
+        monitor_.log_.info("Track script {} works, and its failures count from now on", plan_.name);
       probation_.reset();
-    } else if (!is_excused_) {
+    } else if (!lacks_result_) {
       monitor_.log_.warning("{}", probation_->text("Track script " + plan_.name));
     }
   }
 
-  void report_change(const base::RunResult &result) {
+  void record_verdict(const base::RunResult &result) {
     last_change_ = {result, base::Moment{}};
     monitor_.log_.info(messages::script_verdict, plan_.name, result.ok() ? "succeeded" : failure(result));
-    monitor_.changed_(plan_.name);
   }
 
   ScriptMonitor &monitor_;
@@ -303,7 +325,11 @@ class ScriptMonitor::Watched : public std::enable_shared_from_this<Watched> {
   std::optional<base::Probation> probation_;
   /// When the command or the timeout was set. A run that began earlier says nothing about them.
   base::Instant configured_at_;
+  /// No run has given the verdict `good`; it only stands for none.
   bool is_excused_ = false;
+  /// The last run had no result.
+  bool lacks_result_ = false;
+  bool has_started_ = false;
   bool has_inherited_verdict_ = false;
   /// False if the last run that counted has timed out, was killed, or could not run its command.
   bool has_answered_ = true;
@@ -354,7 +380,7 @@ void ScriptMonitor::watch(const std::vector<ScriptPlan> &scripts, base::Instant 
     const bool is_restored = restored != restored_verdicts_.end();
     if (is_restored)
       watched->restore(restored->second, restored_probations_.contains(plan.name),
-                       restored_inheriting_.contains(plan.name));
+                       was_excused_before_handover(plan.name), restored_inheriting_.contains(plan.name));
     watched->begin(second_run_offset(at, scripts.size(), plan.interval), now,
                    is_restored ? restored_delay_ : base::Duration{});
   }
@@ -388,7 +414,7 @@ std::set<std::string> ScriptMonitor::on_probation() const {
 std::set<std::string> ScriptMonitor::inheriting() const {
   std::set<std::string> names;
   for (const auto &[name, watched] : watched_)
-    if (watched->has_inherited_verdict()) names.insert(name);
+    if (watched->passes_on_old_verdict()) names.insert(name);
   return names;
 }
 
@@ -449,9 +475,15 @@ void ScriptMonitor::add_problems(base::Problems &problems) const {
   }
 }
 
-bool ScriptMonitor::is_excused(const std::string &script) const {
-  if (const auto at = watched_.find(script); at != watched_.end()) return at->second->is_excused();
-  return restored_probations_.contains(script) && verdict(script) == Verdict::good;
+bool ScriptMonitor::was_excused_before_handover(const std::string &script) const {
+  const auto at = restored_verdicts_.find(script);
+  return at != restored_verdicts_.end() && at->second == Verdict::good && restored_probations_.contains(script) &&
+         !restored_inheriting_.contains(script);
+}
+
+ScriptTrouble ScriptMonitor::trouble(const std::string &script) const {
+  if (const auto at = watched_.find(script); at != watched_.end()) return at->second->trouble();
+  return was_excused_before_handover(script) ? ScriptTrouble::never_worked : ScriptTrouble::none;
 }
 
 bool ScriptMonitor::has_inherited_verdict(const std::string &script) const {

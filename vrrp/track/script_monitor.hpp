@@ -6,8 +6,9 @@
 /// survives the SIGTERM of its timeout may still exit with a result. The run fails when SIGKILL is due, however long
 /// the script then takes to end.
 ///
-/// A script that cannot be executed counts as successful, but the first such run after an ordinary one has no result.
-/// So does a script on probation (base/probation.hpp). A probation that has ended does not return at a reload.
+/// A run that cannot execute the script has no result, and neither has a failure during a probation
+/// (base/probation.hpp). The script keeps its verdict. If it has none, it is excused: its verdict is `good`, so that
+/// nothing waits for it, and trouble() tells the difference. A probation that has ended does not return at a reload.
 ///
 /// A run that cannot be started for lack of resources has no result. The script keeps its verdict, and the run is
 /// repeated within a second or two, however long the interval is.
@@ -37,6 +38,7 @@
 #include "vrrp/driver/fault.hpp"
 #include "vrrp/driver/tracking.hpp"
 #include "vrrp/plan/plan.hpp"
+#include "vrrp/track/script_trouble.hpp"
 
 namespace sempervivum::vrrp {
 
@@ -72,9 +74,9 @@ class ScriptMonitor {
                std::set<std::string> inheriting = {});
   /// Lets the scripts with a restored verdict begin their schedule later. Call it before the first watch().
   void delay_restored_scripts(base::Duration delay) { restored_delay_ = delay; }
-  /// Returns the names of the scripts whose probation has not ended.
+  /// Returns the names of the scripts that are excused, or whose probation has not ended.
   std::set<std::string> on_probation() const;
-  /// Returns the names of the scripts whose verdict is inherited.
+  /// Returns the names of the scripts whose verdict is not that of their present command.
   std::set<std::string> inheriting() const;
   /// Returns the verdicts of the watched scripts.
   std::map<std::string, Verdict> verdicts() const;
@@ -108,21 +110,22 @@ class ScriptMonitor {
   std::uint64_t early_runs(const std::string &script) const;
   /// Returns nothing until a run in this process has changed the verdict.
   std::optional<VerdictChange> last_change(const std::string &script) const;
-  /// Returns whether the script is good only because of its probation.
-  bool is_excused(const std::string &script) const;
+  ScriptTrouble trouble(const std::string &script) const;
   bool has_inherited_verdict(const std::string &script) const;
   /// Returns whether the script is a role check whose last run has answered, and has not hung or failed to run.
   bool tells_role(const std::string &script) const;
   bool is_role_fault(const Fault &fault) const {
     return fault.reason == FaultReason::tracked_script_failed && tells_role(fault.subject);
   }
-  /// Returns why the last run counted as successful although it has checked nothing.
+  /// Returns why the last run had no result.
   std::optional<std::string> why_unrunnable(const std::string &script) const;
   /// Adds each script whose last run lacked resources, and each that has failed during a probation that has not ended.
   void add_problems(base::Problems &problems) const;
 
  private:
   class Watched;
+
+  bool was_excused_before_handover(const std::string &script) const;
 
   boost::asio::io_context &io_;
   base::ScriptRunner &runner_;

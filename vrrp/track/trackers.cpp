@@ -37,7 +37,7 @@ TrackerResults Trackers::results(const ScriptMonitor &scripts) const {
           .process = [this](const std::string &name) { return processes_.verdict(name); },
           .bfd = [this](const std::string &name) { return is_session_up(name) ? Verdict::good : Verdict::bad; },
           .is_up = [this](const netlink::Link &link) { return delays_.is_up(link); },
-          .is_excused = [&scripts](const std::string &name) { return scripts.is_excused(name); },
+          .trouble = [&scripts](const std::string &name) { return scripts.trouble(name); },
           .is_inherited = [&scripts](const std::string &name) { return scripts.has_inherited_verdict(name); }};
 }
 

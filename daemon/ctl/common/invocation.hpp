@@ -41,7 +41,7 @@ struct Invocation {
   std::string event;
   /// --svg
   std::string svg_file;
-  vrrp::AwaitLink await_link = vrrp::AwaitLink::off;
+  vrrp::AwaitLink await_link = vrrp::default_await_link;
   std::optional<base::Duration> fast_failover = {};
   /// --wait
   std::optional<base::Duration> wait = {};

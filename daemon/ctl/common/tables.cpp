@@ -115,7 +115,7 @@ std::string failing(const vrrp::TrackerStatus &tracker, double now) {
 }
 
 /// Returns a line for each problem of the instance.
-std::vector<std::string> notes(const daemon::StatusPage &page, const InstanceStatus &instance, double now) {
+std::vector<std::string> notes(const InstanceStatus &instance, double now) {
   auto lines = instance.standby ? std::vector<std::string>{} : instance.faults;
   if (instance.awaits_link())
     lines.push_back(
@@ -130,7 +130,7 @@ std::vector<std::string> notes(const daemon::StatusPage &page, const InstanceSta
   for (const auto &tracker : instance.tracked)
     if (tracker.cannot_run)
       lines.push_back(base::format("{} cannot be run: {}{}", tracker.name, *tracker.cannot_run, try_advice(tracker)));
-  for (const auto &name : instance.dropped_trackers) lines.push_back(daemon::dropped_tracker_text(page, name));
+  for (const auto &name : instance.dropped_trackers) lines.push_back(daemon::dropped_tracker_text(name));
   lines.append_range(instance.refused);
   for (const auto &router : instance.heard)
     if (router.rejected)
@@ -146,13 +146,13 @@ std::vector<std::string> notes(const daemon::StatusPage &page, const InstanceSta
   return lines;
 }
 
-Row row_of(const daemon::StatusPage &page, const InstanceStatus &instance, double now, const TableStyle &style) {
+Row row_of(const InstanceStatus &instance, double now, const TableStyle &style) {
   const bool raw = style.csv;
   Row row{{instance.name, or_none(instance.interface), std::to_string(instance.vrid.value()),
            raw ? record::to_text(instance.state) : shown_state(instance), priority(instance, raw),
            since(instance.since, now, raw), master_cell(instance, raw), addresses(instance, style.all || raw),
            instance.source ? instance.source->to_string() : "-", heard(instance, now, raw)},
-          raw ? std::vector<std::string>{} : notes(page, instance, now)};
+          raw ? std::vector<std::string>{} : notes(instance, now)};
   if (!raw && !style.all && style.only.empty()) row.cells.resize(brief_columns);
   if (raw || style.only.empty()) return row;
   for (const auto &tracker : instance.tracked)
@@ -298,7 +298,7 @@ std::string instance_table(const daemon::StatusPage &page, const TableStyle &sty
   std::size_t left_out = 0;
   double shortest = now;
   for (const auto *instance : instances) {
-    auto row = row_of(page, *instance, now, style);
+    auto row = row_of(*instance, now, style);
     if (!brief || instance->state != common || !row.notes.empty()) {
       rows.push_back(std::move(row));
       continue;

@@ -61,7 +61,7 @@ unit_tests += {'vrrp': {
     'plan/stop_times_test.cpp',
     'plan/track_rule_test.cpp',
     'plan/virtual_link_plan_test.cpp',
-    'driver/cluster_members_test.cpp',
+    'driver/foreign_advert_test.cpp',
     'kernel/link_settings_test.cpp',
     'kernel/primary_address_test.cpp',
     'kernel/shared_networks_test.cpp',

@@ -1,4 +1,4 @@
-#include "vrrp/driver/cluster_members.hpp"
+#include "vrrp/driver/foreign_advert.hpp"
 
 #include <string>
 #include <string_view>
@@ -8,7 +8,7 @@
 #include "vrrp/driver/plan_advert.hpp"
 #include "vrrp/plans.hpp"
 
-namespace cluster_members_test {
+namespace foreign_advert_test {
 
 using namespace sempervivum;
 using test::ip_address;
@@ -69,4 +69,4 @@ TEST_CASE_METHOD(Listener, "the list of members is bounded") {
   CHECK_FALSE(admits("198.51.100.0", {"192.0.2.200"}));
 }
 
-}  // namespace cluster_members_test
+}  // namespace foreign_advert_test
