@@ -122,12 +122,13 @@ int report_lacks(const std::vector<std::string_view> &lacks) {
   return lacks.empty() ? exit_ok : fail_check("this host lacks what the file needs: " + base::join(lacks, ", "));
 }
 
-/// These files are yet to be started, and a start without the source address leads to FAULT state.
+/// These files are yet to be started, and a start without a source address leads to FAULT state.
 std::vector<std::string_view> lacks_at_start(std::span<const parser::Loaded> files) {
   std::set<std::string_view> lacks;
   for (const auto &file : files) {
     lacks.insert_range(file.diagnostics.lacks());
-    if (const auto id = parser::FindingId::foreign_source; file.diagnostics.seen(id)) lacks.insert(kind_of(id).name);
+    for (const auto id : {parser::FindingId::foreign_source, parser::FindingId::vip_is_only_address})
+      if (file.diagnostics.seen(id)) lacks.insert(kind_of(id).name);
   }
   return {lacks.begin(), lacks.end()};
 }
