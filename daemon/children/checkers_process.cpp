@@ -20,6 +20,7 @@
 #include "daemon/log/messages.hpp"
 #include "daemon/options/exit_code.hpp"
 #include "daemon/options/runtime_paths.hpp"
+#include "parser/source/snapshot.hpp"
 
 namespace sempervivum::daemon {
 namespace {
@@ -197,7 +198,8 @@ void CheckersProcess::trim_heap_later() {
 void CheckersProcess::dump(DumpKind kind) {
   if (kind != DumpKind::data) return;
   log_.info(messages::printing_checkers, getpid());
-  dumps_.write(dump_path(kind, "_check", options_, configuration_->config), dump_text());
+  dumps_.write(dump_path(kind, "_check", options_, configuration_->config), dump_text(),
+               parser::files_in_snapshot(source_of(*configuration_)));
 }
 
 std::string CheckersProcess::dump_text() const {

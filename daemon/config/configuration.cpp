@@ -139,7 +139,7 @@ const char *fixed_setting(const parser::ProcessSettings &before, const parser::P
 
 void run_reload_check(const Options &options, parser::FileReader &files, LoadedConfiguration &loaded) {
   const auto tested = check_file(options, CheckScope::config_test, files);
-  auto result = parser::render_test(tested.diagnostics, tested.source, options.all_config);
+  auto result = parser::render_test(tested.diagnostics, tested.source);
   loaded.fails_test = result.exit_code != exit_ok;
   loaded.test_output = std::move(result.text);
 }
@@ -207,7 +207,7 @@ LoadedConfiguration read_configuration(const Options &options, parser::DiskFiles
   LoadedConfiguration loaded;
   loaded.exit_status = exit_status_of(parsed.diagnostics);
   loaded.lines.push_back(first_line(options, loaded.exit_status));
-  add_lines(loaded.lines, parser::render_test(parsed.diagnostics, parsed.source, options.all_config).text);
+  add_lines(loaded.lines, parser::render_test(parsed.diagnostics, parsed.source).text);
   // A missing file would be reported twice: as the first line and as a finding.
   if (loaded.lines.size() > 1 && loaded.lines[1].text == loaded.lines[0].text)
     loaded.lines.erase(loaded.lines.begin() + 1);

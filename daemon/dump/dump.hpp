@@ -39,7 +39,7 @@ class DumpWriter {
   DumpWriter(boost::asio::io_context &io, base::Log log);
 
   /// `sources` are the files of the configuration, which the dump must not replace.
-  void write(const std::string &path, std::string text, std::vector<std::string> sources = {});
+  void write(const std::string &path, std::string text, std::vector<std::string> sources);
 
  private:
   boost::asio::io_context &io_;

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "base/fd.hpp"
+#include "base/paths.hpp"
 #include "base/shortage.hpp"
 #include "base/whole_file.hpp"
 #include "event/messages.hpp"
@@ -23,7 +24,7 @@ bool needs_initial_value(const TrackedFile &file) {
   struct stat facts{};
   const bool is_there = access(file.path.c_str(), F_OK) == 0 || base::is_shortage(errno);
   const bool is_regular = stat(file.path.c_str(), &facts) == 0 && S_ISREG(facts.st_mode);
-  return !is_there || (file.overwrite && is_regular);
+  return !is_there || (file.overwrite && is_regular && !base::has_configuration_text(file.path));
 }
 
 /// As in keepalived, a symbolic link is replaced. Another user may have made it, so nothing is written through it.

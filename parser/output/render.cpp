@@ -190,7 +190,7 @@ std::string line_of(const Finding &finding, const Source &source) {
 
 }  // namespace
 
-ConfigTestResult render_test(const Diagnostics &diagnostics, const Source &source, bool) {
+ConfigTestResult render_test(const Diagnostics &diagnostics, const Source &source) {
   ConfigTestResult verdict;
   for (const auto &finding : diagnostics.findings()) {
     // Warnings and notes that keepalived does not print are omitted.

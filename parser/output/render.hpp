@@ -38,11 +38,11 @@ std::string help_line(const Finding &finding);
 /// Formats one finding for a log: "keepalived.conf:12:5: error: … [id]", without a newline.
 std::string render_line(const Finding &finding, const Source &source);
 
-/// The result of keepalived's `-t`: "(FILE: Line N) TEXT" lines and the exit code. `all_config` is -e.
+/// The result of keepalived's `-t`: "(FILE: Line N) TEXT" lines and the exit code.
 struct ConfigTestResult {
   std::string text;
   int exit_code = 0;
 };
-ConfigTestResult render_test(const Diagnostics &diagnostics, const Source &source, bool all_config = false);
+ConfigTestResult render_test(const Diagnostics &diagnostics, const Source &source);
 
 }  // namespace sempervivum::parser

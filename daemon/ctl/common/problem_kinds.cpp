@@ -72,7 +72,7 @@ constexpr auto rows = std::to_array<ProblemTraits>({
      "keepalivedctl servers shows whether a real server causes it"},
     {source_missing, as_line, "source missing", by_level},
     {ssl_file, as_line, "a file of the SSL block cannot be loaded", by_level,
-     "correct that file, which needs no reload; without its earlier contents SSL_GET fails only if it cannot "
+     "correct that file, which needs no reload; without an earlier certificate or key SSL_GET fails only if it cannot "
      "connect"},
     {no_master, as_line, own_text, by_level,
      "if no node is the primary, promote one; otherwise run keepalivedctl doctor on the primary"},
