@@ -134,7 +134,7 @@ def test_the_suggested_redirection_connects(node, blank):
         pytest.skip("/bin/sh is bash")
     messages = findings(node, running(f'"<{blank}/dev/tcp/127.0.0.1/80"'))
     assert "no shell runs this" not in messages
-    assert ("counts as passing" in messages) == bool(blank)
+    assert ("never has a result" in messages) == bool(blank)
     proposed = re.fullmatch(r'write "(.*)"', advice(messages, "redirection-needs-bash"))[1]
     assert_sound(node, running(f'"{proposed}"'))
     with node.namespace.network(), socket.create_server(("127.0.0.1", 80)):

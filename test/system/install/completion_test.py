@@ -43,7 +43,7 @@ CASES = (("keepalivedctl ", "show maintenance doctor", "on VI_1 --svg"),
          ("keepalivedctl health ", "live ready", "VI_1"),
          ("keepalivedctl help fail", "failover", "show"),
          ("keepalivedctl server ", "drain off ready", "on"),
-         ("keepalivedctl simulate --await-link=", "nopreempt always", "--svg"),
+         ("keepalivedctl simulate --await-link=", "nopreempt always off", "--svg"),
          ("keepalived --hand", "--handover", "--check"))
 
 

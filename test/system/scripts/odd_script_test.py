@@ -114,18 +114,18 @@ def test_a_notify_script_without_a_shebang_gets_its_name_and_arguments(node):
 
 
 @pytest.mark.parametrize("name", WITHOUT_INTERPRETER)
-def test_a_script_without_its_interpreter_counts_as_passing_until_it_can_be_run(node, health, name):
+def test_a_script_without_its_interpreter_has_no_result_until_it_can_be_run(node, health, name):
     script, cause = WITHOUT_INTERPRETER[name]
     node.namespace.write(CHECK, script, mode=0o755)
     node.start(tracking(command=CHECK, globals_=(*ROOT, "enable_script_security")))
     node.wait_holds(ADDRESS)
     assert node.daemon.logged(f"Script {CHECK} cannot be run: {cause}")
-    assert f"track script chk does not start, and counts as passing until it does: {cause}" in health()
-    assert f"script {CHECK} cannot be run, and counts as passing: {cause}" in check(node, "--check")[1]
+    assert f"track script chk does not start, and has no result until it does: {cause}" in health()
+    assert f"script {CHECK} cannot be run, and so has no result: {cause}" in check(node, "--check")[1]
     assert check(node, "-t")[0] == 0
     node.namespace.write(CHECK, "#!/bin/sh\nexit 1\n", mode=0o755)
     node.daemon.wait_state("FAULT")
-    node.lab.watch.poll(lambda: "counts as passing" not in health(), 10, "the end of the warning")
+    node.lab.watch.poll(lambda: "has no result" not in health(), 10, "the end of the warning")
 
 
 def test_a_notify_script_runs_once_its_interpreter_has_appeared(subject):

@@ -1,4 +1,4 @@
-"""Checks that keepalived does not run count as passing until they have passed once."""
+"""Checks that keepalived does not run have no result until they have passed once."""
 
 import pytest
 
@@ -13,7 +13,7 @@ FORMS = {
     "redirection": (f'"< {HEALTHY}"', "keepalived does not run a redirection"),
     "numeric user": (f'"/usr/bin/test -e {HEALTHY}"\nuser 65534', "write the name of the user"),
 }
-EXCUSED, WORKS = "has never passed, and counts as passing", "works, and its failures count from now on"
+EXCUSED, WORKS = "has never passed, and has no result", "works, and its failures count from now on"
 HANDOVER = "--handover=5"
 
 
@@ -38,9 +38,9 @@ def test_a_check_that_keepalived_disables_counts_once_it_has_passed(node, binari
     node.lab.watch.until(lambda: node.daemon.states()[-1] == "FAULT", 10, "the fault")
 
 
-@pytest.mark.parametrize(("track", "priority"), (("chk weight -20", 100), ("chk weight 20", 120),
+@pytest.mark.parametrize(("track", "priority"), (("chk weight -20", 100), ("chk weight 20", 100),
                                                  ("chk weight 20 reverse", 100), ("chk weight 0 reverse", 100)))
-def test_a_check_on_probation_has_the_weight_of_one_that_passes(node, track, priority):
+def test_a_check_on_probation_adds_no_weight(node, track, priority):
     node.start(tracking(track=track, command=BARE))
     node.daemon.wait_logged(EXCUSED)
     node.wait_holds(ADDRESS)

@@ -1,4 +1,4 @@
-"""--await-link: a node whose switch port has a carrier but does not forward yet stays backup."""
+"""The default of --await-link: a node whose switch port has a carrier but does not forward yet stays backup."""
 
 import dataclasses
 import re
@@ -10,7 +10,6 @@ from lab import config
 from lab.daemon import OPTIONS
 from lab.operator_view import Operator
 
-AWAIT = (*OPTIONS, "--await-link")
 # The master down interval is longer than the wait for the first answer under load.
 IPV4, IPV6 = (dataclasses.replace(protocol, interval=0.2) for protocol in config.PROTOCOLS[1:3])
 FAMILIES = pytest.mark.parametrize("protocol", (IPV4, IPV6), ids=("IPv4", "IPv6"))
@@ -30,7 +29,7 @@ def test_a_node_whose_switch_port_forwards_late_does_not_take_the_vip(lab, node,
     peer.start(text(protocol, peer, 100, *lines))
     peer.wait_holds(protocol.virtual_address)
     lab.network.partition(node)
-    node.start(text(protocol, node, 200, *lines), options=AWAIT).wait_logged("eth0 has a carrier, but receives nothing")
+    node.start(text(protocol, node, 200, *lines)).wait_logged("eth0 has a carrier, but receives nothing")
     lab.network.join(node)
     node.daemon.wait_logged("follows")
     assert "MASTER" not in node.daemon.states()
@@ -42,7 +41,7 @@ def test_a_node_whose_switch_port_forwards_late_does_not_take_the_vip(lab, node,
 def test_a_lone_node_becomes_master_when_its_gateway_answers(lab, node, binaries, tmp_path, protocol):
     route_via(node, lab.node("gateway"), protocol)
     lab.network.partition(node)
-    node.start(text(protocol, node, 200), options=AWAIT).wait_logged("does not answer: waiting")
+    node.start(text(protocol, node, 200)).wait_logged("does not answer: waiting")
     operator = Operator(binaries["ours"], tmp_path)
     assert "waits for eth0 to pass packets" in operator.ask(node, "show")[1]
     assert operator.ask(node, "health", "ready")[0] != 0
@@ -54,7 +53,7 @@ def test_a_lone_node_becomes_master_when_its_gateway_answers(lab, node, binaries
 
 def test_await_link_waits_again_when_the_carrier_returns(lab, node):
     route_via(node, lab.node("gateway"), IPV4)
-    node.start(text(IPV4, node, 200), options=AWAIT)
+    node.start(text(IPV4, node, 200))
     node.wait_holds(IPV4.virtual_address)
     node.cut()
     node.daemon.wait_state("FAULT")
@@ -69,7 +68,7 @@ def test_await_link_waits_again_when_the_carrier_returns(lab, node):
 def test_traffic_from_a_client_ends_await_link_if_the_gateway_is_dead(lab, node):
     client = lab.node("client")
     node.run("ip", "route", "add", "default", "via", "10.9.0.99")
-    node.start(text(IPV4, node, 200), options=AWAIT).wait_logged("10.9.0.99 does not answer")
+    node.start(text(IPV4, node, 200)).wait_logged("10.9.0.99 does not answer")
     client.run("ping", "-c1", "-W1", IPV4.virtual_address, check=False)
     node.wait_holds(IPV4.virtual_address)
 
@@ -82,7 +81,7 @@ def test_traffic_from_a_local_guest_on_the_bridge_does_not_end_await_link(lab, n
                   f"route add default via {IPV4.address(gateway.number)}"):
         node.run("ip", *words.split())
     lab.network.partition(node)
-    node.start(text(IPV4, node, 200).replace("eth0", "br0"), options=AWAIT).wait_logged("does not answer: waiting")
+    node.start(text(IPV4, node, 200).replace("eth0", "br0")).wait_logged("does not answer: waiting")
     node.run("ping", "-c1", "-W2", "10.8.0.1", check=False)
     lab.watch.drain()
     assert not node.daemon.logged("passes packets") and node.daemon.states() == ["BACKUP"]
@@ -96,15 +95,20 @@ def test_await_link_solicits_a_neighbour_once_a_second(lab, node):
     gateway = lab.node("gateway")
     route_via(node, gateway, IPV6)
     before, began = solicitations(), time.monotonic()
-    node.start(text(IPV6, node, 200, "down_timer_adverts 20"), options=AWAIT).wait_state("MASTER")
+    node.start(text(IPV6, node, 200, "down_timer_adverts 20")).wait_state("MASTER")
     assert 3 <= solicitations() - before <= time.monotonic() - began + 1
 
 
-def test_a_node_that_became_master_too_early_suggests_await_link(lab, node, peer):
-    peer.start(text(IPV4, peer, 100))
-    lab.network.partition(node)
-    node.start(text(IPV4, node, 50))
-    for one in (node, peer):
-        one.wait_holds(IPV4.virtual_address)
-    lab.network.join(node)
-    node.daemon.wait_logged("the option --await-link")
+@FAMILIES
+def test_a_pair_with_a_dead_gateway_does_not_wait(lab, node, binaries, protocol):
+    pair = node, lab.node("b", binaries["ours"])
+    for one, priority in zip(pair, (200, 100)):
+        one.run("ip", f"-{protocol.family}", "route", "add", "default", "via", protocol.address(99), "dev", "eth0")
+        one.start(text(protocol, one, priority))
+    lab.watch.until(lambda: any("MASTER" in one.daemon.states() for one in pair), 10, "a master")
+
+
+def test_with_await_link_off_a_node_does_not_wait_for_its_gateway(node):
+    node.run("ip", "route", "add", "default", "via", "10.9.0.99")
+    node.start(text(IPV4, node, 200), options=(*OPTIONS, "--await-link=off"))
+    node.wait_holds(IPV4.virtual_address)

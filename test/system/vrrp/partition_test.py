@@ -6,6 +6,7 @@ import pytest
 
 from lab import config
 from system.support.partitions import ONE_BURST, drop_adverts, pass_adverts
+from system.support.script_setups import script, set_health
 
 FAMILIES = pytest.mark.parametrize("protocol", config.PROTOCOLS[1:3], ids=lambda protocol: protocol.name)
 PROMPT = "sending one advert"
@@ -69,3 +70,55 @@ def test_a_stopped_master_releases_the_vip_when_its_successor_announces_it(lab, 
     assert node.daemon.stop() == 0
     node.daemon.wait_logged("another host has announced")
     assert not node.daemon.logged("no peer has taken over")
+
+
+def test_a_former_master_prompts_a_successor_that_it_hears_late(lab, node, peer):
+    protocol = config.PROTOCOLS[1]
+    set_health(peer, True)
+    node.start(config.pair(protocol, node.number, 200, ONE_BURST))
+    node.wait_holds(protocol.virtual_address)
+    lab.network.partition(node)
+    peer.start(config.whole(script(), config.pair_instance(protocol, peer.number, 100, config.block("track_script", "chk"))))
+    peer.wait_holds(protocol.virtual_address)
+    set_health(peer, False)
+    peer.wait_lacks(protocol.virtual_address)
+    lab.watch.observe(10 * protocol.interval)
+    left = lab.capture.adverts(node=peer.name)[-1].stamp
+    lab.network.join(node)
+    peer.daemon.wait_logged(PROMPT)
+    lab.watch.until(lambda: lab.capture.announcements(protocol.virtual_address, left, node.name), 5, "an announcement")
+
+
+def test_the_announcement_of_one_vip_does_not_suppress_the_prompt_for_another(lab, node, peer):
+    protocol = config.PROTOCOLS[1]
+
+    def text(one, priority, interval):
+        second = config.instance(f"priority {priority}", f"advert_int {interval}", ONE_BURST, "higher_prio_send_advert true",
+                                 config.block("virtual_ipaddress", "10.9.0.101/24"), name="VI_2", vrid=52)
+        return config.pair(dataclasses.replace(protocol, interval=interval), one.number, priority, ONE_BURST) + second
+
+    node.start(text(node, 200, protocol.interval))
+    node.wait_holds("10.9.0.101")
+    peer.start(text(peer, 100, 30)).wait_logged(r"\(VI_1\).* follows")
+    peer.daemon.wait_logged(r"\(VI_2\).* follows")
+    drop_adverts(peer, "input", "output")
+    for address in (protocol.virtual_address, "10.9.0.101"):
+        peer.wait_holds(address)
+    lab.wait_adverts(10, node.name)
+    healed = lab.capture.adverts()[-1].stamp
+    pass_adverts(peer)
+    lab.watch.until(lambda: lab.capture.announcements(protocol.virtual_address, healed, node.name), 5, "an announcement")
+
+
+def test_a_master_announces_its_vips_when_a_master_whose_adverts_it_drops_has_gone(lab, node, peer):
+    def text(one, priority, password):
+        secret = config.block("authentication", "auth_type PASS", f"auth_pass {password}")
+        return config.pair(config.PROTOCOLS[0], one.number, priority, ONE_BURST, secret)
+
+    address = config.PROTOCOLS[0].virtual_address
+    node.start(text(node, 200, "right"))
+    peer.start(text(peer, 100, "wrong"))
+    node.daemon.wait_logged("split brain", within=20)
+    peer.daemon.kill()
+    gone = lab.capture.adverts(node=peer.name)[-1].stamp
+    lab.watch.until(lambda: lab.capture.announcements(address, gone, node.name), 10, "an announcement")

@@ -1,12 +1,9 @@
 """Another cluster with the same VRID takes nothing from ours, and a peer with other VIPs stays a peer."""
 
 import json
-import signal
-
 import pytest
 
 from lab import config
-from lab.daemon import OPTIONS
 from system.support.keepalivedctl import CTL, ctl, ctl_beside
 
 PROTOCOL = config.V3
@@ -49,19 +46,12 @@ def test_the_log_health_and_doctor_name_the_other_router(lab, nodes):
     assert [one["name"] for one in findings] == ["vrid-in-use"] and "10.9.0.3" in findings[0]["text"]
 
 
-def test_a_peer_whose_only_vip_changes_is_still_followed_after_a_handover(lab, nodes):
-    high, low, _ = nodes
-    options = (*OPTIONS, "--handover")
-    high.start(config.pair(PROTOCOL, 1, 150)).wait_state("MASTER")
-    first = low.start(config.pair(PROTOCOL, 2, 100), options)
-    first.wait_logged("follows")
-    high.reload(with_other_vip(1, 150))
-    first.wait_logged("differ from ours")
-    first.signal(signal.SIGTERM)
-    first.wait_parent_exit()
-    low.start(config.pair(PROTOCOL, 2, 100), options).wait_logged("resumed as BACKUP")
-    low.daemon.wait_logged("differ from ours")
-    assert not first.logged("ignoring the adverts") and not low.daemon.logged("ignoring the adverts")
+def test_a_clone_that_gets_a_vip_of_its_own_leaves_the_old_one_to_the_original(nodes):
+    clone, original, _ = nodes
+    clone.start(config.pair(PROTOCOL, 1, 150)).wait_state("MASTER")
+    original.start(config.pair(PROTOCOL, 2, 100)).wait_logged("follows")
+    clone.reload(with_other_vip(1, 150))
+    original.wait_holds(ADDRESS)
 
 
 def test_a_unicast_peer_is_followed_whatever_its_vips(nodes):
@@ -71,8 +61,8 @@ def test_a_unicast_peer_is_followed_whatever_its_vips(nodes):
     low.start(config.pair(unicast, 2, 100)).wait_logged("follows 10.9.0.1")
 
 
-def test_a_master_without_addresses_is_followed(nodes):
+def test_a_master_without_addresses_is_ignored(nodes):
     high, low, _ = nodes
     high.start(config.whole(config.instance("priority 200", "advert_int 0.1", "no_virtual_ipaddress"))).wait_state("MASTER")
-    low.start(config.pair(PROTOCOL, 2, 100)).wait_logged("follows 10.9.0.1")
-    assert not low.holds(ADDRESS)
+    low.start(config.pair(PROTOCOL, 2, 100)).wait_logged("ignoring the adverts of 10.9.0.1: it uses VRID .* for no address")
+    low.wait_holds(ADDRESS)

@@ -172,3 +172,17 @@ def test_the_hosts_own_address_is_preferred_to_a_static_one(addressless):
     wait_source(addressless, "10.9.1.1")
     addressless.run("ip", "address", "add", "10.9.0.1/24", "dev", "eth0")
     wait_source(addressless, "10.9.0.1")
+
+
+def test_a_source_address_that_returns_is_the_source_again(lab, node):
+    def wait_source(address):
+        lab.capture.clear()
+        lab.watch.until(lambda: any(str(one.source) == address for one in lab.capture.adverts()), 5, f"an advert from {address}")
+
+    node.run("ip", "address", "add", "10.9.0.50/24", "dev", "eth0")
+    node.start(config.pair(config.V3, node.number, 100, "promote_secondaries"))
+    node.wait_holds(VIP)
+    node.run("ip", "address", "del", "10.9.0.1/24", "dev", "eth0")
+    wait_source("10.9.0.50")
+    node.run("ip", "address", "add", "10.9.0.1/24", "dev", "eth0")
+    wait_source("10.9.0.1")

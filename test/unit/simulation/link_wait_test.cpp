@@ -118,6 +118,16 @@ TEST_CASE("the master down timer starts with the first ARP packet of any host") 
   CHECK(bench.log.at(1) == "eth0 passes packets after 8.0 s: listening for a master");
 }
 
+TEST_CASE("a gateway that limits its answers delays the takeover by one of its periods") {
+  const base::Duration period = GENERATE(1250ms, 1500ms, 2500ms, 10000ms);
+  Bench bench;
+  for (base::Duration at{}; bench.router().state() != State::master; at += period) {
+    bench.run(at + 10ms);
+    bench.waiter.on_neighbour("eth0", gateway, bench.now);
+  }
+  CHECK(bench.now - boot <= period + down + 20ms);
+}
+
 TEST_CASE("a link that passes traffic only briefly makes the instance wait again") {
   Bench bench;
   bench.gateway_answers = true;

@@ -38,14 +38,14 @@ struct Bench {
 
 }  // namespace
 
-TEST_CASE("a MISC_CHECK on probation exits with 0 until it has passed, and a reload does not renew that") {
+TEST_CASE("a MISC_CHECK on probation has no result until it has passed, and a reload does not renew that") {
   Bench bench;
   CHECK(bench.reported(failure, {"/other", {"/other"}, 1, 1}) == failure);
   CHECK(bench.reported({Kind::not_started, ENOMEM}).lacked_resources());
   CHECK(test::problem_texts(bench.runner).empty());
-  CHECK(bench.reported(failure).ok());
+  CHECK(bench.reported(failure).is_unrunnable());
   bench.runner.configure(bench.probations);
-  CHECK(bench.reported({Kind::timed_out, 0}).ok());
+  CHECK(bench.reported({Kind::timed_out, 0}).is_unrunnable());
   CHECK(bench.book.lines.size() == 1);
   REQUIRE(test::problem_texts(bench.runner).size() == 1);
   CHECK(test::problem_texts(bench.runner).front().starts_with("WARNING script_unusable: "));
@@ -58,9 +58,9 @@ TEST_CASE("a MISC_CHECK on probation exits with 0 until it has passed, and a rel
 TEST_CASE("the probation of a MISC_CHECK without an interpreter ends at its first result") {
   Bench bench{Until::started};
   bench.runner.restore({});
-  CHECK(bench.reported({Kind::exited, 127}).ok());
+  CHECK(bench.reported({Kind::exited, 127}).is_unrunnable());
   CHECK(bench.reported(failure) == failure);
-  CHECK_FALSE(bench.reported({Kind::exited, 127}).ok());
+  CHECK_FALSE(bench.reported({Kind::exited, 127}).is_unrunnable());
 }
 
 TEST_CASE("after a handover a MISC_CHECK is on probation only if it was before") {
@@ -69,7 +69,7 @@ TEST_CASE("after a handover a MISC_CHECK is on probation only if it was before")
   predecessor.reported(has_passed ? base::RunResult{} : failure);
   Bench successor;
   successor.runner.restore(predecessor.runner.on_probation());
-  CHECK(successor.reported(failure).ok() == !has_passed);
+  CHECK(successor.reported(failure).is_unrunnable() == !has_passed);
 }
 
 }  // namespace probation_runner_test

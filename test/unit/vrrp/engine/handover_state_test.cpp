@@ -81,7 +81,6 @@ TEST_CASE("each optional record is read as it was written, and for its own insta
   first.memory.phase = MasterPhase::listening;
   first.unsent = {.addresses = {other, *base::IpAddress::parse("fd00::1"), own}, .rounds = 4};
   first.entered = std::chrono::seconds{1'700'000'000};
-  first.members = {other, own};
   written.sessions["peer"] = true;
   written.scripts_on_probation = {"one", "two"};
   written.scripts_inheriting = {"chk"};
@@ -93,7 +92,6 @@ TEST_CASE("each optional record is read as it was written, and for its own insta
     CHECK(is.memory.phase == was.memory.phase);
     CHECK(is.unsent == was.unsent);
     CHECK(is.entered == was.entered);
-    CHECK(is.members == was.members);
   }
   CHECK(read.sessions == written.sessions);
   CHECK(read.scripts_on_probation == written.scripts_on_probation);

@@ -149,27 +149,12 @@ TEST_CASE("the dropped adverts of a master are a split brain only for a master")
         "10.0.0.7 is master as well (" + std::string{rejection.text()} + ")");
 }
 
-TEST_CASE("a second master with nopreempt needs --await-link if it has only just joined") {
-  RouterConfig config;
-  config.nopreempt = GENERATE(true, false);
-  Followed node{config};
-  SECTION("once") {
-    node.take_over();
-    CHECK(node.hear(50).needs_await_link == config.nopreempt);
-  }
-  SECTION("not after a minute") {
-    node.take_over();
-    node.advertise_for(60s);
-  }
-  SECTION("not if it has followed a master") {
-    node.hear(200);
-    node.take_over();
-  }
-  SECTION("not if it has the option") {
-    node.circumstances.awaits_links = true;
-    node.take_over();
-  }
-  CHECK_FALSE(node.hear(200).needs_await_link);
+TEST_CASE("a prompt that follows a takeover at once is no split brain, and a later one is") {
+  Followed node;
+  node.take_over();
+  const bool is_late = GENERATE(false, true);
+  if (is_late) node.advertise_for(10s);
+  CHECK(node.hear(prompt_priority.value()).alert.second_master.has_value() == is_late);
 }
 
 TEST_CASE("every near failover is counted, and one a minute is logged") {

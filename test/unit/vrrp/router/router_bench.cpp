@@ -128,6 +128,7 @@ void Bench::input(std::string_view line) {
                        effects_);
        }},
       {"defer", [&] { router_.apply(input::DeferPreemption{true}, now_, effects_); }},
+      {"excuse", [&] { router_.apply(input::DeferPreemption{true, true, true}, now_, effects_); }},
       {"undefer", [&] { router_.apply(input::DeferPreemption{false}, now_, effects_); }},
       {"lose", [&] { router_.apply(input::LoseMaster{}, now_, effects_); }},
       {"pass", [&] { router_.apply(input::ConfirmScripts{}, now_, effects_); }},

@@ -12,6 +12,7 @@ namespace script_monitor_test {
 using namespace sempervivum;
 using namespace std::chrono_literals;
 using vrrp::Verdict;
+using Trouble = vrrp::ScriptTrouble;
 using Kind = base::RunResult::Kind;
 
 namespace {
@@ -131,7 +132,7 @@ TEST_CASE("a try that waits for a run that times out goes before the skipped run
   CHECK(bench.runner.running() == 1);
 }
 
-TEST_CASE("a script on probation counts as passing until it has passed, and a reload does not renew that") {
+TEST_CASE("a script on probation is excused until it has passed, and a reload does not renew that") {
   Bench bench;
   auto plan = script("chk", 1h);
   plan.init_fail = GENERATE(false, true);
@@ -141,13 +142,13 @@ TEST_CASE("a script on probation counts as passing until it has passed, and a re
   CHECK(verdict_after_run(bench, {Kind::exited, 1}) == Verdict::good);
   bench.watch({plan});
   CHECK(verdict_after_run(bench, {Kind::timed_out, 0}) == Verdict::good);
-  CHECK(bench.monitor.is_excused("chk"));
+  CHECK(bench.monitor.trouble("chk") == Trouble::never_worked);
   CHECK(test::problem_texts(bench.monitor) ==
-        std::vector<std::string>{"WARNING script_unusable: track script chk has never passed, and counts as passing "
+        std::vector<std::string>{"WARNING script_unusable: track script chk has never passed, and has no result "
                                  "until it has: cause; advice"});
   CHECK(verdict_after_run(bench, {}) == Verdict::good);
   CHECK(bench.changed.size() == 2);
-  CHECK_FALSE(bench.monitor.is_excused("chk"));
+  CHECK(bench.monitor.trouble("chk") == Trouble::none);
   CHECK(test::problem_texts(bench.monitor).empty());
   bench.watch({plan});
   CHECK(verdict_after_run(bench, {Kind::exited, 1}) == Verdict::bad);
@@ -173,9 +174,9 @@ TEST_CASE("the first run with its interpreter counts for a script, even if it fa
   CHECK(verdict_after_run(bench, {Kind::not_started, ENOENT}) == Verdict::good);
   CHECK(verdict_after_run(bench, {Kind::exited, 127}) == Verdict::good);
   CHECK(verdict_after_run(bench, {Kind::exited, 1}) == Verdict::good);
-  CHECK(bench.monitor.is_excused("chk"));
+  CHECK(bench.monitor.trouble("chk") == Trouble::never_worked);
   CHECK(verdict_after_run(bench, {Kind::exited, 127}) == Verdict::bad);
-  CHECK_FALSE(bench.monitor.is_excused("chk"));
+  CHECK(bench.monitor.trouble("chk") == Trouble::none);
 }
 
 TEST_CASE("after a handover a script is on probation only if it was before") {
@@ -184,7 +185,7 @@ TEST_CASE("after a handover a script is on probation only if it was before") {
   const auto before = GENERATE(std::set<std::string>{}, std::set<std::string>{"chk"});
   bench.monitor.set_probations(probation_of(plan));
   bench.monitor.restore({{"chk", Verdict::good}}, before);
-  CHECK(bench.monitor.is_excused("chk") == !before.empty());
+  CHECK(bench.monitor.trouble("chk") == (before.empty() ? Trouble::none : Trouble::never_worked));
   bench.watch({plan});
   CHECK(bench.monitor.on_probation() == before);
   CHECK(verdict_after_run(bench, {Kind::exited, 1}) == (before.empty() ? Verdict::bad : Verdict::good));
@@ -276,18 +277,42 @@ TEST_CASE("only the first result after a shortage is logged as its end") {
   CHECK(bench.book.count(runs_again) == 1);
 }
 
-TEST_CASE("a script that cannot be executed counts as successful, except in the first run after an ordinary one") {
+TEST_CASE("a script that can no longer be executed keeps its verdict") {
   Bench bench;
   bench.watch({script("chk", 1h)});
-  const auto verdict_after = [&bench](const base::RunResult &result) {
-    bench.runner.end(result);
-    bench.monitor.run_now("chk", base::Clock::now());
-    return bench.monitor.verdict("chk");
-  };
-  CHECK(verdict_after({Kind::not_started, ENOEXEC}) == Verdict::good);
-  CHECK(verdict_after({Kind::exited, 1}) == Verdict::bad);
-  CHECK(verdict_after({Kind::not_started, ETXTBSY}) == Verdict::bad);
-  CHECK(verdict_after({Kind::shell_failed, 127}) == Verdict::good);
+  const auto verdict = verdict_after_run(bench, {Kind::exited, GENERATE(0, 1)});
+  for (const int error : {ETXTBSY, ENOENT, EACCES})
+    CHECK(verdict_after_run(bench, {Kind::not_started, error}) == verdict);
+  CHECK(bench.monitor.trouble("chk") == Trouble::cannot_run);
+  CHECK(bench.monitor.inheriting() == std::set<std::string>{"chk"});
+  CHECK(verdict_after_run(bench, {}) == Verdict::good);
+  CHECK(bench.monitor.trouble("chk") == Trouble::none);
+}
+
+TEST_CASE("a failing script keeps its verdict if a reload makes it one that has never worked") {
+  Bench bench;
+  bench.watch({script("chk", 1h)});
+  bench.runner.end({Kind::exited, 1});
+  auto edited = script("chk", 1h);
+  edited.command = test::command("/mistyped");
+  bench.monitor.set_probations(probation_of(edited));
+  bench.watch({edited});
+  CHECK(verdict_after_run(bench, {Kind::not_started, ENOENT}) == Verdict::bad);
+  CHECK(verdict_after_run(bench, {Kind::exited, 1}) == Verdict::bad);
+  CHECK(bench.monitor.trouble("chk") == Trouble::cannot_run);
+}
+
+TEST_CASE("a script that was missing causes no fault, and counts from its first run") {
+  Bench bench;
+  auto plan = script("chk", 1h);
+  plan.command.clearance = base::Clearance::at_each_start;
+  plan.init_fail = GENERATE(false, true);
+  bench.watch({plan});
+  CHECK(verdict_after_run(bench, {Kind::not_started, EACCES}) == Verdict::good);
+  CHECK(bench.monitor.trouble("chk") == Trouble::never_found);
+  CHECK_FALSE(bench.book.has("VRRP_Script(chk) succeeded"));
+  CHECK(verdict_after_run(bench, {Kind::exited, 1}) == Verdict::bad);
+  CHECK(bench.monitor.trouble("chk") == Trouble::none);
 }
 
 TEST_CASE("an edited script keeps its verdict and its count, and a run of the old command no longer counts") {
