@@ -25,6 +25,19 @@ def test_packets_with_a_period_of_a_second_count_once():
     assert traffic.busiest_second([0.001, 1.0, 2.0]) == 1
 
 
+def test_an_announcement_is_a_repetition_once_and_only_after_the_delay():
+    repetitions = traffic.Repetitions()
+    repetitions.configure("garp_master_delay 1")
+    sent = ((b"a", 0.3), (b"a", 0.5), (b"b", 1.0), (b"a", 1.0), (b"a", 1.2), (b"a", 1.3), (b"b", 6.1))
+    assert [repetitions.is_repetition(*one) for one in sent] == [False, False, False, True, True, False, True]
+
+
+def test_a_burst_that_is_sent_twice_is_reported_and_one_that_keepalived_sends_late_is_not():
+    ours = {traffic.ARP: [0.0] * 10 + [0.9] * 10}
+    assert traffic.excess(ours, [{traffic.ARP: [0.0] * 10}], FILE)
+    assert not traffic.excess(ours, [{traffic.ARP: [0.0] * 10 + [1.3] * 10}], FILE)
+
+
 def test_only_a_count_beyond_keepaliveds_peak_and_the_allowance_is_reported():
     theirs = [{traffic.ARP: [0.0] * 5}, {traffic.ARP: [0.5] * 5 + [9.0] * 3}]
     limits = {traffic.ARP: 10 + traffic.EXTRA_FOR_NODE, traffic.DISCOVERY: traffic.EXTRA_FOR_NODE,

@@ -457,7 +457,7 @@ class Host:
                           who(one for one in self.rivals if one.master),
                           who(one for one in self.rivals if not (one.receives and one.is_heard)), self.configuration,
                           self.pid is not None, states(lines["told"]), called, refusal, first_crash(read(LOG)),
-                          sent=self._traffic.take())
+                          sent=self._traffic.take(self.configuration))
 
     def add_rival(self, number: int, priority: int, receives: bool, is_heard: bool) -> None:
         """Another router for the instance of that number; one at a time for each."""
