@@ -47,7 +47,7 @@ ValueError validate_smtp_host(const std::string &host, std::string_view) {
   const bool port = colon != std::string::npos && colon + 1 < host.size() && !host.contains('/') &&
                     host.find_first_not_of("0123456789", colon + 1) == std::string::npos;
   if (!port) return {base::format("`{}` is neither an IP address nor a host name", host)};
-  return {base::format("there is no mail server called {}", host),
+  return {base::format("there is no mail server called `{}`", host),
           base::format("separate the port with a space: `smtp_server {} {}`", host.substr(0, colon),
                        host.substr(colon + 1))};
 }

@@ -45,10 +45,10 @@ struct Vocabulary {
 };
 
 Vocabulary collect_vocabulary() {
-  // Besides the booleans and directives, these are values that people guess, and parts of usual names.
+  // Besides the booleans and directives, these are values that people guess.
   constexpr std::string_view others =
       "true false on off yes no include none auto enable enabled disable disabled slave standby primary secondary "
-      "active passive equal fnat fullnat snat netmask mask reverse noreverse chk check vi vg vip keepalived";
+      "active passive equal fnat fullnat snat netmask mask reverse noreverse localhost";
   Vocabulary all;
   for (const auto word : base::split(others, ' ')) all.texts.emplace(word);
   for (const auto *table : all_keyword_tables())
@@ -58,6 +58,8 @@ Vocabulary collect_vocabulary() {
     }
   all.words.assign(all.texts.begin(), all.texts.end());
   for (const auto word : all.words) all.parts.insert_range(base::split(word, '_'));
+  // Names of blocks and placeholders often have these parts.
+  all.parts.insert({"chk", "vi", "vg", "vip", "keepalived"});
   // Passwords have these parts too.
   for (const auto *part : {"auth", "key", "pass", "password"}) all.parts.erase(part);
   return all;
@@ -77,7 +79,8 @@ bool is_keyword(std::string_view word, bool may_search) {
   return may_search && has_only(word, is_letter, "_-") && !nearest(lower, vocabulary().words, max_edits(word)).empty();
 }
 
-/// Matches `track_all`, `chk_nginx` and `VI_2`: plain words with underscores, of which the language has one.
+/// Matches `track_all`, `chk_nginx`, `VI_2` and `refresh`: plain words between underscores, of which the language has
+/// one.
 bool is_compound(std::string_view word) {
   const auto is_plain = [](std::string_view part) {
     part = part.substr(0, part.find_last_not_of(digits) + 1);
@@ -85,7 +88,7 @@ bool is_compound(std::string_view word) {
   };
   const auto is_usual = [](std::string_view part) { return vocabulary().parts.contains(base::lower_case(part)); };
   auto parts = base::split(word, '_');
-  return word.contains('_') && std::ranges::all_of(parts, is_plain) && std::ranges::any_of(parts, is_usual);
+  return std::ranges::all_of(parts, is_plain) && std::ranges::any_of(parts, is_usual);
 }
 
 /// Matches a number with a unit, and a short one with a slip in it.
@@ -103,14 +106,16 @@ bool is_number(std::string_view word) {
 bool is_address(std::string_view word) {
   const bool is_numeric = consists_of(word, "0123456789abcdefABCDEFxX.:/-[],*") &&
                           (std::ranges::count(word, '.') >= 2 || std::ranges::count(word, ':') >= 2);
+  if (const auto colon = word.rfind(':'); colon != word.npos && consists_of(word.substr(colon + 1), digits))
+    word = word.substr(0, colon);
   const auto last_label = word.substr(word.rfind('.') + 1);
   const bool is_host = word.contains('.') && has_only(word, is_lower, "0123456789.-") && last_label.size() <= 5 &&
                        has_only(last_label, is_lower, "");
-  return is_numeric || is_host;
+  return is_numeric || is_host || word == "localhost";
 }
 
 bool is_path(std::string_view word) {
-  return (word.starts_with('/') || word.starts_with("./")) && has_only(word, is_lower, "0123456789/._-") &&
+  return (word.starts_with('/') || word.starts_with("./")) && has_only(word, is_letter, "0123456789/._-") &&
          word.find_first_of("/.", 1) != word.npos;
 }
 
@@ -131,9 +136,11 @@ bool is_placeholder(std::string_view word) {
 }
 
 /// Returns the size of the blank or punctuation at the beginning of `text` that separates words, or 0. Besides ASCII
-/// that is what text from a web page has: typographic, full-width and invisible characters.
+/// that is what text from a web page has: typographic, full-width and invisible characters. Text from a
+/// terminal has the sequences that set colours.
 std::size_t separator_size(std::string_view text) {
   if (is_blank(text.front()) || text.front() == '"') return 1;
+  if (text.starts_with("\x1b[")) return std::min(text.find_first_not_of("0123456789;", 2), text.size() - 1) + 1;
   if (text.starts_with('\xc2')) return std::min<std::size_t>(2, text.size());
   constexpr auto blocks =
       std::to_array<std::string_view>({"\xe2\x80", "\xe2\x81", "\xe2\x88", "\xe3\x80", "\xef\xbb", "\xef\xbc"});
@@ -160,8 +167,8 @@ KnownWords::KnownWords(const Source &source) {
   for (std::uint32_t line = 1; line < lines.size(); ++line) {
     if (lines[line].text != "{") continue;
     split_words(lines[line - 1].text, line - 1, header);
-    if (header.words.size() > 1 && find_keyword(root_table, header.words[0].text) != nullptr &&
-        header.words[0].text != "global_defs" && !is_block_of_secrets(header.words[0].text))
+    const auto *row = header.words.size() > 1 ? find_keyword(root_table, header.words[0].text) : nullptr;
+    if (row != nullptr && row->shape == Shape::block && row->inside->rows.front().name == "NAME")
       names_.push_back(header.words[1].text);
   }
   std::ranges::sort(names_);

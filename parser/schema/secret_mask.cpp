@@ -102,10 +102,11 @@ std::optional<std::size_t> doubtful_offset(const Finding &finding, std::string_v
     case bad_value:
     case too_long:
     case tolerated:
-    case unknown_option:
     case unknown_tracked_object:
-    case sync_group_member:
-    case unknown_name: return begin;
+    case sync_group_member: return begin;
+    // The line may be dropped, and then no finding judges its first word.
+    case unknown_option: return 0;
+    case ignored_setting: return begin == 0 ? std::nullopt : std::optional{begin};
     case ignored_value: return may_hold_secret(first_word(statement)) ? std::nullopt : std::optional{begin};
     default: break;
   }
@@ -162,7 +163,11 @@ SecretMask::MaskedLine::MaskedLine(std::string_view clear, std::string masked) :
 
 std::optional<std::size_t> SecretMask::MaskedLine::find_secret(std::string_view word) const {
   if (const auto found = secret_words.find(word); found != secret_words.end()) return found->second;
-  // A message may quote what follows an address.
+  // A message may quote what precedes a port, or what follows an address.
+  const auto with_port = std::string{word} + ':';
+  if (const auto next = secret_words.lower_bound(with_port);
+      next != secret_words.end() && next->first.starts_with(with_port) && next->first.rfind(':') == word.size())
+    return next->second;
   if (word.find_first_of("/-") != 0) return std::nullopt;
   for (const auto &[secret, offset] : secret_words)
     if (secret.ends_with(word)) return offset + secret.size() - word.size();
@@ -193,6 +198,8 @@ void SecretMask::find_doubtful_parts(const Diagnostics &diagnostics) {
     if (!offset) continue;
     if (among_secrets.empty()) among_secrets = lines_among_secrets(source_);
     const bool is_among_secrets = among_secrets[finding.span.line];
+    // The finding about the placeholder itself shows only its name.
+    if (!is_among_secrets && line.text.contains('{') && diagnostics.overlaps_cause(finding.span)) continue;
     add_doubtful_part(doubtful_statements_, finding.span.line, {*offset, is_among_secrets});
     // The rest of the physical line is included, because the block of an unknown keyword is skipped without findings.
     const auto trace = source_.trace({finding.span.line, static_cast<std::uint32_t>(*offset), 0});

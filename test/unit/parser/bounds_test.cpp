@@ -229,11 +229,11 @@ TEST_CASE("a finding names only the nearest of many includes") {
 
 TEST_CASE("a line far down a file is shown as it is") {
   for (const auto lines : {0U, 1U, 62U, 63U, 64U, 65U, 127U, 128U, 1000U}) {
-    const auto loaded = parse::text(repeated("! nothing\n", lines) + "nonsense\n! and more\n");
+    const auto loaded = parse::text(repeated("! nothing\n", lines) + "track_it\n! and more\n");
     CAPTURE(lines);
     CHECK(parse::rendered(loaded).find("main.conf:" + std::to_string(lines + 1) +
-                                       ":1: error: unknown keyword `nonsense` here [unknown-keyword]\n"
-                                       "    nonsense\n    ^~~~~~~~\n") == 0);
+                                       ":1: error: unknown keyword `track_it` here [unknown-keyword]\n"
+                                       "    track_it\n    ^~~~~~~~\n") == 0);
   }
 }
 

@@ -141,7 +141,7 @@ TEST_CASE("a second, different value is reported unless it overrides on purpose"
     return parse::found(loaded, "superseded-setting");
   };
   for (const auto *lines : {"priority 150\npriority 50", "virtual_router_id 52", "advert_int 1\nadvert_int 2",
-                            "state MASTER\nstate BACKUP", "authentication {\nauth_pass a\nauth_pass b\n}",
+                            "state BACKUP\nstate MASTER", "authentication {\nauth_pass a\nauth_pass b\n}",
                             "authentication {\nauth_pass a\n}\nauthentication {\nauth_pass b\n}"}) {
     CAPTURE(lines);
     CHECK(is_reported(lines));

@@ -244,7 +244,7 @@ TEST_CASE("a secret on a line of its own is not shown") {
 
 TEST_CASE("a word that is not understood is shown only if it resembles a known one") {
   const auto authentication = [](const std::string &line) { return "authentication {\n" + line + "\n}"; };
-  for (const std::string secret : {"Zq7sesame", "sesame", "open_sesame", "s3same!x"})
+  for (const std::string secret : {"Zq7sesame", "sesame", "open_sesame", "0p3n-sesame!x"})
     for (const auto &lines : {
              "track_script {\n\"/usr/bin/mysqladmin ping -p" + secret + "\"\n}",
              "track_script {\n/usr/bin/redis-cli -a " + secret + "\n}",
@@ -252,6 +252,7 @@ TEST_CASE("a word that is not understood is shown only if it resembles a known o
              authentication("auth_type PASS " + secret),
              authentication("auth_type PAS # " + secret),
              "authentification { auth_type PASS pw " + secret + " }",
+             "track_script {\n" + secret + " wieght 2\n}",
              "PW=" + secret,
              "$X=" + secret + "\nstate $X",
              secret,
@@ -265,9 +266,10 @@ TEST_CASE("a word that is not understood is shown only if it resembles a known o
       const auto loaded = parse::text(parse::instance(lines));
       CAPTURE(lines, parse::rendered(loaded));
       CHECK_FALSE(parse::findings(loaded).empty());
-      CHECK_FALSE(all_findings(loaded).contains("same"));
+      CHECK_FALSE(all_findings(loaded).contains("esame"));
     }
   CHECK_FALSE(all_findings(parse::text(parse::instance(authentication("auth_type PASS 918273")))).contains("918273"));
+  CHECK_FALSE(all_findings(parse::text("global_defs {\nsmtp_server me:sesame@mail:25\n}\n")).contains("esame"));
   for (const std::string line : {"state MASTR", "priority 10O", "advert_int 1s", "unicast_src_ip 192.0.2.300",
                                  "track_everything", "priority $PRIORITY", "nopreempt yes", "state VI_2"})
     CHECK(parse::rendered(parse::text(parse::instance(line))).contains("    " + line + "\n"));
