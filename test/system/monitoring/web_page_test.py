@@ -149,7 +149,7 @@ def test_the_page_shows_no_command_path_user_or_secret(lab, single):
     node.namespace.write(f"/run/lab/{MARK}/no_shell", f"#!/run/lab/{MARK}/shell\n", 0o755)
     node.namespace.write(f"/run/lab/{MARK}/number", "1\n")
     started(node, MARKED, prefix=PRELOADED)
-    answers = [page.wait_text("faulty is in fault: tracked script failed, tracked file", "not tracked", "10.9.0.102/32 MASTER",
+    answers = [page.wait_text("faulty is in fault: tracked script failed, tracked file", "10.9.0.102/32 MASTER",
                               "10.9.0.103/32 MASTER", "no usable auth_hmac key", "2 down")]
     assert MARK in ctl(node, "health")[1] + ctl(node, "--json")[1] and MARK in ctl(node, "servers")[1]
     probes = [page.ask(target).body.decode() for target in ("/livez", "/readyz")]

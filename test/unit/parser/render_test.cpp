@@ -55,8 +55,8 @@ TEST_CASE("colours frame the severity and nothing else changes") {
 }
 
 TEST_CASE("the caret is under its word, also after non-ASCII text and in long lines") {
-  const auto loaded = parse::text("\xe4\xb8\xad\xe6\x96\x87 x\n");
-  CHECK(parse::rendered(loaded).find("    \xe4\xb8\xad\xe6\x96\x87 x\n    ^~\n") != std::string::npos);
+  const auto loaded = parse::text("instance \xe4\xb8\xad\xe6\x96\x87 x\n");
+  CHECK(parse::rendered(loaded).contains("    instance \xe4\xb8\xad\xe6\x96\x87 x\n                ^\n"));
   const auto wide = parse::text("vrrp_instance " + std::string(300, ' ') + "A { priority }\n");
   const auto text = parse::rendered(wide);
   for (std::size_t begin = 0; begin < text.size(); begin = text.find('\n', begin) + 1)
