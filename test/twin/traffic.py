@@ -61,13 +61,13 @@ class Repetitions:
         self._delays |= {int(delay) for delay in re.findall(r"garp_(?:master|lower_prio)_delay +0*([1-9]\d*)", configuration)}
 
     def is_repetition(self, address: bytes, at: float) -> bool:
+        """Each packet is kept as an original, because a new burst may only look like a repetition."""
         earlier = self._unrepeated[address]
-        for original in earlier:
-            if any(abs(at - original - delay) < LATENESS for delay in self._delays):
-                earlier.remove(original)
-                return True
+        originals = [one for one in earlier if any(abs(at - one - delay) < LATENESS for delay in self._delays)]
+        if originals:
+            earlier.remove(originals[0])
         earlier.append(at)
-        return False
+        return bool(originals)
 
 
 class Traffic:
