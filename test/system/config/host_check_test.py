@@ -90,7 +90,8 @@ def test_without_a_file_the_check_asks_whether_this_host_runs_its_own(host, comm
 @pytest.mark.parametrize("command, mode", [("keepalived -t -f a.conf", 0o755), ("cat a.conf | keepalived -t -f /proc/self/fd/0", 0o644)],
                          ids=["executable", "pipe"])
 @pytest.mark.parametrize("change, status", [
-    (("nopreempt", "nopremept"), 0), (("nopreempt", "garp_master_repeat 5;"), 0), (("51", "999"), 5), (("eth0", "eth9"), 5), (("nopreempt", "state"), 2)],
+    (("nopreempt", "nopremept"), 0), (("nopreempt", "garp_master_repeat 5;"), 0),
+    (("51", "999"), 5), (("eth0", "eth9"), 5), (("nopreempt", "state"), 2)],
     ids=["typo", "lenient", "vrid", "interface", "value"])
 def test_config_test_reads_a_copy_and_fails_only_if_the_daemon_would_not_start(host, command, mode, change, status):
     got, output = run(host, command, mode, a=FILE.replace(*change))
