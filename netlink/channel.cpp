@@ -20,6 +20,7 @@ namespace {
 auto failure(const char *action) { return std::unexpected(base::SystemError{errno, action}); }
 
 constexpr std::size_t reply_buffer_size = 1 << 16;
+constexpr std::size_t short_reply_buffer_size = 512;
 
 auto failure(int code) { return std::unexpected(base::SystemError{code, "ask the kernel through netlink"}); }
 
@@ -56,6 +57,35 @@ base::SystemResult<void> discard_unread(Channel &channel, ReceiveBuffer &buffer)
     const auto received = channel.receive(buffer);
     if (received.arrival == Channel::Arrival::nothing) return {};
     if (received.arrival == Channel::Arrival::failed) return failure(received.error);
+  }
+}
+
+base::SystemResult<void> exchange_with_kernel(Channel &channel, Batch request,
+                                              const std::function<void(const Message &)> &visit, base::Duration timeout,
+                                              std::size_t buffer_size) {
+  const auto end = base::Clock::now() + timeout;
+  ReceiveBuffer buffer(buffer_size);
+  if (auto discarded = discard_unread(channel, buffer); !discarded) return discarded;
+  if (auto sent = channel.send(request.slice(0, request.bytes().size()).bytes); !sent) return sent;
+  for (bool readable = false;;) {
+    const auto received = channel.receive(buffer);
+    const bool was_readable = std::exchange(readable, received.arrival == Channel::Arrival::nothing);
+    switch (received.arrival) {
+      case Channel::Arrival::datagram:
+        if (const auto code = read_answer(received.datagram, visit)) {
+          if (*code != 0) return failure(*code);
+          return {};
+        }
+        break;
+      case Channel::Arrival::nothing:
+        if (was_readable) return failure(EAGAIN);
+        if (!wait_for(channel.fd(), end)) return failure(ETIMEDOUT);
+        break;
+      case Channel::Arrival::foreign: break;
+      case Channel::Arrival::overrun:
+      case Channel::Arrival::truncated: return failure(ENOBUFS);
+      case Channel::Arrival::failed: return failure(received.error);
+    }
   }
 }
 
@@ -126,30 +156,12 @@ base::Fd Channel::fd() const { return base::Fd{mnl_socket_get_fd(socket_.get())}
 
 base::SystemResult<void> request_and_wait(Channel &channel, Batch request,
                                           const std::function<void(const Message &)> &visit, base::Duration timeout) {
-  const auto end = base::Clock::now() + timeout;
-  ReceiveBuffer buffer(reply_buffer_size);
-  if (auto discarded = discard_unread(channel, buffer); !discarded) return discarded;
-  if (auto sent = channel.send(request.slice(0, request.bytes().size()).bytes); !sent) return sent;
-  for (bool readable = false;;) {
-    const auto received = channel.receive(buffer);
-    const bool was_readable = std::exchange(readable, received.arrival == Channel::Arrival::nothing);
-    switch (received.arrival) {
-      case Channel::Arrival::datagram:
-        if (const auto code = read_answer(received.datagram, visit)) {
-          if (*code != 0) return failure(*code);
-          return {};
-        }
-        break;
-      case Channel::Arrival::nothing:
-        if (was_readable) return failure(EAGAIN);
-        if (!wait_for(channel.fd(), end)) return failure(ETIMEDOUT);
-        break;
-      case Channel::Arrival::foreign: break;
-      case Channel::Arrival::overrun:
-      case Channel::Arrival::truncated: return failure(ENOBUFS);
-      case Channel::Arrival::failed: return failure(received.error);
-    }
-  }
+  return exchange_with_kernel(channel, std::move(request), visit, timeout, reply_buffer_size);
+}
+
+base::SystemResult<void> request_short_reply(Channel &channel, Batch request,
+                                             const std::function<void(const Message &)> &visit) {
+  return exchange_with_kernel(channel, std::move(request), visit, default_reply_timeout, short_reply_buffer_size);
 }
 
 }  // namespace sempervivum::netlink

@@ -77,10 +77,15 @@ class Channel {
   bool overran_ = false;
 };
 
+inline constexpr base::Duration default_reply_timeout = std::chrono::seconds{5};
+
 /// Sends one request and blocks until the end of the dump or the acknowledgement, calling `visit` for each message of
 /// the reply. Returns the kernel's error, if any. Unread replies to earlier requests are discarded first.
 base::SystemResult<void> request_and_wait(Channel &channel, Batch request,
                                           const std::function<void(const Message &)> &visit,
-                                          base::Duration timeout = std::chrono::seconds{5});
+                                          base::Duration timeout = default_reply_timeout);
+/// The same for a request whose reply is one short message. It spares the large buffer, because it is called often.
+base::SystemResult<void> request_short_reply(Channel &channel, Batch request,
+                                             const std::function<void(const Message &)> &visit);
 
 }  // namespace sempervivum::netlink

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <chrono>
 #include <ranges>
 #include <utility>
 
@@ -17,7 +16,6 @@ namespace sempervivum::netlink {
 namespace {
 
 constexpr std::string_view table_suffix = "_sempervivum";
-constexpr std::chrono::seconds table_watch_interval{1};
 /// A replacement is planned again this often if another program commits between the examination and our transaction.
 constexpr int max_replacement_attempts = 3;
 
@@ -262,7 +260,7 @@ bool OwnTables::are_intact() { return is_installed_ && compare() == Condition::i
 
 // A comparison that fails for a shortage is repeated at the next interval.
 void OwnTables::watch() {
-  lifeline_.call_after(watch_timer_, table_watch_interval, [this] {
+  lifeline_.call_after(watch_timer_, watch_interval_, [this] {
     if (!is_installed_) return;
     if (compare() != Condition::changed) return watch();
     log_.warning("Another program has removed or changed the nftables table {}: restoring it", target_.name);

@@ -7,7 +7,7 @@
 /// Each rule has a FilterStamp, which nft(8) neither shows nor saves. It tells a running daemon's table from a leftover
 /// or from a saved copy.
 ///
-/// The watch reads the generation of the ruleset once a second, and compares the tables only if that has changed. It
+/// The watch reads the generation of the ruleset at an interval, and compares the tables only if that has changed. It
 /// does not subscribe to notifications, because the kernel would then build one for each element that any program adds.
 /// A rule that an operator adds to our tables is no difference.
 ///
@@ -16,6 +16,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -25,6 +26,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/clock.hpp"
 #include "base/lifeline.hpp"
 #include "base/log.hpp"
 #include "netlink/filter_contents.hpp"
@@ -76,6 +78,8 @@ class OwnTables {
   bool are_intact();
   /// Returns whether tables of ours may exist.
   bool may_exist() const { return !configured_names_.empty(); }
+  /// The default is one second. A new interval applies from the next replace() on.
+  void set_watch_interval(base::Duration interval) { watch_interval_ = interval; }
   void stop_watch();
 
   /// Fails only with transient errors, or if the namespace cannot be entered.
@@ -117,6 +121,7 @@ class OwnTables {
   bool is_installed_ = false;
   /// The latest generation of the ruleset in which the tables were intact.
   std::optional<std::uint32_t> generation_;
+  base::Duration watch_interval_ = std::chrono::seconds{1};
   boost::asio::steady_timer watch_timer_;
   base::Lifeline lifeline_;
 };

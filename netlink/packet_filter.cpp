@@ -279,10 +279,11 @@ base::SystemResult<void> FilterSocket::commit(Batch transaction) {
 }
 
 std::optional<std::uint32_t> FilterSocket::generation() {
+  if (!open()) return std::nullopt;
   Batch query;
   begin_filter_request(query, NFT_MSG_GETGEN, 0, AF_UNSPEC);
   std::uint32_t id = 0;
-  const auto done = request(std::move(query), [&id](const Message &reply) {
+  const auto done = request_short_reply(*channel_, std::move(query), [&id](const Message &reply) {
     const auto read_id = [&id](const Attribute &attribute) {
       return attribute.type == NFTA_GEN_ID ? read_big_endian(attribute.value, id) : Parsed<void>{};
     };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <optional>
 #include <utility>
 
@@ -9,6 +10,10 @@
 
 namespace sempervivum::vrrp {
 namespace {
+
+/// Without its rules a blocked VIP is open at once, whereas a VMAC only answers the next query of a switch itself.
+constexpr std::chrono::seconds vip_watch_interval{1};
+constexpr std::chrono::seconds vmac_watch_interval{3};
 
 /// The kernel answers ENOENT to an expression that it does not know, and EOPNOTSUPP to an unknown argument.
 bool lacks_filter_feature(const base::SystemResult<void> &result) {
@@ -40,6 +45,7 @@ Firewall::Firewall(boost::asio::io_context &io, const netlink::Monitor &monitor,
 void Firewall::set_wanted(FirewallPlan plan) {
   if (plan == plan_ && tables_.are_intact()) return;
   plan_ = std::move(plan);
+  tables_.set_watch_interval(plan_.vips.empty() ? vmac_watch_interval : vip_watch_interval);
   std::erase_if(requested_, [this](const FilteredVip &vip) { return !plan_.vips.contains(vip); });
   apply();
 }

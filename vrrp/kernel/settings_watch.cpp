@@ -15,7 +15,9 @@ namespace {
 
 /// The program that has changed one sysctl writes the others within this time.
 constexpr base::Duration settings_check_delay = std::chrono::milliseconds{10};
-constexpr base::Duration settings_check_interval = std::chrono::seconds{2};
+constexpr base::Duration alert_time = std::chrono::minutes{1};
+constexpr base::Duration alert_check_interval = std::chrono::seconds{2};
+constexpr base::Duration quiet_check_interval = std::chrono::seconds{30};
 /// A check of a VMAC reads about ten files. These limits keep it from delaying adverts, and bound the idle CPU time.
 constexpr std::size_t max_checks_at_once = 32;
 constexpr std::size_t checks_in_turn = 4;
@@ -60,7 +62,9 @@ void SettingsWatch::on_settings_change(base::InterfaceIndex link) {
 
 void SettingsWatch::check_soon(const base::InterfaceName &name) {
   if (!watched_.contains(name)) return;
-  if (due_.empty()) alarm_.arm(base::Clock::now() + settings_check_delay);
+  const auto now = base::Clock::now();
+  alert_until_ = now + alert_time;
+  if (due_.empty()) alarm_.arm(now + settings_check_delay);
   due_.insert(name);
 }
 
@@ -69,8 +73,8 @@ void SettingsWatch::on_alarm(base::Instant now) {
   keep_on_host(rp_filter_of_all, now);
   for (std::size_t count = 0; count < max_checks_at_once && !due_.empty(); ++count)
     check(due_.extract(due_.begin()).value(), now);
-  alarm_.arm(now + (due_.empty() ? settings_check_interval : settings_check_delay));
-  if (!due_.empty()) return;
+  if (!due_.empty()) return alarm_.arm(now + settings_check_delay);
+  alarm_.arm(now + (now < alert_until_ ? alert_check_interval : quiet_check_interval));
   std::erase_if(deviations_, [now](const auto &entry) {
     return entry.second.problem.empty() && now - entry.second.since >= restore_window;
   });
@@ -135,6 +139,8 @@ void SettingsWatch::keep_on_host(const std::string &path, base::Instant now) {
 
 /// Counts and logs a foreign change.
 bool SettingsWatch::may_restore(const std::string &path, std::int64_t found, base::Instant now) {
+  // The other program has probably changed the other VMACs too.
+  if (std::exchange(alert_until_, now + alert_time) <= now) due_ = watched_;
   auto &deviation = deviations_[path];
   if (deviation.restores == 0 || now - deviation.since >= restore_window) {
     deviation.since = now;

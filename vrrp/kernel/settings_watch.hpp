@@ -2,7 +2,8 @@
 ///
 /// udev applies sysctl.d to each new interface, and `sysctl --system` applies it to all of them. The kernel reports a
 /// change of rp_filter, but of none of the other settings. So a VMAC is checked after each notification about it and at
-/// a reload, and a few VMACs are checked in turn every two seconds.
+/// a reload, and a few VMACs are checked in turn by a timer. The timer runs often only for a minute after such an
+/// event, because a check would otherwise cost an idle daemon more CPU time than its adverts.
 ///
 /// A setting that another program changes very often is left to that program for the rest of a minute. Such a setting
 /// is a problem for `health`, and so is one that cannot be written.
@@ -68,6 +69,8 @@ class SettingsWatch {
   std::set<base::InterfaceName> due_;
   /// The VMAC whose turn was last.
   base::InterfaceName last_in_turn_;
+  /// The end of the frequent checks.
+  base::Instant alert_until_{};
   std::map<std::string, Deviation> deviations_;
   event::Alarm alarm_;
   netlink::Subscription subscription_;

@@ -410,7 +410,7 @@ def reverse_path_filter(pair):
     pair.start("MASTER", "MASTER")
 
 
-@outage(a="not-heard-there", b="rp-filter", expected_text="net/ipv4/conf/vrrp.51/rp_filter=0", splits=True)
+@outage(a="not-heard-there", b="rp-filter kernel-error", expected_text="net/ipv4/conf/vrrp.51/rp_filter=0", splits=True)
 def reverse_path_filter_with_a_vmac(pair):
     pair.add(None, "use_vmac")
     pair.start()
